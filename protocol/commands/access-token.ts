@@ -25,7 +25,7 @@ function create(command: CommandOf<'create-access-token'>, facts: Facts): Outcom
   if (!body.ok)
     return { problem: { ...refusal('invalid', 'the token is not valid'), issues: body.issues } }
   if (facts.record(key) !== undefined)
-    return { problem: refusal('exists', `there is a token ${id} already; make another`) }
+    return { problem: refusal('exists', `a token ${id} already exists; create another`) }
   const all = facts.keys(kinds.accessToken.prefix).map((each) => [each, read(each, facts)] as const)
   // A token that this release cannot read is of a later one, and stays.
   const isStale = (token?: AccessTokenBody) => token !== undefined && token.expiresAt < now - keptMs
@@ -41,15 +41,15 @@ function create(command: CommandOf<'create-access-token'>, facts: Facts): Outcom
 /** `parents` has the parent of each token that is kept. */
 function excessOf(parents: readonly (string | undefined)[], parent: string | null) {
   const advice =
-    'and each counts until a day after its end: give them shorter times, and use them again'
+    'and each counts until a day after it expires: give them shorter lifetimes, and reuse them'
   if (parents.length >= limits.accessTokens)
     return `there are ${limits.accessTokens} tokens, ${advice}`
   // The admin of one folder must not be able to keep root from making tokens, or people from logging in.
   const madeMax = (3 * limits.accessTokens) / 4
   if (parent !== null && parents.filter((each) => each !== undefined).length >= madeMax)
-    return `tokens have made ${madeMax} others, ${advice}. Root on a node can still make one`
+    return `tokens have created ${madeMax} others, ${advice}. Root on a node can still create one`
   if (parents.filter((each) => each === parent).length >= limits.tokensPerToken)
-    return `this token has made ${limits.tokensPerToken} others, ${advice}`
+    return `this token has created ${limits.tokensPerToken} others, ${advice}`
   return undefined
 }
 

@@ -37,7 +37,9 @@ function dispatch(command: CommandOf<'dispatch-job'>, facts: Facts): Outcome {
   const given = check(givenSchema, command.given)
   const issues = given.ok ? dispatchIssues(job.spec, given.value) : given.issues
   if (!given.ok || issues.length > 0)
-    return { problem: { ...refusal('invalid', `${of} cannot be dispatched like this`), issues } }
+    return {
+      problem: { ...refusal('invalid', `${of} cannot be dispatched with these inputs`), issues },
+    }
   const id = runIdOf(of, token)
   const spec =
     job.spec.schedule === undefined
@@ -52,7 +54,7 @@ function dispatch(command: CommandOf<'dispatch-job'>, facts: Facts): Outcome {
   }
   const run = facts.job(id)
   if (run !== undefined && !isSameContent(run.spec.run as Value, spec.run as Value))
-    return { problem: refusal('exists', `${id} was dispatched with something else`) }
+    return { problem: refusal('exists', `${id} was already dispatched with different inputs`) }
   // A run that has ended and was deleted since is not begun again either.
   const accepted = run === undefined ? { created: false, id, version: null } : unchanged(run)
   return { accepted, confirm: [kinds.spec.key(id)] }
@@ -65,8 +67,8 @@ function whyNotNow(of: JobId, facts: Facts): Problem | undefined {
     run &&
     refusal(
       'exists',
-      `${run.id} goes on, and ${of} allows one run at a time (schedule.concurrency is forbid): wait for its end, ` +
-        'or cancel it',
+      `${run.id} is still running, and ${of} allows one run at a time (schedule.concurrency is forbid): ` +
+        'wait until it ends, or cancel it',
     )
   )
 }

@@ -30,7 +30,7 @@ function pause({ job: id, paused, ifMatch }: CommandOf<'pause-job'>, facts: Fact
     return {
       problem: refusal(
         'invalid',
-        `${id} is a ${job.spec.type} job: it has neither a roll-out nor a schedule`,
+        `${id} is a ${job.spec.type} job: it has neither a rollout nor a schedule`,
       ),
     }
   const isPaused = job.schedule?.isPaused ?? job.deployment?.isPaused ?? false
@@ -57,7 +57,7 @@ function restart({ job: id, ifMatch }: CommandOf<'restart-job'>, facts: Facts): 
   const problem = job ? mismatch(id, ifMatch, job, facts) : noSuchJob(id)
   if (job === undefined || problem !== undefined) return { problem: problem! }
   if (job.spec.type === 'batch')
-    return { problem: refusal('invalid', `${id} is a batch: a restart would repeat its work`) }
+    return { problem: refusal('invalid', `${id} is a batch job: a restart would repeat its work`) }
   const said = { restarted: facts.stamp(), images: job.images }
   return writeSpec({ ...job.spec, count: job.count }, job, facts, said)
 }
@@ -114,7 +114,7 @@ function wayBackToSettings(
       value !== undefined && 'value' in value && /^[\w./:@%+,-]{1,64}$/.test(value.value)
     return `\`starling vars set ${name}=${isShort ? value.value : 'VALUE'}\``
   })
-  return `it has ${newValuesOf(changed)}: ${commands.join(' and ')} with the earlier value brings that back`
+  return `it has ${newValuesOf(changed)}: ${commands.join(' and ')} with the earlier value restores that`
 }
 
 type Known = Pick<JobVersion, 'version' | 'spec' | 'images'>

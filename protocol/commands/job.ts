@@ -158,7 +158,7 @@ function modeProblem(
   if (mode === 'create' && job !== undefined && !isSameJob(job, spec))
     return refusal(
       'exists',
-      `job ${spec.id} exists at version ${newestVersionOf(job).version}, with another content`,
+      `job ${spec.id} exists at version ${newestVersionOf(job).version}, with a different spec`,
     )
   return undefined
 }
@@ -175,15 +175,15 @@ function ownedRun({ id, spec }: Job): string {
 
 function scalesItself(id: JobId): string {
   return (
-    `the count of ${id} follows its load: change its bounds with \`starling autoscale ${id} --min N --max N\`, ` +
-    'or end that with --off'
+    `${id} is autoscaled: change its bounds with \`starling autoscale ${id} --min N --max N\`, ` +
+    'or disable autoscaling with --off'
   )
 }
 
 function underWay(id: JobId): string {
   return (
-    `job ${id} is under way, and its work may not be repeated (restart.attempts is 0): this change would stop it ` +
-    'and begin it again. Wait for its end, or stop the job first'
+    `job ${id} is running, and its work may not be repeated (restart.attempts is 0): ` +
+    'this change would stop it and start it again. Wait until it ends, or stop the job first'
   )
 }
 

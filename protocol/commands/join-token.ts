@@ -38,7 +38,7 @@ function create(command: CommandOf<'create-join-token'>, facts: Facts): Outcome 
       problem: { ...refusal('invalid', 'the join token is not valid'), issues: body.issues },
     }
   if (tokenOf(id, facts) !== undefined)
-    return { problem: refusal('exists', `there is a join token ${id} already; make another`) }
+    return { problem: refusal('exists', `a join token ${id} already exists; create another`) }
   const ids = facts.keys(kinds.joinToken.prefix).map((each) => kinds.joinToken.idsOf(each)[0])
   const stale = staleKeys(ids, facts)
   if (ids.length >= limits.joinTokens && stale.length === 0)
@@ -49,7 +49,7 @@ function create(command: CommandOf<'create-join-token'>, facts: Facts): Outcome 
 }
 
 const tooMany =
-  `there are ${limits.joinTokens} join tokens, and each is kept for a day after its end: ` +
+  `there are ${limits.joinTokens} join tokens, and each is kept for a day after it expires: ` +
   'use one token for many machines, with --uses'
 
 /** Returns as many keys of old tokens as fit into one write. A token comes behind its admissions, so it goes last. */

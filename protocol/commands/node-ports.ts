@@ -25,7 +25,7 @@ export function nodePortIssues(
     const isRival = (other: Job) =>
       folderOf(other.id) !== folderOf(spec.id) &&
       [...nodePortsOf(other), ...hostPortsOf(other)].includes(nodePort)
-    const message = 'is that of a service or a task in another folder: choose another one'
+    const message = 'is used by a service or a task in another folder: choose another one'
     return [...jobs()].some(isRival) ? [{ path: `services[${i}].nodePort`, message }] : []
   })
 }

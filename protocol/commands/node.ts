@@ -53,7 +53,8 @@ function label({ member, labels }: CommandOf<'label-node'>, facts: Facts): Outco
 function forget({ member }: CommandOf<'forget-node'>, facts: Facts): Outcome {
   if (facts.isPresent(member)) {
     const detail =
-      'the node is alive, so it counts: stop its agent first, and it stops counting by itself'
+      'the node is alive, so it counts towards the quorum: ' +
+      'stop its agent, and it is removed from the quorum automatically'
     return { problem: refusal('exists', detail) }
   }
   const accepted = { created: false, id: member, version: null }

@@ -49,13 +49,13 @@ function quotaProblem(folder: string, quota: Quota, isNew: boolean, facts: Facts
   if (above !== undefined)
     return refusal('invalid', `the share of ${above} is above the limit: lower it, or raise that`)
   if (isNew && facts.keys(kinds.quota.prefix).length >= limits.quotas)
-    return refusal('invalid', `the cluster has ${limits.quotas} quotas already: delete one`)
+    return refusal('invalid', `the cluster already has ${limits.quotas} quotas: delete one`)
   const isSystem = ({ id, type }: JobSpec) => type === 'system' && isWithin(folder, id)
   const system = quota.limit && [...facts.jobs()].find(({ spec }) => isSystem(spec))
   if (!system) return undefined
   return refusal(
     'invalid',
-    `no limit holds for the system job ${system.id}, which each node starts by itself: move it to another folder`,
+    `a limit cannot apply to the system job ${system.id}, which each node starts by itself: move it to another folder`,
   )
 }
 
@@ -80,7 +80,7 @@ function olderAgents(what: string, facts: Facts): Problem | undefined {
   })
   if (names.length === 0) return undefined
   const named = names.sort().slice(0, 5).join(', ')
-  return refusal('invalid', `some agents know no ${what}: upgrade ${named} first`)
+  return refusal('invalid', `some agents do not support ${what}: upgrade ${named} first`)
 }
 
 function quotaOf(folder: string, facts: Pick<Facts, 'record'>): Quota | undefined {
@@ -95,7 +95,7 @@ export function beyondLimits(spec: JobSpec, facts: Pick<Facts, 'record'>): Probl
     if (spec.type === 'system')
       return refusal(
         'invalid',
-        `the quota of ${folder} has a limit, which cannot hold for a system job: submit it in another folder`,
+        `the quota of ${folder} has a limit, which cannot apply to a system job: submit it in another folder`,
       )
     const working = spec.tasks.filter((task) => !onlyKeepsRoom(task))
     const evasion = working.map((task) => evasionBy(task, limit)).find(Boolean)
@@ -105,8 +105,8 @@ export function beyondLimits(spec: JobSpec, facts: Pick<Facts, 'record'>): Probl
     if (excess !== undefined)
       return refusal(
         'invalid',
-        `one instance needs more than the quota of ${folder} allows (${excess} ${limit[excess]}): ask for less, ` +
-          'or let an admin raise the limit',
+        `one instance needs more than the quota of ${folder} allows (${excess} ${limit[excess]}): ` +
+          'request less, or let an admin raise the limit',
       )
   }
   return undefined
@@ -124,9 +124,9 @@ function evasionBy(task: TaskSpec, limit: NonNullable<Quota['limit']>): string |
   const { name, resources } = task
   const { cpu, cores, memory, latency } = resources
   if (limit.memory !== undefined && memory === 0)
-    return `memory, and the task ${name} asks for none: give it a request`
+    return `memory, and the task ${name} requests none: give it a request`
   if (limit.cpu === undefined || cores !== undefined) return undefined
-  if (cpu === 0) return `CPU, and the task ${name} asks for none: give it a request`
+  if (cpu === 0) return `CPU, and the task ${name} requests none: give it a request`
   if (latency !== 'sensitive' || (limitsOf(task).cpu || Infinity) <= cpu) return undefined
   return `CPU, and the sensitive task ${name} could take all of it: give it limits.cpu: ${cpu}, as in its request`
 }

@@ -30,14 +30,14 @@ export const rebalanceRules: Rules<'begin-rebalance' | 'cancel-rebalance' | 'aut
 /** Whether a move is safe is not decided here, but when its turn comes. */
 function begin({ moves, options }: CommandOf<'begin-rebalance'>, facts: Facts): Outcome {
   if (newestOf(facts)?.isOver === false) {
-    const advice = '`starling rebalance --status` shows it, and --cancel ends it'
-    return { problem: refusal('exists', `a rebalance is under way: ${advice}`) }
+    const advice = '`starling rebalance --status` shows it, and --cancel cancels it'
+    return { problem: refusal('exists', `a rebalance is in progress: ${advice}`) }
   }
   const nodes = presentNodes(facts)
   const tooOld = whyTooOld([...nodes.keys()], (member) => nodes.get(member))
   if (tooOld !== undefined) return { problem: refusal('exists', tooOld) }
   if (new Set(moves.map(({ job, slot }) => `${job} ${slot}`)).size < moves.length)
-    return { problem: refusal('invalid', 'a slot can move only once in a rebalance') }
+    return { problem: refusal('invalid', 'an instance can move only once in a rebalance') }
   const id = rebalanceIdOf(facts.self, facts.stamp())
   const { parallel = parallelFor(nodes.size), stopFirst, moveVolumes } = options
   const body = { id, members: nodes.size, parallel, stopFirst, moveVolumes, ...packMoves(moves) }
@@ -52,7 +52,7 @@ function begin({ moves, options }: CommandOf<'begin-rebalance'>, facts: Facts): 
 function cancel(_: CommandOf<'cancel-rebalance'>, facts: Facts): Outcome {
   const rebalance = newestOf(facts)
   if (rebalance === undefined || rebalance.isOver)
-    return { problem: refusal('not-found', 'no rebalance is under way') }
+    return { problem: refusal('not-found', 'no rebalance is in progress') }
   const { id } = rebalance.plan
   return write(cancellationKey, { id }, id)
 }

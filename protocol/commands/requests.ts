@@ -173,25 +173,29 @@ const refusals = {
   ),
   overloaded: refusal(
     'overloaded',
-    'too many writes await their copies; nothing was changed, try again soon',
+    'too many writes are waiting for replication; nothing was changed, try again soon',
   ),
   'replica-full': refusal(
     'storage-failed',
-    'the cluster has as many records as it can hold; nothing was changed. ' +
-      'Delete jobs or variables, whose room is free a day later',
+    'the cluster has as many records as it can hold; ' +
+      'nothing was changed. Delete jobs or variables, whose space is freed a day later',
   ),
   'share-full': refusal(
     'storage-failed',
     'this node has written its share of the records that a cluster can hold; nothing was changed. ' +
-      'Ask another node, or delete large jobs or variables, whose room is free an hour later',
+      'Ask another node, or delete large jobs or variables, whose space is freed an hour later',
   ),
 }
 
 /** The write stays, so that whoever can be reached later gets it too. */
 function tooFewCopies(asked: number | null, copies: number): Problem {
   const reached = copies === 1 ? '1 node has' : `${copies} nodes have`
-  const detail = `${reached} the write, not the ${asked ?? 1} asked for: no more answered in time`
-  return { code: 'too-few-copies', detail: `${detail}; it is kept, and may still spread`, copies }
+  const detail = `${reached} the write, not the ${asked ?? 1} requested: no more answered in time`
+  return {
+    code: 'too-few-copies',
+    detail: `${detail}; it is kept, and may still be replicated`,
+    copies,
+  }
 }
 
 function refuse(request: RequestId, problem: Problem, out: EffectSink): void {

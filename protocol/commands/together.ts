@@ -67,7 +67,7 @@ function excessOf(writes: readonly Write[]): string | undefined {
   if (bytes <= messageBytes && writes.length <= recordsPerMessage) return undefined
   return (
     `this takes ${bytes} bytes in ${writes.length} records, and one change may take ${messageBytes} in ` +
-    `${recordsPerMessage}: split it, or give large files to the cluster with \`starling push\``
+    `${recordsPerMessage}: split it, or upload large files with \`starling push\``
   )
 }
 

@@ -55,7 +55,10 @@ function remove(command: CommandOf<'delete-volume'>, facts: Facts): Outcome {
   const { allocation, job } = held
   if (isOnItsWay(held) && !isForced)
     return {
-      problem: refusal('exists', `volume ${volume} is being moved: try again when it is there`),
+      problem: refusal(
+        'exists',
+        `volume ${volume} is being moved: try again when the move is complete`,
+      ),
     }
   if (allocation !== null && facts.isPresent(member) && !isDeferred)
     return {
@@ -70,8 +73,8 @@ function remove(command: CommandOf<'delete-volume'>, facts: Facts): Outcome {
     return {
       problem: refusal(
         'exists',
-        `the node of volume ${volume} is gone, and ${allocation} may still run there. With force its slot begins ` +
-          `anew elsewhere, with an empty volume: \`starling volume delete ${volume} --force\``,
+        `the node of volume ${volume} is gone, and ${allocation} may still run there. With force its instance ` +
+          `restarts elsewhere, with an empty volume: \`starling volume delete ${volume} --force\``,
       ),
     }
   const own = { key: deletion, body: isDeferred ? {} : atOnce }
@@ -79,7 +82,7 @@ function remove(command: CommandOf<'delete-volume'>, facts: Facts): Outcome {
 }
 
 function whyGivenUp({ isKept }: { readonly isKept?: boolean | undefined }): string {
-  return isKept ? 'was given up by a recovery' : 'is deleted already'
+  return isKept ? 'was discarded by a recovery' : 'is already deleted'
 }
 
 /**
@@ -102,11 +105,12 @@ function whyNotRecovered(
   { member, volume, isMissing = false }: CommandOf<'delete-volume'>,
   facts: Facts,
 ): string | undefined {
-  if (facts.isPresent(member) && !isMissing) return 'is on a node that is there, so nothing is lost'
-  if (copy === undefined) return 'has no copy on other nodes: `copies` in its job makes some'
+  if (facts.isPresent(member) && !isMissing) return 'is on a node that is up, so nothing is lost'
+  if (copy === undefined)
+    return 'has no snapshot on other nodes: set `copies` in its job to create some'
   const last = facts.volumes.lastOf(job, slot, name)
   if (last?.member === member && last.id === volume) return undefined
-  return `is an old copy: its slot has ${last?.id ?? 'another one'} now`
+  return `is stale: its instance now uses ${last?.id ?? 'another one'}`
 }
 
 /** Its member does it, unless an instance has taken the volume meanwhile (placement/volumes/own-volumes.ts). */
@@ -125,13 +129,13 @@ function give({ member, volume, job }: CommandOf<'give-volume'>, facts: Facts): 
 }
 
 function whyNotGiven(held: VolumeBody, isNodeHere: boolean): string | undefined {
-  if (!isNodeHere) return 'cannot be given away while its node is gone'
+  if (!isNodeHere) return 'cannot be reassigned while its node is gone'
   if (held.allocation !== null)
     return `is used by ${held.allocation}: stop the job ${held.job} first`
   if (held.move === undefined) return undefined
   return isOnItsWay(held)
-    ? 'is being moved: try again when it is there'
-    : 'is an old copy: its slot has gone on elsewhere'
+    ? 'is being moved: try again when the move is complete'
+    : 'is stale: its instance now uses another volume'
 }
 
 /** Its member does it, once the slot can begin on the other node (placement/volumes/moves.ts). */
@@ -154,8 +158,8 @@ function whyNotMoved(
   if (held.isOfNode || facts.job(held.job)?.spec.type === 'system')
     return 'belongs to its node: instances on other nodes have their own'
   if (held.isReserved) return 'belongs to a reservation on its node'
-  if (isHandedOver(held)) return 'is an old copy: its slot has gone on elsewhere'
-  if (member === to) return 'is on that node already'
+  if (isHandedOver(held)) return 'is stale: its instance now uses another volume'
+  if (member === to) return 'is already on that node'
   if (!facts.isPresent(member)) return 'cannot be copied, since its node is gone'
   if (!facts.isPresent(to)) return 'cannot go to a node that is gone'
   const drain = kinds.drain.read(facts.record(kinds.drain.key(to))?.body ?? null)

@@ -371,7 +371,7 @@ function withoutPersist(effect: Effect): EffectFailed | Unconditional | [] {
 /** Why an effect was not performed after its persist had failed. */
 export const notDurable = {
   code: 'not-durable',
-  detail: 'the step before it could not be written to the disk',
+  detail: 'the previous step could not be written to the disk',
   definite: true,
 } as const
 

@@ -65,12 +65,12 @@ export const changeSchema = union('type', {
     object({ type: literal('kill'), nodes }),
   ),
   'power-off': described(
-    'The machines lose their power, and nothing tells the others.',
+    'The machines lose their power, without notifying the other nodes.',
     object({ type: literal('power-off'), nodes }),
   ),
   drain: described('As `starling drain`.', object({ type: literal('drain'), nodes })),
   add: described(
-    'So many nodes join, `new1`, `new2` and so on. They are like another node, or have the given capacity.',
+    'This many nodes join, `new1`, `new2` and so on. They are like another node, or have the given capacity.',
     refine(
       object({
         type: literal('add'),
@@ -104,7 +104,7 @@ export type Change = Infer<typeof changeSchema>
 
 export const whatIfSchema = object({
   changes: described(
-    'They are made in this order, each when the cluster is at rest after the one before.',
+    'They are made in this order, each when the cluster has converged after the previous one.',
     list(changeSchema, whatIfsMax),
   ),
 })

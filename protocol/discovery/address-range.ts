@@ -25,7 +25,7 @@ export class AddressRange {
 
   /** The range must be one of `cidrs`. */
   constructor(cidr: string) {
-    invariant(cidrs.includes(cidr), `${cidr} is no range for services`)
+    invariant(cidrs.includes(cidr), `${cidr} is not a valid range for services`)
     this.cidr = cidr
     this.first = toNumber(cidr.split('/')[0]!)
   }

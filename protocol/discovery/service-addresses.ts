@@ -102,7 +102,7 @@ export function movedAddresses(
 
 function describe(name: string): string {
   if (name.endsWith('/')) return `the resolver of the folder ${name.slice(0, -1)}`
-  return name.endsWith('#') ? `slot 0 of ${name.slice(0, -1)}` : `the service ${name}`
+  return name.endsWith('#') ? `instance 0 of ${name.slice(0, -1)}` : `the service ${name}`
 }
 
 interface Assigned {

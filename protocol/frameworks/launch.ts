@@ -30,7 +30,7 @@ export function pinnedTo(member: MemberId) {
     lostAfter: '336h',
     // The room was offered as free, so nothing is stopped for it.
     preempt: false,
-    fixedCount: 'it belongs to a framework of Mesos, which decides what runs',
+    fixedCount: 'it belongs to a Mesos framework, which decides what runs',
   }
 }
 

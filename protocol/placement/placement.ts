@@ -357,7 +357,7 @@ export class Placement {
     const { inventory } = this
     const wish = inventory.volumes.wishFor(this.#self, id, slot)
     if (wish !== undefined && !isPresent(this.#context.stateOf(wish)))
-      return { refusal: `${inventory.node(wish)?.name ?? wish} is not there` }
+      return { refusal: `${inventory.node(wish)?.name ?? wish} is not available` }
     const job = inventory.job(id)
     if (job === undefined) return { to: wish }
     const { slotSearch } = this.steward.evaluator.factsOf(job, now, true)

@@ -51,7 +51,7 @@ export class Judge {
     if (whyItStays(job, this.#plan) !== undefined) return { end: 'stays' }
     const target = nameOf(move.to, this.#sources)
     if (!isOpen(move.to, this.#sources)) {
-      const why = stateOf(move.to) === 'alive' ? 'takes no instances' : 'is not here'
+      const why = stateOf(move.to) === 'alive' ? 'accepts no instances' : 'is not reachable'
       return { waitsFor: `${target} ${why}`, otherwise: 'targetGone' }
     }
     if (inventory.isCordoned(old.member)) return { end: 'stays' }
@@ -90,11 +90,11 @@ export class Judge {
   /** The old instance still runs. */
   #beside(move: Move, { spec }: Job, tried: Placed | undefined): Finding {
     if (hasKeptVolumes(spec)) {
-      const waitsFor = 'it goes on until the new node has its files'
+      const waitsFor = 'it keeps running until the new node has its files'
       return { waitsFor, otherwise: 'notBegun', limitMs: startMs(spec) }
     }
     if (tried === undefined)
-      return this.waiting(move) ?? { waitsFor: 'it is about to begin', otherwise: 'notBegun' }
+      return this.waiting(move) ?? { waitsFor: 'it is about to start', otherwise: 'notBegun' }
     if (!this.#isHere(tried)) return { end: 'targetGone' }
     if (!isLive(tried.body.state))
       return { end: isOpen(tried.member, this.#sources) ? 'failed' : 'targetGone' }
@@ -144,7 +144,7 @@ function refusalOf({ to, slot }: Move, old: Placed, { job, slotSearch }: JobFact
 
 function toProve(tried: Placed | undefined): string {
   const trouble = tried && troubleOf(tried.body)
-  return `the new instance has to prove itself${trouble === undefined ? '' : ` (${trouble})`}`
+  return `the new instance has to become stable${trouble === undefined ? '' : ` (${trouble})`}`
 }
 
 function startMs(spec: Job['spec']): Millis {

@@ -13,8 +13,8 @@ export type Consent = Pick<RebalanceOptions, 'stopFirst' | 'moveVolumes'>
 /** Returns why no instance of the job moves, however well it is. */
 export function whyItStays(job: Job, { stopFirst, moveVolumes }: Consent): string | undefined {
   const { spec, count } = job
-  if (spec.type !== 'service') return 'a batch would lose its work'
-  if (spec.update.rebalance === false) return 'the job says `update.rebalance: false`'
+  if (spec.type !== 'service') return 'a batch job would lose its work'
+  if (spec.update.rebalance === false) return 'the job sets `update.rebalance: false`'
   if (hasVolumesOf('node', spec)) return 'the job has volumes that belong to their nodes'
   if (spec.reservation ?? spec.reserved) return 'a reservation belongs to its node'
   if (!stopsFirst(job)) return undefined
@@ -27,11 +27,11 @@ export function whyItStays(job: Job, { stopFirst, moveVolumes }: Consent): strin
 /** Returns why no further instance of the job moves at the moment. */
 export function whyNotNow({ job, plan, allocations }: JobFacts): string | undefined {
   const { spec, count } = job
-  if (fallbackOf(job) !== undefined) return 'the job has a roll-out that is not complete'
+  if (fallbackOf(job) !== undefined) return 'the job has a rollout that is not complete'
   if (plan.replace.length > 0) return 'instances of the job have to leave their nodes first'
   const live = allocations.filter(({ body }) => isLive(body.state))
   if (live.filter(({ body }) => !isProven(body)).length >= spec.update.parallel)
-    return 'instances of the job have yet to prove themselves'
+    return 'instances of the job are not stable yet'
   const healthy = plan.keep.filter(({ body }) => body.healthy).length
   if (stopsFirst(job) && healthy <= minHealthyOf(spec, count))
     return 'the job has no more healthy instances than `update.minHealthy`'

@@ -101,5 +101,5 @@ function movableOf(
     const site = siteOf.get(placed.member)
     return site === undefined ? [] : { service, placed, site, origin: site }
   })
-  return { slots, reason: 'the instance has not proved itself, or its volume has failed to move' }
+  return { slots, reason: 'the instance is not stable, or its volume has failed to move' }
 }

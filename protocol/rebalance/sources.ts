@@ -36,5 +36,5 @@ export function whyTooOld(
   nodeOf: (member: MemberId) => NodeBody | undefined,
 ): string | undefined {
   const old = members.map(nodeOf).find((node) => node !== undefined && !node.canRebalance)
-  return old && `the agent of ${old.name} is from before rebalances: upgrade it first`
+  return old && `the agent of ${old.name} is too old to support rebalancing: upgrade it first`
 }

@@ -19,10 +19,10 @@ const meanings: { readonly [mark in Mark]: readonly [MoveView['state'], string?]
   targetGone: ['skipped', 'the new node was gone, drained or cordoned'],
   targetFails: ['skipped', `${failuresMax} moves to the new node have failed`],
   refused: ['skipped', 'it no longer fitted on the new node'],
-  notBegun: ['failed', 'the new node did not take it, and the old instance goes on'],
-  failed: ['failed', 'the new instance has failed, and the old one goes on'],
-  notCopied: ['failed', 'its volumes could not be copied, and it goes on where it was'],
-  elsewhere: ['failed', 'the slot has not become healthy on the new node'],
+  notBegun: ['failed', 'the new node did not take it, and the old instance keeps running'],
+  failed: ['failed', 'the new instance has failed, and the old one keeps running'],
+  notCopied: ['failed', 'its volumes could not be copied, and it keeps running where it was'],
+  elsewhere: ['failed', 'the instance has not become healthy on the new node'],
 }
 
 const byCharacter = new Map<string, (typeof meanings)[Mark]>(
@@ -41,7 +41,7 @@ export function stateOf({ isOver, isCancelled, marks: all }: Rebalance): Rebalan
 export function standstillOf(rebalance: Rebalance, sources: Sources): string | undefined {
   if (rebalance.isOver || rebalance.isCancelled) return undefined
   const [here, planned] = [sources.present().length, rebalance.plan.members]
-  if (2 * here <= planned) return `only ${here} of ${planned} nodes are here`
+  if (2 * here <= planned) return `only ${here} of ${planned} nodes are reachable`
   return whyTooOld(sources.present(), (member) => sources.inventory.node(member))
 }
 

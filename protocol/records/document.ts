@@ -20,7 +20,7 @@ export const documentName = text({
   min: 1,
   max: limits.documentNameLength,
   pattern: /^[!-$&-~]+$/,
-  hint: 'must be ASCII without blanks and without %',
+  hint: 'must be ASCII without spaces and without %',
 })
 
 /** The body of a document's record. */

@@ -119,7 +119,7 @@ export const nodeConditions = {
     severity: 'problem',
     meaning: 'The node cannot fetch the rotated cluster key.',
     remedy:
-      'Let it reach an agent that has the key, or start it with a --join-token of `starling join-command`.',
+      'Let it reach an agent that has the key, or start it with a --join-token from `starling join-command`.',
   },
   keyUnsaved: {
     code: 'key-unsaved',
@@ -222,5 +222,5 @@ export const nodeConditions = {
 
 export const behindCondition: Condition = raise(
   nodeConditions.behind,
-  'it hears other nodes but does not get their records: compare the MTUs, and see whether it is overloaded',
+  'it hears other nodes but does not get their records: compare the MTUs, and check whether it is overloaded',
 )

@@ -6,7 +6,7 @@ const amount = optional(integer(0, 2 ** 40))
 const resources = {
   cpu: described('Millicores.', amount),
   memory: described('MiB.', amount),
-  disk: described('MiB that tasks ask for. Volumes do not count.', amount),
+  disk: described('MiB that tasks request. Volumes do not count.', amount),
   gpu: described('GPUs. A share of one counts as that fraction.', amount),
 }
 
@@ -18,7 +18,7 @@ function quotaOf(keepUnknown: boolean) {
         optional(object({ ...resources, instances: amount }, { keepUnknown })),
       ),
       share: described(
-        'What the folder takes beyond these amounts is borrowed, and is stopped when others need the room.',
+        'What the folder takes beyond these amounts is borrowed, and is preempted when others need the capacity.',
         optional(object(resources, { keepUnknown })),
       ),
       weight: described(

@@ -35,7 +35,7 @@ export const stopCodes = {
   preempted: code('Another job gets the capacity of the instance.', 'job'),
   duplicate: code('Another allocation runs the same instance.', 'allocation'),
   'reservation-ended': code('The reservation that the instance used has ended.', 'job'),
-  'volume-abandoned': code('A volume of the instance was given up.'),
+  'volume-abandoned': code('A volume of the instance was discarded.'),
 }
 
 export const failureCodes = {

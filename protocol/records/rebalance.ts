@@ -43,21 +43,21 @@ export const optionFields = {
     'Only these jobs move. A name that ends in `/` is a folder.',
     optional(list(text({ min: 1, max: limits.jobIdLength }), 64, 1)),
   ),
-  only: described('Moves are made only for these aims.', optional(list(aimSchema, 3, 1))),
+  only: described('Moves are made only for these goals.', optional(list(aimSchema, 3, 1))),
   tolerance: described(
-    "A node may be so many points of percent above or below the cluster's load.",
+    "A node may be this many percentage points above or below the cluster's load.",
     withDefault(integer(1, 100), limits.rebalanceTolerance),
   ),
   maxMoves: described(
-    'So many instances move at most. The default is all that a plan holds.',
+    'The maximum number of instances to move. The default is all that a plan holds.',
     optional(moveCount),
   ),
   parallel: described(
-    'So many instances move at the same time. The default is one for every ten nodes, and at least 4.',
+    'How many instances move at the same time. The default is one for every ten nodes, and at least 4.',
     optional(integer(1, limits.rebalanceParallel)),
   ),
   stopFirst: described(
-    'Instances also move that have to stop before their successor starts, such as those of a singleton.',
+    'Also moves instances that have to stop before their replacement starts, such as those of a singleton.',
     withDefault(boolean(), false),
   ),
   moveVolumes: described(
@@ -77,12 +77,12 @@ export const automaticMoves = 50
 
 export const policyFields = {
   every: described(
-    'The cluster is looked at so often. Only nodes that were there the last time get instances.',
+    'The interval between checks of the cluster. Only nodes that were present at the previous check get instances.',
     withDefault(intervalSchema, '5m'),
   ),
   ...optionFields,
   maxMoves: described(
-    'So many instances move at most each time.',
+    'The maximum number of instances to move each time.',
     withDefault(moveCount, automaticMoves),
   ),
 }

@@ -20,7 +20,7 @@ export const variableChangesSchema = dictionary(
     text({
       max: limits.variableLength,
       pattern: /^[^\0]*$/,
-      hint: 'must not have a null byte in it',
+      hint: 'must not contain a null byte',
     }),
   ),
   limits.variablesPerChange,

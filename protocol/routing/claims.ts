@@ -58,5 +58,5 @@ export class Owners {
 /** It does not name the other folder, which the reader may not be allowed to see. */
 export function takenText(place: string): string {
   const what = place === '*' ? 'the route without a host' : place
-  return `${what} belongs to another folder, by a job, a stopped job, an Ingress or a wildcard: choose another one`
+  return `${what} belongs to another folder, through a job, a stopped job, an Ingress or a wildcard: choose another one`
 }

@@ -40,7 +40,7 @@ function routesOfPort({ labels, services }: JobSpec, port: string, index: number
   )
   const unknown = names.find((name) => !known.includes(name) && !harmless.test(name))
   if (unknown !== undefined)
-    return leftOut(`the ingress does not know ${field}_${unknown}: remove it`)
+    return leftOut(`the ingress does not support ${field}_${unknown}: remove it`)
   const service = services.find((each) => each.port === port)
   if (service === undefined) return leftOut(`no service of the job has the port ${port}: add one`)
   const [path, stripped] = [label('PATH'), label('HTTP_BACKEND_PROXYPASS_PATH')]

@@ -54,7 +54,7 @@ function routesIn(
     return [
       {
         field: 'traefik.frontend.rule',
-        problem: 'these labels are of Traefik 1: write a router, or a route',
+        problem: 'these labels are for Traefik 1: write a router, or a route',
       },
     ]
   const asked = namesIn(below(labels, 'http.routers')).flatMap((name) =>
@@ -105,17 +105,17 @@ function readRouter(all: Labels, name: string): Router {
 
 function problemOf({ labels, middlewares, server }: Router): string | undefined {
   const setting = [...labels.keys()].find((name) => !knownOfRouter.test(name))
-  if (setting !== undefined) return `the ingress does not know ${setting}: remove it`
+  if (setting !== undefined) return `the ingress does not support ${setting}: remove it`
   const middleware = [...middlewares.keys()].find((name) => !knownMiddleware.test(name))
   if (middleware !== undefined)
-    return `the ingress does not know the middleware ${middleware.split('.')[0]}: remove it, or keep Traefik`
+    return `the ingress does not support the middleware ${middleware.split('.')[0]}: remove it, or keep Traefik`
   const entries = itemsOf(labels.get('entrypoints'))
   if (entries.length > 0 && !entries.some((name) => publicEntries.includes(name)))
     return `the ingress serves only the entry points ${publicEntries.join(', ')}: name one of them`
   if (labels.has('service') && server.size === 0)
     return `its service ${labels.get('service')} has no server in these labels: give it loadbalancer.server.port`
   if (server.get('scheme') === 'https')
-    return 'the ingress speaks no TLS with instances: use the scheme http or h2c'
+    return 'the ingress does not use TLS to instances: use the scheme http or h2c'
   return undefined
 }
 
@@ -143,7 +143,7 @@ function wishesOf(router: Router, { tasks }: JobSpec, services: readonly Service
   if (service !== undefined) return matches.map((match) => wishOf(router, match, service))
   const lack =
     number === undefined
-      ? 'the job has not exactly one port with a service: name one in loadbalancer.server.port'
+      ? 'the job does not have exactly one port with a service: name one in loadbalancer.server.port'
       : `no service of the job has the port ${number}: add one, which in a Compose file is done by expose`
   return [{ field, problem: lack }]
 }

@@ -94,7 +94,7 @@ export function explain(id: JobId, sources: Sources, only?: number): WhyView | u
   const why = { ...found, note: notes.length === 0 ? undefined : notes.join('; ') }
   const pending = viewRuns(id, sources).find(({ state }) => state === 'pending')
   if (pending === undefined) return why
-  const reason = hindranceOf(sources.why(pending.id))?.reason ?? 'it begins soon'
+  const reason = hindranceOf(sources.why(pending.id))?.reason ?? 'it starts soon'
   return { ...why, note: `${why.note}; ${pending.id} is pending: ${reason}` }
 }
 

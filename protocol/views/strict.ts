@@ -29,9 +29,9 @@ function lostNote(job: JobId, inventory: Inventory): string | undefined {
     const { member, volume, at, copiedAt } = body.follows ?? {}
     if (at === undefined || !all.some((each) => each.id === volume)) continue
     const minutes = Math.ceil((at - (copiedAt ?? at)) / 60_000)
-    const began = copiedAt === null ? 'an empty one' : `a copy that was ${minutes} min old`
+    const began = copiedAt === null ? 'an empty one' : `a snapshot that was ${minutes} min old`
     return (
-      `slot ${body.slot} has lost its volume, and went on with ${began}: the rest is in ${volume} on ` +
+      `instance ${body.slot} lost its volume, and continued with ${began}: the rest is in ${volume} on ` +
       `${inventory.node(member!)?.name ?? member}, until you delete that`
     )
   }
@@ -53,11 +53,11 @@ export function explainStrict(
   const needed = majorityOf(voters.length)
   const absent = voters.filter((member) => !isPresent(stateOf(member)))
   const here = voters.length - absent.length
-  const rule = `no slot ever runs twice at once, so ${needed} of ${voters.length} nodes have to agree`
+  const rule = `a singleton never runs twice at once, so it needs a quorum of ${needed} of ${voters.length} nodes`
   if (here >= needed) return { ...why, note: why.note ?? lostNote(why.job, inventory) ?? rule }
   const names = absent.map((member) => inventory.node(member)?.name ?? member).join(', ')
   const missing =
-    `${rule}, and only ${here} ${here === 1 ? 'is' : 'are'} here (missing: ${names}). ` +
-    'Start them again. If they are gone for good, `starling nodes forget NODE` stops counting them'
+    `${rule}, and only ${here} ${here === 1 ? 'is' : 'are'} here (missing: ${names}). Start them again. If they ` +
+    'are permanently lost, `starling nodes forget NODE` removes them from the quorum'
   return { ...why, note: missing }
 }

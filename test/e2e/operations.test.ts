@@ -176,7 +176,10 @@ operations(
     assert.equal(await placesOf('moved'), ['n1', 'n2', 'n3'])
     await says(agent(3), 'rebalance --status', /is complete: 1 of 1 moved/)
     await says(agent(3), 'events --type rebalance-changed', /has begun.*\n.*is complete/)
-    assert.match((await starling(agent(1), 'rebalance --cancel')).err, 'no rebalance is under way')
+    assert.match(
+      (await starling(agent(1), 'rebalance --cancel')).err,
+      'no rebalance is in progress',
+    )
   },
 )
 

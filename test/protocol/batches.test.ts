@@ -222,12 +222,12 @@ batches('what a job does not take is refused', () => {
   const table: [object, RegExp][] = [
     [{}, /^parameters.date is required$/],
     [{ parameters: { date, size: '1' } }, /^parameters.size is not known; there are date, note$/],
-    [{ parameters: { date: 'a b' } }, /^parameters.date is filled into the job.*_DATE$/],
+    [{ parameters: { date: 'a b' } }, /^parameters.date is substituted into the job.*_DATE$/],
     [{ parameters: { date, note: 'a "b" $c' } }, /^count@[0-9a-f]{12}$/],
     [{ parameters: { date }, payload: '?' }, /^payload must be up to 16 KiB in base64$/],
   ]
   for (const [given, expected] of table) assert.match(batch.dispatch('a', '1', given), expected)
-  assert.match(batch.dispatch('a', '1'), /was dispatched with something else/)
+  assert.match(batch.dispatch('a', '1'), /was already dispatched with different inputs/)
 })
 
 /** A client that got no answer asks another agent. Some of them die, or are in the other half of the cluster. */

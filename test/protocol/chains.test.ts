@@ -215,14 +215,14 @@ const refused: [what: object, says: RegExp][] = [
   [{ schedule: { after: ['report'] }, id: 'import' }, /itself: import → report → import$/],
   [
     { schedule: { after: ['web'] } },
-    /^schedule.after\[0\] names web, which does not run to its end$/,
+    /^schedule.after\[0\] names web, which does not run to completion$/,
   ],
   [{ schedule: { after: ['once'] } }, /once: write after: \{ jobs: \[once\] \}$/],
-  [{ after: { jobs: ['import'] } }, /again and again: write schedule: \{ after: \[import\] \}/],
+  [{ after: { jobs: ['import'] } }, /repeatedly: write schedule: \{ after: \[import\] \}/],
   [{ needs: ['import'] }, /^needs\[0\] names import, which has no instances itself$/],
   [{ schedule: { after: ['import'], every: '1m' } }, /must have one of cron, every and after$/],
-  [{ schedule: { after: ['import'], timezone: 'UTC' } }, /timezone means nothing with after$/],
-  [{ schedule: { every: '1m', when: 'any-failed' } }, /when is about the jobs in after/],
+  [{ schedule: { after: ['import'], timezone: 'UTC' } }, /timezone has no effect with after$/],
+  [{ schedule: { every: '1m', when: 'any-failed' } }, /when applies to the jobs in after/],
 ]
 
 chains('what cannot be followed is refused, and the message says what to write', () => {

@@ -82,7 +82,7 @@ deployments('a paused roll-out stands still until it is resumed', () => {
   const plan = service.agents.core('d').view().plan(service.job.spec, null)
   assert.ok('slots' in plan)
   const waits = new Set(plan.slots.map(({ waitsFor }) => waitsFor))
-  const paused = 'the rollout is paused; `starling resume web` lets it go on'
+  const paused = 'the rollout is paused; `starling resume web` continues it'
   assert.equal(
     [...waits].sort(),
     [paused, undefined],

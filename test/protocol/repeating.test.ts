@@ -164,10 +164,7 @@ repeating('work that is under way and may not be repeated is not stopped by an e
   agents.submit('b', batch(['crash', '30000', '0'], 0, 1))
   agents.advance(1000)
   const { reply } = agents.replies.at(-1)!
-  assert.match(
-    reply.ok ? '' : reply.problem.detail,
-    /is under way, and its work may not be repeated/,
-  )
+  assert.match(reply.ok ? '' : reply.problem.detail, /is running, and its work may not be repeated/)
   agents.advance(30_000)
   assert.equal([agents.starts.length, view(agents).state], [1, 'complete'])
 })

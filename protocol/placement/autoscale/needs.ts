@@ -45,7 +45,9 @@ export function needsOf({ policy, count, resources }: Scaled, loads: readonly Jo
     const unknown = (trouble: string) => ({ ...aim, trouble, least: 0, most: count })
     if (metric === 'cpu' || metric === 'memory')
       return resources[metric] === 0
-        ? unknown('the tasks ask for none, so there is no share of it: give them a request')
+        ? unknown(
+            'the tasks request none, so there is no percentage to compute: give them a request',
+          )
         : ofInstances(aim, sum(metric), sum('instances'), count)
     const { value, trouble = 'it has not been read yet' } =
       loads.find((load) => load[metric] !== undefined)?.[metric] ?? {}
@@ -97,7 +99,7 @@ export function describeReading({ metric, target, value, trouble }: Reading): st
   if (metric === 'cpu' || metric === 'memory')
     return `${metric} is at ${amount} % (the target is ${target} %)`
   const said = {
-    requests: `${amount} requests a second`,
+    requests: `${amount} requests per second`,
     concurrency: `${amount} requests or connections are open`,
     queue: `${amount} wait in the queue`,
     query: `the query gives ${amount}`,

@@ -56,7 +56,7 @@ export const volumeIsElsewhere = {
 /** That of the slot is here, with more in it than its size, and the disk is full. */
 export const volumeIsTooFull = {
   code: 'volume-full',
-  message: 'volume: the disk is full, and more is in it than its size',
+  message: 'volume: the disk is full, and the volume exceeds its size',
 } as const
 
 /** Each node has one volume of the job, and only one slot uses it at a time. */

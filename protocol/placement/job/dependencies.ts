@@ -109,7 +109,7 @@ function onlyIf(when: After['when'], count: number, id: JobId): string {
 }
 
 function neverEnds(id: JobId): string {
-  return `which runs again and again: write schedule: { after: [${id}] }, or name one of its runs`
+  return `which runs repeatedly: write schedule: { after: [${id}] }, or name one of its runs`
 }
 
 /** What is wrong with the jobs that a submitted one names, as far as they are known. */
@@ -130,7 +130,7 @@ export function relationIssues(
       if (hasOnlyRuns(of)) return ''
       return of.type === 'batch'
         ? `which runs once: write after: { jobs: [${of.id}] }`
-        : 'which does not run to its end'
+        : 'which does not run to completion'
     }),
   ]
 }

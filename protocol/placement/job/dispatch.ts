@@ -52,12 +52,12 @@ export function dispatchIssues(spec: JobSpec, given: Given): Issue[] {
     const path = `parameters.${name}`
     if (!known.includes(name))
       complain(path, `is not known; there are ${known.join(', ') || 'none'}`)
-    else if (value.includes('\0')) complain(path, 'must not have a null byte in it')
+    else if (value.includes('\0')) complain(path, 'must not contain a null byte')
     else if (!isHarmless(value) && isFilledIn(spec, name))
       complain(
         path,
-        'is filled into the job, so it must be one word of letters, digits and . _ : / @ -; for anything else let ' +
-          `the program read $${parameterVariable(name)}`,
+        'is substituted into the job, so it must be one word of letters, ' +
+          `digits and . _ : / @ -; for anything else let the program read $${parameterVariable(name)}`,
       )
   }
   if (payload === undefined && wanted === 'required') complain('payload', 'is required')

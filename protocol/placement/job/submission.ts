@@ -51,7 +51,7 @@ export const submittedJobSchema = refine(jobSchema, (job, path, complain) => {
 function hindranceOfArtifacts({ docker, process: program }: TaskSpec): string | undefined {
   if (docker?.readOnly) return 'cannot be put into a container with readOnly: mount the files'
   if (program?.user === undefined || !program.directory?.startsWith('/')) return undefined
-  return 'cannot be reached by another user from another directory: leave out process.directory'
+  return 'cannot be accessed by another user from another directory: leave out process.directory'
 }
 
 /** Of two files with one name the task would get only one. What is in archives may lie side by side. */
@@ -64,7 +64,7 @@ function checkPlaces(
   const claim = (place: string, field: string, key: string) => {
     const other = places.get(place)
     if (other === undefined) places.set(place, field)
-    else complain(join(path, `${field}.${key}`), `is the place of ${other} already: ${place}`)
+    else complain(join(path, `${field}.${key}`), `is already the path of ${other}: ${place}`)
   }
   artifacts.forEach((artifact, i) => {
     const { source = '', unpack = /^(pypi|npm):/.test(source) || isArchiveName(source) } = artifact
@@ -97,10 +97,7 @@ function checkServices(job: JobSpec, path: string, complain: Complain): void {
   })
   services.forEach(({ name, port, slotNames, nodePort, routes }, i) => {
     if (nodePort !== undefined && (isUdp(tasks, { port }) || !listenPortOf(tasks, services[i]!)))
-      complain(
-        join(path, `services[${i}].nodePort`),
-        'is only for a port for TCP that has `listen`',
-      )
+      complain(join(path, `services[${i}].nodePort`), 'is only for a TCP port that has `listen`')
     if (isUdp(tasks, { port }) && routes?.some((route) => route.port === undefined))
       complain(
         join(path, `services[${i}].routes`),
@@ -112,7 +109,7 @@ function checkServices(job: JobSpec, path: string, complain: Complain): void {
     if (other.port !== port)
       complain(
         join(path, `services[${i}].listen`),
-        `must be another one than that of the port ${other.port}, which ${name} has as well`,
+        `must differ from that of the port ${other.port}, which ${name} has as well`,
       )
   })
 }
@@ -129,7 +126,7 @@ function checkGroupPorts({ tasks }: JobSpec, path: string, complain: Complain): 
       if (other !== task.name)
         complain(
           join(path, `tasks[${i}].ports[${k}].container`),
-          `must be another one: the task ${other} listens on ${container} in the same network`,
+          `must be different: the task ${other} listens on ${container} in the same network`,
         )
     })
   })
@@ -146,7 +143,7 @@ function checkNamedParts(task: TaskSpec, job: JobSpec, path: string, complain: C
   const ports = near.flatMap(({ ports }) => ports.filter(({ protocol }) => protocol !== 'udp'))
   task.checks.forEach(({ port }, i) => {
     if (port !== undefined && !ports.some(({ name }) => name === port))
-      complain(join(path, `checks[${i}].port`), 'names no port for TCP of this task or its group')
+      complain(join(path, `checks[${i}].port`), 'names no TCP port of this task or its group')
   })
 }
 
@@ -194,7 +191,7 @@ export function placeholderIssues(task: TaskSpec, names: readonly string[]): Iss
   for (const { path, message } of variableIssues(task, names))
     ofCommands.set(path, ofCommands.get(path) ?? message)
   const problemOf = ({ path, text }: Text): string | undefined => {
-    if (text.includes('\0')) return 'must not have a null byte in it'
+    if (text.includes('\0')) return 'must not contain a null byte'
     if (ofCommands.has(path)) return ofCommands.get(path)
     if (path === 'docker.hostname') return wrongName(text, names)
     const [part] = /^env\.|files\[\d+\]\.text$/.exec(path) ?? []
@@ -216,7 +213,7 @@ function argumentProblem(
   const [document] = documentsIn(text)
   if (document !== undefined) {
     const found = `{starling.${document.kind}.${document.name}}`
-    return `${found} is filled in only in env and files, since everybody can read commands`
+    return `${found} is substituted only in env and files, since everybody can read commands`
   }
   if (isProgram(line, i)) return placeholderInProgram(text, names)
   return wrongName(text, names)
@@ -228,25 +225,25 @@ const placeholder = /(?<!\\)[{$%#]?\{\s*starling[.:_-]([^{}\s]*)\s*\}/gi
 function placeholderInProgram(text: string, names: readonly string[]): string | undefined {
   const name = names.find((each) => text.includes(`{starling.${each}}`))
   if (name === undefined) return undefined
-  return `{starling.${name}} is not filled into the text of a program; it has $${variableOf(name)} in its environment`
+  return (
+    `{starling.${name}} is not substituted in the text of a program; ` +
+    `it has $${variableOf(name)} in its environment`
+  )
 }
 
 function placeholderElsewhere(text: string): string | undefined {
   const found = text.match(placeholder)?.[0]
-  return (
-    found &&
-    `${found} is filled in only in arguments of commands, in values of env and in texts of files`
-  )
+  return found && `${found} is substituted only in command arguments, env values and file contents`
 }
 
 /** Why the text cannot have a variable or a secret that it names, or undefined if it can. */
 function wrongDocument(text: string, isInEnv: boolean): string | undefined {
   for (const { kind, name } of documentsIn(text)) {
     if (isInEnv && kind === 'secret')
-      return `gets a secret by { secret: ${name} }, and not within a text; a file can have it within one`
+      return `gets a secret with { secret: ${name} }, and not inside a string; a file can have it inside its text`
     const checked = check(jobIdSchema, name)
     if (!checked.ok)
-      return `{starling.${kind}.${name}} has a wrong name: it ${checked.issues[0]!.message}`
+      return `{starling.${kind}.${name}} has an invalid name: it ${checked.issues[0]!.message}`
   }
   return undefined
 }
@@ -258,8 +255,8 @@ function wrongName(text: string, names: readonly string[]): string | undefined {
     if (found === `{starling.${name}}` && (names.includes(name) || documentName.test(name)))
       continue
     // A job that names it is accepted, and then it may be missing when the task starts.
-    if (name.startsWith('service.')) return `${found} is not to be had: no instance is healthy`
-    if (name.startsWith('endpoints.')) return `${found} is not to be had: there is no instance yet`
+    if (name.startsWith('service.')) return `${found} is not available: no instance is healthy`
+    if (name.startsWith('endpoints.')) return `${found} is not available: there is no instance yet`
     const meant = nearest(name.replaceAll('_', '.'), names)
     return `there is no ${found}; did you mean {starling.${meant}}? There are ${names.join(', ')}`
   }

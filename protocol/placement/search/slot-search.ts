@@ -234,7 +234,7 @@ export class SlotSearch {
     if (refusal === volumeIsTooFull) return inventory.volumes.excessOf(job.spec, slot, holder)
     const { code, message: words } = describeRefusal(refusal, candidate, this.requirements.need)
     const hasNoCopy =
-      this.#isLost(holder) && leavesVolumes(job.spec) ? ', and there is no copy of it' : ''
+      this.#isLost(holder) && leavesVolumes(job.spec) ? ', and there is no snapshot of it' : ''
     const node = candidate.node?.name ?? holder
     const message = `its volume is on ${node} (${words})${hasNoCopy}`
     return { code: 'waiting-for-volume', node, error: code, message }

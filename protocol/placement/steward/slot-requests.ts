@@ -46,7 +46,7 @@ interface Parts {
 function withoutVictims(unplaced: Unplaced): Unplaced {
   const { because } = unplaced
   if (because.code !== 'no-node-fits') return unplaced
-  const message = `${because.message}, and nothing can be stopped for it`
+  const message = `${because.message}, and nothing can be preempted for it`
   return { ...unplaced, because: { ...because, preemptionFailed: true, message } }
 }
 

@@ -6,10 +6,10 @@ const reasons: { readonly [Why in Exclude<WaitReason, Reason>]: Reason } = {
   suspect: { code: 'node-suspect', message: 'its node does not answer just now' },
   away: { code: 'node-away', message: 'its node is away for a moment' },
   stopping: { code: 'stopping', message: 'an earlier instance is stopping' },
-  'backing-off': { code: 'backing-off', message: 'it has failed, and is tried again soon' },
+  'backing-off': { code: 'backing-off', message: 'it has failed, and is retried soon' },
   asked: { code: 'placing', message: 'a node is being asked to take it' },
-  queued: { code: 'queued', message: 'as many run as may run at the same time' },
-  over: { code: 'batch-ended', message: 'the job goes no further' },
+  queued: { code: 'queued', message: 'the maximum number of instances is already running' },
+  over: { code: 'batch-ended', message: 'the job starts no more instances' },
   draining: {
     code: 'finishing',
     message: 'it has to leave its node, but it may not be repeated, so it stays until it ends',

@@ -117,7 +117,9 @@ export function explainJob(facts: WhyFacts, only?: number): WhyView {
     revertNote(facts.job) ??
     settingsNote(facts.job) ??
     unfinishedNote(facts) ??
-    (facts.job.scaling && facts.job.count === 0 ? 'it sleeps until it is needed' : undefined)
+    (facts.job.scaling && facts.job.count === 0
+      ? 'it is scaled to zero until it is needed'
+      : undefined)
   const isolated = facts.isolated && { isolatedUntil: facts.isolated.endsAt }
   return {
     job: facts.job.id,
@@ -176,7 +178,7 @@ function settingsNote(job: Job): string | undefined {
 }
 
 function broughtBySettings(changed: string): string {
-  return `a rollout brings ${changed} to the instances`
+  return `a rollout applies ${changed} to the instances`
 }
 
 /** A task that helps the others often has no end of its own, and then the batch has none either. */
@@ -186,8 +188,8 @@ function unfinishedNote({ job, plan }: WhyFacts): string | undefined {
     const unfinished = unfinishedTasks(body)
     if (unfinished !== undefined)
       return (
-        `a batch ends when all of its tasks have: in instance ${body.slot} ${unfinished}; a task that only helps the ` +
-        'others should have `role: sidecar`'
+        `a batch job ends when all of its tasks have: in instance ${body.slot} ${unfinished}; ` +
+        'a task that only helps the others should have `role: sidecar`'
       )
   }
   return undefined
@@ -362,7 +364,7 @@ function reasonOf(wait: Wait, ofSlot: readonly Placed[], job: Job): Reason | und
     case 'queued':
       return { ...described, message: `${job.spec.batch?.parallelism} run at the same time` }
     case 'over':
-      return failureOf(ofSlot) ?? { ...described, message: 'it was not begun' }
+      return failureOf(ofSlot) ?? { ...described, message: 'it was not started' }
     case 'backing-off':
       return failureOf(ofSlot)
     case 'draining': {

@@ -74,11 +74,11 @@ export function absentMember(slot: Slot, facts: ConversionFacts): MemberId | und
 
 /** For a person: why the slot waits for that member. */
 export function waitsForMember(member: MemberId, { context, inventory }: ConversionFacts): string {
-  const reason = `${inventory.node(member)?.name ?? member} may still run a version that is no singleton`
+  const reason = `${inventory.node(member)?.name ?? member} may still run a version that is not a singleton`
   return context.stateOf(member) === 'alive' ? reason : `${reason}; ${forgetHint}`
 }
 
-export const forgetHint = 'if a node is gone for good, run `starling nodes forget NODE`'
+export const forgetHint = 'if a node is permanently lost, run `starling nodes forget NODE`'
 
 /** Whether the job has had a version without leases, and no strict instance has run in the slot since. */
 function isUnconverted({ job, slot }: Slot, { context, inventory }: ConversionFacts): boolean {

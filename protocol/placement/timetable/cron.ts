@@ -32,7 +32,7 @@ const fieldsNeeded =
 /** Explains the usual mistakes better than the library does, which has refused the expression. */
 function faultIn(expression: string): string | undefined {
   const [, interval] = /^@every\s+(\S+)$/.exec(expression) ?? []
-  if (interval !== undefined) return `has no @every: write every: ${interval} in its place`
+  if (interval !== undefined) return `has no @every: write every: ${interval} instead`
   if (expression.startsWith('@')) return 'is none of @yearly, @monthly, @weekly, @daily and @hourly'
   if (expression.split(/\s+/).length > 6) return fieldsNeeded
   const [word] = /[a-z]{4,}/i.exec(expression) ?? []

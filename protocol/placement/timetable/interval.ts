@@ -96,7 +96,7 @@ function beginOf(text: string, timezone: string): Millis {
   if (Number.isNaN(begin))
     throw new Error(`must begin at a date such as 2026-12-18T03:00:00, not ${text}`)
   if (found![1] !== undefined && timezone !== 'UTC')
-    throw new Error(`must begin at a time of ${timezone}, so write no ${found![1]} behind it`)
+    throw new Error(`must begin at a time of ${timezone}, so write no ${found![1]} after it`)
   return begin
 }
 

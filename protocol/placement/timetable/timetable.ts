@@ -74,13 +74,11 @@ export function scheduleIssues(
   const { cron, after, timezone } = schedule
   if (after !== undefined) return []
   if (timezone !== undefined && !isTimezone(timezone))
-    return [
-      { path: 'timezone', message: 'is no time zone that is known here, such as Europe/Berlin' },
-    ]
+    return [{ path: 'timezone', message: 'is not a known time zone, such as Europe/Berlin' }]
   const path = cron === undefined ? 'every' : 'cron'
   try {
     if (made(schedule).after(moment) !== undefined || (isOnDemand && cron === undefined)) return []
-    return [{ path, message: 'has no time to come' }]
+    return [{ path, message: 'has no future run times' }]
   } catch (error) {
     return [{ path, message: (error as Error).message.replace(/^Cron\w*: /, '') }]
   }

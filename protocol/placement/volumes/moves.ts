@@ -223,7 +223,7 @@ export class VolumeMoves {
 
   /** The wish of a rebalance outlasts this. Writing the same failure again would cause the next review at once. */
   #giveUpOutdated(volumes: readonly OwnVolume[], now: Millis): void {
-    const moveFailure = 'its slot has another volume now'
+    const moveFailure = 'its instance now uses another volume'
     const isNoted = ({ body }: OwnVolume): boolean =>
       isSameContent(body as Value, { ...withoutMove(body), moveFailure } as Value)
     for (const { id } of volumes.filter(isNoted)) this.#endWish(id)

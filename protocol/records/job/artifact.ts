@@ -77,7 +77,10 @@ export const artifactSchema = refine(
       complain(join(path, 'destination'), outsideOfTask)
     const isNamed = source !== undefined || unpack === true
     if (!isNamed && (destination === undefined || /(^|\/)\.?$/.test(destination)))
-      complain(join(path, 'destination'), 'must name the file, as there is no source that does')
+      complain(
+        join(path, 'destination'),
+        'must name the file, because there is no source to take the name from',
+      )
   },
 )
 

@@ -44,7 +44,7 @@ const sourceFields = {
       text({
         max: 512,
         pattern: /^(https?|redis):\/\/[^\s@?#/]+(\/[^\s?#]*)?$/,
-        hint: 'must be a URL of http, https or redis, without a password or a query',
+        hint: 'must be an http, https or redis URL, without a password or a query',
       }),
     ),
     'https://metrics.example.com',
@@ -220,7 +220,10 @@ export function checkAutoscale(
   if (services.length > 0) return
   for (const field of ['requests', 'concurrency'] as const)
     if (policy[field] !== undefined)
-      complain(join(path, field), 'needs a service, at which they are counted: add one to services')
+      complain(
+        join(path, field),
+        'needs a service, where the requests are counted: add one to services',
+      )
   const hasTimes = policy.schedules?.some(({ min = 0 }) => min > 0)
   if (policy.min === 0 && sourcesOf(policy).length === 0 && !hasTimes)
     complain(

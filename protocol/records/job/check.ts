@@ -134,14 +134,14 @@ export const checkSchema = refine(
     if (value.type === 'image') {
       for (const field of ['command', 'port'] as const)
         if (value[field])
-          complain(`${path}.${field}`, 'must be left out: the image says what is checked')
+          complain(`${path}.${field}`, 'must be left out: the image defines the health check')
     } else if (value.type !== 'command' && !value.port) complain(`${path}.port`, 'is required')
     if (durationMs(value.interval) < 100) complain(`${path}.interval`, 'must be at least 100ms')
     for (const [field, type] of onlyFor)
       if (value[field] !== undefined && value.type !== type)
         complain(`${path}.${field}`, `is only for a check of type ${type}`)
     if (value.method === 'HEAD' && value.body !== undefined)
-      complain(`${path}.body`, 'is never in the answer to HEAD')
+      complain(`${path}.body`, 'cannot be used with HEAD, whose response has no body')
     const { from, to } = goodStatuses(value.status)
     if (from > to) complain(`${path}.status`, 'must begin with the smaller status')
   },

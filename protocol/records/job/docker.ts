@@ -66,9 +66,7 @@ const capability = refine(text({ min: 1, max: 32 }), (name, path, complain) => {
   const meant = misspelt(name.toUpperCase().replace(/^CAP_/, ''), capabilityNames)
   complain(
     path,
-    meant
-      ? `must be written as ${meant}`
-      : 'must be a capability of Linux, such as NET_ADMIN, or ALL',
+    meant ? `must be written as ${meant}` : 'must be a Linux capability, such as NET_ADMIN, or ALL',
   )
 })
 

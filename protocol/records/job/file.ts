@@ -56,7 +56,7 @@ export const fileSchema = refine(file, ({ text, onChange, signal }, path, compla
   if (onChange === 'restart' && /\{starling\.(peers|endpoints)\./.test(text))
     complain(
       `${path}.onChange`,
-      'must be signal or nothing, since the file has the addresses of others',
+      'must be signal or nothing, since the file has the addresses of other instances',
     )
 })
 

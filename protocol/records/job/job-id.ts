@@ -91,7 +91,7 @@ export function newIdProblem(id: JobId): string | undefined {
   if (parts.length > partsMax) return `must have at most ${partsMax} parts`
   const digits = parts.find((part) => /^[0-9]+$/.test(part))
   if (digits !== undefined)
-    return ofPart(id, digits, 'must not be only digits: a number names a slot')
+    return ofPart(id, digits, 'must not be only digits: a number is an instance index')
   return folderOf(id).split('/').map(folderProblem).find(Boolean)
 }
 

@@ -222,7 +222,10 @@ export const jobSchema = refine(
     if (job.firstStart !== undefined && job.type !== 'service')
       complain(join(path, 'firstStart'), 'is only for a job with type: service')
     if (job.singleton && (job.type === 'system' || hasOnlyRuns(job)))
-      complain(join(path, 'singleton'), 'is only for services, and for batches without runs')
+      complain(
+        join(path, 'singleton'),
+        'is only for services, and for batch jobs without a schedule or parameters',
+      )
     if (job.schedule !== undefined) checkSchedulable(job, path, complain)
     const volumes = (job.volumes ?? []).map((volume) => volume.name)
     if (new Set(volumes).size < volumes.length)
@@ -257,7 +260,7 @@ function checkRoles(
   if (prepares >= 0 && !hasKeptVolumes(job))
     complain(
       join(path, `tasks[${prepares}].role`),
-      'needs a volume that stays: add one to `volumes`, or write `init` for what every new instance needs',
+      'needs a persistent volume: add one to `volumes`, or write `init` for what every new instance needs',
     )
 }
 
@@ -268,7 +271,7 @@ function checkSchedulable(
 ): void {
   if (type !== 'batch') complain(join(path, 'schedule'), 'is only for a job with type: batch')
   if ((parameters?.required ?? []).length > 0 || parameters?.payload === 'required')
-    complain(join(path, 'parameters'), 'must all be optional: nobody gives them to a scheduled run')
+    complain(join(path, 'parameters'), 'must all be optional: a scheduled run gets no parameters')
 }
 
 /** A job with parameters or a schedule runs nothing itself. Only its runs do. */

@@ -51,7 +51,7 @@ export const parametersSchema = refine(
   ({ required = [], optional: others = [] }, path, complain) => {
     const variables = new Set([...required, ...others].map(parameterVariable))
     if (variables.size < required.length + others.length)
-      complain(path, 'must have different names, also in capital letters')
+      complain(path, 'must have different names, ignoring case')
   },
 )
 

@@ -5,7 +5,7 @@
 import { object } from '../../base/schema.ts'
 
 const advice: readonly (readonly [fields: string, instead: string])[] = [
-  ['namespace', 'a folder in the id takes its place, as in id: shop/cart'],
+  ['namespace', 'a folder in the id replaces it, as in id: shop/cart'],
   [
     'secret secrets secretRef vault',
     'a task names a secret in its env, as in PASSWORD: { secret: shop/db }',
@@ -70,16 +70,13 @@ const advice: readonly (readonly [fields: string, instead: string])[] = [
   ['replicas instances scale', 'write count'],
   ['scaling autoscaling hpa', 'write autoscale: { min: 1, max: 10, cpu: 70 }'],
   ['restartPolicy restart_policy reschedule backoffLimit', 'write restart: { attempts: 3 }'],
-  [
-    'completions',
-    'write count: a batch is complete when so many instances have ended with success',
-  ],
+  ['completions', 'write count: a batch job is complete when that many instances have succeeded'],
   ['parallelism deadline activeDeadlineSeconds', 'write batch: { parallelism: 10, deadline: 2h }'],
   ['cron crontab periodic every', "write schedule: { cron: '0 3 * * *' }"],
   ['timeZone time_zone tz', 'write timezone in schedule'],
   ['concurrencyPolicy prohibit_overlap prohibitOverlap', 'write concurrency: forbid in schedule'],
   ['startingDeadlineSeconds epsilon', 'write startDeadline: 1h in schedule'],
-  ['suspend', '`starling pause` lets a schedule stand still'],
+  ['suspend', '`starling pause` suspends a schedule'],
   ['strategy upgradeStrategy update_config', 'write update'],
   [
     'constraint datacenters region nodeSelector placement',
@@ -94,7 +91,7 @@ const advice: readonly (readonly [fields: string, instead: string])[] = [
   ],
   [
     'depends_on dependsOn dependencies parents',
-    'write after: { jobs: [import] } for batches that have to end first, or needs: [db] for services',
+    'write after: { jobs: [import] } for batch jobs that have to end first, or needs: [db] for services',
   ],
 ]
 

@@ -97,7 +97,7 @@ export function checkReservations(
   if (names.size < reserved.length || names.has(job.id))
     complain(at, 'must name other jobs, and each of them once')
   if (hasLess(add(ofTasks, reservedSpace(job)), sumOf(reserved)))
-    complain(at, 'must not be more than the tasks ask for')
+    complain(at, 'must not be more than the tasks request')
   if (hasLess(sumOf(reserved), reservedSpace(job)))
     complain(at, 'must have the disk for the volumes with isReserved')
   volumes.forEach(({ from, isReserved, keep = 'slot', copies, onLost }, i) => {

@@ -124,7 +124,7 @@ const requestFields = part({
 
 export const requestSchema = refine(requestFields, ({ devices = {} }, path, complain) => {
   for (const kind of ['gpu', ownCores].filter((each) => Object.hasOwn(devices, each)))
-    complain(join(path, `devices.${kind}`), `belongs directly into resources: write ${kind} there`)
+    complain(join(path, `devices.${kind}`), `belongs directly in resources: write ${kind} there`)
 })
 
 export type Request = Infer<typeof requestSchema>

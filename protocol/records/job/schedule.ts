@@ -81,9 +81,9 @@ const fields = refine(
     if ([cron, every, after].filter((each) => each !== undefined).length !== 1)
       complain(path, 'must have one of cron, every and after')
     if (after === undefined && when !== undefined)
-      complain(join(path, 'when'), 'is about the jobs in after, and there is none')
+      complain(join(path, 'when'), 'applies to the jobs in after, and there are none')
     if (after !== undefined && timezone !== undefined)
-      complain(join(path, 'timezone'), 'means nothing with after')
+      complain(join(path, 'timezone'), 'has no effect with after')
     if (catchUp !== 'all') return
     if (startDeadline === undefined)
       complain(join(path, 'startDeadline'), 'is required with catchUp: all, such as 24h')

@@ -241,10 +241,7 @@ export const taskSchema = refine(
       if (each.port !== undefined && port === undefined && value.docker?.network !== 'group')
         complain(`${path}.checks[${i}].port`, `names no port of this task`)
       if (port?.protocol === 'udp')
-        complain(
-          `${path}.checks[${i}].port`,
-          'names a port for UDP, which only a `command` can check',
-        )
+        complain(`${path}.checks[${i}].port`, 'names a UDP port, which only a `command` can check')
     })
   },
 )
@@ -279,7 +276,7 @@ export function checkDevices(
   if (share > wholeGpu)
     complain(path, `share one GPU, so their gpuShare must not add up to ${share}`)
   if (share > 0 && tasks.some(({ resources }) => resources.gpu > 0))
-    complain(path, 'must ask either for whole GPUs or for a gpuShare, not for both')
+    complain(path, 'must request either whole GPUs or a gpuShare, not both')
 }
 
 /** Enough for clients that ask for the addresses once a second. */

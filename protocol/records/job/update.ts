@@ -19,7 +19,7 @@ const slots = integer(0, limits.slotsPerJob)
 const share = text({
   max: 4,
   pattern: /^(100|[1-9]?[0-9])%$/,
-  hint: 'must be a number, or a share such as 90%',
+  hint: 'must be a number, or a percentage such as 90%',
 })
 
 const countOrShare: Schema<number | string> = {

@@ -20,7 +20,10 @@ export function textOrSecret(plain: Schema<string>): Schema<string | SecretRefer
     json: { anyOf: [plain.json, { type: 'number' }, { type: 'boolean' }, secretReference.json] },
     read(value, path, issues) {
       if (value === null)
-        issues.push({ path, message: 'has no value; write "" for an empty text, or leave it out' })
+        issues.push({
+          path,
+          message: 'has no value; write "" for an empty string, or leave it out',
+        })
       else if (!isMap(value) || Object.keys(value).some((key) => key.startsWith('starling.')))
         return plain.read(value, path, issues)
       else if ('secret' in value) return secretReference.read(value, path, issues)

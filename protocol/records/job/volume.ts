@@ -133,9 +133,9 @@ export function checkVolumes(
     const isCopied = copiesOf(volume) > 0
     const copied = volume.copies === undefined ? 'onLost' : 'copies'
     if (!isCopied && (every ?? snapshot) !== undefined)
-      complain(join(path, `[${i}].copies`), 'is missing: without it nothing is copied')
+      complain(join(path, `[${i}].copies`), 'is missing: without it no snapshot is taken')
     if (isCopied && (keep !== 'slot' || type === 'system'))
-      complain(join(path, `[${i}].${copied}`), 'is only for volumes that belong to slots')
+      complain(join(path, `[${i}].${copied}`), 'is only for volumes with keep: slot')
     if (keep === 'memory' && size === 0)
       complain(join(path, `[${i}].size`), 'must be at least 1 for a volume in memory')
     if (every !== undefined && durationMs(every) < 60_000)

@@ -145,7 +145,7 @@ ingress('a job that sleeps is woken by a request, which waits for it', async () 
   }
   await until(isRouted, 'it has a route', patienceMs)
   assert.is(status, 200)
-  await says(agent(), 'autoscale sleepy', /is at 0.*nobody uses it/s)
+  await says(agent(), 'autoscale sleepy', /is at 0.*it is idle/s)
   await said(agent(), 'autoscale sleepy --min 1 --max 2 --requests 100')
   await says(agent(), 'status sleepy', /scales from 1 to 2, and is at 1/)
 })

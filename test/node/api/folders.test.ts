@@ -90,7 +90,7 @@ folders('an id that no job can have is refused with the rule', async () => {
   const { status, json } = await api.ask('POST', '/v1/jobs', webJob({ id: 'shop/7' }))
   assert.is(status, 422)
   assert.equal(json.errors, [
-    { path: 'id', message: 'the part 7 must not be only digits: a number names a slot' },
+    { path: 'id', message: 'the part 7 must not be only digits: a number is an instance index' },
   ])
 })
 

@@ -121,7 +121,7 @@ tasks:
 
 jobs('env refuses a variable without a value', async () => {
   const text = 'id: x\ntasks: [{ name: a, process: { command: [x] }, env: { A: } }]'
-  const message = 'has no value; write "" for an empty text, or leave it out'
+  const message = 'has no value; write "" for an empty string, or leave it out'
   const issue = { path: 'tasks[0].env.A', message, line: 2, column: 54 }
   assert.equal(await environmentOf(text, 'application/yaml'), [issue])
 })

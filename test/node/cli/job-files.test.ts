@@ -60,7 +60,7 @@ const refused: [file: string, complaint: RegExp][] = [
       job('one', batch('after: { jobs: [two] }')),
       job('two', batch('schedule: { every: 1h }')),
     ].join('---\n'),
-    /^error: -.*\n {2}-:4:17 after.jobs\[0\]: names two, which runs again and again: write schedule: /m,
+    /^error: -.*\n {2}-:4:17 after.jobs\[0\]: names two, which runs repeatedly: write schedule: /m,
   ],
   ['job "web" {\n  type = "service"\n  meta { a = "b: c" }\n}\n', /^error: -: This is a Nomad job/],
   [

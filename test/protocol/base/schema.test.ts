@@ -84,9 +84,9 @@ schema('a field of another system is refused with what to write here', () => {
       'in millicores and MiB',
     'tasks[0].envFrom is not a known field: write envFrom: [{ variable: NAME }] in docker, or env in a task',
     'after must be an object: write { jobs: [a, b] }',
-    'namespace is not a known field: a folder in the id takes its place, as in id: shop/cart',
+    'namespace is not a known field: a folder in the id replaces it, as in id: shop/cart',
     'replicas is not a known field: write count',
-    'dependsOn is not a known field: write after: { jobs: [import] } for batches that have to end first, ' +
+    'dependsOn is not a known field: write after: { jobs: [import] } for batch jobs that have to end first, ' +
       'or needs: [db] for services',
     'onLost is not a known field: write it into a volume of the job, as in ' +
       'volumes: [{ name: data, size: 1024, onLost: copy }]',

@@ -38,8 +38,8 @@ requests('a client that retries after an answer that was lost is not told too mu
   agents.network.partition(['a'], ['b'])
   agents.submit('a', { id: 'web' }, 2)
   assert.equal(answers(agents), [
-    'too-few-copies (1 node has the write, not the 2 asked for: no more answered in time; ' +
-      'it is kept, and may still spread)',
+    'too-few-copies (1 node has the write, not the 2 requested: no more answered in time; ' +
+      'it is kept, and may still be replicated)',
   ])
   agents.submit('a', { id: 'web' }, 2)
   assert.match(answers(agents)[0]!, /^too-few-copies \(1 node has/)
@@ -59,8 +59,8 @@ requests('more copies than nodes: as many as there are, and how many that is', (
       code: 'too-few-copies',
       copies: 3,
       detail:
-        '3 nodes have the write, not the 5 asked for: no more answered in time; ' +
-        'it is kept, and may still spread',
+        '3 nodes have the write, not the 5 requested: no more answered in time; ' +
+        'it is kept, and may still be replicated',
     },
   })
   for (const member of ['a', 'b', 'c'])

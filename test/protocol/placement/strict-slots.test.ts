@@ -152,7 +152,10 @@ strictSlots('after a disaster the rest is a majority again once the others are f
     agents.advance(second)
     return agents.replies.at(-1)!.reply
   }
-  assert.match(agents.core(left!).view().why('one')!.note!, /^no slot .* 3 of 5 .* only 2 are here/)
+  assert.match(
+    agents.core(left!).view().why('one')!.note!,
+    /^a singleton .* 3 of 5 .* only 2 are here/,
+  )
   assert.is(forget(othersThan(...gone)[1]!).ok, false)
   for (const member of gone) assert.ok(forget(member).ok)
   agents.advance(5 * second)

@@ -80,11 +80,11 @@ moves('a cancelled one finishes what is under way, and holds up another one unti
   cluster.until(hasBegun(cluster, 6))
   assert.is(cluster.ask({ type: 'cancel-rebalance' }, 'b'), undefined)
   const again = { type: 'begin-rebalance', moves: planned, options: optionsOf() } as const
-  assert.match(cluster.ask(again)!, 'a rebalance is under way')
+  assert.match(cluster.ask(again)!, 'a rebalance is in progress')
   assert.is(cluster.finish(), 'cancelled')
   assert.equal(statesOf(cluster), ['done', 'skipped', 'skipped'])
   assert.equal(cluster.places(), moved(before, planned.slice(0, 1)))
-  assert.is(cluster.ask({ type: 'cancel-rebalance' }), 'no rebalance is under way')
+  assert.is(cluster.ask({ type: 'cancel-rebalance' }), 'no rebalance is in progress')
   assert.is(cluster.begin().length, 2)
   assert.is(cluster.finish(), 'complete')
 })
@@ -132,7 +132,7 @@ moves('the new node dies in the middle: the old instances stay, and the moves sa
   cluster.begin({ parallel: 1 })
   cluster.until(hasBegun(cluster, 30))
   cluster.agents.powerOff('f')
-  cluster.until(() => cluster.rebalance.moves[1]!.reason === 'f is not here')
+  cluster.until(() => cluster.rebalance.moves[1]!.reason === 'f is not reachable')
   assert.is(cluster.finish(), 'incomplete')
   assert.equal(new Set(statesOf(cluster)), new Set(['skipped']))
   assert.equal(cluster.places(), before)
@@ -253,7 +253,7 @@ moves('it stands still while half of the nodes are missing, and goes on when the
   cluster.begin()
   cluster.agents.kill('b')
   cluster.agents.advance(90 * second)
-  assert.is(cluster.rebalance.standstill, 'only 1 of 2 nodes are here')
+  assert.is(cluster.rebalance.standstill, 'only 1 of 2 nodes are reachable')
   cluster.agents.start('b')
   assert.is(cluster.finish(), 'complete')
   assert.is(cluster.counts(), 'a:2 b:2')
@@ -265,7 +265,10 @@ moves('none begins while an agent is from before rebalances', () => {
   cluster.agents.tell('b', { type: 'node-changed', node })
   cluster.settle()
   const command = { type: 'begin-rebalance', moves: cluster.plan().moves } as const
-  assert.match(cluster.ask({ ...command, options: optionsOf() })!, 'b is from before rebalances')
+  assert.match(
+    cluster.ask({ ...command, options: optionsOf() })!,
+    'b is too old to support rebalancing',
+  )
 })
 
 moves(

@@ -100,7 +100,7 @@ plan('what stays is named with its reason', () => {
     ['cache', { volumes: [{ name: 'data', size: 1, keep: 'node' }] }, /belong to their nodes/],
     ['needed', { singleton: true, update: { minHealthy: 1 } }, /minHealthy/],
     ['pinned', { update: { rebalance: false } }, /update.rebalance/],
-    ['slow', { update: { minHealthyTime: '1h' } }, /prove themselves/],
+    ['slow', { update: { minHealthyTime: '1h' } }, /are not stable yet/],
     ['work', { type: 'batch' }, /would lose its work/],
   ]
   for (const [id, fields] of kinds) cluster.submit(id, 1, fields)

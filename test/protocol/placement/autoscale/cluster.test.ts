@@ -53,7 +53,7 @@ scaling('the count follows the load, and no key that people write is touched', (
   const { revision } = view().job('web')!
   assert.equal(load(8, rate(750)), [2, 8])
   assert.is(agents.running('web').length, 8)
-  assert.match(view().autoscale('web')!.last!.reason, '750 requests a second')
+  assert.match(view().autoscale('web')!.last!.reason, '750 requests per second')
   assert.equal(load(30, rate(5000)), [8, 10])
   assert.equal(load(8, rate(10)), [10], 'the cooldown is not over')
   assert.equal(load(8, rate(10)), [10, 1])

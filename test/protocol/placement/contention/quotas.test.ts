@@ -78,8 +78,8 @@ quotas('a task cannot get around a limit by asking for nothing, or for the first
   const agents = start('a')
   setQuota(agents, 'shop', { limit: { cpu: 1000, memory: 512 } })
   const table: [resources: object, limits: object | undefined, refusal: RegExp | undefined][] = [
-    [{ cpu: 0 }, undefined, /limits CPU, and the task main asks for none/],
-    [{ memory: 0 }, undefined, /limits memory, and the task main asks for none/],
+    [{ cpu: 0 }, undefined, /limits CPU, and the task main requests none/],
+    [{ memory: 0 }, undefined, /limits memory, and the task main requests none/],
     [{ cpu: 10, latency: 'sensitive' }, undefined, /give it limits.cpu: 10/],
     [{ cpu: 10, latency: 'sensitive' }, { cpu: 10 }, undefined],
   ]
@@ -304,7 +304,7 @@ quotas('what cannot hold is refused', () => {
   assert.match(submitted(job('shop/eu/big', 1)), /more than the quota of shop allows \(cpu 500\)/)
   assert.match(
     submitted(job('shop/logs', 1, { type: 'system' }, 1)),
-    /cannot hold for a system job/,
+    /cannot apply to a system job/,
   )
   const { hasQuotas: _, ...older } = agents.core('a').view().node('a')!.body!
   agents.tell('a', { type: 'node-changed', node: older })

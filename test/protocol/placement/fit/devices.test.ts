@@ -122,7 +122,7 @@ devices('what cannot be given is refused', () => {
   const rows: [tasks: object[], message: RegExp][] = [
     [[{ resources: share(600) }, { resources: share(600) }], /must not add up to 1200/],
     [[{ resources: { gpu: 0.25 } }], /write gpuShare: 250/],
-    [[{ resources: { gpu: 1, gpuShare: 1 } }], /not for both/],
+    [[{ resources: { gpu: 1, gpuShare: 1 } }], /not both/],
     [[{ resources: { devices: { gpu: 1 } } }], /write gpu there/],
     [[{ resources: { devices: { 'shared-gpu:0': 1 } } }], /not a valid name/],
     [[{ resources: { memory: 64 }, limits: { memory: 32 } }], /at least resources.memory/],

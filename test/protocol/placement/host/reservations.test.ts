@@ -124,7 +124,7 @@ test('in any order of events, tasks never get more than the node or the reservat
 test('a job cannot take more from a reservation than its tasks ask for', () => {
   const checked = check(jobSchema, { id: 'a', tasks: [idle], reserved: [{ job: 'room', cpu: 1 }] })
   assert.equal(!checked.ok && checked.issues, [
-    { path: 'reserved', message: 'must not be more than the tasks ask for' },
+    { path: 'reserved', message: 'must not be more than the tasks request' },
   ])
 })
 

@@ -132,18 +132,15 @@ const files: [file: object, complaint?: RegExp][] = [
   [{ text: '\\{starling.port.nothing} stays, {starling.port.http} does not' }],
   [
     { text: '{starling.var.Limits}' },
-    /text: \{starling.var.Limits\} has a wrong name: it must be lower/,
+    /text: \{starling.var.Limits\} has an invalid name: it must be lower/,
   ],
   [{ text: 'db={starling.service.cart-db},{starling.endpoints.cart-db}' }],
   [{ text: '{starling.vars.limits}' }, /there is no \{starling.vars.limits\}/],
   [{ text: '{starling.peers.http}', onChange: 'restart' }, /onChange: must be signal or nothing/],
   [{ text: '{starling.endpoints.db}', onChange: 'restart' }, /onChange: must be signal or nothing/],
   [{ text: 'x', signal: 'SIGHUP' }, /signal: is only for a file with onChange: signal/],
-  [
-    { path: './conf//a', text: 'x' },
-    /files\[1\].path: is the place of files\[0\] already: conf\/a/,
-  ],
-  [{ path: 'lib/one.jar', text: 'x' }, /files\[1\].path: is the place of artifacts\[0\] already/],
+  [{ path: './conf//a', text: 'x' }, /files\[1\].path: is already the path of files\[0\]: conf\/a/],
+  [{ path: 'lib/one.jar', text: 'x' }, /files\[1\].path: is already the path of artifacts\[0\]:/],
 ]
 
 for (const [file, complaint] of files)
@@ -179,7 +176,7 @@ test('of two artifacts with one name in one directory the task would get only th
   assert.match(complaints('lib', 'x.jar')[0] ?? 'none', /none/)
   assert.match(
     complaints('./lib/', 'app.jar')[0]!,
-    /is the place of artifacts\[0\] already: lib\/app.jar/,
+    /is already the path of artifacts\[0\]: lib\/app.jar/,
   )
   assert.equal(complaints('other/', 'app.jar'), [])
 })
@@ -189,7 +186,7 @@ test('variables are filled into env, secrets are its values, and commands have n
   assert.equal(complaintsOf({ process, env: { A: 'to {starling.var.shop/mail}' } }), [])
   assert.match(
     complaintsOf({ process, env: { A: '{starling.secret.db}' } })[0]!,
-    /env.A: gets a secret by \{ secret: db \}/,
+    /env.A: gets a secret with \{ secret: db \}/,
   )
   for (const kind of ['var', 'secret'])
     assert.match(
@@ -209,7 +206,7 @@ test('two ports of a service are at different ports of its address', () => {
   const process = { command: ['x'] }
   const complaints = (...services: object[]) => complaintsOf({ process }, services)
   assert.equal(complaints(web('http'), web('http-admin', 80)), [
-    'services[1].listen: must be another one than that of the port http, which web has as well',
+    'services[1].listen: must differ from that of the port http, which web has as well',
   ])
   assert.equal(complaints(web('http'), web('http-admin', 81), web('http', 8080)), [])
   assert.equal(complaints(web('http'), { name: 'admin', port: 'http-admin', listen: 80 }), [])

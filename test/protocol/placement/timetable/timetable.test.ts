@@ -109,14 +109,14 @@ const wrong: [schedule: ScheduleSpec, path: string, message: RegExp][] = [
   [{ cron: '@fortnightly' }, 'cron', /is none of @yearly, /],
   [{ cron: '0 3 * * sunday' }, 'cron', /three letters, such as sun$/],
   [{ cron: '61 * * * *' }, 'cron', /Invalid value for minute: 61/],
-  [{ cron: '0 0 31 2 *' }, 'cron', /has no time to come/],
-  [{ cron: '0 3 * * *', timezone: 'Europe/Berlim' }, 'timezone', /is no time zone/],
+  [{ cron: '0 0 31 2 *' }, 'cron', /has no future run times/],
+  [{ cron: '0 3 * * *', timezone: 'Europe/Berlim' }, 'timezone', /is not a known time zone/],
   [{ every: '10' }, 'every', /must be a duration such as 10m/],
   [{ every: '500ms' }, 'every', /must be at least 1s/],
   [{ every: 'R5/P1D' }, 'every', /must say when the 5 times begin/],
   [{ every: 'R/2026-10-01T00:00:00Z/P1D', timezone }, 'every', /write no Z/],
-  [{ every: 'R2/2020-01-01T00:00:00/P1D' }, 'every', /has no time to come/],
-  [{ every: 'R/2026-01-01T00:00:00/P999999Y' }, 'every', /has no time to come/],
+  [{ every: 'R2/2020-01-01T00:00:00/P1D' }, 'every', /has no future run times/],
+  [{ every: 'R/2026-01-01T00:00:00/P999999Y' }, 'every', /has no future run times/],
 ]
 
 for (const [schedule, path, message] of wrong)

@@ -16,7 +16,10 @@ const rows: [spec: object, issue: string | undefined][] = [
     { type: 'http', headers: { a: 'b\r\nc: d' } },
     '[0].headers.a must have printable ASCII characters only',
   ],
-  [{ type: 'http', method: 'HEAD', body: 'ok' }, '[0].body is never in the answer to HEAD'],
+  [
+    { type: 'http', method: 'HEAD', body: 'ok' },
+    '[0].body cannot be used with HEAD, whose response has no body',
+  ],
   [{ type: 'tcp', body: 'ok' }, '[0].body is only for a check of type http'],
   [{ type: 'http', service: 'shop.Cart' }, '[0].service is only for a check of type grpc'],
 ]
@@ -32,7 +35,7 @@ test('a port for UDP is not asked for a connection', () => {
   const process = { command: ['dnsmasq'] }
   const task = { name: 'main', process, ports, checks: [{ type: 'tcp', port: 'dns' }] }
   const checked = check(taskSchema, task)
-  const issue = 'names a port for UDP, which only a `command` can check'
+  const issue = 'names a UDP port, which only a `command` can check'
   assert.equal(!checked.ok && checked.issues, [{ path: '.checks[0].port', message: issue }])
 })
 
