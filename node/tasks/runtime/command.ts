@@ -66,7 +66,11 @@ export async function requireUser(named: string): Promise<User | undefined> {
   const own = process.getuid?.()
   if (wanted.uid === own) return undefined
   if (own !== 0)
-    throw new RuntimeFailure('user-refused', `only an agent of root can run as ${user}`, true)
+    throw new RuntimeFailure(
+      'user-refused',
+      `only an agent that runs as root can run a task as ${user}`,
+      true,
+    )
   return wanted
 }
 

@@ -49,7 +49,7 @@ export function execute(execution: Execution): Promise<ExecResult> {
       child.stderr.destroy()
       resolve({ exitCode, output: output.text() + note })
     }
-    const timer = setTimeout(() => finish(null, `no end within ${timeoutMs} ms`), timeoutMs)
+    const timer = setTimeout(() => finish(null, `timed out after ${timeoutMs} ms`), timeoutMs)
     const endWithTask = () => finish(null, 'its task has ended')
     taskEnd?.addEventListener('abort', endWithTask)
     if (taskEnd?.aborted) endWithTask()

@@ -102,11 +102,11 @@ async function readReport(child: ChildProcess, stderr: Readable): Promise<FilesR
     child.once('exit', () => clearTimeout(timer))
   })
   const [said] = await Promise.all([text(stderr), started]).catch((error: Error) => {
-    throw new RuntimeFailure('copy-failed', `the copy could not begin: ${error.message}`, true)
+    throw new RuntimeFailure('copy-failed', `the copy could not start: ${error.message}`, true)
   })
   const last = said.trimEnd().split('\n').at(-1)!
   if (!last.startsWith('{')) {
-    const message = `the copy was ended${last === '' ? '' : `: ${last}`}`
+    const message = `the copy was aborted${last === '' ? '' : `: ${last}`}`
     throw new RuntimeFailure('copy-failed', message, false)
   }
   const report = JSON.parse(last) as FilesReport

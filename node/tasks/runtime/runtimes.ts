@@ -76,7 +76,7 @@ interface Entry {
 const missesMax = 3
 /** An engine that has been away for so long that more are waiting will not come back. */
 const unremovedMax = 10_000
-const stalled = 'the Docker engine does not answer when it is to start a container: restart it'
+const stalled = 'the Docker engine does not answer when asked to start a container: restart it'
 /** A start is given up after a minute, and tried again soon. So the trouble stays for as long as starts fail. */
 const stalledMs = 120_000
 

@@ -167,8 +167,8 @@ export class Secrets {
 
 function cannotBeOpened({ sealed: { key } }: Pick<SecretView, 'sealed'>): string {
   return (
-    `cannot be opened on this node: its key file lacks key ${key}. ` +
-    "See `starling keyring`, give the node the cluster's present key file, or set what nobody can open again"
+    `cannot be opened on this node: its key file lacks key ${key}. See \`starling keyring\`, ` +
+    "give the node the cluster's current key file, or set the secret again if no node can decrypt it"
   )
 }
 

@@ -69,7 +69,7 @@ async function openDevices(cluster: LocalCluster, files: readonly string[]): Pro
   await cluster.whole()
   await remove(agent, 'first')
   assert.equal(await lastLine(agent, 'third'), `${files[0]}:open refused refused`)
-  assert.doesNotMatch(await said(agent, 'nodes'), /goes on/)
+  assert.doesNotMatch(await said(agent, 'nodes'), /keeps? running/)
   report(true, 'a job that waits gets the device that comes free, also after the agent was killed')
   await remove(agent, 'second', 'third', 'more', 'half-process', 'half-container')
 }

@@ -61,7 +61,7 @@ class SignatureTrial {
     await says(agent, `logs ${id}`, /early/)
     await this.#restart('ours')
     await this.#step('a container from before goes on, and does not start again', async () => {
-      await says(agent, 'nodes', /a task goes on.*image-keys.*before it has verified/)
+      await says(agent, 'nodes', /a task keeps running.*image-keys.*before it has verified/)
       bed.run(`docker kill $(docker ps -q -f label=starling.job=${id})`)
       await says(agent, `status ${id}`, refusal('no signatures found'))
       await said(agent, `stop ${id}`)
@@ -102,7 +102,7 @@ class SignatureTrial {
     bed.run('echo {} > failed.json')
     const attest = 'attest --predicate failed.json --type https://example.com/failed'
     bed.sign(bed.push(tag('attested'), 'attested'), 'ours', format, attest)
-    await expect('only an attestation of the key', tag('attested'), refusal('no signature'))
+    await expect('only an attestation of the key', tag('attested'), refusal('not a signature'))
   }
 
   async #withoutRegistry(): Promise<void> {
@@ -110,7 +110,7 @@ class SignatureTrial {
     const [known, fresh] = [`${bed.host}/shop/bundle:good`, `${bed.host}/shop/fresh:1`]
     bed.sign(bed.push(fresh, 'fresh'), 'ours', 'bundle')
     bed.run(`docker pull ${fresh}`)
-    await this.#expect('without the login', fresh, refusal('does not tell its digest'), {
+    await this.#expect('without the login', fresh, refusal('does not report its digest'), {
       credentials: undefined,
     })
     const id = await this.#submit(known)
@@ -118,7 +118,7 @@ class SignatureTrial {
     await bed.down()
     await this.#restart('ours')
     await this.#step('registry down: a new agent adopts a container and restarts it', async () => {
-      assert.doesNotMatch(await said(agent, 'nodes'), /goes on/)
+      assert.doesNotMatch(await said(agent, 'nodes'), /keeps? running/)
       bed.run(`docker kill $(docker ps -q -f label=starling.job=${id})`)
       await says(agent, `logs ${id}`, /genuine.*genuine/s)
       await said(agent, `stop ${id}`)
@@ -127,7 +127,7 @@ class SignatureTrial {
       await this.#expect(`registry down: verified before, pull: ${pull}`, known, /genuine/, {
         pull,
       })
-    const isDown = refusal('does not tell its digest')
+    const isDown = refusal('does not report its digest')
     await this.#expect('registry down: pull: always', known, isDown, { pull: 'always' })
     await this.#expect('registry down: in the engine, and never verified', fresh, isDown)
     await bed.up()

@@ -42,7 +42,7 @@ export class EngineCare extends Chore {
       tell: (text) => logger.info(text),
     })
     await tidied?.catch((error: Error) =>
-      logger.warn(`the engine could not be tidied: ${error.message}`),
+      logger.warn(`unused images and containers could not be removed: ${error.message}`),
     )
   }
 }

@@ -54,7 +54,7 @@ export function containerOptions(
 ): ContainerCreateOptions {
   const { resolver, volumes = [], group, lent } = given
   const spec = task.spec.docker
-  if (!spec) throw new RuntimeFailure('not-docker', `${task.task} is no container`, true)
+  if (!spec) throw new RuntimeFailure('not-docker', `${task.task} is not a container`, true)
   const published = bindings(spec.network === 'bridge' ? task.spec.ports : [], task, settings)
   // A group has its ports and its resolver from its holder.
   const { ExposedPorts, ...network } = networkOf(

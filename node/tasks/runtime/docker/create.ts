@@ -261,7 +261,7 @@ function isUpToDate(
 /** Only the image knows the number of a user that has a name, so that may be 0. */
 function requireNonRoot(user = ''): void {
   if (/^0*[1-9]\d*(:|$)/.test(user)) return
-  const message = `it must not run as root, and its user is ${user || 'root'}: give it the number of another user`
+  const message = `it must not run as root, and its user is ${user || 'root'}: give it the numeric ID of another user`
   throw new RuntimeFailure('user-refused', message, true)
 }
 

@@ -24,7 +24,7 @@ export async function executeInside(
   const { Pid } = await inspectExec(exec)
   // The engine has no request that ends a command, so we kill the process ourselves.
   if (isOfContainer(Pid, container)) kill(Pid, 'SIGKILL')
-  return { exitCode: null, output: `${output.text()}no end within ${timeoutMs} ms` }
+  return { exitCode: null, output: `${output.text()}timed out after ${timeoutMs} ms` }
 }
 
 /** Resolves with false when the command takes longer than `timeoutMs`. */

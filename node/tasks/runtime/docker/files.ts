@@ -49,7 +49,7 @@ export async function copyTo(
     (error) => statusOf(error) === undefined && refuse(error, given),
   )
   if (as === 'into' && !isDirectory)
-    throw new RuntimeFailure('file-missing', `${given} is no directory in the container`, true)
+    throw new RuntimeFailure('file-missing', `${given} is not a directory in the container`, true)
   const name = isDirectory ? null : `${posix.basename(path)}${path.endsWith('/') ? '/' : ''}`
   const owner = await ownerIn(found, known)
   const task = { do: 'readdress', user: null, directory, name, owner } as const

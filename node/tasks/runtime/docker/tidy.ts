@@ -107,4 +107,4 @@ export class Tidier {
   }
 }
 
-const shortDisk = "the engine's disk has less room than --engine-free"
+const shortDisk = "the engine's disk has less free space than --engine-free"

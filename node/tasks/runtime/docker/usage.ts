@@ -85,5 +85,9 @@ export function readUsage(answer: EngineUsage | null): Usage {
 /** Anything else would become NaN, and spoil each sum that it goes into. */
 function amount(value: unknown): number {
   if (typeof value === 'number' && Number.isFinite(value)) return value
-  throw new RuntimeFailure('stats-failed', 'the engine does not say what the container uses', true)
+  throw new RuntimeFailure(
+    'stats-failed',
+    'the engine does not report what the container uses',
+    true,
+  )
 }

@@ -101,7 +101,7 @@ export class Guards {
     if (this.#options.now() >= (this.#until.get(allocation) ?? 0))
       throw new RuntimeFailure(
         'lease-over',
-        'the lease of the instance ended before it began',
+        'the lease of the instance expired before it started',
         true,
       )
   }
@@ -133,7 +133,7 @@ export function createGuards(dataDir: string, clock: Pick<Clock, 'now'>, logger?
     onLapsed: (allocation, seconds) =>
       logger?.warn(
         { allocation, expiredSecondsAgo: seconds },
-        'the lease expired before the agent could renew it, so the guard has killed the tasks',
+        'the lease expired before the agent could renew it, so the watchdog killed the tasks',
       ),
   })
 }
@@ -170,5 +170,6 @@ async function startGuard(task: GuardedTask, directory: string, name: string): P
     once(guard, 'exit').then(() => false),
   ])
   guard.stdout.destroy()
-  if (!isReady) throw new RuntimeFailure('guard-failed', 'its guard could not be started', true)
+  if (!isReady)
+    throw new RuntimeFailure('guard-failed', 'its lease watchdog could not be started', true)
 }

@@ -71,10 +71,11 @@ export class Cgroups {
     const lacks = [
       this.limits === 'none' &&
         process.getuid?.() === 0 &&
-        'processes have no limits for memory and CPU: give this machine the control groups memory, cpu and pids',
+        'processes have no limits for memory and CPU: give this machine the cgroup controllers memory, cpu and pids',
       pins &&
         !this.#hierarchies.some(has) &&
-        'processes cannot keep to cores: run the agent as root with the control group cpuset, or leave out --cores',
+        'processes cannot be pinned to cores: run the agent as root with the cgroup controller cpuset, ' +
+          'or leave out --cores',
     ]
     return lacks.filter((each) => each !== false)
   }

@@ -45,7 +45,8 @@ export interface NodePolicyInit {
 const warningsMax = 3
 
 /** An isolated process could submit a job through that API, or fetch the cluster's key with a join token. */
-const apiIsOpen = 'the API asks programs of this machine for no token (--auth always changes that)'
+const apiIsOpen =
+  'the API requires no token from programs on this machine (--auth always changes that)'
 
 export class NodePolicy {
   #isolation: Isolation | undefined
@@ -96,12 +97,12 @@ export class NodePolicy {
   async #tryIsolation(isolation: Isolation): Promise<Policy> {
     const obstacle = (await isolation.whyNot())?.slice(0, 500)
     if (obstacle === undefined) return { processes: ['isolated'] }
-    const needs = 'Isolation needs an agent of root that may mount, and util-linux'
+    const needs = 'Isolation needs an agent that runs as root and may mount, and util-linux'
     // A node that has isolated before does not fall back, or a task could make itself root by filling the disk.
     if (this.#isAuto && !isolation.hasWorked()) {
       this.#isolation = undefined
       const text = `processes cannot be isolated here, so they can read the cluster's key: ${obstacle}. ${needs}`
-      this.#log?.('warn', `${text}; with --processes none this node takes only containers`)
+      this.#log?.('warn', `${text}; with --processes none this node runs only containers`)
       return { unisolated: [`this machine cannot do it: ${obstacle}`] }
     }
     this.#trouble =
@@ -166,10 +167,13 @@ export class NodePolicy {
     // An upgrade alone must not lock people out of their databases, so these may still be entered.
     if (willBeIsolated && this.#isAuto && isIsolating(this.#policy)) {
       this.#stillPlain.add(key)
-      return this.#log?.('warn', `the task ${key} goes on without isolation until its next start`)
+      return this.#log?.(
+        'warn',
+        `the task ${key} keeps running without isolation until its next start`,
+      )
     }
     this.#tolerated.set(key, refusal)
-    this.#log?.('warn', `the task ${key} goes on, but could not start here again: ${refusal}`)
+    this.#log?.('warn', `the task ${key} keeps running, but could not start here again: ${refusal}`)
   }
 
   /** The task has ended. */
@@ -182,7 +186,9 @@ export class NodePolicy {
   requireEntry(ref: TaskRef): void {
     const refusal = this.#tolerated.get(taskKey(ref))
     if (refusal === undefined) return
-    const message = `${taskKey(ref)} goes on from before the policy of its node, and nobody may enter it: ${refusal}`
+    const message =
+      `${taskKey(ref)} started before the current policy of its node, ` +
+      `so exec into it is not allowed: ${refusal}`
     throw new RuntimeFailure('policy-refused', message, true)
   }
 
@@ -193,20 +199,22 @@ export class NodePolicy {
       found.push(raise(nodeConditions.processesUnavailable, this.#trouble))
     if (this.#stillPlain.size > 0) {
       const message =
-        `processes are isolated here, except ${this.#stillPlain.size} from before (the log says which); ` +
+        `processes are isolated here, except ${this.#stillPlain.size} that started earlier (the log says which); ` +
         '`starling restart JOB` isolates them'
       found.push(raise(nodeConditions.processesUnisolated, message))
     }
     const groups = [...Map.groupBy(this.#tolerated, ([, refusal]) => refusal)]
     for (const [refusal, tasks] of groups.slice(0, warningsMax)) {
       // Everybody can read the conditions of a node, so they name no job.
-      const who = tasks.length === 1 ? 'a task goes' : `${tasks.length} tasks go`
-      const message = `${who} on, but could not start here again (the log says which): ${refusal}`
+      const who = tasks.length === 1 ? 'a task keeps' : `${tasks.length} tasks keep`
+      const message = `${who} running, but could not start here again (the log says which): ${refusal}`
       found.push(raise(nodeConditions.policyViolated, message))
     }
     const left = groups.slice(warningsMax).flatMap(([, tasks]) => tasks).length
     if (left > 0) {
-      const message = `${left} more of the running tasks could not start here again, by other rules of the policy`
+      const message =
+        `${left} more of the running tasks could not start here again, ` +
+        'because of other rules of the policy'
       found.push(raise(nodeConditions.policyViolated, message))
     }
     return found

@@ -144,7 +144,7 @@ function entriesIn(
     throw invalid(`${from}: ${expected}, \`all\` or \`none\` are expected, not ${wrong}`)
   if (entries.length <= policyLimits.entries)
     return entries.map((each) => (each === all ? whole : each))
-  throw invalid(`${from}: a list may have ${policyLimits.entries} entries, and no more`)
+  throw invalid(`${from}: a list may have at most ${policyLimits.entries} entries`)
 }
 
 /** Returns the setting as a person would write it, or an empty text if nobody has set it. */
@@ -164,7 +164,7 @@ export function describePolicy(policy: Policy | undefined): string {
   const isPlain = entriesOf(policy, 'processes').includes('plain')
   const why = (policy.unisolated ?? []).map((reason) => `, because ${reason}`).join('')
   const processes = isPlain ? [`processes are not isolated${why}`] : []
-  return [...(flags.length > 0 ? flags : ['the usual one']), ...processes].join('; ')
+  return [...(flags.length > 0 ? flags : ['the default']), ...processes].join('; ')
 }
 
 function invalid(message: string): AgentError {

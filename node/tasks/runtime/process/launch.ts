@@ -120,9 +120,9 @@ function startWrapper(options: Launch): ChildProcess {
 
 function firstLine(wrapper: ChildProcess, gate: Socket): Promise<number> {
   return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => reject(new Error('the shell did not come up')), gateTimeoutMs)
+    const timer = setTimeout(() => reject(new Error('the shell did not start')), gateTimeoutMs)
     wrapper.once('error', reject)
-    wrapper.once('exit', () => reject(new Error('the shell ended at once')))
+    wrapper.once('exit', () => reject(new Error('the shell exited immediately')))
     gate.once('data', (line: Buffer) => resolve(Number.parseInt(line.toString('latin1'), 10)))
     wrapper.once('error', () => clearTimeout(timer))
     wrapper.once('exit', () => clearTimeout(timer))

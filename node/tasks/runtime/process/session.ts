@@ -80,7 +80,7 @@ export async function converse(session: Session, beside: Beside): Promise<number
 async function requireTerminal(path: string, directory: string): Promise<void> {
   await requireProgram('script', path, directory).catch(() => {
     const message =
-      'this node has no terminals, as `script` of util-linux is missing; go without one'
+      'this node has no terminals, as `script` of util-linux is missing; run the command without a terminal'
     throw new RuntimeFailure('terminal-missing', message, true)
   })
 }

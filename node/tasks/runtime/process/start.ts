@@ -88,7 +88,7 @@ function canUseSpare({ spec, env }: TaskStart): boolean {
 async function prepare(task: TaskStart, settings: StartSettings): Promise<Prepared> {
   const { paths, dataDir } = settings
   const spec = task.spec.process
-  if (!spec) throw new RuntimeFailure('not-a-process', `${task.task} is no process`, true)
+  if (!spec) throw new RuntimeFailure('not-a-process', `${task.task} is not a process`, true)
   const isolation = canBeIsolated(spec.user) ? settings.isolation : undefined
   const PATH = process.env.PATH ?? defaultPath
   // Another user may have no other way to it than the working directory.
@@ -169,7 +169,7 @@ async function prepareFiles(
     if (!isFirstStart)
       await Promise.all([rm(paths.exit, { force: true }), rm(paths.state, { force: true })])
   } catch (error) {
-    throw failure('directory-failed', 'its directory could not be made', error)
+    throw failure('directory-failed', 'its directory could not be created', error)
   }
 }
 
@@ -194,7 +194,9 @@ async function limitedGroup(
     cgroups.limit(cgroup, boundsOf(task.spec))
     const { cores } = (await task.lent) ?? {}
     if (cores !== undefined && !cgroup.pin(cores) && task.spec.resources.cores !== undefined)
-      throw new Error('cores of its own need an agent of root, and the controller cpuset')
+      throw new Error(
+        'dedicated cores need an agent that runs as root, and the cgroup controller cpuset',
+      )
     return cgroup
   } catch (error) {
     await cgroup.remove()
@@ -221,7 +223,7 @@ async function launchTask(
   try {
     const pids = { wrapper: wrapper.pid, command: await launched.commandPid }
     // The shell that tells the pid has the task's variables, so the job could make it name any process.
-    if (readProcess(pids.command)?.session !== wrapper.pid) throw new Error('its shell has ended')
+    if (readProcess(pids.command)?.session !== wrapper.pid) throw new Error('its shell has exited')
     const cgroup = await making
     const record = { ...recordOf(task, prepared, cgroup, pids), bootId }
     const allJoined = joined.then(() => cgroup.join(pids.command))
@@ -302,7 +304,7 @@ async function launchWithFiles(
 
 function identify(pid: number): ProcessIdentity {
   const found = readProcess(pid)
-  if (!found) throw new Error(`process ${pid} ended at once`)
+  if (!found) throw new Error(`process ${pid} exited immediately`)
   return { pid, startTicks: found.startTicks }
 }
 

@@ -140,7 +140,7 @@ function unitsOf(value: string, first: number, from: string): Unit[] {
   return (matches.length > 0 ? matches : [value]).map((each) => {
     const files = each.split('+')
     const wrong = files.find((file) => !file.startsWith('/') || isNoDevice(file))
-    if (wrong !== undefined) throw invalid(`${from}: ${wrong} is no device file`)
+    if (wrong !== undefined) throw invalid(`${from}: ${wrong} is not a device file`)
     return { name: each, files }
   })
 }

@@ -101,7 +101,7 @@ export class LoanTable {
     }
     const why =
       this.#units.length < count
-        ? `the node offers only ${this.#units.length} by now`
+        ? `the node now offers only ${this.#units.length}`
         : `other tasks of the node have left ${chosen.length}: stop one`
     const message = `${this.#kind}: it needs ${count}, and ${why}`
     throw new RuntimeFailure('devices-taken', message, true)

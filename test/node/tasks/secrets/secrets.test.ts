@@ -70,7 +70,7 @@ secrets('are opened for the tasks that name them, or it is said why not', () => 
   const behind = agent('b', ring([fresh]), old).made
   assert.match(
     failureOf(() => behind.variablesOf({ env })),
-    /^secret shop\/db cannot be opened on this node: .* present key file/,
+    /^secret shop\/db cannot be opened on this node: .* current key file/,
   )
 })
 

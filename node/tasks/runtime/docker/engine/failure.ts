@@ -24,11 +24,11 @@ function engineMessage(error: unknown): string {
 const explanations: readonly (readonly [RegExp, string])[] = [
   [
     /could not select device driver/,
-    "the engine cannot give GPUs: install NVIDIA's Container Toolkit and restart it",
+    "the engine cannot provide GPUs: install NVIDIA's Container Toolkit and restart it",
   ],
   [
     /error setting rlimit/,
-    'the engine cannot give these docker.ulimits: lower them, or raise its own',
+    'the engine cannot apply these docker.ulimits: lower them, or raise its own',
   ],
   [/unable to apply caps/, 'the engine lacks one of docker.capabilities itself: leave that out'],
   [

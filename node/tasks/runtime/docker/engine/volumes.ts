@@ -13,7 +13,7 @@ const volumeName = /^[A-Za-z0-9][\w.-]+$/
 
 function requireName(name: string): void {
   if (!volumeName.test(name))
-    throw new RuntimeFailure('name-refused', `no volume can be called ${name}`, true)
+    throw new RuntimeFailure('name-refused', `${name} is not a valid volume name`, true)
 }
 
 /** Resolves with the volume of this name. It is made with these labels if it is missing. */

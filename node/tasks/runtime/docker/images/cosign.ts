@@ -28,7 +28,7 @@ export interface Question {
 /** Resolves if the signature is good. Otherwise it rejects with the reason. */
 export async function requireSignature(question: Question): Promise<void> {
   if (!signsImage(await verify(question), question.pinned))
-    throw new Error('what the key has signed is no signature of the image')
+    throw new Error('what the key has signed is not a signature of the image')
 }
 
 /** `printed` is the answer of cosign. */

@@ -36,7 +36,7 @@ export async function resolveDigest(
   )
   const { digest } = found.Descriptor
   if (digestPattern.test(digest)) return digest
-  throw new RuntimeFailure('image-missing', 'the registry has answered with no SHA-256', true)
+  throw new RuntimeFailure('image-missing', 'the registry returned no SHA-256 digest', true)
 }
 
 /** Whether the engine has the image from a build or a file. */

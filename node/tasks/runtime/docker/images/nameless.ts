@@ -23,7 +23,7 @@ const listBytesMax = 1024 * 1024
 /** Rejects with the code `image-missing` if the file names an image, or could hide a name. */
 export async function requireNameless(path: string): Promise<void> {
   await lookForNames(path).catch(({ message }: Error) => {
-    const advice = 'make the file with `starling push --image`'
+    const advice = 'create the file with `starling push --image`'
     throw new RuntimeFailure('image-missing', `its image is refused: ${message}; ${advice}`, true)
   })
 }
@@ -31,7 +31,7 @@ export async function requireNameless(path: string): Promise<void> {
 async function lookForNames(path: string): Promise<void> {
   // The engine would unpack such a file first, and find other entries than we do.
   const beginning = await text(createReadStream(path, { end: 3 }))
-  if (!/^(?!BZh)[ -~]{4}$/.test(beginning)) throw new Error('the file is no plain tar archive')
+  if (!/^(?!BZh)[ -~]{4}$/.test(beginning)) throw new Error('the file is not a plain tar archive')
   await readEntries(createReadStream(path), async ({ name, type, size = 0 }, content) => {
     const file = basename(name)
     const isOdd = /(^|\/)\.\.(\/|$)|\/\.\/*$/.test(name)

@@ -72,7 +72,7 @@ export class Pull {
   /** Takes a line of the engine's answer. It throws if the line has an unknown form. */
   take(text: string): void {
     const line = readJson(text || '{}', lineSchema)
-    if (line === undefined) throw new Error('a line about a pull has an unknown form')
+    if (line === undefined) throw new Error('a progress message of the pull has an unknown format')
     this.#refusal = line.error ?? this.#refusal
     this.#count(line)
   }

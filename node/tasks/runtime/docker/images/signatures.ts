@@ -117,7 +117,7 @@ export class Signatures {
     const asking = this.#docker.getImage(asked).distribution({ authconfig } as object)
     const found = await ask('image-missing', asking.then(readDistribution), resolveTimeoutMs).catch(
       (error: Error) => {
-        throw new Unresolved(`its registry does not tell its digest: ${error.message}`)
+        throw new Unresolved(`its registry does not report its digest: ${error.message}`)
       },
     )
     return found.Descriptor.digest

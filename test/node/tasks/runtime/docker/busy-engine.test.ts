@@ -169,7 +169,7 @@ test('an engine that answers pings and no start is a trouble', () =>
     await until(() => engine.held.length > 0, 'the engine is asked')
     engine.held[0]!.destroy()
     assert.is(await failure, 'engine-unavailable')
-    assert.match(messagesOf(runtimes.conditions()).join(), 'when it is to start a container')
+    assert.match(messagesOf(runtimes.conditions()).join(), 'when asked to start a container')
   }, 60_000))
 
 test('a request does not describe the connections of others', async () => {

@@ -204,7 +204,7 @@ testDocker(
     const { exitCode, output } = await runtime.exec(main('a'), both, 10_000)
     assert.equal([exitCode, ...output.trim().split('\n').sort()], [3, 'er', 'in'])
     const late = await runtime.exec(main('a'), ['sh', '-c', 'echo x; sleep 1000'], 3000)
-    assert.equal(late, { exitCode: null, output: 'x\nno end within 3000 ms' })
+    assert.equal(late, { exitCode: null, output: 'x\ntimed out after 3000 ms' })
     assert.ok((await runtime.stats(main('a')))!.cpu > 50)
     assert.is(await runtime.stats(main('b')), undefined)
     assert.is((await failureOf(runtime.exec(main('b'), ['true'], 100))).code, 'not-running')

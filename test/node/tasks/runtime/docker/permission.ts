@@ -44,7 +44,7 @@ testDocker(
       const start = containerStart({ allocation: 'named', args: ['true'] })
       const file = Promise.resolve({ path, sha256: 'b'.repeat(64) })
       const { message } = await failureOf(runtime.start({ ...start, image: file }))
-      assert.match(message, content === named ? 'name of another image' : 'no plain tar archive')
+      assert.match(message, content === named ? 'name of another image' : 'not a plain tar archive')
     }
   }),
 )
@@ -74,7 +74,7 @@ testDocker(
       assert.equal([found?.running, found?.containerId], [true, containerId])
       assert.match(
         messagesOf(runtimes.conditions()).join(),
-        /^a task goes on.*--host-paths default,\/usr:ro/,
+        /^a task keeps running.*--host-paths default,\/usr:ro/,
       )
       assert.is((await runtimes.start(start)).containerId, containerId)
       assert.is((await runtimes.exec(start, ['true'], 60_000)).exitCode, 0)
@@ -85,7 +85,7 @@ testDocker(
         runtime.engine!.attach(start, undefined as never),
       ]
       for (const { message } of await Promise.all(entries.map(failureOf)))
-        assert.match(message, 'nobody may enter it')
+        assert.match(message, 'exec into it is not allowed')
       await runtimes.stop(start, 0)
       assert.is((await failureOf(runtimes.start(start))).code, 'policy-refused')
       await runtimes.close()

@@ -83,7 +83,10 @@ test(
     await says(append)
     for (const init of [closed, { policy: { processes: ['plain'] } }, closed]) {
       const node = await bed.reopenWith(init)
-      assert.is(/except 1 from before/.test(messagesOf(node.conditions()).join()), init === closed)
+      assert.is(
+        /except 1 that started earlier/.test(messagesOf(node.conditions()).join()),
+        init === closed,
+      )
       node.requireEntry(ref)
       await bed.runtime.stop(ref, 0)
       await run(bed, 'db')

@@ -44,7 +44,7 @@ keys(
       await node.adopt({ allocation: value, task: 'main' }, [{ rule: 'unverified-image', value }])
     assert.match(
       messagesOf(node.conditions()).join('\n'),
-      /^a task goes on.*image-keys.*shop\/cart.*$/,
+      /^a task keeps running.*image-keys.*shop\/cart.*$/,
     )
   },
 )

@@ -243,7 +243,7 @@ test(
     assert.equal([exitCode, ...output.trim().split('\n').sort()], [3, 'err', 'is blue'])
     const late = await run('echo $$; sleep 1000', 2000)
     assert.is(late.exitCode, null)
-    assert.match(late.output, /^\d+\nno end within 2000 ms$/)
+    assert.match(late.output, /^\d+\ntimed out after 2000 ms$/)
     await until(() => !runs(Number.parseInt(late.output, 10)), 'its end')
     const much = await run('head -c 1000000 /dev/zero')
     assert.equal([much.exitCode, much.output.length], [0, 65_536])

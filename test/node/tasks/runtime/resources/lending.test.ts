@@ -231,7 +231,7 @@ test('a wrong setting says what is wrong', () => {
     [{ cores: '9999' }, /has no core 9999/],
     [{ cores: cores.join() }, /leave one core out/],
     [{ devices: '/dev/null' }, /KIND=FILE is expected/],
-    [{ devices: 'fpga=/etc/passwd' }, /passwd is no device file/],
+    [{ devices: 'fpga=/etc/passwd' }, /passwd is not a device file/],
     [{ devices: 'a=/dev/null,b=/dev/nul*' }, /\/dev\/null is named twice/],
   ]
   for (const [texts, message] of rows) assert.throws(() => settingsOf(texts), message)
