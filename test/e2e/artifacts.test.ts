@@ -174,16 +174,16 @@ artifacts('a copy of a volume is kept, verified, and used although its node retu
   const host = cluster.agents.find(({ name }) => name === node)!
   const others = cluster.agents.filter((each) => each !== host)
   const other = others[0]!
-  await says(other, 'artifacts slow', /copy of volume slow\/0:data .* slow$/m)
+  await says(other, 'artifacts slow', /snapshot of volume slow\/0:data .* slow$/m)
   const refused = await starling(other, `artifact delete ${archives[0]}`)
-  assert.match(refused.err, `part of the copy of volume ${id}`)
-  assert.match((await starling(other, 'volume recover slow')).err, 'on a node that is there')
+  assert.match(refused.err, `part of the snapshot of volume ${id}`)
+  assert.match((await starling(other, 'volume recover slow')).err, 'on a node that is up')
 
   await host.kill()
   await says(other, 'volumes slow', /\(gone\)/)
   const files = others.map(({ data }) => join(data, 'artifacts/files', archives[0]!))
   for (const file of files) renameSync(file, `${file}.away`)
-  assert.match((await starling(other, 'volume recover slow')).err, 'Nothing was given up')
+  assert.match((await starling(other, 'volume recover slow')).err, 'Nothing was discarded')
   assert.is((await volumesAt(other))[0]!.state, 'in-use')
   for (const file of files) renameSync(`${file}.away`, file)
 

@@ -61,7 +61,7 @@ commands('the doctor examines all agents, and finds that their cluster is unlock
   await allKnow()
   const { out: report } = await starling(agent(2), 'doctor')
   assert.match(report, /^warning \(unlocked\): .*\n +→ Run `starling nodes lock`/m)
-  assert.match(report, /^n2 has examined 3 of 3 living nodes\.$/m)
+  assert.match(report, /^n2 has examined 3 of 3 live nodes\.$/m)
 })
 
 commands('a first walk: run, ps, logs, scale, why, history, services, events, stop', async () => {

@@ -44,7 +44,7 @@ doctor('a singleton and a volume that wait for a down node are named', async () 
   await until(knowsVoter, 'the second node knows the voters', patienceMs)
   await first.killMachine()
   for (const [cause, words] of [
-    ['no-quorum', /job only .* waits for n1/],
+    ['no-quorum', /singleton job only waits for n1/],
     ['volume-absent', /job store waits for n1/],
   ] as const) {
     await until(async () => (await findings(second, cause)).length > 0, cause, patienceMs)

@@ -45,12 +45,12 @@ export function auditRoute(backend: Backend, log: AuditLog): Route {
     need: { role: 'admin', subject: 'cluster' },
     summary: 'Get the audit log of all nodes, oldest first',
     query: {
-      tail: wholeNumber(1, tailMax, `So many of the last ones; ${tailDefault} unless given.`),
-      since: time('Only those since then.'),
-      until: time('Only those before then.'),
+      tail: wholeNumber(1, tailMax, `The number of recent entries. Default: ${tailDefault}.`),
+      since: time('Only entries since this time.'),
+      until: time('Only entries before this time.'),
       who: name('Only those of the token with this name or id.'),
       folder,
-      node: name('Only those that this node was asked.'),
+      node: name('Only requests that this node received.'),
     },
     answers: { 200: { shape: auditShape }, 404: { shape: problemShape } },
     async handle({ query, request, reply }): Promise<Audit> {

@@ -122,7 +122,7 @@ class Logins {
     if (own.filter(({ expiresAt }) => expiresAt > day).length >= 4 * accessLimits.loginsPerPerson)
       throw new RequestProblem(
         'forbidden',
-        `${grant.name} has logged in too often today: keep a token until it ends`,
+        `${grant.name} has logged in too often today: keep a token until it expires`,
       )
     const terms = { ttl: this.#settings!.ttl, parent: null, copies: null }
     const made = await issueToken(this.#backend, grant, terms)

@@ -179,7 +179,7 @@ function requireGivable(caller: Caller, { role, folders, hostAccess }: Grant): v
   if (role === 'admin' && caller.kind === 'token')
     throw new RequestProblem(
       'forbidden',
-      "only the cluster's own token makes admins: run this on a node, as root or as the user of its agent",
+      "only the cluster's own token can create admin tokens: run this on a node, as root or as the user of its agent",
     )
   if (hostAccess && !caller.hostAccess)
     throw forbidden('the token has no --host-access, so it cannot give that to another')
@@ -192,10 +192,10 @@ function identityOf(
 ): Pick<Grant, 'user' | 'groups'> {
   const reserved = [name ?? '', ...(groups ?? [])].find(isReserved)
   if (reserved !== undefined)
-    throw new RequestProblem('invalid', `${reserved} is a name of Kubernetes: leave out system:`)
+    throw new RequestProblem('invalid', `${reserved} is reserved by Kubernetes: leave out system:`)
   if (isAlmighty(caller)) return { ...(name && { user: name }), ...(groups && { groups }) }
   if (groups === undefined) return {}
-  throw forbidden('only an admin of the whole cluster puts a token into groups')
+  throw forbidden('only an admin of the whole cluster can add a token to groups')
 }
 
 /** Whether all folders of the token are among those of the caller. */

@@ -23,9 +23,9 @@ function adviseOnChecks({ id, spec }: Job): Advice[] {
     {
       kind: 'no-check',
       job: id,
-      say: `${id} has no check, so nobody knows whether it answers.`,
-      evidence: 'It counts as healthy as long as its process runs, and gets requests all the time.',
-      todo: 'Add a check to its task, such as checks: [{ type: http, path: /, port: http }].',
+      say: `${id} has no health check, so Starling cannot detect when it stops responding.`,
+      evidence: 'It counts as healthy as long as its process runs, and keeps getting requests.',
+      todo: 'Add a health check to its task, such as checks: [{ type: http, path: /, port: http }].',
     },
   ]
 }
@@ -36,9 +36,9 @@ function adviseOnCount({ id, count, autoscale }: Job, nodes: readonly Node[]): A
     {
       kind: 'one-instance',
       job: id,
-      say: `${id} has one instance, so it is away while that one moves.`,
-      evidence: 'If its node fails, nobody is served until another instance is healthy.',
-      todo: 'Scale it to 2, if it can run twice.',
+      say: `${id} has one instance, so it is unavailable while that instance moves.`,
+      evidence: 'If its node fails, no requests are served until another instance is healthy.',
+      todo: 'Scale it to 2, if two instances can run at once.',
       change: { count: 2 },
     },
   ]

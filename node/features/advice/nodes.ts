@@ -26,8 +26,8 @@ function adviseOnConditions({ name, conditions = [] }: Node): Advice[] {
   return others.map(({ message, remedy }) => ({
     kind: 'limited-node',
     node: name,
-    say: `${name} can do only a part of its work.`,
-    evidence: `Its agent says: ${message}.`,
+    say: `${name} is degraded.`,
+    evidence: `Its agent reports: ${message}.`,
     todo: remedy ?? nodeConditions.unknown.remedy,
   }))
 }
@@ -55,7 +55,7 @@ function adviseOnHeat(node: Node, uses: readonly Use[]): Advice[] {
       node: name,
       say: `${name} is short of ${hot.map(nameOf).join(' and ')}.`,
       evidence: `${shares.join(' and ')} is in use there now.`,
-      todo: 'See what uses it, or cordon the node, so that it gets nothing more.',
+      todo: 'Check what uses it, or cordon the node, so that it gets no new instances.',
     },
   ]
 }
@@ -69,7 +69,7 @@ function adviseOnClock({ name, clockAheadMs = 0 }: Node): Advice[] {
       node: name,
       say: `${name} has a wrong clock.`,
       evidence: `It is ${seconds} s ${clockAheadMs > 0 ? 'ahead of' : 'behind'} most others.`,
-      todo: 'See whether its time service runs, such as chrony or systemd-timesyncd.',
+      todo: 'Check that its time service runs, such as chrony or systemd-timesyncd.',
     },
   ]
 }
@@ -80,9 +80,9 @@ function adviseOnLapses({ name }: Node, count: number): Advice[] {
     {
       kind: 'flapping-node',
       node: name,
-      say: `${name} comes and goes.`,
-      evidence: `Others had no answer from it ${count} times in the last hour.`,
-      todo: 'See whether its network or its disk stalls. Until then, drain it.',
+      say: `${name} is intermittently unreachable.`,
+      evidence: `It failed to answer other nodes ${count} times in the last hour.`,
+      todo: 'Check whether its network or its disk stalls. Until then, drain it.',
     },
   ]
 }

@@ -60,9 +60,9 @@ function watch({ id, spec }: Asking, task: TaskSpec, uses: readonly Use[], now: 
   const [asked, highest] = [task.resources, { cpu: most('cpu'), memory: most('memory') }]
   const hours = Math.floor((now - Math.min(...peaks.map(({ since }) => since))) / 3_600_000)
   const evidence =
-    `In the last ${hours === 1 ? 'hour' : `${hours} hours`}, the most that an instance has used is ` +
-    `${Math.round(highest.memory)} of ${asked.memory} MiB and ` +
-    `${Math.round(highest.cpu)} of ${asked.cpu} millicores.`
+    `In the last ${hours === 1 ? 'hour' : `${hours} hours`}, the peak usage of an instance was ` +
+    `${Math.round(highest.memory)} of ${asked.memory} MiB and ${Math.round(highest.cpu)} of ${asked.cpu} ` +
+    'millicores.'
   const name = isAlone ? undefined : task.name
   return {
     job: id,
@@ -97,7 +97,7 @@ function tooMuch(watched: Watched): Advice[] {
   return [
     {
       kind: 'asks-too-much',
-      say: `${subjectOf(watched)} asks for more ${inWords(which)} than it uses.`,
+      say: `${subjectOf(watched)} requests more ${inWords(which)} than it uses.`,
       evidence: watched.evidence,
       ...toChange(watched, which, enough),
       frees: { cpu: frees('cpu'), memory: frees('memory') },
@@ -114,8 +114,8 @@ function tooLittle(watched: Watched): Advice[] {
   return [
     {
       kind: 'asks-too-little',
-      say: `${subjectOf(watched)} uses more ${inWords(which)} than it asks for.`,
-      evidence: `${watched.evidence} A full node gives it only what it asks for.`,
+      say: `${subjectOf(watched)} uses more ${inWords(which)} than it requests.`,
+      evidence: `${watched.evidence} A full node gives it only what it requests.`,
       ...toChange(watched, which, (of) => roundUp(highest[of], steps[of])),
     },
   ]
@@ -146,7 +146,7 @@ function toChange(
   const change = Object.fromEntries(which.map((each) => [each, amountOf(each)]))
   return {
     job,
-    todo: `Ask for ${amounts.join(' and ')}.`,
+    todo: `Request ${amounts.join(' and ')}.`,
     change: { ...change, ...(task && { task }) },
   }
 }

@@ -117,12 +117,12 @@ async function adviceOnUse(backend: Backend, job: JobView, signal: AbortSignal):
   if (missing.length > 0)
     throw new RequestProblem(
       'unreachable',
-      `${missing[0]!.node} does not tell what ${job.id} uses there: try again later`,
+      `${missing[0]!.node} does not report what ${job.id} uses there: try again later`,
     )
   const jobs = [{ id: job.id, spec: job.activeSpec }]
   const advice = adviseOnRequests({ jobs, uses }, view.time())
   if (advice.length > 0) return advice
-  const detail = `${job.id} asks for about what it uses, or none of its instances has run for an hour`
+  const detail = `${job.id} requests about what it uses, or none of its instances has run for an hour`
   throw new RequestProblem('invalid', detail)
 }
 

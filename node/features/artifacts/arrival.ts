@@ -97,7 +97,7 @@ export class Arrival {
 
   async #write(file: FileHandle): Promise<void> {
     const { content, from, size } = this.#supply
-    const silence = new Error(`nothing has come for ${silenceMs / 1000} s`)
+    const silence = new Error(`no data has arrived for ${silenceMs / 1000} s`)
     const hash = createHash('sha256')
     let timer: NodeJS.Timeout | undefined
     try {
@@ -111,7 +111,7 @@ export class Arrival {
       }
     } catch (error) {
       if (error instanceof ArtifactFailure || error instanceof FilesFailure) throw error
-      const message = `${from} broke off: ${(error as Error).message}`
+      const message = `${from} was interrupted: ${(error as Error).message}`
       throw new ArtifactFailure('artifact-unreachable', message, error)
     } finally {
       clearTimeout(timer)
@@ -120,16 +120,16 @@ export class Arrival {
     const found = hash.digest('hex')
     if (found === this.#sha256) return
     if (size !== undefined && this.#received < size)
-      throw new ArtifactFailure('artifact-unreachable', `${from} broke off`)
+      throw new ArtifactFailure('artifact-unreachable', `${from} was interrupted`)
     if (behindOf(this.#supply) > 0) {
       await rm(this.#places.incoming, { force: true })
-      const message = `${from} has another file than the sender before, so it is got anew`
+      const message = `${from} has a different file than the previous sender, so the download restarts`
       throw new ArtifactFailure('artifact-unreachable', message)
     }
     throw new ArtifactFailure(
       'artifact-changed',
-      `the file from ${from} has the SHA-256 ${found}, and not ${this.#sha256}: ` +
-        'correct the checksum by `starling lock FILE --update` if you trust the new file',
+      `the file from ${from} has the SHA-256 ${found}, and not ${this.#sha256}: correct the checksum with ` +
+        '`starling lock FILE --update` if you trust the new file',
     )
   }
 
@@ -168,7 +168,7 @@ export class Arrival {
 
   /** Nobody wants it any more. */
   giveUp(): void {
-    this.#supply.content.destroy(new Error('nobody wants the file any more'))
+    this.#supply.content.destroy(new Error('the file is no longer needed'))
   }
 
   /** The file behind so many bytes, as it comes. Fails if the file turns out to be the wrong one. */

@@ -289,7 +289,7 @@ function notHere({ sha256 }: Wanted): ArtifactFailure {
 }
 
 function neverPushed(sha256: string): ArtifactFailure {
-  const message = `no node has the file with the SHA-256 ${sha256}: \`starling push FILE\` gives it to the cluster`
+  const message = `no node has the file with the SHA-256 ${sha256}: \`starling push FILE\` uploads it to the cluster`
   return new ArtifactFailure('artifact-missing', message)
 }
 

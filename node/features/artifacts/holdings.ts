@@ -190,7 +190,10 @@ function usersIn(view: ClusterView): (sha256: string) => Pick<Holding, 'name' | 
     }
   for (const { job, slot, name, archives } of view.volumes())
     for (const sha256 of archives) {
-      const known = users.get(sha256) ?? { name: `copy of volume ${job}/${slot}:${name}`, jobs: [] }
+      const known = users.get(sha256) ?? {
+        name: `snapshot of volume ${job}/${slot}:${name}`,
+        jobs: [],
+      }
       if (!known.jobs.includes(job)) known.jobs.push(job)
       users.set(sha256, known)
     }
@@ -227,7 +230,7 @@ function removeRoute(backend: Backend, artifacts: Artifacts): Route {
       if (copied !== undefined)
         throw new RequestProblem(
           'exists',
-          `the file is part of the copy of volume ${copied.id} of the job ${copied.job}, and cannot be deleted`,
+          `the file is part of the snapshot of volume ${copied.id} of the job ${copied.job}, and cannot be deleted`,
         )
       const { jobs } = usersIn(view)(sha256)
       if (jobs.length > 0)

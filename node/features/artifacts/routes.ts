@@ -127,7 +127,7 @@ const codes = {
 
 function explain(error: unknown): never {
   if ((error as Error).name === 'AbortError')
-    throw new RequestProblem('unreachable', 'whoever asked for the file has gone')
+    throw new RequestProblem('unreachable', 'the client that requested the file has disconnected')
   if (error instanceof FilesFailure) throw new RequestProblem('storage-failed', error.message)
   if (!(error instanceof ArtifactFailure)) throw error
   const headers = { [problemHeader]: error.code }

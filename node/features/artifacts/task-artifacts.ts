@@ -71,7 +71,7 @@ export class TaskArtifacts {
     const { self, members } = this.#cluster
     if (!isCarer(self, sha256, members(), artifactLimits.copies)) await this.#store.remove(sha256)
     if (held === 1)
-      throw new ArtifactFailure('artifact-unreachable', 'no other node could take the copy')
+      throw new ArtifactFailure('artifact-unreachable', 'no other node could store the snapshot')
   }
 
   /** Resolves with the first of the files that no other node has. A node that is alone cannot tell. */

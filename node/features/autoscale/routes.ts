@@ -74,8 +74,8 @@ export function autoscaleRoute(backend: Backend): Route {
         ? knownHere(backend, id)
         : await readAutoscale(backend, id)
       if (found !== undefined) return found
-      const remedy = `\`starling autoscale ${id} --min 1 --max 10 --cpu 70\` gives it one`
-      throw new RequestProblem('not-found', `${id} has no autoscale: ${remedy}`)
+      const remedy = `\`starling autoscale ${id} --min 1 --max 10 --cpu 70\` enables it`
+      throw new RequestProblem('not-found', `${id} is not autoscaled: ${remedy}`)
     },
   })
 }

@@ -57,7 +57,7 @@ function placeOf({ service, port }: Source, { view }: Surroundings): string {
 function checked(value: unknown): number {
   const number = typeof value === 'string' && value.trim() !== '' ? Number(value) : value
   if (typeof number !== 'number' || !Number.isFinite(number))
-    throw new Error('its answer is no number')
+    throw new Error('its answer is not a number')
   if (number < 0) throw new Error('its answer is below 0')
   return number
 }
@@ -73,7 +73,7 @@ export function queryResultIn(text: string): number {
   const answer = parsed(text)
   const result = childAt(answer, 'data.result')
   if (childAt(answer, 'data.resultType') === 'scalar') return checked(childAt(result, '1'))
-  if (!Array.isArray(result)) throw new Error('its answer is not that of Prometheus')
+  if (!Array.isArray(result)) throw new Error('its answer is not a Prometheus response')
   if (result.length > 1)
     throw new Error(`the query gives ${result.length} series: put sum( ) around it`)
   // A mistyped name, a dead exporter and a store that is down look like no load at all.
@@ -101,7 +101,7 @@ function parsed(text: string): unknown {
   try {
     return JSON.parse(text)
   } catch {
-    throw new Error('its answer is no JSON')
+    throw new Error('its answer is not JSON')
   }
 }
 

@@ -59,7 +59,7 @@ function commandFor(item: Item, { sealer }: Target): Command {
 function lacks(key: string): never {
   throw new RequestProblem(
     'invalid',
-    `it is sealed with the key ${key}, and no key of this cluster opens it: ` +
-      'start the new cluster with the key file of the old one, or set the secret anew',
+    `it is encrypted with the key ${key}, and no key of this cluster decrypts it: ` +
+      'start the new cluster with the key file of the old one, or set the secret again',
   )
 }

@@ -16,7 +16,7 @@ function parsePage(body: string): Element {
   } catch (error) {
     if (!(error instanceof InvalidXml)) throw error
     throw new JoinFailure(
-      `the answer of the API of EC2 is not valid XML: ${error.message}`,
+      `the answer of the EC2 API is not valid XML: ${error.message}`,
       'check AWS_ENDPOINT_URL_EC2 and any proxy in between',
     )
   }

@@ -8,21 +8,22 @@ import type { Cloud } from './cloud.ts'
 import { ask, readAnswer, type Service } from './request.ts'
 
 const metadata: Service = {
-  name: 'the metadata service of AWS',
+  name: 'the AWS metadata service',
   advice:
-    'see that this is an EC2 instance with IMDS on, and with a hop limit of 2 for a container',
+    'check that this is an EC2 instance with IMDS on, and with a hop limit of 2 for a container',
   isMetadata: true,
 }
 
 const role: Service = {
-  name: "the metadata service of AWS, asked for the instance's role,",
+  name: "the AWS metadata service, asked for the instance's role,",
   advice: 'give the instance a profile whose role allows ec2:DescribeInstances',
   isMetadata: true,
 }
 
 const api: Service = {
-  name: 'the API of EC2',
-  advice: "see that the instance's role allows ec2:DescribeInstances, and that its clock is right",
+  name: 'the EC2 API',
+  advice:
+    "check that the instance's role allows ec2:DescribeInstances, and that its clock is correct",
   isMetadata: false,
 }
 

@@ -9,13 +9,13 @@ import type { Cloud } from './cloud.ts'
 import { ask, readAnswer, type Service } from './request.ts'
 
 const metadata: Service = {
-  name: 'the metadata service of DigitalOcean',
-  advice: 'see that this machine is a droplet',
+  name: 'the DigitalOcean metadata service',
+  advice: 'check that this machine is a droplet',
   isMetadata: true,
 }
 
 const api: Service = {
-  name: 'the API of DigitalOcean',
+  name: 'the DigitalOcean API',
   advice: 'give the agent a token with the scope droplet:read in DIGITALOCEAN_TOKEN',
   isMetadata: false,
 }
@@ -38,7 +38,7 @@ export const digitalOcean: Cloud = {
 
   async *machinesWith(tag) {
     const { DIGITALOCEAN_TOKEN: token, DIGITALOCEAN_API_URL: given } = process.env
-    if (!token) throw new JoinFailure('there is no token for the API of DigitalOcean', api.advice)
+    if (!token) throw new JoinFailure('there is no token for the DigitalOcean API', api.advice)
     const base = (given ?? 'https://api.digitalocean.com').replace(/\/$/, '')
     const url = `${base}/v2/droplets?tag_name=${encodeURIComponent(tag)}&per_page=200`
     const headers = { authorization: `Bearer ${token}` }

@@ -7,13 +7,13 @@ import type { Cloud } from './cloud.ts'
 import { ask, readAnswer, type Service } from './request.ts'
 
 const metadata: Service = {
-  name: 'the metadata service of GCE',
-  advice: 'see that this is an instance of Compute Engine, and that it has a service account',
+  name: 'the GCE metadata service',
+  advice: 'check that this is a Compute Engine instance, and that it has a service account',
   isMetadata: true,
 }
 
 const api: Service = {
-  name: 'the API of Compute Engine',
+  name: 'the Compute Engine API',
   advice:
     "give the instance's service account compute.instances.list and the scope compute.readonly",
   isMetadata: false,

@@ -41,7 +41,7 @@ export class SpotWatch extends Chore {
       else await this.#comeBack()
       this.#isFailing = false
     } catch (error) {
-      const warning = `this spot machine may end without a drain: ${(error as Error).message}`
+      const warning = `this spot machine may be reclaimed without a drain: ${(error as Error).message}`
       if (!this.#isFailing) this.#init.logger.warn(warning)
       this.#isFailing = true
     }
@@ -54,7 +54,9 @@ export class SpotWatch extends Chore {
     const { draining, cordoned } = view.node(view.self) ?? {}
     await this.#setDrain({ draining: true, deadlineMs: spot.noticeMs - marginMs })
     this.#hasDrained = true
-    logger.warn(`the cloud ends this spot machine within ${spot.noticeMs / 1000} s, so it drains`)
+    logger.warn(
+      `the cloud reclaims this spot machine within ${spot.noticeMs / 1000} s, so it drains`,
+    )
     if (!draining && !cordoned) writeFileSync(this.#note, '')
   }
 
@@ -63,7 +65,7 @@ export class SpotWatch extends Chore {
     if (!existsSync(this.#note)) return
     await this.#setDrain({ draining: false })
     rmSync(this.#note)
-    this.#init.logger.info('this spot machine is back, and takes work again')
+    this.#init.logger.info('this spot machine is back, and is schedulable again')
   }
 
   async #setDrain(drain: { draining: boolean; deadlineMs?: number }): Promise<void> {

@@ -22,7 +22,7 @@ export const conditions = {
     severity: 'problem',
     meaning: '`net.ipv4.ip_forward` is 0, and Docker needs it.',
     remedy:
-      'Run `sysctl -w net.ipv4.ip_forward=1` there, and see which file in /etc/sysctl.d switches it off.',
+      'Run `sysctl -w net.ipv4.ip_forward=1` there, and check which file in /etc/sysctl.d switches it off.',
   },
   agentFileLimit: {
     code: 'agent-file-limit',

@@ -22,7 +22,7 @@ const engineEveryMs = 30_000
 const kernelTables = [
   {
     kind: conditions.machineFileLimit,
-    message: 'the machine has reached its limit of open files',
+    message: 'the machine has reached its open file limit',
     files: ['fs/file-nr', 'fs/file-max'],
   },
   {
@@ -87,7 +87,7 @@ async function ownFileLimit(): Promise<Condition[]> {
     (limit) => limit !== undefined,
     lacksDescriptors,
   )
-  const message = 'the agent has reached its limit of open files'
+  const message = 'the agent has reached its open file limit'
   return isReached ? [raise(conditions.agentFileLimit, message)] : []
 }
 

@@ -121,7 +121,7 @@ async function paused({ isPaused, pid }: TaskFacts): Promise<Condition | undefin
 }
 
 const happenings = {
-  'oom-kill': 'the kernel has killed a process of it for lack of memory',
+  'oom-kill': 'the kernel has killed one of its processes for lack of memory',
   'process-limit': 'the kernel has refused it a new process or thread',
 } as const
 
@@ -145,7 +145,7 @@ async function fileLimit({ cgroup, pid }: TaskFacts): Promise<Condition | undefi
     if (limit !== undefined)
       return {
         code: 'file-limit',
-        message: `a process of it has reached its limit of ${limit} open files`,
+        message: `one of its processes has reached its limit of ${limit} open files`,
       }
   }
   return undefined

@@ -34,7 +34,7 @@ export interface FeederHooks {
 /** Both clusters have the same range of addresses, and a program means only one of them. */
 const taken = 'on this machine the services of another cluster have these addresses'
 const remedy = 'start all agents of this one with another `--service-cidr`'
-const abandoned = `though its agent is gone. If that does not come back, end the process ${process.pid}`
+const abandoned = `though its agent is gone. If that does not come back, kill the process ${process.pid}`
 /** After a crash the next agent comes within a minute, if one comes. */
 const orphanedMs = 24 * 3_600_000
 

@@ -163,7 +163,7 @@ export class NamesServer {
       onNodes: (nodes) => this.#endLost(nodes),
       onEnd: () => {
         if (isReached) process.exit()
-        const trouble = 'the new version of the process that serves names does not start'
+        const trouble = 'the new version of the service discovery process does not start'
         this.#feeders.tell({ trouble })
       },
     })

@@ -140,7 +140,7 @@ export class Names {
   /** Why services have no addresses on this machine, for a person. */
   get lack(): string | undefined {
     if (this.isServing) return undefined
-    const { trouble = 'the process that serves them is starting' } = this.#state
+    const { trouble = 'the service discovery process is starting' } = this.#state
     return this.#lack ?? trouble
   }
 
@@ -254,9 +254,7 @@ export class Names {
     await closed
     this.#socket = undefined
     if (!this.#isClosed)
-      this.#init.logger.warn(
-        'the process that serves names has ended, and another one takes its place',
-      )
+      this.#init.logger.warn('the service discovery process has exited, and is being restarted')
   }
 
   #note({ traffic, ...state }: ToAgent): void {
@@ -303,7 +301,7 @@ export class Names {
       await pause(performance.now() < until ? lookMs : slowLookMs, undefined, { ref: false })
     }
     if (this.#isClosed) return undefined
-    const trouble = complaint || 'the process that serves them has ended at once'
+    const trouble = complaint || 'the service discovery process exited immediately'
     // An agent of root in a container may not, and then that is how it is meant to be.
     this.#isForbidden = child.exitCode === forbiddenExitCode || forbidden.test(trouble)
     if (this.#isForbidden) {
@@ -350,8 +348,8 @@ async function answers(address: string): Promise<boolean> {
 
 /** What this machine lacks, for a person. */
 async function whyNot(): Promise<string | undefined> {
-  if (process.platform !== 'linux') return 'they need Linux'
-  if (process.getuid?.() !== 0) return 'they need an agent of root'
+  if (process.platform !== 'linux') return 'service discovery needs Linux'
+  if (process.getuid?.() !== 0) return 'service discovery needs an agent that runs as root'
   const path = process.env.PATH ?? defaultPath
   for (const name of ['ip', 'nsenter', 'unshare'])
     if (await requireProgram(name, path, '/').catch(() => true))

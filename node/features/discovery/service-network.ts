@@ -65,13 +65,13 @@ function refuseConflict({ link, range }: Footprint): void {
   const remedy = 'start all agents with another `--service-cidr`'
   if (taken !== undefined)
     throw new Error(
-      `this machine has a route into ${range.cidr} already: ${taken.trim()}; ${remedy}`,
+      `this machine already has a route into ${range.cidr}: ${taken.trim()}; ${remedy}`,
     )
   const config = existsSync(resolverFile) ? readFileSync(resolverFile, 'utf8') : ''
   const resolver = conflictingResolver(config, range)
   if (resolver !== undefined)
     throw new Error(
-      `this machine asks the DNS server ${resolver}, which is in ${range.cidr}; ${remedy}`,
+      `this machine uses the DNS server ${resolver}, which is in ${range.cidr}; ${remedy}`,
     )
 }
 

@@ -55,7 +55,7 @@ function maker(network: number): MakeSockets {
     try {
       await new Promise<void>((resolve, reject) => {
         child.once('error', reject)
-        child.once('exit', () => reject(new Error('the program that makes sockets has ended')))
+        child.once('exit', () => reject(new Error('the program that creates sockets has exited')))
         child.on('message', ({ index, error }: MadeSocket, socket) => {
           if (error !== undefined) return reject(new Error(error))
           take(wanted[index]!, socket as Server | UdpSocket)

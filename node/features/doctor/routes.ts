@@ -83,11 +83,11 @@ async function examine(
   })
   const examined = answers.filter(([, { checkup }]) => checkup !== undefined).length
   const living = others.length + 1
-  const rest = examined < living ? ' Of the others it knows only what they tell everybody.' : ''
+  const rest = examined < living ? ' For the others it has only their replicated state.' : ''
   const left = nodes.filter(({ state, isRevoked }) => state === 'left' && !isRevoked)
   const names = left.map(({ id, body }) => body?.name ?? id)
-  const gone = left.length > 0 ? ` These were stopped in good order: ${named(names)}.` : ''
-  const scope = `${nodeName(view, view.self)} has examined ${examined} of ${living} living nodes.${rest}${gone}`
+  const gone = left.length > 0 ? ` These were shut down cleanly: ${named(names)}.` : ''
+  const scope = `${nodeName(view, view.self)} has examined ${examined} of ${living} live nodes.${rest}${gone}`
   return { scope, findings }
 }
 
@@ -101,7 +101,7 @@ async function askAgent(backend: Backend, member: string, signal: AbortSignal): 
     if (checked.ok) return { checkup: checked.value }
     return answer.statusCode! < 500
       ? {}
-      : { silence: `its checkup has failed (${(said as { detail?: string }).detail})` }
+      : { silence: `its diagnostics failed (${(said as { detail?: string }).detail})` }
   } catch (error) {
     return { silence: (error as Error).message }
   }

@@ -66,8 +66,8 @@ export function examineSnapshot(content: unknown): Report | { readonly wrong: st
   const teller = nodes.filter(({ id }) => id === self).map(nameOf)[0] ?? self
   return {
     scope:
-      `This is what ${teller} knew at ${new Date(at).toISOString()}. ` +
-      'A snapshot tells nothing of ports, firewalls, DNS or the replicas of others.',
+      `This is what ${teller} knew at ${new Date(at).toISOString()}. A snapshot has no information about ports, ` +
+      'firewalls, DNS or the replicas of other nodes.',
     findings: diagnose({ nodes, ...trustFacts(newest, at) }),
   }
 }

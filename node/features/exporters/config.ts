@@ -59,14 +59,14 @@ const receiver = {
 const named = {
   name: such(
     (name) => /^[a-z][a-z0-9-]{0,62}$/.test(name),
-    'must be small letters, digits and -, and begin with a letter',
+    'must be lower-case letters, digits and -, and begin with a letter',
   ),
   folders: optional(list(folderSchema, 64, 1)),
 }
 
 const secret = such(
   (value) => keyOf(value) !== undefined,
-  'must be whsec_ and 24 to 64 bytes in base64: `echo whsec_$(openssl rand -base64 32)` makes one',
+  'must be whsec_ and 24 to 64 bytes in base64: `echo whsec_$(openssl rand -base64 32)` generates one',
 )
 
 const webhookSchema = object({
@@ -95,7 +95,7 @@ const logsSchema = refine(
 function distinct<T extends { name: string }>(item: Schema<T>, max: number): Schema<T[]> {
   const schema = refine(list(item, max), (all, path, complain) => {
     if (new Set(all.map(({ name }) => name)).size < all.length)
-      complain(path, 'must each have a name of their own')
+      complain(path, 'must each have a unique name')
   })
   return withDefault(schema, [])
 }
@@ -112,7 +112,7 @@ export type LogsConfig = Infer<typeof logsSchema>
 
 /** Throws an AgentError that names what is wrong. */
 export function readOutlets(file: string): OutletsConfig {
-  const refuse = (why: string) => new AgentError('setting-invalid', `--outlets ${file}: ${why}`)
+  const refuse = (why: string) => new AgentError('setting-invalid', `--exporters ${file}: ${why}`)
   const { webhooks, logs, traces } = readCheckedFile(file, outletsSchema, refuse)
   const trust = <T extends { ca?: string | undefined }>(outlet: T): T => {
     if (outlet.ca === undefined) return outlet

@@ -60,8 +60,13 @@ function metricsOf(outlets: () => readonly Outlet[]): Metric[] {
   })
   return [
     metric('counter', 'sent', 'Events, lines or spans that were delivered', (of) => of.tally.sent),
-    metric('counter', 'dropped', 'Those that were dropped', (of) => of.tally.dropped),
-    metric('gauge', 'waiting', 'Those that wait in this agent', (of) => of.waiting),
-    metric('gauge', 'failures', 'Attempts that have failed in a row', (of) => of.tally.failures),
+    metric(
+      'counter',
+      'dropped',
+      'Events, lines or spans that were dropped',
+      (of) => of.tally.dropped,
+    ),
+    metric('gauge', 'waiting', 'Events, lines or spans queued in this agent', (of) => of.waiting),
+    metric('gauge', 'failures', 'Consecutive failed attempts', (of) => of.tally.failures),
   ]
 }

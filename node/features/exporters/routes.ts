@@ -17,7 +17,7 @@ export function webhookRoute(webhooks: () => readonly Webhook[]): Route {
     handle: ({ params, body, request }) => {
       // What is taken here gets our signature.
       if (callerOf(request).kind !== 'agent')
-        throw new RequestProblem('forbidden', 'only agents give each other events to send')
+        throw new RequestProblem('forbidden', 'only agents can forward events for delivery')
       const webhook = webhooks().find(({ config }) => config.name === params.name)
       if (webhook === undefined)
         throw new RequestProblem('not-found', `this agent has no webhook ${params.name}`)

@@ -41,7 +41,7 @@ function address(description: string): Parameter<HostPort> {
 
 const certificates: Parameter<string> = {
   description:
-    'The directory with a file `HOST.pem` for each host with TLS; /etc/starling/certificates unless given.',
+    'The directory with a file `HOST.pem` for each host with TLS. Default: /etc/starling/certificates.',
   json: { type: 'string' },
   hint: 'must be an absolute path of letters, digits and . _ -',
   read: (text) => (/^(\/[\w.-]+)+$/.test(text) ? text : undefined),
@@ -88,10 +88,10 @@ export function ingressRoutes(
       query: {
         proxy: oneOf(
           ['haproxy', 'caddy', 'nginx', 'traefik'],
-          'The program that is to read it; haproxy unless given.',
+          'The proxy to write the configuration for. Default: haproxy.',
         ),
-        http: address('Where it takes HTTP; 0.0.0.0:80 unless given.'),
-        https: address('Where it takes HTTPS; 0.0.0.0:443 unless given.'),
+        http: address("The proxy's HTTP address. Default: 0.0.0.0:80."),
+        https: address("The proxy's HTTPS address. Default: 0.0.0.0:443."),
         certificates,
       },
       answers: { 200: { mediaType: 'text/plain' } },

@@ -121,7 +121,7 @@ export function checkIngress(
     ],
     [
       acme && !http,
-      '--ingress-acme needs --ingress, since the authority asks for its proof at port 80',
+      '--ingress-acme needs --ingress, since the ACME CA checks its challenge on port 80',
     ],
     [
       rival,

@@ -58,7 +58,7 @@ export class Workers {
   constructor(init: WorkersInit) {
     this.#init = init
     const onError = (err: unknown) =>
-      init.logger.warn({ err }, 'ingress.log cannot be written, so requests are not noted')
+      init.logger.warn({ err }, 'ingress.log cannot be written, so requests are not logged')
     this.#log = new LogFile(join(init.data, 'ingress.log'), logFileBytes, onError)
   }
 
@@ -153,7 +153,7 @@ export class Workers {
       if (haproxy !== undefined) clearAway(child, haproxy)
       if (this.#isClosed) return
       this.#setTroubles(index, [
-        `a process has ended, and is started again: ${said.trim() || signal || code}`,
+        `a process has exited, and is restarted: ${said.trim() || signal || code}`,
       ])
       setTimeout(() => this.#start(index), hasListened ? restartMs : retryMs).unref()
     })
@@ -210,7 +210,7 @@ async function requireFree({ host, port }: HostPort, flag: string): Promise<void
     const code = error.code === 'EADDRINUSE' ? 'address-in-use' : 'address-unusable'
     throw new AgentError(
       code,
-      `the ingress cannot listen on ${host}:${port} (${error.code}); name another address with ${flag}`,
+      `the ingress cannot listen on ${host}:${port} (${error.code}); choose another address with ${flag}`,
     )
   })
   await once(server.close(), 'close')

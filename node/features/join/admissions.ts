@@ -31,7 +31,7 @@ const bytesMax = 16 * 1024
 
 const otherCluster =
   'its join token is for another cluster, or for a key that this agent lacks; ' +
-  '`starling join-command` prints a line for this cluster'
+  '`starling join-command` prints a command for this cluster'
 
 interface Context {
   readonly pin: string

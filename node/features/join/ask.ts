@@ -99,7 +99,7 @@ async function secure(plain: Socket, servername: string): Promise<TLSSocket> {
   await once(socket, 'secureConnect').catch(() => {
     throw new JoinFailure(
       'it hung up: its release may know no join tokens, or it may be too busy',
-      'see what its log says',
+      'check its log',
     )
   })
   return socket
@@ -135,11 +135,11 @@ function verify(socket: TLSSocket, { cluster, pin }: JoinToken): void {
   if (!shown?.checkHost(certifiedName(cluster)))
     throw new JoinFailure(
       `it belongs to another cluster than ${cluster}, for which the join token is`,
-      'correct the address, or get a line of that cluster with `starling join-command`',
+      'correct the address, or get a command for that cluster from `starling join-command`',
     )
   if (authority === undefined || pinOf(authority) !== pin || !shown.verify(authority.publicKey))
     throw new JoinFailure(
       `it cannot prove that it belongs to cluster ${cluster}, so the join token was not shown to it`,
-      'copy the whole line again, and see in `starling nodes` whether that agent lacks a key',
+      'copy the whole command again, and check in `starling nodes` whether that agent lacks a key',
     )
 }

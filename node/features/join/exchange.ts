@@ -103,7 +103,8 @@ export const refusals = {
   },
   uncertified: {
     reason: "the node has no certificate, and the cluster's key alone does not admit it",
-    advice: 'start it with the line that `starling join-command` prints on a node of the cluster',
+    advice:
+      'start it with the command that `starling join-command` prints on a node of the cluster',
   },
 } as const
 
@@ -134,7 +135,7 @@ export async function readLine(socket: TLSSocket): Promise<string> {
     if (line.length > lineLength) break
     if (line.endsWith('\n')) return line
   }
-  throw new Error('no whole line has come')
+  throw new Error('the message is incomplete')
 }
 
 /** Returns undefined if the line does not fit the schema. Throws if it is no JSON. */

@@ -34,7 +34,10 @@ const roundsPerReport = 60
 /** Rejects with an AgentError after a final refusal, and with the system's error if it cannot listen. */
 export async function fetchKey(init: FetchInit): Promise<Handover> {
   if (init.join.length === 0)
-    throw new AgentError('setting-invalid', '--join-token needs --join, which says whom to ask')
+    throw new AgentError(
+      'setting-invalid',
+      '--join-token needs --join, the address of an agent to join',
+    )
   // The agent that is asked connects to this port, and so finds out whether a firewall is in the way.
   const server = createServer((socket) => socket.destroy()).listen(init.listen)
   await once(server, 'listening')
@@ -55,7 +58,7 @@ async function askAgainAndAgain(init: FetchInit, port: number): Promise<Handover
       const handover = await askAll(given, init, newcomer, (at, error) => {
         const { reason, advice } = joinProblem(error)
         if (!reported.has(given + reason))
-          init.logger.warn(`cannot join ${at}: ${reason}; ${advice}. This agent goes on trying`)
+          init.logger.warn(`cannot join ${at}: ${reason}; ${advice}. This agent keeps trying`)
         reported.add(given + reason)
       })
       if (handover !== undefined) return handover

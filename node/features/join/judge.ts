@@ -44,7 +44,7 @@ const guessersMax = 4096
 /** A lost SYN is sent again after a second. */
 const knockMs = 1500
 
-const newLine = '`starling join-command` on a node of the cluster prints a new line'
+const newLine = '`starling join-command` on a node of the cluster prints a new command'
 
 export class Judge {
   readonly #init: JudgeInit
@@ -61,7 +61,7 @@ export class Judge {
     const view = this.#init.view()
     if (view === undefined) return starting
     if (request === undefined)
-      return refused('the agent cannot read the request', 'bring both machines to one release')
+      return refused('the agent cannot read the request', 'run the same release on both machines')
     const { id, member, name } = request
     const { isLocked } = roster
     const use = { type: 'use-join-token', id, member, name, isLocked, copies: null } as const
@@ -87,14 +87,14 @@ export class Judge {
     if (token === undefined)
       return refused(
         'the agent does not know the join token',
-        `it has ended over a day ago, or was made where this agent cannot hear of it; ${newLine}`,
+        `it expired over a day ago, or was created on a node that this agent cannot reach; ${newLine}`,
       )
     if (!isSameToken(digestOf(secret), token.digest)) {
       if (guesses > 0 || this.#guesses.size < guessersMax) this.#guesses.set(from, guesses + 1)
-      return final(`the secret of the join token ${id} is wrong`, 'copy the whole line again')
+      return final(`the secret of the join token ${id} is wrong`, 'copy the whole command again')
     }
     if (!identity.seal.verify(member, binding, Buffer.from(signature, 'hex')))
-      return final('the new machine has not proved its identity', 'bring both to one release')
+      return final('the new machine has not proved its identity', 'run the same release on both')
     // After a partition both sides may say this of each other, so the name tells the operator which one is meant.
     const revoked = roster.revoked.find((each) => each.member === member)
     if (revoked)
@@ -105,9 +105,12 @@ export class Judge {
         'install the release of the cluster',
       )
     if (hasMakerEnded(token, view))
-      return final(`the join token ${id} has ended with the token of its maker`, newLine)
+      return final(
+        `the join token ${id} is no longer valid, because the token that created it has expired or was revoked`,
+        newLine,
+      )
     if (!roster.soundKeys(keyring, view.time()).some((key) => keyName(key) === token.key))
-      return final(`the cluster's key was replaced after the join token ${id} was made`, newLine)
+      return final(`the cluster's key was replaced after the join token ${id} was created`, newLine)
     return undefined
   }
 
@@ -123,7 +126,10 @@ export class Judge {
 function refusalFor(problem: Problem | undefined): JoinAnswer | undefined {
   if (problem === undefined) return undefined
   if (problem.code === 'invalid') return final(problem.detail, newLine)
-  return refused(`the agent cannot count the use: ${problem.detail}`, 'see what its log says')
+  return refused(
+    `the agent cannot record the use of the join token: ${problem.detail}`,
+    'check its log',
+  )
 }
 
 /** A machine may take the name of one that is down, because that is how machines are replaced. */
@@ -133,7 +139,7 @@ function checkName({ name, member }: JoinRequest, view: ClusterView): JoinAnswer
     .find(({ id, state, body }) => body?.name === name && id !== member && isPresent(state))
   if (twin === undefined) return undefined
   return refused(
-    `the node at ${twin.body!.host} has the name ${name} already`,
+    `the node at ${twin.body!.host} already has the name ${name}`,
     'give the new machine another --name, or stop that node',
   )
 }
@@ -141,7 +147,7 @@ function checkName({ name, member }: JoinRequest, view: ClusterView): JoinAnswer
 async function checkAddress({ host, port }: JoinRequest, { from }: Connection) {
   if (isLoopback(host) && !isLoopback(from.replace(/^\[|\]$/g, '')))
     return refused(
-      'the new machine listens only on its loopback address, where no other reaches it',
+      'the new machine listens only on its loopback address, where other nodes cannot reach it',
       `start it with --listen ${from.includes(':') ? `'[::]:${port}'` : `0.0.0.0:${port}`}`,
     )
   if (await isListening([toMultiaddr({ host, port })], knockMs)) return undefined

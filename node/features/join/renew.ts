@@ -27,7 +27,7 @@ function decide(init: JudgeInit, request: MemberRequest | undefined, binding: Ui
   if (view === undefined) return starting
   const signature = Buffer.from(request?.signature ?? '', 'hex')
   if (request === undefined || !identity.seal.verify(request.member, binding, signature))
-    return refused('the machine has not proved its identity', 'bring both to one release')
+    return refused('the machine has not proved its identity', 'run the same release on both')
   const standing = roster.standingOf(request.member, view)
   if (standing === 'member')
     return {

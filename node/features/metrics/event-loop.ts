@@ -31,7 +31,7 @@ export class EventLoopLag {
     this.#gauges = Object.entries(figures).map(([figure, read]) => {
       const name = `nodejs_eventloop_lag_${figure}_seconds`
       registry.removeSingleMetric(name)
-      const help = `Lag of the event loop since the last answer: ${figure}`
+      const help = `Event loop lag since the last scrape: ${figure}`
       return { gauge: new Gauge({ name, help, registers: [registry] }), read }
     })
   }

@@ -47,7 +47,7 @@ export class Families {
     this.#leftOut = new Family(registry, ['what'], ({ what }) => ({ what }), [
       {
         name: 'left_out',
-        help: 'What is not told, as it is too much',
+        help: 'Series that are omitted because there are too many',
         read: ({ amount }) => amount,
       },
     ])

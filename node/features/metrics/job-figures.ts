@@ -43,32 +43,32 @@ function inSeconds(ms: number | undefined): number | undefined {
 
 export const jobFigures: readonly Figure<JobFigures>[] = [
   { name: 'job_wanted', help: 'Instances that the job should have', read: sum('count') },
-  { name: 'job_running', help: 'Instances that run', read: sum('running') },
-  { name: 'job_healthy', help: 'Instances that run and are healthy', read: sum('healthy') },
-  { name: 'job_waiting', help: 'Instances that wait for a place', read: sum('waiting') },
+  { name: 'job_running', help: 'Running instances', read: sum('running') },
+  { name: 'job_healthy', help: 'Running instances that are healthy', read: sum('healthy') },
+  { name: 'job_waiting', help: 'Instances that are waiting to be placed', read: sum('waiting') },
   {
     name: 'job_restarts',
-    help: 'How often the tasks of the present instances were restarted',
+    help: 'Task restarts of the current instances',
     read: ({ restarts }) => restarts,
   },
   {
     name: 'job_min_healthy',
-    help: 'Instances that are to be healthy at any time: update.minHealthy',
+    help: 'Instances that must stay healthy: update.minHealthy',
     read: onlyOf(['service', 'system'], sum('minHealthy')),
   },
   {
     name: 'job_max_wanted',
-    help: 'The most instances that autoscaling gives it: autoscale.max',
+    help: 'The maximum instance count for autoscaling: autoscale.max',
     read: ({ jobs }) => jobs[0]?.spec.autoscale?.max,
   },
   {
     name: 'job_complete',
-    help: 'Instances of a batch that have ended with success',
+    help: 'Instances of a batch job that succeeded',
     read: onlyOf(['batch'], sum('complete')),
   },
   {
     name: 'job_failed',
-    help: 'Instances of a batch that have failed for good',
+    help: 'Instances of a batch job that failed permanently',
     read: onlyOf(['batch'], sum('failed')),
   },
   {

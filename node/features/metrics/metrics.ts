@@ -99,7 +99,7 @@ export class Metrics {
     this.#total('busy_seconds', 'Time in the core and its effects', () => counters.busySeconds)
     this.#total('late_ticks', 'Timers that fired late', () => counters.lateTicks)
     this.#total('overloaded', 'Events refused by a full queue', () => counters.overloaded)
-    this.#gauge('queued_events', 'Events that wait for the core', () => driver.queued)
+    this.#gauge('queued_events', 'Events queued for the core', () => driver.queued)
     this.#gauge('pending_requests', 'Local writes without an answer', () => driver.pendingRequests)
     this.#total('persist_batches', 'Fsyncs of the journal', () => journal.counters.batches)
     this.#total('persist_writes', 'Records written', () => journal.counters.writes)
@@ -110,28 +110,41 @@ export class Metrics {
 
   #addNetwork({ network }: MetricSources): void {
     const read = () => network.counters()
-    this.#gauge('links', 'Members that are linked', () => read().links)
+    this.#gauge('links', 'Connected nodes', () => read().links)
     this.#total('messages_sent', 'Direct messages sent', () => read().sent)
     this.#total('messages_received', 'Direct messages received', () => read().received)
     this.#total('message_bytes_sent', 'Message bytes sent', () => read().bytesSent)
     this.#total('message_bytes_received', 'Message bytes received', () => read().bytesReceived)
     this.#total('gossip_published', 'Broadcasts of this node', () => read().published)
-    this.#total('gossip_published_copies', 'Copies to neighbours', () => read().publishedCopies)
-    this.#total('gossip_received', 'Broadcasts of others received', () => read().gossipReceived)
+    this.#total(
+      'gossip_published_copies',
+      'Broadcast copies sent to neighbours',
+      () => read().publishedCopies,
+    )
+    this.#total(
+      'gossip_received',
+      'Broadcasts received from other nodes',
+      () => read().gossipReceived,
+    )
     this.#total('network_dropped', 'Dropped by the network', () => read().dropped, 'reason')
   }
 
   #addCluster({ view, journal }: MetricSources): void {
     const counts = () => view().counts()
-    this.#gauge('members', 'Members as this node sees them', () => counts().members, 'state')
+    this.#gauge('members', 'Nodes as this node sees them', () => counts().members, 'state')
     this.#gauge('records', 'Records of the replicated state', () => counts().records)
-    this.#gauge('replica_apart_seconds', 'Since a neighbour last held the same records', () =>
+    this.#gauge('replica_apart_seconds', 'Time since a neighbour last had the same records', () =>
       // Not longer than the agent has run, if it has never been in agreement.
       Math.min(process.uptime(), view().apartMs() / 1000),
     )
     this.#gauge('tombstones', 'Tombstones among the records', () => counts().tombstones)
     this.#gauge('jobs', 'Jobs in the cluster', () => counts().jobs)
-    this.#gauge('allocations', 'On this node', () => allocationsByState(view()), 'state')
+    this.#gauge(
+      'allocations',
+      'Allocations on this node',
+      () => allocationsByState(view()),
+      'state',
+    )
     this.#total('rejections', 'Messages refused', () => counts().rejections, 'reason')
     this.#gauge('storage_failed', '1 while the disk refuses writes or hangs', () =>
       counts().storageFailed || journal.isHung ? 1 : 0,

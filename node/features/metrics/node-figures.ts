@@ -14,13 +14,17 @@ const units: readonly { resource: Dimension; unit: string; size: number }[] = [
 
 const sides: readonly { name: string; help: string; of(node: NodeView): Resources | undefined }[] =
   [
-    { name: 'capacity', help: 'What the node offers', of: ({ body }) => body?.capacity },
+    { name: 'capacity', help: 'The capacity of the node', of: ({ body }) => body?.capacity },
     {
       name: 'committed',
-      help: 'What its allocations have asked for',
+      help: 'The resources that its allocations request',
       of: (node) => shownResources(node.committed),
     },
-    { name: 'used', help: 'What all programs of the machine use', of: ({ used }) => used },
+    {
+      name: 'used',
+      help: 'The resources that all programs on the machine use',
+      of: ({ used }) => used,
+    },
   ]
 
 /** Nobody tells how much of a GPU is used. */
@@ -40,6 +44,6 @@ export const nodeFigures: readonly Figure<NodeView>[] = sides
   .filter(({ name }) => name !== unknown)
   .concat({
     name: 'node_clock_ahead_seconds',
-    help: 'How far the clock is ahead of most others; 0 while it is right',
+    help: 'How far the clock is ahead of most other nodes; 0 while it is correct',
     read: ({ clockAheadMs }) => clockAheadMs / 1000,
   })

@@ -31,13 +31,13 @@ function labelsOf(job: JobId, slot: number, task: string, node: string): Labels 
 export const totalFigures: readonly Figure<TaskTotal>[] = [
   {
     name: 'task_cpu_seconds_total',
-    help: 'CPU time of a task and of all that had its place before, since the agent began',
+    help: 'CPU time of a task and of its predecessors, since the agent started',
     isCounter: true,
     read: ({ cpuSeconds }) => cpuSeconds,
   },
   {
     name: 'task_restarts_total',
-    help: 'How often a task was started again after a failure, since the agent began',
+    help: 'Restarts of a task after a failure, since the agent started',
     isCounter: true,
     read: ({ restarts }) => restarts,
   },

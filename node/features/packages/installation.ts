@@ -57,7 +57,7 @@ export function planInstallation(
   const foreign = present.find(({ id }) => wanted.includes(id) && !own.includes(id))
   if (foreign !== undefined)
     throw new PackageFailure(
-      `there is another job ${foreign.id}; choose another name, by --as NAME`,
+      `there is another job ${foreign.id}; choose another name with --as NAME`,
     )
   const dropped = own.filter((id) => !wanted.includes(id))
   const jobs = isUpgrade
@@ -82,7 +82,7 @@ function requireFitting(
     throw new PackageFailure(`${name} is not installed; leave out --upgrade to install it`)
   if (first !== undefined && !isUpgrade)
     throw new PackageFailure(
-      `${name} is installed already: --upgrade changes it, and --as NAME installs another one`,
+      `${name} is already installed: --upgrade changes it, and --as NAME installs another one`,
     )
 }
 

@@ -74,14 +74,14 @@ export function checkPackage(source: string, given: unknown): Package {
   const checked = check(packageSchema, given)
   if (checked.ok) return checked.value
   const issues = checked.issues.map(({ path, message }) => `${path} ${message}`)
-  throw new PackageFailure(`${source} is no package: ${issues.slice(0, 5).join('; ')}`)
+  throw new PackageFailure(`${source} is not a valid package: ${issues.slice(0, 5).join('; ')}`)
 }
 
 function yamlOf(source: string, written: string): unknown {
   try {
     return parseYaml(written)
   } catch (error) {
-    throw new PackageFailure(`${source} is no package: ${(error as Error).message}`)
+    throw new PackageFailure(`${source} is not a valid package: ${(error as Error).message}`)
   }
 }
 
@@ -93,7 +93,7 @@ export function valueProblem(
   const { type, pattern, min = 0, max = Number.MAX_SAFE_INTEGER } = option
   if (type === 'boolean') return typeof given === 'boolean' ? undefined : 'must be true or false'
   if (type === 'text')
-    return typeof given === 'string' ? patternProblem(given, pattern) : 'must be a text'
+    return typeof given === 'string' ? patternProblem(given, pattern) : 'must be a string'
   const isInRange = Number.isSafeInteger(given) && Number(given) >= min && Number(given) <= max
   if (isInRange) return undefined
   const limit = max === Number.MAX_SAFE_INTEGER ? `of at least ${min}` : `from ${min} to ${max}`
@@ -105,6 +105,6 @@ function patternProblem(given: string, pattern: string | undefined): string | un
   try {
     return new RegExp(`^(?:${pattern})$`).test(given) ? undefined : `must match ${pattern}`
   } catch {
-    return `cannot be checked, because the pattern ${pattern} is no regular expression`
+    return `cannot be checked, because the pattern ${pattern} is not a valid regular expression`
   }
 }

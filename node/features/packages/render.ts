@@ -25,7 +25,9 @@ export function render(from: Package, name: string, given: Values): Rendered {
   const secrets = from.secrets.map((secret) => String(fill(secret, values)))
   const jobs = (fill(from.jobs, values) as unknown[]).map((job) => {
     if (!isPlainObject(job) || typeof job.id !== 'string')
-      throw new PackageFailure(`each job of ${from.package} must have fields, and a text as its id`)
+      throw new PackageFailure(
+        `each job of ${from.package} must have fields, and a string as its id`,
+      )
     const labels = labelsOf(job.id, { ...from, name }, Object.fromEntries(options), secrets)
     return {
       ...job,

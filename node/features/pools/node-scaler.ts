@@ -108,7 +108,7 @@ function describe(step: PoolStep): string {
 function run(command: readonly string[]): Promise<string | undefined> {
   // The name and the host of a node are whatever its record says, and `execFile` throws for this.
   if (command.some((word) => word.includes('\0')))
-    return Promise.resolve('the hook cannot be given a text with a null byte')
+    return Promise.resolve('the hook cannot be given a string with a null byte')
   const [program, ...rest] = withoutOurFiles(command)
   return new Promise((resolve) => {
     const child = execFile(
@@ -118,8 +118,8 @@ function run(command: readonly string[]): Promise<string | undefined> {
       (error, printed, said) => {
         if (error === null) return resolve(undefined)
         const end = error.killed
-          ? `has not ended in ${hookMs / 1000} s`
-          : `has ended with ${error.code ?? error.signal}`
+          ? `did not exit within ${hookMs / 1000} s`
+          : `exited with ${error.code ?? error.signal}`
         resolve(
           [`the hook ${end}`, (said.trim() || printed.trim()).split('\n').at(-1)!.slice(0, 300)]
             .filter(Boolean)

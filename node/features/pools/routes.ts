@@ -64,7 +64,7 @@ export function poolRoutes(backend: Backend, scaler: NodeScaler | undefined): Ro
       body: fileShape,
       answers: { 200: { shape }, 422: { shape: problemShape } },
       handle: ({ body }): ShownPools => {
-        const { pools } = checkBody('file of pools', fileShape.schema, body ?? {})
+        const { pools } = checkBody('pools file', fileShape.schema, body ?? {})
         return { dryRun: true, ...shownPlan(backend.view(), pools), steps: [] }
       },
     }),

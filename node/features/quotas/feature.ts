@@ -11,7 +11,7 @@ export function quotasFeature({ backend, self, view }: Context): Feature {
     metrics: [
       {
         name: 'quota_used_ratio',
-        help: 'How full the fullest limit of a folder is',
+        help: 'The highest used fraction of any quota limit of a folder',
         type: 'gauge',
         label: 'folder',
         read: () => quotaRatios(view()),

@@ -117,7 +117,7 @@ function moveOf(wish: Pick<Move, 'allocation' | 'to' | 'aim'>, view: ClusterView
   const { member, body } = findAllocation(view, allocation)
   const to = view.memberState(wish.to) === undefined ? findNode(view, wish.to).id : wish.to
   const from = nodeName(view, member)
-  if (to === member) throw new RequestProblem('invalid', `${allocation} is on ${from} already`)
+  if (to === member) throw new RequestProblem('invalid', `${allocation} is already on ${from}`)
   return { job: body.job, slot: body.slot, allocation, from, to, aim }
 }
 

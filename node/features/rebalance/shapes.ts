@@ -32,7 +32,7 @@ const wishedMove = object({
 export const wishSchema = object({
   ...optionFields,
   moves: described(
-    'Exactly these moves are made, such as those of a plan that somebody has read. Without them the agent plans anew.',
+    'Exactly these moves are made, such as those of a plan that was reviewed. Without them the agent makes a new plan.',
     optional(list(wishedMove, limits.rebalanceMoves, 1)),
   ),
 })
@@ -47,8 +47,11 @@ const moveFields = {
 export const planSchema = object({
   moves: list(object(moveFields), limits.rebalanceMoves),
   parallel: whole,
-  instances: described('So many run on the nodes that take part, without system jobs.', whole),
-  load: described('The percent of CPU or memory that is asked for, whichever is more.', whole),
+  instances: described(
+    'The number of instances on the nodes that take part, without system jobs.',
+    whole,
+  ),
+  load: described('The percent of CPU or memory that is requested, whichever is higher.', whole),
   nodes: described(
     'These nodes take part. Each has its load before and after the moves.',
     list(object({ name: anyText, before: whole, after: whole }), limits.members),
@@ -80,7 +83,7 @@ const rebalanceSchema = object({
 export const statusSchema = object({
   rebalance: described('The newest one.', nullable(rebalanceSchema)),
   automatic: described(
-    'It is null unless the cluster rebalances by itself.',
+    'It is null unless the cluster rebalances automatically.',
     nullable(policySchema),
   ),
 })

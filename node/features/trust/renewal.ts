@@ -132,13 +132,13 @@ export class Renewal {
       ? raise(nodeConditions.keyMissing, `cannot get the cluster's new key from ${detail}`)
       : raise(kind, `cannot join ${detail}`)
     this.#refusal = { why, condition }
-    if (isNew) this.#init.logger.warn(`${condition.message}. This agent goes on trying`)
+    if (isNew) this.#init.logger.warn(`${condition.message}. This agent keeps trying`)
   }
 }
 
 const unknownAgent =
   'this agent knows no certificate of that one; name an older node with --join, ' +
-  'or start this agent with a line of `starling join-command`'
+  'or start this agent with the command from `starling join-command`'
 
 export function holdersOf(key: string, view: Pick<ClusterView, 'nodes'>) {
   return view.nodes().filter(({ state, body }) => isPresent(state) && body?.keys?.includes(key))

@@ -49,7 +49,9 @@ export class Repairs {
     if (fault === undefined || now < this.#due!.at) return
     this.#due = undefined
     this.#init.logger.info(fault.text)
-    await fault.mend().catch((err) => this.#init.logger.warn({ err }, `${fault.text}, in vain`))
+    await fault
+      .mend()
+      .catch((err) => this.#init.logger.warn({ err }, `${fault.text}, without success`))
   }
 
   #find(): Fault | undefined {
@@ -79,7 +81,7 @@ export class Repairs {
 
 const texts = {
   exposed: 'a revoked node may have the newest key, so this agent rotates it again',
-  lost: 'no living node has the newest key, so this agent makes another',
+  lost: 'no live node has the newest key, so this agent creates another',
   hidden: 'the record of the newest rotation is missing, so this agent writes it again',
   uncertified:
     'this node has joined while the cluster was being locked, and gets its certificate now',

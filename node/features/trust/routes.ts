@@ -150,23 +150,27 @@ function findRevocable(all: readonly Certificate[], name: string, self: string):
   const list = '`starling nodes certificates` lists them'
   if (fits.length === 0 || name === '')
     throw new RequestProblem('not-found', `no node ${name}; ${list}`)
-  if (found === undefined) throw new RequestProblem('exists', `${name} is revoked already`)
+  if (found === undefined) throw new RequestProblem('exists', `${name} is already revoked`)
   if (others.length > 0)
     throw new RequestProblem(
       'ambiguous',
-      `${name} may be any of ${others.length + 1} nodes: give its id; ${list}`,
+      `${name} matches ${others.length + 1} nodes: give its id; ${list}`,
     )
   if (found.nodeId !== self) return found
-  throw new RequestProblem('invalid', `${name} would make the new key itself: ask another agent`)
+  throw new RequestProblem('invalid', `${name} would create the new key itself: ask another agent`)
 }
 
 function requireGraceIsSafe({ keyring }: Sources['held'], revoked: readonly Revoked[]): void {
   if (revoked.length > 0)
-    throw new RequestProblem('invalid', 'a revoked node has the old key, so that can have no grace')
+    throw new RequestProblem(
+      'invalid',
+      'a revoked node has the old key, so that key cannot have a grace period',
+    )
   if (keyring.keys.length > 1)
     throw new RequestProblem(
       'exists',
-      'the key before this one still counts: wait for the end that `starling keyring` names, or give no grace',
+      'the previous key is still valid: wait until the time that `starling keyring` shows, ' +
+        'or rotate without a grace period',
     )
 }
 
@@ -180,7 +184,7 @@ function requireRelease(view: ClusterView, revoked: readonly Revoked[]): void {
   const which = named(old.map(({ body }) => body!.name))
   throw new RequestProblem(
     'exists',
-    `the release on ${which} knows no certificates: upgrade it first, or revoke it, too`,
+    `the release on ${which} does not support certificates: upgrade it first, or revoke it, too`,
   )
 }
 

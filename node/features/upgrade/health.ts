@@ -69,7 +69,7 @@ function endedTasks(before: Sight, now: Sight): string[] {
       const { reason = 'no reason is known' } =
         is.tasks.find((each) => each.name === ended.name) ?? {}
       return [
-        `the task ${ended.name} of ${name} did not go on (${reason}), perhaps for a cause of its own`,
+        `the task ${ended.name} of ${name} did not keep running (${reason}), perhaps for an unrelated reason`,
       ]
     }
     return is.state === 'failed' ? [`${name} has failed`] : []
@@ -78,12 +78,12 @@ function endedTasks(before: Sight, now: Sight): string[] {
 
 function sickAllocations(before: Sight, now: Sight): string[] {
   const sick = pairs(before, now).filter(({ is }) => !is.healthy)
-  return sick.map(({ name }) => `${name} was not healthy any more`)
+  return sick.map(({ name }) => `${name} was no longer healthy`)
 }
 
 function unreadableJobs(before: Sight, now: Sight): string[] {
   const added = now.unreadableJobs.filter((job) => !before.unreadableJobs.includes(job))
-  const advice = 'take out the fields that only the later version knows'
+  const advice = 'remove the fields that only the later version knows'
   return added.length === 0 ? [] : [`it could not read the jobs ${added.join(', ')}: ${advice}`]
 }
 
@@ -100,7 +100,7 @@ function lostAbilities(before: Sight, now: Sight): string[] {
     [missed.length > 0, `it did not reach ${missed.join(', ')}, which has the same version`],
     [!now.node.addresses.includes(address), `others could not reach it at ${before.node.address}`],
     [now.cluster.storageFailed, 'it could not write to its disk'],
-    [hasAddresses(before) && !hasAddresses(now), 'it did not serve the addresses of services'],
+    [hasAddresses(before) && !hasAddresses(now), 'it did not serve the virtual IPs of services'],
     [lost.length > 0, `it lacked the runtime ${lost.join(' and ')}`],
   ]
   return faults.flatMap(([isSo, reason]) => (isSo ? [reason] : []))

@@ -70,7 +70,7 @@ export function run(command: readonly string[], timeout = runMs, variables = {})
   return new Promise((resolve, reject) => {
     execFile(program, words, { ...options, killSignal: 'SIGKILL' }, (error, printed, complaint) => {
       if (error === null) return resolve(printed.trim())
-      const ended = gistOf(complaint) || `it ended with ${error.signal ?? error.code}`
+      const ended = gistOf(complaint) || `it exited with ${error.signal ?? error.code}`
       reject(new Error(error.killed ? `it took more than ${timeout / 1000} s` : ended))
     })
   })

@@ -87,7 +87,7 @@ function bestCanary(nodes: readonly Planned[]): Planned {
 
 function unfit(node: Planned, version: string): RequestProblem {
   const isHere = node.state === 'alive' || node.state === 'suspect'
-  const own = node.body?.version === version ? `it has ${version} already` : manualReason
+  const own = node.body?.version === version ? `it already runs ${version}` : manualReason
   const reason = isHere ? own : `it is ${node.state}`
   return refusal(`${nameOf(node)} cannot be the canary, since ${reason}: name another node`)
 }
@@ -97,7 +97,8 @@ function requireVersion(node: Planned, { version, files }: Pick<Wish, 'version' 
   if (files[arch] !== undefined || versions.includes(version)) return
   throw refusal(
     Object.keys(files).length === 0
-      ? `${nameOf(node)} has only ${versions.join(', ')} on its disk: say with --from where the release ${version} is`
+      ? `${nameOf(node)} has only ${versions.join(', ')} on its disk: use --from to specify where the release ` +
+          `${version} is`
       : `the release has no starling-${version}-linux-${arch}.run, which ${nameOf(node)} needs`,
   )
 }

@@ -67,8 +67,8 @@ async function begin(backend: Source, wish: Wish): Promise<UpgradeBody | undefin
   const progress = last && progressOf(last, nodes, now)
   // An upgrade that waits for a node that is down is begun again, to go on without that node.
   if (last && progress?.state === 'running' && progress.missed.length === 0) {
-    const advice = '`starling upgrade` shows it, and `starling upgrade --cancel` ends it'
-    throw new RequestProblem('exists', `an upgrade to ${last.version} is under way: ${advice}`)
+    const advice = '`starling upgrade` shows it, and `starling upgrade --cancel` cancels it'
+    throw new RequestProblem('exists', `an upgrade to ${last.version} is in progress: ${advice}`)
   }
   const canary = wish.canary === undefined ? undefined : findNode(view, wish.canary)
   const id = randomBytes(4).toString('hex')
@@ -89,7 +89,7 @@ async function write(backend: Source, upgrade: UpgradeBody): Promise<UpgradeBody
 }
 
 async function filesAt(from: string, version: string): Promise<ReleaseFiles> {
-  if (!URL.canParse(from)) throw new RequestProblem('invalid', `${from} is no URL`)
+  if (!URL.canParse(from)) throw new RequestProblem('invalid', `${from} is not a URL`)
   const base = releaseDirectory(from)
   const location = { url: `${base}/${sumsName}`, advice: 'name the directory of a release' }
   const { text } = await getText(location, process.env).catch((error: Error) => {

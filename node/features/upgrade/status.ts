@@ -96,7 +96,8 @@ function reasonFor(
   { state }: Progress,
 ): string | undefined {
   const hasStopped = state !== 'running' && state !== 'complete'
-  if (hasStopped && (step === 'waiting' || step === 'down')) return 'it does not begin any more'
+  if (hasStopped && (step === 'waiting' || step === 'down'))
+    return 'it will no longer start the upgrade'
   if (isSilent(step, node))
     return 'it does not answer; if that lasts, see `journalctl -u starling` there'
   if (step === 'manual') return manualReason
@@ -104,7 +105,7 @@ function reasonFor(
     return `it is down${node.body?.installation ? ', and catches up if it is back within a day' : ''}`
   if (step !== 'skipped') return attemptOf(upgrade, node)?.reason
   const isOther = attemptOf(upgrade, node) || !upgrade.from.includes(node.body?.version ?? '')
-  return isOther ? 'it has got its version in another way' : 'only the canary was asked for'
+  return isOther ? 'its version was changed in another way' : 'only the canary was requested'
 }
 
 function isSilent(step: Step, { state }: UpgradeNode): boolean {

@@ -36,7 +36,7 @@ export class UnreadableJobs {
     const setAside = this.#setAside()
     const ids = this.ids().filter((id) => !setAside.includes(kinds.spec.key(id)))
     const named = `${ids.slice(0, namedMax).join(', ')}${ids.length > namedMax ? ' and others' : ''}`
-    const advice = 'upgrade this node, or take the new fields out'
+    const advice = 'upgrade this node, or remove the new fields'
     const message = `only a later version can read and place ${named}: ${advice}`
     return ids.length === 0 ? [] : [raise(nodeConditions.unreadableJobs, message)]
   }

@@ -187,7 +187,7 @@ export class Upgrader extends Chore {
       writeUpgradeNote(this.#init.data, note)
     } catch (error) {
       this.#init.logger.warn(
-        `the outcome of the upgrade was not noted: ${(error as Error).message}`,
+        `the outcome of the upgrade could not be recorded: ${(error as Error).message}`,
       )
     }
     this.#show(note)

@@ -39,7 +39,7 @@ const client = new Client(new URL(brief.api), undefined)
 const say = (text: string) => process.stderr.write(`upgrade to ${brief.version}: ${text}\n`)
 process.stderr.on('error', () => undefined)
 const note = await attempt()
-say(note.attempt.reason ?? 'the node is well, and keeps this version')
+say(note.attempt.reason ?? 'the node is healthy, and keeps this version')
 writeUpgradeNote(brief.data, note)
 process.exit(0)
 
@@ -91,7 +91,7 @@ async function watch(before: Sight): Promise<void> {
 async function look(): Promise<Sight> {
   const seen = await within(ask(), brief.startMs / 2, () => undefined).catch((error: Error) => {
     const isGone = error instanceof Unreachable
-    throw new Error(isGone ? 'its agent ended' : `its agent refused a request: ${error.message}`)
+    throw new Error(isGone ? 'its agent exited' : `its agent refused a request: ${error.message}`)
   })
   if (seen === undefined) throw new Error(`its agent did not answer for ${brief.startMs / 2000} s`)
   return seen
@@ -111,7 +111,7 @@ async function ask(): Promise<Sight> {
 /** Resolves with the words that tell the operator what runs now. */
 async function goBack(): Promise<string> {
   try {
-    return (await service(ownHome, ['back'])) || 'the node went back'
+    return (await service(ownHome, ['back'])) || 'the node rolled back'
   } catch (error) {
     return `the old agent did not start either: ${(error as Error).message}`
   }

@@ -27,7 +27,7 @@ export function readBundles(docker: DockerSpec | undefined, read: ReadDocument):
   for (const { kind, name, isOptional } of bundlesOf(docker)) {
     const bundle = found[`${kind}.${name}`] ?? readBundle(name, (name) => read({ kind, name }))
     const words = wordsFor({ kind, name })
-    if (bundle === 'no bundle') throw unusable(`${words} must be a JSON object of texts`)
+    if (bundle === 'no bundle') throw unusable(`${words} must be a JSON object of strings`)
     if (bundle === 'incomplete') throw missing(`not all parts of ${words} have arrived`)
     if (bundle !== 'not set') found[`${kind}.${name}`] = bundle
     else if (!isOptional) throw missing((kind === 'var' ? variableNotSet : secretNotSet)(name))
@@ -79,7 +79,7 @@ export function filesOf(
     for (const [name, value] of entries) {
       const path = plainPathOf(name)
       // Names that begin with two dots are those of the directory's own versions.
-      if (path === '' || /(^|\/)\.\./.test(path)) throw unusable(`no file can be called ${name}`)
+      if (path === '' || /(^|\/)\.\./.test(path)) throw unusable(`${name} is not a valid file name`)
       found.set(path, { content: toBytes(value), mode })
     }
   }

@@ -108,7 +108,7 @@ export async function unpackInto(
   }
   child.stdin!.end()
   await ended
-  if (!last.equals(end)) throw new RuntimeFailure(unreadable, 'the archive broke off', true)
+  if (!last.equals(end)) throw new RuntimeFailure(unreadable, 'the archive is incomplete', true)
   if (!(await isGnu())) await requireNoSparseFiles(directory)
   await run(['sync', '-f', directory], 0).ended
   return hash.digest('hex')
@@ -119,7 +119,7 @@ async function requireNoSparseFiles(directory: string): Promise<void> {
   const { child, ended } = run(['find', directory, '-type', 'd', '-name', 'GNUSparseFile.*'], 1)
   const [found] = await Promise.all([text(child.stdout!), ended])
   if (found === '') return
-  const message = 'the tar of the node cannot unpack files with holes: install GNU tar there'
+  const message = 'the tar of the node cannot unpack sparse files: install GNU tar there'
   throw new RuntimeFailure('volume-failed', message, true)
 }
 
@@ -170,11 +170,11 @@ export function run(
         .trim()
         .split('\n')
         .filter((line) => !/Exiting with failure/.test(line))
-      const why = reasons.at(-1) || `${command[0]} was ended`
+      const why = reasons.at(-1) || `${command[0]} was terminated`
       throw new RuntimeFailure(unreadable, why, true)
     },
     (error: Error) => {
-      const message = `${command[0]} could not begin: ${error.message}`
+      const message = `${command[0]} could not start: ${error.message}`
       throw new RuntimeFailure(unreadable, message, true, error)
     },
   )

@@ -97,7 +97,7 @@ export class VolumeCopies extends Chore {
     for (const { volume, settings, begunAt, step } of this.#underWay.values()) {
       const { every = copiedEveryDefault } = settings
       if (now >= begunAt + durationMs(every))
-        this.#tellFailure(volume, `the copy takes longer than ${every}, and ${step}`)
+        this.#tellFailure(volume, `the snapshot takes longer than ${every}, and ${step}`)
     }
     const idle = view()
       .volumes()
@@ -135,7 +135,7 @@ export class VolumeCopies extends Chore {
     this.#auditedAt.set(volume.id, now)
     if (volume.state !== 'in-use' && volume.state !== 'free') return
     if ((await this.#init.artifacts.firstLostElsewhere?.(volume.archives)) === undefined) return
-    this.#tellFailure(volume, 'no other node has its last copy any more')
+    this.#tellFailure(volume, 'no other node has its last snapshot any more')
     for (const name of [chainFile, atRest])
       await rm(this.#place(volume, name), { force: true }).catch(() => undefined)
   }
@@ -214,10 +214,10 @@ export class VolumeCopies extends Chore {
   }
 
   async #copyInTurn(attempt: Attempt): Promise<void> {
-    attempt.step = 'waits for the copies of other volumes of its node'
+    attempt.step = 'waits for the snapshots of other volumes of its node'
     while (this.#packing.size >= packingMax)
       await Promise.race(this.#packing).catch(() => undefined)
-    attempt.step = 'its files are still on their way'
+    attempt.step = 'its files are still being transferred'
     const copied: Promise<void> = this.#copy(attempt).finally(() => this.#packing.delete(copied))
     this.#packing.add(copied)
     await copied

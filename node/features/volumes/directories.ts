@@ -120,7 +120,7 @@ export class VolumeDirectories {
     for (const volume of volumes)
       await this.#make(this.pathOf(volume, allocation), volume, task).catch((error: Error) => {
         if (error instanceof RuntimeFailure) throw error
-        const message = `volume ${volume.name} could not be made: ${error.message}`
+        const message = `volume ${volume.name} could not be created: ${error.message}`
         throw new RuntimeFailure('volume-failed', message, true, error)
       })
     const wanted: NonNullable<DockerSpec['volumes']> =
@@ -199,9 +199,9 @@ export class VolumeDirectories {
     if (isUsed)
       throw new RuntimeFailure(
         'volume-missing',
-        `the directory of volume ${name} is gone from this node: ${directory}. Bring it back, or let the slot ` +
-          `continue from its copy by \`starling volume recover ${id}\`, or with an empty one by ` +
-          `\`starling volume delete ${id}\``,
+        `the directory of volume ${name} is gone from this node: ${directory}. Restore it, ` +
+          `or let the instance continue from its snapshot with \`starling volume recover ${id}\`, ` +
+          `or from an empty volume with \`starling volume delete ${id}\``,
         true,
       )
     if (beginsWith !== undefined)
@@ -213,7 +213,7 @@ export class VolumeDirectories {
 }
 
 function unusable(volume: string, sha256: string, fault: string): RuntimeFailure {
-  const message = `volume ${volume} cannot be made from its copy: the archive ${sha256.slice(0, 12)} ${fault}`
+  const message = `volume ${volume} cannot be restored from its snapshot: the archive ${sha256.slice(0, 12)} ${fault}`
   return new RuntimeFailure('volume-failed', message, true)
 }
 

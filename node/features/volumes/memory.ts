@@ -10,7 +10,7 @@ export async function mountMemory(directory: string, size: number): Promise<void
   if (await isMounted(directory)) return
   if (process.getuid?.() !== 0) {
     const message =
-      'only an agent of root can have volumes in memory: write `keep: none` in the job instead'
+      'only an agent that runs as root can have volumes in memory: write `keep: none` in the job instead'
     throw new RuntimeFailure('volume-refused', message, true)
   }
   const options = `size=${size}m,mode=0700,nosuid,nodev`

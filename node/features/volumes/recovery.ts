@@ -35,9 +35,9 @@ async function requireCopy(
   const node = nodeName(backend.view(), member)
   throw new RequestProblem(
     'exists',
-    `the copy of volume ${id} cannot be used: no node that is up has its archive ${lost.slice(0, 12)} intact. ` +
-      `Nothing was given up. Bring back ${node} or a node with the copy, or let the slot start empty with ` +
-      `\`starling volume delete ${id} --force\``,
+    `the snapshot of volume ${id} cannot be used: no node that is up has its archive ${lost.slice(0, 12)} intact. ` +
+      `Nothing was discarded. Bring back ${node} or a node with the snapshot, ` +
+      `or let the instance start empty with \`starling volume delete ${id} --force\``,
   )
 }
 

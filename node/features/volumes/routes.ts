@@ -38,7 +38,7 @@ function archiveRoute(transfers: VolumeTransfers, backend: Backend): Route {
     need: { role: 'operate', subject: 'volume' },
     summary: 'Download a volume as a tar archive. Concurrent writes may make it inconsistent',
     query: {
-      force: flag('Also if it is an old copy, whose slot has gone on with another volume.'),
+      force: flag('Also if it is stale, because its instance now uses another volume.'),
     },
     answers: { 200: { mediaType: archiveType }, ...problems },
     endless: true,
@@ -56,10 +56,10 @@ function archiveRoute(transfers: VolumeTransfers, backend: Backend): Route {
 /** A volume gets another id when it moves. A script with the old one would save the same old data for ever. */
 function requireCurrent({ id, job, slot, name, state }: VolumeView): void {
   if (state !== 'left-behind') return
-  const advice = `\`starling volume archive ${job}/${slot}:${name} FILE\` takes the new one, --force this one`
+  const advice = `\`starling volume archive ${job}/${slot}:${name} FILE\` downloads the new one, --force this one`
   throw new RequestProblem(
     'exists',
-    `volume ${id} is an old copy, since its slot has gone on elsewhere: ${advice}`,
+    `volume ${id} is stale, since its instance now uses another volume: ${advice}`,
   )
 }
 
@@ -88,7 +88,8 @@ function requireFree({ id, job, state }: VolumeView): void {
   if (state === 'free') return
   const detail =
     state === 'in-use'
-      ? `an instance uses volume ${id}: stop the job first, as by \`starling stop ${job}\`, and start it afterwards`
+      ? `an instance uses volume ${id}: stop the job first, ` +
+        `for example with \`starling stop ${job}\`, and start it afterwards`
       : `volume ${id} is ${state}, so no instance would find what is put into it`
   throw new RequestProblem('exists', detail)
 }
@@ -106,7 +107,7 @@ function receiveRoute(transfers: VolumeTransfers, backend: Backend): Route {
       const id = params.id!
       const volumes = backend.view().volumes()
       const known = new Set(volumes.map((volume) => volume.id))
-      if (known.has(id)) throw new RequestProblem('exists', `there is a volume ${id} already`)
+      if (known.has(id)) throw new RequestProblem('exists', `volume ${id} already exists`)
       const archive = uploadIn(request, reply, archiveType)
       return { sha256: await transfers.receive(id, archive, known).catch(explain) }
     },

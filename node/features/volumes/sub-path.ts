@@ -17,7 +17,7 @@ export async function prepareSubPath(volume: string, subPath: string): Promise<s
       () => false,
     )
     if ((await lstat(path)).isSymbolicLink()) {
-      const message = `the subPath ${subPath} leads through a link: name what the link leads to`
+      const message = `the subPath ${subPath} goes through a symlink: use the target of the link`
       throw new RuntimeFailure('volume-failed', message, true)
     }
     if (isNew) await chmod(path, 0o777)

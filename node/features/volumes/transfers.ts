@@ -67,7 +67,8 @@ export class VolumeTransfers {
       const answer = await send(stream, { ...sent, patienceMs: answerMs }, packed.content)
       const { sha256, detail } = (await json(answer)) as { sha256?: string; detail?: string }
       if (answer.statusCode !== 200) throw new Error(detail ?? `it answered ${answer.statusCode}`)
-      if (sha256 !== (await packed.done)) throw new Error('what has arrived is not what was sent')
+      if (sha256 !== (await packed.done))
+        throw new Error('the received data differs from what was sent')
     } catch (error) {
       const message = `volume ${volume} could not be copied: ${(error as Error).message}`
       throw new RuntimeFailure('volume-not-copied', message, true, error)
@@ -93,13 +94,12 @@ export class VolumeTransfers {
   /** Puts what is in an archive in the place of all that is in a volume, unless somebody uses that by then. */
   async restore(id: string, archive: Readable, isFree: () => boolean): Promise<string> {
     const restored = this.#unpack(id, uncompressed(archive), async () => {
-      if (!isFree())
-        throw new RuntimeFailure('volume-in-use', `volume ${id} is in use by now`, true)
+      if (!isFree()) throw new RuntimeFailure('volume-in-use', `volume ${id} is in use now`, true)
     })
     const sha256 = await restored.catch((error) => {
       if (!(error instanceof RuntimeFailure) || error.code !== unreadable) throw error
-      const why = `this is no tar archive, plain or with gzip, or a damaged one (${error.message})`
-      throw new RuntimeFailure(damaged, `${why}: volume ${id} keeps what it has`, true, error)
+      const why = `this is not a valid tar archive, plain or gzip (${error.message})`
+      throw new RuntimeFailure(damaged, `${why}: volume ${id} is unchanged`, true, error)
     })
     this.#tell({ type: 'volume-restored', volume: id })
     return sha256

@@ -33,7 +33,7 @@ function reasonFor(code: number | null | undefined, complaint: string, isTooLate
     return `the simulator cannot read the snapshot of this cluster: it ${failure.message}`
   if (failure?.code === 'bug') return `the simulator failed: ${failure.message}`
   return code === null
-    ? `the simulator was killed, as a machine does that runs out of memory; ${elsewhere}`
+    ? `the simulator was killed, probably because the machine ran out of memory; ${elsewhere}`
     : 'the simulator ended without a result'
 }
 

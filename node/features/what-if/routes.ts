@@ -54,7 +54,7 @@ export function whatIfRoutes(backend: Backend): Route[] {
 }
 
 const busy =
-  'this agent makes a prediction for somebody else; ask another agent, or try again in some seconds'
+  'this agent is already running a prediction; ask another agent, or try again in a few seconds'
 
 /** Once lines have been sent, a problem is the last of them. */
 async function* withProblem(lines: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {

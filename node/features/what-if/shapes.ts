@@ -21,12 +21,12 @@ const move = object({
   slot: whole,
   from: described('The name of its node; null if it ran nowhere.', nullable(anyText)),
   to: described(
-    'Null if it runs nowhere now. If it is the same node, the slot was started again there.',
+    'Null if it runs nowhere now. If it is the same node, the instance was restarted there.',
     nullable(anyText),
   ),
   runs: described('In how many of all runs it happened.', whole),
   otherwise: described(
-    'Where the slot went in other runs.',
+    'Where the instance went in other runs.',
     list(object({ to: nullable(anyText), runs: whole }), movesMax),
   ),
 })
@@ -35,7 +35,7 @@ const step = object({
   what: described('Such as `kill n3`. The first step is `as it is`.', anyText),
   moves: list(move, movesMax),
   convergedMs: described(
-    'How long it took until the cluster was at rest; null if it was not within two minutes.',
+    'How long it took until the cluster converged; null if it did not within two minutes.',
     nullable(whole),
   ),
   convergedMsRange: described(
@@ -43,7 +43,7 @@ const step = object({
     nullable(list(whole, 2)),
   ),
   shortfalls: described(
-    'The services that had too few slots meanwhile, and for how long.',
+    'The services that had too few instances meanwhile, and for how long.',
     list(object({ job: anyText, wanted: whole, lowest: whole, belowMs: whole }), movesMax),
   ),
 })
@@ -62,8 +62,8 @@ const prediction = object({
   ),
   capacity: described('Of all nodes that are alive.', object({ before: room, after: room })),
   losses: described(
-    'The nodes whose loss the others could not bear after that, and how many slots would fit nowhere; null if it ' +
-      'would take too long to find out.',
+    'The nodes whose loss the others could not absorb after that, ' +
+      'and how many instances would fit nowhere; null if it would take too long to find out.',
     nullable(list(object({ node: anyText, slots: whole }), limits.members)),
   ),
   risks: described(

@@ -132,7 +132,7 @@ const ofMachine: readonly Fault[] = [
     },
   },
   ...[
-    { what: 'an agent is frozen', cause: 'agent-silent', cure: /restart it/ },
+    { what: 'an agent is frozen', cause: 'agent-silent', cure: /restart the agent/ },
     { what: 'the agent that is asked is frozen', cause: 'agent-hangs', cure: /kill the/, on: 3 },
   ].map((fault) => ({
     ...fault,
@@ -153,7 +153,7 @@ const ofMachine: readonly Fault[] = [
   })),
   {
     ...{ what: "another program has the agent's port", cause: 'address-in-use', on: 3 },
-    cure: /name another address with --listen/,
+    cure: /choose another address with --listen/,
     async begin(bed) {
       await bed.patient.terminate()
       const port = bed.patient.peer.split(':')[1]
@@ -228,7 +228,7 @@ const ofIdentity: readonly Fault[] = [
   },
   {
     ...{ what: "a new machine has another cluster's key", cause: 'cannot-join', on: 3 },
-    cure: /with the key file of that one/,
+    cure: /with that agent's key file/,
     async begin(bed) {
       const key = bed.file('other.key')
       await bed.starling(3, `init ${key}`)

@@ -40,10 +40,10 @@ async function tryRefusals(first: Machine, second: Machine, other: Machine): Pro
   const cases: [what: string, line: string, reason: RegExp, exitCode: number, asked?: Machine][] = [
     ['an expired token', expired, /has expired/, 2, first],
     ['a revoked token', revoked, /was revoked/, 2, first],
-    ['a name that is taken', `${line} --name ${first.name}`, /has the name m1 already/, 0, first],
+    ['a name that is taken', `${line} --name ${first.name}`, /already has the name m1/, 0, first],
     ['no --listen', line.replace(/--listen \S+/, ''), /only on its loopback address/, 0, first],
     ['another cluster', line.replace(first.host, other.host), /another cluster/, 0, other],
-    ['no cloud', `${line} --cloud aws`, /metadata service of AWS cannot be reached/, 1],
+    ['no cloud', `${line} --cloud aws`, /AWS metadata service cannot be reached/, 1],
   ]
   for (const [what, typed, reason, exitCode, asked] of cases) {
     second.start(typed)

@@ -91,7 +91,7 @@ async function backFromNext(bed: UpgradeBed): Promise<void> {
   const job = (fields: string) =>
     `echo '{ id: new, count: 0, ${fields} tasks: [{ name: a, process: { command: [x] } }] }' | starling run -y -`
   bed.on(1, job('budget: 1,'))
-  expectFailure(bed, upgrade('1.0.0'), /could not read the jobs new.*the node went back/)
+  expectFailure(bed, upgrade('1.0.0'), /could not read the jobs new.*the node rolled back/)
   await bed.agree(all('1.1.0'))
   bed.on(1, job(''))
   bed.on(1, upgrade('1.0.0 --parallel 2'))
@@ -112,7 +112,7 @@ const later = (code: string) => `setTimeout(() => { ${code} }, 10_000)`
 const faults: readonly (readonly [string, string, RegExp])[] = [
   ['cannot start', 'console.error("no such setting"); process.exit(2)', /start: no such setting/],
   ['hangs at its start', 'for (;;) Atomics.wait(memory, 0, 0)', /did not answer within 20 s/],
-  ['crashes later', later('process.kill(process.pid, "SIGKILL")'), /its agent ended/],
+  ['crashes later', later('process.kill(process.pid, "SIGKILL")'), /its agent exited/],
   ['freezes later', later('Atomics.wait(memory, 0, 0)'), /did not answer for 10 s/],
   ['cannot be reached', 'process.argv.push("--listen", "0.0.0.0:4777")', /could not reach it/],
 ]

@@ -147,7 +147,7 @@ function onOthers({ shop: team, bank }: Teams, { shop, plain, reader }: Tokens):
     ['a machine of its own', shop, 'POST /v1/join-tokens', {}, 403, 'whole cluster'],
     ['a token for another folder', shop, ...wish({ role: 'read', folders: ['shop', 'bank'] }), 403, elsewhere],
     ['a token for the whole cluster', shop, ...wish({ role: 'read' }), 403, 'whole cluster'],
-    ['an admin that outlives its maker', shop, ...wish({ role: 'admin', folders: ['shop'] }), 403, 'makes admins'],
+    ['an admin that outlives its maker', shop, ...wish({ role: 'admin', folders: ['shop'] }), 403, 'admin tokens'],
     ['a token without being an admin', plain, ...wish({ role: 'read', folders: ['shop'] }), 403, 'role admin'],
     ['a reader stops a job', reader, 'DELETE /v1/jobs/shop%2Fweb', {}, 403, 'role submit'],
     ['a reader forwards a port', reader, portOf(team), { headers: shell }, 403, 'role operate'],

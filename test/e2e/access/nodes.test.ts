@@ -148,7 +148,10 @@ nodes('a join token ends with the token of the admin who has made it', async () 
   assert.ok(made.expiresAt < Date.now() + 2 * 3_600_000)
   await send(first, `DELETE /v1/tokens/${lost.id}`)
   const finder = new Intruder(first, born, await loadIdentity(join(cluster.directory, 'finder')))
-  assert.match(await finder.askForKey(made.token), /has ended with the token of its maker/)
+  assert.match(
+    await finder.askForKey(made.token),
+    /the token that created it has expired or was revoked/,
+  )
 })
 
 nodes('a key is rotated while one node is off, which fetches it on its return', async () => {

@@ -107,7 +107,10 @@ whatIf('an agent predicts for one client; when that goes, the simulator ends', a
   assert.is(simulatorsOf(agent(1)).length, 1)
   const second = await ask(agent(1), [kill('n2')])
   assert.is(second.status, 503)
-  assert.match(((await second.json()) as { detail: string }).detail, /for somebody else/)
+  assert.match(
+    ((await second.json()) as { detail: string }).detail,
+    /is already running a prediction/,
+  )
   client.abort()
   await until(() => simulatorsOf(agent(1)).length === 0, 'the simulator has ended', patienceMs)
   await says(agent(1), 'what-if --kill n2', /^\d instances? would move\. The cluster/)

@@ -72,8 +72,8 @@ usage('advice is applied to each task when all nodes tell, and no hard limit fal
   const [big, right] = spec.tasks
   assert.equal([big.resources.cpu, big.resources.memory], [100, 64])
   assert.equal([big.limits, right.limits], [{ memory: 1024 }, undefined])
-  assert.match((await apply('two')).json.detail, /asks for about what it uses/)
-  assert.match((await apply('web')).json.detail, /n3 does not tell/)
+  assert.match((await apply('two')).json.detail, /requests about what it uses/)
+  assert.match((await apply('web')).json.detail, /n3 does not report/)
 })
 
 usage('of the whole cluster, and who does not answer', async () => {

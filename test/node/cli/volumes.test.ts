@@ -56,7 +56,7 @@ volumes(
   async () => {
     const file = join(cwd, 'db.tar')
     await writeFile(file, 'the last one')
-    assert.match((await say(`volume archive ${old} db.tar`)).err, /old copy.*db\/0:data/)
+    assert.match((await say(`volume archive ${old} db.tar`)).err, /is stale.*db\/0:data/)
     async function* half() {
       yield Buffer.from('half')
       throw new Error('cut')

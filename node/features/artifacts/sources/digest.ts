@@ -38,7 +38,7 @@ export async function digestOfSource(
       throw new ArtifactFailure('artifact-unreachable', `${from} has more than ${bytesMax} bytes`)
   }
   if (size !== undefined && bytes < size)
-    throw new ArtifactFailure('artifact-unreachable', `${from} broke off`)
+    throw new ArtifactFailure('artifact-unreachable', `${from} was interrupted`)
   return {
     sha256: hash.digest('hex'),
     bytes,

@@ -38,7 +38,7 @@ function parseSettings(text: string): Element {
     return parseXml(text)
   } catch (error) {
     if (!(error instanceof InvalidXml)) throw error
-    const message = `a settings.xml of Maven on this machine is not valid XML: ${error.message}`
+    const message = `a Maven settings.xml on this machine is not valid XML: ${error.message}`
     throw new ArtifactFailure('artifact-unreachable', message, error)
   }
 }

@@ -52,7 +52,7 @@ export function fileIn(
   sha256: string | undefined,
 ): string | undefined {
   const unreadable = () =>
-    new ArtifactFailure('artifact-unreachable', `${shown(url)} is no index of Python packages`)
+    new ArtifactFailure('artifact-unreachable', `${shown(url)} is not a Python package index`)
   const listed = /json/.test(type) ? filesInJson(text) : linksIn(text)
   if (listed === undefined) throw unreadable()
   const files = listed.filter(({ name }) => name.length <= nameLengthMax)

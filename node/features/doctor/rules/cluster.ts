@@ -38,7 +38,8 @@ function replicas(facts: Facts): Finding[] {
     warning(
       'replicas-differ',
       `The records of ${namesOf(apart)} have differed from those of others for over a minute.`,
-      'Mend clocks, disks, links and versions first. If it stays while nothing changes, restart the agents there.',
+      'Fix clocks, disks, connectivity and versions first. ' +
+        'If it persists while nothing changes, restart the agents there.',
     ),
   ]
 }
@@ -52,12 +53,12 @@ function rotation(facts: Facts): Finding[] {
   const [say, todo] =
     lacking.length > 0
       ? [`${namesOf(lacking)} cannot get it`, 'Let them reach a node that has it']
-      : [`${namesOf(behind)} still accept an earlier one`, 'See what their logs say']
+      : [`${namesOf(behind)} still accept an earlier one`, 'Check their logs']
   return [
     problem(
       'rotation-stuck',
       `The rotation to the key ${key} is not finished: ${say}.`,
-      `${todo}. \`starling keyring\` shows how far it is.`,
+      `${todo}. \`starling keyring\` shows its progress.`,
     ),
   ]
 }
@@ -67,8 +68,8 @@ function noneTakesWork(facts: Facts): Finding[] {
   return [
     problem(
       'all-cordoned',
-      'All living nodes are cordoned or drained, so nothing new can start.',
-      'Let one take work again with `starling uncordon NODE`.',
+      'All live nodes are cordoned or drained, so nothing new can start.',
+      'Make one schedulable again with `starling uncordon NODE`.',
     ),
   ]
 }
@@ -81,7 +82,7 @@ function versions(facts: Facts): Finding[] {
     warning(
       'versions',
       `The agents have different versions: ${which}.`,
-      'Bring all to one with `starling upgrade VERSION`, unless that is under way.',
+      'Upgrade all to the same version with `starling upgrade VERSION`, unless that is in progress.',
     ),
   ]
 }
@@ -101,8 +102,8 @@ function settings(facts: Facts): Finding[] {
   return [
     warning(
       'protocol-settings',
-      `The agents have different settings of the protocol: ${named(differences)}.`,
-      'Write the same under `protocol:` in all settings files, and restart the agents that differ.',
+      `The agents have different protocol settings: ${named(differences)}.`,
+      'Write the same values under `protocol:` in all settings files, and restart the agents that differ.',
     ),
   ]
 }
@@ -113,7 +114,7 @@ function namesakes(facts: Facts): Finding[] {
     .map(([name, nodes]) => {
       const hosts = named(nodes.map(({ body }) => body!.host))
       const say = `${nodes.length} nodes are named ${name}, at ${hosts}, so commands and DNS cannot tell them apart.`
-      return { ...warning('same-name', say, 'Start each with a --name of its own.'), node: name }
+      return { ...warning('same-name', say, 'Start each with a unique --name.'), node: name }
     })
 }
 
@@ -126,7 +127,7 @@ function lock({ isLocked, nodes }: Facts): Finding[] {
     warning(
       'unlocked',
       'The cluster is unlocked, so every machine with a copy of its key file can join.',
-      'Run `starling nodes lock`. New machines then need a line of `starling join-command`.',
+      'Run `starling nodes lock`. New machines then need the command from `starling join-command`.',
     ),
   ]
 }

@@ -6,24 +6,24 @@ import { problem, warning } from './rule.ts'
 const taskRemedies = new Map([
   [
     'address-gone',
-    'A service is restarted at the new address by itself. Run a batch again if others have to reach it.',
+    'A service is restarted at the new address automatically. Run a batch job again if others have to reach it.',
   ],
   ['paused', 'Resume it with `docker unpause` or `kill -CONT`, or restart its job.'],
   ['oom-kill', 'Give the task more memory in `resources`, or let it use less.'],
-  ['process-limit', 'See whether it leaks processes or threads, and restart its job.'],
+  ['process-limit', 'Check whether it leaks processes or threads, and restart its job.'],
   [
     'file-limit',
-    'See whether it leaks files or connections. If it needs that many, raise its limit of open files.',
+    'Check whether it leaks files or connections. If it needs that many, raise its open file limit.',
   ],
 ])
 
 /** For a code of a later release. */
-const seeLog = 'The log of its agent says more.'
+const seeLog = 'Check the log of its agent.'
 
 export function judgeCondition(who: string, condition: Condition): Finding {
   const { code, message, severity, remedy = seeLog } = condition
   const kind = severity === 'warning' ? warning : problem
-  return kind(code, `${who} says: ${message}.`, remedy)
+  return kind(code, `${who} reports: ${message}.`, remedy)
 }
 
 /** What has happened and has a count may be over, so it is only a warning. */

@@ -36,26 +36,27 @@ function names(node: Patient, name: string): Finding | undefined {
   if (namesLack !== undefined && !conditionsOf(node).some((each) => each.code === code))
     return warning(
       code,
-      `Services have no names and addresses on ${name}: ${namesLack}.`,
+      `Service discovery is unavailable on ${name}: ${namesLack}.`,
       'Run its agent as root on Linux, with ip, nsenter and unshare. Or start it with --service-discovery off.',
     )
   if (dns === undefined) return undefined
   if (!dns.answers && !dns.isReached)
     return problem(
       'service-addresses-blocked',
-      `Programs on ${name} do not reach the addresses of services, such as ${dns.address}.`,
-      `See whether \`ip route get ${dns.address}\` names the link starling0, and whether a firewall drops the packets.`,
+      `Programs on ${name} cannot reach the virtual IPs of services, such as ${dns.address}.`,
+      `Check whether \`ip route get ${dns.address}\` names the interface starling0, ` +
+        'and whether a firewall drops the packets.',
     )
   if (!dns.answers)
     return problem(
       'dns-blocked',
-      `The cluster's DNS on ${name} takes connections at ${dns.address}, but does not answer by UDP.`,
+      `The cluster's DNS on ${name} accepts connections at ${dns.address}, but does not answer by UDP.`,
       `Let its firewall pass UDP to port 53 of ${dns.address}.`,
     )
   if (dns.upstream) return undefined
   return warning(
     'dns-upstream',
-    `The DNS servers of ${name} do not answer, so its tasks find no names outside the cluster.`,
+    `The DNS servers of ${name} do not answer, so its tasks cannot resolve names outside the cluster.`,
     'Correct its /etc/resolv.conf, or let it reach the servers that are named there.',
   )
 }
@@ -67,7 +68,7 @@ function portRanges({ checkup }: Patient, name: string): Finding | undefined {
   if (to < first || last < from) return undefined
   return warning(
     'ports-overlap',
-    `${name} gives the ports ${from} to ${to} to outgoing connections, so a task may find its own port taken.`,
+    `${name} uses the ports ${from} to ${to} for outgoing connections, so a task may find its own port taken.`,
     `Add ${first}-${last} to its sysctl net.ipv4.ip_local_reserved_ports, or choose other --ports.`,
   )
 }

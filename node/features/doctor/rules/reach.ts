@@ -34,8 +34,9 @@ function silence(node: Patient, name: string): Finding | undefined {
   if (node.silence === undefined) return undefined
   return problem(
     'no-answer',
-    `${name} counts as alive, but has not answered the doctor: ${node.silence}.`,
-    'See its log, and whether it is overloaded, out of files or just dead. If not, compare the MTUs of the links.',
+    `${name} counts as alive, but did not answer the diagnostics request: ${node.silence}.`,
+    'Check its log, and whether it is overloaded, ' +
+      'out of file descriptors or has just died. If not, compare the MTUs of the links.',
   )
 }
 
@@ -52,7 +53,7 @@ function newIdentity(node: Patient, name: string, namesakes: Patient[]): Finding
   if (!namesakes.some((other) => placeOf(other) === placeOf(node))) return undefined
   return warning(
     'new-identity',
-    `${name} has come back with a new identity, so its data directory was emptied or is another one.`,
+    `${name} has come back with a new identity, so its data directory was emptied or replaced.`,
     `Start it with its old --data to get its volumes back, or run \`starling nodes revoke ${node.id}\`.`,
   )
 }
@@ -64,14 +65,14 @@ function whyDown(node: Patient, name: string, knocks: Heard): Finding {
   if (knocks.some(({ agent }) => agent === 'open'))
     return problem(
       'agent-silent',
-      `${name} is down, although ${place} takes connections. Its agent hangs, or is not let in.`,
-      'Run `starling doctor` on its machine. If it gets no answer, see whether a disk hangs, or restart the agent.',
+      `${name} is down, although ${place} accepts connections. Its agent hangs, or is refused by the cluster.`,
+      'Run `starling doctor` on its machine. If it gets no answer, check whether a disk hangs, or restart the agent.',
     )
   if (knocks.some(({ agent }) => agent === 'refused'))
     return problem(
       'agent-ended',
       `${name} is down. Its machine is on, but nothing listens at ${place}.`,
-      'Start its agent. `starling doctor` on its machine says why that has ended.',
+      'Start its agent. `starling doctor` on its machine says why the agent exited.',
     )
   if (knocks.some(({ task }) => !isUnanswered(task)))
     return problem(
@@ -82,7 +83,7 @@ function whyDown(node: Patient, name: string, knocks: Heard): Finding {
   return problem(
     'machine-silent',
     `${name} is down, and its machine does not answer at all.`,
-    `Switch it on, or see to its network and its firewall. If it is lost, run \`starling nodes revoke ${name}\`.`,
+    `Switch it on, or check its network and its firewall. If it is lost, run \`starling nodes revoke ${name}\`.`,
   )
 }
 
@@ -96,7 +97,7 @@ function agentPort(node: Patient, name: string, knocks: Heard): Finding | undefi
     return problem(
       'partly-reachable',
       `${say}, but others can.`,
-      `See to the routes and firewalls between them. ${openPort(node)}`,
+      `Check the routes and firewalls between them. ${openPort(node)}`,
     )
   if (node.checkup?.hasItsAddress === false)
     return problem(
@@ -104,7 +105,11 @@ function agentPort(node: Patient, name: string, knocks: Heard): Finding | undefi
       `${say}, and its machine does not have that address.`,
       'Start its agent with an --advertise that the others reach, or forward that address to it.',
     )
-  return problem('port-closed', `${say}, so a link that breaks may not come back.`, openPort(node))
+  return problem(
+    'port-closed',
+    `${say}, so a connection that breaks may not be restored.`,
+    openPort(node),
+  )
 }
 
 function taskPorts(node: Patient, name: string, knocks: Heard): Finding | undefined {

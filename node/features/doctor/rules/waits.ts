@@ -27,7 +27,7 @@ function heldInstances({ nodes, pending = [], now = 0 }: Facts): Finding[] {
     .map(({ member, body: { job, slot, reason, createdStamp } }) => {
       const node = names.get(member) ?? member
       const finding = now - millisOf(createdStamp) > leaseWaitMs ? problem : warning
-      const say = `Slot ${slot} of the job ${job} must never run twice, and has not started on ${node}: ${reason}.`
+      const say = `Instance ${slot} of the singleton job ${job} has not started on ${node}: ${reason}.`
       const todo = `Start the nodes that it waits for. \`starling why ${job}\` says more.`
       return { ...finding('singleton-waits', say, todo), node }
     })
@@ -45,9 +45,9 @@ function lostQuorum({ nodes, jobs = [] }: Facts): Finding[] {
     .map(({ id }) =>
       problem(
         'no-quorum',
-        `The job ${id} must never run twice, and waits for ${names}: ` +
+        `The singleton job ${id} waits for ${names}: ` +
           `it needs ${needed} of ${voters.length} voters, and has ${here}.`,
-        `Start ${names} again. If a node is gone for good, run \`starling nodes forget NODE\`.`,
+        `Start ${names} again. If a node is permanently lost, run \`starling nodes forget NODE\`.`,
       ),
     )
 }
@@ -64,9 +64,9 @@ function absentVolumes({ nodes, jobs = [], volumes = [] }: Facts): Finding[] {
       const node = names.get(member) ?? member
       const otherwise =
         copiedAt === null
-          ? 'The volume has no copy, so its data is only there.'
-          : `If it will not come back, \`starling volume recover ${id}\` continues from the newest copy.`
-      const say = `Slot ${slot} of the job ${job} waits for ${node}, which has its volume ${id}.`
+          ? 'The volume has no snapshot, so its data is only there.'
+          : `If it will not come back, \`starling volume recover ${id}\` continues from the newest snapshot.`
+      const say = `Instance ${slot} of the job ${job} waits for ${node}, which has its volume ${id}.`
       return { ...problem('volume-absent', say, `Start ${node} again. ${otherwise}`), node }
     })
 }

@@ -111,7 +111,10 @@ export class LogShipper implements Outlet {
   #open(followed: Followed): void {
     if (performance.now() < followed.retryAt) return
     if (this.#readers >= outletLimits.followedTasks)
-      return this.tally.warn('full', `reads ${this.#readers} tasks already, so further ones wait`)
+      return this.tally.warn(
+        'full',
+        `is already reading the logs of ${this.#readers} tasks, so further ones wait`,
+      )
     followed.reader = new AbortController()
     this.#readers++
     void this.#read(followed, followed.reader.signal)

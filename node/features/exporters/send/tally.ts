@@ -25,7 +25,7 @@ export class Tally {
   }
 
   succeed(count: number): void {
-    if (this.failures > 0) this.#log.info(`the outlet ${this.name} reaches its receiver again`)
+    if (this.failures > 0) this.#log.info(`the exporter ${this.name} reaches its receiver again`)
     this.failures = 0
     this.sent += count
   }
@@ -33,7 +33,7 @@ export class Tally {
   /** Returns how long to wait before the next attempt. */
   fail({ message, retryAfterMs }: SendFailure): number {
     this.lastFailure = message
-    this.warn('failure', `cannot send to its receiver, and tries again: ${message}`)
+    this.warn('failure', `cannot send to its receiver, and will retry: ${message}`)
     return Math.max(retryAfterMs, backOffMs(++this.failures, retryMaxMs))
   }
 
@@ -47,7 +47,7 @@ export class Tally {
     const now = performance.now()
     if (now < (this.#warnedAt.get(kind) ?? -Infinity) + warningPauseMs) return
     this.#warnedAt.set(kind, now)
-    this.#log.warn(`the outlet ${this.name} ${text}`)
+    this.#log.warn(`the exporter ${this.name} ${text}`)
   }
 }
 

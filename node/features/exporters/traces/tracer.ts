@@ -48,12 +48,13 @@ export class Tracer implements Outlet {
     this.#keep([trace.begin()])
     this.#open.add(trace)
     const isTooMany = this.#open.size > outletLimits.openTraces
-    this.#look(trace, isTooMany ? 'the agent follows too many submits already' : undefined)
+    this.#look(trace, isTooMany ? 'the agent is already tracing too many submissions' : undefined)
     return reply
   }
 
   finish(): void {
-    for (const trace of this.#open) this.#look(trace, 'the agent that has taken the request ends')
+    for (const trace of this.#open)
+      this.#look(trace, 'the agent that received the request is stopping')
   }
 
   async run(stop: AbortSignal): Promise<void> {
@@ -75,7 +76,8 @@ export class Tracer implements Outlet {
 
   #keep(spans: readonly Span[]): void {
     if (this.#spans.length + spans.length <= outletLimits.spans) this.#spans.push(...spans)
-    else this.tally.drop(spans.length, `new spans, because ${this.#spans.length} wait already`)
+    else
+      this.tally.drop(spans.length, `new spans, because ${this.#spans.length} are already queued`)
   }
 
   async #send(stop: AbortSignal): Promise<void> {

@@ -62,7 +62,7 @@ export class EventQueue {
     if (this.#waiting.has(event.id) || this.#settled.has(event.id)) return
     if (this.#waiting.size >= this.#bounds.events) {
       this.settle(this.#waiting.keys().next().value!)
-      this.#tally.drop(1, `its oldest events, because ${this.#bounds.events} wait already`)
+      this.#tally.drop(1, `its oldest events, because ${this.#bounds.events} are already queued`)
     }
     this.#waiting.set(event.id, { event, dueAt, tries: 0 })
     this.#append(event)

@@ -116,7 +116,7 @@ export class Webhook implements Outlet {
       const { id, at, body } = waiting.event
       if (now() - at > outletLimits.eventAgeMs) {
         this.#queue.settle(id)
-        this.tally.drop(1, 'events that its receiver has not taken for four days')
+        this.tally.drop(1, 'events that its receiver has not accepted for four days')
         continue
       }
       if (this.#senderOf(waiting) !== self) continue

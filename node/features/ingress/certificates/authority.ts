@@ -51,7 +51,7 @@ async function logIn(client: AcmeClient, { key, keep }: AccountKey): Promise<Acm
 async function prove(authorization: AcmeAuthorization): Promise<void> {
   if ((await authorization.fetch()).status === 'valid') return
   const challenge = authorization.findChallenge('http-01')
-  if (challenge === undefined) throw new Error('the authority takes no proof by HTTP')
+  if (challenge === undefined) throw new Error('the ACME CA offers no HTTP challenge')
   await challenge.submit()
   for (
     const until = performance.now() + polling.timeout;
@@ -64,7 +64,7 @@ async function prove(authorization: AcmeAuthorization): Promise<void> {
       error?: { detail?: string }
     }
     if (status !== 'pending')
-      throw new Error(`${error?.detail ?? status}; port 80 of the host has to lead to an ingress`)
+      throw new Error(`${error?.detail ?? status}; port 80 of the host has to reach an ingress`)
   }
-  throw new Error('the authority has not looked at the proof')
+  throw new Error('the ACME CA has not checked the challenge')
 }

@@ -65,7 +65,7 @@ export class Orders extends Chore {
       if (host === undefined || !backend.ready() || !(await this.#takeTurn(host))) return
       await this.#order(host)
     } catch (err) {
-      logger.warn({ err }, `the order of a certificate for ${host} cannot be noted`)
+      logger.warn({ err }, `the certificate order for ${host} cannot be recorded`)
       // Nothing in the cluster keeps this agent from ordering again at once.
       await pause(backOffMs, undefined, { ref: false })
     }
@@ -101,13 +101,13 @@ export class Orders extends Chore {
     // The certificate of the agent before may have come after its turn had ended.
     if (!this.#isDue({ host, isAcme: true })) return this.#setVariables({ [turnVariable]: null })
     const tooLate = () =>
-      Promise.reject(new Error(`the authority has not finished within ${orderMs / 1000} s`))
+      Promise.reject(new Error(`the ACME CA has not finished within ${orderMs / 1000} s`))
     const failure = await within(this.#fetch(host), orderMs, tooLate).then(
       () => undefined,
       reasonOf,
     )
     if (failure === undefined) logger.info(`the ingress has a new certificate for ${host}`)
-    else logger.warn(`the ingress gets no certificate for ${host}: ${failure}`)
+    else logger.warn(`the ingress cannot get a certificate for ${host}: ${failure}`)
     const count = (failureOf(backend.view(), host)?.count ?? 0) + 1
     const noted =
       failure !== undefined
@@ -156,7 +156,7 @@ export class Orders extends Chore {
 
 function reasonOf({ message, cause }: Error): string {
   const text = cause instanceof Error ? `${message}: ${cause.message}` : message
-  const cure = 'name the certificate of the authority in NODE_EXTRA_CA_CERTS of the agent'
+  const cure = "name the certificate of the ACME CA in the agent's NODE_EXTRA_CA_CERTS"
   return text
     .replace(/\s+/g, ' ')
     .replace(/if the root CA is installed locally.*/, cure)

@@ -67,7 +67,7 @@ export class StoredCertificates {
   in(name: string): Certificate | string {
     const bundle = readBundle(name, (each) => this.valueOf(each))
     if (bundle === 'not set' || bundle === 'incomplete')
-      return `the secret ${name} is not set, or cannot be opened here`
+      return `the secret ${name} is not set, or cannot be decrypted on this node`
     const text = bundle === 'no bundle' ? this.valueOf(name)! : pemIn(bundle)
     const found = this.#used.get(text) ?? this.#known.get(text) ?? parse(text)
     this.#used.set(text, found)

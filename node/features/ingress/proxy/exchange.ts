@@ -160,7 +160,7 @@ export class Http2Exchange implements Exchange {
   }
 
   abort(): void {
-    this.#stream.destroy(new Error('the answer is not whole'))
+    this.#stream.destroy(new Error('the response is incomplete'))
   }
 
   onClose(listener: () => void): void {

@@ -13,7 +13,7 @@ import type { AnswerListener, Outgoing, Upstream } from './upstream.ts'
  * do not say so.
  */
 const keepAliveMs = 1000
-const unreachable = new Error('the instance takes no connection')
+const unreachable = new Error('the instance does not accept connections')
 const cancelled = new Error('the request is cancelled')
 
 export class Http1Upstream implements Upstream {

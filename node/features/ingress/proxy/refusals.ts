@@ -2,13 +2,13 @@
 import type { Exchange, Headers } from './exchange.ts'
 
 const refusals = {
-  malformed: [400, 'The request has no proper host, or its path has a part that is . or ..'],
+  malformed: [400, 'The request has no valid host, or its path has a segment that is . or ..'],
   'no-route': [404, 'There is no route for this host and path.'],
   'too-large': [413, 'The body of the request is larger than its route allows.'],
-  broken: [502, 'The service has not given a whole answer.'],
-  unreachable: [502, 'No instance of the service takes a connection.'],
+  broken: [502, 'The service sent an incomplete response.'],
+  unreachable: [502, 'No instance of the service accepts connections.'],
   'no-instance': [503, 'The service has no healthy instance.'],
-  busy: [503, 'Too many requests are under way. Try again later.'],
+  busy: [503, 'Too many requests are in progress. Try again later.'],
   timeout: [504, 'The service has not answered in time.'],
 } as const
 

@@ -39,7 +39,7 @@ function giveUpRoot(): void {
     process.setuid!(ingressUser)
   } catch (error) {
     throw new Error(
-      `it may not become the user ${ingressUser} (${(error as Error).message}): run the agent without root`,
+      `it cannot switch to the user ${ingressUser} (${(error as Error).message}): run the agent without root`,
     )
   }
 }

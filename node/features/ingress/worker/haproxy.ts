@@ -152,7 +152,7 @@ export class Haproxy implements Engine {
     child.once('close', () => {
       this.#children.delete(child)
       // The agent starts this process again.
-      if (child === this.#current) throw new Error(`HAProxy has ended: ${said}`)
+      if (child === this.#current) throw new Error(`HAProxy has exited: ${said}`)
     })
     for (
       const until = performance.now() + startMs;

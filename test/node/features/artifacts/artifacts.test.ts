@@ -144,7 +144,10 @@ artifacts('why there is no file is said in a sentence', async () => {
   const failure = async (wanted: { sha256: string; source?: string }) =>
     String(await nodes.all[0]!.artifacts.obtain(wanted).catch(({ message }) => message))
   const { sha256, url } = source
-  assert.match(await failure({ sha256 }), /^no node has the file .*: `starling push FILE` gives it/)
+  assert.match(
+    await failure({ sha256 }),
+    /^no node has the file .*: `starling push FILE` uploads it/,
+  )
   source.answer = (response) => response.writeHead(404).end()
   assert.match(
     await failure({ sha256, source: url }),

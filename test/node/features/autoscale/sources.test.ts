@@ -66,7 +66,7 @@ const cases: [object, number | RegExp][] = [
   [{ path: '/length', service: undefined, url: `http://127.0.0.1:${http.port}/` }, 7],
   [{ path: '/json', field: 'queues.0.messages' }, 12],
   [{ path: '/json', field: 'length' }, /has no field length$/],
-  [{ path: '/json', field: 'private' }, /^web: its answer is no number$/],
+  [{ path: '/json', field: 'private' }, /^web: its answer is not a number$/],
   [{ path: '/guarded', user: 'me', password }, 1],
   [{ path: '/moved' }, /status 302/],
   [{ path: '/length', service: 'ill' }, /no healthy instance/],
@@ -77,7 +77,7 @@ const cases: [object, number | RegExp][] = [
   [{ promql: '-1' }, /below 0/],
   [{ promql: '3' }, 3],
   [{ promql: 'lag' }, /2 series/],
-  [{ promql: '0/0' }, /no number/],
+  [{ promql: '0/0' }, /not a number/],
   [{ list: 'büro\r\n', service: 'both', port: 'redis', password }, 42],
   [{ list: 'orders', service: 'both', port: 'redis' }, /the error NOAUTH$/],
 ]

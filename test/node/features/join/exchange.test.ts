@@ -101,7 +101,7 @@ exchange('gives the key once for each use, and again only to the same identity',
 exchange('a join that cannot work says why, and costs no use', async () => {
   const token = await newToken()
   const taken = core.view().node(core.view().self)!.body!.name
-  assert.match(await join(token, { name: taken }), /^for now: .* has the name .* already/)
+  assert.match(await join(token, { name: taken }), /^for now: .* already has the name /)
   const closed = { host: '127.0.0.1', port: 1 }
   assert.match(await join(token, { address: closed }), /^for now: .* cannot reach .* port 1$/)
   assert.match(await join({ ...token, id: '00000000' }), /^for now: .* does not know/)

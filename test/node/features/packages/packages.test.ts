@@ -150,7 +150,7 @@ packages('an option is refused that would stop the program', async () => {
 
 const others = { id: 'taken', spec: { labels: {} } }
 const conflicts: [name: string, isUpgrade: boolean, message: RegExp][] = [
-  ['a/b', false, /installed already: --upgrade changes it/],
+  ['a/b', false, /already installed: --upgrade changes it/],
   ['new', true, /not installed; leave out --upgrade/],
   ['taken', false, /there is another job taken/],
   ['a//b', false, /empty|part|name/],
@@ -164,7 +164,7 @@ for (const [name, isUpgrade, message] of conflicts)
 packages('a file that is no package says what is wrong with it', () => {
   assert.throws(
     () => readPackage('x.yaml', 'package: x'),
-    /x.yaml is no package: version is required/,
+    /x.yaml is not a valid package: version is required/,
   )
 })
 

@@ -34,10 +34,10 @@ plan('a version on the disks needs no file', () => {
 
 for (const [nodes, special, reason] of [
   ['a manual', {}, /a cannot be upgraded.*install\.sh/],
-  ['a', { files: {} }, /a has only 1\.0\.0 on its disk: say with --from/],
+  ['a', { files: {} }, /a has only 1\.0\.0 on its disk: use --from/],
   ['a', { files: { arm64: { sha256 } } }, /no starling-2\.0\.0-linux-x64\.run, which a needs/],
   ['a, b down', { canary: nodeOf('b down') }, /b cannot be the canary, since it is down/],
-  ['a, b 2.0.0', { canary: nodeOf('b 2.0.0') }, /it has 2\.0\.0 already/],
+  ['a, b 2.0.0', { canary: nodeOf('b 2.0.0') }, /it already runs 2\.0\.0/],
 ] as const)
   plan(`it is refused: ${reason.source}`, () => {
     assert.throws(() => planned(nodesOf(nodes), special), reason)

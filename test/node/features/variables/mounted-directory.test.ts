@@ -38,11 +38,14 @@ mounted('a new version takes the place of the old one, and a mount within stays'
 
 mounted('no key of a bundle and no link in a volume leads outside', async () => {
   for (const key of ['../x', 'a/../../x', '..data', '/'])
-    assert.throws(() => filesWith({ [key]: '' }), /no file can be called/)
+    assert.throws(() => filesWith({ [key]: '' }), /is not a valid file name/)
   assert.is(await prepareSubPath(root, 'a/b'), join(root, 'a/b'))
   fs.symlinkSync('/etc', join(root, 'a/link'))
   for (const path of ['a/link', 'a/link/ssl'])
-    assert.match(await prepareSubPath(root, path).catch((error) => error.message), 'through a link')
+    assert.match(
+      await prepareSubPath(root, path).catch((error) => error.message),
+      'through a symlink',
+    )
 })
 
 mounted.run()

@@ -259,7 +259,7 @@ suiteOfCopies(
     )
     bed.now += minute
     await bed.copies.look()
-    const failure = 'the copy takes longer than 1m, and its snapshot command still runs'
+    const failure = 'the snapshot takes longer than 1m, and its snapshot command still runs'
     assert.equal(bed.told.at(-1)!.outcome, { failure })
     hanging.resolve({ exitCode: null, output: 'no end' })
     await bed.look()

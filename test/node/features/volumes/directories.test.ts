@@ -50,7 +50,7 @@ skipIf(!needsRoot && 'it needs a user other than root', directories)(
       const refusal = await made
         .prepare({ allocation: 'a.0.1', task, volumes: [volume] })
         .catch(String)
-      assert.match(String(refusal), /only an agent of root/)
+      assert.match(String(refusal), /only an agent that runs as root/)
     }),
 )
 

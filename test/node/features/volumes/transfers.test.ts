@@ -96,8 +96,8 @@ transfers('an archive with gzip is restored, unless it is cut', async () => {
   const bytes = gzipSync(Buffer.concat(await packed().toArray()))
   const restore = (...chunks: Buffer[]) => here.restore('b.data', Readable.from(chunks), () => true)
   await restore(bytes.subarray(0, 1), bytes.subarray(1))
-  assert.match(await restore(bytes.subarray(0, -4)).catch(String), /gzip: .*keeps what it has/)
-  assert.match(await restore().catch(String), /keeps what it has/)
+  assert.match(await restore(bytes.subarray(0, -4)).catch(String), /gzip: .*is unchanged/)
+  assert.match(await restore().catch(String), /is unchanged/)
   assert.is(await readFile(placeOf('b.data', 'link'), 'utf8'), 'kept')
 })
 
@@ -131,7 +131,7 @@ transfers('what is no archive changes nothing, and the failure says so', async (
   const restored = here.restore('a.data', Readable.from([Buffer.alloc(4096, 'x')]), () => true)
   await restored.then(
     () => assert.unreachable(),
-    (error) => assert.match(error.message, /no tar archive.*volume a.data keeps what it has/),
+    (error) => assert.match(error.message, /not a valid tar archive.*volume a.data is unchanged/),
   )
   assert.is(await readFile(placeOf('a.data', 'link'), 'utf8'), 'kept')
 })
@@ -142,7 +142,7 @@ transfers('a volume that is in use by the end of the upload stays as it is', asy
   const restored = here.restore('a.data', archive, () => false)
   await restored.then(
     () => assert.unreachable(),
-    (error) => assert.match(error.message, /in use by now/),
+    (error) => assert.match(error.message, /in use now/),
   )
   assert.is(await readFile(placeOf('a.data', 'new'), 'utf8'), 'newer than the archive')
 })
