@@ -7,14 +7,14 @@ import { type Service, unenforced } from './stack.ts'
 
 const ownNamespace = 'The container gets a namespace of its own, and shares none.'
 const ownResolver =
-  'The container asks the resolver of Starling, which passes other names on to that of the node.'
+  "The container uses Starling's DNS resolver, which forwards other names to the node's resolver."
 const leftOut = {
   ...{ pid: ownNamespace, ipc: ownNamespace, uts: ownNamespace, cgroup: ownNamespace },
   ...{ dns: ownResolver, dns_search: ownResolver, dns_opt: ownResolver },
   platform: 'Each node runs the image for its own platform.',
   pids_limit:
-    'Starling has one limit of processes for all containers, which counts in place of this one.',
-  develop: 'Starling does not watch files. `starling up --build` brings changes into the cluster.',
+    'Starling has one process limit for all containers, which applies instead of this one.',
+  develop: 'Starling does not watch files. `starling up --build` deploys changes to the cluster.',
   external_links: 'The container finds a service of another stack as SERVICE.STACK.',
 }
 
@@ -60,7 +60,7 @@ export function stoppingOf({ field }: Service) {
   const stopSignal = signals.find((each) => each === name)
   if (signal && !stopSignal)
     signal.warn(
-      `The container gets the signal of its image, since a job can name only ${signals.join(', ')}.`,
+      `The container gets its image's stop signal, since a job can name only ${signals.join(', ')}.`,
     )
   return {
     stopSignal,
@@ -84,7 +84,7 @@ function checkPrivileges({ field, stack }: Service): void {
   const [privileged, init, runtime] = ['privileged', 'init', 'runtime'].map((it) => field.get(it))
   if (privileged?.flag())
     privileged.refuse(
-      'No container is privileged here. Name what it needs in `cap_add` and `devices` instead.',
+      'Privileged containers are not supported. List what it needs in `cap_add` and `devices` instead.',
     )
   if (init?.flag() === false) init.warn('Each container has an init process here.')
   if (runtime?.text() === 'nvidia') runtime.warn('The container gets a GPU only by `gpus: 1`.')
@@ -92,7 +92,7 @@ function checkPrivileges({ field, stack }: Service): void {
     unenforced(
       stack,
       runtime,
-      'The container runs in the usual runtime of the engine.',
+      "The container runs in the Docker engine's default runtime.",
       'Leave out `runtime`',
     )
 }
@@ -109,7 +109,7 @@ function securityOf({ field, stack }: Service): boolean {
       unenforced(
         stack,
         option,
-        'The container gets the usual profile of the engine.',
+        "The container gets the Docker engine's default profile.",
         'Leave out this option',
       )
     return isSet

@@ -68,7 +68,7 @@ function devicesOf(service: Field, reserved: Field | undefined) {
   service
     .get('cpuset')
     ?.warn(
-      'Starling chooses the cores. Reserve `generic_resources` of the kind `cores` to have some alone.',
+      'Starling chooses the cores. Reserve `generic_resources` of the kind `cores` to get dedicated cores.',
     )
   const requests = (service.get('gpus') ?? reserved?.get('devices'))?.items().map(requestOf) ?? []
   const generic = (reserved?.get('generic_resources')?.items() ?? []).map((each) => {
@@ -93,7 +93,7 @@ function requestOf(device: Field): readonly [kind: string, count: number] {
   if (/^\d+$/.test(count)) return [kind, Number(count)]
   const ids = part('device_ids')
   if (ids !== undefined) {
-    ids.remark('The service gets so many, and Starling chooses which.')
+    ids.remark('The service gets this many, and Starling chooses which.')
     return [kind, ids.texts().length]
   }
   device.warn(
@@ -168,7 +168,7 @@ export function updateOf({ field }: Service, count: number) {
   const parallel = config?.get('parallelism')?.number()
   const onFailure = config?.get('failure_action')
   const action = onFailure?.oneOf('pause', 'rollback', 'continue')
-  if (action === 'continue') onFailure!.warn('A roll-out stands still when its version has failed.')
+  if (action === 'continue') onFailure!.warn('A rollout stops when its version has failed.')
   const [monitor, delay] = [durationOf(config?.get('monitor')), config?.get('delay')]
   if (monitor !== undefined)
     delay?.warn('The next instance is replaced when this one has been healthy for `monitor`.')

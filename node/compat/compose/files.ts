@@ -83,6 +83,6 @@ function contentOf({ project }: Stack, declared: Field): string | undefined {
   if (Buffer.byteLength(content) <= httpLimits.secretBytes && !/[\0\uFFFD]/.test(content))
     return content
   return declared.refuse(
-    `This must be a text of at most ${httpLimits.secretBytes} bytes. Mount a larger or binary file in \`volumes\`.`,
+    `This must be text of at most ${httpLimits.secretBytes} bytes. Mount a larger or binary file in \`volumes\`.`,
   )
 }

@@ -128,9 +128,10 @@ export function dependenciesFor({ name, field, stack }: Service, kinds: Kinds) {
     const [condition, kind] = [conditionOf(dependency), kinds.get(other)]
     const isRequired = (dependency.isMap ? dependency.get('required')?.flag() : undefined) ?? true
     const restart = dependency.isMap ? dependency.get('restart') : undefined
-    if (restart?.flag()) restart.warn(`${name} goes on when ${other} gets a new version.`)
+    if (restart?.flag()) restart.warn(`${name} keeps running when ${other} gets a new version.`)
     if (kind === undefined) refuseMissing(stack, other, dependency, isRequired)
-    else if (kinds.get(name) === 'system') dependency.warn('A global service waits for no other.')
+    else if (kinds.get(name) === 'system')
+      dependency.warn('A global service does not wait for other services.')
     else if (kind === 'idle')
       dependency.warn(`${other} has no replicas, so ${name} does not wait for it.`)
     else if (condition === 'service_completed_successfully')
@@ -144,5 +145,6 @@ export function dependenciesFor({ name, field, stack }: Service, kinds: Kinds) {
 function refuseMissing({ project }: Stack, name: string, dependency: Field, isRequired: boolean) {
   const isThere = project.document.get('services')!.entries().has(name)
   if (!isThere) dependency.refuse(`The file has no service ${name}.`)
-  else if (isRequired) dependency.refuse(`No profile of ${name} is on. Name one with --profile.`)
+  else if (isRequired)
+    dependency.refuse(`No profile of ${name} is enabled. Enable one with --profile.`)
 }

@@ -50,7 +50,7 @@ function joinedBy(service: Field): ReadonlyMap<string, Field | undefined> {
 }
 
 const ownAddress = 'The service gets another address. Let others call it by its name.'
-const oneNetwork = 'Starling makes no networks, so this is left out.'
+const oneNetwork = 'Starling does not create networks, so this is ignored.'
 
 export function checkNetworks(stack: Stack): void {
   const declared: Entries = stack.document.get('networks')?.entries() ?? new Map()
@@ -85,7 +85,7 @@ function readNetwork(network: Field): void {
   const external = network.get('external')
   if (external?.isMap || external?.flag())
     external.warn(
-      'The services do not join this network of Docker. They find a service of another stack as SERVICE.STACK.',
+      'The services do not join this Docker network. They find a service of another stack as SERVICE.STACK.',
     )
 }
 

@@ -55,7 +55,9 @@ function longForm(item: Field): Written {
 function checkAddress({ stack }: Service, item: Field, { address = '' }: Written): void {
   const isLoopback = /^(127\.|\[?::1\]?$)/.test(address)
   if (allAddresses.includes(address) || (isLoopback && stack.isLoopback)) return
-  const what = `The port cannot be kept to ${address}, since a node opens all ports at its address in the cluster.`
+  const what =
+    `The port cannot be restricted to ${address}, ` +
+    'since a node opens all ports at its address in the cluster.'
   unenforced(stack, item, what, `Leave out ${address}`)
 }
 

@@ -37,7 +37,7 @@ export function readService(service: Service) {
   const network = networkModeOf(service)
   if (network !== 'bridge')
     for (const each of [field.get('ports'), field.get('expose')])
-      each?.warn(`Ports mean nothing with network_mode: ${network}.`)
+      each?.warn(`Ports have no effect with network_mode: ${network}.`)
   const declared = network === 'bridge' ? declaredPorts(service) : []
   const read = { mode, count, storage, environment, files, facts, settings, network, declared }
   return {

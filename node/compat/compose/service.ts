@@ -113,8 +113,8 @@ function homeOf(
   const [volume] = storage.engineVolumes
   if (volume !== undefined && home !== undefined && node !== home)
     local[0]!.field.refuse(
-      `The volume ${volume} is on ${home}, and a constraint keeps ${name} on ${node}. Leave that out, ` +
-        `or say --node ${node}.`,
+      `The volume ${volume} is on ${home}, and a constraint keeps ${name} on ${node}. ` +
+        `Remove the constraint, or pass --node ${node}.`,
     )
   const constraints = named ? [] : [{ attribute: 'node.name', operator: '=', value: node }]
   return {
@@ -128,12 +128,10 @@ function restartOf(service: ReadService, type: string | undefined) {
   const { name, field, policy } = service
   const isAwaited = awaitedAs(service, 'service_completed_successfully').length > 0
   if (type === 'batch' && policy.field === undefined && !isAwaited)
-    field.remark(
-      `${name} runs once, as a batch. Write \`restart: always\` if it is to be kept running.`,
-    )
+    field.remark(`${name} runs once, as a batch job. Write \`restart: always\` to keep it running.`)
   if (type === 'batch') return { ...policy.restart, attempts: policy.restart.attempts ?? 0 }
   if (policy.mayEnd)
-    policy.field!.remark(`${name} is a server, so it is started again whenever it ends.`)
+    policy.field!.remark(`${name} is a server, so it is restarted whenever it exits.`)
   return { ...policy.restart, attempts: policy.mayEnd ? undefined : policy.restart.attempts }
 }
 

@@ -70,5 +70,8 @@ export function unenforced(
 ) {
   if (isUnrestricted) field.warn(what)
   else if (isByHand) field.refuse(what)
-  else field.refuse(`${what} ${remedy}, or go on without this protection by --unrestricted.`)
+  else
+    field.refuse(
+      `${what} ${remedy}, or continue without this protection by passing --unrestricted.`,
+    )
 }

@@ -86,7 +86,7 @@ function shortForm(field: Field): Mount | undefined {
   const parts = field.text()?.split(':') ?? []
   const [source = '', target = '', options = ''] = parts.length === 1 ? ['', ...parts] : parts
   if (parts.length > 3 || !target.startsWith('/') || (parts.length > 1 && source === ''))
-    return field.refuse('This must be SOURCE:/TARGET, with :ro behind it if you like.')
+    return field.refuse('This must be SOURCE:/TARGET, optionally followed by :ro.')
   // The last three tune Docker Desktop, and mean nothing on Linux.
   const known = ['', 'ro', 'rw', 'rprivate', 'cached', 'delegated', 'consistent']
   for (const option of options.split(',').filter((each) => !known.includes(each)))
@@ -162,7 +162,7 @@ function addNamedVolume(storage: Storage, mount: Mount, service: Service, isRepl
   // A volume stays in the engine once it is there, also if only one service is left that uses it.
   if (!isShared && !isExternal && !givenName && !stack.engineVolumes?.includes(name))
     return addOwnVolume(storage, mount, toName(source))
-  if (mount.isLeftEmpty) field.remark('A new volume gets the files of the image all the same.')
+  if (mount.isLeftEmpty) field.remark("A new volume still gets the image's files.")
   if (subPath !== undefined)
     field.refuse(
       'A volume that is shared or external can only be mounted as a whole. Leave out `subpath`.',
@@ -190,8 +190,8 @@ function readVolume(declared: Field) {
   const isOther = (driver?.text() ?? 'local') !== 'local'
   if (isOther || (options && childrenOf(options).length > 0 && device === undefined))
     declared.refuse(
-      'Starling makes only plain volumes. Make this one with `docker volume create` on the node, and write ' +
-        '`external: true` in place of its driver and options.',
+      'Starling creates only plain volumes. Create this one with `docker volume create` on the node, ' +
+        'and write `external: true` instead of its driver and options.',
     )
   options?.accept()
   return { givenName, isExternal: external?.isMap || external?.flag(), device }

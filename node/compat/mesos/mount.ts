@@ -33,7 +33,7 @@ export function ofMaster(...paths: string[]): string[] {
 const reads: Access = { need: { role: 'read', subject: 'own' }, isAudited: false }
 
 const credentialHint =
-  'A framework takes a token of `starling token --role submit --host-access` as the secret of its credential.'
+  'A framework takes a token from `starling token --role submit --host-access` as the secret of its credential.'
 
 const apis: readonly Mounted[] = [
   {

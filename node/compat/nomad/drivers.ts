@@ -43,7 +43,7 @@ export function containerOf(config: Field | undefined, place: TaskPlace) {
       .map((it) => it.toUpperCase().replace(/^CAP_/, ''))
   if (get('privileged')?.flag())
     get('privileged')!.refuse(
-      'No container is privileged here. Name what it needs in `capabilities` and `devices`.',
+      'Privileged containers are not supported. List what it needs in `capabilities` and `devices`.',
     )
   get('auth')?.warn(
     'The login is left out. Write `credentials` with a secret, or run `docker login` on the nodes.',
@@ -52,7 +52,7 @@ export function containerOf(config: Field | undefined, place: TaskPlace) {
   const mode = get('network_mode')?.text() ?? 'bridge'
   const network = ['host', 'none'].includes(mode) ? mode : undefined
   if (network === undefined && mode !== 'bridge')
-    get('network_mode')!.warn('The container is in the usual network.')
+    get('network_mode')!.warn('The container is in the default network.')
   return {
     image: get('image') && filledIn(get('image')!, place),
     entrypoint: commandOf([get('entrypoint')], place),

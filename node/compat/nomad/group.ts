@@ -44,7 +44,7 @@ function typeOf(job: Field) {
   job
     .get('type')!
     .refuse(
-      'No batch runs on all nodes here. Give it a `count`, and the constraint `unique` on node.id.',
+      'A batch job cannot run on all nodes. Give it a `count`, and the constraint `unique` on node.id.',
     )
   return 'batch'
 }
@@ -113,7 +113,7 @@ function autoscaleOf(scaling: Field | undefined, count = 1) {
 
 function volumeOf(volume: Field) {
   volume.warn(
-    'This becomes a volume of the job, which begins empty. `starling volume restore` brings data into it.',
+    'This becomes a volume of the job, which starts empty. `starling volume restore` loads data into it.',
   )
   return { name: toName(labelOf(volume)), size: volumeMib }
 }
@@ -134,7 +134,7 @@ function updateOf(levels: readonly (Field | undefined)[]) {
   const get = (name: string) => inherited(levels, name)
   const canary = get('canary')?.number() || undefined
   if (get('health_check')?.text() === 'manual')
-    get('health_check')!.warn('The checks of the tasks decide.')
+    get('health_check')!.warn("The tasks' health checks decide.")
   return {
     parallel: get('max_parallel')?.number() || undefined,
     order: canary === undefined ? 'stop-first' : undefined,
@@ -151,8 +151,7 @@ function scheduleOf(periodic: Field | undefined) {
   const [first, ...others] = ['cron', 'crons'].flatMap((name) => blocks(periodic, name))
   for (const each of others) each.refuse('A job has one `cron`. Make another job for this one.')
   const enabled = periodic?.get('enabled')
-  if (enabled?.flag() === false)
-    enabled.warn('The schedule runs until somebody says `starling pause`.')
+  if (enabled?.flag() === false) enabled.warn('The schedule runs until you run `starling pause`.')
   return {
     // Nomad takes a sixth field for the year. With seven, the first is the second.
     cron: first

@@ -159,7 +159,7 @@ class HclReader {
   #hereDocument(): RegExpExecArray | undefined {
     const found = this.#match(hereDocument)
     const name = found ? undefined : this.#match(/<<-?([\w-]+)(?=\r?\n)/y)?.[1]
-    return name === undefined ? found : this.#fail(`no line with ${name} ends this text`)
+    return name === undefined ? found : this.#fail(`no line with ${name} ends this heredoc`)
   }
 
   /** Skips blanks and comments, and returns the next character, or an empty text at the end. */

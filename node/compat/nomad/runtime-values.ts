@@ -47,7 +47,7 @@ export function filledIn(field: Field, place: TaskPlace): string {
     (all, name) => {
       const value = runtimeValue(name, place)
       if (value === undefined)
-        field.remark(`Starling has nothing for ${all}. Write its value.`, true)
+        field.remark(`Starling has no equivalent of ${all}. Write its value.`, true)
       return value ?? all
     },
   )
@@ -65,7 +65,7 @@ export function renderedTemplate(
   )
   if (text.includes('{{'))
     data.remark(
-      'Starling runs no templates. In place of each {{ … }} write the name of a service, ' +
+      'Starling does not evaluate templates. Instead of each {{ … }} write the name of a service, ' +
         '{starling.endpoints.SERVICE}, {starling.var.NAME} or {starling.secret.NAME}.',
       true,
     )

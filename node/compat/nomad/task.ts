@@ -26,7 +26,7 @@ export function roleOf(task: Field): string | undefined {
   if (lifecycle?.get('sidecar')?.flag()) return 'sidecar'
   if (hook !== 'poststart') return hook && { prestart: 'init', poststop: 'last' }[hook]
   lifecycle!.refuse(
-    'Starling would start this task again when it ends. Write its command as `afterStart` of the main task.',
+    'Starling would restart this task when it exits. Write its command as `afterStart` of the main task.',
   )
   return 'sidecar'
 }
@@ -158,7 +158,7 @@ function limitsOf(task: Field) {
 /** Nomad counts CPU in MHz, and has these defaults. */
 function resourcesOf(resources: Field | undefined) {
   const [cpu, cores] = [resources?.get('cpu'), resources?.get('cores')?.number()]
-  cpu?.remark('These MHz are taken for millicores, of which 1000 are one core.')
+  cpu?.remark('These MHz are treated as millicores, of which 1000 are one core.')
   const counts = new Map<string, number>()
   for (const device of blocks(resources, 'device')) {
     // A device is named `type`, `vendor/type` or `vendor/type/model`.
@@ -184,7 +184,9 @@ function portOf(port: Field, { isContainer }: TaskPlace, map: Field | undefined)
 
 function checkHostNetwork(field: Field | undefined): void {
   if (field && field.text() !== 'default')
-    field.refuse('The port cannot be kept to this network: it is open at the address of its node.')
+    field.refuse(
+      'The port cannot be restricted to this network: it is open at the address of its node.',
+    )
 }
 
 function artifactOf(artifact: Field, place: TaskPlace) {

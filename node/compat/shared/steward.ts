@@ -135,8 +135,8 @@ async function ask({ backend, request }: Call, steward: MemberId, answerMs: numb
   } catch (error) {
     throw new RequestProblem(
       'timed-out',
-      `the agent that takes such writes did not answer (${(error as Error).message}): ` +
-        'look whether the write was made, and try again if not',
+      `the agent that handles such writes did not answer (${(error as Error).message}): ` +
+        'check whether the write was made, and try again if not',
     )
   }
 }
@@ -202,7 +202,7 @@ export function doubtsOf({ backend }: Call): string[] {
   const reached = members.filter(({ state }) => isPresent(state)).length
   if (2 * reached > members.length) return []
   return [
-    `this agent reaches only ${reached} of ${members.length} nodes: when they meet again, the object as it is here ` +
-      'replaces whatever was written to it earlier at the others',
+    `this agent reaches only ${reached} of ${members.length} nodes: when they reconnect, the object as it is here ` +
+      'replaces whatever was written to it earlier on the other nodes',
   ]
 }

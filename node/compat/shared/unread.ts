@@ -2,7 +2,7 @@
 import { join } from '../../../protocol/base/schema.ts'
 import { isObject, own } from './json.ts'
 
-export const unreadText = 'Starling has nothing like this field, so it is left out.'
+export const unreadText = 'Starling has no equivalent of this field, so it is left out.'
 
 /**
  * Returns the paths of the fields that `given` sets and `read` lacks, in the order of `given`. A value that is the

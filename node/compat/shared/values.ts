@@ -62,5 +62,5 @@ export function pruned<T extends object>(fields: T): Partial<T> {
 export function requireValid(job: object, source: Field): void {
   const checked = check(translatedJobSchema, job)
   for (const { path, message } of checked.ok ? [] : checked.issues)
-    source.remark(`This makes no valid job: its ${path} ${message}.`, true)
+    source.remark(`This does not translate to a valid job: its ${path} ${message}.`, true)
 }

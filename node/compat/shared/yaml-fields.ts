@@ -27,7 +27,7 @@ export function readFields({ text, file, directory }: YamlSource): Field {
     if (++count > fieldsMax || depth > depthMax)
       fail(node?.range?.[0], 'the file is nested too deeply, or its aliases expand too far')
     if (!isAlias(node)) return node
-    return targets.get(node) ?? fail(node.range?.[0], `nothing is called &${node.source}`)
+    return targets.get(node) ?? fail(node.range?.[0], `there is no anchor &${node.source}`)
   }
 
   /** The keys of a map itself win over merged ones, and earlier merged maps over later ones. */

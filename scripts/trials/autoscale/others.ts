@@ -69,10 +69,7 @@ export function tryKubectl(): Promise<void> {
       show(await kubectl('describe hpa burn')),
       /\d+% \(\d+m\) \/ 50%.*ScalingActive +True/s,
     )
-    assert.match(
-      show(await kubectl('scale deploy burn --replicas=1')),
-      /Warning: .*follows the load/,
-    )
+    assert.match(show(await kubectl('scale deploy burn --replicas=1')), /Warning: .*is autoscaled/)
     rmSync(busy)
     await reaches(agent, 'burn', 1)
     await kubectl('delete hpa burn')

@@ -162,7 +162,7 @@ export const kindStories: Stories = {
     ],
     [
       'k uncordon n2; k taint no n2 a=b:NoSchedule; k taint no n2 a-',
-      /Warning: .*keep no pod away.*untainted/s,
+      /Warning: .*do not affect scheduling.*untainted/s,
     ],
     [
       `k create deploy kept --image=app:1 --replicas=2; k rollout status deploy/kept

@@ -62,7 +62,7 @@ export function testSchedulers(test: Test, bedOf: () => Bed): void {
     const job = { name: 'By Hand', command: 'true', schedule, cpus: '0.01', mem: '32', disk: 0 }
     const path = '/v1/scheduler/job/By%20Hand'
     const { headers } = await bed.ask('POST /v1/scheduler/iso8601', job)
-    assert.match(headers.get('warning')!, 'only by hand')
+    assert.match(headers.get('warning')!, 'only when started manually')
     await bed.must(`PUT ${path}`)
     await bed.until(`GET ${path}`, ({ successCount }) => successCount === 1)
     await bed.must(`DELETE ${path}`)

@@ -54,7 +54,7 @@ export function readText(file: string): string {
     if (statSync(file).size <= fileBytesMax) return decodeText(readFileSync(file))
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException
-    throw new UnreadableFile(`${shown(file)} ${code === 'ENOENT' ? 'is not there' : message}`)
+    throw new UnreadableFile(`${shown(file)} ${code === 'ENOENT' ? 'does not exist' : message}`)
   }
   throw new UnreadableFile(`${shown(file)} has more than ${fileBytesMax} bytes`)
 }
@@ -83,7 +83,7 @@ export function withEnvFiles(given: Variables, files: readonly string[], directo
 export function readDocument(file: string, { directory, variables, parse }: Sources): Field {
   const document = interpolated(parse(file, directory), variables)
   if (!document.isMap)
-    throw new UnreadableFile(`${shown(file)} is no Compose file: it has no fields`)
+    throw new UnreadableFile(`${shown(file)} is not a Compose file: it has no fields`)
   return mapServices(document, normalized)
 }
 
@@ -124,7 +124,7 @@ function extended(service: Field, document: Field, sources: Sources, chain: numb
   const other = file ? readDocument(file, { ...sources, directory: dirname(file) }) : document
   const base = other.get('services', name)
   if (base === undefined) wish.refuse(`There is no service ${name} in ${other.origin.file}.`)
-  else if (chain > chainMax) wish.refuse('These services extend each other in a circle.')
+  else if (chain > chainMax) wish.refuse('These services extend each other in a cycle.')
   const own = without(service, 'extends')
   if (base === undefined || chain > chainMax) return own
   const whole = merged(extended(base, other, sources, chain + 1).copy(), own, ['services', name])

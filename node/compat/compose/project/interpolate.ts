@@ -59,7 +59,7 @@ export function interpolate(written: string, variables: Variables): Interpolated
 }
 
 function malformed(form: string): string {
-  return `${form} is no form of a variable. Write $$ for a dollar sign that the container is to get.`
+  return `${form} is not valid variable syntax. Write $$ to pass a dollar sign to the container.`
 }
 
 function closingBrace(text: string, from: number): number {

@@ -43,5 +43,5 @@ const loginSchema = fields({ password: optional(longText), token: optional(longT
 function logIn(call: Call) {
   const { password, token = password } = read(loginSchema, bodyOf(call)).value
   if (token) return { token }
-  throw invalidField('password', 'Give a token of `starling token` as the password.')
+  throw invalidField('password', 'Use a token from `starling token` as the password.')
 }

@@ -62,7 +62,7 @@ export async function install(call: Call, offer: Offer, order: Order): Promise<s
   if (offer.definition.framework)
     throw new PackageRefusal(
       'FrameworkNotSupported',
-      `Package [${offer.definition.name}] is a framework of Mesos, which needs the masters and the ZooKeeper of DC/OS.`,
+      `Package [${offer.definition.name}] is a Mesos framework, which needs the masters and the ZooKeeper of DC/OS.`,
     )
   const given = readApp(appOf(offer, order))
   await commit(call, [(await planNewApp(call, given)).change])

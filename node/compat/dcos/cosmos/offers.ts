@@ -76,7 +76,7 @@ function definitionOf({ package: name, version, description, options, jobs }: Pa
     },
     ...{ tags: [], framework: false, selected: false, config },
     marathon: { v2AppMustacheTemplate: template },
-    postInstallNotes: 'Its jobs are starting. `starling jobs` shows how far they are.',
+    postInstallNotes: 'Its jobs are starting. `starling jobs` shows their progress.',
     postUninstallNotes:
       'Its volumes and secrets stay. `starling uninstall NAME --volumes` deletes them.',
   }
@@ -102,6 +102,6 @@ export function renderApp(
   }
   throw new PackageRefusal(
     'MarathonTemplateMustBeJsonObject',
-    `With these options [${name}] makes no app in JSON.`,
+    `With these options [${name}] does not render a JSON app definition.`,
   )
 }

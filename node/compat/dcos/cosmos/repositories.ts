@@ -54,7 +54,7 @@ const addSchema = fields({
   uri: text({
     max: 2048,
     pattern: /^https?:\/\/[^\s/@]+(\/\S*)?$/,
-    hint: 'must be a URL of http or https, without a login',
+    hint: 'must be an http or https URL without credentials',
   }),
   index: withDefault(integer(0, 1000), 1000),
 })
@@ -70,7 +70,7 @@ export function addRepository(call: Call) {
     if (all.length >= repositoriesMax)
       throw new PackageRefusal(
         'TooManyRepositories',
-        `There may be ${repositoriesMax} repositories.`,
+        `There may be at most ${repositoriesMax} repositories.`,
       )
     return all.toSpliced(Math.max(0, index - 1), 0, added)
   })
@@ -81,7 +81,7 @@ export function deleteRepository(call: Call) {
   return change(call, (all) => {
     const others = all.filter(({ name, uri }) => name !== named.name && uri !== named.uri)
     if (others.length < all.length) return others
-    throw new PackageRefusal('RepositoryNotPresent', 'Nobody has added such a repository.')
+    throw new PackageRefusal('RepositoryNotPresent', 'There is no such repository.')
   })
 }
 

@@ -100,7 +100,7 @@ async function run(call: Call) {
   if (call.query.get('arguments'))
     throw new Refusal(
       400,
-      'Starling pastes nothing into a command. Change the job, and then run it.',
+      'Starling does not append arguments to a command. Change the job, and then run it.',
     )
   await startRun(call, id)
   return withStatus(call, 204)
@@ -189,7 +189,7 @@ async function write(call: Call) {
         `The jobs ${name} and ${held.definition.name} would both be ${held.id}.`,
       )
     if (held?.spec.labels[markLabel] === 'metronome')
-      throw new Refusal(409, `${name} is a job of Metronome. Delete that, or choose another name.`)
+      throw new Refusal(409, `${name} is a Metronome job. Delete that, or choose another name.`)
     hasNewTimes = field === 'schedule' && held?.definition.schedule !== definition.schedule
     return { definition, notes, after: { field: 'parents', names: parents }, isPaused: disabled }
   })
@@ -207,7 +207,10 @@ async function catchUp(call: Call, { id, spec: { schedule } }: Entry<ChronosJob>
     if (!site.view.runs(id).some(isActive)) await startRun(call, id)
   } else if (times.after(specAt) === undefined)
     warn(call, [
-      { path: 'schedule', text: 'It has no time to come, so the job runs only by hand.' },
+      {
+        path: 'schedule',
+        text: 'The schedule has no future runs, so the job runs only when started manually.',
+      },
     ])
 }
 

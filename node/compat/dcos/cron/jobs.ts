@@ -59,7 +59,7 @@ export async function writeJob<T extends object>(
     await request(call, { type: 'pause-job', job: id, paused, ifMatch: null, copies: null })
   const written = siteOf(call).entry(dialect, id)
   if (written === undefined)
-    throw new Refusal(409, `Somebody has deleted the job '${name}' meanwhile.`)
+    throw new Refusal(409, `The job '${name}' was deleted in the meantime.`)
   return written
 }
 

@@ -8,7 +8,7 @@ import { pathText } from '../../shared/warning-headers.ts'
 /** Somebody else has changed what the request was about, and nothing of the request is written. */
 export class Overtaken extends Refusal {
   constructor() {
-    super(409, 'Others keep changing this at the same time. Try again.')
+    super(409, 'This keeps being changed by concurrent requests. Try again.')
   }
 }
 

@@ -37,7 +37,10 @@ export class EventStreams {
   add({ request, reply, query }: Call) {
     if (request.method === 'HEAD') return reply.type('text/event-stream').send()
     if (this.#listeners.isFull)
-      throw new Refusal(503, 'Too many clients follow the events of this agent. Ask another one.')
+      throw new Refusal(
+        503,
+        'Too many clients are streaming the events of this agent. Ask another one.',
+      )
     const caller = callerOf(request)
     const sees = (id: string) => covers(caller, id)
     const listener = { response: reply.raw, types: query.getAll('event_type'), sees }
@@ -81,7 +84,7 @@ export class EventStreams {
     try {
       this.#tell(find(backend.view()), this.#listeners.all)
     } catch (error) {
-      onError(error, 'the events of Marathon')
+      onError(error, 'the Marathon events')
     }
   }
 

@@ -40,7 +40,7 @@ export function readGroups(body: unknown, around: string, place = ''): GivenGrou
   if (value.enforceRole)
     throw invalidField(
       join(place, 'enforceRole'),
-      'Starling has no roles of Mesos; `starling quotas` limits a group.',
+      'Starling has no Mesos roles; `starling quotas` limits a group.',
     )
   if (value.scaleBy !== undefined)
     throw invalidField(join(place, 'scaleBy'), 'This must be the only field of the request.')

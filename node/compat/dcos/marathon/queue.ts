@@ -140,7 +140,7 @@ async function resetDelay(call: Call) {
     const when = timeText(delayed.until ?? site.now)
     throw new Refusal(
       501,
-      `Starling cannot shorten the delay of slot ${delayed.slot}, which ends at ${when}.`,
+      `Starling cannot shorten the delay of instance ${delayed.slot}, which ends at ${when}.`,
     )
   }
   await stopAll(

@@ -79,9 +79,6 @@ export class ServicePorts {
       taken.set(port, '')
       return port
     }
-    throw new Refusal(
-      409,
-      'All service ports are given out. Name one that is outside of the range.',
-    )
+    throw new Refusal(409, 'All service ports are in use. Choose one outside the range.')
   }
 }

@@ -120,7 +120,8 @@ async function kill(call: Call, tasks: readonly Task[]) {
       definition.instances - [...slots].filter((slot) => slot < definition.instances).length
     const lower = own.filter(({ allocation }) => allocation.body.slot < instances)
     displaced.push(...lower.map(({ allocation }) => allocation))
-    const text = 'A scale stops the highest slots, so the task that was named is replaced as well.'
+    const text =
+      'Scaling down stops the instances with the highest indexes, so the task that was named is replaced as well.'
     const notes = lower.length > 0 ? [{ path: 'instances', text }] : []
     return planWrite(batch, {
       id,

@@ -42,7 +42,7 @@ const chronosName = text({
   min: 1,
   max: 128,
   pattern: /^[\w .#-]+$/,
-  hint: 'must be letters, digits, blanks, _, -, # and .',
+  hint: 'must be letters, digits, spaces, _, -, # and .',
 })
 const flag = optional(boolean())
 

@@ -61,7 +61,7 @@ async function unlessFrozen<T>(work: Promise<T>): Promise<T> {
   if (longestMs < frozenMs) return result
   throw new Refusal(
     503,
-    'This agent stood still while it read the files. Nothing is written, so try again.',
+    'This agent stalled while it read the files. Nothing was written, so try again.',
   )
 }
 

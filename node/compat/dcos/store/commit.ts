@@ -27,7 +27,7 @@ export async function commit(call: Call, changes: readonly Change[], isDryRun = 
   const submitted = new Map(changes.flatMap(({ id, job }) => (job ? [[id, job] as const] : [])))
   for (const job of submitted.values()) {
     const cycle = cycleOf(job, (id) => submitted.get(id) ?? view.job(id)?.spec)
-    if (cycle) throw invalidField('dependencies', `These lead in a circle: ${cycle}.`)
+    if (cycle) throw invalidField('dependencies', `These form a cycle: ${cycle}.`)
   }
   const commands = batchesOf(changes).map((each) => commandOf(each))
   const foreseen = foresee(view, commands)

@@ -124,7 +124,7 @@ const sameField = /^(?:tasks\[0\]\.(env\b.*)|(id|labels\b.*|constraints\b.*))$/
 
 export function noteOfIssue({ path, message }: Issue): Note {
   const [, ofTask, ofJob] = sameField.exec(path) ?? []
-  const text = `This makes no valid job: its ${path} ${message.replace(/\.$/, '')}.`
+  const text = `This does not translate to a valid job: its ${path} ${message.replace(/\.$/, '')}.`
   return {
     path: ofTask ?? ofJob ?? (/^schedule\b/.test(path) ? 'schedule' : ''),
     text,

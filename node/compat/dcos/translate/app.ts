@@ -62,13 +62,13 @@ function refuseForeign(app: App, notes: Notes): void {
   if (!['', '//cmd'].includes(app.executor))
     notes.refuse('executor', 'Starling starts the command by itself. Leave the executor out.')
   if (app.ipAddress?.groups?.length)
-    notes.refuse('ipAddress.groups', 'Starling cannot keep groups of the network apart.')
+    notes.refuse('ipAddress.groups', 'Starling cannot isolate network groups from each other.')
   if (app.container?.type === 'DOCKER' && app.container.docker === undefined)
     notes.refuse('container.docker', 'A container of the type DOCKER needs an image.')
   if (isOnHost(app) && app.container?.portMappings?.length)
-    notes.warn('container.portMappings', 'These mean nothing in the network of the host.')
+    notes.warn('container.portMappings', 'These have no effect in the host network.')
   if (!isOnHost(app) && app.portDefinitions?.length)
-    notes.warn('portDefinitions', 'These count only in the network of the host.')
+    notes.warn('portDefinitions', 'These apply only in the host network.')
 }
 
 function isOnHost({ networks }: App): boolean {
@@ -138,7 +138,10 @@ function readinessOf(
   if (to - from >= statuses.length)
     notes.warn(`${at}.httpStatusCodesForReady`, `All statuses from ${from} to ${to} count.`)
   if (check.preserveLastResponse)
-    notes.warn(`${at}.preserveLastResponse`, 'Starling keeps no answers of checks.')
+    notes.warn(
+      `${at}.preserveLastResponse`,
+      'Starling does not keep the responses of health checks.',
+    )
   if (!ports.some(({ name }) => name === check.portName))
     notes.refuse(`${at}.portName`, `The app has no port ${check.portName}.`)
   return {

@@ -67,11 +67,11 @@ function remarkOn(job: ChronosJob, notes: Notes): void {
   if (job.async)
     notes.refuse('async', 'A run ends when its command does. Let that wait for the work.')
   if (job.owner !== '')
-    notes.warn('owner', 'Starling sends no mail. Its webhooks can tell of runs that fail.')
+    notes.warn('owner', 'Starling sends no mail. Its webhooks can report failed runs.')
   if (job.softError)
     notes.warn('softError', 'The jobs that follow this one run only after a success.')
   if (job.shell && job.command !== '' && job.arguments.length > 0)
-    notes.warn('arguments', 'These count only with shell: false.')
+    notes.warn('arguments', 'These apply only with shell: false.')
 }
 
 function scheduleOf(job: ChronosJob, after: readonly string[], notes: Notes) {

@@ -64,7 +64,7 @@ function attemptsOf({ restart, maxLaunchDelay }: MetronomeJob['run'], notes: Not
   let attempts = 0
   for (let waited = 0; waited < deadline && attempts < attemptsMax; attempts++)
     waited += Math.min(2 ** attempts, maxLaunchDelay)
-  const text = `A run that fails is started again ${attempts} times, however long each try takes.`
+  const text = `A run that fails is retried ${attempts} times, however long each attempt takes.`
   notes.warn('run.restart.activeDeadlineSeconds', text)
   return attempts
 }

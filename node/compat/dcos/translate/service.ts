@@ -38,12 +38,12 @@ export function policiesOf(
   if (isOldestFirst)
     notes.warn(
       pathOf('killSelection'),
-      'This decides between two tasks of one slot. A scale always stops the highest slots.',
+      'This decides between two tasks with the same instance index. Scaling down always stops the highest indexes.',
     )
   if (lost !== 'disabled' && lost.expungeAfterSeconds > lost.inactiveAfterSeconds)
     notes.warn(
       `${pathOf('unreachableStrategy')}.expungeAfterSeconds`,
-      'Of a task that comes back and its replacement, one is stopped at once.',
+      'If a task comes back after it was replaced, either it or its replacement is stopped immediately.',
     )
   const isUnique = constraints.some(({ operator }) => ['unique', 'max-per'].includes(operator))
   const update = updateOf(policies, hasVolumes, isUnique)
@@ -120,7 +120,7 @@ export function jobLabelsOf(labels: Labels, kind: Kind, notes: Notes, path = 'la
     if (name.startsWith('HAPROXY_') && value.length > labelLength)
       notes.warn(
         `${path}.${name}`,
-        `The ingress of Starling reads only ${labelLength} characters of this.`,
+        `Starling's ingress reads only ${labelLength} characters of this.`,
       )
     if (!reserved.test(name))
       return [[name, value.length > labelLength ? `${value.slice(0, labelLength - 1)}…` : value]]
@@ -137,5 +137,5 @@ export function pictureOfLabels({ labels }: JobSpec): Labels {
 
 export function warnOfRole(role: string, id: string, notes: Notes): void {
   if (!['*', 'slave_public', id.split('/')[0]].includes(role))
-    notes.warn('role', 'Starling has no roles of Mesos; `starling quotas` limits a group.')
+    notes.warn('role', 'Starling has no Mesos roles; `starling quotas` limits a group.')
 }

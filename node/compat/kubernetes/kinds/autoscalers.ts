@@ -40,7 +40,7 @@ export const autoscalers: Resource = {
   write(state, object) {
     const { refusals, warnings } = readAutoscaler(object, noResources)
     if (refusals.length > 0) throw invalid(object, object.metadata.name, refusals)
-    const late = hasOtherReleases(state) ? [`it may begin only later, as ${otherReleases}`] : []
+    const late = hasOtherReleases(state) ? [`it may start only later, as ${otherReleases}`] : []
     return {
       ...stored.write(state, object),
       warnings: [...warnings.map(sentenceOf), ...late, ...rivalsOf(state, object)],
@@ -57,11 +57,11 @@ function rivalsOf(state: State, object: KubeObject): string[] {
     .filter((other) => scaledBy(other.object) === (scaledBy(object) ?? ''))
     .map(
       (other) =>
-        `${other.object.metadata.name} scales the same workload, and only one of the two counts: delete one`,
+        `${other.object.metadata.name} scales the same workload, and only one of the two applies: delete one`,
     )
 }
 
-const otherReleases = 'the agents have several releases: finish the upgrade, and write it again'
+const otherReleases = 'the agents run different releases: finish the upgrade, and apply it again'
 
 interface Told {
   readonly at: number
@@ -126,7 +126,7 @@ function inactive(state: State, labels: Fields | undefined) {
       'AbleToScale',
       false,
       'FailedGetScale',
-      'the workload in scaleTargetRef is not there',
+      'the workload in scaleTargetRef does not exist',
     )
   const other = labels[autoscalerLabel]
   if (other !== undefined)
@@ -138,17 +138,17 @@ function inactive(state: State, labels: Fields | undefined) {
     )
   const why = hasOtherReleases(state)
     ? otherReleases
-    : 'its job has not taken it: write it again to see why'
+    : 'its job has not accepted it: apply it again to see why'
   return condition('ScalingActive', false, 'ScalingDisabled', why)
 }
 
 function conditionsOf({ min, max, wanted, readings }: Load) {
   const blind = readings.find(({ value }) => value === undefined)?.text
-  const trouble = wanted === undefined ? 'the steward of the job has not told its load' : blind
-  const [asked, range] = [wanted ?? min, `the load asks for ${wanted} pods`]
+  const trouble = wanted === undefined ? "the job's scheduler has not reported its load" : blind
+  const [asked, range] = [wanted ?? min, `the load needs ${wanted} pods`]
   const limit = asked > max ? 'TooManyReplicas' : asked < min && 'TooFewReplicas'
   return [
-    condition('AbleToScale', true, 'ReadyForNewScale', 'the count of the job follows its load'),
+    condition('AbleToScale', true, 'ReadyForNewScale', 'the job is autoscaled'),
     condition(
       'ScalingActive',
       !trouble,

@@ -81,7 +81,7 @@ function write(state: State, object: KubeObject, held: HeldClaim | undefined): P
   if (volume !== undefined && volume.name !== object.metadata.name && size > volume.size)
     remarks.warnings.push({
       path: 'spec.resources',
-      message: `keeps no more than ${volume.size} MiB free, but a volume may always grow while its disk has room`,
+      message: `reserves at most ${volume.size} MiB, but a volume may always grow while its disk has space`,
     })
   const jobs = stored?.content().jobs ?? usersOf(state, object)
   const content = {
@@ -192,7 +192,7 @@ function remove(state: State, { stored, volumes, object }: HeldClaim, isForced: 
     throw forbidden(
       claims,
       object.metadata.name,
-      'its node is gone, and its pod may still run there. With --force another one begins with an empty volume',
+      'its node is gone, and its pod may still run there. With --force another one starts with an empty volume',
     )
   const deletion = {
     type: 'delete-volume',

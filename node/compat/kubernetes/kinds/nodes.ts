@@ -173,7 +173,7 @@ function change(state: State, object: KubeObject, { node, object: live }: HeldNo
   const note = { ...object, metadata: { name, annotations, managedFields }, spec }
   const isTainted = spec.taints !== undefined && !isEqual(spec.taints, live.spec.taints)
   const warning =
-    'spec.taints are stored, but keep no pod away: cordon the node, or give it a label that jobs avoid'
+    'spec.taints are stored, but do not affect scheduling: cordon the node, or give it a label that jobs avoid'
   return {
     documents: state.put(noteOf(node), { object: note }),
     steps,

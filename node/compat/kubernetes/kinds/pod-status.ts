@@ -103,7 +103,8 @@ function describeMissing(
   if (claim !== undefined)
     return storedClaim(state, namespace, claim) === undefined
       ? `persistentvolumeclaim "${claim}" not found`
-      : `persistentvolumeclaim "${claim}" is with another workload: after its end, use \`kubectl rollout restart\``
+      : `persistentvolumeclaim "${claim}" is used by another workload: ` +
+          'after that has ended, use `kubectl rollout restart`'
   const notFound = (name: string) => {
     const object = objectOf(name)
     return object && `${object.kind} "${object.name}" not found`

@@ -169,7 +169,7 @@ function write(state: State, object: KubeObject, held: HeldPod | undefined): Pla
     throw invalid(pods, object.metadata.name, [{ path: 'spec', message }])
   const isRelabelled = !isEqual(object.metadata.labels, held.object.metadata.labels)
   const warning =
-    'metadata.labels of this pod do not change which workload owns it, or which Services lead to it'
+    'metadata.labels of this pod do not change which workload owns it, or which Services route to it'
   return {
     documents: noteOn(state, held, object.metadata),
     warnings: isRelabelled ? [warning] : [],

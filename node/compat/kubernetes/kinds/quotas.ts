@@ -51,7 +51,7 @@ export const resourceQuotas: Resource = {
 }
 
 function whyIdle({ metadata, spec }: KubeObject): string | undefined {
-  if (metadata.namespace === 'default') return 'the namespace default is no folder'
+  if (metadata.namespace === 'default') return 'the namespace default is not a folder'
   return spec?.scopes?.length || spec?.scopeSelector ? 'Starling has no scopes' : undefined
 }
 
@@ -157,7 +157,7 @@ export const priorityClasses: Resource = {
     const warnings = [
       alike &&
         `has the priority ${priority} of 100, as ${alike.metadata.name} has: make one value twice the other`,
-      isIdle && 'stops no other pods until an admin runs `starling preemption on`',
+      isIdle && 'preempts no pods until an admin runs `starling preemption on`',
     ]
     const told = warnings.flatMap((each) => (each ? `PriorityClass ${metadata.name} ${each}` : []))
     return { ...classes.write(state, object), warnings: told }

@@ -18,7 +18,7 @@ function rbacKind(kind: string, builtIn: readonly KubeObject[] = []): Resource {
       throw forbidden(
         stored,
         name,
-        'it is built in and stays as it is: write one with another name',
+        'it is built in and cannot be changed: create one with another name',
       )
   }
   return {

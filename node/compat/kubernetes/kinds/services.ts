@@ -49,7 +49,7 @@ export const services: Resource = {
     const address = addressOf(state, namedBy(object))
     const isOther = ![undefined, 'None', address].includes(clusterIP)
     const other = isOther
-      ? [`spec.clusterIP is ignored: the address follows from the name, and is ${address}`]
+      ? [`spec.clusterIP is ignored: the address is derived from the name, and is ${address}`]
       : []
     return {
       ...stored.write(state, { ...object, spec }, held),
@@ -77,7 +77,7 @@ export function takenNodePorts(state: State, job: JobSpec): Issue[] {
   const taken = new Set(
     foreign.flatMap(({ object }) => portsOf(object).map(({ nodePort }) => nodePort)),
   )
-  const message = 'is that of a Service in another folder: choose another one'
+  const message = 'is used by a Service in another folder: choose another one'
   return job.services.flatMap(({ nodePort }, i) =>
     nodePort !== undefined && taken.has(nodePort)
       ? [{ path: `services[${i}].nodePort`, message }]
@@ -106,7 +106,7 @@ function withNodePorts(state: State, object: KubeObject, before: KubeObject | un
   const ports = portsOf(object).map((port, i) => {
     const clash = {
       path: `spec.ports[${i}].nodePort`,
-      message: 'is that of another Service: choose another one, or leave it out',
+      message: 'is used by another Service: choose another one, or leave it out',
     }
     if (port.nodePort && ofOthers.has(port.nodePort))
       throw invalid(services, metadata.name, [clash])

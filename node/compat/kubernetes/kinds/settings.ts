@@ -13,7 +13,7 @@ const keys: Column = [
   ({ data, binaryData }) => Object.keys({ ...data, ...binaryData }).length,
 ]
 
-const noToken = 'no token is put into this Secret: `kubectl create token ACCOUNT` makes one'
+const noToken = 'no token is put into this Secret: `kubectl create token ACCOUNT` creates one'
 
 export const configMaps: Resource = {
   ...withSettings(storedKind('v1', 'ConfigMap', 'configmaps')),

@@ -6,7 +6,7 @@ import { type Resource, storedKind } from './resource.ts'
 const noVolumes = 'it does nothing: a claim gets a directory on the node of its first pod'
 const onlyPaths = 'only a hostPath of it can be mounted, and each node has its own'
 const noLock =
-  'it is no safe lock: agents that cannot reach each other may each give it to a holder'
+  'it is not a safe lock: during a network partition, each side may grant it to a holder'
 const noClasses = 'it does nothing: the name of its class alone says whether an Ingress is served'
 const networking = 'networking.k8s.io/v1'
 

@@ -36,7 +36,7 @@ export function workloadKind(apiVersion: string, kind: string, plural: string, s
       planWorkload(state, withoutRevision(object), (held as HeldWorkload | undefined)?.workload),
     remove(_: State, held: Held, { isOrphaning }: Deletion): Plan {
       const why =
-        'its pods cannot stay without it, so leave out --cascade=orphan; its claims and their data stay all the same'
+        'its pods cannot stay without it, so leave out --cascade=orphan; its claims and their data are kept anyway'
       if (isOrphaning) throw forbidden({ apiVersion, kind, plural }, held.object.metadata.name, why)
       const job = (held as HeldWorkload).workload.job.id
       return { steps: [{ type: 'delete-job', job, ifMatch: null, copies: null }] }

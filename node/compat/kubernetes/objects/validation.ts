@@ -23,7 +23,7 @@ const subdomain: Rule = {
 const segment: Rule = { pattern: /^(?!\.\.?$)[^/%]+$/, hint: 'must have neither / nor % in it' }
 const labelKey: Rule = {
   pattern: /^([a-z0-9.-]{1,253}\/)?[A-Za-z0-9]([\w.-]{0,61}[A-Za-z0-9])?$/,
-  hint: 'must be up to 63 letters, digits, dashes, dots and underscores, perhaps behind a domain and a /',
+  hint: 'must be up to 63 letters, digits, dashes, dots and underscores, optionally prefixed by a domain and a /',
 }
 const labelValue: Rule = {
   pattern: /^([A-Za-z0-9]([\w.-]{0,61}[A-Za-z0-9])?)?$/,

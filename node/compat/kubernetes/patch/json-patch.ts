@@ -75,7 +75,7 @@ function fail({ pointer }: Place, fault: string): never {
 /** The index in a list that has so many places. */
 function indexOf(place: Place, places: number): number {
   const index = /^-?\d{1,9}$/.test(place.key) ? Number(place.key) : Number.NaN
-  if (!(index >= -places && index < places)) fail(place, 'is no index of the list')
+  if (!(index >= -places && index < places)) fail(place, 'is not an index of the list')
   return index < 0 ? index + places : index
 }
 

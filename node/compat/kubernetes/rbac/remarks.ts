@@ -81,7 +81,7 @@ export function warningsOf(state: State, object: KubeObject): string[] {
   if (!kind.endsWith('Binding'))
     return (rules as Rule[]).flatMap(({ nonResourceURLs = [] }, i) =>
       nonResourceURLs.some((url) => url.startsWith('/metrics'))
-        ? `rules[${i}].nonResourceURLs grants nothing: /metrics needs a token of \`starling token --role read\``
+        ? `rules[${i}].nonResourceURLs grants nothing: /metrics needs a token from \`starling token --role read\``
         : [],
     )
   if (rulesOfBinding(state, object) === undefined)

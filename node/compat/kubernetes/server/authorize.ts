@@ -113,13 +113,13 @@ function validJob(spec: unknown): JobSpec {
 }
 
 function requireNoPath({ kind, metadata }: KubeObject, { boundVolume }: Plan): void {
-  const needs = 'a token that was made with --host-access'
+  const needs = 'a token created with --host-access'
   if (kind === 'PersistentVolume')
-    throw withCode(403, `the PersistentVolume ${metadata.name} is a path of a node: use ${needs}`)
+    throw withCode(403, `the PersistentVolume ${metadata.name} is a host path: use ${needs}`)
   if (boundVolume === undefined) return
   throw withCode(
     403,
-    `the claim would get the PersistentVolume ${boundVolume}, which is a path of a node: leave out spec.volumeName ` +
-      `and spec.storageClassName, or use ${needs}`,
+    `the claim would get the PersistentVolume ${boundVolume}, which is a host path: ` +
+      `leave out spec.volumeName and spec.storageClassName, or use ${needs}`,
   )
 }

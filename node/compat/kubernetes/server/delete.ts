@@ -111,7 +111,7 @@ async function remove(call: Call, state: State, held: Held, options: Fields): Pr
   const own = resource.kind === 'Pod' ? held.object.spec.terminationGracePeriodSeconds : undefined
   const isOther = own !== undefined && (options.gracePeriodSeconds || own) !== own
   const grace = isOther
-    ? [`gracePeriodSeconds is ignored: the containers get ${own} s to end, as their pod says`]
+    ? [`gracePeriodSeconds is ignored: the containers get ${own} s to exit, as their pod says`]
     : []
   warn(call, [...grace, ...(await commit(call, name, plan, isDry))])
 }

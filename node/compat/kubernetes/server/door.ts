@@ -60,7 +60,9 @@ export class Door {
     const tend = async () => {
       this.#listings.forgetOld()
       if (backend.ready())
-        await chores.run().catch((error) => onError(error, 'the chores of the Kubernetes API'))
+        await chores
+          .run()
+          .catch((error) => onError(error, 'the background work of the Kubernetes API'))
       if (this.#timer !== undefined) this.#timer = setTimeout(tend, choresMs()).unref()
     }
     this.#timer = setTimeout(tend, choresMs()).unref()

@@ -91,7 +91,7 @@ export function requireAccountHeld(state: State, grant: Grant, account: Account)
     throw withCode(
       403,
       `the service account ${account.name} of ${account.namespace} may ${wishText(wish)}, and this token may not. ` +
-        'So it cannot act as that account, or write or enter its pods: use another account, or ask an admin',
+        'So it cannot act as that account, or write or exec into its pods: use another account, or ask an admin',
     )
   }
 }

@@ -92,7 +92,7 @@ function refusalsOf({ audiences, boundObjectRef, expirationSeconds }: Fields) {
       'Invalid value: nobody but this API can check a token, so leave out --audience',
     boundObjectRef:
       boundObjectRef &&
-      'Invalid value: a token ends with its time or its account, so leave this out',
+      'Invalid value: a token is valid until it expires or its account is deleted, so leave this out',
     expirationSeconds:
       expirationSeconds < seconds.least &&
       `Invalid value: ${expirationSeconds}: may not specify a duration less than 10 minutes`,

@@ -29,6 +29,6 @@ function readToken({ query }: Call): { version: number; after: string } | undefi
   const [, version, after] =
     /^(\d{1,16}) (.+)$/s.exec(Buffer.from(token, 'base64url').toString()) ?? []
   if (after === undefined)
-    throw badRequest('continue must be what the page before has as metadata.continue')
+    throw badRequest('continue must be the metadata.continue of the previous page')
   return { version: Number(version), after }
 }

@@ -54,7 +54,7 @@ export class Watches {
       throw new StatusError(
         429,
         'TooManyRequests',
-        `this agent serves ${watchesMax} watches: ask another one`,
+        `this agent already serves ${watchesMax} watches: ask another one`,
       )
     const [state, selection] = [call.store.state(), selectionOf(call)]
     const version = numberOf(call, 'resourceVersion')

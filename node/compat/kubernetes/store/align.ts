@@ -109,8 +109,8 @@ function offerOf(
     .find(({ name, container, host }) => [name, container ?? host].includes(targetPort))
   if (port === undefined)
     return (
-      `the Service ${metadata.name} does not lead to the job ${job.id}, which has no port ` +
-      `${targetPort}: name one of its ports`
+      `the Service ${metadata.name} does not route to the job ${job.id}, ` +
+      `which has no port ${targetPort}: name one of its ports`
     )
   const had = job.services.find((each) => each.name === metadata.name && each.port === port.name)
   if (had !== undefined && spec.clusterIP === 'None') return had

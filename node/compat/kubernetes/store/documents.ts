@@ -178,7 +178,7 @@ export class Documents {
     const { key } = pieces[0]!.body
     throw withCode(
       500,
-      `${name} is sealed with key ${key}: give this node the cluster's present key file`,
+      `${name} is encrypted with key ${key}: give this node the cluster's current key file`,
     )
   }
 }

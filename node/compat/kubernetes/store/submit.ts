@@ -80,13 +80,10 @@ function asScaled(state: State, translated: Translated, held: JobView | undefine
   const job = withAutoscaler(state, translated.job, held?.spec)
   if (!job.autoscale || !held?.spec.autoscale || job.count === held.count)
     return { ...translated, job }
-  const message = `stays ${held.count}, since it follows the load: change minReplicas and maxReplicas of the autoscaler`
+  const message = `stays ${held.count}, since it is autoscaled: change minReplicas and maxReplicas of the autoscaler`
   // Kubernetes stops an app for this, and a script may go on to migrate its data.
   if (job.count === 0 && job.autoscale.min > 0)
-    throw withCode(
-      422,
-      `${job.id} follows the load: delete its autoscaler before you scale it to 0`,
-    )
+    throw withCode(422, `${job.id} is autoscaled: delete its autoscaler before you scale it to 0`)
   const warnings = [...translated.warnings, { path: 'spec.replicas', message }]
   return { job: { ...job, count: held.count }, warnings }
 }

@@ -22,7 +22,9 @@ export function exec(call: ContainerCall): FastifyReply {
 export function attach(call: ContainerCall): FastifyReply {
   const { engine } = call.backend
   if (engine === undefined || taskOf(call)?.containerId === null)
-    throw badRequest(`${call.title} is no running container: use \`kubectl logs -f\` or \`exec\``)
+    throw badRequest(
+      `${call.title} is not a running container: use \`kubectl logs -f\` or \`exec\``,
+    )
   // kubectl takes any other outcome for a failure to attach, and would print the output a second time.
   return talk(call, (client) => engine.attach(call.ref, client).then(() => 0))
 }

@@ -59,7 +59,7 @@ function sinceIn(query: URLSearchParams, now: number): number | undefined {
   const [seconds, time] = [numberIn(query, 'sinceSeconds', 1), query.get('sinceTime')]
   if (time === null) return seconds && now - 1000 * seconds
   if (seconds !== undefined) throw badRequest('give at most one of sinceTime and sinceSeconds')
-  if (Number.isNaN(Date.parse(time))) throw badRequest('sinceTime must be a time of RFC 3339')
+  if (Number.isNaN(Date.parse(time))) throw badRequest('sinceTime must be an RFC 3339 timestamp')
   return Date.parse(time)
 }
 

@@ -71,8 +71,8 @@ export function readAutoscaler(
 }
 
 function windowOf(rules: Fields): string | undefined {
-  rules.ignore('policies', 'the count goes in one step to what the load asks for')
-  rules.ignore('tolerance', 'it is always a tenth')
+  rules.ignore('policies', 'the count changes in one step to what the load needs')
+  rules.ignore('tolerance', 'it is always 10%')
   if (rules.text('selectPolicy') === 'Disabled') return forEver
   return seconds(rules.integer('stabilizationWindowSeconds') || undefined) ?? atOnce(rules)
 }

@@ -21,7 +21,7 @@ export function readClaim(spec: Fields): number {
   )
   spec.forbid('volumeMode', 'a volume is a directory; write Filesystem', 'Filesystem')
   for (const name of ['dataSource', 'dataSourceRef'])
-    spec.forbid(name, 'a claim begins as an empty directory; fill it with an init container')
+    spec.forbid(name, 'a claim starts as an empty directory; fill it with an init container')
   const requests = spec.child('resources').child('requests')
   return (
     inUnits(amountOf(requests, 'storage'), mib) ?? requests.refuse('storage', 'is required') ?? 0
@@ -43,7 +43,7 @@ export function boundPath(source: Fields, pod: Pod): Fields | null | undefined {
   if (volume?.has('hostPath')) return volume.child('hostPath')
   source.refuse(
     'claimName',
-    `is not possible: the PersistentVolume ${name} ${volume ? 'is no hostPath' : 'does not exist'}; mount its ` +
+    `is not possible: the PersistentVolume ${name} ${volume ? 'is not a hostPath' : 'does not exist'}; mount its ` +
       'files on each node and give it a hostPath, or write a claim without it to get an empty volume',
   )
   return null

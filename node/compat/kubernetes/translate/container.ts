@@ -38,7 +38,7 @@ export function readContainer(container: Fields, { pod, ports, volumes }: Shared
   }
   container.ignore(
     'terminationMessagePath',
-    'the reason of an end is its exit code',
+    'the termination reason is the exit code',
     '/dev/termination-log',
   )
   container.ignore('terminationMessagePolicy', 'the last lines are in the log', 'File')
@@ -69,7 +69,7 @@ function readInput(container: Fields): DockerDraft {
 function roleOf(container: Fields, spec: Fields): TaskDraft {
   if (!spec.list('initContainers').includes(container)) return {}
   if (container.text('restartPolicy') === 'Always') return { role: 'sidecar', startsFirst: true }
-  container.ignore('restartPolicy', 'an init container is repeated as its pod says')
+  container.ignore('restartPolicy', "an init container is restarted according to its pod's policy")
   return { role: 'init' }
 }
 

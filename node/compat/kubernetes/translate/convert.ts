@@ -24,7 +24,7 @@ export function convertManifest(documents: readonly unknown[]): Conversion {
   if (objects.length < all.length)
     notes.push({
       path: '',
-      text: 'A document is no object of Kubernetes: give it a kind, or remove it.',
+      text: 'A document is not a Kubernetes object: give it a kind, or remove it.',
       isRefusal: true,
     })
   return { jobs, notes }
@@ -51,7 +51,7 @@ function convertWorkload(workload: JsonObject, all: readonly JsonObject[]): Conv
   if (isPaused)
     remarks.warnings.push({
       path: workload.kind === 'CronJob' ? 'spec.suspend' : 'spec.paused',
-      message: `is no field of a job: run \`starling pause ${draft.id}\``,
+      message: `is not a job field: run \`starling pause ${draft.id}\``,
     })
   const scaler = objects.find((each) => each.kind === autoscalerKind && scaledBy(each) === draft.id)
   const requested = remarks.job ? slotResources(remarks.job) : noResources
@@ -92,8 +92,7 @@ function remarksOn(written: JsonObject, jobs: readonly ConvertedJob[]): Remarks 
       '',
       'restricts access, and Starling cannot enforce that: remove it if the jobs may run without it',
     )
-  else if (!absorbed.includes(kind))
-    object.warn('', 'is left out, since a job has nothing in its place')
+  else if (!absorbed.includes(kind)) object.warn('', 'is left out, since a job has no equivalent')
   return remarks
 }
 

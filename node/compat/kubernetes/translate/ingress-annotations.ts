@@ -80,14 +80,14 @@ export function readAnnotations(annotations: Labels): Manner {
     rewriteTarget: given('rewrite-target'),
     refusals: said(
       refused,
-      'may restrict access, which the ingress of Starling cannot do: remove it, and let the program check its clients',
+      "may restrict access, which Starling's ingress cannot do: remove it, and let the program check its clients",
     ),
     obstacles: said(
       obstacles,
-      'is nothing that the ingress of Starling can do, so no request is routed: remove it',
+      "is not supported by Starling's ingress, so no request is routed: remove it",
     ),
     ignored: [
-      ...said(others, 'is ignored: the ingress of Starling does not know it'),
+      ...said(others, "is ignored: Starling's ingress does not support it"),
       ...said(rounded, 'is rounded up to whole MiB'),
     ],
   }

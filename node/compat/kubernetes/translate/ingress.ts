@@ -100,7 +100,7 @@ function readPath(
   const leftOut = (why: string) => ({ path: field, message: `gives no route, because ${why}` })
   const { name, port } = backend?.service ?? {}
   if (!name || !(port?.number || port?.name))
-    return leftOut('its backend is no port of a Service: name one')
+    return leftOut('its backend is not a Service port: name one')
   const place = rewritten(path || '/', manner.rewriteTarget)
   if (place === undefined)
     return leftOut(

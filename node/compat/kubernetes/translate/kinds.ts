@@ -78,7 +78,7 @@ function batch(spec: Fields, name: string): Shape {
   template.child('spec').oneOf('restartPolicy', 'Never', 'OnFailure')
   spec.accept('selector', 'manualSelector', 'podReplacementPolicy')
   for (const name of ['podFailurePolicy', 'successPolicy', 'maxFailedIndexes'])
-    spec.ignore(name, 'each completion is tried until it succeeds or its backoffLimit is reached')
+    spec.ignore(name, 'each completion is retried until it succeeds or its backoffLimit is reached')
   const parallelism = spec.integer('parallelism') ?? 1
   const completions = spec.integer('completions') ?? parallelism
   const limits = [spec.integer('backoffLimitPerIndex'), spec.integer('backoffLimit'), 6]

@@ -112,24 +112,21 @@ const namespaces = 'each container sees only its own processes and shared memory
 export function checkPod({ spec }: Pod): void {
   spec.ignore('dnsPolicy', dns, 'ClusterFirst', 'ClusterFirstWithHostNet')
   spec.ignore('dnsConfig', dns)
-  spec.ignore('subdomain', 'only the pods of a StatefulSet have names of their own in DNS')
+  spec.ignore('subdomain', 'only the pods of a StatefulSet have their own DNS names')
   spec.ignore('setHostnameAsFQDN', '`hostname -f` prints the whole name', false)
   for (const name of ['hostPID', 'hostIPC', 'shareProcessNamespace'])
     spec.ignore(name, namespaces, false)
   spec.ignore('schedulerName', 'Starling places all pods itself', 'default-scheduler')
   spec.ignore('readinessGates', 'a pod is ready when its containers are')
-  spec.ignore('tolerations', 'no taint keeps a pod from a node')
+  spec.ignore('tolerations', 'taints do not affect scheduling')
   spec.forbid('hostUsers', 'containers have the users of their node; remove it', true)
   spec.forbid(
     'runtimeClassName',
-    'containers run with the default runtime of Docker; remove it',
+    "containers run with Docker's default runtime; remove it",
     'nvidia',
     'runc',
   )
   spec.forbid('schedulingGates', 'a pod is placed at once; remove the gates')
-  spec.forbid(
-    'resourceClaims',
-    'devices are handed out by their kind; ask for one such as nvidia.com/gpu',
-  )
+  spec.forbid('resourceClaims', 'devices are allocated by kind; request one such as nvidia.com/gpu')
   spec.child('os').forbid('name', 'all nodes run Linux', 'linux')
 }

@@ -31,7 +31,7 @@ function timesOf(probe: Fields, purpose: (typeof purposes)[number]): Check {
   if (purpose === 'startup')
     return { ...times, timeout, grace: seconds(delay + period * failures), failures: 1 }
   if (failures > failuresMax)
-    probe.warn('failureThreshold', `counts as ${failuresMax}, which is the most`)
+    probe.warn('failureThreshold', `is treated as ${failuresMax}, the maximum`)
   const grace = seconds(purpose === 'readiness' ? delay + eagerSeconds : delay)
   return { ...times, timeout, grace, failures: Math.min(failures, failuresMax) }
 }
@@ -78,7 +78,7 @@ function portOf(action: Fields, container: Fields, ports: PodPorts): string | un
   if (typeof wanted === 'number') return ports.add(wanted, 'TCP', container.required('name')).name
   return action.refuse(
     'port',
-    'must be a number, or the name of a port for TCP that a container declares',
+    'must be a number, or the name of a TCP port that a container declares',
   )
 }
 

@@ -61,7 +61,7 @@ export function readResources(
     if ((requestOf(resources, name) ?? 0) > (limitOf(resources, name) || Infinity))
       requests.refuse(name, 'must be less than or equal to its limit')
   limits.ignore('ephemeral-storage', 'what a container writes to its disk has no limit')
-  resources.forbid('claims', `devices are handed out by their kind; ask for one such as ${gpu}`)
+  resources.forbid('claims', `devices are allocated by kind; request one such as ${gpu}`)
   for (const each of [requests, limits])
     for (const name of Object.keys(each.value))
       if (name.includes('/')) each.accept(name)

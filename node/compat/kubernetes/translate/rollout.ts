@@ -97,7 +97,7 @@ function amountIn(fields: Fields, name: string): Amount | undefined {
   const amount = fields.numberOrText(name)
   if (amount === undefined || /^\d+%?$/.test(String(amount)))
     return /^\d+$/.test(String(amount)) ? Number(amount) : amount
-  return fields.refuse(name, 'must be a number, or a share such as 25%')
+  return fields.refuse(name, 'must be a number, or a percentage such as 25%')
 }
 
 function podsOf(amount: Amount, count: number, round: (pods: number) => number): number {

@@ -39,9 +39,9 @@ export function readScheduling(pod: Pod): JobDraft {
   const near = affinity.child('podAffinity')
   near.forbid(
     required,
-    'no pod is placed by where others are; put the containers into one pod, or give both the same nodeSelector',
+    'pod affinity is not supported; put the containers into one pod, or give both the same nodeSelector',
   )
-  near.ignore(preferred, 'no pod is placed by where others are')
+  near.ignore(preferred, 'pod affinity is not supported')
   const spread = [...new Set([...apart.spread, ...readSpread(pod)])].map((attribute) => ({
     attribute,
   }))
@@ -152,7 +152,7 @@ function readSpread(pod: Pod): string[] {
     if (each.text('whenUnsatisfiable') === 'DoNotSchedule')
       each.warn(
         'whenUnsatisfiable',
-        'counts as ScheduleAnyway: pods are spread evenly as far as there is room',
+        'is treated as ScheduleAnyway: pods are spread evenly as far as capacity allows',
       )
     return ownTopology(each, pod)
   })
@@ -181,7 +181,7 @@ export function readPriority(pod: Pod): Pick<JobDraft, 'priority' | 'preempt'> {
   if (name !== undefined && ofClass === undefined)
     spec.warn(
       'priorityClassName',
-      `names no PriorityClass: the pods have the usual priority until ${name} is there`,
+      `names no PriorityClass: the pods have the default priority until ${name} exists`,
     )
   if (name === undefined) spec.ignore('priority', 'only a PriorityClass gives a priority', 0)
   else spec.accept('priority')

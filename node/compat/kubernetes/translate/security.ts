@@ -10,7 +10,7 @@ export function readSecurity(spec: Fields, container: Fields): DockerDraft {
   for (const context of [ofPod, own]) checkProfiles(context)
   own.forbid(
     'privileged',
-    'no container gets all rights of its node; remove it, and name what is needed in capabilities.add',
+    'privileged containers are not supported; remove it, and list what is needed in capabilities.add',
     false,
   )
   own.ignore('procMount', 'Docker hides the usual parts of /proc', 'Default')
@@ -72,15 +72,14 @@ function capabilitiesOf(capabilities: Fields): DockerDraft['capabilities'] {
 function checkProfiles(context: Fields): void {
   for (const name of ['seccompProfile', 'appArmorProfile']) {
     const type = context.child(name).oneOf('type', 'RuntimeDefault', 'Unconfined', 'Localhost')
-    if (type === 'Unconfined')
-      context.warn(name, 'is ignored: the default profile of Docker applies')
+    if (type === 'Unconfined') context.warn(name, "is ignored: Docker's default profile applies")
     if (type === 'Localhost')
       context.refuse(
         name,
-        'is not possible: only the default profile of Docker can be applied; write type: RuntimeDefault',
+        "is not possible: only Docker's default profile can be applied; write type: RuntimeDefault",
       )
   }
-  context.forbid('seLinuxOptions', 'containers get no labels of SELinux; remove it')
+  context.forbid('seLinuxOptions', 'containers get no SELinux labels; remove it')
   context.accept('windowsOptions', 'seLinuxChangePolicy')
 }
 
@@ -90,6 +89,6 @@ export function checkProfileAnnotations(metadata: Fields): void {
     if (key.startsWith('container.apparmor.security.') && profile.startsWith('localhost/'))
       metadata.refuse(
         `annotations.${key}`,
-        'is not possible: only the default profile of Docker can be applied; write runtime/default',
+        "is not possible: only Docker's default profile can be applied; write runtime/default",
       )
 }

@@ -42,13 +42,13 @@ function readService(object: Fields): Service {
   if (type === 'LoadBalancer')
     spec.warn(
       'type',
-      `brings no load balancer, and only the nodes reach its external IP: ${fromOutside}`,
+      `creates no load balancer, and only the nodes reach its external IP: ${fromOutside}`,
     )
   if (type === 'ExternalName') spec.required('externalName')
   else if (!spec.has('selector'))
     spec.warn(
       'selector',
-      'is missing, so the service leads nowhere: add one, or write type: ExternalName for a host outside',
+      'is missing, so the service has no endpoints: add one, or write type: ExternalName for a host outside',
     )
   checkRouting(spec)
   const ports = spec.list('ports').map((each) => {
@@ -114,12 +114,12 @@ function checkRouting(spec: Fields): void {
   spec.accept('sessionAffinityConfig', 'trafficDistribution')
   spec.ignore(
     'externalTrafficPolicy',
-    'each node passes connections on, so no pod sees the address of its client',
+    'each node proxies connections, so no pod sees the address of its client',
     'Cluster',
   )
   spec.ignore(
     'ipFamilyPolicy',
-    'services have addresses of IPv4 only',
+    'services have only IPv4 addresses',
     'SingleStack',
     'PreferDualStack',
   )
@@ -228,7 +228,7 @@ function addPorts(
     )
       owner.warn(
         'ports',
-        `lacks the port ${target} that a Service leads to, so the pods are replaced once: declare it to avoid that`,
+        `lacks the port ${target} that a Service targets, so the pods are replaced once: declare it to avoid that`,
       )
   }
 }
@@ -242,7 +242,7 @@ function offeredPorts(service: Service, { spec }: Pod, ports: PodPorts): Draft<S
         .list('containers')[0]
         ?.warn(
           'ports',
-          `has no port ${target} for ${protocol}, so the Service ${service.name} does not lead there: ` +
+          `has no port ${target} for ${protocol}, so the Service ${service.name} does not route there: ` +
             'give a port that name',
         )
     return own === undefined ? [] : [{ own, listen: port, nodePort }]
@@ -254,7 +254,7 @@ function offeredPorts(service: Service, { spec }: Pod, ports: PodPorts): Draft<S
       .list('containers')[0]
       ?.warn(
         'ports',
-        `is empty, so the Service ${service.name} does not lead here: declare the ports of the program`,
+        `is empty, so the Service ${service.name} does not route here: declare the ports of the program`,
       )
   return found.length > 0
     ? [...new Set(found.map(({ own }) => own))].map(whole)

@@ -81,13 +81,14 @@ function emptyDirectory(name: string, source: Fields): Draft<VolumeSpec> {
   if (source.text('medium') === 'Memory') return { name, keep: 'memory', size: size || memoryMib }
   source.forbid('medium', 'a volume is on the disk or in memory; write Memory, or remove it')
   if (size)
-    source.warn('sizeLimit', 'is ignored: a volume on the disk may grow while that has room')
+    source.warn('sizeLimit', 'is ignored: a volume on the disk may grow while the disk has space')
   return { name, keep: 'none', size: 0 }
 }
 
 function hostPath(source: Fields): NonNullable<PodVolume['host']> {
   const type = source.text('type') ?? 'DirectoryOrCreate'
-  if (type === 'FileOrCreate') source.warn('type', 'counts as File: make the file on each node')
+  if (type === 'FileOrCreate')
+    source.warn('type', 'is treated as File: create the file on each node')
   if (type.endsWith('Device'))
     source.warn('type', 'only shows the device: the container may not open it')
   const path = source.required('path')

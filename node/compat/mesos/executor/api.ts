@@ -87,7 +87,7 @@ export class ExecutorApi {
       stream,
       session.tasks.filter(({ id }) => ids.has(id)),
     )
-    session.look().catch((error) => this.#agent.onError(error, `a look at ${executor.job}`))
+    session.look().catch((error) => this.#agent.onError(error, `a check of ${executor.job}`))
     return reply
   }
 

@@ -50,7 +50,7 @@ export class Executors {
       if (runs(job) || all.some(isOpen) || (executor && !hasEnded(view, executor))) {
         const session = this.#sessionOf(job)
         session.tasks = all
-        session.look().catch((error) => this.#agent.onError(error, `a look at ${job}`))
+        session.look().catch((error) => this.#agent.onError(error, `a check of ${job}`))
       } else {
         this.#sessions.get(job)?.end()
         this.#sessions.delete(job)

@@ -64,7 +64,7 @@ export function receiver(driver: Driver) {
 }
 
 function receive(driver: Driver, request: FastifyRequest, reply: FastifyReply) {
-  if (callerOf(request).kind !== 'agent') throw new Refusal(403, 'Only agents pass messages on.')
+  if (callerOf(request).kind !== 'agent') throw new Refusal(403, 'Only agents forward messages.')
   const data = (request.body as Buffer | undefined)?.toString('base64') ?? ''
   deliver(driver, request.query as Envelope, data)
   return reply.code(204).send()

@@ -132,7 +132,8 @@ const otherWays: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /RESOURCES|VOLUME/,
-    'A framework makes these from an offer. `starling stop ROLE/reservation-…` and `starling volume delete` free them.',
+    'A framework creates these from an offer. ' +
+      '`starling stop ROLE/reservation-…` and `starling volume delete` free them.',
   ],
 ]
 

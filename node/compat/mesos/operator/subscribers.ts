@@ -39,7 +39,10 @@ export class Subscribers {
   add({ request, reply }: Call, stateOf: (picture: Picture) => object): void {
     const count = [...this.#audiences.values()].reduce((sum, { streams }) => sum + streams.size, 0)
     if (count >= httpLimits.eventClients)
-      throw new Refusal(503, 'Too many clients follow the events of this agent. Ask another one.')
+      throw new Refusal(
+        503,
+        'Too many clients are streaming the events of this agent. Ask another one.',
+      )
     const stream = new EventStream(reply, events)
     const caller = callerOf(request)
     const key = JSON.stringify(caller.folders)
@@ -77,7 +80,7 @@ export class Subscribers {
     try {
       for (const audience of this.#audiences.values()) this.#tell(audience)
     } catch (error) {
-      this.#agent.onError(error, 'the events for operators of Mesos')
+      this.#agent.onError(error, 'the Mesos operator events')
     }
     const pauseMs = Math.max(lookEveryMs, pauseFactor * (performance.now() - began))
     this.#timer = this.#audiences.size > 0 ? setTimeout(() => this.#look(), pauseMs) : undefined

@@ -46,7 +46,7 @@ export class Digests {
   /** Launches that come while a file is read share that read. */
   #remember(key: string, uri: string, cache: boolean): Promise<string> {
     if (this.#known.size >= urisMax)
-      throw new Unfetched(`This agent fetches ${urisMax} files already. Try again later.`)
+      throw new Unfetched(`This agent is already fetching ${urisMax} files. Try again later.`)
     const [read, forget] = [this.#read(uri), () => this.#known.delete(key)]
     read.then(() => (cache ? setTimeout(forget, cachedMs).unref() : forget()), forget)
     this.#known.set(key, read)

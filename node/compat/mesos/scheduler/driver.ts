@@ -103,7 +103,7 @@ export class Driver {
       if (backend.ready()) this.#step()
       else for (const { stream } of this.#connections.values()) stream.end()
     } catch (error) {
-      this.#agent.onError(error, 'a look at the frameworks of Mesos')
+      this.#agent.onError(error, 'a check of the Mesos frameworks')
       this.#restsUntil = performance.now() + idleMs
     }
     const now = performance.now()

@@ -119,5 +119,5 @@ function jobOf(
 }
 
 export function issuesText([first]: readonly Issue[] = []): string | undefined {
-  return first && `This makes no valid job: its ${first.path} ${first.message}`
+  return first && `This does not translate to a valid job: its ${first.path} ${first.message}`
 }

@@ -111,6 +111,6 @@ function endFor({ agent }: Call, error: Error, isGroup: boolean): End {
     return { state: 'TASK_ERROR', reason: `${of}_UNAUTHORIZED`, message }
   if (error instanceof Unfetched)
     return { state: 'TASK_FAILED', reason: 'REASON_CONTAINER_LAUNCH_FAILED', message }
-  agent.onError(error, 'the launch of a task of Mesos')
+  agent.onError(error, 'the launch of a Mesos task')
   return { state: 'TASK_ERROR', message: 'The agent failed. Its log says why.' }
 }

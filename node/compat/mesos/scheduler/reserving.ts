@@ -147,7 +147,7 @@ export class Reserving {
   #convert({ type, reserve, unreserve, create, destroy }: OfferOperation, require: Require) {
     demand(
       !reserve?.source,
-      'Starling cannot change a reservation. Unreserve it, and reserve anew.',
+      'Starling cannot change a reservation. Unreserve it, and reserve again.',
     )
     if (type === 'RESERVE') return this.#reserve(this.#ownOf(lotsIn(reserve?.resources)), require)
     if (type === 'UNRESERVE')

@@ -133,7 +133,7 @@ class Secrets {
   add({ reference }: Secret = {}, path: string): string {
     if (reference === undefined || reference.key !== undefined) {
       const text =
-        'Only a reference without a key can name a secret. `starling secret set` makes one.'
+        'Only a reference without a key can name a secret. `starling secret set` creates one.'
       this.#notes.refuse(path, text)
     }
     const name = `secret${Object.keys(this.named).length}`
@@ -203,7 +203,7 @@ function mountsOf(
     if (source?.sandbox_path) return [{ ...mount, volume: toName(source.sandbox_path.path) }]
     if (hostPath !== undefined && driver === 'local') return [{ ...mount, hostPath }]
     const text =
-      'Starling mounts paths of the node and of the sandbox, local volumes of Docker, and secrets.'
+      'Starling mounts paths of the node and of the sandbox, local Docker volumes, and secrets.'
     return notes.refuse(path, text) ?? []
   })
 }
@@ -221,7 +221,7 @@ function persistentOf({ resources = [] }: Runnable, { persistent }: Around): Mou
 const harmless = ['share_cgroups', 'share_pid_namespace', 'ipc_mode', 'shm_size']
 
 function noteUnused({ container, check, discovery }: Runnable, hasImage: boolean, notes: Notes) {
-  const cannot = 'Starling cannot enforce this. A container of Docker has parameters for it.'
+  const cannot = 'Starling cannot enforce this. A Docker container has parameters for it.'
   for (const field of Object.keys(container?.linux_info ?? {})) {
     const path = `container.linux_info.${field}`
     if (harmless.includes(field)) notes.warn(path, 'This has no effect in Starling.')
@@ -229,10 +229,10 @@ function noteUnused({ container, check, discovery }: Runnable, hasImage: boolean
   }
   if (container?.rlimit_info) notes.refuse('container.rlimit_info', cannot)
   if (!hasImage && (container?.type === 'DOCKER' || container?.mesos?.image))
-    notes.refuse('container', 'Name an image of Docker.')
+    notes.refuse('container', 'Name a Docker image.')
   if (!hasImage && container?.hostname)
     notes.warn('container.hostname', 'A task without an image has the name of its node.')
   if (check)
     notes.warn('check', 'Starling runs only the health check, so no status has a check_status.')
-  if (discovery) notes.warn('discovery', 'The task is in no service of Starling.')
+  if (discovery) notes.warn('discovery', 'The task is not added to any Starling service.')
 }

@@ -83,10 +83,13 @@ export function dockerOptionsOf(
     const [at, changed] = [`${path}[${i}]`, readers.get(key)?.(value, options)]
     if (changed !== undefined) Object.assign(options, changed)
     else if (harmless.includes(key))
-      notes.warn(at, 'Starling names, labels and removes its containers, and gives each an init.')
-    else if (readers.has(key)) notes.refuse(at, `Starling takes no such value for ${key}.`)
+      notes.warn(
+        at,
+        'Starling names, labels and removes its containers, and gives each an init process.',
+      )
+    else if (readers.has(key)) notes.refuse(at, `Starling does not accept this value for ${key}.`)
     else
-      notes.refuse(at, `Starling has no ${key}. It takes only ${[...readers.keys()].join(', ')}.`)
+      notes.refuse(at, `Starling has no ${key}. It accepts only ${[...readers.keys()].join(', ')}.`)
   }
   return options
 }

@@ -151,14 +151,14 @@ function linuxPathOf({ paths }: Program): string {
   return `${paths.own || 'container.'}linuxInfo`
 }
 
-const noProfiles = 'Starling has no profiles of seccomp, so it cannot enforce this one.'
+const noProfiles = 'Starling has no custom seccomp profiles, so it cannot enforce this one.'
 
 function containerOf(program: Program, image: Image, mounted: Mounted, notes: Notes) {
   const { cmd, args, paths, linuxInfo, secrets } = program
   if (image.privileged)
     notes.refuse(
       `${paths.image}.privileged`,
-      'Starling runs no privileged containers. Name what it needs by the parameter cap-add.',
+      'Starling runs no privileged containers. List what it needs with the parameter cap-add.',
     )
   if (image.credential !== undefined)
     notes.refuse(
@@ -168,7 +168,10 @@ function containerOf(program: Program, image: Image, mounted: Mounted, notes: No
   const { profileName, unconfined } = linuxInfo?.seccomp ?? {}
   if (profileName) notes.refuse(`${linuxPathOf(program)}.seccomp`, noProfiles)
   else if (unconfined)
-    notes.warn(`${linuxPathOf(program)}.seccomp`, 'The usual profile of the engine stays in force.')
+    notes.warn(
+      `${linuxPathOf(program)}.seccomp`,
+      "The Docker engine's default profile still applies.",
+    )
   if (linuxInfo?.ipcInfo?.mode === 'SHARE_PARENT')
     notes.warn(`${linuxPathOf(program)}.ipcInfo`, 'Each container has shared memory of its own.')
   const { env, stopSignal, ...options } = dockerOptionsOf(
@@ -209,7 +212,7 @@ function directoryOf(program: Program, given: string | undefined, notes: Notes) 
   const line = cmd ?? args.join(' ')
   if (line !== '' && (fetch.length > 0 || within.some((path) => line.includes(path))))
     return sandbox
-  const text = `Fetched files and relative volumes are in ${sandbox}, and the image begins in its own directory.`
+  const text = `Fetched files and relative volumes are in ${sandbox}, and the image starts in its own directory.`
   return notes.warn(paths.image, text)
 }
 

@@ -27,8 +27,8 @@ projects('variables are filled in, in all their forms', () => {
   assert.equal(interpolate('a$NONE', variables), { text: 'a', unset: ['NONE'] })
   const problems = {
     '%{EMPTY:?say it}': /EMPTY needs a value \(say it\)/,
-    '%{SET': /no form/,
-    '%{SET/a/b}': /no form/,
+    '%{SET': /not valid variable syntax/,
+    '%{SET/a/b}': /not valid variable syntax/,
   }
   for (const [written, problem] of Object.entries(problems))
     assert.match(interpolate(dollars(written), variables).problem ?? '', problem)
@@ -154,11 +154,11 @@ projects('a file that cannot be read is named, with its line', () => {
   const unreadable: [Files | string, RegExp][] = [
     ['services:\n  a: { image: a }\n  a: { image: b }', /compose.yaml:3: key "a" is given twice/],
     [`services:\n${'- '.repeat(8000)}a\nname: b`, /compose.yaml:1: the YAML is nested too deeply/],
-    ['services:\n  a: *none', /compose.yaml:2: nothing is called &none/],
+    ['services:\n  a: *none', /compose.yaml:2: there is no anchor &none/],
     ['services: &all { a: *all }', /compose.yaml:1: &all contains itself/],
     [`x-a: &a [1]\n${bomb.join('\n')}`, /aliases expand too far/],
     ['include: [compose.yaml]', /includes itself/],
-    ['include: [none.yaml]', /none.yaml is not there/],
+    ['include: [none.yaml]', /none.yaml does not exist/],
     ['version: "3"', /has no services/],
   ]
   for (const [files, message] of unreadable) assert.throws(() => translated(files), message)

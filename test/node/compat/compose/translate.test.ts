@@ -102,15 +102,15 @@ const refusals: [fields: string, path: string, text: RegExp][] = [
   ['ports: [http]', 'ports[0]', /must be a port such as/],
   ['volumes: [data:/data]', 'volumes[0]', /no volume data/],
   ['volumes_from: [b]', 'volumes_from', /List them/],
-  ['env_file: none.env', 'env_file', /none.env is not there/],
+  ['env_file: none.env', 'env_file', /none.env does not exist/],
   ['secrets: [none]', 'secrets[0]', /Add it to the secrets/],
   ['depends_on: [none]', 'depends_on[0]', /no service none/],
   ['depends_on: [a]', 'depends_on[0]', /a → a/],
   ['read_only: maybe', 'read_only', /true or false/],
   ['security_opt: ["seccomp=strict.json"]', 'security_opt[0]', /--unrestricted/],
   ['tmpfs: ["/tmp:noexec"]', 'tmpfs[0]', /--unrestricted/],
-  ['extends: a', 'extends', /in a circle/],
-  ['cap_add: [FLY]', '', /no valid job.*capabilities.add/],
+  ['extends: a', 'extends', /in a cycle/],
+  ['cap_add: [FLY]', '', /not translate to a valid job.*capabilities.add/],
 ]
 
 stacks('a refusal names the file, the line and the field', () => {

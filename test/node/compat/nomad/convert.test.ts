@@ -159,7 +159,7 @@ const refusals: [Parameters<typeof jobWith>[0], RegExp][] = [
   [{ task: `${container} artifact { source = "https://example.com/a.tgz" }` }, /starling lock/],
   [
     { task: `${container} template { destination = "a"; data = "{{ key \\"a\\" }}" }` },
-    /runs no templates/,
+    /does not evaluate templates/,
   ],
 ]
 

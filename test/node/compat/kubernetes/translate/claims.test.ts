@@ -40,7 +40,7 @@ claims('a claim with a PersistentVolume has its host path, or is refused', () =>
     translated({ hostPath: { path: '/mnt' } }).job!.tasks[0]!.docker!.mounts[0]!.source,
     '/mnt',
   )
-  assert.match(translated({ nfs: { path: '/' } }).refusals[0]!.message, /disk is no hostPath/)
+  assert.match(translated({ nfs: { path: '/' } }).refusals[0]!.message, /disk is not a hostPath/)
 })
 
 for (const [name, replicas, around, outcome] of claimCases)
