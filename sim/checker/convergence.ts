@@ -66,7 +66,7 @@ function* replicaDivergences(up: readonly CheckedMachine[], first: CheckedMachin
   const root = first.core.view().digest()
   for (const machine of up)
     if (machine.core.view().digest() !== root)
-      yield `S3: ${machine.name} holds another state than ${first.name}`
+      yield `S3: ${machine.name} has a different state than ${first.name}`
 }
 
 function* membershipDivergences(

@@ -36,8 +36,8 @@ export class ConversionChecker implements TaskWatcher {
     for (const other of others)
       if (other.isGuarded !== isGuarded && other.versions.some((each) => versions.includes(each)))
         this.#violations.push(
-          `S5: slot ${slot} of ${job} runs on ${machine.name} and ${other.machine.name}, once without a lease ` +
-            `(at ${machine.nowUs} µs)`,
+          `S5: instance ${slot} of ${job} runs on ${machine.name} and ${other.machine.name}, ` +
+            `once without a lease (at ${machine.nowUs} µs)`,
         )
   }
 }

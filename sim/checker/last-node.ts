@@ -23,7 +23,7 @@ export function lastNodeFailures(
   }
   // It probes five members at a time, and gives each up after fourteen silent seconds.
   if (!simulator.runUntil(isAlone, 150 * second))
-    failures.push('S8: the last node still takes others for alive')
+    failures.push('S8: the last node still considers others alive')
   const acknowledged = workload.ledger.acknowledged.length
   workload.submit(last, 'late', { count: 2, cpu: 100 })
   const runsLate = () => last.runtime.running().filter(({ job }) => job === 'late').length === 2

@@ -64,8 +64,8 @@ export class MinHealthyChecker implements TaskWatcher {
     )
     if (slots.length > job.count - job.minHealthy)
       this.#violations.push(
-        `S9: ${job.id} has ${slots.length} of ${job.count} slots stopped, and needs ${job.minHealthy} healthy; ` +
-          `${allocation} stops because ${body.reason} (at ${nowUs} µs)`,
+        `S9: ${job.id} has ${slots.length} of ${job.count} instances stopped, and needs ${job.minHealthy} ` +
+          `healthy; ${allocation} stops because ${body.reason} (at ${nowUs} µs)`,
       )
   }
 

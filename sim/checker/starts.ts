@@ -44,7 +44,7 @@ function* doubles(machine: CheckedHost, machines: readonly CheckedHost[]): Gener
     if (task.isGuarded)
       for (const other of machines)
         if (other.runtime.running().some((each) => isRival(each, task)))
-          yield `S5: slot ${task.slot} of ${task.job} runs on ${machine.name} and ${other.name}`
+          yield `S5: instance ${task.slot} of ${task.job} runs on ${machine.name} and ${other.name}`
 }
 
 function isRival(a: CheckedTask, b: CheckedTask): boolean {

@@ -25,7 +25,7 @@ export function faultOfDeletion(
   if (deletion === undefined || body === undefined || body.isOfNode) return undefined
   if (deletion.goesOn) {
     const newer = newerThan(machine, body)
-    return newer && `${id} is recovered, although its slot has continued with ${newer.id}`
+    return newer && `${id} is recovered, although its instance has continued with ${newer.id}`
   }
   if (deletion.isKept || !body.isUsed || body.move !== undefined || body.follows === undefined)
     return undefined
@@ -35,7 +35,7 @@ export function faultOfDeletion(
   const { isRecovered } = knowledgeAt(machine, before, body.job)
   if (!isRecovered || generationOf(volumeAt(machine, before)!) >= generationOf(body))
     return undefined
-  return `${id} is deleted, and its slot is to go back to the older copy of ${before.id}`
+  return `${id} is deleted, and its instance is to go back to the older snapshot of ${before.id}`
 }
 
 /** Returns what is wrong with a steward's request to stop one of two instances of a slot. */
@@ -49,7 +49,7 @@ export function faultOfStop(
     return volumes.some((each) => isGivenUpAt(machine, { member: placed!.member, id: each }))
   }
   if (winner === undefined || !isDoomed(winner) || isDoomed(allocation)) return undefined
-  return `${allocation} is to stop in favour of ${winner}, whose volume was given up`
+  return `${allocation} is to stop in favour of ${winner}, whose volume was discarded`
 }
 
 /** Returns what is wrong with starting a task on the volume now, while the disk of the node is full. */

@@ -139,7 +139,7 @@ export class VolumeChecker implements VolumeWatcher {
         `${slot.name} starts empty, since the directory of ${this.#nameOf(volume)} is gone`,
       )
     if (directory.writes < dataset.writes)
-      this.#complain(`${allocation} starts with ${this.#nameOf(volume)}, which is an old copy`)
+      this.#complain(`${allocation} starts with ${this.#nameOf(volume)}, which is stale`)
     if (slot.current.size > 0 && !slot.current.has(dataset) && !this.#mayTakeOver(volume, slot)) {
       const how = directory.writes === 0 && !dataset.source ? 'empty' : 'with other data'
       const last = [...slot.current].flatMap((each) => this.#holdersOf(each, slot))
@@ -224,7 +224,7 @@ export class VolumeChecker implements VolumeWatcher {
     const isAsGood = volume.body!.isUsed || this.#hasProvenSibling(volume)
     for (const [other, { isProven, isRecovered }] of volume.knew ?? []) {
       if (!isRecovered && (!isProven || isAsGood)) continue
-      const better = `${isRecovered ? 'the copy of ' : ''}${this.#nameOf(other)}`
+      const better = `${isRecovered ? 'the snapshot of ' : ''}${this.#nameOf(other)}`
       this.#complain(`${slot.name} starts with ${this.#nameOf(volume)}, and not with ${better}`)
     }
   }
@@ -351,7 +351,9 @@ export class VolumeChecker implements VolumeWatcher {
     if (!isGivenUpAt(machine, volume)) return
     volume.ignoredIn = machine.life
     if (ignoredIn === machine.life)
-      this.#complain(`${body.allocation} goes on with ${this.#nameOf(volume)}, which was given up`)
+      this.#complain(
+        `${body.allocation} continues with ${this.#nameOf(volume)}, which was discarded`,
+      )
   }
 
   #onHandover(volume: Tracked, { to, as }: VolumeMove): void {
@@ -359,7 +361,7 @@ export class VolumeChecker implements VolumeWatcher {
     if (volume.directory === undefined && volume.knew !== undefined)
       Object.assign(this.#track(to, as), { knew: volume.knew, onLost: volume.onLost })
     if (isGivenUpAt(this.#machineOf(volume), volume))
-      this.#complain(`${this.#nameOf(volume)} was given up, and goes on under another id`)
+      this.#complain(`${this.#nameOf(volume)} was discarded, and continues under another id`)
   }
 
   #doAllAgree(): boolean {
@@ -391,7 +393,9 @@ export class VolumeChecker implements VolumeWatcher {
       !this.#recordOf(each)?.move
     const missed = others.flatMap((each) => this.#holdersOf(each, slot)).find(isMissed)
     if (missed !== undefined && survivor.body?.follows === undefined)
-      this.#complain(`${slot.name} has left ${this.#nameOf(missed)} behind, and nobody is told`)
+      this.#complain(
+        `${slot.name} has left ${this.#nameOf(missed)} behind, and this is not reported`,
+      )
     slot.current.clear()
     slot.current.add(dataset)
   }

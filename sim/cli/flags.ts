@@ -71,7 +71,7 @@ export function parseFlags(args: readonly string[]): Flags {
   const { words, scenario } = withoutFile(positionals, values.scenario)
   if (speed !== undefined && trace === undefined) throw new UsageError('--speed needs --trace')
   if (trace !== undefined && scenario !== undefined)
-    throw new UsageError('--trace and --scenario exclude each other')
+    throw new UsageError('--trace and --scenario cannot be used together')
   const seedsGiven = whole('seeds', values.seeds, 1, 1_000_000)
   const acts = actsOf(tokens)
   if (from === undefined && acts[0] !== undefined)
@@ -82,7 +82,7 @@ export function parseFlags(args: readonly string[]): Flags {
     throw new UsageError('--why needs --from SNAPSHOT, and takes no what-if')
   const other = runOptions.find((name) => values[name])
   if (from !== undefined && other !== undefined)
-    throw new UsageError(`--from and --${other} exclude each other`)
+    throw new UsageError(`--from and --${other} cannot be used together`)
   if (values.record !== undefined && (seedsGiven ?? 1) > 1)
     throw new UsageError('--record needs a run with one seed')
   return {

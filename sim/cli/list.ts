@@ -4,7 +4,7 @@ import type { Flags } from './flags.ts'
 import { UsageError } from './usage.ts'
 
 export function listCommand({ json, words }: Flags): number {
-  if (words.length > 1) throw new UsageError('list takes no further words')
+  if (words.length > 1) throw new UsageError('list takes no arguments')
   const scenarios = libraryNames().map((name) => readScenario(name))
   if (json) process.stdout.write(`${JSON.stringify(scenarios)}\n`)
   else {

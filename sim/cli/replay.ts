@@ -27,8 +27,8 @@ export function replayCommand(args: readonly string[]): number {
 
 const emptyReasons = {
   whole: 'is empty',
-  torn: 'is cut off within its first frame',
-  full: 'is no flight record: it has only an end',
+  torn: 'is truncated within its first frame',
+  full: 'is not a flight record: it has only an end',
 }
 
 function jsonOf(result: Replay, { end }: RecordReader): string {
@@ -67,7 +67,7 @@ function outcomeLines({ outcome, steps, skipped, compared }: Replay): string[] {
     }
     case 'headless':
       return [
-        'the record begins in the middle of a life, so its steps cannot be run again',
+        "the record begins in the middle of an agent's run, so its steps cannot be run again",
         'an agent that is started with --record FILE writes a record that can be run',
       ]
     case 'broke': {

@@ -115,7 +115,7 @@ function contextOf(flags: Flags, seed: number, recorded: Recorded | undefined): 
 
 function recordMember({ simulator }: Run, name: string, seed: number): FlightRecorder {
   const machine = simulator.machines.find((each) => each.name === name)
-  if (machine === undefined) throw new UsageError(`--record: there is no member ${name}`)
+  if (machine === undefined) throw new UsageError(`--record: there is no node ${name}`)
   const recorder = new FlightRecorder(`${name}-seed-${seed}.record`)
   simulator.recorders.set(machine.index, recorder)
   return recorder

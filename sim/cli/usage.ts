@@ -39,35 +39,35 @@ what to run
                           alibaba-dlrm-2025, and swf for DIR/log.swf
   --speed X               play the trace X times as fast (1)
 
-what if (each change comes when the cluster is at rest after the one before; each option can be repeated)
+what if (each change comes when the cluster has converged after the previous one; each option can be repeated)
   --from SNAPSHOT         start from the nodes, jobs and allocations in a file of \`starling snapshot\`
-  --kill A,B              end these nodes and what they run, all at the same moment
-  --power-off A,B         the same, but nothing tells the others: not even connections are reset
+  --kill A,B              kill these nodes and their tasks, all at the same moment
+  --power-off A,B         the same, but the others are not notified: not even connections are reset
   --drain A,B             drain these nodes
   --add N:cpu=C,memory=M  add N nodes with C millicores and M MiB; also disk=, gpu=, and labels such as zone=a
   --add N:like=A          add N nodes that are like node A
-  --scale JOB=N           give the job N slots
+  --scale JOB=N           scale the job to N instances
   --deploy FILE           submit the job in a YAML or JSON file, as \`starling run\` does
   --stop JOB              delete the job
   --rebalance all         rebalance; or only for some of spread,affinity,load; stop-first and move-volumes may follow
   --changes FILE          make all changes of a file, which has the form of a request to POST /v1/what-if
   --why JOB[:SLOT]        predict nothing, and print as JSON what \`starling why --from\` shows
-  --progress              print JSON lines: four times a second how far it is, and in the end the result
+  --progress              print JSON lines: four times a second the progress, and at the end the result
   --seeds N               predict N times and say what differed (15 times for up to 40 nodes, fewer for more)
-  --seconds N             wait up to N simulated seconds after each change until the cluster is at rest (120)
+  --seconds N             wait up to N simulated seconds after each change until the cluster has converged (120)
 
 results
   --report DIR            write DIR/report.html, one page with charts, DIR/report.json, and DIR/timeline.jsonl, which
                           the console of an agent opens at #/simulations
-  --record MEMBER         write the flight record of a member to MEMBER-seed-N.record
+  --record MEMBER         write the flight record of a node to MEMBER-seed-N.record
   --json                  print the report as JSON
   --events                print every event: its time in µs, the machine, and what happened
   --help
 
-A run boots the cluster and brings load and faults (safety). Then it repairs everything and lets the cluster come to
-rest (liveness). Ctrl-C ends it with a report so far.
+A run boots the cluster and applies load and faults (safety). Then it repairs everything and lets the cluster
+converge (liveness). Ctrl-C ends it with a report so far.
 
-exit codes: 0 all promises were kept and all expectations met, or the prediction is done; 1 they were not, or a snapshot
+exit codes: 0 all guarantees and expectations were met, or the prediction is done; 1 they were not, or a snapshot
             or job cannot be read; 2 wrong usage, or a scenario, trace or report cannot be read; 130 interrupted
 
 examples

@@ -84,7 +84,8 @@ export function* wrongsOf(launched: Launched, truth: Truth): Generator<string> {
   if ((wasSplit || !launched.isAccepted) && end.uuid === undefined && end.state === 'TASK_GONE')
     return
   const allowed = isKillAsked ? ['TASK_KILLED', 'TASK_FINISHED'] : ['TASK_FINISHED']
-  if (!allowed.includes(end.state)) yield `it has ended as ${end.state} on a machine that was well`
+  if (!allowed.includes(end.state))
+    yield `it has ended as ${end.state} on a machine that was healthy`
   for (const state of ['TASK_STARTING', 'TASK_RUNNING', end.state])
     if (!has(state)) yield `${state} is lost`
 }

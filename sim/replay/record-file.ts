@@ -52,7 +52,7 @@ export class RecordReader {
 
   #checked(frame: Frame): Frame {
     if (this.#frames === 1 && frame.type !== 'init')
-      throw new FileProblem(this.#file, 'is no flight record: it does not begin with a life')
+      throw new FileProblem(this.#file, 'is not a flight record: it does not begin with a life')
     if (frame.type === 'init' && frame.version !== recordVersion)
       throw new FileProblem(
         this.#file,
@@ -62,7 +62,7 @@ export class RecordReader {
   }
 
   #problem(what: string): FileProblem {
-    if (this.#frames === 0) return new FileProblem(this.#file, `is no flight record: ${what}`)
+    if (this.#frames === 0) return new FileProblem(this.#file, `is not a flight record: ${what}`)
     const place = `frame ${this.#frames + 1}, at byte ${this.#offset}`
     return new FileProblem(this.#file, `${place}: ${what}`)
   }

@@ -48,7 +48,7 @@ function verdictOf(measure: MeasureName, before: number, after: number): Compare
 export function differencesOf(a: Report, b: Report): string[] {
   const facts: [string, (report: Report) => string][] = [
     ['scenario', ({ scenario }) => scenario.name],
-    ['members', ({ scenario }) => String(scenario.members.count)],
+    ['nodes', ({ scenario }) => String(scenario.members.count)],
     ['seed', ({ scenario }) => String(scenario.seed)],
     ['verdict', ({ verdict }) => verdict],
     ['trace hash', ({ traceHash }) => traceHash],

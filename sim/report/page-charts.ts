@@ -37,21 +37,22 @@ export const timeCharts: readonly Card[] = [
     id: 'agreement',
     title: 'Convergence',
     about:
-      'Members that see as many alive as there are, members that hold the common state, and wanted slots that run',
+      'Nodes that see the correct number of live nodes, ' +
+      'nodes that have the common state, and desired instances that run',
     lines: [
       { series: 'sighted', name: 'see who is up', scale: ofMillion },
-      { series: 'agreed', name: 'hold the common state', scale: ofMillion },
-      { series: 'running', name: 'slots running', scale: ofMillion },
+      { series: 'agreed', name: 'have the common state', scale: ofMillion },
+      { series: 'running', name: 'instances running', scale: ofMillion },
     ],
     most: 100,
     write: percent,
   },
   {
     id: 'up',
-    title: 'Members and tasks',
+    title: 'Nodes and tasks',
     about: 'Running agents and running tasks',
     lines: [
-      { series: 'up', name: 'members up', scale: same },
+      { series: 'up', name: 'nodes up', scale: same },
       { series: 'tasks', name: 'tasks running', scale: same },
     ],
     write: (value) => grouped(value),
@@ -59,14 +60,14 @@ export const timeCharts: readonly Card[] = [
   {
     id: 'messages',
     title: 'Messages',
-    about: 'Sent by a member in a second',
+    about: 'Sent by a node per second',
     lines: [{ series: 'messages', name: 'messages', scale: each }],
     write: (value) => String(Number(value.toPrecision(3))),
   },
   {
     id: 'bytes',
     title: 'Bytes',
-    about: 'Sent by a member in a second',
+    about: 'Sent by a node per second',
     lines: [{ series: 'bytes', name: 'bytes', scale: each }],
     write: byteText,
   },
@@ -167,9 +168,19 @@ function faultTimes({ map, simulatedUs, phases }: Report): { fromUs: number; toU
 
 export function distributionCards(report: Report): Markup[] {
   const cards: [string, string, string, string][] = [
-    ['detection', 'Detection of deaths', 'From a death until each other member knows', 'detection'],
-    ['delivery', 'Delivery of broadcasts', 'From publishing until each member has it', 'delivery'],
-    ['placement', 'Placement of jobs', 'From the acknowledgement until all slots run', 'placement'],
+    [
+      'detection',
+      'Detection of failures',
+      'From a failure until each other node knows',
+      'detection',
+    ],
+    ['delivery', 'Delivery of broadcasts', 'From publishing until each node has it', 'delivery'],
+    [
+      'placement',
+      'Placement of jobs',
+      'From the acknowledgement until all instances run',
+      'placement',
+    ],
   ]
   return cards.flatMap(([histogram, title, about, prefix]) => {
     const buckets = report.histograms[histogram] ?? []

@@ -8,8 +8,8 @@ const marksMax = 200_000
 
 export function mapCard(report: Report): Markup {
   if (report.map.marks.length === 0) return html``
-  return html`<div class="card wide" id="map"><h2>Members</h2>
-<p class="sub">Each square is a member, in its rack and region.
+  return html`<div class="card wide" id="map"><h2>Nodes</h2>
+<p class="sub">Each square is a node, in its rack and region.
 Move the slider or click a chart to see another moment.</p>
 <p class="legend"></p>
 <div class="player">

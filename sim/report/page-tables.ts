@@ -24,10 +24,10 @@ const figures: readonly Figure[] = [
   { label: 'Detection, p99', measure: 'detection.p99', note: ['detection.p50', 'half within'] },
   { label: 'False deaths', measure: 'falseDeaths', note: ['deaths', 'real deaths'] },
   { label: 'Delivery, p99', measure: 'delivery.p99', note: ['delivery.p50', 'half within'] },
-  { label: 'Slots running', measure: 'running', note: ['running.least', 'at the worst'] },
+  { label: 'Instances running', measure: 'running', note: ['running.least', 'at the worst'] },
   { label: 'Job placed, p99', measure: 'placement.p99', note: ['placement.p50', 'half within'] },
-  { label: 'At rest after repair', measure: 'converged', note: ['boot', 'boot took'] },
-  { label: 'Messages a member·s', measure: 'messages', note: ['bytes', 'bytes'] },
+  { label: 'Converged after repair', measure: 'converged', note: ['boot', 'boot took'] },
+  { label: 'Messages per node·s', measure: 'messages', note: ['bytes', 'bytes'] },
   { label: 'CPU given, most', measure: 'utilisation.cpu', note: ['utilisation.memory', 'memory'] },
 ]
 
@@ -75,7 +75,7 @@ export function promisesCard(report: Report): Markup {
   const idle = report.idle.map(
     (knob) => html`<tr>${sign(false)}<td colspan="2">no effect: ${knob}</td></tr>`,
   )
-  return html`<div class="card"><h2>Promises and expectations</h2>
+  return html`<div class="card"><h2>Guarantees and expectations</h2>
 <p class="sub">What must always hold, and what this scenario expects</p>
 <table>${report.promises.map(promiseRow)}${expectations}${idle}</table></div>`
 }
@@ -96,7 +96,7 @@ export function faultsCard({ faults, network }: Report): Markup {
     const figures = [strikes, struck, effect].map((count) => figure(grouped(count)))
     return html`<tr>${sign(effect > 0)}<td>${fault}</td>${figures}</tr>`
   })
-  const names = heads(['', 'fault'], ['strikes', 'members', 'effect'])
+  const names = heads(['', 'fault'], ['strikes', 'nodes', 'effect'])
   const counts = Object.entries(network).filter(([, count]) => count > 0)
   const facts = counts.map(([name, count]) => html`<span><b>${grouped(count)}</b> ${name}</span>`)
   const table =
@@ -119,9 +119,9 @@ export function deathsCard({ deaths }: Report): Markup {
     const knew = figure(`${grouped(death.knew)} of ${grouped(death.others)}`)
     return html`<tr><td>${death.host}</td>${times}${knew}</tr>`
   })
-  const names = heads(['member'], ['died at', 'first knew after', 'last knew after', 'knew'])
-  return html`<div class="card wide"><h2>Deaths</h2>
-<p class="sub">The ${slowest.length} of ${deaths.length} that took longest to be known.
-If a member came back soon, some others never knew.</p>
+  const names = heads(['node'], ['died at', 'first knew after', 'last knew after', 'knew'])
+  return html`<div class="card wide"><h2>Node failures</h2>
+<p class="sub">The ${slowest.length} of ${deaths.length} that took longest to be detected.
+If a node came back soon, some others never knew.</p>
 <div class="scroll"><table>${names}${rows}</table></div></div>`
 }

@@ -62,7 +62,7 @@ export function pill(verdict: Report['verdict']): Markup {
 function head({ scenario, verdict, command, simulatedUs, wallMs, events, credit }: Report): Markup {
   const rate = simulatedUs / 1000 / Math.max(1, wallMs)
   const facts: [string, string][] = [
-    [grouped(scenario.members.count), 'members'],
+    [grouped(scenario.members.count), 'nodes'],
     [String(scenario.seed), 'seed'],
     [writtenDuration(simulatedUs), 'simulated'],
     [writtenDuration(wallMs * 1000), 'on the clock'],

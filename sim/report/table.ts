@@ -29,7 +29,7 @@ export function reportLine(report: Report): string {
   const columns = [
     `seed ${String(scenario.seed).padStart(6)}`,
     verdict === 'passed' ? 'ok    ' : verdict === 'failed' ? 'BROKEN' : 'cut   ',
-    `${grouped(scenario.members.count)} members`.padStart(15),
+    `${grouped(scenario.members.count)} nodes`.padStart(15),
     `converged after ${written('duration', measured.converged ?? undefined)}`.padEnd(24),
     `${grouped(report.events)} events`,
     `${(report.wallMs / 1000).toFixed(1)} s`,
@@ -50,7 +50,7 @@ function headRows({
   const rate = simulatedUs / 1000 / Math.max(1, wallMs)
   const rows = [
     ['scenario', `${scenario.name}: ${scenario.about}`],
-    ['members', grouped(scenario.members.count)],
+    ['nodes', grouped(scenario.members.count)],
     ['simulated', `${writtenDuration(simulatedUs)}, ${rate.toPrecision(2)}× real time`],
     [
       'took',
@@ -76,13 +76,13 @@ function shownValue(name: MeasureName, value: number | null): string {
 }
 
 const promised: { readonly [name: string]: string } = {
-  members: 'all members see each other',
+  members: 'all nodes see each other',
   S1: 'no node ever runs more than its capacity',
   S2: 'an acknowledged write is still there',
   S3: 'all replicas are equal',
   S4: 'each job has exactly its count of live allocations',
-  S5: 'a strict slot never runs twice at once',
-  S6: 'nonsense changes nothing',
+  S5: 'a singleton instance never runs twice at once',
+  S6: 'invalid messages change nothing',
   S9: 'a change never takes a job below its minHealthy',
   quotas: 'no instance takes a folder beyond its limit',
   blast: 'a bad release is stopped after two machines',
@@ -102,7 +102,7 @@ function verdictRows({ promises, faults }: Report): string[][] {
     ...faults.map(({ fault, strikes, struck, effect }) => [
       fault,
       `${effect > 0 ? '✓' : '✗'} ${grouped(strikes)}×`,
-      `struck ${grouped(struck)} members, effect ${grouped(effect)}`,
+      `struck ${grouped(struck)} nodes, effect ${grouped(effect)}`,
     ]),
   ]
 }

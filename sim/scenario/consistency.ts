@@ -63,10 +63,10 @@ function targetIssues(
     issues.push({ path: `${path}.${field}`, message })
   target.members?.forEach((name, i) => {
     if (Number(name.slice(1)) >= members.count)
-      complain(`members[${i}]`, `there is no ${name}: members are n0 … n${members.count - 1}`)
+      complain(`members[${i}]`, `there is no ${name}: nodes are n0 … n${members.count - 1}`)
   })
   if (target.count !== undefined && countRange(target.count).max > members.count)
-    complain('count', `there are only ${members.count} members`)
+    complain('count', `there are only ${members.count} nodes`)
   if (target.rack !== undefined && !racks().includes(target.rack))
     complain('rack', `there is no rack ${target.rack}${rackHint(racks(), target.rack)}`)
   if (target.racks !== undefined && target.racks > racks().length)
@@ -121,7 +121,7 @@ function expectationIssues(scenario: Scenario): Issue[] {
     if (measure.startsWith('detection.') && !dies)
       issues.push({ path, message: 'nothing dies in this scenario' })
     if (measure.startsWith('running') && scenario.workload.length === 0)
-      issues.push({ path, message: 'nothing is wanted to run in this scenario' })
+      issues.push({ path, message: 'no job runs in this scenario' })
     return expectation
   })
   if (issues.length > 0) return issues

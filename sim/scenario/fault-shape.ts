@@ -22,7 +22,7 @@ import { counts, duration, durationRange, share } from '../base/quantity.ts'
 const memberName = text({
   max: 8,
   pattern: /^n(0|[1-9][0-9]*)$/,
-  hint: 'must be a member such as n7',
+  hint: 'must be a node such as n7',
 })
 const rackName = text({
   max: 50,

@@ -30,7 +30,7 @@ export function readAlibabaDlrm(open: Open): Trace {
 function taskOf(row: Row): TraceTask {
   const times = (column: string, factor: number): number => {
     const value = Number(row.name(column))
-    return value >= 0 ? Math.round(value * factor) : row.fail(`${column} is no amount`)
+    return value >= 0 ? Math.round(value * factor) : row.fail(`${column} is not an amount`)
   }
   const [devices, arrivalMs] = [times('gpu_request', 1), times('creation_time', 1000)]
   return {

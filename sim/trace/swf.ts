@@ -30,7 +30,7 @@ export function readSwf(open: Open): Trace {
     const numbers = line.trim().split(/\s+/).map(Number)
     if (numbers.length === fields && numbers.every(Number.isFinite) && numbers[4]! <= processors)
       return tasksOf(numbers)
-    throw new BrokenTrace(file, i + 1, `is no job of ${fields} numbers that fits the machine`)
+    throw new BrokenTrace(file, i + 1, `is not a job of ${fields} numbers that fits the machine`)
   })
   const members = Array.from({ length: Math.ceil(processors / cores) }, (_, i) => ({
     name: `machine-${i}`,

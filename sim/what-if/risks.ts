@@ -33,14 +33,17 @@ function shortJobs(simulator: Simulator, waiting: readonly WaitingSlots[]): Risk
   const view = simulator.up()[0]?.core.view()
   return [...jobs].map(([job, slots]) => {
     const { count = 0 } = view?.job(job) ?? {}
-    return { kind: 'short', text: `${job} runs ${count - slots} of ${count} slots` }
+    return { kind: 'short', text: `${job} runs ${count - slots} of ${count} instances` }
   })
 }
 
 function unsettledSteps(steps: readonly PredictedStep[]): Risk[] {
   return steps
     .filter(({ convergedMs }) => convergedMs === null)
-    .map(({ what }) => ({ kind: 'unsettled', text: `${what}: something still moved at the end` }))
+    .map(({ what }) => ({
+      kind: 'unsettled',
+      text: `${what}: instances were still moving at the end`,
+    }))
 }
 
 /** S2 needs two copies of a write. */
@@ -48,11 +51,11 @@ function copies(simulator: Simulator): Risk[] {
   const { length } = simulator.up()
   if (length > 1) return []
   const left = length === 1 ? 'one node is left' : 'no node is left'
-  return [{ kind: 'copies', text: `${left}: a write has no second copy` }]
+  return [{ kind: 'copies', text: `${left}: a write has no second replica` }]
 }
 
 function riskOfLoss({ node, slots }: Loss): Risk {
-  const are = slots === 1 ? '1 slot fits' : `${slots} slots fit`
+  const are = slots === 1 ? '1 instance fits' : `${slots} instances fit`
   return { kind: 'loss', text: `if ${node} is lost as well, ${are} nowhere` }
 }
 
@@ -66,6 +69,6 @@ function together(simulator: Simulator): Risk[] {
     if (nodes.size !== 1) return []
     const [member] = nodes
     const name = simulator.byId.get(member!)?.name
-    return [{ kind: 'together', text: `all slots of ${id} are on ${name}` }]
+    return [{ kind: 'together', text: `all instances of ${id} are on ${name}` }]
   })
 }

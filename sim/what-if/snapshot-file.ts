@@ -13,7 +13,7 @@ export function parseSnapshot(content: string, file: string): Snapshot {
   const value = parseJson(content, file)
   const format = (value as { format?: unknown } | null)?.format
   if (typeof format !== 'string' || !format.startsWith('starling-snapshot/'))
-    throw new FileProblem(file, 'is no snapshot: its `format` is not starling-snapshot/…')
+    throw new FileProblem(file, 'is not a snapshot: its `format` is not starling-snapshot/…')
   if (format !== snapshotFormat)
     throw new FileProblem(file, `is ${format}, and this program reads ${snapshotFormat}`)
   const checked = check(snapshotSchema, value)
@@ -30,7 +30,7 @@ function parseJson(content: string, file: string): unknown {
     if (text === '') throw new FileProblem(file, 'is empty')
     // A complete snapshot ends with a list.
     if (text.startsWith('{') && !text.endsWith(']}'))
-      throw new FileProblem(file, 'is cut off in the middle', text.split('\n').length)
+      throw new FileProblem(file, 'is truncated', text.split('\n').length)
     throw new FileProblem(file, `is not JSON: ${(error as Error).message.split('\n')[0]}`)
   }
 }

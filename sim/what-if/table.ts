@@ -27,7 +27,7 @@ export function forecastTable(forecast: Forecast): string {
 function stepLines(step: ForecastStep, runs: number): string[] {
   const { what, moves, shortfalls } = step
   const short = shortfalls.map(({ job, lowest, wanted, belowMs }) => [
-    `${job} ran ${lowest} of ${wanted} slots at the least, and fewer than ${wanted} for ${ms(belowMs)}`,
+    `${job} ran ${lowest} of ${wanted} instances at the lowest point, and fewer than ${wanted} for ${ms(belowMs)}`,
   ])
   const rows = moves.map((move) => moveRow(move, runs))
   const told = counted(moves.length, 'move')
@@ -35,15 +35,16 @@ function stepLines(step: ForecastStep, runs: number): string[] {
 }
 
 function restOf({ convergedMs, convergedMsRange: range }: ForecastStep): string {
-  if (convergedMs === null || range === null) return 'not at rest in the time that was waited'
+  if (convergedMs === null || range === null) return 'not converged within the time limit'
   const [least, most] = range
-  return least === most ? `at rest after ${ms(least)}` : `at rest after ${ms(least)} to ${ms(most)}`
+  return least === most
+    ? `converged after ${ms(least)}`
+    : `converged after ${ms(least)} to ${ms(most)}`
 }
 
 /** One move. If it did not happen in all runs, the row says in how many it did, and what happened in the others. */
 function moveRow({ job, slot, from, to, runs: made, otherwise }: ForecastMove, runs: number) {
-  const how =
-    from !== null && from === to ? `${to} (started anew)` : `${from ?? '–'} → ${to ?? '–'}`
+  const how = from !== null && from === to ? `${to} (restarted)` : `${from ?? '–'} → ${to ?? '–'}`
   const others = otherwise.map((other) => `${other.to ?? 'nowhere'} in ${other.runs}`)
   const doubt = [`in ${made} of ${runs} runs`, ...others].join(', ')
   return [`${job} ${slot}`, how, made === runs ? '' : doubt]
@@ -54,7 +55,7 @@ function ms(milliseconds: number): string {
 }
 
 function waitingRow({ job, slots, because }: WaitingSlots): string[] {
-  const named = slots.length === 1 ? `slot ${slots[0]}` : `${slots.length} slots`
+  const named = slots.length === 1 ? `instance ${slots[0]}` : `${slots.length} instances`
   return [job, named, because]
 }
 

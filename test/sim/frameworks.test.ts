@@ -30,7 +30,7 @@ const cases: [updates: string, lives: object[], wrong: string | undefined][] = [
   ['STARTING RUNNING', [whole], 'it never got an end'],
   ['STARTING RUNNING FINISHED', [cut], 'TASK_FINISHED is invented'],
   ['STARTING RUNNING FINISHED', [], 'TASK_RUNNING is invented'],
-  ['STARTING RUNNING KILLED', [cut], 'it has ended as TASK_KILLED on a machine that was well'],
+  ['STARTING RUNNING KILLED', [cut], 'it has ended as TASK_KILLED on a machine that was healthy'],
   ['STARTING RUNNING STARTING FINISHED', [whole], 'TASK_STARTING came after TASK_RUNNING'],
   ['STARTING RUNNING FINISHED', [whole, whole], 'it was started 2 times'],
   ['DROPPED', [whole], 'it was started in spite of TASK_DROPPED'],

@@ -1,5 +1,5 @@
 name: boot
-about: All agents start within ten seconds and know two others; soon all members see each other.
+about: All agents start within ten seconds and know two others; soon all nodes see each other.
 members:
   count: 200
   classes:

@@ -1,5 +1,5 @@
 name: disk-full
-about: The disks of one member in five are full for a while, so they refuse writes.
+about: The disks of one node in five are full for a while, so they refuse writes.
 members:
   count: 200
   classes:

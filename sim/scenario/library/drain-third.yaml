@@ -1,5 +1,5 @@
 name: drain-third
-about: A third of the members is drained for maintenance, and taken back into use.
+about: A third of the nodes is drained for maintenance, and taken back into use.
 members:
   count: 200
   classes:

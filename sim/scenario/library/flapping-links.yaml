@@ -1,5 +1,5 @@
 name: flapping-links
-about: The links of one member in twenty break and come back every few seconds.
+about: The links of one node in twenty break and come back every few seconds.
 members:
   count: 200
   classes:

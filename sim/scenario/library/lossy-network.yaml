@@ -1,5 +1,5 @@
 name: lossy-network
-about: One packet in twenty is lost for ten minutes, and no living member is taken for dead.
+about: One packet in twenty is lost for ten minutes, and no live node is declared down.
 members:
   count: 200
   classes:

@@ -1,5 +1,5 @@
 name: message-flood
-about: Strangers and members send nonsense to some members, thousands of messages a second.
+about: Outsiders and nodes send invalid messages to some nodes, thousands per second.
 members:
   count: 200
   classes:

@@ -1,5 +1,5 @@
 name: one-way-loss
-about: Some members are heard but hear nobody; others hear but are not heard.
+about: Some nodes are heard but hear nobody; others hear but are not heard.
 members:
   count: 200
   classes:

@@ -1,5 +1,5 @@
 name: quiet
-about: Nothing happens for a minute. This shows what a member costs.
+about: Nothing happens for a minute. This shows what a node costs.
 members:
   count: 200
   classes:

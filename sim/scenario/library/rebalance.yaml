@@ -1,5 +1,5 @@
 name: rebalance
-about: Ten members join fifty that are full. A rebalance moves a sixth of the slots, and no service is short of any.
+about: Ten nodes join fifty that are full. A rebalance moves a sixth of the instances, and no service is short of any.
 members:
   count: 50
   classes:

@@ -1,5 +1,5 @@
 name: rolling-upgrade
-about: All agents are replaced by new ones, one after the other, while their tasks go on.
+about: All agents are replaced by new ones, one after the other, while their tasks keep running.
 members:
   count: 200
   classes:

@@ -1,5 +1,5 @@
 name: scarce-room
-about: Two folders of batches fill the cluster. Urgent services come, and get their room at once.
+about: Two folders of batch jobs fill the cluster. Urgent services come, and get their capacity at once.
 members:
   count: 20
   classes:

@@ -1,5 +1,5 @@
 name: slow-nodes
-about: One agent in ten handles everything half a second late, and none of them is taken for dead.
+about: One agent in ten handles everything half a second late, and none of them is declared down.
 members:
   count: 200
   classes:

@@ -1,5 +1,5 @@
 name: split-brain
-about: A cut parts the members into two halves. Both go on, and agree again once it has healed.
+about: A network partition splits the nodes into two halves. Both keep running, and agree again once it has healed.
 members:
   count: 200
   classes:

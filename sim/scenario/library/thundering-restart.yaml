@@ -1,5 +1,5 @@
 name: thundering-restart
-about: All agents are killed at the same moment and start again together, while their tasks go on.
+about: All agents are killed at the same moment and start again together, while their tasks keep running.
 members:
   count: 200
   classes:

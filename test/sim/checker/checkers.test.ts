@@ -70,12 +70,12 @@ checkers('one stop too many is found', () => {
       for (const { allocation, task } of runtime.running())
         runtime.stop({ type: 'stop-task', id: 0, allocation, task, delayMs: 0, graceMs: 0 })
   })
-  assert.match(violations[0], /^S9: job-0 has 3 of 4 slots stopped, and needs 2 healthy/)
+  assert.match(violations[0], /^S9: job-0 has 3 of 4 instances stopped, and needs 2 healthy/)
 })
 
 checkers('a promise that the scenario does not list is reported under its own name', () => {
   const played = run('durations: { safety: 1s }')
-  played.violations.push('S5: slot 0 of job-0 runs on n1 and n0')
+  played.violations.push('S5: instance 0 of job-0 runs on n1 and n0')
   const broken = summarise(played, { command: '', wallMs: 0 }).promises.filter(
     ({ state }) => state === 'broken',
   )

@@ -23,7 +23,7 @@ const refused: [string[], RegExp][] = [
   [['--members'], /members/],
   [['--speed', '2'], /--speed needs --trace/],
   [['--trace', 'x', 'DIR', '--speed', '0'], /--speed: 0 is not a number above 0/],
-  [['--trace', 'x', '--scenario', 'boot'], /exclude each other/],
+  [['--trace', 'x', '--scenario', 'boot'], /cannot be used together/],
 ]
 
 for (const [args, complaint] of refused)

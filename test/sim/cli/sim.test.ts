@@ -100,9 +100,9 @@ sim('two reports are compared', async () => {
     await run('--scenario', scenario, '--members', members, '--report', out)
   const told = await run('compare', a, b, '--report', join(folder, 'both'))
   assert.is(told.code, 0, told.err)
-  assert.match(told.out, /members: 8 → 12/)
+  assert.match(told.out, /nodes: 8 → 12/)
   assert.match(told.out, /detection\.p99/)
-  assert.match(readFileSync(join(folder, 'both', 'compare.html'), 'utf8'), /members: 8 → 12/)
+  assert.match(readFileSync(join(folder, 'both', 'compare.html'), 'utf8'), /nodes: 8 → 12/)
 })
 
 sim(
@@ -159,7 +159,7 @@ sim('a wrong file is told with its line', async () => {
   assert.is(told.code, 2)
   assert.is(
     told.err,
-    `${wrong}:8: faults[0].target.members[0] there is no n50: members are n0 … n7\n`,
+    `${wrong}:8: faults[0].target.members[0] there is no n50: nodes are n0 … n7\n`,
   )
 })
 

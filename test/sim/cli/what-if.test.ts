@@ -67,7 +67,7 @@ const wrong: [string, number, RegExp][] = [
   ['sim --from five.json --add 5', 2, /--add: 5 is neither COUNT:like=NODE nor COUNT:cpu=/],
   ['sim --from five.json --add 5:cpu=100', 2, /--add: cpu \(millicores\) and memory \(MiB\) are/],
   ['sim --from five.json --add 5:cpu=much,memory=1', 2, /--add: cpu must be a whole number, not/],
-  ['sim --from five.json --members 5', 2, /--from and --members exclude each other/],
+  ['sim --from five.json --members 5', 2, /--from and --members cannot be used together/],
   ['sim --from five.json list', 2, /there is no command list/],
   ['sim --from five.json --deploy wrong.yaml', 1, /^wrong\.yaml:2: count must be an integer$/m],
   ['sim --from five.json --deploy nope.yaml', 1, /^nope\.yaml: there is no such file$/m],
@@ -76,7 +76,7 @@ const wrong: [string, number, RegExp][] = [
   ['replay', 2, /^starling replay: name the file of one record$/m],
   ['replay --fast record', 2, /^starling replay: there is no option --fast$/m],
   ['replay nope', 1, /^nope: there is no such file$/m],
-  ['replay record', 1, /^record: is no flight record: a frame of/m],
+  ['replay record', 1, /^record: is not a flight record: a frame of/m],
 ]
 
 cli('what is wrong is one line, without a stack', () => {

@@ -13,7 +13,7 @@ const names = [
   ['S2: job-4 was acknowledged and is gone', 'S2'],
   ['S4: deleted job-4 runs 2 tasks', 'S4'],
   ['members: n1 sees n2 suspect', 'members'],
-  ['boot: S3: n1 holds another state than n0', 'boot: S3'],
+  ['boot: S3: n1 has a different state than n0', 'boot: S3'],
 ] as const
 for (const [violation, name] of names)
   finding(violation, () => assert.is(promiseOf(violation), name))

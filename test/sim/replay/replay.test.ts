@@ -88,8 +88,8 @@ replaying('a cut record is whole up to the cut', () => {
 
 /** [what the file has, the complaint]. */
 const wrong: [() => Uint8Array, RegExp][] = [
-  [() => Buffer.from('no record, but some text'), /x: is no flight record: a frame of/],
-  [() => bytesOf(record.slice(1)), /x: is no flight record: it does not begin with a life/],
+  [() => Buffer.from('no record, but some text'), /x: is not a flight record: a frame of/],
+  [() => bytesOf(record.slice(1)), /x: is not a flight record: it does not begin with a life/],
   [
     () => bytesOf([{ ...record[0], version: 1 } as never]),
     /x: is a record of version 1, and this program reads version 2/,

@@ -80,8 +80,8 @@ whatIf('what fits nowhere says why, and what is at risk', () => {
   assert.equal([waiting[0]!.job, waiting[0]!.slots.length], ['big', 2])
   assert.match(waiting[0]!.because, /^cpu: needs 1500 \(3 nodes\)/)
   const texts = risks.map(({ text }) => text)
-  assert.ok(texts.includes('big runs 6 of 8 slots'), texts.join('; '))
-  assert.ok(texts.includes('if n2 is lost as well, 2 slots fit nowhere'), texts.join('; '))
+  assert.ok(texts.includes('big runs 6 of 8 instances'), texts.join('; '))
+  assert.ok(texts.includes('if n2 is lost as well, 2 instances fit nowhere'), texts.join('; '))
   assert.ok(steps[1]!.convergedMs !== null)
 })
 

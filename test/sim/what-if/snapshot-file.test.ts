@@ -24,7 +24,7 @@ function complaintOf(read: () => unknown): string {
 /** [what is done to it, the complaint]. */
 const broken: [(snapshot: Broken) => void, RegExp][] = [
   [(s) => (s.format = 'starling-snapshot/1'), /^x: is starling-snapshot\/1, and this program/],
-  [(s) => delete s.format, /^x: is no snapshot/],
+  [(s) => delete s.format, /^x: is not a snapshot/],
   [(s) => delete s.at, /^x: at is required$/],
   [(s) => (s.config.probeIntervalMs = 'often'), /^x: config\.probeIntervalMs must be an integer$/],
   [(s) => (s.nodes[1].state = 'asleep'), /^x: nodes\[1\]\.state must be one of alive, suspect/],
@@ -73,7 +73,7 @@ files('one that is cut off says so, wherever it is cut', () => {
   for (let cut = 1; cut < lines.length - 2; cut += 97)
     assert.match(
       complaintOf(() => parseSnapshot(lines.slice(0, cut), 'x')),
-      /^x:\d+: is cut off/,
+      /^x:\d+: is truncated/,
     )
   assert.is(
     complaintOf(() => parseSnapshot('', 'x')),
