@@ -201,8 +201,8 @@ function progressOf(event: PublicEvent, isRun: boolean): Predicate {
   if (state !== 'running') return { state: 'working', text: `is ${state}${why}`, isMinor: true }
   if (healthy)
     return { state: isRun ? 'working' : 'healthy', text: isRun ? 'is running' : `is healthy${why}` }
-  // No health check has a result yet.
-  if (why === '') return { state: 'working', text: 'has started', isMinor: isRun }
+  // Either no health check has a result yet, or a task has exited and is restarted.
+  if (why === '') return { state: 'working', text: 'is not healthy', isMinor: isRun }
   return { state: 'waiting', text: `is not healthy${why}`, isMinor: isRun }
 }
 

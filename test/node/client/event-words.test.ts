@@ -89,4 +89,16 @@ events('an unknown type has no sentence', () => {
   assert.is(wordsOf('of-a-later-release', {}), undefined)
 })
 
+events('an instance whose task has exited is not described as started', () => {
+  const event = {
+    type: 'allocation-changed',
+    job: 'a',
+    allocation: 'a.0.1',
+    node: 'n1',
+    state: 'running',
+    healthy: false,
+  }
+  assert.is(describeEvent(event, 'short').text, 'instance 0 on n1 is not healthy')
+})
+
 events.run()
