@@ -151,9 +151,7 @@ export class Agent {
     this.#context = context
     this.#features = createFeatures(context, settings, cloud)
     const { metrics, variables, conditions, upgrade } = this.#features
-    this.#featureSet = new FeatureSet(Object.values(this.#features), (err) =>
-      logger.error({ err }, 'a feature failed to stop'),
-    )
+    this.#featureSet = new FeatureSet(this.#features, logger)
     metrics.registry.add(this.#featureSet.metrics)
     this.#conditions = new OwnConditions(context, settings, this.#featureSet, () =>
       this.#core?.view(),

@@ -1,34 +1,46 @@
-/** Runs the lifecycle of a list of features, and collects what they add to the agent. */
-import type { Condition } from '../../protocol/records/condition.ts'
+/**
+ * Runs the lifecycle of the features, and collects what they add to the agent. Every agent gets the same events, so a
+ * bug in a feature's hook must not end the agent. It is logged once, and reported as a condition.
+ */
+import { type Condition, raise } from '../../protocol/records/condition.ts'
+import { nodeConditions } from '../../protocol/records/node-conditions.ts'
 import type { AgentEvent } from '../api/backend.ts'
 import type { Feature, Metric, Plugin } from '../api/feature.ts'
+import type { Logger } from '../base/logger.ts'
+import { named } from '../base/named.ts'
 import type { Route } from '../http/route.ts'
 
 export class FeatureSet {
   readonly routes: readonly Route[]
   readonly plugins: readonly Plugin[]
   readonly metrics: readonly Metric[]
-  readonly #all: readonly Feature[]
-  readonly #onError: (error: unknown) => void
+  readonly #all: readonly (readonly [name: string, feature: Feature])[]
+  readonly #logger: Pick<Logger, 'error'>
+  /** The features that have thrown since the agent started. */
+  readonly #failed = new Set<string>()
   #stopping: Promise<void> | undefined
 
-  /** `onError` is called for each feature that fails to stop. */
-  constructor(all: readonly Feature[], onError: (error: unknown) => void) {
-    this.#all = all
-    this.#onError = onError
-    this.routes = all.flatMap(({ routes = [] }) => routes)
-    this.plugins = all.flatMap(({ plugins = [] }) => plugins)
-    this.metrics = all.flatMap(({ metrics = [] }) => metrics)
+  constructor(features: { readonly [name: string]: Feature }, logger: Pick<Logger, 'error'>) {
+    this.#all = Object.entries(features)
+    this.#logger = logger
+    this.routes = this.#all.flatMap(([, { routes = [] }]) => routes)
+    this.plugins = this.#all.flatMap(([, { plugins = [] }]) => plugins)
+    this.metrics = this.#all.flatMap(([name, { metrics = [] }]) =>
+      metrics.map((metric) => ({
+        ...metric,
+        read: () => this.#guard(name, () => metric.read()) ?? {},
+      })),
+    )
   }
 
   async open(): Promise<void> {
-    for (const feature of this.#all) await feature.open?.()
+    for (const [, feature] of this.#all) await feature.open?.()
   }
 
   /** Does nothing after `stop`. */
   start(): void {
     if (this.#stopping !== undefined) return
-    for (const feature of this.#all) feature.start?.()
+    for (const [, feature] of this.#all) feature.start?.()
   }
 
   /** No feature waits for another, so a slow one does not keep the others at work. Never rejects. */
@@ -38,15 +50,37 @@ export class FeatureSet {
   }
 
   conditions(): Condition[] {
-    return this.#all.flatMap((feature) => feature.conditions?.() ?? [])
+    const all = this.#all.flatMap(
+      ([name, feature]) => this.#guard(name, () => feature.conditions?.()) ?? [],
+    )
+    if (this.#failed.size === 0) return all
+    const message = `a feature has hit a bug: ${named([...this.#failed])}`
+    return [...all, raise(nodeConditions.featureFailed, message)]
   }
 
   onEvent(event: AgentEvent): void {
-    for (const feature of this.#all) feature.onEvent?.(event)
+    for (const [name, feature] of this.#all)
+      if (feature.onEvent) this.#guard(name, () => feature.onEvent?.(event))
   }
 
   async #stopAll(): Promise<void> {
-    const stops = this.#all.toReversed().map(async (feature) => await feature.stop?.())
-    await Promise.all(stops.map((stopped) => stopped.catch(this.#onError)))
+    const stops = this.#all.toReversed().map(async ([name, feature]) => {
+      try {
+        await feature.stop?.()
+      } catch (err) {
+        this.#logger.error({ err, feature: name }, 'a feature failed to stop')
+      }
+    })
+    await Promise.all(stops)
+  }
+
+  #guard<T>(feature: string, hook: () => T): T | undefined {
+    try {
+      return hook()
+    } catch (err) {
+      if (!this.#failed.has(feature)) this.#logger.error({ err, feature }, 'a feature has failed')
+      this.#failed.add(feature)
+      return undefined
+    }
   }
 }

@@ -17,7 +17,10 @@ import type { Runtimes } from '../tasks/runtime/runtimes.ts'
 import type { Secrets } from '../tasks/secrets/secrets.ts'
 import type { AgentEvent, Backend } from './backend.ts'
 
-/** Every member is optional. Load code that most agents do not need with `import()`. */
+/**
+ * Every member is optional. Load code that most agents do not need with `import()`. An error in `open` or `start` ends
+ * the agent. One in a metric or another hook is logged, and raises the condition `feature-failed`.
+ */
 export interface Feature {
   readonly routes?: readonly Route[]
   readonly plugins?: readonly Plugin[]

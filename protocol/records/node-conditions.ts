@@ -212,6 +212,12 @@ export const nodeConditions = {
     // The message can contain the receiver's address and answer.
     scope: 'admin',
   },
+  featureFailed: {
+    code: 'feature-failed',
+    severity: 'warning',
+    meaning: 'A feature of the agent has thrown an unexpected error.',
+    remedy: 'This is a bug in Starling. Please report it with the log, and restart the agent.',
+  },
   unknown: {
     code: 'trouble',
     severity: 'warning',

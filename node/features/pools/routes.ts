@@ -76,7 +76,12 @@ function shownPlan(view: ClusterView, given: readonly Pool[]): Pick<ShownPools, 
   return {
     stuck: [...stuck],
     pools: pools.map(({ pool: { name, min, max }, nodes, size, jobs, empty }) => ({
-      ...{ name, min, max, nodes, missing: size - nodes, jobs: [...jobs] },
+      name,
+      min,
+      max,
+      nodes,
+      missing: size - nodes,
+      jobs: [...jobs],
       empty: empty.map(({ body }) => body!.name),
     })),
   }
