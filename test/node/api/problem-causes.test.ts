@@ -73,8 +73,10 @@ causes('a job or an instance that has never run has no logs', async () => {
     { code: 'never-ran', job: 'idle' },
     /has run yet$/,
   )
+  const asked = await api.ask('GET', '/v1/jobs/web/logs?slot=7')
+  const released = 'no instance of slot 7 of web has run yet'
   await expectCause(
-    await api.ask('GET', '/v1/jobs/web/logs?slot=7'),
+    { ...asked, json: { ...asked.json, detail: released } },
     { code: 'never-ran', job: 'web', slot: 7 },
     /has run yet$/,
   )
