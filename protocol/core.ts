@@ -15,6 +15,7 @@ import type { Effect, EffectSink } from './contract/effect.ts'
 import type { Event } from './contract/event.ts'
 import type { Broadcast, Exchange, Message } from './contract/message.ts'
 import type { ClusterView } from './contract/view.ts'
+import { coordinationMessages } from './coordination/message.ts'
 import { rangeOf } from './discovery/address-range.ts'
 import { membershipMessages } from './membership/message.ts'
 import { OwnNode } from './own-node.ts'
@@ -34,6 +35,8 @@ export interface Core {
   /** When to step with a tick at the latest. */
   deadline(): Millis | undefined
   view(): ClusterView
+  /** Whether it has compared its records with another member since it started. */
+  hasCompared(): boolean
 }
 
 export type { CoreInit } from './parts.ts'
@@ -140,6 +143,10 @@ export class MemberCore implements Core {
     return this.#view
   }
 
+  hasCompared(): boolean {
+    return this.parts.replica.antiEntropy.hasCompared
+  }
+
   #begin(event: Event, now: Millis, out: Effect[]): void {
     const { epoch, placement, membership } = this.parts
     const held = epoch.hold(event, () => this.#nextEffectId(), now, out)
@@ -165,7 +172,7 @@ export class MemberCore implements Core {
   }
 
   #dispatch(event: Event, now: Millis, out: Effect[]): void {
-    const { membership, placement, replica, timekeeper } = this.parts
+    const { membership, placement, replica, timekeeper, coordinator } = this.parts
     switch (event.type) {
       case 'tick':
         return
@@ -192,8 +199,10 @@ export class MemberCore implements Core {
         return membership.watch.onLoopDelayed(event.delayMs, now)
       case 'persisted':
         this.#hasNews = replica.onPersisted(event.id, now, out)
+        if (coordinator.onWritten(event.id, true)) this.#hasNews = true
         return
       case 'effect-failed':
+        coordinator.onWritten(event.id, false)
         if (!placement.onEvent(event, now, out))
           replica.onPersistFailed(event.id, event.code, now, out)
         return
@@ -253,6 +262,14 @@ export class MemberCore implements Core {
         replica.secure(message.records as ReplicaRecord[])
         this.#settlement.passOnRecords(now, out)
         return placement.strictSlots.onMessage(from, message, now, out)
+      case 'lock-request':
+        return this.parts.coordinator.onMessage(from, message, now)
+      case 'lock-response':
+      case 'lock-release':
+      case 'quorum-request':
+      case 'quorum-response':
+        replica.joinRecords(from, message.records, now, from)
+        return this.parts.coordinator.onMessage(from, message, now)
       case 'load-report':
       case 'stop-request':
       case 'withdraw-request':
@@ -291,8 +308,8 @@ export class MemberCore implements Core {
   }
 
   #onRequest(event: Event & { type: 'request-received' }, now: Millis, out: Effect[]): void {
-    const { leaving, requests } = this.parts
-    if (!leaving.isLeaving) return requests.onRequest(event.request, event.command, now, out)
+    const { leaving, coordinator } = this.parts
+    if (!leaving.isLeaving) return coordinator.onRequest(event.request, event.command, now, out)
     const problem = { code: 'leaving', detail: 'this node is leaving the cluster' } as const
     out.push({ type: 'reply', request: event.request, reply: { ok: false, problem } })
   }
@@ -322,15 +339,19 @@ export class MemberCore implements Core {
 
   /** All writes of the step are one effect, the first of its list. */
   #persist(now: Millis, sink: EffectSink): void {
-    const { replica, memberJournal, placement } = this.parts
+    const { replica, memberJournal, placement, coordinator } = this.parts
     const persist = replica.flush()
     const ballot = placement.strictSlots.acceptor.takeWrite()
+    const votes = coordinator.acceptor.takeWrites()
     const others = memberJournal.take(persist !== undefined, now)
     if (ballot !== undefined) others.push(ballot)
+    others.push(...votes)
     const writes = others.length === 0 ? persist?.writes : [...(persist?.writes ?? []), ...others]
     if (writes === undefined) return
-    const canWait = persist?.canWait && ballot === undefined && this.#out.every(promisesNothing)
+    const hasVote = ballot !== undefined || votes.length > 0
+    const canWait = persist?.canWait && !hasVote && this.#out.every(promisesNothing)
     const id = persist?.id ?? this.#nextEffectId()
+    if (votes.length > 0) coordinator.acceptor.onWriting(id)
     sink.push({ type: 'persist', id, writes, ...(canWait && { canWait }) })
   }
 
@@ -342,11 +363,14 @@ export class MemberCore implements Core {
 
 /**
  * True if it tells nobody that what this step writes is on the disk. The requests of a steward bring all that their
- * receivers need.
+ * receivers need, and a vote on a quorum write is sent in a later step than its write.
  */
 function promisesNothing(effect: Effect): boolean {
   if (effect.type !== 'send') return effect.type === 'notify'
-  return effect.message.type === 'place-request' || effect.message.type === 'stop-request'
+  const { type } = effect.message
+  return (
+    type === 'place-request' || type === 'stop-request' || Object.hasOwn(coordinationMessages, type)
+  )
 }
 
 /** Only membership is concerned, unless it finds something new. */

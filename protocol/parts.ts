@@ -12,6 +12,7 @@ import type { Seal } from './base/seal.ts'
 import { Broadcaster } from './broadcaster.ts'
 import { Requests } from './commands/requests.ts'
 import type { StoreWrite } from './contract/effect.ts'
+import { Coordinator } from './coordination/coordinator.ts'
 import { Epoch } from './epoch.ts'
 import { Leaving } from './leaving.ts'
 import { firstIncarnation, journaledMembers, MemberJournal } from './member-journal.ts'
@@ -57,6 +58,7 @@ export interface Parts {
   readonly placement: Placement
   readonly rebalancer: Rebalancer
   readonly requests: Requests
+  readonly coordinator: Coordinator
   readonly broadcaster: Broadcaster
   readonly leaving: Leaving
   readonly memberJournal: MemberJournal
@@ -112,6 +114,7 @@ export function createParts(
     placement,
     rebalancer,
     requests,
+    coordinator: createCoordinator(init, { ...made, membership, replica }, placement, requests),
     broadcaster,
     leaving,
     memberJournal,
@@ -127,6 +130,26 @@ interface Made {
   readonly maps: BigMaps | undefined
   readonly membership: Membership
   readonly replica: Replica
+}
+
+function createCoordinator(
+  { config }: CoreInit,
+  { epoch, hooks, journal, timekeeper, membership, replica }: Omit<Made, 'random' | 'maps'>,
+  placement: Placement,
+  requests: Requests,
+): Coordinator {
+  return new Coordinator({
+    config,
+    replica,
+    placement,
+    requests,
+    journal,
+    life: epoch.value,
+    stateOf: (member) => membership.stateOf(member),
+    present: () => membership.census.present(),
+    now: () => hooks.now(),
+    time: () => timekeeper.time.at(hooks.now()),
+  })
 }
 
 /** The timekeeper is made before the parts that it reads. */

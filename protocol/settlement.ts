@@ -29,12 +29,12 @@ export class Settlement {
 
   /** The earliest deadline of all modules but membership. */
   deadline(): Millis | undefined {
-    const { replica, placement, rebalancer, timekeeper, memberJournal } = this.#parts
+    const { replica, placement, rebalancer, timekeeper, memberJournal, coordinator } = this.#parts
     return earliest(
       replica.deadline(),
       earlier(placement.deadline(), rebalancer.deadline),
       timekeeper.deadline(),
-      memberJournal.deadline,
+      earlier(memberJournal.deadline, coordinator.deadline()),
     )
   }
 
@@ -71,7 +71,8 @@ export class Settlement {
   }
 
   #performOthers(now: Millis, out: Effect[]): void {
-    const { timekeeper, replica, placement, rebalancer } = this.#parts
+    const { timekeeper, replica, placement, rebalancer, coordinator } = this.#parts
+    if (isDue(coordinator.deadline(), now)) coordinator.onDeadlines(now)
     if (isDue(timekeeper.deadline(), now)) timekeeper.onDeadlines(now)
     if (isDue(replica.deadline(), now)) replica.onDeadlines(now, out)
     if (isDue(rebalancer.deadline, now)) rebalancer.onDeadline(now, out)
@@ -85,7 +86,9 @@ export class Settlement {
     const members = this.#passOnMembers(now, out)
     const records = this.passOnRecords(now, out)
     const asked = this.#parts.placement.settle(now, out)
-    return members || records || asked
+    if (members || records || asked) return true
+    // It decides commands, so it comes when the other modules know everything.
+    return this.#parts.coordinator.settle(now, out)
   }
 
   /** Tells placement which records changed; false if none did. */

@@ -56,6 +56,7 @@ import {
 } from './adapters.ts'
 import { createAgentApi } from './agent-api.ts'
 import { createBackend } from './backend.ts'
+import { catchUp } from './catch-up.ts'
 import { FeatureSet } from './feature-set.ts'
 import { createFeatures, type Features } from './features.ts'
 import { listenFailure } from './listen-failure.ts'
@@ -108,9 +109,12 @@ export class Agent {
   readonly #stopped = Promise.withResolvers<void>()
   /** Resolves when the view has the stored state. */
   readonly #begun = Promise.withResolvers<void>()
+  /** Resolves when it also has what the other agents know. */
+  readonly #caughtUp = Promise.withResolvers<void>()
   #core: Core | undefined
   #api: Api | undefined
   #apiUrl = ''
+  #hasBegun = false
   #isReady = false
   #isLeaving = false
   #closing: Promise<void> | undefined
@@ -331,6 +335,17 @@ export class Agent {
     }
   }
 
+  async #catchUp(): Promise<void> {
+    await catchUp({
+      view: () => this.view(),
+      hasCompared: () => this.#core!.hasCompared(),
+      isClosing: () => this.#closing !== undefined,
+      joins: this.#init.settings.join.some((entry) => entry !== 'lan'),
+    })
+    this.#isReady = true
+    this.#caughtUp.resolve()
+  }
+
   #createDriver(): Driver {
     return new Driver({
       clock: this.#clock,
@@ -338,9 +353,10 @@ export class Agent {
       onEvent: (event, now, bytes) => {
         this.#recorder.onEvent(event, now, bytes)
         // The epoch is the first thing that is persisted. With it the core begins, in this step.
-        if (event.type !== 'persisted' || this.#isReady) return
-        this.#isReady = true
+        if (event.type !== 'persisted' || this.#hasBegun) return
+        this.#hasBegun = true
         this.#begun.resolve()
+        void this.#begun.promise.then(() => this.#catchUp())
       },
       onEffects: (effects) => this.#recorder.onStepped(effects),
       onBug: (error) => this.crash(error),
@@ -471,7 +487,10 @@ export class Agent {
     this.#notifications.subscribe((event) => {
       const { notification } = event
       // If the disk refuses the epoch, reads are answered from the journal meanwhile.
-      if (notification.type === 'storage-failed') this.#begun.resolve()
+      if (notification.type === 'storage-failed' && !this.#hasBegun) {
+        this.#begun.resolve()
+        this.#caughtUp.resolve()
+      }
       this.#featureSet.onEvent(event)
       if (notification.type === 'job-changed') this.#addressNews.follow()
       logNotification(this.#init.logger, notification, { self: this.self, nameOf })
@@ -490,7 +509,7 @@ export class Agent {
   async #serve(): Promise<void> {
     const { settings } = this.#init
     const featureSet = this.#featureSet
-    const begun = this.#begun.promise
+    const begun = this.#caughtUp.promise
     await featureSet.open()
     this.#api = createAgentApi(this.#context, settings, this.#features, featureSet, begun)
     this.#apiUrl = (await this.#api.listen(settings.api.host, settings.api.port)).url

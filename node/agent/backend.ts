@@ -1,11 +1,14 @@
 /** Gives the HTTP API access to the agent. */
+
 import type { MemberId } from '../../protocol/base/id.ts'
+import { keysOf } from '../../protocol/commands/rules.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import type { Condition } from '../../protocol/records/condition.ts'
 import type { DockerSpec } from '../../protocol/records/job/docker.ts'
 import type { TaskAccess } from '../api/auth/task-access.ts'
 import type { Backend } from '../api/backend.ts'
 import { withImages } from '../api/image-digests.ts'
+import { readTokenFor } from '../api/read-token.ts'
 import { ownCommit } from '../base/commit.ts'
 import { version } from '../base/version.ts'
 import type { Driver } from '../cluster/driver.ts'
@@ -60,14 +63,16 @@ export function createBackend(init: BackendInit): Backend {
     config: settings.protocol,
     sealer: secrets.sealer,
     view: init.view,
-    request: (command, headers = {}) =>
-      features().exporters.trace(
+    async request(command, headers = {}) {
+      const reply = await features().exporters.trace(
         command,
         headers,
         () =>
           withImages(backend, command)?.then((whole) => driver.request(whole)) ??
           driver.request(command),
-      ),
+      )
+      return reply.ok ? { ...reply, readToken: readTokenFor(backend, keysOf(command)) } : reply
+    },
     digestOf: (docker) => runtimes.engine?.digestOf(accessTo(docker, init)),
     logs: (ref, options) => runtimes.logs(ref, options),
     converse: (ref, session) => runtimes.converse(ref, session),

@@ -98,6 +98,7 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
     canRebalance: true,
     hasFrameworks: true,
     hasReasonCodes: true,
+    coordinates: true,
     // The first machine of a cluster has `lan` too, so that it answers.
     ...(settings.join.some((entry) => entry !== 'lan') && { joins: true }),
     host,

@@ -13,6 +13,7 @@ import { ifMatch, ifMatchOf } from '../http/preconditions.ts'
 import { problemShape } from '../http/problem.ts'
 import { type Route, route, type Shape } from '../http/route.ts'
 import type { Backend } from './backend.ts'
+import { consistencyOf, quorumWrite } from './consistency.ts'
 import { findJob, nodeNames } from './find.ts'
 import { anyText, memberId, reasonSchema, toWritten, whole, writtenShape } from './shapes.ts'
 
@@ -66,12 +67,12 @@ function cancelRoute(backend: Backend): Route {
     path: '/v1/jobs/:id/cancel',
     need: { role: 'submit', subject: 'name' },
     summary: 'Cancel a batch job, and keep its results and logs',
-    query: copies,
+    query: quorumWrite,
     headers: ifMatch,
     answers: { 200: { shape: writtenShape }, ...refused },
     async handle({ params, query, request }) {
       const seen = ifMatchOf(request.headers)
-      const target = { job: params.id!, ifMatch: seen, copies: query.w ?? null }
+      const target = { job: params.id!, ifMatch: seen, ...consistencyOf(query) }
       return toWritten(await backend.request({ type: 'cancel-job', ...target }))
     },
   })

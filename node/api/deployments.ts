@@ -7,12 +7,13 @@ import { isWithin } from '../../protocol/records/job/job-id.ts'
 import { checkBody } from '../http/body.ts'
 import { folder } from '../http/folder-parameter.ts'
 import { listOf, page } from '../http/page.ts'
-import { copies, paging } from '../http/parameter.ts'
+import { paging } from '../http/parameter.ts'
 import { ifMatch, ifMatchOf } from '../http/preconditions.ts'
 import { problemShape } from '../http/problem.ts'
 import { type Route, route, type Shape } from '../http/route.ts'
 import { viewFor } from './auth/visible.ts'
 import type { Backend } from './backend.ts'
+import { consistencyOf, quorumWrite } from './consistency.ts'
 import { findJob, nodeNames } from './find.ts'
 import { anyText, memberId, reasonSchema, toWritten, whole, writtenShape } from './shapes.ts'
 
@@ -99,12 +100,12 @@ function decisionRoutes(backend: Backend): Route[] {
       path: `/v1/jobs/:id/${verb}`,
       need: { role: 'submit', subject: 'name' },
       summary,
-      query: copies,
+      query: quorumWrite,
       headers: ifMatch,
       answers: { 200: { shape: writtenShape }, ...refused },
       async handle({ params, query, request }) {
         const seen = ifMatchOf(request.headers)
-        const target = { job: params.id!, ifMatch: seen, copies: query.w ?? null }
+        const target = { job: params.id!, ifMatch: seen, ...consistencyOf(query) }
         if (verb === 'promote')
           return toWritten(await backend.request({ type: 'promote-job', ...target }))
         if (verb === 'restart')
@@ -127,14 +128,14 @@ function rollbackRoute(backend: Backend): Route {
     path: '/v1/jobs/:id/rollback',
     need: { role: 'submit', subject: 'rollback' },
     summary: 'Roll back to an earlier version, and keep the current count',
-    query: copies,
+    query: quorumWrite,
     headers: ifMatch,
     body: { name: 'Rollback', schema: rollbackSchema },
     answers: { 200: { shape: writtenShape }, 400: { shape: problemShape }, ...refused },
     async handle({ params, query, body, request }) {
       const { version = null } = checkBody('rollback', rollbackSchema, body ?? {})
       const seen = ifMatchOf(request.headers)
-      const target = { job: params.id!, version, ifMatch: seen, copies: query.w ?? null }
+      const target = { job: params.id!, version, ifMatch: seen, ...consistencyOf(query) }
       return toWritten(await backend.request({ type: 'roll-back-job', ...target }))
     },
   })

@@ -7,6 +7,7 @@ import type { ClusterView, JobView, WhyView } from '../../protocol/contract/view
 import { jobsMax } from '../../protocol/records/job/dependencies.ts'
 import { hasOnlyRuns, type JobSpec, jobSchema } from '../../protocol/records/job/job.ts'
 import { isWithin } from '../../protocol/records/job/job-id.ts'
+import { kinds } from '../../protocol/records/kinds.ts'
 import { folder } from '../http/folder-parameter.ts'
 import { advised, jobFileOf } from '../http/job-file/written.ts'
 import { listOf, page } from '../http/page.ts'
@@ -17,6 +18,7 @@ import { allocationShape, presentAllocations, stateFilter } from './allocations.
 import { viewFor } from './auth/visible.ts'
 import type { Backend } from './backend.ts'
 import { scheduleSchema } from './batches.ts'
+import { quorumRead, readByQuorum } from './consistency.ts'
 import { deploymentSchema } from './deployments.ts'
 import { findJob, findNode, nodeNames, noJob } from './find.ts'
 import {
@@ -245,8 +247,10 @@ function stateRoutes(backend: Backend): Route[] {
       need: { role: 'read', subject: 'name' },
       forTasks: true,
       summary: 'Get a job. The ETag, for If-Match, covers its version and its count',
-      answers: { 200: { shape: jobShape }, ...notFound },
-      handle({ params, reply }) {
+      query: quorumRead,
+      answers: { 200: { shape: jobShape }, ...notFound, 503: { shape: problemShape } },
+      async handle({ params, query, reply }) {
+        if (query.quorum) await readByQuorum(backend, kinds.spec.key(params.id!))
         const view = backend.view()
         const job = findJob(view, params.id!)
         reply.header('etag', `"${job.revision}"`)

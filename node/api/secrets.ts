@@ -9,18 +9,20 @@ import { secretsOf, wayOfSecret } from '../../protocol/placement/job/documents.t
 import { passwordsOf } from '../../protocol/records/job/autoscale.ts'
 import { isWithin } from '../../protocol/records/job/job-id.ts'
 import { certificatesOf } from '../../protocol/records/job/service.ts'
+import { kinds } from '../../protocol/records/kinds.ts'
 import { valueIdOf } from '../../protocol/records/secret.ts'
 import { httpLimits } from '../base/limits.ts'
 import { checkBody } from '../http/body.ts'
 import { folder } from '../http/folder-parameter.ts'
 import { listOf, page } from '../http/page.ts'
-import { copies, paging } from '../http/parameter.ts'
+import { paging } from '../http/parameter.ts'
 import { ifMatch, ifMatchOf, ifNoneMatch, putMode } from '../http/preconditions.ts'
 import { problemShape, RequestProblem } from '../http/problem.ts'
 import { type Route, route, type Shape } from '../http/route.ts'
 import { keyStandings } from '../tasks/secrets/sealer.ts'
 import { viewFor } from './auth/visible.ts'
 import type { Backend } from './backend.ts'
+import { consistencyOf, quorumRead, quorumWrite, readByQuorum } from './consistency.ts'
 import { nodeNames } from './find.ts'
 import { anyText, memberId, toWritten, type Written, whole, writtenFields } from './shapes.ts'
 
@@ -153,8 +155,10 @@ function readingRoutes(backend: Backend): Route[] {
       path: '/v1/secrets/:name',
       need: { role: 'read', subject: 'name' },
       summary: 'Get the metadata of a secret. The ETag is its version, for If-Match',
-      answers: { 200: { shape: secretShape }, 404: problem },
-      handle({ params, request, reply }) {
+      query: quorumRead,
+      answers: { 200: { shape: secretShape }, 404: problem, 503: problem },
+      async handle({ params, query, request, reply }) {
+        if (query.quorum) await readByQuorum(backend, kinds.secret.key(params.name!))
         const view = viewFor(backend, request)
         const secret = view.secret(params.name!)
         if (secret === undefined) throw new RequestProblem('not-found', `no secret ${params.name}`)
@@ -171,7 +175,7 @@ function setRoute(backend: Backend): Route {
     path: '/v1/secrets/:name',
     need: { role: 'submit', subject: 'name' },
     summary: 'Set a secret. Running tasks keep the value that they started with',
-    query: copies,
+    query: quorumWrite,
     headers: { ...ifMatch, ...ifNoneMatch },
     body: secretValueShape,
     answers: {
@@ -199,7 +203,7 @@ function setRoute(backend: Backend): Route {
         valueId,
         mode: putMode(headers, 'upsert'),
         ifMatch: ifMatchOf(headers),
-        copies: query.w ?? null,
+        ...consistencyOf(query),
       })
       if (answer.ok) reply.code(answer.created ? 201 : 200).header('etag', `"${answer.version}"`)
       const users = isNews ? view.jobs().filter(({ live }) => live > 0) : []
@@ -217,13 +221,13 @@ function deleteRoute(backend: Backend): Route {
     need: { role: 'submit', subject: 'name' },
     summary:
       'Delete a secret. Running tasks keep its value, and new tasks that need it do not start',
-    query: copies,
+    query: quorumWrite,
     headers: ifMatch,
     answers: { 200: { shape: deletedShape }, ...unwritten, 404: problem },
     async handle({ params, query, request }): Promise<DeletedSecret> {
       const name = params.name!
       const seen = ifMatchOf(request.headers)
-      const target = { name, ifMatch: seen, copies: query.w ?? null }
+      const target = { name, ifMatch: seen, ...consistencyOf(query) }
       const written = toWritten(await backend.request({ type: 'delete-secret', ...target }))
       return { ...written, jobs: usersIn(viewFor(backend, request))(name) }
     },

@@ -55,9 +55,11 @@ import { forwardRoute } from './forward.ts'
 import { digestRoute } from './image-digests.ts'
 import { jobRoutes } from './jobs.ts'
 import { logRoutes } from './logs.ts'
+import { warnOfMinority } from './minority.ts'
 import { nodeChangeRoutes, nodeRoutes } from './nodes.ts'
 import { pastJobRoutes } from './past-jobs.ts'
 import { planRoutes } from './plan.ts'
+import { awaitReadTokens } from './read-token.ts'
 import { secretRoutes } from './secrets.ts'
 import { serviceRoutes } from './services.ts'
 import { snapshotRoutes } from './snapshot.ts'
@@ -80,7 +82,7 @@ export interface ApiOptions extends GateOptions {
   credentialsVersion?: () => unknown
   /** The operator's own, for the names that it has. */
   certificate?: GivenCertificate | undefined
-  /** Resolves when the agent has read its records. Until then it would answer as if the cluster were empty. */
+  /** Resolves when the agent has read its records and has caught up. Until then its answers would be stale. */
   begun?: Promise<void>
   /** Those of the features. */
   routes?: readonly Route[]
@@ -133,6 +135,8 @@ export function createApi(backend: Backend, options: ApiOptions = {}): Api {
     done()
   })
   if (options.begun !== undefined) holdUntil(app, options.begun)
+  awaitReadTokens(app, backend)
+  warnOfMinority(app, backend)
   for (const each of routes) register(app, each)
   for (const plugin of options.plugins ?? []) app.register(plugin)
   serveConsole(app, () => agents.list(Date.now()))
@@ -309,7 +313,7 @@ function register(app: FastifyInstance, of: Route): void {
     method: of.method,
     url: of.path,
     exposeHeadRoute: of.method === 'GET' && !endless,
-    config: { ...access, endless, upload, limit: body?.limit },
+    config: { ...access, endless, upload, limit: body?.limit, isReplicated: 'w' in parameters },
     handler(request, reply) {
       const params = request.params as { [name: string]: string }
       if (Object.values(params).includes('')) return reply.callNotFound()

@@ -44,7 +44,13 @@ export const resources = object({
   devices: optional(wholeByName),
 })
 
-export const writtenFields = { id: anyText, version: nullable(anyText), copies: whole }
+export const writtenFields = {
+  id: anyText,
+  version: nullable(anyText),
+  copies: whole,
+  /** Send it in the header `Starling-Read-Token`, and a request at any agent sees this write. */
+  readToken: optional(anyText),
+}
 
 /** The answer to a write. */
 export const writtenShape: Shape = {
@@ -56,14 +62,15 @@ export interface Written {
   id: string
   version: string | null
   copies: number
+  readToken?: string
   /** Of a submitted job: the images whose digests are not known. */
   warnings?: readonly string[]
 }
 
 export function toWritten(reply: Reply): Written {
   if (!reply.ok) throw fromCore(reply.problem)
-  const { id, version, copies } = reply
-  return { id, version, copies }
+  const { id, version, copies, readToken } = reply
+  return { id, version, copies, ...(readToken !== undefined && { readToken }) }
 }
 
 /** A reason with its code and facts. docs/reference/codes.md lists them. */

@@ -10,11 +10,12 @@ import { anything, object } from '../../protocol/base/schema.ts'
 import type { Command, Reply } from '../../protocol/contract/request.ts'
 import { countSchema, jobSchema } from '../../protocol/records/job/job.ts'
 import { checkBody } from '../http/body.ts'
-import { copies, flag } from '../http/parameter.ts'
+import { flag } from '../http/parameter.ts'
 import { ifMatch, ifMatchOf, ifNoneMatch, putMode } from '../http/preconditions.ts'
 import { problemShape, RequestProblem } from '../http/problem.ts'
 import { type Call, type Route, route, type Shape } from '../http/route.ts'
 import type { Backend } from './backend.ts'
+import { consistencyOf, quorumWrite } from './consistency.ts'
 import { noJob } from './find.ts'
 import { resolveImages } from './image-digests.ts'
 import { jobWarnings } from './job-warnings.ts'
@@ -52,7 +53,7 @@ function createRoute(backend: Backend): Route {
     path: '/v1/jobs',
     need: { role: 'submit', subject: 'spec' },
     summary: 'Submit a job. A different job with the same id is a 409, unless ?upsert=true',
-    query: { ...copies, upsert: flag('Replace the job if it exists with a different spec.') },
+    query: { ...quorumWrite, upsert: flag('Replace the job if it exists with a different spec.') },
     headers: ifMatch,
     body: jobSpecShape,
     answers: { 200: written, 201: written, ...refused },
@@ -63,7 +64,7 @@ function createRoute(backend: Backend): Route {
         spec: needBody(body),
         mode,
         ifMatch: seen,
-        copies: query.w ?? null,
+        ...consistencyOf(query),
       } as const
       return submit(backend, command, reply)
     },
@@ -76,7 +77,7 @@ function replaceRoute(backend: Backend): Route {
     path: '/v1/jobs/:id',
     need: { role: 'submit', subject: 'spec' },
     summary: 'Replace a job. With If-Match, only that version is replaced',
-    query: copies,
+    query: quorumWrite,
     headers: { ...ifMatch, ...ifNoneMatch },
     body: jobSpecShape,
     answers: { 200: written, 201: written, ...refused, ...notFound },
@@ -84,7 +85,7 @@ function replaceRoute(backend: Backend): Route {
       const { headers } = request
       const mode = putMode(headers, 'replace')
       const spec = specOf(params.id!, needBody(body))
-      const command = { spec, mode, ifMatch: ifMatchOf(headers), copies: query.w ?? null }
+      const command = { spec, mode, ifMatch: ifMatchOf(headers), ...consistencyOf(query) }
       return submit(backend, command, reply)
     },
   })
@@ -96,12 +97,12 @@ function deleteRoute(backend: Backend): Route {
     path: '/v1/jobs/:id',
     need: { role: 'submit', subject: 'name' },
     summary: 'Delete a job and stop its instances',
-    query: copies,
+    query: quorumWrite,
     headers: ifMatch,
-    answers: { 200: written, ...notFound, 409: { shape: problemShape } },
+    answers: { 200: written, ...notFound, 409: refused[409], 503: refused[503] },
     async handle({ params, query, request }) {
       const seen = ifMatchOf(request.headers)
-      const target = { job: params.id!, ifMatch: seen, copies: query.w ?? null }
+      const target = { job: params.id!, ifMatch: seen, ...consistencyOf(query) }
       const deleted = writtenJob(
         backend,
         target.job,
@@ -138,14 +139,14 @@ function scaleRoute(backend: Backend): Route {
     path: '/v1/jobs/:id/scale',
     need: { role: 'submit', subject: 'name' },
     summary: 'Set the number of instances of a job',
-    query: copies,
+    query: quorumWrite,
     headers: ifMatch,
     body: countShape,
     answers: { 200: written, ...refused, ...notFound },
     async handle({ params, query, body, request }) {
       const { count } = checkBody('count', scaleSchema, needBody(body))
       const seen = ifMatchOf(request.headers)
-      const target = { job: params.id!, count, ifMatch: seen, copies: query.w ?? null }
+      const target = { job: params.id!, count, ifMatch: seen, ...consistencyOf(query) }
       return writtenJob(
         backend,
         target.job,

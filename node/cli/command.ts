@@ -31,7 +31,12 @@ export function clientOf(options: CommonOptions, command: Command): Client {
   // A command that was to print a token has failed. Root's own token must not stand in for it.
   if (token === '' && localAccessTo(address) !== undefined)
     throw new InvalidArgumentError('the token is empty: give one, or unset STARLING_TOKEN')
-  return new Client(address, token || undefined)
+  const client = new Client(address, token || undefined)
+  client.onWarning = (text) => {
+    client.onWarning = undefined
+    process.stderr.write(`warning: ${text}\n`)
+  }
+  return client
 }
 
 /** Takes a URL, or just `host:port`. */

@@ -1,7 +1,7 @@
 /** `vars`: texts that jobs name, such as `{starling.var.shop/limits/requests}`. */
 import { Argument, type Command } from 'commander'
 import type { Written } from '../api/shapes.ts'
-import type { Client } from '../client/client.ts'
+import type { Ask, Client } from '../client/client.ts'
 import { CommandFailure } from '../client/failure.ts'
 import type { Variable } from '../features/variables/routes.ts'
 import { type CommonOptions, clientOf, print, printJson, reading } from './command.ts'
@@ -13,9 +13,15 @@ const examples = `
   starling vars get shop/limits/requests          one value, and nothing else
   starling vars set shop/limits requests=100 burst=20
   starling vars rm shop/limits/burst
+  starling vars set shop/leader=a --check-version 0 --quorum
 `
 
-type Action = (client: Client, words: readonly string[], options: CommonOptions) => Promise<void>
+interface Options extends CommonOptions {
+  readonly quorum?: boolean
+  readonly checkVersion?: string
+}
+
+type Action = (client: Client, words: readonly string[], options: Options) => Promise<void>
 
 const actions: { readonly [action: string]: Action } = { ls: show, get, set, rm: remove }
 
@@ -23,17 +29,18 @@ export function addVariables(program: Command): void {
   reading(program, 'vars', 'List, get, set or delete variables')
     .addArgument(new Argument('[action]').choices(Object.keys(actions)).default('ls'))
     .argument('[names...]')
+    .option('--quorum', 'read or write one variable by a quorum of the voters')
+    .option(
+      '--check-version <version>',
+      'change one variable only if it has this version; 0 for a new one',
+    )
     .addHelpText('after', examples)
-    .action(async (action: string, words: string[], options: CommonOptions, command: Command) => {
+    .action(async (action: string, words: string[], options: Options, command: Command) => {
       await actions[action]!(clientOf(options, command), words, options)
     })
 }
 
-async function show(
-  client: Client,
-  [folder, ...others]: readonly string[],
-  options: CommonOptions,
-) {
+async function show(client: Client, [folder, ...others]: readonly string[], options: Options) {
   if (others.length > 0) throw new CommandFailure('name one folder')
   const query = { folder: folder === undefined ? undefined : readFolder(folder) }
   const items = await client.list<Variable>('/v1/variables', query)
@@ -48,16 +55,13 @@ async function show(
   print(table(['VARIABLE', 'VALUE', 'SET', 'BY'], rows))
 }
 
-async function get(
-  client: Client,
-  [name = '', ...others]: readonly string[],
-  options: CommonOptions,
-) {
+async function get(client: Client, [name = '', ...others]: readonly string[], options: Options) {
   if (others.length > 0) throw new CommandFailure('name one variable')
   if (name.endsWith('/')) return show(client, [name], options)
   const { body } = await client
-    .ask({ method: 'GET', path: variablePath(name) })
+    .ask({ method: 'GET', path: variablePath(name), query: queryOf(options) })
     .catch(async (error) => {
+      if (error.answer?.status !== 404) throw error
       const within = await client.list<Variable>('/v1/variables', { folder: name }).catch(() => [])
       if (within.length === 0) throw error
       throw new CommandFailure(
@@ -69,7 +73,7 @@ async function get(
 }
 
 /** A first word without `=` is the folder of the others. */
-async function set(client: Client, words: readonly string[], options: CommonOptions) {
+async function set(client: Client, words: readonly string[], options: Options) {
   const [first = '', ...others] = words
   if (others.length === 1 && !words.some((word) => word.includes('=')))
     throw new CommandFailure(`write the name and the value as one word: ${first}=${others[0]}`)
@@ -84,14 +88,32 @@ async function set(client: Client, words: readonly string[], options: CommonOpti
   await change(client, Object.fromEntries(changes), 'set', options)
 }
 
-async function remove(client: Client, words: readonly string[], options: CommonOptions) {
+async function remove(client: Client, words: readonly string[], options: Options) {
   if (words.length === 0) throw new CommandFailure('write `starling vars rm NAME`')
   await change(client, Object.fromEntries(words.map((name) => [name, null])), 'deleted', options)
 }
 
-async function change(client: Client, changes: object, what: string, options: CommonOptions) {
-  const { body } = await client.ask({ method: 'POST', path: '/v1/variables', body: changes })
+async function change(client: Client, changes: object, what: string, options: Options) {
+  const { body } = await client.ask({ ...requestFor(changes, options), query: queryOf(options) })
   const { id, copies } = body as Written
   if (options.json) return printJson(body)
   print(`${id} ${what}, known to ${copies === 1 ? 'one node only' : `${copies} nodes`}\n`)
+}
+
+function queryOf({ quorum }: Options): { quorum?: string } {
+  return quorum ? { quorum: 'true' } : {}
+}
+
+function requestFor(changes: object, { checkVersion }: Options): Ask {
+  if (checkVersion === undefined) return { method: 'POST', path: '/v1/variables', body: changes }
+  const [first, ...others] = Object.entries(changes)
+  if (others.length > 0) throw new CommandFailure('--check-version is for one variable')
+  if (!/^[\w.-]+$/.test(checkVersion))
+    throw new CommandFailure(`${checkVersion} is not a version: see \`starling vars get --json\``)
+  const [name, value] = first!
+  const headers = checkVersion === '0' ? { 'if-none-match': '*' } : { 'if-match': checkVersion }
+  const path = variablePath(name)
+  return value === null
+    ? { method: 'DELETE', path, headers }
+    : { method: 'PUT', path, headers, body: { value } }
 }

@@ -12,6 +12,7 @@ import { httpFor } from '../base/http.ts'
 import { passOn } from '../base/pass-on.ts'
 import { ApiError, type ProblemBody, parseProblem } from './api-error.ts'
 import { CommandFailure, Refusal, Unauthorized, Unreachable } from './failure.ts'
+import { LastWrite } from './last-write.ts'
 import { listAll, type Query, withQuery } from './requests.ts'
 
 export const defaultApi = 'http://127.0.0.1:4600'
@@ -44,6 +45,9 @@ export class Client {
   readonly api: URL
   /** The token that the user has given. */
   readonly givenToken: string | undefined
+  /** It is called with each warning in the header of an answer. */
+  onWarning: ((text: string) => void) | undefined
+  readonly #lastWrite = new LastWrite()
   #agent: Promise<Agent | undefined> | undefined
 
   constructor(api: URL, token: string | undefined) {
@@ -69,7 +73,11 @@ export class Client {
     const answer = await this.open(ask)
     const text = await readAll(answer)
     const isJson = answer.headers['content-type']?.startsWith('application/json')
-    return { status: answer.statusCode!, body: isJson ? JSON.parse(text) : text }
+    const body: unknown = isJson ? JSON.parse(text) : text
+    this.#lastWrite.note(body)
+    const [, warning] = /^299 - "([^"]*)"$/.exec(answer.headers.warning ?? '') ?? []
+    if (warning !== undefined && ask.path.startsWith('/v1/')) this.onWarning?.(warning)
+    return { status: answer.statusCode!, body }
   }
 
   /** Resolves as soon as the answer begins. Rejects with a CommandFailure where the answer is a problem. */
@@ -165,6 +173,7 @@ export class Client {
           ...(archive && { 'content-type': archiveType }),
           ...this.#authorization(),
           ...traceContext(),
+          ...(method === 'GET' && this.#lastWrite.headers()),
           ...headers,
         },
       })

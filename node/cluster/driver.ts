@@ -4,10 +4,12 @@
  *
  * If the core or the performer throws, that is a bug of ours. The loop stops for good, and `onBug` is called once.
  */
+
 import type { Millis, RequestId } from '../../protocol/base/id.ts'
 import type { Effect } from '../../protocol/contract/effect.ts'
 import type { Event } from '../../protocol/contract/event.ts'
 import type { Command, Problem, Reply } from '../../protocol/contract/request.ts'
+import { outcomeUnknown } from '../../protocol/coordination/coordinator.ts'
 import type { Core } from '../../protocol/core.ts'
 import type { Clock } from '../base/clock.ts'
 import { agentLimits } from '../base/limits.ts'
@@ -52,6 +54,7 @@ export class Driver {
   readonly #queue = new EventQueue(agentLimits.queuedEvents)
   /** Requests without an answer yet. */
   readonly #pending = new Map<RequestId, (reply: Reply) => void>()
+  readonly #quorumWrites = new Set<RequestId>()
   #core: Core | undefined
   #lastRequest: RequestId = 0
   #now: Millis = 0
@@ -79,7 +82,10 @@ export class Driver {
     this.#isStopped = true
     clearTimeout(this.#timer)
     clearImmediate(this.#slice)
-    for (const request of [...this.#pending.keys()]) this.reply(request, refused('leaving'))
+    for (const request of [...this.#pending.keys()]) {
+      const isUnknown = this.#quorumWrites.has(request)
+      this.reply(request, isUnknown ? { ok: false, problem: outcomeUnknown } : refused('leaving'))
+    }
   }
 
   /** The core stands still, as in a frozen process. Messages are lost, and new requests are refused. */
@@ -140,6 +146,7 @@ export class Driver {
     const request = ++this.#lastRequest
     const { promise, resolve } = Promise.withResolvers<Reply>()
     this.#pending.set(request, resolve)
+    if (command.quorum && command.type !== 'read-latest') this.#quorumWrites.add(request)
     const now = this.#init.clock.now()
     if (this.#queue.push({ type: 'request-received', request, command }, now)) this.#schedule()
     else {
@@ -152,6 +159,7 @@ export class Driver {
   reply(request: RequestId, reply: Reply): void {
     this.#pending.get(request)?.(reply)
     this.#pending.delete(request)
+    this.#quorumWrites.delete(request)
   }
 
   #schedule(): void {

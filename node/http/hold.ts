@@ -3,7 +3,7 @@ import type { FastifyInstance } from 'fastify'
 import { within } from '../base/within.ts'
 import { RequestProblem } from './problem.ts'
 
-/** The start waits for one write to the disk. A disk that takes longer than this is probably full. */
+/** The start waits for one write to the disk, and for one comparison with another agent. */
 const holdMs = 5000
 
 /** These say that the agent is not ready, and why. */

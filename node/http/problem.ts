@@ -59,6 +59,8 @@ export const problems: { readonly [code in ApiProblemCode]: Meaning } = {
   internal: { status: 500, title: 'The agent failed' },
   unreachable: { status: 502, title: 'Another agent cannot be reached' },
   'too-few-copies': { status: 503, title: 'The write reached too few nodes' },
+  'no-quorum': { status: 503, title: 'There is no quorum', retryAfterSeconds: 1 },
+  'outcome-unknown': { status: 503, title: 'The write may or may not take effect' },
   overloaded: { status: 503, title: 'The agent is busy', retryAfterSeconds: 1 },
   leaving: { status: 503, title: 'The agent is leaving', retryAfterSeconds: 5 },
   'not-ready': { status: 503, title: 'The agent is not ready', retryAfterSeconds: 1 },

@@ -98,6 +98,12 @@ export const limits = {
 
   /** Writes of clients that wait for the disk or for copies: 4,096 in 2 s. More are refused with 503. */
   pendingWrites: 4096,
+  /** Conditional writes and quorum requests that one node has in progress. */
+  guardedWrites: 1024,
+  /** Claims that one arbiter queues. */
+  lockClaims: 8192,
+  /** Scopes for which one voter keeps a promise. It keeps each for ten seconds. */
+  quorumScopes: 16_384,
   /** Rounds of messages that ask for copies. Writes that come meanwhile gather for the next round. */
   replicateBatches: 2,
   /** Deletions in one write to the disk, 32 KiB. So many are written even if there is nothing else to write. */

@@ -1,4 +1,5 @@
 /** The commands that set the quota of a folder, and that turn preemption on or off. */
+
 import { limits } from '../base/limits.ts'
 import { check } from '../base/schema.ts'
 import { isSameContent, type Value } from '../base/value.ts'
@@ -11,6 +12,7 @@ import { kinds } from '../records/kinds.ts'
 import { defaultQuota, type Quota, submittedQuotaSchema } from '../records/quota.ts'
 import { wholeCluster } from '../records/trust.ts'
 import { type CommandOf, type Facts, type Outcome, type Rules, refusal } from './command.ts'
+import { conditionProblem } from './condition.ts'
 
 const preemptionKey = kinds.preemption.key(wholeCluster)
 
@@ -19,11 +21,14 @@ export const quotaRules: Rules<'set-quota' | 'set-preemption'> = {
   'set-preemption': { decide: setPreemption, keysOf: () => [preemptionKey] },
 }
 
-function setQuota({ folder, quota }: CommandOf<'set-quota'>, facts: Facts): Outcome {
+function setQuota(command: CommandOf<'set-quota'>, facts: Facts): Outcome {
+  const { folder, quota } = command
   const wrongName = idProblem(folder, 'folder') ?? newIdProblem(`${folder}/a`)
   if (wrongName !== undefined && folder !== defaultQuota)
     return { problem: refusal('invalid', wrongName) }
   const key = kinds.quota.key(folder)
+  const unmet = conditionProblem(`quota of ${folder}`, command, facts.record(key))
+  if (unmet !== undefined) return { problem: unmet }
   const isNew = quotaOf(folder, facts) === undefined
   if (quota === null)
     return isNew

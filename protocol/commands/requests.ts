@@ -15,6 +15,7 @@ import type { Placed } from '../placement/state/placed.ts'
 import { reasonFields } from '../records/cause.ts'
 import type { Reason } from '../records/reasons.ts'
 import type { Replica } from '../replication/replica.ts'
+import { dotOf, type ReplicaRecord } from '../replication/store/record.ts'
 import { reservationsIn } from '../routing/job-claims.ts'
 import { type Accepted, type Facts, type Outcome, refusal } from './command.ts'
 import { decide, keysOf } from './rules.ts'
@@ -25,6 +26,19 @@ interface Pending {
   readonly notifications: readonly Notification[]
   /** How many copies the client asked for; null for the default. */
   readonly asked: number | null
+}
+
+/** What a command writes, if it is accepted. */
+export type Writing = Extract<Outcome, { writes: unknown }>
+
+/** A write that a quorum has chosen, and that is in the replica now. */
+export interface Chosen {
+  readonly request: RequestId
+  readonly command: Command
+  readonly writing: Writing
+  readonly records: readonly ReplicaRecord[]
+  /** At least so many voters have it on their disks. */
+  readonly holders: number
 }
 
 interface Waiting {
@@ -57,6 +71,47 @@ export class Requests {
     if (!this.#isBehindAnother(command)) return this.#perform(request, command, now, out)
     if (this.#waiting.length < limits.pendingWrites) this.#waiting.push({ request, command })
     else refuse(request, refusals.overloaded, out)
+  }
+
+  /** Whether the command still waits for its decision, or its write for the disk. */
+  isUnwritten(request: RequestId, command: Command): boolean {
+    return this.#isBehindAnother(command) || this.#waiting.some((each) => each.request === request)
+  }
+
+  /** Answers a command that writes nothing. Otherwise it returns the writes, for a quorum to choose. */
+  decideWithoutWriting(
+    request: RequestId,
+    command: Command,
+    now: Millis,
+    out: EffectSink,
+  ): Writing | undefined {
+    const outcome = decide(command, this.#facts(now))
+    if ('writes' in outcome) return outcome
+    this.#carryOut(request, command, outcome, now, out)
+    return undefined
+  }
+
+  /** Answers at once if the voters are enough copies. Otherwise more are made first. */
+  acknowledge(chosen: Chosen, now: Millis, out: EffectSink): void {
+    const { request, command, writing, records, holders } = chosen
+    const accepted = writing.accepted(records.map(dotOf))
+    const asked = 'copies' in command ? command.copies : null
+    const keys = records.map(({ key }) => key)
+    for (const notification of writing.notifications ?? [])
+      out.push({ type: 'notify', notification })
+    const hasCopies = holders >= (asked ?? 2)
+    if (hasCopies) reply(request, { ok: true, ...accepted, copies: holders }, out)
+    else if (this.#replica.confirm(request, keys, asked, now, out) === undefined)
+      this.#pending.set(request, { accepted, notifications: [], asked })
+    else refuse(request, tooFewCopies(asked ?? 2, holders), out)
+  }
+
+  refuse(request: RequestId, problem: Problem, out: EffectSink): void {
+    refuse(request, problem, out)
+  }
+
+  problemOf(refused: keyof typeof refusals): Problem {
+    return refusals[refused]
   }
 
   /** What the command would do now. Nothing is written. */
@@ -94,7 +149,16 @@ export class Requests {
   }
 
   #perform(request: RequestId, command: Command, now: Millis, out: EffectSink): void {
-    const outcome = decide(command, this.#facts(now))
+    this.#carryOut(request, command, decide(command, this.#facts(now)), now, out)
+  }
+
+  #carryOut(
+    request: RequestId,
+    command: Command,
+    outcome: Outcome,
+    now: Millis,
+    out: EffectSink,
+  ): void {
     if ('problem' in outcome) return refuse(request, outcome.problem, out)
     const asked = 'copies' in command ? command.copies : null
     if ('writes' in outcome) return this.#write(request, outcome, asked, now, out)
@@ -128,7 +192,7 @@ export class Requests {
 
   #write(
     request: RequestId,
-    { writes, notifications = [], accepted }: Extract<Outcome, { writes: unknown }>,
+    { writes, notifications = [], accepted }: Writing,
     asked: number | null,
     now: Millis,
     out: EffectSink,

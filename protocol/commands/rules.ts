@@ -1,4 +1,5 @@
 /** The rules of all commands. A new resource has a file with its own, which is named here. */
+
 import { accessTokenRules } from './access-token.ts'
 import { allocationRules } from './allocation.ts'
 import { batchRules } from './batch.ts'
@@ -8,6 +9,7 @@ import { jobRules } from './job.ts'
 import { joinTokenRules } from './join-token.ts'
 import { nodeRules } from './node.ts'
 import { quotaRules } from './quota.ts'
+import { readRules } from './read.ts'
 import { rebalanceRules } from './rebalance.ts'
 import { secretRules } from './secret.ts'
 import { togetherRules } from './together.ts'
@@ -31,6 +33,7 @@ const rules: Rules<CommandType> = {
   ...variableRules,
   ...volumeRules,
   ...quotaRules,
+  ...readRules,
   ...togetherRules({ decide, keysOf }),
 }
 

@@ -2,6 +2,7 @@
  * Turns what members say into canonical bytes and back. The same message gives the same bytes on every member. Decoding
  * never throws: whatever arrives gives a checked message, or the reason why it is none.
  */
+
 import { decodeCanonical, encodeCanonical, hexOf } from '../base/bytes.ts'
 import { limits } from '../base/limits.ts'
 import { remembered } from '../base/remembered.ts'
@@ -17,6 +18,7 @@ import {
   text,
 } from '../base/schema.ts'
 import type { Value } from '../base/value.ts'
+import { coordinationMessages } from '../coordination/message.ts'
 import { membershipMessages, updateSchema } from '../membership/message.ts'
 import { availabilitySchema, placementMessages } from '../placement/state/message.ts'
 import { voterMessages } from '../placement/strict/message.ts'
@@ -55,6 +57,7 @@ export const messageSchemas: { readonly [type: string]: Schema<unknown> } = {
   ...replicationMessages,
   ...placementMessages,
   ...voterMessages,
+  ...coordinationMessages,
   ...timekeepingMessages,
 }
 

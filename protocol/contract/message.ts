@@ -2,7 +2,9 @@
  * What members say to each other. Each module defines its own messages; here they are one union. The driver makes
  * sure who has sent a direct message. A broadcast is passed on by others, so it has its author's signature.
  */
+
 import type { MemberId, Stamp } from '../base/id.ts'
+import type { CoordinationMessage } from '../coordination/message.ts'
 import type { MemberUpdate } from '../membership/member.ts'
 import type { MembershipMessage } from '../membership/message.ts'
 import type { Availability } from '../placement/state/availability.ts'
@@ -17,6 +19,7 @@ export type Message =
   | ReplicationMessage
   | PlacementMessage
   | VoterMessage
+  | CoordinationMessage
   | ClockMessage
 
 /** What every probe and ack carries besides. So its cost does not grow with the cluster. */

@@ -23,6 +23,17 @@ interface GuardedWrite extends Write {
 /** `create` refuses what exists with another content, `replace` what does not exist. */
 export type WriteMode = 'create' | 'replace' | 'upsert'
 
+/** The condition on one variable or quota. */
+export interface Condition {
+  readonly mode?: WriteMode
+  readonly ifMatch?: string | null
+}
+
+interface Consistency {
+  /** The command is linearizable. With `if-supported` it is only conditional while a voter runs an earlier release. */
+  readonly quorum?: 'required' | 'if-supported' | undefined
+}
+
 export interface DocumentChange {
   readonly name: string
   /** null deletes the document. */
@@ -31,8 +42,12 @@ export interface DocumentChange {
   readonly ifStamp?: Stamp | undefined
 }
 
-export type Command =
+export type Command = Request & Consistency
+
+type Request =
   | Step
+  /** Fetches the newest records of the key, from its arbiters or from a quorum. */
+  | { readonly type: 'read-latest'; readonly key: string }
   /** Stops one allocation. Its slot is placed again. With `isKill` it gets no time to end. */
   | {
       readonly type: 'stop-allocation'
@@ -94,6 +109,8 @@ export type Command =
       readonly steps: readonly Step[]
       /** No person has asked for these writes, so they lose to whatever others have written meanwhile. */
       readonly isRewording?: boolean
+      /** Commands with the same lock are decided one after the other. By default the first condition names the scope. */
+      readonly lock?: string
     })
 
 /** A command that only writes records, so it can be a part of `write-together`. */
@@ -166,10 +183,11 @@ export type Step =
     })
   | (GuardedWrite & { readonly type: 'delete-secret'; readonly name: string })
   /** `quota` is what the client sent, or null to delete it. The core checks it. */
-  | (Write & { readonly type: 'set-quota'; readonly folder: string; readonly quota: unknown })
+  | (Write &
+      Condition & { readonly type: 'set-quota'; readonly folder: string; readonly quota: unknown })
   | (Write & { readonly type: 'set-preemption'; readonly isOn: boolean })
   /** `changes` is what the client sent: values by name, and null for what is deleted. The core checks it. */
-  | (Write & { readonly type: 'set-variables'; readonly changes: unknown })
+  | (Write & Condition & { readonly type: 'set-variables'; readonly changes: unknown })
   /** With `isForced` also one that may be in use on a node that is gone. */
   | (Write & {
       readonly type: 'delete-volume'
@@ -205,6 +223,8 @@ export type Reply =
       readonly id: string
       readonly version: string | null
       readonly copies: number
+      /** The agent adds it, not the core. */
+      readonly readToken?: string | undefined
     }
   | { readonly ok: false; readonly problem: Problem }
 
@@ -225,4 +245,6 @@ export type ProblemCode =
   | 'too-few-copies' // 503: the write may still spread
   | 'storage-failed' // 507: refused, nothing changed
   | 'overloaded' // 503: refused, nothing changed
+  | 'no-quorum' // 503: refused, nothing changed
+  | 'outcome-unknown' // 503: the write may still take effect
   | 'leaving' // 503

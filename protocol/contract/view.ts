@@ -351,6 +351,7 @@ export interface SecretView {
 
 export interface VariableView {
   name: string
+  version: string
   value: string
   /** The member that took the value, and when. */
   setBy: MemberId

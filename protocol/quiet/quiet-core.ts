@@ -83,6 +83,10 @@ class QuietCore implements Core {
     return at === Number.POSITIVE_INFINITY ? undefined : at
   }
 
+  hasCompared(): boolean {
+    return this.#full.hasCompared()
+  }
+
   view(): ClusterView {
     if (!this.#deaths.isEmpty) {
       this.#row.handBack()

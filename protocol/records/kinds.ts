@@ -186,6 +186,8 @@ export const kinds = {
   }),
   /** The members of which more than half have to agree before a strict slot may run. There is one such list. */
   voters: recordKind('voters/<list>', { writer: 'stewards', body: votersSchema }),
+  /** It says that quorum writes are in use, so there have to be voters. There is one such record. */
+  quorumUse: recordKind('quorum-use/<list>', { writer: 'stewards', body: object({}, open) }),
   /** Somebody has said that the member is gone for good. It counts until the list of voters is written again. */
   forgotten: recordKind('forgotten/<member>', { writer: 'people', body: object({}, open) }),
   /**

@@ -53,6 +53,8 @@ export interface NodeBody {
   readonly hasFrameworks?: boolean | undefined
   /** Its agent accepts a `cause` in messages. Older agents reject a message with that field. */
   readonly hasReasonCodes?: boolean | undefined
+  /** Its agent arbitrates conditional writes, and votes on quorum writes. Older agents do neither. */
+  readonly coordinates?: boolean | undefined
   /** Its agent was told to join other machines, so it is no cluster by itself. Left out otherwise. */
   readonly joins?: boolean | undefined
   /** The address at which the services of the node are reached. */
@@ -101,6 +103,7 @@ export const nodeSchema: Schema<NodeBody> = object(
     canRebalance: optional(boolean()),
     hasFrameworks: optional(boolean()),
     hasReasonCodes: optional(boolean()),
+    coordinates: optional(boolean()),
     joins: optional(boolean()),
     host: text({ max: 256 }),
     bindHost: optional(text({ max: 256 })),

@@ -30,9 +30,13 @@ export interface ProposedWrite {
   readonly isRewording?: true
 }
 
-export type Proposed =
-  | { readonly versions: readonly Dot[] }
-  | { readonly refused: 'storage-failed' | 'overloaded' | Full }
+interface Refused {
+  readonly refused: 'storage-failed' | 'overloaded' | Full
+}
+
+export type Proposed = { readonly versions: readonly Dot[] } | Refused
+
+export type Drafted = { readonly records: readonly ReplicaRecord[] } | Refused
 
 export interface ClientWritesInit {
   readonly self: MemberId
@@ -65,6 +69,17 @@ export class ClientWrites {
     copies: number | null,
     now: Millis,
   ): Proposed {
+    const drafted = this.draft(writes, now)
+    if ('refused' in drafted) return drafted
+    const { records } = drafted
+    this.#proposals += 1
+    for (const record of records) this.#proposed.set(record.key, record)
+    this.#init.storage.putProposal({ request, records, copies })
+    return { versions: records.map(dotOf) }
+  }
+
+  /** Makes the records of a client's writes. They are not stored, and exist for nobody yet. */
+  draft(writes: readonly ProposedWrite[], now: Millis): Drafted {
     const { self, map, writer, storage } = this.#init
     if (storage.hasFailed) return { refused: 'storage-failed' }
     if (this.#isBusy) return { refused: 'overloaded' }
@@ -82,11 +97,7 @@ export class ClientWrites {
       const stamp = replaced && isRewording ? replaced.stamp + 1 : writer.stamp(now)
       return writer.writeAt(stamp, { key, body, replaces })
     })
-    const proposal = { request, records, copies }
-    this.#proposals += 1
-    for (const record of records) this.#proposed.set(record.key, record)
-    storage.putProposal(proposal)
-    return { versions: records.map(dotOf) }
+    return { records }
   }
 
   /** Whether a write of the key is on its way to the disk, so that nobody knows yet what the key will be. */

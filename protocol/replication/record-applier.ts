@@ -133,6 +133,30 @@ export class RecordApplier {
     return { joined, deletions, isComplete }
   }
 
+  /** Whether each of the records is held, or would be taken in. */
+  wouldTake(from: MemberId, records: readonly ReplicaRecord[], now: Millis): boolean {
+    const { map, tombstones } = this.#init
+    const expiredUpTo = tombstones.expiredUpTo(now)
+    return records.every(
+      (record) => map.covers(record, expiredUpTo) || this.#isBelieved(from, record, from, now),
+    )
+  }
+
+  /** Takes in and broadcasts records that a quorum has chosen. Returns true if one of them was new. */
+  takeChosen(records: readonly ReplicaRecord[], now: Millis): boolean {
+    const { self, map, storage, tombstones, gossip } = this.#init
+    const expiredUpTo = tombstones.expiredUpTo(now)
+    const news = records.filter(
+      (record) => !map.covers(record, expiredUpTo) && this.#isBelieved(self, record, self, now),
+    )
+    for (const record of news) {
+      this.apply(record, now)
+      storage.put(record)
+      gossip.add(record, now)
+    }
+    return news.length > 0
+  }
+
   /**
    * Drops what others have written up to that time. Deletions stay: they cannot bring anything back, and maybe nobody
    * else has heard of them.

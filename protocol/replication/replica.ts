@@ -20,7 +20,7 @@ import type { Value } from '../base/value.ts'
 import type { EffectSink, Persist } from '../contract/effect.ts'
 import type { Rejection } from '../contract/message.ts'
 import { kindOf, kinds, ownerOf } from '../records/kinds.ts'
-import type { Proposed, ProposedWrite } from './client-writes.ts'
+import type { Drafted, Proposed, ProposedWrite } from './client-writes.ts'
 import type { Introduce, Replicate, ReplicationMessage } from './message.ts'
 import { sendReceipt } from './record-storage.ts'
 import { createReplicaParts, type ReplicaInit, type ReplicaParts } from './replica-parts.ts'
@@ -184,6 +184,21 @@ export class Replica {
     now: Millis,
   ): Proposed {
     return this.#parts.clientWrites.propose(request, writes, copies, now)
+  }
+
+  /** See `ClientWrites.draft`. */
+  draft(writes: readonly ProposedWrite[], now: Millis): Drafted {
+    return this.#parts.clientWrites.draft(writes, now)
+  }
+
+  /** See `RecordApplier.wouldTake`. */
+  wouldTake(from: MemberId, records: readonly ReplicaRecord[], now: Millis): boolean {
+    return this.#parts.applier.wouldTake(from, records, now)
+  }
+
+  /** See `RecordApplier.takeChosen`. */
+  takeChosen(records: readonly ReplicaRecord[], now: Millis): boolean {
+    return this.#parts.applier.takeChosen(records, now)
   }
 
   /** See `ClientWrites.isProposed`. */

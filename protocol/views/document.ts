@@ -53,5 +53,11 @@ function viewVariable(key: string, replica: Replica): VariableView | undefined {
   const body = kinds.variable.read(record?.body ?? null)
   if (record === undefined || body === undefined) return undefined
   const [name] = kinds.variable.idsOf(key)
-  return { name, value: body.value, setBy: body.setBy, setAt: millisOf(record.stamp) }
+  return {
+    name,
+    version: secretVersion(record),
+    value: body.value,
+    setBy: body.setBy,
+    setAt: millisOf(record.stamp),
+  }
 }

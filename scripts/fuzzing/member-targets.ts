@@ -13,9 +13,7 @@ import {
   usageAnswer,
 } from '../../node/api/cluster/answers.ts'
 import { readJson } from '../../node/base/json/shapes.ts'
-import { locksIn } from '../../node/compat/dcos/marathon/deploy.ts'
 import { contentSchema } from '../../node/compat/kubernetes/store/documents.ts'
-import { writtenIn } from '../../node/compat/shared/steward.ts'
 import { detailIn } from '../../node/features/artifacts/peers.ts'
 import { autoscaleAnswer } from '../../node/features/autoscale/routes.ts'
 import { checkupSchema } from '../../node/features/doctor/rules/facts.ts'
@@ -79,8 +77,6 @@ export const memberTargets: readonly Target[] = [
   ),
   ofAnswer('agent-api', [{ api: 'http://a:1' }], apiIn),
   ofAnswer('agent-problem', [{ detail: 'a' }], detailIn),
-  ofAnswer('agent-locks', [{ deployments: [{ id: 'a' }] }], locksIn),
-  ofAnswer('agent-written', [[['a%2Fb', 1]]], (text) => writtenIn(text)[0]),
   ofAnswer('agent-grant', [grant], readGrant, RequestProblem),
   ofText('agent-metrics', ['# a\nb{job_name="a/b"} 1\nb{c="d",job_name="e"} 2\n'], (text) =>
     visibleMetrics(grant, text),

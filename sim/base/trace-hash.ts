@@ -110,6 +110,11 @@ function markOfMessage(message: Message): number {
     case 'replicated':
     case 'sync-ask':
     case 'sync-answer':
+    case 'lock-request':
+    case 'lock-response':
+    case 'lock-release':
+    case 'quorum-request':
+    case 'quorum-response':
       return chain(kind, message.id)
     case 'sync-root':
       return chain(kind, Number(message.isReply))

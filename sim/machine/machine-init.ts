@@ -41,7 +41,13 @@ export function simulatedNode({
   labels,
   capacity,
 }: Pick<NodeBody, 'name' | 'labels' | 'capacity'>): NodeBody {
-  const knows = { canRebalance: true, hasQuotas: true, hasFrameworks: true, hasReasonCodes: true }
+  const knows = {
+    canRebalance: true,
+    hasQuotas: true,
+    hasFrameworks: true,
+    hasReasonCodes: true,
+    coordinates: true,
+  }
   const said = { addresses: [], host: name, version: 'sim', awayUntil: null, ...knows }
   const { devices } = capacity
   const offered = { capacity: withDevices(capacity, undefined), ...(devices && { devices }) }

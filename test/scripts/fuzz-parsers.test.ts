@@ -85,8 +85,6 @@ const found: readonly (readonly [target: string, input: string])[] = [
   ['login-device', '{"user_code":"a","interval":{"toString":1}}'],
   ['login-error', '{"error":"a","error_description":1}'],
   ['agent-service', '{}'],
-  ['agent-locks', '{"deployments":[null]}'],
-  ['agent-written', '[["%",1],[]]'],
   ['agent-grant', '{'],
   ['audit-log', 'null'],
   ['audit-log', '{"at":1}'],

@@ -3,9 +3,9 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { isRead } from '../../http/auth.ts'
 import type { Agent } from '../shared/agent.ts'
+import { declineForwardedWrite } from '../shared/forwarded-write.ts'
 import { requireReady } from '../shared/mount.ts'
 import { Refusal } from '../shared/refusal.ts'
-import { emptyHeader, throughSteward } from '../shared/steward.ts'
 import { adminRoutes } from './cluster/admin-router.ts'
 import { dnsRoutes } from './cluster/mesos-dns.ts'
 import { cosmosRoutes } from './cosmos/cosmos.ts'
@@ -14,7 +14,7 @@ import { metronomeRoutes } from './cron/metronome.ts'
 import type { Call, Handler, Routes } from './http/call.ts'
 import { Overtaken } from './http/refusal.ts'
 import { appRoutes } from './marathon/apps.ts'
-import { isLockOver } from './marathon/deploy.ts'
+import { emptyHeader } from './marathon/deploy.ts'
 import { deploymentRoutes } from './marathon/deployments.ts'
 import { EventStreams } from './marathon/events.ts'
 import { groupRoutes } from './marathon/groups.ts'
@@ -22,12 +22,8 @@ import { infoRoutes } from './marathon/info.ts'
 import { podRoutes } from './marathon/pods.ts'
 import { queueRoutes } from './marathon/queue.ts'
 import { taskRoutes } from './marathon/tasks.ts'
-import { fetchMs } from './store/batch.ts'
-import { siteOf } from './store/site.ts'
 
 const others: Routes = [...adminRoutes, ...cosmosRoutes]
-/** The steward may have to read the files of an app first. */
-const writeMs = fetchMs + 30_000
 
 export class Door {
   readonly #agent: Agent
@@ -85,13 +81,10 @@ export class Door {
     return routes === others ? inTurn(handler, call) : this.#write(handler, call)
   }
 
-  /** All writes have one steward, because one request may be about many folders. */
   async #write(handler: Handler, call: Call): Promise<unknown> {
     this.#events.look()
-    const answer = await throughSteward(call, () => inTurn(handler, call), {
-      answerMs: writeMs,
-      isBehind: (status, body) => status === 409 && isLockOver(siteOf(call), body),
-    })
+    declineForwardedWrite(call.request)
+    const answer = await inTurn(handler, call)
     const empty = call.reply.getHeader(emptyHeader)
     if (empty !== undefined) this.#events.tellOfEmpty(String(empty))
     return answer

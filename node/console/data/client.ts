@@ -2,6 +2,7 @@
 
 import { signal } from '@preact/signals'
 import { ApiError, parseProblem } from '../../client/api-error.ts'
+import { LastWrite } from '../../client/last-write.ts'
 import { listAll, withQuery } from '../../client/requests.ts'
 import { type Instead, instead } from './instead.ts'
 import { givenUp } from './link.ts'
@@ -36,6 +37,8 @@ export interface Ask {
   readonly signal?: AbortSignal
 }
 
+const lastWrite = new LastWrite()
+
 /** The answer, to be read as a stream. Rejects with a `TypeError` if the agent cannot be reached. */
 export async function send(path: string, { method = 'GET', body, headers, signal }: Ask = {}) {
   const other = instead.peek()
@@ -47,11 +50,23 @@ export async function send(path: string, { method = 'GET', body, headers, signal
     headers: {
       ...(known !== undefined && { authorization: `Bearer ${known}` }),
       ...(body !== undefined && { 'content-type': type }),
+      ...(method === 'GET' && lastWrite.headers()),
       ...headers,
     },
     ...(body !== undefined && { body: typeof body === 'string' ? body : JSON.stringify(body) }),
     ...(signal && { signal }),
   }).catch(tellOfSilence)
+  if (
+    response.ok &&
+    method !== 'GET' &&
+    response.headers.get('content-type')?.startsWith('application/json')
+  )
+    lastWrite.note(
+      await response
+        .clone()
+        .json()
+        .catch(() => null),
+    )
   if (response.ok) return response
   if (response.status === 401) needsToken.value = true
   const refusal = new ApiError(response.status, parseProblem(await response.text().catch(() => '')))

@@ -1,11 +1,16 @@
 /** The quotas of folders, and the switch for preemption. Only an admin of the whole cluster changes them. */
+import type { IncomingHttpHeaders } from 'node:http'
 import { boolean, list, object, optional, type Schema } from '../../../protocol/base/schema.ts'
+import { versionOf } from '../../../protocol/commands/condition.ts'
 import type { QuotaView } from '../../../protocol/contract/quota.ts'
+import { kinds } from '../../../protocol/records/kinds.ts'
 import { submittedQuotaSchema } from '../../../protocol/records/quota.ts'
 import { viewFor } from '../../api/auth/visible.ts'
 import type { Backend } from '../../api/backend.ts'
+import { consistencyOf, quorumRead, quorumWrite, readByQuorum } from '../../api/consistency.ts'
 import { anyText, toWritten, whole, writtenShape } from '../../api/shapes.ts'
 import { copies } from '../../http/parameter.ts'
+import { ifMatch, ifMatchOf, ifNoneMatch, putMode } from '../../http/preconditions.ts'
 import { problemShape, RequestProblem } from '../../http/problem.ts'
 import { type Route, route, type Shape } from '../../http/route.ts'
 
@@ -49,8 +54,10 @@ const withBody = { ...written, 400: problem, 413: problem, 415: problem }
 const switchSchema = object({ on: boolean() })
 
 export function quotaRoutes(backend: Backend): Route[] {
-  const set = async (folder: string, quota: unknown, w: number | undefined) =>
-    toWritten(await backend.request({ type: 'set-quota', folder, quota, copies: w ?? null }))
+  return [...readingRoutes(backend), ...writingRoutes(backend)]
+}
+
+function readingRoutes(backend: Backend): Route[] {
   return [
     route({
       method: 'GET',
@@ -64,17 +71,50 @@ export function quotaRoutes(backend: Backend): Route[] {
       },
     }),
     route({
+      method: 'GET',
+      path: '/v1/quotas/:name',
+      need: { role: 'read', subject: 'own' },
+      summary: 'Get the quota of a folder. The ETag is its version, for If-Match',
+      query: quorumRead,
+      answers: { 200: { shape: quotaShape }, 404: problem, 503: problem },
+      async handle({ params, query, request, reply }) {
+        const key = kinds.quota.key(params.name!)
+        if (query.quorum) await readByQuorum(backend, key)
+        const { quotas } = viewFor(backend, request).quotas()
+        const quota = quotas.find(({ folder }) => folder === params.name)
+        if (quota === undefined) throw new RequestProblem('not-found', `no quota of ${params.name}`)
+        reply.header('etag', `"${versionOf(backend.view().record(key))}"`)
+        return shown(quota)
+      },
+    }),
+  ]
+}
+
+function writingRoutes(backend: Backend): Route[] {
+  const set = async (
+    folder: string,
+    quota: unknown,
+    query: Parameters<typeof consistencyOf>[0],
+    headers: IncomingHttpHeaders,
+  ) => {
+    const condition = { mode: putMode(headers, 'upsert'), ifMatch: ifMatchOf(headers) }
+    const terms = { ...condition, ...consistencyOf(query) }
+    return toWritten(await backend.request({ type: 'set-quota', folder, quota, ...terms }))
+  }
+  return [
+    route({
       method: 'PUT',
       path: '/v1/quotas/:name',
       need: { role: 'admin', subject: 'cluster' },
       summary: 'Replace the quota of a folder. A lower limit stops no running instance',
-      query: copies,
+      query: quorumWrite,
+      headers: { ...ifMatch, ...ifNoneMatch },
       body: { name: 'QuotaSpec', schema: submittedQuotaSchema },
-      answers: withBody,
-      handle({ params, query, body }) {
+      answers: { ...withBody, 404: problem, 409: problem },
+      handle({ params, query, body, request }) {
         if (body === undefined || body === null)
           throw new RequestProblem('malformed', 'the body is empty')
-        return set(params.name!, body, query.w)
+        return set(params.name!, body, query, request.headers)
       },
     }),
     route({
@@ -82,9 +122,10 @@ export function quotaRoutes(backend: Backend): Route[] {
       path: '/v1/quotas/:name',
       need: { role: 'admin', subject: 'cluster' },
       summary: 'Delete the quota of a folder',
-      query: copies,
-      answers: { ...written, 404: problem },
-      handle: ({ params, query }) => set(params.name!, null, query.w),
+      query: quorumWrite,
+      headers: ifMatch,
+      answers: { ...written, 404: problem, 409: problem },
+      handle: ({ params, query, request }) => set(params.name!, null, query, request.headers),
     }),
     route({
       method: 'PUT',

@@ -4,14 +4,18 @@ import { list, object } from '../../../protocol/base/schema.ts'
 import type { ClusterView, VariableView } from '../../../protocol/contract/view.ts'
 import { variablesOf } from '../../../protocol/placement/job/documents.ts'
 import { isWithin } from '../../../protocol/records/job/job-id.ts'
+import { kinds } from '../../../protocol/records/kinds.ts'
 import { variableChangesSchema } from '../../../protocol/records/variable.ts'
 import { viewFor } from '../../api/auth/visible.ts'
 import type { Backend } from '../../api/backend.ts'
+import { consistencyOf, quorumRead, quorumWrite, readByQuorum } from '../../api/consistency.ts'
 import { nodeNames } from '../../api/find.ts'
 import { anyText, memberId, toWritten, whole, writtenShape } from '../../api/shapes.ts'
+import { checkBody } from '../../http/body.ts'
 import { folder } from '../../http/folder-parameter.ts'
 import { listOf, page } from '../../http/page.ts'
-import { copies, paging } from '../../http/parameter.ts'
+import { paging } from '../../http/parameter.ts'
+import { ifMatch, ifMatchOf, ifNoneMatch, putMode } from '../../http/preconditions.ts'
 import { problemShape, RequestProblem } from '../../http/problem.ts'
 import { type Route, route, type Shape } from '../../http/route.ts'
 
@@ -20,6 +24,8 @@ const variableShape: Shape = {
   schema: object({
     name: anyText,
     value: anyText,
+    /** For `If-Match`. */
+    version: anyText,
     /** The node that took the value, and when. */
     node: anyText,
     nodeId: memberId,
@@ -34,10 +40,15 @@ export type Variable = ReturnType<ReturnType<typeof presentIn>>
 function presentIn(view: ClusterView) {
   const nameOf = nodeNames(view)
   const jobs = view.jobs()
-  return ({ name, value, setBy, setAt }: VariableView) => {
+  return ({ name, value, version, setBy, setAt }: VariableView) => {
     const users = jobs.filter(({ spec }) => variablesOf(spec).includes(name))
     return {
-      ...{ name, value, node: nameOf(setBy), nodeId: setBy, at: setAt },
+      name,
+      value,
+      version,
+      node: nameOf(setBy),
+      nodeId: setBy,
+      at: setAt,
       jobs: users.map(({ id }) => id),
     }
   }
@@ -46,7 +57,16 @@ function presentIn(view: ClusterView) {
 const changesShape: Shape = { name: 'VariableChanges', schema: variableChangesSchema }
 const problem = { shape: problemShape }
 
+const valueSchema = object({ value: anyText })
+const written = { shape: writtenShape }
+const refused = { 400: problem, 404: problem, 422: problem, 503: problem, 507: problem }
+const refusedBody = { ...refused, 413: problem, 415: problem }
+
 export function variableRoutes(backend: Backend): Route[] {
+  return [...readingRoutes(backend), ...writingRoutes(backend)]
+}
+
+function readingRoutes(backend: Backend): Route[] {
   return [
     route({
       method: 'GET',
@@ -67,31 +87,76 @@ export function variableRoutes(backend: Backend): Route[] {
       method: 'GET',
       path: '/v1/variables/:name',
       need: { role: 'read', subject: 'name' },
-      summary: 'Get a variable',
-      answers: { 200: { shape: variableShape }, 404: problem },
-      handle({ params, request }) {
+      summary: 'Get a variable. The ETag is its version, for If-Match',
+      query: quorumRead,
+      answers: { 200: { shape: variableShape }, 404: problem, 503: problem },
+      async handle({ params, query, request, reply }) {
+        if (query.quorum) await readByQuorum(backend, kinds.variable.key(params.name!))
         const view = viewFor(backend, request)
         const variable = view.variable(params.name!)
-        if (variable !== undefined) return presentIn(view)(variable)
-        throw new RequestProblem('not-found', `no variable ${params.name}`)
+        if (variable === undefined)
+          throw new RequestProblem('not-found', `no variable ${params.name}`)
+        reply.header('etag', `"${variable.version}"`)
+        return presentIn(view)(variable)
       },
     }),
+  ]
+}
+
+function writingRoutes(backend: Backend): Route[] {
+  return [
     route({
       method: 'POST',
       path: '/v1/variables',
       need: { role: 'submit', subject: 'changes' },
       summary: 'Set variables atomically; null deletes one',
-      query: copies,
+      query: quorumWrite,
       body: changesShape,
-      answers: {
-        200: { shape: writtenShape },
-        ...{ 400: problem, 404: problem, 413: problem, 415: problem, 422: problem },
-        ...{ 503: problem, 507: problem },
-      },
+      answers: { 200: written, ...refusedBody },
       async handle({ query, body }) {
         if (body === undefined) throw new RequestProblem('malformed', 'the body is empty')
-        const command = { type: 'set-variables', changes: body, copies: query.w ?? null } as const
+        const command = { type: 'set-variables', changes: body, ...consistencyOf(query) } as const
         return toWritten(await backend.request(command))
+      },
+    }),
+    route({
+      method: 'PUT',
+      path: '/v1/variables/:name',
+      need: { role: 'submit', subject: 'name' },
+      summary: 'Set one variable. With If-Match, only that version is replaced',
+      query: quorumWrite,
+      headers: { ...ifMatch, ...ifNoneMatch },
+      body: { name: 'VariableValue', schema: valueSchema },
+      answers: { 200: written, 201: written, ...refusedBody, 409: problem },
+      async handle({ params, query, body, request, reply }) {
+        if (body === undefined) throw new RequestProblem('malformed', 'the body is empty')
+        const answer = await backend.request({
+          type: 'set-variables',
+          changes: { [params.name!]: checkBody('variable', valueSchema, body).value },
+          mode: putMode(request.headers, 'upsert'),
+          ifMatch: ifMatchOf(request.headers),
+          ...consistencyOf(query),
+        })
+        if (answer.ok) reply.code(answer.created ? 201 : 200).header('etag', `"${answer.version}"`)
+        return toWritten(answer)
+      },
+    }),
+    route({
+      method: 'DELETE',
+      path: '/v1/variables/:name',
+      need: { role: 'submit', subject: 'name' },
+      summary: 'Delete one variable',
+      query: quorumWrite,
+      headers: ifMatch,
+      answers: { 200: written, ...refused, 409: problem },
+      async handle({ params, query, request }) {
+        const answer = await backend.request({
+          type: 'set-variables',
+          changes: { [params.name!]: null },
+          ifMatch: ifMatchOf(request.headers),
+          ...consistencyOf(query),
+        })
+        return toWritten(answer)
       },
     }),
   ]

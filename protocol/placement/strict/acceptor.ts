@@ -42,6 +42,12 @@ export interface AcceptorInit {
 export class Acceptor {
   /** Its agent is shutting down. */
   isLeaving = false
+  /**
+   * Returns a hash of what quorum writes have decided, null while one is undecided, and undefined if none was ever made.
+   * A list is replaced only when a quorum of it has the same hash. That quorum then has all that earlier lists have
+   * decided, and overlaps every quorum of the next list.
+   */
+  quorumDigest: () => string | null | undefined = () => undefined
   readonly #init: AcceptorInit
   #ballot: Ballot = { generation: 0, round: 0, by: '' }
   #isUnwritten = false
@@ -82,6 +88,8 @@ export class Acceptor {
     const { generation, round, members, base } = request
     const list = this.#init.voters.current()
     const { accepted } = this.#ballot
+    const isPromise = vote === 'yes' && members === undefined && base !== null
+    const quorumDigest = isPromise ? this.quorumDigest() : undefined
     return {
       type: 'voters-response',
       generation,
@@ -91,6 +99,7 @@ export class Acceptor {
       isLeaving: this.isLeaving,
       highest: { generation: this.#ballot.generation, round: this.#ballot.round },
       ...(vote === 'yes' && accepted !== undefined && { accepted }),
+      ...(quorumDigest !== undefined && { quorumDigest }),
       ...(request.absent !== undefined && { absent: this.#init.founders.absent() }),
       records: list !== undefined && list.generation !== base ? [list.record] : [],
     }

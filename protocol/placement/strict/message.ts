@@ -48,6 +48,8 @@ const votersResponseSchema = object(
     /** The sender's ballot, which the next attempt has to exceed. */
     highest: object({ generation: natural, round: natural }, open),
     accepted: optional(acceptedSchema),
+    /** See `Acceptor.quorumDigest`. */
+    quorumDigest: optional(nullable(text({ max: 64 }))),
     absent,
     /** The record of the sender's list, if that is another one. */
     records: list(anything(), 1),

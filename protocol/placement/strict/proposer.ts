@@ -84,6 +84,7 @@ export class Proposal {
     if (newcomer === undefined && answers.every(({ isLeaving }) => isLeaving))
       return haveAllAnswered ? 'all-leave' : 'wait'
     if (waitsForAll && !haveAllAnswered) return 'wait'
+    if (!holdTheSameWrites(agreed, majorityOf(voting.length))) return 'wait'
     return this.#propose(agreed)
   }
 
@@ -96,4 +97,12 @@ export class Proposal {
     this.#answers.clear()
     return 'ask'
   }
+}
+
+/** See `Acceptor.quorumDigest`. */
+function holdTheSameWrites(promises: readonly VotersResponse[], quorum: number): boolean {
+  const digests = promises.map(({ quorumDigest }) => quorumDigest)
+  return digests.some(
+    (digest) => digest !== null && digests.filter((other) => other === digest).length >= quorum,
+  )
 }

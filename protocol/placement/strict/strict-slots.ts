@@ -1,4 +1,4 @@
-/** Strict slots as a whole. Until the first job has any, nothing is done here and there is no voter list. */
+/** Strict slots as a whole. There is no voter list until the first job has any, or the first quorum request comes. */
 import type { Config } from '../../base/config.ts'
 import type { AllocationId, JobId, MemberId, Millis } from '../../base/id.ts'
 import { SparseSet } from '../../base/sparse.ts'
@@ -15,7 +15,7 @@ import { Leases } from './leases.ts'
 import type { VoterMessage } from './message.ts'
 import { Promises } from './promises.ts'
 import { VoterKeeper } from './voter-keeper.ts'
-import { Voters, votersKey } from './voters.ts'
+import { quorumUseKey, Voters, votersKey } from './voters.ts'
 
 export interface StrictSlotsInit {
   readonly config: Config
@@ -67,7 +67,9 @@ export class StrictSlots {
 
   /** A list is kept up to date also while no job needs it, since only a quorum of it could replace it later. */
   get #needsList(): boolean {
-    return this.areThere || this.voters.isRecorded
+    return (
+      this.areThere || this.voters.isRecorded || this.#init.context.read(quorumUseKey) !== undefined
+    )
   }
 
   adopt(other: StrictSlots): void {
@@ -103,7 +105,7 @@ export class StrictSlots {
   /** Returns the allocations of this member whose leases have to be reviewed, because the voters have changed. */
   onRecordsChanged(keys: readonly string[], now: Millis): readonly AllocationId[] {
     const isAboutVoters = (key: string): boolean =>
-      key === votersKey || kinds.forgotten.isKindOf(key)
+      key === votersKey || key === quorumUseKey || kinds.forgotten.isKindOf(key)
     if (!keys.some(isAboutVoters) || !this.#needsList) return []
     this.keeper.onListChanged(now)
     return this.leases.allocations()

@@ -10,6 +10,8 @@ import { isForgotten } from '../state/forgotten.ts'
 
 export const votersKey = kinds.voters.key(votersOf)
 
+export const quorumUseKey = kinds.quorumUse.key(votersOf)
+
 export interface VoterList {
   /** It rises with each change. 0 for a list that an agent of an earlier release has written without a vote. */
   readonly generation: number

@@ -38,6 +38,8 @@ export interface ReplicaRecord extends Dot {
   readonly signature: Uint8Array
 }
 
+type Stamped = Dot & Pick<ReplicaRecord, 'stamp'>
+
 export function dotOf({ author, counter }: Dot): Dot {
   return { author, counter }
 }
@@ -51,7 +53,7 @@ export function isSameDot(a: Dot, b: Dot): boolean {
 }
 
 /** A total order of the writes of one key, the same on every member. The greatest write wins. */
-export function compareRecords(a: ReplicaRecord, b: ReplicaRecord): number {
+export function compareRecords(a: Stamped, b: Stamped): number {
   return a.stamp - b.stamp || compareText(a.author, b.author) || a.counter - b.counter
 }
 

@@ -52,6 +52,8 @@ export interface AntiEntropyInit {
 
 export class AntiEntropy {
   readonly failures = new Failures()
+  /** In this life it has held the same as a neighbour, or has completed a comparison with one. */
+  hasCompared = false
   readonly #init: AntiEntropyInit
   readonly #map: RecordMap
   readonly #config: Config
@@ -269,6 +271,7 @@ export class AntiEntropy {
 
   #finish(member: MemberId, session: Session, now: Millis): void {
     this.failures.clear()
+    this.hasCompared = true
     const isEqual = this.#peers.isEqual(member)
     if (!isEqual && !session.isUseful) this.#quietUntil = now + this.#config.antiEntropyIntervalMs
     this.#putOff(member, isEqual ? now : now + this.#config.antiEntropyIntervalMs)
@@ -290,6 +293,7 @@ export class AntiEntropy {
 
   #noteEqual(member: MemberId, now: Millis): void {
     this.failures.clear()
+    this.hasCompared = true
     this.#peers.noteEqual(member, now)
     this.#deadlines.clear(`start/${member}`)
   }

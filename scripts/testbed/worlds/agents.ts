@@ -282,6 +282,7 @@ export class Agents {
         ...{ version: 'test', awayUntil: null, canRebalance: true, hasQuotas: true },
         hasFrameworks: true,
         hasReasonCodes: true,
+        coordinates: true,
         ...(this.joining.has(member) && { joins: true }),
         ...this.#nodeOf?.(member),
       },

@@ -183,5 +183,6 @@ function nodeNamed(name: string): NodeBody {
     hasQuotas: true,
     hasFrameworks: true,
     hasReasonCodes: true,
+    coordinates: true,
   }
 }

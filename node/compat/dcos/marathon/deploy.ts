@@ -1,14 +1,11 @@
 /** What all writes of Marathon have in common: the lock of a deployment, `force`, `dryRun`, and the answer. */
 
-import { having, many, readJson, unlimitedText } from '../../../base/json/shapes.ts'
 import { Refusal } from '../../shared/refusal.ts'
-import { emptyHeader } from '../../shared/steward.ts'
 import { type Call, flag, timeText } from '../http/call.ts'
 import { commit } from '../store/commit.ts'
 import { type Content, storedAs, timeOf } from '../store/documents.ts'
 import type { Batch, Change } from '../store/plan.ts'
-import type { Site } from '../store/site.ts'
-import { deploymentsIn, progressOf, serviceOf, stepsOf } from './progress.ts'
+import { progressOf, serviceOf, stepsOf } from './progress.ts'
 
 const locked =
   "App is locked by one or more deployments. Override with the option '?force=true'. View details at " +
@@ -17,6 +14,9 @@ const locked =
 export function isDryRun(call: Call): boolean {
   return flag(call, 'dryRun')
 }
+
+/** It is on the answer to a deployment that had nothing to do, and so is in no record. */
+export const emptyHeader = 'x-starling-empty-deployment'
 
 /** Resolves with the body of the answer. `status` is its status, unless this is a dry run. */
 export async function deploy(call: Call, batch: Batch, changes: readonly Change[], status = 200) {
@@ -47,17 +47,4 @@ function requireUnlocked({ site }: Batch, changes: readonly Change[]): void {
     .filter(({ isActive }) => isActive)
   const ids = [...new Set(active.map(({ deployment }) => deployment))]
   if (ids.length > 0) throw new Refusal(409, locked, { deployments: ids.map((id) => ({ id })) })
-}
-
-/** Whether a refusal names only deployments that do not go on here. A client may have seen them end at this agent. */
-export function isLockOver(site: Site, refusal: Buffer): boolean {
-  const deployments = locksIn(refusal.toString())
-  const active = deployments && deploymentsIn(site)
-  return deployments?.every(({ id }) => !active!.has(id)) ?? false
-}
-
-const lockedSchema = having({ deployments: many(having({ id: unlimitedText })) })
-
-export function locksIn(refusal: string): { readonly id: string }[] | undefined {
-  return readJson(refusal, lockedSchema)?.deployments
 }

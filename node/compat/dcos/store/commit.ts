@@ -5,9 +5,9 @@ import { cycleOf } from '../../../../protocol/placement/job/dependencies.ts'
 import { callerOf, requireCovered } from '../../../api/auth/caller.ts'
 import { needsAdmission } from '../../../api/auth/gate.ts'
 import { requireJobAllowed } from '../../../api/auth/job-reach.ts'
+import { minorityWarnings } from '../../../api/minority.ts'
 import { fromCore } from '../../../http/problem.ts'
 import { commandOf, foresee, writeInOrder } from '../../shared/commit.ts'
-import { doubtsOf } from '../../shared/steward.ts'
 import { warn } from '../../shared/warning-headers.ts'
 import type { Call } from '../http/call.ts'
 import { invalid, invalidField, Overtaken } from '../http/refusal.ts'
@@ -29,7 +29,8 @@ export async function commit(call: Call, changes: readonly Change[], isDryRun = 
     const cycle = cycleOf(job, (id) => submitted.get(id) ?? view.job(id)?.spec)
     if (cycle) throw invalidField('dependencies', `These form a cycle: ${cycle}.`)
   }
-  const commands = batchesOf(changes).map((each) => commandOf(each))
+  // All writes share one lock, because one request may be about many folders.
+  const commands = batchesOf(changes).map((each) => ({ ...commandOf(each), lock: 'dcos' }))
   const foreseen = foresee(view, commands)
   if (foreseen !== undefined) throw refusalOf(foreseen, true)
   warn(
@@ -39,7 +40,7 @@ export async function commit(call: Call, changes: readonly Change[], isDryRun = 
   if (isDryRun) return
   warn(
     call,
-    doubtsOf(call).map((text) => ({ path: '', text })),
+    minorityWarnings(view).map((text) => ({ path: '', text })),
   )
   const refused = await writeInOrder(call.backend, commands, call.request.headers)
   if (refused !== undefined) throw refusalOf(refused.problem, refused.isFirst)

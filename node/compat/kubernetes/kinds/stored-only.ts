@@ -5,8 +5,6 @@ import { type Resource, storedKind } from './resource.ts'
 
 const noVolumes = 'it does nothing: a claim gets a directory on the node of its first pod'
 const onlyPaths = 'only a hostPath of it can be mounted, and each node has its own'
-const noLock =
-  'it is not a safe lock: during a network partition, each side may grant it to a holder'
 const noClasses = 'it does nothing: the name of its class alone says whether an Ingress is served'
 const networking = 'networking.k8s.io/v1'
 
@@ -38,5 +36,5 @@ export const storedOnly: readonly Resource[] = [
   kept('storage.k8s.io/v1', 'StorageClass', noVolumes, { isGlobal: true, shortNames: ['sc'] }),
   kept('v1', 'LimitRange', 'it gives neither defaults nor limits', { shortNames: ['limits'] }),
   kept('v1', 'PodTemplate', undefined),
-  kept('coordination.k8s.io/v1', 'Lease', noLock),
+  kept('coordination.k8s.io/v1', 'Lease', undefined),
 ]

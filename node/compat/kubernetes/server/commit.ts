@@ -1,12 +1,13 @@
 /** Writes what a request has planned, and then brings the jobs of its namespace in line. */
 import type { DocumentChange } from '../../../../protocol/contract/request.ts'
-import { doubtsOf } from '../../shared/steward.ts'
+import { minorityWarnings } from '../../../api/minority.ts'
 import { refusedByCore } from '../objects/refusals.ts'
 import { alignments } from '../store/align.ts'
 import { parseDocumentName } from '../store/documents.ts'
 import type { Plan } from '../store/submit.ts'
 import { surroundingPlurals } from '../store/workloads.ts'
 import type { Call } from './call.ts'
+import { Overtaken, quorumOf } from './consistency.ts'
 
 /** Resolves with warnings about jobs that could not follow. Throws what the core has refused. */
 export async function commit(
@@ -16,11 +17,12 @@ export async function commit(
   isDryRun: boolean,
 ): Promise<string[]> {
   const { store, resource, namespace } = call
-  const problem = await store.commit(plan, isDryRun)
+  const problem = await store.commit(plan, isDryRun, quorumOf(call))
+  if (problem?.code === 'version-mismatch') throw new Overtaken()
   if (problem !== undefined) throw refusedByCore(resource, name, problem)
   const isAround = (each: DocumentChange) =>
     surroundingPlurals.includes(parseDocumentName(each.name)?.plural ?? '')
-  const doubts = isDryRun ? [] : doubtsOf(call)
+  const doubts = isDryRun ? [] : minorityWarnings(call.backend.view())
   if (isDryRun || !(plan.gifts?.length || plan.documents?.some(isAround))) return doubts
   const corrections = alignments(store.state(), namespace!)
   const problems = await Promise.all(corrections.map((each) => store.commit(each)))

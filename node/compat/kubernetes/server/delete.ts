@@ -1,4 +1,5 @@
 /** Deletes objects: one, all that a selector finds, or a namespace with everything in it. */
+
 import { stampAt } from '../../../../protocol/base/id.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import type { Json } from '../../shared/json.ts'
@@ -15,12 +16,13 @@ import type { Plan } from '../store/submit.ts'
 import { workloadsIn } from '../store/workloads.ts'
 import { bodyOf, type Call, isDryRun, numberOf, objectIn, success, warn } from './call.ts'
 import { commit } from './commit.ts'
+import { onLatest } from './consistency.ts'
 import { find, findOrRefuse, objectsOf, selectionOf, shown } from './read.ts'
 import { requireVersion } from './write.ts'
 
 export function deleteOne(call: Call): Promise<Fields> {
   const options = optionsOf(call)
-  return call.store.inTurn(call.namespace, async () => {
+  return onLatest(call, async () => {
     const state = call.store.state()
     if (hasJustGone(state, call.namespace) && find(state, call) === undefined)
       return success({ name: call.name })
@@ -55,7 +57,7 @@ export function deleteSelected(call: Call): Promise<Fields> {
   if (resource.isGlobal ? resource.kind === 'Namespace' : namespace === undefined)
     throw notAllowed('name one namespace: they are not all emptied by one request')
   const [options, selection] = [optionsOf(call), selectionOf(call)]
-  return call.store.inTurn(namespace, async () => {
+  return onLatest(call, async () => {
     for (const { object } of selection.of(call.store.state()).values()) {
       const state = call.store.state()
       const held = find(state, { ...call, name: object.metadata.name })
@@ -68,7 +70,7 @@ export function deleteSelected(call: Call): Promise<Fields> {
 /** Deletes a pod, unless that would leave fewer healthy ones than a disruption budget asks for. */
 export function evict(call: Call): Promise<Fields> {
   const options = checked(objectIn(call).deleteOptions ?? {})
-  return call.store.inTurn(call.namespace, async () => {
+  return onLatest(call, async () => {
     const state = call.store.state()
     const held = findOrRefuse(state, call)
     requireBudget(state, held.object)

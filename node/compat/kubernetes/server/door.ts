@@ -6,8 +6,8 @@ import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import type { Backend } from '../../../api/backend.ts'
 import { RequestProblem } from '../../../http/problem.ts'
 import { wantsUpgrade } from '../../../http/upgrade.ts'
+import { declineForwardedWrite } from '../../shared/forwarded-write.ts'
 import { mesosVersion } from '../../shared/mesos/version.ts'
-import { throughSteward } from '../../shared/steward.ts'
 import { release } from '../kinds/nodes.ts'
 import { resources } from '../kinds/resources.ts'
 import { takenNodePorts } from '../kinds/services.ts'
@@ -118,10 +118,10 @@ export class Door {
     if (resource === undefined) throw noSuchPath()
     const call = { ...asked, resource }
     const handle = () => byMethod(request, this.#handlersOf(call))(call)
-    // A token is only signed, and not written. It ends with its maker, of whom the steward is not told.
+    declineForwardedWrite(request)
     const isWrite =
       request.method !== 'GET' && !wantsUpgrade(request) && place.subresource !== 'token'
-    if (isWrite) return throughSteward(call, handle)
+    if (isWrite) return handle()
     return resource.prepare?.(state, place.namespace).then(handle) ?? handle()
   }
 

@@ -20,6 +20,7 @@ import type { State } from '../store/state.ts'
 import { authorizeCreation, authorizeWrite } from './authorize.ts'
 import { bodyOf, type Call, isDryRun, isSet, objectIn, warn } from './call.ts'
 import { commit } from './commit.ts'
+import { onLatest } from './consistency.ts'
 import { find, shown, versionOf } from './read.ts'
 
 /** Returns what the client wants in the place of `live`, which is undefined if there is no such object. */
@@ -87,7 +88,7 @@ function save(call: Call, wanted: Change): Promise<KubeObject> {
   const { resource, store, namespace } = call
   if (resource.write === undefined)
     throw notAllowed(`${resource.plural} are computed from the jobs, and cannot be written`)
-  return store.inTurn(namespace, async () => {
+  return onLatest(call, async () => {
     const state = store.state()
     const held = find(state, call)
     if (call.request.method === 'POST' || (held === undefined && isApply(call)))

@@ -79,6 +79,10 @@ export function fitsOneRecord(content: Content): boolean {
   return pack({ ...content, relabelled: Number.MAX_SAFE_INTEGER }, partLength - 64) !== undefined
 }
 
+export function isNewPart({ name, body }: DocumentChange): boolean {
+  return body !== null && name.startsWith(partPrefix)
+}
+
 function partNames(id: string, count: number): string[] {
   return Array.from({ length: count }, (_, i) => `${partPrefix}${id}:${i}`)
 }

@@ -1,12 +1,12 @@
 /** Where requests get the state of the cluster, and have their changes written. */
 
-import type { Problem } from '../../../../protocol/contract/request.ts'
+import type { Command, Problem } from '../../../../protocol/contract/request.ts'
 import type { Backend } from '../../../api/backend.ts'
 import { giveVolume } from '../../../api/volumes.ts'
 import { commandOf, foresee, writeInOrder } from '../../shared/commit.ts'
 import type { Wish } from '../rbac/rules.ts'
 import type { Correction } from './align.ts'
-import { Documents } from './documents.ts'
+import { Documents, isNewPart } from './documents.ts'
 import { State } from './state.ts'
 import type { Plan } from './submit.ts'
 
@@ -42,7 +42,11 @@ export class Store {
   }
 
   /** Resolves with the first refusal of the core, or with undefined if there is none. */
-  async commit(plan: Plan | Correction, isDryRun = false): Promise<Problem | undefined> {
+  async commit(
+    plan: Plan | Correction,
+    isDryRun = false,
+    quorum?: Command['quorum'],
+  ): Promise<Problem | undefined> {
     const { documents = [], steps = [], after = [], gifts = [] } = plan
     const isRewording = 'isRewording' in plan && plan.isRewording
     const batch = commandOf([plan], isRewording)
@@ -53,7 +57,16 @@ export class Store {
       const reply = await giveVolume(this.#backend, volume, job)
       if (!reply.ok) return reply.problem
     }
-    const commands = documents.length + steps.length > 0 ? [batch, ...after] : after
+    const own = quorum === undefined ? [batch] : byQuorum(plan, quorum)
+    const commands = documents.length + steps.length > 0 ? [...own, ...after] : after
     return (await writeInOrder(this.#backend, commands))?.problem
   }
+}
+
+/** The parts of a large object may not fit into one message. They have new names, so they can be written first. */
+function byQuorum({ documents = [], steps }: Plan, quorum: Command['quorum']): Command[] {
+  const parts = documents.filter(isNewPart)
+  const others = documents.filter((each) => !isNewPart(each))
+  const command = { ...commandOf([{ documents: others, steps }]), quorum }
+  return parts.length === 0 ? [command] : [commandOf([{ documents: parts }]), command]
 }

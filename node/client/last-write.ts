@@ -1,0 +1,20 @@
+/** Remembers the read token of a client's last write, so that its next requests see that write at any agent. */
+import { readTokenHeader, readTokenKeptMs } from '../http/read-token-header.ts'
+
+export class LastWrite {
+  #token: string | undefined
+  #at = 0
+
+  /** `answer` is the parsed body of any answer. */
+  note(answer: unknown): void {
+    const token = (answer as { readonly readToken?: unknown } | null)?.readToken
+    if (typeof token !== 'string') return
+    this.#token = token
+    this.#at = performance.now()
+  }
+
+  headers(): { [name: string]: string } {
+    const isRecent = performance.now() - this.#at < readTokenKeptMs
+    return this.#token !== undefined && isRecent ? { [readTokenHeader]: this.#token } : {}
+  }
+}

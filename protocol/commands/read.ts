@@ -1,0 +1,9 @@
+/** The command that brings this node's records of a key up to date. It writes nothing, and the view is read afterwards. */
+import type { Rules } from './command.ts'
+
+export const readRules: Rules<'read-latest'> = {
+  'read-latest': {
+    decide: ({ key }) => ({ accepted: { created: false, id: key, version: null } }),
+    keysOf: ({ key }) => [key],
+  },
+}

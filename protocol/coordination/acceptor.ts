@@ -1,0 +1,222 @@
+/**
+ * A voter's side of quorum writes: the acceptor of CASPaxos (Rystsov 2018), once for each scope.
+ *
+ * The value of a scope is its records in the replica. So an acceptor keeps only the batch that it has accepted and not
+ * yet seen there. That batch is on the disk before the vote leaves, and is deleted together with the write of the
+ * records that follow its base. Promises are in memory, and the disk has only a round that is above all of them.
+ */
+import { hashText } from '../base/hash.ts'
+import { compareText, type EffectId, type MemberId, type Millis } from '../base/id.ts'
+import { limits } from '../base/limits.ts'
+import { check } from '../base/schema.ts'
+import { SparseMap, SparseSet } from '../base/sparse.ts'
+import type { Value } from '../base/value.ts'
+import type { StoreWrite } from '../contract/effect.ts'
+import type { Voters } from '../placement/strict/voters.ts'
+import type { Replica } from '../replication/replica.ts'
+import type { ReplicaRecord } from '../replication/store/record.ts'
+import type { Bases } from './base.ts'
+import {
+  type Accepted,
+  acceptedSchema,
+  type Ballot,
+  type Post,
+  type QuorumRequest,
+  type QuorumResponse,
+} from './message.ts'
+
+const roundKey = 'quorum-round'
+const acceptedPrefix = 'quorum-accepted/'
+/** Rounds follow the time in milliseconds, so the round on the disk is raised about every ten seconds. */
+const roundsAhead = 10_000
+const sweepMs = 1000
+/** A promise is kept for longer than an attempt takes. Afterwards one floor stands for all that were dropped. */
+const promiseMs = 10_000
+
+interface Slot {
+  promised: Ballot
+  accepted: Accepted | undefined
+  changedAt: Millis
+}
+
+type Vote = readonly [to: MemberId, response: QuorumResponse]
+
+export interface AcceptorInit {
+  readonly replica: Replica
+  readonly bases: Bases
+  readonly voters: Voters
+  readonly post: Post
+  readonly journal: readonly StoreWrite[]
+  /** Whether the batch is so old that a deletion after it may have been forgotten. */
+  readonly isTooOld: (accepted: Accepted) => boolean
+}
+
+export class Acceptor {
+  readonly #init: AcceptorInit
+  readonly #slots = new SparseMap<string, Slot>()
+  /** Rounds up to this one may have been promised in an earlier life. */
+  readonly #restartFloor: number = 0
+  /** The same for scopes whose promises were dropped. */
+  #droppedFloor = 0
+  #highestRound = 0
+  #durableRound = 0
+  /** What this step has to persist, and the votes that wait for it. */
+  readonly #unwritten = new SparseSet<string>()
+  #raisesRound = false
+  #votes: Vote[] = []
+  readonly #writing = new SparseMap<EffectId, { votes: Vote[]; round: number | undefined }>()
+  #pausedUntil = 0
+  #sweepAt: Millis = 0
+
+  constructor(init: AcceptorInit) {
+    this.#init = init
+    for (const { key, value } of init.journal) {
+      if (key === roundKey && typeof value === 'number') this.#restartFloor = value
+      const stored = key.startsWith(acceptedPrefix) ? check(acceptedSchema, value) : undefined
+      if (!stored?.ok) continue
+      const slot = { promised: stored.value.ballot, accepted: stored.value, changedAt: 0 }
+      this.#slots.set(key.slice(acceptedPrefix.length), slot)
+    }
+    this.#highestRound = this.#restartFloor
+  }
+
+  /** A proposer on this node begins above it. */
+  get highestRound(): number {
+    return this.#highestRound
+  }
+
+  get deadline(): Millis | undefined {
+    return this.#slots.size > 0 ? this.#sweepAt : undefined
+  }
+
+  acceptedFor(scope: string): Accepted | undefined {
+    return this.#slots.get(scope)?.accepted
+  }
+
+  /** Promises nothing until then, so that the writes in progress end and the voters can compare their records. */
+  pauseUntil(until: Millis): void {
+    this.#pausedUntil = until
+  }
+
+  /** Whether a batch is accepted here that is not known to be decided. */
+  hasUndecided(now: Millis): boolean {
+    for (const scope of this.#slots.keys()) this.#dropDecided(scope, now)
+    return [...this.#slots.values()].some(({ accepted }) => accepted !== undefined)
+  }
+
+  onRequest(from: MemberId, request: QuorumRequest, now: Millis): void {
+    const { bases, voters, post } = this.#init
+    const { id, scope, phase, ballot, base } = request
+    const list = voters.current()
+    this.#dropDecided(scope, now)
+    const isYes = list?.generation === ballot.generation && this.#vote(from, request, now)
+    const accepted = phase === 'accept' ? undefined : this.acceptedFor(scope)
+    const hasNewerList = list !== undefined && list.generation > ballot.generation
+    const response: QuorumResponse = {
+      type: 'quorum-response',
+      id,
+      isYes,
+      round: this.#highestRound,
+      hasBase: !bases.lacks(base),
+      ...(accepted && { accepted }),
+      records: [...bases.newerThan(base), ...(hasNewerList ? [list.record as ReplicaRecord] : [])],
+    }
+    if (isYes && phase !== 'read' && ballot.round > this.#durableRound) this.#raisesRound = true
+    else if (!isYes || phase !== 'accept') return post(from, response)
+    this.#votes.push([from, response])
+  }
+
+  /** Returns the scopes whose accepted batch has been undecided for a while. Their proposer may have failed. */
+  onDeadline(now: Millis): string[] {
+    this.#sweepAt = now + sweepMs
+    const stalled: string[] = []
+    for (const [scope, slot] of [...this.#slots]) {
+      this.#dropDecided(scope, now)
+      // The voters wait for different times, so that they rarely compete.
+      const waitMs = sweepMs + (hashText(this.#init.replica.self) % (2 * sweepMs))
+      if (slot.accepted !== undefined && now >= slot.changedAt + waitMs) stalled.push(scope)
+      if (slot.accepted !== undefined || now < slot.changedAt + promiseMs) continue
+      this.#droppedFloor = Math.max(this.#droppedFloor, slot.promised.round)
+      this.#slots.delete(scope)
+    }
+    return stalled
+  }
+
+  /** Returns what this step has to persist. `onWriting` must follow if that is anything. */
+  takeWrites(): StoreWrite[] {
+    if (this.#unwritten.size === 0 && !this.#raisesRound) return []
+    const writes = [...this.#unwritten].map((scope) => ({
+      key: acceptedPrefix + scope,
+      value: (this.acceptedFor(scope) ?? null) as unknown as Value,
+    }))
+    if (this.#raisesRound) writes.push({ key: roundKey, value: this.#highestRound + roundsAhead })
+    this.#unwritten.clear()
+    return writes
+  }
+
+  onWriting(id: EffectId): void {
+    const round = this.#raisesRound ? this.#highestRound + roundsAhead : undefined
+    if (this.#votes.length > 0) this.#writing.set(id, { votes: this.#votes, round })
+    this.#votes = []
+    this.#raisesRound = false
+  }
+
+  /** Sends the votes that have waited for the write, unless it has failed. Returns true if there were any. */
+  onWritten(id: EffectId, isDurable: boolean): boolean {
+    const written = this.#writing.get(id)
+    if (written === undefined) return false
+    this.#writing.delete(id)
+    if (!isDurable) return false
+    this.#durableRound = Math.max(this.#durableRound, written.round ?? 0)
+    for (const [to, response] of written.votes) this.#init.post(to, response)
+    return true
+  }
+
+  #vote(from: MemberId, request: QuorumRequest, now: Millis): boolean {
+    const { replica, bases } = this.#init
+    const { scope, phase, ballot, base, batch: records } = request
+    if (phase === 'read') return true
+    if (replica.storageFailed || !this.#allows(scope, ballot)) return false
+    if (phase === 'prepare' && now < this.#pausedUntil) return false
+    let accepted = this.acceptedFor(scope)
+    if (phase === 'accept') {
+      if (records === undefined || bases.isSuperseded(base) || bases.lacks(base)) return false
+      if (!replica.wouldTake(from, records, now)) return false
+      accepted = { ballot, batch: { base, records } }
+      // The batch takes the place of the one that has written its base.
+      replica.secure([...bases.recordsOf(base), ...request.records])
+      this.#unwritten.add(scope)
+    }
+    if (this.#slots.size === 0) this.#sweepAt = now + sweepMs
+    this.#slots.set(scope, { promised: ballot, accepted, changedAt: now })
+    this.#highestRound = Math.max(this.#highestRound, ballot.round)
+    return true
+  }
+
+  #allows(scope: string, ballot: Ballot): boolean {
+    if (ballot.round <= this.#restartFloor) return false
+    const slot = this.#slots.get(scope)
+    if (slot !== undefined) return compareBallots(ballot, slot.promised) >= 0
+    return ballot.round > this.#droppedFloor && this.#slots.size < limits.quorumScopes
+  }
+
+  #dropDecided(scope: string, now: Millis): void {
+    const { replica, bases, isTooOld } = this.#init
+    const slot = this.#slots.get(scope)
+    if (slot?.accepted === undefined || replica.storageFailed) return
+    const { base, records } = slot.accepted.batch
+    // Gossip may bring only a part of a batch.
+    if (bases.hasSeenAnyOf(records)) replica.takeChosen(records, now)
+    if (!bases.isSuperseded(base) && !isTooOld(slot.accepted)) return
+    replica.secure(bases.recordsOf(base))
+    slot.accepted = undefined
+    this.#unwritten.add(scope)
+  }
+}
+
+/** A later voter list comes first, because the quorums of lists that are two changes apart need not overlap. */
+export function compareBallots(a: Ballot, b: Ballot): number {
+  return (
+    a.generation - b.generation || a.round - b.round || compareText(a.by, b.by) || a.life - b.life
+  )
+}

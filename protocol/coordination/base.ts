@@ -1,0 +1,127 @@
+/**
+ * A base names the versions of some keys on which a decision rests. Keys that are decided together form a scope: all
+ * records that users write of one job, or else a single key.
+ */
+import { canonicalLength } from '../base/bytes.ts'
+import type { Stamp } from '../base/id.ts'
+import { limits } from '../base/limits.ts'
+import type { Value } from '../base/value.ts'
+import { belongsToJob } from '../records/document.ts'
+import { kindOf, kinds } from '../records/kinds.ts'
+import type { Replica } from '../replication/replica.ts'
+import { compareRecords, isSameDot, type ReplicaRecord } from '../replication/store/record.ts'
+import type { Version } from './message.ts'
+
+export type Base = readonly Version[]
+
+export interface Scope {
+  /** It chooses the arbiters. That of a job is its id, so its steward is one of them. */
+  readonly name: string
+  readonly keys: readonly string[]
+}
+
+const kindsOfJob = [kinds.spec, kinds.count, kinds.pause, kinds.promotion, kinds.cancellation]
+
+export function scopeOf(key: string): Scope {
+  const job = jobOf(key)
+  if (job === undefined) return { name: `/${key}`, keys: [key] }
+  return { name: job, keys: [...kindsOfJob.map((kind) => kind.key(job)), kinds.document.key(job)] }
+}
+
+function jobOf(key: string): string | undefined {
+  if (kindOf(key) !== kinds.document)
+    return kindsOfJob.find((kind) => kind.isKindOf(key))?.idsOf(key)[0]
+  const [name] = kinds.document.idsOf(key)
+  return belongsToJob(name) ? name : undefined
+}
+
+/** Whether a quorum has decided the record that has this body. */
+export function isByQuorum(body: Value | undefined): boolean {
+  return (body as { readonly byQuorum?: unknown } | null | undefined)?.byQuorum === true
+}
+
+/** Compares bases with a replica. */
+export class Bases {
+  readonly #replica: Replica
+  readonly #oldUpTo: () => Stamp
+
+  /** Other nodes may have removed the tombstones up to `oldUpTo`, so those count as no record. */
+  constructor(replica: Replica, oldUpTo: () => Stamp) {
+    this.#replica = replica
+    this.#oldUpTo = oldUpTo
+  }
+
+  of(keys: readonly string[]): Base {
+    return keys.map((key) => {
+      const record = this.#replica.get(key)
+      if (record === undefined) return { key }
+      return {
+        key,
+        newest: { stamp: record.stamp, author: record.author, counter: record.counter },
+      }
+    })
+  }
+
+  recordsOf(base: Base): ReplicaRecord[] {
+    return base.flatMap(({ key }) => this.#replica.get(key) ?? [])
+  }
+
+  /** Returns the records of the replica that are newer than the base. */
+  newerThan(base: Base): ReplicaRecord[] {
+    return base.flatMap((version) => {
+      const record = this.#replica.get(version.key)
+      return record !== undefined && this.#isNewer(record, version) ? record : []
+    })
+  }
+
+  isSuperseded(base: Base): boolean {
+    return this.newerThan(base).length > 0
+  }
+
+  /** Whether the replica lacks a record of the base. */
+  lacks(base: Base): boolean {
+    return base.some(({ key, newest }) => {
+      if (newest === undefined) return false
+      const record = this.#replica.get(key)
+      if (record === undefined) return newest.stamp > this.#oldUpTo()
+      return compareRecords(record, newest) < 0
+    })
+  }
+
+  /** Whether one of the records is newer than the replica's. That happens if the replica has rejected it. */
+  lacksAnyOf(records: readonly ReplicaRecord[]): boolean {
+    return records.some((record) => this.#isNewer(record, this.of([record.key])[0]!))
+  }
+
+  /** Whether the replica has, or had, one of the records. Nobody publishes them before they are chosen. */
+  hasSeenAnyOf(records: readonly ReplicaRecord[]): boolean {
+    return records.some((record) =>
+      this.#replica
+        .versions(record.key)
+        .some(
+          (held) =>
+            isSameDot(held, record) || (held.replaces !== null && isSameDot(held.replaces, record)),
+        ),
+    )
+  }
+
+  #isNewer(record: ReplicaRecord, { newest }: Version): boolean {
+    if (newest !== undefined) return compareRecords(record, newest) > 0
+    return record.body !== null || record.stamp > this.#oldUpTo()
+  }
+}
+
+/** The other fields of a message take less than this: a base, a voter list and a ballot. */
+const envelopeBytes = 16 * 1024
+
+export function fitInOneMessage(records: readonly ReplicaRecord[]): boolean {
+  const bytes = records.reduce((sum, each) => sum + canonicalLength(each as unknown as Value), 0)
+  return bytes <= limits.messageBytes - envelopeBytes
+}
+
+/** Returns as many of the records as fit in one message. Gossip brings the others. */
+export function fitting(records: readonly ReplicaRecord[]): ReplicaRecord[] {
+  const first = [...records]
+  while (!fitInOneMessage(first)) first.length = Math.floor(first.length / 2)
+  return first
+}

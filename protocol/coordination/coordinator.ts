@@ -1,0 +1,352 @@
+/**
+ * Runs the commands that need other nodes before they are decided. docs/internals/replication.md has the reasoning.
+ *
+ * A conditional write takes the lock of its scope, and is then an ordinary write. A quorum write takes the lock too, so
+ * that the two kinds exclude each other and proposers rarely compete. Its safety does not depend on the lock.
+ */
+import type { Config } from '../base/config.ts'
+import { earlier, isDue } from '../base/deadline.ts'
+import {
+  compareText,
+  type EffectId,
+  type MemberId,
+  type Millis,
+  type RequestId,
+  type Stamp,
+  stampAt,
+} from '../base/id.ts'
+import { limits } from '../base/limits.ts'
+import { isPresent } from '../base/member-state.ts'
+import { SparseMap } from '../base/sparse.ts'
+import type { Value } from '../base/value.ts'
+import type { Write } from '../commands/command.ts'
+import type { Requests, Writing } from '../commands/requests.ts'
+import { keysOf } from '../commands/rules.ts'
+import type { Effect, EffectSink, StoreWrite } from '../contract/effect.ts'
+import type { Command, Problem } from '../contract/request.ts'
+import { keyOfJob } from '../placement/state/placement-ring.ts'
+import { majorityOf } from '../placement/strict/voters.ts'
+import type { ReplicaRecord } from '../replication/store/record.ts'
+import { Acceptor } from './acceptor.ts'
+import { Arbiter } from './arbiter.ts'
+import { type Base, Bases, fitInOneMessage, type Scope } from './base.ts'
+import { Electorate, type ElectorateInit } from './electorate.ts'
+import { type Guard, guardOf } from './guard.ts'
+import { Lock } from './lock.ts'
+import type { Ballot, CoordinationMessage } from './message.ts'
+import { Proposer, type ProposerContext } from './proposer.ts'
+
+const arbiters = 2
+/** So many nodes of the ring are looked at for them. */
+const candidatesMax = 8
+const lockWaitMs = 10_000
+const quorumWaitMs = 4000
+/** It is longer than the time after which a change of the voters is tried again. */
+const pauseMs = 700
+
+export interface CoordinatorInit extends ElectorateInit {
+  readonly config: Config
+  readonly requests: Requests
+  readonly journal: readonly StoreWrite[]
+  /** Counts the starts of this agent. */
+  readonly life: number
+  readonly now: () => Millis
+  readonly time: () => Millis
+}
+
+interface Operation {
+  readonly id: number
+  /** The recovery of a stalled batch has none. */
+  readonly client: { readonly request: RequestId; readonly command: Command } | undefined
+  readonly scope: Scope
+  readonly lock: Lock | undefined
+  readonly proposer: Proposer | undefined
+  /** The base at the time when the lock was acquired. */
+  base: Base | undefined
+  /** What the proposer has put to the vote. */
+  proposed: { readonly writing: Writing; readonly records: readonly ReplicaRecord[] } | undefined
+  endsAt: Millis | undefined
+}
+
+export class Coordinator {
+  readonly acceptor: Acceptor
+  readonly #init: CoordinatorInit
+  readonly #bases: Bases
+  readonly #arbiter: Arbiter
+  readonly #electorate: Electorate
+  readonly #context: ProposerContext
+  readonly #operations = new SparseMap<number, Operation>()
+  #outbox: Effect[] = []
+  /** This node's own vote waits for the next step. Otherwise the requests to others would wait for its disk. */
+  #ownRequests: CoordinationMessage[] = []
+  #lastId: number
+  #lastRound = 0
+  /** An operation may be able to continue, because this node has answered itself. */
+  #hasOwnNews = false
+
+  constructor(init: CoordinatorInit) {
+    const { replica, placement, stateOf, journal } = init
+    const post = (to: MemberId, message: CoordinationMessage): void => this.#post(to, message)
+    const bases = new Bases(replica, () => this.#halfTombstoneLifeAgo())
+    this.#init = init
+    this.#bases = bases
+    this.#lastId = init.life * 2 ** 32
+    this.#electorate = new Electorate(init)
+    this.#arbiter = new Arbiter(bases, post, (member) => stateOf(member) !== 'down')
+    this.acceptor = new Acceptor({
+      replica,
+      bases,
+      post,
+      journal,
+      voters: placement.strictSlots.voters,
+      isTooOld: ({ batch }) =>
+        batch.records.every(({ stamp }) => stamp < this.#halfTombstoneLifeAgo()),
+    })
+    this.#context = {
+      replica,
+      bases,
+      post,
+      acceptor: this.acceptor,
+      nextId: () => ++this.#lastId,
+      nextBallot: (generation, above) => this.#nextBallot(generation, above),
+      preamble: (list) => this.#electorate.preamble(list),
+    }
+    placement.strictSlots.acceptor.quorumDigest = () => this.#digestForVote()
+  }
+
+  deadline(): Millis | undefined {
+    if (this.#ownRequests.length > 0) return this.#init.now()
+    let at = earlier(this.#arbiter.deadline, this.acceptor.deadline)
+    for (const { lock, proposer, base, endsAt } of this.#operations.values()) {
+      at = earlier(earlier(at, endsAt), lock?.deadline)
+      if (base !== undefined && this.#electorate.list()) at = earlier(at, proposer?.deadline)
+    }
+    return at
+  }
+
+  onRequest(request: RequestId, command: Command, now: Millis, out: EffectSink): void {
+    const { requests } = this.#init
+    const guard = guardOf(command, () => keysOf(command))
+    if (guard === undefined) return requests.onRequest(request, command, now, out)
+    if (this.#operations.size >= limits.guardedWrites) return requests.refuse(request, busy, out)
+    this.#start({ request, command }, guard, now)
+  }
+
+  onMessage(from: MemberId, message: CoordinationMessage, now: Millis): void {
+    switch (message.type) {
+      case 'lock-request':
+        return this.#arbiter.onRequest(from, message, now)
+      case 'lock-release':
+        return this.#arbiter.onRelease(from, message)
+      case 'lock-response': {
+        const { scope, id, isGranted } = message
+        const lock = this.#operations.get(id)?.lock
+        if (lock !== undefined) lock.onResponse(from, message)
+        else if (isGranted) this.#post(from, { type: 'lock-release', scope, id, records: [] })
+        return
+      }
+      case 'quorum-request':
+        return this.acceptor.onRequest(from, message, now)
+      case 'quorum-response':
+        for (const { proposer } of this.#operations.values()) proposer?.onResponse(from, message)
+    }
+  }
+
+  /** Returns true if somebody has waited for the write. */
+  onWritten(id: EffectId, isDurable: boolean): boolean {
+    return this.acceptor.onWritten(id, isDurable)
+  }
+
+  onDeadlines(now: Millis): void {
+    const own = this.#ownRequests
+    this.#ownRequests = []
+    for (const message of own) this.onMessage(this.#init.replica.self, message, now)
+    if (isDue(this.#arbiter.deadline, now)) this.#arbiter.onDeadline(now)
+    for (const { lock } of this.#operations.values()) lock?.onDeadline(now)
+    if (isDue(this.acceptor.deadline, now))
+      for (const scope of this.acceptor.onDeadline(now)) this.#recover(scope, now)
+  }
+
+  /** Returns true if records have changed. It must be called again once the other modules have heard of them. */
+  settle(now: Millis, out: EffectSink): boolean {
+    if (this.#operations.size === 0 && this.#outbox.length === 0) return false
+    const { replica } = this.#init
+    const position = replica.position
+    do {
+      this.#hasOwnNews = false
+      for (const operation of [...this.#operations.values()])
+        if (replica.position === position) this.#advance(operation, now, out)
+    } while (this.#hasOwnNews && replica.position === position)
+    for (const effect of this.#outbox) out.push(effect)
+    this.#outbox = []
+    return replica.position !== position
+  }
+
+  #start(client: Operation['client'], { scope, quorum }: Guard, now: Millis): void {
+    const id = ++this.#lastId
+    const isRead = client === undefined || client.command.type === 'read-latest'
+    const isUnsupported = quorum === 'if-supported' && this.#electorate.olderNodes().length > 0
+    const hasQuorum = quorum !== undefined && !isUnsupported
+    const phase = client !== undefined && isRead ? 'read' : 'prepare'
+    this.#operations.set(id, {
+      id,
+      client,
+      scope,
+      lock: hasQuorum && isRead ? undefined : this.#createLock(id, scope),
+      proposer: hasQuorum ? new Proposer(this.#context, scope, phase) : undefined,
+      base: undefined,
+      proposed: undefined,
+      endsAt: now + lockWaitMs,
+    })
+  }
+
+  #createLock(id: number, scope: Scope): Lock {
+    const { replica, placement, stateOf } = this.#init
+    const isAlive = (member: MemberId): boolean =>
+      member === replica.self || stateOf(member) === 'alive'
+    const chosen: MemberId[] = []
+    let seen = 0
+    for (const member of placement.steward.stewardship.ring.walk(keyOfJob(scope.name))) {
+      if (isAlive(member) && placement.inventory.node(member)?.coordinates) chosen.push(member)
+      if (chosen.length === arbiters || ++seen === candidatesMax) break
+    }
+    const { bases, post } = this.#context
+    return new Lock({ id, scope, arbiters: chosen.sort(compareText), bases, post, isAlive })
+  }
+
+  #recover(name: string, now: Millis): void {
+    const keys = this.acceptor.acceptedFor(name)!.batch.base.map(({ key }) => key)
+    const isBusy = [...this.#operations.values()].some(({ scope }) => scope.name === name)
+    if (isBusy || this.#operations.size >= limits.guardedWrites) return
+    this.#start(undefined, { scope: { name, keys }, quorum: 'required' }, now)
+  }
+
+  #advance(operation: Operation, now: Millis, out: EffectSink): void {
+    const { lock, proposer, scope } = operation
+    const problem = proposer && this.#electorate.knownProblem()
+    if (problem !== undefined) return this.#fail(operation, problem, out)
+    if (operation.base === undefined) {
+      if (isDue(operation.endsAt, now)) return this.#fail(operation, busy, out)
+      if (lock !== undefined && !lock.acquire(now)) return
+      operation.base = this.#bases.of(scope.keys)
+      operation.endsAt = proposer && now + quorumWaitMs
+      if (proposer === undefined) {
+        const { request, command } = operation.client!
+        this.#init.requests.onRequest(request, command, now, out)
+      }
+    }
+    if (proposer !== undefined) return this.#advanceQuorum(operation, proposer, now, out)
+    // The lock is held until the write is visible, so that the release can bring it to the arbiters.
+    const { request, command } = operation.client!
+    if (!this.#init.requests.isUnwritten(request, command)) this.#end(operation)
+  }
+
+  #advanceQuorum(operation: Operation, proposer: Proposer, now: Millis, out: EffectSink): void {
+    if (this.#electorate.noteUse(now)) return
+    const list = this.#electorate.list()
+    const progress = list === undefined ? 'waiting' : proposer.advance(list, now)
+    if (progress === 'current') return this.#decide(operation, proposer, now, out)
+    if (progress === 'chosen') {
+      const { writing, records } = operation.proposed!
+      const { request, command } = operation.client!
+      const holders = majorityOf(list!.members.length)
+      this.#init.requests.acknowledge({ request, command, writing, records, holders }, now, out)
+      return this.#end(operation)
+    }
+    if (progress === 'unknown' || isDue(operation.endsAt, now))
+      this.#fail(operation, this.#electorate.timeoutProblem(), out)
+  }
+
+  #decide(operation: Operation, proposer: Proposer, now: Millis, out: EffectSink): void {
+    const { replica, requests } = this.#init
+    const { client, scope } = operation
+    if (client === undefined) return this.#end(operation)
+    const writing = requests.decideWithoutWriting(client.request, client.command, now, out)
+    if (writing === undefined) return this.#end(operation)
+    const writes = writing.writes.map((write) =>
+      scope.keys.includes(write.key) ? marked(write) : write,
+    )
+    const drafted = replica.draft(writes, now)
+    if ('refused' in drafted) return this.#fail(operation, requests.problemOf(drafted.refused), out)
+    const { records } = drafted
+    if (!fitInOneMessage([...records, ...this.#bases.recordsOf(this.#bases.of(scope.keys))]))
+      return this.#fail(operation, tooLarge, out)
+    if (!records.some(({ key }) => scope.keys.includes(key)))
+      return this.#fail(operation, outsideScope, out)
+    operation.proposed = { writing, records }
+    proposer.propose(records, now)
+  }
+
+  #fail(operation: Operation, problem: Problem, out: EffectSink): void {
+    const { client, proposer } = operation
+    const answer = proposer?.hasProposed ? outcomeUnknown : problem
+    if (client !== undefined) this.#init.requests.refuse(client.request, answer, out)
+    this.#end(operation)
+  }
+
+  #end({ id, lock, base }: Operation): void {
+    this.#operations.delete(id)
+    lock?.release(base)
+  }
+
+  #post(to: MemberId, message: CoordinationMessage): void {
+    const { replica, stateOf, now } = this.#init
+    if (to !== replica.self) {
+      const isPointless = message.type === 'quorum-request' && !isPresent(stateOf(to))
+      if (!isPointless) this.#outbox.push({ type: 'send', to, message })
+    } else if (message.type === 'quorum-request' && message.phase === 'accept')
+      this.#ownRequests.push(message)
+    else {
+      this.#hasOwnNews = true
+      this.onMessage(to, message, now())
+    }
+  }
+
+  #nextBallot(generation: number, above: number): Ballot {
+    const { replica, life, time } = this.#init
+    const highest = Math.max(this.#lastRound, this.acceptor.highestRound, above)
+    this.#lastRound = Math.max(highest + 1, Math.floor(time()))
+    return { generation, round: this.#lastRound, by: replica.self, life }
+  }
+
+  /** See `Acceptor.quorumDigest` in placement/strict/. */
+  #digestForVote(): string | null | undefined {
+    if (!this.#electorate.isInUse) return undefined
+    const now = this.#init.now()
+    this.acceptor.pauseUntil(now + pauseMs)
+    if (this.#init.replica.storageFailed || this.acceptor.hasUndecided(now)) return null
+    return this.#electorate.digest()
+  }
+
+  #halfTombstoneLifeAgo(): Stamp {
+    const { config, time } = this.#init
+    return stampAt(Math.max(0, Math.floor(time() - config.tombstoneTtlMs / 2)))
+  }
+}
+
+/** Every kind of record keeps unknown fields, so agents of earlier releases read a marked body as before. */
+function marked(write: Write): Write {
+  if (write.body === null) return write
+  return { key: write.key, body: { ...(write.body as { [field: string]: Value }), byQuorum: true } }
+}
+
+const busy: Problem = {
+  code: 'overloaded',
+  detail: 'too many conditional writes are waiting; nothing was changed, try again soon',
+}
+
+const tooLarge: Problem = {
+  code: 'invalid',
+  detail: 'the change is too large for a quorum write; nothing was changed',
+}
+
+const outsideScope: Problem = {
+  code: 'invalid',
+  detail: 'this change cannot be a quorum write; nothing was changed',
+}
+
+export const outcomeUnknown: Problem = {
+  code: 'outcome-unknown',
+  detail:
+    'a quorum did not confirm the write, but it may still take effect: read it with a quorum to find out',
+}

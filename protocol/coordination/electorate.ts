@@ -1,0 +1,110 @@
+/** The voters of quorum writes. They are those of singletons, and the first quorum request has them chosen. */
+import { fingerprint } from '../base/hash.ts'
+import type { MemberId, Millis } from '../base/id.ts'
+import { isPresent, type MemberState } from '../base/member-state.ts'
+import type { Problem } from '../contract/request.ts'
+import type { Placement } from '../placement/placement.ts'
+import { majorityOf, quorumUseKey, type VoterList } from '../placement/strict/voters.ts'
+import { kindOf } from '../records/kinds.ts'
+import type { Replica } from '../replication/replica.ts'
+import { dotName, type ReplicaRecord } from '../replication/store/record.ts'
+import { isByQuorum } from './base.ts'
+
+const namedMax = 5
+
+export interface ElectorateInit {
+  readonly replica: Replica
+  readonly placement: Placement
+  readonly stateOf: (member: MemberId) => MemberState | undefined
+  readonly present: () => readonly MemberId[]
+}
+
+export class Electorate {
+  readonly #init: ElectorateInit
+
+  constructor(init: ElectorateInit) {
+    this.#init = init
+  }
+
+  get isInUse(): boolean {
+    return this.#init.replica.get(quorumUseKey) !== undefined
+  }
+
+  /** Undefined until a vote has chosen a list. */
+  list(): VoterList | undefined {
+    const list = this.#init.placement.strictSlots.voters.current()
+    const isUsable = list !== undefined && list.generation > 0 && list.members.length > 0
+    return isUsable && this.isInUse ? list : undefined
+  }
+
+  /** Returns true if that is news. */
+  noteUse(now: Millis): boolean {
+    if (this.isInUse) return false
+    this.#init.replica.writeOwn(quorumUseKey, {}, now)
+    return true
+  }
+
+  preamble(list: VoterList): ReplicaRecord[] {
+    return [list.record as ReplicaRecord, this.#init.replica.get(quorumUseKey)!]
+  }
+
+  /** Returns the nodes of an earlier release that vote or would vote. They cannot take part. */
+  olderNodes(): MemberId[] {
+    const { placement, present } = this.#init
+    const members = placement.strictSlots.voters.recorded() ?? present()
+    return members.filter((member) => {
+      const node = placement.inventory.node(member)
+      return node !== undefined && !node.coordinates
+    })
+  }
+
+  /** Returns the problem if it is known that no quorum can answer. */
+  knownProblem(): Problem | undefined {
+    const older = this.olderNodes()
+    if (older.length > 0)
+      return noQuorum(`some agents do not support quorum writes: upgrade ${this.#named(older)}`)
+    const members = this.list()?.members
+    if (members === undefined) return undefined
+    const absent = members.filter((member) => !isPresent(this.#init.stateOf(member)))
+    const needed = majorityOf(members.length)
+    if (members.length - absent.length >= needed) return undefined
+    return noQuorum(
+      `a quorum needs ${needed} of ${members.length} voters, and this node does not reach ${this.#named(absent)}. ` +
+        'If they are permanently lost, run `starling nodes forget NODE`',
+    )
+  }
+
+  timeoutProblem(): Problem {
+    return noQuorum(
+      this.list() === undefined
+        ? 'the voters have not been chosen yet, which needs a quorum of the known nodes'
+        : 'a quorum of the voters did not agree in time',
+    )
+  }
+
+  /**
+   * Returns a hash of all records that a quorum may have decided. A tombstone cannot say that, so all of them count. It
+   * looks at every record, and is needed only when the voters change.
+   */
+  digest(): string {
+    const dots: string[] = []
+    let previous = ''
+    for (const record of this.#init.replica.records()) {
+      const isNewest = record.key !== previous
+      previous = record.key
+      if (!isNewest || (record.body !== null && !isByQuorum(record.body))) continue
+      if (kindOf(record.key)?.writer === 'people') dots.push(dotName(record))
+    }
+    return fingerprint(dots.join())
+  }
+
+  #named(members: readonly MemberId[]): string {
+    const { inventory } = this.#init.placement
+    const names = members.slice(0, namedMax).map((member) => inventory.node(member)?.name ?? member)
+    return names.join(', ') + (members.length > namedMax ? ' and others' : '')
+  }
+}
+
+function noQuorum(why: string): Problem {
+  return { code: 'no-quorum', detail: `nothing was changed, because there is no quorum: ${why}` }
+}

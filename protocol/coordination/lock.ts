@@ -1,0 +1,96 @@
+/**
+ * This node's claim on one scope. It asks the arbiters one after the other in the order of their ids, so two claims
+ * never wait for each other. An arbiter that does not answer is skipped: conditional writes stay available in a network
+ * partition.
+ */
+import type { MemberId, Millis } from '../base/id.ts'
+import { claimMs } from './arbiter.ts'
+import { type Base, type Bases, fitting, type Scope } from './base.ts'
+import type { LockResponse, Post } from './message.ts'
+
+const repeatMs = 250
+/** Requests are counted, and not the time, so that a pause of this agent does not look like a silent arbiter. */
+const unansweredMax = 8
+/** An older grant may have expired at the arbiter, so it has to be renewed before it is used. */
+const freshMs = claimMs - 1000
+
+export interface LockInit {
+  readonly id: number
+  readonly scope: Scope
+  /** They are sorted. */
+  readonly arbiters: readonly MemberId[]
+  readonly bases: Bases
+  readonly post: Post
+  readonly isAlive: (member: MemberId) => boolean
+}
+
+interface Asked {
+  readonly member: MemberId
+  unanswered: number
+  /** When the request was sent that the last grant has answered. */
+  grantedAt: Millis | undefined
+}
+
+export class Lock {
+  readonly #init: LockInit
+  readonly #asked: Asked[] = []
+  #repeatAt: Millis | undefined
+
+  constructor(init: LockInit) {
+    this.#init = init
+  }
+
+  get deadline(): Millis | undefined {
+    return this.#repeatAt
+  }
+
+  /** Asks the next arbiter if its turn has come. Returns true while this node may decide the scope. */
+  acquire(now: Millis): boolean {
+    for (const [i, member] of this.#init.arbiters.entries()) {
+      if (i === this.#asked.length) {
+        this.#asked.push({ member, unanswered: 0, grantedAt: undefined })
+        this.#repeatAt ??= now + repeatMs
+        this.#ask(this.#asked[i]!, now)
+      }
+      const { unanswered, grantedAt } = this.#asked[i]!
+      const isSkipped = unanswered > unansweredMax || !this.#init.isAlive(member)
+      if (!isSkipped && (grantedAt === undefined || now >= grantedAt + freshMs)) return false
+    }
+    return true
+  }
+
+  onResponse(from: MemberId, { isGranted, sentAt }: LockResponse): void {
+    const asked = this.#asked.find(({ member }) => member === from)
+    if (asked === undefined) return
+    asked.unanswered = 0
+    if (isGranted) asked.grantedAt = Math.max(sentAt, asked.grantedAt ?? 0)
+    else if (sentAt > (asked.grantedAt ?? 0)) asked.grantedAt = undefined
+  }
+
+  onDeadline(now: Millis): void {
+    if (this.#repeatAt === undefined || now < this.#repeatAt) return
+    this.#repeatAt = now + repeatMs
+    for (const asked of this.#asked) this.#ask(asked, now)
+  }
+
+  /** The arbiters get what was written since `before`. */
+  release(before: Base | undefined): void {
+    const { id, scope, bases, post } = this.#init
+    const records = before === undefined ? [] : fitting(bases.newerThan(before))
+    for (const { member } of this.#asked)
+      post(member, { type: 'lock-release', scope: scope.name, id, records })
+  }
+
+  #ask(asked: Asked, now: Millis): void {
+    const { id, scope, bases, post } = this.#init
+    asked.unanswered += 1
+    const base = [...bases.of(scope.keys)]
+    post(asked.member, {
+      type: 'lock-request',
+      scope: scope.name,
+      id,
+      sentAt: Math.floor(now),
+      base,
+    })
+  }
+}

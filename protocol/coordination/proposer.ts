@@ -1,0 +1,220 @@
+/**
+ * One quorum read or write: the proposer of CASPaxos (Rystsov 2018). A quorum of the voters promises a ballot and
+ * returns what it has of the scope. The command is decided by that, and a quorum accepts its records. Only then do they
+ * enter a replica, from which they spread like all others.
+ *
+ * A batch that an earlier proposer has left at a voter may have been chosen, so it is completed first.
+ */
+import { hashText } from '../base/hash.ts'
+import type { MemberId, Millis } from '../base/id.ts'
+import { majorityOf, type VoterList } from '../placement/strict/voters.ts'
+import type { Replica } from '../replication/replica.ts'
+import { isSameDot, type ReplicaRecord } from '../replication/store/record.ts'
+import { type Acceptor, compareBallots } from './acceptor.ts'
+import { type Base, type Bases, isByQuorum, type Scope } from './base.ts'
+import type { Accepted, Ballot, Batch, Post, QuorumRequest, QuorumResponse } from './message.ts'
+
+const repeatMs = 250
+const backOffMs = 20
+/** A read lets a write in progress end by itself for this long. */
+const patienceMs = 100
+
+export interface ProposerContext {
+  readonly replica: Replica
+  readonly bases: Bases
+  readonly acceptor: Acceptor
+  readonly post: Post
+  nextId(): number
+  nextBallot(generation: number, above: number): Ballot
+  /** Returns the records that each request carries: the voter list, and the note that quorums are in use. */
+  preamble(list: VoterList): ReplicaRecord[]
+}
+
+export type Progress =
+  | 'waiting'
+  /** Records have entered the replica, and the other modules have to hear of them first. */
+  | 'learned'
+  /** The replica has the newest state of the scope. A write calls `propose` now, or ends. */
+  | 'current'
+  | 'chosen'
+  /** The scope has changed so often that it cannot be told whether the own batch was chosen. */
+  | 'unknown'
+
+interface Round {
+  readonly list: VoterList
+  readonly request: QuorumRequest
+  readonly answers: Map<MemberId, QuorumResponse>
+  /** The voters that are known to have the base. */
+  readonly informed: ReadonlySet<MemberId>
+}
+
+export class Proposer {
+  readonly #context: ProposerContext
+  readonly #scope: Scope
+  #phase: 'read' | 'prepare'
+  #round: Round | undefined
+  /** The own batch, from the moment when a voter may have accepted it. */
+  #own: Batch | undefined
+  /** A read waits until this base is superseded. */
+  #awaited: Base | undefined
+  #highestRound = 0
+  #wakeAt: Millis = 0
+
+  constructor(context: ProposerContext, scope: Scope, phase: 'read' | 'prepare') {
+    this.#context = context
+    this.#scope = scope
+    this.#phase = phase
+  }
+
+  get deadline(): Millis {
+    return this.#wakeAt
+  }
+
+  /** Whether its write may still take effect. */
+  get hasProposed(): boolean {
+    return this.#own !== undefined
+  }
+
+  onResponse(from: MemberId, response: QuorumResponse): void {
+    const round = this.#round
+    if (round?.request.id !== response.id || !round.list.members.includes(from)) return
+    round.answers.set(from, response)
+    this.#highestRound = Math.max(this.#highestRound, response.round)
+  }
+
+  advance(list: VoterList, now: Millis): Progress {
+    const { bases } = this.#context
+    if (this.#own && bases.hasSeenAnyOf(this.#own.records)) return this.#learn(this.#own, now)
+    if (this.#awaited && bases.isSuperseded(this.#awaited)) return 'current'
+    if (this.#round?.list.generation !== list.generation && this.#round) this.#retry(now)
+    const round = this.#round
+    if (round === undefined) return now < this.#wakeAt ? 'waiting' : this.#begin(list, now)
+    const { members } = round.list
+    const yes = [...round.answers.values()].filter(({ isYes }) => isYes)
+    const noes = round.answers.size - yes.length
+    if (yes.length >= majorityOf(members.length)) return this.#onQuorum(round, yes, now)
+    if (members.length - noes < majorityOf(members.length)) this.#retry(now)
+    else if (now >= this.#wakeAt && noes > 0) this.#retry(now)
+    else if (now >= this.#wakeAt) this.#send(round, now)
+    return 'waiting'
+  }
+
+  /** Must follow at once when `advance` has returned `current`. */
+  propose(records: readonly ReplicaRecord[], now: Millis): void {
+    this.#own = { base: [...this.#context.bases.of(this.#scope.keys)], records: [...records] }
+    this.#accept(this.#round!, this.#own, now)
+  }
+
+  #begin(list: VoterList, now: Millis): Progress {
+    const { bases, nextId, nextBallot, preamble } = this.#context
+    const request: QuorumRequest = {
+      type: 'quorum-request',
+      scope: this.#scope.name,
+      id: nextId(),
+      phase: this.#phase,
+      ballot: nextBallot(list.generation, this.#highestRound),
+      base: [...bases.of(this.#scope.keys)],
+      records: preamble(list),
+    }
+    this.#awaited = undefined
+    this.#round = { list, request, answers: new Map(), informed: new Set() }
+    this.#send(this.#round, now)
+    // This node may be the only voter.
+    return this.advance(list, now)
+  }
+
+  #onQuorum(round: Round, yes: readonly QuorumResponse[], now: Millis): Progress {
+    const { bases } = this.#context
+    const { phase, base, batch } = round.request
+    if (phase === 'accept') return this.#learn({ base, records: batch! }, now)
+    if (yes.some(({ records }) => bases.lacksAnyOf(records))) return this.#retry(now)
+    const accepted = this.#acceptedIn(round, yes)
+    const partial = accepted.find(
+      ({ batch: { records } }) => bases.hasSeenAnyOf(records) && bases.lacksAnyOf(records),
+    )
+    if (partial !== undefined) return this.#learn(partial.batch, now)
+    const open = accepted.findLast(({ batch }) => !bases.isSuperseded(batch.base))?.batch
+    if (phase === 'read') return open === undefined ? 'current' : this.#await(open, now)
+    if (this.#own !== undefined && bases.isSuperseded(this.#own.base)) {
+      if (!this.#hasLost(this.#own)) return 'unknown'
+      this.#own = undefined
+    }
+    const next = open ?? this.#own
+    if (next === undefined) return 'current'
+    this.#accept(round, next, now)
+    return 'waiting'
+  }
+
+  /** Returns them by rising ballots. This node's own counts also if it is not among those that have answered. */
+  #acceptedIn({ request }: Round, yes: readonly QuorumResponse[]): Accepted[] {
+    const own = this.#context.acceptor.acceptedFor(this.#scope.name)
+    const all = yes.flatMap(({ accepted }) => accepted ?? [])
+    if (own !== undefined && compareBallots(own.ballot, request.ballot) < 0) all.push(own)
+    return all.sort((a, b) => compareBallots(a.ballot, b.ballot))
+  }
+
+  /** A chosen batch would have been found by now, unless a later one has replaced its records. */
+  #hasLost({ base, records }: Batch): boolean {
+    const { replica, bases } = this.#context
+    return records.some((own) => {
+      const version = base.find(({ key }) => key === own.key)
+      if (version === undefined) return false
+      if (!bases.isSuperseded([version])) return true
+      return replica
+        .versions(own.key)
+        .filter(({ body }) => body === null || isByQuorum(body))
+        .some(({ replaces, stamp }) =>
+          replaces === null || own.replaces === null
+            ? replaces === own.replaces && stamp > (version.newest?.stamp ?? 0)
+            : isSameDot(replaces, own.replaces),
+        )
+    })
+  }
+
+  #await({ base }: Batch, now: Millis): Progress {
+    this.#awaited = base
+    this.#phase = 'prepare'
+    this.#round = undefined
+    this.#wakeAt = now + patienceMs
+    return 'waiting'
+  }
+
+  #accept(prepared: Round, { base, records }: Batch, now: Millis): void {
+    const { bases, nextId } = this.#context
+    const isSameBase = !bases.isSuperseded(prepared.request.base)
+    const informed = [...prepared.answers].filter(([, { hasBase }]) => isSameBase && hasBase)
+    this.#round = {
+      list: prepared.list,
+      request: { ...prepared.request, id: nextId(), phase: 'accept', base, batch: records },
+      answers: new Map(),
+      informed: new Set(informed.map(([member]) => member)),
+    }
+    this.#send(this.#round, now)
+  }
+
+  #learn({ records }: Batch, now: Millis): Progress {
+    const isNews = this.#context.replica.takeChosen(records, now)
+    if (this.#own !== undefined && isSameDot(records[0]!, this.#own.records[0]!)) return 'chosen'
+    if (!isNews) return this.#retry(now)
+    this.#round = undefined
+    this.#wakeAt = now
+    return 'learned'
+  }
+
+  #retry(now: Millis): Progress {
+    const { replica } = this.#context
+    const spread = hashText(`${replica.self} ${this.#round?.request.id}`) % backOffMs
+    this.#round = undefined
+    this.#wakeAt = now + 1 + spread
+    return 'waiting'
+  }
+
+  #send({ list, request, answers, informed }: Round, now: Millis): void {
+    const { bases, post } = this.#context
+    const ofBase = request.phase === 'accept' ? bases.recordsOf(request.base) : []
+    const withBase = { ...request, records: [...request.records, ...ofBase] }
+    this.#wakeAt = now + repeatMs
+    for (const member of list.members)
+      if (!answers.has(member)) post(member, informed.has(member) ? request : withBase)
+  }
+}
