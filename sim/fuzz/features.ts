@@ -277,6 +277,17 @@ export const features = {
     ],
     acts: ['cordon'],
   }),
+  coordination: (dice) => ({
+    workload: [
+      ...changing(dice, 'guarded', { count: '1..3' }),
+      {
+        load: 'commands',
+        at: '10s',
+        mean: seconds(dice, 2, 6),
+        acts: ['conditional-scale', 'quorum-write', 'quorum-read'],
+      },
+    ],
+  }),
   frameworks: (dice) => ({
     workload: [
       {

@@ -213,6 +213,9 @@ const operatorActs = literal(
   'preemption',
   'rebalance',
   'cancel-rebalance',
+  'conditional-scale',
+  'quorum-write',
+  'quorum-read',
 )
 
 /** An operator gives commands about the jobs and nodes that there are, at random moments (workload/operator.ts). */

@@ -3,9 +3,11 @@
  * for which it makes sense as far as that agent knows. When the faults are over, the operator ends what would otherwise
  * wait for a person.
  */
+
 import type { Random } from '../../protocol/base/random.ts'
 import type { Command } from '../../protocol/contract/request.ts'
 import type { ClusterView, JobView } from '../../protocol/contract/view.ts'
+import { kinds } from '../../protocol/records/kinds.ts'
 import type { OperatorAct } from '../scenario/workload-shape.ts'
 import type { Simulator } from '../simulator/simulator.ts'
 import { settingName } from './job.ts'
@@ -110,6 +112,21 @@ const commands: Commands = {
     return moves.length > 0 ? { type: 'begin-rebalance', moves, options, ...write } : undefined
   },
   'cancel-rebalance': () => ({ type: 'cancel-rebalance', ...write }),
+  'conditional-scale': ({ job, random }) => {
+    const found = job(isService)
+    const count = 1 + random.below(3)
+    return found && { type: 'scale-job', job: found.id, count, ifMatch: found.revision, ...write }
+  },
+  'quorum-write': (scene) => {
+    const act = scene.random.pick(['conditional-scale', 'restart', 'variable', 'secret'] as const)!
+    const command = commands[act](scene)
+    return command && { ...command, quorum: 'required' }
+  },
+  'quorum-read': () => ({
+    type: 'read-latest',
+    key: kinds.variable.key(settingName),
+    quorum: 'required',
+  }),
 }
 
 export class Operator {

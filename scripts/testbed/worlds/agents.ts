@@ -3,8 +3,10 @@
  * What they say to each other about records and slots is logged; what they say about who is there has transcripts of
  * its own.
  */
+
 import { type Config, defaultConfig } from '../../../protocol/base/config.ts'
 import type { MemberId } from '../../../protocol/base/id.ts'
+import type { Random } from '../../../protocol/base/random.ts'
 import type { Value } from '../../../protocol/base/value.ts'
 import { decodeMessage, encodeMessage } from '../../../protocol/contract/codec.ts'
 import { afterFailedPersist, type Effect, type Persist } from '../../../protocol/contract/effect.ts'
@@ -52,6 +54,8 @@ export interface AgentsInit {
   config?: Partial<Config>
   /** The right time at the beginning. */
   startMs?: number
+  /** Draws the delays of messages. */
+  random?: Random
   /** How long each disk takes to write. */
   diskMs?: number
   /** Whether all agents share one machine, and so its ports. */
@@ -110,7 +114,10 @@ export class Agents {
         this.tell(at, { type: 'link-closed', member }),
       wants: (at: MemberId, other: MemberId) => this.#agent(at).kept.includes(other),
     }
-    this.network = new Network(members, startMs === undefined ? {} : { startMs })
+    this.network = new Network(members, {
+      ...(startMs !== undefined && { startMs }),
+      ...(init.random && { random: init.random }),
+    })
     this.#startedAt = this.network.now
   }
 

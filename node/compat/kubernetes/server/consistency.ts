@@ -1,4 +1,5 @@
 /** Runs a write on the newest version of its object, whichever agent has written that. */
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { Command } from '../../../../protocol/contract/request.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import { callerOf } from '../../../api/auth/caller.ts'
@@ -14,6 +15,7 @@ export class Overtaken extends Error {}
 
 /** Of the requests that compete, one succeeds in each round. */
 const roundsMax = 16
+const backOffMs = 5
 const kindsWithJobs = /^(Deployment|StatefulSet|DaemonSet|ReplicaSet|Job|CronJob|Pod)$/
 
 /** `change` reads the state and commits. It runs again if another agent has written first. */
@@ -29,6 +31,8 @@ export function onLatest<T>(call: Call, change: () => Promise<T>): Promise<T> {
       } catch (error) {
         if (!(error instanceof Overtaken)) throw error
       }
+      // The parts of a large object come by gossip, after the record that names them.
+      if (round > 0) await sleep(round * backOffMs)
     }
     throw conflict(resource, name ?? '')
   })

@@ -1,0 +1,197 @@
+/** Conditional writes, quorum writes and read tokens of three real agents, through each API. */
+import { randomBytes } from 'node:crypto'
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
+import { said, starling } from '../../scripts/testbed/client/command-line.ts'
+import { agree } from '../../scripts/testbed/client/shapes.ts'
+
+const e2e = suite('e2e/consistency')
+const boundMs = 60_000
+const leases = '/apis/coordination.k8s.io/v1/namespaces/default/leases'
+const configMaps = '/api/v1/namespaces/default/configmaps'
+const tasks = [{ name: 'main', process: { command: ['sleep', '1000'] }, resources: { cpu: 10 } }]
+let cluster: LocalCluster
+let asAccount: object
+const agent = (i: number) => cluster.agents[i]!
+
+e2e.before(async () => {
+  cluster = await LocalCluster.start({ agents: 3 })
+  await until(() => agree(cluster.agents), 'each knows what the other has', boundMs)
+})
+
+e2e.after(() => cluster?.stop())
+
+async function ask(at: LocalAgent, method: string, path: string, body?: object, headers = {}) {
+  const answer = await fetch(at.api + path, {
+    method,
+    headers: { ...(body && { 'content-type': 'application/json' }), ...headers },
+    ...(body && { body: JSON.stringify(body) }),
+  })
+  return { status: answer.status, headers: answer.headers, json: await answer.json() }
+}
+
+async function statusesAtAll(send: (at: LocalAgent) => Promise<{ status: number }>) {
+  return (await Promise.all(cluster.agents.map(send))).map(({ status }) => status).sort()
+}
+
+/** Each agent's client repeats its attempt until so many have succeeded. */
+async function incrementAtAll(times: number, attempt: (at: LocalAgent) => Promise<number>) {
+  const client = async (at: LocalAgent) => {
+    for (let done = 0; done < times; ) {
+      const status = await attempt(at)
+      if (status === 200) done++
+      else assert.is(status, 409)
+    }
+  }
+  await Promise.all(cluster.agents.map(client))
+}
+
+async function existsAtAll(path: string) {
+  const isThere = async () => (await statusesAtAll((at) => ask(at, 'GET', path))).join()
+  await until(async () => (await isThere()) === '200,200,200', `all have ${path}`, boundMs)
+}
+
+e2e('no increment of 1,002 with If-Match is lost', async () => {
+  const path = '/v1/variables/counter'
+  await ask(agent(0), 'PUT', path, { value: '0' })
+  await existsAtAll(path)
+  await incrementAtAll(334, async (at) => {
+    const { json, headers } = await ask(at, 'GET', path)
+    const value = String(Number(json.value) + 1)
+    return (await ask(at, 'PUT', path, { value }, { 'if-match': headers.get('etag') })).status
+  })
+  const isCounted = async () => (await ask(agent(0), 'GET', path)).json.value === '1002'
+  await until(isCounted, 'the counter is 1002', boundMs)
+})
+
+e2e('each of 100 races to create has one winner', async () => {
+  const none = { 'if-none-match': '*' }
+  const ways = [
+    (at, id) => ask(at, 'PUT', `/v1/variables/${id}`, { value: at.name }, none),
+    (at, id) => ask(at, 'PUT', `/v1/variables/${id}?quorum=true`, { value: at.name }, none),
+    (at, id) => ask(at, 'PUT', `/v1/secrets/${id}`, { value: at.name }, none),
+    (at, id) => ask(at, 'POST', '/v1/jobs', { id, count: 0, tasks, labels: { by: at.name } }),
+    (at, name) => ask(at, 'POST', configMaps, { metadata: { name }, data: { by: at.name } }),
+  ]
+  for (let race = 0; race < 100; race++) {
+    const create = ways[race % ways.length]!
+    assert.equal(
+      await statusesAtAll((at) => create(at, `race-${race}`)),
+      [201, 409, 409],
+      `${race}`,
+    )
+  }
+})
+
+e2e('a quota has conditions', async () => {
+  const path = '/v1/quotas/shop'
+  const put = (at, headers, cpu = 1000 + cluster.agents.indexOf(at)) =>
+    ask(at, 'PUT', path, { limit: { cpu } }, headers)
+  assert.equal(await statusesAtAll((at) => put(at, { 'if-none-match': '*' })), [200, 409, 409])
+  const seen = {
+    'if-match': (await ask(agent(1), 'GET', `${path}?quorum=true`)).headers.get('etag'),
+  }
+  assert.is((await put(agent(2), seen, 5000)).status, 200)
+  assert.is((await ask(agent(0), 'DELETE', path, undefined, seen)).status, 409)
+})
+
+for (const [collection, kind] of [
+  [configMaps, 'ConfigMap'],
+  [leases, 'Lease'],
+] as const)
+  e2e(`no update of a ${kind} with a resourceVersion is lost`, async () => {
+    const path = `${collection}/counter`
+    const metadata = { name: 'counter', annotations: { n: '0' } }
+    assert.is((await ask(agent(0), 'POST', collection, { metadata })).status, 201)
+    await existsAtAll(path)
+    await incrementAtAll(20, async (at) => {
+      const { json } = await ask(at, 'GET', path)
+      json.metadata.annotations.n = String(Number(json.metadata.annotations.n) + 1)
+      return (await ask(at, 'PUT', path, json)).status
+    })
+    const count = async () => (await ask(agent(0), 'GET', path)).json.metadata.annotations.n
+    await until(async () => (await count()) === '60', 'the counter is 60', boundMs)
+  })
+
+e2e('a service account can write an object that is stored in several parts', async () => {
+  const accounts = '/api/v1/namespaces/default/serviceaccounts'
+  const rbac = '/apis/rbac.authorization.k8s.io/v1/namespaces/default'
+  await ask(agent(0), 'POST', `${rbac}/rolebindings`, {
+    metadata: { name: 'editor' },
+    roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name: 'edit' },
+    subjects: [{ kind: 'ServiceAccount', name: 'default', namespace: 'default' }],
+  })
+  const { json } = await ask(agent(0), 'POST', `${accounts}/default/token`, { spec: {} })
+  asAccount = { authorization: `Bearer ${json.status.token}` }
+  const data = { release: randomBytes(300_000).toString('base64') }
+  const object = {
+    metadata: { name: 'large', labels: { owner: 'helm' } },
+    type: 'helm.sh/release.v1',
+    data,
+  }
+  const secrets = '/api/v1/namespaces/default/secrets'
+  const created = await ask(agent(0), 'POST', secrets, object, asAccount)
+  assert.is(created.status, 201, created.json.message)
+})
+
+e2e('jobs take quorum writes', async () => {
+  const created = await ask(agent(0), 'POST', '/v1/jobs?quorum=true', { id: 'q', count: 0, tasks })
+  assert.is(created.status, 201)
+  const { headers } = await ask(agent(1), 'GET', '/v1/jobs/q?quorum=true')
+  const seen = { 'if-match': headers.get('etag') }
+  const scale = (at) =>
+    ask(at, 'POST', '/v1/jobs/q/scale?quorum=true', { count: 1 + cluster.agents.indexOf(at) }, seen)
+  assert.equal(await statusesAtAll(scale), [200, 409, 409])
+  assert.is((await ask(agent(2), 'DELETE', '/v1/jobs/q?quorum=true')).status, 200)
+  assert.is((await ask(agent(0), 'GET', '/v1/jobs/q?quorum=true')).status, 404)
+})
+
+e2e('with its read token a write is seen at every agent', async () => {
+  const path = '/v1/variables/fresh'
+  for (let i = 0; i < 50; i++) {
+    const { json } = await ask(agent(i % 3), 'PUT', `${path}?w=1`, { value: String(i) })
+    const token = { 'starling-read-token': json.readToken }
+    assert.is((await ask(agent((i + 1) % 3), 'GET', path, undefined, token)).json.value, String(i))
+  }
+  const forged = await ask(agent(0), 'GET', path, undefined, { 'starling-read-token': 'a.b' })
+  assert.is(forged.status, 400)
+})
+
+e2e('the CLI takes a lock once', async () => {
+  await said(agent(0), 'vars set lock=a --check-version 0 --quorum')
+  assert.is((await starling(agent(1), 'vars set lock=b --check-version 0 --quorum')).code, 1)
+  const { version } = JSON.parse(await said(agent(2), 'vars get lock --quorum --json'))
+  await said(agent(2), `vars rm lock --check-version ${version} --quorum`)
+})
+
+e2e('the first answer of a restarted agent has what was written meanwhile', async () => {
+  const path = '/v1/variables/missed'
+  await ask(agent(0), 'PUT', `${path}?w=3`, { value: 'before' })
+  await agent(2).kill()
+  await ask(agent(0), 'PUT', path, { value: 'after' })
+  agent(2).start()
+  const read = () => ask(agent(2), 'GET', path).catch(() => undefined)
+  let first: Awaited<ReturnType<typeof read>>
+  while (first?.status !== 200) first = await read()
+  assert.is(first.json.value, 'after')
+})
+
+e2e('the last agent refuses quorum writes, and takes the others with a warning', async () => {
+  await cluster.whole()
+  const { json } = await ask(agent(0), 'PUT', '/v1/variables/fresh', { value: 'last' })
+  await Promise.all([agent(1).kill(), agent(2).kill()])
+  const plain = () => ask(agent(0), 'PUT', '/v1/variables/alone', { value: 'x' })
+  await until(async () => (await plain()).headers.has('warning'), 'it warns', boundMs)
+  const refused = await ask(agent(0), 'PUT', '/v1/variables/x?quorum=true', { value: 'x' })
+  assert.equal([refused.status, refused.json.code], [503, 'no-quorum'])
+  assert.is((await ask(agent(0), 'POST', leases, { metadata: { name: 'x' } })).status, 503)
+  const object = { metadata: { name: 'x' } }
+  assert.is((await ask(agent(0), 'POST', configMaps, object, asAccount)).status, 503)
+  assert.is((await ask(agent(0), 'POST', configMaps, object)).status, 201)
+  const seen = { 'if-match': json.version }
+  assert.is((await ask(agent(0), 'PUT', '/v1/variables/fresh', { value: 'y' }, seen)).status, 200)
+  assert.match((await starling(agent(0), 'vars set alone=y')).err, 'reaches only 1 of 3 nodes')
+})
+
+e2e.run()

@@ -1,0 +1,108 @@
+/** Conditional writes of whole cores: one winner across agents, also while the arbiters change. */
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { Random } from '../../../protocol/base/random.ts'
+import { absent, Registers } from '../../../scripts/testbed/worlds/registers.ts'
+
+const conditional = suite('protocol/coordination/conditional-writes')
+const members = ['a', 'b', 'c']
+
+function start(quorum?: 'required', seed = 1): Registers {
+  const registers = new Registers({ seed, random: new Random(seed) })
+  registers.quorum = quorum
+  for (const member of members) registers.agents.start(member)
+  registers.agents.advance(10_000)
+  return registers
+}
+
+/** Each writer adds 1 so many times, by what its own agent holds. Returns the number of acknowledged increments. */
+function increment(registers: Registers, writers: string[], times: number, meanwhile = () => {}) {
+  let acknowledged = 0
+  const add = (member: string, left: number) => {
+    if (left === 0) return
+    const seen = registers.held(member, 'counter')
+    const then = ({ result }) => {
+      if (result === 'ok') acknowledged++
+      add(member, result === 'ok' ? left - 1 : left)
+    }
+    registers.write({ member, key: 'counter', then }, String(Number(seen.value) + 1), seen)
+  }
+  for (const member of writers) add(member, times)
+  meanwhile()
+  assert.ok(registers.agents.network.until(() => acknowledged === writers.length * times, 900_000))
+  registers.agents.advance(10_000)
+  return acknowledged
+}
+
+for (const quorum of [undefined, 'required'] as const) {
+  const kind = quorum ? 'quorum writes' : 'conditional writes'
+
+  conditional(`${kind}: no increment of 1,002 through three agents is lost`, () => {
+    const registers = start(quorum)
+    assert.is(increment(registers, members, 334), 1002)
+    for (const member of members) assert.is(registers.held(member, 'counter').value, '1002')
+  })
+
+  conditional(`${kind}: each of 100 races to create has one winner`, () => {
+    const registers = start(quorum)
+    const races = Array.from({ length: 100 }, (_, i) =>
+      members.map((member) => registers.write({ member, key: `race-${i}` }, member, absent)),
+    )
+    registers.agents.advance(10_000)
+    for (const race of races) {
+      assert.equal(race.map(({ result }) => result).sort(), ['mismatch', 'mismatch', 'ok'])
+      const winner = race.find(({ result }) => result === 'ok')!
+      for (const member of members)
+        assert.is(registers.held(member, winner.key).value, winner.value)
+    }
+  })
+}
+
+conditional('no increment is lost while other agents join, die and restart', () => {
+  for (let seed = 1; seed <= 5; seed++) {
+    const registers = start(undefined, seed)
+    const { agents } = registers
+    const others = ['d', 'e', 'f', 'g']
+    const changeMembers = () => {
+      for (const change of ['start', 'kill', 'start', 'powerOff'] as const)
+        for (const member of others) {
+          agents.advance(1500)
+          agents[change](member)
+        }
+    }
+    const acknowledged = increment(registers, members, 120, changeMembers)
+    assert.is(registers.held('a', 'counter').value, String(acknowledged), `seed ${seed}`)
+  }
+})
+
+conditional('the last agent alive takes a conditional write', () => {
+  const registers = start()
+  registers.agents.powerOff('b')
+  registers.agents.powerOff('c')
+  registers.write({ member: 'a', key: 'x' }, 'alone', absent)
+  registers.agents.advance(5000)
+  assert.is(registers.held('a', 'x').value, 'alone')
+})
+
+conditional('a plain write sends no request for a lock', () => {
+  const registers = start()
+  registers.agents.network.partition(['a'], ['b', 'c'])
+  registers.write({ member: 'a', key: 'x' }, 'plain')
+  registers.agents.advance(10)
+  assert.is(registers.held('a', 'x').value, 'plain')
+})
+
+conditional('more conditional writes than one step settles are all answered', () => {
+  const registers = start()
+  const writes = Array.from({ length: 500 }, (_, i) =>
+    registers.write({ member: 'a', key: `k${i}` }, 'v', absent),
+  )
+  registers.agents.network.partition(['a'], ['b', 'c'])
+  registers.agents.advance(30_000)
+  assert.equal(
+    writes.filter(({ start, end }) => start === end),
+    [],
+  )
+})
+
+conditional.run()

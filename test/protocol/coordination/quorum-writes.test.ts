@@ -1,0 +1,107 @@
+/** Quorum writes of whole cores (guarantee S12). `node scripts/trial.ts linearizable-sim` checks more seeds. */
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { drawHistory } from '../../../scripts/testbed/worlds/quorum-history.ts'
+import { absent, type Operation, Registers } from '../../../scripts/testbed/worlds/registers.ts'
+
+const quorum = suite('protocol/coordination/quorum-writes')
+
+function start(members: string, init = {}): Registers {
+  const registers = new Registers(init)
+  for (const member of members) registers.agents.start(member)
+  registers.agents.advance(10_000)
+  return registers
+}
+
+function finished(registers: Registers, operation: Operation): Operation {
+  registers.agents.advance(12_000)
+  return operation
+}
+
+quorum('a minority refuses at once, and the refused write never takes effect', () => {
+  const registers = start('abcde')
+  const { agents } = registers
+  const first = finished(registers, registers.write({ member: 'a', key: 'x' }, 'first'))
+  agents.network.partition(['a', 'b'], ['c', 'd', 'e'])
+  agents.advance(20_000)
+  const refused = finished(registers, registers.write({ member: 'a', key: 'x' }, 'minority', first))
+  assert.equal([refused.problem, refused.end - refused.start], ['no-quorum', 0])
+  assert.is(finished(registers, registers.read({ member: 'b', key: 'x' })).problem, 'no-quorum')
+  const taken = finished(registers, registers.write({ member: 'c', key: 'x' }, 'majority', first))
+  assert.is(taken.result, 'ok')
+  agents.network.healAll()
+  agents.advance(60_000)
+  for (const member of 'abcde') assert.is(registers.held(member, 'x').value, 'majority')
+})
+
+quorum('a write survives the death of all voters directly after its answer', () => {
+  const registers = start('abc')
+  const { agents } = registers
+  const write = registers.write({ member: 'a', key: 'x' }, 'kept', absent)
+  assert.ok(agents.network.until(() => write.result === 'ok', 5000, 1))
+  for (const member of 'abc') agents.powerOff(member)
+  for (const member of 'bc') agents.start(member)
+  agents.advance(20_000)
+  assert.is(finished(registers, registers.read({ member: 'b', key: 'x' })).value, 'kept')
+})
+
+quorum('a single node is its own quorum', () => {
+  const registers = start('a')
+  assert.is(finished(registers, registers.write({ member: 'a', key: 'x' }, '1')).result, 'ok')
+})
+
+quorum(
+  'a voter of an earlier release prevents required quorum writes, but not optional ones',
+  () => {
+    const nodeOf = (member: string) => (member === 'c' ? { coordinates: false } : {})
+    const registers = start('abc', { nodeOf })
+    const call = { member: 'a', key: 'x' }
+    assert.is(finished(registers, registers.write(call, '1', absent)).problem, 'no-quorum')
+    registers.quorum = 'if-supported'
+    assert.is(finished(registers, registers.write(call, '2', absent)).result, 'ok')
+  },
+)
+
+/** Necessary conditions of linearizability that need no search. */
+function violationsOf(operations: readonly Operation[]): string[] {
+  const done = operations.filter(({ result }) => result === 'ok')
+  const refused = operations.filter(({ result }) => result === 'failed' || result === 'mismatch')
+  return done.flatMap((one) => {
+    const others = done.filter((other) => other !== one && other.key === one.key)
+    const seen = one.op === 'read' ? one.value : one.expect
+    if (!seen) return []
+    if (refused.some(({ op, value }) => op !== 'read' && value === seen))
+      return `${seen} was refused, and took effect`
+    if (one.op === 'cas' && others.some(({ expect }) => expect === seen))
+      return `two writes have replaced ${seen}`
+    const firstSeenAt = Math.min(...others.flatMap(({ value, end }) => (value === seen ? end : [])))
+    const isStale = others.some(
+      ({ value, expect, start, end }) =>
+        value !== seen && end < one.start && (start > firstSeenAt || expect === seen),
+    )
+    return isStale ? `${seen} was seen after it had been replaced` : []
+  })
+}
+
+quorum('histories with faults and voter changes have no stale read and no lost update', () => {
+  const histories = [1, 2, 3, 4].map(drawHistory)
+  for (const { operations, hasRecovered, faults } of histories) {
+    assert.equal(violationsOf(operations), [], faults.join())
+    assert.ok(hasRecovered, faults.join())
+    assert.ok(operations.filter(({ result }) => result === 'ok').length > 20)
+  }
+  assert.ok(histories.some(({ generations }) => generations > 1))
+})
+
+quorum('the same check finds the lost update of conditional writes in a partition', () => {
+  const registers = start('abc')
+  registers.quorum = undefined
+  const first = finished(registers, registers.write({ member: 'a', key: 'x' }, 'first'))
+  registers.agents.network.partition(['a'], ['b', 'c'])
+  registers.agents.advance(20_000)
+  for (const member of 'ab')
+    finished(registers, registers.write({ member, key: 'x' }, member, first))
+  assert.match(violationsOf(registers.history).join(), 'two writes have replaced first')
+})
+
+quorum.run()
