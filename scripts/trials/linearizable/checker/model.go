@@ -1,0 +1,104 @@
+// The model of a register with read, write and compare-and-set, for Porcupine.
+//
+// Operations with an unknown result never return, so a plain model would try every subset of them. This one leaves out
+// orders that explain nothing. That can only reject more histories, never accept more:
+//   - An unknown operation that has no effect is ordered after a last step, "end".
+//   - A value is unseen if no operation read or expected it. An unknown operation with such a value can only explain a
+//     mismatch, so it takes effect only directly before one.
+//   - Unknown writes of unseen values are interchangeable, so they take effect in the order of their starts.
+package main
+
+import (
+	"fmt"
+	"sort"
+
+	"github.com/anishathalye/porcupine"
+)
+
+type step struct {
+	operation
+	// The result is unknown, and the value is unseen.
+	isUnseen bool
+	// The number of unseen writes that started earlier.
+	rank int
+}
+
+type state struct {
+	value         string
+	unseenWrites  int
+	needsMismatch bool
+	hasEnded      bool
+}
+
+var model = porcupine.Model{
+	Init:              func() any { return state{} },
+	Step:              func(before, input, _ any) (bool, any) { return apply(before.(state), input.(step)) },
+	DescribeOperation: func(input, _ any) string { return input.(step).describe() },
+}
+
+func apply(now state, next step) (bool, state) {
+	switch {
+	case now.hasEnded:
+		return next.Result == "unknown", now
+	case next.Result == "mismatch":
+		now.needsMismatch = false
+		return now.value != next.Expect, now
+	case now.needsMismatch:
+		return false, now
+	case next.Op == "end":
+		return true, state{hasEnded: true}
+	case next.Op == "read":
+		return now.value == next.Value, now
+	case next.Op == "cas" && now.value != next.Expect:
+		return false, now
+	case next.Op == "write" && next.isUnseen:
+		if next.rank != now.unseenWrites {
+			return false, now
+		}
+		now.unseenWrites++
+	}
+	now.value = next.Value
+	now.needsMismatch = next.isUnseen
+	return true, now
+}
+
+func (o operation) describe() string {
+	if o.Op == "cas" {
+		return fmt.Sprintf("cas %q to %q: %s", o.Expect, o.Value, o.Result)
+	}
+	return fmt.Sprintf("%s %q: %s", o.Op, o.Value, o.Result)
+}
+
+// steps converts the operations of a register. Porcupine needs whole numbers, so each time becomes its rank.
+func steps(operations []operation) []porcupine.Operation {
+	sort.SliceStable(operations, func(a, b int) bool { return operations[a].Start < operations[b].Start })
+	seen := map[string]bool{}
+	var times []float64
+	for _, each := range operations {
+		times = append(times, each.Start, each.End)
+		if each.Op == "read" {
+			seen[each.Value] = true
+		} else if each.Op == "cas" {
+			seen[each.Expect] = true
+		}
+	}
+	sort.Float64s(times)
+	rankOf := func(time float64) int64 { return int64(sort.SearchFloat64s(times, time)) }
+	last := int64(len(times))
+	all := []porcupine.Operation{{Input: step{operation: operation{Op: "end"}}, Call: last, Return: last}}
+	unseenWrites := 0
+	for _, each := range operations {
+		next, end := step{operation: each}, rankOf(each.End)
+		if each.Result == "unknown" {
+			if each.Op == "read" {
+				continue
+			}
+			next.isUnseen, next.rank, end = !seen[each.Value], unseenWrites, last+1
+		}
+		if next.isUnseen && each.Op == "write" {
+			unseenWrites++
+		}
+		all = append(all, porcupine.Operation{ClientId: each.Client, Input: next, Call: rankOf(each.Start), Return: end})
+	}
+	return all
+}
