@@ -15,6 +15,7 @@ import { tryJoin } from './trials/join/trial.ts'
 import { tryKeys } from './trials/keys/trial.ts'
 import { tryRbac } from './trials/kubectl/rbac.ts'
 import { tryKubectl } from './trials/kubectl/trial.ts'
+import { tryLinearizable } from './trials/linearizable/trial.ts'
 import { tryMesos } from './trials/mesos/trial.ts'
 import { tryOutlets } from './trials/outlets/trial.ts'
 import { tryPackage } from './trials/packages.ts'
@@ -54,7 +55,8 @@ const trials = {
   resources: tryResources,
   rebalance: tryRebalance,
   'rebalance-sim': trySimulatedRebalance,
-  ingress: () => tryIngress(Number(minutes)),
+  ingress: () => tryIngress(Number(minutes ?? 30)),
+  linearizable: () => tryLinearizable(Number(minutes ?? 10)),
 }
 
 const usage = `node scripts/trial.ts ${Object.keys(trials).join('|')}
@@ -124,9 +126,18 @@ ingress [MINUTES]: haproxy, caddy, nginx and traefik serve what \`starling route
   proxy and HAProxy outlive their agent, get certificates from pebble, and carry $RATE requests a second (100) through
   MINUTES (30) of roll-outs, drains and deaths. It needs root, openssl, and these programs with pebble-challtestsrv on
   the PATH. $ONLY selects among configs, life, acme and load by a pattern, as in "load built-in".
+linearizable [--minutes N]: clients read, write and compare-and-set variables with a quorum at five agents, through N
+  minutes (10) of partitions, kills, freezes, clock jumps and voter changes. Porcupine must accept the history, and
+  reject that of a release without quorum requests. It needs root and Go, and keeps the histories in
+  .starling/linearizable/. $ONLY selects among current and earlier by a pattern.
 `
 
-const [name = '', minutes = '30'] = commandLine(usage, { allowPositionals: true }).positionals
+const { values, positionals } = commandLine(usage, {
+  allowPositionals: true,
+  options: { minutes: { type: 'string' } },
+})
+const [name = '', minutes = values.minutes] = positionals
 if (!Object.hasOwn(trials, name)) wrongUsage(usage, `there is no trial of ${name || 'nothing'}`)
-if (!(Number(minutes) > 0)) wrongUsage(usage, `${minutes} is no number of minutes`)
+if (minutes !== undefined && !(Number(minutes) > 0))
+  wrongUsage(usage, `${minutes} is no number of minutes`)
 process.exitCode = (await trials[name as keyof typeof trials]()) ? 0 : 1
