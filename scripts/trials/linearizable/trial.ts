@@ -84,7 +84,8 @@ async function judge(run: Run, checker: string): Promise<boolean> {
     await bed.stop(directory)
   }
   for (const [answer, count] of [...clients.answers].sort()) say(`${count} × ${answer}`)
-  if (clients.unexpected > 0) problems.push(`${clients.unexpected} unexpected answers`)
+  if (run.expected === 'linearizable' && clients.unexpected > 0)
+    problems.push(`${clients.unexpected} unexpected answers`)
   const verdict = check(checker, history)
   if (verdict !== run.expected) problems.push(`the history should be ${run.expected}`)
   say(`${run.name} release: ${verdict}. The history and the logs are in ${directory}`)
