@@ -21,6 +21,7 @@ import { benchPlacement } from './benchmark/placement.ts'
 import { benchIngress } from './benchmark/proxies/ingress.ts'
 import { benchServiceAddresses } from './benchmark/proxies/service-addresses.ts'
 import { benchQueue } from './benchmark/queue.ts'
+import { benchQuorum } from './benchmark/quorum/part.ts'
 import { benchHighLoad } from './benchmark/room/high-load.ts'
 import { benchShortJobs } from './benchmark/short-jobs.ts'
 import { benchSim, simTargets } from './benchmark/sim.ts'
@@ -29,7 +30,7 @@ import { benchSubmit } from './benchmark/submit.ts'
 import { benchTrace } from './benchmark/trace.ts'
 import { commandLine, wrongUsage } from './command-line.ts'
 
-const usage = `usage: scripts/bench [parts] [--json FILE] [--quick] [--trace DIR] [--nomad PATH]
+const usage = `usage: scripts/bench [parts] [--json FILE] [--quick] [--trace DIR] [--nomad PATH] [--etcd PATH]
 parts with real agents: submit start short-jobs dependent-jobs logs idle death false-deaths
 parts in the simulator: placement trace high-load detection dissemination anti-entropy
 the console:            console
@@ -38,12 +39,13 @@ calls of services:      services
 requests from outside:  ingress
 files of five machines: downloads
 the simulator's speed:  queue sim-10k sim-10k-churn sim-100k sim-1m
-side by side:           nomad
+side by side:           nomad quorum
   --json FILE  where the figures go (bench.json)
   --quick      measure less, in minutes
   --trace DIR  the directory of Alibaba's GPU trace, for the part trace
   --traces DIR a directory with one for each trace, named as for \`starling sim --trace\`, for the part high-load
   --nomad PATH the Nomad program, for the part nomad, which also needs root, busybox and 13 GiB of free memory
+  --etcd PATH  the etcd program, for the part quorum
 Without parts it measures all of them, which takes about an hour.
 `
 
@@ -55,6 +57,7 @@ const { values, positionals } = commandLine(usage, {
     trace: { type: 'string' },
     traces: { type: 'string' },
     nomad: { type: 'string' },
+    etcd: { type: 'string' },
   },
 })
 const quick = values.quick
@@ -94,6 +97,7 @@ const parts: { [name: string]: () => Promise<Figure[]> | Figure[] } = {
   ],
   'anti-entropy': () => benchAntiEntropy(100_000),
   nomad: () => (values.nomad === undefined ? [] : benchNomad(values.nomad, quick)),
+  quorum: () => (values.etcd === undefined ? [] : benchQuorum(values.etcd, quick ? 2 : 10)),
 }
 for (const [name, target] of Object.entries(simTargets))
   parts[name] = () => benchSim(target, quick ? 1 : target.runs)
@@ -114,6 +118,8 @@ if (positionals.includes('trace') && values.trace === undefined)
   wrongUsage(usage, 'the part trace needs --trace DIR')
 if (positionals.includes('high-load') && values.traces === undefined)
   wrongUsage(usage, 'the part high-load needs --traces DIR')
+if (positionals.includes('quorum') && values.etcd === undefined)
+  wrongUsage(usage, 'the part quorum needs --etcd PATH')
 const names = positionals.length > 0 ? positionals : Object.keys(parts)
 if (positionals.includes('nomad') || (names.includes('nomad') && values.nomad !== undefined)) {
   const obstacle = nomadObstacle(values.nomad)
