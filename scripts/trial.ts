@@ -15,6 +15,7 @@ import { tryJoin } from './trials/join/trial.ts'
 import { tryKeys } from './trials/keys/trial.ts'
 import { tryRbac } from './trials/kubectl/rbac.ts'
 import { tryKubectl } from './trials/kubectl/trial.ts'
+import { tryLeaders } from './trials/leaders/trial.ts'
 import { tryLinearizable } from './trials/linearizable/trial.ts'
 import { tryMesos } from './trials/mesos/trial.ts'
 import { tryOutlets } from './trials/outlets/trial.ts'
@@ -57,6 +58,7 @@ const trials = {
   'rebalance-sim': trySimulatedRebalance,
   ingress: () => tryIngress(Number(minutes ?? 30)),
   linearizable: () => tryLinearizable(Number(minutes ?? 10)),
+  leaders: tryLeaders,
 }
 
 const usage = `node scripts/trial.ts ${Object.keys(trials).join('|')}
@@ -130,6 +132,9 @@ linearizable [--minutes N]: clients read, write and compare-and-set variables wi
   minutes (10) of partitions, kills, freezes, clock jumps and voter changes. Porcupine must accept the history, and
   reject that of a release without quorum requests. It needs root and Go, and keeps the histories in
   .starling/linearizable/. $ONLY selects among current and earlier by a pattern.
+leaders: two Patronis and two kube-controller-managers, each at its own agent, go through ten partitions. It fails if
+  two lead at once, or if the majority gets no leader. It needs root and micromamba, and keeps the programs in
+  .starling/clients/, which the user nobody must be able to read.
 `
 
 const { values, positionals } = commandLine(usage, {
