@@ -17,7 +17,7 @@ const nobody = 65534
 const probeEveryMs = 250
 const labels = { application: 'patroni', 'cluster-name': 'db' }
 
-/** 20 s is the shortest `ttl`. A primary steps down within `loop_wait + 2 * retry_timeout`, so no overlap is allowed. */
+/** 20 s is the least `ttl`. A primary steps down within `loop_wait + 2 * retry_timeout`, so no overlap is allowed. */
 const clusterSettings = {
   ttl: 20,
   loop_wait: 2,
@@ -98,7 +98,7 @@ export class Patronis implements Pair {
           replication: { username: 'replicator' },
         },
         basebackup: { checkpoint: 'fast' },
-        parameters: { unix_socket_directories: this.#home(index) },
+        parameters: { unix_socket_directories: this.#home(index), log_min_messages: 'panic' },
         pg_hba: ['local all all trust', 'host all,replication all samenet trust'],
       },
     }
