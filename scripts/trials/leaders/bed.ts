@@ -26,6 +26,7 @@ export class LeaderBed {
     rmSync(logs, { recursive: true, force: true })
     mkdirSync(logs, { recursive: true })
     chmodSync(this.directory, 0o755)
+    process.once('exit', () => rmSync(this.directory, { recursive: true, force: true }))
   }
 
   async start(): Promise<void> {
@@ -104,7 +105,6 @@ export class LeaderBed {
       copyFileSync(logFile, join(this.logs, `${name}.log`))
     await this.cluster.stop()
     this.network.down()
-    rmSync(this.directory, { recursive: true, force: true })
   }
 }
 

@@ -98,7 +98,7 @@ export class Patronis implements Pair {
           replication: { username: 'replicator' },
         },
         basebackup: { checkpoint: 'fast' },
-        parameters: { unix_socket_directories: this.#home(index), log_min_messages: 'panic' },
+        parameters: { unix_socket_directories: this.#home(index), log_min_messages: 'log' },
         pg_hba: ['local all all trust', 'host all,replication all samenet trust'],
       },
     }
