@@ -43,8 +43,11 @@ export async function tryLeaders(): Promise<boolean> {
   let isComplete = false
   try {
     await bed.start()
-    for (const pair of pairs) await pair.start()
-    await settle(pairs)
+    // Patroni is last. It never initializes a database if its first write times out and yet takes effect.
+    for (const pair of pairs.toReversed()) {
+      await pair.start()
+      await settle([pair])
+    }
     for (const [i, cut] of cuts.entries()) {
       say(`partition ${i + 1} of ${cuts.length} cuts off: ${cut}`)
       await partition(bed, pairs, cut)
