@@ -49,6 +49,8 @@ export class Settlement {
     leaving.settle(out)
     this.#publish(now, out)
     requests.settle(now, out)
+    for (const notification of replica.conflicts.takeEvents())
+      out.push({ type: 'notify', notification })
     for (const rejection of replica.takeRejections()) this.#rejections.add(rejection, out)
   }
 

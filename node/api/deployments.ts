@@ -22,7 +22,7 @@ export const deploymentSchema = object({
   version: anyText,
   state: literal(
     ...(['running', 'paused', 'awaiting-promotion', 'successful'] as const),
-    ...(['failed', 'reverted', 'replaced'] as const),
+    ...(['failed', 'reverted', 'replaced', 'lost'] as const),
   ),
   /** Why the version has failed. */
   reason: optional(anyText),

@@ -17,6 +17,7 @@ const eventTypes: { readonly [type in Notification['type']]: true } = {
   'member-changed': true,
   'job-changed': true,
   'job-conflict': true,
+  'write-lost': true,
   'deployment-changed': true,
   'allocation-changed': true,
   'slot-waiting': true,

@@ -99,6 +99,8 @@ export function logNotification(
       const { variable, member, change } = notification
       return member === self ? logger.info({ variable }, `variable ${change}`) : undefined
     }
+    case 'write-lost':
+      return logger.warn(notification, 'a change lost to a concurrent one')
     case 'job-conflict': {
       const { job, winner, loser } = notification
       return logger.warn({ job, winner, loser }, 'job was changed twice at the same time')

@@ -1,12 +1,13 @@
 /** Describes an event in a sentence, for `starling events` and the console. */
 import type { Reason } from '../../protocol/records/reasons.ts'
 import type { PublicEvent } from '../api/cluster/event-feed.ts'
+import { describeLoss, type Loss } from './conflict-words.ts'
 import { counted, duration } from './units.ts'
 
 export interface EventWords {
   /** How good or bad the news is. */
   readonly state: 'healthy' | 'working' | 'waiting' | 'failing' | 'gone'
-  readonly about: 'job' | 'node' | 'secret' | 'variable' | 'rebalance' | 'agent'
+  readonly about: 'job' | 'node' | 'secret' | 'variable' | 'rebalance' | 'conflict' | 'agent'
   /** The sentence is the subject, followed by the text. */
   readonly subject: string
   readonly text: string
@@ -35,6 +36,13 @@ export function describeEvent(event: PublicEvent, naming: Naming): EventWords | 
         text: `was ${change} at ${node}`,
       }
     }
+    case 'write-lost':
+      return {
+        state: 'failing',
+        about: 'conflict',
+        subject: String(event.name),
+        text: describeLoss(event as unknown as Loss),
+      }
     case 'rebalance-changed':
       return ofRebalance(event)
     case 'storage-failed':

@@ -109,6 +109,19 @@ export const limits = {
   /** Deletions in one write to the disk, 32 KiB. So many are written even if there is nothing else to write. */
   lazyDeletes: 256,
 
+  // Conflicts.
+
+  /** Keys whose last client write a member watches for a loss: 8,192 × 400 B = 3 MiB. The oldest is forgotten. */
+  recentWrites: 8192,
+  /** Runs of its own writes that a member remembers for one key: 32 × 30 B = 1 KiB. */
+  spansPerKey: 32,
+  /** Conflict records of one member. A further one replaces the oldest: 256 × 8 versions × 600 B = 1.2 MiB. */
+  conflictSlots: 256,
+  /** Beyond this size of one member's conflict records, a new one does not keep the value that lost. */
+  conflictBytes: 2 * mib,
+  /** Conflict records that a member writes at once. The next round follows a second later. */
+  conflictsPerRound: 64,
+
   // Anti-entropy.
 
   /** Records in one message. With 32 × 16 lists of 32 hashes of 8 B that is still below `messageBytes`. */

@@ -4,6 +4,7 @@ import { accessTokenRules } from './access-token.ts'
 import { allocationRules } from './allocation.ts'
 import { batchRules } from './batch.ts'
 import type { CommandOf, CommandType, Facts, Outcome, Rule, Rules } from './command.ts'
+import { conflictRules } from './conflict.ts'
 import { deploymentRules } from './deployment.ts'
 import { jobRules } from './job.ts'
 import { joinTokenRules } from './join-token.ts'
@@ -34,6 +35,7 @@ const rules: Rules<CommandType> = {
   ...volumeRules,
   ...quotaRules,
   ...readRules,
+  ...conflictRules,
   ...togetherRules({ decide, keysOf }),
 }
 

@@ -16,6 +16,7 @@ import type { MemberUpdate } from '../membership/member.ts'
 import type { TaskSpec } from '../records/job/task.ts'
 import type { Reason } from '../records/reasons.ts'
 import type { Sealed } from '../records/secret.ts'
+import type { WriteLost } from './conflict.ts'
 import type { EffectFailed } from './event.ts'
 import type { Broadcast, Message, Rejection } from './message.ts'
 import type { RebalanceChanged } from './rebalance.ts'
@@ -331,6 +332,7 @@ export type Notification =
       readonly previous: string
     }
   | RebalanceChanged
+  | WriteLost
   | { readonly type: 'storage-failed'; readonly code: string }
   | { readonly type: 'storage-recovered' }
 

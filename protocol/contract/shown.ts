@@ -238,6 +238,11 @@ export function shownEvent(
     const { member, incarnation, state } = update
     return { type, node: nameOf(member), nodeId: member, state, previous, incarnation }
   }
+  if (type === 'write-lost') {
+    const { member, winner, ...rest } = notification
+    const nodes = { node: nameOf(member), nodeId: member }
+    return { ...rest, ...nodes, winnerNode: nameOf(winner), winnerNodeId: winner }
+  }
   if ('member' in notification) {
     const { member, ...rest } = notification
     return { ...rest, node: nameOf(member), nodeId: member }

@@ -18,6 +18,7 @@ import type { Sealed, SecretBody } from '../records/secret.ts'
 import type { ReplicaRecord } from '../replication/store/record.ts'
 import type { Claim } from '../routing/claims.ts'
 import type { AutoscaleViews } from './autoscale.ts'
+import type { ConflictViews } from './conflict.ts'
 import type { HistoryEntry, StoppedJobView } from './past-jobs.ts'
 import type { PlanView } from './plan.ts'
 import type { QuotaViews } from './quota.ts'
@@ -27,7 +28,7 @@ import type { ServiceView, SlotView } from './service.ts'
 import type { VolumeView } from './volume-view.ts'
 import type { WatchView } from './watch.ts'
 
-export interface ClusterView extends AutoscaleViews, QuotaViews, RebalanceViews {
+export interface ClusterView extends AutoscaleViews, ConflictViews, QuotaViews, RebalanceViews {
   readonly self: MemberId
   /** The cluster's time. It is the machine's time while the machine's clock is right. */
   time(): Millis
@@ -263,7 +264,8 @@ export interface DeploymentView {
   version: string
   /**
    * `reverted`: the version has failed, and the job runs an earlier one again. `failed`: it has failed, and nothing is
-   * done about it. `replaced`: a newer version came before this one had proved itself.
+   * done about it. `replaced`: a newer version came before this one had proved itself. `lost`: a concurrent
+   * version won, whose author had not seen this one.
    */
   state:
     | 'running'
@@ -273,6 +275,7 @@ export interface DeploymentView {
     | 'failed'
     | 'reverted'
     | 'replaced'
+    | 'lost'
   /** Why it has failed. */
   reason?: string | undefined
   /** `reason` with its code. */

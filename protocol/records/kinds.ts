@@ -22,6 +22,7 @@ import {
 } from '../base/schema.ts'
 import { accessTokenSchema } from './access-token.ts'
 import { allocationSchema, moveAllocationTimes } from './allocation.ts'
+import { conflictSchema } from './conflict.ts'
 import { deathsSchema, moveDeathTimes } from './deaths.ts'
 import {
   endSchema,
@@ -247,6 +248,12 @@ export const kinds = {
     body: documentSchema,
     isConfidential: true,
   }),
+  /** A write that the member has acknowledged has lost. The body may hold an encrypted secret. */
+  conflict: recordKind('conflict/<member>/<slot>', {
+    writer: 'stewards',
+    body: conflictSchema,
+    isConfidential: true,
+  }),
 } as const
 
 /** The kinds by what their keys begin with, up to the first `/`. */
@@ -284,6 +291,8 @@ export function ownerOf(key: string): MemberId | undefined {
  */
 export function versionsKept(key: string): number {
   const kind = kindOf(key)
+  // Earlier releases do not know this kind, and keep this many versions of it.
+  if (kind === kinds.conflict) return limits.versionsPerKey
   if (kind === kinds.document && belongsToJob(kinds.document.idsOf(key)[0]))
     return limits.versionsPerKey
   return kind?.writer === 'owner' || kind?.isConfidential ? 1 : limits.versionsPerKey

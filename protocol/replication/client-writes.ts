@@ -11,6 +11,7 @@ import { SparseMap } from '../base/sparse.ts'
 import type { Value } from '../base/value.ts'
 import type { EffectSink } from '../contract/effect.ts'
 import { kindOf, ownerOf } from '../records/kinds.ts'
+import type { RecentWrites } from './conflicts/recent-writes.ts'
 import type { GossipQueue } from './gossip-queue.ts'
 import type { RecordApplier } from './record-applier.ts'
 import type { RecordStorage } from './record-storage.ts'
@@ -48,7 +49,10 @@ export interface ClientWritesInit {
   readonly tombstones: Tombstones
   readonly applier: RecordApplier
   readonly gossip: GossipQueue
+  readonly recent: RecentWrites
 }
+
+const rewordings = new WeakSet<ReplicaRecord>()
 
 export class ClientWrites {
   readonly #init: ClientWritesInit
@@ -95,7 +99,10 @@ export class ClientWrites {
       const replaced = this.#proposed.get(key) ?? map.get(key)?.versions[0]
       const replaces = replaced ? dotOf(replaced) : null
       const stamp = replaced && isRewording ? replaced.stamp + 1 : writer.stamp(now)
-      return writer.writeAt(stamp, { key, body, replaces })
+      const record = writer.writeAt(stamp, { key, body, replaces })
+      if (isRewording) rewordings.add(record)
+      else this.#init.recent.onProposed(record)
+      return record
     })
     return { records }
   }
@@ -131,9 +138,10 @@ export class ClientWrites {
     const { map, storage, tombstones, applier, gossip } = this.#init
     this.#end(proposal)
     for (const record of proposal.records) {
+      this.#init.recent.onDurable(record, now)
       if (map.covers(record, tombstones.expiredUpTo(now))) storage.delete(record)
       else {
-        applier.apply(record, now)
+        applier.apply(record, now, rewordings.has(record))
         gossip.add(record, now)
       }
     }
@@ -142,6 +150,7 @@ export class ClientWrites {
 
   onPersistFailed(proposal: Proposal): void {
     this.#end(proposal)
+    for (const record of proposal.records) this.#init.recent.onFailed(record)
     this.#concern.fail(proposal)
   }
 

@@ -10,6 +10,7 @@ import type { ClusterTime } from '../base/cluster-time.ts'
 import { type MemberId, type Millis, type Stamp, stampAt, stampsPerMs } from '../base/id.ts'
 import type { Value } from '../base/value.ts'
 import { kindOf, ownerOf } from '../records/kinds.ts'
+import type { RecentWrites } from './conflicts/recent-writes.ts'
 import type { RecordApplier } from './record-applier.ts'
 import type { RecordStorage } from './record-storage.ts'
 import type { RecordWriter } from './record-writer.ts'
@@ -33,6 +34,7 @@ export interface FutureRecordsInit {
   readonly storage: RecordStorage
   readonly tombstones: Tombstones
   readonly applier: RecordApplier
+  readonly recent: RecentWrites
 }
 
 export class FutureRecords {
@@ -57,6 +59,7 @@ export class FutureRecords {
     const { self, map, writer, applier, time } = this.#init
     const latest = this.#latestPossible(now)
     const dropped = applier.dropWhere(({ stamp }) => stamp > latest, now)
+    this.#init.recent.forgetAfter(latest)
     let last: Stamp = 0
     for (const { stamp } of map.records()) last = Math.max(last, stamp)
     writer.returnTo(last)
@@ -84,7 +87,7 @@ export class FutureRecords {
     const record = writer.writeAt(this.#newStamp(old, replaces, now), { key, body, replaces })
     newDots.set(dotName(old), dotOf(record))
     if (map.covers(record, tombstones.expiredUpTo(now))) return []
-    applier.apply(record, now)
+    applier.apply(record, now, true)
     storage.put(record)
     return [record]
   }

@@ -48,6 +48,8 @@ export interface RecordApplierInit {
    * forgotten since. Undefined for all other senders.
    */
   readonly staleUpTo: (sender: MemberId, now: Millis) => Millis | undefined
+  /** Is called before a record joins the map. */
+  readonly onApplying: (record: ReplicaRecord, isAutomatic: boolean, now: Millis) => void
 }
 
 export interface Received {
@@ -83,11 +85,13 @@ export class RecordApplier {
     }
   }
 
-  /** Takes in a record that is to be believed. */
-  apply(record: ReplicaRecord, now: Millis): void {
+  /** Takes in a record that is to be believed. `isAutomatic`: this member wrote it, and no client asked for it. */
+  apply(record: ReplicaRecord, now: Millis, isAutomatic = false): void {
     const { map, writer, log, tombstones } = this.#init
     writer.observe(record)
-    this.#dropPushedOut(map.join(this.#init.asHeld(record), tombstones.expiredUpTo(now)))
+    const held = this.#init.asHeld(record)
+    this.#init.onApplying(held, isAutomatic, now)
+    this.#dropPushedOut(map.join(held, tombstones.expiredUpTo(now)))
     tombstones.watch(map.get(record.key)!, now)
     log.add(record.key)
     this.#changed.add(record.key)

@@ -6,7 +6,10 @@ import { type EffectId, type MemberId, stampAt } from '../base/id.ts'
 import type { Random } from '../base/random.ts'
 import type { Seal } from '../base/seal.ts'
 import type { StoreWrite } from '../contract/effect.ts'
+import { kinds } from '../records/kinds.ts'
 import { ClientWrites } from './client-writes.ts'
+import { ConflictLog } from './conflicts/conflict-log.ts'
+import { RecentWrites } from './conflicts/recent-writes.ts'
 import { FutureRecords } from './future-records.ts'
 import { GossipQueue } from './gossip-queue.ts'
 import { OutageLog } from './outage/outage-log.ts'
@@ -57,6 +60,8 @@ export interface ReplicaParts {
   readonly antiEntropy: AntiEntropy
   readonly gossip: GossipQueue
   readonly clientWrites: ClientWrites
+  readonly recent: RecentWrites
+  readonly conflicts: ConflictLog
 }
 
 export function createReplicaParts(init: ReplicaInit): ReplicaParts {
@@ -69,12 +74,18 @@ export function createReplicaParts(init: ReplicaInit): ReplicaParts {
   const storage = new RecordStorage(self, config.storageRetryMs)
   const outages = new OutageLog({ self, tombstoneTtlMs, time, journal: init.journal })
   const tombstones = new Tombstones({ ttlMs: tombstoneTtlMs, deletedTtlMs, map, time, outages })
-  const common = { self, config, time, map, writer, storage, tombstones }
+  const recent = new RecentWrites({ self, config, map, storage })
+  const conflicts = new ConflictLog({ self, config, time, map, recent })
+  const common = { self, config, time, map, writer, storage, tombstones, recent }
   const gossip = new GossipQueue(config.gossipIntervalMs, () => hooks.presentCount())
   const applier = new RecordApplier({
     ...{ ...common, seal, log, gossip },
     asHeld: settingAside(init.journal),
     staleUpTo: (sender, now) => antiEntropy.staleUpTo(sender, now),
+    onApplying: (record, isAutomatic, now) => {
+      if (kinds.conflict.isKindOf(record.key)) conflicts.onApplying(record, now)
+      else recent.onApplying(record, isAutomatic, now)
+    },
   })
   const futureRecords = new FutureRecords({ ...common, maxClockDriftMs, applier })
   const peers = () => hooks.peers()
@@ -84,6 +95,6 @@ export function createReplicaParts(init: ReplicaInit): ReplicaParts {
     isPresent: (member) => hooks.isPresent(member),
   })
   const clientWrites = new ClientWrites({ ...common, applier, gossip, peers })
-  const state = { map, writer, log, storage, tombstones, outages }
+  const state = { map, writer, log, storage, tombstones, outages, recent, conflicts }
   return { ...state, applier, futureRecords, antiEntropy, gossip, clientWrites }
 }

@@ -21,6 +21,7 @@ import type { EffectSink, Persist } from '../contract/effect.ts'
 import type { Rejection } from '../contract/message.ts'
 import { kindOf, kinds, ownerOf } from '../records/kinds.ts'
 import type { Drafted, Proposed, ProposedWrite } from './client-writes.ts'
+import type { ConflictLog } from './conflicts/conflict-log.ts'
 import type { Introduce, Replicate, ReplicationMessage } from './message.ts'
 import { sendReceipt } from './record-storage.ts'
 import { createReplicaParts, type ReplicaInit, type ReplicaParts } from './replica-parts.ts'
@@ -31,6 +32,7 @@ import type { Settled } from './write-concern.ts'
 export class Replica {
   readonly self: MemberId
   readonly antiEntropy: AntiEntropy
+  readonly conflicts: ConflictLog
   readonly #init: ReplicaInit
   readonly #parts: ReplicaParts
 
@@ -39,7 +41,10 @@ export class Replica {
     this.#init = init
     this.#parts = createReplicaParts(init)
     this.antiEntropy = this.#parts.antiEntropy
+    this.conflicts = this.#parts.conflicts
     this.#parts.applier.replay(init.journal)
+    this.#parts.recent.replay(init.journal)
+    this.conflicts.replay()
   }
 
   /** Takes over what another replica holds, including that one's records of this member. */
@@ -62,6 +67,7 @@ export class Replica {
   /** The time is known now. Before that others are not told of our outages, and nothing is compared with them. */
   start(now: Millis): void {
     this.#parts.outages.start(now)
+    this.conflicts.start(now)
   }
 
   /** The time has become known, or has changed. */
@@ -170,7 +176,7 @@ export class Replica {
       const held = this.get(key)
       if (held === undefined || held.body === null || held.stamp > endedAt) continue
       const record = writer.writeAt(endedAt + 1, { key, body: null, replaces: dotOf(held) })
-      applier.apply(record, now)
+      applier.apply(record, now, true)
       storage.put(record)
       gossip.add(record, now)
     }
@@ -333,6 +339,7 @@ export class Replica {
       this.antiEntropy.deadline(),
       tombstones.deadline(),
       outages.deadline(),
+      this.conflicts.deadline(),
     )
   }
 
@@ -341,6 +348,7 @@ export class Replica {
     storage.onDeadline(now)
     clientWrites.onDeadlines(now, out)
     this.antiEntropy.onDeadlines(now, out)
+    if (isDue(this.conflicts.deadline(), now)) this.conflicts.onDeadlines(now, this)
     for (const note of outages.takeNotes(now)) storage.putNote(note)
     if (!isDue(tombstones.deadline(), now)) return
     const agreedAt = this.antiEntropy.agreedByNeighboursAt(now)

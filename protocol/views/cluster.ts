@@ -40,6 +40,7 @@ import { reservationsIn } from '../routing/job-claims.ts'
 import type { Timekeeper } from '../timekeeping/timekeeper.ts'
 import { unreadableJobIds } from '../upgrade/unreadable-jobs.ts'
 import { viewAdmissions, viewStanding } from './admission.ts'
+import { viewConflicts } from './conflict.ts'
 import { viewCounts } from './counts.ts'
 import { troubleWith, viewDeployments } from './deployment.ts'
 import { viewDocuments } from './document.ts'
@@ -109,6 +110,7 @@ export function createView(sources: Sources): ClusterView {
       return job === undefined ? [] : viewDeployments(job, replica, present)
     },
     history: (id) => viewHistory(id, replica),
+    conflicts: () => viewConflicts(replica, sources.now()),
     plan: (spec, ifMatch, images) => viewPlan(spec, ifMatch, sources, images),
     foresee: (command) => problemIn(sources.requests.foresee(command, sources.now())),
     rollbackOf: (job, version) => viewRollback(job, version, sources),

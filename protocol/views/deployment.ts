@@ -11,6 +11,7 @@ import { readReason } from '../records/cause.ts'
 import { durationMs } from '../records/job/duration.ts'
 import { kinds } from '../records/kinds.ts'
 import type { Replica } from '../replication/replica.ts'
+import { lostVersions } from './history.ts'
 
 /** The newest first. Empty for a job that is no service. `present`: its allocations without those that are lost. */
 export function viewDeployments(
@@ -29,7 +30,7 @@ export function viewDeployments(
     outcomesOf(job.id, records).map((each) => [versionOfRelease(each.version), each]),
   )
   const newest = newestVersionOf(job)
-  return submissionsOf(job, replica).map(({ version, author, at }): DeploymentView => {
+  return submissionsOf(job, replica).map(({ version, author, at, isLost }): DeploymentView => {
     const about = { job: job.id, version, submittedBy: author, submittedAt: at }
     if (version === newest.version) return { ...about, ...stateOfNewest(job, present) }
     const outcome = outcomes.get(version)
@@ -39,6 +40,7 @@ export function viewDeployments(
       const cause = readReason('deployment', outcome)
       return { ...about, state: 'failed', reason: cause?.message, cause }
     }
+    if (isLost) return { ...about, state: 'lost' }
     return { ...about, state: proven.has(version) ? 'successful' : 'replaced' }
   })
 }
@@ -97,18 +99,23 @@ interface Submission {
   readonly version: string
   readonly author: MemberId
   readonly at: Millis
+  readonly isLost: boolean
 }
 
 /** The versions that are kept of the job as it is now, not of an earlier one with its name. */
 function submissionsOf(job: Job, replica: Replica): Submission[] {
   const found: Submission[] = []
-  for (const { body, author, counter, stamp } of replica.versions(kinds.spec.key(job.id))) {
+  const versions = replica.versions(kinds.spec.key(job.id))
+  const lost = lostVersions(versions)
+  for (const record of versions) {
+    const { body, author, counter, stamp } = record
     const spec = kinds.spec.read(body)
     if (spec === undefined) break
     found.push({
       version: jobVersion(spec.generation, author, counter),
       author,
       at: millisOf(stamp),
+      isLost: lost.has(record),
     })
   }
   return found

@@ -5,7 +5,7 @@ import { jobVersion } from '../placement/job/job.ts'
 import type { JobBody } from '../records/job/job.ts'
 import { kinds } from '../records/kinds.ts'
 import type { Replica } from '../replication/replica.ts'
-import { dotName, type ReplicaRecord } from '../replication/store/record.ts'
+import { type Dot, isSameDot, type ReplicaRecord } from '../replication/store/record.ts'
 
 export function viewHistory(id: JobId, replica: Replica): HistoryEntry[] {
   const entries = [
@@ -15,21 +15,28 @@ export function viewHistory(id: JobId, replica: Replica): HistoryEntry[] {
   return entries.sort((a, b) => b.stamp - a.stamp || compareText(a.author, b.author))
 }
 
-/** A write that a later one saw was replaced; one that nobody saw lost to a concurrent write. */
+/** Returns the versions from which the newest one does not descend. They lost to a concurrent write. */
+export function lostVersions(versions: readonly ReplicaRecord[]): Set<ReplicaRecord> {
+  const lost = new Set<ReplicaRecord>()
+  let next: Dot | null | undefined = versions[0]
+  for (const record of versions)
+    if (next && isSameDot(next, record)) next = record.replaces
+    else lost.add(record)
+  return lost
+}
+
 function keyHistory(
   field: HistoryEntry['field'],
   versions: readonly ReplicaRecord[],
 ): HistoryEntry[] {
-  const seen = new Set(
-    versions.flatMap(({ replaces }) => (replaces === null ? [] : [dotName(replaces)])),
-  )
+  const lost = lostVersions(versions)
   return versions.map((record, i) => ({
     field,
     version: recordVersion(field, record),
     author: record.author,
     stamp: record.stamp,
     at: millisOf(record.stamp),
-    outcome: i === 0 ? 'current' : seen.has(dotName(record)) ? 'replaced' : 'lost',
+    outcome: i === 0 ? 'current' : lost.has(record) ? 'lost' : 'replaced',
     value: bodyOf(field, record),
   }))
 }

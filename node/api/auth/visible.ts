@@ -1,4 +1,5 @@
 /** Takes out of answers what is not in the folders of the caller. */
+import type { ConflictSubject } from '../../../protocol/contract/conflict.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import type { Grant } from '../../../protocol/records/access-token.ts'
 import { isWithin } from '../../../protocol/records/job/job-id.ts'
@@ -13,7 +14,14 @@ export function viewFor(backend: { view(): ClusterView }, request: Received): Cl
   const holds = ({ folder }: { folder: string }) =>
     covers(caller, `${folder}/`) || folders.some((own) => isWithin(folder, own))
   const quotas = () => ({ ...view.quotas(), quotas: view.quotas().quotas.filter(holds) })
-  return { ...within(view, (name) => covers(caller, name)), quotas }
+  const conflicts = () => view.conflicts().filter((each) => seesConflict(caller, each))
+  return { ...within(view, (name) => covers(caller, name)), quotas, conflicts }
+}
+
+/** A document that belongs to no job is in no folder. */
+function seesConflict(grant: Grant, { kind, name, job }: ConflictSubject): boolean {
+  if (kind === 'document' && job === undefined) return grant.folders === null
+  return covers(grant, kind === 'quota' ? `${name}/` : name)
 }
 
 function within(view: ClusterView, sees: (name: string) => boolean): ClusterView {
@@ -55,6 +63,7 @@ const aboutNodes = [
 ]
 
 export function seesEvent(grant: Grant, event: { readonly [field: string]: unknown }): boolean {
+  if (event.type === 'write-lost') return seesConflict(grant, event as unknown as ConflictSubject)
   const name = event.job ?? event.secret ?? event.variable
   if (typeof name === 'string') return covers(grant, name)
   return grant.folders === null || aboutNodes.includes(String(event.type))

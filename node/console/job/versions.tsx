@@ -26,6 +26,7 @@ const words: { readonly [state in Deployment['state']]: string } = {
   failed: 'has failed',
   reverted: 'was rolled back',
   replaced: 'was replaced early',
+  lost: 'lost to a concurrent change',
 }
 
 interface VersionsProps {

@@ -62,6 +62,7 @@ const identities: { readonly [T in Type]: (of: Of<T>, view: Sources) => Identity
   'rebalance-changed': ({ rebalance, state }) => ({ key: [rebalance, state], keepers }),
   'address-changed': ({ job, address, previous }) => ({ key: [job, address, previous], keepers }),
   'job-conflict': ({ job, winner, loser }) => ({ key: [job, winner, loser], keepers: 0 }),
+  'write-lost': ({ conflict, member }) => ({ key: [conflict], origin: member, keepers }),
   'deployment-changed': unique,
   'slot-waiting': unique,
   'clock-changed': ofOwnNode,

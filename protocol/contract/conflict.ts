@@ -1,0 +1,46 @@
+/** What the view and the events say about writes that lost to concurrent ones. */
+import type { JobId, MemberId, Millis } from '../base/id.ts'
+import type { Step } from './request.ts'
+
+export const conflictKinds = ['job', 'count', 'variable', 'secret', 'quota', 'document'] as const
+
+export interface ConflictSubject {
+  /** `count` is the count of a job, and `document` an object of a compatibility API. */
+  readonly kind: (typeof conflictKinds)[number]
+  /** The name of the job, variable, secret or document, or the folder of the quota. */
+  readonly name: string
+  /** The job that the write was about, if any. */
+  readonly job?: JobId
+}
+
+export interface ConflictSide {
+  readonly member: MemberId
+  readonly at: Millis
+  readonly change: 'set' | 'deleted'
+}
+
+export interface ConflictView extends ConflictSubject {
+  readonly id: string
+  readonly loser: ConflictSide
+  readonly winner: ConflictSide
+  /** The spec, count, value or quota that lost. It is never set for a secret or a document. */
+  readonly value?: unknown
+  /** The command that removes the conflict. */
+  readonly dismissal: Step
+  /** The command that makes the lost change again. Undefined if the change is not kept. */
+  readonly restoration: Step | undefined
+}
+
+export interface ConflictViews {
+  /** The conflicts of the last day that nobody has dismissed, the newest first. */
+  conflicts(): ConflictView[]
+}
+
+export interface WriteLost extends ConflictSubject {
+  readonly type: 'write-lost'
+  readonly conflict: string
+  /** The member that acknowledged the lost write. */
+  readonly member: MemberId
+  readonly change: ConflictSide['change']
+  readonly winner: MemberId
+}

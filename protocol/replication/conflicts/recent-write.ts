@@ -1,0 +1,123 @@
+/**
+ * What a member remembers of its last client write of one key, and what follows from that.
+ *
+ * Each record names the one that it replaces, so the winner of a key is the end of a chain. A write has lost if that
+ * chain skips it: one link is newer than the write, and replaces something older.
+ */
+import { compareText, type MemberId, type Stamp } from '../../base/id.ts'
+import { limits } from '../../base/limits.ts'
+import {
+  boolean,
+  dictionary,
+  type Infer,
+  list,
+  natural,
+  object,
+  optional,
+  text,
+} from '../../base/schema.ts'
+import type { ConflictWrite } from '../../records/conflict.ts'
+import { type Dot, isSameDot, type ReplicaRecord } from '../store/record.ts'
+import { isSideEffect } from './subject.ts'
+
+const position = { author: text({ max: limits.memberIdLength }), counter: natural, stamp: natural }
+
+export const recentWriteSchema = object({
+  write: object({ ...position, isDeletion: boolean() }),
+  /** False once the write is known to be replaced or lost. */
+  isOpen: boolean(),
+  /** The newest record that only rewords the write. If that loses, so does the write. */
+  rewording: optional(object(position)),
+  /** By author: the highest counter of this key that was here before the write. */
+  seen: dictionary(natural, limits.versionsPerKey),
+  /** Each span is a run of this member's writes. Its chain skips all writes of others between the two stamps. */
+  spans: list(object({ after: natural, upTo: natural }), limits.spansPerKey),
+})
+
+export type RecentWrite = Infer<typeof recentWriteSchema>
+
+export function writeOf({ author, counter, stamp, body }: ReplicaRecord): ConflictWrite {
+  return { author, counter, stamp, isDeletion: body === null }
+}
+
+/** `versions` are those that were here before the record. `tombstoneTtl` is in the unit of stamps. */
+export function afterWrite(
+  before: RecentWrite | undefined,
+  record: ReplicaRecord,
+  versions: readonly ReplicaRecord[],
+  tombstoneTtl: Stamp,
+): RecentWrite {
+  const seen = new Map<MemberId, number>()
+  const known = versions.map(({ author, counter }) => [author, counter] as const)
+  for (const [author, counter] of [...known, ...Object.entries(before?.seen ?? {})])
+    if (seen.size < limits.versionsPerKey && !seen.has(author)) seen.set(author, counter)
+  return {
+    write: writeOf(record),
+    isOpen: !isSideEffect(record),
+    seen: Object.fromEntries(seen),
+    spans: spansAfter(before, record, versions, tombstoneTtl),
+  }
+}
+
+function spansAfter(
+  before: RecentWrite | undefined,
+  { replaces, stamp: upTo }: ReplicaRecord,
+  versions: readonly ReplicaRecord[],
+  tombstoneTtl: Stamp,
+): RecentWrite['spans'] {
+  const spans = before?.spans ?? []
+  const last = spans.at(-1)
+  if (before && replaces && isSameDot(before.write, replaces) && last?.upTo === before.write.stamp)
+    return [...spans.slice(0, -1), { after: last.after, upTo }]
+  // A key that is absent may have had an older value, whose tombstone has expired.
+  const after = replaces ? find(versions, replaces)?.stamp : Math.max(0, upTo - tombstoneTtl)
+  return after === undefined ? spans : [...spans, { after, upTo }].slice(-limits.spansPerKey)
+}
+
+/** Whether the dot names the write or its rewording. */
+export function isWrite({ write, rewording }: RecentWrite, dot: Dot | null): boolean {
+  if (dot === null) return false
+  return isSameDot(write, dot) || (rewording !== undefined && isSameDot(rewording, dot))
+}
+
+/** `unknown` means that a link of the winner's chain is not here. */
+export type Fate = 'current' | 'replaced' | 'lost' | 'unknown'
+
+export function fateOf(
+  recent: RecentWrite,
+  versions: readonly ReplicaRecord[],
+  tombstoneTtl: Stamp,
+): Fate {
+  const { write, seen } = recent
+  const [newest] = versions
+  if (newest === undefined || isWrite(recent, newest) || isOlder(newest, write)) return 'current'
+  let link = newest
+  for (let i = 0; i < versions.length; i++) {
+    const { replaces } = link
+    if (replaces === null) return link.stamp - write.stamp < tombstoneTtl ? 'lost' : 'replaced'
+    if (isWrite(recent, replaces)) return 'replaced'
+    const earlier = find(versions, replaces)
+    if (earlier === undefined)
+      return replaces.counter <= (seen[replaces.author] ?? -1) ? 'lost' : 'unknown'
+    if (isOlder(earlier, write)) return 'lost'
+    link = earlier
+  }
+  return 'unknown'
+}
+
+/** Whether a run of this member's writes has skipped the write of another member. */
+export function hasSkipped({ write, spans }: RecentWrite, other: ConflictWrite): boolean {
+  return spans.some(
+    ({ after, upTo }) => after < other.stamp && isOlder(other, { ...write, stamp: upTo }),
+  )
+}
+
+type Position = Pick<ReplicaRecord, 'stamp' | 'author'>
+
+export function isOlder(a: Position, b: Position): boolean {
+  return (a.stamp - b.stamp || compareText(a.author, b.author)) < 0
+}
+
+function find(versions: readonly ReplicaRecord[], dot: Dot): ReplicaRecord | undefined {
+  return versions.find((each) => isSameDot(each, dot))
+}

@@ -1,0 +1,50 @@
+/** Which keys are watched for lost writes, and how a conflict is named. */
+import { fingerprint } from '../../base/hash.ts'
+import { isSameContent, type Value } from '../../base/value.ts'
+import type { ConflictSide, ConflictSubject } from '../../contract/conflict.ts'
+import type { ConflictBody, ConflictWrite } from '../../records/conflict.ts'
+import { belongsToJob } from '../../records/document.ts'
+import { kindOf, kinds } from '../../records/kinds.ts'
+import { dotName, type ReplicaRecord } from '../store/record.ts'
+
+/** Agents write the jobs and documents of Mesos frameworks by themselves. */
+const ofFrameworks = /^(job\/mesos%2F|document\/mesos(:|%2F))/
+
+/** Returns undefined for a key that is not watched. */
+export function subjectOf(key: string): ConflictSubject | undefined {
+  const kind = kindOf(key)
+  if (kind?.writer !== 'people' || ofFrameworks.test(key)) return undefined
+  const name = kind.idsOf(key)[0]!
+  if (kinds.spec.isKindOf(key)) return { kind: 'job', name, job: name }
+  if (kinds.count.isKindOf(key)) return { kind: 'count', name, job: name }
+  if (kinds.variable.isKindOf(key)) return { kind: 'variable', name }
+  if (kinds.secret.isKindOf(key)) return { kind: 'secret', name }
+  if (kinds.quota.isKindOf(key)) return { kind: 'quota', name }
+  if (!kinds.document.isKindOf(key)) return undefined
+  return { kind: 'document', name, ...(belongsToJob(name) && { job: name }) }
+}
+
+/** Deleting a job also deletes its count and its document. Only the deletion of the spec is reported. */
+export function isSideEffect({ key, body }: ReplicaRecord): boolean {
+  return body === null && !kinds.spec.isKindOf(key) && subjectOf(key)?.job !== undefined
+}
+
+/** Whether two bodies of the key ask for the same, so that nothing is lost if one replaces the other. */
+export function isSameChange(key: string, a: Value, b: Value): boolean {
+  return isSameContent(requestedPart(key, a), requestedPart(key, b))
+}
+
+function requestedPart(key: string, body: Value): Value {
+  if (kinds.spec.isKindOf(key)) return (kinds.spec.read(body)?.spec as Value | undefined) ?? body
+  if (kinds.variable.isKindOf(key)) return kinds.variable.read(body)?.value ?? body
+  if (kinds.secret.isKindOf(key)) return kinds.secret.read(body)?.valueId ?? body
+  return body
+}
+
+export function conflictId({ loser }: ConflictBody): string {
+  return fingerprint(dotName(loser))
+}
+
+export function changeOf({ isDeletion }: ConflictWrite): ConflictSide['change'] {
+  return isDeletion ? 'deleted' : 'set'
+}

@@ -1,0 +1,79 @@
+/** The conflicts that users can see, each with the commands that dismiss and restore it. */
+import { compareText, type Millis, millisOf } from '../base/id.ts'
+import type { Value } from '../base/value.ts'
+import type { ConflictSide, ConflictSubject, ConflictView } from '../contract/conflict.ts'
+import type { Step } from '../contract/request.ts'
+import type { ConflictBody, ConflictWrite } from '../records/conflict.ts'
+import { kinds } from '../records/kinds.ts'
+import { valueIdOf } from '../records/secret.ts'
+import { wholeCluster } from '../records/trust.ts'
+import { changeOf, conflictId, subjectOf } from '../replication/conflicts/subject.ts'
+import type { Replica } from '../replication/replica.ts'
+
+const write = { copies: null } as const
+const guarded = { copies: null, ifMatch: null } as const
+
+export function viewConflicts(replica: Replica, now: Millis): ConflictView[] {
+  const views = replica.conflicts.list(now).flatMap(({ key, body }): ConflictView[] => {
+    const subject = subjectOf(body.key)
+    if (subject === undefined) return []
+    const id = conflictId(body)
+    const view: ConflictView = {
+      id,
+      ...subject,
+      loser: sideOf(body.loser),
+      winner: sideOf(body.winner),
+      value: shownValue(subject, lostBody(body)),
+      dismissal: { type: 'dismiss-conflict', key, id, ...write },
+      restoration: body.loser.isDeletion ? deletion(subject) : setting(subject, body, replica),
+    }
+    return [view]
+  })
+  return views.sort((a, b) => b.loser.at - a.loser.at || compareText(a.id, b.id))
+}
+
+function sideOf(write: ConflictWrite): ConflictSide {
+  return { member: write.author, at: millisOf(write.stamp), change: changeOf(write) }
+}
+
+function lostBody({ body }: ConflictBody): Value {
+  return (body ?? null) as Value
+}
+
+function shownValue({ kind }: ConflictSubject, body: Value): unknown {
+  if (kind === 'job') return kinds.spec.read(body)?.spec
+  if (kind === 'count') return kinds.count.read(body)?.count
+  if (kind === 'variable') return kinds.variable.read(body)?.value
+  return kind === 'quota' ? kinds.quota.read(body) : undefined
+}
+
+function deletion({ kind, name }: ConflictSubject): Step | undefined {
+  if (kind === 'job') return { type: 'delete-job', job: name, ...guarded }
+  if (kind === 'variable') return { type: 'set-variables', changes: { [name]: null }, ...write }
+  if (kind === 'secret') return { type: 'delete-secret', name, ...guarded }
+  return kind === 'quota' ? { type: 'set-quota', folder: name, quota: null, ...write } : undefined
+}
+
+function setting(subject: ConflictSubject, body: ConflictBody, replica: Replica): Step | undefined {
+  const { kind, name } = subject
+  if (kind === 'secret') return settingSecret(name, body, replica)
+  const value = shownValue(subject, lostBody(body))
+  if (value === undefined) return undefined
+  if (kind === 'count') return { type: 'scale-job', job: name, count: value, ...guarded }
+  if (kind === 'variable') return { type: 'set-variables', changes: { [name]: value }, ...write }
+  if (kind === 'quota') return { type: 'set-quota', folder: name, quota: value, ...write }
+  // The count is a change of its own, so a job that exists keeps it.
+  const { count: _, ...withoutCount } = value as { readonly count: number }
+  const spec = replica.value(body.key) === undefined ? value : withoutCount
+  return { type: 'submit-job', spec, mode: 'upsert', ...guarded }
+}
+
+/** After a key rotation, agents may no longer be able to decrypt the value. */
+function settingSecret(name: string, body: ConflictBody, replica: Replica): Step | undefined {
+  const secret = kinds.secret.read(lostBody(body))
+  const rotation = kinds.rotation.read(replica.value(kinds.rotation.key(wholeCluster)) ?? null)
+  if (secret === undefined) return undefined
+  if (rotation !== undefined && rotation.key !== secret.sealed.key) return undefined
+  const valueId = valueIdOf(secret)
+  return { type: 'set-secret', name, sealed: secret.sealed, valueId, mode: 'upsert', ...guarded }
+}
