@@ -13,6 +13,7 @@ import { backupFeature } from '../features/backup/feature.ts'
 import { cloudFeature } from '../features/cloud/feature.ts'
 import type { InCloud } from '../features/cloud/this-machine.ts'
 import { conditionsFeature } from '../features/conditions/feature.ts'
+import { conflictsFeature } from '../features/conflicts/feature.ts'
 import { discoveryFeature } from '../features/discovery/feature.ts'
 import { doctorFeature } from '../features/doctor/feature.ts'
 import { exportersFeature } from '../features/exporters/feature.ts'
@@ -64,6 +65,7 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
     doctor: doctorFeature(context, settings, kubernetes.loadRouteSource),
     packages: packagesFeature(context),
     quotas: quotasFeature(context),
+    conflicts: conflictsFeature(context),
     rebalance: rebalanceFeature(context),
     whatIf: whatIfFeature(context),
     kubernetes,

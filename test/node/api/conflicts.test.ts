@@ -1,0 +1,301 @@
+/** An acknowledged change that loses a merge is reported at every agent, and can be restored. */
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { seesEvent } from '../../../node/api/auth/visible.ts'
+import { conflictRoutes } from '../../../node/features/conflicts/routes.ts'
+import { limits } from '../../../protocol/base/limits.ts'
+import type { WriteLost } from '../../../protocol/contract/conflict.ts'
+import type { Command } from '../../../protocol/contract/request.ts'
+import { kinds } from '../../../protocol/records/kinds.ts'
+import { TestBackend } from './backend.ts'
+import { memberNamed, nameOf, TestCluster } from './cluster.ts'
+import { serve } from './fixture.ts'
+
+const conflicts = suite('conflicts')
+const names = ['n1', 'n2', 'n3']
+const write = { copies: null } as const
+const guarded = { copies: null, ifMatch: null } as const
+
+type Change = (value: number) => Command
+
+const edit: Change = (value) => {
+  const tasks = [{ name: 'main', process: { command: ['serve', String(value)] } }]
+  return { type: 'submit-job', spec: { id: 'shop/web', tasks }, mode: 'upsert', ...guarded }
+}
+const remove: Command = { type: 'delete-job', job: 'shop/web', ...guarded }
+const scale: Change = (value) => ({ type: 'scale-job', job: 'shop/web', count: value, ...guarded })
+const variable: Change = (value) => ({
+  type: 'set-variables',
+  changes: { 'shop/limit': String(value) },
+  ...write,
+})
+const secret: Change = (value) => ({
+  type: 'set-secret',
+  name: 'shop/db',
+  sealed: { key: 'k', text: `sealed-${value}` },
+  valueId: String(value),
+  mode: 'upsert',
+  ...guarded,
+})
+const quota: Change = (value) => ({
+  type: 'set-quota',
+  folder: 'shop',
+  quota: { limit: { cpu: 10_000 + value } },
+  ...write,
+})
+const document = (value: number, isRewording = false): Command => ({
+  type: 'write-together',
+  documents: [{ name: 'k8s:map', body: { text: String(value) } }],
+  steps: [],
+  isRewording,
+  ...write,
+})
+const changes = { job: edit, count: scale, variable, secret, quota, document }
+
+class Scene {
+  readonly cluster = new TestCluster(names)
+  readonly events = new Map<string, WriteLost[]>(names.map((name) => [name, []]))
+
+  constructor() {
+    for (const name of names) this.listen(name)
+  }
+
+  listen(name: string): void {
+    this.cluster.notificationsOf(name).subscribe(({ notification }) => {
+      if (notification.type === 'write-lost') this.events.get(name)!.push(notification)
+    })
+  }
+
+  must(name: string, command: Command): void {
+    const reply = this.cluster.request(command, name)
+    assert.ok(reply.ok, JSON.stringify(reply))
+  }
+
+  /** Makes 50 changes, each at the next of the nodes once that has the one before. */
+  series(at: readonly string[], change: Change): void {
+    const { cluster } = this
+    for (let i = 0; i < 50; i++) {
+      this.must(at[i % at.length]!, change(i + 10))
+      const digests = () => new Set(at.map((name) => cluster.view(name).digest()))
+      cluster.until(() => digests().size === 1, 'the side agrees')
+    }
+  }
+
+  /** Cuts n3 off. */
+  cut(): void {
+    const { cluster } = this
+    cluster.agents.network.partition(['n1', 'n2'].map(memberNamed), [memberNamed('n3')])
+    const isDown = (at: string, other: string) =>
+      cluster.view(at).memberState(memberNamed(other)) === 'down'
+    cluster.until(() => isDown('n1', 'n3') && isDown('n3', 'n1'), 'both sides notice')
+  }
+
+  heal(): void {
+    this.cluster.agents.network.healAll()
+    this.quiet()
+  }
+
+  /** Lets virtual time pass beyond all delays of the detection. */
+  quiet(): void {
+    const { agents } = this.cluster
+    this.cluster.until(() => agents.areEqual(), 'the replicas are equal')
+    agents.advance(10_000)
+    this.cluster.until(() => agents.areEqual(), 'the replicas are equal again')
+  }
+
+  /** Every agent lists these conflicts, and has emitted one event for each. */
+  expect(...expected: string[]): void {
+    for (const name of names) {
+      const listed = this.cluster.view(name).conflicts()
+      const words = listed.map(
+        ({ kind, loser, winner }) =>
+          `${kind} ${loser.change} at ${nameOf(loser.member)} < ${nameOf(winner.member)}`,
+      )
+      assert.equal(words, expected)
+      const emitted = this.events.get(name)!.map(({ conflict }) => conflict)
+      assert.equal(emitted.sort(), listed.map(({ id }) => id).sort())
+    }
+  }
+
+  restore(): void {
+    const { restoration, dismissal } = this.cluster.view().conflicts()[0]!
+    const steps = [restoration!, dismissal]
+    this.must('n2', { type: 'write-together', documents: [], steps, ...write })
+    this.quiet()
+    for (const name of names) assert.equal(this.cluster.view(name).conflicts(), [])
+  }
+}
+
+function sceneWith(...commands: Command[]): Scene {
+  const scene = new Scene()
+  for (const command of commands) scene.cluster.apply(command)
+  return scene
+}
+
+/** The first command loses at n3, and the second wins at n1. */
+function race(scene: Scene, loser: Command, winner: Command): Scene {
+  scene.cut()
+  scene.must('n3', loser)
+  scene.must('n1', winner)
+  scene.heal()
+  return scene
+}
+
+for (const [kind, change] of Object.entries<Change>(changes)) {
+  conflicts(`${kind}: one change loses to another`, () => {
+    const scene = race(sceneWith(edit(0), change(2)), change(3), change(4))
+    scene.expect(`${kind} set at n3 < n1`)
+    if (kind === 'document') assert.is(scene.cluster.view().conflicts()[0]!.restoration, undefined)
+    else scene.restore()
+  })
+
+  conflicts(`${kind}: 50 changes lose to one`, () => {
+    const scene = sceneWith(edit(0), change(2))
+    scene.cut()
+    scene.series(['n1', 'n2'], change)
+    scene.must('n3', change(3))
+    scene.heal()
+    scene.expect(`${kind} set at n2 < n3`)
+  })
+
+  conflicts(`${kind}: one change loses to 50, after a restart of its author`, () => {
+    const scene = sceneWith(edit(0), change(2))
+    scene.cut()
+    scene.must('n3', change(3))
+    scene.cluster.agents.kill(memberNamed('n3'))
+    scene.cluster.agents.start(memberNamed('n3'))
+    scene.series(['n1', 'n2'], change)
+    scene.heal()
+    scene.expect(`${kind} set at n3 < n2`)
+  })
+
+  conflicts(`${kind}: a node that is 50 versions behind reports nothing`, () => {
+    const scene = sceneWith(edit(0))
+    scene.must('n3', change(2))
+    scene.quiet()
+    scene.cut()
+    scene.series(['n1', 'n2'], change)
+    scene.heal()
+    scene.expect()
+  })
+}
+
+conflicts('a lost edit is called lost, and its restoration keeps the count', () => {
+  const scene = race(sceneWith(edit(0), scale(2)), edit(1), edit(2))
+  const view = scene.cluster.view()
+  const states = view.deployments('shop/web').map(({ state }) => state)
+  assert.equal(states.slice(1), ['lost', 'successful'])
+  scene.restore()
+  const { spec, count } = scene.cluster.view().job('shop/web')!
+  assert.equal(spec.tasks[0]!.process!.command, ['serve', '1'])
+  assert.is(count, 2)
+})
+
+conflicts('one of two creations loses', () => {
+  race(sceneWith(), edit(1), edit(2)).expect('job set at n3 < n1')
+})
+
+conflicts('an edit loses to a deletion', () => {
+  const scene = race(sceneWith(edit(0)), edit(1), remove)
+  scene.expect('job set at n3 < n1')
+  scene.restore()
+  assert.ok(scene.cluster.view().job('shop/web'))
+})
+
+conflicts('a deletion loses, so that the job is back', () => {
+  const scene = race(sceneWith(edit(0), scale(2)), remove, edit(1))
+  scene.expect('job deleted at n3 < n1')
+  scene.restore()
+  assert.is(scene.cluster.view().job('shop/web'), undefined)
+})
+
+conflicts('each increment that loses in a healthy cluster is reported', () => {
+  const scene = sceneWith(variable(0))
+  const { agents } = scene.cluster
+  for (let round = 1; round <= 10; round++) {
+    for (const [i, name] of names.entries()) agents.ask(memberNamed(name), variable(10 * round + i))
+    agents.advance(10)
+    scene.cluster.until(() => agents.areEqual(), 'the replicas are equal')
+  }
+  scene.quiet()
+  for (const name of names) assert.is(scene.events.get(name)!.length, 20)
+})
+
+conflicts('equal changes and rewordings are no conflict', () => {
+  race(sceneWith(edit(0)), edit(1), edit(1)).expect()
+  race(sceneWith(edit(0)), remove, remove).expect()
+  race(sceneWith(document(1)), document(2, true), document(3)).expect()
+  race(sceneWith(document(1)), document(2, true), document(3, true)).expect()
+})
+
+conflicts('a change that was reworded before it lost is reported', () => {
+  const scene = sceneWith(document(1))
+  scene.cut()
+  scene.must('n3', document(2))
+  scene.must('n3', document(3, true))
+  scene.must('n1', document(4))
+  scene.heal()
+  scene.expect('document set at n3 < n1')
+})
+
+conflicts('many conflicts all give events, and their records are bounded', () => {
+  const scene = sceneWith()
+  scene.cut()
+  for (const name of ['n3', 'n1'])
+    for (let i = 0; i < 300; i++)
+      scene.must(name, {
+        type: 'set-variables',
+        changes: { [`v${i}`]: name.repeat(5000) },
+        ...write,
+      })
+  scene.heal()
+  for (const name of names) assert.is(scene.events.get(name)!.length, 300)
+  const listed = scene.cluster.view().conflicts()
+  assert.is(listed.length, limits.conflictSlots)
+  const kept = listed.filter(({ restoration }) => restoration !== undefined).length
+  assert.ok(kept > 0 && kept * 10_000 <= limits.conflictBytes)
+})
+
+conflicts('a conflict expires after a day', () => {
+  const scene = race(sceneWith(), variable(1), variable(2))
+  const { agents } = scene.cluster
+  scene.expect('variable set at n3 < n1')
+  for (const name of names) agents.setClock(memberNamed(name), agents.config.tombstoneTtlMs)
+  const isGone = (name: string) =>
+    ![...scene.cluster.view(name).records()].some(({ key }) => kinds.conflict.isKindOf(key))
+  scene.cluster.until(() => names.every(isGone), 'the record is gone', 1000)
+  assert.equal(scene.cluster.view().conflicts(), [])
+})
+
+conflicts('the API lists, restores and dismisses, and never shows a secret', async () => {
+  const scene = race(race(sceneWith(), variable(1), variable(2)), secret(1), secret(2))
+  const routes = conflictRoutes(new TestBackend(scene.cluster, 'n1'))
+  const api = await serve(scene.cluster, 'n1', { routes })
+  const listed = await api.ask('GET', '/v1/conflicts')
+  const [ofSecret, ofVariable] = listed.json.items
+  assert.not.match(listed.text, 'sealed')
+  assert.equal([ofVariable.value, ofVariable.node, ofVariable.winnerNode], ['1', 'n3', 'n1'])
+  assert.equal((await api.ask('GET', '/v1/conflicts?job=web')).json.items, [])
+  assert.is((await api.ask('POST', `/v1/conflicts/${ofSecret.id}/restore`)).status, 200)
+  assert.is(scene.cluster.view().secret('shop/db')!.sealed.text, 'sealed-1')
+  assert.is((await api.ask('DELETE', `/v1/conflicts/${ofVariable.id}`)).status, 200)
+  assert.is((await api.ask('DELETE', `/v1/conflicts/${ofVariable.id}`)).status, 404)
+  assert.is(scene.cluster.view().variable('shop/limit')!.value, '2')
+  await api.close()
+  assert.equal(api.failures, [])
+})
+
+conflicts('a token with folders sees only the conflicts in them', () => {
+  const scene = race(race(sceneWith(), quota(1), quota(2)), document(1), document(2))
+  const seenFrom = (folder: string) =>
+    scene.events
+      .get('n1')!
+      .filter((event) =>
+        seesEvent({ role: 'read', folders: [folder], hostAccess: false }, { ...event }),
+      )
+      .map(({ kind }) => kind)
+  assert.equal(seenFrom('shop'), ['quota'])
+  assert.equal(seenFrom('lab'), [])
+})
+
+conflicts.run()
