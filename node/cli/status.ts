@@ -15,6 +15,7 @@ import { named } from '../base/named.ts'
 import type { Client } from '../client/client.ts'
 import { compactDuration } from '../client/units.ts'
 import type { Autoscale } from '../features/autoscale/routes.ts'
+import type { Conflict } from '../features/conflicts/routes.ts'
 import { type CommonOptions, clientOf, print, printJson, reading } from './command.ts'
 import { showDeployments } from './deployments.ts'
 import { Downloads } from './downloads.ts'
@@ -23,6 +24,7 @@ import { hasEnded, shownState } from './ps.ts'
 import { showAutoscale } from './text/autoscale.ts'
 import { showCluster } from './text/cluster.ts'
 import { stateCell } from './text/colour.ts'
+import { readKnownConflicts, summarizeConflicts } from './text/conflicts.ts'
 import {
   failuresOf,
   type LastOutput,
@@ -46,6 +48,7 @@ interface Status {
   readonly download?: string | undefined
   readonly volumes?: readonly Volume[]
   readonly autoscale?: Autoscale | undefined
+  readonly conflicts?: readonly Conflict[]
 }
 
 export function addStatus(program: Command): void {
@@ -57,7 +60,9 @@ export function addStatus(program: Command): void {
     const client = clientOf(options, command)
     if (id === undefined) {
       const cluster = await client.get<Cluster>('/v1/cluster')
-      return options.json ? printJson(cluster) : print(showCluster(cluster))
+      const conflicts = await readKnownConflicts(client)
+      if (options.json) return printJson({ ...cluster, conflicts })
+      return print(showCluster(cluster) + summarizeConflicts(conflicts))
     }
     const path = jobPath(id)
     const [job, deployments, allocations, why] = await Promise.all([
@@ -83,6 +88,7 @@ export function addStatus(program: Command): void {
       download,
       volumes,
       autoscale,
+      conflicts: await readKnownConflicts(client, job.id),
     }
     if (options.json) printJson(status)
     else print(showStatus(status, Date.now()))
@@ -112,6 +118,7 @@ export function showStatus(status: Status, now: number): string {
     runs.length > 0 ? showRuns(runs, now) : '',
     deployments.length > 1 ? showDeployments(deployments) : '',
     showSlots(status, now),
+    summarizeConflicts(status.conflicts ?? []),
     showConditions(status),
     showMissingCopies(status, now),
     ...outputs.map(showOutput),

@@ -74,6 +74,7 @@ export const verbFiles: readonly VerbFile[] = [
     load: async () => (await import('./secrets.ts')).addSecrets,
   },
   { verbs: ['vars'], load: async () => (await import('./variables.ts')).addVariables },
+  { verbs: ['conflicts'], load: async () => (await import('./conflicts.ts')).addConflicts },
   {
     verbs: ['quotas', 'preemption'],
     load: async () => (await import('./quotas.ts')).addQuotas,

@@ -63,6 +63,7 @@ export const commandGroups: readonly CommandGroup[] = [
       top: 'top shop/',
       events: 'events --job web --follow',
       failures: 'failures',
+      conflicts: 'conflicts',
       advice: 'advice web',
       cp: 'cp web:/var/log ./logs',
       forward: 'port-forward web 8000:http',

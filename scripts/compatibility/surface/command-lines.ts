@@ -64,6 +64,7 @@ const lines: readonly (string | CommandLine)[] = [
   'deployments web --json',
   'logs web --json',
   'failures --json',
+  'conflicts --json',
   'events --type job-changed --json',
   'events --type allocation-changed --json',
   'events --type deployment-changed --json',
