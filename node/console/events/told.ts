@@ -15,6 +15,7 @@ export const topics = {
   jobs: [
     'job-changed',
     'job-conflict',
+    'write-lost',
     'deployment-changed',
     'allocation-changed',
     'slot-waiting',
@@ -56,6 +57,7 @@ export function tell(events: readonly PublicEvent[]): Told[] {
 function linkOf({ about }: EventWords, { job, node }: PublicEvent): string | undefined {
   if (about === 'job') return linkTo('jobs', String(job))
   if (about === 'node') return linkTo('nodes', String(node))
+  if (about === 'conflict') return linkTo('overview')
   if (about === 'secret') return linkTo('secrets')
   return about === 'rebalance' ? linkTo('capacity') : undefined
 }

@@ -3,6 +3,7 @@ import { useEffect, useMemo, useRef } from 'preact/hooks'
 import { address, setQuery } from '../data/address.ts'
 import { useLive } from '../data/live.ts'
 import { JobList } from '../jobs/list.tsx'
+import { ConflictList } from '../parts/conflicts.tsx'
 import { Opening } from '../parts/section.tsx'
 import { StateShape } from '../parts/state.tsx'
 import { Autoscaling } from './autoscale.tsx'
@@ -65,6 +66,7 @@ function Present({ facts, refresh, explain }: PresentProps) {
         <StateShape state={state} /> {say}
       </Opening>
       {failed && <LastWords failed={failed} />}
+      <ConflictList job={job.id} />
       <Rollout facts={facts} state={state} />
       <div class="job-parts">
         <div class="main-part">

@@ -7,6 +7,7 @@ import { jobs, nodes } from '../data/cluster.ts'
 import { instead } from '../data/instead.ts'
 import { staleMs } from '../data/link.ts'
 import { fullest, quantityOf, totalsOf } from '../nodes/totals.ts'
+import { ConflictList } from '../parts/conflicts.tsx'
 import { Opening } from '../parts/section.tsx'
 import { StateShape } from '../parts/state.tsx'
 import { Agreement } from './agreement.tsx'
@@ -23,10 +24,17 @@ export function OverviewPage() {
   const [allNodes, allJobs] = [nodes.value.value, jobs.value.value]
   if (allNodes === undefined || allJobs === undefined)
     return <Opening>Reading the cluster.</Opening>
-  if (allJobs.length === 0) return <FirstSteps nodes={allNodes} />
+  if (allJobs.length === 0)
+    return (
+      <>
+        <FirstSteps nodes={allNodes} />
+        <ConflictList />
+      </>
+    )
   return (
     <>
       <Headline nodes={allNodes} jobs={allJobs} />
+      {instead.value === undefined && <ConflictList />}
       <Capacity nodes={allNodes} />
       <div class="cols work">
         <WorstJobs jobs={allJobs} />
