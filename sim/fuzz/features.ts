@@ -47,6 +47,14 @@ function seconds({ random }: Dice, least: number, most: number): string {
   return `${least + random.below(most - least + 1)}s`
 }
 
+/** A variable is written so often that both sides of a partition change it. */
+const conflictingWrites = {
+  load: 'commands',
+  at: '20s',
+  mean: '4s',
+  acts: ['variable', 'conflict'],
+}
+
 /** Jobs that are there from the start, and users who change only these. */
 function changing(dice: Dice, group: string, job: object, acts: object = changes): object[] {
   const shared = { group, cpu: '100..600', ...dice.folder(), ...job }
@@ -118,11 +126,14 @@ function hastyRecoveries(dice: Dice): Required<Pick<Part, 'workload' | 'faults'>
 
 export const features = {
   services: (dice) => ({
-    workload: changing(dice, 'services', {
-      count: '1..4',
-      ...oneOf<object>(dice, {}, { healthyAfter: '0s..5s' }, { stopGrace: seconds(dice, 1, 8) }),
-      fields: { update: update(dice) },
-    }),
+    workload: [
+      conflictingWrites,
+      ...changing(dice, 'services', {
+        count: '1..4',
+        ...oneOf<object>(dice, {}, { healthyAfter: '0s..5s' }, { stopGrace: seconds(dice, 1, 8) }),
+        fields: { update: update(dice) },
+      }),
+    ],
     acts: ['restart', 'stop-instance', 'cordon', 'label', 'scale-together'],
   }),
   rollbacks: (dice) => ({

@@ -216,6 +216,7 @@ const operatorActs = literal(
   'conditional-scale',
   'quorum-write',
   'quorum-read',
+  'conflict',
 )
 
 /** An operator gives commands about the jobs and nodes that there are, at random moments (workload/operator.ts). */

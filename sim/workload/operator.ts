@@ -111,6 +111,12 @@ const commands: Commands = {
     const { moves } = view.planRebalance(options)
     return moves.length > 0 ? { type: 'begin-rebalance', moves, options, ...write } : undefined
   },
+  conflict: ({ view, random }) => {
+    const found = random.pick(view.conflicts())
+    if (found?.restoration === undefined || found.job !== undefined) return found?.dismissal
+    const steps = [found.restoration, found.dismissal]
+    return { type: 'write-together', documents: [], steps, ...write }
+  },
   'cancel-rebalance': () => ({ type: 'cancel-rebalance', ...write }),
   'conditional-scale': ({ job, random }) => {
     const found = job(isService)
