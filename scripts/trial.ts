@@ -1,4 +1,5 @@
 /** `node scripts/trial.ts NAME`: see the usage. What is here takes too long for `npm test`. */
+
 import { commandLine, wrongUsage } from './command-line.ts'
 import { tryAutoscale } from './trials/autoscale/trial.ts'
 import { tryClients } from './trials/clients/trial.ts'
@@ -16,6 +17,7 @@ import { tryKeys } from './trials/keys/trial.ts'
 import { tryRbac } from './trials/kubectl/rbac.ts'
 import { tryKubectl } from './trials/kubectl/trial.ts'
 import { tryLeaders } from './trials/leaders/trial.ts'
+import { trySimulatedHistories } from './trials/linearizable/simulated.ts'
 import { tryLinearizable } from './trials/linearizable/trial.ts'
 import { tryMesos } from './trials/mesos/trial.ts'
 import { tryOutlets } from './trials/outlets/trial.ts'
@@ -58,6 +60,8 @@ const trials = {
   'rebalance-sim': trySimulatedRebalance,
   ingress: () => tryIngress(Number(minutes ?? 30)),
   linearizable: () => tryLinearizable(Number(minutes ?? 10)),
+  'linearizable-sim': () =>
+    trySimulatedHistories(Number(process.env.SEED ?? 1), Number(process.env.SEEDS ?? 1000)),
   leaders: tryLeaders,
 }
 
@@ -132,6 +136,7 @@ linearizable [--minutes N]: clients read, write and compare-and-set variables wi
   minutes (10) of partitions, kills, freezes, clock jumps and voter changes. Porcupine must accept the history, and
   reject that of a release without quorum requests. It needs root and Go, and keeps the histories in
   .starling/linearizable/. $ONLY selects among current and earlier by a pattern.
+linearizable-sim: the same with whole cores in virtual time, for $SEEDS seeds (1000) from $SEED (1). It needs Go.
 leaders: two Patronis and two kube-controller-managers, each at its own agent, go through ten partitions. It fails if
   two lead at once, or if the majority gets no leader. It needs root and micromamba, and keeps the programs in
   .starling/clients/, which the user nobody must be able to read.

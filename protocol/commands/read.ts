@@ -1,4 +1,4 @@
-/** The command that brings this node's records of a key up to date. It writes nothing, and the view is read afterwards. */
+/** The command that updates this node's records of a key. It writes nothing, and the view is read afterwards. */
 import type { Rules } from './command.ts'
 
 export const readRules: Rules<'read-latest'> = {

@@ -18,13 +18,13 @@ import {
   text,
 } from '../base/schema.ts'
 import type { Value } from '../base/value.ts'
-import { coordinationMessages } from '../coordination/message.ts'
 import { membershipMessages, updateSchema } from '../membership/message.ts'
 import { availabilitySchema, placementMessages } from '../placement/state/message.ts'
 import { voterMessages } from '../placement/strict/message.ts'
 import { replicationMessages } from '../replication/message.ts'
 import { recordSchema } from '../replication/store/record-schema.ts'
 import { timekeepingMessages } from '../timekeeping/message.ts'
+import { coordinationMessages } from './coordination.ts'
 import type { Broadcast, Exchange, Message, RejectionReason } from './message.ts'
 
 export type Decoded<T> =

@@ -4,7 +4,6 @@
  */
 
 import type { MemberId, Stamp } from '../base/id.ts'
-import type { CoordinationMessage } from '../coordination/message.ts'
 import type { MemberUpdate } from '../membership/member.ts'
 import type { MembershipMessage } from '../membership/message.ts'
 import type { Availability } from '../placement/state/availability.ts'
@@ -13,6 +12,7 @@ import type { VoterMessage } from '../placement/strict/message.ts'
 import type { ReplicationMessage } from '../replication/message.ts'
 import type { ReplicaRecord } from '../replication/store/record.ts'
 import type { ClockMessage } from '../timekeeping/message.ts'
+import type { CoordinationMessage } from './coordination.ts'
 
 export type Message =
   | MembershipMessage

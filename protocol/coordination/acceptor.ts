@@ -11,11 +11,6 @@ import { limits } from '../base/limits.ts'
 import { check } from '../base/schema.ts'
 import { SparseMap, SparseSet } from '../base/sparse.ts'
 import type { Value } from '../base/value.ts'
-import type { StoreWrite } from '../contract/effect.ts'
-import type { Voters } from '../placement/strict/voters.ts'
-import type { Replica } from '../replication/replica.ts'
-import type { ReplicaRecord } from '../replication/store/record.ts'
-import type { Bases } from './base.ts'
 import {
   type Accepted,
   acceptedSchema,
@@ -23,7 +18,12 @@ import {
   type Post,
   type QuorumRequest,
   type QuorumResponse,
-} from './message.ts'
+} from '../contract/coordination.ts'
+import type { StoreWrite } from '../contract/effect.ts'
+import type { Voters } from '../placement/strict/voters.ts'
+import type { Replica } from '../replication/replica.ts'
+import type { ReplicaRecord } from '../replication/store/record.ts'
+import type { Bases } from './base.ts'
 
 const roundKey = 'quorum-round'
 const acceptedPrefix = 'quorum-accepted/'

@@ -7,8 +7,8 @@
 import type { MemberId, Millis } from '../base/id.ts'
 import { limits } from '../base/limits.ts'
 import { SparseMap } from '../base/sparse.ts'
+import type { LockRelease, LockRequest, Post } from '../contract/coordination.ts'
 import { type Bases, fitting } from './base.ts'
-import type { LockRelease, LockRequest, Post } from './message.ts'
 
 /** A claim that is not repeated for this long is dropped. */
 export const claimMs = 3000

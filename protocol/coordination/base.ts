@@ -6,11 +6,11 @@ import { canonicalLength } from '../base/bytes.ts'
 import type { Stamp } from '../base/id.ts'
 import { limits } from '../base/limits.ts'
 import type { Value } from '../base/value.ts'
+import type { Version } from '../contract/coordination.ts'
 import { belongsToJob } from '../records/document.ts'
 import { kindOf, kinds } from '../records/kinds.ts'
 import type { Replica } from '../replication/replica.ts'
 import { compareRecords, isSameDot, type ReplicaRecord } from '../replication/store/record.ts'
-import type { Version } from './message.ts'
 
 export type Base = readonly Version[]
 

@@ -4,9 +4,9 @@
  * partition.
  */
 import type { MemberId, Millis } from '../base/id.ts'
+import type { LockResponse, Post } from '../contract/coordination.ts'
 import { claimMs } from './arbiter.ts'
 import { type Base, type Bases, fitting, type Scope } from './base.ts'
-import type { LockResponse, Post } from './message.ts'
 
 const repeatMs = 250
 /** Requests are counted, and not the time, so that a pause of this agent does not look like a silent arbiter. */

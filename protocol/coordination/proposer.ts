@@ -7,12 +7,19 @@
  */
 import { hashText } from '../base/hash.ts'
 import type { MemberId, Millis } from '../base/id.ts'
+import type {
+  Accepted,
+  Ballot,
+  Batch,
+  Post,
+  QuorumRequest,
+  QuorumResponse,
+} from '../contract/coordination.ts'
 import { majorityOf, type VoterList } from '../placement/strict/voters.ts'
 import type { Replica } from '../replication/replica.ts'
 import { isSameDot, type ReplicaRecord } from '../replication/store/record.ts'
 import { type Acceptor, compareBallots } from './acceptor.ts'
 import { type Base, type Bases, isByQuorum, type Scope } from './base.ts'
-import type { Accepted, Ballot, Batch, Post, QuorumRequest, QuorumResponse } from './message.ts'
 
 const repeatMs = 250
 const backOffMs = 20
@@ -134,7 +141,7 @@ export class Proposer {
     )
     if (partial !== undefined) return this.#learn(partial.batch, now)
     const open = accepted.findLast(({ batch }) => !bases.isSuperseded(batch.base))?.batch
-    if (phase === 'read') return open === undefined ? 'current' : this.#await(open, now)
+    if (phase === 'read') return open === undefined ? 'current' : this.#waitFor(open, now)
     if (this.#own !== undefined && bases.isSuperseded(this.#own.base)) {
       if (!this.#hasLost(this.#own)) return 'unknown'
       this.#own = undefined
@@ -171,7 +178,7 @@ export class Proposer {
     })
   }
 
-  #await({ base }: Batch, now: Millis): Progress {
+  #waitFor({ base }: Batch, now: Millis): Progress {
     this.#awaited = base
     this.#phase = 'prepare'
     this.#round = undefined

@@ -76,6 +76,7 @@ export class ClientWrites {
     const drafted = this.draft(writes, now)
     if ('refused' in drafted) return drafted
     const { records } = drafted
+    for (const record of records) if (!rewordings.has(record)) this.#init.recent.onProposed(record)
     this.#proposals += 1
     for (const record of records) this.#proposed.set(record.key, record)
     this.#init.storage.putProposal({ request, records, copies })
@@ -101,7 +102,6 @@ export class ClientWrites {
       const stamp = replaced && isRewording ? replaced.stamp + 1 : writer.stamp(now)
       const record = writer.writeAt(stamp, { key, body, replaces })
       if (isRewording) rewordings.add(record)
-      else this.#init.recent.onProposed(record)
       return record
     })
     return { records }

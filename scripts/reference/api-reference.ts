@@ -30,7 +30,8 @@ curl -X POST http://127.0.0.1:4600/v1/jobs -H 'Content-Type: application/yaml' -
 - **Bodies** are JSON or YAML. The \`/\` in the name of a job, secret or variable is written \`%2F\` in a path.
 - **Durability.** \`?w=3\` waits until three nodes have stored a write.
 - **Conditional writes.** \`If-Match\` with an \`ETag\` holds across agents, and \`?quorum=true\` makes a request
-  linearizable. The header \`Starling-Read-Token\` lets a read see an earlier write. See [the guide](../guides/consistency.md).
+  linearizable. The header \`Starling-Read-Token\` lets a read see an earlier write.
+  See [the guide](../guides/consistency.md).
 - **Errors** are \`application/problem+json\` (RFC 9457). Programs should use the field \`code\`: see [Errors](#errors).
   The field \`errors\` names each invalid field.`
 

@@ -9,6 +9,7 @@ const long = [
   'e2e/artifacts',
   'e2e/clocks',
   'e2e/cluster',
+  'e2e/consistency',
   'e2e/console/console',
   'e2e/deployments',
   'e2e/docker',

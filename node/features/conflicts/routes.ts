@@ -1,4 +1,5 @@
 /** These routes list, restore and dismiss the changes that lost to concurrent ones. */
+
 import {
   anything,
   boolean,
@@ -13,6 +14,7 @@ import { type ConflictView, conflictKinds } from '../../../protocol/contract/con
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { submittedJobSchema } from '../../../protocol/placement/job/submission.ts'
 import { callerOf, forbidden, type Received, requireRole } from '../../api/auth/caller.ts'
+import { needsAdmission } from '../../api/auth/gate.ts'
 import { requireJobAllowed } from '../../api/auth/job-reach.ts'
 import { viewFor } from '../../api/auth/visible.ts'
 import type { Backend } from '../../api/backend.ts'
@@ -149,5 +151,10 @@ function allowedRestoration(
   if (!checked.ok)
     throw new RequestProblem('invalid', 'the job is not valid', { issues: checked.issues })
   requireJobAllowed(callerOf(request), checked.value)
+  if (needsAdmission(checked.value))
+    throw new RequestProblem(
+      'invalid',
+      'the job names a service account or a nodePort: submit it again',
+    )
   return restoration
 }

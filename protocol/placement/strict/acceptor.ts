@@ -43,7 +43,7 @@ export class Acceptor {
   /** Its agent is shutting down. */
   isLeaving = false
   /**
-   * Returns a hash of what quorum writes have decided, null while one is undecided, and undefined if none was ever made.
+   * Returns a hash of what quorum writes have decided, null while one is undecided, and undefined if none was made.
    * A list is replaced only when a quorum of it has the same hash. That quorum then has all that earlier lists have
    * decided, and overlaps every quorum of the next list.
    */

@@ -16,6 +16,8 @@ export interface History {
   readonly faults: readonly string[]
   /** How many voter lists were chosen. */
   readonly generations: number
+  /** Quorum writes never lose a merge, so none may be reported. */
+  readonly conflicts: number
   /** Whether every key could be read at every running agent after the faults had ended. */
   readonly hasRecovered: boolean
 }
@@ -91,7 +93,13 @@ export function drawHistory(seed: number): History {
     kinds.voters.isKindOf(key) ? (kinds.voters.read(body) ?? []) : [],
   )
   const generations = Math.max(0, ...lists.map(({ generation }) => generation ?? 0))
-  return { operations: registers.history, faults: drawn, generations, hasRecovered }
+  return {
+    operations: registers.history,
+    faults: drawn,
+    generations,
+    conflicts: view.conflicts().length,
+    hasRecovered,
+  }
 }
 
 function repair(agents: Agents): void {

@@ -45,6 +45,28 @@ quorum('a write survives the death of all voters directly after its answer', () 
   assert.is(finished(registers, registers.read({ member: 'b', key: 'x' })).value, 'kept')
 })
 
+quorum('a quorum write that loses to a plain write is reported as a conflict', () => {
+  const registers = start('abc')
+  const { agents } = registers
+  finished(registers, registers.write({ member: 'a', key: 'x' }, 'first'))
+  agents.network.partition(['a'], ['b', 'c'])
+  agents.advance(20_000)
+  assert.is(finished(registers, registers.write({ member: 'b', key: 'x' }, 'quorum')).result, 'ok')
+  registers.quorum = undefined
+  finished(registers, registers.write({ member: 'a', key: 'x' }, 'plain'))
+  agents.network.healAll()
+  agents.advance(60_000)
+  for (const member of 'abc')
+    assert.equal(
+      agents
+        .core(member)
+        .view()
+        .conflicts()
+        .map(({ value }) => value),
+      ['quorum'],
+    )
+})
+
 quorum('a single node is its own quorum', () => {
   const registers = start('a')
   assert.is(finished(registers, registers.write({ member: 'a', key: 'x' }, '1')).result, 'ok')
@@ -85,9 +107,9 @@ function violationsOf(operations: readonly Operation[]): string[] {
 
 quorum('histories with faults and voter changes have no stale read and no lost update', () => {
   const histories = [1, 2, 3, 4].map(drawHistory)
-  for (const { operations, hasRecovered, faults } of histories) {
+  for (const { operations, hasRecovered, conflicts, faults } of histories) {
     assert.equal(violationsOf(operations), [], faults.join())
-    assert.ok(hasRecovered, faults.join())
+    assert.equal([hasRecovered, conflicts], [true, 0], faults.join())
     assert.ok(operations.filter(({ result }) => result === 'ok').length > 20)
   }
   assert.ok(histories.some(({ generations }) => generations > 1))
