@@ -154,7 +154,7 @@ e2e('with its read token a write is seen at every agent', async () => {
     const token = { 'starling-read-token': json.readToken }
     assert.is((await ask(agent((i + 1) % 3), 'GET', path, undefined, token)).json.value, String(i))
   }
-  const forged = await ask(agent(0), 'GET', path, undefined, { 'starling-read-token': 'a.b' })
+  const forged = await ask(agent(0), 'GET', path, undefined, { 'starling-read-token': 'forged' })
   assert.is(forged.status, 400)
 })
 

@@ -252,7 +252,7 @@ export const refused: readonly Refused[] = [
   },
   ...[
     ['/v1/jobs?prefix=shop', '?prefix', /there are \?limit, \?cursor, \?folder/],
-    ['/v1/jobs/web?namespace=shop', '?namespace', /there are no parameters/],
+    ['/v1/jobs/web?namespace=shop', '?namespace', /\?quorum/],
     ['/v1/secrets?prefix=shop', '?prefix', /\?folder/],
     ['/metrics?x=1', '?x', /there are no parameters/],
     ['/v1/events?type=nonsense&follow=false', '?type', /job-changed, /],
