@@ -49,7 +49,12 @@ func main() {
 
 func check(one *register, timeout time.Duration) porcupine.CheckResult {
 	all := steps(one.operations)
-	verdict := porcupine.CheckOperationsTimeout(model, all, timeout)
+	verdict := porcupine.Illegal
+	if rest := withoutMismatches(all); porcupine.CheckOperationsTimeout(model, rest, timeout) == porcupine.Illegal {
+		all = rest
+	} else {
+		verdict = porcupine.CheckOperationsTimeout(model, all, timeout)
+	}
 	if verdict == porcupine.Unknown {
 		fmt.Printf("history %s, key %s: undecided after %s\n", one.history, one.key, timeout)
 	}

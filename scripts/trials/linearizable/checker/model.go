@@ -3,9 +3,9 @@
 // Operations with an unknown result never return, so a plain model would try every subset of them. This one leaves out
 // orders that explain nothing. That can only reject more histories, never accept more:
 //   - An unknown operation that has no effect is ordered after a last step, "end".
-//   - A value is unseen if no operation read or expected it. An unknown operation with such a value can only explain a
-//     mismatch, so it takes effect only directly before one.
-//   - Unknown writes of unseen values are interchangeable, so they take effect in the order of their starts.
+//   - Otherwise it is ordered directly before a step that would be invalid without it.
+//   - A value is unseen if no operation read or expected it. Unknown writes of unseen values are interchangeable, so
+//     they take effect in the order of their starts.
 package main
 
 import (
@@ -24,10 +24,12 @@ type step struct {
 }
 
 type state struct {
-	value         string
-	unseenWrites  int
-	needsMismatch bool
-	hasEnded      bool
+	value string
+	// The last step had an unknown result, and replaced this value.
+	isAfterUnknown bool
+	replaced       string
+	unseenWrites   int
+	hasEnded       bool
 }
 
 var model = porcupine.Model{
@@ -36,30 +38,39 @@ var model = porcupine.Model{
 	DescribeOperation: func(input, _ any) string { return input.(step).describe() },
 }
 
-func apply(now state, next step) (bool, state) {
-	switch {
-	case now.hasEnded:
-		return next.Result == "unknown", now
-	case next.Result == "mismatch":
-		now.needsMismatch = false
-		return now.value != next.Expect, now
-	case now.needsMismatch:
-		return false, now
-	case next.Op == "end":
-		return true, state{hasEnded: true}
-	case next.Op == "read":
-		return now.value == next.Value, now
-	case next.Op == "cas" && now.value != next.Expect:
-		return false, now
-	case next.Op == "write" && next.isUnseen:
-		if next.rank != now.unseenWrites {
-			return false, now
-		}
-		now.unseenWrites++
+// fits tells whether the operation can take place while the register has this value.
+func (o operation) fits(value string) bool {
+	switch o.Op {
+	case "read":
+		return value == o.Value
+	case "cas":
+		return (value == o.Expect) != (o.Result == "mismatch")
 	}
-	now.value = next.Value
-	now.needsMismatch = next.isUnseen
-	return true, now
+	return true
+}
+
+func apply(now state, next step) (bool, state) {
+	if now.hasEnded {
+		return next.Result == "unknown", now
+	}
+	if !next.fits(now.value) || (now.isAfterUnknown && next.fits(now.replaced)) {
+		return false, now
+	}
+	if next.Op == "end" {
+		return true, state{hasEnded: true}
+	}
+	after := state{value: now.value, unseenWrites: now.unseenWrites}
+	if next.Op != "read" && next.Result != "mismatch" {
+		after.value = next.Value
+	}
+	if next.Result == "unknown" {
+		after.isAfterUnknown, after.replaced = true, now.value
+	}
+	if next.Op == "write" && next.isUnseen {
+		after.unseenWrites++
+		return next.rank == now.unseenWrites, after
+	}
+	return true, after
 }
 
 func (o operation) describe() string {
@@ -101,4 +112,16 @@ func steps(operations []operation) []porcupine.Operation {
 		all = append(all, porcupine.Operation{ClientId: each.Client, Input: next, Call: rankOf(each.Start), Return: end})
 	}
 	return all
+}
+
+// withoutMismatches also leaves out unseen values, which only explain mismatches. The rest is much faster to check, and
+// the whole history is not linearizable if the rest is not.
+func withoutMismatches(all []porcupine.Operation) []porcupine.Operation {
+	var rest []porcupine.Operation
+	for _, each := range all {
+		if next := each.Input.(step); next.Result != "mismatch" && !next.isUnseen {
+			rest = append(rest, each)
+		}
+	}
+	return rest
 }
