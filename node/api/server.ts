@@ -29,7 +29,7 @@ import {
   unsupported,
 } from '../http/error-response.ts'
 import type { GivenCertificate } from '../http/given-certificate.ts'
-import { holdUntil } from '../http/hold.ts'
+import { holdUntil, refuseWhenClosing } from '../http/hold.ts'
 import { parseYamlOf, withPositions } from '../http/job-file/positions.ts'
 import { jobSchemaRoute } from '../http/job-file/schema.ts'
 import { parseJsonJob } from '../http/job-file/text.ts'
@@ -124,6 +124,7 @@ export function createApi(backend: Backend, options: ApiOptions = {}): Api {
   const peers = new Set<Duplex>()
   const following = new Set<ServerResponse>()
   const gate = new Gate(backend, options)
+  const beginClosing = refuseWhenClosing(app)
   app.addHook('onRequest', (request, reply, done) => {
     if (peers.has(request.raw.socket as Duplex)) gate.admitAgent(request)
     else gate.admit(request, reply)
@@ -163,6 +164,7 @@ export function createApi(backend: Backend, options: ApiOptions = {}): Api {
       void app.ready().then(() => app.server.emit('connection', stream))
     },
     async close() {
+      beginClosing()
       unsubscribe()
       gate.close()
       feed.close()
@@ -241,6 +243,8 @@ function createServer(routes: readonly Route[], options: ApiOptions): FastifyIns
     requestTimeout: requestTimeoutMs,
     keepAliveTimeout: idleTimeoutMs,
     forceCloseConnections: 'idle',
+    // The framework's own 503 has no code. See `refuseWhenClosing`.
+    return503OnClosing: false,
     http: {
       headersTimeout: Math.min(headersTimeoutMs, requestTimeoutMs),
       connectionsCheckingInterval: requestTimeoutMs,

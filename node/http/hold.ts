@@ -1,4 +1,4 @@
-/** Lets requests wait while the agent starts, so that no client is told that its jobs are gone. */
+/** Lets requests wait while the agent starts, because its answers would be stale. Refuses them while it closes. */
 import type { FastifyInstance } from 'fastify'
 import { within } from '../base/within.ts'
 import { RequestProblem } from './problem.ts'
@@ -22,4 +22,17 @@ export function holdUntil(app: FastifyInstance, begun: Promise<void>): void {
     if (hasBegun || monitoring.includes(request.routeOptions.url ?? '')) return done()
     void within(begun, holdMs, giveUp).then((problem) => done(problem ?? undefined))
   })
+}
+
+/** Returns the function that begins the refusals. */
+export function refuseWhenClosing(app: FastifyInstance): () => void {
+  let isClosing = false
+  app.addHook('onRequest', (_request, reply, done) => {
+    if (!isClosing) return done()
+    reply.header('connection', 'close')
+    done(new RequestProblem('leaving', 'the agent is shutting down; ask another one'))
+  })
+  return () => {
+    isClosing = true
+  }
 }
