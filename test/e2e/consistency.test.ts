@@ -124,7 +124,7 @@ e2e('a service account can write an object that is stored in several parts', asy
   })
   const { json } = await ask(agent(0), 'POST', `${accounts}/default/token`, { spec: {} })
   asAccount = { authorization: `Bearer ${json.status.token}` }
-  const data = { release: randomBytes(300_000).toString('base64') }
+  const data = { release: randomBytes(150_000).toString('base64') }
   const object = {
     metadata: { name: 'large', labels: { owner: 'helm' } },
     type: 'helm.sh/release.v1',
