@@ -6,6 +6,7 @@
 //   - Otherwise it is ordered directly before a step that would be invalid without it.
 //   - A value is unseen if no operation read or expected it. Unknown writes of unseen values are interchangeable, so
 //     they take effect in the order of their starts.
+//   - Mismatches that expected the same value are interchangeable too, and so are reads of the same value.
 package main
 
 import (
@@ -21,6 +22,9 @@ type step struct {
 	isUnseen bool
 	// The number of unseen writes that started earlier.
 	rank int
+	// Of a read or a mismatch: the group of those that it is interchangeable with, and its place there.
+	group int
+	place byte
 }
 
 type state struct {
@@ -30,6 +34,8 @@ type state struct {
 	replaced       string
 	unseenWrites   int
 	hasEnded       bool
+	// One byte for each group: how many of its steps are ordered.
+	counts string
 }
 
 var model = porcupine.Model{
@@ -49,6 +55,10 @@ func (o operation) fits(value string) bool {
 	return true
 }
 
+func (o operation) changesNothing() bool {
+	return o.Op == "read" || o.Result == "mismatch"
+}
+
 func apply(now state, next step) (bool, state) {
 	if now.hasEnded {
 		return next.Result == "unknown", now
@@ -59,8 +69,15 @@ func apply(now state, next step) (bool, state) {
 	if next.Op == "end" {
 		return true, state{hasEnded: true}
 	}
-	after := state{value: now.value, unseenWrites: now.unseenWrites}
-	if next.Op != "read" && next.Result != "mismatch" {
+	after := state{value: now.value, unseenWrites: now.unseenWrites, counts: now.counts}
+	if next.changesNothing() {
+		counts := append([]byte(now.counts), make([]byte, max(0, next.group+1-len(now.counts)))...)
+		if counts[next.group] != next.place {
+			return false, now
+		}
+		counts[next.group]++
+		after.counts = string(counts)
+	} else {
 		after.value = next.Value
 	}
 	if next.Result == "unknown" {
@@ -97,7 +114,8 @@ func steps(operations []operation) []porcupine.Operation {
 	rankOf := func(time float64) int64 { return int64(sort.SearchFloat64s(times, time)) }
 	last := int64(len(times))
 	all := []porcupine.Operation{{Input: step{operation: operation{Op: "end"}}, Call: last, Return: last}}
-	unseenWrites := 0
+	unseenWrites, groups := 0, 0
+	lastOfGroup := map[[2]string]step{}
 	for _, each := range operations {
 		next, end := step{operation: each}, rankOf(each.End)
 		if each.Result == "unknown" {
@@ -108,6 +126,19 @@ func steps(operations []operation) []porcupine.Operation {
 		}
 		if next.isUnseen && each.Op == "write" {
 			unseenWrites++
+		}
+		if each.changesNothing() {
+			name := [2]string{each.Op, each.Expect}
+			if each.Op == "read" {
+				name[1] = each.Value
+			}
+			if before, ok := lastOfGroup[name]; ok && before.place < 254 {
+				next.group, next.place = before.group, before.place+1
+			} else {
+				next.group = groups
+				groups++
+			}
+			lastOfGroup[name] = next
 		}
 		all = append(all, porcupine.Operation{ClientId: each.Client, Input: next, Call: rankOf(each.Start), Return: end})
 	}
