@@ -5,7 +5,7 @@
 
 /** Rounds, and separates thousands: `1,536`. */
 export function whole(value: number): string {
-  return String(Math.round(value)).replace(/\B(?=(\d{3})+$)/g, ',')
+  return String(Math.round(value)).replace(/\B(?=(\d{3}){1,7}$)/g, ',')
 }
 
 /** `1 job`, `2 jobs`. */

@@ -352,7 +352,10 @@ export class Replica {
     for (const note of outages.takeNotes(now)) storage.putNote(note)
     if (!isDue(tombstones.deadline(), now)) return
     const agreedAt = this.antiEntropy.agreedByNeighboursAt(now)
-    for (const record of tombstones.onDeadlines(now, agreedAt)) storage.delete(record)
+    for (const record of tombstones.onDeadlines(now, agreedAt)) {
+      storage.delete(record)
+      this.#parts.recent.onRemoved(record.key)
+    }
   }
 
   /** A member that nobody else may know yet is made known to all. */

@@ -1,7 +1,8 @@
 /** Reads and shows conflicts, for `conflicts` and `status`. */
-import { ApiError } from '../../client/api-error.ts'
+
 import type { Client } from '../../client/client.ts'
 import { describeLoss } from '../../client/conflict-words.ts'
+import { CommandFailure } from '../../client/failure.ts'
 import { counted } from '../../client/units.ts'
 import type { Conflict, Conflicts } from '../../features/conflicts/routes.ts'
 import { clockTime, table } from './table.ts'
@@ -21,7 +22,8 @@ export async function readKnownConflicts(
   try {
     return await readConflicts(client, job)
   } catch (error) {
-    if (error instanceof ApiError && (error.status === 404 || error.status === 403)) return []
+    const status = error instanceof CommandFailure ? error.answer?.status : undefined
+    if (status === 404 || status === 403) return []
     throw error
   }
 }

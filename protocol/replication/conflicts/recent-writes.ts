@@ -119,6 +119,11 @@ export class RecentWrites {
     } else if (watched?.state.isOpen) this.#follow(watched, record, now)
   }
 
+  /** Nothing of a key stays on the disk after its tombstone. */
+  onRemoved(key: string): void {
+    if (this.#watched.get(key)?.isDurable && this.#versions(key).length === 0) this.#forget(key)
+  }
+
   /** Forgets the writes of a clock that was ahead. They are written again with other stamps. */
   forgetAfter(stamp: Stamp): void {
     for (const [key, { state }] of [...this.#watched])
