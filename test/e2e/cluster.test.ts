@@ -170,7 +170,8 @@ e2e('a hundred jobs at once on different agents overcommit nobody', async () => 
   const submissions = Array.from({ length: 100 }, (_, i) =>
     agent(i % 5).request('POST', '/v1/jobs', sleeper(`many-${i}`, 1, { cpu: 180, memory: 20 })),
   )
-  for (const answer of await Promise.all(submissions)) assert.is(answer.status, 201)
+  for (const answer of await Promise.all(submissions))
+    assert.is(answer.status, 201, await answer.text())
   const settled = async () => {
     // Each node's own word: another's may have heard of a start before it heard of the stop that made room.
     for (const each of cluster.running) {
