@@ -103,14 +103,19 @@ const ofMachine: readonly Fault[] = [
     },
   },
   {
-    ...{ what: 'a disk is nearly full', cause: 'disk-low', cure: /Free space/, isInSnapshot: true },
+    what: 'a disk is nearly full',
+    cause: 'disk-low',
+    cure: /Free space/,
+    isInSnapshot: true,
     begin(bed) {
       resize(bed, '512m')
       return () => resize(bed, '8g')
     },
   },
   {
-    ...{ what: 'a disk refuses writes', cause: 'disk-full', cure: /Free space/ },
+    what: 'a disk refuses writes',
+    cause: 'disk-full',
+    cure: /Free space/,
     async begin(bed) {
       resize(bed, '16m')
       bed.sh(3, `cat /dev/zero >${bed.data}/filler 2>/dev/null || true`)

@@ -119,8 +119,10 @@ jobPage('says what a waiting slot lacks', () => {
     '1 of 2 instances serves.',
   ])
   assert.equal(findingsOf(waiting)[0], {
-    ...{ say: 'without enough memory', detail: '2 GiB asked, 500 MiB free at most' },
-    ...{ count: 2, fits: false },
+    say: 'without enough memory',
+    detail: '2 GiB asked, 500 MiB free at most',
+    count: 2,
+    fits: false,
   })
 })
 
