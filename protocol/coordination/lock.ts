@@ -8,11 +8,11 @@ import type { LockResponse, Post } from '../contract/coordination.ts'
 import { claimMs } from './arbiter.ts'
 import { type Base, type Bases, fitting, type Scope } from './base.ts'
 
-const repeatMs = 250
+const repeatMs = 500
 /** Requests are counted, and not the time, so that a pause of this agent does not look like a silent arbiter. */
-const unansweredMax = 8
-/** An older grant may have expired at the arbiter, so it has to be renewed before it is used. */
-const freshMs = claimMs - 1000
+const unansweredMax = 4
+/** After a longer gap between two requests, the claim may have expired at the arbiter. */
+const gapMaxMs = claimMs - 1000
 
 export interface LockInit {
   readonly id: number
@@ -27,6 +27,9 @@ export interface LockInit {
 interface Asked {
   readonly member: MemberId
   unanswered: number
+  lastAskedAt: Millis
+  /** The claim has been renewed without a gap since then. */
+  renewedSince: Millis
   /** When the request was sent that the last grant has answered. */
   grantedAt: Millis | undefined
 }
@@ -48,13 +51,19 @@ export class Lock {
   acquire(now: Millis): boolean {
     for (const [i, member] of this.#init.arbiters.entries()) {
       if (i === this.#asked.length) {
-        this.#asked.push({ member, unanswered: 0, grantedAt: undefined })
+        this.#asked.push({
+          member,
+          unanswered: 0,
+          lastAskedAt: now,
+          renewedSince: 0,
+          grantedAt: undefined,
+        })
         this.#repeatAt ??= now + repeatMs
         this.#ask(this.#asked[i]!, now)
       }
-      const { unanswered, grantedAt } = this.#asked[i]!
-      const isSkipped = unanswered > unansweredMax || !this.#init.isAlive(member)
-      if (!isSkipped && (grantedAt === undefined || now >= grantedAt + freshMs)) return false
+      const asked = this.#asked[i]!
+      const isSkipped = asked.unanswered > unansweredMax || !this.#init.isAlive(member)
+      if (!isSkipped && !isHeld(asked, now)) return false
     }
     return true
   }
@@ -84,6 +93,8 @@ export class Lock {
   #ask(asked: Asked, now: Millis): void {
     const { id, scope, bases, post } = this.#init
     asked.unanswered += 1
+    if (now >= asked.lastAskedAt + gapMaxMs) asked.renewedSince = Math.floor(now)
+    asked.lastAskedAt = now
     const base = [...bases.of(scope.keys)]
     post(asked.member, {
       type: 'lock-request',
@@ -93,4 +104,9 @@ export class Lock {
       base,
     })
   }
+}
+
+/** The age of a grant does not matter, because all answers of a busy arbiter are old. */
+function isHeld({ grantedAt, renewedSince, lastAskedAt }: Asked, now: Millis): boolean {
+  return grantedAt !== undefined && grantedAt >= renewedSince && now < lastAskedAt + gapMaxMs
 }
