@@ -1,20 +1,25 @@
 /**
- * The events that wait for the core, in three lanes.
+ * The events that wait for the core, in four lanes.
  *
  * The first lane has what this machine reports (answers to effects, links, ticks), and the messages of the failure
  * detector, in the order of their arrival. They take little time, and a time-out must not be handled before an
- * answer that came in time. The other two lanes, messages and local requests, take turns, so that neither a busy
+ * answer that came in time. Two more lanes, messages and local requests, take turns, so that neither a busy
  * cluster nor a busy client starves the other.
+ *
+ * The messages that a client's write waits for have the fourth lane. Behind a burst of placements they would time out,
+ * and the write would go without its lock or its second copy. They keep their order with the first lane, and get every
+ * second turn against the other two.
  *
  * When the queue is full, messages are dropped first, because the protocol repairs their loss. Then requests are
  * refused. What waits of each sender is limited by its weight, too, so that one cannot take the memory or the places.
  */
 import type { Millis } from '../../protocol/base/id.ts'
+import { coordinationMessages } from '../../protocol/contract/coordination.ts'
 import type { Event } from '../../protocol/contract/event.ts'
 import { Fifo } from '../base/fifo.ts'
 import { agentLimits } from '../base/limits.ts'
 
-type Lane = 'urgent' | 'remote' | 'request'
+type Lane = 'urgent' | 'remote' | 'request' | 'write'
 
 export interface Queued {
   readonly event: Event
@@ -34,10 +39,19 @@ const urgentMessages: ReadonlySet<string> = new Set([
   'claim',
 ])
 
+const writeMessages: ReadonlySet<string> = new Set([
+  ...Object.keys(coordinationMessages),
+  'replicate',
+  'replicated',
+  'voters-request',
+  'voters-response',
+])
+
 function laneOf(event: Event): Lane {
   if (event.type === 'request-received') return 'request'
   if (event.type === 'broadcast-received' || event.type === 'message-refused') return 'remote'
   if (event.type !== 'message-received') return 'urgent'
+  if (writeMessages.has(event.message.type)) return 'write'
   return urgentMessages.has(event.message.type) ? 'urgent' : 'remote'
 }
 
@@ -62,11 +76,13 @@ export class EventQueue {
     urgent: new Fifo<Waiting>(),
     remote: new Fifo<Waiting>(),
     request: new Fifo<Waiting>(),
+    write: new Fifo<Waiting>(),
   }
   readonly #max: number
   readonly #weights = new Map<string, number>()
   #weight = 0
   #nextTurn: 'remote' | 'request' = 'remote'
+  #wasWrite = false
   /** Messages that were dropped because the queue was full. */
   dropped = 0
 
@@ -75,8 +91,8 @@ export class EventQueue {
   }
 
   get length(): number {
-    const { urgent, remote, request } = this.#lanes
-    return urgent.length + remote.length + request.length
+    const { urgent, remote, request, write } = this.#lanes
+    return urgent.length + remote.length + request.length + write.length
   }
 
   /** Returns false if the queue is full. Events of this machine are always accepted. */
@@ -105,8 +121,13 @@ export class EventQueue {
   }
 
   shift(): Queued | undefined {
-    const { urgent } = this.#lanes
-    if (urgent.length > 0) return this.#take('urgent')
+    const { urgent, write } = this.#lanes
+    if (urgent.length > 0)
+      return this.#take(
+        write.length > 0 && write.peek()!.at < urgent.peek()!.at ? 'write' : 'urgent',
+      )
+    this.#wasWrite = write.length > 0 && (!this.#wasWrite || write.length === this.length)
+    if (this.#wasWrite) return this.#take('write')
     const first = this.#nextTurn
     const second = first === 'remote' ? 'request' : 'remote'
     const lane = this.#lanes[first].length > 0 ? first : second

@@ -86,6 +86,19 @@ driving(
   },
 )
 
+driving('the messages of writes overtake a backlog, but not an earlier probe', () => {
+  const queue = new EventQueue(100)
+  const receipt = (from: string): Event => ({
+    type: 'message-received',
+    from,
+    message: { type: 'replicated', id: 1 },
+  })
+  const backlog = ['m1', 'm2', 'm3'].map(remote)
+  const events = [...backlog, probe('p1'), receipt('w1'), probe('p2'), receipt('w2'), receipt('w3')]
+  for (const [at, event] of events.entries()) queue.push(event, at)
+  assert.is(events.map(() => queue.shift()!.event.from).join(' '), 'p1 w1 p2 w2 m1 w3 m2 m3')
+})
+
 driving('the core is told when an event arrived, not when its turn came', async () => {
   let now = 1000
   const { driver } = rig({ now: () => now })
