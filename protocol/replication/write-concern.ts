@@ -34,6 +34,7 @@ export interface Settled {
 
 interface Write extends Proposal {
   readonly wanted: number
+  readonly startedAt: Millis
   readonly asked: Set<MemberId>
   /** Other members that have the write on their disks. */
   readonly holders: Set<MemberId>
@@ -54,6 +55,9 @@ interface Round {
   unanswered: number
   isOver: boolean
 }
+
+/** A write with the default copies waits so many times `writeTimeoutMs` while other members are reachable. */
+const patience = 5
 
 /** The copies that a write needs. The default is two, or one where there is nobody to hold the second. */
 export function copiesWanted(asked: number | null, peers: number): number {
@@ -103,6 +107,7 @@ export class WriteConcern {
     const write = {
       ...proposal,
       wanted,
+      startedAt: now,
       asked: new Set<MemberId>(),
       holders: new Set<MemberId>(),
       isDurableHere,
@@ -153,7 +158,7 @@ export class WriteConcern {
   onDeadlines(now: Millis): void {
     for (const key of this.#deadlines.due(now)) {
       const [kind, number] = key.split('/')
-      if (kind === 'write') this.#giveUp(Number(number))
+      if (kind === 'write') this.#onTimeout(Number(number), now)
       else if (kind === 'late') this.#batches.delete(Number(number))
       else this.#endRound(this.#rounds.get(Number(number)))
     }
@@ -196,7 +201,7 @@ export class WriteConcern {
       if (share === undefined) continue
       const id = ++this.#lastId
       this.#batches.set(id, { peer, writes: share, round })
-      this.#deadlines.set(`late/${id}`, now + 2 * this.#config.writeTimeoutMs)
+      this.#deadlines.set(`late/${id}`, now + patience * this.#config.writeTimeoutMs)
       const records = share.flatMap((write) => write.records)
       out.push({ type: 'send', to: peer, message: { type: 'replicate', id, records } })
     }
@@ -211,9 +216,15 @@ export class WriteConcern {
     this.#queue.push(...round.writes.filter((write) => !write.isSettled))
   }
 
-  #giveUp(request: RequestId): void {
+  /** The default succeeds with one copy, so it must not give up on members that are only busy (guarantee S2). */
+  #onTimeout(request: RequestId, now: Millis): void {
     const write = this.#writes.get(request)
-    if (write !== undefined) this.#settle(write)
+    if (write === undefined) return
+    const { writeTimeoutMs, writeRetryMs } = this.#config
+    const mayWait = write.copies === null && now < write.startedAt + patience * writeTimeoutMs
+    if (mayWait && this.#peers().length > 0)
+      this.#deadlines.set(`write/${request}`, now + writeRetryMs)
+    else this.#settle(write)
   }
 
   #settle(write: Write): void {

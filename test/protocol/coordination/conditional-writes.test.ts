@@ -92,6 +92,20 @@ conditional('a plain write sends no request for a lock', () => {
   assert.is(registers.held('a', 'x').value, 'plain')
 })
 
+conditional(
+  'a write waits for its second copy while the other agents are slow but reachable',
+  () => {
+    const registers = new Registers({ diskMs: 3000 })
+    const { agents } = registers
+    for (const member of members) agents.start(member)
+    agents.advance(120_000)
+    const command = { type: 'set-variables', changes: { x: '1' }, mode: 'upsert', ifMatch: null }
+    agents.ask('a', { ...command, copies: null })
+    agents.advance(20_000)
+    assert.is(agents.replies[0].reply.copies, 2)
+  },
+)
+
 conditional('more conditional writes than one step settles are all answered', () => {
   const registers = start()
   const writes = Array.from({ length: 500 }, (_, i) =>
