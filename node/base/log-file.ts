@@ -2,10 +2,18 @@
  * A file of lines that does not grow without end. When it is full it becomes `NAME.1`, and the one before is gone.
  * Nobody waits for the disk, so one that hangs does not stop the agent.
  */
-import { appendFile, rename, stat } from 'node:fs/promises'
+import { type FileHandle, open, rename, stat } from 'node:fs/promises'
 
 /** Characters that wait for the disk. That is a second of 20,000 requests with 200 each. */
 const waitingMax = 4 * 2 ** 20
+
+/** The file stays open for further lines this long. Then it is looked up again, in case somebody has moved it. */
+const openMs = 100
+
+interface OpenFile {
+  readonly handle: FileHandle
+  bytes: number
+}
 
 export class LogFile {
   readonly #file: string
@@ -14,6 +22,7 @@ export class LogFile {
   #waiting: string[] = []
   #waitingLength = 0
   #writing: Promise<void> | undefined
+  #open: OpenFile | undefined
   #isFailing = false
   #isTorn = false
 
@@ -32,9 +41,10 @@ export class LogFile {
     this.#writing ??= this.#writeAll()
   }
 
-  /** Resolves when no lines wait. */
+  /** Resolves when no lines wait. The next line looks the file up again. */
   async flushed(): Promise<void> {
     await this.#writing
+    this.#open = undefined
   }
 
   async #writeAll(): Promise<void> {
@@ -60,8 +70,22 @@ export class LogFile {
   }
 
   async #append(lines: string): Promise<void> {
-    const found = await stat(this.#file).catch(() => undefined)
-    if (found && found.size >= this.#bytesMax) await rename(this.#file, `${this.#file}.1`)
-    await appendFile(this.#file, lines, { mode: 0o600 })
+    const file = this.#open && this.#open.bytes < this.#bytesMax ? this.#open : await this.#reopen()
+    file.bytes += Buffer.byteLength(lines)
+    await file.handle.appendFile(lines)
+  }
+
+  async #reopen(): Promise<OpenFile> {
+    const bytes = (await stat(this.#file).catch(() => undefined))?.size ?? 0
+    const isFull = bytes >= this.#bytesMax
+    if (isFull) await rename(this.#file, `${this.#file}.1`)
+    const file = { handle: await open(this.#file, 'a', 0o600), bytes: isFull ? 0 : bytes }
+    this.#open = file
+    setTimeout(() => {
+      if (this.#open === file) this.#open = undefined
+      // It waits for a write that is under way.
+      file.handle.close().catch((error) => this.#fail(error))
+    }, openMs).unref()
+    return file
   }
 }

@@ -5,7 +5,7 @@
  *
  * Each value gets a nonce of 12 random bytes. With one key that is safe for 2^32 values.
  */
-import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto'
+import { createCipheriv, createDecipheriv, createSecretKey, randomBytes } from 'node:crypto'
 import type { SecretView } from '../../../protocol/contract/view.ts'
 import { type Sealed, valueIdOf } from '../../../protocol/records/secret.ts'
 import { derive, keyName } from '../../cluster/identity/cluster-key.ts'
@@ -28,7 +28,7 @@ type Keys = Pick<Keyring, 'keys' | 'former'>
 
 function deriveAll({ keys, former }: Keys) {
   const sealing = (key: Uint8Array) =>
-    [keyName(key), derive(key, 'starling/1/secrets', keyBytes)] as const
+    [keyName(key), createSecretKey(derive(key, 'starling/1/secrets', keyBytes))] as const
   return {
     from: keys,
     accepted: keys.map(keyName),
