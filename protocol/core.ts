@@ -348,8 +348,9 @@ export class MemberCore implements Core {
     others.push(...votes)
     const writes = others.length === 0 ? persist?.writes : [...(persist?.writes ?? []), ...others]
     if (writes === undefined) return
-    const hasVote = ballot !== undefined || votes.length > 0
-    const canWait = persist?.canWait && !hasVote && this.#out.every(promisesNothing)
+    const hasVote = ballot !== undefined || coordinator.acceptor.hasVotes
+    const isLazy = persist === undefined ? votes.length === writes.length : persist.canWait
+    const canWait = isLazy && !hasVote && this.#out.every(promisesNothing)
     const id = persist?.id ?? this.#nextEffectId()
     if (votes.length > 0) coordinator.acceptor.onWriting(id)
     sink.push({ type: 'persist', id, writes, ...(canWait && { canWait }) })

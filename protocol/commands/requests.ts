@@ -91,6 +91,12 @@ export class Requests {
     return undefined
   }
 
+  /** Returns the writes of the command, if it has any. It answers nothing. */
+  writingOf(command: Command, now: Millis): Writing | undefined {
+    const outcome = decide(command, this.#facts(now))
+    return 'writes' in outcome ? outcome : undefined
+  }
+
   /** Answers at once if the voters are enough copies. Otherwise more are made first. */
   acknowledge(chosen: Chosen, now: Millis, out: EffectSink): void {
     const { request, command, writing, records, holders } = chosen

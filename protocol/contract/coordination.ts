@@ -52,6 +52,8 @@ const lockResponseSchema = object(
     id: natural,
     sentAt: natural,
     isGranted: boolean(),
+    /** Another claim waits for the lock. */
+    isWanted: optional(boolean()),
     records,
   },
   open,
@@ -74,6 +76,8 @@ const quorumRequestSchema = object(
     base,
     /** Only in the phase `accept`. */
     batch: optional(records),
+    /** The ballot was promised for an earlier batch, so this accept begins a new write. */
+    skipsPrepare: optional(boolean()),
     /** The voter list, and the records of the base if the voter may lack them. */
     records,
   },

@@ -142,6 +142,11 @@ export class Acceptor {
     return stalled
   }
 
+  /** Whether a vote waits for what this step persists. The deletion of a decided batch is not urgent. */
+  get hasVotes(): boolean {
+    return this.#votes.length > 0
+  }
+
   /** Returns what this step has to persist. `onWriting` must follow if that is anything. */
   takeWrites(): StoreWrite[] {
     if (this.#unwritten.size === 0 && !this.#raisesRound) return []
@@ -177,7 +182,8 @@ export class Acceptor {
     const { scope, phase, ballot, base, batch: records } = request
     if (phase === 'read') return true
     if (replica.storageFailed || !this.#allows(scope, ballot)) return false
-    if (phase === 'prepare' && now < this.#pausedUntil) return false
+    const beginsWrite = phase === 'prepare' || request.skipsPrepare
+    if (beginsWrite && now < this.#pausedUntil) return false
     let accepted = this.acceptedFor(scope)
     if (phase === 'accept') {
       if (records === undefined || bases.isSuperseded(base) || bases.lacks(base)) return false

@@ -50,7 +50,9 @@ export class Arbiter {
       queue.push(claim)
       this.#queues.set(request.scope, queue)
     }
-    this.#answer(claim, queue[0] === claim)
+    this.#answer(claim, queue)
+    // The holder may only be keeping the lock for its next write.
+    if (queue[1] === claim) this.#answer(queue[0]!, queue)
   }
 
   onRelease(from: MemberId, { scope, id }: LockRelease): void {
@@ -69,11 +71,22 @@ export class Arbiter {
     this.#claims -= queue.length - rest.length
     if (rest.length === 0) return void this.#queues.delete(scope)
     this.#queues.set(scope, rest)
-    if (rest[0] !== queue[0]) this.#answer(rest[0]!, true)
+    if (rest[0] !== queue[0]) this.#answer(rest[0]!, rest)
   }
 
-  #answer({ from, request: { scope, id, sentAt, base } }: Claim, isGranted: boolean): void {
+  #answer(claim: Claim, queue: readonly Claim[]): void {
+    const { scope, id, sentAt, base } = claim.request
+    const isGranted = queue[0] === claim
+    const isWanted = queue.length > 1
     const records = isGranted ? fitting(this.#bases.newerThan(base)) : []
-    this.#post(from, { type: 'lock-response', scope, id, sentAt, isGranted, records })
+    this.#post(claim.from, {
+      type: 'lock-response',
+      scope,
+      id,
+      sentAt,
+      isGranted,
+      isWanted,
+      records,
+    })
   }
 }

@@ -20,21 +20,22 @@ import { isPresent } from '../base/member-state.ts'
 import { SparseMap } from '../base/sparse.ts'
 import type { Value } from '../base/value.ts'
 import type { Write } from '../commands/command.ts'
-import type { Requests, Writing } from '../commands/requests.ts'
+import type { Chosen, Requests, Writing } from '../commands/requests.ts'
 import { keysOf } from '../commands/rules.ts'
-import type { Ballot, CoordinationMessage } from '../contract/coordination.ts'
+import type { Ballot, CoordinationMessage, LockResponse } from '../contract/coordination.ts'
 import type { Effect, EffectSink, StoreWrite } from '../contract/effect.ts'
 import type { Command, Problem } from '../contract/request.ts'
 import { keyOfJob } from '../placement/state/placement-ring.ts'
-import { majorityOf } from '../placement/strict/voters.ts'
+import { majorityOf, type VoterList } from '../placement/strict/voters.ts'
 import type { ReplicaRecord } from '../replication/store/record.ts'
 import { Acceptor } from './acceptor.ts'
 import { Arbiter } from './arbiter.ts'
-import { type Base, Bases, fitInOneMessage, type Scope } from './base.ts'
+import { Bases, fitInOneMessage, type Scope } from './base.ts'
 import { Electorate, type ElectorateInit } from './electorate.ts'
 import { type Guard, guardOf } from './guard.ts'
 import { Lock } from './lock.ts'
-import { Proposer, type ProposerContext } from './proposer.ts'
+import { type Mandate, Proposer, type ProposerContext } from './proposer.ts'
+import { type Tenure, Tenures } from './tenure.ts'
 
 const arbiters = 2
 /** So many nodes of the ring are looked at for them. */
@@ -61,8 +62,10 @@ interface Operation {
   readonly scope: Scope
   readonly lock: Lock | undefined
   readonly proposer: Proposer | undefined
-  /** The base at the time when the lock was acquired. */
-  base: Base | undefined
+  /** It has acquired its lock, or needs none. */
+  hasBegun: boolean
+  /** From the tenure that it has taken over, until its first attempt. */
+  mandate: Mandate | undefined
   /** What the proposer has put to the vote. */
   proposed: { readonly writing: Writing; readonly records: readonly ReplicaRecord[] } | undefined
   endsAt: Millis | undefined
@@ -76,9 +79,12 @@ export class Coordinator {
   readonly #electorate: Electorate
   readonly #context: ProposerContext
   readonly #operations = new SparseMap<number, Operation>()
+  readonly #tenures = new Tenures()
   #outbox: Effect[] = []
   /** This node's own vote waits for the next step. Otherwise the requests to others would wait for its disk. */
   #ownRequests: CoordinationMessage[] = []
+  /** These answers wait for the next step for the same reason. The voters' disks have the writes already. */
+  #chosen: Chosen[] = []
   #lastId: number
   #lastRound = 0
   /** An operation may be able to continue, because this node has answered itself. */
@@ -115,11 +121,14 @@ export class Coordinator {
   }
 
   deadline(): Millis | undefined {
-    if (this.#ownRequests.length > 0) return this.#init.now()
-    let at = earlier(this.#arbiter.deadline, this.acceptor.deadline)
-    for (const { lock, proposer, base, endsAt } of this.#operations.values()) {
+    if (this.#ownRequests.length + this.#chosen.length > 0) return this.#init.now()
+    let at = earlier(
+      earlier(this.#arbiter.deadline, this.acceptor.deadline),
+      this.#tenures.deadline,
+    )
+    for (const { lock, proposer, hasBegun, endsAt } of this.#operations.values()) {
       at = earlier(earlier(at, endsAt), lock?.deadline)
-      if (base !== undefined && this.#electorate.list()) at = earlier(at, proposer?.deadline)
+      if (hasBegun && this.#electorate.list()) at = earlier(at, proposer?.deadline)
     }
     return at
   }
@@ -138,13 +147,8 @@ export class Coordinator {
         return this.#arbiter.onRequest(from, message, now)
       case 'lock-release':
         return this.#arbiter.onRelease(from, message)
-      case 'lock-response': {
-        const { scope, id, isGranted } = message
-        const lock = this.#operations.get(id)?.lock
-        if (lock !== undefined) lock.onResponse(from, message)
-        else if (isGranted) this.#post(from, { type: 'lock-release', scope, id, records: [] })
-        return
-      }
+      case 'lock-response':
+        return this.#onLockResponse(from, message, now)
       case 'quorum-request':
         return this.acceptor.onRequest(from, message, now)
       case 'quorum-response':
@@ -157,7 +161,9 @@ export class Coordinator {
     return this.acceptor.onWritten(id, isDurable)
   }
 
-  onDeadlines(now: Millis): void {
+  onDeadlines(now: Millis, out: EffectSink): void {
+    for (const chosen of this.#chosen.splice(0)) this.#init.requests.acknowledge(chosen, now, out)
+    this.#tenures.endExpired(now)
     const own = this.#ownRequests
     this.#ownRequests = []
     for (const message of own) this.onMessage(this.#init.replica.self, message, now)
@@ -182,25 +188,39 @@ export class Coordinator {
     return replica.position !== position
   }
 
+  #onLockResponse(from: MemberId, response: LockResponse, now: Millis): void {
+    const { scope, id, isGranted, isWanted } = response
+    const kept = this.#tenures.lockOf(scope)
+    const lock = kept?.id === id ? kept : this.#operations.get(id)?.lock
+    lock?.onResponse(from, response)
+    if (kept?.isUncontended(now) === false) this.#tenures.end(scope)
+    // With a claim waiting, an empty release could overtake the one that has the records.
+    if (lock === undefined && isGranted && !isWanted)
+      this.#post(from, { type: 'lock-release', scope, id, records: [] })
+  }
+
   #start(client: Operation['client'], { scope, quorum }: Guard, now: Millis): void {
-    const id = ++this.#lastId
     const isRead = client === undefined || client.command.type === 'read-latest'
     const isUnsupported = quorum === 'if-supported' && this.#electorate.olderNodes().length > 0
     const hasQuorum = quorum !== undefined && !isUnsupported
     const phase = client !== undefined && isRead ? 'read' : 'prepare'
+    const claim = hasQuorum && isRead ? undefined : this.#claim(scope, now)
+    const id = claim?.lock.id ?? ++this.#lastId
     this.#operations.set(id, {
       id,
       client,
       scope,
-      lock: hasQuorum && isRead ? undefined : this.#createLock(id, scope),
+      lock: claim?.lock,
       proposer: hasQuorum ? new Proposer(this.#context, scope, phase) : undefined,
-      base: undefined,
+      hasBegun: false,
+      mandate: claim?.mandate,
       proposed: undefined,
       endsAt: now + lockWaitMs,
     })
   }
 
-  #createLock(id: number, scope: Scope): Lock {
+  /** Takes over the tenure of the scope, or makes a new lock. */
+  #claim(scope: Scope, now: Millis): Pick<Tenure, 'lock'> & Partial<Tenure> {
     const { replica, placement, stateOf } = this.#init
     const isAlive = (member: MemberId): boolean =>
       member === replica.self || stateOf(member) === 'alive'
@@ -210,8 +230,13 @@ export class Coordinator {
       if (isAlive(member) && placement.inventory.node(member)?.coordinates) chosen.push(member)
       if (chosen.length === arbiters || ++seen === candidatesMax) break
     }
+    chosen.sort(compareText)
+    this.#tenures.endExpired(now)
+    const tenure = this.#tenures.take(scope.name)
+    if (tenure?.lock.hasArbiters(chosen)) return tenure
+    tenure?.lock.release()
     const { bases, post } = this.#context
-    return new Lock({ id, scope, arbiters: chosen.sort(compareText), bases, post, isAlive })
+    return { lock: new Lock({ id: ++this.#lastId, scope, arbiters: chosen, bases, post, isAlive }) }
   }
 
   #recover(name: string, now: Millis): void {
@@ -222,13 +247,13 @@ export class Coordinator {
   }
 
   #advance(operation: Operation, now: Millis, out: EffectSink): void {
-    const { lock, proposer, scope } = operation
+    const { lock, proposer } = operation
     const problem = proposer && this.#electorate.knownProblem()
     if (problem !== undefined) return this.#fail(operation, problem, out)
-    if (operation.base === undefined) {
+    if (!operation.hasBegun) {
       if (isDue(operation.endsAt, now)) return this.#fail(operation, busy, out)
       if (lock !== undefined && !lock.acquire(now)) return
-      operation.base = this.#bases.of(scope.keys)
+      operation.hasBegun = true
       operation.endsAt = proposer && now + quorumWaitMs
       if (proposer === undefined) {
         const { request, command } = operation.client!
@@ -244,37 +269,63 @@ export class Coordinator {
   #advanceQuorum(operation: Operation, proposer: Proposer, now: Millis, out: EffectSink): void {
     if (this.#electorate.noteUse(now)) return
     const list = this.#electorate.list()
+    if (list !== undefined && this.#skipPrepare(operation, list, now, out)) return
     const progress = list === undefined ? 'waiting' : proposer.advance(list, now)
     if (progress === 'current') return this.#decide(operation, proposer, now, out)
     if (progress === 'chosen') {
       const { writing, records } = operation.proposed!
       const { request, command } = operation.client!
       const holders = majorityOf(list!.members.length)
-      this.#init.requests.acknowledge({ request, command, writing, records, holders }, now, out)
-      return this.#end(operation)
+      this.#chosen.push({ request, command, writing, records, holders })
+      const { id, scope, lock } = operation
+      const { mandate } = proposer
+      if (mandate === undefined || !lock?.isUncontended(now)) return this.#end(operation)
+      this.#operations.delete(id)
+      return this.#tenures.keep(scope.name, { lock, mandate }, now)
     }
     if (progress === 'unknown' || isDue(operation.endsAt, now))
       this.#fail(operation, this.#electorate.timeoutProblem(), out)
   }
 
+  /** Returns false if it cannot. A command that writes nothing is a read, which only a prepare makes linearizable. */
+  #skipPrepare(operation: Operation, list: VoterList, now: Millis, out: EffectSink): boolean {
+    const { client, mandate, proposer } = operation
+    operation.mandate = undefined
+    if (mandate?.ballot.generation !== list.generation) return false
+    if (this.#bases.isSuperseded(mandate.base)) return false
+    const writing = this.#init.requests.writingOf(client!.command, now)
+    if (writing === undefined) return false
+    const records = this.#draft(operation, writing, now)
+    if ('code' in records) this.#fail(operation, records, out)
+    else proposer!.proposeBy(mandate, list, records, now)
+    return true
+  }
+
   #decide(operation: Operation, proposer: Proposer, now: Millis, out: EffectSink): void {
-    const { replica, requests } = this.#init
-    const { client, scope } = operation
+    const { requests } = this.#init
+    const { client } = operation
     if (client === undefined) return this.#end(operation)
     const writing = requests.decideWithoutWriting(client.request, client.command, now, out)
     if (writing === undefined) return this.#end(operation)
+    const records = this.#draft(operation, writing, now)
+    if ('code' in records) this.#fail(operation, records, out)
+    else proposer.propose(records, now)
+  }
+
+  #draft(operation: Operation, writing: Writing, now: Millis): readonly ReplicaRecord[] | Problem {
+    const { replica, requests } = this.#init
+    const { scope } = operation
     const writes = writing.writes.map((write) =>
       scope.keys.includes(write.key) ? marked(write) : write,
     )
     const drafted = replica.draft(writes, now)
-    if ('refused' in drafted) return this.#fail(operation, requests.problemOf(drafted.refused), out)
+    if ('refused' in drafted) return requests.problemOf(drafted.refused)
     const { records } = drafted
     if (!fitInOneMessage([...records, ...this.#bases.recordsOf(this.#bases.of(scope.keys))]))
-      return this.#fail(operation, tooLarge, out)
-    if (!records.some(({ key }) => scope.keys.includes(key)))
-      return this.#fail(operation, outsideScope, out)
+      return tooLarge
+    if (!records.some(({ key }) => scope.keys.includes(key))) return outsideScope
     operation.proposed = { writing, records }
-    proposer.propose(records, now)
+    return records
   }
 
   #fail(operation: Operation, problem: Problem, out: EffectSink): void {
@@ -284,9 +335,9 @@ export class Coordinator {
     this.#end(operation)
   }
 
-  #end({ id, lock, base }: Operation): void {
+  #end({ id, lock }: Operation): void {
     this.#operations.delete(id)
-    lock?.release(base)
+    lock?.release()
   }
 
   #post(to: MemberId, message: CoordinationMessage): void {

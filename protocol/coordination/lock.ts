@@ -38,9 +38,25 @@ export class Lock {
   readonly #init: LockInit
   readonly #asked: Asked[] = []
   #repeatAt: Millis | undefined
+  /** The versions of the scope when the lock was first acquired. */
+  #acquiredWith: Base | undefined
+  #isWanted = false
 
   constructor(init: LockInit) {
     this.#init = init
+  }
+
+  get id(): number {
+    return this.#init.id
+  }
+
+  /** Whether it may be kept for a further write: no other claim waits, and it has all of its grants. */
+  isUncontended(now: Millis): boolean {
+    return !this.#isWanted && this.#asked.every((asked) => isHeld(asked, now))
+  }
+
+  hasArbiters(arbiters: readonly MemberId[]): boolean {
+    return arbiters.join() === this.#init.arbiters.join()
   }
 
   get deadline(): Millis | undefined {
@@ -65,13 +81,15 @@ export class Lock {
       const isSkipped = asked.unanswered > unansweredMax || !this.#init.isAlive(member)
       if (!isSkipped && !isHeld(asked, now)) return false
     }
+    this.#acquiredWith ??= this.#init.bases.of(this.#init.scope.keys)
     return true
   }
 
-  onResponse(from: MemberId, { isGranted, sentAt }: LockResponse): void {
+  onResponse(from: MemberId, { isGranted, isWanted, sentAt }: LockResponse): void {
     const asked = this.#asked.find(({ member }) => member === from)
     if (asked === undefined) return
     asked.unanswered = 0
+    if (isGranted && isWanted) this.#isWanted = true
     if (isGranted) asked.grantedAt = Math.max(sentAt, asked.grantedAt ?? 0)
     else if (sentAt > (asked.grantedAt ?? 0)) asked.grantedAt = undefined
   }
@@ -82,8 +100,9 @@ export class Lock {
     for (const asked of this.#asked) this.#ask(asked, now)
   }
 
-  /** The arbiters get what was written since `before`. */
-  release(before: Base | undefined): void {
+  /** The arbiters get what was written under the lock. */
+  release(): void {
+    const before = this.#acquiredWith
     const { id, scope, bases, post } = this.#init
     const records = before === undefined ? [] : fitting(bases.newerThan(before))
     for (const { member } of this.#asked)

@@ -4,6 +4,9 @@
  * enter a replica, from which they spread like all others.
  *
  * A batch that an earlier proposer has left at a voter may have been chosen, so it is completed first.
+ *
+ * A promise holds for all later batches of the scope, as in Multi-Paxos. So the write after a chosen one may begin with
+ * the accept phase. If another proposer has come between them, no quorum accepts it, and it starts again with a prepare.
  */
 import { hashText } from '../base/hash.ts'
 import type { MemberId, Millis } from '../base/id.ts'
@@ -23,6 +26,8 @@ import { type Base, type Bases, isByQuorum, type Scope } from './base.ts'
 
 const repeatMs = 250
 const backOffMs = 20
+/** A write with a mandate asks the last quorum, and the other voters only after this time. */
+const othersAfterMs = 20
 /** A read lets a write in progress end by itself for this long. */
 const patienceMs = 100
 
@@ -47,6 +52,13 @@ export type Progress =
   /** The scope has changed so often that it cannot be told whether the own batch was chosen. */
   | 'unknown'
 
+/** A quorum has promised the ballot, and has chosen the batch that led to `base`. It is good for one more batch. */
+export interface Mandate {
+  readonly ballot: Ballot
+  readonly base: Base
+  readonly quorum: readonly MemberId[]
+}
+
 interface Round {
   readonly list: VoterList
   readonly request: QuorumRequest
@@ -64,6 +76,7 @@ export class Proposer {
   #own: Batch | undefined
   /** A read waits until this base is superseded. */
   #awaited: Base | undefined
+  #mandate: Mandate | undefined
   #highestRound = 0
   #wakeAt: Millis = 0
 
@@ -80,6 +93,11 @@ export class Proposer {
   /** Whether its write may still take effect. */
   get hasProposed(): boolean {
     return this.#own !== undefined
+  }
+
+  /** It is set if this proposer's own round has chosen its batch. */
+  get mandate(): Mandate | undefined {
+    return this.#mandate
   }
 
   onResponse(from: MemberId, response: QuorumResponse): void {
@@ -112,6 +130,33 @@ export class Proposer {
     this.#accept(this.#round!, this.#own, now)
   }
 
+  /** Takes the place of the first `advance` and of `propose`. The replica must still have the mandate's base. */
+  proposeBy(
+    mandate: Mandate,
+    list: VoterList,
+    records: readonly ReplicaRecord[],
+    now: Millis,
+  ): void {
+    const { bases, nextId, preamble, post } = this.#context
+    this.#own = { base: [...mandate.base], records: [...records] }
+    const request: QuorumRequest = {
+      type: 'quorum-request',
+      scope: this.#scope.name,
+      id: nextId(),
+      phase: 'accept',
+      ballot: mandate.ballot,
+      base: this.#own.base,
+      batch: this.#own.records,
+      skipsPrepare: true,
+      records: preamble(list),
+    }
+    this.#round = { list, request, answers: new Map(), informed: new Set() }
+    // The last quorum has stored the preamble already.
+    const short = { ...request, records: bases.recordsOf(mandate.base) }
+    for (const member of mandate.quorum) post(member, short)
+    this.#wakeAt = now + othersAfterMs
+  }
+
   #begin(list: VoterList, now: Millis): Progress {
     const { bases, nextId, nextBallot, preamble } = this.#context
     const request: QuorumRequest = {
@@ -132,8 +177,8 @@ export class Proposer {
 
   #onQuorum(round: Round, yes: readonly QuorumResponse[], now: Millis): Progress {
     const { bases } = this.#context
-    const { phase, base, batch } = round.request
-    if (phase === 'accept') return this.#learn({ base, records: batch! }, now)
+    const { phase } = round.request
+    if (phase === 'accept') return this.#onAccepted(round, now)
     if (yes.some(({ records }) => bases.lacksAnyOf(records))) return this.#retry(now)
     const accepted = this.#acceptedIn(round, yes)
     const partial = accepted.find(
@@ -150,6 +195,18 @@ export class Proposer {
     if (next === undefined) return 'current'
     this.#accept(round, next, now)
     return 'waiting'
+  }
+
+  #onAccepted({ request: { ballot, base, batch }, answers }: Round, now: Millis): Progress {
+    const { bases } = this.#context
+    const isLatest = !bases.isSuperseded(base)
+    const progress = this.#learn({ base, records: batch! }, now)
+    // Two batches must never have the same ballot and base, so the replica must have taken this one.
+    if (progress === 'chosen' && isLatest && !bases.lacksAnyOf(batch!)) {
+      const quorum = [...answers].flatMap(([member, { isYes }]) => (isYes ? member : []))
+      this.#mandate = { ballot, base: bases.of(this.#scope.keys), quorum }
+    }
+    return progress
   }
 
   /** Returns them by rising ballots. This node's own counts also if it is not among those that have answered. */

@@ -35,11 +35,18 @@ export async function benchQuorum(etcdProgram: string, rounds: number): Promise<
   }
   const quorum = series('quorum compare-and-set', writeOf(0))
   const reference = series('etcd transaction', (node, value) => etcd.compareAndSet(node, value))
+  // An agent skips the prepare phase only if it has made the last write.
+  const moving = new Variable('quorum', 'moving')
+  variables.push(moving)
+  let turn = 0
   const all = [
     reference,
     quorum,
     series('conditional write', writeOf(1)),
     series('plain write', writeOf(2)),
+    series('quorum write at another node each time', (_node, value) =>
+      moving.write(cluster.agents[turn++ % nodes]!.api, value),
+    ),
   ]
   try {
     await etcd.start(etcdProgram)

@@ -8,16 +8,18 @@ export type WriteKind = 'quorum' | 'conditional' | 'plain'
 export class Variable {
   readonly #connections = new Agent({ keepAlive: true })
   readonly #kind: WriteKind
+  readonly #name: string
   #version: string | undefined
 
-  constructor(kind: WriteKind) {
+  constructor(kind: WriteKind, name: string = kind) {
+    this.#name = name
     this.#kind = kind
   }
 
   /** Throws unless the write is acknowledged. */
   async write(api: string, value: string): Promise<void> {
     const query = this.#kind === 'quorum' ? '?quorum=true' : ''
-    const sent = request(`${api}/v1/variables/${this.#kind}${query}`, {
+    const sent = request(`${api}/v1/variables/${this.#name}${query}`, {
       method: 'PUT',
       agent: this.#connections,
       headers: { 'content-type': 'application/json', ...this.#condition() },

@@ -112,15 +112,21 @@ function startClients(registers: Registers, random: Random): () => void {
   const { network } = registers.agents
   const seen = new Map<string, Versioned>()
   let isStopped = false
-  const then = ({ key, result, value, version }: Operation): void => {
-    if (result === 'ok') seen.set(key, { value, version })
+  const then = ({ client, member, key, op, result, value, version }: Operation): void => {
+    if (result !== 'ok') return
+    seen.set(key, { value, version })
+    // A write that follows soon at the same agent skips the prepare phase.
+    if (op !== 'read' && random.chance(1, 2))
+      network.afterInLife(member, random.below(100), () => send(client, member, key))
   }
   const act = (client: number): void => {
     if (isStopped) return
     network.after(1 + random.below(1200), () => act(client))
     const member = random.pick(network.running())
-    if (member === undefined) return
-    const call = { client, member, key: random.pick(keys)!, then }
+    if (member !== undefined) send(client, member, random.pick(keys)!)
+  }
+  const send = (client: number, member: MemberId, key: string): void => {
+    const call = { client, member, key, then }
     const last = seen.get(call.key) ?? absent
     const value = `v${registers.history.length}`
     const percent = random.below(100)

@@ -67,6 +67,72 @@ quorum('a quorum write that loses to a plain write is reported as a conflict', (
     )
 })
 
+/** Returns directly after the answer. */
+function answered(registers: Registers, operation: Operation): Operation {
+  assert.ok(registers.agents.network.until(() => operation.end > operation.start, 12_000, 1))
+  return operation
+}
+
+/** The node a has just written x, and still has its tenure. A message takes 10 ms. */
+function withTenure() {
+  const registers = start('abc')
+  finished(registers, registers.write({ member: 'a', key: 'other' }, 'chooses the voters'))
+  const write = (member: string, value: string, expected?: Operation) =>
+    answered(registers, registers.write({ member, key: 'x' }, value, expected))
+  return { registers, write, first: write('a', 'first') }
+}
+
+quorum('a write that follows at the same agent takes one round trip', () => {
+  const { write, first } = withTenure()
+  const second = write('a', 'second', first)
+  const roundTrips = ({ start, end }: Operation) => Math.floor((end - start) / 20)
+  assert.ok(roundTrips(first) >= 3)
+  assert.equal([second.result, roundTrips(second)], ['ok', 1])
+  assert.is(write('a', 'stale', first).result, 'mismatch')
+})
+
+quorum('a tenure ends when another agent wants the lock, which then sees its writes', () => {
+  const { registers, write, first } = withTenure()
+  const second = write('a', 'second', first)
+  registers.quorum = undefined
+  const third = write('b', 'third', second)
+  assert.is(third.result, 'ok')
+  assert.ok(third.end - third.start < 80)
+})
+
+quorum('a write with a tenure turns to the other voter if one fails', () => {
+  for (const failed of 'bc') {
+    const { registers, write, first } = withTenure()
+    registers.agents.powerOff(failed)
+    assert.is(write('a', 'second', first).result, 'ok')
+  }
+})
+
+quorum('a write with a tenure survives the death of all voters', () => {
+  for (const survivors of ['ab', 'ac', 'bc']) {
+    const { registers, write, first } = withTenure()
+    write('a', 'second', first)
+    for (const member of 'abc') registers.agents.powerOff(member)
+    for (const member of survivors) registers.agents.start(member)
+    registers.agents.advance(20_000)
+    const read = registers.read({ member: survivors[1], key: 'x' })
+    assert.is(finished(registers, read).value, 'second')
+  }
+})
+
+quorum('a node becomes a voter while one agent writes without a pause', () => {
+  const { registers, write } = withTenure()
+  const { agents } = registers
+  agents.joining.add('d')
+  agents.start('d')
+  const voters = () => agents.core('a').parts.placement.strictSlots.voters.recorded()
+  for (let i = 0; i < 1000 && voters().length < 4; i++) {
+    assert.is(write('a', `v${i}`).result, 'ok')
+    agents.advance(30)
+  }
+  assert.equal(voters(), [...'abcd'])
+})
+
 quorum('a single node is its own quorum', () => {
   const registers = start('a')
   assert.is(finished(registers, registers.write({ member: 'a', key: 'x' }, '1')).result, 'ok')
