@@ -6,12 +6,13 @@ import type { Written } from '../api/shapes.ts'
 import type { Client } from '../client/client.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, talking } from './command.ts'
 import { jobPath, readFolder } from './names.ts'
+import { type QuorumOptions, quorumOption, quorumQuery } from './quorum.ts'
 import { stateCell } from './text/colour.ts'
 import { type Cell, clockTime, table } from './text/table.ts'
 import { addWaiting, type WaitOptions } from './wait.ts'
 import { waitForJob } from './wait-job.ts'
 
-type DecisionOptions = CommonOptions & WaitOptions
+type DecisionOptions = CommonOptions & WaitOptions & QuorumOptions
 
 export function addDeployments(program: Command): void {
   reading(program, 'deployments [job]', 'Show the progress of rolling updates').action(
@@ -41,12 +42,16 @@ const done = {
 } as const
 
 function addDecision(program: Command, verb: keyof typeof done, description: string): void {
-  const command = talking(program, `${verb} <job>`, description)
+  const command = talking(program, `${verb} <job>`, description).addOption(quorumOption())
   if (verb !== 'pause') addWaiting(command, 'wait until the job is stable')
   command.action(async (job: string, options: DecisionOptions, own: Command) => {
     const client = clientOf(options, own)
     const isEarly = verb === 'promote' && (await isUntried(client, job))
-    const { body } = await client.ask({ method: 'POST', path: `${jobPath(job)}/${verb}` })
+    const { body } = await client.ask({
+      method: 'POST',
+      path: `${jobPath(job)}/${verb}`,
+      query: quorumQuery(options),
+    })
     const note = isEarly ? ', though not all of its canaries are healthy yet' : ''
     print(`${job}: version ${(body as Written).version} ${done[verb]}${note}\n`)
     if (options.wait) await waitForJob(client, job, options)
@@ -64,12 +69,17 @@ function addRollback(program: Command): void {
       program,
       'rollback <job> [version]',
       'Roll back to the last healthy version, or to a given one',
-    ),
+    ).addOption(quorumOption()),
     'wait until the job is stable',
   ).action(async (job: string, version: string | undefined, options: DecisionOptions, own) => {
     const client = clientOf(options, own)
     const path = `${jobPath(job)}/rollback`
-    const { body } = await client.ask({ method: 'POST', path, body: { version } })
+    const { body } = await client.ask({
+      method: 'POST',
+      path,
+      body: { version },
+      query: quorumQuery(options),
+    })
     print(`${job} is rolled back: version ${(body as Written).version}\n`)
     if (options.wait) await waitForJob(client, job, options)
   })

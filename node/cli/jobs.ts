@@ -14,12 +14,13 @@ import {
   talking,
 } from './command.ts'
 import { jobPath, readFolder } from './names.ts'
+import { type QuorumOptions, quorumOption, quorumQuery } from './quorum.ts'
 import { stateCell } from './text/colour.ts'
 import { followed } from './text/runs.ts'
 import { type Cell, clockTime, table, zonedTime } from './text/table.ts'
 import { addWaiting, type WaitOptions } from './wait.ts'
 
-type ScaleOptions = CommonOptions & WaitOptions
+type ScaleOptions = CommonOptions & WaitOptions & QuorumOptions
 
 export function addJobs(program: Command): void {
   reading(program, 'jobs [jobs...]', 'List jobs').action(
@@ -40,13 +41,20 @@ export function addJobs(program: Command): void {
     },
   )
   addWaiting(
-    talking(program, 'scale <job> <count>', 'Set the number of instances of a job'),
+    talking(program, 'scale <job> <count>', 'Set the number of instances of a job').addOption(
+      quorumOption(),
+    ),
     'wait until all instances are stable, or until a batch job has ended',
   ).action(async (job: string, count: string, options: ScaleOptions, command: Command) => {
     const client = clientOf(options, command)
     const body = { count: readArgument('count', count) }
-    const before = await client.get<Job>(jobPath(job))
-    await client.ask({ method: 'POST', path: `${jobPath(job)}/scale`, body })
+    const before = await client.get<Job>(jobPath(job), quorumQuery(options))
+    await client.ask({
+      method: 'POST',
+      path: `${jobPath(job)}/scale`,
+      body,
+      query: quorumQuery(options),
+    })
     print(`${job} scaled to ${count}\n`)
     if (hasVolumesOf('slot', before.spec)) print(aboutVolumes(before, body.count))
     if (!options.wait) return

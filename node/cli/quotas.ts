@@ -10,12 +10,13 @@ import { compactBytes } from '../client/units.ts'
 import type { Quotas, ShownQuota } from '../features/quotas/routes.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from './command.ts'
 import { readFolder } from './names.ts'
+import { type QuorumOptions, quorumOption, quorumQuery, refuseQuorum } from './quorum.ts'
 import { table } from './text/table.ts'
 
 type Amounts = NonNullable<ShownQuota['limit']>
 type Measure = (typeof measures)[number]
 
-interface SetOptions extends CommonOptions {
+interface SetOptions extends CommonOptions, QuorumOptions {
   limit?: Amounts | typeof none
   share?: Amounts | typeof none
   weight?: number | typeof none
@@ -47,15 +48,22 @@ export function addQuotas(program: Command): void {
     .option('--share <amounts>', 'the guaranteed share', addAmounts)
     .option('--weight <number>', 'the fair-share weight for borrowed capacity', orNone(readNumber))
     .option('--max-priority <number>', 'the highest effective priority', orNone(readNumber))
+    .addOption(quorumOption())
     .addHelpText('after', examples)
     .action(async (action: string, name: string | undefined, options: SetOptions, command) => {
       const client = clientOf(options, command)
       const folder = name && readFolder(name).replace(/\/$/, '')
+      if (action === 'ls') refuseQuorum(options, 'a list')
       if (action === 'ls') return show(client, folder, options)
       if (!folder) throw new CommandFailure(`write \`starling quotas ${action} FOLDER\``)
       const path = pathOf('quotas', folder)
       const body = action === 'set' ? await changed(client, folder, options) : undefined
-      const answer = await client.ask({ method: body ? 'PUT' : 'DELETE', path, body })
+      const answer = await client.ask({
+        method: body ? 'PUT' : 'DELETE',
+        path,
+        body,
+        query: quorumQuery(options),
+      })
       tell(answer.body as Written, `the quota of ${folder} is ${body ? 'set' : 'deleted'}`, options)
       if (body && !options.json) await show(client, folder, options)
     })
@@ -105,8 +113,7 @@ async function changed(
   folder: string,
   options: SetOptions,
 ): Promise<object | undefined> {
-  const { items } = await client.get<Quotas>('/v1/quotas')
-  const held = items.find((each) => each.folder === folder)
+  const held = await heldQuota(client, folder, options)
   const fields = (['limit', 'share', 'weight', 'maxPriority'] as const).map((name) => {
     const [given, before] = [options[name], held?.[name]]
     if (typeof given !== 'object') return [name, given === none ? undefined : (given ?? before)]
@@ -115,6 +122,22 @@ async function changed(
   })
   const isEmptied = held !== undefined && fields.every(([, value]) => value === undefined)
   return isEmptied ? undefined : Object.fromEntries(fields)
+}
+
+async function heldQuota(
+  client: Client,
+  folder: string,
+  options: QuorumOptions,
+): Promise<ShownQuota | undefined> {
+  // Agents of earlier releases have only the list.
+  if (!options.quorum)
+    return (await client.get<Quotas>('/v1/quotas')).items.find((each) => each.folder === folder)
+  return await client
+    .get<ShownQuota>(pathOf('quotas', folder), quorumQuery(options))
+    .catch((error) => {
+      if (error instanceof CommandFailure && error.status === 404) return undefined
+      throw error
+    })
 }
 
 function tell(written: Written, what: string, { json }: CommonOptions): void {

@@ -29,11 +29,12 @@ import {
 import { isConfirmed } from './confirm.ts'
 import { askAbout, jobsIn, readInput, type WrittenJob } from './job-file.ts'
 import { jobPath } from './names.ts'
+import { type QuorumOptions, quorumOption, quorumQuery, refuseQuorum } from './quorum.ts'
 import { showPlan } from './text/plan.ts'
 import { addWaiting, type WaitOptions } from './wait.ts'
 import { howToRepeat, waitForJob } from './wait-job.ts'
 
-export interface SubmitOptions extends CommonOptions, WaitOptions {
+export interface SubmitOptions extends CommonOptions, QuorumOptions, WaitOptions {
   yes?: boolean
   /** Another name of `yes`. */
   replace?: boolean
@@ -64,6 +65,7 @@ export function addRun(program: Command): void {
       'nodes that must store the job before it is acknowledged',
       readNumber,
     )
+    .addOption(quorumOption())
     .option('--id <name>', 'create a job of one task from flags, without a file')
     .option('--type <type>', 'service, batch or system')
     .option('--count <number>', 'the number of instances', readNumber)
@@ -98,6 +100,7 @@ export function addRun(program: Command): void {
         command.error(
           `error: --count and --check-version are for jobs, and ${file} is a Compose file`,
         )
+      refuseQuorum(options, 'a Compose file')
       await (await import('./compat/up.ts')).up(client, { ...options, file: [file], input })
     })
   addPlan(program)
@@ -178,7 +181,7 @@ export async function submit(
   options: SubmitOptions,
 ): Promise<void> {
   const { effect, revision } = plan
-  const query = { w: options.copies, upsert: effect === 'change' }
+  const query = { w: options.copies, upsert: effect === 'change', ...quorumQuery(options) }
   const headers = effect === 'change' ? { 'if-match': `"${revision}"` } : {}
   const { body } = await askAbout(given, () =>
     client.ask({ method: 'POST', path: '/v1/jobs', query, headers, body: given.job }),

@@ -10,9 +10,10 @@ import type { Client } from '../client/client.ts'
 import { CommandFailure } from '../client/failure.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from './command.ts'
 import { readFolder, secretPath } from './names.ts'
+import { type QuorumOptions, quorumOption, quorumQuery, refuseQuorum } from './quorum.ts'
 import { clockTime, table } from './text/table.ts'
 
-interface SecretOptions extends CommonOptions {
+interface SecretOptions extends CommonOptions, QuorumOptions {
   readonly file?: string
   readonly copies?: number
 }
@@ -37,6 +38,7 @@ function addVerb(program: Command, verb: string, what: string): void {
       'nodes that must store the secret before it is acknowledged',
       readNumber,
     )
+    .addOption(quorumOption())
     .action(
       async (word = 'ls', name: string | undefined, options: SecretOptions, command: Command) => {
         const action = Object.hasOwn(actions, word) ? actions[word]! : undefined
@@ -55,6 +57,7 @@ function addVerb(program: Command, verb: string, what: string): void {
 type Action = (client: Client, name: string, options: SecretOptions) => Promise<void>
 
 async function show(client: Client, folder: string | undefined, options: SecretOptions) {
+  refuseQuorum(options, 'a list')
   const query = { folder: folder === undefined ? undefined : readFolder(folder) }
   const items = await client.list<Secret>('/v1/secrets', query)
   if (options.json) printJson({ items })
@@ -63,7 +66,7 @@ async function show(client: Client, folder: string | undefined, options: SecretO
 
 async function set(client: Client, name: string, options: SecretOptions): Promise<void> {
   const path = secretPath(name)
-  const query = { w: options.copies }
+  const query = { w: options.copies, ...quorumQuery(options) }
   const value = await readValue(name, options.file)
   const { body } = await client.ask({ method: 'PUT', path, query, body: { value } })
   if (options.json) return printJson(body)
@@ -89,7 +92,7 @@ function lineBreakNote(name: string, value: string, { file }: SecretOptions): st
 }
 
 async function remove(client: Client, name: string, options: SecretOptions): Promise<void> {
-  const query = { w: options.copies }
+  const query = { w: options.copies, ...quorumQuery(options) }
   const { body } = await client.ask({ method: 'DELETE', path: secretPath(name), query })
   if (options.json) return printJson(body)
   const deleted = body as DeletedSecret

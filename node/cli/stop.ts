@@ -15,17 +15,18 @@ import { type CommonOptions, clientOf, print, printJson, reading, talking } from
 import { isConfirmed } from './confirm.ts'
 import { jobPath, pathOf, readFolder } from './names.ts'
 import { hasEnded } from './ps.ts'
+import { type QuorumOptions, quorumOption, quorumQuery, refuseQuorum } from './quorum.ts'
 import { clockTime, table } from './text/table.ts'
 import { addWaiting, type WaitOptions, waitUntilStopped } from './wait.ts'
 import { waitForJob } from './wait-job.ts'
 
-interface StopOptions extends CommonOptions, WaitOptions {
+interface StopOptions extends CommonOptions, QuorumOptions, WaitOptions {
   allocation?: boolean
   kill?: boolean
   yes?: boolean
 }
 
-type StartOptions = CommonOptions & WaitOptions
+type StartOptions = CommonOptions & WaitOptions & QuorumOptions
 
 export function addStop(program: Command): void {
   addDelete(program)
@@ -40,8 +41,10 @@ function addDelete(program: Command): void {
     .option('--allocation', 'stop allocations instead of jobs; they are rescheduled')
     .option('--kill', 'kill the tasks without a grace period, even if they are already stopping')
     .option('-y, --yes', 'delete the jobs of a folder without confirmation')
+    .addOption(quorumOption())
     .action(async (names: string[], options: StopOptions, command: Command) => {
       const client = clientOf(options, command)
+      if (options.allocation) refuseQuorum(options, '--allocation')
       if (options.allocation) await stopAllocations(client, names, options)
       else await stopJobs(client, names, options)
     })
@@ -56,7 +59,7 @@ async function stopJobs(
   const within = folders.length > 0 ? await chooseFolders(client, folders, options) : []
   const named = names.filter((name) => !name.endsWith('/')).map((id) => ({ id }))
   const jobs = [...named, ...within]
-  await deleteJobs(client, jobs)
+  await deleteJobs(client, jobs, options)
   const ids = jobs.map(({ id }) => id)
   for (const job of options.kill ? ids : []) {
     const all = await client.list<Allocation>('/v1/allocations', { job })
@@ -68,26 +71,40 @@ async function stopJobs(
 
 function addCancel(program: Command): void {
   addWaiting(
-    talking(program, 'cancel <job>', 'Cancel a batch job, and keep its results and logs'),
+    talking(program, 'cancel <job>', 'Cancel a batch job, and keep its results and logs').addOption(
+      quorumOption(),
+    ),
     'wait until all instances have stopped',
-  ).action(async (id: string, options: CommonOptions & WaitOptions, command: Command) => {
-    const client = clientOf(options, command)
-    await client.ask({ method: 'POST', path: `${jobPath(id)}/cancel` })
-    print(`${id} is cancelled\n`)
-    if (options.wait) await waitUntilStopped(client, id, [id], options.timeout)
-  })
+  ).action(
+    async (id: string, options: CommonOptions & WaitOptions & QuorumOptions, command: Command) => {
+      const client = clientOf(options, command)
+      await client.ask({
+        method: 'POST',
+        path: `${jobPath(id)}/cancel`,
+        query: quorumQuery(options),
+      })
+      print(`${id} is cancelled\n`)
+      if (options.wait) await waitUntilStopped(client, id, [id], options.timeout)
+    },
+  )
 }
 
 function addStart(program: Command): void {
   const what = 'Restart a recently stopped job, or list such jobs'
   addWaiting(
-    reading(program, 'start [job]', what),
+    reading(program, 'start [job]', what).addOption(quorumOption()),
     'wait until the job is stable, or until a batch job has ended',
   ).action(async (id: string | undefined, options: StartOptions, command: Command) => {
     const client = clientOf(options, command)
+    if (id === undefined) refuseQuorum(options, 'a list')
     if (id === undefined) return listStopped(client, options)
     const { spec } = await client.get<StoppedJobWithSpec>(pathOf('stopped-jobs', id))
-    const { body } = await client.ask({ method: 'POST', path: '/v1/jobs', body: spec })
+    const { body } = await client.ask({
+      method: 'POST',
+      path: '/v1/jobs',
+      body: spec,
+      query: quorumQuery(options),
+    })
     if (options.json) printJson(body)
     else print(`${id} is started again: version ${(body as Written).version}\n`)
     if (options.wait) await waitForJob(client, id, options)
@@ -139,13 +156,22 @@ async function chooseFolders(
 }
 
 /** A job that cannot be deleted does not keep the others. */
-async function deleteJobs(client: Client, jobs: readonly Doomed[]): Promise<void> {
+async function deleteJobs(
+  client: Client,
+  jobs: readonly Doomed[],
+  options: QuorumOptions,
+): Promise<void> {
   const failures: CommandFailure[] = []
   for (const { id, version } of jobs)
     try {
       const runs = await runsUnderWay(client, id)
       const headers = version === undefined ? {} : { 'if-match': `"${version}"` }
-      await client.ask({ method: 'DELETE', path: jobPath(id), headers })
+      await client.ask({
+        method: 'DELETE',
+        path: jobPath(id),
+        headers,
+        query: quorumQuery(options),
+      })
       print(`${id} deleted\n`)
       if (runs.length > 0) print(`${id}: its runs are stopped, too: ${named(runs)}\n`)
     } catch (error) {

@@ -6,6 +6,7 @@ import { CommandFailure } from '../client/failure.ts'
 import type { Variable } from '../features/variables/routes.ts'
 import { type CommonOptions, clientOf, print, printJson, reading } from './command.ts'
 import { readFolder, variablePath } from './names.ts'
+import { type QuorumOptions, quorumOption, quorumQuery, refuseQuorum } from './quorum.ts'
 import { clockTime, table } from './text/table.ts'
 
 const examples = `
@@ -16,8 +17,7 @@ const examples = `
   starling vars set shop/leader=a --check-version 0 --quorum
 `
 
-interface Options extends CommonOptions {
-  readonly quorum?: boolean
+interface Options extends CommonOptions, QuorumOptions {
   readonly checkVersion?: string
 }
 
@@ -29,7 +29,7 @@ export function addVariables(program: Command): void {
   reading(program, 'vars', 'List, get, set or delete variables')
     .addArgument(new Argument('[action]').choices(Object.keys(actions)).default('ls'))
     .argument('[names...]')
-    .option('--quorum', 'read or write one variable by a quorum of the voters')
+    .addOption(quorumOption())
     .option(
       '--check-version <version>',
       'change one variable only if it has this version; 0 for a new one',
@@ -42,6 +42,7 @@ export function addVariables(program: Command): void {
 
 async function show(client: Client, [folder, ...others]: readonly string[], options: Options) {
   if (others.length > 0) throw new CommandFailure('name one folder')
+  refuseQuorum(options, 'a list')
   const query = { folder: folder === undefined ? undefined : readFolder(folder) }
   const items = await client.list<Variable>('/v1/variables', query)
   if (options.json) return printJson({ items })
@@ -59,7 +60,7 @@ async function get(client: Client, [name = '', ...others]: readonly string[], op
   if (others.length > 0) throw new CommandFailure('name one variable')
   if (name.endsWith('/')) return show(client, [name], options)
   const { body } = await client
-    .ask({ method: 'GET', path: variablePath(name), query: queryOf(options) })
+    .ask({ method: 'GET', path: variablePath(name), query: quorumQuery(options) })
     .catch(async (error) => {
       if (error.answer?.status !== 404) throw error
       const within = await client.list<Variable>('/v1/variables', { folder: name }).catch(() => [])
@@ -94,14 +95,13 @@ async function remove(client: Client, words: readonly string[], options: Options
 }
 
 async function change(client: Client, changes: object, what: string, options: Options) {
-  const { body } = await client.ask({ ...requestFor(changes, options), query: queryOf(options) })
+  const { body } = await client.ask({
+    ...requestFor(changes, options),
+    query: quorumQuery(options),
+  })
   const { id, copies } = body as Written
   if (options.json) return printJson(body)
   print(`${id} ${what}, known to ${copies === 1 ? 'one node only' : `${copies} nodes`}\n`)
-}
-
-function queryOf({ quorum }: Options): { quorum?: string } {
-  return quorum ? { quorum: 'true' } : {}
 }
 
 function requestFor(changes: object, { checkVersion }: Options): Ask {

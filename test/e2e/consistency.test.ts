@@ -165,6 +165,25 @@ e2e('the CLI takes a lock once', async () => {
   await said(agent(2), `vars rm lock --check-version ${version} --quorum`)
 })
 
+const quorumCommands = [
+  'run --quorum --id cli --count 0 -- sleep 1000',
+  'scale cli 1 --quorum',
+  'restart cli --quorum',
+  'stop cli --quorum',
+  'start cli --quorum',
+  'secret set cli --quorum',
+  'secret delete cli --quorum',
+  'quotas set cli --weight 2 --quorum',
+  'quotas rm cli --quorum',
+]
+
+e2e('the CLI changes jobs, secrets and quotas by a quorum', async () => {
+  for (const words of quorumCommands) await said(agent(0), words, 'value')
+  assert.is((await ask(agent(1), 'GET', '/v1/jobs/cli?quorum=true')).status, 200)
+  for (const words of ['secrets', 'quotas', 'stop --allocation x'])
+    assert.match((await starling(agent(0), `${words} --quorum`)).err, '--quorum does not work with')
+})
+
 e2e('the first answer of a restarted agent has what was written meanwhile', async () => {
   const path = '/v1/variables/missed'
   await ask(agent(0), 'PUT', `${path}?w=3`, { value: 'before' })
@@ -192,6 +211,23 @@ e2e('the last agent refuses quorum writes, and takes the others with a warning',
   const seen = { 'if-match': json.version }
   assert.is((await ask(agent(0), 'PUT', '/v1/variables/fresh', { value: 'y' }, seen)).status, 200)
   assert.match((await starling(agent(0), 'vars set alone=y')).err, 'reaches only 1 of 3 nodes')
+})
+
+e2e('without a quorum, each command with --quorum fails', async () => {
+  await said(agent(0), 'run --id stopped --count 0 -- sleep 1000')
+  await said(agent(0), 'stop stopped')
+  const onJob = ['stop', 'cancel', 'pause', 'rollback'].map((verb) => `${verb} cli --quorum`)
+  const others = quorumCommands.filter((words) => /^(scale|secret|quotas)/.test(words))
+  for (const words of [
+    'run --quorum --id new -- true',
+    'start stopped --quorum',
+    ...onJob,
+    ...others,
+  ]) {
+    const { code, err } = await starling(agent(0), words, 'value')
+    assert.is(code, 1, words)
+    assert.match(err, 'voters', `${words}: ${err}`)
+  }
 })
 
 e2e.run()
