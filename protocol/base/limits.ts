@@ -113,7 +113,7 @@ export const limits = {
 
   /** Keys whose last client write a member watches for a loss: 8,192 × 400 B = 3 MiB. The oldest is forgotten. */
   recentWrites: 8192,
-  /** Runs of its own writes that a member remembers for one key: 32 × 30 B = 1 KiB. */
+  /** Runs of its own writes that a member remembers for one key: 32 × 40 B = 1.3 KiB. */
   spansPerKey: 32,
   /** Conflict records of one member. A further one replaces the oldest: 256 × 8 versions × 600 B = 1.2 MiB. */
   conflictSlots: 256,

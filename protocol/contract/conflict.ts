@@ -2,12 +2,26 @@
 import type { JobId, MemberId, Millis } from '../base/id.ts'
 import type { Step } from './request.ts'
 
-export const conflictKinds = ['job', 'count', 'variable', 'secret', 'quota', 'document'] as const
+export const conflictKinds = [
+  'job',
+  'count',
+  'variable',
+  'secret',
+  'quota',
+  'document',
+  'pause',
+  'drain',
+  'labels',
+] as const
+
+export function isAboutNode({ kind }: Pick<ConflictSubject, 'kind'>): boolean {
+  return kind === 'drain' || kind === 'labels'
+}
 
 export interface ConflictSubject {
   /** `count` is the count of a job, and `document` an object of a compatibility API. */
   readonly kind: (typeof conflictKinds)[number]
-  /** The name of the job, variable, secret or document, or the folder of the quota. */
+  /** The name of the job, variable, secret or document, the folder of the quota, or the ID of the member. */
   readonly name: string
   /** The job that the write was about, if any. */
   readonly job?: JobId
@@ -23,11 +37,11 @@ export interface ConflictView extends ConflictSubject {
   readonly id: string
   readonly loser: ConflictSide
   readonly winner: ConflictSide
-  /** The spec, count, value or quota that lost. It is never set for a secret or a document. */
+  /** The value that lost. It is never set for a secret or a document. */
   readonly value?: unknown
   /** The command that removes the conflict. */
   readonly dismissal: Step
-  /** The command that makes the lost change again. Undefined if the change is not kept. */
+  /** The command that makes the lost change again. Undefined if the change is not kept, or its job is deleted. */
   readonly restoration: Step | undefined
 }
 

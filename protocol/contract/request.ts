@@ -185,8 +185,12 @@ export type Step =
   /** `quota` is what the client sent, or null to delete it. The core checks it. */
   | (Write &
       Condition & { readonly type: 'set-quota'; readonly folder: string; readonly quota: unknown })
-  /** `key` is that of the conflict's record. */
-  | (Write & { readonly type: 'dismiss-conflict'; readonly key: string; readonly id: string })
+  /** `keys` are those of the conflict's records. */
+  | (Write & {
+      readonly type: 'dismiss-conflict'
+      readonly keys: readonly string[]
+      readonly id: string
+    })
   | (Write & { readonly type: 'set-preemption'; readonly isOn: boolean })
   /** `changes` is what the client sent: values by name, and null for what is deleted. The core checks it. */
   | (Write & Condition & { readonly type: 'set-variables'; readonly changes: unknown })

@@ -2,6 +2,7 @@
  * What clients are shown of nodes, jobs, allocations and events: names beside ids, and no field that is null. The API
  * of an agent answers with it, and the simulator writes the same into the timeline of a run.
  */
+
 import { millisOf } from '../base/id.ts'
 import {
   failingCheckOf,
@@ -15,6 +16,7 @@ import { awaitedBy } from '../records/job/dependencies.ts'
 import { isKind, wholeGpu } from '../records/job/device-amounts.ts'
 import { slotResources } from '../records/job/job.ts'
 import { gpuMilliOf, noResources, type Resources, withDevices } from '../records/job/resources.ts'
+import { isAboutNode } from './conflict.ts'
 import type { Notification } from './effect.ts'
 import type {
   AllocationView,
@@ -241,7 +243,8 @@ export function shownEvent(
   if (type === 'write-lost') {
     const { member, winner, ...rest } = notification
     const nodes = { node: nameOf(member), nodeId: member }
-    return { ...rest, ...nodes, winnerNode: nameOf(winner), winnerNodeId: winner }
+    const name = isAboutNode(rest) ? nameOf(rest.name) : rest.name
+    return { ...rest, name, ...nodes, winnerNode: nameOf(winner), winnerNodeId: winner }
   }
   if ('member' in notification) {
     const { member, ...rest } = notification

@@ -10,6 +10,7 @@ import { kinds } from '../records/kinds.ts'
 import { ClientWrites } from './client-writes.ts'
 import { ConflictLog } from './conflicts/conflict-log.ts'
 import { RecentWrites } from './conflicts/recent-writes.ts'
+import { Witness } from './conflicts/witness.ts'
 import { FutureRecords } from './future-records.ts'
 import { GossipQueue } from './gossip-queue.ts'
 import { OutageLog } from './outage/outage-log.ts'
@@ -75,7 +76,8 @@ export function createReplicaParts(init: ReplicaInit): ReplicaParts {
   const outages = new OutageLog({ self, tombstoneTtlMs, time, journal: init.journal })
   const tombstones = new Tombstones({ ttlMs: tombstoneTtlMs, deletedTtlMs, map, time, outages })
   const recent = new RecentWrites({ self, config, map, storage })
-  const conflicts = new ConflictLog({ self, config, time, map, recent })
+  const witness = new Witness({ self, config, time, map, members: hooks })
+  const conflicts = new ConflictLog({ self, config, time, map, recent, witness })
   const common = { self, config, time, map, writer, storage, tombstones, recent }
   const gossip = new GossipQueue(config.gossipIntervalMs, () => hooks.presentCount())
   const applier = new RecordApplier({
@@ -83,8 +85,9 @@ export function createReplicaParts(init: ReplicaInit): ReplicaParts {
     asHeld: settingAside(init.journal),
     staleUpTo: (sender, now) => antiEntropy.staleUpTo(sender, now),
     onApplying: (record, isAutomatic, now) => {
-      if (kinds.conflict.isKindOf(record.key)) conflicts.onApplying(record, now)
-      else recent.onApplying(record, isAutomatic, now)
+      if (kinds.conflict.isKindOf(record.key)) return conflicts.onApplying(record, now)
+      recent.onApplying(record, isAutomatic, now)
+      witness.onApplying(record, now)
     },
   })
   const futureRecords = new FutureRecords({ ...common, maxClockDriftMs, applier })

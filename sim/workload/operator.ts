@@ -114,6 +114,8 @@ const commands: Commands = {
   conflict: ({ view, random }) => {
     const found = random.pick(view.conflicts())
     if (found?.restoration === undefined || found.job !== undefined) return found?.dismissal
+    // The scenario decides when a drain ends, so nobody would end a restored one.
+    if (found.restoration.type === 'drain-node') return found.dismissal
     const steps = [found.restoration, found.dismissal]
     return { type: 'write-together', documents: [], steps, ...write }
   },

@@ -1,5 +1,5 @@
 /** Takes out of answers what is not in the folders of the caller. */
-import type { ConflictSubject } from '../../../protocol/contract/conflict.ts'
+import { type ConflictSubject, isAboutNode } from '../../../protocol/contract/conflict.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import type { Grant } from '../../../protocol/records/access-token.ts'
 import { isWithin } from '../../../protocol/records/job/job-id.ts'
@@ -18,9 +18,10 @@ export function viewFor(backend: { view(): ClusterView }, request: Received): Cl
   return { ...within(view, (name) => covers(caller, name)), quotas, conflicts }
 }
 
-/** A document that belongs to no job is in no folder. */
+/** A node, or a document that belongs to no job, is in no folder. */
 function seesConflict(grant: Grant, { kind, name, job }: ConflictSubject): boolean {
-  if (kind === 'document' && job === undefined) return grant.folders === null
+  if (isAboutNode({ kind }) || (kind === 'document' && job === undefined))
+    return grant.folders === null
   return covers(grant, kind === 'quota' ? `${name}/` : name)
 }
 

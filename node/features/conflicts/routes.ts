@@ -10,7 +10,11 @@ import {
   object,
   optional,
 } from '../../../protocol/base/schema.ts'
-import { type ConflictView, conflictKinds } from '../../../protocol/contract/conflict.ts'
+import {
+  type ConflictView,
+  conflictKinds,
+  isAboutNode,
+} from '../../../protocol/contract/conflict.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { submittedJobSchema } from '../../../protocol/placement/job/submission.ts'
 import { callerOf, forbidden, type Received, requireRole } from '../../api/auth/caller.ts'
@@ -45,7 +49,7 @@ const conflictSchema = object({
   winnerNode: anyText,
   winnerNodeId: memberId,
   winnerAt: whole,
-  /** The spec, count, value or quota that lost. A secret or a document is never shown. */
+  /** The value that lost. A secret or a document is never shown. */
   value: optional(anything()),
   restorable: boolean(),
 })
@@ -113,7 +117,7 @@ function shown(conflict: ConflictView, view: ClusterView): Conflict {
   return {
     id,
     kind,
-    name,
+    name: isAboutNode(conflict) ? nodeName(view, name) : name,
     ...(job !== undefined && { job }),
     change: loser.change,
     node: nodeName(view, loser.member),
@@ -133,8 +137,9 @@ function findChangeable(backend: Source, request: Received, id: string): Conflic
   const conflicts = viewFor(backend, request).conflicts()
   const conflict = conflicts.find((each) => each.id === id)
   if (conflict === undefined) throw new RequestProblem('not-found', `no conflict ${id}`)
-  if (conflict.kind !== 'quota') return conflict
   const caller = callerOf(request)
+  if (isAboutNode(conflict)) requireRole(caller, 'operate')
+  if (conflict.kind !== 'quota') return conflict
   requireRole(caller, 'admin')
   if (caller.folders !== null) throw forbidden('a quota needs a token for the whole cluster')
   return conflict
@@ -145,7 +150,10 @@ function allowedRestoration(
   request: Received,
 ): NonNullable<ConflictView['restoration']> {
   if (restoration === undefined)
-    throw new RequestProblem('invalid', `the change of conflict ${id} is not kept: make it again`)
+    throw new RequestProblem(
+      'invalid',
+      `the change of conflict ${id} cannot be restored: make it again`,
+    )
   if (restoration.type !== 'submit-job') return restoration
   const checked = check(submittedJobSchema, restoration.spec)
   if (!checked.ok)

@@ -2,7 +2,8 @@
  * Writes, confirms, reports and expires conflict records. Each member has a fixed number of slots for them.
  *
  * An author that cannot tell whether its write was replaced or lost writes an unconfirmed record. The member whose own
- * writes skipped that write confirms it. If the author was only behind, there is no such member.
+ * writes skipped that write confirms it. If the author was only behind, there is no such member. A member that has
+ * replaced the write withdraws the record, even if a third side of a partition has confirmed it.
  */
 import { canonicalLength } from '../../base/bytes.ts'
 import type { ClusterTime } from '../../base/cluster-time.ts'
@@ -11,7 +12,7 @@ import { Deadlines, earliest } from '../../base/deadline.ts'
 import { hashText } from '../../base/hash.ts'
 import { type MemberId, type Millis, millisOf, type Stamp } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
-import { SparseSet } from '../../base/sparse.ts'
+import { SparseMap, SparseSet } from '../../base/sparse.ts'
 import type { Value } from '../../base/value.ts'
 import type { WriteLost } from '../../contract/conflict.ts'
 import type { ConflictBody } from '../../records/conflict.ts'
@@ -20,6 +21,7 @@ import { compareRecords, type ReplicaRecord } from '../store/record.ts'
 import type { RecordMap } from '../store/record-map.ts'
 import { judgeAfterMs, type RecentWrites } from './recent-writes.ts'
 import { changeOf, conflictId, subjectOf } from './subject.ts'
+import type { Witness } from './witness.ts'
 
 /** The author deletes an expired record. In case it is gone, the others follow at different times within this span. */
 const takeOverMs: Millis = 3_600_000
@@ -30,6 +32,7 @@ export interface ConflictLogInit {
   readonly time: ClusterTime
   readonly map: RecordMap
   readonly recent: RecentWrites
+  readonly witness: Witness
 }
 
 /** The replica's methods of the same names. */
@@ -39,7 +42,8 @@ export interface ConflictWriter {
 }
 
 export interface HeldConflict {
-  readonly key: string
+  /** The author and a witness may both have reported it. */
+  readonly keys: readonly string[]
   readonly body: ConflictBody
 }
 
@@ -50,6 +54,9 @@ export class ConflictLog {
   /** In the cluster's time. */
   readonly #expiries = new Deadlines()
   readonly #confirmations = new Deadlines()
+  readonly #withdrawals = new Deadlines()
+  /** By the ID of a conflict that has had a record: whether it was confirmed. */
+  readonly #reported = new SparseMap<string, boolean>()
   #events: WriteLost[] = []
 
   constructor(init: ConflictLogInit) {
@@ -58,7 +65,11 @@ export class ConflictLog {
 
   /** The map must already have the records of the journal. */
   replay(): void {
-    for (const key of this.#init.map.keys(kinds.conflict.prefix)) this.#keys.add(key)
+    for (const key of this.#init.map.keys(kinds.conflict.prefix)) {
+      this.#keys.add(key)
+      const body = this.#bodyOf(key)
+      if (body !== undefined) this.#remember(body)
+    }
   }
 
   start(now: Millis): void {
@@ -68,18 +79,19 @@ export class ConflictLog {
 
   /** Is called before a conflict record joins the map. */
   onApplying(record: ReplicaRecord, now: Millis): void {
+    const body = kinds.conflict.read(record.body)
+    const isNews = body !== undefined && this.#isNews(body)
+    if (isNews) this.#remember(body)
     const newest = this.#newest(record.key)
     if (newest !== undefined && compareRecords(record, newest) < 0) return
     this.#watch(record.key, record, now)
-    const body = kinds.conflict.read(record.body)
-    const subject = body && subjectOf(body.key)
-    if (!body?.isConfirmed || subject === undefined || this.#hasExpired(record, now)) return
-    const conflict = conflictId(body)
-    const before = this.#bodyOf(record.key)
-    if (before?.isConfirmed && conflictId(before) === conflict) return
+    if (this.#canWithdraw(body)) this.#withdrawals.set(record.key, now)
+    if (!isNews || !body.isConfirmed || this.#hasExpired(record, now)) return
+    const subject = subjectOf(body.key)
+    if (subject === undefined) return
     this.#events.push({
       type: 'write-lost',
-      conflict,
+      conflict: conflictId(body),
       ...subject,
       member: body.loser.author,
       change: changeOf(body.loser),
@@ -95,28 +107,42 @@ export class ConflictLog {
 
   /** The confirmed conflicts that have not expired, in no order. */
   list(now: Millis): HeldConflict[] {
-    return [...this.#keys].flatMap((key) => {
+    const byId = new Map<string, HeldConflict>()
+    for (const key of [...this.#keys].sort()) {
       const body = this.#bodyOf(key)
-      return body?.isConfirmed && !this.#hasExpired(this.#newest(key)!, now) ? { key, body } : []
-    })
+      if (!body?.isConfirmed || this.#hasExpired(this.#newest(key)!, now)) continue
+      const id = conflictId(body)
+      const other = byId.get(id)
+      const keys = [...(other?.keys ?? []), key]
+      byId.set(id, { keys, body: other?.body.body === undefined ? body : other.body })
+    }
+    return [...byId.values()]
   }
 
   deadline(): Millis | undefined {
-    const { recent, time } = this.#init
+    const { recent, witness, time } = this.#init
     const expiry = this.#expiries.next()
     const expiresAt = expiry === undefined ? undefined : time.toNow(expiry)
-    return earliest(recent.deadline(), this.#confirmations.next(), expiresAt)
+    return earliest(
+      recent.deadline(),
+      witness.deadline(),
+      this.#withdrawals.next(),
+      this.#confirmations.next(),
+      expiresAt,
+    )
   }
 
   onDeadlines(now: Millis, writer: ConflictWriter): void {
-    const { recent, time } = this.#init
+    const { recent, witness, time } = this.#init
+    for (const found of witness.takeConflicts(now)) recent.report(found)
     for (const found of recent.takeConflicts(now))
-      writer.writeOwn(this.#freeSlot(), this.#withinBudget(found) as Value, now)
-    for (const key of this.#confirmations.due(now)) {
-      const body = this.#bodyOf(key)
-      if (body !== undefined && !body.isConfirmed && recent.hasSkipped(body.key, body.loser))
-        writer.writeOwn(key, { ...body, isConfirmed: true } as Value, now)
-    }
+      if (this.#isNews(found))
+        writer.writeOwn(this.#freeSlot(), this.#withinBudget(found) as Value, now)
+    for (const key of this.#withdrawals.due(now))
+      if (this.#canWithdraw(this.#bodyOf(key))) writer.expire([key], this.#newest(key)!.stamp, now)
+    for (const key of this.#confirmations.due(now))
+      if (this.#canConfirm(this.#newest(key)))
+        writer.writeOwn(key, { ...this.#bodyOf(key), isConfirmed: true } as Value, now)
     for (const key of this.#expiries.due(time.at(now))) {
       const record = this.#newest(key)
       if (record !== undefined) writer.expire([key], record.stamp, now)
@@ -130,14 +156,36 @@ export class ConflictLog {
       this.#expiries.clear(key)
       return
     }
-    const { self, config, recent } = this.#init
+    const { self, config } = this.#init
     const delayMs = record.author === self ? 0 : takeOverMs + ((hashText(self) >>> 0) % takeOverMs)
     this.#keys.add(key)
     this.#expiries.set(key, millisOf(record.stamp) + 1 + config.tombstoneTtlMs + delayMs)
-    const body = kinds.conflict.read(record.body)
-    // This member first judges its own write, which may have lost as well.
-    if (body !== undefined && !body.isConfirmed && recent.hasSkipped(body.key, body.loser))
-      this.#confirmations.set(key, now + 2 * judgeAfterMs)
+    // This member first judges its own write, which may have lost as well, and leaves time for a withdrawal.
+    if (this.#canConfirm(record)) this.#confirmations.set(key, now + 4 * judgeAfterMs)
+  }
+
+  #canConfirm(record: ReplicaRecord | undefined): boolean {
+    const body = kinds.conflict.read(record?.body ?? null)
+    if (body === undefined || body.isConfirmed || this.#wasConfirmed(body)) return false
+    return this.#init.recent.hasSkipped(body.key, body.loser)
+  }
+
+  #canWithdraw(body: ConflictBody | undefined): boolean {
+    return body !== undefined && this.#init.recent.hasReplaced(body.key, body.loser)
+  }
+
+  #wasConfirmed(body: ConflictBody): boolean {
+    return this.#reported.get(conflictId(body)) === true
+  }
+
+  #isNews(body: ConflictBody): boolean {
+    return body.isConfirmed ? !this.#wasConfirmed(body) : !this.#reported.has(conflictId(body))
+  }
+
+  #remember(body: ConflictBody): void {
+    const reported = this.#reported
+    reported.set(conflictId(body), body.isConfirmed || this.#wasConfirmed(body))
+    if (reported.size > limits.recentWrites) reported.delete(reported.keys().next().value!)
   }
 
   /** The oldest slot that is empty, or else unconfirmed, or else any. */

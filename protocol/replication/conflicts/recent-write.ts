@@ -4,6 +4,7 @@
  * Each record names the one that it replaces, so the winner of a key is the end of a chain. A write has lost if that
  * chain skips it: one link is newer than the write, and replaces something older.
  */
+import { hashText } from '../../base/hash.ts'
 import { compareText, type MemberId, type Stamp } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
 import {
@@ -22,6 +23,9 @@ import { isSideEffect } from './subject.ts'
 
 const position = { author: text({ max: limits.memberIdLength }), counter: natural, stamp: natural }
 
+/** The run began by replacing the write with the stamp `after`. `of` is the hash of that write's author. */
+const spanSchema = object({ after: natural, of: optional(natural), upTo: natural })
+
 export const recentWriteSchema = object({
   write: object({ ...position, isDeletion: boolean() }),
   /** False once the write is known to be replaced or lost. */
@@ -31,7 +35,7 @@ export const recentWriteSchema = object({
   /** By author: the highest counter of this key that was here before the write. */
   seen: dictionary(natural, limits.versionsPerKey),
   /** Each span is a run of this member's writes. Its chain skips all writes of others between the two stamps. */
-  spans: list(object({ after: natural, upTo: natural }), limits.spansPerKey),
+  spans: list(spanSchema, limits.spansPerKey),
 })
 
 export type RecentWrite = Infer<typeof recentWriteSchema>
@@ -68,10 +72,16 @@ function spansAfter(
   const spans = before?.spans ?? []
   const last = spans.at(-1)
   if (before && replaces && isSameDot(before.write, replaces) && last?.upTo === before.write.stamp)
-    return [...spans.slice(0, -1), { after: last.after, upTo }]
+    return [...spans.slice(0, -1), { ...last, upTo }]
   // A key that is absent may have had an older value, whose tombstone has expired.
   const after = replaces ? find(versions, replaces)?.stamp : Math.max(0, upTo - tombstoneTtl)
-  return after === undefined ? spans : [...spans, { after, upTo }].slice(-limits.spansPerKey)
+  if (after === undefined) return spans
+  const span = replaces ? { after, of: authorHash(replaces), upTo } : { after, upTo }
+  return [...spans, span].slice(-limits.spansPerKey)
+}
+
+function authorHash({ author }: Dot): number {
+  return hashText(author) >>> 0
 }
 
 /** Whether the dot names the write or its rewording. */
@@ -110,6 +120,11 @@ export function hasSkipped({ write, spans }: RecentWrite, other: ConflictWrite):
   return spans.some(
     ({ after, upTo }) => after < other.stamp && isOlder(other, { ...write, stamp: upTo }),
   )
+}
+
+/** Whether a run of this member's writes began by replacing the write. */
+export function hasReplaced({ spans }: RecentWrite, other: ConflictWrite): boolean {
+  return spans.some(({ after, of }) => after === other.stamp && of === authorHash(other))
 }
 
 type Position = Pick<ReplicaRecord, 'stamp' | 'author'>

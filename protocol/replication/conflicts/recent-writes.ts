@@ -11,21 +11,20 @@ import { SparseMap } from '../../base/sparse.ts'
 import type { Value } from '../../base/value.ts'
 import type { StoreWrite } from '../../contract/effect.ts'
 import type { ConflictBody, ConflictWrite } from '../../records/conflict.ts'
-import { kinds } from '../../records/kinds.ts'
 import type { RecordStorage } from '../record-storage.ts'
 import { isSameDot, type ReplicaRecord } from '../store/record.ts'
 import type { RecordMap } from '../store/record-map.ts'
 import {
   afterWrite,
-  fateOf,
+  hasReplaced,
   hasSkipped,
   isOlder,
   isWrite,
   type RecentWrite,
   recentWriteSchema,
-  writeOf,
 } from './recent-write.ts'
-import { isSameChange, subjectOf } from './subject.ts'
+import { dependentsOf, subjectOf } from './subject.ts'
+import { deletionOfParent, type JudgedWrite, verdictOf } from './verdict.ts'
 
 const prefix = 'recent-write/'
 
@@ -39,10 +38,7 @@ export interface RecentWritesInit {
   readonly storage: RecordStorage
 }
 
-interface Watched {
-  readonly state: RecentWrite
-  /** The body of an open write. Undefined if the replica had dropped it before a restart. */
-  readonly body: Value | undefined
+interface Watched extends JudgedWrite {
   readonly isDurable: boolean
 }
 
@@ -78,8 +74,7 @@ export class RecentWrites {
   /** Judges the writes that were overtaken shortly before the last stop. */
   start(now: Millis): void {
     for (const [key, { state }] of this.#watched)
-      if (state.isOpen && !isWrite(state, this.#versions(key)[0] ?? state.write))
-        this.#due.set(key, now + judgeAfterMs)
+      if (state.isOpen && this.#isOvertaken(key, state)) this.#due.set(key, now + judgeAfterMs)
   }
 
   /** A client's write is on its way to the disk. */
@@ -100,8 +95,7 @@ export class RecentWrites {
     const watched = this.#watched.get(key)
     if (watched === undefined || !isSameDot(watched.state.write, record)) return
     this.#watched.set(key, { ...watched, isDurable: true })
-    const [newest] = this.#versions(key)
-    if (newest !== undefined && isOlder(record, newest))
+    if (watched.state.isOpen && this.#isOvertaken(key, watched.state))
       this.#due.setEarliest(key, now + judgeAfterMs)
   }
 
@@ -112,6 +106,8 @@ export class RecentWrites {
 
   /** Is called before any record joins the map. */
   onApplying(record: ReplicaRecord, isAutomatic: boolean, now: Millis): void {
+    for (const key of dependentsOf(record))
+      if (this.#watched.get(key)?.state.isOpen) this.#due.setEarliest(key, now + judgeAfterMs)
     const watched = this.#watched.get(record.key)
     if (!isAutomatic && this.#isNewOwnWrite(record, watched)) {
       this.onProposed(record)
@@ -134,6 +130,17 @@ export class RecentWrites {
   hasSkipped(key: string, write: ConflictWrite): boolean {
     const state = this.#watched.get(key)?.state
     return state !== undefined && write.author !== this.#init.self && hasSkipped(state, write)
+  }
+
+  /** Whether a client of this member has seen the write and replaced it. */
+  hasReplaced(key: string, write: ConflictWrite): boolean {
+    const state = this.#watched.get(key)?.state
+    return state !== undefined && hasReplaced(state, write)
+  }
+
+  /** Queues a conflict for `takeConflicts`. */
+  report(conflict: ConflictBody): void {
+    if (this.#found.length < limits.recentWrites) this.#found.push(conflict)
   }
 
   deadline(): Millis | undefined {
@@ -177,24 +184,18 @@ export class RecentWrites {
     const watched = this.#watched.get(key)
     this.#due.clear(key)
     if (watched === undefined || !watched.state.isOpen || !watched.isDurable) return
-    const { state, body } = watched
-    const versions = this.#versions(key)
-    const fate = fateOf(state, versions, this.#tombstoneTtl)
+    const { state } = watched
+    const { fate, conflict } = verdictOf(key, watched, this.#init.map, this.#tombstoneTtl)
     if (fate === 'current') return
     // A run that has lost says nothing about the winner's chain.
     this.#close(key, fate === 'lost' ? { ...state, spans: state.spans.slice(0, -1) } : state)
-    const winner = versions[0]!
-    if (fate === 'replaced' || (body !== undefined && isSameChange(key, body, winner.body))) return
-    if (this.#found.length >= limits.recentWrites) return
-    // A document may hold passwords in clear, and its API derives other records from it.
-    const isKept = body !== undefined && body !== null && !kinds.document.isKindOf(key)
-    this.#found.push({
-      key,
-      loser: state.write,
-      winner: writeOf(winner),
-      isConfirmed: fate === 'lost',
-      ...(isKept && { body }),
-    })
+    if (conflict !== undefined) this.report(conflict)
+  }
+
+  #isOvertaken(key: string, state: RecentWrite): boolean {
+    const [newest] = this.#versions(key)
+    if (newest !== undefined && isOlder(state.write, newest) && !isWrite(state, newest)) return true
+    return deletionOfParent(key, this.#init.map) !== undefined
   }
 
   #close(key: string, state: RecentWrite): void {

@@ -17,6 +17,9 @@ export function subjectOf(key: string): ConflictSubject | undefined {
   const name = kind.idsOf(key)[0]!
   if (kinds.spec.isKindOf(key)) return { kind: 'job', name, job: name }
   if (kinds.count.isKindOf(key)) return { kind: 'count', name, job: name }
+  if (kinds.pause.isKindOf(key)) return { kind: 'pause', name, job: name }
+  if (kinds.drain.isKindOf(key)) return { kind: 'drain', name }
+  if (kinds.labels.isKindOf(key)) return { kind: 'labels', name }
   if (kinds.variable.isKindOf(key)) return { kind: 'variable', name }
   if (kinds.secret.isKindOf(key)) return { kind: 'secret', name }
   if (kinds.quota.isKindOf(key)) return { kind: 'quota', name }
@@ -24,7 +27,24 @@ export function subjectOf(key: string): ConflictSubject | undefined {
   return { kind: 'document', name, ...(belongsToJob(name) && { job: name }) }
 }
 
-/** Deleting a job also deletes its count and its document. Only the deletion of the spec is reported. */
+/** These have no effect without the spec of their job. */
+const dependentKinds = [kinds.count, kinds.pause]
+const noKeys: readonly string[] = []
+
+/** The key without which this one has no effect, if any. */
+export function parentOf(key: string): string | undefined {
+  for (const kind of dependentKinds)
+    if (kind.isKindOf(key)) return kinds.spec.key(kind.idsOf(key)[0])
+  return undefined
+}
+
+/** The keys that lose their effect by this record. */
+export function dependentsOf({ key, body }: ReplicaRecord): readonly string[] {
+  if (body !== null || !kinds.spec.isKindOf(key)) return noKeys
+  return dependentKinds.map((kind) => kind.key(kinds.spec.idsOf(key)[0]))
+}
+
+/** Deleting a job also deletes its other keys. Only the deletion of the spec is reported. */
 export function isSideEffect({ key, body }: ReplicaRecord): boolean {
   return body === null && !kinds.spec.isKindOf(key) && subjectOf(key)?.job !== undefined
 }

@@ -1,11 +1,13 @@
 /** An acknowledged change that loses a merge is reported at every agent, and can be restored. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { newAccessToken } from '../../../node/api/auth/access-tokens.ts'
 import { seesEvent } from '../../../node/api/auth/visible.ts'
 import { conflictRoutes } from '../../../node/features/conflicts/routes.ts'
 import { limits } from '../../../protocol/base/limits.ts'
 import type { WriteLost } from '../../../protocol/contract/conflict.ts'
 import type { Command } from '../../../protocol/contract/request.ts'
+import type { AccessRole } from '../../../protocol/records/access-token.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
 import { TestBackend } from './backend.ts'
 import { memberNamed, nameOf, TestCluster } from './cluster.ts'
@@ -50,11 +52,32 @@ const document = (value: number, isRewording = false): Command => ({
   isRewording,
   ...write,
 })
-const changes = { job: edit, count: scale, variable, secret, quota, document }
+const member = memberNamed('n2')
+const drain: Change = (value) => ({
+  type: 'drain-node',
+  member,
+  draining: true,
+  deadlineMs: 60_000 * value,
+  ...write,
+})
+const labels: Change = (value) => ({
+  type: 'label-node',
+  member,
+  labels: { rack: String(value) },
+  ...write,
+})
+const pause = (paused: boolean): Command => ({
+  type: 'pause-job',
+  job: 'shop/web',
+  paused,
+  ...guarded,
+})
+const changes = { job: edit, count: scale, variable, secret, quota, document, drain, labels }
 
 class Scene {
   readonly cluster = new TestCluster(names)
   readonly events = new Map<string, WriteLost[]>(names.map((name) => [name, []]))
+  readonly running = new Set(names)
 
   constructor() {
     for (const name of names) this.listen(name)
@@ -81,13 +104,22 @@ class Scene {
     }
   }
 
-  /** Cuts n3 off. */
-  cut(): void {
+  /** Cuts one node off. */
+  cut(alone = 'n3'): void {
     const { cluster } = this
-    cluster.agents.network.partition(['n1', 'n2'].map(memberNamed), [memberNamed('n3')])
+    const others = names.filter((name) => name !== alone)
+    cluster.agents.network.partition(others.map(memberNamed), [memberNamed(alone)])
     const isDown = (at: string, other: string) =>
       cluster.view(at).memberState(memberNamed(other)) === 'down'
-    cluster.until(() => isDown('n1', 'n3') && isDown('n3', 'n1'), 'both sides notice')
+    cluster.until(
+      () => others.every((name) => isDown(name, alone) && isDown(alone, name)),
+      'both sides notice',
+    )
+  }
+
+  kill(name: string): void {
+    this.cluster.agents.kill(memberNamed(name))
+    this.running.delete(name)
   }
 
   heal(): void {
@@ -99,13 +131,13 @@ class Scene {
   quiet(): void {
     const { agents } = this.cluster
     this.cluster.until(() => agents.areEqual(), 'the replicas are equal')
-    agents.advance(10_000)
+    agents.advance(this.running.size < names.length ? 80_000 : 10_000)
     this.cluster.until(() => agents.areEqual(), 'the replicas are equal again')
   }
 
   /** Every agent lists these conflicts, and has emitted one event for each. */
   expect(...expected: string[]): void {
-    for (const name of names) {
+    for (const name of this.running) {
       const listed = this.cluster.view(name).conflicts()
       const words = listed.map(
         ({ kind, loser, winner }) =>
@@ -122,7 +154,7 @@ class Scene {
     const steps = [restoration!, dismissal]
     this.must('n2', { type: 'write-together', documents: [], steps, ...write })
     this.quiet()
-    for (const name of names) assert.equal(this.cluster.view(name).conflicts(), [])
+    for (const name of this.running) assert.equal(this.cluster.view(name).conflicts(), [])
   }
 }
 
@@ -178,7 +210,145 @@ for (const [kind, change] of Object.entries<Change>(changes)) {
     scene.heal()
     scene.expect()
   })
+
+  for (const isSeries of [false, true])
+    conflicts(`${kind}: the change of a node that is gone loses to ${isSeries ? 50 : 1}`, () => {
+      const scene = abandoned(sceneWith(edit(0), change(2)), change(3))
+      if (isSeries) scene.series(['n1'], change)
+      else scene.must('n1', change(4))
+      scene.heal()
+      scene.expect(`${kind} set at n3 < n1`)
+      if (kind !== 'document') scene.restore()
+    })
+
+  conflicts(`${kind}: in a three-way split, a change that was replaced is no conflict`, () => {
+    const scene = splitInThree(change, 'n1')
+    scene.heal()
+    scene.expect(`${kind} set at n1 < n2`)
+  })
 }
+
+/** n2 replaces the change of n3, and n1 skips it. Then all nodes except `last` merge. */
+function splitInThree(change: Change, last: string): Scene {
+  const scene = sceneWith(edit(0), change(2))
+  const { cluster } = scene
+  scene.cut('n1')
+  scene.must('n3', change(3))
+  scene.cut('n3')
+  scene.must('n1', change(4))
+  cluster.agents.advance(10)
+  scene.series(['n2'], change)
+  cluster.agents.network.healAll()
+  scene.cut(last)
+  const [a, b] = names.filter((name) => name !== last)
+  cluster.until(() => cluster.view(a).digest() === cluster.view(b).digest(), 'two sides merge')
+  cluster.agents.advance(10_000)
+  return scene
+}
+
+conflicts('a conflict of two sides is withdrawn if the third has replaced the change', () => {
+  const scene = splitInThree(variable, 'n2')
+  const losers = (at: string) =>
+    scene.cluster
+      .view(at)
+      .conflicts()
+      .map(({ loser }) => nameOf(loser.member))
+  assert.equal(losers('n1'), ['n3'])
+  scene.heal()
+  for (const name of names) assert.equal(losers(name), ['n1'])
+})
+
+conflicts('a change that two sides have reported is listed and dismissed once', () => {
+  const scene = abandoned(sceneWith(variable(1)), variable(2))
+  const { cluster } = scene
+  scene.must('n1', variable(3))
+  cluster.agents.start(memberNamed('n3'))
+  cluster.agents.network.healAll()
+  const hasMerged = (name: string) => cluster.view(name).variable('shop/limit')!.value === '3'
+  for (let i = 0; i < 10_000 && !names.every(hasMerged); i++) cluster.agents.advance(10)
+  scene.cut()
+  cluster.agents.advance(80_000)
+  scene.heal()
+  const records = [...cluster.view().records()].filter(({ key }) => kinds.conflict.isKindOf(key))
+  assert.ok(records.length > 1)
+  scene.expect('variable set at n3 < n1')
+  scene.restore()
+})
+
+/** n3 acknowledges the command and fails. n2 has a copy, and n1 is cut off. */
+function abandoned(scene: Scene, command: Command): Scene {
+  scene.cut('n1')
+  scene.must('n3', command)
+  scene.kill('n3')
+  return scene
+}
+
+for (const [kind, command] of Object.entries({ count: scale(3), pause: pause(true) })) {
+  conflicts(`${kind}: a change loses to an earlier or later deletion of its job`, () => {
+    race(sceneWith(edit(0)), command, remove).expect(`${kind} set at n3 < n1`)
+    race(sceneWith(edit(0)), remove, command).expect(`${kind} set at n1 < n3`)
+    race(sceneWith(edit(0), scale(2)), remove, command).expect(`${kind} set at n1 < n3`)
+    const scene = abandoned(sceneWith(edit(0)), command)
+    scene.must('n1', remove)
+    scene.heal()
+    scene.expect(`${kind} set at n3 < n1`)
+    assert.is(scene.cluster.view().conflicts()[0]!.restoration, undefined)
+    scene.cluster.apply(edit(0))
+    scene.restore()
+  })
+
+  conflicts(`${kind}: a deletion that has seen the change is no conflict`, () => {
+    const scene = sceneWith(edit(0), command)
+    scene.cut('n1')
+    scene.must('n3', remove)
+    scene.heal()
+    scene.expect()
+  })
+}
+
+conflicts('a lost drain, cordon or end of a drain is restored', () => {
+  const cordon = (cordoned: boolean): Command => ({
+    type: 'cordon-node',
+    member,
+    cordoned,
+    ...write,
+  })
+  const drainOf = ({ cluster }: Scene) =>
+    [...cluster.view().records()].find(({ key }) => kinds.drain.isKindOf(key))!.body
+  for (const command of [drain(1), cordon(true), cordon(false)]) {
+    const scene = race(sceneWith(), command, drain(2))
+    scene.restore()
+    assert.equal(drainOf(scene), drainOf(sceneWith(command)))
+  }
+})
+
+conflicts('a node that returns does not report its restored change again', () => {
+  const scene = abandoned(sceneWith(variable(1)), variable(2))
+  scene.must('n1', variable(3))
+  scene.heal()
+  scene.restore()
+  scene.must('n1', variable(4))
+  scene.cluster.agents.start(memberNamed('n3'))
+  scene.quiet()
+  assert.equal(scene.cluster.view().conflicts(), [])
+  assert.is(scene.events.get('n1')!.length, 1)
+})
+
+conflicts('a rewording or a replaced change of a node that is gone is no conflict', () => {
+  const reworded = sceneWith()
+  reworded.must('n3', document(1))
+  reworded.quiet()
+  abandoned(reworded, document(2, true))
+  reworded.must('n1', document(3))
+  reworded.heal()
+  reworded.expect()
+  const behind = sceneWith(secret(1))
+  behind.cut('n2')
+  behind.kill('n1')
+  behind.series(['n3'], secret)
+  behind.heal()
+  behind.expect()
+})
 
 conflicts('a lost edit is called lost, and its restoration keeps the count', () => {
   const scene = race(sceneWith(edit(0), scale(2)), edit(1), edit(2))
@@ -296,6 +466,74 @@ conflicts('a token with folders sees only the conflicts in them', () => {
       .map(({ kind }) => kind)
   assert.equal(seenFrom('shop'), ['quota'])
   assert.equal(seenFrom('lab'), [])
+})
+
+async function serveWithTokens({ cluster }: Scene) {
+  const routes = conflictRoutes(new TestBackend(cluster, 'n1'))
+  const api = await serve(cluster, 'n1', { routes }, 'owner')
+  const as = (role: AccessRole, folders: string[] | null = null, hostAccess = false) => {
+    const { id, token, digest } = newAccessToken()
+    const grant = { name: role, role, folders, hostAccess }
+    cluster.apply({
+      type: 'create-access-token',
+      id,
+      digest,
+      grant,
+      parent: null,
+      ttlMs: 3_600_000,
+      ...write,
+    })
+    return (method: string, path: string) =>
+      api.ask(method, path, undefined, { authorization: `Bearer ${token}` })
+  }
+  return { api, as, path: `/v1/conflicts/${cluster.view().conflicts()[0]!.id}` }
+}
+
+/** The kind, the highest role that is refused, the lowest that is allowed, and the answer to an admin of `shop`. */
+const rights = [
+  ['count', 'read', 'submit', 200],
+  ['variable', 'read', 'submit', 200],
+  ['secret', 'read', 'submit', 200],
+  ['quota', 'operate', 'admin', 403],
+  ['drain', 'submit', 'operate', 404],
+  ['labels', 'submit', 'operate', 404],
+] as const
+
+for (const [kind, refused, allowed, inFolder] of rights)
+  for (const [method, end] of [
+    ['POST', '/restore'],
+    ['DELETE', ''],
+  ] as const)
+    conflicts(`${kind}: ${method} needs the rights of the change itself`, async () => {
+      const scene = race(sceneWith(edit(0)), changes[kind](2), changes[kind](3))
+      const { api, as, path } = await serveWithTokens(scene)
+      try {
+        const listed = async (folders: string[] | null): Promise<number> =>
+          (await as('read', folders)('GET', '/v1/conflicts')).json.items.length
+        assert.equal([await listed(null), await listed(['lab'])], [1, 0])
+        assert.is((await api.ask('GET', '/v1/conflicts')).status, 401)
+        assert.is((await api.ask(method, path + end)).status, 401)
+        assert.is((await as(refused)(method, path + end)).status, 403)
+        assert.is((await as('admin', ['lab'])(method, path + end)).status, 404)
+        if (inFolder !== 200)
+          assert.is((await as('admin', ['shop'])(method, path + end)).status, inFolder)
+        assert.is(await listed(null), 1)
+        assert.is(
+          (await as(allowed, inFolder === 200 ? ['shop'] : null)(method, path + end)).status,
+          200,
+        )
+        assert.is(await listed(null), 0)
+      } finally {
+        await api.close()
+      }
+    })
+
+conflicts('a token restores only a job that it may submit', async () => {
+  const { api, as, path } = await serveWithTokens(race(sceneWith(), edit(1), edit(2)))
+  const refused = await as('submit', ['shop'])('POST', `${path}/restore`)
+  const allowed = await as('submit', ['shop'], true)('POST', `${path}/restore`)
+  await api.close()
+  assert.equal([refused.status, allowed.status], [403, 200])
 })
 
 conflicts.run()
