@@ -10,6 +10,7 @@ const long = [
   'e2e/clocks',
   'e2e/cluster',
   'e2e/consistency',
+  'e2e/console/conflicts',
   'e2e/console/console',
   'e2e/deployments',
   'e2e/docker',

@@ -16,11 +16,12 @@ export function FirstSteps({ nodes }: { nodes: readonly Node[] }) {
   const [cpu, memory, disk] = (['cpu', 'memory', 'disk'] as const).map((each) =>
     amount(each, capacity[each]),
   )
-  const up = nodes.length === 1 ? 'is up, and has' : 'are up, and have'
+  const present = nodes.filter(({ state }) => state === 'alive' || state === 'suspect').length
+  const up = present === 1 ? 'is up, and has' : 'are up, and have'
   return (
     <div class="first">
       <Opening more={`${cpu}, ${memory} of memory and ${disk} of disk are free.`}>
-        {counted(nodes.length, 'node')} {up} nothing to do.
+        {counted(present, 'node')} {up} nothing to do.
       </Opening>
       <ol>
         <li>

@@ -1,7 +1,8 @@
 /** The changes that lost to concurrent ones, with buttons to restore or dismiss them. */
 import { describeLoss } from '../../client/conflict-words.ts'
 import { pathOf } from '../../client/requests.ts'
-import type { Conflicts } from '../../features/conflicts/routes.ts'
+import type { Conflict, Conflicts } from '../../features/conflicts/routes.ts'
+import type { Right } from '../data/caller.ts'
 import { ask } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
 import { Action } from './action.tsx'
@@ -9,9 +10,30 @@ import { Section } from './section.tsx'
 
 const conflicts = live(() => ask<Conflicts>('/v1/conflicts'), { on: ['write-lost'] })
 
+function rightFor({ kind }: Conflict): Right {
+  if (kind === 'quota') return 'admin everywhere'
+  return kind === 'drain' || kind === 'labels' ? 'operate everywhere' : 'submit'
+}
+
 async function resolve(path: string, method: 'POST' | 'DELETE'): Promise<void> {
   await ask(path, { method })
   conflicts.refresh()
+}
+
+/** `starling conflicts show` prints a longer value, and a job's spec. */
+const valueLengthMax = 80
+
+function LostValue({ conflict: { kind, value } }: { conflict: Conflict }) {
+  if (value === undefined || kind === 'job') return null
+  const text = JSON.stringify(value)
+  return (
+    <span class="quiet">
+      Lost value:{' '}
+      <span class="mono">
+        {text.length > valueLengthMax ? `${text.slice(0, valueLengthMax)}…` : text}
+      </span>
+    </span>
+  )
 }
 
 /** Shows those of one job, or all. */
@@ -20,23 +42,36 @@ export function ConflictList({ job }: { job?: string }) {
   if (!items?.length) return null
   return (
     <Section title="Lost changes">
-      {items.map((each) => (
-        <p key={each.id}>
-          <b>{each.name}</b> {describeLoss(each)}.{' '}
-          {each.restorable && (
-            <Action
-              look="btn small"
-              warning="Overwrite the change that won?"
-              run={() => resolve(pathOf('conflicts', each.id, 'restore'), 'POST')}
-            >
-              Restore
-            </Action>
-          )}{' '}
-          <Action look="btn small" run={() => resolve(pathOf('conflicts', each.id), 'DELETE')}>
-            Dismiss
-          </Action>
-        </p>
-      ))}
+      <table>
+        <tbody>
+          {items.map((each) => (
+            <tr key={each.id}>
+              <td class="wide">
+                <b>{each.name}</b> {describeLoss(each)}. <LostValue conflict={each} />
+              </td>
+              <td class="r">
+                {each.restorable && (
+                  <Action
+                    look="btn small"
+                    needs={rightFor(each)}
+                    warning="Overwrite the change that won?"
+                    run={() => resolve(pathOf('conflicts', each.id, 'restore'), 'POST')}
+                  >
+                    Restore
+                  </Action>
+                )}{' '}
+                <Action
+                  look="btn small"
+                  needs={rightFor(each)}
+                  run={() => resolve(pathOf('conflicts', each.id), 'DELETE')}
+                >
+                  Dismiss
+                </Action>
+              </td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
     </Section>
   )
 }
