@@ -21,22 +21,25 @@ import {
 } from '../../base/id.ts'
 import { SparseMap } from '../../base/sparse.ts'
 import { isEnded } from '../../records/allocation.ts'
-import { add, noResources, type Resources } from '../../records/job/resources.ts'
+import { add, isNothing, noResources, type Resources } from '../../records/job/resources.ts'
 import type { Inventory } from '../state/inventory.ts'
+import type { MemberRoom } from './member-room.ts'
 
 type Knobs = Pick<Config, 'placementSettleMs' | 'placementFormingMs'>
 
 export class FailureBaseline {
   readonly #config: Knobs
   readonly #inventory: Pick<Inventory, 'allocationsOn'>
+  readonly #room: MemberRoom
   /** What this steward has asked for lately. That always counts. */
   readonly #asked = new SparseMap<AllocationId, Millis>()
   #since: Stamp = 0
   #until: Millis = 0
 
-  constructor(config: Knobs, inventory: Pick<Inventory, 'allocationsOn'>) {
+  constructor(config: Knobs, inventory: Pick<Inventory, 'allocationsOn'>, room: MemberRoom) {
     this.#config = config
     this.#inventory = inventory
+    this.#room = room
   }
 
   /** A member is gone, or is being drained. Others may have heard of it up to `placementFormingMs` earlier. */
@@ -67,10 +70,11 @@ export class FailureBaseline {
   }
 
   #sumOn(member: MemberId): Resources {
-    let sum = noResources
+    // A member's report of its capacity can arrive before the records of its new allocations.
+    let sum = this.#room.unexplained(member)
     for (const { body } of this.#inventory.allocationsOn(member))
       if (body.createdStamp > this.#since && !isEnded(body.state) && !this.#asked.has(body.id))
         sum = add(sum, body.resources)
-    return sum
+    return isNothing(sum) ? noResources : sum
   }
 }

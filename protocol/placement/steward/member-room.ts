@@ -3,7 +3,7 @@
  * of them.
  */
 import type { MemberId } from '../../base/id.ts'
-import { greatest, noResources, subtract } from '../../records/job/resources.ts'
+import { greatest, noResources, type Resources, subtract } from '../../records/job/resources.ts'
 import type { Candidate } from '../fit/feasibility.ts'
 import type { PendingPlacements } from './pending-placements.ts'
 import type { StewardInit } from './steward-init.ts'
@@ -32,6 +32,14 @@ export class MemberRoom {
       cordoned: inventory.isCordoned(member),
       free: subtract(capacity, committed),
     }
+  }
+
+  /** What a member reports as committed, beyond its records and what it has accepted from this steward. */
+  unexplained(member: MemberId): Resources {
+    const { inventory, hooks } = this.#init
+    const recorded = inventory.committed(member)
+    const reported = greatest(recorded, hooks.availability(member)?.committed ?? noResources)
+    return subtract(subtract(reported, recorded), this.#pending.unrecorded(member))
   }
 
   candidate(member: MemberId): Candidate {

@@ -79,6 +79,7 @@ export class PendingPlacements {
   readonly #accepted = new SparseSet<AllocationId>()
   readonly #jobs = new SparseMap<JobId, JobPlacements>()
   readonly #reserved = new SparseMap<MemberId, Resources>()
+  readonly #unrecorded = new SparseMap<MemberId, Resources>()
   readonly #deadlines = new Deadlines()
   readonly #patience = new Patience()
   /** When each request was sent that has not been answered, even if it was given up. */
@@ -141,12 +142,20 @@ export class PendingPlacements {
     return this.#reserved.get(member) ?? noResources
   }
 
+  /** How much the member has accepted of this steward's requests that does not show in the records yet. */
+  unrecorded(member: MemberId): Resources {
+    return this.#unrecorded.get(member) ?? noResources
+  }
+
   /**
    * The member has taken the slot. Its availability and its record count the allocation from now on, so nothing is
    * reserved any more. A member that makes room says so again and again, until the allocation is there.
    */
   accept(placement: PendingPlacement, now: Millis): void {
-    if (!this.isAccepted(placement)) this.#release(placement)
+    if (!this.isAccepted(placement)) {
+      this.#release(placement)
+      this.#unrecorded.set(placement.member, add(this.unrecorded(placement.member), placement.need))
+    }
     this.#accepted.add(placement.id)
     this.#jobs.get(placement.job)?.avoided.delete(placement.slot)
     this.#deadlines.set(placement.id, now + this.#config.waitingRetryMs)
@@ -156,7 +165,8 @@ export class PendingPlacements {
   close(placement: PendingPlacement): void {
     const wasPending = this.#pending.delete(placement.id)
     invariant(wasPending, 'a request for a slot was closed twice')
-    if (!this.#accepted.delete(placement.id)) this.#release(placement)
+    if (this.#accepted.delete(placement.id)) this.#releaseAccepted(placement)
+    else this.#release(placement)
     this.#deadlines.clear(placement.id)
     const of = this.#jobs.get(placement.job)
     if (of?.slots.get(placement.slot) === placement) of.slots.delete(placement.slot)
@@ -264,6 +274,12 @@ export class PendingPlacements {
 
   #release(placement: PendingPlacement): void {
     this.#reserve(placement.member, subtract(this.reserved(placement.member), placement.need))
+  }
+
+  #releaseAccepted({ member, need }: PendingPlacement): void {
+    const rest = subtract(this.unrecorded(member), need)
+    if (isNothing(rest)) this.#unrecorded.delete(member)
+    else this.#unrecorded.set(member, rest)
   }
 
   #reserve(member: MemberId, held: Resources): void {

@@ -91,12 +91,12 @@ export class SlotPlacer {
     scarcity: Scarcity,
   ) {
     this.#init = init
-    this.#failureBaseline = new FailureBaseline(init.config, init.inventory)
+    this.#room = new MemberRoom(init, pending)
+    this.#failureBaseline = new FailureBaseline(init.config, init.inventory, this.#room)
     this.#pending = pending
     this.#blocked = blocked
     this.#scarcity = scarcity
     this.#requests = new SlotRequests(init, { pending, scarcity, baseline: this.#failureBaseline })
-    this.#room = new MemberRoom(init, pending)
   }
 
   /** The room on these members, or another reason why a slot fits there or not, may have changed. */

@@ -37,14 +37,12 @@ whatIf('the same snapshot and what-ifs give the same answer twice', () => {
   assert.equal(forecast(mixed, acts, options), forecast(mixed, acts, options))
 })
 
-/** In one or two runs of forty some slot goes to another node, as it depends on who has heard of what by then. */
-whatIf('a death moves the same slots however slow the network is, and nearly always alike', () => {
+whatIf('a death moves the same slots however slow the network is', () => {
   for (const node of ['n0', 'n1', 'n2', 'n3', 'n4']) {
     const { moves, steps } = forecast(mixed, [kill(node)], { file, seed: 1, runs: 8 })
     assert.ok(moves.length >= 7)
     const doubtful = moves.filter(({ runs }) => runs < 8)
-    assert.ok(doubtful.length <= 1, `${node}: ${JSON.stringify(doubtful)}`)
-    assert.ok(moves.every(({ runs }) => runs >= 7))
+    assert.equal(doubtful, [], `${node}: ${JSON.stringify(doubtful)}`)
     assert.ok(moves.every(({ from, to }) => from === node && to !== node))
     const [least, most] = steps[1]!.convergedMsRange!
     assert.ok(least > 500 && most < 5000, `${least} to ${most} ms`)

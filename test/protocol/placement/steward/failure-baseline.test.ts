@@ -35,6 +35,24 @@ failureBaseline('what others have placed on account of it does not change the ch
   assert.equal(targets, [['m1'], ['m1']])
 })
 
+/** The member reports that it has admitted something, and the record has not arrived. */
+function reportOnly(stage: Stage, member: string, committed = some): void {
+  stage.setAvailability(member, {})
+  const { capacity } = stage.inventory.node(member)!
+  stage.availability.set(member, { ...stage.availability.get(member)!, capacity, committed })
+  stage.steward.onAvailabilityChanged(member, stage.now)
+}
+
+failureBaseline('nor does a capacity report that arrives before the records', () => {
+  const { stage } = onFourth()
+  reportOnly(stage, 'm2')
+  stage.setState('m4', 'down')
+  assert.equal(
+    stage.takeAsked().map(({ to }) => to),
+    ['m1'],
+  )
+})
+
 failureBaseline('a drain is a departure too', () => {
   const { stage } = onFourth(1, 'service')
   placeOther(stage)
