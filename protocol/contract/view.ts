@@ -50,6 +50,8 @@ export interface ClusterView extends AutoscaleViews, ConflictViews, QuotaViews, 
   /** By name, then id. Members that left long ago are not among them. */
   nodes(): NodeView[]
   node(member: MemberId): NodeView | undefined
+  /** Undefined if this node reaches a majority of those that have not left. It visits no live node. */
+  minority(): { readonly reached: number; readonly total: number } | undefined
   memberState(member: MemberId): MemberState | undefined
   watch(member: MemberId): WatchView
   /** Multiaddrs at which a member can be reached, best first; empty if none is known. */

@@ -88,6 +88,7 @@ export function createView(sources: Sources): ClusterView {
     records: () => replica.records(),
     record: (key) => replica.get(key),
     nodes: () => sortNodes([...membership.census.known(), ...lostVoters()].map(nodeView)),
+    minority: () => minorityOf(sources, lostVoters().length),
     node: (member) =>
       membership.stateOf(member) === undefined && !lostVoters().includes(member)
         ? undefined
@@ -139,6 +140,17 @@ export function createView(sources: Sources): ClusterView {
     movedAddresses: () => viewMovedAddresses(inventory, range),
     counts: () => viewCounts(sources),
   }
+}
+
+function minorityOf(
+  { membership: { census } }: Sources,
+  lostVoters: number,
+): ReturnType<ClusterView['minority']> {
+  const reached = census.presentCount
+  const known = census.size + lostVoters
+  if (2 * reached > known) return undefined
+  const total = known - census.dead().filter((member) => census.stateOf(member) === 'left').length
+  return 2 * reached > total ? undefined : { reached, total }
 }
 
 function problemIn(outcome: Outcome): Problem | undefined {
