@@ -5,6 +5,7 @@ import { isRead } from '../../http/auth.ts'
 import type { Agent } from '../shared/agent.ts'
 import { declineForwardedWrite } from '../shared/forwarded-write.ts'
 import { requireReady } from '../shared/mount.ts'
+import { retryOvertaken } from '../shared/overtaken.ts'
 import { Refusal } from '../shared/refusal.ts'
 import { adminRoutes } from './cluster/admin-router.ts'
 import { dnsRoutes } from './cluster/mesos-dns.ts'
@@ -12,7 +13,6 @@ import { cosmosRoutes } from './cosmos/cosmos.ts'
 import { chronosRoutes } from './cron/chronos.ts'
 import { metronomeRoutes } from './cron/metronome.ts'
 import type { Call, Handler, Routes } from './http/call.ts'
-import { Overtaken } from './http/refusal.ts'
 import { appRoutes } from './marathon/apps.ts'
 import { emptyHeader } from './marathon/deploy.ts'
 import { deploymentRoutes } from './marathon/deployments.ts'
@@ -91,16 +91,13 @@ export class Door {
   }
 }
 
-/** One of the requests that meet gets through in each round. */
-const roundsMax = 16
-
 /** Marathon takes one write after the other. Here the one that has come second begins anew. */
-async function inTurn(handler: Handler, call: Call, round = 1): Promise<unknown> {
-  try {
-    return await handler(call)
-  } catch (error) {
-    if (!(error instanceof Overtaken) || round === roundsMax) throw error
-    call.reply.removeHeader('warning')
-    return await inTurn(handler, call, round + 1)
-  }
+function inTurn(handler: Handler, call: Call): Promise<unknown> {
+  return retryOvertaken(
+    (round) => {
+      if (round > 0) call.reply.removeHeader('warning')
+      return handler(call)
+    },
+    () => new Refusal(409, 'This keeps being changed by concurrent requests. Try again.'),
+  )
 }

@@ -5,13 +5,6 @@ import type { Note } from '../../shared/conversion.ts'
 import { Refusal } from '../../shared/refusal.ts'
 import { pathText } from '../../shared/warning-headers.ts'
 
-/** Somebody else has changed what the request was about, and nothing of the request is written. */
-export class Overtaken extends Refusal {
-  constructor() {
-    super(409, 'This keeps being changed by concurrent requests. Try again.')
-  }
-}
-
 export function invalid(notes: readonly Note[]): Refusal {
   return new Refusal(422, 'Object is not valid', { details: detailsOf(notes) })
 }
