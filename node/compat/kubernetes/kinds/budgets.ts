@@ -53,16 +53,16 @@ function statusOf(state: State, { metadata, spec }: KubeObject): Fields {
   }
 }
 
-/** Throws 429 if the pod may not be evicted now. `kubectl drain` then tries again. */
-export function requireBudget(state: State, pod: KubeObject): void {
-  const spent = budgets
-    .list(state, pod.metadata.namespace)
-    .find(
-      ({ object }) =>
-        object.status.disruptionsAllowed === 0 &&
-        selects(object.spec.selector, pod.metadata.labels),
-    )
-  if (spent === undefined || !isHealthy(pod)) return
+/** Names the budgets that an eviction uses. Throws 429 if one is spent, and `kubectl drain` then tries again. */
+export function requireBudget(state: State, pod: KubeObject): string[] {
+  const { namespace, labels } = pod.metadata
+  const used = budgets
+    .list(state, namespace)
+    .filter(({ object }) => selects(object.spec.selector, labels))
+  const spent = used.find(({ object }) => object.status.disruptionsAllowed === 0)
+  // Another agent may already count this pod as healthy, so its eviction is ordered in any case.
+  if (spent === undefined || !isHealthy(pod))
+    return used.map(({ object }) => `budget ${namespace}/${object.metadata.name}`)
   const { metadata, status } = spent.object
   const message =
     `The disruption budget ${metadata.name} needs ${status.desiredHealthy} healthy ` +

@@ -93,6 +93,7 @@ function write(state: State, object: KubeObject, held: HeldClaim | undefined): P
     documents: state.put(documentOf(plural, namedBy(object)), content),
     warnings: remarks.warnings.map(sentenceOf),
     boundVolume: bound || undefined,
+    contested: bound && held === undefined ? [`volume ${bound}`] : [],
   }
 }
 

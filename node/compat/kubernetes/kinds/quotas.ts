@@ -39,6 +39,7 @@ export const resourceQuotas: Resource = {
   write: (state, object, held) => ({
     ...stored.write(state, object),
     steps: stepsFor(state, object, held?.object),
+    contested: [`quota ${object.metadata.namespace}`],
     warnings: warningsAbout(object),
   }),
   // An admin may have deleted the limit with `starling quotas`.
@@ -47,6 +48,7 @@ export const resourceQuotas: Resource = {
   remove: (state, held, { isWithNamespace }) => ({
     ...stored.remove(state, held),
     steps: isWithNamespace ? [] : stepsFor(state, undefined, held.object),
+    contested: [`quota ${held.object.metadata.namespace}`],
   }),
 }
 

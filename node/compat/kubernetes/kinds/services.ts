@@ -51,8 +51,13 @@ export const services: Resource = {
     const other = isOther
       ? [`spec.clusterIP is ignored: the address is derived from the name, and is ${address}`]
       : []
+    const had = new Set(portsOf(held?.object).map(({ nodePort }) => nodePort))
+    const added = portsOf({ ...object, spec }).filter(
+      ({ nodePort }) => nodePort && !had.has(nodePort),
+    )
     return {
       ...stored.write(state, { ...object, spec }, held),
+      contested: added.map(({ nodePort }) => `node-port ${nodePort}`),
       warnings: [...warnings.map(sentenceOf), ...other],
     }
   },

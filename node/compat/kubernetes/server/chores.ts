@@ -12,6 +12,7 @@ import { claimChores } from '../kinds/claims.ts'
 import { keyOf, namedBy } from '../objects/object.ts'
 import { alignments, type Correction } from '../store/align.ts'
 import { parseDocumentName } from '../store/documents.ts'
+import { intentsPrefix } from '../store/intents.ts'
 import { printOfValue } from '../store/marks.ts'
 import { runsIn } from '../store/runs.ts'
 import { namespaceOf, type State } from '../store/state.ts'
@@ -116,6 +117,7 @@ function litterOf(state: State, store: Store): Correction[] {
       .filter((note) => !runs.has(keyOf(namedBy(note.content().object)))),
     ...[...state.documents.values()].filter(({ name }) => belongsToJob(name) && isStopped(name)),
     ...store.documents.strayParts,
+    ...state.view.documents(intentsPrefix),
   ]
   const old = litter.filter(({ stamp }) => stamp < stampAt(state.now - litterAgeMs))
   return old.map(({ name, stamp }) => ({

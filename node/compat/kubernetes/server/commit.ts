@@ -1,13 +1,15 @@
 /** Writes what a request has planned, and then brings the jobs of its namespace in line. */
 import type { DocumentChange } from '../../../../protocol/contract/request.ts'
 import { minorityWarnings } from '../../../api/minority.ts'
+import { Overtaken } from '../../shared/overtaken.ts'
 import { refusedByCore } from '../objects/refusals.ts'
 import { alignments } from '../store/align.ts'
 import { parseDocumentName } from '../store/documents.ts'
+import { withIntent } from '../store/intents.ts'
 import type { Plan } from '../store/submit.ts'
 import { surroundingPlurals } from '../store/workloads.ts'
 import type { Call } from './call.ts'
-import { Overtaken, quorumOf } from './consistency.ts'
+import { quorumOf } from './consistency.ts'
 
 /** Resolves with warnings about jobs that could not follow. Throws what the core has refused. */
 export async function commit(
@@ -17,7 +19,8 @@ export async function commit(
   isDryRun: boolean,
 ): Promise<string[]> {
   const { store, resource, namespace } = call
-  const problem = await store.commit(plan, isDryRun, quorumOf(call))
+  const write = () => store.commit(plan, isDryRun, quorumOf(call))
+  const problem = await (isDryRun ? write() : withIntent(call.backend, plan, write))
   if (problem?.code === 'version-mismatch') throw new Overtaken()
   if (problem !== undefined) throw refusedByCore(resource, name, problem)
   const isAround = (each: DocumentChange) =>

@@ -10,6 +10,7 @@ import { currentResources } from '../kinds/resources.ts'
 import { type Fields, timeAt, withMetadata, without } from '../objects/object.ts'
 import { forbidden, groupOf, notAllowed, refusedByCore } from '../objects/refusals.ts'
 import { checkFields } from '../schema/check.ts'
+import { StatusError } from '../schema/status-error.ts'
 import { documentOf } from '../store/documents.ts'
 import type { State } from '../store/state.ts'
 import type { Plan } from '../store/submit.ts'
@@ -70,14 +71,18 @@ export function deleteSelected(call: Call): Promise<Fields> {
 /** Deletes a pod, unless that would leave fewer healthy ones than a disruption budget asks for. */
 export function evict(call: Call): Promise<Fields> {
   const options = checked(objectIn(call).deleteOptions ?? {})
-  return onLatest(call, async () => {
+  const change = async (): Promise<Fields> => {
     const state = call.store.state()
     const held = findOrRefuse(state, call)
-    requireBudget(state, held.object)
-    await remove(call, state, held, options)
+    const contested = requireBudget(state, held.object)
+    await remove(call, state, held, options, contested)
     call.reply.code(201)
     return { ...success(), code: 201 }
-  })
+  }
+  // `kubectl drain` retries only after a 429.
+  const busy = () =>
+    new StatusError(429, 'TooManyRequests', 'Other evictions are in progress. Try again.')
+  return onLatest(call, change, busy)
 }
 
 function checked(options: Json): Fields {
@@ -97,7 +102,13 @@ function optionsOf(call: Call): Fields {
   }
 }
 
-async function remove(call: Call, state: State, held: Held, options: Fields): Promise<void> {
+async function remove(
+  call: Call,
+  state: State,
+  held: Held,
+  options: Fields,
+  contested: readonly string[] = [],
+): Promise<void> {
   const { resource } = call
   const { name } = held.object.metadata
   if (resource.remove === undefined)
@@ -115,7 +126,7 @@ async function remove(call: Call, state: State, held: Held, options: Fields): Pr
   const grace = isOther
     ? [`gracePeriodSeconds is ignored: the containers get ${own} s to exit, as their pod says`]
     : []
-  warn(call, [...grace, ...(await commit(call, name, plan, isDry))])
+  warn(call, [...grace, ...(await commit(call, name, { contested, ...plan }, isDry))])
 }
 
 /** An object with finalizers is only marked. The write that takes the last one away deletes it. */

@@ -20,7 +20,7 @@ import type { State } from '../store/state.ts'
 import { authorizeCreation, authorizeWrite } from './authorize.ts'
 import { bodyOf, type Call, isDryRun, isSet, objectIn, warn } from './call.ts'
 import { commit } from './commit.ts'
-import { onLatest } from './consistency.ts'
+import { writeOnLatest } from './consistency.ts'
 import { find, shown, versionOf } from './read.ts'
 
 /** Returns what the client wants in the place of `live`, which is undefined if there is no such object. */
@@ -88,7 +88,7 @@ function save(call: Call, wanted: Change): Promise<KubeObject> {
   const { resource, store, namespace } = call
   if (resource.write === undefined)
     throw notAllowed(`${resource.plural} are computed from the jobs, and cannot be written`)
-  return onLatest(call, async () => {
+  const decide = () => {
     const state = store.state()
     const held = find(state, call)
     if (call.request.method === 'POST' || (held === undefined && isApply(call)))
@@ -106,6 +106,9 @@ function save(call: Call, wanted: Change): Promise<KubeObject> {
         ? resource.remove!(state, held!, { isForced: false })
         : resource.write!(state, object, held)
     if (!isSame) authorizeWrite(call, state, object, plan)
+    return { held, object, warnings, plan }
+  }
+  return writeOnLatest(call, decide, async ({ held, object, warnings, plan }) => {
     const later = await commit(call, object.metadata.name, plan, isDryRun(call))
     warn(call, [...warnings, ...(plan.warnings ?? []), ...later])
     if (held === undefined) call.reply.code(201)

@@ -31,6 +31,8 @@ export interface Plan {
   /** What can be asked for only when the batch is written. */
   readonly after?: readonly Command[]
   readonly warnings?: readonly string[]
+  /** Names what writes of other objects compete for, such as `node-port 30080`. See intents.ts. */
+  readonly contested?: readonly string[]
   /** The PersistentVolume that a claim gets. */
   readonly boundVolume?: string | undefined
   /** The volumes that a job has to get from others before the batch is written. */
