@@ -73,10 +73,8 @@ interface Sources {
 export function createView(sources: Sources): ClusterView {
   const { self, membership, replica, placement, range } = sources
   const { inventory } = placement
-  const nodeView = (member: MemberId) => viewNode(member, sources)
   const jobView = (id: JobId) => viewJob(inventory.job(id)!, sources)
   const isLost = lossOf(sources)
-  const lostVoters = () => unknownVoters(placement, (member) => membership.stateOf(member))
   const allocationView = (placed: Placed) => viewAllocation(placed, isLost, sources)
   return {
     self,
@@ -87,12 +85,7 @@ export function createView(sources: Sources): ClusterView {
     travelTimes: () => replica.travelTimes(),
     records: () => replica.records(),
     record: (key) => replica.get(key),
-    nodes: () => sortNodes([...membership.census.known(), ...lostVoters()].map(nodeView)),
-    minority: () => minorityOf(sources, lostVoters().length),
-    node: (member) =>
-      membership.stateOf(member) === undefined && !lostVoters().includes(member)
-        ? undefined
-        : nodeView(member),
+    ...nodeViews(sources),
     memberState: (member) => membership.stateOf(member),
     watch: (member) => viewWatch(self, member, membership.parts, sources.now()),
     addressesOf: (member) => inventory.node(member)?.addresses ?? [],
@@ -139,6 +132,20 @@ export function createView(sources: Sources): ClusterView {
     addresses: () => viewAddresses(inventory, range),
     movedAddresses: () => viewMovedAddresses(inventory, range),
     counts: () => viewCounts(sources),
+  }
+}
+
+function nodeViews(sources: Sources): Pick<ClusterView, 'nodes' | 'minority' | 'node'> {
+  const { membership, placement } = sources
+  const nodeView = (member: MemberId) => viewNode(member, sources)
+  const lostVoters = () => unknownVoters(placement, (member) => membership.stateOf(member))
+  return {
+    nodes: () => sortNodes([...membership.census.known(), ...lostVoters()].map(nodeView)),
+    minority: () => minorityOf(sources, lostVoters().length),
+    node: (member) =>
+      membership.stateOf(member) === undefined && !lostVoters().includes(member)
+        ? undefined
+        : nodeView(member),
   }
 }
 
