@@ -6,7 +6,7 @@
  * A batch that an earlier proposer has left at a voter may have been chosen, so it is completed first.
  *
  * A promise holds for all later batches of the scope, as in Multi-Paxos. So the write after a chosen one may begin with
- * the accept phase. If another proposer has come between them, no quorum accepts it, and it starts again with a prepare.
+ * the accept phase. If another proposer has come between them, no quorum accepts it, and it runs a prepare.
  */
 import { hashText } from '../base/hash.ts'
 import type { MemberId, Millis } from '../base/id.ts'

@@ -7,13 +7,13 @@ import { belongsToJob } from '../../records/document.ts'
 import { kindOf, kinds } from '../../records/kinds.ts'
 import { dotName, type ReplicaRecord } from '../store/record.ts'
 
-/** Agents write the jobs and documents of Mesos frameworks by themselves. */
-const ofFrameworks = /^(job\/mesos%2F|document\/mesos(:|%2F))/
+/** Agents write the jobs and documents of Mesos frameworks, and Kubernetes intents, by themselves. */
+const ofAgents = /^(job\/mesos%2F|document\/(mesos:|mesos%2F|k8s-intents:))/
 
 /** Returns undefined for a key that is not watched. */
 export function subjectOf(key: string): ConflictSubject | undefined {
   const kind = kindOf(key)
-  if (kind?.writer !== 'people' || ofFrameworks.test(key)) return undefined
+  if (kind?.writer !== 'people' || ofAgents.test(key)) return undefined
   const name = kind.idsOf(key)[0]!
   if (kinds.spec.isKindOf(key)) return { kind: 'job', name, job: name }
   if (kinds.count.isKindOf(key)) return { kind: 'count', name, job: name }
