@@ -56,16 +56,8 @@ export function addQuotas(program: Command): void {
       if (action === 'ls') refuseQuorum(options, 'a list')
       if (action === 'ls') return show(client, folder, options)
       if (!folder) throw new CommandFailure(`write \`starling quotas ${action} FOLDER\``)
-      const path = pathOf('quotas', folder)
-      const body = action === 'set' ? await changed(client, folder, options) : undefined
-      const answer = await client.ask({
-        method: body ? 'PUT' : 'DELETE',
-        path,
-        body,
-        query: quorumQuery(options),
-      })
-      tell(answer.body as Written, `the quota of ${folder} is ${body ? 'set' : 'deleted'}`, options)
-      if (body && !options.json) await show(client, folder, options)
+      if (action === 'set') return set(client, folder, options)
+      await write(client, folder, undefined, {}, options)
     })
   reading(program, 'preemption', 'Show, enable or disable preemption')
     .addArgument(new Argument('[state]').choices(['on', 'off']))
@@ -107,13 +99,51 @@ function addAmounts(text: string, earlier: SetOptions['limit']): Amounts | typeo
   return { ...(earlier !== none && earlier), ...Object.fromEntries(pairs) }
 }
 
-/** Returns the quota that the folder has, with what the options change. It is undefined if nothing is left. */
-async function changed(
+const attemptsMax = 16
+
+/** The write is conditional, so that it keeps what others have changed since the read. */
+async function set(client: Client, folder: string, options: SetOptions): Promise<void> {
+  for (let attempt = 1; ; attempt++) {
+    const held = await heldQuota(client, folder, options)
+    // Agents of earlier releases tell no version.
+    const ifMatch = held?.version ? { 'if-match': `"${held.version}"` } : {}
+    try {
+      return await write(
+        client,
+        folder,
+        changed(held, options),
+        held ? ifMatch : { 'if-none-match': '*' },
+        options,
+      )
+    } catch (error) {
+      const isOvertaken = error instanceof CommandFailure && error.status === 409
+      if (!isOvertaken || attempt === attemptsMax) throw error
+    }
+  }
+}
+
+/** Without a body it deletes the quota. */
+async function write(
   client: Client,
   folder: string,
+  body: object | undefined,
+  headers: { readonly [name: string]: string },
   options: SetOptions,
-): Promise<object | undefined> {
-  const held = await heldQuota(client, folder, options)
+): Promise<void> {
+  const path = pathOf('quotas', folder)
+  const answer = await client.ask({
+    method: body ? 'PUT' : 'DELETE',
+    path,
+    body,
+    headers,
+    query: quorumQuery(options),
+  })
+  tell(answer.body as Written, `the quota of ${folder} is ${body ? 'set' : 'deleted'}`, options)
+  if (body && !options.json) await show(client, folder, options)
+}
+
+/** Returns the quota that the folder has, with what the options change. It is undefined if nothing is left. */
+function changed(held: ShownQuota | undefined, options: SetOptions): object | undefined {
   const fields = (['limit', 'share', 'weight', 'maxPriority'] as const).map((name) => {
     const [given, before] = [options[name], held?.[name]]
     if (typeof given !== 'object') return [name, given === none ? undefined : (given ?? before)]

@@ -52,6 +52,18 @@ async function existsAtAll(path: string) {
   await until(async () => (await isThere()) === '200,200,200', `all have ${path}`, boundMs)
 }
 
+e2e('concurrent changes of different parts of a quota are all kept', async () => {
+  const changes = ['--limit cpu=100', '--limit memory=200', '--weight 3']
+  for (const [i, flag] of ['', ' --quorum', '', ' --quorum'].entries()) {
+    await Promise.all(
+      changes.map((change, at) => said(agent(at), `quotas set parts${i} ${change}${flag}`)),
+    )
+    await until(() => agree(cluster.agents), 'all have the changes', boundMs)
+    const { limit, weight } = await agent(0).get(`/v1/quotas/parts${i}`)
+    assert.equal([limit, weight], [{ cpu: 100, memory: 200 }, 3])
+  }
+})
+
 e2e('no increment of 1,002 with If-Match is lost', async () => {
   const path = '/v1/variables/counter'
   await ask(agent(0), 'PUT', path, { value: '0' })

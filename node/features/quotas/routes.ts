@@ -24,6 +24,8 @@ const quotaShape: Shape = {
   name: 'Quota',
   schema: object({
     folder: anyText,
+    /** For If-Match. */
+    version: anyText,
     ...{ limit: optional(someAmounts), share: optional(someAmounts) },
     ...{ weight: optional(whole), maxPriority: optional(whole) },
     /** What the folder and those within it take, as it counts against the limit. */
@@ -44,8 +46,10 @@ export interface Quotas {
   readonly items: readonly ShownQuota[]
 }
 
-function shown({ folder, limit, share, weight, maxPriority, used, isBorrowing }: QuotaView) {
-  return { folder, limit, share, weight, maxPriority, used, borrowing: isBorrowing }
+function shown(quota: QuotaView, backend: Backend) {
+  const { folder, limit, share, weight, maxPriority, used, isBorrowing } = quota
+  const version = versionOf(backend.view().record(kinds.quota.key(folder)))
+  return { folder, version, limit, share, weight, maxPriority, used, borrowing: isBorrowing }
 }
 
 const problem = { shape: problemShape }
@@ -67,7 +71,7 @@ function readingRoutes(backend: Backend): Route[] {
       answers: { 200: { shape: quotasShape } },
       handle({ request }): Quotas {
         const { isPreempting, quotas } = viewFor(backend, request).quotas()
-        return { preemption: isPreempting, items: quotas.map(shown) }
+        return { preemption: isPreempting, items: quotas.map((quota) => shown(quota, backend)) }
       },
     }),
     route({
@@ -84,7 +88,7 @@ function readingRoutes(backend: Backend): Route[] {
         const quota = quotas.find(({ folder }) => folder === params.name)
         if (quota === undefined) throw new RequestProblem('not-found', `no quota of ${params.name}`)
         reply.header('etag', `"${versionOf(backend.view().record(key))}"`)
-        return shown(quota)
+        return shown(quota, backend)
       },
     }),
   ]
