@@ -58,7 +58,9 @@ function requestedPart(key: string, body: Value): Value {
   if (kinds.spec.isKindOf(key)) return (kinds.spec.read(body)?.spec as Value | undefined) ?? body
   if (kinds.variable.isKindOf(key)) return kinds.variable.read(body)?.value ?? body
   if (kinds.secret.isKindOf(key)) return kinds.secret.read(body)?.valueId ?? body
-  return body
+  if (body === null) return body
+  const { byQuorum, ...requested } = body as { readonly [field: string]: Value }
+  return requested
 }
 
 export function conflictId({ loser }: ConflictBody): string {

@@ -1,6 +1,7 @@
 /** Quorum writes of whole cores (guarantee S12). `node scripts/trial.ts linearizable-sim` checks more seeds. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { isSameChange } from '../../../protocol/replication/conflicts/subject.ts'
 import { drawHistory } from '../../../scripts/testbed/worlds/quorum-history.ts'
 import { absent, type Operation, Registers } from '../../../scripts/testbed/worlds/registers.ts'
 
@@ -131,6 +132,14 @@ quorum('a node becomes a voter while one agent writes without a pause', () => {
     agents.advance(30)
   }
   assert.equal(voters(), [...'abcd'])
+})
+
+quorum('a quorum write and a plain write of the same count are the same change', () => {
+  const chosen = { count: 1, byQuorum: true }
+  assert.equal(
+    [1, 2].map((count) => isSameChange('job/web/count', chosen, { count })),
+    [true, false],
+  )
 })
 
 quorum('a single node is its own quorum', () => {
