@@ -218,6 +218,7 @@ function createReplica(
       peers: () => membership.links.list().filter((member) => member !== self && isHere(member)),
       presentCount: () => membership.census.presentCount,
       isPresent: isHere,
+      isIsolated: () => membership.census.reachedCount === 1,
     },
     maps,
     time: timekeeper.time,

@@ -50,7 +50,7 @@ export interface ClusterView extends AutoscaleViews, ConflictViews, QuotaViews, 
   /** By name, then id. Members that left long ago are not among them. */
   nodes(): NodeView[]
   node(member: MemberId): NodeView | undefined
-  /** Undefined if this node reaches a majority of those that have not left. It visits no live node. */
+  /** Undefined if this node reaches a majority of those that have not left. A suspect is not reached. */
   minority(): { readonly reached: number; readonly total: number } | undefined
   memberState(member: MemberId): MemberState | undefined
   watch(member: MemberId): WatchView

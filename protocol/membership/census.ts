@@ -85,6 +85,13 @@ export class Census {
     return this.#around.present()
   }
 
+  /** How many nodes this one may be reaching, itself included. One that suspects all that it probes is isolated. */
+  get reachedCount(): number {
+    const subjects = this.#around.subjects()
+    const suspects = subjects.filter((member) => this.stateOf(member) === 'suspect').length
+    return suspects === subjects.length ? 1 : this.presentCount - suspects
+  }
+
   /** Who came and who went since the last call. */
   takeMoves(): PresenceChange {
     return this.#around.takeMoves()

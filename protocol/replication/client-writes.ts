@@ -43,6 +43,7 @@ export interface ClientWritesInit {
   readonly self: MemberId
   readonly config: Config
   readonly peers: () => readonly MemberId[]
+  readonly isIsolated: () => boolean
   readonly map: RecordMap
   readonly writer: RecordWriter
   readonly storage: RecordStorage
@@ -63,7 +64,7 @@ export class ClientWrites {
 
   constructor(init: ClientWritesInit) {
     this.#init = init
-    this.#concern = new WriteConcern(init.config, init.peers)
+    this.#concern = new WriteConcern(init.config, init.peers, init.isIsolated)
   }
 
   /** Begins a client's writes to shared keys, all or none. `takeSettled` says what becomes of them. */

@@ -30,6 +30,8 @@ export interface ReplicaHooks {
   /** The number of alive and suspect members, this one included. */
   presentCount(): number
   isPresent(member: MemberId): boolean
+  /** No other member answers probes, though they may not be declared down yet. */
+  isIsolated?(): boolean
 }
 
 export interface ReplicaInit {
@@ -97,7 +99,8 @@ export function createReplicaParts(init: ReplicaInit): ReplicaParts {
     presentCount: () => hooks.presentCount(),
     isPresent: (member) => hooks.isPresent(member),
   })
-  const clientWrites = new ClientWrites({ ...common, applier, gossip, peers })
+  const isIsolated = () => hooks.isIsolated?.() === true
+  const clientWrites = new ClientWrites({ ...common, applier, gossip, peers, isIsolated })
   const state = { map, writer, log, storage, tombstones, outages, recent, conflicts }
   return { ...state, applier, futureRecords, antiEntropy, gossip, clientWrites }
 }

@@ -67,6 +67,7 @@ export function copiesWanted(asked: number | null, peers: number): number {
 export class WriteConcern {
   readonly #config: Config
   readonly #peers: () => readonly MemberId[]
+  readonly #isIsolated: () => boolean
   /** All writes that are not settled. */
   readonly #writes = new SparseMap<RequestId, Write>()
   /** Those of them that wait for a round. */
@@ -79,7 +80,8 @@ export class WriteConcern {
   #rotation = 0
   #settled: Settled[] = []
 
-  constructor(config: Config, peers: () => readonly MemberId[]) {
+  constructor(config: Config, peers: () => readonly MemberId[], isIsolated: () => boolean) {
+    this.#isIsolated = isIsolated
     this.#config = config
     this.#peers = peers
   }
@@ -222,7 +224,7 @@ export class WriteConcern {
     if (write === undefined) return
     const { writeTimeoutMs, writeRetryMs } = this.#config
     const mayWait = write.copies === null && now < write.startedAt + patience * writeTimeoutMs
-    if (mayWait && this.#peers().length > 0)
+    if (mayWait && this.#peers().length > 0 && !this.#isIsolated())
       this.#deadlines.set(`write/${request}`, now + writeRetryMs)
     else this.#settle(write)
   }

@@ -153,7 +153,7 @@ function minorityOf(
   { membership: { census } }: Sources,
   lostVoters: number,
 ): ReturnType<ClusterView['minority']> {
-  const reached = census.presentCount
+  const reached = census.reachedCount
   const known = census.size + lostVoters
   if (2 * reached > known) return undefined
   const total = known - census.dead().filter((member) => census.stateOf(member) === 'left').length

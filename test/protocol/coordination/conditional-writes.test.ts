@@ -106,6 +106,20 @@ conditional(
   },
 )
 
+conditional(
+  'an isolated agent answers a write and knows of its minority before the others are down',
+  () => {
+    const registers = start()
+    const { agents } = registers
+    agents.network.partition(['a'], ['b', 'c'])
+    const write = registers.write({ member: 'a', key: 'x' }, 'alone')
+    assert.ok(agents.network.until(() => write.result === 'ok', 5000))
+    const view = agents.core('a').view()
+    assert.equal([view.memberState('b'), view.minority()], ['suspect', { reached: 1, total: 3 }])
+    assert.is(agents.core('b').view().minority(), undefined)
+  },
+)
+
 conditional('more conditional writes than one step settles are all answered', () => {
   const registers = start()
   const writes = Array.from({ length: 500 }, (_, i) =>

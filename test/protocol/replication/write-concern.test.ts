@@ -10,7 +10,11 @@ const test = suite('write concern')
 /** One member with its clients, as a transcript: `m2#1: 5,6` is a message to m2 with the writes 5 and 6. */
 function setUp(peers: string[]) {
   const present = [...peers]
-  const writes = new WriteConcern(defaultConfig, () => present)
+  const writes = new WriteConcern(
+    defaultConfig,
+    () => present,
+    () => false,
+  )
   let now = 1000
   const sent = (): string[] => {
     const out: Effect[] = []
