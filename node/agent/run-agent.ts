@@ -2,6 +2,7 @@
 
 import { execFile } from 'node:child_process'
 import { flushCompileCache } from 'node:module'
+import { fewMillicores } from '../../protocol/base/quantity.ts'
 import { suspectsOf } from '../../protocol/replication/set-aside.ts'
 import { AgentError, bugExitCode } from '../base/errors.ts'
 import { collectWhenCalm } from '../base/garbage.ts'
@@ -25,11 +26,15 @@ import { type Flags, isApiOpen, readSettings, type Settings } from './settings.t
 /** Time to tell the other members and to remove what tasks have left, after the tasks have had their grace. */
 const leaveMarginMs = 30_000
 const forcedExitCode = 1
+/** A node with fewer millicores has no room for a task with the default request. */
+const plausibleCpu = 100
 
 export async function runAgent(flags: Flags): Promise<void> {
   becomeChildOfInit()
   const settings = readSettings(flags, process.env)
   const logger = createLogger(settings)
+  if (settings.cpu && settings.cpu < plausibleCpu)
+    logger.warn({ code: 'few-millicores' }, `--cpu ${fewMillicores(settings.cpu)}`)
   onUnreadableFile((file) =>
     logger.warn(
       { code: 'unreadable-file', file },

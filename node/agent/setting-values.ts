@@ -1,7 +1,9 @@
 /** Turns the texts of settings into values. A wrong text is an AgentError that says where it was given. */
+
 import { hostname } from 'node:os'
 import { type Config, defaultConfig } from '../../protocol/base/config.ts'
-import { check } from '../../protocol/base/schema.ts'
+import { type AmountUnit, normalizeDuration, parseAmount } from '../../protocol/base/quantity.ts'
+import { check, isPlainObject } from '../../protocol/base/schema.ts'
 import { duration } from '../../protocol/records/job/duration.ts'
 import { AgentError } from '../base/errors.ts'
 import type { Given } from '../base/given.ts'
@@ -74,14 +76,28 @@ export function amount(given: Given | undefined, max: number): number | undefine
   throw invalid(`${given.from}: a whole number from 0 to ${max} is expected, not ${given.text}`)
 }
 
+export function quantity(
+  given: Given | undefined,
+  unit: AmountUnit,
+  max: number,
+): number | undefined {
+  if (given === undefined) return undefined
+  const value = parseAmount(unit, given.text)
+  if (typeof value !== 'number') throw invalid(`${given.from}: ${given.text} ${value.problem}`)
+  if (value > max) throw invalid(`${given.from}: ${given.text} must be at most ${max} ${unit}`)
+  return value
+}
+
 export function time(given: Given | undefined): string | undefined {
-  if (given === undefined || check(duration, given.text).ok) return given?.text
+  if (given === undefined) return undefined
+  const text = normalizeDuration(given.text)
+  if (check(duration, text).ok) return text
   throw invalid(`${given.from}: a duration such as 30m or 72h is expected, not ${given.text}`)
 }
 
 export function labels(given: Given | undefined): { [key: string]: string } {
   const found: { [key: string]: string } = {}
-  for (const each of listOf(given)) {
+  for (const each of given?.pairs ?? listOf(given)) {
     const [, key, value] = /^([A-Za-z0-9][A-Za-z0-9._/-]{0,127})=(.{0,256})$/.exec(each) ?? []
     if (key === undefined) throw invalid(`${given!.from}: key=value is expected, not ${each}`)
     found[key] = value ?? ''
@@ -140,8 +156,16 @@ export function invalid(message: string): AgentError {
   return new AgentError('setting-invalid', message)
 }
 
+/** Takes a value of the settings file. */
+export function givenIn(value: unknown, from: string): Given {
+  const text = textOf(value)
+  if (!isPlainObject(value)) return { text, from }
+  const pairs = Object.entries(value).map(([key, each]) => `${key}=${textOf(each)}`.trim())
+  return { text, from, pairs }
+}
+
 /** Turns lists and maps of the settings file into the text that a flag would have. */
-export function textOf(value: unknown): string {
+function textOf(value: unknown): string {
   if (Array.isArray(value)) return value.map(textOf).join(',')
   if (typeof value !== 'object' || value === null) return String(value)
   return Object.entries(value)

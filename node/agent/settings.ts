@@ -29,8 +29,8 @@ import {
 } from '../tasks/runtime/resources/settings.ts'
 import {
   address,
-  amount,
   defaultPort,
+  givenIn,
   invalid,
   joinAddresses,
   joinToken,
@@ -39,8 +39,8 @@ import {
   oneOf,
   portRange,
   protocolConfig,
+  quantity,
   readIngress,
-  textOf,
   time,
 } from './setting-values.ts'
 
@@ -177,8 +177,16 @@ export const settingTable = {
   key: { value: 'FILE', help: "the cluster's key", fallback: 'cluster.key in the data directory' },
   name: { value: 'NAME', help: "the node's name", fallback: "the machine's host name" },
   runtime: { value: 'auto|docker|process', help: 'the task runtime', fallback: 'auto' },
-  cpu: { value: 'MILLICORES', help: 'CPU to offer', fallback: 'all of the machine' },
-  memory: { value: 'MIB', help: 'memory to offer', fallback: 'all but 512 MiB' },
+  cpu: {
+    value: 'MILLICORES',
+    help: 'CPU to offer, such as 4000 or 4cores',
+    fallback: 'all of the machine',
+  },
+  memory: {
+    value: 'MIB',
+    help: 'memory to offer, such as 8192 or 8Gi',
+    fallback: 'all but 512 MiB',
+  },
   ...resourceSettings,
   labels: { value: 'K=V,…', help: 'labels for constraints', fallback: 'none' },
   cloud: {
@@ -266,14 +274,14 @@ export function givenSettings(
 
 function readFile(file: string): unknown {
   if (!existsSync(file)) throw invalid(`there is no settings file ${file}`)
-  return readYamlFile(file, (why) => invalid(`${file}: ${why}`))
+  return readYamlFile(file, (why) => invalid(`${file}: ${why}`)).value
 }
 
 function settingsIn(content: unknown, file: string): SettingsFile {
   if (typeof content !== 'object' || content === null || Array.isArray(content))
     throw invalid(`${file}: settings are expected, one \`name: value\` a line`)
   const known = ['protocol', ...names.flatMap(spellingsOf)]
-  const unknown = Object.keys(content).find((key) => !known.includes(key))
+  const unknown = Object.keys(content).find((key) => !known.includes(key) && !key.startsWith('x-'))
   if (unknown !== undefined) throw invalid(`${file}: there is no setting ${unknown}`)
   return content as SettingsFile
 }
@@ -297,7 +305,7 @@ function find(
   const inFile = (spelling: string): Given | undefined => {
     const value = file[spelling]
     if (value === undefined || value === null) return undefined
-    return { text: textOf(value), from: `${spelling} in ${fileName}` }
+    return givenIn(value, `${spelling} in ${fileName}`)
   }
   for (const source of [inFlags, inVariables, inFile]) {
     const [given, other] = spellingsOf(name).flatMap((spelling) => source(spelling) ?? [])
@@ -348,15 +356,16 @@ function settle(given: (name: SettingName) => Given | undefined, protocol: unkno
     key: text('key'),
     name: nodeName(given('name')),
     runtime: oneOf(given('runtime'), ['auto', 'docker', 'process'], 'auto'),
-    cpu: amount(given('cpu'), 1_000_000),
-    memory: amount(given('memory'), 16_777_216),
+    cpu: quantity(given('cpu'), 'millicores', 1_000_000),
+    memory: quantity(given('memory'), 'MiB', 16_777_216),
     ...readResources(given),
     labels: labels(given('labels')),
     cloud: oneOf(given('cloud'), cloudChoices, 'none'),
     policy,
     keepImages: time(given('keep-images')) ?? settingTable['keep-images'].fallback,
     engineFree:
-      amount(given('engine-free'), 1_073_741_824) ?? Number(settingTable['engine-free'].fallback),
+      quantity(given('engine-free'), 'MiB', 1_073_741_824) ??
+      Number(settingTable['engine-free'].fallback),
     log: oneOf(given('log'), ['auto', 'pretty', 'json'], 'auto'),
     logLevel: oneOf(given('log-level'), logLevels, 'info'),
     names: oneOf(given('names'), ['auto', 'off'], 'auto'),

@@ -34,10 +34,11 @@ import { callerOf, covers, type Received } from './auth/caller.ts'
 import type { Backend } from './backend.ts'
 import { nodeNames } from './find.ts'
 import { resolveImages } from './image-digests.ts'
+import { jobBody, optionValues } from './job-body.ts'
 import { jobWarnings } from './job-warnings.ts'
 import { specWithCount } from './jobs.ts'
 import { anyText, memberId, reasonSchema, whole } from './shapes.ts'
-import { jobSpecShape, specOf } from './submit.ts'
+import { specOf } from './submit.ts'
 
 const changesMax = 256
 
@@ -131,7 +132,14 @@ export function planRoutes(backend: Backend): Route[] {
     return { ...shown, notes: [...warnings, ...jobWarnings(view, spec), ...shown.notes] }
   }
   const need = { role: 'read', subject: 'spec' } as const
-  const common = { method: 'POST', need, headers: ifMatch, body: jobSpecShape, answers } as const
+  const common = {
+    method: 'POST',
+    need,
+    headers: ifMatch,
+    query: optionValues,
+    body: jobBody(backend),
+    answers,
+  } as const
   return [
     route({
       ...common,

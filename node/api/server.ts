@@ -16,6 +16,7 @@ import {
   fastify,
 } from 'fastify'
 import { limits } from '../../protocol/base/limits.ts'
+import { type Input, normalizeUnits } from '../../protocol/input/normalize.ts'
 import { AgentError } from '../base/errors.ts'
 import { httpLimits } from '../base/limits.ts'
 import { archiveType, fileType } from '../http/archive.ts'
@@ -32,11 +33,11 @@ import type { GivenCertificate } from '../http/given-certificate.ts'
 import { holdUntil, refuseWhenClosing } from '../http/hold.ts'
 import { parseYamlOf, withPositions } from '../http/job-file/positions.ts'
 import { jobSchemaRoute } from '../http/job-file/schema.ts'
-import { parseJsonJob } from '../http/job-file/text.ts'
+import { parseJsonInput } from '../http/job-file/text.ts'
 import { describeApi } from '../http/openapi.ts'
 import { readQuery } from '../http/parameter.ts'
 import { refuseUnknownPreconditions } from '../http/preconditions.ts'
-import { type Route, route } from '../http/route.ts'
+import { type Route, route, type Shape } from '../http/route.ts'
 import { acceptTls, type Credentials } from '../http/tls.ts'
 import { routeUpgrades, wantsUpgrade } from '../http/upgrade.ts'
 import { allocationRoutes } from './allocations.ts'
@@ -270,11 +271,14 @@ function createServer(routes: readonly Route[], options: ApiOptions): FastifyIns
   app.setNotFoundHandler((request, reply) => answerUnknown(routes, request, reply))
   app.removeAllContentTypeParsers()
   app.addContentTypeParser(jsonTypes, (request: FastifyRequest, body: IncomingMessage) =>
-    readBody(request.headers, body, { parse: parseJsonJob, limit: limitOf(request) }),
+    readBody(request.headers, body, {
+      parse: (text) => normalized(request, parseJsonInput(text)),
+      limit: limitOf(request),
+    }),
   )
   app.addContentTypeParser(yamlTypes, (request: FastifyRequest, body: IncomingMessage) =>
     readBody(request.headers, body, {
-      parse: (text) => parseYamlOf(request, text),
+      parse: (text) => normalized(request, parseYamlOf(request, text)),
       limit: limitOf(request),
     }),
   )
@@ -289,12 +293,17 @@ function createServer(routes: readonly Route[], options: ApiOptions): FastifyIns
 interface RouteConfig extends Access {
   readonly upload?: string | undefined
   readonly endless?: boolean
-  /** How much may be sent, in words. */
-  readonly limit?: string | undefined
+  readonly body?: Shape | undefined
 }
 
 function limitOf(request: FastifyRequest): string | undefined {
-  return (request.routeOptions.config as RouteConfig).limit
+  return (request.routeOptions.config as RouteConfig).body?.limit
+}
+
+function normalized(request: FastifyRequest, input: Input): unknown {
+  const { body } = request.routeOptions.config as RouteConfig
+  if (body?.normalize !== undefined) return body.normalize(input, request)
+  return normalizeUnits(body?.schema.json ?? {}, input.value)
 }
 
 /** Keeps the response in the set until it is closed. */
@@ -317,7 +326,7 @@ function register(app: FastifyInstance, of: Route): void {
     method: of.method,
     url: of.path,
     exposeHeadRoute: of.method === 'GET' && !endless,
-    config: { ...access, endless, upload, limit: body?.limit, isReplicated: 'w' in parameters },
+    config: { ...access, endless, upload, body, isReplicated: 'w' in parameters },
     handler(request, reply) {
       const params = request.params as { [name: string]: string }
       if (Object.values(params).includes('')) return reply.callNotFound()

@@ -5,10 +5,9 @@
  * client saw.
  */
 
-import { limits } from '../../protocol/base/limits.ts'
 import { anything, object } from '../../protocol/base/schema.ts'
 import type { Command, Reply } from '../../protocol/contract/request.ts'
-import { countSchema, jobSchema } from '../../protocol/records/job/job.ts'
+import { countSchema } from '../../protocol/records/job/job.ts'
 import { checkBody } from '../http/body.ts'
 import { flag } from '../http/parameter.ts'
 import { ifMatch, ifMatchOf, ifNoneMatch, putMode } from '../http/preconditions.ts'
@@ -18,14 +17,10 @@ import type { Backend } from './backend.ts'
 import { consistencyOf, quorumWrite } from './consistency.ts'
 import { noJob } from './find.ts'
 import { resolveImages } from './image-digests.ts'
+import { jobBody, optionValues } from './job-body.ts'
 import { jobWarnings } from './job-warnings.ts'
 import { toWritten, type Written, writtenShape } from './shapes.ts'
 
-export const jobSpecShape: Shape = {
-  name: 'JobSpec',
-  schema: jobSchema,
-  limit: `a job may have at most ${limits.recordBodyBytes} bytes`,
-}
 const countShape: Shape = { name: 'Count', schema: countSchema }
 
 const refused = {
@@ -53,9 +48,13 @@ function createRoute(backend: Backend): Route {
     path: '/v1/jobs',
     need: { role: 'submit', subject: 'spec' },
     summary: 'Submit a job. A different job with the same id is a 409, unless ?upsert=true',
-    query: { ...quorumWrite, upsert: flag('Replace the job if it exists with a different spec.') },
+    query: {
+      ...quorumWrite,
+      ...optionValues,
+      upsert: flag('Replace the job if it exists with a different spec.'),
+    },
     headers: ifMatch,
-    body: jobSpecShape,
+    body: jobBody(backend),
     answers: { 200: written, 201: written, ...refused },
     async handle({ query, body, request, reply }) {
       const mode = query.upsert ? 'upsert' : 'create'
@@ -77,9 +76,9 @@ function replaceRoute(backend: Backend): Route {
     path: '/v1/jobs/:id',
     need: { role: 'submit', subject: 'spec' },
     summary: 'Replace a job. With If-Match, only that version is replaced',
-    query: quorumWrite,
+    query: { ...quorumWrite, ...optionValues },
     headers: { ...ifMatch, ...ifNoneMatch },
-    body: jobSpecShape,
+    body: jobBody(backend),
     answers: { 200: written, 201: written, ...refused, ...notFound },
     async handle({ params, query, body, request, reply }) {
       const { headers } = request

@@ -1,4 +1,52 @@
-/** Returns the text of a file that a person has saved: UTF-8, or the UTF-16 that `>` of Windows PowerShell writes. */
-export function decodeText(bytes: Buffer): string {
-  return bytes.toString(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf16le' : 'utf8')
+/** Reads the files that people write, up to a size, and decodes them. */
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
+import { decodeText } from '../../protocol/input/text.ts'
+
+export { decodeText }
+
+export class TooLarge extends Error {
+  override name = 'TooLarge'
+
+  constructor(bytesMax: number) {
+    super(`it is too large: the limit is ${bytesMax} bytes`)
+  }
+}
+
+/** This is enough for any file of jobs, manifests or values. */
+export const textFileBytesMax = 8 * 1024 * 1024
+
+export function readTextFile(file: string, bytesMax = textFileBytesMax): string {
+  return decodeText(readFileUpTo(file, bytesMax))
+}
+
+/** Throws TooLarge without reading the rest. A pipe or a device tells no size, so the bytes are counted, too. */
+export function readFileUpTo(file: string, bytesMax: number): Buffer {
+  const descriptor = openSync(file, 'r')
+  try {
+    const found = fstatSync(descriptor)
+    if (found.isDirectory()) throw new Error('it is a directory')
+    if (found.size > bytesMax) throw new TooLarge(bytesMax)
+    const buffer = Buffer.allocUnsafe(bytesMax + 1)
+    for (let length = 0; length <= bytesMax; ) {
+      const read = readSync(descriptor, buffer, length, buffer.length - length, null)
+      if (read === 0) return buffer.subarray(0, length)
+      length += read
+    }
+    throw new TooLarge(bytesMax)
+  } finally {
+    closeSync(descriptor)
+  }
+}
+
+/** Like `readFileUpTo`, but `-` is standard input. */
+export async function readInputUpTo(file: string, bytesMax: number): Promise<Buffer> {
+  if (file !== '-') return readFileUpTo(file, bytesMax)
+  const chunks: Buffer[] = []
+  let length = 0
+  for await (const chunk of process.stdin) {
+    length += chunk.length
+    if (length > bytesMax) throw new TooLarge(bytesMax)
+    chunks.push(chunk)
+  }
+  return Buffer.concat(chunks)
 }

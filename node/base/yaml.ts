@@ -5,16 +5,19 @@
  * turns a key that is a map into a text, which hangs on a long `? ? ? …`, so keys must be text. And a broken text can
  * have an error for each byte, whose stacks take longer than all the rest, so errors get none.
  */
+
 import {
   type Alias,
   type Document,
   isAlias,
+  Lexer,
   LineCounter,
   type Node,
   parseDocument,
   type Scalar,
   visit,
 } from 'yaml'
+import { faultInTokens, nestedTooDeeply } from '../../protocol/input/yaml-faults.ts'
 
 export interface Position {
   readonly line: number
@@ -44,7 +47,7 @@ export interface YamlOptions {
   readonly schema?: 'core'
 }
 
-export const nestedTooDeeply = 'the YAML is nested too deeply'
+export { nestedTooDeeply }
 
 /** Returns the fault of a broken text, and does not throw it. */
 export function parseYamlDocument(text: string, options: YamlOptions = {}): ParsedYaml {
@@ -53,6 +56,13 @@ export function parseYamlDocument(text: string, options: YamlOptions = {}): Pars
   const positionAt = (offset: number) => {
     const { line, col } = lineCounter.linePos(offset)
     return { line: line + firstLine - 1, column: col }
+  }
+  const early = faultInTokens(new Lexer().lex(text))
+  if (early !== undefined) {
+    lineCounter.addNewLine(0)
+    for (const { index } of text.slice(0, early.offset).matchAll(/\n/g))
+      lineCounter.addNewLine(index + 1)
+    return { document: parseDocument(''), fault: early, positionAt }
   }
   const { stackTraceLimit } = Error
   Error.stackTraceLimit = 0
@@ -71,6 +81,16 @@ export function parseYamlDocument(text: string, options: YamlOptions = {}): Pars
 
 export function withPosition(message: string, { line, column }: Position): string {
   return `${message} at line ${line}, column ${column}`
+}
+
+/** Changes the numbers and booleans of the document to the texts that were written. */
+export function withTexts(document: Document): Document {
+  visit(document, {
+    Scalar(_, scalar) {
+      if (['number', 'boolean'].includes(typeof scalar.value)) scalar.value = scalar.source
+    },
+  })
+  return document
 }
 
 /** Finds the node of each alias in one pass. The library would search the whole document for each alias. */

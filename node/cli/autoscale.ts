@@ -1,5 +1,5 @@
 /** `autoscale` and `pools`: how the count of a job follows its load, and the number of nodes the jobs. */
-import { readFileSync } from 'node:fs'
+
 import { type Command, InvalidArgumentError } from 'commander'
 import { autoscalerLabel } from '../../protocol/contract/autoscale.ts'
 import type { Job } from '../api/jobs.ts'
@@ -94,12 +94,7 @@ async function change(client: Client, id: string, options: Options): Promise<voi
 }
 
 async function plan(client: Client, file: string): Promise<ShownPools> {
-  const { parse } = await import('yaml')
-  let body: unknown
-  try {
-    body = parse(readFileSync(file, 'utf8'), { logLevel: 'error' }) ?? {}
-  } catch (error) {
-    throw new CommandFailure(`${file}: ${(error as Error).message.split('\n')[0]}`)
-  }
+  const { readYamlFile } = await import('../base/yaml-file.ts')
+  const { value: body } = readYamlFile(file, (why) => new CommandFailure(`${file}: ${why}`))
   return (await client.ask({ method: 'POST', path: '/v1/pools/plan', body })).body as ShownPools
 }

@@ -1,11 +1,11 @@
 /** `dispatch` and `runs`: the runs of a batch that has parameters or a schedule. */
-import { readFile } from 'node:fs/promises'
-import { buffer } from 'node:stream/consumers'
+
 import { type Command, InvalidArgumentError } from 'commander'
 import { payloadBytesMax } from '../../protocol/records/job/parameters.ts'
 import type { Run } from '../api/batches.ts'
 import type { Job } from '../api/jobs.ts'
 import type { Written } from '../api/shapes.ts'
+import { readInputUpTo, TooLarge } from '../base/decode-text.ts'
 import type { Client } from '../client/client.ts'
 import { CommandFailure } from '../client/failure.ts'
 import { type CommonOptions, clientOf, collect, print, printJson, reading } from './command.ts'
@@ -65,15 +65,13 @@ function readParameter(given: string): [string, string] {
 }
 
 async function readPayload(file: string): Promise<Buffer> {
-  let payload: Buffer
   try {
-    payload = file === '-' ? await buffer(process.stdin) : await readFile(file)
+    return await readInputUpTo(file, payloadBytesMax)
   } catch (error) {
-    throw new CommandFailure(`the payload cannot be read: ${(error as Error).message}`)
+    if (!(error instanceof TooLarge))
+      throw new CommandFailure(`the payload cannot be read: ${(error as Error).message}`)
+    throw new CommandFailure(`the payload is too large: it may have ${payloadBytesMax} bytes`, [
+      'put it where the run can fetch it, and pass the address as a parameter',
+    ])
   }
-  if (payload.length <= payloadBytesMax) return payload
-  throw new CommandFailure(
-    `the payload has ${payload.length} bytes, and may have ${payloadBytesMax}`,
-    ['put it where the run can fetch it, and pass the address as a parameter'],
-  )
 }

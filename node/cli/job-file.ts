@@ -1,10 +1,14 @@
 /** Reads the jobs in a file, and says where in it an agent has found something wrong. */
-import { readFile } from 'node:fs/promises'
-import { text } from 'node:stream/consumers'
-import { decodeText } from '../base/decode-text.ts'
+
+import { isPlainObject } from '../../protocol/base/schema.ts'
+import { normalizeJob } from '../../protocol/input/job.ts'
+import { declaredOptions, type GivenValues } from '../../protocol/input/job-options.ts'
+import type { Input } from '../../protocol/input/normalize.ts'
+import { decodeText, readInputUpTo, textFileBytesMax } from '../base/decode-text.ts'
+import { httpLimits } from '../base/limits.ts'
 import { CommandFailure, describeIssue, Refusal } from '../client/failure.ts'
 import { positionsIn, splitDocuments, type YamlDocument } from '../http/job-file/documents.ts'
-import { parseJsonJob, parseYamlJob } from '../http/job-file/text.ts'
+import { parseJsonInput, parseYamlInput } from '../http/job-file/text.ts'
 import { RequestProblem } from '../http/problem.ts'
 
 /** A job as its user has written it, not checked yet. */
@@ -12,6 +16,8 @@ export interface WrittenJob {
   readonly job: { readonly [field: string]: unknown }
   /** Where it is written. Undefined for a job that was given on the command line. */
   readonly source?: Source
+  /** The names of the options that it declares. */
+  readonly options?: readonly string[]
 }
 
 interface Source {
@@ -22,12 +28,16 @@ interface Source {
 }
 
 /** `-` is standard input. */
-export async function readInput(file: string): Promise<string> {
-  return file === '-' ? await text(process.stdin) : await load(file)
+export async function readInput(file: string, bytesMax = textFileBytesMax): Promise<string> {
+  try {
+    return decodeText(await readInputUpTo(file, bytesMax))
+  } catch (error) {
+    throw new CommandFailure(`cannot read ${file}: ${(error as Error).message}`)
+  }
 }
 
 /** Reads a file of JSON, or of YAML with one job in each document. */
-export function jobsIn(file: string, content: string): WrittenJob[] {
+export function jobsIn(file: string, content: string, given?: GivenValues): WrittenJob[] {
   const isJsonFile = file.endsWith('.json') || isJson(content)
   const documents = isJsonFile
     ? [{ text: content, firstLine: 1, offset: 0 }]
@@ -37,11 +47,17 @@ export function jobsIn(file: string, content: string): WrittenJob[] {
     throw new CommandFailure(`${file} has ${documents.length} jobs; a file may have ${jobsMax}`)
   const jobs = documents.map((written, i) => {
     const document = documents.length === 1 ? undefined : `${file}, document ${i + 1}`
+    let positionOf: ReturnType<typeof positionsIn> | undefined
     const placeOf = (path: string) => {
-      const { line, column } = positionsIn(written)(path)
+      positionOf ??= positionsIn(written)
+      const { line, column } = positionOf(path)
       return `${file}:${line}:${column}`
     }
-    return { job: parse(document ?? file, written, isJsonFile), source: { document, placeOf } }
+    const source = { document, placeOf }
+    const input = parse(document ?? file, written, isJsonFile)
+    const job = normalizeJob(input, given)
+    if (!job.ok) throw placed(source, new Refusal('the job is not valid', job.issues))
+    return { job: job.value as WrittenJob['job'], source, options: declaredOptions(input.value) }
   })
   const ids = jobs.map(({ job }) => job.id)
   const twice = ids.find((id, i) => id !== undefined && ids.indexOf(id) !== i)
@@ -50,7 +66,7 @@ export function jobsIn(file: string, content: string): WrittenJob[] {
 }
 
 /** Each is sent in a request of its own, first to be checked and then to be kept. */
-const jobsMax = 256
+export const jobsMax = 256
 
 function noJob(name: string): CommandFailure {
   return new CommandFailure(`${name} holds no job: it must be an object with \`id\` and \`tasks\``)
@@ -61,29 +77,27 @@ export async function askAbout<T>({ source }: WrittenJob, ask: () => Promise<T>)
   try {
     return await ask()
   } catch (error) {
-    if (!(error instanceof Refusal) || source === undefined) throw error
-    const { document, placeOf } = source
-    const issues = error.issues.map((issue) => `${placeOf(issue.path)} ${describeIssue(issue)}`)
-    if (error.issues.some(({ path }) => path.endsWith('.sha256')))
-      issues.push('`starling lock FILE` writes the checksums into the file')
-    const message = document === undefined ? error.message : `${document}: ${error.message}`
-    throw new CommandFailure(message, [...issues, ...error.advice])
+    throw error instanceof Refusal ? placed(source, error) : error
   }
 }
 
-async function load(file: string): Promise<string> {
-  try {
-    return decodeText(await readFile(file))
-  } catch (error) {
-    throw new CommandFailure(`cannot read ${file}: ${(error as Error).message}`)
-  }
+/** Adds to a refusal where in the file each wrong field is. */
+export function placed(source: Source | undefined, error: Refusal): CommandFailure {
+  if (source === undefined) return error
+  const { document, placeOf } = source
+  const issues = error.issues.map((issue) => `${placeOf(issue.path)} ${describeIssue(issue)}`)
+  if (error.issues.some(({ path }) => path.endsWith('.sha256')))
+    issues.push('`starling lock FILE` writes the checksums into the file')
+  const message = document === undefined ? error.message : `${document}: ${error.message}`
+  return new CommandFailure(message, [...issues, ...error.advice])
 }
 
-function parse(name: string, document: YamlDocument, isJsonFile: boolean): WrittenJob['job'] {
-  const { text, firstLine } = document
+function parse(name: string, { text, firstLine }: YamlDocument, isJsonFile: boolean): Input {
+  if (isJsonFile && text.length > httpLimits.bodyBytes)
+    throw new CommandFailure(`${name} is too large: JSON may have ${httpLimits.bodyBytes} bytes`)
   try {
-    const job = isJsonFile ? parseJsonJob(text) : parseYamlJob(text, { firstLine })
-    if (typeof job === 'object' && job !== null && !Array.isArray(job)) return { ...job }
+    const input = isJsonFile ? parseJsonInput(text) : parseYamlInput(text, { firstLine })
+    if (isPlainObject(input.value)) return input
   } catch (error) {
     if (error instanceof RequestProblem) throw new CommandFailure(`${name}: ${error.message}`)
     throw error

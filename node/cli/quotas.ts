@@ -8,6 +8,7 @@ import { CommandFailure } from '../client/failure.ts'
 import { pathOf } from '../client/requests.ts'
 import { compactBytes } from '../client/units.ts'
 import type { Quotas, ShownQuota } from '../features/quotas/routes.ts'
+import { readAmount } from './amounts.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from './command.ts'
 import { readFolder } from './names.ts'
 import { type QuorumOptions, quorumOption, quorumQuery, refuseQuorum } from './quorum.ts'
@@ -77,23 +78,18 @@ function orNone<T>(read: (text: string) => T): (text: string) => T | typeof none
   return (text) => (text === none ? none : read(text))
 }
 
-const sizes = { '': 1, Mi: 1, Gi: 2 ** 10, Ti: 2 ** 20 }
-const units: { [measure in Measure]: { readonly [suffix: string]: number } } = {
-  ...{ cpu: { '': 1, m: 1 }, memory: sizes, disk: sizes },
-  ...{ gpu: { '': 1 }, instances: { '': 1 } },
-}
-
 /** The option may be repeated. An amount of `none` is there as undefined, so that it replaces the one that is set. */
 function addAmounts(text: string, earlier: SetOptions['limit']): Amounts | typeof none {
   if (text === none) return none
   const pairs = text.split(',').map((pair) => {
-    const [, name, amount, suffix = ''] =
-      /^([a-z]+)=(?:([0-9]{1,9})(m|[MGT]i)?|none)$/.exec(pair) ?? []
-    const unit = measures.includes(name as Measure) ? units[name as Measure][suffix] : undefined
-    if (unit !== undefined) return [name, amount && Number(amount) * unit]
+    const [name, amount = ''] = pair.trim().split(/=(.*)/s, 2)
+    if (measures.includes(name as Measure)) {
+      if (amount === none) return [name, undefined]
+      if (name === 'gpu' || name === 'instances') return [name, readNumber(amount)]
+      return [name, readAmount(name === 'cpu' ? 'millicores' : 'MiB', amount)]
+    }
     throw new InvalidArgumentError(
-      'write whole numbers, as in cpu=8000,memory=16Gi. CPU is in millicores, and memory and disk are in MiB or ' +
-        `Gi. There are ${measures.join(', ')}, and NAME=none removes one.`,
+      `write amounts as in cpu=8000,memory=16Gi. There are ${measures.join(', ')}, and NAME=none removes one.`,
     )
   })
   return { ...(earlier !== none && earlier), ...Object.fromEntries(pairs) }

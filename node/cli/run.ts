@@ -4,7 +4,6 @@
  */
 
 import { type Command, Option } from 'commander'
-import { cycleOf, relationIssues } from '../../protocol/placement/job/dependencies.ts'
 import { awaitedBy } from '../../protocol/records/job/dependencies.ts'
 import type { JobSpec } from '../../protocol/records/job/job.ts'
 import { idProblem } from '../../protocol/records/job/job-id.ts'
@@ -17,6 +16,7 @@ import { pauseEnds, reasonsToWait } from '../client/plan-words.ts'
 import { exampleNamed, exampleNames } from '../http/job-file/examples.ts'
 import { formatOfText } from '../http/job-file/other-formats.ts'
 import { type QuickOptions, quickJob, quickOptions } from '../http/job-file/quick-job.ts'
+import { readAmount } from './amounts.ts'
 import {
   type CommonOptions,
   clientOf,
@@ -27,7 +27,15 @@ import {
   readNumber,
 } from './command.ts'
 import { isConfirmed } from './confirm.ts'
-import { askAbout, jobsIn, readInput, type WrittenJob } from './job-file.ts'
+import { askAbout, type WrittenJob } from './job-file.ts'
+import {
+  addValues,
+  type JobFile,
+  jobsOfFiles,
+  readJobFiles,
+  type ValueOptions,
+} from './job-files.ts'
+import { checkRelations, resolveSiblings } from './job-relations.ts'
 import { jobPath } from './names.ts'
 import { type QuorumOptions, quorumOption, quorumQuery, refuseQuorum } from './quorum.ts'
 import { showPlan } from './text/plan.ts'
@@ -42,7 +50,7 @@ export interface SubmitOptions extends CommonOptions, QuorumOptions, WaitOptions
   copies?: number
 }
 
-interface RunOptions extends SubmitOptions, QuickOptions {
+interface RunOptions extends SubmitOptions, QuickOptions, ValueOptions {
   example?: string
 }
 
@@ -52,8 +60,10 @@ export function addRun(program: Command): void {
     'run [words...]',
     'Submit or update a job, from a job file, a Compose file or flags',
   )
-  addWaiting(verb, 'wait until the job is stable, or until a batch job has ended')
-    .usage('[options] <file>\n       starling run [options] --id <name> -- <command> [arguments]')
+  addWaiting(addValues(verb), 'wait until the job is stable, or until a batch job has ended')
+    .usage(
+      '[options] <file or directory>...\n       starling run [options] --id <name> -- <command> [arguments]',
+    )
     .option('-y, --yes', 'update an existing job without confirmation')
     .option('--replace', 'the same as --yes')
     .option(
@@ -71,8 +81,12 @@ export function addRun(program: Command): void {
     .option('--count <number>', 'the number of instances', readNumber)
     .option('--attempts <number>', 'how often a batch job may be retried; 0 for never', readNumber)
     .option('--docker <image>', 'run a container instead of a process')
-    .option('--cpu <millicores>', 'CPU of each instance', readNumber)
-    .option('--memory <MiB>', 'memory of each instance', readNumber)
+    .option('--cpu <millicores>', 'CPU of each instance, such as 500 or 0.5', (text) =>
+      readAmount('millicores', text),
+    )
+    .option('--memory <MiB>', 'memory of each instance, such as 512 or 1Gi', (text) =>
+      readAmount('MiB', text),
+    )
     .option('--env <NAME=value>', 'an environment variable; may be repeated', collect)
     .option(
       '--secret <NAME=secret>',
@@ -92,10 +106,12 @@ export function addRun(program: Command): void {
       const client = clientOf(options, command)
       if (options.id !== undefined)
         return submitAll(client, [jobOf(words, options, command)], options)
-      const file = fileOf(words, options, command)
-      const input = await readInput(file)
-      if (formatOfText(input) !== 'compose')
-        return submitAll(client, withCount(jobsIn(file, input), options, command), options)
+      const files = await readJobFiles(pathsOf(words, options, command), options)
+      if (!isCompose(files, options, command)) {
+        const jobs = withCount(await jobsOfFiles(files, options), options, command)
+        return submitAll(client, await resolveSiblings(jobs, client), options)
+      }
+      const { name: file, text: input } = files[0]!
       if ((options.count ?? options.checkVersion) !== undefined)
         command.error(
           `error: --count and --check-version are for jobs, and ${file} is a Compose file`,
@@ -107,43 +123,56 @@ export function addRun(program: Command): void {
 }
 
 function addPlan(program: Command): void {
-  reading(program, 'plan <file>', 'Show what `run` would change, without changing it').action(
-    async (file: string, options: CommonOptions, command: Command) => {
-      const [client, input] = [clientOf(options, command), await readInput(file)]
-      if (formatOfText(input) === 'compose')
-        return (await import('./compat/up.ts')).up(client, {
-          ...options,
-          file: [file],
-          input,
-          dryRun: true,
-        })
-      for (const plan of await askPlans(client, jobsIn(file, input)))
-        if (options.json) printJson(plan)
-        else print(showPlan(plan))
-    },
-  )
+  addValues(
+    reading(program, 'plan <files...>', 'Show what `run` would change, without changing it'),
+  ).action(async (paths: string[], options: CommonOptions & ValueOptions, command: Command) => {
+    const client = clientOf(options, command)
+    const files = await readJobFiles(paths, options)
+    const { name: file, text: input } = files[0]!
+    if (isCompose(files, options, command))
+      return (await import('./compat/up.ts')).up(client, {
+        ...options,
+        file: [file],
+        input,
+        dryRun: true,
+      })
+    const jobs = await resolveSiblings(await jobsOfFiles(files, options), client)
+    for (const plan of await askPlans(client, jobs))
+      if (options.json) printJson(plan)
+      else print(showPlan(plan))
+  })
+}
+
+function isCompose(files: readonly JobFile[], options: ValueOptions, command: Command): boolean {
+  if (files.length > 1 || formatOfText(files[0]!.text) !== 'compose') return false
+  if (options.var ?? options.varFile)
+    command.error('error: --var and --var-file are for job files; a Compose file reads .env')
+  return true
 }
 
 function jobOf(words: string[], options: RunOptions, command: Command): WrittenJob {
+  if (options.var ?? options.varFile)
+    command.error('error: --var and --var-file are for job files, and not for --id')
   if (words.length === 0 && options.docker === undefined)
     command.error('error: --id needs a command: starling run --id web -- python3 -m http.server')
   return { job: quickJob(words, options) }
 }
 
-function fileOf(words: string[], options: RunOptions, command: Command): string {
-  if (words.length !== 1) command.error('error: name one file, - for standard input, or use --id')
+function pathsOf(words: string[], options: RunOptions, command: Command): string[] {
+  if (words.length === 0)
+    command.error('error: name files or a directory, - for standard input, or use --id')
   const ignored = quickOptions.find((name) => options[name] !== undefined)
   if (ignored !== undefined)
     command.error(
       `error: --${ignored} belongs to a job that is given by --id; write it into the file`,
     )
-  return words[0]!
+  return words
 }
 
 function withCount(jobs: WrittenJob[], { count }: RunOptions, command: Command): WrittenJob[] {
   if (count === undefined) return jobs
   if (jobs.length > 1)
-    command.error(`error: --count is for one job, and ${command.args[0]} has several`)
+    command.error(`error: --count is for one job, and ${command.args.join(' ')} has several`)
   return jobs.map((each) => ({ ...each, job: { ...each.job, count } }))
 }
 
@@ -226,20 +255,9 @@ export async function askPlans(
 
 /** An agent knows nothing of the jobs that are still to be submitted, so it sees no circle that they make. */
 async function checkTogether(client: Client, jobs: readonly WrittenJob[]): Promise<void> {
-  const given = new Map(jobs.map(({ job }) => [String(job.id), job as unknown as JobSpec]))
-  if ([...given.values()].every((spec) => awaitedBy(spec).length === 0)) return
-  const held = new Map((await client.list<Job>('/v1/jobs')).map(({ id, spec }) => [id, spec]))
-  for (const each of jobs) {
-    const spec = given.get(String(each.job.id))!
-    const jobOf = (id: string) => given.get(id) ?? held.get(id)
-    const cycle = cycleOf(spec, jobOf)
-    const issues = relationIssues(spec, jobOf)
-    if (cycle === undefined && issues.length === 0) continue
-    await askAbout(each, async () => {
-      if (cycle === undefined) throw new Refusal('the job is not valid', issues)
-      throw new Refusal(`the job would wait for itself: ${cycle}`, [])
-    })
-  }
+  if (jobs.every(({ job }) => awaitedBy(job as unknown as JobSpec).length === 0)) return
+  const held = (await client.list<Job>('/v1/jobs')).map(({ spec }) => spec)
+  checkRelations(jobs, held)
 }
 
 /** `version` is the one that the job has to have now. */

@@ -1,11 +1,12 @@
 /** `secret` and `secrets`: a value goes to the agent, and never comes back. */
-import { readFile } from 'node:fs/promises'
+
 import { createInterface } from 'node:readline/promises'
 import { Writable } from 'node:stream'
-import { buffer } from 'node:stream/consumers'
 import { Argument, type Command } from 'commander'
 import type { DeletedSecret, Secret, SetSecret } from '../api/secrets.ts'
 import type { Written } from '../api/shapes.ts'
+import { readInputUpTo, TooLarge } from '../base/decode-text.ts'
+import { httpLimits } from '../base/limits.ts'
 import type { Client } from '../client/client.ts'
 import { CommandFailure } from '../client/failure.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from './command.ts'
@@ -124,14 +125,18 @@ function listed(jobs: readonly string[]): string {
 
 /** A file is taken as it is. From standard input one line break at the end is left out, as `echo` adds it. */
 async function readValue(name: string, file: string | undefined): Promise<string> {
-  if (file !== undefined)
-    return textOf(
-      await readFile(file).catch((error: Error) => {
-        throw new CommandFailure(`${file} cannot be read: ${error.message}`)
-      }),
-    )
-  if (process.stdin.isTTY) return await askFor(name)
-  return textOf(await buffer(process.stdin)).replace(/\r?\n$/, '')
+  if (file === undefined && process.stdin.isTTY) return await askFor(name)
+  const { secretBytes } = httpLimits
+  const bytes = await readInputUpTo(file ?? '-', secretBytes + '\r\n'.length).catch(
+    (error: Error) => {
+      throw new CommandFailure(
+        error instanceof TooLarge
+          ? `the value is too large: a secret may have at most ${secretBytes} bytes`
+          : `${file ?? 'standard input'} cannot be read: ${error.message}`,
+      )
+    },
+  )
+  return file === undefined ? textOf(bytes).replace(/\r?\n$/, '') : textOf(bytes)
 }
 
 /** An environment variable holds text. Other bytes would be altered on the way, and the secret would be wrong. */

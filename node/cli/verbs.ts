@@ -14,6 +14,7 @@ export interface VerbFile {
 
 export const verbFiles: readonly VerbFile[] = [
   { verbs: ['run', 'plan'], load: async () => (await import('./run.ts')).addRun },
+  { verbs: ['validate'], load: async () => (await import('./validate.ts')).addValidate },
   { verbs: ['up'], load: async () => (await import('./compat/up.ts')).addUp },
   { verbs: ['down'], load: async () => (await import('./compat/down.ts')).addDown },
   { verbs: ['convert'], load: async () => (await import('./compat/convert.ts')).addConvert },

@@ -2,7 +2,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Command, InvalidArgumentError, Option } from 'commander'
-import { durationMs } from '../../protocol/records/job/duration.ts'
+import { parseDurationUs } from '../../protocol/base/quantity.ts'
 import { jobOfRun } from '../../protocol/records/job/job-id.ts'
 import type { Allocation } from '../api/allocations.ts'
 import type { Node } from '../api/nodes.ts'
@@ -35,7 +35,8 @@ export function addWaiting(command: Command, what: string): Command {
 }
 
 function readDuration(text: string): number {
-  if (/^[0-9]{1,9}(ms|s|m|h)$/.test(text)) return durationMs(text)
+  const us = parseDurationUs(text)
+  if (us !== undefined) return Math.ceil(us / 1000)
   throw new InvalidArgumentError('must be a duration such as 30s or 5m.')
 }
 

@@ -1,4 +1,5 @@
 /** `what-if`: asks an agent what would happen if nodes were lost or added, or jobs changed. Nothing is changed. */
+
 import { createInterface } from 'node:readline'
 import { type Command, InvalidArgumentError } from 'commander'
 import { parseChange, type WordedChange, WrongWords } from '../../protocol/contract/change-words.ts'
@@ -8,7 +9,8 @@ import type { Client } from '../client/client.ts'
 import { CommandFailure, Refusal } from '../client/failure.ts'
 import type { Prediction, PredictionLine } from '../features/what-if/shapes.ts'
 import { type CommonOptions, clientOf, print, printJson, reading } from './command.ts'
-import { jobsIn, readInput } from './job-file.ts'
+import { addValues, jobsOfFiles, readJobFiles, type ValueOptions } from './job-files.ts'
+import { resolveSiblings } from './job-relations.ts'
 import { showPrediction } from './text/prediction.ts'
 
 /** Jobs are read from their files only when the whole command line is right. */
@@ -31,14 +33,15 @@ export function addWhatIf(program: Command): void {
     verb.option(`--${type} <${value}>`, `${description}; may be repeated`, (words: string) => {
       given.push(changeOf(type, words))
     })
-  verb
+  addValues(verb)
     .option('--deploy <file>', 'the jobs of the file are submitted; may be repeated', (file) => {
       given.push({ type: 'deploy', file })
     })
-    .action(async (options: CommonOptions, command: Command) => {
+    .action(async (options: CommonOptions & ValueOptions, command: Command) => {
       if (given.length === 0) command.error('error: name a change, such as --kill NODE')
-      const changes = (await Promise.all(given.map(read))).flat()
-      const prediction = await ask(clientOf(options, command), changes)
+      const client = clientOf(options, command)
+      const changes = (await Promise.all(given.map((each) => read(each, options, client)))).flat()
+      const prediction = await ask(client, changes)
       if (options.json) printJson(prediction)
       else print(showPrediction(prediction))
     })
@@ -52,9 +55,10 @@ function changeOf(type: WordedChange, words: string): Change {
   }
 }
 
-async function read(given: Given): Promise<unknown[]> {
+async function read(given: Given, options: ValueOptions, client: Client): Promise<unknown[]> {
   if (!('file' in given)) return [given]
-  const jobs = jobsIn(given.file, await readInput(given.file))
+  const files = await readJobFiles([given.file], options)
+  const jobs = await resolveSiblings(await jobsOfFiles(files, options), client)
   return jobs.map(({ job }) => ({ type: 'deploy', spec: job }))
 }
 

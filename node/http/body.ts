@@ -3,10 +3,18 @@
  * maximum, before the refusal is sent. A client that is still writing when its connection closes would only see a
  * reset connection, and not the reason.
  */
-import { isUtf8 } from 'node:buffer'
+
 import type { IncomingHttpHeaders } from 'node:http'
 import type { Readable } from 'node:stream'
-import { type Checked, check, type Infer, type Schema } from '../../protocol/base/schema.ts'
+import {
+  type Checked,
+  check,
+  type Infer,
+  type Issue,
+  type Schema,
+} from '../../protocol/base/schema.ts'
+import { type Input, normalize } from '../../protocol/input/normalize.ts'
+import { decodeText, EncodingError } from '../../protocol/input/text.ts'
 import { httpLimits } from '../base/limits.ts'
 import { RequestProblem } from './problem.ts'
 
@@ -43,9 +51,12 @@ async function readText(
     )
   }
   const bytes = await readBytes(body, httpLimits.bodyBytes, limit)
-  if (!isUtf8(bytes)) throw new RequestProblem('malformed', 'the body is not UTF-8')
-  const text = bytes.toString('utf8')
-  return text.startsWith('\ufeff') ? text.slice(1) : text
+  try {
+    return decodeText(bytes)
+  } catch (error) {
+    if (!(error instanceof EncodingError)) throw error
+    throw new RequestProblem('malformed', `the body is not ${error.encoding} in line ${error.line}`)
+  }
 }
 
 /** Uses listeners, as `for await` takes three times as long for a small body. */
@@ -88,4 +99,14 @@ export function checkBody<S extends Schema<unknown>>(
   const checked = check(schema, body) as Checked<Infer<S>>
   if (checked.ok) return checked.value
   throw new RequestProblem('invalid', `the ${what} is not valid`, { issues: checked.issues })
+}
+
+/** The `normalize` of a shape whose bodies people write as files. */
+export function asWritten(what: string, schema: Schema<unknown>): (input: Input) => unknown {
+  return (input) => {
+    const issues: Issue[] = []
+    const value = normalize(schema.json, input, issues)
+    if (issues.length === 0) return value
+    throw new RequestProblem('invalid', `the ${what} is not valid`, { issues })
+  }
 }

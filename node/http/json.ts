@@ -5,24 +5,20 @@
  */
 import { RequestProblem } from './problem.ts'
 
-export function parseJson(text: string): unknown {
-  let value: unknown
-  let failure: unknown
-  try {
-    value = JSON.parse(text)
-  } catch (error) {
-    failure = error
-  }
-  const fault = findFault(text)
+export function parseJson(text: string, depthMax = Infinity): unknown {
+  const fault = findFault(text, depthMax)
   if (fault !== undefined) throw malformed(text, fault)
-  if (failure !== undefined) throw new RequestProblem('malformed', 'the body is not valid JSON')
-  return value
+  try {
+    return JSON.parse(text)
+  } catch {
+    throw new RequestProblem('malformed', 'the body is not valid JSON')
+  }
 }
 
 /** Parses well-formed JSON, and gives the texts of numbers and booleans in place of their values. */
 export function parseJsonAsTexts(text: string): unknown {
   const keepText = (_key: string, value: unknown, { source }: { source?: string }) =>
-    typeof value === 'string' ? value : (source ?? value)
+    typeof value === 'string' || value === null ? value : (source ?? value)
   return JSON.parse(text, keepText as (key: string, value: unknown) => unknown)
 }
 
@@ -53,7 +49,7 @@ const token = new RegExp(sources.join('|'), 'y')
 const space = /[ \t\n\r]*/y
 
 /** Returns the first error in a JSON text, or undefined. */
-export function findFault(text: string): Fault | undefined {
+export function findFault(text: string, depthMax = Infinity): Fault | undefined {
   const scan = new Scan()
   let at = skipSpace(text, 0)
   while (at < text.length) {
@@ -62,6 +58,7 @@ export function findFault(text: string): Fault | undefined {
     if (found === null) return { at, message: describe(text, at) }
     const message = scan.take(found[1], found[2])
     if (message !== undefined) return { at, message }
+    if (scan.depth > depthMax) return { at, message: 'the JSON is nested too deeply' }
     at = skipSpace(text, at + found[0].length)
   }
   return scan.isDone ? undefined : { at, message: 'unexpected end of JSON' }
@@ -76,12 +73,17 @@ function skipSpace(text: string, at: number): number {
 
 function describe(text: string, at: number): string {
   if (text[at] === '"') return 'an unterminated string or an invalid escape'
+  if (text[at] === '\u00a0') return 'a no-break space (U+00A0) must be replaced by a plain space'
   return `unexpected ${JSON.stringify(text[at])}`
 }
 
 class Scan {
   readonly #frames: Frame[] = []
   #expected: Expected = 'value'
+
+  get depth(): number {
+    return this.#frames.length
+  }
 
   get isDone(): boolean {
     return this.#expected === 'end'

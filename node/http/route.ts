@@ -2,8 +2,10 @@
  * Describes a route: its path, its permission, its parameters, its answers, and the function that handles it. The
  * server and the OpenAPI document use the same list of routes, so neither can miss one of the other.
  */
+
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Schema } from '../../protocol/base/schema.ts'
+import type { Input } from '../../protocol/input/normalize.ts'
 import type { UploadType } from './archive.ts'
 import type { Need } from './need.ts'
 import type { ParametersOf, Values } from './parameter.ts'
@@ -14,6 +16,8 @@ export interface Shape {
   readonly schema: Schema<unknown>
   /** For a shape that clients send: how much it may be, said to whoever sends so much that it is not even read. */
   readonly limit?: string
+  /** Converts a body into the form of the schema. By default, only CPU, sizes and durations are converted. */
+  readonly normalize?: (input: Input, request: FastifyRequest) => unknown
 }
 
 /** The body that comes with a status: JSON of a shape, or text of a media type. */

@@ -1,11 +1,11 @@
 /** A query parameter that names a time, in any form in which we print times and durations. */
-import { durationMs } from '../../protocol/records/job/duration.ts'
+
+import { parseDurationUs } from '../../protocol/base/quantity.ts'
 import type { Parameter } from './parameter.ts'
 
 const timePattern = /^[0-9]{4}-[0-9]{2}-[0-9]{2}(T[0-9:.]+(Z|[+-][0-9]{2}:?[0-9]{2})?)?$/
 /** The ids of runs have times of this form. */
 const compactPattern = /^([0-9]{4})([0-9]{2})([0-9]{2})T([0-9]{2})([0-9]{2})([0-9]{2}Z)$/
-const durationPattern = /^([0-9]{1,9}(ms|[dhms]))+$/
 
 /** A time, or how long ago it was. The value tells the time in milliseconds when it is given the present one. */
 export function time(description: string): Parameter<(now: number) => number> {
@@ -25,11 +25,8 @@ export function time(description: string): Parameter<(now: number) => number> {
 
 /** The milliseconds of `10m`, `1d` or `3d4h`. Undefined for any other text. */
 export function readDuration(text: string): number | undefined {
-  if (!durationPattern.test(text)) return undefined
-  const parts = text.match(/[0-9]+[a-z]+/gy) ?? []
-  const lengthOf = (part: string) =>
-    part.endsWith('d') ? 24 * durationMs(part.replace('d', 'h')) : durationMs(part)
-  return parts.reduce((sum, part) => sum + lengthOf(part), 0)
+  const us = parseDurationUs(text)
+  return us === undefined ? undefined : Math.ceil(us / 1000)
 }
 
 /** Returns a time such as `2026-12-22 14:00:00` or `20261222T140000Z` as ISO 8601, with a zone if the text has one. */

@@ -1,26 +1,24 @@
 /** Reads YAML that is only data: one document, with text keys that are given once, plain values and few aliases. */
-import { type Document, Lexer, visit } from 'yaml'
+
+import { type Document, Lexer } from 'yaml'
+import type { Input } from '../../protocol/input/normalize.ts'
+import { requireBounded } from '../../protocol/input/yaml-faults.ts'
 import { httpLimits } from '../base/limits.ts'
 import {
   nestedTooDeeply,
   type Position,
   parseYamlDocument,
   withPosition,
+  withTexts,
   type YamlOptions,
 } from '../base/yaml.ts'
 import { RequestProblem } from './problem.ts'
-
-export interface ReadYaml {
-  readonly value: unknown
-  /** Returns the value again, with numbers and booleans as the texts that were written. */
-  asTexts(): unknown
-}
 
 export function parseYaml(text: string, options?: YamlOptions): unknown {
   return readYaml(text, options).value
 }
 
-export function readYaml(text: string, options: YamlOptions = {}): ReadYaml {
+export function readYaml(text: string, options: YamlOptions = {}): Input {
   if (Buffer.byteLength(text) > httpLimits.yamlBytes)
     throw tooLarge(`${httpLimits.yamlBytes} bytes`)
   const { document, fault, positionAt } = parseYamlDocument(text, { ...options, schema: 'core' })
@@ -41,16 +39,7 @@ export function readYaml(text: string, options: YamlOptions = {}): ReadYaml {
 const oneAtATime = 'several YAML documents; send one job at a time: the second is'
 
 function valueIn(document: Document): unknown {
-  return document.toJS({ maxAliasCount: httpLimits.yamlAliases })
-}
-
-function withTexts(document: Document): Document {
-  visit(document, {
-    Scalar(_, scalar) {
-      if (['number', 'boolean'].includes(typeof scalar.value)) scalar.value = scalar.source
-    },
-  })
-  return document
+  return requireBounded(document.toJS({ maxAliasCount: httpLimits.yamlAliases }))
 }
 
 /**

@@ -1,4 +1,6 @@
 /** Reads the changes of a what-if as people write them in a command line, such as `5:like=n3` after `--add`. */
+
+import { parseAmount } from '../base/quantity.ts'
 import { check } from '../base/schema.ts'
 import { optionsSchema } from '../records/rebalance.ts'
 import { addedNodesMax, type Change } from './what-if.ts'
@@ -55,7 +57,7 @@ function parseScale(words: string): Change {
 
 /** Parses words such as `5:cpu=16000,memory=65536,zone=a`. */
 function parseAdd(words: string): Change {
-  const [, digits, fields] = /^([0-9]{1,6}):(.+)$/.exec(words) ?? []
+  const [, digits, fields] = /^([0-9]+):(.+)$/.exec(words) ?? []
   if (digits === undefined || fields === undefined)
     throw new WrongWords(`${words} is neither COUNT:like=NODE nor COUNT:cpu=MILLICORES,memory=MIB`)
   const count = Number(digits)
@@ -79,6 +81,7 @@ function parseMachine(fields: string): Machine {
     const [, key, value] = /^([\w./-]{1,63})=(.{1,256})$/.exec(field) ?? []
     if (key === undefined || value === undefined) throw new WrongWords(`${field} is not KEY=VALUE`)
     if (!(sizes as readonly string[]).includes(key)) labels[key] = value
+    else if (key !== 'gpu') given[key] = amountOf(key, value)
     else if (/^[0-9]{1,10}$/.test(value)) given[key] = Number(value)
     else throw new WrongWords(`${key} must be a whole number, not ${value}`)
   }
@@ -86,4 +89,10 @@ function parseMachine(fields: string): Machine {
   if (cpu === undefined || memory === undefined)
     throw new WrongWords('cpu (millicores) and memory (MiB) are needed')
   return { capacity: { cpu, memory, disk, gpu }, labels }
+}
+
+function amountOf(key: string, text: string): number {
+  const amount = parseAmount(key === 'cpu' ? 'millicores' : 'MiB', text)
+  if (typeof amount === 'number') return amount
+  throw new WrongWords(`${key}=${text} ${amount.problem}`)
 }

@@ -2,7 +2,9 @@
  * What-ifs: changes to a cluster whose consequences somebody wants to know beforehand. A client sends them to an agent,
  * which hands them to the simulator together with a snapshot, so both sides use this definition.
  */
+
 import { limits } from '../base/limits.ts'
+import { mebibytes, millicores } from '../base/quantity.ts'
 import {
   described,
   dictionary,
@@ -40,9 +42,9 @@ const nodes = refine(list(nodeName, limits.members, 1), (names, path, complain) 
 
 /** A machine that is as large as it says, with a disk that is large enough unless it says otherwise. */
 const capacitySchema = object({
-  cpu: described('Millicores.', integer(1, 1_000_000)),
-  memory: described('MiB.', integer(1, 16_777_216)),
-  disk: described('MiB.', withDefault(integer(0, 1_073_741_824), 1_000_000)),
+  cpu: described('Millicores.', millicores(1, 1_000_000)),
+  memory: described('MiB.', mebibytes(1, 16_777_216)),
+  disk: described('MiB.', withDefault(mebibytes(0, 1_073_741_824), 1_000_000)),
   gpu: described('Whole devices.', withDefault(integer(0, 1024), 0)),
 })
 

@@ -1,12 +1,14 @@
 /** What the jobs of a folder may take together, and whether jobs may stop others that have a lower priority. */
+
+import { mebibytes, millicores } from '../base/quantity.ts'
 import { boolean, described, type Infer, integer, object, optional } from '../base/schema.ts'
 
 const amount = optional(integer(0, 2 ** 40))
 
 const resources = {
-  cpu: described('Millicores.', amount),
-  memory: described('MiB.', amount),
-  disk: described('MiB that tasks request. Volumes do not count.', amount),
+  cpu: described('Millicores.', optional(millicores(0, 2 ** 40))),
+  memory: described('MiB.', optional(mebibytes(0, 2 ** 40))),
+  disk: described('MiB that tasks request. Volumes do not count.', optional(mebibytes(0, 2 ** 40))),
   gpu: described('GPUs. A share of one counts as that fraction.', amount),
 }
 

@@ -1,4 +1,5 @@
 /** Parsers of Starling's own texts: job files, the small languages in their fields, and keys. */
+
 import { parse } from 'yaml'
 import { formatKeyring, parseKeyring } from '../../node/cluster/identity/keyring.ts'
 import { parseHostPort } from '../../node/cluster/network/wire/address.ts'
@@ -8,13 +9,14 @@ import { checkPackage, PackageFailure } from '../../node/features/packages/packa
 import { render } from '../../node/features/packages/render.ts'
 import { readOutcome, readSize, writeOutcome } from '../../node/http/channels.ts'
 import { splitDocuments } from '../../node/http/job-file/documents.ts'
-import { parseJsonJob } from '../../node/http/job-file/text.ts'
+import { jobFrom, parseJsonInput } from '../../node/http/job-file/text.ts'
 import { parseJson } from '../../node/http/json.ts'
 import { RequestProblem } from '../../node/http/problem.ts'
 import { isoTime, readDuration } from '../../node/http/time-parameter.ts'
 import { parseMounts } from '../../node/tasks/runtime/limits/cgroups.ts'
 import { parseStat } from '../../node/tasks/runtime/process-identity.ts'
 import { parseCores } from '../../node/tasks/runtime/resources/offer.ts'
+import { normalizeDuration, parseAmount } from '../../protocol/base/quantity.ts'
 import { check } from '../../protocol/base/schema.ts'
 import { parseChange, WrongWords } from '../../protocol/contract/change-words.ts'
 import { cronTimes } from '../../protocol/placement/timetable/cron.ts'
@@ -69,12 +71,28 @@ const packageSample = parse(`
     jobs: [{ id: '{package.name}', labels: { a: b }, count: '{package.size}',
       tasks: [{ env: { A: 1 }, ports: [{ if: name, name: a }], args: [{ if: base, then: a }] }] }] }`)
 
+const optionsSample = parse(`
+  { options: { a: 1Gi, b: true, c: { type: integer, default: 2, max: 9 } }, x-a: 1, id: a, count: { option.c },
+    tasks: [{ name: a, resources: { cpu: 0.5, memory: '{option.a}' }, env: [A=b, { name: B, value: 1 }],
+      process: { command: [sleep, 9, { if: b, then: 'a {option.c}' }] }, stopGrace: 1m30s }] }`)
+
 export const textTargets: readonly Target[] = [
   ofText('json', jobs, parseJson, ofRequest),
-  ofText('job-json', jobs, (text) => checkedJob(parseJsonJob(text)), {
+  ofText('job-json', jobs, (text) => checkedJob(jobFrom(parseJsonInput(text))), {
     ...ofRequest,
     format: json,
   }),
+  ofText(
+    'job-options',
+    () => asJson(optionsSample),
+    (text) => checkedJob(jobFrom(parseJsonInput(text))),
+    { ...ofRequest, format: json },
+  ),
+  ofText('quantity', ['1.5Gi', '1 GB', '500m', '.5 cores', '1d 1m30s'], (text) => [
+    parseAmount('MiB', text),
+    parseAmount('millicores', text),
+    normalizeDuration(text),
+  ]),
   ofText('job-documents', () => files('node/http/job-file/examples/*.yaml'), splitDocuments),
   ofText(
     'cron',

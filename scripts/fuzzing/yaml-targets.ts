@@ -16,6 +16,7 @@ import { UnreadableFile } from '../../node/compat/shared/conversion.ts'
 import { readFields } from '../../node/compat/shared/yaml-fields.ts'
 import { PackageFailure, readPackage } from '../../node/features/packages/package.ts'
 import { parseYamlOf, withPositions } from '../../node/http/job-file/positions.ts'
+import { jobFrom } from '../../node/http/job-file/text.ts'
 import { RequestProblem } from '../../node/http/problem.ts'
 import { FileProblem, problemOf } from '../../sim/base/file-problem.ts'
 import { parseYamlFile } from '../../sim/base/yaml-file.ts'
@@ -74,7 +75,7 @@ export const yamlTargets: readonly Target[] = [
     (text) => parseYamlFile(text, problemOf(file)).complaint({ path: 'a[0].b', message: '' }),
     ofSimulator,
   ),
-  ofText('whole-job', jobFiles, (text) => checkedJob(parseYamlOf({}, text)), ofRequest),
+  ofText('whole-job', jobFiles, (text) => checkedJob(jobFrom(parseYamlOf({}, text))), ofRequest),
   ofText('whole-sim-job', jobFiles, (text) => parseJobFile(text, file), ofSimulator),
   ofText(
     'whole-scenario',

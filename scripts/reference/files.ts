@@ -1,5 +1,5 @@
 /** The generated files, by their paths in the checkout. A test checks that they are up to date. */
-import { jobFileSchema } from '../../node/http/job-file/schema.ts'
+import { jobFileFields, jobFileSchema } from '../../node/http/job-file/schema.ts'
 import { agentReference } from './agent-reference.ts'
 import { apiReference } from './api-reference.ts'
 import { cliReference } from './cli-reference.ts'
@@ -8,7 +8,7 @@ import { jobReference } from './job-reference.ts'
 import { limitsReference } from './limits-reference.ts'
 
 export const generatedFiles: { readonly [path: string]: () => string | Promise<string> } = {
-  'docs/reference/job.md': () => jobReference(jobFileSchema),
+  'docs/reference/job.md': () => jobReference(jobFileFields),
   'docs/reference/cli.md': cliReference,
   'docs/reference/agent.md': agentReference,
   'docs/reference/http-api.md': apiReference,

@@ -32,8 +32,10 @@ Schema, which every agent serves at \`/v1/job-schema.json\`.
 
 ## Fields
 
-A field is optional unless it is marked _required_. A _duration_ is a whole number with a unit: \`500ms\`, \`10s\`,
-\`5m\` or \`1h\`. Names consist of lower-case letters, digits, dots and dashes. Values that only the node knows are
+A field is optional unless it is marked _required_. A _duration_ is written as \`500ms\`, \`1m30s\` or \`1d\`, a
+_size_ as \`512\` (MiB), \`512Mi\` or \`1GB\`, and _CPU_ as \`500\` (millicores), \`500m\` or \`0.5\`.
+[Units and file formats](../guides/job-files.md#units) has all forms.
+Names consist of lower-case letters, digits, dots and dashes. Values that only the node knows are
 [placeholders](../guides/jobs.md#placeholders-and-environment-variables), such as \`{starling.port.http}\`.
 `
 
@@ -106,6 +108,9 @@ const numberMax = 100_000
 function typeOf(schema: JsonSchema): string {
   const { type, title, minimum, maximum } = schema
   if (title !== undefined) return String(title)
+  if (schema['x-unit'] === 'millicores') return 'CPU'
+  if (schema['x-unit'] === 'MiB')
+    return Number(maximum) > numberMax ? 'size' : `size from ${minimum} to ${maximum} MiB`
   if (schema.enumDescriptions !== undefined) return 'one of these'
   if (schema.enum !== undefined) return (schema.enum as readonly string[]).join(' or ')
   if (type === 'integer')

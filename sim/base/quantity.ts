@@ -3,6 +3,8 @@
  * `1.5s`) into microseconds, shares (`0.1%`) into parts per million, and bandwidths (`10Gbit`) into bytes a second. A
  * scenario keeps the text, as a job does, so that it can be written as it was read.
  */
+
+import { durationFrom, unitsUs, withUnit } from '../../protocol/base/quantity.ts'
 import { integer, isSoundSince, type Schema, text } from '../../protocol/base/schema.ts'
 
 const durationText = '([0-9]{1,9})(?:\\.([0-9]{1,3}))?(us|ms|s|m|h)'
@@ -12,13 +14,6 @@ const sharePattern = /^([0-9]{1,7})(?:\.([0-9]{1,4}))?%$/
 const bandwidthPattern = /^([1-9][0-9]{0,5})(Kbit|Mbit|Gbit)$/
 const countsPattern = /^([0-9]{1,7})\.\.([0-9]{1,7})$/
 
-const durationUnitsUs: { [unit: string]: number } = {
-  us: 1,
-  ms: 1000,
-  s: 1_000_000,
-  m: 60_000_000,
-  h: 3_600_000_000,
-}
 /** Bytes a second in one unit. */
 const bandwidthUnits: { [unit: string]: number } = {
   Kbit: 125,
@@ -32,18 +27,24 @@ export interface Range {
   readonly max: number
 }
 
-export const duration: Schema<string> = text({
-  max: 20,
-  pattern: durationPattern,
-  hint: 'must be a duration such as 200us, 500ms, 1.5s, 5m or 1h',
-})
+export const duration: Schema<string> = withUnit(
+  'duration',
+  text({
+    max: 20,
+    pattern: durationPattern,
+    hint: 'must be a duration such as 200us, 500ms, 1.5s, 5m or 1h',
+  }),
+)
 
 export const durationRange: Schema<string> = ordered(
-  text({
-    max: 40,
-    pattern: rangePattern,
-    hint: 'must be a duration or a range of them, such as 5ms or 200us..5ms',
-  }),
+  withUnit(
+    'duration',
+    text({
+      max: 40,
+      pattern: rangePattern,
+      hint: 'must be a duration or a range of them, such as 5ms or 200us..5ms',
+    }),
+  ),
   (value) => durationRangeUs(value),
 )
 
@@ -97,7 +98,7 @@ function ordered(schema: Schema<string>, range: (text: string) => Range): Schema
 /** The microseconds of a duration. It must have been checked by the schema. */
 export function durationUs(written: string): number {
   const [, whole, fraction, unit] = durationPattern.exec(written) ?? []
-  return inUnits(whole, fraction, 3, durationUnitsUs[unit ?? 'us'] ?? 1)
+  return inUnits(whole, fraction, 3, unitsUs[unit ?? 'us'] ?? 1)
 }
 
 export function durationRangeUs(written: string): Range {
@@ -134,14 +135,7 @@ function inUnits(
   return Number(whole ?? 0) * unit + Math.floor((rest * unit) / scale)
 }
 
-/** Writes a duration in the largest unit that is exact. */
-export function durationFrom(us: number): string {
-  for (const unit of ['h', 'm', 's', 'ms'] as const) {
-    const unitUs = durationUnitsUs[unit]!
-    if (us >= unitUs && us % unitUs === 0) return `${us / unitUs}${unit}`
-  }
-  return `${us}us`
-}
+export { durationFrom }
 
 /** Writes a share with as few digits as are exact. */
 export function shareFrom(ppm: number): string {

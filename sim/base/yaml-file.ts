@@ -1,10 +1,12 @@
 /** Reads YAML files, and finds the line of each field that is wrong. */
-import { readFileSync, statSync } from 'node:fs'
+
+import { closeSync, openSync, readSync, statSync } from 'node:fs'
 import {
   type Document,
   isCollection,
   isMap,
   isScalar,
+  Lexer,
   LineCounter,
   type ParsedNode,
   type ParseOptions,
@@ -13,6 +15,9 @@ import {
   visit,
 } from 'yaml'
 import type { Issue } from '../../protocol/base/schema.ts'
+import type { Input } from '../../protocol/input/normalize.ts'
+import { decodeText, EncodingError, lineAt as lineOfOffset } from '../../protocol/input/text.ts'
+import { faultInTokens, nestedTooDeeply, requireBounded } from '../../protocol/input/yaml-faults.ts'
 import { scenarioLimits as limits } from './limits.ts'
 
 /** Makes the error to throw. Each kind of file has its own. */
@@ -20,36 +25,52 @@ export type ProblemAt = (line: number | undefined, reason: string) => Error
 
 export interface YamlFile {
   readonly data: unknown
+  /** Returns the data with numbers and booleans as they were written. */
+  asTexts?(): unknown
   /** The error for an issue of the schema, with its line in the file. */
   complaint(issue: Issue): Error
 }
 
-/** With the schema `failsafe`, the data has texts in place of numbers and booleans. */
-export function parseYamlFile(
-  content: string,
-  problem: ProblemAt,
-  schema: 'core' | 'failsafe' = 'core',
-): YamlFile {
+export function parseYamlFile(content: string, problem: ProblemAt): YamlFile {
+  const early = faultInTokens(new Lexer().lex(content))
+  if (early !== undefined) throw problem(lineOfOffset(content, early.offset), early.message)
   const lines = new LineCounter()
-  const document = parseOrRefuse(content, problem, { lineCounter: lines, schema })
+  const document = parseOrRefuse(content, problem, {
+    lineCounter: lines,
+    schema: 'core',
+    merge: true,
+  })
   const lineAt = (offset: number) => lines.linePos(offset).line
   const fault = document.errors[0]
+  if (fault?.code === 'RESOURCE_EXHAUSTION') throw problem(lineAt(fault.pos[0]), nestedTooDeeply)
   if (fault !== undefined) throw problem(lineAt(fault.pos[0]), fault.message.split('\n')[0]!)
-  refuseDuplicateKeys(document, (offset, why) => problem(lineAt(offset), why))
+  refuseDuplicatesAndCycles(document, (offset, why) => problem(lineAt(offset), why))
   return {
     data: dataOf(document, problem),
+    asTexts() {
+      visit(document, {
+        Scalar(_, scalar) {
+          if (['number', 'boolean'].includes(typeof scalar.value)) scalar.value = scalar.source
+        },
+      })
+      return dataOf(document, problem)
+    },
     complaint: ({ path, message }) =>
       problem(lineAt(offsetOf(document, path)), path === '' ? message : `${path} ${message}`),
   }
 }
 
+export function inputOf({ data, asTexts = () => data }: YamlFile): Input {
+  return { value: data, asTexts }
+}
+
 /** Reads a text file of at most so many bytes. */
 export function contentOf(file: string, bytesMax: number, problem: ProblemAt): string {
-  let size: number
   try {
-    size = statSync(file).size
-    if (size <= bytesMax) return readFileSync(file, 'utf8')
+    const bytes = statSync(file).size <= bytesMax ? bytesOf(file, bytesMax) : undefined
+    if (bytes !== undefined) return decodeText(bytes)
   } catch (error) {
+    if (error instanceof EncodingError) throw problem(undefined, error.message)
     const { code } = error as NodeJS.ErrnoException
     const reason = code === 'ENOENT' ? 'there is no such file' : `cannot be read (${code})`
     throw problem(undefined, reason)
@@ -57,9 +78,26 @@ export function contentOf(file: string, bytesMax: number, problem: ProblemAt): s
   throw problem(undefined, `is over ${bytesMax} bytes`)
 }
 
+/** A pipe or a device tells no size. Returns undefined as soon as it has given too much. */
+function bytesOf(file: string, bytesMax: number): Buffer | undefined {
+  const descriptor = openSync(file, 'r')
+  try {
+    const chunks: Buffer[] = []
+    const chunk = Buffer.allocUnsafe(65_536)
+    for (let length = 0; length <= bytesMax; length += chunks.at(-1)!.length) {
+      const read = readSync(descriptor, chunk)
+      if (read === 0) return Buffer.concat(chunks)
+      chunks.push(Buffer.from(chunk.subarray(0, read)))
+    }
+    return undefined
+  } finally {
+    closeSync(descriptor)
+  }
+}
+
 function dataOf(document: Document.Parsed<ParsedNode>, problem: ProblemAt): unknown {
   try {
-    return document.toJS({ maxAliasCount: limits.yamlAliases })
+    return requireBounded(document.toJS({ maxAliasCount: limits.yamlAliases }))
   } catch (error) {
     throw problem(undefined, (error as Error).message)
   }
@@ -103,11 +141,15 @@ function parseOrRefuse(text: string, problem: ProblemAt, options: ParseOptions &
   }
 }
 
-function refuseDuplicateKeys(
+function refuseDuplicatesAndCycles(
   document: Document,
   problemAt: (offset: number, why: string) => Error,
 ): void {
   visit(document, {
+    Alias(_, alias, parents) {
+      if (parents.some((parent) => isCollection(parent) && parent.anchor === alias.source))
+        throw problemAt(startOf(alias), `&${alias.source} contains itself`)
+    },
     Map(_, map) {
       const seen = new Set<string>()
       for (const { key } of map.items) {

@@ -3,7 +3,8 @@
  * `running >= 99%`. An expectation that no run can meet, alone or together with another, is refused before the run.
  */
 
-import { durationUs, sharePpm } from '../base/quantity.ts'
+import { parseDurationUs } from '../../protocol/base/quantity.ts'
+import { sharePpm } from '../base/quantity.ts'
 import { isMeasure, type Measured, type MeasureName, measureNames, measures } from './measure.ts'
 
 const operators = ['<=', '>=', '<', '>', '='] as const
@@ -42,9 +43,11 @@ export function parseExpectation(text: string): Expectation | { readonly reason:
 function boundOf(name: MeasureName, quantity: string): number | { readonly reason: string } {
   const { unit } = measures[name]
   if (unit === 'duration')
-    return /^[0-9]{1,9}(\.[0-9]{1,3})?(us|ms|s|m|h)$/.test(quantity)
-      ? durationUs(quantity)
-      : { reason: `${name} is a duration such as 3.5s, not "${quantity}"` }
+    return (
+      parseDurationUs(quantity) ?? {
+        reason: `${name} is a duration such as 3.5s, not "${quantity}"`,
+      }
+    )
   if (unit === 'share')
     return /^[0-9]{1,7}(\.[0-9]{1,4})?%$/.test(quantity)
       ? sharePpm(quantity)

@@ -3,6 +3,8 @@
  * boot. A fault happens `at` its time. It happens again at the interval `every`, or at random with the `mean` interval.
  * It ends after `for`, or at the end of the safety phase, when everything is repaired.
  */
+
+import { withUnit } from '../../protocol/base/quantity.ts'
 import {
   boolean,
   type Infer,
@@ -114,11 +116,14 @@ export const faultSchema = refine(
       fault: literal('jump-clock'),
       ...timing,
       target: targetSchema,
-      by: text({
-        max: 21,
-        pattern: /^-?[0-9]{1,9}(\.[0-9]{1,3})?(us|ms|s|m|h)$/,
-        hint: 'must be a duration, with a minus when back',
-      }),
+      by: withUnit(
+        'duration',
+        text({
+          max: 21,
+          pattern: /^-?[0-9]{1,9}(\.[0-9]{1,3})?(us|ms|s|m|h)$/,
+          hint: 'must be a duration, with a minus when back',
+        }),
+      ),
     }),
     /** Gives the targets a new address. Their tasks with ports were bound to the old one, and are restarted. */
     'change-address': object({ fault: literal('change-address'), ...timing, target: targetSchema }),

@@ -1,9 +1,16 @@
 /** Reads and writes scenario files. What is wrong with one is told with its line. */
+
 import { stringify } from 'yaml'
-import { check } from '../../protocol/base/schema.ts'
+import { checkInput } from '../../protocol/input/normalize.ts'
 import { FileProblem } from '../base/file-problem.ts'
 import { scenarioLimits as limits } from '../base/limits.ts'
-import { contentOf, type ProblemAt, parseYamlFile, type YamlFile } from '../base/yaml-file.ts'
+import {
+  contentOf,
+  inputOf,
+  type ProblemAt,
+  parseYamlFile,
+  type YamlFile,
+} from '../base/yaml-file.ts'
 import { inconsistencies } from './consistency.ts'
 import { type Scenario, scenarioSchema } from './shape.ts'
 
@@ -29,8 +36,9 @@ export function parseScenario(
   return scenarioIn(parseYamlFile(content, problemOf(file)), override)
 }
 
-export function scenarioIn({ data, complaint }: YamlFile, override: Overrides): Scenario {
-  const checked = check(scenarioSchema, data)
+export function scenarioIn(file: YamlFile, override: Overrides): Scenario {
+  const { complaint } = file
+  const checked = checkInput(scenarioSchema, inputOf(file))
   if (!checked.ok) throw complaint(checked.issues[0]!)
   const scenario = override(checked.value)
   const wrong = inconsistencies(scenario)[0]

@@ -5,6 +5,8 @@
  *
  * The seed is not part of a scenario, because the same scenario runs with many seeds.
  */
+
+import { mebibytes, millicores } from '../../protocol/base/quantity.ts'
 import {
   boolean,
   dictionary,
@@ -39,9 +41,9 @@ const classSchema = object({
   name,
   weight: withDefault(integer(1, 1000), 1),
   /** As in a job: millicores, MiB of memory and of disk, and whole GPUs. */
-  cpu: withDefault(integer(1, 1_000_000), 4000),
-  memory: withDefault(integer(1, 16_777_216), 8192),
-  disk: withDefault(integer(0, 1_073_741_824), 100_000),
+  cpu: withDefault(millicores(1, 1_000_000), 4000),
+  memory: withDefault(mebibytes(1, 16_777_216), 8192),
+  disk: withDefault(mebibytes(0, 1_073_741_824), 100_000),
   gpu: withDefault(integer(0, 1024), 0),
   /** By kind. `cores` are those that tasks can have to themselves. */
   devices: optional(deviceCounts(1)),

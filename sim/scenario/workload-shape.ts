@@ -4,6 +4,8 @@
  * Clients call a service that scales by itself (`traffic`), and a cloud has machines for pools (`machines`). With
  * `--trace` the jobs of a recorded cluster replace all this.
  */
+
+import { mebibytes, millicores, withUnit } from '../../protocol/base/quantity.ts'
 import {
   anything,
   boolean,
@@ -45,8 +47,8 @@ const takesMachineDown = optional(
 const sizeFields = {
   type: withDefault(literal('service', 'batch'), usualSizes.type),
   count: withDefault(counts(0, 10_000), usualSizes.count),
-  cpu: withDefault(counts(1, 1_000_000), usualSizes.cpu),
-  memory: withDefault(counts(1, 16_777_216), usualSizes.memory),
+  cpu: withDefault(withUnit('millicores', counts(1, 1_000_000)), usualSizes.cpu),
+  memory: withDefault(withUnit('MiB', counts(1, 16_777_216)), usualSizes.memory),
   /** Each slot takes whole GPUs or thousandths of one, and devices by kind, as in a job. */
   gpu: optional(counts(0, 1024)),
   gpuShare: optional(counts(1, 999)),
@@ -138,8 +140,8 @@ const trafficSchema = object({
   /** The service that is submitted then, with the field `autoscale` of a job, and what one instance asks for. */
   job: withDefault(shortName, 'web'),
   autoscale: autoscaleSchema,
-  cpu: withDefault(integer(1, 1_000_000), 100),
-  memory: withDefault(integer(1, 16_777_216), 128),
+  cpu: withDefault(millicores(1, 1_000_000), 100),
+  memory: withDefault(mebibytes(1, 16_777_216), 128),
   /** How many requests an instance can answer in a second. */
   serves: integer(1, 1_000_000),
   /** The first so many machines take the requests. */
@@ -239,8 +241,8 @@ const frameworkSchema = object({
   /** It launches so many tasks in all, and has `atOnce` of them at a time. */
   tasks: integer(1, 100_000),
   atOnce: withDefault(integer(1, 10_000), 10),
-  cpu: withDefault(integer(1, 1_000_000), 100),
-  memory: withDefault(integer(1, 16_777_216), 128),
+  cpu: withDefault(millicores(1, 1_000_000), 100),
+  memory: withDefault(mebibytes(1, 16_777_216), 128),
   runs: durationRange,
   /** The share of the tasks that it kills once they run. */
   kills: withDefault(share, '0%'),

@@ -1,10 +1,9 @@
-/**
- * Reads a table of comma-separated values with a header line. Published traces have neither quotes nor commas in a
- * field. An error names the file and the line. A CSV library was rejected: one `split` is all that this format needs.
- */
-import { readFileSync } from 'node:fs'
+/** Reads a CSV table with a header line. An error names the file and the line. */
+
 import { join } from 'node:path'
+import { contentOf } from '../base/yaml-file.ts'
 import { BrokenTrace } from './broken-trace.ts'
+import { recordsIn } from './csv.ts'
 
 /** Enough for a million tasks of 100 B, which fit into memory. */
 const fileBytesMax = 128 * 1024 * 1024
@@ -54,36 +53,56 @@ export class Row {
 
 /** Returns the rows below the header. The table must have these columns, and may have others. */
 export function readTable({ path: file, text }: TraceFile, columns: readonly string[]): Row[] {
-  const lines = text.split(/\r?\n/)
-  if (lines.at(-1) === '') lines.pop()
-  const header = lines[0]?.split(',') ?? []
-  const missing = columns.find((column) => !header.includes(column))
-  if (missing !== undefined) throw new BrokenTrace(file, 1, `there is no column ${missing}`)
-  if (lines.length === 1) throw new BrokenTrace(file, undefined, 'has no rows')
-  return lines.slice(1).map((line, i) => rowOf(file, i + 2, header, line))
+  const { separator, line, offset } = findHeader(text, columns)
+  const [first, ...records] = recordsIn(file, text.slice(offset), separator, line)
+  const header = first?.fields.map(columnName) ?? []
+  for (const column of columns) {
+    if (!header.includes(column)) throw new BrokenTrace(file, line, `there is no column ${column}`)
+    if (header.indexOf(column) !== header.lastIndexOf(column))
+      throw new BrokenTrace(file, line, `has the column ${column} twice`)
+  }
+  if (records.length === 0) throw new BrokenTrace(file, undefined, 'has no rows')
+  return records.map(({ line, fields }) => {
+    if (fields.length < header.length || fields.slice(header.length).some(Boolean))
+      throw new BrokenTrace(file, line, `has ${fields.length} fields instead of ${header.length}`)
+    return new Row(file, line, header, fields)
+  })
 }
 
-function rowOf(file: string, line: number, header: readonly string[], text: string): Row {
-  const fields = text.split(',')
-  if (fields.length !== header.length)
-    throw new BrokenTrace(file, line, `has ${fields.length} fields instead of ${header.length}`)
-  return new Row(file, line, header, fields)
+function columnName(field: string): string {
+  return field.replaceAll('"', '').trim().toLowerCase().replaceAll(' ', '_')
+}
+
+interface Header {
+  readonly separator: string
+  readonly line: number
+  readonly offset: number
+}
+
+/** A title or comments may come first. The header is the line, and the separator the one, that give most columns. */
+function findHeader(text: string, columns: readonly string[]): Header {
+  let best: Header = { separator: ',', line: 1, offset: 0 }
+  let most = 0
+  let offset = 0
+  for (const [i, line] of text.slice(0, 65_536).split('\n', 20).entries()) {
+    for (const separator of ',;\t|') {
+      const { length } = line.split(separator).filter((each) => columns.includes(columnName(each)))
+      if (length > most) best = { separator, line: i + 1, offset }
+      most = Math.max(most, length)
+    }
+    offset += line.length + 1
+  }
+  return best
 }
 
 export function filesIn(directory: string): Open {
   return (name) => {
     const path = join(directory, name)
-    return { path, text: contentOf(path) }
+    const text = contentOf(
+      path,
+      fileBytesMax,
+      (line, reason) => new BrokenTrace(path, line, reason),
+    )
+    return { path, text }
   }
-}
-
-function contentOf(file: string): string {
-  try {
-    const bytes = readFileSync(file)
-    if (bytes.length <= fileBytesMax) return bytes.toString('utf8')
-  } catch (error) {
-    const code = (error as NodeJS.ErrnoException).code
-    throw new BrokenTrace(file, undefined, code === 'ENOENT' ? 'there is no such file' : `${code}`)
-  }
-  throw new BrokenTrace(file, undefined, `is over ${fileBytesMax} bytes`)
 }

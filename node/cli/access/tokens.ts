@@ -1,6 +1,8 @@
 /** `token` and `login` give a token, `tokens` lists and revokes them, and `whoami` says what one allows. */
+
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander'
+import { normalizeDuration } from '../../../protocol/base/quantity.ts'
 import { accessRoles } from '../../../protocol/records/access-token.ts'
 import { findKeyFile } from '../../api/auth/local-token.ts'
 import type { Written } from '../../api/shapes.ts'
@@ -102,7 +104,7 @@ async function create(asked: Client, options: TokenOptions): Promise<void> {
   const { role, name, hostAccess, key, data } = options
   const client = (key ?? data) ? new Client(asked.api, await clusterToken(options)) : asked
   const folders = options.folder?.map((folder) => folder.replace(/\/$/, ''))
-  const ttl = options.ttl?.replace(/^([0-9]+)d$/, (_, days) => `${24 * Number(days)}h`)
+  const ttl = options.ttl && normalizeDuration(options.ttl)
   const body = { role, folders, name, ttl, hostAccess, groups: options.group }
   printNew((await client.ask({ method: 'POST', path, body })).body as NewToken, options)
 }

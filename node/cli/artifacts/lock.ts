@@ -1,5 +1,5 @@
 /** `lock`: writes the checksums of artifacts into a job file, by what their sources have now. */
-import { readFile } from 'node:fs/promises'
+
 import type { Command } from 'commander'
 import { check } from '../../../protocol/base/schema.ts'
 import { sourceSchema } from '../../../protocol/records/job/artifact.ts'
@@ -11,6 +11,7 @@ import { digestOfSource } from '../../features/artifacts/sources/digest.ts'
 import { type Machine, thisMachine } from '../../features/artifacts/sources/sources.ts'
 import { packageFileOf } from '../../features/packages/sources.ts'
 import { type CommonOptions, clientOf, print, talking } from '../command.ts'
+import { readInput } from '../job-file.ts'
 import { pathOf } from '../names.ts'
 import { table } from '../text/table.ts'
 import {
@@ -42,9 +43,7 @@ export async function lock(path: string, options: LockOptions, command: Command)
     clientOf(options, command).get<Service>(pathOf('services', name))
   const machine = { ...thisMachine, findService }
   const file = await packageFileOf(path)
-  const given = await readFile(file, 'utf8').catch((error: Error) => {
-    throw new CommandFailure(`${file} cannot be read: ${error.message}`)
-  })
+  const given = await readInput(file)
   const read = <T>(from: () => T): T => readOr(file, from)
   const text = dependencies ? await withDependencies(given, read) : given
   const entries = read(() => entriesIn(text))

@@ -1,6 +1,9 @@
 /** `convert` prints the jobs that a Kubernetes manifest, a Compose file or a Nomad job stands for. It asks no agent. */
+
 import { dirname, resolve } from 'node:path'
 import type { Command } from 'commander'
+import { httpLimits } from '../../base/limits.ts'
+import { parseYamlDocument, withPosition } from '../../base/yaml.ts'
 import { CommandFailure } from '../../client/failure.ts'
 import { translateStack } from '../../compat/compose/translate.ts'
 import { convertNomad } from '../../compat/nomad/convert.ts'
@@ -45,8 +48,14 @@ async function convert(file: string, text: string, options: ConvertOptions): Pro
   if (format === 'compose')
     return await convertCompose({ ...options, file: [file, ...(options.file ?? [])], input: text })
   if (format === 'kubernetes') return await convertKubernetes(file, text)
-  if (format === undefined)
-    throw new CommandFailure(`${file} is not a Kubernetes manifest, Compose file or Nomad job`)
+  if (format === undefined) {
+    const { fault, positionAt } = parseYamlDocument(text.slice(0, httpLimits.yamlBytes))
+    const isCause = fault && fault.kind === undefined && text.length <= httpLimits.yamlBytes
+    throw new CommandFailure(
+      `${file} is not a Kubernetes manifest, Compose file or Nomad job`,
+      isCause ? [withPosition(fault.message, positionAt(fault.offset))] : [],
+    )
+  }
   const variables = new Map(options.var?.map((each) => each.split(/=(.*)/s, 2) as [string, string]))
   return readable(() => convertNomad({ file, text, directory: dirname(resolve(file)), variables }))
 }

@@ -1,10 +1,11 @@
 /** The options by which `up`, `down` and `convert` find a Compose project, and how they show notes. */
-import { text } from 'node:stream/consumers'
+
 import type { Command } from 'commander'
 import { CommandFailure } from '../../client/failure.ts'
 import { loadProject, type Project } from '../../compat/compose/project/project.ts'
 import { type Note, showNote, UnreadableFile } from '../../compat/shared/conversion.ts'
 import { collect } from '../command.ts'
+import { readInput } from '../job-file.ts'
 
 export interface ProjectFlags {
   readonly file?: readonly string[]
@@ -35,7 +36,7 @@ export async function projectOf(
   services: readonly string[] = [],
 ): Promise<Project> {
   const { file: files, projectName: name, profile: profiles, envFile: envFiles } = flags
-  const input = files?.includes('-') ? (flags.input ?? (await text(process.stdin))) : undefined
+  const input = files?.includes('-') ? (flags.input ?? (await readInput('-'))) : undefined
   const environment = new Map(Object.entries(process.env as { [name: string]: string }))
   const given = { files, input, name, profiles, envFiles, services }
   return readable(() => loadProject({ workingDirectory: process.cwd(), environment, ...given }))

@@ -15,6 +15,7 @@ export const commandGroups: readonly CommandGroup[] = [
     examples: {
       run: 'run web.yaml --wait',
       plan: 'plan web.yaml',
+      validate: 'validate jobs/ --var tag=v2',
       status: 'status web',
       jobs: 'jobs shop/',
       ps: 'ps web --all',

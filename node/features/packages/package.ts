@@ -2,12 +2,12 @@
  * A package: a YAML file with options, from which jobs are made. Its values are filled in as data. They are never put
  * into a text that is parsed afterwards, so no value can change what the package is.
  */
+
 import {
   anything,
   check,
   dictionary,
   type Infer,
-  integer,
   list,
   literal,
   object,
@@ -16,6 +16,7 @@ import {
   text,
   withDefault,
 } from '../../../protocol/base/schema.ts'
+import { type OptionValue, optionBounds, valueProblem } from '../../../protocol/input/option.ts'
 import { parseYaml } from '../../http/yaml.ts'
 
 const sentence = text({ min: 1, max: 1000 })
@@ -26,9 +27,7 @@ export const optionShape = object({
   description: sentence,
   type: literal('integer', 'text', 'boolean'),
   default: value,
-  /** For integers: the least and the greatest that make sense. */
-  min: optional(integer(0, Number.MAX_SAFE_INTEGER)),
-  max: optional(integer(0, Number.MAX_SAFE_INTEGER)),
+  ...optionBounds,
   /** For texts: a regular expression that has to match the whole value. */
   pattern: optional(text({ min: 1, max: 200 })),
   /** With this, no upgrade may change the option. It says what to do instead. */
@@ -59,7 +58,7 @@ const packageSchema = object({
 
 export type Package = Infer<typeof packageSchema>
 export type PackageOption = Infer<typeof optionSchema>
-export type OptionValue = number | string | boolean
+export type { OptionValue }
 
 /** What is wrong with a package, or with what somebody has asked of it. */
 export class PackageFailure extends Error {
@@ -79,32 +78,8 @@ export function checkPackage(source: string, given: unknown): Package {
 
 function yamlOf(source: string, written: string): unknown {
   try {
-    return parseYaml(written)
+    return parseYaml(written, { merge: true })
   } catch (error) {
     throw new PackageFailure(`${source} is not a valid package: ${(error as Error).message}`)
-  }
-}
-
-/** Returns why the option cannot have the value, or undefined if it can. */
-export function valueProblem(
-  option: Omit<PackageOption, 'description' | 'default'>,
-  given: unknown,
-): string | undefined {
-  const { type, pattern, min = 0, max = Number.MAX_SAFE_INTEGER } = option
-  if (type === 'boolean') return typeof given === 'boolean' ? undefined : 'must be true or false'
-  if (type === 'text')
-    return typeof given === 'string' ? patternProblem(given, pattern) : 'must be a string'
-  const isInRange = Number.isSafeInteger(given) && Number(given) >= min && Number(given) <= max
-  if (isInRange) return undefined
-  const limit = max === Number.MAX_SAFE_INTEGER ? `of at least ${min}` : `from ${min} to ${max}`
-  return `must be a whole number ${limit}`
-}
-
-function patternProblem(given: string, pattern: string | undefined): string | undefined {
-  if (pattern === undefined) return undefined
-  try {
-    return new RegExp(`^(?:${pattern})$`).test(given) ? undefined : `must match ${pattern}`
-  } catch {
-    return `cannot be checked, because the pattern ${pattern} is not a valid regular expression`
   }
 }

@@ -1,5 +1,8 @@
 /** Makes jobs from a package. */
-import { isPlainObject } from '../../../protocol/base/schema.ts'
+
+import { type Issue, isPlainObject } from '../../../protocol/base/schema.ts'
+import { normalize } from '../../../protocol/input/normalize.ts'
+import { jobSchema } from '../../../protocol/records/job/job.ts'
 import { labelsOf } from './labels.ts'
 import { type Package, PackageFailure } from './package.ts'
 import { fill, type Values, valuesOf } from './values.ts'
@@ -11,19 +14,20 @@ export interface Rendered {
   readonly ready: string | undefined
 }
 
-/** An environment has only texts, and an option may be a number. What has another form is left to the job's check. */
-function withTextsInEnv(task: unknown): unknown {
-  if (!isPlainObject(task) || !isPlainObject(task.env)) return task
-  const asText = (value: unknown) => (typeof value === 'object' ? value : String(value))
-  const entries = Object.entries(task.env).map(([name, value]) => [name, asText(value)])
-  return { ...task, env: Object.fromEntries(entries) }
+function normalized(value: unknown): unknown {
+  const issues: Issue[] = []
+  const job = normalize(jobSchema.json, { value, asTexts: () => value }, issues)
+  if (issues[0] === undefined) return job
+  throw new PackageFailure(
+    `a job of the package is not valid: ${issues[0].path} ${issues[0].message}`,
+  )
 }
 
 export function render(from: Package, name: string, given: Values): Rendered {
   const values = valuesOf(from, name, given)
   const options = Object.keys(from.options).map((option) => [option, values[option]])
   const secrets = from.secrets.map((secret) => String(fill(secret, values)))
-  const jobs = (fill(from.jobs, values) as unknown[]).map((job) => {
+  const jobs = (fill(from.jobs, values) as unknown[]).map(normalized).map((job) => {
     if (!isPlainObject(job) || typeof job.id !== 'string')
       throw new PackageFailure(
         `each job of ${from.package} must have fields, and a string as its id`,
@@ -31,7 +35,6 @@ export function render(from: Package, name: string, given: Values): Rendered {
     const labels = labelsOf(job.id, { ...from, name }, Object.fromEntries(options), secrets)
     return {
       ...job,
-      ...(Array.isArray(job.tasks) && { tasks: job.tasks.map(withTextsInEnv) }),
       labels: { ...(job.labels as object | undefined), ...labels },
     }
   })

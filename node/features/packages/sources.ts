@@ -1,8 +1,10 @@
 /** Where packages come from: those that come with Starling, a file or a directory, or a URL. */
-import { readdir, readFile, stat } from 'node:fs/promises'
+
+import { readdir, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { nearest } from '../../../protocol/base/nearest.ts'
+import { readTextFile } from '../../base/decode-text.ts'
 import { type Package, PackageFailure, readPackage } from './package.ts'
 
 const ownDirectory = fileURLToPath(new URL('./catalog/', import.meta.url))
@@ -76,9 +78,11 @@ async function readFrom(path: string): Promise<Package> {
 }
 
 async function readText(file: string): Promise<string> {
-  return await readFile(file, 'utf8').catch((error: Error) => {
-    throw new PackageFailure(`${file} cannot be read: ${error.message}`)
-  })
+  try {
+    return readTextFile(file)
+  } catch (error) {
+    throw new PackageFailure(`${file} cannot be read: ${(error as Error).message}`)
+  }
 }
 
 /** A value that is `{ file: NAME }` becomes the text of the file of that name beside the package. */

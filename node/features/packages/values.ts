@@ -8,9 +8,12 @@
  * { text: some text }       the text as it is. Of { file: NAME }, a file beside the package, nothing else is left
  * ```
  */
+
 import { createHash } from 'node:crypto'
 import { nearest } from '../../../protocol/base/nearest.ts'
-import { type OptionValue, type Package, PackageFailure, valueProblem } from './package.ts'
+import { fillOptions } from '../../../protocol/input/fill.ts'
+import { parseOption, valueProblem } from '../../../protocol/input/option.ts'
+import { type OptionValue, type Package, PackageFailure } from './package.ts'
 
 export type Values = { readonly [name: string]: OptionValue }
 
@@ -48,10 +51,7 @@ function noOption({ package: name, options }: Package, unknown: string): string 
 
 /** Reads the text of a command line as the type of the option says. */
 export function readOption(from: Package, option: string, written: string): OptionValue {
-  const type = from.options[option]?.type
-  if (type === 'integer' && /^\d+$/.test(written)) return Number(written)
-  if (type === 'boolean' && /^(true|false)$/.test(written)) return written === 'true'
-  return written
+  return parseOption(from.options[option]?.type, written)
 }
 
 const operations: { readonly [name: string]: (numbers: readonly number[]) => number } = {
@@ -81,39 +81,18 @@ function idOf(name: string): string {
 
 const placeholder = /\{package\.([A-Za-z0-9]+)\}/g
 
-/**
- * Fills in `{package.NAME}`. A text that is nothing else becomes the value itself, so a number stays a number. What
- * stands in a list can have `if: NAME`. It is left out if that value is 0, false or an empty text. An item that is no
- * object is written `{ if: NAME, then: ITEM }`.
- */
+/** Fills in `{package.NAME}`. A list item with `if: NAME` is left out if that value is 0, false or an empty text. */
 export function fill(part: unknown, values: Values): unknown {
-  if (Array.isArray(part)) return part.flatMap((each) => fillListed(each, values))
-  if (typeof part === 'object' && part !== null) return fillFields(part, values)
-  if (typeof part !== 'string') return part
-  const [, whole] = /^\{package\.([A-Za-z0-9]+)\}$/.exec(part) ?? []
-  if (whole !== undefined) return valueNamed(whole, values)
-  return part.replace(placeholder, (_, name: string) => String(valueNamed(name, values)))
-}
-
-/** A list of which everything is left out goes, too, because some lists of a job must not be empty. */
-function fillFields(fields: object, values: Values): object {
-  const entries = Object.entries(fields).flatMap(([key, written]) => {
-    const filled = fill(written, values)
-    const isEmptied = Array.isArray(filled) && filled.length === 0 && written.length > 0
-    return isEmptied ? [] : [[key, filled]]
+  return fillOptions(part, {
+    placeholder,
+    lookUp: (name) => valueNamed(name, values),
+    holds(condition) {
+      if (typeof condition === 'string') return Boolean(valueNamed(condition, values))
+      throw new PackageFailure(
+        `\`if\` must name an option or a value, and is ${JSON.stringify(condition)}`,
+      )
+    },
   })
-  return Object.fromEntries(entries)
-}
-
-function fillListed(part: unknown, values: Values): unknown[] {
-  if (typeof part !== 'object' || part === null || !Object.hasOwn(part, 'if'))
-    return [fill(part, values)]
-  const { if: condition, ...rest } = part as { readonly if: unknown; readonly then?: unknown }
-  if (typeof condition !== 'string')
-    throw new PackageFailure(
-      `\`if\` must name an option or a value, and is ${JSON.stringify(condition)}`,
-    )
-  return valueNamed(condition, values) ? [fill(rest.then ?? rest, values)] : []
 }
 
 function valueNamed(name: string, values: Values): OptionValue {

@@ -5,7 +5,7 @@ import { planPools } from '../../../protocol/placement/pools/plan.ts'
 import { type Pool, poolsMax } from '../../../protocol/placement/pools/pool.ts'
 import type { Backend } from '../../api/backend.ts'
 import { anyText, whole } from '../../api/shapes.ts'
-import { checkBody } from '../../http/body.ts'
+import { asWritten, checkBody } from '../../http/body.ts'
 import { problemShape } from '../../http/problem.ts'
 import { type Route, route } from '../../http/route.ts'
 import { poolsFileFields } from './config.ts'
@@ -40,7 +40,12 @@ const poolsSchema = object({
 export type ShownPools = Infer<typeof poolsSchema>
 
 const shape = { name: 'Pools', schema: poolsSchema }
-const fileShape = { name: 'PoolsFile', schema: object(poolsFileFields) }
+const fileSchema = object(poolsFileFields)
+const fileShape = {
+  name: 'PoolsFile',
+  schema: fileSchema,
+  normalize: asWritten('pools file', fileSchema),
+}
 
 export function poolRoutes(backend: Backend, scaler: NodeScaler | undefined): Route[] {
   return [

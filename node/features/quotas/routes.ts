@@ -1,4 +1,5 @@
 /** The quotas of folders, and the switch for preemption. Only an admin of the whole cluster changes them. */
+
 import type { IncomingHttpHeaders } from 'node:http'
 import { boolean, list, object, optional, type Schema } from '../../../protocol/base/schema.ts'
 import { versionOf } from '../../../protocol/commands/condition.ts'
@@ -9,6 +10,7 @@ import { viewFor } from '../../api/auth/visible.ts'
 import type { Backend } from '../../api/backend.ts'
 import { consistencyOf, quorumRead, quorumWrite, readByQuorum } from '../../api/consistency.ts'
 import { anyText, toWritten, whole, writtenShape } from '../../api/shapes.ts'
+import { asWritten } from '../../http/body.ts'
 import { copies } from '../../http/parameter.ts'
 import { ifMatch, ifMatchOf, ifNoneMatch, putMode } from '../../http/preconditions.ts'
 import { problemShape, RequestProblem } from '../../http/problem.ts'
@@ -113,7 +115,11 @@ function writingRoutes(backend: Backend): Route[] {
       summary: 'Replace the quota of a folder. A lower limit stops no running instance',
       query: quorumWrite,
       headers: { ...ifMatch, ...ifNoneMatch },
-      body: { name: 'QuotaSpec', schema: submittedQuotaSchema },
+      body: {
+        name: 'QuotaSpec',
+        schema: submittedQuotaSchema,
+        normalize: asWritten('quota', submittedQuotaSchema),
+      },
       answers: { ...withBody, 404: problem, 409: problem },
       handle({ params, query, body, request }) {
         if (body === undefined || body === null)

@@ -4,17 +4,20 @@
  */
 import { unknownNames } from '../../../protocol/contract/named-in-changes.ts'
 import { type WhatIf, whatIfSchema } from '../../../protocol/contract/what-if.ts'
-import { keepVariablesAsWritten } from '../../../protocol/records/job/variable.ts'
 import type { Backend } from '../../api/backend.ts'
 import { writeSnapshot } from '../../api/snapshot.ts'
-import { checkBody } from '../../http/body.ts'
+import { asWritten, checkBody } from '../../http/body.ts'
 import { bodyOf, problemShape, RequestProblem } from '../../http/problem.ts'
 import { type Route, route, type Shape } from '../../http/route.ts'
 import { jsonLinesType, sendChunks, signalOf } from '../../http/stream.ts'
 import { predictionLineShape } from './shapes.ts'
 import { predicted } from './simulator.ts'
 
-const whatIfShape: Shape = { name: 'WhatIf', schema: whatIfSchema }
+const whatIfShape: Shape = {
+  name: 'WhatIf',
+  schema: whatIfSchema,
+  normalize: asWritten('what-if', whatIfSchema),
+}
 const path = '/v1/what-if'
 
 export function whatIfRoutes(backend: Backend): Route[] {
@@ -71,7 +74,6 @@ async function* withProblem(lines: AsyncIterable<Uint8Array>): AsyncGenerator<Ui
 }
 
 function readWhatIf(backend: Backend, body: unknown): WhatIf {
-  keepVariables(body)
   const whatIf = checkBody('what-if', whatIfSchema, body)
   const view = backend.view()
   const nodes = view
@@ -82,18 +84,4 @@ function readWhatIf(backend: Backend, body: unknown): WhatIf {
   const issues = unknownNames(whatIf.changes, present)
   if (issues.length > 0) throw new RequestProblem('invalid', 'the what-if is not valid', { issues })
   return whatIf
-}
-
-/** Makes texts of numbers in the `env` of jobs. A prediction does not depend on how they were written. */
-function keepVariables(body: unknown): void {
-  const { changes } = (body ?? {}) as { changes?: unknown }
-  if (!Array.isArray(changes)) return
-  for (const change of changes) {
-    const { spec } = (change ?? {}) as { spec?: unknown }
-    keepVariablesAsWritten(spec, () => JSON.parse(JSON.stringify(spec), asText))
-  }
-}
-
-function asText(_name: string, value: unknown): unknown {
-  return typeof value === 'number' || typeof value === 'boolean' ? String(value) : value
 }

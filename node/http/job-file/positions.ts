@@ -1,17 +1,19 @@
 /** Says in which line of a YAML body each wrong field is, so that an editor can show it there. */
+
+import type { Input } from '../../../protocol/input/normalize.ts'
 import { RequestProblem } from '../problem.ts'
 import { requireQuickYaml } from '../yaml.ts'
 import { positionsIn } from './documents.ts'
-import { parseYamlJob } from './text.ts'
+import { parseYamlInput } from './text.ts'
 
 /** What each request has sent, by request. */
 const texts = new WeakMap<object, string>()
 
 /** Parses the YAML of a request, and remembers the text for as long as the request goes on. */
-export function parseYamlOf(request: object, text: string): unknown {
+export function parseYamlOf(request: object, text: string): Input {
   requireQuickYaml(text)
   texts.set(request, text)
-  return parseYamlJob(text)
+  return parseYamlInput(text)
 }
 
 /** Adds the line and the column of each wrong field to a refusal, if the request came with YAML. */

@@ -1,5 +1,7 @@
 /** A pool is a kind of machine that can be asked for. Its nodes have the label `pool` with its name. */
+
 import type { Millis } from '../../base/id.ts'
+import { mebibytes, millicores } from '../../base/quantity.ts'
 import {
   dictionary,
   type Infer,
@@ -25,9 +27,9 @@ const poolSchema = refine(
   object({
     name: shortName,
     /** What the agent of such a machine offers: millicores, MiB of memory and of disk, and whole GPUs. */
-    cpu: integer(1, 1_000_000),
-    memory: integer(1, 16_777_216),
-    disk: withDefault(integer(0, 1_073_741_824), 100_000),
+    cpu: millicores(1, 1_000_000),
+    memory: mebibytes(1, 16_777_216),
+    disk: withDefault(mebibytes(0, 1_073_741_824), 100_000),
     gpu: withDefault(integer(0, 1024), 0),
     /** How many it has of each other kind, as in `--devices`. */
     devices: optional(deviceCounts(0)),

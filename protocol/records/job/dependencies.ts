@@ -1,5 +1,5 @@
 /**
- * What has to be true of other jobs before a job begins. Both fields name jobs by their whole ids. They count only for
+ * What has to be true of other jobs before a job begins. A record names jobs by their whole ids. They count only for
  * the beginning: what runs already is not stopped, and is replaced without them.
  */
 import {

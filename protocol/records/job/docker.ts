@@ -1,6 +1,7 @@
 /** A task that is a container of the node's Docker engine. */
 
 import { misspelt } from '../../base/nearest.ts'
+import { mebibytes } from '../../base/quantity.ts'
 import {
   boolean,
   choice,
@@ -122,7 +123,7 @@ const ulimitsSchema = refine(dictionary(ulimit, ulimitNames.length), (ulimits, p
       complain(`${path}.${name}`, `must be one of ${ulimitNames.join(', ')}`)
 })
 
-const mib = integer(1, 16_777_216)
+const mib = mebibytes(1, 16_777_216)
 
 const tmpfsSchema = object({
   target: described('The mount path.', absolutePath, '/tmp'),
@@ -132,7 +133,7 @@ const tmpfsSchema = object({
 const logsSchema = object({
   size: described(
     'The size in MiB at which a log file is rotated. Default: 10.',
-    optional(integer(1, 1024)),
+    optional(mebibytes(1, 1024)),
     50,
   ),
   files: described('How many log files are kept. Default: 3.', optional(integer(1, 100)), 5),

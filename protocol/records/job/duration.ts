@@ -1,5 +1,7 @@
-/** Durations as people write them: `500ms`, `10s`, `5m` or `1h`. */
+/** Durations as records hold them: `500ms`, `10s`, `5m` or `1h`. */
+
 import type { Millis } from '../../base/id.ts'
+import { withUnit } from '../../base/quantity.ts'
 import { type Schema, text } from '../../base/schema.ts'
 
 const durationPattern = /^([0-9]{1,9})(ms|s|m|h)$/
@@ -18,7 +20,7 @@ const plainDuration = text({
 })
 
 export const duration: Schema<string> = {
-  json: { ...plainDuration.json, title: 'duration' },
+  json: { ...withUnit('duration', plainDuration).json, title: 'duration' },
   // A bare number gets the hint, too.
   read: (value, path, issues) =>
     plainDuration.read(typeof value === 'number' ? '' : value, path, issues),

@@ -159,7 +159,8 @@ export const jobSchema = refine(
       { job: 'backup', parameters: { date: '2026-12-18' } },
     ),
     needs: described(
-      'Jobs that must have a healthy instance before this job first starts.',
+      'Jobs that must have a healthy instance before this job first starts. A name without a folder means the ' +
+        'top-level job, or else the job in the same folder if that exists at submission.',
       optional(needsSchema),
       ['db'],
     ),

@@ -1,4 +1,6 @@
 /** Room that an instance keeps on its node for other jobs, and what those take of it. */
+
+import { mebibytes, millicores } from '../../base/quantity.ts'
 import {
   described,
   type Infer,
@@ -18,9 +20,9 @@ export const reservedPortsMax = 1024
 export const reservationsPerJob = 32
 
 const amounts = {
-  cpu: described('CPU in millicores.', withDefault(integer(0, 1_000_000), 0)),
-  memory: described('Memory in MiB.', withDefault(integer(0, 16_777_216), 0)),
-  disk: described('Disk space in MiB.', withDefault(integer(0, 1_073_741_824), 0)),
+  cpu: described('CPU in millicores.', withDefault(millicores(0, 1_000_000), 0)),
+  memory: described('Memory in MiB.', withDefault(mebibytes(0, 16_777_216), 0)),
+  disk: described('Disk space in MiB.', withDefault(mebibytes(0, 1_073_741_824), 0)),
   gpu: described('Whole GPUs.', withDefault(integer(0, 1024), 0)),
 }
 

@@ -1,4 +1,6 @@
 /** What a task asks for, what a slot takes, and what a node has, in whole numbers. */
+
+import { mebibytes, millicores } from '../../base/quantity.ts'
 import {
   choice,
   described,
@@ -47,8 +49,6 @@ export type Dimension = (typeof dimensions)[number]
 
 export const millicoresPerCore = 1000
 
-const millicores = integer(0, 1_000_000, 'millicores: write 500 for 500m, or for half a core')
-const mebibytes = (max: number) => integer(0, max, 'MiB: write 1024 for 1Gi')
 const gpuCount = integer(0, 1024)
 const wholeGpus: Schema<number> = { ...gpuCount, read: readGpus }
 
@@ -63,16 +63,16 @@ const amounts = {
   cpu: described(
     "The CPU request in millicores (1000 is one core). It sets the task's weight on a busy node. The task may also " +
       'use idle CPU.',
-    withDefault(millicores, 100),
+    withDefault(millicores(0, 1_000_000), 100),
   ),
   memory: described(
     'The memory request in MiB. A task that exceeds it is killed and restarted, unless `limits.memory` is higher. ' +
       '0 is unlimited.',
-    withDefault(mebibytes(16_777_216), 64),
+    withDefault(mebibytes(0, 16_777_216), 64),
   ),
   disk: described(
     'Disk space in MiB. It counts for placement, but is not enforced.',
-    withDefault(mebibytes(1_073_741_824), 0),
+    withDefault(mebibytes(0, 1_073_741_824), 0),
   ),
   gpu: described(
     'Whole GPUs for exclusive use. `$STARLING_GPUS` lists their indexes, or their device files if set by ' +
@@ -132,13 +132,13 @@ export type Request = Infer<typeof requestSchema>
 export const limitsSchema = object({
   cpu: described(
     'The CPU limit in millicores, even on an idle node. Default: 0, which is unlimited.',
-    optional(millicores),
+    optional(millicores(0, 1_000_000)),
     1500,
   ),
   memory: described(
     'The hard limit in MiB, at which the task is killed. 0 is unlimited. The node reserves only ' +
       '`resources.memory`, the soft limit. If it runs out of memory, tasks with a higher hard limit are killed first.',
-    optional(mebibytes(16_777_216)),
+    optional(mebibytes(0, 16_777_216)),
     512,
   ),
 })

@@ -1,4 +1,6 @@
 /** When a batch runs by itself. All fields came later, so none has a default in the schema (see update.ts). */
+
+import { withUnit } from '../../base/quantity.ts'
 import {
   choice,
   described,
@@ -27,7 +29,7 @@ const fields = refine(
     every: described(
       'An alternative to `cron`: a duration, or an ISO 8601 repeating interval such as ' +
         '`R/2026-12-18T03:00:00/P1M`. Without a start time, intervals count from the Unix epoch.',
-      optional(text({ min: 1, max: 128 })),
+      optional(withUnit('duration', text({ min: 1, max: 128 }))),
       '10m',
     ),
     after: described(

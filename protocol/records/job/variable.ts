@@ -13,7 +13,7 @@ export const secretReference: Schema<SecretReference> = object({
 
 /**
  * A value in `env`, which is either a text that `plain` accepts or a reference to a secret. People may write numbers
- * and booleans, too. `keepVariablesAsWritten` makes texts of them before anything is checked.
+ * and booleans, too. input/normalize.ts makes texts of them before anything is checked.
  */
 export function textOrSecret(plain: Schema<string>): Schema<string | SecretReference> {
   return {
@@ -31,34 +31,6 @@ export function textOrSecret(plain: Schema<string>): Schema<string | SecretRefer
       return ''
     },
   }
-}
-
-/**
- * Replaces the numbers and booleans in the `env` of each task by the texts that the user wrote, so `0755` and `1.10`
- * stay as they are. Records have only texts, since earlier agents know nothing else. `readAsTexts` reads the job again,
- * with texts in place of all values. Few jobs need that.
- */
-export function keepVariablesAsWritten(job: unknown, readAsTexts: () => unknown): void {
-  let texts: unknown
-  const tasks = childOf(job, 'tasks')
-  for (const i of keysOf(tasks)) {
-    const env = childOf(childOf(tasks, i), 'env')
-    if (!isMap(env)) continue
-    for (const [name, value] of Object.entries(env)) {
-      if (typeof value !== 'number' && typeof value !== 'boolean') continue
-      texts ??= readAsTexts()
-      env[name] = childOf(childOf(childOf(childOf(texts, 'tasks'), i), 'env'), name)
-    }
-  }
-}
-
-function keysOf(value: unknown): string[] {
-  return typeof value === 'object' && value !== null ? Object.keys(value) : []
-}
-
-function childOf(value: unknown, key: string): unknown {
-  const isThere = typeof value === 'object' && value !== null && Object.hasOwn(value, key)
-  return isThere ? (value as { [key: string]: unknown })[key] : undefined
 }
 
 function isMap(value: unknown): value is { [key: string]: unknown } {

@@ -1,4 +1,6 @@
 /** The volumes of a job: directories that stay when the tasks that use them end. */
+
+import { mebibytes } from '../../base/quantity.ts'
 import {
   boolean,
   choice,
@@ -29,7 +31,7 @@ export const volumeSchema = part({
   ),
   size: described(
     'The reserved disk space in MiB. Tasks may exceed it, but are then stopped when the disk is nearly full.',
-    integer(0, 1_073_741_824),
+    mebibytes(0, 1_073_741_824),
     10_240,
   ),
   path: described(

@@ -196,7 +196,7 @@ settings('a file that is no YAML is refused in one line', () => {
 settings('keys that are nested in keys are refused, because the parser would hang on them', () => {
   withFile('? '.repeat(500), (config) => {
     const said = complaintOf(() => readSettings({ config }, {}))
-    assert.match(said, /starling\.yaml: keys must be strings at line 1/)
+    assert.match(said, /starling\.yaml: the YAML is nested too deeply at line 1/)
   })
 })
 

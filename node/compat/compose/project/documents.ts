@@ -1,8 +1,8 @@
 /** Reads Compose files into one tree of fields: variables are filled in, and `extends` and `include` are followed. */
-import { existsSync, readFileSync, statSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, join, relative, resolve } from 'node:path'
-import { decodeText } from '../../../base/decode-text.ts'
+import { readTextFile } from '../../../base/decode-text.ts'
 import { UnreadableFile } from '../../shared/conversion.ts'
 import { type Entries, type Field, notesIn } from '../../shared/field.ts'
 import { readFields } from '../../shared/yaml-fields.ts'
@@ -51,12 +51,13 @@ export function readDocuments(sources: Sources, chain = 0): Field {
 
 export function readText(file: string): string {
   try {
-    if (statSync(file).size <= fileBytesMax) return decodeText(readFileSync(file))
+    return readTextFile(file, fileBytesMax)
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException
-    throw new UnreadableFile(`${shown(file)} ${code === 'ENOENT' ? 'does not exist' : message}`)
+    throw new UnreadableFile(
+      `${shown(file)} ${code === 'ENOENT' ? 'does not exist' : `cannot be read: ${message}`}`,
+    )
   }
-  throw new UnreadableFile(`${shown(file)} has more than ${fileBytesMax} bytes`)
 }
 
 /** The name of a file in messages. */

@@ -65,7 +65,9 @@ function afterName({ properties, items }: FieldSchema, column: number | undefine
   return items?.properties === undefined ? ': ' : `${next}- `
 }
 
-function valuesOf({ type, default: usual, anyOf = [], ...schema }: FieldSchema): Option[] {
+/** The first alternative is the stored form, to which the default and the examples belong. */
+function valuesOf({ anyOf: [first, ...anyOf] = [], ...field }: FieldSchema): Option[] {
+  const { type, default: usual, ...schema } = { ...first, ...field }
   const common = { after: '', isRequired: false }
   const choices = schema.enum ?? (type === 'boolean' ? ['true', 'false'] : undefined)
   const own = choices?.map((text, i) => ({

@@ -1,0 +1,52 @@
+/** `validate` checks job files without an agent. */
+
+import type { Command } from 'commander'
+import { canonicalLength } from '../../protocol/base/bytes.ts'
+import { limits } from '../../protocol/base/limits.ts'
+import { check, type Issue } from '../../protocol/base/schema.ts'
+import type { Value } from '../../protocol/base/value.ts'
+import { submittedJobSchema } from '../../protocol/placement/job/submission.ts'
+import { jobWarnings } from '../api/job-warnings.ts'
+import { CommandFailure, Refusal } from '../client/failure.ts'
+import { print, printJson } from './command.ts'
+import { placed } from './job-file.ts'
+import { addValues, jobsOfFiles, readJobFiles, type ValueOptions } from './job-files.ts'
+import { checkRelations, resolveSiblings } from './job-relations.ts'
+
+interface ValidateOptions extends ValueOptions {
+  readonly json?: boolean
+}
+
+export function addValidate(program: Command): void {
+  addValues(program.command('validate <files...>'))
+    .description('Check job files or directories, without an agent')
+    .option('--json', 'print the jobs as they would be submitted')
+    .action(validate)
+}
+
+async function validate(paths: readonly string[], options: ValidateOptions): Promise<void> {
+  const jobs = await resolveSiblings(await jobsOfFiles(await readJobFiles(paths, options), options))
+  const failures = jobs.flatMap(({ job, source }) => {
+    const checked = check(submittedJobSchema, job)
+    const issues = checked.ok ? sizeIssues(checked.value) : checked.issues
+    return issues.length === 0 ? [] : placed(source, new Refusal('the job is not valid', issues))
+  })
+  if (failures.length === 1) throw failures[0]
+  if (failures.length > 1)
+    throw new CommandFailure(
+      `${failures.length} jobs are not valid`,
+      failures.flatMap(({ details }) => details),
+    )
+  checkRelations(jobs, [])
+  for (const { job } of jobs) {
+    for (const warning of jobWarnings(undefined, job))
+      process.stderr.write(`warning: ${job.id}: ${warning}\n`)
+    if (!options.json) print(`${job.id} is valid\n`)
+  }
+  if (options.json) printJson({ items: jobs.map(({ job }) => job) })
+}
+
+function sizeIssues(spec: unknown): Issue[] {
+  if (canonicalLength(spec as Value) <= limits.recordBodyBytes) return []
+  return [{ path: '', message: `the job is over ${limits.recordBodyBytes} bytes` }]
+}
