@@ -160,7 +160,7 @@ export function invalid(message: string): AgentError {
 export function givenIn(value: unknown, from: string): Given {
   const text = textOf(value)
   if (!isPlainObject(value)) return { text, from }
-  const pairs = Object.entries(value).map(([key, each]) => `${key}=${textOf(each)}`.trim())
+  const pairs = Object.entries(value).map(([key, each]) => `${key}=${textOf(each ?? '')}`.trim())
   return { text, from, pairs }
 }
 

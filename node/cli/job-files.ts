@@ -1,6 +1,6 @@
 /** Gathers the jobs of several files and directories, with the values of `--var` and `--var-file`. */
 import { readdirSync, statSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { basename, join, resolve } from 'node:path'
 import { type Command, InvalidArgumentError } from 'commander'
 import { isPlainObject } from '../../protocol/base/schema.ts'
 import type { GivenValues } from '../../protocol/input/job-options.ts'
@@ -108,7 +108,7 @@ const valuesBytesMax = 64 * 1024
 function valuesIn(file: string, text: string): GivenValues {
   let values: unknown
   try {
-    const isEnv = /\.env(\.|$)/.test(file) && !/\.(ya?ml|json)$/.test(file)
+    const isEnv = /\.env(\.|$)/i.test(basename(file)) && !/\.(ya?ml|json)$/i.test(file)
     if (isEnv) return readEnvFile(file, text, new Map())
     values = readYaml(text, { merge: true }).asTexts() ?? {}
   } catch (error) {

@@ -74,6 +74,8 @@ function skipSpace(text: string, at: number): number {
 function describe(text: string, at: number): string {
   if (text[at] === '"') return 'an unterminated string or an invalid escape'
   if (text[at] === '\u00a0') return 'a no-break space (U+00A0) must be replaced by a plain space'
+  if (text.startsWith('```', at)) return 'the Markdown code fence must be removed'
+  if (/^\/[/*]/.test(text.slice(at, at + 2))) return 'unexpected "/" (JSON has no comments)'
   return `unexpected ${JSON.stringify(text[at])}`
 }
 

@@ -30,6 +30,8 @@ export function faultInTokens(tokens: Iterable<string>): TokenFault | undefined 
     if (brackets + openedInLine > depthMax) return { message: nestedTooDeeply, offset }
     if (!isValue && brackets === 0 && noBreakSpace.test(token))
       return { message: 'a no-break space (U+00A0) must be replaced by a plain space', offset }
+    if (!isValue && token.startsWith('```'))
+      return { message: 'the Markdown code fence must be removed', offset }
     isValue = openedInLine > 0
     offset += token.length
   }

@@ -19,6 +19,7 @@ import { parseCores } from '../../node/tasks/runtime/resources/offer.ts'
 import { normalizeDuration, parseAmount } from '../../protocol/base/quantity.ts'
 import { check } from '../../protocol/base/schema.ts'
 import { parseChange, WrongWords } from '../../protocol/contract/change-words.ts'
+import { decodeText, EncodingError } from '../../protocol/input/text.ts'
 import { cronTimes } from '../../protocol/placement/timetable/cron.ts'
 import { intervalTimes } from '../../protocol/placement/timetable/interval.ts'
 import { jobSchema } from '../../protocol/records/job/job.ts'
@@ -93,6 +94,12 @@ export const textTargets: readonly Target[] = [
     parseAmount('millicores', text),
     normalizeDuration(text),
   ]),
+  {
+    name: 'text-encoding',
+    samples: () => ['a: ü\rb', Buffer.from('\ufeffa: ü\n', 'utf16le')],
+    read: decodeText,
+    isRefusal: oneOf(EncodingError),
+  },
   ofText('job-documents', () => files('node/http/job-file/examples/*.yaml'), splitDocuments),
   ofText(
     'cron',

@@ -44,20 +44,22 @@ export function parseYamlFile(content: string, problem: ProblemAt): YamlFile {
   const fault = document.errors[0]
   if (fault?.code === 'RESOURCE_EXHAUSTION') throw problem(lineAt(fault.pos[0]), nestedTooDeeply)
   if (fault !== undefined) throw problem(lineAt(fault.pos[0]), fault.message.split('\n')[0]!)
-  refuseDuplicatesAndCycles(document, (offset, why) => problem(lineAt(offset), why))
+  refuseDuplicateKeys(document, (offset, why) => problem(lineAt(offset), why))
   return {
     data: dataOf(document, problem),
-    asTexts() {
-      visit(document, {
-        Scalar(_, scalar) {
-          if (['number', 'boolean'].includes(typeof scalar.value)) scalar.value = scalar.source
-        },
-      })
-      return dataOf(document, problem)
-    },
+    asTexts: () => dataOf(withTexts(document), problem),
     complaint: ({ path, message }) =>
       problem(lineAt(offsetOf(document, path)), path === '' ? message : `${path} ${message}`),
   }
+}
+
+function withTexts(document: Document.Parsed<ParsedNode>): Document.Parsed<ParsedNode> {
+  visit(document, {
+    Scalar: (_, scalar) => {
+      if (['number', 'boolean'].includes(typeof scalar.value)) scalar.value = scalar.source
+    },
+  })
+  return document
 }
 
 export function inputOf({ data, asTexts = () => data }: YamlFile): Input {
@@ -141,15 +143,11 @@ function parseOrRefuse(text: string, problem: ProblemAt, options: ParseOptions &
   }
 }
 
-function refuseDuplicatesAndCycles(
+function refuseDuplicateKeys(
   document: Document,
   problemAt: (offset: number, why: string) => Error,
 ): void {
   visit(document, {
-    Alias(_, alias, parents) {
-      if (parents.some((parent) => isCollection(parent) && parent.anchor === alias.source))
-        throw problemAt(startOf(alias), `&${alias.source} contains itself`)
-    },
     Map(_, map) {
       const seen = new Set<string>()
       for (const { key } of map.items) {

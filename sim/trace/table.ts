@@ -8,6 +8,9 @@ import { recordsIn } from './csv.ts'
 /** Enough for a million tasks of 100 B, which fit into memory. */
 const fileBytesMax = 128 * 1024 * 1024
 
+/** Spreadsheets write `4.0` and `4.0E+03`. `4.000` is refused, because the point may separate thousands. */
+const wholeNumber = /^[0-9]{1,15}(\.00?|(\.[0-9]{1,15})?e\+?[0-9]{1,2})?$/i
+
 export interface TraceFile {
   readonly path: string
   readonly text: string
@@ -42,7 +45,8 @@ export class Row {
   /** Returns a whole number of at least 0. */
   natural(column: string): number {
     const value = this.text(column)
-    if (!/^[0-9]{1,15}$/.test(value)) this.fail(`${column}: "${value}" is not a whole number`)
+    if (!wholeNumber.test(value) || !Number.isSafeInteger(Number(value)))
+      this.fail(`${column}: "${value}" is not a whole number`)
     return Number(value)
   }
 

@@ -155,7 +155,7 @@ commands('runs of a job: how to repeat one that has failed, and how they end wit
   assert.is(failed.code, 1)
   assert.match(failed.err, /`starling dispatch runs` starts another run\n$/)
   const large = await starling(agent(1), 'dispatch runs --payload -', 'x'.repeat(16_385))
-  assert.match(large.err, /^error: the payload has 16385 bytes, and may have 16384\n/)
+  assert.match(large.err, /^error: the payload is too large: it may have 16384 bytes\n/)
   const [run] = (await said(agent(1), 'dispatch runs --param seconds=3600')).split(' ')
   assert.match(await said(agent(1), 'jobs runs'), new RegExp(`^JOB .*\\nruns .*\\n(.*\\n)?${run} `))
   const stopped = await said(agent(2), 'stop runs --wait')

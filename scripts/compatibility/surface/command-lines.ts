@@ -50,6 +50,7 @@ const lines: readonly (string | CommandLine)[] = [
   'run yearly.json',
   'dispatch yearly --wait',
   'plan changed.json --json',
+  'validate changed.json --json',
   'jobs --json',
   'ps --json',
   'ps --all --json',

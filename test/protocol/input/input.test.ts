@@ -72,10 +72,10 @@ input('settings', () => {
   }
   try {
     const { cpu, memory, keepImages, labels } = read(
-      '\ufeffx-a: &a { cpu: 1.5 }\n<<: *a\nlabels: { a: "b, c" }',
+      '\ufeffx-a: &a { cpu: 1.5 }\n<<: *a\nlabels: { a: "b, c", d: }',
       'utf16le',
     )
-    assert.equal([cpu, memory, keepImages, labels], [1500, 2048, '24h', { a: 'b, c' }])
+    assert.equal([cpu, memory, keepImages, labels], [1500, 2048, '24h', { a: 'b, c', d: '' }])
     assert.is(read('name: a # Köln', 'latin1').name, 'a')
     assert.throws(() => read('labels: { a: Köln }', 'latin1'), /line 1 is not valid UTF-8/)
   } finally {
@@ -84,12 +84,14 @@ input('settings', () => {
 })
 
 input('scenarios', () => {
-  const read = (text: string) => parseScenario(`name: a\nabout: a\n${text}`, 'a.yaml')
+  const read = (text: string) => parseScenario(`name: a\nabout: a\nseconds: 200\n${text}`, 'a.yaml')
   assert.equal(
     read(
-      'x-a: 1\n<<: { duration: 1m30s }\nmembers: { count: "3", classes: [{ name: a, cpu: 2 cores, memory: 1Gi }] }',
+      'x-a: 1\n<<: { faults: [{ fault: power-off, at: 1m30s, target: { count: 1 } }] }\nmembers: { count: "3", classes: [{ name: a, cpu: 2 cores, memory: 1Gi }] }',
     ),
-    read('duration: 90s\nmembers: { count: 3, classes: [{ name: a, cpu: 2000, memory: 1024 }] }'),
+    read(
+      'faults: [{ fault: power-off, at: 90s, target: { count: 1 } }]\nmembers: { count: 3, classes: [{ name: a, cpu: 2000, memory: 1024 }] }',
+    ),
   )
   for (const deep of ['[', '- '])
     assert.throws(() => read(`a:\n ${deep.repeat(9999)}`), /nested too deeply/)
@@ -98,11 +100,11 @@ input('scenarios', () => {
 input('traces', () => {
   const read = (text: string) =>
     readTable({ path: 't', text }, ['a', 'b']).map((row) => [row.text('a'), row.natural('b')])
-  assert.equal(read('Title\r\n"A";b\r\n\r\n"x;""y"""; 1\r\n;\r\nz;"2"\r\n\r\n'), [
+  assert.equal(read('Title\r\n"A";b\r\n\r\n"x;""y"""; 1\r\n;\r\nz;"2.0"\r\n\r\n'), [
     ['x;"y"', 1],
     ['z', 2],
   ])
-  assert.throws(() => read('a,b\n\n"x\ny",1\nz,"1,5"'), /t:5.*not a whole number/)
+  assert.throws(() => read('a,b\n\n"x\ny",1\nz,"1.000"'), /t:5.*not a whole number/)
   assert.throws(() => read('a,b\n"x,1'), /t:2.*not closed/)
 })
 

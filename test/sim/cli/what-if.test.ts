@@ -66,7 +66,7 @@ const wrong: [string, number, RegExp][] = [
   ['sim --from five.json --scale web', 2, /--scale: web is not JOB=COUNT/],
   ['sim --from five.json --add 5', 2, /--add: 5 is neither COUNT:like=NODE nor COUNT:cpu=/],
   ['sim --from five.json --add 5:cpu=100', 2, /--add: cpu \(millicores\) and memory \(MiB\) are/],
-  ['sim --from five.json --add 5:cpu=much,memory=1', 2, /--add: cpu must be a whole number, not/],
+  ['sim --from five.json --add 5:cpu=much,memory=1', 2, /--add: cpu=much must be millicores/],
   ['sim --from five.json --members 5', 2, /--from and --members cannot be used together/],
   ['sim --from five.json list', 2, /there is no command list/],
   ['sim --from five.json --deploy wrong.yaml', 1, /^wrong\.yaml:2: count must be an integer$/m],

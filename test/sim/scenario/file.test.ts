@@ -46,10 +46,10 @@ const broken: [string, string, string][] = [
   ['{ rack: north/3 }', '{}', 'x.yaml:16: faults[0].target must have exactly one of'],
   ['power-off', 'explode', 'x.yaml:14: faults[0].fault must be one of kill-agent'],
   ['at: 5s', 'at: 5', 'x.yaml:15: faults[0].at must be a string'],
-  ['at: 5s', 'at: 5 s', 'x.yaml:15: faults[0].at must be a duration'],
+  ['at: 5s', 'at: 5 moons', 'x.yaml:15: faults[0].at must be a duration'],
   ['at: 5s', 'at: 40s', 'x.yaml:15: faults[0].at is not before the end of the safety phase, 30s'],
   ['300us', '30us', 'x.yaml:9: links.sameRack.latency goes from 100us..30us'],
-  ['0.1%', '0.1', 'x.yaml:10: links.betweenRegions.loss must be a string'],
+  ['0.1%', '0.1', 'x.yaml:10: links.betweenRegions.loss must be a share'],
   ['fill: 60%', 'fill: 60%, jobs: 4', 'x.yaml:12: workload[0] must have exactly one of'],
   ['<= 3.5s', '<= 5%', 'x.yaml:18: expect[0] detection.p99 is a duration'],
   ['<= 3.5s', '< 0s', 'x.yaml:18: expect[0] no run can meet "detection.p99 < 0s"'],
@@ -63,7 +63,11 @@ const broken: [string, string, string][] = [
   ['power-off', 'cut', 'x.yaml:18: expect[0] nothing dies in this scenario'],
   ['name: small', 'name: [', 'x.yaml:'],
   ['name: small', 'name: small\nname: again', 'x.yaml:2: key "name" is given twice'],
-  ['name: small', `name:\n${'- '.repeat(8000)}a\nabout: b`, 'x.yaml: is nested too deeply'],
+  [
+    'name: small',
+    `name:\n${'- '.repeat(8000)}a\nabout: b`,
+    'x.yaml:2: the YAML is nested too deeply',
+  ],
   ['    - name: south\n', '', 'x.yaml:9: links.betweenRegions there is only one region'],
 ]
 

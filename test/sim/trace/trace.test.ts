@@ -91,7 +91,7 @@ trace('a broken line: its file, its number, the reason', () => {
     ],
     [pods, 4, 'x,-4,8,0,0,,LS,Running,1,2,1', ':4: cpu_milli: "-4" is not a whole number'],
     [pods, 5, 'x,4,8,0,0,,LS,Running,9,8,9', ':5: deleted at 8, before it was created at 9'],
-    [pods, 6, '', ':6: has 1 fields instead of 11'],
+    [pods, 6, 'x', ':6: has 1 fields instead of 11'],
   ]
   for (const [file, line, text, message] of table)
     assert.is(broken(file, line, text), `${file}${message}`)

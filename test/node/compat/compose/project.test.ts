@@ -153,7 +153,7 @@ projects('a file that cannot be read is named, with its line', () => {
   )
   const unreadable: [Files | string, RegExp][] = [
     ['services:\n  a: { image: a }\n  a: { image: b }', /compose.yaml:3: key "a" is given twice/],
-    [`services:\n${'- '.repeat(8000)}a\nname: b`, /compose.yaml:1: the YAML is nested too deeply/],
+    [`services:\n${'- '.repeat(8000)}a\nname: b`, /compose.yaml:2: the YAML is nested too deeply/],
     ['services:\n  a: *none', /compose.yaml:2: there is no anchor &none/],
     ['services: &all { a: *all }', /compose.yaml:1: &all contains itself/],
     [`x-a: &a [1]\n${bomb.join('\n')}`, /aliases expand too far/],
