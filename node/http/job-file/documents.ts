@@ -10,7 +10,7 @@ export interface YamlDocument {
   readonly offset: number
 }
 
-const separator = /^---(\s|$)/
+const separator = /\n(?=---(?:\s|$))/
 const blankLine = /^\s*(#.*)?$|^(---|\.\.\.)\s*(#.*)?$|^%/
 
 /**
@@ -18,15 +18,21 @@ const blankLine = /^\s*(#.*)?$|^(---|\.\.\.)\s*(#.*)?$|^%/
  * text of several lines. Documents with nothing in them are left out.
  */
 export function splitDocuments(content: string): YamlDocument[] {
-  const lines = content.split('\n')
-  const starts = lines.flatMap((line, i) => (i === 0 || separator.test(line) ? [i] : []))
-  let end = 0
-  return starts.flatMap((start, i) => {
-    const own = lines.slice(start, starts[i + 1])
-    const [text, offset] = [own.join('\n'), end]
-    end += text.length + 1
-    return own.every((line) => blankLine.test(line)) ? [] : [{ text, firstLine: start + 1, offset }]
-  })
+  const documents: YamlDocument[] = []
+  let firstLine = 1
+  let offset = 0
+  for (const text of content.split(separator)) {
+    if (hasContent(text)) documents.push({ text, firstLine, offset })
+    offset += text.length + 1
+    firstLine++
+    for (let at = 0; at < text.length; at++) if (text[at] === '\n') firstLine++
+  }
+  return documents
+}
+
+function hasContent(text: string): boolean {
+  for (const [line] of text.matchAll(/[^\r\n]+/g)) if (!blankLine.test(line)) return true
+  return false
 }
 
 /**

@@ -84,14 +84,13 @@ input('settings', () => {
 })
 
 input('scenarios', () => {
-  const read = (text: string) => parseScenario(`name: a\nabout: a\nseconds: 200\n${text}`, 'a.yaml')
+  const read = (text: string) => parseScenario(`name: a\nabout: a\n${text}`, 'a.yaml')
   assert.equal(
-    read(
-      'x-a: 1\n<<: { faults: [{ fault: power-off, at: 1m30s, target: { count: 1 } }] }\nmembers: { count: "3", classes: [{ name: a, cpu: 2 cores, memory: 1Gi }] }',
-    ),
-    read(
-      'faults: [{ fault: power-off, at: 90s, target: { count: 1 } }]\nmembers: { count: 3, classes: [{ name: a, cpu: 2000, memory: 1024 }] }',
-    ),
+    read(`x-a: &a { cpu: 2 cores, memory: 1Gi }
+members: { count: "3", classes: [{ name: a, <<: *a }] }
+faults: [{ fault: power-off, at: 1s500ms, target: { count: 1 } }]`),
+    read(`members: { count: 3, classes: [{ name: a, cpu: 2000, memory: 1024 }] }
+faults: [{ fault: power-off, at: 1500ms, target: { count: 1 } }]`),
   )
   for (const deep of ['[', '- '])
     assert.throws(() => read(`a:\n ${deep.repeat(9999)}`), /nested too deeply/)
