@@ -73,6 +73,18 @@ await build({
   input: Object.fromEntries([inputOf('node/base/archive/process')]),
   output,
 })
+// Programs import this one. On its own it does not split the chunks of the CLI, which would then start slower.
+await build({
+  ...common,
+  input: Object.fromEntries([inputOf('node/client/main')]),
+  output: { ...output, chunkFileNames: 'node/client/[name]-[hash].js' },
+})
+const declarations = await readFile('node/client/package.d.ts', 'utf8')
+writeFileSync(
+  'dist/node/client/main.d.ts',
+  declarations.replaceAll('../docs/', '../../docs/').replace(/(?:\.d)?\.ts'/g, ".js'"),
+)
+cpSync('node/client/public-types.ts', 'dist/node/client/public-types.d.ts')
 for (const path of globSync(assets, { exclude: ['node/console/**'] })) cpSync(path, `dist/${path}`)
 await import('./build-console.mjs')
 const { name, version, type } = JSON.parse(await readFile('package.json', 'utf8'))

@@ -386,7 +386,7 @@ tidy('each test file runs its tests', () => {
 
 tidy('each file is used by another', () => {
   const entries =
-    /^(node\/main|sim\/main|node\/console\/(terminal\/)?main)\.tsx?$|^scripts\/|\.(test|d)\.ts$/
+    /^(node\/(client\/)?main|sim\/main|node\/console\/(terminal\/)?main)\.tsx?$|^scripts\/|\.(test|d)\.ts$/
   const imported = new Set(
     sources.flatMap((source) => importsOf(source).map(({ target }) => target)),
   )

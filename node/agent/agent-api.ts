@@ -22,10 +22,15 @@ export function createAgentApi(
   const { keyring } = context.directory
   const keepOld = (err: unknown): void =>
     logger.warn({ err }, 'the earlier certificate stays in use')
+  let clusterName = keyName(keyring.keys[0])
+  keyring.follow(() => {
+    clusterName = keyName(keyring.keys[0])
+  })
   return createApi(backend, {
     routes,
     plugins,
     begun,
+    clusterName: () => clusterName,
     onError,
     audit: access.audit,
     admitJob: kubernetes.admitJob,

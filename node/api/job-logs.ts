@@ -127,7 +127,9 @@ class JobReader {
   async *#readNode(first: AllocationView, query: JobLogQuery): Lines {
     const { backend, job, signal } = this.#reading
     const { member } = first
-    const progress = this.#progress.get(member) ?? new Progress()
+    const progress =
+      this.#progress.get(member) ??
+      new Progress({ since: query.tail === undefined ? query.since : undefined })
     this.#progress.set(member, progress)
     const mayGoOn = (): boolean => {
       const view = backend.view()

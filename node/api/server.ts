@@ -22,6 +22,7 @@ import { httpLimits } from '../base/limits.ts'
 import { archiveType, fileType } from '../http/archive.ts'
 import { isLoopback } from '../http/auth.ts'
 import { jsonTypes, readBody, yamlTypes } from '../http/body.ts'
+import { clusterHeader } from '../http/cluster-header.ts'
 import { serveConsole } from '../http/console.ts'
 import {
   answerClientError,
@@ -41,6 +42,7 @@ import { type Route, route, type Shape } from '../http/route.ts'
 import { acceptTls, type Credentials } from '../http/tls.ts'
 import { routeUpgrades, wantsUpgrade } from '../http/upgrade.ts'
 import { allocationRoutes } from './allocations.ts'
+import { callerOf } from './auth/caller.ts'
 import { type Access, Gate, type GateOptions } from './auth/gate.ts'
 import type { Backend } from './backend.ts'
 import { batchRoutes } from './batches.ts'
@@ -85,6 +87,8 @@ export interface ApiOptions extends GateOptions {
   certificate?: GivenCertificate | undefined
   /** Resolves when the agent has read its records and has caught up. Until then its answers would be stale. */
   begun?: Promise<void>
+  /** Returns the value of `clusterHeader`. */
+  clusterName?: () => string
   /** Those of the features. */
   routes?: readonly Route[]
   plugins?: readonly Plugin[]
@@ -139,6 +143,7 @@ export function createApi(backend: Backend, options: ApiOptions = {}): Api {
   if (options.begun !== undefined) holdUntil(app, options.begun)
   awaitReadTokens(app, backend)
   warnOfMinority(app, backend)
+  if (options.clusterName) nameCluster(app, options.clusterName)
   for (const each of routes) register(app, each)
   for (const plugin of options.plugins ?? []) app.register(plugin)
   serveConsole(app, () => agents.list(Date.now()))
@@ -177,6 +182,16 @@ export function createApi(backend: Backend, options: ApiOptions = {}): Api {
       clearTimeout(force)
     },
   }
+}
+
+/** Tasks are left out: they may not list the agents. */
+function nameCluster(app: FastifyInstance, name: () => string): void {
+  app.addHook('onRequest', (request, reply, done) => {
+    const { need } = request.routeOptions.config as RouteConfig
+    if (need !== undefined && callerOf(request).kind !== 'task')
+      reply.raw.setHeader(clusterHeader, name())
+    done()
+  })
 }
 
 function addTls(server: Server, options: ApiOptions) {

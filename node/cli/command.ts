@@ -1,21 +1,31 @@
 /** What all commands that talk to an agent have in common: its address, the token, and the form of the output. */
 import { type Command, InvalidArgumentError } from 'commander'
-import { localAccessTo } from '../api/auth/local-token.ts'
-import { Client, defaultApi } from '../client/client.ts'
+import { type Client, defaultApi } from '../client/client.ts'
+import { clientFor } from '../client/target.ts'
 
 export interface CommonOptions {
   api?: string
   token?: string
+  context?: string
   json?: boolean
 }
 
 /** A command that talks to an agent. `form` is the verb with its arguments, such as `logs <target>`. */
 export function talking(program: Command, form: string, description: string): Command {
-  return program
-    .command(form)
-    .description(description)
-    .option('--api <url>', `the agent's address (default: STARLING_API, or ${defaultApi})`)
+  return addTargetOptions(program.command(form).description(description))
+}
+
+export function addTargetOptions(command: Command): Command {
+  return command
+    .option(
+      '--api <url>',
+      `addresses of agents, separated by commas (default: STARLING_API, or ${defaultApi})`,
+    )
     .option('--token <token>', 'the access token (default: STARLING_TOKEN)')
+    .option(
+      '--context <name>',
+      'the cluster, as stored by `starling context` (default: STARLING_CONTEXT)',
+    )
 }
 
 export function reading(program: Command, form: string, description: string): Command {
@@ -24,26 +34,20 @@ export function reading(program: Command, form: string, description: string): Co
 
 /** The options may stand after the verb or before it; without them the environment tells the address and the token. */
 export function clientOf(options: CommonOptions, command: Command): Client {
-  const before = (command.parent?.opts() ?? {}) as CommonOptions
-  const api = options.api ?? before.api ?? process.env.STARLING_API
-  const token = options.token ?? before.token ?? process.env.STARLING_TOKEN
-  const address = addressOf(api || defaultApi)
-  // A command that was to print a token has failed. Root's own token must not stand in for it.
-  if (token === '' && localAccessTo(address) !== undefined)
-    throw new InvalidArgumentError('the token is empty: give one, or unset STARLING_TOKEN')
-  const client = new Client(address, token || undefined)
+  const before = (command.parent?.optsWithGlobals() ?? {}) as CommonOptions
+  const client = clientFor({
+    api: options.api ?? before.api,
+    token: options.token ?? before.token,
+    context: options.context ?? before.context,
+    cache: true,
+  })
+  client.onFailover = (from, to) =>
+    process.stderr.write(`warning: ${from.host} is unavailable; using ${to.host}\n`)
   client.onWarning = (text) => {
     client.onWarning = undefined
     process.stderr.write(`warning: ${text}\n`)
   }
   return client
-}
-
-/** Takes a URL, or just `host:port`. */
-function addressOf(api: string): URL {
-  const url = /^https?:\/\//.test(api) ? api : `http://${api}`
-  if (URL.canParse(url)) return new URL(url.endsWith('/') ? url : `${url}/`)
-  throw new InvalidArgumentError(`${api} is not the address of an agent: HOST:PORT is expected`)
 }
 
 export function print(text: string): void {

@@ -146,7 +146,7 @@ function bash(verbs: readonly Verb[]): string {
   )
   return `_starling() {
   local current="\${COMP_WORDS[COMP_CWORD]}" word verb=
-  local words="${verbs.map(({ name }) => name).join(' ')} --api --token --version --help"
+  local words="${verbs.map(({ name }) => name).join(' ')} --api --token --context --version --help"
   for word in "\${COMP_WORDS[@]:1:COMP_CWORD-1}"; do
     case "$word" in
 ${cases.join('')}    esac

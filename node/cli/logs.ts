@@ -3,14 +3,11 @@
 import { once } from 'node:events'
 import { type Command, InvalidArgumentError } from 'commander'
 import type { Job } from '../api/jobs.ts'
-import { linesIn } from '../api/lines/answer.ts'
-import { jsonReader, jsonWriter } from '../api/lines/json.ts'
-import { keepReading } from '../api/lines/keep-reading.ts'
-import { type Line, type Mark, marksHeader, readMarks, toText } from '../api/lines/line.ts'
+import { jsonWriter } from '../api/lines/json.ts'
+import { toText } from '../api/lines/line.ts'
 import type { Client } from '../client/client.ts'
-import { CommandFailure, Unauthorized } from '../client/failure.ts'
-import type { Query } from '../client/requests.ts'
-import { jsonLinesType } from '../http/stream.ts'
+import { CommandFailure } from '../client/failure.ts'
+import { LogReader } from '../client/log-reader.ts'
 import { isoTime, readDuration, time } from '../http/time-parameter.ts'
 import {
   type CommonOptions,
@@ -126,60 +123,3 @@ async function show(
 async function printAll(text: string): Promise<void> {
   if (!process.stdout.write(text)) await once(process.stdout, 'drain')
 }
-
-/** An agent that is restarted is back sooner. */
-const awayMaxMs = 60_000
-
-/** A command that follows lines reads on after a lost connection. */
-class LogReader {
-  /** What tells the instances apart. It is known when the first lines have come. */
-  marks: readonly Mark[] = []
-  readonly #client: Client
-  readonly #path: string
-  readonly #query: Query
-  #hasBegun = false
-  #lostAt: number | undefined
-
-  constructor(client: Client, path: string, query: Query) {
-    this.#client = client
-    this.#path = path
-    this.#query = query
-  }
-
-  lines(): AsyncIterable<readonly Line[]> {
-    return keepReading({
-      read: (since) => this.#read(since),
-      mayGoOn: (failure) => !(failure instanceof Unauthorized) && this.#mayGoOn(),
-      now: () => Date.now(),
-      signal: new AbortController().signal,
-    })
-  }
-
-  #mayGoOn(): boolean {
-    this.#lostAt ??= performance.now()
-    const isAway = performance.now() - this.#lostAt > awayMaxMs
-    return this.#query.follow === true && this.#hasBegun && !isAway
-  }
-
-  async *#read(since: number | undefined): AsyncGenerator<readonly Line[]> {
-    const again = since !== undefined && { tail: undefined, since: new Date(since).toISOString() }
-    const answer = await this.#client.open({
-      path: this.#path,
-      query: { ...this.#query, ...again },
-    })
-    this.#hasBegun = true
-    this.#lostAt = undefined
-    this.marks = readMarks(answer.headers[marksHeader])
-    // An agent of an earlier release answers with text.
-    const isJson = answer.headers['content-type']?.startsWith(jsonLinesType)
-    const parse = isJson ? jsonReader() : (text: string): Line => ({ ...unknown, text })
-    try {
-      for await (const lines of linesIn(answer)) yield lines.map(parse)
-    } catch (error) {
-      throw new CommandFailure(`the logs broke off: ${(error as Error).message}`)
-    }
-  }
-}
-
-const nowhere = { allocation: '', slot: 0, node: '', task: '' }
-const unknown = { at: null, ...nowhere, stream: 'stdout', position: '' } as const

@@ -5,8 +5,8 @@
  */
 import { Command, CommanderError, InvalidArgumentError } from 'commander'
 import { version } from '../base/version.ts'
-import { defaultApi } from '../client/client.ts'
 import { CommandFailure, Ended } from '../client/failure.ts'
+import { addTargetOptions } from './command.ts'
 import { addCompletion } from './completion.ts'
 import { addHelp } from './help/help.ts'
 import { filesFor, type VerbFile, verbFiles } from './verbs.ts'
@@ -18,10 +18,8 @@ export async function createCli(
   words: readonly string[],
   own: readonly VerbFile[] = [],
 ): Promise<Command> {
-  const program = new Command('starling')
+  const program = addTargetOptions(new Command('starling'))
     .description('Starling is a masterless cluster orchestrator for containers and processes.')
-    .option('--api <url>', `the agent's address (default: STARLING_API, or ${defaultApi})`)
-    .option('--token <token>', 'the access token (default: STARLING_TOKEN)')
     .version(version, '-V, --version', 'print the version of this program')
     .enablePositionalOptions()
     .exitOverride()

@@ -55,6 +55,10 @@ export const verbFiles: readonly VerbFile[] = [
     verbs: ['join-command', 'join-tokens'],
     load: async () => (await import('./access/join.ts')).addJoin,
   },
+  {
+    verbs: ['context', 'contexts'],
+    load: async () => (await import('./access/context.ts')).addContext,
+  },
   { verbs: ['keyring'], load: async () => (await import('./access/keyring.ts')).addKeyring },
   {
     verbs: ['token', 'tokens', 'login', 'whoami'],

@@ -9,7 +9,8 @@ import type { Node } from '../api/nodes.ts'
 import type { Volume } from '../api/volumes.ts'
 import { named } from '../base/named.ts'
 import type { Client } from '../client/client.ts'
-import { CommandFailure, Unreachable } from '../client/failure.ts'
+import { isUnavailable } from '../client/failover.ts'
+import { CommandFailure } from '../client/failure.ts'
 import { compactDuration } from '../client/units.ts'
 import { pathOf } from './names.ts'
 import { hasEnded } from './ps.ts'
@@ -161,7 +162,7 @@ function patiently<L>(look: () => Promise<L>): () => Promise<L | undefined> {
       return seen
     } catch (error) {
       const isPatient = answeredAt !== undefined && Date.now() - answeredAt < silenceMaxMs
-      if (error instanceof Unreachable && isPatient) return undefined
+      if (isUnavailable(error) && isPatient) return undefined
       throw error
     }
   }

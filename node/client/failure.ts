@@ -54,14 +54,25 @@ export function describeIssue({ path, message }: Issue): string {
 /** The agent does not take the token, so it is of no use to ask again. */
 export class Unauthorized extends Refusal {}
 
+/** The connection broke after a write was sent. It is no `Unreachable`, because callers retry those. */
+export class UnknownOutcome extends CommandFailure {
+  override name = 'UnknownOutcome'
+
+  constructor(api: URL, reason: string) {
+    super(`lost the connection to ${api.origin} during a request: ${reason}`, [
+      'it may have been carried out, so it was not repeated: check the result before you try again',
+    ])
+  }
+}
+
 /** No agent answered at all. */
 export class Unreachable extends CommandFailure {
   override name = 'Unreachable'
   /** What went wrong, without the address and the remedy. */
   readonly reason: string
 
-  constructor(message: string, reason: string = message) {
-    super(message)
+  constructor(message: string, reason: string = message, details: readonly string[] = []) {
+    super(message, details)
     this.reason = reason
   }
 }

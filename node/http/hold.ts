@@ -30,7 +30,11 @@ export function refuseWhenClosing(app: FastifyInstance): () => void {
   app.addHook('onRequest', (_request, reply, done) => {
     if (!isClosing) return done()
     reply.header('connection', 'close')
-    done(new RequestProblem('leaving', 'the agent is shutting down; ask another one'))
+    done(
+      new RequestProblem('leaving', 'the agent is shutting down; ask another one', {
+        cause: { code: 'closing' },
+      }),
+    )
   })
   return () => {
     isClosing = true

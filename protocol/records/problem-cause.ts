@@ -2,6 +2,10 @@
 
 export const problemCauses = {
   starting: { meaning: 'The agent is starting. Try again later.', facts: [] },
+  closing: {
+    meaning: 'The agent is shutting down, and has not begun the request. Ask another.',
+    facts: [],
+  },
   'starting-or-leaving': {
     meaning: '`/readyz` fails because the agent is starting or leaving.',
     facts: [],

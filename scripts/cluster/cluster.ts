@@ -41,6 +41,8 @@ export class LocalCluster {
 
   constructor(options: ClusterOptions) {
     endWithProcess()
+    // Commands that inherit HOME would cache this short-lived cluster there.
+    process.env.STARLING_DISCOVER ??= 'off'
     unstopped.add(this)
     this.#options = options
     this.directory = mkdtempSync(join(tmpdir(), 'starling-cluster-'))

@@ -1,6 +1,8 @@
 /** Readers of what an agent has put away and gets back: notes and logs on its disk, cursors, and certificates. */
 import { auditEntryIn } from '../../node/api/auth/audit-log.ts'
 import { noteSchema as localToken } from '../../node/api/auth/local-token.ts'
+import { cacheSchema } from '../../node/client/agent-cache.ts'
+import { contextsSchema } from '../../node/client/contexts.ts'
 import { rosterSchema } from '../../node/cluster/identity/roster.ts'
 import { noteSchema as setAside } from '../../node/cluster/storage/set-aside.ts'
 import { placeSchema } from '../../node/data/copied-directory.ts'
@@ -38,6 +40,8 @@ const notes = new Map<unknown, Schema<unknown>>(
       loan: holderSchema,
       folderUsers,
       logCursors,
+      contexts: contextsSchema,
+      agentCache: cacheSchema,
     },
   }),
 )

@@ -4,6 +4,7 @@ import type { Need } from '../../node/http/need.ts'
 import { problems } from '../../node/http/problem.ts'
 import { problemCauses } from '../../protocol/records/problem-cause.ts'
 import { LocalCluster } from '../cluster/cluster.ts'
+import type { TypedDocument } from './api-types.ts'
 import { code, page, table } from './markdown.ts'
 
 interface Operation {
@@ -80,11 +81,18 @@ function rowOf(method: string, path: string, operation: Operation): string[] {
   return [code(`${method} ${path}`), summary, names.join(', '), lowestRole]
 }
 
+let document: Promise<OpenApi & TypedDocument> | undefined
+
+export function openApiOfAgent(): Promise<OpenApi & TypedDocument> {
+  document ??= askAgent()
+  return document
+}
+
 /** The routes are built from the parts of a running agent, so only one of those knows them all. */
-async function openApiOfAgent(): Promise<OpenApi> {
+async function askAgent(): Promise<OpenApi & TypedDocument> {
   const cluster = await LocalCluster.start({ agents: 1 })
   try {
-    return await cluster.agents[0]!.get<OpenApi>('/openapi.json')
+    return await cluster.agents[0]!.get('/openapi.json')
   } finally {
     await cluster.stop()
   }

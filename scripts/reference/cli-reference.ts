@@ -11,8 +11,9 @@ const introduction = `Any agent answers for the whole cluster. Every command tha
 
 | Option | Description |
 |---|---|
-| \`--api <url>\` | The agent's address. The default is \`STARLING_API\`, or \`http://127.0.0.1:4600\`. |
+| \`--api <url>\` | Comma-separated addresses. The default is \`STARLING_API\`, or \`http://127.0.0.1:4600\`. |
 | \`--token <token>\` | The access token. The default is \`STARLING_TOKEN\`. |
+| \`--context <name>\` | A [stored cluster](../guides/clients.md). The default is \`STARLING_CONTEXT\`. |
 
 The exit code is 0 on success, 1 if the command failed, and 2 if the command line is wrong.
 \`run --wait\` for a batch job returns the exit code of the job, and \`exec\` that of its command.
@@ -71,7 +72,7 @@ function argumentRows(command: Command): string[][] {
 }
 
 function isOwn({ long, hidden }: Option): boolean {
-  return !hidden && long !== '--api' && long !== '--token'
+  return !hidden && long !== '--api' && long !== '--token' && long !== '--context'
 }
 
 function optionRow({ flags, description, argChoices, defaultValue }: Option): string[] {

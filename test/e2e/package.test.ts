@@ -15,12 +15,15 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
+import { Validator } from '@seriousme/openapi-schema-validator'
+import { Ajv2020 } from 'ajv/dist/2020.js'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { commitOf } from '../../node/base/commit.ts'
 import { needsLinux } from '../../node/base/platform.ts'
 import { version } from '../../node/base/version.ts'
 import { root } from '../../scripts/cluster/checkout.ts'
+import type { Document } from '../node/api/described.ts'
 import { skipIf } from '../skip.ts'
 import { Installed } from './installed.ts'
 
@@ -84,11 +87,64 @@ test.after(() => rmSync(folder, { recursive: true, force: true }))
 
 testPackage('holds what runs, and no tests', () => {
   const listed = installed.run(['find', home, '-type', 'f']).stdout
-  assert.not.match(listed, /\.ts$|\.test\.|\/test\/|scripts\/bench/m)
+  assert.not.match(listed, /(?<!\.d)\.ts$|\.test\.|\/test\/|scripts\/bench/m)
   assert.match(listed, /dist\/sim\/scenario\/library\/quiet\.yaml/)
   assert.match(readFileSync(join(home, 'CHANGELOG.md'), 'utf8'), `\n## ${version}\n`)
   assert.match(installed.said(['run', '--example', 'service']), /^id: web/m)
 })
+
+const usingClient = `import { connect, type Schemas, StarlingError } from 'starling/client'
+const starling = connect()
+const tasks = [{ name: 'a', process: { command: ['true'] } }]
+await starling.request('POST /v1/jobs', { body: { id: 'a/b', count: 0, tasks } })
+const job: Schemas['Job'] = await starling.request('GET /v1/jobs/{id}', { params: { id: 'a/b' } })
+const ids: string[] = (await starling.list('GET /v1/jobs', { query: { limit: 1 } })).map(({ id }) => id)
+const error = await starling.request('GET /v1/jobs/{id}', { params: { id: 'none' } }).catch((error) => error)
+let stream = ''
+for await (const line of starling.logs('hello', { follow: true })) if ((stream = line.stream)) break
+console.info(job.count, ids.join(), error instanceof StarlingError && error.status, stream.slice(0, 3))
+export async function mistakes() {
+  // @ts-expect-error
+  await starling.request('GET /v1/jobs/{id}')
+  // @ts-expect-error
+  await starling.request('POST /v1/jobs/{id}/scale', { params: { id: 'a' }, body: { count: true } })
+  // @ts-expect-error
+  return (await starling.request('GET /v1/cluster')).nothing
+}
+`
+
+/** The program is compiled without any other package's types. */
+function checkClient(at: { STARLING_API: string }): void {
+  writeFileSync(join(folder, 'user.mts'), usingClient)
+  const flags = '--strict --module nodenext --target es2022 user.mts'.split(' ')
+  const compiled = installed.run([join(root, 'node_modules/.bin/tsc'), ...flags])
+  assert.is(compiled.status, 0, compiled.stdout)
+  const { stdout, stderr } = installed.run(['node', 'user.mjs'], at)
+  assert.is(stdout, '0 a/b,hello 404 std\n', stdout + stderr)
+}
+
+async function checkOpenApi(api: string): Promise<void> {
+  const document = (await (await fetch(`${api}/openapi.json`)).json()) as Document
+  assert.equal(await new Validator().validate({ ...structuredClone(document) }), { valid: true })
+  // The official schema cannot express the following rules.
+  const ajv = new Ajv2020()
+  for (const [name, schema] of Object.entries(document.components.schemas))
+    assert.ok(ajv.validateSchema(schema), `${name}: ${ajv.errorsText()}`)
+  const ids: string[] = []
+  for (const [path, item] of Object.entries(document.paths))
+    for (const { operationId, parameters } of Object.values(item)) {
+      const declared = parameters
+        .filter((each) => each.in === 'path')
+        .map(({ name }) => `{${name}}`)
+      assert.equal(
+        path.split('/').filter((part) => /[{:*]/.test(part)),
+        declared,
+      )
+      ids.push(operationId)
+    }
+  const paths = Object.keys(document.paths).map((path) => path.replace(/\{\w+\}/g, '{}'))
+  for (const names of [ids, paths]) assert.equal(names, [...new Set(names)])
+}
 
 testPackage('an agent runs a job and serves the console, and its record is replayed', async () => {
   const record = join(folder, 'life.record')
@@ -96,6 +152,8 @@ testPackage('an agent runs a job and serves the console, and its record is repla
     await installed.checkVersion({ version, commit }, at)
     await installed.checkConsole(at.STARLING_API)
     await installed.checkJob(job, at)
+    checkClient(at)
+    await checkOpenApi(at.STARLING_API)
     // An upgrade replaces the programs of an agent that runs.
     rmSync(join(home, 'dist/node/base/archive/process.js'))
     installed.said(['cp', job, 'hello:'], at)

@@ -32,17 +32,21 @@ export class OtherAgents {
   readonly #asking: Asking
   #found: Promise<readonly OtherAgent[]> | undefined
   #askedAt = 0
+  #candidates = 0
 
   constructor(asking: Asking) {
     this.#asking = asking
   }
 
   async list(now: number): Promise<OtherAgent[]> {
-    if (this.#found === undefined || now - this.#askedAt >= rememberedMs) {
+    const view = this.#asking.view()
+    // A list from before the others joined would leave a client with nowhere to go.
+    const hasGrown = this.#candidates < agentsMax && countCandidates(view) > this.#candidates
+    if (this.#found === undefined || hasGrown || now - this.#askedAt >= rememberedMs) {
+      this.#candidates = countCandidates(view)
       this.#askedAt = now
       this.#found = this.#find()
     }
-    const view = this.#asking.view()
     return (await this.#found).filter(({ nodeId }) => isPresent(view.memberState(nodeId)))
   }
 
@@ -75,6 +79,11 @@ function candidates(view: ClusterView): { here: NodeView[]; elsewhere: NodeView[
     here: others.filter(isHere).slice(0, agentsMax),
     elsewhere: others.filter((each) => !isHere(each)).slice(0, agentsMax),
   }
+}
+
+function countCandidates(view: ClusterView): number {
+  const { here, elsewhere } = candidates(view)
+  return [...here, ...elsewhere].filter(({ body }) => body).length
 }
 
 function isLocal(api: string): boolean {

@@ -13,18 +13,38 @@ interface Place {
   position: string
 }
 
+interface Resuming {
+  /** The time from which lines were asked for. It stays valid until a line has come. */
+  readonly since?: number | undefined
+  /** How far the lines of one node may lag behind those of others. */
+  readonly lookBackMs?: number
+}
+
 export class Progress {
   readonly #places = new Map<string, Place>()
   /** That of the last line. The next one is most likely of the same task and stream. */
   #place: Place | undefined
   #newest: number | undefined
   #begunAt: number | undefined
+  readonly #resuming: Resuming
+
+  constructor(resuming: Resuming = {}) {
+    this.#resuming = resuming
+  }
+
+  get hasLines(): boolean {
+    return this.#newest !== undefined
+  }
 
   /** Begins another attempt. Returns the time from which lines are needed; undefined for the first one. */
   begin(now: number): number | undefined {
     const since = this.#newest ?? this.#begunAt
     this.#begunAt ??= now
-    return since === undefined ? undefined : since - overlapMs
+    if (since === undefined) return undefined
+    if (!this.hasLines) return this.#resuming.since ?? since - overlapMs
+    // Lines without a position would be repeated.
+    const lookBackMs = this.#places.size === 0 ? 0 : (this.#resuming.lookBackMs ?? 0)
+    return Math.min(since - overlapMs, Math.max(this.#begunAt, since - lookBackMs))
   }
 
   /** The lines that have not come before. One without a time is as new as `now`. */

@@ -5,7 +5,7 @@ import type { Command } from 'commander'
 import { stringify } from 'yaml'
 import { localAccessTo } from '../../api/auth/local-token.ts'
 import type { ApiAccess } from '../../api/cluster/access.ts'
-import { Client } from '../../client/client.ts'
+import type { Client } from '../../client/client.ts'
 import { CommandFailure, Unauthorized } from '../../client/failure.ts'
 import { apiToken } from '../../cluster/identity/cluster-key.ts'
 import { readKeyring } from '../../cluster/identity/keyring.ts'
@@ -37,17 +37,21 @@ export function addKubeconfig(program: Command): void {
 }
 
 /** The local token ends with its agent, so whoever has got in with it is given the cluster's. */
-async function lastingToken({ api, givenToken }: Client): Promise<string | undefined> {
+async function lastingToken(client: Client): Promise<string | undefined> {
+  const { api, givenToken } = client
   const keyFile = givenToken === undefined ? localAccessTo(api)?.keyFile : undefined
   const keyring = keyFile === undefined ? undefined : await readKeyring(keyFile)
   if (keyring === undefined) return givenToken
   const token = apiToken(keyring.keys[0])
-  await new Client(api, token).get('/v1/whoami').catch((error) => {
-    const cure = 'add --token with one of `starling token --role`'
-    throw error instanceof Unauthorized
-      ? new CommandFailure(`this agent does not take the cluster's token: ${cure}`)
-      : error
-  })
+  await client
+    .withToken(token)
+    .get('/v1/whoami')
+    .catch((error) => {
+      const cure = 'add --token with one of `starling token --role`'
+      throw error instanceof Unauthorized
+        ? new CommandFailure(`this agent does not take the cluster's token: ${cure}`)
+        : error
+    })
   return token
 }
 

@@ -8,7 +8,7 @@ import { findKeyFile } from '../../api/auth/local-token.ts'
 import type { Written } from '../../api/shapes.ts'
 import { AgentError } from '../../base/errors.ts'
 import { printable } from '../../base/printable.ts'
-import { Client } from '../../client/client.ts'
+import type { Client } from '../../client/client.ts'
 import { apiToken } from '../../cluster/identity/cluster-key.ts'
 import { readKeyring } from '../../cluster/identity/keyring.ts'
 import type { DeviceLogin, Waiting } from '../../features/access/login.ts'
@@ -102,7 +102,7 @@ async function clusterToken(options: TokenOptions): Promise<string> {
 
 async function create(asked: Client, options: TokenOptions): Promise<void> {
   const { role, name, hostAccess, key, data } = options
-  const client = (key ?? data) ? new Client(asked.api, await clusterToken(options)) : asked
+  const client = (key ?? data) ? asked.withToken(await clusterToken(options)) : asked
   const folders = options.folder?.map((folder) => folder.replace(/\/$/, ''))
   const ttl = options.ttl && normalizeDuration(options.ttl)
   const body = { role, folders, name, ttl, hostAccess, groups: options.group }

@@ -90,6 +90,7 @@ const lines: readonly (string | CommandLine)[] = [
   'token --role read --name ci --json',
   'tokens --json',
   'whoami --json',
+  'context --json',
   'join-command --json',
   'join-tokens --json',
   'keyring --json',

@@ -1,0 +1,74 @@
+/** Named contexts: the addresses, the token and the CA of each cluster that a user works with. */
+import { existsSync, readFileSync } from 'node:fs'
+import { list, object, optional, text } from '../../protocol/base/schema.ts'
+import { readJson } from '../base/json/shapes.ts'
+import { CommandFailure } from './failure.ts'
+import { userFile, writeUserFile } from './user-files.ts'
+
+export const addressesMax = 32
+const contextsMax = 256
+
+const contextSchema = object(
+  {
+    name: text({ max: 64 }),
+    api: list(text({ max: 512 }), addressesMax),
+    token: optional(text({ max: 16_384 })),
+    ca: optional(text({ max: 16_384 })),
+  },
+  { keepUnknown: true },
+)
+
+export const contextsSchema = object(
+  { current: optional(text({ max: 64 })), contexts: list(contextSchema, contextsMax) },
+  { keepUnknown: true },
+)
+
+export interface NamedContext {
+  readonly name: string
+  readonly api: readonly string[]
+  readonly token?: string | undefined
+  readonly ca?: string | undefined
+}
+
+export interface Contexts {
+  readonly current?: string | undefined
+  readonly contexts: readonly NamedContext[]
+}
+
+const fileName = 'contexts.json'
+
+/** A damaged file is an error, because the default address may be another cluster. */
+export function readContexts(): Contexts {
+  const file = userFile('config', fileName)
+  if (file === undefined) return { contexts: [] }
+  let json: string
+  try {
+    json = readFileSync(file, 'utf8')
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException
+    // A user who has inherited the HOME of another one may not look into it.
+    if (code === 'ENOENT' || !existsSync(file)) return { contexts: [] }
+    throw new CommandFailure(`cannot read the contexts: ${message}`)
+  }
+  const read = readJson(json, contextsSchema)
+  if (read === undefined) throw new CommandFailure(`${file} is not valid: fix it or delete it`)
+  return read
+}
+
+export function writeContexts(contexts: Contexts): void {
+  const file = userFile('config', fileName)
+  if (file === undefined) throw new CommandFailure('set HOME or XDG_CONFIG_HOME to store contexts')
+  if (readJson(JSON.stringify(contexts), contextsSchema) === undefined)
+    throw new CommandFailure(`a value is too long, or there are more than ${contextsMax} contexts`)
+  try {
+    writeUserFile(file, contexts)
+  } catch (error) {
+    throw new CommandFailure(`cannot write ${file}: ${(error as Error).message}`)
+  }
+}
+
+export function findContext({ contexts }: Contexts, name: string): NamedContext {
+  const found = contexts.find((each) => each.name === name)
+  if (found !== undefined) return found
+  throw new CommandFailure(`there is no context "${name}": \`starling context ls\` lists them`)
+}
