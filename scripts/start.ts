@@ -11,6 +11,8 @@ import { availableParallelism, totalmem } from 'node:os'
 import { join, relative } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { needsLinux } from '../node/base/platform.ts'
+import { AgentCache } from '../node/client/agent-cache.ts'
+import { clientFor } from '../node/client/target.ts'
 import { program, root } from './cluster/checkout.ts'
 import { isFree } from './cluster/ports.ts'
 
@@ -157,9 +159,30 @@ async function aliveMembers(api: string): Promise<number> {
   }
 }
 
+/** A context or a variable may select another cluster. */
+function isDefault(api: string): boolean {
+  try {
+    return clientFor({}).api.origin === api
+  } catch {
+    return false
+  }
+}
+
+/** Fills the CLI's cache, so that even its first command survives the loss of an agent. */
+async function introduce({ api }: Started): Promise<void> {
+  new AgentCache([new URL(api)]).write(undefined)
+  try {
+    const client = clientFor({ api, cache: true })
+    await client.ask({ path: '/v1/whoami', signal: AbortSignal.timeout(5000) })
+    await client.learned()
+  } catch {
+    // The API asks for a token. The CLI learns the agents once it has one.
+  }
+}
+
 function greeting({ data }: Options, started: readonly Started[]): string {
   const api = started[0]!.api
-  const at = api === 'http://127.0.0.1:4600' ? '' : ` --api ${api}`
+  const at = isDefault(api) ? '' : ` --api ${api}`
   const command = `${quoted(program)}${at}`
   const rows = started.map(
     ({ name, api, log, child }) => `  ${name}  ${api}  pid ${child.pid}${log ? `  ${log}` : ''}`,
@@ -211,10 +234,39 @@ async function run(options: Options): Promise<number> {
   const ends = started.map((agent) => endOf(agent, () => isStopping))
   const anyEnd = Promise.race(ends)
   const isUp = await Promise.race([untilReady(started).then(() => true), anyEnd.then(() => false)])
+  if (isUp && started.length > 1) await Promise.all(started.map(introduce))
   if (isUp) process.stdout.write(greeting(options, started))
   // An agent that cannot even start has wrong flags, so all are stopped. If one is killed later, the others go on.
   else if (!isStopping) stop()
-  return Math.max(...(await Promise.all(ends)))
+  const codes = await Promise.all(ends)
+  const cleanups = started.map(async (agent, i) => {
+    // An agent that exits by itself after a second Ctrl-C was told not to wait.
+    const wasKilled = agent.child.signalCode !== null || (!agent.child.killed && codes[i] !== 0)
+    return isUp && isStopping && wasKilled
+      ? await stopTasksOf(agent, () => startAgent(options, i, key))
+      : 0
+  })
+  return Math.max(...codes, ...(await Promise.all(cleanups)))
+}
+
+/** Tasks outlive a killed agent. It is started once more, takes them over, and stops them as it leaves. */
+async function stopTasksOf({ name, api }: Started, restart: () => Started): Promise<number> {
+  if (!(await isFree(Number(new URL(api).port)))) {
+    process.stderr.write(`${name} seems to run in another terminal: stop it there\n`)
+    return 0
+  }
+  process.stderr.write(`stopping the tasks that ${name} left behind\n`)
+  const agent = restart()
+  const { child } = agent
+  const stop = stopper([agent])
+  const ended = endOf(agent, () => true)
+  const giveUpAt = performance.now() + readyMs
+  const isRunning = (): boolean => child.exitCode === null && child.signalCode === null
+  while (isRunning() && performance.now() < giveUpAt && (await aliveMembers(api)) === 0)
+    await sleep(100)
+  stop()
+  process.on('SIGINT', stop)
+  return await ended
 }
 
 /** Waits for the agent's end and returns its exit code. It says how the agent ended, unless that was asked for. */

@@ -37,7 +37,7 @@ set -v
 `
 
 /** Returns all that the commands print. `npm test` is left out, because this is a part of it. */
-async function follow(page: string): Promise<string> {
+async function follow(page: string, edit = (script: string): string => script): Promise<string> {
   const script = blocksIn(page, 'sh')
     .join('')
     .replace(/^npm test\b.*\n/m, '')
@@ -47,7 +47,7 @@ async function follow(page: string): Promise<string> {
     const parts = 'package.json package-lock.json tsconfig.json node protocol sim scripts dist'
     spawnSync('cp', ['-a', ...parts.split(' '), home], { cwd: root })
     symlinkSync(join(root, 'node_modules'), join(home, 'node_modules'))
-    writeFileSync(join(home, 'page.sh'), `exec 2>&1\n${preamble}${script}`)
+    writeFileSync(join(home, 'page.sh'), `exec 2>&1\n${preamble}${edit(script)}`)
     const isolated = 'unshare --pid --fork --kill-child --mount-proc bash page.sh'.split(' ')
     // Service discovery would change the machine's DNS settings.
     const env = { PATH: process.env.PATH, HOME: home, STARLING_SERVICE_DISCOVERY: 'off' }
@@ -75,6 +75,28 @@ readme('the commands of getting started', async () => {
   const output = await follow('docs/getting-started.md')
   assert.is(output.match(/^agent-[123] +alive/gm)?.length, 3, output)
   assert.match(output, /printenv RELEASE.*\n1\n/)
+})
+
+readme('the tour works without the first agent, and Ctrl-C leaves no task', async () => {
+  const kill = (name: string): string =>
+    `kill -9 $(awk '$1 == "${name}" && $3 == "pid" { print $4 }' terminal.log)\n`
+  const end = `${kill('agent-2')}starling ps
+pgrep -f http.server
+kill -INT -- "-$terminal"
+while pgrep -f scripts/start.ts >/dev/null; do sleep 0.1; done
+terminal=
+cat terminal.log
+echo "left: $(pgrep -fc 'http.server|main.[jt]s agent')"
+`
+  const output = await follow(
+    'docs/getting-started.md',
+    (script) =>
+      script
+        .slice(0, script.indexOf('starling what-if'))
+        .replace('starling nodes', (line) => kill('agent-1') + line) + end,
+  )
+  assert.match(output, '127.0.0.1:4600 is unavailable; using')
+  assert.match(output, /^left: 0$/m, output)
 })
 
 readme.run()
