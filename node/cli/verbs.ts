@@ -56,7 +56,7 @@ export const verbFiles: readonly VerbFile[] = [
     load: async () => (await import('./access/join.ts')).addJoin,
   },
   {
-    verbs: ['context', 'contexts'],
+    verbs: ['context'],
     load: async () => (await import('./access/context.ts')).addContext,
   },
   { verbs: ['keyring'], load: async () => (await import('./access/keyring.ts')).addKeyring },

@@ -19,7 +19,6 @@ const caBytesMax = 16_384
 export function addContext(program: Command): void {
   program
     .command('context')
-    .alias('contexts')
     .description('Store clusters under names, and switch between them')
     .addArgument(
       new Argument('[action]').choices(['ls', 'set', 'use', 'unset', 'rm']).default('ls'),
