@@ -1,4 +1,5 @@
 /** Keeps what a client has learned about its cluster for the next command. It holds no token. */
+import { hashText } from '../../protocol/base/hash.ts'
 import { type Infer, list, natural, object, optional, text } from '../../protocol/base/schema.ts'
 import { readNote } from '../base/json/note-file.ts'
 import { userFile, writeUserFile } from './user-files.ts'
@@ -30,10 +31,10 @@ export class AgentCache {
 
   /** One address can lead to several clusters, as a tunnel does. So each token and CA has its own entry. */
   constructor(addresses: readonly URL[], token?: string, ca?: string) {
-    const digests = [token ?? [], ca ?? []]
+    // Loading node:crypto would slow down every command, and 32 bits do not give a token away.
+    this.#key = [...addresses.map(({ origin }) => origin), hashText(token ?? ''), ca ?? []]
       .flat()
-      .map((each) => process.getBuiltinModule('node:crypto').hash('sha256', `agent cache ${each}`))
-    this.#key = [...addresses.map(({ origin }) => origin), ...digests].join()
+      .join()
   }
 
   read(): Learned | undefined {

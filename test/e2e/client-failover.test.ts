@@ -65,7 +65,7 @@ test('--wait and logs -f continue when their agent is killed, and the next one f
   writeFileSync(file, JSON.stringify({ id: 'count', type: 'batch', tasks }))
   const [{ learned }] = JSON.parse(
     readFileSync(join(home, '.cache/starling/agents.json'), 'utf8'),
-  ).filter(({ key }: { key: string }) => key.split(',').length === 3)
+  ).filter(({ key }: { key: string }) => key.includes('CERTIFICATE'))
   const second = cluster.agents.find(({ api }) => api === learned.agents[1])!
   for (const { name } of [agent(0), second]) await said(`cordon ${name}`)
   const waiting = start(`run ${file} --wait`)
