@@ -1,11 +1,12 @@
 /** What the world tells the core, as plain data. The names are in the past tense. */
+
 import type { AllocationId, EffectId, MemberId, Millis, RequestId } from '../base/id.ts'
 import type { JobLoad } from '../placement/state/message.ts'
 import type { Condition } from '../records/condition.ts'
 import type { Resources } from '../records/job/resources.ts'
 import type { NodeBody } from '../records/node.ts'
 import type { Reason } from '../records/reasons.ts'
-import type { VolumeCopy } from '../records/volume.ts'
+import type { ImportedVolume, VolumeCopy } from '../records/volume.ts'
 import type { Broadcast, Message, RejectionReason } from './message.ts'
 import type { Command } from './request.ts'
 
@@ -73,7 +74,12 @@ export type Event =
     }
   | VolumeMeasured
   /** The contents of a volume of this node were replaced by those of an archive. */
-  | { readonly type: 'volume-restored'; readonly volume: string }
+  | {
+      readonly type: 'volume-restored'
+      readonly volume: string
+      /** It is set if the volume is new. */
+      readonly owner?: ImportedVolume
+    }
   /** The task has ended by itself. This may also come while a stop is under way. */
   | {
       readonly type: 'task-exited'

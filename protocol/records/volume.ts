@@ -113,6 +113,8 @@ export const volumeSchema = object(
 )
 
 export type VolumeBody = Infer<typeof volumeSchema>
+/** What a volume from a backup belongs to. */
+export type ImportedVolume = Pick<VolumeBody, 'job' | 'slot' | 'isOfNode' | 'name' | 'size'>
 export type Followed = Infer<typeof followedSchema>
 
 /** The other node has all of it, and may use it. This one never does again. */

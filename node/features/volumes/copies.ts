@@ -18,6 +18,7 @@
 
 import { copyFile, mkdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { MemberId } from '../../../protocol/base/id.ts'
 import type { Event } from '../../../protocol/contract/event.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
@@ -44,7 +45,9 @@ const retryMs = 60_000
 /** So often other nodes are asked whether they still have the newest copy. */
 const auditMs = 300_000
 /** A snapshot command may take ten times `every`, and an hour at most. */
-const [snapshotRounds, snapshotMaxMs] = [10, 3600_000]
+const snapshotRounds = 10
+export const snapshotMaxMs = 3600_000
+const turnMs = 200
 /** Each archive takes room on the disk, but one large volume must not hold up all others. */
 const packingMax = 2
 /** So many are unpacked at most. */
@@ -83,6 +86,8 @@ export class VolumeCopies extends Chore {
   /** Maps each volume to the time when it was last known that other nodes have its copy. */
   #auditedAt = new Map<string, number>()
   readonly #underWay = new Map<string, Attempt>()
+  /** The volumes whose snapshot command runs for a backup. */
+  readonly #preparing = new Set<string>()
   readonly #packing = new Set<Promise<unknown>>()
 
   constructor(init: VolumeCopiesInit) {
@@ -148,7 +153,21 @@ export class VolumeCopies extends Chore {
   }
 
   isCopying(volume: string): boolean {
-    return this.#underWay.has(volume)
+    return this.#underWay.has(volume) || this.#preparing.has(volume)
+  }
+
+  /** Runs the snapshot command and `then` while no copy is made. Resolves with false if there is no command to run. */
+  async afterSnapshotCommand(volume: VolumeView, then: () => Promise<boolean>): Promise<boolean> {
+    const settings = this.#settingsOf(volume)
+    if (settings?.snapshot === undefined || volume.allocation === null) return false
+    while (this.isCopying(volume.id)) await sleep(turnMs)
+    this.#preparing.add(volume.id)
+    try {
+      await this.#snapshot({ volume, settings })
+      return await then()
+    } finally {
+      this.#preparing.delete(volume.id)
+    }
   }
 
   /** A stopped job is forgotten after a while. If its volume has a copy then, that is still kept up to date. */
@@ -191,6 +210,7 @@ export class VolumeCopies extends Chore {
   /** Never rejects. */
   async #attempt(attempt: Attempt): Promise<void> {
     const { volume } = attempt
+    if (this.isCopying(volume.id)) return
     const draft = this.#place(volume, copying)
     let isDrafted = false
     this.#underWay.set(volume.id, attempt)
@@ -249,7 +269,10 @@ export class VolumeCopies extends Chore {
     await rename(draft(atRest), place(atRest)).catch(() => undefined)
   }
 
-  async #snapshot({ volume: { allocation, job }, settings }: Attempt): Promise<void> {
+  async #snapshot({
+    volume: { allocation, job },
+    settings,
+  }: Pick<Attempt, 'volume' | 'settings'>): Promise<void> {
     const { snapshot, every = copiedEveryDefault } = settings
     if (snapshot === undefined || allocation === null) return
     const tasks = this.#specOf(job)?.tasks ?? []

@@ -3,6 +3,7 @@
  * those that are deleted with their allocation. The directory around it is closed to other users of the machine, since
  * a container may write into its volume as any user.
  */
+import { randomUUID } from 'node:crypto'
 import { createReadStream } from 'node:fs'
 import {
   chmod,
@@ -54,6 +55,11 @@ export function contentIn(dataDir: string, id: string): string {
 
 /** What is on its way here, and what it replaces. No volume has a name with an underscore. */
 const [incomingEnd, oldEnd] = ['_incoming', '_old']
+
+/** Returns a name for a directory beside the volume. The next start removes it, if it is still there. */
+export function temporaryName(volume: string): string {
+  return `${volume}_${randomUUID()}${incomingEnd}`
+}
 
 const safeName = /^[A-Za-z0-9][A-Za-z0-9._-]*$/
 

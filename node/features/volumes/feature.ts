@@ -3,13 +3,16 @@ import type { Context, Feature } from '../../api/feature.ts'
 import type { ArtifactsFeature } from '../artifacts/feature.ts'
 import { VolumeCopies } from './copies.ts'
 import { VolumeDirectories } from './directories.ts'
-import { transferRoutes } from './routes.ts'
+import { VolumeExports } from './exports.ts'
+import { importRoute } from './import-route.ts'
+import { exportRoute, transferRoutes } from './routes.ts'
 import { VolumeSizes } from './sizes.ts'
 import { VolumeTransfers } from './transfers.ts'
 
 export interface VolumesFeature extends Feature {
   readonly directories: VolumeDirectories
   readonly transfers: VolumeTransfers
+  readonly exports: VolumeExports
 }
 
 export function volumesFeature(context: Context, { artifacts }: ArtifactsFeature): VolumesFeature {
@@ -18,10 +21,16 @@ export function volumesFeature(context: Context, { artifacts }: ArtifactsFeature
   const transfers = new VolumeTransfers(directories, network, tell)
   const copies = new VolumeCopies({ self, directories, artifacts, runtimes, view, tell })
   const sizes = new VolumeSizes({ self, directories, dataDir, runtimes, view, tell })
+  const exports = new VolumeExports({ backend, directories, transfers, copies })
   return {
     directories,
     transfers,
-    routes: transferRoutes(transfers, backend),
+    exports,
+    routes: [
+      ...transferRoutes(transfers, backend),
+      importRoute(transfers, backend),
+      exportRoute(exports),
+    ],
     open: () => directories.tidy(),
     start() {
       copies.start()

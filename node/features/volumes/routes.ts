@@ -12,6 +12,7 @@ import { problemShape, RequestProblem } from '../../http/problem.ts'
 import { type Route, route, type Shape } from '../../http/route.ts'
 import { sendChunks } from '../../http/stream.ts'
 import { RuntimeFailure } from '../../tasks/runtime/runtime.ts'
+import type { VolumeExports } from './exports.ts'
 import { damaged, type VolumeTransfers } from './transfers.ts'
 
 const copyShape: Shape = {
@@ -114,7 +115,26 @@ function receiveRoute(transfers: VolumeTransfers, backend: Backend): Route {
   })
 }
 
-function explain(error: unknown): never {
+export function exportRoute(exports: VolumeExports): Route {
+  return route({
+    method: 'POST',
+    path: '/v1/volumes/:id/export',
+    need: { role: 'admin', subject: 'cluster' },
+    summary: 'Internal: run the snapshot command of a local volume, and send it for a backup',
+    answers: { 200: { mediaType: archiveType }, ...problems },
+    endless: true,
+    handle: ({ params, reply }) =>
+      sendChunks(reply, exports.readOwn(params.id!), false, { 'content-type': archiveType }).catch(
+        (error: Error) => {
+          throw error instanceof RequestProblem
+            ? error
+            : new RequestProblem('storage-failed', error.message)
+        },
+      ),
+  })
+}
+
+export function explain(error: unknown): never {
   if (error instanceof RuntimeFailure && error.code === damaged)
     throw new RequestProblem('invalid', error.message)
   if (error instanceof FilesFailure || error instanceof RuntimeFailure)

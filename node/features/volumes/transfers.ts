@@ -11,6 +11,7 @@ import type { Readable } from 'node:stream'
 import { json } from 'node:stream/consumers'
 import type { SendVolumes } from '../../../protocol/contract/effect.ts'
 import type { Event } from '../../../protocol/contract/event.ts'
+import type { ImportedVolume } from '../../../protocol/records/volume.ts'
 import type { Network } from '../../cluster/network/network.ts'
 import { archiveType } from '../../http/archive.ts'
 import { RuntimeFailure } from '../../tasks/runtime/runtime.ts'
@@ -93,16 +94,30 @@ export class VolumeTransfers {
 
   /** Puts what is in an archive in the place of all that is in a volume, unless somebody uses that by then. */
   async restore(id: string, archive: Readable, isFree: () => boolean): Promise<string> {
-    const restored = this.#unpack(id, uncompressed(archive), async () => {
+    const sha256 = await this.#fill(id, archive, () => {
       if (!isFree()) throw new RuntimeFailure('volume-in-use', `volume ${id} is in use now`, true)
     })
-    const sha256 = await restored.catch((error) => {
+    this.#tell({ type: 'volume-restored', volume: id })
+    return sha256
+  }
+
+  /** Creates a volume. `requireNew` throws if it is no longer wanted when the archive is unpacked. */
+  async import(
+    id: string,
+    owner: ImportedVolume,
+    archive: Readable,
+    requireNew: () => void,
+  ): Promise<void> {
+    await this.#fill(id, archive, requireNew)
+    this.#tell({ type: 'volume-restored', volume: id, owner })
+  }
+
+  #fill(id: string, archive: Readable, check: () => void): Promise<string> {
+    return this.#unpack(id, uncompressed(archive), async () => check()).catch((error) => {
       if (!(error instanceof RuntimeFailure) || error.code !== unreadable) throw error
       const why = `this is not a valid tar archive, plain or gzip (${error.message})`
       throw new RuntimeFailure(damaged, `${why}: volume ${id} is unchanged`, true, error)
     })
-    this.#tell({ type: 'volume-restored', volume: id })
-    return sha256
   }
 
   async #unpack(

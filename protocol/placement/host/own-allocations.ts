@@ -222,7 +222,7 @@ export class OwnAllocations {
         return this.#tell(user, (runner) => runner.stop({ state: 'failed', reason }, now))
       }
       case 'volume-restored':
-        this.volumes.noteRestore(event.volume)
+        this.volumes.noteRestore(event.volume, event.owner)
         return false
       default:
         return false

@@ -30,6 +30,7 @@ import type { Reason } from '../../records/reasons.ts'
 import {
   excessOf,
   generationOf,
+  type ImportedVolume,
   isHandedOver,
   mayHaveData,
   type VolumeBody,
@@ -280,8 +281,8 @@ export class OwnVolumes {
   }
 
   /** What somebody has put into a volume is data, also if no instance was ever healthy with it. */
-  noteRestore(id: string): void {
-    const body = this.#volumes.get(id)
+  noteRestore(id: string, owner?: ImportedVolume): void {
+    const body = this.#volumes.get(id) ?? (owner && { ...owner, allocation: null })
     if (body !== undefined) this.write(id, { ...body, isUsed: true, isPrepared: true })
   }
 

@@ -77,8 +77,9 @@ export const volumeSchema = part({
     '10m',
   ),
   snapshot: described(
-    'A command, such as a database dump, that runs beside the first main task before each snapshot. If it fails, ' +
-      'no snapshot is taken. Without it, files being written may be inconsistent. It is killed after ten times ' +
+    'A command, such as a database dump, that runs beside the first main task before each snapshot and backup. ' +
+      'If it fails, none is taken. If it writes the directory `.backup`, a backup has that in place of the volume. ' +
+      'Without it, files being written may be inconsistent. It is killed after ten times ' +
       '`every`, or an hour at most.',
     optional(list(text({ min: 1, max: 4096 }), 256)),
     ['sh', '-c', 'pg_dumpall > "$VOLUME_DATA/dump.sql"'],
@@ -131,10 +132,10 @@ export function checkVolumes(
   complain: (path: string, message: string) => void,
 ): void {
   volumes.forEach((volume, i) => {
-    const { size, every, snapshot, keep = 'slot' } = volume
+    const { size, every, keep = 'slot' } = volume
     const isCopied = copiesOf(volume) > 0
     const copied = volume.copies === undefined ? 'onLost' : 'copies'
-    if (!isCopied && (every ?? snapshot) !== undefined)
+    if (!isCopied && every !== undefined)
       complain(join(path, `[${i}].copies`), 'is missing: without it no snapshot is taken')
     if (isCopied && (keep !== 'slot' || type === 'system'))
       complain(join(path, `[${i}].${copied}`), 'is only for volumes with keep: slot')

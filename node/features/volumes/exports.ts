@@ -1,0 +1,77 @@
+/**
+ * Reads a volume for a backup. Its `snapshot` command runs first. If that leaves a directory `.backup` in the volume,
+ * the archive has this directory in place of the volume, so a database can provide a consistent copy of itself.
+ */
+import { lstat, mkdir, rename, unlink } from 'node:fs/promises'
+import { join } from 'node:path'
+import { json } from 'node:stream/consumers'
+import type { VolumeView } from '../../../protocol/contract/volume-view.ts'
+import type { Backend } from '../../api/backend.ts'
+import { nodeName } from '../../api/find.ts'
+import { ask } from '../../api/proxy.ts'
+import { findVolume } from '../../api/volumes.ts'
+import { snapshotMaxMs, type VolumeCopies } from './copies.ts'
+import { contentOf, temporaryName, type VolumeDirectories } from './directories.ts'
+import type { VolumeTransfers } from './transfers.ts'
+
+const preparedName = '.backup'
+
+export interface VolumeExportsInit {
+  readonly backend: Backend
+  readonly directories: VolumeDirectories
+  readonly transfers: VolumeTransfers
+  readonly copies: VolumeCopies
+}
+
+export class VolumeExports {
+  readonly #init: VolumeExportsInit
+
+  constructor(init: VolumeExportsInit) {
+    this.#init = init
+  }
+
+  /** The tar archive of a volume on any node. */
+  async *read(
+    { id, member, isNodeHere }: VolumeView,
+    signal: AbortSignal,
+  ): AsyncGenerator<Uint8Array> {
+    const { backend } = this.#init
+    if (member === backend.self) return yield* this.readOwn(id)
+    if (!isNodeHere) throw new Error(`its node ${nodeName(backend.view(), member)} is down`)
+    // A snapshot may be in progress, and the command then runs once more.
+    const waitMs = 2 * snapshotMaxMs
+    const answer = await ask(backend, member, `/v1/volumes/${id}/export`, signal, waitMs, {
+      method: 'POST',
+    })
+    if (answer.statusCode === 200) return yield* answer
+    throw new Error(((await json(answer)) as { detail?: string }).detail)
+  }
+
+  async *readOwn(id: string): AsyncGenerator<Uint8Array> {
+    const { backend, directories, transfers, copies } = this.#init
+    const volume = findVolume(id, backend.view())
+    if (volume.member !== backend.self) throw new Error(`volume ${id} is on another node`)
+    const aside = temporaryName(id)
+    try {
+      const isPrepared = await copies.afterSnapshotCommand(volume, () =>
+        this.#takePrepared(id, aside),
+      )
+      yield* transfers.pack(isPrepared ? aside : id, !isPrepared && volume.allocation !== null)
+    } finally {
+      await directories.remove(aside)
+    }
+  }
+
+  /** It is moved before it is checked, so that the task cannot swap it for a link to the machine's files. */
+  async #takePrepared(id: string, aside: string): Promise<boolean> {
+    const { directories } = this.#init
+    const from = join(contentOf(directories.directoryOf(id)), preparedName)
+    const to = contentOf(directories.directoryOf(aside))
+    if (!(await lstat(from).catch(() => undefined))?.isDirectory()) return false
+    await mkdir(directories.directoryOf(aside), { mode: 0o700 })
+    await rename(from, to)
+    if ((await lstat(to)).isDirectory()) return true
+    await unlink(to)
+    throw new Error(`${preparedName} is not a directory`)
+  }
+}

@@ -1,0 +1,107 @@
+/** Creates a volume from an archive before its job exists, so that no instance starts with an empty one. */
+import { randomBytes } from 'node:crypto'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { limits } from '../../../protocol/base/limits.ts'
+import { check, integer, object } from '../../../protocol/base/schema.ts'
+import { jobIdSchema, shortName } from '../../../protocol/records/job/job-id.ts'
+import { type ImportedVolume, volumeIdOf } from '../../../protocol/records/volume.ts'
+import type { Backend } from '../../api/backend.ts'
+import { askNodes, forwardArchive } from '../../api/proxy.ts'
+import { anyText } from '../../api/shapes.ts'
+import { having, many } from '../../base/json/shapes.ts'
+import { archiveType, uploadIn } from '../../http/archive.ts'
+import { allRights } from '../../http/need.ts'
+import { flag, name, parameterProblem, wholeNumber } from '../../http/parameter.ts'
+import { problemShape, RequestProblem } from '../../http/problem.ts'
+import { type Route, route } from '../../http/route.ts'
+import { explain } from './routes.ts'
+import type { VolumeTransfers } from './transfers.ts'
+
+const sizeMax = 2 ** 30
+const spreadMs = 60_000
+const pollMs = 50
+
+const ownerSchema = object({
+  job: jobIdSchema,
+  name: shortName,
+  size: integer(0, sizeMax),
+})
+const problem = { shape: problemShape }
+
+export function importRoute(transfers: VolumeTransfers, backend: Backend): Route {
+  return route({
+    method: 'POST',
+    path: '/v1/volumes',
+    need: allRights,
+    summary: 'Create a volume from a tar archive, for a job that is not submitted yet',
+    query: {
+      node: name('The ID of the node that gets it. Default: this one.'),
+      job: name('The job.'),
+      slot: wholeNumber(0, limits.slotsPerJob - 1, 'The index of its instance. Default: 0.'),
+      name: name('The name of the volume in the job.'),
+      size: wholeNumber(0, sizeMax, 'Its size in MiB.'),
+      ofNode: flag('The volume has `keep: node`.'),
+    },
+    upload: archiveType,
+    answers: {
+      200: { shape: { name: 'ImportedVolume', schema: object({ id: anyText }) } },
+      409: problem,
+      415: problem,
+      422: problem,
+      502: problem,
+      504: problem,
+      507: problem,
+    },
+    endless: true,
+    async handle({ query, request, reply }) {
+      const { node = backend.self, job, name, size, slot = 0, ofNode } = query
+      const checked = check(ownerSchema, { job, name, size })
+      if (!checked.ok) throw parameterProblem(checked.issues)
+      if (node !== backend.self) return forwardArchive(backend, node, request, reply)
+      const owner: ImportedVolume = { ...checked.value, slot, ...(ofNode && { isOfNode: true }) }
+      const id = volumeIdOf(randomBytes(4).toString('hex'), owner.name)
+      const requireNew = (): void => requireUnused(backend, owner)
+      requireNew()
+      await transfers
+        .import(id, owner, uploadIn(request, reply, archiveType), requireNew)
+        .catch(explain)
+      await awaitSteward(backend, owner.job, id)
+      return { id }
+    },
+  })
+}
+
+/** A system job has the same slot on every node, so only this node's volumes count. */
+function requireUnused(backend: Backend, { job, slot, name }: ImportedVolume): void {
+  const view = backend.view()
+  const own = view.volumes().filter((each) => each.member === view.self && each.job === job)
+  const isThere = own.some(
+    (each) => each.slot === slot && each.name === name && each.state !== 'left-behind',
+  )
+  if (!isThere && view.job(job) === undefined) return
+  const what = isThere ? `the volume ${job}/${slot}:${name}` : `the job ${job}`
+  throw new RequestProblem('exists', `${what} exists already: use \`starling volume restore\``)
+}
+
+/** A steward that has the job before the volume's record would place the instance elsewhere. */
+async function awaitSteward(backend: Backend, job: string, id: string): Promise<void> {
+  const signal = AbortSignal.timeout(spreadMs)
+  const question = {
+    path: `/v1/volumes?job=${encodeURIComponent(job)}&limit=1000`,
+    schema: having({ items: many(having({ id: anyText })) }),
+    instead: '',
+  }
+  while (!signal.aborted) {
+    await sleep(pollMs)
+    const steward = backend.view().stewardOf(job) ?? backend.self
+    const known =
+      steward === backend.self
+        ? backend.view().volumes()
+        : (await askNodes(backend, [steward], question, signal)).answers[0]?.items
+    if (known?.some((each) => each.id === id)) return
+  }
+  throw new RequestProblem(
+    'timed-out',
+    `volume ${id} is stored, but the other nodes do not know it yet`,
+  )
+}
