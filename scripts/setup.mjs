@@ -62,7 +62,8 @@ function build(script) {
 
 /** A Docker engine and network tools, while npm installs the rest. Tests skip what is missing, and say so. */
 function installTestTools() {
-  spawn('scripts/testbed/install.sh', { stdio: ['ignore', 'ignore', 'inherit'] })
+  for (const script of ['install.sh', 'install-rclone.sh'])
+    spawn(`scripts/testbed/${script}`, { stdio: ['ignore', 'ignore', 'inherit'] })
 }
 
 if (process.argv.includes('--agent') && process.platform !== 'linux') fail(needsLinux)

@@ -2,6 +2,7 @@
 
 import { commandLine, wrongUsage } from './command-line.ts'
 import { tryAutoscale } from './trials/autoscale/trial.ts'
+import { tryBackups } from './trials/backups.ts'
 import { tryClients } from './trials/clients/trial.ts'
 import { tryTogether } from './trials/compose/together.ts'
 import { tryCompose } from './trials/compose/trial.ts'
@@ -35,6 +36,7 @@ const trials = {
   postgres: () => tryPackage('postgres'),
   cassandra: () => tryPackage('cassandra'),
   hdfs: () => tryPackage('hdfs'),
+  backups: tryBackups,
   data: tryData,
   image: tryImage,
   signatures: trySignatures,
@@ -72,6 +74,8 @@ kafka: a client writes all the time, while each instance is killed with its mach
 postgres: the same with a primary and its replica. At the end all machines stop, and all start but the one of the
   primary. It fails if the replica, which lacks rows by then, takes writes.
 cassandra, hdfs: the same with these.
+backups: PostgreSQL, alone and with a replica, is backed up to S3 while it takes writes. Its cluster is destroyed, and a
+  new one must have the rows. It needs scripts/testbed/install-rclone.sh.
 data: HDFS, ZooKeeper, Cassandra, Spark, YARN and Flink run together beside a web service. They work while one machine
   dies and another is replaced, and after an upgrade. It needs root, curl, FUSE and 14 GB of memory.
 image: an image that one machine has built runs on five, none of which reaches a registry.

@@ -38,6 +38,7 @@ export type Features = ReturnType<typeof createFeatures>
 /** A feature needs a variable of its own only if another feature uses it. */
 export function createFeatures(context: Context, settings: Settings, { spot }: InCloud) {
   const artifacts = artifactsFeature(context)
+  const volumes = volumesFeature(context, artifacts)
   const autoscale = autoscaleFeature(context)
   const trust = trustFeature(context, settings.joinToken)
   const kubernetes = kubernetesFeature(context)
@@ -50,7 +51,7 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
     conditions: conditionsFeature(context),
     trust,
     artifacts,
-    volumes: volumesFeature(context, artifacts),
+    volumes,
     variables: variablesFeature(context),
     autoscale,
     pools: poolsFeature(context, settings.pools),
@@ -61,7 +62,7 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
     cloud: cloudFeature(context, spot),
     upgrade: upgradeFeature(context, settings.upgrades, artifacts),
     advice: adviceFeature(context),
-    backup: backupFeature(context),
+    backup: backupFeature(context, artifacts, volumes),
     doctor: doctorFeature(context, settings, kubernetes.loadRouteSource),
     packages: packagesFeature(context),
     quotas: quotasFeature(context),

@@ -110,6 +110,7 @@ export const verbFiles: readonly VerbFile[] = [
     verbs: ['backup', 'restore'],
     load: async () => (await import('./backup/verbs.ts')).addBackup,
   },
+  { verbs: ['backups'], load: async () => (await import('./backup/backups.ts')).addBackups },
   { verbs: ['snapshot'], load: async () => (await import('./snapshot.ts')).addSnapshot },
 ]
 

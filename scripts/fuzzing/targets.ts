@@ -1,6 +1,7 @@
 /** All that the fuzzer tries. A new decoder or parser belongs into one of these lists. */
 import { agentTargets } from './agent-targets.ts'
 import { answerTargets } from './answer-targets.ts'
+import { backupTargets } from './backup-targets.ts'
 import { dcosTargets } from './dcos-targets.ts'
 import { dockerTargets } from './docker-targets.ts'
 import { doorTargets } from './door-targets.ts'
@@ -17,6 +18,7 @@ export const targets: readonly Target[] = [
   ...[wireTargets, fileTargets, dockerTargets, textTargets],
   ...[agentTargets, simTargets, doorTargets, dcosTargets],
   ...[answerTargets, noteTargets, memberTargets, yamlTargets],
+  backupTargets,
 ].flat()
 
 /** A pattern that needs the square of its input's length shows at this size, and YAML stays below 100 ms. */

@@ -7,6 +7,7 @@
 const long = [
   'e2e/access/',
   'e2e/artifacts',
+  'e2e/backups',
   'e2e/client-failover',
   'e2e/clocks',
   'e2e/cluster',

@@ -7,9 +7,19 @@ export const listName = 'backup.json'
 /** The name of an entry is this and the SHA-256 of its file. */
 export const filePrefix = 'files/'
 
+const shownKinds: { readonly [kind: string]: string } = {
+  preemption: 'setting',
+  secretValue: 'secret',
+  documentValue: 'document',
+}
+
+export function kindOf({ kind }: { readonly kind: string }): string {
+  return shownKinds[kind] ?? kind
+}
+
 /** Returns a text such as `2 secrets, 1 job`. */
 export function counted(items: readonly { readonly kind: string }[]): string {
-  const byKind = [...Map.groupBy(items, ({ kind }) => (kind === 'preemption' ? 'setting' : kind))]
+  const byKind = [...Map.groupBy(items, kindOf)]
   const counts = byKind.map(([kind, { length }]) => `${length} ${kind}${length === 1 ? '' : 's'}`)
   return counts.join(', ') || 'nothing'
 }

@@ -7,23 +7,16 @@ import { PassThrough, type Readable } from 'node:stream'
 import { json } from 'node:stream/consumers'
 import { readEntries } from '../../base/archive/entries.ts'
 import { untilDrained } from '../../base/pass-on.ts'
-import { printable } from '../../base/printable.ts'
 import type { Client } from '../../client/client.ts'
 import { CommandFailure, Refusal } from '../../client/failure.ts'
-import { format1Prefix } from '../../data/formats/format-1-tasks.ts'
-import type { Item } from '../../features/backup/items.ts'
-import type { Backup } from '../../features/backup/routes.ts'
+import type { Item, Restorable } from '../../features/backup/state/items.ts'
+import type { Backup } from '../../features/backup/state/routes.ts'
 import { upload } from '../artifacts/push.ts'
-import { print } from '../command.ts'
-import { counted, filePrefix, listName } from './contents.ts'
-
-interface Choice {
-  /** Without names, all items are chosen. */
-  readonly names: readonly string[]
-  readonly batches?: boolean
-}
+import { filePrefix, listName } from './contents.ts'
+import { type Choice, choose, describe, isLeftOut, restoreItems } from './restore-items.ts'
 
 const format: Backup['format'] = 'starling-backup/1'
+const lister = `\`tar -xOf FILE ${listName}\``
 
 /** What is refused does not hold up the rest. */
 export async function restoreFrom(client: Client, path: string, choice: Choice): Promise<void> {
@@ -35,33 +28,18 @@ export async function restoreFrom(client: Client, path: string, choice: Choice):
       throw new CommandFailure(message, [error.message])
     },
   )
-  const [restored, kept] = [[] as Item[], [] as Item[]]
-  for (const item of items.filter((each) => !isLeftOut(each, choice)))
-    await client.ask({ method: 'POST', path: '/v1/restore', body: item }).then(
-      ({ body }) => ((body as { restored: boolean }).restored ? restored : kept).push(item),
-      (error) => refusals.push(describe(`${item.kind} ${item.name}`, error)),
-    )
-  print(`restored: ${counted(restored)}\n`)
-  if (kept.length > 0) print(`there already, and left as they are: ${counted(kept)}\n`)
-  const left = items.filter((each) => isLeftOut(each, choice)).map(({ name }) => name)
-  if (left.length > 0)
-    print(`left out, because they would run again (--batches): ${printable(left.join(', '))}\n`)
-  if (refusals.length > 0) throw new CommandFailure('some of the backup was refused', refusals)
-}
-
-function isLeftOut(item: Item, { batches }: Choice): boolean {
-  return item.kind === 'job' && item.runsOnce && !batches
+  await restoreItems(client, items, choice, refusals)
 }
 
 /** Resolves with the chosen items, once the cluster has their files. */
 async function readBackup(client: Client, file: Readable, choice: Choice, refusals: string[]) {
-  if (await isJson(file)) return choose(itemsIn(await json(file)), choice)
-  let items: Item[] | undefined
+  if (await isJson(file)) return choose(itemsIn(await json(file)), choice, lister)
+  let items: Restorable[] | undefined
   let digests = new Set<string>()
   await readEntries(file, async ({ name, size = 0 }, entry) => {
     const sha256 = name.slice(filePrefix.length)
     if (items === undefined) {
-      items = choose(itemsIn(name === listName ? await json(entry) : undefined), choice)
+      items = choose(itemsIn(name === listName ? await json(entry) : undefined), choice, lister)
       // No agent has checked the items yet, so nothing is assumed about their form.
       const wanted = JSON.stringify(items.filter((each) => !isLeftOut(each, choice)))
       digests = new Set(wanted.match(/\b[0-9a-f]{64}\b/g))
@@ -109,28 +87,4 @@ function itemsIn(list: unknown): readonly Item[] {
   const backup = list as Partial<Backup> | null | undefined
   if (backup?.format === format && Array.isArray(backup.items)) return backup.items
   throw new Error(`it does not begin with a ${listName} of the format ${format}`)
-}
-
-function choose(items: readonly Item[], { names }: Choice): Item[] {
-  const covers = (given: string, { kind, name }: Item) =>
-    given.endsWith('/') ? `${name}${kind === 'quota' ? '/' : ''}`.startsWith(given) : name === given
-  const unknown = names.filter((given) => !items.some((item) => covers(given, item)))
-  if (unknown.length > 0)
-    throw new CommandFailure(
-      `the backup has no ${unknown.join(' and no ')}; \`tar -xOf FILE ${listName}\` shows what it has`,
-    )
-  const chosen = items.filter(
-    (item) => names.length === 0 || names.some((given) => covers(given, item)),
-  )
-  if (!chosen.some(({ kind }) => kind === 'job')) return chosen
-  // Without these documents, a job of format 1 would get other arguments.
-  const isOfFormat1 = ({ kind, name }: Item): boolean =>
-    kind === 'document' && name.startsWith(format1Prefix)
-  return [...new Set([...items.filter(isOfFormat1), ...chosen])]
-}
-
-/** Throws the error again if it is no refusal. */
-function describe(what: string, error: unknown): string {
-  if (!(error instanceof Refusal)) throw error
-  return printable([what, error.message, ...error.details].join(': '))
 }

@@ -3,23 +3,15 @@ import { createHash } from 'node:crypto'
 import { PassThrough } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { type Pack, pack } from 'tar-stream'
-import type { JobSpec } from '../../../protocol/records/job/job.ts'
 import { writeEntry } from '../../base/archive/pack.ts'
 import { printable } from '../../base/printable.ts'
 import { writeWholeFile } from '../../base/whole-file.ts'
 import type { Client } from '../../client/client.ts'
 import { CommandFailure, Refusal } from '../../client/failure.ts'
 import { sizeHeader } from '../../features/artifacts/peers.ts'
-import type { Item } from '../../features/backup/items.ts'
-import type { Backup } from '../../features/backup/routes.ts'
-import { filesNeededBy } from '../../http/job-file/needed-files.ts'
+import { filesOf, type NamedFile } from '../../features/backup/state/items.ts'
+import type { Backup } from '../../features/backup/state/routes.ts'
 import { counted, filePrefix, listName } from './contents.ts'
-
-interface NamedFile {
-  readonly kind: 'file'
-  readonly sha256: string
-  readonly job: string
-}
 
 /** A file that cannot be had does not keep the rest from being saved, but the command fails then. */
 export async function save(client: Client, path: string, { downloads = false }): Promise<void> {
@@ -44,16 +36,6 @@ export async function save(client: Client, path: string, { downloads = false }):
     `${counted([...backup.items, ...files])} saved in ${path}. It lacks the cluster's key file, which opens ` +
       'its secrets, and the data in volumes: keep those, too.\n',
   )
-}
-
-function filesOf(items: readonly Item[], downloads: boolean): NamedFile[] {
-  const jobs = items.filter((item) => item.kind === 'job')
-  const named = jobs.flatMap(({ name, spec }) =>
-    filesNeededBy(spec as JobSpec)
-      .filter(({ source }) => downloads || source === undefined)
-      .map(({ sha256 }) => [sha256, { kind: 'file', sha256, job: name }] as const),
-  )
-  return [...new Map(named).values()]
 }
 
 /** Resolves with a line for each file that the archive lacks. */

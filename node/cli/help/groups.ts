@@ -136,6 +136,7 @@ export const commandGroups: readonly CommandGroup[] = [
       preemption: 'preemption on',
       upgrade: 'upgrade 0.2.0 --from ./release --dry-run',
       backup: 'backup cluster.backup',
+      backups: 'backups set s3://acme/prod --key backup.key',
       restore: 'restore cluster.backup shop/',
     },
   },

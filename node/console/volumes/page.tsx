@@ -5,6 +5,7 @@ import { pathOf } from '../../client/requests.ts'
 import { bytes, counted } from '../../client/units.ts'
 import { linkTo } from '../data/address.ts'
 import { fromNow } from '../data/amounts.ts'
+import { may } from '../data/caller.ts'
 import { ask, list } from '../data/client.ts'
 import { jobEvents } from '../data/cluster.ts'
 import { live, useLive } from '../data/live.ts'
@@ -14,6 +15,7 @@ import { RowsInView } from '../parts/rows-in-view.tsx'
 import { Opening } from '../parts/section.tsx'
 import { StateShape } from '../parts/state.tsx'
 import { compareStates, type State } from '../parts/states.ts'
+import { Backups } from './backups.tsx'
 
 const volumes = live(() => list<Volume>('/v1/volumes'), { on: jobEvents })
 
@@ -43,6 +45,7 @@ export function VolumesPage() {
           <RowsInView items={all} row={(volume) => <Row key={volume.id} volume={volume} />} />
         </table>
       )}
+      {may('read everywhere') && <Backups />}
     </>
   )
 }

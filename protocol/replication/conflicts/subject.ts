@@ -7,8 +7,8 @@ import { belongsToJob } from '../../records/document.ts'
 import { kindOf, kinds } from '../../records/kinds.ts'
 import { dotName, type ReplicaRecord } from '../store/record.ts'
 
-/** Agents write the jobs and documents of Mesos frameworks, and Kubernetes intents, by themselves. */
-const ofAgents = /^(job\/mesos%2F|document\/(mesos:|mesos%2F|k8s-intents:))/
+/** Agents write these by themselves: the state of Mesos frameworks, Kubernetes intents, and the status of backups. */
+const ofAgents = /^(job\/mesos%2F|document\/(mesos:|mesos%2F|k8s-intents:|backup:status))/
 
 /** Returns undefined for a key that is not watched. */
 export function subjectOf(key: string): ConflictSubject | undefined {

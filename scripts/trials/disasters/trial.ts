@@ -89,7 +89,7 @@ async function loseMajority(site: Site): Promise<void> {
 }
 
 async function loseAll(site: Site): Promise<void> {
-  site.follow('backup.md', 'What to back up')
+  site.follow('backup.md', 'Back up to files')
   site.moveTo(7, ['backup', 'cluster.key'])
   site.destroy(1)
   const rebuild = (block: number) =>

@@ -1,5 +1,5 @@
 package: postgres
-version: 18.6-7
+version: 18.6-8
 description: PostgreSQL, with replicas that take over if you want them
 licence: PostgreSQL
 options:
@@ -31,7 +31,7 @@ jobs:
     singleton: "{package.replicated}"
     # A replica copies all data before it is healthy.
     update: { healthyDeadline: 12h, progressDeadline: 12h }
-    volumes: [{ name: data, size: "{package.disk}" }]
+    volumes: [{ name: data, size: "{package.disk}", snapshot: [sh, backup.sh] }]
     services: [{ name: "{package.base}", port: postgres, listen: 5432 }]
     tasks:
       - name: server
@@ -301,6 +301,9 @@ jobs:
                 echo 'host all all all scram-sha-256' >> "$data.new/pg_hba.conf"
                 sync && mv "$data.new" "$data"
               fi
+              # backup.sh connects like a replica.
+              rule='host replication all all scram-sha-256'
+              grep -qx "$rule" "$data/pg_hba.conf" || echo "$rule" >> "$data/pg_hba.conf"
               # The volume may be older than the secret. In this mode only the script itself reaches the database, so it
               # needs no password, and no log gets to see the new one.
               printf '%s\n' "$PASSWORD" | sed "s/'/''/g; 1s/^/alter role postgres password '/; 1s/\$/'/; 1q" |
@@ -431,6 +434,14 @@ jobs:
           - if: replicas
             path: commands/cluster
             text: exec sh patroni.sh bin/python3 -c 'from patroni.ctl import ctl; ctl()' -c patroni/cluster.yaml "${@:-list}"
+          # A backup has `.backup` in place of the volume. Slot 0 copies the primary, and the others save nothing. After a
+          # restore they clone slot 0, since a copy from another moment would lack the WAL to follow it.
+          - path: backup.sh
+            text: |
+              set -eu
+              rm -rf "$VOLUME_DATA/.backup" && mkdir -m 700 "$VOLUME_DATA/.backup"
+              [ "$STARLING_SLOT" = 0 ] || exit 0
+              exec sh commands/client bin/pg_basebackup -w -c fast --no-sync -D "$VOLUME_DATA/.backup/data"
           - path: healthy.sh
             text: |
               [ "$STARLING_SLOT" -gt {package.replicas} ] || exec bin/pg_isready -h "$HOST" -p "$PORT_POSTGRES"

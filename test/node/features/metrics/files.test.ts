@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { parse } from 'yaml'
+import { backupMetrics } from '../../../../node/features/backup/metrics.ts'
 import { root } from '../../../../scripts/cluster/checkout.ts'
 import { skipIf } from '../../../skip.ts'
 import { MeasuredAgents } from './agents.ts'
@@ -60,6 +61,7 @@ async function everything() {
 files('every metric and every label in them is there', async () => {
   const samples = await everything()
   const names = new Set(samples.map(({ name }) => name))
+  for (const { name } of backupMetrics(() => undefined, Date.now)) names.add(`starling_${name}`)
   // Prometheus adds these two.
   const labels = new Set([
     'job',

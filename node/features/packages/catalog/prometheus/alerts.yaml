@@ -116,3 +116,11 @@ groups:
         annotations:
           summary: "The agent at {{ $labels.instance }} cannot write to its disk"
           description: "It takes no new work and no changes until it can. Its log says why; the usual cause is a full disk."
+
+      - alert: StarlingBackupsFail
+        expr: max(starling_backup_failures) > 0
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "The last {{ $value }} backups have failed or are incomplete"
+          description: "Run `starling backups` to see why."

@@ -1,5 +1,5 @@
 package: prometheus
-version: 2.34.0-3
+version: 2.34.0-4
 description: Prometheus with the figures of all agents, a page that shows them, and alert rules
 licence: Apache-2.0
 options:

@@ -1,24 +1,33 @@
 /** Restores one item of a backup. What the cluster has already stays as it is, so a restore can be repeated. */
-import type { Command } from '../../../protocol/contract/request.ts'
-import type { ClusterView } from '../../../protocol/contract/view.ts'
-import { kinds } from '../../../protocol/records/kinds.ts'
-import type { Backend } from '../../api/backend.ts'
-import { toWritten } from '../../api/shapes.ts'
-import { RequestProblem } from '../../http/problem.ts'
-import { sealedAs } from '../../tasks/secrets/sealer.ts'
-import type { Item } from './items.ts'
+import type { Command } from '../../../../protocol/contract/request.ts'
+import type { ClusterView } from '../../../../protocol/contract/view.ts'
+import { kinds } from '../../../../protocol/records/kinds.ts'
+import type { Backend } from '../../../api/backend.ts'
+import { toWritten } from '../../../api/shapes.ts'
+import { RequestProblem } from '../../../http/problem.ts'
+import { sealedAs } from '../../../tasks/secrets/sealer.ts'
+import type { Item, Restorable } from './items.ts'
 
 type Target = Pick<Backend, 'view' | 'request' | 'sealer'>
 
 const usual = { ifMatch: null, copies: null }
 
 /** Resolves with false if there is something of that name already. Rejects with a RequestProblem. */
-export async function restore(item: Item, target: Target): Promise<boolean> {
+export async function restore(given: Restorable, target: Target): Promise<boolean> {
+  const item = encrypted(given, target)
   if (isThere(item, target.view())) return false
   toWritten(await target.request(commandFor(item, target)))
   if (item.kind === 'job' && item.isPaused)
     toWritten(await target.request({ type: 'pause-job', job: item.name, paused: true, ...usual }))
   return true
+}
+
+function encrypted(item: Restorable, { sealer }: Target): Item {
+  const { name } = item
+  if (item.kind === 'secretValue')
+    return { kind: 'secret', name, sealed: sealer.seal(name, item.value) }
+  if (item.kind !== 'documentValue') return item
+  return { kind: 'document', name, body: sealer.seal(sealedAs(name), item.value) }
 }
 
 function isThere({ kind, name }: Item, view: ClusterView): boolean {

@@ -1,12 +1,12 @@
 /** One request reads all items of a backup, and each item is restored by a request of its own. */
-import { limits } from '../../../protocol/base/limits.ts'
-import { boolean, list, literal, object } from '../../../protocol/base/schema.ts'
-import type { Backend } from '../../api/backend.ts'
-import { whole } from '../../api/shapes.ts'
-import { checkBody } from '../../http/body.ts'
-import { problemShape } from '../../http/problem.ts'
-import { type Route, route } from '../../http/route.ts'
-import { type Item, itemSchema, itemsOf } from './items.ts'
+import { limits } from '../../../../protocol/base/limits.ts'
+import { boolean, list, literal, object } from '../../../../protocol/base/schema.ts'
+import type { Backend } from '../../../api/backend.ts'
+import { whole } from '../../../api/shapes.ts'
+import { checkBody } from '../../../http/body.ts'
+import { problemShape } from '../../../http/problem.ts'
+import { type Route, route } from '../../../http/route.ts'
+import { type Item, itemSchema, itemsOf, restorableSchema } from './items.ts'
 import { restore } from './restore.ts'
 
 /** The number is raised when an older release would misread the file. */
@@ -42,14 +42,14 @@ export function backupRoutes(backend: Backend): Route[] {
       path: '/v1/restore',
       need: { role: 'admin', subject: 'cluster' },
       summary: 'Restore one item of a backup, unless its name exists',
-      body: { name: 'BackupItem', schema: itemSchema },
+      body: { name: 'BackupItem', schema: restorableSchema },
       answers: {
         200: { shape: { name: 'Restored', schema: object({ restored: boolean() }) } },
         ...{ 400: problem, 409: problem, 413: problem, 415: problem, 422: problem },
         ...{ 503: problem, 507: problem },
       },
       handle: async ({ body }) => ({
-        restored: await restore(checkBody('item', itemSchema, body), backend),
+        restored: await restore(checkBody('item', restorableSchema, body), backend),
       }),
     }),
   ]

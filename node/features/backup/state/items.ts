@@ -3,7 +3,7 @@
  * it has the sealed values of secrets and nothing about nodes, so it can be restored on other machines.
  */
 
-import { limits } from '../../../protocol/base/limits.ts'
+import { limits } from '../../../../protocol/base/limits.ts'
 import {
   anything,
   boolean,
@@ -13,19 +13,28 @@ import {
   optional,
   text,
   union,
-} from '../../../protocol/base/schema.ts'
-import type { ClusterView } from '../../../protocol/contract/view.ts'
-import { frameworkLabel } from '../../../protocol/frameworks/launch.ts'
-import { roleLabel } from '../../../protocol/frameworks/reservation-jobs.ts'
-import { belongsToJob, documentName, documentSchema } from '../../../protocol/records/document.ts'
-import { hasOnlyRuns } from '../../../protocol/records/job/job.ts'
-import { quotaSchema } from '../../../protocol/records/quota.ts'
-import { rebalancePolicySchema, theRebalance } from '../../../protocol/records/rebalance.ts'
-import { sealedSchema } from '../../../protocol/records/secret.ts'
-import { wholeCluster } from '../../../protocol/records/trust.ts'
-import { anyText } from '../../api/shapes.ts'
+} from '../../../../protocol/base/schema.ts'
+import type { ClusterView } from '../../../../protocol/contract/view.ts'
+import { frameworkLabel } from '../../../../protocol/frameworks/launch.ts'
+import { roleLabel } from '../../../../protocol/frameworks/reservation-jobs.ts'
+import {
+  belongsToJob,
+  documentName,
+  documentSchema,
+} from '../../../../protocol/records/document.ts'
+import { hasOnlyRuns, type JobSpec } from '../../../../protocol/records/job/job.ts'
+import { quotaSchema } from '../../../../protocol/records/quota.ts'
+import { rebalancePolicySchema, theRebalance } from '../../../../protocol/records/rebalance.ts'
+import { sealedSchema } from '../../../../protocol/records/secret.ts'
+import { wholeCluster } from '../../../../protocol/records/trust.ts'
+import { anyText } from '../../../api/shapes.ts'
+import { filesNeededBy } from '../../../http/job-file/needed-files.ts'
+import { type Sealer, sealedAs } from '../../../tasks/secrets/sealer.ts'
 
-export const itemSchema = union('kind', {
+/** They are in no backup. A rehearsal of a restore would otherwise write into the real cluster's bucket. */
+export const ownDocuments = { schedule: 'backup:schedule', status: 'backup:status' }
+
+const itemKinds = {
   variable: object({
     kind: literal('variable'),
     name: anyText,
@@ -54,14 +63,32 @@ export const itemSchema = union('kind', {
     /** A door has made the job from this manifest. */
     document: optional(documentSchema),
   }),
+}
+
+export const itemSchema = union('kind', itemKinds)
+
+/** A backup that is encrypted as a whole has the values themselves, so it does not depend on the cluster key. */
+export const restorableSchema = union('kind', {
+  ...itemKinds,
+  secretValue: object({
+    kind: literal('secretValue'),
+    name: anyText,
+    value: text({ max: limits.documentLength }),
+  }),
+  documentValue: object({
+    kind: literal('documentValue'),
+    name: documentName,
+    value: text({ max: limits.documentLength }),
+  }),
 })
 
 export type Item = Infer<typeof itemSchema>
+export type Restorable = Infer<typeof restorableSchema>
 
 /** Jobs come last, so that what they name is there when they are restored. The most urgent one gets room first. */
 export function itemsOf(view: ClusterView): Item[] {
   // A framework of Mesos launches its tasks by itself, and old news of them would only mislead it.
-  const documents = view.documents().filter(({ name }) => !name.startsWith('mesos:'))
+  const documents = view.documents().filter(({ name }) => !/^(mesos|backup):/.test(name))
   const bodies = new Map(documents.map(({ name, body }) => [name, body]))
   const jobs = view
     .jobs()
@@ -93,4 +120,37 @@ export function itemsOf(view: ClusterView): Item[] {
       }),
     ),
   ]
+}
+
+/** Returns undefined if no key opens it. */
+export function decrypted(item: Item, sealer: Pick<Sealer, 'open'>): Restorable | undefined {
+  const { name } = item
+  if (item.kind === 'secret') {
+    const value = sealer.open(name, item.sealed)
+    return value === undefined ? undefined : { kind: 'secretValue', name, value }
+  }
+  if (item.kind !== 'document' || item.body.key === undefined) return item
+  const value = sealer.open(sealedAs(name), { key: item.body.key, text: item.body.text })
+  return value === undefined ? undefined : { kind: 'documentValue', name, value }
+}
+
+/** `given` is a name, or a folder with a final slash. */
+export function isNamedBy(given: string, name: string): boolean {
+  return given.endsWith('/') ? name.startsWith(given) : name === given
+}
+
+export interface NamedFile {
+  readonly kind: 'file'
+  readonly sha256: string
+  readonly job: string
+}
+
+export function filesOf(items: readonly Restorable[], downloads: boolean): NamedFile[] {
+  const jobs = items.filter((item) => item.kind === 'job')
+  const named = jobs.flatMap(({ name, spec }) =>
+    filesNeededBy(spec as JobSpec)
+      .filter(({ source }) => downloads || source === undefined)
+      .map(({ sha256 }) => [sha256, { kind: 'file', sha256, job: name }] as const),
+  )
+  return [...new Map(named).values()]
 }

@@ -1,0 +1,172 @@
+/** `backups`: the schedule of backups to an S3-compatible store, and what is in the bucket. */
+import { Argument, type Command } from 'commander'
+import { printable } from '../../base/printable.ts'
+import { writeWholeFile } from '../../base/whole-file.ts'
+import { describeBackups } from '../../client/backup-words.ts'
+import type { Client } from '../../client/client.ts'
+import { CommandFailure } from '../../client/failure.ts'
+import { compactDuration } from '../../client/units.ts'
+import type { Listed } from '../../features/backup/bucket/catalog.ts'
+import { nameOfVolume } from '../../features/backup/bucket/index-file.ts'
+import type { ShownBackups } from '../../features/backup/scheduled/routes.ts'
+import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from '../command.ts'
+import { table } from '../text/table.ts'
+import { addWaiting, type WaitOptions, waitFor } from '../wait.ts'
+import { kindOf } from './contents.ts'
+import { recipientOf } from './key-file.ts'
+import { type BucketOptions, fail, listBucket, locationOf, openBackup } from './open-bucket.ts'
+import { addBucketOptions } from './verbs.ts'
+
+interface Options extends CommonOptions, BucketOptions, WaitOptions {
+  readonly cron?: string
+  readonly timezone?: string
+  readonly keep?: number
+  readonly exclude?: string
+}
+
+interface Action {
+  readonly usage: string
+  readonly run: (words: readonly string[], options: Options, client: () => Client) => Promise<void>
+}
+
+const path = '/v1/backup-schedule'
+const examples = `
+  starling backups set s3://acme/prod --key backup.key    back up now, and every night
+  starling backups set --cron '0 * * * *' --keep 48       change the schedule
+  starling backups                                        the schedule, and the last outcome
+  starling backups now --wait                             one more backup
+  starling backups ls                                     the backups in the bucket
+  starling backups show s3://acme/prod --key backup.key   what the newest one contains
+  starling backups extract s3://acme/prod db/0:data db.tar --key backup.key
+  starling backups off                                    stop; the bucket stays as it is
+
+A command with an s3:// location reads AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+`
+
+const actions: { readonly [name: string]: Action } = {
+  status: { usage: '', run: (_, options, client) => showStatus(client(), options) },
+  set: { usage: '[LOCATION]', run: ([url], options, client) => set(client(), url, options) },
+  now: { usage: '', run: (_, options, client) => start(client(), options) },
+  off: { usage: '', run: (_, options, client) => switchOff(client(), options) },
+  ls: { usage: '[LOCATION]', run: list },
+  show: { usage: 'LOCATION', run: showContents },
+  extract: { usage: 'LOCATION VOLUME FILE', run: extract },
+}
+
+export function addBackups(program: Command): void {
+  const verb = reading(program, 'backups', 'Schedule encrypted backups of state and volumes to S3')
+    .addArgument(new Argument('[action]').choices(Object.keys(actions)).default('status'))
+    .argument('[arguments...]')
+    .option('--cron <expression>', 'when to back up (default: 0 3 * * *)')
+    .option('--timezone <name>', 'the time zone of --cron (default: UTC)')
+    .option('--keep <number>', 'how many complete backups are kept (default: 14)', readNumber)
+    .option('--exclude <jobs>', 'leave out the volumes of these jobs, such as cache,hdfs/')
+    .addHelpText('after', examples)
+  addWaiting(addBucketOptions(verb), 'wait until the backup has ended').action(
+    (name: string, words: string[], options: Options, command: Command) => {
+      const { usage, run } = actions[name]!
+      const all = usage.split(' ').filter(Boolean)
+      const required = all.filter((word) => !word.startsWith('['))
+      if (words.length < required.length || words.length > all.length)
+        throw new CommandFailure(`write \`${['starling backups', name, ...all].join(' ')}\``)
+      if (
+        name !== 'set' &&
+        (options.cron ?? options.timezone ?? options.keep ?? options.exclude) !== undefined
+      )
+        throw new CommandFailure('only `starling backups set` changes the schedule')
+      return run(words, options, () => clientOf(options, command))
+    },
+  )
+}
+
+async function showStatus(client: Client, { json }: Options): Promise<void> {
+  const shown = await client.get<ShownBackups>(path)
+  if (json) return printJson(shown)
+  for (const line of describeBackups(shown, Date.now())) print(`${printable(line)}\n`)
+}
+
+async function set(client: Client, url: string | undefined, options: Options): Promise<void> {
+  const { endpoint, region, key, cron, timezone, keep } = options
+  if ((!url || !key) && (await client.get<ShownBackups>(path)).schedule === null)
+    throw new CommandFailure(
+      'write `starling backups set s3://BUCKET/PREFIX --key FILE`, which creates the key if necessary',
+    )
+  const location = url === undefined ? { endpoint, region } : locationOf(url, options)
+  const recipient = key === undefined ? undefined : await recipientOf(key)
+  const exclude = options.exclude?.split(',').flatMap((each) => each.trim() || [])
+  const body = { ...location, recipient, cron, timezone, keep, exclude }
+  await client.ask({ method: 'PUT', path, body })
+  await (options.wait ? awaitBackup(client, '', options) : showStatus(client, options))
+}
+
+async function start(client: Client, options: Options): Promise<void> {
+  const { id } = (await client.ask({ method: 'POST', path: '/v1/backups' })).body as { id: string }
+  if (options.wait) await awaitBackup(client, id, options)
+  else if (options.json) printJson({ id })
+  else print(`the backup ${id} has started\n`)
+}
+
+/** Waits for that backup or a later one. IDs begin with their time. */
+async function awaitBackup(client: Client, id: string, options: Options): Promise<void> {
+  const look = async () => {
+    const { schedule, last } = await client.get<ShownBackups>(path)
+    const hasEnded = last !== undefined && last.id >= id && last.state !== 'running'
+    return { text: `backup: ${last?.state ?? 'starting'}`, isDone: hasEnded || !schedule, last }
+  }
+  const late = (passed: string) => new CommandFailure(`the backup has not ended after ${passed}`)
+  const { last } = await waitFor(look, options.timeout ?? Infinity, late)
+  await showStatus(client, options)
+  if (last?.state !== 'complete') throw new CommandFailure('the backup is not complete')
+}
+
+async function switchOff(client: Client, options: Options): Promise<void> {
+  await client.ask({ method: 'DELETE', path })
+  await showStatus(client, options)
+}
+
+async function list(
+  [url]: readonly string[],
+  options: Options,
+  client: () => Client,
+): Promise<void> {
+  const items = url
+    ? await listBucket(url, options)
+    : (await client().get<{ items: Listed[] }>('/v1/backups')).items
+  if (options.json) return printJson(items)
+  const rows = items.map(({ id, at, state }) => [id, compactDuration(Date.now() - at), state])
+  print(rows.length === 0 ? 'no backups\n' : table(['BACKUP', 'AGE', 'STATE'], rows))
+}
+
+async function showContents([url]: readonly string[], options: Options): Promise<void> {
+  const { index } = await openBackup(url!, options)
+  const contents = [
+    ...index.items.map((item) => ({ kind: kindOf(item), name: item.name })),
+    ...index.files.map(({ sha256 }) => ({ kind: 'file', name: sha256 })),
+    ...index.volumes.map((each) => ({
+      kind: each.blob ? 'volume' : 'missing volume',
+      name: `${nameOfVolume(each)}@${each.node}`,
+    })),
+  ]
+  if (options.json) return printJson({ id: index.id, contents })
+  print(
+    `${index.id}\n${table(
+      ['KIND', 'NAME'],
+      contents.map(({ kind, name }) => [kind, name]),
+    )}`,
+  )
+}
+
+async function extract([url, name, file]: readonly string[], options: Options): Promise<void> {
+  const { index, read } = await openBackup(url!, options)
+  const saved = index.volumes.flatMap((each) =>
+    each.blob ? { ...each, full: `${nameOfVolume(each)}@${each.node}` } : [],
+  )
+  const found = saved.filter((each) => [each.job, nameOfVolume(each), each.full].includes(name!))
+  if (found.length !== 1)
+    throw new CommandFailure(
+      `name one of the volumes in ${index.id}`,
+      saved.map(({ full }) => full),
+    )
+  await writeWholeFile(file === '-' ? '/dev/stdout' : file!, read(found[0]!.blob!)).catch(fail)
+  process.stderr.write(`${found[0]!.full} of ${index.id} is in ${file}\n`)
+}

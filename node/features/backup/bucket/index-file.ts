@@ -1,0 +1,69 @@
+/** The index of a backup in a bucket. It has the cluster state, and names the blobs of files and volumes. */
+import { limits } from '../../../../protocol/base/limits.ts'
+import {
+  boolean,
+  type Infer,
+  list,
+  literal,
+  natural,
+  object,
+  optional,
+  text,
+} from '../../../../protocol/base/schema.ts'
+import { digestSchema } from '../../../../protocol/records/job/artifact.ts'
+import { anyText } from '../../../api/shapes.ts'
+import { restorableSchema } from '../state/items.ts'
+
+const open = { keepUnknown: true }
+
+/** `bytes` and `sha256` are those of the encrypted data. */
+const blobSchema = object(
+  {
+    key: text({ max: 256, pattern: /^[\w-]+\/\w[\w.-]*$/, hint: 'must be a key of the backup' }),
+    parts: natural,
+    bytes: natural,
+    sha256: digestSchema,
+  },
+  open,
+)
+
+const volumeSchema = object(
+  {
+    job: anyText,
+    slot: natural,
+    name: anyText,
+    /** MiB. */
+    size: natural,
+    isOfNode: boolean(),
+    node: anyText,
+    /** It is left out if the volume could not be read. */
+    blob: optional(blobSchema),
+  },
+  open,
+)
+
+export const indexSchema = object(
+  {
+    format: literal('starling-bucket-backup/1'),
+    id: anyText,
+    items: list(restorableSchema, limits.records),
+    files: list(
+      object({ sha256: digestSchema, size: natural, blob: blobSchema }, open),
+      limits.records,
+    ),
+    volumes: list(volumeSchema, limits.records),
+  },
+  open,
+)
+
+export type Blob = Infer<typeof blobSchema>
+export type SavedVolume = Infer<typeof volumeSchema>
+export type Index = Infer<typeof indexSchema>
+
+export function nameOfVolume({
+  job,
+  slot,
+  name,
+}: Pick<SavedVolume, 'job' | 'slot' | 'name'>): string {
+  return `${job}/${slot}:${name}`
+}

@@ -1,0 +1,120 @@
+/** The schedule of backups and their status. Each is one encrypted document in the replicated state. */
+import {
+  type Infer,
+  integer,
+  list,
+  literal,
+  natural,
+  object,
+  optional,
+  type Schema,
+  text,
+} from '../../../../protocol/base/schema.ts'
+import type { Reply } from '../../../../protocol/contract/request.ts'
+import { kinds } from '../../../../protocol/records/kinds.ts'
+import type { Backend } from '../../../api/backend.ts'
+import { anyText } from '../../../api/shapes.ts'
+import { readStoredJson } from '../../../base/json/note-file.ts'
+import { sealedAs } from '../../../tasks/secrets/sealer.ts'
+import { locationFields } from '../bucket/location.ts'
+import { ownDocuments } from '../state/items.ts'
+
+export const notesMax = 16
+export const noteLength = 512
+const notes = list(text({ max: noteLength }), notesMax)
+const open = { keepUnknown: true }
+
+export const scheduleFields = {
+  ...locationFields,
+  /** The public key. It is not shown, because it would let a writer of the bucket forge a backup. */
+  recipient: text({ max: 4096, pattern: /^age1[a-z0-9]+$/, hint: 'must be an age public key' }),
+  cron: text({ min: 1, max: 256 }),
+  timezone: text({ min: 1, max: 64 }),
+  keep: integer(1, 1000),
+  /** Jobs, or folders with a final slash, whose volumes are left out. */
+  exclude: list(text({ min: 1, max: 256 }), 64),
+}
+
+export const scheduleSchema = object(scheduleFields, open)
+
+export const attemptSchema = object(
+  {
+    id: anyText,
+    member: anyText,
+    startedAt: natural,
+    endedAt: optional(natural),
+    state: literal('running', 'complete', 'partial', 'failed'),
+    bytes: natural,
+    problems: notes,
+    /** Volumes that were copied while in use, without a snapshot command. */
+    live: notes,
+  },
+  open,
+)
+
+const statusSchema = object(
+  {
+    series: anyText,
+    /** When backups were switched on, or got another location or key. */
+    since: natural,
+    last: optional(attemptSchema),
+    /** When the newest complete backup began. */
+    completeAt: optional(natural),
+    /** Attempts since the newest complete backup. */
+    failures: natural,
+  },
+  open,
+)
+
+export type Schedule = Infer<typeof scheduleSchema>
+export type Attempt = Infer<typeof attemptSchema>
+export type Status = Infer<typeof statusSchema>
+
+class Document<T> {
+  readonly #backend: Backend
+  readonly #name: string
+  readonly #schema: Schema<T>
+
+  constructor(backend: Backend, name: string, schema: Schema<T>) {
+    this.#backend = backend
+    this.#name = name
+    this.#schema = schema
+  }
+
+  read(): T | undefined {
+    const { view, sealer } = this.#backend
+    const body = kinds.document.read(view().record(this.#key)?.body ?? null)
+    const json = body?.key && sealer.open(sealedAs(this.#name), { key: body.key, text: body.text })
+    return json ? readStoredJson(this.#name, json, this.#schema) : undefined
+  }
+
+  async readLatest(): Promise<T | undefined> {
+    await this.#backend.request({ type: 'read-latest', key: this.#key })
+    return this.read()
+  }
+
+  /** It is refused if another agent has a newer version than this one. */
+  write(value: T | undefined): Promise<Reply> {
+    const name = this.#name
+    const held = this.#backend.view().record(this.#key)
+    const body = value ? this.#backend.sealer.seal(sealedAs(name), JSON.stringify(value)) : null
+    const documents = [{ name, body, ifStamp: held?.body ? held.stamp : 0 }]
+    return this.#backend.request({ type: 'write-together', documents, steps: [], copies: null })
+  }
+
+  get #key(): string {
+    return kinds.document.key(this.#name)
+  }
+}
+
+export interface Documents {
+  readonly schedule: Document<Schedule>
+  readonly status: Document<Status>
+}
+
+export function documentsOf(backend: Backend): Documents {
+  return {
+    schedule: new Document(backend, ownDocuments.schedule, scheduleSchema),
+    status: new Document(backend, ownDocuments.status, statusSchema),
+  }
+}

@@ -1,0 +1,180 @@
+/** The routes of scheduled backups. */
+import { randomBytes } from 'node:crypto'
+import {
+  type Infer,
+  list,
+  literal,
+  nullable,
+  object,
+  optional,
+} from '../../../../protocol/base/schema.ts'
+import { cronTimes } from '../../../../protocol/placement/timetable/cron.ts'
+import type { Backend } from '../../../api/backend.ts'
+import { anyText, toWritten, type Written, whole, writtenShape } from '../../../api/shapes.ts'
+import { checkBody } from '../../../http/body.ts'
+import { allRights } from '../../../http/need.ts'
+import { problemShape, RequestProblem } from '../../../http/problem.ts'
+import { type Route, route } from '../../../http/route.ts'
+import {
+  attemptSchema,
+  scheduleFields as fields,
+  type Schedule,
+  scheduleSchema,
+} from './documents.ts'
+import { type BackupScheduler, nextAt, noSchedule } from './scheduler.ts'
+
+const defaults = { cron: '0 3 * * *', timezone: 'UTC', keep: 14, exclude: [] }
+const listedMax = 10_000
+
+const changeSchema = object({
+  url: optional(fields.url),
+  endpoint: fields.endpoint,
+  region: fields.region,
+  credentials: optional(fields.credentials),
+  recipient: optional(fields.recipient),
+  cron: optional(fields.cron),
+  timezone: optional(fields.timezone),
+  keep: optional(fields.keep),
+  exclude: optional(fields.exclude),
+})
+
+const shownSchema = object({
+  schedule: nullable(
+    object({
+      url: fields.url,
+      endpoint: fields.endpoint,
+      region: fields.region,
+      cron: fields.cron,
+      timezone: fields.timezone,
+      keep: fields.keep,
+      exclude: fields.exclude,
+    }),
+  ),
+  last: optional(attemptSchema),
+  completeAt: optional(whole),
+  nextAt: optional(whole),
+})
+
+export type ShownBackups = Infer<typeof shownSchema>
+
+const listedSchema = object({
+  id: anyText,
+  at: whole,
+  series: anyText,
+  state: literal('complete', 'partial', 'unfinished'),
+})
+const problem = { shape: problemShape }
+const written = { 200: { shape: writtenShape }, 409: problem, 503: problem }
+
+export function scheduleRoutes(backend: Backend, scheduler: BackupScheduler): Route[] {
+  const path = '/v1/backup-schedule'
+  return [
+    route({
+      method: 'GET',
+      path,
+      need: { role: 'read', subject: 'cluster' },
+      summary: 'Show the schedule of backups, and the outcome of the last one',
+      answers: { 200: { shape: { name: 'BackupSchedule', schema: shownSchema } } },
+      handle: () => show(scheduler, backend.view().time()),
+    }),
+    route({
+      method: 'PUT',
+      path,
+      need: allRights,
+      summary: 'Schedule backups to an S3-compatible store. Omitted fields keep their values',
+      body: { name: 'BackupScheduleChange', schema: changeSchema },
+      answers: { ...written, 400: problem, 413: problem, 415: problem, 422: problem },
+      handle: ({ body }) => change(backend, scheduler, checkBody('schedule', changeSchema, body)),
+    }),
+    route({
+      method: 'DELETE',
+      path,
+      need: allRights,
+      summary: 'Stop scheduled backups. Those in the bucket stay',
+      answers: { ...written, 404: problem },
+      async handle() {
+        if ((await scheduler.documents.schedule.readLatest()) === undefined) throw noSchedule()
+        return toWritten(await scheduler.documents.schedule.write(undefined))
+      },
+    }),
+    ...bucketRoutes(scheduler),
+  ]
+}
+
+function bucketRoutes(scheduler: BackupScheduler): Route[] {
+  const { documents } = scheduler
+  const listShape = { name: 'BackupList', schema: object({ items: list(listedSchema, listedMax) }) }
+  const startedShape = { name: 'StartedBackup', schema: object({ id: anyText }) }
+  return [
+    route({
+      method: 'GET',
+      path: '/v1/backups',
+      need: allRights,
+      summary: 'List the backups in the bucket, the newest first',
+      answers: { 200: { shape: listShape }, 404: problem, 502: problem },
+      async handle() {
+        const schedule = documents.schedule.read()
+        if (schedule === undefined) throw noSchedule()
+        const { listBackups } = await import('./upload.ts')
+        const items = await listBackups(schedule).catch((error: Error) => {
+          throw new RequestProblem('unreachable', error.message)
+        })
+        return { items: items.slice(0, listedMax) }
+      },
+    }),
+    route({
+      method: 'POST',
+      path: '/v1/backups',
+      need: { role: 'operate', subject: 'cluster' },
+      summary: 'Start a backup to the bucket now',
+      answers: { 200: { shape: startedShape }, 404: problem, 409: problem, 503: problem },
+      async handle() {
+        await Promise.all([documents.schedule.readLatest(), documents.status.readLatest()])
+        return { id: await scheduler.begin() }
+      },
+    }),
+  ]
+}
+
+function show(scheduler: BackupScheduler, now: number): ShownBackups {
+  const [schedule, status] = [scheduler.documents.schedule.read(), scheduler.status()]
+  if (schedule === undefined) return { schedule: null }
+  const { url, endpoint, region, cron, timezone, keep, exclude } = schedule
+  return {
+    schedule: { url, endpoint, region, cron, timezone, keep, exclude },
+    last: status?.last,
+    completeAt: status?.completeAt,
+    nextAt: status && nextAt(schedule, status, now),
+  } as ShownBackups
+}
+
+async function change(
+  backend: Backend,
+  { documents }: BackupScheduler,
+  given: Infer<typeof changeSchema>,
+): Promise<Written> {
+  const before = await documents.schedule.readLatest()
+  const schedule = checkBody('schedule', scheduleSchema, { ...defaults, ...before, ...given })
+  const now = Math.floor(backend.view().time())
+  requireTimes(schedule, now)
+  await (await import('./upload.ts')).checkAccess(schedule)
+  const status = await documents.status.readLatest()
+  const isFresh = (['url', 'endpoint', 'recipient'] as const).some(
+    (field) => schedule[field] !== before?.[field],
+  )
+  const series = status?.series ?? randomBytes(4).toString('hex')
+  const answer = toWritten(await documents.schedule.write(schedule))
+  if (isFresh || status === undefined)
+    toWritten(await documents.status.write({ series, since: now, failures: 0 }))
+  return answer
+}
+
+function requireTimes({ cron, timezone }: Schedule, now: number): void {
+  let why = 'it has no time in the future'
+  try {
+    if (cronTimes(cron, timezone).after(now) !== undefined) return
+  } catch (error) {
+    why = (error as Error).message
+  }
+  throw new RequestProblem('invalid', `the cron expression or time zone is not valid: ${why}`)
+}
