@@ -3,7 +3,7 @@
 export interface Routes {
   "POST /v1/jobs": {
     input: {
-      query?: { w?: number; quorum?: boolean; upsert?: boolean }
+      query?: { w?: number; quorum?: boolean; var?: ReadonlyArray<string>; upsert?: boolean }
       body: Schemas["JobSpec"]
     }
     output: Schemas["Written"]
@@ -25,7 +25,7 @@ export interface Routes {
   "PUT /v1/jobs/{id}": {
     input: {
       params: { id: string }
-      query?: { w?: number; quorum?: boolean }
+      query?: { w?: number; quorum?: boolean; var?: ReadonlyArray<string> }
       body: Schemas["JobSpec"]
     }
     output: Schemas["Written"]
@@ -69,10 +69,17 @@ export interface Routes {
   }
   "GET /v1/stopped-jobs/{id}": { input: { params: { id: string } }; output: Schemas["StoppedJobWithSpec"] }
   "POST /v1/jobs/{id}/plan": {
-    input: { params: { id: string }; body: Schemas["JobSpec"] }
+    input: {
+      params: { id: string }
+      query?: { var?: ReadonlyArray<string> }
+      body: Schemas["JobSpec"]
+    }
     output: Schemas["Plan"]
   }
-  "POST /v1/plan": { input: { body: Schemas["JobSpec"] }; output: Schemas["Plan"] }
+  "POST /v1/plan": {
+    input: { query?: { var?: ReadonlyArray<string> }; body: Schemas["JobSpec"] }
+    output: Schemas["Plan"]
+  }
   "GET /v1/job-schema.json": { input: object; output: unknown }
   "GET /v1/deployments": {
     input: { query?: { limit?: number; cursor?: string; folder?: string } }
@@ -342,6 +349,11 @@ export interface Routes {
   "POST /v1/jobs/{id}/apply-advice": { input: { params: { id: string } }; output: Schemas["AppliedAdvice"] }
   "GET /v1/backup": { input: object; output: Schemas["Backup"] }
   "POST /v1/restore": { input: { body: Schemas["BackupItem"] }; output: Schemas["Restored"] }
+  "GET /v1/backup-schedule": { input: object; output: Schemas["BackupSchedule"] }
+  "PUT /v1/backup-schedule": { input: { body: Schemas["BackupScheduleChange"] }; output: Schemas["Written"] }
+  "DELETE /v1/backup-schedule": { input: object; output: Schemas["Written"] }
+  "GET /v1/backups": { input: object; output: Schemas["BackupList"] }
+  "POST /v1/backups": { input: object; output: Schemas["StartedBackup"] }
   "GET /v1/doctor": { input: object; output: Schemas["DoctorReport"] }
   "GET /v1/doctor/checkup": { input: object; output: Schemas["Checkup"] }
   "GET /v1/packages": {
@@ -2824,6 +2836,7 @@ export interface Schemas {
   }
   FetchedFiles: object
   VolumeCopy: { sha256: string }
+  ImportedVolume: { id: string }
   VariableList: {
     items: ReadonlyArray<{
       name: string
@@ -3088,8 +3101,51 @@ export interface Schemas {
     runsOnce: boolean
     isPaused: boolean
     document?: { text: string; key?: string }
-  }
+  } | { kind: "secretValue"; name: string; value: string } | { kind: "documentValue"; name: string; value: string }
   Restored: { restored: boolean }
+  BackupSchedule: {
+    schedule: {
+      url: string
+      endpoint?: string
+      region?: string
+      cron: string
+      timezone: string
+      keep: number
+      exclude: ReadonlyArray<string>
+    } | null
+    last?: {
+      id: string
+      member: string
+      startedAt: number
+      endedAt?: number
+      state: "running" | "complete" | "partial" | "failed"
+      bytes: number
+      problems: ReadonlyArray<string>
+      live: ReadonlyArray<string>
+    }
+    completeAt?: number
+    nextAt?: number
+  }
+  BackupScheduleChange: {
+    url?: string
+    endpoint?: string
+    region?: string
+    credentials?: { accessKeyId: string; secretAccessKey: string; sessionToken?: string }
+    recipient?: string
+    cron?: string
+    timezone?: string
+    keep?: number
+    exclude?: ReadonlyArray<string>
+  }
+  BackupList: {
+    items: ReadonlyArray<{
+      id: string
+      at: number
+      series: string
+      state: "complete" | "partial" | "unfinished"
+    }>
+  }
+  StartedBackup: { id: string }
   DoctorReport: {
     scope: string
     findings: ReadonlyArray<{
