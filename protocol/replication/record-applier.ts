@@ -155,7 +155,7 @@ export class RecordApplier {
     )
     for (const record of news) {
       this.apply(record, now)
-      storage.put(record)
+      storage.put(record, true)
       gossip.add(record, now)
     }
     return news.length > 0

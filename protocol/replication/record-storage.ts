@@ -63,6 +63,8 @@ export class RecordStorage {
   #proposals: Proposal[] = []
   readonly #deletes = new SparseSet<string>()
   readonly #notes = new SparseMap<string, StoreWrite>()
+  /** Own records and notes in the next effect that nobody relies on yet. */
+  readonly #lazy = new SparseSet<ReplicaRecord | StoreWrite>()
   readonly #underWay = new SparseMap<EffectId, Batch>()
   /** Records that are not safely on the disk yet, each with the last effect that writes it. */
   readonly #unsafe = new SparseMap<string, EffectId>()
@@ -83,7 +85,9 @@ export class RecordStorage {
     return this.#hasFailed
   }
 
-  put(record: ReplicaRecord): void {
+  /** `canWait` is for an own record that other disks have already. Those of other members can always wait. */
+  put(record: ReplicaRecord, canWait = false): void {
+    if (canWait) this.#lazy.add(record)
     const key = journalKeyOf(record)
     this.#records.set(key, record)
     this.#unsafe.set(key, unsent)
@@ -101,7 +105,8 @@ export class RecordStorage {
   }
 
   /** Puts something that is no record. It is written once all that was deleted before is gone from the disk. */
-  putNote(write: StoreWrite): void {
+  putNote(write: StoreWrite, canWait = false): void {
+    if (canWait) this.#lazy.add(write)
     this.#notes.set(write.key, write)
   }
 
@@ -144,6 +149,12 @@ export class RecordStorage {
 
   /** The effect that writes all that has gathered. Undefined while there is nothing, or nothing urgent. */
   flush(nextEffectId: () => EffectId): Persist | undefined {
+    const persist = this.#flush(nextEffectId)
+    if (this.#lazy.size > 0) this.#lazy.clear()
+    return persist
+  }
+
+  #flush(nextEffectId: () => EffectId): Persist | undefined {
     if (this.#hasFailed && !this.#isRetryDue) this.#holdBack()
     else this.#retryFailed()
     const hasNotes = this.#notes.size > 0 && !this.#hasFailed
@@ -154,8 +165,11 @@ export class RecordStorage {
     const batch = this.#takeBatch()
     this.#underWay.set(id, batch)
     for (const record of batch.records) this.#unsafe.set(journalKeyOf(record), id)
-    const isCopy = ({ author }: ReplicaRecord) => author !== this.#self
-    batch.canWait = !this.isAwaited(id) && batch.notes.length === 0 && batch.records.every(isCopy)
+    const isCopy = (record: ReplicaRecord) => record.author !== this.#self || this.#lazy.has(record)
+    batch.canWait =
+      !this.isAwaited(id) &&
+      batch.notes.every((note) => this.#lazy.has(note)) &&
+      batch.records.every(isCopy)
     return { type: 'persist', id, writes: writesOf(batch), ...(batch.canWait && { canWait: true }) }
   }
 

@@ -205,7 +205,7 @@ export class RecentWrites {
 
   #store(key: string, watched: Watched): void {
     this.#watched.set(key, watched)
-    this.#init.storage.putNote({ key: prefix + key, value: watched.state as Value })
+    this.#init.storage.putNote({ key: prefix + key, value: watched.state as Value }, true)
   }
 
   #forget(key: string): void {
