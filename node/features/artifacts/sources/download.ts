@@ -1,6 +1,8 @@
 /** Begins to download a file by HTTP, with what the machine says about proxies. */
+
 import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http'
 import { httpFor } from '../../../base/http.ts'
+import { version } from '../../../base/version.ts'
 import type { Supply } from '../arrival.ts'
 import { ArtifactFailure } from './failure.ts'
 
@@ -28,7 +30,7 @@ const answerMs = 30_000
 export async function download(location: Location, env: Environment, behind = 0): Promise<Supply> {
   const range = behind > 0 ? { range: `bytes=${behind}-` } : {}
   const proxies = location.isInCluster ? {} : env
-  const answer = await get({ ...location, headers: { ...location.headers, ...range } }, proxies)
+  const { answer } = await get({ ...location, headers: { ...location.headers, ...range } }, proxies)
   const begun = answer.statusCode === 206 ? behind : 0
   const length = Number(answer.headers['content-length'])
   const isPlain = answer.headers['content-encoding'] === undefined
@@ -36,7 +38,12 @@ export async function download(location: Location, env: Environment, behind = 0)
   return { size, behind: begun, content: answer, from: shown(location.url) }
 }
 
-async function get(location: Location, env: Environment, redirects = 0): Promise<IncomingMessage> {
+/** Also resolves with the URL that has answered, after all redirects. */
+async function get(
+  location: Location,
+  env: Environment,
+  redirects = 0,
+): Promise<{ answer: IncomingMessage; url: string }> {
   const { url, headers = {} } = location
   const answer = await ask({ url, headers }, env)
   const { statusCode = 0 } = answer
@@ -44,7 +51,7 @@ async function get(location: Location, env: Environment, redirects = 0): Promise
     statusCode === 200 ||
     (statusCode === 206 && isRest(answer.headers['content-range'], headers.range))
   )
-    return answer
+    return { answer, url }
   answer.resume()
   // Nothing may be left of the file, or the server has its own idea of a range.
   if ((statusCode === 416 || statusCode === 206) && headers.range !== undefined)
@@ -59,7 +66,15 @@ async function get(location: Location, env: Environment, redirects = 0): Promise
   // Credentials are for the server that they were given for.
   const open = { ...(accept && { accept }), ...(range && { range }) }
   const others = next.origin === new URL(url).origin ? headers : open
-  return await get({ url: next.href, headers: others }, env, redirects + 1)
+  return await get({ url: withLoginOf(url, next.href), headers: others }, env, redirects + 1)
+}
+
+/** Gives `target` the user and password of `source`, if it has none and is on the same server. */
+export function withLoginOf(source: string, target: string): string {
+  const { origin, username, password } = new URL(source)
+  const url = new URL(target)
+  if (url.origin !== origin || url.username !== '') return target
+  return Object.assign(url, { username, password }).href
 }
 
 /** `bytes 100-999/1000` is what was asked for by `bytes=100-`. */
@@ -78,7 +93,9 @@ function ask({ url, headers }: Location, env: Environment): Promise<IncomingMess
   }
   return new Promise((resolve, reject) => {
     const fail = (error: Error) => reject(unreachable(url, error))
-    const request = client.get(url, { agent, headers: { ...headers }, ...auth })
+    // Maven Central refuses requests without a User-Agent.
+    const all = { 'user-agent': `starling/${version}`, ...headers }
+    const request = client.get(url, { agent, headers: all, ...auth })
     const late = () => request.destroy(new Error(`no answer within ${answerMs / 1000} s`))
     const timer = setTimeout(late, answerMs)
     request.once('close', () => clearTimeout(timer)).once('error', fail)
@@ -93,7 +110,7 @@ function ask({ url, headers }: Location, env: Environment): Promise<IncomingMess
 const textBytesMax = 64 * 1024 * 1024
 
 export async function getText(location: Location, env: Environment) {
-  const answer = await get(location, env)
+  const { answer, url } = await get(location, env)
   const parts: Buffer[] = []
   let length = 0
   for await (const part of answer) {
@@ -102,7 +119,7 @@ export async function getText(location: Location, env: Environment) {
       throw new ArtifactFailure('artifact-unreachable', `${shown(location.url)} does not end`)
     parts.push(part as Buffer)
   }
-  return { text: Buffer.concat(parts).toString(), type: answer.headers['content-type'] ?? '' }
+  return { url, text: Buffer.concat(parts).toString(), type: answer.headers['content-type'] ?? '' }
 }
 
 /** Without what may be secret in it. */

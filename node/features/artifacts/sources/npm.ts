@@ -13,10 +13,33 @@ export function locateNpm(coordinates: string, { env, home }: Machine): Location
   const [, scope, plain = name] = /^(@[^/]+)\/(.*)$/.exec(name) ?? []
   const user = env.NPM_CONFIG_USERCONFIG ?? env.npm_config_userconfig ?? join(home, '.npmrc')
   const texts = readSettings(user, '/etc/npmrc').map((text) => fillVariables(text, env))
-  const find = (key: string) => texts.map((text) => valueIn(text, key)).find(Boolean)
+  const find = (key: string) =>
+    texts
+      .map((text) => valueIn(text, key))
+      .find(Boolean)
+      ?.replace(/^(["'])(.*)\1$/, '$2')
   const general = env.NPM_CONFIG_REGISTRY ?? env.npm_config_registry ?? find('registry')
   const registry = asDirectory((scope && find(`${scope}:registry`)) ?? general ?? publicRegistry)
-  const token = find(`${registry.replace(/^https?:/, '')}:_authToken`)
   const url = `${registry}${name}/-/${plain}-${version}.tgz`
-  return { url, ...(token && { headers: { authorization: `Bearer ${token}` } }) }
+  const authorization = authorizationFor(url, find)
+  return { url, ...(authorization && { headers: { authorization } }) }
+}
+
+/** As in npm, the login with the longest matching path wins. A login that names no server is never sent. */
+function authorizationFor(
+  url: string,
+  find: (key: string) => string | undefined,
+): string | undefined {
+  const { host = '', pathname = '' } = URL.parse(url) ?? {}
+  for (const parts = `${host}${pathname}`.split('/'); parts.length > 0; parts.pop()) {
+    const prefix = `//${parts.join('/')}`
+    const [token, basic, user, password] = ['_authToken', '_auth', 'username', '_password'].map(
+      (key) => find(`${prefix}/:${key}`) ?? find(`${prefix}:${key}`),
+    )
+    if (token) return `Bearer ${token}`
+    if (basic) return `Basic ${basic}`
+    if (user && password)
+      return `Basic ${Buffer.from(`${user}:${Buffer.from(password, 'base64')}`).toString('base64')}`
+  }
+  return undefined
 }

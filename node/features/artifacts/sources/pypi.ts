@@ -2,7 +2,7 @@
 
 import { join } from 'node:path'
 import { having, many, maybe, readJson, unlimitedText } from '../../../base/json/shapes.ts'
-import { getText, type Location, shown } from './download.ts'
+import { getText, type Location, shown, withLoginOf } from './download.ts'
 import { ArtifactFailure } from './failure.ts'
 import { asDirectory, readSettings, valueIn } from './settings-files.ts'
 import type { Machine } from './sources.ts'
@@ -13,6 +13,7 @@ const accept = 'application/vnd.pypi.simple.v1+json, text/html;q=0.1'
 
 /** No file system has longer names, and the patterns below need the square of a name's length. */
 const nameLengthMax = 255
+const choicesMax = 8
 
 const pageSchema = having({
   files: many(
@@ -39,8 +40,8 @@ export async function locatePypi(
   const [name = '', version = ''] = coordinates.split('==')
   const url = `${indexOf(machine)}${name.toLowerCase().replace(/[-_.]+/g, '-')}/`
   const page = await getText({ url, headers: { accept } }, machine.env)
-  const found = fileIn({ ...page, url }, version, sha256)
-  if (found !== undefined) return { url: found }
+  const found = fileIn(page, version, sha256)
+  if (found !== undefined) return { url: withLoginOf(url, found) }
   const what = sha256 === undefined ? 'file for this machine' : `file with the SHA-256 ${sha256}`
   throw new ArtifactFailure('artifact-missing', `${name} ${version} has no ${what} on PyPI`)
 }
@@ -95,9 +96,23 @@ function filesOf(version: string, files: readonly IndexFile[]): IndexFile[] {
 
 const machines: { readonly [arch: string]: string } = { x64: 'x86_64', arm64: 'aarch64' }
 
-/** A wheel for this kind of Linux, else one for any machine, else the source. */
+/** A wheel for this kind of Linux, else one for any machine, else the source. Only the job knows its Python version. */
 function bestFor(arch: string, files: readonly IndexFile[]): IndexFile | undefined {
   const own = new RegExp(`-manylinux[^-]*_${machines[arch] ?? arch}[^-]*\\.whl$`)
   const kinds = [own, /-any\.whl$/, /\.(tar\.gz|zip)$/]
-  return kinds.map((kind) => files.find(({ name }) => kind.test(name))).find(Boolean)
+  const matches = kinds.map((kind) => files.filter(({ name }) => kind.test(name)))
+  const [native = []] = matches
+  const byPython = new Map(
+    native.map((file) => [file.name.split('-').slice(-3, -1).join('-'), file]),
+  )
+  if (byPython.size <= 1) return matches.flat()[0]
+  const portable = native.find(({ name }) => name.includes('-abi3-')) ?? matches[1]![0]
+  if (portable !== undefined) return portable
+  const choices = [...byPython]
+    .slice(-choicesMax)
+    .map(([python, { sha256 }]) => `${python} ${sha256 ?? ''}`.trim())
+  throw new ArtifactFailure(
+    'artifact-missing',
+    `the release has a wheel for each Python version, so choose one with sha256: ${choices.join(', ')}`,
+  )
 }

@@ -1,4 +1,5 @@
 /** Which address a source has, by what the machine's own Maven, pip and npm are set to. */
+
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -7,6 +8,7 @@ import { dirname, join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { digestOfSource } from '../../../../node/features/artifacts/sources/digest.ts'
+import { fileIn } from '../../../../node/features/artifacts/sources/pypi.ts'
 import { fileNameOf, locate } from '../../../../node/features/artifacts/sources/sources.ts'
 import { startSource } from './nodes.ts'
 
@@ -189,6 +191,66 @@ sources('the name of the file follows from the source', () => {
   assert.is(fileNameOf(scoped), 'acme-tool-1.2.3.tgz')
   assert.is(fileNameOf('https://example.com/a/tool.tar.gz?token=1'), 'tool.tar.gz')
   assert.is(fileNameOf('https://example.com/'), 'download')
+})
+
+sources('npm logins are found as npm finds them', async () => {
+  const logins = [
+    ['//own/:_authToken="T=="', 'Bearer T=='],
+    ['//own/:_authToken=far\n//own/a/npm:_auth="bWU6aXQmc2VsZg=="', basic],
+    [`//own/a/:username=me\n//own/a/:_password=${btoa('it&self')}`, basic],
+    ['//own/b/:_authToken=T\n//own:8443/:_authToken=T\n_authToken=T', undefined],
+  ]
+  const env = { NPM_CONFIG_USERCONFIG: join(home, 'logins') }
+  for (const [text, expected] of logins) {
+    writeFileSync(env.NPM_CONFIG_USERCONFIG, `registry=https://own/a/npm\n${text}`)
+    assert.is((await locate(scoped, undefined, { env, home })).headers?.authorization, expected)
+  }
+})
+
+sources(
+  'a private index gets a User-Agent and its password, and no other server gets that',
+  async () => {
+    const index = await startSource(Buffer.alloc(0))
+    const { origin, host } = new URL(index.url)
+    let link = ''
+    index.answer = (response) => {
+      const { url, headers } = response.req
+      if (headers.authorization !== basic || !headers['user-agent']?.startsWith('starling/'))
+        response.writeHead(403).end()
+      else if (url === '/simple/b/') response.writeHead(302, { location: `${origin}/x/y/b/` }).end()
+      else response.end(`<a href="${link}">b-1-py3-none-any.whl</a>`)
+    }
+    const base = `http://me:it%26self@${host}`
+    const links = {
+      '../f/b.whl': `${base}/x/y/f/b.whl`,
+      [`${origin}/b.whl`]: `${base}/b.whl`,
+      'http://127.0.0.1:1/b.whl': 'http://127.0.0.1:1/b.whl',
+    }
+    try {
+      for (link of Object.keys(links)) {
+        const { url } = await locate('pypi:b==1', undefined, {
+          env: { PIP_INDEX_URL: `${base}/simple` },
+          home,
+        })
+        assert.is(url, links[link])
+      }
+    } finally {
+      index.close()
+    }
+  },
+)
+
+sources('a Python version is never guessed', () => {
+  const native = (python: string) => `${python}-manylinux1_x86_64.manylinux1_aarch64`
+  const choose = (...tags: string[]) => {
+    const text = tags.map((tag, i) => `<a href="${i}#sha256=${wheel}">b-1-${tag}.whl</a>`).join('')
+    return new URL(fileIn({ url: 'https://a/', type: 'html', text }, '1', undefined)!).pathname
+  }
+  const both = [native('cp310-cp310'), native('cp312-cp312')]
+  assert.throws(() => choose(...both), /sha256: cp310-cp310 a+, cp312-cp312 a+$/)
+  assert.is(choose(...both, native('cp39-abi3')), '/2')
+  assert.is(choose(...both, 'py3-none-any'), '/2')
+  assert.is(choose('py3-none-any', both[0]!), '/1')
 })
 
 sources.run()
