@@ -24,7 +24,7 @@ export function writeSingleFile({ tree, work, time, version, stem }: Target): vo
 const relations = {
   deb: {
     depends: ['libc6 (>= 2.28)', 'libstdc++6', 'libgcc-s1'],
-    recommends: ['iproute2', 'nftables'],
+    recommends: ['conntrack', 'iproute2', 'nftables'],
   },
   rpm: {
     depends: ['/bin/sh', 'libc.so.6(GLIBC_2.28)(64bit)', 'libstdc++.so.6()(64bit)'],

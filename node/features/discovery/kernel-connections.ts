@@ -36,16 +36,23 @@ export function connectionsIn(remembered: string, range: AddressRange): PassedOn
   })
 }
 
+/** Ubuntu's kernels lack the file. The program `conntrack` prints the same lines. */
+export async function trackedConnections(file: string = memory): Promise<string> {
+  return await readFile(file, 'utf8').catch(() =>
+    run(['conntrack', '--dump', '--proto', 'tcp', '--output', 'extended']),
+  )
+}
+
 /** Returns the hosts to which the kernel passes connections on. */
 export async function connectedHosts(range: AddressRange): Promise<Set<string>> {
-  return new Set(connectionsIn(await readFile(memory, 'utf8'), range).map(({ host }) => host))
+  return new Set(connectionsIn(await trackedConnections(), range).map(({ host }) => host))
 }
 
 export async function endConnectionsTo(
   hosts: ReadonlySet<string>,
   range: AddressRange,
 ): Promise<void> {
-  const found = connectionsIn(await readFile(memory, 'utf8'), range)
+  const found = connectionsIn(await trackedConnections(), range)
   const names = found.flatMap(({ host, name }) => (hosts.has(host) ? [name] : []))
   while (names.length > 0) await end(names.splice(0, endedAtOnce).join(' or '))
 }
@@ -56,7 +63,7 @@ export function endAllConnections({ cidr }: AddressRange): void {
 
 /** Not every kernel remembers where it has sent connections, and can end them. */
 export async function canEndConnections(): Promise<boolean> {
-  if ((await readFile(memory).catch(() => undefined)) === undefined) return false
+  if ((await trackedConnections().catch(() => undefined)) === undefined) return false
   const server = createServer((socket) => socket.on('error', () => undefined))
   await once(server.listen(0, '127.0.0.1'), 'listening')
   const { port } = server.address() as AddressInfo

@@ -1,4 +1,5 @@
 /** All that the names process does: it serves what the agents tell it, until the last of them says goodbye. */
+
 import { rmSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import { lacksDescriptors } from '../../base/errors.ts'
@@ -7,6 +8,7 @@ import { Meters } from '../autoscale/traffic/meters.ts'
 import { apiService } from './api-service.ts'
 import { Balancer } from './balancer.ts'
 import { DatagramProxy } from './datagram-proxy.ts'
+import { Forwarder } from './dns/forwarder.ts'
 import { DnsServer } from './dns/server.ts'
 import { Feeders } from './feeders.ts'
 import type { Footprint } from './footprint.ts'
@@ -47,7 +49,7 @@ export class NamesServer {
       server.remotePort === this.#table?.api?.ports[80]?.[0]?.port && mayBeSquatter(server),
   )
   readonly #datagrams = new DatagramProxy(this.#balancer, this.#meters)
-  readonly #dns = new DnsServer()
+  readonly #dns: DnsServer
   readonly #listeners: Listeners
   #kernel: KernelPath | undefined
   /** What the agents have told last. Undefined once a successor serves. */
@@ -72,6 +74,7 @@ export class NamesServer {
 
   constructor(footprint: Footprint, network: number, predecessor: Predecessor | undefined) {
     this.#footprint = footprint
+    this.#dns = new DnsServer(new Forwarder(footprint.range))
     this.#network = network
     this.#predecessor = predecessor
     const make = socketsIn(network)

@@ -2,10 +2,12 @@
  * Asks the resolvers of this machine for names that are none of the cluster's. The query is passed on as it is, over a
  * socket of its own, which hears only the resolver that was asked.
  */
+
 import { randomInt } from 'node:crypto'
 import { createSocket } from 'node:dgram'
 import { readFile } from 'node:fs/promises'
 import { connect, isIP } from 'node:net'
+import type { AddressRange } from '../../../../protocol/discovery/address-range.ts'
 import { readFrames, toFrame } from './frames.ts'
 import { rcodes } from './query.ts'
 
@@ -30,12 +32,14 @@ const usualFiles = { file: '/etc/resolv.conf', resolved: '/run/systemd/resolve/r
 const resolvedAddress = '127.0.0.53'
 
 export class Forwarder {
+  readonly #range: AddressRange
   readonly #files: ResolverFiles
   readonly #port: number
   #open = 0
   #silent = { resolver: '', until: 0 }
 
-  constructor(files: ResolverFiles = usualFiles, port = 53) {
+  constructor(range: AddressRange, files: ResolverFiles = usualFiles, port = 53) {
+    this.#range = range
     this.#files = files
     this.#port = port
   }
@@ -65,7 +69,7 @@ export class Forwarder {
   async #resolvers(): Promise<string[]> {
     const { resolver, until } = this.#silent
     const isSilent = (each: string) => Number(each === resolver && performance.now() < until)
-    return (await resolversOf(this.#files)).sort((a, b) => isSilent(a) - isSilent(b))
+    return (await resolversOf(this.#files, this.#range)).sort((a, b) => isSilent(a) - isSilent(b))
   }
 }
 
@@ -76,17 +80,19 @@ export async function searchListOf({ file }: ResolverFiles): Promise<string[]> {
   return domains.filter((each) => each !== '').slice(0, searchedMax)
 }
 
-const isOurs = /^10\.(9[6-9]|10\d|11[01])\./
-
 /**
  * The machine itself may use the resolvers that we serve. To ask them would go round in circles. So would
  * systemd-resolved if it asks us, and then we ask those that it asks besides.
  */
-export async function resolversOf({ file, resolved }: ResolverFiles): Promise<string[]> {
+export async function resolversOf(
+  { file, resolved }: ResolverFiles,
+  range: AddressRange,
+): Promise<string[]> {
+  const isOurs = (address: string): boolean => isIP(address) === 4 && range.includes(address)
   const usual = await resolversIn(file)
   const behind = usual.includes(resolvedAddress) ? await resolversIn(resolved) : []
-  const wanted = behind.some((each) => isOurs.test(each)) ? behind : usual
-  return wanted.filter((each) => !isOurs.test(each)).slice(0, resolversMax)
+  const wanted = behind.some(isOurs) ? behind : usual
+  return wanted.filter((each) => !isOurs(each)).slice(0, resolversMax)
 }
 
 async function resolversIn(file: string): Promise<string[]> {

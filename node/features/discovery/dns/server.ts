@@ -2,7 +2,7 @@
 import type { Socket as UdpSocket } from 'node:dgram'
 import type { Socket } from 'node:net'
 import type { NameTable } from '../table.ts'
-import { Forwarder } from './forwarder.ts'
+import type { Forwarder } from './forwarder.ts'
 import { readFrames, toFrame } from './frames.ts'
 import { isShort, rcodes } from './query.ts'
 import { type Asked, writeReply } from './reply.ts'
@@ -21,7 +21,7 @@ export class DnsServer {
   #folders = new Map<string, string>()
   #tcpClients = 0
 
-  constructor(forwarder = new Forwarder()) {
+  constructor(forwarder: Forwarder) {
     this.#forwarder = forwarder
   }
 

@@ -1,4 +1,5 @@
 /** The DNS server with real sockets on the loopback, whose address takes the place of a resolver's. */
+
 import { createSocket, type Socket } from 'node:dgram'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
@@ -11,6 +12,7 @@ import * as assert from 'uvu/assert'
 import { Forwarder, resolversOf } from '../../../../../node/features/discovery/dns/forwarder.ts'
 import { readFrames, toFrame } from '../../../../../node/features/discovery/dns/frames.ts'
 import { DnsServer } from '../../../../../node/features/discovery/dns/server.ts'
+import { AddressRange, usualRange } from '../../../../../protocol/discovery/address-range.ts'
 import { query, table } from './fixture.ts'
 
 const serving = suite('DNS server')
@@ -33,7 +35,7 @@ function filesWith(resolvers: string, ofResolved = '') {
 }
 
 async function serverWith(resolvers: string, port?: number) {
-  const server = new DnsServer(new Forwarder(filesWith(resolvers), port))
+  const server = new DnsServer(new Forwarder(usualRange, filesWith(resolvers), port))
   server.update({ ...table, resolvers: { '': host } })
   const socket = await bound()
   server.serveUdp(socket, host)
@@ -181,7 +183,9 @@ serving('nobody is asked who would ask us', async () => {
     [resolved, ours + others, ['192.0.2.1', 'fe80::1%eth0']],
   ]
   for (const [machine, behind, expected] of table)
-    assert.equal(await resolversOf(filesWith(machine, behind)), expected)
+    assert.equal(await resolversOf(filesWith(machine, behind), usualRange), expected)
+  const files = filesWith('nameserver 100.64.0.10\nnameserver 10.110.0.2\n')
+  assert.equal(await resolversOf(files, new AddressRange('100.64.0.0/12')), ['10.110.0.2'])
 })
 
 serving.run()
