@@ -24,6 +24,13 @@ export const conditions = {
     remedy:
       'Run `sysctl -w net.ipv4.ip_forward=1` there, and check which file in /etc/sysctl.d switches it off.',
   },
+  forwardingBlocked: {
+    code: 'forwarding-blocked',
+    severity: 'problem',
+    meaning:
+      "Docker uses its nftables backend, and iptables drops the forwarded packets of Docker's bridge.",
+    remedy: 'Allow them, as the `ufw route` rules in docs/operations/firewalls.md do.',
+  },
   agentFileLimit: {
     code: 'agent-file-limit',
     severity: 'problem',

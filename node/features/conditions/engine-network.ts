@@ -28,8 +28,26 @@ export class EngineNetwork {
       const message = 'IP forwarding is off, so other machines do not reach its containers'
       found.push(raise(conditions.forwardingOff, message))
     }
+    if (await isForwardingBlocked(name)) {
+      const message = `the firewall drops packets from ${name}, so containers reach neither DNS nor services`
+      found.push(raise(conditions.forwardingBlocked, message))
+    }
     return found
   }
+}
+
+/** With its nftables backend, Docker adds no exception to the FORWARD chain of iptables, which ufw sets to drop. */
+async function isForwardingBlocked(bridge: string): Promise<boolean> {
+  const tables = await run(['nft', 'list', 'tables', 'ip']).catch(() => '')
+  if (!tables.includes('table ip docker-bridges')) return false
+  const rules = (await run(['iptables', '-w', '2', '-S']).catch(() => '')).split('\n')
+  // An exception may also go by the source address, or by a mark.
+  const mayAccept = (rule: string): boolean =>
+    /^-A \S*forward/i.test(rule) &&
+    rule.endsWith(' -j ACCEPT') &&
+    (rule.includes(` -i ${bridge} `) ||
+      (!rule.includes(` -o ${bridge} `) && / (--mark|-s) /.test(rule)))
+  return rules.includes('-P FORWARD DROP') && !rules.some(mayAccept)
 }
 
 /** The rules may be in nftables or in the legacy tables. False unless every place could be read. */
