@@ -14,6 +14,8 @@ export interface Checks {
   readonly verifier: string
 }
 
+type Client = Pick<LoginSettings, 'clientId' | 'clientSecret'>
+
 const timeoutSeconds = 10
 const deviceGrant = 'urn:ietf:params:oauth:grant-type:device_code'
 
@@ -21,16 +23,18 @@ const deviceGrant = 'urn:ietf:params:oauth:grant-type:device_code'
 export class Provider {
   readonly #settings: LoginSettings
   readonly #scope: string
-  #found: Promise<oidc.Configuration> | undefined
+  readonly #device: Client
+  readonly #found = new Map<Client, Promise<oidc.Configuration>>()
 
   constructor(settings: LoginSettings) {
     this.#settings = settings
+    this.#device = settings.device ?? settings
     this.#scope = [...new Set(['openid', ...settings.scopes])].join(' ')
   }
 
   /** `page` is where the provider sends the browser back to. It takes only addresses that are registered with it. */
   beginInBrowser(page: string): Promise<Checks & { url: string }> {
-    return this.#ask(async (found) => {
+    return this.#ask(this.#settings, async (found) => {
       const [state, nonce] = [oidc.randomState(), oidc.randomNonce()]
       const verifier = oidc.randomPKCECodeVerifier()
       const { href: url } = oidc.buildAuthorizationUrl(found, {
@@ -44,19 +48,19 @@ export class Provider {
   /** `url` is that with which the browser has come back. */
   finishInBrowser(url: string, { state, nonce, verifier }: Checks): Promise<Claims> {
     const checks = { expectedState: state, expectedNonce: nonce, pkceCodeVerifier: verifier }
-    return this.#ask(async (found) =>
+    return this.#ask(this.#settings, async (found) =>
       claimsIn(await oidc.authorizationCodeGrant(found, new URL(url), checks)),
     )
   }
 
   beginAsDevice(): Promise<{ url: string; userCode: string; deviceCode: string; everyMs: number }> {
-    return this.#ask(async (found) => {
+    return this.#ask(this.#device, async (found) => {
       if (found.serverMetadata().device_authorization_endpoint === undefined)
         throw new RequestProblem(
           'not-found',
           'the provider does not support login from the command line: use the console',
         )
-      const begun = await oidc.initiateDeviceAuthorization(found, { scope: this.#scope })
+      const begun = await authorizeDevice(found, this.#scope)
       const { user_code: userCode, device_code: deviceCode, interval = 5 } = begun
       const url = begun.verification_uri_complete ?? begun.verification_uri
       return { url, userCode, deviceCode, everyMs: Math.ceil(1000 * interval) }
@@ -65,9 +69,10 @@ export class Provider {
 
   /** Resolves with a word of RFC 8628 while the person has not answered. */
   finishAsDevice(deviceCode: string): Promise<Claims | 'authorization_pending' | 'slow_down'> {
-    return this.#ask(async (found) => {
+    return this.#ask(this.#device, async (found) => {
       try {
-        const asked = { device_code: deviceCode }
+        const [, verifier, code = deviceCode] = /^pkce ([\w-]+) (.*)$/s.exec(deviceCode) ?? []
+        const asked = { device_code: code, ...(verifier && { code_verifier: verifier }) }
         return claimsIn(await oidc.genericGrantRequest(found, deviceGrant, asked))
       } catch (error) {
         const word = error instanceof oidc.ResponseBodyError ? error.error : undefined
@@ -80,10 +85,10 @@ export class Provider {
     })
   }
 
-  async #ask<T>(question: (found: oidc.Configuration) => Promise<T>): Promise<T> {
-    this.#found ??= this.#discover()
-    const found = await this.#found.catch((error: Error) => {
-      this.#found = undefined
+  async #ask<T>(client: Client, question: (found: oidc.Configuration) => Promise<T>): Promise<T> {
+    if (!this.#found.has(client)) this.#found.set(client, this.#discover(client))
+    const found = await this.#found.get(client)!.catch((error: Error) => {
+      this.#found.delete(client)
       const detail = `the provider ${this.#settings.issuer} cannot be used: ${whyOf(error)}`
       throw new RequestProblem('unreachable', detail)
     })
@@ -98,10 +103,9 @@ export class Provider {
     })
   }
 
-  #discover(): Promise<oidc.Configuration> {
-    const { issuer, clientId, clientSecret } = this.#settings
-    const url = new URL(issuer)
-    const proof = clientSecret === undefined ? oidc.None() : oidc.ClientSecretBasic(clientSecret)
+  #discover({ clientId, clientSecret }: Client): Promise<oidc.Configuration> {
+    const url = new URL(this.#settings.issuer)
+    const proof = clientSecret === undefined ? oidc.None() : authenticateWith(clientSecret)
     // The settings allow plain HTTP only on loopback.
     const plain = url.protocol === 'http:' ? [oidc.allowInsecureRequests] : []
     const execute = [oidc.enableNonRepudiationChecks, ...plain]
@@ -111,6 +115,42 @@ export class Provider {
       [oidc.customFetch]: fetchTolerantly,
     })
   }
+}
+
+/**
+ * Basic authentication comes first, because it is the default for a registered client. The library's version of it
+ * also escapes `-`, `.` and `_`, which Google does not decode.
+ */
+function authenticateWith(secret: string): oidc.ClientAuth {
+  return (server, client, body, headers) => {
+    const methods = server.token_endpoint_auth_methods_supported ?? []
+    if (methods.includes('client_secret_post') && !methods.includes('client_secret_basic'))
+      return oidc.ClientSecretPost(secret)(server, client, body, headers)
+    const pair = [client.client_id, secret].map(encodeURIComponent).join(':')
+    headers.set('authorization', `Basic ${btoa(pair)}`)
+  }
+}
+
+/**
+ * PKCE is not part of RFC 8628, so only a provider that refuses the plain request gets it, as Keycloak can. The
+ * verifier then travels in the device code, which clients pass back unchanged.
+ */
+async function authorizeDevice(
+  found: oidc.Configuration,
+  scope: string,
+): Promise<oidc.DeviceAuthorizationResponse> {
+  try {
+    return await oidc.initiateDeviceAuthorization(found, { scope })
+  } catch (error) {
+    if (!(error instanceof oidc.ResponseBodyError) || error.error !== 'invalid_request') throw error
+  }
+  const verifier = oidc.randomPKCECodeVerifier()
+  const begun = await oidc.initiateDeviceAuthorization(found, {
+    scope,
+    code_challenge: await oidc.calculatePKCECodeChallenge(verifier),
+    code_challenge_method: 'S256',
+  })
+  return { ...begun, device_code: `pkce ${verifier} ${begun.device_code}` }
 }
 
 const fetchTolerantly: oidc.CustomFetch = async (url, options) => {

@@ -55,6 +55,8 @@ export const loginSchema = object({
   issuer: issuerSchema,
   clientId: short,
   clientSecret: optional(short),
+  /** The client for `starling login`, where the provider needs another one than the console's. */
+  device: optional(object({ clientId: short, clientSecret: optional(short) })),
   scopes: withDefault(list(short, 16), ['email']),
   userClaim: withDefault(short, 'email'),
   groupsClaim: withDefault(short, 'groups'),
@@ -82,21 +84,25 @@ export function grantFor(
   needsHosts = false,
 ): Grant {
   const user = userIn(settings, claims)
+  const isProven = provesUser(settings, claims)
   const groups = [claims[settings.groupsClaim]].flat()
   const own = settings.rules.filter(
     (rule) =>
       (rule.hostAccess || !needsHosts) &&
-      (rule.group === undefined ? rule.user === user : groups.includes(rule.group)),
+      (rule.group === undefined ? isProven && rule.user === user : groups.includes(rule.group)),
   )
   const role = wanted ?? accessRoles.findLast((each) => own.some((rule) => rule.role === each))
   const rules = own.filter((rule) => role !== undefined && hasRole(rule, role))
   const lack =
     settings.groupsClaim in claims ? '' : `, and the ID token has no ${settings.groupsClaim}`
+  const doubt = isProven
+    ? ''
+    : ', and Entra ID has not verified the address with the claim xms_edov'
   const wish = `${wanted ? `the role ${wanted}` : 'a role'}${needsHosts ? ' with host access' : ''}`
   if (role === undefined || rules.length === 0)
     throw new RequestProblem(
       'forbidden',
-      `no rule gives ${user} ${wish}${lack}: the operator can add one to --oidc`,
+      `no rule gives ${user} ${wish}${lack}${doubt}: the operator can add one to --oidc`,
     )
   const isEverywhere = rules.some(({ folders }) => folders === undefined)
   const folders = isEverywhere ? null : [...new Set(rules.flatMap((rule) => rule.folders!))]
@@ -110,12 +116,15 @@ export function grantFor(
   const grant = { name: user.replace(/[^ -~]/g, '?').slice(0, 128), role, folders, hostAccess }
   // Whoever asks for a lower role must not get the higher one back by a binding.
   return wanted === undefined || wanted === 'none'
-    ? { ...grant, ...identityOf(user, groups) }
+    ? { ...grant, ...identityOf(isProven ? user : undefined, groups) }
     : grant
 }
 
 /** A name that would have to be changed or cut might become that of somebody else, so it is left out. */
-function identityOf(user: string, claimed: readonly unknown[]): Pick<Grant, 'user' | 'groups'> {
+function identityOf(
+  user: string | undefined,
+  claimed: readonly unknown[],
+): Pick<Grant, 'user' | 'groups'> {
   const isUsable = (name: unknown): name is string =>
     check(subjectName, name).ok && !isReserved(name as string)
   const groups = claimed.filter(isUsable).slice(0, groupsPerToken)
@@ -137,4 +146,14 @@ function userIn({ userClaim }: LoginSettings, claims: Claims): string {
       `the provider has not verified ${user}: do that there first`,
     )
   return user
+}
+
+const entraHosts =
+  /(^|\.)(microsoftonline\.(com|us|cn)|windows\.net|ciamlogin\.com|chinacloudapi\.cn)$/
+
+/** Entra ID sends unverified addresses without saying so. Its optional claim `xms_edov` marks the verified ones. */
+function provesUser({ issuer, userClaim }: LoginSettings, claims: Claims): boolean {
+  if (userClaim !== 'email' || !entraHosts.test(new URL(issuer).hostname)) return true
+  const yes: readonly unknown[] = [true, 'true', 1, '1']
+  return yes.includes(claims.xms_edov ?? claims.email_verified)
 }

@@ -1,8 +1,10 @@
 /** Who gets which role by a login, and which answers of a provider are believed. */
-import { generateKeyPairSync, type KeyObject, sign } from 'node:crypto'
+
+import { generateKeyPairSync, hash, type KeyObject, sign } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { text } from 'node:stream/consumers'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { Provider } from '../../../../node/api/auth/login/provider.ts'
@@ -18,8 +20,8 @@ const rules = [
   { user: 'root@example.com', role: 'admin' },
 ]
 
-function settingsAt(issuer: string) {
-  const checked = check(loginSchema, { issuer, clientId: 'starling', rules })
+function settingsAt(issuer: string, more: object = {}) {
+  const checked = check(loginSchema, { issuer, clientId: 'starling', rules, ...more })
   if (!checked.ok) throw new Error(checked.issues[0]!.message)
   return checked.value
 }
@@ -117,5 +119,64 @@ logins(
     server.close().closeAllConnections()
   },
 )
+
+logins('an address from Entra ID gives rights only if it is verified', () => {
+  const settings = settingsAt('https://login.microsoftonline.com/tenant/v2.0')
+  const email = 'root@example.com'
+  assert.throws(() => grantFor(settings, { email }), /xms_edov/)
+  const { role, user } = grantFor(settings, { email, xms_edov: false, groups: ['staff'] })
+  assert.equal([role, user], ['read', undefined])
+  assert.is(grantFor(settings, { email, xms_edov: true }).role, 'admin')
+})
+
+/** Begins a device login at one agent, and polls at another. Resolves with the fields that the provider got last. */
+async function deviceRequests(client: object, methods: string[], needsPkce = false) {
+  const asked: { [path: string]: { [field: string]: string } } = {}
+  const server = createServer(async (request, response) => {
+    const fields = Object.fromEntries(new URLSearchParams(await text(request)))
+    asked[request.url!] = { ...fields, basic: atob(request.headers.authorization?.slice(6) ?? '') }
+    const send = (status: number, body: object) =>
+      response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body))
+    if (request.url === '/token') return send(400, { error: 'authorization_pending' })
+    if (request.url !== '/device')
+      return send(200, {
+        issuer,
+        token_endpoint: `${issuer}/token`,
+        device_authorization_endpoint: `${issuer}/device`,
+        token_endpoint_auth_methods_supported: methods,
+      })
+    if (needsPkce && fields.code_challenge_method !== 'S256')
+      return send(400, { error: 'invalid_request' })
+    return send(200, { device_code: 'd', user_code: 'u', verification_uri: issuer, expires_in: 60 })
+  })
+  await once(server.listen(0, '127.0.0.1').unref(), 'listening')
+  const issuer: string = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  const settings = settingsAt(issuer, client)
+  const { deviceCode } = await new Provider(settings).beginAsDevice()
+  assert.is(await new Provider(settings).finishAsDevice(deviceCode), 'authorization_pending')
+  server.close().closeAllConnections()
+  return { begin: asked['/device']!, poll: asked['/token']! }
+}
+
+const confidential = { clientId: '12-ab.apps.example', clientSecret: 'G-a_b' }
+
+logins('the client secret is sent in a form that the provider reads', async () => {
+  const both = await deviceRequests(confidential, ['client_secret_post', 'client_secret_basic'])
+  assert.is(both.poll.basic, '12-ab.apps.example:G-a_b')
+  const { poll } = await deviceRequests(confidential, ['client_secret_post'])
+  assert.equal([poll.basic, poll.client_secret], ['', 'G-a_b'])
+})
+
+logins('the CLI can have a public client of its own', async () => {
+  const { poll } = await deviceRequests({ ...confidential, device: { clientId: 'cli' } }, [])
+  assert.equal([poll.client_id, poll.basic, poll.client_secret], ['cli', '', undefined])
+})
+
+logins('a device login uses PKCE only if the provider requires it', async () => {
+  const { begin, poll } = await deviceRequests({}, [], true)
+  assert.is(hash('sha256', poll.code_verifier!, 'base64url'), begin.code_challenge)
+  assert.is(poll.device_code, 'd')
+  assert.is((await deviceRequests({}, [])).poll.code_verifier, undefined)
+})
 
 logins.run()
