@@ -245,6 +245,11 @@ export class Agent {
     logger.info(fields, 'agent is up')
   }
 
+  /** Lets the features finish what needs a working agent. Never rejects. */
+  async prepareToLeave(): Promise<void> {
+    if (this.#hasBegun) await this.#featureSet.beforeLeave()
+  }
+
   /**
    * Ends or keeps the tasks, tells the other members, and then closes. Returns how long the tasks may take to end.
    */

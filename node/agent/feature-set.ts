@@ -2,6 +2,7 @@
  * Runs the lifecycle of the features, and collects what they add to the agent. Every agent gets the same events, so a
  * bug in a feature's hook must not end the agent. It is logged once, and reported as a condition.
  */
+import { once } from 'node:events'
 import { type Condition, raise } from '../../protocol/records/condition.ts'
 import { nodeConditions } from '../../protocol/records/node-conditions.ts'
 import type { AgentEvent } from '../api/backend.ts'
@@ -9,6 +10,9 @@ import type { Feature, Metric, Plugin } from '../api/feature.ts'
 import type { Logger } from '../base/logger.ts'
 import { named } from '../base/named.ts'
 import type { Route } from '../http/route.ts'
+
+/** GCE cuts the power 30 s after it has begun a shutdown. */
+const beforeLeaveMs = 25_000
 
 export class FeatureSet {
   readonly routes: readonly Route[]
@@ -41,6 +45,15 @@ export class FeatureSet {
   start(): void {
     if (this.#stopping !== undefined) return
     for (const [, feature] of this.#all) feature.start?.()
+  }
+
+  /** Never rejects. */
+  async beforeLeave(): Promise<void> {
+    const signal = AbortSignal.timeout(beforeLeaveMs)
+    await Promise.race([
+      Promise.allSettled(this.#all.map(async ([, feature]) => await feature.beforeLeave?.(signal))),
+      once(signal, 'abort'),
+    ])
   }
 
   /** No feature waits for another, so a slow one does not keep the others at work. Never rejects. */

@@ -164,7 +164,7 @@ function waitForSignals(logger: Logger, agent: () => Agent | undefined) {
     asked.resolve()
     logger.info({ signal }, 'the agent is leaving the cluster')
     const started = agent()
-    if (started !== undefined) leave(started)
+    if (started !== undefined) void started.prepareToLeave().then(() => leave(started))
   }
   process.on('SIGTERM', onSignal)
   process.on('SIGINT', onSignal)

@@ -29,6 +29,8 @@ export interface Feature {
   open?(): Promise<void>
   /** Is called in the order of the list, once the view has the stored state. */
   start?(): void
+  /** Is called when a started agent is asked to stop. It keeps working until this resolves or the signal aborts. */
+  beforeLeave?(signal: AbortSignal): Promise<void>
   /**
    * Is called once, in reverse order, even if the feature has not started. The API stays open until all features have
    * stopped.

@@ -12,6 +12,7 @@ export function cloudFeature(context: Context, spot: SpotWatchInit['spot'] | und
       watch = new SpotWatch({ spot, agent, logger, data })
     },
     start: () => watch?.start(),
+    beforeLeave: async (signal) => await watch?.finishDrain(signal),
     stop: () => watch?.stop(),
   }
 }

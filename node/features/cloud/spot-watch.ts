@@ -2,8 +2,10 @@
  * Drains a spot machine when its cloud announces the end. A machine that was only stopped may come back with its disk,
  * and is then taken into use again. A file in the data directory remembers that no person has asked for the drain.
  */
+
 import { existsSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { Command, Reply } from '../../../protocol/contract/request.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { Chore } from '../../base/chore.ts'
@@ -21,6 +23,7 @@ export interface SpotWatchInit {
 const lookEveryMs = 2000
 /** What has not moved is stopped so long before the end, which leaves it the usual ten seconds of grace. */
 const marginMs = 15_000
+const drainPollMs = 100
 
 export class SpotWatch extends Chore {
   readonly #init: SpotWatchInit
@@ -44,6 +47,17 @@ export class SpotWatch extends Chore {
       const warning = `this spot machine may be reclaimed without a drain: ${(error as Error).message}`
       if (!this.#isFailing) this.#init.logger.warn(warning)
       this.#isFailing = true
+    }
+  }
+
+  /** On GCE the notice is the shutdown itself, so systemd stops the agent before its next poll. */
+  async finishDrain(signal: AbortSignal): Promise<void> {
+    await this.look()
+    const { agent } = this.#init
+    while (this.#hasDrained && !signal.aborted) {
+      const node = agent.view().node(agent.view().self)
+      if (!node?.draining || node.instances === 0) return
+      await sleep(drainPollMs)
     }
   }
 

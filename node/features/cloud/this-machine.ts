@@ -10,7 +10,6 @@ export interface InCloud {
   readonly spot?: Spot | undefined
 }
 
-const vendorFile = '/sys/class/dmi/id/sys_vendor'
 /** The network of a machine that has just booted may need a moment. */
 const tries = 3
 const pauseMs = 1000
@@ -22,8 +21,7 @@ const labelLength = 256
  * this rejects with an AgentError: an agent that started without its labels would lose the tasks that ask for them.
  */
 export async function describeMachine(given: CloudName | 'auto'): Promise<InCloud> {
-  const vendor = await readFile(vendorFile, 'utf8').catch(() => '')
-  const cloud = given === 'auto' ? cloudOfVendor(vendor.trim()) : given
+  const cloud = given === 'auto' ? await detectCloud() : given
   if (cloud === undefined) return { labels: {} }
   const { region, zone, type, spot } = await askPatiently(cloud)
   const all = { cloud, region, zone, 'machine-type': type, spot: String(spot !== undefined) }
@@ -31,6 +29,13 @@ export async function describeMachine(given: CloudName | 'auto'): Promise<InClou
     value ? [[key, value.trim().slice(0, labelLength)]] : [],
   )
   return { labels: Object.fromEntries(known), spot }
+}
+
+/** On EC2's older instance types the vendor is Xen, and the machine's UUID begins with `ec2`. */
+export async function detectCloud(sys = '/sys'): Promise<CloudName | undefined> {
+  const read = (file: string): Promise<string> => readFile(`${sys}/${file}`, 'utf8').catch(() => '')
+  const cloud = cloudOfVendor((await read('class/dmi/id/sys_vendor')).trim())
+  return cloud ?? (/^ec2/i.test(await read('hypervisor/uuid')) ? 'aws' : undefined)
 }
 
 async function askPatiently(name: CloudName): Promise<Machine> {

@@ -1,12 +1,12 @@
 /** An agent learns from its cloud its labels, the other machines, and the end of a spot machine. */
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { joinProblem } from '../../../../node/cluster/network/join/problem.ts'
 import { SpotWatch } from '../../../../node/features/cloud/spot-watch.ts'
-import { describeMachine } from '../../../../node/features/cloud/this-machine.ts'
+import { describeMachine, detectCloud } from '../../../../node/features/cloud/this-machine.ts'
 import { findAgents, searchOf } from '../../../../node/features/join/find.ts'
 import { FakeClouds } from '../../../../scripts/testbed/fake-clouds.ts'
 import { CoreBehind } from '../../core-behind.ts'
@@ -80,5 +80,20 @@ for (const cloud of ['aws', 'gce'] as const)
       rmSync(data, { recursive: true })
     }
   })
+
+clouds("EC2's Xen instances are detected, and other Xen guests are not", async () => {
+  const sys = mkdtempSync(join(tmpdir(), 'starling-sys-'))
+  try {
+    for (const path of ['class/dmi/id', 'hypervisor'])
+      mkdirSync(join(sys, path), { recursive: true })
+    writeFileSync(join(sys, 'class/dmi/id/sys_vendor'), 'Xen\n')
+    writeFileSync(join(sys, 'hypervisor/uuid'), 'ec2a0b1c-0000\n')
+    assert.is(await detectCloud(sys), 'aws')
+    writeFileSync(join(sys, 'hypervisor/uuid'), '1ec20b1c-0000\n')
+    assert.is(await detectCloud(sys), undefined)
+  } finally {
+    rmSync(sys, { recursive: true })
+  }
+})
 
 clouds.run()
