@@ -48,7 +48,10 @@ export function parseMounts(mounts: string): Mount[] {
   })
 }
 
-/** The weight in version 2, from 1 to 10,000, by the formula that container runtimes use. */
+/**
+ * The weight in version 2, from 1 to 10,000. Recent container runtimes use a curve instead. Weights count only among
+ * sibling groups, and no container is a sibling of a process task, so this stays linear and keeps the ratios.
+ */
 export function cpuWeight(shares: number): number {
   return 1 + Math.floor(((shares - 2) * 9999) / 262_142)
 }

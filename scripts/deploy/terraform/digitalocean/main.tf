@@ -13,6 +13,14 @@ locals {
   address = "$(curl -fsS http://169.254.169.254/metadata/v1/interfaces/private/0/ipv4/address)"
 }
 
+# The default VPC of some regions is within 10.96.0.0/12, which Starling uses for the addresses of services.
+resource "digitalocean_vpc" "machines" {
+  count    = var.vpc_uuid == null ? 1 : 0
+  name     = var.name
+  region   = var.region
+  ip_range = var.ip_range
+}
+
 resource "digitalocean_tag" "machines" {
   name = var.name
 }
@@ -50,15 +58,16 @@ resource "digitalocean_droplet" "machine" {
   size     = var.machine_type
   image    = "ubuntu-24-04-x64"
   ssh_keys = var.ssh_keys
+  vpc_uuid = coalesce(var.vpc_uuid, one(digitalocean_vpc.machines[*].id))
   tags     = [digitalocean_tag.machines.id]
   user_data = templatefile("${path.module}/../../cloud-init.yaml", {
     release = var.release
     options = "--listen 0.0.0.0:4601 --advertise ${local.address} --cloud digitalocean ${local.join}"
   })
   depends_on = [digitalocean_firewall.machines]
-  # A new token must not replace the machines that run.
+  # A new token or VPC must not replace the machines that run.
   lifecycle {
-    ignore_changes = [user_data]
+    ignore_changes = [user_data, vpc_uuid]
   }
 }
 

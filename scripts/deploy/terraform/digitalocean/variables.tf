@@ -58,3 +58,15 @@ variable "machine_type" {
   type        = string
   default     = "s-2vcpu-4gb"
 }
+
+variable "ip_range" {
+  description = "The addresses of the new VPC. They must overlap neither 10.96.0.0/12 nor another VPC of the account."
+  type        = string
+  default     = "10.66.0.0/20"
+}
+
+variable "vpc_uuid" {
+  description = "An existing VPC to use instead. Set it if the cluster already has machines in one."
+  type        = string
+  default     = null
+}
