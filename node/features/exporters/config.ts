@@ -3,6 +3,7 @@ import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import {
+  boolean,
   dictionary,
   type Infer,
   list,
@@ -82,8 +83,11 @@ const logsSchema = refine(
     ...receiver,
     url: text({ max: 4096 }),
     type: literal('syslog', 'loki', 'otlp'),
+    structuredMetadata: optional(boolean()),
   }),
-  ({ type, url, headers }, path, complain) => {
+  ({ type, url, headers, structuredMetadata }, path, complain) => {
+    if (type !== 'loki' && structuredMetadata !== undefined)
+      complain(`${path}.structuredMetadata`, 'is only for the type loki')
     if (type !== 'syslog' && !isHttp(url)) complain(`${path}.url`, notHttp)
     if (type !== 'syslog') return
     if (!isSyslog(url)) complain(`${path}.url`, 'must be tcp://HOST:PORT or tls://HOST:PORT')

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { connect, isIP, type Socket } from 'node:net'
 import { finished } from 'node:stream/promises'
 import type { LogsConfig } from '../config.ts'
-import { encodeLogs, otlpHeaders } from '../send/otlp.ts'
+import { encodeLogs, otlpHeaders, rejectionIn } from '../send/otlp.ts'
 import { Poster, SendFailure, withinTime } from '../send/post.ts'
 import type { Entry } from './read-task.ts'
 
@@ -30,11 +30,12 @@ export interface Sink {
 export function sinkOf(config: LogsConfig): Sink {
   if (config.type === 'syslog')
     return { encode: toSyslog, send: (bytes, stop) => sendSyslog(config, bytes, stop) }
-  const poster = new Poster(config)
   const isLoki = config.type === 'loki'
+  const poster = new Poster(config, isLoki ? undefined : rejectionIn)
+  const lokiForm = config.structuredMetadata ? toLokiWithMetadata : toLoki
   const headers = isLoki ? { 'content-type': 'application/json' } : otlpHeaders
   return {
-    encode: isLoki ? toLoki : toOtlp,
+    encode: isLoki ? lokiForm : toOtlp,
     send: (bytes, stop) => poster.post(bytes, headers, stop),
     close: () => poster.close(),
   }
@@ -49,6 +50,19 @@ function toLoki(batch: Batch): Uint8Array {
     })),
   )
   return Buffer.from(JSON.stringify({ streams }))
+}
+
+/** Loki limits the number of streams. In this form a new instance adds none, but it needs Loki 3. */
+function toLokiWithMetadata(batch: Batch): Uint8Array {
+  const streams = batch.map(({ origin: { allocation, slot, ...labels }, entries }) => ({
+    stream: labels,
+    values: entries.map(({ at, text, stream }) => [
+      String(at),
+      text,
+      { allocation, slot: String(slot), stream },
+    ]),
+  }))
+  return Buffer.from(JSON.stringify({ streams: streams.filter(({ values }) => values.length > 0) }))
 }
 
 /** The names are those of OpenTelemetry's semantic conventions, where it has one. */

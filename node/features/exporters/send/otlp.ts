@@ -1,6 +1,8 @@
 /** Encodes logs and spans in OTLP's protobuf, which every receiver reads. */
+
 import protobuf from 'protobufjs'
 import { version } from '../../../base/version.ts'
+import { PartialFailure } from './post.ts'
 
 export const otlpHeaders = { 'content-type': 'application/x-protobuf' }
 
@@ -61,7 +63,10 @@ const { root } = protobuf.parse(`
     repeated KeyValue attributes = 9;
     Status status = 15;
   }
-  message Status { string message = 2; int32 code = 3; }`)
+  message Status { string message = 2; int32 code = 3; }
+
+  message ExportResponse { PartialSuccess partial_success = 1; }
+  message PartialSuccess { int64 rejected = 1; string error_message = 2; }`)
 
 const scope = { name: 'starling', version }
 const spanKinds = { internal: 1, server: 2 }
@@ -79,6 +84,19 @@ export function encodeSpans({ attributes, items }: Resource<Span>): Uint8Array {
   const resource = { attributes: keyValuesOf(attributes) }
   const resourceSpans = [{ resource, scopeSpans: [{ scope, spans: items.map(spanOf) }] }]
   return root.lookupType('TracesData').encode({ resourceSpans }).finish()
+}
+
+/** Reads the body of a successful export. Logs and traces have the same field numbers. */
+export function rejectionIn(body: Uint8Array): PartialFailure | undefined {
+  const type = root.lookupType('ExportResponse')
+  try {
+    const { rejected = 0, errorMessage = '' } =
+      type.toObject(type.decode(body), { longs: Number }).partialSuccess ?? {}
+    return rejected > 0 ? new PartialFailure(rejected, errorMessage) : undefined
+  } catch {
+    // Some receivers answer with plain text.
+    return undefined
+  }
 }
 
 function logRecordOf({ at, text, attributes }: LogRecord): object {

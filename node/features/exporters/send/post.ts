@@ -1,7 +1,9 @@
 /** Sends a body to a receiver over HTTP. No redirect is followed, so a receiver cannot send the agent elsewhere. */
+
 import { once } from 'node:events'
 import type { Agent, IncomingMessage } from 'node:http'
 import { httpFor } from '../../../base/http.ts'
+import { retryAfterMsOf } from '../../../base/retry-after.ts'
 import { version } from '../../../base/version.ts'
 import { outletLimits } from './limits.ts'
 
@@ -39,6 +41,18 @@ export class SendFailure extends Error {
   }
 }
 
+/** The receiver has taken the batch, except for so many items. It must not be sent again. */
+export class PartialFailure extends SendFailure {
+  readonly rejected: number
+
+  constructor(rejected: number, said: string) {
+    super(forLog(said) || 'it gives no reason', 200)
+    this.rejected = rejected
+  }
+}
+
+type ReadSuccess = (body: Uint8Array) => PartialFailure | undefined
+
 /** So much of a refusal goes into the log. Loki says there what it dislikes. */
 const saidLength = 200
 const answerLength = 64 * 1024
@@ -50,8 +64,10 @@ export class Poster {
   readonly #receiver: Receiver
   readonly #client: ReturnType<typeof httpFor>
   readonly #agent: Agent
+  readonly #readSuccess: ReadSuccess | undefined
 
-  constructor(receiver: Receiver) {
+  constructor(receiver: Receiver, readSuccess?: ReadSuccess) {
+    this.#readSuccess = readSuccess
     const { url, ca } = receiver
     this.#receiver = receiver
     this.#client = httpFor(new URL(url).protocol)
@@ -59,7 +75,7 @@ export class Poster {
     this.#agent = new this.#client.Agent(options)
   }
 
-  /** Resolves with undefined if the status was 2xx. Never rejects. */
+  /** Resolves with undefined if the receiver has taken everything. Never rejects. */
   async post(
     body: string | Uint8Array,
     own: Headers,
@@ -72,7 +88,8 @@ export class Poster {
         const options = { method: 'POST', headers, agent: this.#agent, signal }
         const sent = this.#client.request(url, options).on('error', () => undefined)
         const [answer] = (await once(sent.end(body), 'response')) as [IncomingMessage]
-        return failureIn(answer, await beginningOf(answer))
+        const said = await beginningOf(answer)
+        return failureIn(answer, said) ?? this.#readSuccess?.(said)
       })
     } catch (error) {
       return SendFailure.of(error)
@@ -102,25 +119,32 @@ export async function withinTime<T>(
   }
 }
 
-async function beginningOf(answer: IncomingMessage): Promise<string> {
-  let text = ''
+async function beginningOf(answer: IncomingMessage): Promise<Buffer> {
+  const pieces: Buffer[] = []
+  let length = 0
   try {
-    for await (const piece of answer.setEncoding('utf8')) {
-      text += piece
-      if (text.length > answerLength) break
+    for await (const piece of answer) {
+      pieces.push(piece)
+      length += piece.length
+      if (length > answerLength) break
     }
   } catch {
     // The status has said all that counts.
   }
-  return text.slice(0, saidLength)
+  return Buffer.concat(pieces)
 }
 
-function failureIn({ statusCode: status = 0, headers }: IncomingMessage, body: string) {
+function forLog(said: string): string {
+  return said
+    .slice(0, saidLength)
+    .replace(/[^ -~]+/g, ' ')
+    .trim()
+}
+
+function failureIn({ statusCode: status = 0, headers }: IncomingMessage, body: Buffer) {
   if (status >= 200 && status < 300) return undefined
-  const asked = headers['retry-after'] ?? ''
-  const afterMs = /^[0-9]+$/.test(asked) ? Number(asked) * 1000 : Date.parse(asked) - Date.now()
   // The pages for other statuses often repeat the path.
-  const said = status === 400 ? body.replace(/[^ -~]+/g, ' ').trim() : ''
+  const said = status === 400 ? forLog(body.toString()) : ''
   const message = `it answers with status ${status}${said && `: ${said}`}`
-  return new SendFailure(message, status, Math.min(afterMs || 0, retryAfterMaxMs))
+  return new SendFailure(message, status, retryAfterMsOf(headers['retry-after'], retryAfterMaxMs))
 }

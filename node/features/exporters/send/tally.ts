@@ -1,7 +1,7 @@
 /** Counts what an outlet has sent and lost, and tells the agent's log when its receiver fails and when that is over. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Logger } from '../../../base/logger.ts'
-import type { SendFailure } from './post.ts'
+import { PartialFailure, type SendFailure } from './post.ts'
 
 export type Log = Pick<Logger, 'info' | 'warn'>
 
@@ -84,7 +84,11 @@ export async function sendBatch(
   while (!stop.aborted) {
     const failure = await attempt()
     if (failure === undefined) tally.succeed(count)
-    else if (failure.isAboutContent)
+    else if (failure instanceof PartialFailure) {
+      const rejected = Math.min(failure.rejected, count)
+      tally.succeed(count - rejected)
+      tally.drop(rejected, `what its receiver refuses: ${failure.message}`)
+    } else if (failure.isAboutContent)
       tally.drop(count, `what its receiver refuses: ${failure.message}`)
     else {
       if (!stop.aborted) await pause(tally.fail(failure), stop)

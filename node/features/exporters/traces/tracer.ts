@@ -4,7 +4,7 @@ import type { TraceHeaders } from '../../../api/backend.ts'
 import { version } from '../../../base/version.ts'
 import type { Surroundings } from '../outlets.ts'
 import { outletLimits } from '../send/limits.ts'
-import { encodeSpans, otlpHeaders, type Span } from '../send/otlp.ts'
+import { encodeSpans, otlpHeaders, rejectionIn, type Span } from '../send/otlp.ts'
 import { Poster, type Receiver } from '../send/post.ts'
 import { type Outlet, pause, sendBatch, Tally } from '../send/tally.ts'
 import { contextOf } from './context.ts'
@@ -25,7 +25,7 @@ export class Tracer implements Outlet {
   constructor(receiver: Receiver, around: Surroundings) {
     this.tally = new Tally('traces', around.log)
     this.#around = around
-    this.#poster = new Poster(receiver)
+    this.#poster = new Poster(receiver, rejectionIn)
   }
 
   get waiting(): number {

@@ -20,7 +20,7 @@ import { beginning, type Cursor, sinceOf } from '../../../../node/features/expor
 import { Outbox } from '../../../../node/features/exporters/logs/outbox.ts'
 import { type Piece, piecesOf } from '../../../../node/features/exporters/logs/read-task.ts'
 import { sinkOf } from '../../../../node/features/exporters/logs/sinks.ts'
-import { Tally } from '../../../../node/features/exporters/send/tally.ts'
+import { sendBatch, Tally } from '../../../../node/features/exporters/send/tally.ts'
 import { contextOf } from '../../../../node/features/exporters/traces/context.ts'
 import { EventQueue } from '../../../../node/features/exporters/webhooks/queue.ts'
 import { Senders } from '../../../../node/features/exporters/webhooks/senders.ts'
@@ -255,5 +255,42 @@ outlets('lines that grow by their escapes are sent in requests of less than 1 Mi
   })
   assert.ok(Math.max(...sizes) < 2 ** 20)
 })
+
+outlets('with structured metadata, new instances add no streams to Loki', () => {
+  const sink = sinkOf({
+    name: 'a',
+    type: 'loki',
+    url: 'http://127.0.0.1:1',
+    structuredMetadata: true,
+  })
+  const labels = { cluster: 'c', node: 'n', job: 'j', task: 't' }
+  const entries = [{ at: 1n, stream: 'stderr', text: 'x' }] as const
+  const bytes = sink.encode([{ origin: { ...labels, slot: 7, allocation: 'a' }, entries }])
+  assert.equal(JSON.parse(String(bytes)).streams, [
+    { stream: labels, values: [['1', 'x', { allocation: 'a', slot: '7', stream: 'stderr' }]] },
+  ])
+})
+
+outlets(
+  'records that an OTLP receiver rejects in a 200 count as dropped, and are not repeated',
+  async () => {
+    const bodies = ['\x0a\x07\x08\x05\x12\x03old', '\x0a\x00', 'OK']
+    const server = createServer((_, response) => response.end(bodies.shift()))
+    await once(server.listen(0, '127.0.0.1'), 'listening')
+    const sink = sinkOf({
+      name: 'a',
+      type: 'otlp',
+      url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    })
+    const warnings: unknown[] = []
+    const tally = new Tally('a', { info() {}, warn: (text: unknown) => void warnings.push(text) })
+    const { signal } = new AbortController()
+    while (bodies.length > 0)
+      await sendBatch(tally, 10, () => sink.send(sink.encode([]), signal), signal)
+    server.close().closeAllConnections()
+    assert.equal([tally.sent, tally.dropped], [25, 5])
+    assert.match(warnings.join(), /refuses: old$/)
+  },
+)
 
 outlets.run()
