@@ -1,12 +1,12 @@
 /** One order at an authority of ACME (RFC 8555), with a proof by HTTP. The processes of the ingress give that proof. */
 import { setTimeout as pause } from 'node:timers/promises'
 import {
-  AccountDoesNotExistError,
   type AcmeAccount,
   type AcmeAuthorization,
   AcmeClient,
   CryptoKeyUtils,
 } from '@fishballpkg/acme'
+import { AcmeRefusal, unlessRefused } from './refusal.ts'
 
 export interface AccountKey {
   /** In PEM. Undefined if the cluster has no account yet. */
@@ -16,6 +16,22 @@ export interface AccountKey {
 }
 
 const polling = { interval: 1000, timeout: 60_000 }
+const noAccount = 'urn:ietf:params:acme:error:accountDoesNotExist'
+
+/** The library loses the reason and the Retry-After of most refusals. All its signed requests pass `jwsFetch`. */
+async function connect(authority: string): Promise<AcmeClient> {
+  // It would also take an error for the directory.
+  await (await unlessRefused(await fetch(authority))).body?.cancel()
+  const client = await AcmeClient.init(authority)
+  const send = client.jwsFetch.bind(client)
+  client.jwsFetch = (...request) =>
+    send(...request).then(unlessRefused, (error: unknown) => {
+      throw error instanceof SyntaxError
+        ? new Error('the ACME CA answers with an error page')
+        : error
+    })
+  return client
+}
 
 /** Resolves with the chain and its key in PEM. Rejects with what the authority has said. */
 export async function fetchCertificate(
@@ -23,7 +39,7 @@ export async function fetchCertificate(
   host: string,
   accountKey: AccountKey,
 ): Promise<string> {
-  const account = await logIn(await AcmeClient.init(authority), accountKey)
+  const account = await logIn(await connect(authority), accountKey)
   const order = await account.createOrder({ domains: [host] })
   await prove(order.authorizations[0]!)
   await order.pollStatus({ pollUntil: 'ready', ...polling })
@@ -40,7 +56,7 @@ async function logIn(client: AcmeClient, { key, keep }: AccountKey): Promise<Acm
       })
   } catch (error) {
     // The key may be that of an account at another authority.
-    if (!(error instanceof AccountDoesNotExistError)) throw error
+    if (!(error instanceof AcmeRefusal) || error.type !== noAccount) throw error
   }
   const account = await client.createAccount({ emails: [] })
   await keep((await CryptoKeyUtils.exportKeyPairToPem(account.keyPair)).privateKey)

@@ -3,6 +3,7 @@
  * take turns and note failures in variables, so that the cluster as a whole keeps to the authority's rates.
  * Both sides of a partition may order the same certificate, which does no harm.
  */
+
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Command } from '../../../../protocol/contract/request.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
@@ -11,6 +12,8 @@ import { Chore } from '../../../base/chore.ts'
 import type { Logger } from '../../../base/logger.ts'
 import { within } from '../../../base/within.ts'
 import type { SecureHost } from '../table/table.ts'
+import { AcmeRefusal } from './refusal.ts'
+import { RenewalInfo } from './renewal-info.ts'
 import { accountSecret, acmePrefix, type Certificate, StoredCertificates } from './stored.ts'
 
 interface OrdersInit {
@@ -39,7 +42,8 @@ export function failureOf(view: Pick<ClusterView, 'variable'>, host: string) {
   const [, count, reason = ''] = /^(\d+) failed: (.*)$/s.exec(variable?.value ?? '') ?? []
   if (count === undefined) return undefined
   const dueAt = variable!.setAt + Math.min(backOffMs * 2 ** (Number(count) - 1), backOffMaxMs)
-  return { count: Number(count), reason, dueAt }
+  const [, notBefore = ''] = / \(retry-after=([\w:.-]{24})\)$/.exec(variable!.value) ?? []
+  return { count: Number(count), reason, dueAt: Math.max(dueAt, Date.parse(notBefore) || 0) }
 }
 
 /** A certificate is renewed when a third of its life is left. */
@@ -51,18 +55,21 @@ export function needsRenewal({ leaf }: Certificate, now: number): boolean {
 export class Orders extends Chore {
   readonly #init: OrdersInit
   readonly #stored: StoredCertificates
+  readonly #renewals: RenewalInfo
 
   constructor(init: OrdersInit) {
     super(lookMs)
     this.#init = init
     this.#stored = new StoredCertificates(init.backend)
+    this.#renewals = new RenewalInfo(init.authority)
   }
 
   async look(): Promise<void> {
     const { backend, hosts, logger } = this.#init
     const host = hosts()?.find((each) => this.#isDue(each))?.host
     try {
-      if (host === undefined || !backend.ready() || !(await this.#takeTurn(host))) return
+      if (host === undefined) return await this.#askAboutRenewals()
+      if (!backend.ready() || !(await this.#takeTurn(host))) return
       await this.#order(host)
     } catch (err) {
       logger.warn({ err }, `the certificate order for ${host} cannot be recorded`)
@@ -71,11 +78,23 @@ export class Orders extends Chore {
     }
   }
 
+  async #askAboutRenewals(): Promise<void> {
+    const { backend, hosts } = this.#init
+    const leaves = (hosts() ?? []).flatMap((each) => {
+      const held = each.secret === undefined && this.#stored.of(each)
+      return typeof held === 'object' ? [held.leaf] : []
+    })
+    if (leaves.length > 0) await this.#renewals.refresh(leaves, backend.view().time())
+  }
+
   #isDue({ host, secret, isAcme }: SecureHost): boolean {
     if (!isAcme || secret !== undefined) return false
     const view = this.#init.backend.view()
     const held = this.#stored.in(acmePrefix + host)
-    const isWanted = typeof held === 'string' || needsRenewal(held, view.time())
+    const isWanted =
+      typeof held === 'string' ||
+      needsRenewal(held, view.time()) ||
+      this.#renewals.isDue(held.leaf, view.time())
     return isWanted && view.time() >= (failureOf(view, host)?.dueAt ?? 0)
   }
 
@@ -104,7 +123,7 @@ export class Orders extends Chore {
       Promise.reject(new Error(`the ACME CA has not finished within ${orderMs / 1000} s`))
     const failure = await within(this.#fetch(host), orderMs, tooLate).then(
       () => undefined,
-      reasonOf,
+      (error: Error) => noteOn(error, backend.view().time()),
     )
     if (failure === undefined) logger.info(`the ingress has a new certificate for ${host}`)
     else logger.warn(`the ingress cannot get a certificate for ${host}: ${failure}`)
@@ -152,6 +171,12 @@ export class Orders extends Chore {
     const reply = await this.#init.backend.request(command)
     if (!reply.ok) throw new Error(reply.problem.detail)
   }
+}
+
+/** `failureOf` reads the suffix. For older agents it is a part of the reason. */
+export function noteOn(error: Error, now: number): string {
+  if (!(error instanceof AcmeRefusal) || error.retryAfterMs === 0) return reasonOf(error)
+  return `${reasonOf(error)} (retry-after=${new Date(now + error.retryAfterMs).toISOString()})`
 }
 
 function reasonOf({ message, cause }: Error): string {
