@@ -19,6 +19,7 @@ import { isListening } from './knock.ts'
 import { createNode, type Node } from './libp2p.ts'
 import { Links } from './links.ts'
 import type { Network, NetworkHandlers, NetworkInit } from './network.ts'
+import { PeerAddresses } from './peer-addresses.ts'
 import { guardDht } from './peers/dht-guard.ts'
 import { Peers } from './peers/peers.ts'
 import { Sweep } from './sweep.ts'
@@ -36,6 +37,7 @@ interface Parts {
   index: ServiceIndex
   join: JoinLoop
   sweep: Sweep
+  peerAddresses: PeerAddresses
 }
 
 /** Only one of them is asked for the reason. */
@@ -129,6 +131,7 @@ class Libp2pNetwork implements Network {
     }
     parts.gossip.start()
     parts.sweep.start()
+    parts.peerAddresses.start()
     parts.join.start()
     parts.links.dialler.keep(this.#kept)
     parts.gossip.setMesh(this.#mesh)
@@ -141,6 +144,7 @@ class Libp2pNetwork implements Network {
     if (parts === undefined) return
     parts.join.stop()
     parts.sweep.stop()
+    parts.peerAddresses.stop()
     parts.index.stop()
     parts.links.dialler.stop()
     await parts.links.end(timing.endMs)
@@ -294,6 +298,7 @@ class Libp2pNetwork implements Network {
       }),
       index: new ServiceIndex(node, counters),
       join: new JoinLoop({ links, given: join, find, remembered, former, report: this.#joins }),
+      peerAddresses: new PeerAddresses(node, (member) => handlers.addressesOf(member)),
       sweep: new Sweep({ node, links, http: this.#protocols.http, counters }),
     }
   }

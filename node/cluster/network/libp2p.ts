@@ -60,6 +60,8 @@ export async function createNode(init: NodeInit) {
     connectionGater: gater(connectionsOf, init),
     // Its pings every 10 s are half of what an idle agent costs. Dead connections are noticed in direct.ts.
     connectionMonitor: { enabled: false },
+    // By default an address expires an hour after it was first seen, even while it is in use. See peer-addresses.ts.
+    peerStore: { maxAddressAge: Infinity, maxPeerAge: Infinity },
     services: {
       identify: identify({ timeout: timing.proofMs }),
       ping: ping(),

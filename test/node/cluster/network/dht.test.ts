@@ -1,9 +1,18 @@
 /** Which members provide a service: found while it is provided, and nothing ever waits for it. */
+
+import { peerIdFromPrivateKey } from '@libp2p/peer-id'
+import { multiaddr } from '@multiformats/multiaddr'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { serviceKey } from '../../../../node/cluster/network/dht.ts'
+import { createNode } from '../../../../node/cluster/network/libp2p.ts'
+import { PeerAddresses } from '../../../../node/cluster/network/peer-addresses.ts'
+import { protocolIds } from '../../../../node/cluster/network/wire/cluster.ts'
+import { Counters } from '../../../../node/cluster/network/wire/counters.ts'
 import {
+  clusterKey,
   introduce,
+  keyOf,
   member,
   type TestMember,
   until,
@@ -69,6 +78,31 @@ dht('every member computes the same key, whatever its version', () => {
     'bafkreig5wpxozpipqdlfo5otub3fzw3swhvwtcetexnmunjgbdvkc6aswy',
   )
   assert.is.not(serviceKey('api').toString(), serviceKey('web').toString())
+})
+
+dht("a member's addresses follow its record, and do not expire", async () => {
+  const node = await createNode({
+    privateKey: await keyOf(1),
+    keys: () => [clusterKey],
+    protocols: protocolIds('test', 'main'),
+    listen: '/ip4/127.0.0.1/tcp/0',
+    announce: [],
+    counters: new Counters(),
+  })
+  const [kept, gone] = [peerIdFromPrivateKey(await keyOf(2)), peerIdFromPrivateKey(await keyOf(3))]
+  const [old, current] = ['/ip4/127.0.0.1/tcp/1', '/ip4/127.0.0.1/tcp/2']
+  for (const id of [kept, gone]) await node.peerStore.merge(id, { multiaddrs: [multiaddr(old)] })
+  const addresses = async () => (await node.peerStore.getInfo(kept)).multiaddrs.map(String)
+  const { now } = Date
+  Date.now = () => now() + 30 * 86_400_000
+  try {
+    assert.equal(await addresses(), [old])
+    await new PeerAddresses(node, (id) => (id === String(kept) ? [current] : [])).look()
+    assert.equal(await addresses(), [current])
+    assert.not.ok(await node.peerStore.has(gone))
+  } finally {
+    Date.now = now
+  }
 })
 
 dht.run()
