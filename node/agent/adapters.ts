@@ -8,6 +8,7 @@ import type { MemberId } from '../../protocol/base/id.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import { TaskAccess } from '../api/auth/task-access.ts'
 import type { Context } from '../api/feature.ts'
+import { AgentError } from '../base/errors.ts'
 import type { Logger } from '../base/logger.ts'
 import type { Driver } from '../cluster/driver.ts'
 import { AccountTokens } from '../cluster/identity/account-token.ts'
@@ -20,6 +21,7 @@ import type { TaskWatch } from '../features/conditions/task-watch.ts'
 import type { JoinFeature } from '../features/join/feature.ts'
 import { findAgents } from '../features/join/find.ts'
 import type { TaskFiles } from '../features/variables/task-files.ts'
+import { agentEngineHost, whyUnsupported } from '../tasks/runtime/docker/engine/host.ts'
 import type { RuntimeFactories } from '../tasks/runtime/factories.ts'
 import { keepFilesProgram } from '../tasks/runtime/files.ts'
 import { CheckMonitor } from '../tasks/runtime/health.ts'
@@ -59,7 +61,11 @@ export function createRuntimes(
   const pins = coresIn(offer).length > 0
   if (createProcessRuntime !== undefined)
     runtimes.push(createProcessRuntime({ dataDir, nodeId: directory.groups, onExit, policy, pins }))
-  if (createDockerRuntime !== undefined)
+  const host = agentEngineHost()
+  const unsupported = createDockerRuntime && whyUnsupported(host)
+  if (unsupported && runtime === 'docker') throw new AgentError('setting-invalid', unsupported)
+  if (unsupported) logger.warn(`this node runs no containers: ${unsupported}`)
+  else if (createDockerRuntime !== undefined)
     runtimes.push(
       createDockerRuntime({
         nodeId: directory.identity.self,
@@ -67,7 +73,7 @@ export function createRuntimes(
         onExit,
         hostIp: () => machine.published,
         policy,
-        host: process.env.DOCKER_HOST,
+        host,
         directory: dataDir,
       }),
     )
@@ -83,7 +89,7 @@ export function createRuntimes(
 
 function createPolicy(settings: Settings, logger: Logger): NodePolicy {
   const { name, policy, data, key, runtime, oidc, outlets, certificate } = settings
-  const [, socket] = /^unix:\/\/(.+)/.exec(process.env.DOCKER_HOST ?? '') ?? []
+  const [, socket] = /^unix:\/\/(.+)/.exec(agentEngineHost()) ?? []
   const api = isApiOpen(settings) ? 'open' : 'closed'
   return new NodePolicy({
     node: name,

@@ -104,6 +104,7 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
     host,
     ...(bind !== host && { bindHost: bind }),
     ...(servesOthers(settings.api, offer.machine) && { apiPort: settings.api.port }),
+    platform: `${process.platform}/${process.arch === 'x64' ? 'amd64' : process.arch}`,
     ...(settings.serviceCidr !== usualRange.cidr && { serviceCidr: settings.serviceCidr }),
     version,
     ...(commit !== undefined && { commit }),

@@ -87,6 +87,8 @@ export const nodeShape: Shape = {
     version: anyText,
     /** The commit that its agent was built from. Left out if it is not known. */
     commit: optional(anyText),
+    /** Such as `linux/amd64`. Older agents leave it out. */
+    platform: optional(anyText),
     awayUntil: optional(whole),
   }),
 }

@@ -81,6 +81,7 @@ export function shownNode({
     used,
     version: body?.version ?? '',
     ...(body?.commit !== undefined && { commit: body.commit }),
+    ...(body?.platform !== undefined && { platform: body.platform }),
     ...(body && body.awayUntil !== null && { awayUntil: body.awayUntil }),
   }
 }

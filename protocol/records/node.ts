@@ -68,6 +68,8 @@ export interface NodeBody {
   readonly version: string
   /** The commit that its agent was built from, for people. Left out if it is not known, and by older agents. */
   readonly commit?: string | undefined
+  /** As images name it, such as `linux/amd64`. Older agents leave it out. */
+  readonly platform?: string | undefined
   /** This is left out if the agent cannot replace itself with another version. */
   readonly installation?: Installation | undefined
   /** How far the clock of the machine is ahead of the cluster's time. Left out while it is right. */
@@ -111,6 +113,7 @@ export const nodeSchema: Schema<NodeBody> = object(
     serviceCidr: optional(text({ max: 18 })),
     version: text({ max: 256 }),
     commit: optional(text({ max: 64 })),
+    platform: optional(text({ max: 64 })),
     installation: optional(installationSchema),
     clockAheadMs: optional(integer(-Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER)),
     isBehind: optional(boolean()),

@@ -1,4 +1,5 @@
 /** Readers of what other programs answer: registries, clouds, queues, Docker's engine, providers of logins, tasks. */
+
 import { inStandardWords, whyOf } from '../../node/api/auth/login/answers.ts'
 import { grantFor, loginSchema } from '../../node/api/auth/login/rules.ts'
 import { JoinFailure } from '../../node/cluster/network/join/problem.ts'
@@ -8,6 +9,8 @@ import { listLengthIn, numberIn, queryResultIn } from '../../node/features/autos
 import { readInstances } from '../../node/features/cloud/aws-instances.ts'
 import { readDroplets } from '../../node/features/cloud/digitalocean.ts'
 import { readZones } from '../../node/features/cloud/gce.ts'
+import { rejectionIn } from '../../node/features/exporters/send/otlp.ts'
+import { momentIn } from '../../node/features/ingress/certificates/renewal-info.ts'
 import { filesIn } from '../../node/features/upgrade/release.ts'
 import { RequestProblem } from '../../node/http/problem.ts'
 import {
@@ -30,6 +33,7 @@ import {
   readLabels,
   tasksAmong,
 } from '../../node/tasks/runtime/docker/engine/labels.ts'
+import { rootIn } from '../../node/tasks/runtime/docker/engine/roots.ts'
 import { tagsOf } from '../../node/tasks/runtime/docker/images/brought.ts'
 import { signsImage } from '../../node/tasks/runtime/docker/images/cosign.ts'
 import { factsIn } from '../../node/tasks/runtime/docker/images/facts.ts'
@@ -265,4 +269,15 @@ export const answerTargets: readonly Target[] = [
   ...engineTargets,
   ...loginTargets,
   ...checkTargets,
+  {
+    name: 'otlp-response',
+    samples: () => ['\n\x07\x08\x05\x12\x03old'],
+    read: (bytes) => rejectionIn(bytes)?.rejected,
+  },
+  ofAnswer(
+    'acme-renewal',
+    [{ suggestedWindow: { start: '2026-01-01T00:00:00Z', end: '2026-01-02T00:00:00Z' } }],
+    (text) => momentIn(text, 0.5),
+  ),
+  ofText('containerd-config', ['# a\nroot = "/a"\n[b]\n'], rootIn),
 ]

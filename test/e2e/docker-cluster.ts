@@ -12,6 +12,7 @@ import { hasEnded } from '../../scripts/testbed/inside-engine.ts'
 import { suiteInsideEngine } from './beds/engine.ts'
 
 export interface Node extends NodeShape {
+  readonly platform: string
   readonly runtimes: readonly string[]
   readonly troubles: readonly string[]
 }
@@ -72,6 +73,13 @@ e2e('an image that somebody has pushed runs without a registry', async () => {
   await said(agent(1), 'run -', JSON.stringify(job))
   await says(agent(2), 'logs pushed', /hello/)
   await remove('pushed')
+  const { items } = (await (await agent(0).request('GET', '/v1/nodes')).json()) as { items: Node[] }
+  assert.match(items[0]!.platform, /^linux\/(amd|arm)64$/)
+  await says(
+    agent(0),
+    `push --image ${engine().image} --platform linux/s390x`,
+    /not for linux.s390x/,
+  )
 })
 
 e2e('tasks of a group meet at localhost, and an image is checked by its own command', async () => {

@@ -1,4 +1,5 @@
 /** `push`: gives a file or an image of this machine to the cluster, so that tasks can name it. */
+
 import { createHash } from 'node:crypto'
 import { createReadStream, createWriteStream } from 'node:fs'
 import { mkdtemp, rm, stat } from 'node:fs/promises'
@@ -8,19 +9,23 @@ import type { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import type { Command } from 'commander'
 import { isArchiveName } from '../../../protocol/records/job/artifact.ts'
+import type { Node } from '../../api/nodes.ts'
 import type { Client } from '../../client/client.ts'
 import { CommandFailure } from '../../client/failure.ts'
 import type { KeptArtifact } from '../../features/artifacts/routes.ts'
+import { engineHost } from '../../tasks/runtime/docker/engine/host.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from '../command.ts'
 
 interface PushOptions extends CommonOptions {
   readonly copies?: number
   readonly image?: string
+  readonly platform?: string
 }
 
 export function addPush(program: Command): void {
   reading(program, 'push [file]', 'Upload a file or an image to the cluster')
     .option('--image <NAME>', 'push an image from the local Docker engine instead of a file')
+    .option('--platform <OS/ARCH>', 'the platform of the image (default: that of the nodes)')
     .option(
       '--copies <number>',
       'nodes that must store the file before it is acknowledged (default: 2)',
@@ -73,19 +78,34 @@ export async function upload(
 /** Its checksum has to be known first, so it is kept on the disk for a moment. */
 export async function pushImage(client: Client, name: string, options: PushOptions) {
   const { saveImage } = await import('../../tasks/runtime/docker/images/save.ts')
+  const wanted = options.platform ? [options.platform] : await platformsOfNodes(client)
   const directory = await mkdtemp(join(tmpdir(), 'starling-image-'))
   const file = join(directory, 'image.tar')
   try {
-    const saved = await saveImage(name, process.env.DOCKER_HOST).catch((error: Error) => {
+    const saved = await saveImage(name, engineHost(), wanted).catch((error: Error) => {
       throw new CommandFailure(
         `image ${name} cannot be exported from the local Docker engine: ${error.message}`,
       )
     })
-    await pipeline(saved, createWriteStream(file))
+    if (saved.lacks.length > 0)
+      process.stderr.write(
+        `warning: ${name} will not run on the nodes with ${saved.lacks.join(' or ')}\n`,
+      )
+    await pipeline(saved.content, createWriteStream(file))
     return await pushFile(client, file, options)
   } finally {
     await rm(directory, { recursive: true, force: true })
   }
+}
+
+/** The most common comes first. Older agents do not report theirs, and then any image may be right. */
+async function platformsOfNodes(client: Client): Promise<string[]> {
+  const nodes = (await client.list<Node>('/v1/nodes')).filter(
+    ({ state, runtimes }) => state === 'alive' && runtimes.includes('docker'),
+  )
+  if (nodes.some(({ platform }) => platform === undefined)) return []
+  const groups = [...Map.groupBy(nodes, ({ platform }) => platform!)]
+  return groups.sort(([, a], [, b]) => b.length - a.length).map(([platform]) => platform)
 }
 
 export async function digestOf(file: string): Promise<string> {

@@ -2,6 +2,7 @@
  * Gets the images of a stack ready. Those with a `build` are built by the engine of this machine. What that engine has
  * and no registry has is sent to the cluster. Of the others a node says which ports they expose.
  */
+
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import type { Job } from '../../api/jobs.ts'
@@ -10,7 +11,8 @@ import { CommandFailure } from '../../client/failure.ts'
 import type { Build, WantedImage } from '../../compat/compose/image.ts'
 import { imageLabel, type KnownImage } from '../../compat/compose/stack.ts'
 import type { StackJob } from '../../compat/compose/translate.ts'
-import { lookAtLocalImage } from '../../tasks/runtime/docker/images/facts.ts'
+import { engineHost, whyUnsupported } from '../../tasks/runtime/docker/engine/host.ts'
+import { canBePulled, lookAtLocalImage } from '../../tasks/runtime/docker/images/facts.ts'
 import type { ImageFacts } from '../../tasks/runtime/runtime.ts'
 import { pushImage } from '../artifacts/push.ts'
 import { pathOf } from '../names.ts'
@@ -30,6 +32,8 @@ export interface ImageWork {
 
 /** Resolves with what is known of the image of each service. An image that nobody can get is left out. */
 export async function prepareImages(jobs: readonly StackJob[], work: ImageWork) {
+  const unsupported = whyUnsupported(engineHost())
+  if (unsupported) tell(`warning: local images are not used: ${unsupported}`)
   const byName = Map.groupBy(jobs, ({ image }) => image.name)
   const wanted = [...byName.values()].map(
     (same) => (same.find((it) => it.image.build) ?? same[0]!).image,
@@ -50,7 +54,7 @@ export async function prepareImages(jobs: readonly StackJob[], work: ImageWork) 
 /** Resolves with what the engine of this machine knows of the images, by service. Nothing is pulled or built. */
 export async function localImages(jobs: readonly StackJob[]): Promise<Map<string, KnownImage>> {
   const looks = jobs.map(async ({ service, image }) => {
-    const facts = await lookAtLocalImage(image.name, process.env.DOCKER_HOST)
+    const facts = await lookAtLocalImage(image.name, engineHost())
     return facts === undefined ? [] : [[service, facts] as const]
   })
   return new Map((await Promise.all(looks)).flat())
@@ -61,13 +65,13 @@ async function fromThisMachine(
   work: ImageWork,
 ): Promise<KnownImage | undefined> {
   const { name, build } = image
-  let facts = await lookAtLocalImage(name, process.env.DOCKER_HOST)
+  let facts = await lookAtLocalImage(name, engineHost())
   if (build && (facts === undefined || build.isAlways || work.rebuilds)) {
     if (work.isDryRun)
       tell(`${name} would be built first, so this plan does not know what is in it`)
     else facts = await buildImage(name, build)
   }
-  if (facts === undefined || (facts.isFromRegistry && !build)) return facts
+  if (facts === undefined || (!build && (await canBePulled(name, engineHost())))) return facts
   return { ...facts, archive: await archiveOf(name, facts, work) }
 }
 
@@ -75,7 +79,7 @@ async function fromThisMachine(
 async function buildImage(name: string, build: Build): Promise<ImageFacts> {
   tell(`building ${name}`)
   // The image has to end up in the engine from which it is read then, whatever context `docker` is set to.
-  const DOCKER_HOST = process.env.DOCKER_HOST ?? 'unix:///var/run/docker.sock'
+  const DOCKER_HOST = engineHost()
   const child = spawn('docker', ['build', '--force-rm', `--tag=${name}`, ...build.arguments], {
     env: { ...process.env, DOCKER_HOST },
     stdio: ['pipe', process.stderr, process.stderr],

@@ -2,6 +2,7 @@
  * In Compose a named volume belongs to the stack, and here it belongs to a job. So its data has to follow when another
  * service mounts it. No service may begin with an empty volume while the stack has one of that name.
  */
+
 import { folderOf } from '../../../protocol/records/job/job-id.ts'
 import type { Job } from '../../api/jobs.ts'
 import type { Volume } from '../../api/volumes.ts'
@@ -12,6 +13,7 @@ import { folderOfProject } from '../../compat/compose/stack.ts'
 import type { StackJob } from '../../compat/compose/translate.ts'
 import { toName } from '../../compat/shared/values.ts'
 import { connectDocker } from '../../tasks/runtime/docker/engine/engine.ts'
+import { engineHost, whyUnsupported } from '../../tasks/runtime/docker/engine/host.ts'
 import { pathOf } from '../names.ts'
 import { waitUntilStopped } from '../wait.ts'
 
@@ -50,7 +52,8 @@ export async function heldVolumes(client: Client, project: Project): Promise<Vol
  * with them, unless it has data of its own already. Throws a CommandFailure while a container of Compose uses one.
  */
 export async function leftByCompose(project: Project, held: readonly Volume[]): Promise<string[]> {
-  const docker = connectDocker({ host: process.env.DOCKER_HOST })
+  if (whyUnsupported(engineHost()) !== undefined) return []
+  const docker = connectDocker({ host: engineHost() })
   const label = [`com.docker.compose.project=${project.name}`]
   const wanted = declaredIn(project)
     .filter((name) => !held.some((each) => each.name === toName(name)))

@@ -2,6 +2,7 @@
  * The settings with which the engine makes the container of a task. It is never privileged, and has no restart policy,
  * as the core decides when to start it again. Its limits are those of processes, for the reasons in cgroups.ts.
  */
+
 import type { ContainerCreateOptions, HostConfig } from 'dockerode'
 import type { DockerSpec } from '../../../../protocol/records/job/docker.ts'
 import type { TaskSpec } from '../../../../protocol/records/job/task.ts'
@@ -15,6 +16,7 @@ import {
   type VolumeMount,
 } from '../runtime.ts'
 import { payloadPath } from './archive.ts'
+import type { EngineInfo } from './engine/answers.ts'
 import { containerName, holderName, labelsOf } from './engine/labels.ts'
 import { idleCommand } from './images/images.ts'
 import { withTag } from './images/name.ts'
@@ -50,9 +52,11 @@ export function containerOptions(
     readonly volumes?: readonly VolumeMount[] | undefined
     /** In place of the one that the job names. */
     readonly image?: string | undefined
+    /** Mounts depend on it. */
+    readonly engine?: EngineInfo | undefined
   } = {},
 ): ContainerCreateOptions {
-  const { resolver, volumes = [], group, lent } = given
+  const { resolver, volumes = [], group, lent, engine } = given
   const spec = task.spec.docker
   if (!spec) throw new RuntimeFailure('not-docker', `${task.task} is not a container`, true)
   const published = bindings(spec.network === 'bridge' ? task.spec.ports : [], task, settings)
@@ -62,6 +66,7 @@ export function containerOptions(
     published,
     group ? undefined : resolver,
   )
+  const hasSelinux = engine?.SecurityOptions?.includes('name=selinux')
   const own = hostConfig(task, spec, settings)
   return {
     name: containerName(task),
@@ -85,7 +90,8 @@ export function containerOptions(
       ...own,
       ...network,
       ...(!group && hostsOf(spec)),
-      ...mountsOf([...spec.mounts, ...volumes]),
+      ...mountsOf([...spec.mounts, ...volumes], hasSelinux ? volumes : []),
+      ...tmpfsOf(spec, engine),
       ...(lent && loansOf(lent, own)),
     },
   }
@@ -175,14 +181,7 @@ function hostsOf({ hosts }: DockerSpec): HostConfig {
   return hosts ? { ExtraHosts: hosts.map(({ name, address }) => `${name}:${address}`) } : {}
 }
 
-function wishesOf({
-  capabilities,
-  devices,
-  ulimits,
-  tmpfs,
-  shmSize,
-  user = '',
-}: DockerSpec): HostConfig {
+function wishesOf({ capabilities, devices, ulimits, shmSize }: DockerSpec): HostConfig {
   const Devices = devices?.map(({ source, target = source, readOnly }) => ({
     PathOnHost: source,
     PathInContainer: target,
@@ -193,20 +192,23 @@ function wishesOf({
       ? { Name, Soft: limit, Hard: limit }
       : { Name, Soft: limit.soft, Hard: limit.hard },
   )
-  // With runc before 1.1.8 a tmpfs takes the mode of the directory that it covers, so the owner matters.
-  const [, uid = 0] = /^(\d+)(:|$)/.exec(user) ?? []
-  // The engine's default is `noexec`, with which Java cannot load the libraries that it unpacks into /tmp.
-  const inMemory = tmpfs?.map(({ target, size }) => [
-    target,
-    `exec,mode=1777,size=${size}m,uid=${uid}`,
-  ])
   return {
     ...(capabilities && { CapAdd: capabilities.add, CapDrop: capabilities.drop }),
     ...(Devices && { Devices }),
     ...(ulimits && { Ulimits }),
-    ...(inMemory && { Tmpfs: Object.fromEntries(inMemory) }),
     ...(shmSize && { ShmSize: shmSize * bytesPerMib }),
   }
+}
+
+function tmpfsOf({ tmpfs, user = '' }: DockerSpec, engine: EngineInfo | undefined): HostConfig {
+  if (tmpfs === undefined) return {}
+  // With runc before 1.1.8 a tmpfs takes the mode of the directory that it covers, so the owner matters.
+  const [, uid = 0] = /^(\d+)(:|$)/.exec(user) ?? []
+  // Podman refuses `uid`. Its `U` stands for the container's user, and by default it copies the covered files.
+  const owner = engine?.BuildahVersion ? 'U,notmpcopyup' : `uid=${uid}`
+  // The engine's default is `noexec`, with which Java cannot load the libraries that it unpacks into /tmp.
+  const mounts = tmpfs.map(({ target, size }) => [target, `exec,mode=1777,size=${size}m,${owner}`])
+  return { Tmpfs: Object.fromEntries(mounts) }
 }
 
 function logConfig(
@@ -225,14 +227,20 @@ function logConfig(
   return { Type: driver, Config: { ...limits, ...options } }
 }
 
-/** Every engine makes a missing directory that is named in `Binds`. That form has no room for a colon in a path. */
-function mountsOf(all: readonly (VolumeMount & { readonly create?: boolean })[]): HostConfig {
-  const made = all.filter(
-    ({ create, source, target }) =>
-      create && source.startsWith('/') && !(source + target).includes(':'),
-  )
+/**
+ * Only `Binds` makes a missing directory, and gives one the SELinux label that containers may use. That form has no
+ * room for a colon in a path. A host path of a job is never relabelled, because that could lock out its owner.
+ */
+function mountsOf(
+  all: readonly (VolumeMount & { readonly create?: boolean })[],
+  relabelled: readonly VolumeMount[],
+): HostConfig {
+  const made = all
+    .filter((each) => each.create || relabelled.includes(each))
+    .filter(({ source, target }) => source.startsWith('/') && !(source + target).includes(':'))
   const Binds = made.map(
-    ({ source, target, readOnly }) => `${source}:${target}:${readOnly ? 'ro' : 'rw'}`,
+    (each) =>
+      `${each.source}:${each.target}:${each.readOnly ? 'ro' : 'rw'}${relabelled.includes(each) ? ',z' : ''}`,
   )
   const Mounts = all.filter((each) => !made.includes(each)).map(mountOf)
   return { Mounts, ...(Binds.length > 0 && { Binds }) }

@@ -11,14 +11,13 @@ import { RuntimeFailure, type TaskStart, type VolumeMount } from '../runtime.ts'
 import { secretVariablesOf } from '../secret-variables.ts'
 import { archiveOf, payloadPath } from './archive.ts'
 import { type Attachments, type ContainerSettings, containerOptions } from './container.ts'
-import { ask, inspect, inspectImage, removeContainer } from './engine/engine.ts'
+import { ask, infoOf, inspect, inspectImage, removeContainer } from './engine/engine.ts'
 import { statusOf } from './engine/failure.ts'
 import { containerName, previousName, readLabels } from './engine/labels.ts'
 import { fillFromImage } from './engine/volumes.ts'
 import { hasAddresses } from './examine.ts'
 import type { GroupNetworks } from './group-networks.ts'
 import { healthCommandOf } from './health-command.ts'
-import { isLocalImage } from './images/digests.ts'
 import type { Images } from './images/images.ts'
 import { repositoryOf, withTag } from './images/name.ts'
 import { Signatures } from './images/signatures.ts'
@@ -120,7 +119,9 @@ export class ContainerCreator {
     const linked = link && { source: dirname(link.source), target: linkedPath, readOnly: true }
     const mounts = [...(volumes ?? []), ...(linked ? [linked] : [])]
     const pinned = attached.signed ?? (await this.#pinned(task, signal))
-    const given = { ...attached, resolver, volumes: mounts, image: loaded ?? pinned }
+    const engine =
+      mounts.length > 0 || task.spec.docker!.tmpfs ? await infoOf(this.#docker) : undefined
+    const given = { ...attached, engine, resolver, volumes: mounts, image: loaded ?? pinned }
     const options = containerOptions(task, this.#settings, given)
     const { pull, image } = task.spec.docker!
     if (pinned !== attached.signed) options.Labels = { ...options.Labels, [tagLabel]: image }
@@ -136,9 +137,11 @@ export class ContainerCreator {
       )
     const create = () => this.#createWith(options)
     const created = await ask('create-failed', create()).catch(async (failure: RuntimeFailure) => {
-      if (statusOf(failure.cause) === 409)
+      const status = statusOf(failure.cause)
+      // Podman answers 500 if the name is taken.
+      if (status === 409 || (status === 500 && (await inspect(this.#docker, containerName(task)))))
         return (await this.#reuse(task, attached)) ?? (await create())
-      if (statusOf(failure.cause) !== 404) throw failure
+      if (status !== 404) throw failure
       if (pull === 'never') throw missingImage(options.Image!)
       await unlessCancelled(this.#images.pull(task, pinned), signal)
       return await ask('create-failed', create())
@@ -159,7 +162,7 @@ export class ContainerCreator {
     const { image, pull } = task.spec.docker!
     const pinned = `${repositoryOf(image)}@${task.imageDigest}`
     if (pull === 'always' || (await inspectImage(this.#docker, pinned))) return pinned
-    if (!(await isLocalImage(this.#docker, withTag(image)))) return pinned
+    if (!(await this.#images.mayBeLocal(withTag(image)))) return pinned
     const pulling = this.#images.pull(task, pinned).then(
       () => pinned,
       () => undefined,

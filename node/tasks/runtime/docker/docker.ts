@@ -301,8 +301,10 @@ class DockerRuntime implements Runtime {
 
   async leave(): Promise<void> {
     const listed = await listOurs(this.#docker, this.#settings.node)
-    const ended = listed.filter((each) => !isRunningState(each.State) || isHolder(each))
-    await Promise.all(ended.map(({ Id }) => removeContainer(this.#docker, Id)))
+    const ended = listed.filter((each) => !isRunningState(each.State) && !isHolder(each))
+    // Podman keeps a container while another one has its network.
+    for (const some of [ended, listed.filter(isHolder)])
+      await Promise.all(some.map(({ Id }) => removeContainer(this.#docker, Id)))
   }
 
   logs(ref: TaskRef, options: LogOptions): AsyncIterable<readonly LogLine[]> {

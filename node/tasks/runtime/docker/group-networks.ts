@@ -112,7 +112,7 @@ export class GroupNetworks {
     const holders = running.filter(isHolder)
     for (const holder of holders) this.#holders.set(allocationOf(holder), holder.Id)
     const modes = new Set(holders.map(({ Id }) => `container:${Id}`))
-    await this.#end(running.filter(({ HostConfig }) => !modes.has(HostConfig.NetworkMode)))
+    await this.#end(running, modes)
   }
 
   async #endTasksOf(allocation: AllocationId): Promise<void> {
@@ -120,16 +120,21 @@ export class GroupNetworks {
   }
 
   /** Nobody can reach a task whose holder has ended. So it is ended too, and joins the next network at its restart. */
-  async #end(containers: readonly Docker.ContainerInfo[]): Promise<void> {
-    const cutOff = containers.filter(
-      ({ State, HostConfig }) =>
-        isRunningState(State) && HostConfig.NetworkMode.startsWith('container:'),
-    )
+  async #end(
+    containers: readonly Docker.ContainerInfo[],
+    liveModes?: ReadonlySet<string>,
+  ): Promise<void> {
+    const cutOff: string[] = []
+    for (const { Id, HostConfig } of containers.filter(({ State }) => isRunningState(State))) {
+      // Podman's lists have no HostConfig.
+      const mode = (HostConfig ?? (await inspect(this.#docker, Id))?.HostConfig)?.NetworkMode
+      if (mode?.startsWith('container:') && !liveModes?.has(mode)) cutOff.push(Id)
+    }
     const reason: Reason = {
       code: 'container-lost',
       message: 'killed, because the container that held its network had ended',
     }
-    await Promise.all(cutOff.map(({ Id }) => this.#known.kill(Id, reason)))
+    await Promise.all(cutOff.map((id) => this.#known.kill(id, reason)))
   }
 
   #inTurn<T>(allocation: AllocationId, act: () => Promise<T>): Promise<T> {

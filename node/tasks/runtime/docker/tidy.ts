@@ -2,6 +2,7 @@
  * Removes from the engine what this node has put there and no longer needs. While the disk has room, those are only
  * images that nobody has used for long. When it is short, more goes, and first what will be missed least.
  */
+
 import { statfs } from 'node:fs/promises'
 import type Docker from 'dockerode'
 import type { AllocationId } from '../../../../protocol/base/id.ts'
@@ -9,6 +10,7 @@ import type { TidyPolicy } from '../runtime.ts'
 import { readContainers } from './engine/answers.ts'
 import { ask, infoOf, inspect, isLocal, listOurs } from './engine/engine.ts'
 import { allocationOf } from './engine/labels.ts'
+import { rootsOf } from './engine/roots.ts'
 import type { GroupNetworks } from './group-networks.ts'
 import type { BroughtImage } from './images/brought.ts'
 import type { Images } from './images/images.ts'
@@ -30,7 +32,7 @@ interface TidierInit {
 export class Tidier {
   readonly #init: TidierInit
   /** Where the engine keeps its data. */
-  #root: string | undefined
+  #roots: readonly string[] | undefined
 
   constructor(init: TidierInit) {
     this.#init = init
@@ -99,11 +101,14 @@ export class Tidier {
   async #freeBytes(): Promise<number> {
     const { docker } = this.#init
     if (!isLocal(docker)) return Infinity
-    this.#root ??= (await infoOf(docker)).DockerRootDir ?? ''
-    return await statfs(this.#root).then(
-      ({ bavail, bsize }) => bavail * bsize,
-      () => Infinity,
+    this.#roots ??= await rootsOf(await infoOf(docker))
+    const free = this.#roots.map((root) =>
+      statfs(root).then(
+        ({ bavail, bsize }) => bavail * bsize,
+        () => Infinity,
+      ),
     )
+    return Math.min(...(await Promise.all(free)))
   }
 }
 

@@ -49,7 +49,17 @@ const listSchema = many(
   }),
 )
 
+const platformSchema = having({ os: text, architecture: text, variant: text })
+
 const imageSchema = having({
+  Os: text,
+  Architecture: text,
+  /** Only the containerd image store has these three. `Identity` came with API 1.53. */
+  Descriptor: maybe(having({})),
+  Identity: maybe(having({ Pull: maybe(many(having({}))) })),
+  Manifests: maybe(
+    many(having({ Available: flag, ImageData: maybe(having({ Platform: platformSchema })) })),
+  ),
   ...{ Id: unlimitedText, RepoDigests: texts, RepoTags: texts },
   Config: maybe(having({ Entrypoint: texts, Cmd: texts, Env: texts, Shell: texts, Healthcheck })),
 })
@@ -59,6 +69,11 @@ const imagesSchema = many(having({ Id: unlimitedText, RepoTags: texts }))
 const registrySchema = having({ Official: flag, Secure: flag })
 const infoSchema = having({
   DockerRootDir: text,
+  DriverStatus: maybe(many(many(unlimitedText))),
+  Containerd: maybe(having({ Address: text })),
+  SecurityOptions: texts,
+  /** Only Podman has it. */
+  BuildahVersion: text,
   IndexServerAddress: orElse(unlimitedText, ''),
   RegistryConfig: maybe(having({ IndexConfigs: maybe(mapOf(maybe(registrySchema))) })),
 })
@@ -78,6 +93,9 @@ const execSchema = having({
 const digest = limitedText({ max: 256, pattern: /^[\w.+-]+:[\w=-]+$/, hint: 'must be a digest' })
 const distributionSchema = having({ Descriptor: having({ digest }) })
 
+export type EngineImage = Docker.ImageInspectInfo &
+  Pick<Infer<typeof imageSchema>, 'Descriptor' | 'Identity' | 'Manifests'>
+export type Platform = { readonly os?: string; readonly architecture?: string }
 export type EngineInfo = Infer<typeof infoSchema>
 export type EngineVolume = Infer<typeof volumeSchema>
 
@@ -89,7 +107,7 @@ export function readContainers(answer: unknown): Docker.ContainerInfo[] {
   return read(listSchema, answer, 'list-failed')
 }
 
-export function readImage(answer: unknown): Docker.ImageInspectInfo {
+export function readImage(answer: unknown): EngineImage {
   return read(imageSchema, answer, 'inspect-failed')
 }
 

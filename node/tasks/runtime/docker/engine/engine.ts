@@ -5,8 +5,9 @@ import { setTimeout as delay } from 'node:timers/promises'
 import Docker from 'dockerode'
 import { http } from '../../../../base/http.ts'
 import { describeExit, killedCode } from '../../exit.ts'
-import { bytesPerMib, type RuntimeFailure, type TaskExit } from '../../runtime.ts'
+import { bytesPerMib, RuntimeFailure, type TaskExit } from '../../runtime.ts'
 import {
+  type EngineImage,
   type EngineInfo,
   readContainer,
   readContainers,
@@ -15,6 +16,7 @@ import {
   readInfo,
 } from './answers.ts'
 import { engineFailure, statusOf, withinTime } from './failure.ts'
+import { usualSocket, whyUnsupported } from './host.ts'
 import { labelFilter } from './labels.ts'
 
 /** A busy engine takes seconds to start a container. One that takes this long will not answer any more. */
@@ -61,8 +63,10 @@ export function connectDocker(address: EngineAddress): Docker {
 }
 
 /** These are options of an HTTP request. */
-export function placeOf({ host, socketPath = '/var/run/docker.sock' }: EngineAddress) {
+export function placeOf({ host, socketPath = usualSocket }: EngineAddress) {
   if (host === undefined) return { socketPath }
+  const why = whyUnsupported(host)
+  if (why !== undefined) throw new RuntimeFailure('host-refused', why, true)
   if (host.startsWith('unix://')) return { socketPath: host.slice('unix://'.length) }
   const { hostname, port } = new URL(host.replace(/^tcp:/, 'http:'))
   return { host: hostname, port: Number(port || 2375) }
@@ -115,7 +119,7 @@ export async function inspect(
 export async function inspectImage(
   docker: Docker,
   idOrName: string,
-): Promise<Docker.ImageInspectInfo | undefined> {
+): Promise<EngineImage | undefined> {
   if (!imageName.test(idOrName)) return undefined
   return await ask(
     'inspect-failed',

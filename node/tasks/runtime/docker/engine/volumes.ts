@@ -1,9 +1,10 @@
 /** The engine's own volumes: to make or delete one, and to let the engine fill an empty directory as it fills them. */
+import { hash } from 'node:crypto'
 import { readdir } from 'node:fs/promises'
 import type Docker from 'dockerode'
 import { RuntimeFailure, type VolumeMount } from '../../runtime.ts'
 import { type EngineVolume, readVolume } from './answers.ts'
-import { ask, isRunningState, listOurs, removeContainer } from './engine.ts'
+import { ask, infoOf, isRunningState, listOurs, removeContainer } from './engine.ts'
 import { statusOf } from './failure.ts'
 
 /** 10 GB at 20 MB/s. */
@@ -68,9 +69,43 @@ export async function fillFromImage(
     if (isEmpty) Mounts.push({ Type: 'volume', Source: '', Target: target, VolumeOptions })
   }
   if (Mounts.length === 0) return
-  const options = { name, Image: image, Entrypoint: ['never-started'], HostConfig: { Mounts } }
+  // No image can have such a program.
+  const options = { name, Image: image, Entrypoint: ['/dev/null/never-started'] }
   // An agent may have ended before it had removed the last one.
   await removeContainer(docker, name)
-  await ask('create-failed', docker.createContainer(options), filesTimeoutMs)
+  if ((await infoOf(docker)).BuildahVersion) {
+    for (const mount of Mounts) await fillWithPodman(docker, options, mount)
+    return
+  }
+  await ask(
+    'create-failed',
+    docker.createContainer({ ...options, HostConfig: { Mounts } }),
+    filesTimeoutMs,
+  )
   await removeContainer(docker, name)
+}
+
+/** Podman takes a directory only for a named volume, and copies only at a start, which may then fail. */
+async function fillWithPodman(
+  docker: Docker,
+  options: Docker.ContainerCreateOptions & { name: string },
+  { Target, VolumeOptions }: Docker.MountSettings,
+): Promise<void> {
+  const DriverOpts = VolumeOptions!.DriverConfig!.Options
+  const Name = `starling-fill-${hash('sha256', `${options.name} ${DriverOpts.device}`)}`
+  const Mounts: Docker.MountSettings[] = [{ Type: 'volume', Source: Name, Target }]
+  await ask('create-failed', docker.createVolume({ Name, DriverOpts }))
+  try {
+    const made = await ask(
+      'create-failed',
+      docker.createContainer({ ...options, HostConfig: { Mounts, NetworkMode: 'none' } }),
+    )
+    const tried = made.start().catch((error) => {
+      if (statusOf(error) === undefined) throw error
+    })
+    await ask('create-failed', tried, filesTimeoutMs)
+  } finally {
+    await removeContainer(docker, options.name)
+    await ask('remove-failed', docker.getVolume(Name).remove())
+  }
 }

@@ -2,9 +2,9 @@
 import type Docker from 'dockerode'
 import { digestPattern } from '../../../../../protocol/records/job/images.ts'
 import { type ImageAccess, RuntimeFailure } from '../../runtime.ts'
-import { readDistribution } from '../engine/answers.ts'
+import { type EngineImage, readDistribution } from '../engine/answers.ts'
 import { ask, inspectImage } from '../engine/engine.ts'
-import { givenLogin, storedLogin } from './login.ts'
+import { givenLogin, type Login, storedLogin } from './login.ts'
 import { isNameOfFile, repositoryOf, withTag } from './name.ts'
 import { type RegistryPauses, troubleIn } from './registry-pauses.ts'
 
@@ -23,9 +23,18 @@ export async function resolveDigest(
   const name = withTag(image)
   if (!plainName.test(name))
     throw new RuntimeFailure('image-missing', 'that is no name of an image', true)
-  if (pull === 'missing' && (await isLocalImage(docker, name))) return null
+  const held = pull === 'missing' ? await inspectImage(docker, name) : undefined
+  const origin = held && originOf(held, name)
+  if (origin === 'local') return null
   const login = givenLogin(task) ?? (await storedLogin(docker, name, task.logins))
   pauses.requireOpen(name, login)
+  // Podman, which has no descriptors, cannot ask a registry at all.
+  if (
+    origin === 'unknown' &&
+    held?.Descriptor &&
+    (await isInRegistry(docker, held, name, login)) === false
+  )
+    return null
   const asking = docker.getImage(name).distribution({ authconfig: login.auth } as object)
   const found = await ask('image-missing', asking.then(readDistribution), resolveTimeoutMs).catch(
     (failure: RuntimeFailure) => {
@@ -39,10 +48,28 @@ export async function resolveDigest(
   throw new RuntimeFailure('image-missing', 'the registry returned no SHA-256 digest', true)
 }
 
-/** Whether the engine has the image from a build or a file. */
-export async function isLocalImage(docker: Docker, name: string): Promise<boolean> {
-  const found = await inspectImage(docker, name)
-  return found !== undefined && digestIn(found, name) === undefined
+/** `local` is a build or a file. The containerd image store and Podman give those a digest, too. */
+export function originOf(found: EngineImage, name: string): 'local' | 'registry' | 'unknown' {
+  if (digestIn(found, name) === undefined) return 'local'
+  if (found.Identity?.Pull?.length) return 'registry'
+  // Podman calls its storage driver `overlay`, and Docker's is `overlay2`.
+  return found.Descriptor || found.GraphDriver?.Name === 'overlay' ? 'unknown' : 'registry'
+}
+
+/** Whether the registry in the name has this very image. Undefined if it is down or limits requests. */
+export async function isInRegistry(
+  docker: Docker,
+  found: EngineImage,
+  name: string,
+  { auth }: Login,
+): Promise<boolean | undefined> {
+  const pinned = `${repositoryOf(name)}@${digestIn(found, name)}`
+  const asking = docker.getImage(pinned).distribution({ authconfig: auth } as object)
+  return await ask('image-missing', asking, resolveTimeoutMs).then(
+    () => true,
+    ({ code, message }: RuntimeFailure) =>
+      code !== 'image-missing' || troubleIn(message, name) ? undefined : false,
+  )
 }
 
 /** The digest of a container's image, or the id of a local image. Undefined if the engine does not tell. */

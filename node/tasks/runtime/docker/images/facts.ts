@@ -1,7 +1,11 @@
 /** What an image says of itself. */
+
 import type Docker from 'dockerode'
 import type { ImageFacts } from '../../runtime.ts'
 import { connectDocker, inspectImage } from '../engine/engine.ts'
+import { whyUnsupported } from '../engine/host.ts'
+import { isInRegistry, originOf } from './digests.ts'
+import { storedLogin } from './login.ts'
 import { withTag } from './name.ts'
 
 /** Resolves with undefined if the engine does not have the image. */
@@ -25,6 +29,19 @@ export function factsIn(found: Docker.ImageInspectInfo): ImageFacts {
 }
 
 /** Asks the engine that `host` names, as DOCKER_HOST does. It is no failure if there is none. */
-export function lookAtLocalImage(name: string, host: string | undefined) {
-  return factsOf(connectDocker({ host }), name).catch(() => undefined)
+export async function lookAtLocalImage(
+  name: string,
+  host: string,
+): Promise<ImageFacts | undefined> {
+  if (whyUnsupported(host) !== undefined) return undefined
+  return await factsOf(connectDocker({ host }), name).catch(() => undefined)
+}
+
+/** Whether a pull would give other nodes the image that this engine has. In doubt it would not. */
+export async function canBePulled(name: string, host: string): Promise<boolean> {
+  const docker = connectDocker({ host })
+  const found = await inspectImage(docker, withTag(name))
+  const origin = found && originOf(found, name)
+  if (origin !== 'unknown') return origin === 'registry'
+  return (await isInRegistry(docker, found!, name, await storedLogin(docker, name))) === true
 }

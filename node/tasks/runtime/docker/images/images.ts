@@ -16,7 +16,7 @@ import {
 import { readVersion } from '../engine/answers.ts'
 import { ask, inspectImage } from '../engine/engine.ts'
 import { BroughtImages } from './brought.ts'
-import { resolveDigest } from './digests.ts'
+import { originOf, resolveDigest } from './digests.ts'
 import { factsOf } from './facts.ts'
 import { idleProgram } from './idle-program.ts'
 import { givenLogin, type Login, storedLogin } from './login.ts'
@@ -82,6 +82,16 @@ export class Images {
 
   digestOf(task: ImageAccess): Promise<string | null> {
     return resolveDigest(this.#docker, this.#pauses, task)
+  }
+
+  /** Whether somebody may have built or loaded the image on this node. No registry is asked. */
+  async mayBeLocal(name: string): Promise<boolean> {
+    const found = await inspectImage(this.#docker, name)
+    const origin = found && originOf(found, name)
+    return (
+      origin === 'local' ||
+      (origin === 'unknown' && !this.brought.all().some(({ id }) => id === found?.Id))
+    )
   }
 
   async lookAt(name: string, mayPull: boolean): Promise<ImageFacts> {

@@ -17,6 +17,8 @@ const lineSchema = having({
   status: maybeText,
   progressDetail: maybe(having({ current: maybeNumber, total: maybeNumber })),
   /** The engine answers with status 200 even when a pull fails. */
+  errorDetail: maybe(having({ message: maybeText })),
+  /** The same, deprecated since API 1.48. */
   error: maybeText,
 })
 
@@ -73,7 +75,7 @@ export class Pull {
   take(text: string): void {
     const line = readJson(text || '{}', lineSchema)
     if (line === undefined) throw new Error('a progress message of the pull has an unknown format')
-    this.#refusal = line.error ?? this.#refusal
+    this.#refusal = line.error ?? line.errorDetail?.message ?? this.#refusal
     this.#count(line)
   }
 

@@ -107,5 +107,6 @@ export const test = suite('docker')
 export const testDocker = skipIf(reason, test)
 export const engine: TestEngine = reason === undefined ? startEngine() : (undefined as never)
 export const docker = (): Docker => new Docker({ socketPath: engine.socketPath })
+export const isPodman: boolean = reason === undefined && 'BuildahVersion' in (await docker().info())
 
 testDocker.after(() => engine.down())

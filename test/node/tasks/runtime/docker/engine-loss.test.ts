@@ -97,7 +97,12 @@ testDocker(
     await until(() => !existsSync(`/proc/${pid}/root/bin`), 'the end of the container')
 
     engine.up()
-    assert.equal(await exitOf(told, main('a')), exitedWith(5))
+    // containerd has died with the engine. Version 2 forgets the exit code then, and the engine reports 255.
+    const { Components } = await docker().version()
+    const forgets = Components.some(
+      ({ Name, Version }) => Name === 'containerd' && !/^v?1\./.test(Version),
+    )
+    assert.equal(await exitOf(told, main('a')), exitedWith(forgets ? 255 : 5))
     assert.is(await runtime.available(), true)
     await runtime.exec(main('b'), ['touch', '/end'], 10_000)
     assert.equal(await exitOf(told, main('b')), exitedWith(6))

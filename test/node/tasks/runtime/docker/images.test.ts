@@ -1,23 +1,35 @@
 /** How images come into a real engine, and which of them leave it again. */
+
 import { writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { text } from 'node:stream/consumers'
+import { buffer, text } from 'node:stream/consumers'
 import * as assert from 'uvu/assert'
 import { sentenceOnPulls } from '../../../../../node/cli/downloads.ts'
+import { infoOf } from '../../../../../node/tasks/runtime/docker/engine/engine.ts'
+import { rootsOf } from '../../../../../node/tasks/runtime/docker/engine/roots.ts'
+import { canBePulled } from '../../../../../node/tasks/runtime/docker/images/facts.ts'
 import { storedLogin } from '../../../../../node/tasks/runtime/docker/images/login.ts'
+import { requireNameless } from '../../../../../node/tasks/runtime/docker/images/nameless.ts'
+import { saveImage } from '../../../../../node/tasks/runtime/docker/images/save.ts'
 import type { TidyPolicy } from '../../../../../node/tasks/runtime/runtime.ts'
+import { image } from '../../../../../scripts/testbed/docker-engine.ts'
+import { skipIf } from '../../../../skip.ts'
 import { exitOf, main, until } from '../fixture.ts'
 import {
   containerStart,
   docker,
   engine,
   failureOf,
+  isPodman,
   test,
   testDocker,
   withAgent,
 } from './containers.ts'
-import { login, outage, password, startRegistry } from './registry.ts'
+import { login, outage, ownArchitecture, password, startRegistry } from './registry.ts'
 
+const testDigests = isPodman
+  ? skipIf('Podman cannot ask a registry for a digest', test)
+  : testDocker
 const credentials = { user: 'deploy', password: { secret: 'registry' } }
 
 /** The container ends at once, as its image has no program. */
@@ -43,7 +55,7 @@ testDocker(
   }),
 )
 
-testDocker(
+testDigests(
   'a tag is resolved with the login of its job, and a start gets that digest',
   withAgent(async ({ runtime }) => {
     const host = await startRegistry(['first', 'second'])
@@ -92,7 +104,9 @@ testDocker(
     const started = runtime.start(startOf(host, 'shop', {}))
     const shown = () =>
       sentenceOnPulls(runtime.engine!.pulls().map((each) => ({ ...each, node: 'n1' }))) ?? ''
-    await until(() => /^n1 pulls \S+shop:latest: [\d.]+ of 1.0 MB/.test(shown()), 'progress')
+    // Podman does not report the bytes of a layer that has stalled.
+    const progress = isPodman ? /^n1 pulls/ : /^n1 pulls \S+shop:latest: [\d.]+ of 2.0 MB/
+    await until(() => progress.test(shown()), 'progress')
     const wrong = { ...startOf(host, 'shop'), allocation: 'other', registryPassword: 'wrong' }
     assert.match(
       (await failureOf(runtime.start(wrong))).message,
@@ -198,5 +212,47 @@ testDocker(
     assert.is(await leftAfter(76, short), 'kept theirs')
   }),
 )
+
+testDigests(
+  "a local image is not mistaken for the registry's image of that name",
+  withAgent(async ({ runtime }) => {
+    const host = await startRegistry(['built', 'pulled'])
+    configure(JSON.stringify({ auths: { [host]: { auth: login } } }))
+    await docker()
+      .getImage(image)
+      .tag({ repo: `${host}/built` })
+    await runtime.engine!.lookAtImage(`${host}/pulled`, true)
+    for (const name of ['built', 'pulled']) {
+      assert.is(
+        await canBePulled(`${host}/${name}`, `unix://${engine.socketPath}`),
+        name === 'pulled',
+        name,
+      )
+      const digest = await runtime.engine!.digestOf(startOf(host, name, { pull: 'missing' }))
+      assert.is(digest === null, name === 'built', name)
+    }
+  }),
+)
+
+testDocker("an image is exported for the nodes' platform, or refused", async () => {
+  const name = `${await startRegistry(['platforms'])}/platforms:latest`
+  const [own, other] = [`linux/${ownArchitecture}`, 'linux/s390x']
+  await text(
+    await docker().pull(name, { platform: other, authconfig: { username: 'deploy', password } }),
+  )
+  const save = (...wanted: string[]) => saveImage(name, `unix://${engine.socketPath}`, wanted)
+  assert.match((await failureOf(save(own))).message, `it is for ${other}, and not for ${own}`)
+  const { content, lacks } = await save(own, other)
+  assert.equal(lacks, [own])
+  const [file, bytes] = [join(dirname(engine.socketPath), 'saved.tar'), await buffer(content)]
+  assert.ok(bytes.length > 2e6 && bytes.includes('"architecture":"s390x"'))
+  writeFileSync(file, bytes)
+  await requireNameless(file)
+})
+
+testDocker("the disks that are watched are this engine's", async () => {
+  for (const root of await rootsOf(await infoOf(docker())))
+    assert.ok(root.startsWith(dirname(engine.socketPath)), root)
+})
 
 test.run()

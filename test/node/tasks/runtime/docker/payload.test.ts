@@ -3,8 +3,10 @@ import {
   chmodSync,
   createWriteStream,
   mkdtempSync,
+  readFileSync,
   renameSync,
   rmSync,
+  statSync,
   writeFileSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -14,7 +16,15 @@ import * as assert from 'uvu/assert'
 import { saveImage } from '../../../../../node/tasks/runtime/docker/images/save.ts'
 import { image } from '../../../../../scripts/testbed/docker-engine.ts'
 import { exitOf, main, readAll, until } from '../fixture.ts'
-import { containerStart, docker, engine, test, testDocker, withAgent } from './containers.ts'
+import {
+  containerStart,
+  docker,
+  engine,
+  isPodman,
+  test,
+  testDocker,
+  withAgent,
+} from './containers.ts'
 import './permission.ts'
 
 testDocker(
@@ -61,7 +71,8 @@ testDocker(
   withAgent(async ({ runtime, told }) => {
     const directory = mkdtempSync(join(tmpdir(), 'starling-image-'))
     const [path, library] = [join(directory, 'image.tar'), join(directory, 'library')]
-    await pipeline(await saveImage(image, `unix://${engine.socketPath}`), createWriteStream(path))
+    const { content } = await saveImage(image, `unix://${engine.socketPath}`)
+    await pipeline(content, createWriteStream(path))
     writeFileSync(library, 'from the node\n')
     const docker = { image: 'local/shop:1', directory: '/srv/shop', user: '65534' }
     const args = ['cat', 'lib/library']
@@ -79,6 +90,7 @@ testDocker(
   'has the capabilities, devices, limits and directories in memory that its job names',
   withAgent(
     async ({ runtime, told }) => {
+      const driver = isPodman ? 'json-file' : 'local'
       const wishes = {
         user: '1000',
         capabilities: { drop: ['ALL'], add: ['KILL'] },
@@ -86,7 +98,7 @@ testDocker(
         ulimits: { nofile: { soft: 100, hard: 200 } },
         tmpfs: [{ target: '/www', size: 8 }],
         shmSize: 16,
-        logs: { driver: 'local', size: 1, files: 1 },
+        logs: { driver, size: 1, files: 1 },
       }
       const script =
         'grep CapBnd /proc/self/status; ls /dev/given; ulimit -n; ulimit -Hn; df -m /www /dev/shm; ' +
@@ -99,7 +111,8 @@ testDocker(
         /\t0+20\n\/dev\/given\n100\n200\n.*\ntmpfs +8 .*\nshm +16 /,
       )
       const { LogConfig } = (await docker().getContainer(containerId!).inspect()).HostConfig
-      assert.equal([LogConfig?.Type, LogConfig?.Config['max-size']], ['local', '1048576'])
+      if (!isPodman)
+        assert.equal([LogConfig?.Type, LogConfig?.Config['max-size']], ['local', '1048576'])
     },
     { 'host-paths': ['/dev/zero'] },
   ),
@@ -119,13 +132,32 @@ testDocker(
     assert.is((await runtime.observe()).length, 1, 'the holder is no task')
     await runtime.start(start)
     assert.match(await addresses(), '127.9.9.9')
-    await docker().getContainer('starling-g_network').remove({ force: true })
+    const holder = docker().getContainer('starling-g_network')
+    await (isPodman ? holder.kill() : holder.remove({ force: true }))
     assert.match((await exitOf(told, main('g'))).reason.message, 'held its network')
     await runtime.start(start)
     assert.not.match(await addresses(), '127.9.9.9')
     await runtime.remove('g')
     const filters = { label: ['starling.allocation=g'] }
     assert.equal(await docker().listContainers({ all: true, filters }), [])
+  }),
+)
+
+testDocker(
+  'an empty volume gets the files of the image',
+  withAgent(async ({ runtime, told }) => {
+    const source = mkdtempSync(join(engine.socketPath, '../volume-'))
+    const start = containerStart({ allocation: 'v', args: ['cp', '/www/index.html', '/www/copy'] })
+    const mount = { name: 'data', target: '/www', readOnly: false, fromImage: true }
+    const spec = { ...start.spec, docker: { ...start.spec.docker!, volumes: [mount] } }
+    await runtime.start({
+      ...start,
+      spec,
+      volumes: Promise.resolve([{ source, target: '/www', readOnly: false }]),
+    })
+    assert.is((await exitOf(told, main('v'))).exitCode, 0)
+    assert.is(readFileSync(join(source, 'copy'), 'utf8'), 'hello from a container\n')
+    assert.is(statSync(source).mode & 0o777, 0o755)
   }),
 )
 

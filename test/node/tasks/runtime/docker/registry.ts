@@ -9,6 +9,8 @@ import { pack } from 'tar-stream'
 export const password = 'correct:horse>>??'
 export const login = Buffer.from(`deploy:${password}`).toString('base64')
 const type = 'application/vnd.docker.distribution.manifest.v2+json'
+const indexType = 'application/vnd.docker.distribution.manifest.list.v2+json'
+export const ownArchitecture = process.arch === 'x64' ? 'amd64' : process.arch
 
 /** While `status` is set, every registry answers with it. `requests` counts what they were asked. */
 export const outage: { status: number | undefined; requests: number } = {
@@ -16,10 +18,10 @@ export const outage: { status: number | undefined; requests: number } = {
   requests: 0,
 }
 
-/** The end of each layer is sent when `held` resolves. */
+/** The end of each layer is sent when `held` resolves. The image `platforms` is also for s390x. */
 export async function startRegistry(names: readonly string[], held?: Promise<void>) {
   const contents = new Map<string, Buffer>()
-  for (const name of names) await addImage(name, contents)
+  for (const name of names) await (name === 'platforms' ? addIndex : addImage)(name, contents)
   const server = createServer(async ({ url = '', headers }, response) => {
     outage.requests += 1
     if (outage.status !== undefined) return void response.writeHead(outage.status).end()
@@ -32,7 +34,10 @@ export async function startRegistry(names: readonly string[], held?: Promise<voi
     }
     const content = contents.get(url) ?? contents.get(url.split('/').at(-1)!)
     if (content === undefined) return void response.writeHead(404).end()
-    response.writeHead(200, { 'content-type': type, 'content-length': content.length })
+    response.writeHead(200, {
+      'content-type': content.includes(indexType) ? indexType : type,
+      'content-length': content.length,
+    })
     response.write(content.subarray(0, -1))
     if (content.length > 1e6) await held
     response.end(content.subarray(-1))
@@ -41,7 +46,18 @@ export async function startRegistry(names: readonly string[], held?: Promise<voi
   return `127.0.0.1:${(server.address() as AddressInfo).port}`
 }
 
-async function addImage(name: string, contents: Map<string, Buffer>): Promise<void> {
+async function addIndex(name: string, contents: Map<string, Buffer>): Promise<void> {
+  const manifests = [await addImage(name, contents), await addImage(name, contents, 's390x')]
+  const index = Buffer.from(JSON.stringify({ schemaVersion: 2, mediaType: indexType, manifests }))
+  contents.set(`sha256:${createHash('sha256').update(index).digest('hex')}`, index)
+  contents.set(`/v2/${name}/manifests/latest`, index)
+}
+
+async function addImage(
+  name: string,
+  contents: Map<string, Buffer>,
+  architecture: string = ownArchitecture,
+): Promise<object> {
   const add = (mediaType: string, content: Buffer) => {
     const digest = `sha256:${createHash('sha256').update(content).digest('hex')}`
     contents.set(digest, content)
@@ -49,15 +65,16 @@ async function addImage(name: string, contents: Map<string, Buffer>): Promise<vo
   }
   const json = (value: object) => Buffer.from(JSON.stringify(value))
   const archive = pack()
-  archive.entry({ name }, randomBytes(1e6))
+  // The containerd image store reports progress by the MiB.
+  archive.entry({ name }, randomBytes(2e6))
   archive.finalize()
   const layer = add('application/vnd.docker.image.rootfs.diff.tar.gzip', await buffer(archive))
   const rootfs = { type: 'layers', diff_ids: [layer.digest] }
   const config = add(
     'application/vnd.docker.container.image.v1+json',
-    json({ os: 'linux', config: {}, rootfs }),
+    json({ os: 'linux', architecture, config: {}, rootfs }),
   )
   const manifest = json({ schemaVersion: 2, mediaType: type, config, layers: [layer] })
-  add(type, manifest)
   contents.set(`/v2/${name}/manifests/latest`, manifest)
+  return { ...add(type, manifest), platform: { os: 'linux', architecture } }
 }
