@@ -9,7 +9,13 @@
 # With NETNS it makes a namespace of that name and runs in it, with a bridge and published ports that exist only there.
 # It enters the namespace by nsenter, because `ip netns exec` would hide the control groups. Without NETNS it has no
 # bridge. It then shares the loopback of a caller that runs in sealed.sh, and otherwise has one of its own.
+#
+# STARLING_ENGINE_PROGRAMS names a directory with another engine than the machine's. A dockerd in it uses the containerd
+# image store. A podman in it serves the Docker API, and always has a bridge.
 set -euo pipefail
+
+programs=${STARLING_ENGINE_PROGRAMS:-}
+PATH=${programs:+$programs:}$PATH
 
 command=${1:?up, kill or down}
 mkdir -p "${2:?the directory}"
@@ -22,6 +28,8 @@ ask() { curl -sf --max-time 60 --unix-socket "$socket" "$@"; }
 pid_of() { cat "$dir/$1" 2>/dev/null || true; }
 
 is_running() { [ -n "$1" ] && [ -d "/proc/$1" ] && ! grep -q '^State:.Z' "/proc/$1/status" 2>/dev/null; }
+
+is_podman() { [ -n "$programs" ] && [ -x "$programs/podman" ]; }
 
 await_end() {
   for _ in $(seq 300); do
@@ -67,11 +75,26 @@ up() {
   # A killed engine leaves its pid files. The next engine could take a zombie for a running one.
   is_running "$(pid_of dockerd.pid)" || rm -f "$dir/dockerd.pid"
   is_running "$(pid_of exec/containerd/containerd.pid)" || rm -f "$dir/exec/containerd/containerd.pid"
-  setsid "${enter[@]}" dockerd -H "unix://$socket" --data-root "$dir/data" --exec-root "$dir/exec" \
-    --pidfile "$dir/dockerd.pid" --live-restore --storage-driver "${STARLING_STORAGE_DRIVER:-overlay2}" \
-    --exec-opt native.cgroupdriver=cgroupfs --shutdown-timeout 1 "${network[@]}" \
-    >>"$dir/dockerd.log" 2>&1 </dev/null &
+  local store=(--storage-driver "${STARLING_STORAGE_DRIVER:-overlay2}")
+  [ -z "$programs" ] || store=(--feature containerd-snapshotter=true)
+  local daemon=(dockerd -H "unix://$socket" --data-root "$dir/data" --exec-root "$dir/exec"
+    --pidfile "$dir/dockerd.pid" --live-restore "${store[@]}"
+    --exec-opt native.cgroupdriver=cgroupfs --shutdown-timeout 1 "${network[@]}")
+  if is_podman; then
+    local settings=$dir/.config/containers
+    mkdir -p "$settings"
+    # Docker allows plain HTTP to a registry on loopback by default. Only a wildcard matches every port.
+    printf '[[registry]]\nprefix = "*.0.0.1"\ninsecure = true\n' >"$settings/registries.conf"
+    # The package of conda-forge keeps its settings and helpers where Podman does not look.
+    cp "$programs/../etc/containers/policy.json" "$settings"
+    daemon=(env "HOME=$dir" "CONTAINERS_HELPER_BINARY_DIR=$programs/../lib/podman"
+      podman --root "$dir/data" --runroot "$dir/exec"
+      --tmpdir "$dir/exec/tmp" --network-config-dir "$dir/networks" --cgroup-manager cgroupfs --events-backend file
+      system service --time 0 "unix://$socket")
+  fi
+  setsid "${enter[@]}" "${daemon[@]}" >>"$dir/dockerd.log" 2>&1 </dev/null &
   local engine=$!
+  ! is_podman || echo "$engine" >"$dir/dockerd.pid"
   for _ in $(seq 300); do
     ask http://engine/_ping >/dev/null && return 0
     is_running "$engine" || break

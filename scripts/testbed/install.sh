@@ -1,6 +1,6 @@
 #!/bin/bash
 # install.sh: installs what tests need of this machine: a Docker engine with a static busybox and iproute2, Chromium,
-# nft, and spin with a C compiler.
+# nft, conntrack, and spin with a C compiler. current-docker.sh adds a second, current engine.
 #
 #   install.sh                        installs what is missing; it needs root and a Debian or Ubuntu package archive
 #   install.sh check engine|browser   installs nothing
@@ -16,7 +16,7 @@ has_engine() {
 }
 has_browser() { command -v chromium >/dev/null; }
 # Only root can use it.
-has_firewall() { [ "$(id -u)" != 0 ] || command -v nft >/dev/null; }
+has_firewall() { [ "$(id -u)" != 0 ] || { command -v nft && command -v conntrack; } >/dev/null; }
 has_spin() { command -v spin >/dev/null && command -v cc >/dev/null; }
 
 refuse() {
@@ -34,6 +34,9 @@ case "${1:-} ${2:-}" in
     exit 0
     ;;
 esac
+
+# Without it one long test is skipped.
+[ "$(id -u)" != 0 ] || "$(dirname "$0")/current-docker.sh" >/dev/null
 
 has_engine && has_browser && has_firewall && has_spin && exit 0
 has_engine && has_browser && [ "$(id -u)" != 0 ] && exit 0
@@ -62,6 +65,6 @@ limit_s=60 bounded "${apt[@]}" update
 # One without the other is of use, too.
 has_engine || install docker.io busybox-static iproute2 || echo "no Docker engine: $(tail -n 1 "$log")" >&2
 has_browser || install chromium || echo "no browser: $(tail -n 1 "$log")" >&2
-has_firewall || install nftables || echo "no nft: $(tail -n 1 "$log")" >&2
+has_firewall || install nftables conntrack || echo "no nft: $(tail -n 1 "$log")" >&2
 has_spin || install spin gcc libc6-dev || echo "no spin: $(tail -n 1 "$log")" >&2
 has_engine && has_browser

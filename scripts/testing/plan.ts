@@ -14,6 +14,7 @@ const longest = [
   'e2e/jobs/strict-slots',
   'e2e/releases',
   'e2e/docker',
+  'e2e/current-docker',
   'e2e/console',
   'e2e/cluster',
   'e2e/joins',
