@@ -257,6 +257,8 @@ testDocker(
   }),
 )
 
+// Podman creates a missing path, so this one is removed with the engine.
+const absent = `${engine?.socketPath}-absent`
 const refusals: [what: string, docker: object, code: string, text: RegExp][] = [
   ['an image that is not to be pulled', { image: 'no/such:1' }, 'image-missing', /never to pull/],
   [
@@ -273,7 +275,7 @@ const refusals: [what: string, docker: object, code: string, text: RegExp][] = [
   ],
   [
     'a folder that is not there',
-    { mounts: [{ source: '/no/such/folder', target: '/x' }] },
+    { mounts: [{ source: `${absent}/no/such/folder`, target: '/x' }] },
     'create-failed',
     /\/no\/such\/folder/,
   ],
@@ -291,7 +293,7 @@ for (const [what, wishes, code, text] of refusals)
         assert.equal([await runtime.observe(), told], [[], []])
         await runtime.remove('a')
       },
-      { 'host-paths': ['/no'] },
+      { 'host-paths': [absent] },
     ),
   )
 
