@@ -2251,6 +2251,7 @@ export interface Schemas {
       }
       version: string
       commit?: string
+      platform?: string
       awayUntil?: number
     }>
     cursor?: string
@@ -2307,6 +2308,7 @@ export interface Schemas {
     }
     version: string
     commit?: string
+    platform?: string
     awayUntil?: number
   }
   WatcherList: {
