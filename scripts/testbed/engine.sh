@@ -134,6 +134,8 @@ down() {
   is_running "$pid" || up >/dev/null 2>&1 || true
   pid=$(pid_of dockerd.pid)
   remove_containers || true
+  # Podman keeps a container while another one has its network.
+  ! is_podman || remove_containers || true
   if is_running "$pid"; then
     kill "$pid"
     await_end "$pid" || kill -9 "$pid" || true
