@@ -92,7 +92,7 @@ for (const taken of ['--api', '--listen'] as const)
 agents('what is wrong with a flag is said, and ends with 2', () =>
   inFolder(async (folder) => {
     for (const [words, expected] of [
-      [['--cpu', 'much'], '--cpu: a whole number'],
+      [['--cpu', 'much'], '--cpu: much must be millicores'],
       [['--join', '127.0.0.1:1'], 'you can also copy its key file and use --key'],
       [['--join', '127.0.0.1:1', '--key', join(folder, 'none')], 'starling join-command'],
       [['--key', join(folder, 'none')], 'starling init'],
