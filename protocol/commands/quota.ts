@@ -27,9 +27,11 @@ function setQuota(command: CommandOf<'set-quota'>, facts: Facts): Outcome {
   if (wrongName !== undefined && folder !== defaultQuota)
     return { problem: refusal('invalid', wrongName) }
   const key = kinds.quota.key(folder)
-  const unmet = conditionProblem(`quota of ${folder}`, command, facts.record(key))
-  if (unmet !== undefined) return { problem: unmet }
   const isNew = quotaOf(folder, facts) === undefined
+  // A client sees an unreadable record as no quota, and must be able to replace it.
+  const held = isNew ? undefined : facts.record(key)
+  const unmet = conditionProblem(`quota of ${folder}`, command, held)
+  if (unmet !== undefined) return { problem: unmet }
   if (quota === null)
     return isNew
       ? { problem: refusal('not-found', `the folder ${folder} has no quota`) }
