@@ -198,6 +198,7 @@ export function toPlan(
     ...((plan.nextTimes ?? []).length > 0 && { nextTimes: plan.nextTimes, ...zoneOf(to) }),
     notes: [
       ...notesOnFailed(plan, changes.length),
+      ...notesOnUnchecked(plan),
       ...notesOnVictims(plan),
       ...notesOnFiles(plan),
       ...notesOnVolumes(plan, volumes),
@@ -247,6 +248,15 @@ function victimsOf({ preempts }: PlannedSlot, sees: (job: string) => boolean) {
     (each): ShownVictim => (sees(each.job) ? each : { because: each.because }),
   )
   return { ...(shown && { preempts: shown }) }
+}
+
+/** A dry run examines a limited number of candidate nodes. */
+function notesOnUnchecked({ slots }: PlanView): string[] {
+  const { length } = slots
+    .filter(({ action }) => action === 'start' || action === 'replace')
+    .filter(({ to, waitsFor }) => to === undefined && waitsFor === undefined)
+  if (length === 0) return []
+  return [`The plan is too large to check every instance: up to ${length} more may have to wait.`]
 }
 
 function notesOnVictims({ slots }: PlanView): string[] {

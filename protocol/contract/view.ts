@@ -142,6 +142,7 @@ export interface NodeView {
   body: NodeBody | undefined
   /** How far the clock of its machine is ahead of most others; 0 while it is right. */
   clockAheadMs: Millis
+  /** What its allocations and volumes reserve. */
   committed: Resources
   used: Resources
   /** Whether it is one of those of which more than half have to be here for strict slots. */

@@ -182,6 +182,7 @@ function viewNode(member: MemberId, sources: Sources): NodeView {
   const { membership, placement, timekeeper } = sources
   const { inventory } = placement
   const isLost = lossOf(sources)
+  const allocated = inventory.committed(member)
   return {
     id: member,
     ...viewStanding(member, membership.stateOf(member) ?? 'down', sources.replica),
@@ -193,7 +194,7 @@ function viewNode(member: MemberId, sources: Sources): NodeView {
       .filter((placed) => isLive(placed.body.state) && !isLost(placed)).length,
     body: inventory.node(member),
     clockAheadMs: timekeeper.aheadOfMost(inventory.node(member)?.clockAheadMs ?? 0),
-    committed: inventory.committed(member),
+    committed: { ...allocated, disk: allocated.disk + inventory.volumes.diskOn(member) },
     used: placement.availability.get(member)?.used ?? noResources,
     votes: placement.strictSlots.voters.recorded()?.includes(member) ?? false,
     linked: membership.links.has(member),

@@ -32,7 +32,7 @@ export function dryRun(job: Job, facts: WhyFacts): PlannedSlot[] {
       isLive(placed.body.state) &&
       (placed.body.slot >= job.count || (handled.has(placed.body.slot) && !wanted.has(placed))),
   )
-  const started = plan.place.map(({ slot }) => startOf(slot, room))
+  const started = startAll(plan.place, room)
   const replaced = replaceAll(job, plan.replace, superfluous, room)
   const known = [
     ...started,
@@ -71,16 +71,17 @@ function startAt(slot: number, fate: Fate, place: Place, room: Room): PlannedSlo
   return slotOf(slot, { ...fate, to, ...(preempts && { preempts }) })
 }
 
-function startOf(slot: number, room: Room): PlannedSlot {
-  const quota = room.beyondLimit(slot)
-  if (quota !== undefined) return slotOf(slot, { action: 'start', ...waitsFor(quota) })
-  const place = room.orPreempt(room.find(slot), slot)
-  const { missing } = place
-  if (missing === undefined) return startAt(slot, { action: 'start' }, place, room)
-  return slotOf(slot, {
-    action: 'start',
-    ...waitsFor(noNodeFits(missing)),
-    fitsNowhere: true,
+/** Once the cluster is full, the remaining slots wait without a search, which would use up the search budget. */
+function startAll(all: readonly { readonly slot: number }[], room: Room): PlannedSlot[] {
+  let full: Place | undefined
+  return all.map(({ slot }) => {
+    const quota = room.beyondLimit(slot)
+    if (quota !== undefined) return slotOf(slot, { action: 'start', ...waitsFor(quota) })
+    const place = full ?? room.orPreempt(room.find(slot), slot)
+    const { missing } = place
+    if (missing === undefined) return startAt(slot, { action: 'start' }, place, room)
+    if (place.isFull) full = place
+    return slotOf(slot, { action: 'start', ...waitsFor(noNodeFits(missing)), fitsNowhere: true })
   })
 }
 

@@ -2,6 +2,7 @@
  * The room on the nodes while a roll-out is thought through: what the steward knows, with the instances that would have
  * started and stopped by then.
  */
+
 import type { MemberId } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
 import { SparseMap, SparseSet } from '../../base/sparse.ts'
@@ -14,6 +15,7 @@ import {
   type Resources,
   subtract,
 } from '../../records/job/resources.ts'
+import { hasKeptVolumes } from '../../records/job/volume.ts'
 import type { Reason } from '../../records/reasons.ts'
 import { causeOf } from '../contention/victims.ts'
 import { type Candidate, describeRefusal, portIsTaken, type Refusal } from '../fit/feasibility.ts'
@@ -27,6 +29,8 @@ export interface Place {
   readonly member: MemberId | undefined
   /** What the nodes lack, if none fits. */
   readonly missing: string | undefined
+  /** No other slot of the job fits either. Slots differ only in their volumes and ports. */
+  readonly isFull?: boolean
   /** The instances of other jobs that have to stop there first. */
   readonly preempts?: PlannedVictim[]
 }
@@ -76,6 +80,7 @@ export class Room {
     const { job, ring, slotSearch, config } = this.#facts
     if (old !== undefined) slotSearch.occupancy.remove(old.member)
     const missing = new Missing()
+    let dependsOnSlot = hasKeptVolumes(job.spec)
     const score = (member: MemberId): number | undefined => {
       this.#budget -= 1
       const known = slotSearch.candidate(member)
@@ -83,6 +88,7 @@ export class Room {
       const refusal = slotSearch.refusal(candidate, slot)
       const port = refusal === undefined ? this.#portProblem(member, slot) : undefined
       if (refusal === undefined && port === undefined) return slotSearch.score(candidate, slot)
+      dependsOnSlot ||= port !== undefined
       if (refusal === undefined) missing.note(port!.message, port!.message)
       else missing.noteRefusal(refusal, candidate, slotSearch.requirements.need)
       return undefined
@@ -90,7 +96,7 @@ export class Room {
     const [best] = findCandidates(ring.walk(keyOfSlot(job.id, slot)), score, config)
     if (old !== undefined) slotSearch.occupancy.add(old.member)
     if (best !== undefined) return { member: best.member, missing: undefined }
-    return { member: undefined, missing: missing.toString() }
+    return { member: undefined, missing: missing.toString(), isFull: !dependsOnSlot }
   }
 
   /** If the place is none, this finds a node on which others can make room, and stops them. */

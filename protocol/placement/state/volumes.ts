@@ -7,7 +7,7 @@ import { compareText, type JobId, type MemberId, type Stamp } from '../../base/i
 import { isPresent } from '../../base/member-state.ts'
 import { SparseMap, SparseSet } from '../../base/sparse.ts'
 import type { JobSpec } from '../../records/job/job.ts'
-import { hasVolumesOf, keptVolumes, type VolumeSpec } from '../../records/job/volume.ts'
+import { hasVolumesOf, keptVolumes, spaceOf, type VolumeSpec } from '../../records/job/volume.ts'
 import type { RecordKind } from '../../records/kind.ts'
 import { kindOf, kinds } from '../../records/kinds.ts'
 import type { Reason } from '../../records/reasons.ts'
@@ -44,6 +44,8 @@ export class Volumes {
   readonly #deleted = new SparseSet<string>()
   /** Where people want volumes to go, by the keys of the volumes. */
   readonly #wishes = new SparseMap<string, MemberId>()
+  /** The MiB that the volumes of each member reserve. */
+  readonly #disk = new SparseMap<MemberId, number>()
 
   /** Whether records of this kind tell of volumes. */
   static has(kind: RecordKind): boolean {
@@ -62,6 +64,7 @@ export class Volumes {
     for (const [job, keys] of other.#byJob) this.#byJob.set(job, keys)
     for (const key of other.#deleted.keys()) this.#deleted.add(key)
     for (const [key, to] of other.#wishes) this.#wishes.set(key, to)
+    for (const [member, disk] of other.#disk) this.#disk.set(member, disk)
   }
 
   /** Reads again what a record says about a volume. Returns the job whose volume it is or was. */
@@ -77,10 +80,19 @@ export class Volumes {
     const held = this.#all.get(key)
     if (written === undefined || body === undefined) this.#all.delete(key)
     else this.#all.set(key, { id, member, stamp: written.stamp, body })
+    const disk =
+      this.diskOn(member) + spaceOf(body ? [body] : []).disk - spaceOf(held ? [held.body] : []).disk
+    if (disk === 0) this.#disk.delete(member)
+    else this.#disk.set(member, disk)
     const job = (body ?? held?.body)?.job
     if (held !== undefined && held.body.job !== job) this.#index(held.body.job, key, false)
     if (job !== undefined) this.#index(job, key, body !== undefined)
     return job
+  }
+
+  /** The MiB that volumes reserve on the member, whether they are in use or not. */
+  diskOn(member: MemberId): number {
+    return this.#disk.get(member) ?? 0
   }
 
   /** In no order. Those that somebody has deleted are among them while their nodes still have them. */
