@@ -196,6 +196,8 @@ function setRoute(backend: Backend): Route {
       const held = view.secret(name)
       const valueId = backend.sealer.nameOf(name, value, held)
       const isNews = held === undefined || valueIdOf(held) !== valueId
+      // Tasks that wait for a new secret have no old value. Those that run have the value of a deleted one.
+      const started = held === undefined ? runningUsers(view, name) : undefined
       const answer = await backend.request({
         type: 'set-secret',
         name,
@@ -209,9 +211,16 @@ function setRoute(backend: Backend): Route {
       const users = isNews ? view.jobs().filter(({ live }) => live > 0) : []
       const idsOf = (way: 'roll-out' | 'restart') =>
         users.filter(({ spec }) => wayOfSecret(spec, name) === way).map(({ id }) => id)
-      return { ...toWritten(answer), rollOuts: idsOf('roll-out'), outdated: idsOf('restart') }
+      const outdated = idsOf('restart').filter((id) => started?.has(id) ?? true)
+      return { ...toWritten(answer), rollOuts: idsOf('roll-out'), outdated }
     },
   })
+}
+
+function runningUsers(view: ClusterView, secret: string): Set<string> {
+  const runs = (job: string): boolean =>
+    view.allocations({ job }).some(({ state, body }) => state === 'running' && body.reason === null)
+  return new Set(usersIn(view)(secret).filter(runs))
 }
 
 function deleteRoute(backend: Backend): Route {

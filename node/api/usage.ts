@@ -3,6 +3,7 @@
  * asked asks the others.
  */
 
+import type { MemberId } from '../../protocol/base/id.ts'
 import { list, object, optional } from '../../protocol/base/schema.ts'
 import type { AllocationView, ClusterView } from '../../protocol/contract/view.ts'
 import { isWithin } from '../../protocol/records/job/job-id.ts'
@@ -127,7 +128,12 @@ export function usageRoutes(backend: Backend): Route[] {
           return { items: await readOwn(backend, here, since), missing: [] }
         }
         const wanted = selectRunning(view, query)
-        return await usageOf(backend, wanted, since, signalOf(reply))
+        const { items, missing } = await usageOf(backend, wanted, since, signalOf(reply))
+        const asked = new Set(wanted.map(({ member }) => member))
+        const down = downMembers(view, query)
+          .filter((member) => !asked.has(member))
+          .map((member) => ({ node: nodeName(view, member), reason: 'it is down' }))
+        return { items, missing: [...missing, ...down] }
       },
     }),
     route({
@@ -181,14 +187,22 @@ interface Wanted {
   readonly node: string | undefined
 }
 
-function selectRunning(view: ClusterView, { job, folder, node }: Wanted): AllocationView[] {
+function select(view: ClusterView, { job, folder, node }: Wanted): AllocationView[] {
   const member = node === undefined ? undefined : findNode(view, node).id
   return view
     .allocations({ ...(job !== undefined && { job }), ...(member !== undefined && { member }) })
-    .filter(({ state, body }) => {
-      const isRunning = state === 'running' || state === 'stopping'
-      return isRunning && (folder === undefined || isWithin(folder, body.job))
-    })
+    .filter(({ body }) => folder === undefined || isWithin(folder, body.job))
+}
+
+function selectRunning(view: ClusterView, wanted: Wanted): AllocationView[] {
+  return select(view, wanted).filter(({ state }) => state === 'running' || state === 'stopping')
+}
+
+/** The nodes that went down with some of the wanted allocations, which may still run there. */
+function downMembers(view: ClusterView, wanted: Wanted): MemberId[] {
+  const lost = select(view, wanted).filter(({ state }) => state === 'lost')
+  const members = new Set(lost.map(({ member }) => member))
+  return [...members].filter((member) => view.memberState(member) === 'down')
 }
 
 async function readOwn(

@@ -26,11 +26,12 @@ users('a new value comes by a roll-out, by a restart, or by itself', async () =>
     const { json } = await api.ask('PUT', '/v1/secrets/named', { value })
     return [json.rollOuts, json.outdated]
   }
-  await set('x')
+  assert.equal((await set('x'))[1], [], 'a job that waits for the secret has no old value')
   assert.equal(await set('y'), [['rolls'], ['waits']])
   assert.equal(await set('y'), [[], []], 'the same value changes nothing')
   const deleted = await api.ask('DELETE', '/v1/secrets/named')
   assert.equal(deleted.json.jobs.sort(), Object.keys(jobs))
+  assert.equal((await set('z'))[1], ['waits'], 'a running job keeps the deleted value')
 })
 
 users.run()
