@@ -5,8 +5,12 @@
 
 import { createApi } from '../node/api/server.ts'
 import { kubernetesDoor, type OnError } from '../node/compat/kubernetes/mount.ts'
+import { ingressObjects } from '../node/compat/kubernetes/store/ingresses.ts'
 import { adviceRoutes } from '../node/features/advice/routes.ts'
+import { conflictRoutes } from '../node/features/conflicts/routes.ts'
+import { ingressRoutes } from '../node/features/ingress/routes.ts'
 import { whatIfRoutes } from '../node/features/what-if/routes.ts'
+import { route } from '../node/http/route.ts'
 import { commandLine, wholeNumber } from './command-line.ts'
 import { DemoBackend } from './demo/backend.ts'
 import { keepPace, makeCluster } from './demo/cluster.ts'
@@ -42,8 +46,22 @@ const cluster = makeCluster({ nodes, allocations, seed })
 const backend = new DemoBackend(cluster)
 const onError: OnError = (error, request) =>
   process.stderr.write(`${request}: ${(error as Error).stack}\n`)
+const noBackups = route({
+  method: 'GET',
+  path: '/v1/backup-schedule',
+  need: { role: 'read', subject: 'cluster' },
+  summary: 'Show that the demo, which has no disks, schedules no backups',
+  answers: { 200: { mediaType: 'application/json' } },
+  handle: () => ({ schedule: null }),
+})
 const api = createApi(backend, {
-  routes: [...adviceRoutes(backend), ...whatIfRoutes(backend)],
+  routes: [
+    noBackups,
+    ...conflictRoutes(backend),
+    ...adviceRoutes(backend),
+    ...whatIfRoutes(backend),
+    ...ingressRoutes(backend, undefined, async (source) => ingressObjects(source)),
+  ],
   plugins: [kubernetesDoor(backend, onError).serve],
   onError,
 })

@@ -112,11 +112,12 @@ function asService({ folder, name, kind }: Entry, task: object, count: number) {
     ports: [{ name: 'http', container: 8080 }],
     checks: [{ type: 'http', port: 'http', path: '/healthz' }],
   }
+  const routes = [{ host: 'shop.example.com', path: name === 'storefront' ? '/' : `/${name}` }]
   return {
     count,
     priority: folder === 'payments' || folder === 'shop' ? 80 : 50,
     tasks: [served],
-    services: [{ name: `${folder}-${name}`, port: 'http' }],
+    services: [{ name: `${folder}-${name}`, port: 'http', ...(folder === 'shop' && { routes }) }],
     spread: [{ attribute: 'label.zone' }],
     constraints: kind === 'gpu' ? [{ attribute: 'label.class', operator: '=', value: 'gpu' }] : [],
     update: { parallel: atOnce(count), canary: 1, minHealthyTime: '20s', progressDeadline: '5m' },

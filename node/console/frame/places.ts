@@ -62,6 +62,11 @@ export const places: readonly Place[] = [
     load: async () => (await import('../services/page.tsx')).ServicesPage,
   },
   {
+    page: 'routes',
+    word: 'Routes',
+    load: async () => (await import('../routes/page.tsx')).RoutesPage,
+  },
+  {
     page: 'schedules',
     word: 'Schedules',
     load: async () => (await import('../schedules/page.tsx')).SchedulesPage,

@@ -1,4 +1,5 @@
 /** All jobs, or one of them: whether it serves, why it does not go on, and where its instances are. */
+
 import { useEffect, useMemo, useRef } from 'preact/hooks'
 import { address, setQuery } from '../data/address.ts'
 import { useLive } from '../data/live.ts'
@@ -6,6 +7,8 @@ import { JobList } from '../jobs/list.tsx'
 import { ConflictList } from '../parts/conflicts.tsx'
 import { Opening } from '../parts/section.tsx'
 import { StateShape } from '../parts/state.tsx'
+import { leadsTo } from '../routes/condition.ts'
+import { RoutesSection } from '../routes/table.tsx'
 import { Autoscaling } from './autoscale.tsx'
 import { Decisions } from './decisions.tsx'
 import { Dock } from './dock.tsx'
@@ -79,6 +82,7 @@ function Present({ facts, refresh, explain }: PresentProps) {
           ) : (
             <Runs job={job} />
           )}
+          {job.services.length > 0 && <RoutesSection matches={(route) => leadsTo(route, job)} />}
         </div>
         <div class="side-part">
           {job.autoscale && <Autoscaling job={job} refresh={refresh} />}

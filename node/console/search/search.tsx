@@ -91,7 +91,7 @@ function Found({ found, at, choose, chosen }: FoundProps) {
           // The arrow keys choose among these, and the field keeps the focus.
           // biome-ignore lint/a11y/useKeyWithClickEvents: the field listens to the keys
           <div
-            key={`${kind} ${name}`}
+            key={`${kind} ${name} ${i}`}
             id={`found-${i}`}
             role="option"
             tabIndex={-1}

@@ -7,14 +7,17 @@ import type { StoppedJob } from '../../api/past-jobs.ts'
 import type { Secret } from '../../api/secrets.ts'
 import type { Service } from '../../api/services.ts'
 import { pathOf } from '../../client/requests.ts'
+import type { ShownRoute } from '../../features/ingress/routes.ts'
 import { linkTo } from '../data/address.ts'
 import { whenIs } from '../data/amounts.ts'
 import { may } from '../data/caller.ts'
 import { ask, list } from '../data/client.ts'
 import { jobs, nodes } from '../data/cluster.ts'
+import { readRoutes } from '../data/routes.ts'
 import { conditionOf as conditionOfJob } from '../jobs/condition.ts'
 import { conditionOf as conditionOfNode } from '../nodes/condition.ts'
 import type { State } from '../parts/states.ts'
+import { certificatesOf, nameOf, stateOf } from '../routes/condition.ts'
 import type { Findable } from './rank.ts'
 
 export interface Thing extends Findable {
@@ -32,10 +35,12 @@ export interface Thing extends Findable {
 
 /** What the console does not know anyway is read when the search is opened. */
 export async function readMore(): Promise<Thing[]> {
-  const [services, secrets, stopped] = await Promise.all([
+  const [services, secrets, stopped, routes] = await Promise.all([
     list<Service>('/v1/services'),
     list<Secret>('/v1/secrets'),
     list<StoppedJob>('/v1/stopped-jobs'),
+    // A simulated run has no routes.
+    readRoutes().catch(() => []),
   ])
   return [
     ...services.map(({ name, endpoints }) => ({
@@ -44,6 +49,7 @@ export async function readMore(): Promise<Thing[]> {
       note: endpoints.length === 1 ? 'one address' : `${endpoints.length} addresses`,
       link: linkTo('services', name),
     })),
+    ...routesAndCertificates(routes),
     ...secrets.map(({ name }) => ({ kind: 'Secret', name, link: linkTo('secrets') })),
     ...stopped.map(({ id, stoppedAt }) => ({
       kind: 'Stopped job',
@@ -51,6 +57,28 @@ export async function readMore(): Promise<Thing[]> {
       state: 'gone' as const,
       note: `stopped ${whenIs(stoppedAt)}`,
       link: linkTo('jobs', id),
+    })),
+  ]
+}
+
+function routesAndCertificates(routes: readonly ShownRoute[]): Thing[] {
+  const valid = routes.filter(({ place }) => place !== undefined)
+  return [
+    ...valid.map((route) => ({
+      kind: 'Route',
+      name: nameOf(route),
+      words: `route ingress ${route.service} ${route.name}`,
+      state: stateOf(route),
+      note: `to ${route.service}`,
+      link: linkTo('routes', route.place),
+    })),
+    ...certificatesOf(valid, Date.now()).map(({ host, source, state, text }) => ({
+      kind: 'Certificate',
+      name: host,
+      words: `certificates tls https ${source}`,
+      state,
+      note: text,
+      link: linkTo('routes', host),
     })),
   ]
 }

@@ -29,7 +29,7 @@ export function Variables() {
             {known.map(({ name, value, jobs }) => (
               <tr key={name}>
                 <td>
-                  <b>{name}</b>
+                  <b>{name}</b>{' '}
                   <small class="quiet">
                     {jobs.length === 0 ? 'no job uses it' : counted(jobs.length, 'user')}
                   </small>

@@ -10,6 +10,7 @@ import { live, useLive } from '../data/live.ts'
 import { JobName } from '../parts/job-name.tsx'
 import { Opening, Section } from '../parts/section.tsx'
 import { StateShape } from '../parts/state.tsx'
+import { RoutesSection } from '../routes/table.tsx'
 import { healthyOf, type Service, stateOf } from './health.ts'
 
 export function OneService({ name }: { name: string }) {
@@ -47,6 +48,7 @@ export function OneService({ name }: { name: string }) {
             </p>
           </Section>
         )}
+        <RoutesSection matches={(route) => route.service === name} />
         <Section title="Instances">
           <table>
             <tbody>

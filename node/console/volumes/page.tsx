@@ -16,6 +16,7 @@ import { Opening } from '../parts/section.tsx'
 import { StateShape } from '../parts/state.tsx'
 import { compareStates, type State } from '../parts/states.ts'
 import { Backups } from './backups.tsx'
+import './volumes.css'
 
 const volumes = live(() => list<Volume>('/v1/volumes'), { on: jobEvents })
 
@@ -45,7 +46,11 @@ export function VolumesPage() {
           <RowsInView items={all} row={(volume) => <Row key={volume.id} volume={volume} />} />
         </table>
       )}
-      {may('read everywhere') && <Backups />}
+      {may('read everywhere') && (
+        <div class="backups">
+          <Backups />
+        </div>
+      )}
     </>
   )
 }

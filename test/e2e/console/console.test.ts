@@ -1,6 +1,7 @@
 /** The console in a browser, page by page, with one cluster behind it. */
 import { end } from './bed.ts'
 import './pages.ts'
+import './routes.ts'
 import './job.ts'
 import './packages.ts'
 import './simulations.ts'

@@ -32,6 +32,7 @@ const openings: readonly [string, RegExp][] = [
   ['packages', /No package is installed/],
   ['packages/kafka', /Install kafka/],
   ['services', /service/],
+  ['routes', /There is no route/],
   ['schedules', /Nothing runs by itself/],
   ['frameworks', /No Mesos framework/],
   ['volumes', /There is no volume/],
