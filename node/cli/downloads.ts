@@ -57,8 +57,8 @@ export function sentenceOnPulls(pulls: readonly NodePull[]): string | undefined 
 }
 
 function howFar({ received, size, bytesPerSecond }: Arriving | NodePull): string {
-  const amount = size === undefined ? mb(received) : `${inMb(received)} of ${mb(size)}`
-  return `${amount}, ${mb(bytesPerSecond)}/s`
+  const amount = size === undefined ? mib(received) : `${inMib(received)} of ${mib(size)}`
+  return `${amount}, ${mib(bytesPerSecond)}/s`
 }
 
 function andMore(others: readonly unknown[]): string {
@@ -74,11 +74,11 @@ function sourceOf(from: string): string {
   return URL.canParse(from) ? new URL(from).host : from
 }
 
-function mb(bytes: number): string {
-  return `${inMb(bytes)} MB`
+function mib(bytes: number): string {
+  return `${inMib(bytes)} MiB`
 }
 
-function inMb(bytes: number): string {
-  const amount = bytes / 1e6
+function inMib(bytes: number): string {
+  const amount = bytes / 2 ** 20
   return amount.toFixed(amount < 10 ? 1 : 0)
 }

@@ -1,9 +1,11 @@
 /** `jobs`, `scale`, `history` and `export`: the jobs, how many instances each has, and what it is and was. */
+
 import type { Command } from 'commander'
 import { hasVolumesOf } from '../../protocol/records/job/volume.ts'
 import type { BriefJob, Job } from '../api/jobs.ts'
 import type { Change } from '../api/past-jobs.ts'
 import type { Client } from '../client/client.ts'
+import { CommandFailure } from '../client/failure.ts'
 import {
   type CommonOptions,
   clientOf,
@@ -69,9 +71,14 @@ export function addJobs(program: Command): void {
       else print(showHistory(items))
     },
   )
-  reading(program, 'export <job>', 'Print a job as a job file').action(
-    async (job: string, options: CommonOptions, command: Command) => {
+  reading(
+    program,
+    'export <job> [version]',
+    'Print a job, or an earlier version of it, as a job file',
+  ).action(
+    async (job: string, wanted: string | undefined, options: CommonOptions, command: Command) => {
       const client = clientOf(options, command)
+      if (wanted !== undefined) return await exportVersion(client, job, wanted, options)
       const { spec, version, deployment } = await client.get<Job>(jobPath(job))
       const runs = deployment?.runs
       if (runs !== undefined)
@@ -80,6 +87,32 @@ export function addJobs(program: Command): void {
       else print(String((await client.ask({ path: `${jobPath(job)}/file` })).body))
     },
   )
+}
+
+/** `wanted` is a version or its number. Like a rollback, the result has the job's current count. */
+async function exportVersion(
+  client: Client,
+  job: string,
+  wanted: string,
+  { json }: CommonOptions,
+): Promise<void> {
+  const changes = await client.list<Change>(`${jobPath(job)}/history`)
+  const specs = changes.filter(isVersion)
+  const found = specs.find(({ version }) => version === wanted || version.startsWith(`${wanted}-`))
+  if (found === undefined) {
+    const kept = specs.map(({ version }) => version).join(', ')
+    throw new CommandFailure(`${job} has no version ${wanted}; there are ${kept || 'none'}`)
+  }
+  if (json) {
+    const { spec } = await client.get<Job>(jobPath(job))
+    return printJson({ ...(found.value as Job['spec']), count: spec.count })
+  }
+  print(await client.get<string>(`${jobPath(job)}/file`, { version: found.version }))
+}
+
+/** Scaling or deleting a job creates no version. */
+function isVersion({ field, deleted }: Pick<Change, 'field' | 'deleted'>): boolean {
+  return field === 'spec' && !deleted
 }
 
 /** Whoever scales a database may expect its data to follow. */
@@ -154,7 +187,7 @@ function showHistory(changes: readonly Change[]): string {
     clockTime(at),
     node,
     deleted ? 'deleted' : field === 'count' ? `count ${value}` : 'spec',
-    version,
+    isVersion({ field, deleted }) ? version : '-',
     outcome,
   ])
   return table(['TIME', 'NODE', 'CHANGE', 'VERSION', 'OUTCOME'], rows)

@@ -38,6 +38,10 @@ const insteadOf: { readonly [verb: string]: string } = {
   ...{ delete: 'stop JOB', rm: 'stop JOB', kill: 'stop JOB' },
   ...{ get: 'jobs', list: 'jobs', ls: 'jobs', job: 'jobs', alloc: 'ps', node: 'nodes' },
   ...{ inspect: 'status JOB', rollout: 'deployments JOB' },
+  var: 'vars',
+  variables: 'vars',
+  certificates: 'routes',
+  ingress: 'routes',
 }
 
 /** A wrong verb is otherwise taken for the one that is spelt most like it. */

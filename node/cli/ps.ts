@@ -7,6 +7,7 @@ import type { Client } from '../client/client.ts'
 import { compactDuration } from '../client/units.ts'
 import { type CommonOptions, clientOf, print, printJson, reading } from './command.ts'
 import { jobPath, readFolder } from './names.ts'
+import { readOutages, showOutages } from './outages.ts'
 import { stateCell } from './text/colour.ts'
 import { type Failure, failedAndAwaited, failuresOf } from './text/failures.ts'
 import { type Cell, table } from './text/table.ts'
@@ -26,8 +27,10 @@ export function addPs(program: Command): void {
             job === undefined ? '/v1/allocations' : `${jobPath(job)}/allocations`,
           )
       const items = options.all ? found : await present(client, found)
-      if (options.json) printJson({ items })
-      else print(showAllocations(items, failuresOf(found), Date.now()))
+      if (options.json) return printJson({ items })
+      // Scripts read the table, so standard output has nothing else.
+      process.stderr.write(showOutages(await readOutages(client, job)))
+      print(showAllocations(items, failuresOf(found), Date.now()))
     })
 }
 

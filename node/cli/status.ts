@@ -20,6 +20,7 @@ import { type CommonOptions, clientOf, print, printJson, reading } from './comma
 import { showDeployments } from './deployments.ts'
 import { Downloads } from './downloads.ts'
 import { jobPath, pathOf } from './names.ts'
+import { readOutages, showOutages } from './outages.ts'
 import { hasEnded, shownState } from './ps.ts'
 import { showAutoscale } from './text/autoscale.ts'
 import { showCluster } from './text/cluster.ts'
@@ -62,7 +63,8 @@ export function addStatus(program: Command): void {
       const cluster = await client.get<Cluster>('/v1/cluster')
       const conflicts = await readKnownConflicts(client)
       if (options.json) return printJson({ ...cluster, conflicts })
-      return print(showCluster(cluster) + summarizeConflicts(conflicts))
+      const outages = showOutages(await readOutages(client))
+      return print(outages + showCluster(cluster) + summarizeConflicts(conflicts))
     }
     const path = jobPath(id)
     const [job, deployments, allocations, why] = await Promise.all([
@@ -275,10 +277,11 @@ function adviceOnVolumes({ job, volumes = [] }: Status): string[] {
   if (job.waiting === 0) return []
   return volumes
     .filter(({ state, isNodeHere }) => !isNodeHere && (state === 'in-use' || state === 'free'))
-    .filter(({ copiedAt }) => copiedAt !== null)
-    .map(
-      ({ id, node }) =>
-        `if ${node} will not come back, \`starling volume recover ${id}\` continues from the newest snapshot`,
+    .filter(({ copiedAt, isOfNode, slot }) => copiedAt !== null || (!isOfNode && slot < job.count))
+    .map(({ id, node, copiedAt }) =>
+      copiedAt === null
+        ? `start ${node} again: the volume ${id} has no snapshot, so its data is only there`
+        : `if ${node} will not come back, \`starling volume recover ${id}\` continues from the newest snapshot`,
     )
 }
 

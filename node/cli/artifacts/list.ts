@@ -45,7 +45,11 @@ function nameOf({ name, sha256 }: Holding): string {
 function showHoldings(items: readonly Holding[]): string {
   if (items.length === 0) return 'no node stores any artifact\n'
   const rows = items.map(({ sha256, name = '-', bytes, nodes, arriving, jobs }) => [
-    ...[sha256.slice(0, 12), name, `${Math.ceil(bytes / 1e6)} MB`],
+    ...[
+      sha256.slice(0, 12),
+      name,
+      `${Math.max(Math.sign(bytes), Math.round(bytes / 2 ** 20))} MiB`,
+    ],
     [...nodes, ...arriving.map(({ node }) => `${node} (on its way)`)].join(', '),
     jobs.length === 0 ? '-' : named(jobs),
   ])

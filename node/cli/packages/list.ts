@@ -1,5 +1,7 @@
 /** `packages` lists the packages that come with Starling, and `describe` shows the options of one. */
+
 import type { Command } from 'commander'
+import { CommandFailure } from '../../client/failure.ts'
 import { optionsIn } from '../../features/packages/labels.ts'
 import type { Package } from '../../features/packages/package.ts'
 import { findPackage, listPackages } from '../../features/packages/sources.ts'
@@ -37,7 +39,14 @@ export function addPackages(program: Command): void {
     .description('Show the options of a package')
     .option('--json', 'print JSON')
     .action(async (where: string, { json }: { json?: boolean }) => {
-      const found = await explained(() => findPackage(where))
+      const found = await explained(() => findPackage(where)).catch((error: unknown) => {
+        if (!(error instanceof CommandFailure)) throw error
+        // Users of kubectl expect this command to describe a job.
+        throw new CommandFailure(error.message, [
+          ...error.details,
+          '`starling status JOB` describes a job',
+        ])
+      })
       const { package: name, version, description, licence, options } = found
       if (json) printJson({ package: name, version, description, licence, options })
       else print(describe(found))

@@ -4,6 +4,7 @@ import { clusterRules } from './rules/cluster.ts'
 import type { Facts, Finding } from './rules/facts.ts'
 import { jobRules } from './rules/jobs.ts'
 import { machineRules } from './rules/machine.ts'
+import { jobsDown } from './rules/outages.ts'
 import { reachRules } from './rules/reach.ts'
 import { waitRules } from './rules/waits.ts'
 
@@ -15,6 +16,7 @@ export function diagnose(facts: Facts): Finding[] {
   const findings = [
     ...rules.flatMap((rule) => rule({ ...facts, nodes })),
     ...waitRules.flatMap((rule) => rule(facts)),
+    ...jobsDown(facts),
   ]
   const isWarning = ({ severity }: Finding) => Number(severity === 'warning')
   return findings.sort((a, b) => isWarning(a) - isWarning(b))

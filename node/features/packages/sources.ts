@@ -3,7 +3,7 @@
 import { readdir, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { nearest } from '../../../protocol/base/nearest.ts'
+import { misspelt } from '../../../protocol/base/nearest.ts'
 import { readTextFile } from '../../base/decode-text.ts'
 import { type Package, PackageFailure, readPackage } from './package.ts'
 
@@ -59,8 +59,10 @@ export async function findOwnPackage(name: string): Promise<Package> {
   const path = known.get(name)
   if (path !== undefined) return await readFrom(path)
   const names = [...known.keys()]
+  const meant = misspelt(name, names)
+  const hint = meant === undefined ? '.' : `; did you mean ${meant}?`
   throw new PackageFailure(
-    `no package ${name} comes with Starling; did you mean ${nearest(name, names)}? There are ` +
+    `no package ${name} comes with Starling${hint} There are ` +
       `${names.join(', ')}. A path with a / is a file of your own`,
   )
 }

@@ -353,10 +353,19 @@ cli('secret and secrets: the value comes from a file or standard input', async (
   assert.match((await say('secret set shop/db --file none')).err, /none cannot be read: ENOENT/)
 })
 
+cli('export prints an earlier version with the current count', async () => {
+  api.cluster.submit(webJob({ labels: { release: 'first' } }))
+  api.cluster.submit(webJob({ count: 2, labels: { release: 'second' } }))
+  assert.match((await say('export web 1')).out, 'release: first')
+  const { labels, count } = JSON.parse((await say('export web 1 --json')).out)
+  assert.equal([labels, count], [{ release: 'first' }, 2])
+  assert.match((await say('export web 0')).err, /has no version 0; there are 2-\w+, 1-\w+$/m)
+})
+
 cli('history, services, events', async () => {
   await api.ask('POST', '/v1/jobs', webJob())
   await api.ask('POST', '/v1/jobs/web/scale', { count: 2 })
-  assert.match((await say('history web')).out, /n1 +count 2 +0-[0-9a-f]{8} +current/)
+  assert.match((await say('history web')).out, /n1 +count 2 +- +current/)
   const { address, endpoints } = api.cluster.view().service('web')!
   const [first, second] = endpoints.map(({ port }) => `127.0.0.1:${port}`)
   assert.match(

@@ -1,4 +1,6 @@
 /** The help lists every command in a group, and each command has an example that its parser accepts. */
+import { execFileSync } from 'node:child_process'
+import { fileURLToPath } from 'node:url'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { agentVerbFile } from '../../../node/cli/agent-verb-file.ts'
@@ -48,6 +50,18 @@ help('port-forward and forward are one command', async () => {
     const { code, err } = await runStarling([name, 'web', 'not:a:port'])
     assert.equal([code, /is not a port/.test(err)], [2, true], err)
   }
+})
+
+help('describe sends those who mean a job to status', async () => {
+  const { code, err } = await runStarling(['describe', 'web'])
+  assert.is(code, 1)
+  assert.not.match(err, 'did you mean')
+  assert.match(err, 'starling status JOB')
+})
+
+help('help knows the commands of the simulator', () => {
+  const launcher = fileURLToPath(new URL('../../../scripts/starling', import.meta.url))
+  assert.match(execFileSync(launcher, ['help', 'sim'], { encoding: 'utf8' }), 'starling sim')
 })
 
 help.run()

@@ -105,7 +105,7 @@ testDocker(
     const shown = () =>
       sentenceOnPulls(runtime.engine!.pulls().map((each) => ({ ...each, node: 'n1' }))) ?? ''
     // Podman does not report the bytes of a layer that has stalled.
-    const progress = isPodman ? /^n1 pulls/ : /^n1 pulls \S+shop:latest: [\d.]+ of 2.0 MB/
+    const progress = isPodman ? /^n1 pulls/ : /^n1 pulls \S+shop:latest: [\d.]+ of 1.9 MiB/
     await until(() => progress.test(shown()), 'progress')
     const wrong = { ...startOf(host, 'shop'), allocation: 'other', registryPassword: 'wrong' }
     assert.match(

@@ -1,0 +1,52 @@
+/** What the CLI, the doctor and the API say after the node of a database has died. */
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { diagnose } from '../../../node/features/doctor/diagnose.ts'
+import { type Running, startApi, webJob } from '../api/fixture.ts'
+import { runStarling } from './process.ts'
+
+const outages = suite('outages')
+let api: Running
+
+const say = (words: string) => runStarling(words.split(' '), { env: { STARLING_API: api.url } })
+
+outages.before(async () => {
+  api = await startApi()
+  const on = (value: string) => [{ attribute: 'node.name', operator: '=', value }]
+  const volumes = [{ name: 'data', size: 512 }]
+  api.cluster.submit(webJob({ id: 'shop/db', count: 1, volumes, constraints: on('n3') }))
+  api.cluster.submit(webJob({ count: 1, constraints: on('n1') }))
+  api.cluster.powerOff('n3')
+  api.cluster.until(() => api.cluster.view().job('shop/db')!.waiting > 0, 'the database waits')
+})
+outages.after(() => api.close())
+
+outages('status names the job first, and the status of the job has the remedy', async () => {
+  assert.match((await say('status')).out, /^shop\/db is down: 0 of 1 healthy, 1 waiting\n→ /)
+  assert.match((await say('status shop/db')).out, '→ start n3 again')
+})
+
+outages('ps names it on standard error, and prints only its table', async () => {
+  const { code, out, err } = await say('ps')
+  assert.is(code, 0)
+  assert.match(err, /^shop\/db is down/)
+  assert.match(out, /^ALLOCATION .*\nweb\..*\n$/)
+  assert.is((await say('ps web')).err, '')
+  assert.is((await say('ps --json')).err, '')
+})
+
+outages('the doctor names it', () => {
+  const findings = diagnose({ nodes: [], isLocked: true, jobs: api.cluster.view().jobs() })
+  assert.equal(
+    findings.filter(({ cause }) => cause === 'job-down').map(({ say }) => say),
+    ['The job shop/db is down: 0 of 1 healthy, 1 waiting.'],
+  )
+})
+
+outages('usage lists the dead node as missing', async () => {
+  const missing = async (query: string) => (await api.ask('GET', `/v1/usage${query}`)).json.missing
+  assert.equal(await missing(''), [{ node: 'n3', reason: 'it is down' }])
+  assert.equal(await missing('?job=web'), [])
+})
+
+outages.run()
