@@ -8,6 +8,20 @@ import { build } from 'vite'
 
 const outDir = 'dist/node/console'
 
+// Shared modules compress better together than as dozens of small files. The terminal loads only the first group.
+const groups = [
+  {
+    name: 'client',
+    test: /node\/(console\/data\/client|client\/requests)\.ts$|preload-helper/,
+    priority: 1,
+  },
+  {
+    name: 'shared',
+    test: /node\/(client|console\/(data|parts))\/(?!plot\.)[\w-]+\.tsx?$/,
+    minShareCount: 2,
+  },
+]
+
 await build({
   configFile: false,
   root: 'node/console',
@@ -17,6 +31,7 @@ await build({
     outDir: `../../${outDir}`,
     rolldownOptions: {
       input: ['node/console/index.html', 'node/console/terminal.html'],
+      output: { codeSplitting: { groups } },
     },
     emptyOutDir: true,
     target: 'es2023',

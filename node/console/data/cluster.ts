@@ -18,6 +18,8 @@ export interface Cluster {
   /** How programs on the agent's machine reach services, and why only so. */
   readonly servicePath?: string
   readonly servicePathReason?: string
+  /** The addresses of the agent's ingress, if it has one. */
+  readonly ingress?: readonly string[]
 }
 
 /** What says that something about a job has changed. */
