@@ -99,7 +99,7 @@ usage('of the whole cluster, and who does not answer', async () => {
   assert.equal([await there('node=n2'), await there('job=web'), await there('folder=x')], [1, 2, 0])
 })
 
-usage('a node whose agent is away is not asked, and lost instances are left out', async () => {
+usage('a node whose agent is away is not asked, and a dead one is missing, too', async () => {
   const n3 = memberNamed('n3')
   cluster.agents.tell(n3, { type: 'leave-requested', keepTasks: true })
   cluster.until(() => cluster.view().memberState(n3) === 'down', 'n3 is down')
@@ -108,7 +108,10 @@ usage('a node whose agent is away is not asked, and lost instances are left out'
   ])
   cluster.cordon('n1')
   cluster.powerOff('n2')
-  assert.equal((await near.ask('GET', '/v1/usage?node=n2')).json, { items: [], missing: [] })
+  assert.equal((await near.ask('GET', '/v1/usage?node=n2')).json, {
+    items: [],
+    missing: [{ node: 'n2', reason: 'it is down' }],
+  })
 })
 
 usage('a node whose answer cannot be read is missing, and one that tells more is not', async () => {
