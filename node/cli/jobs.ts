@@ -1,28 +1,15 @@
-/** `jobs`, `scale`, `history` and `export`: the jobs, how many instances each has, and what it is and was. */
+/** `jobs`, `history` and `export`: the jobs, and what each is and was. */
 
 import type { Command } from 'commander'
-import { hasVolumesOf } from '../../protocol/records/job/volume.ts'
 import type { BriefJob, Job } from '../api/jobs.ts'
 import type { Change } from '../api/past-jobs.ts'
 import type { Client } from '../client/client.ts'
 import { CommandFailure } from '../client/failure.ts'
-import {
-  type CommonOptions,
-  clientOf,
-  print,
-  printJson,
-  readArgument,
-  reading,
-  talking,
-} from './command.ts'
+import { type CommonOptions, clientOf, print, printJson, reading } from './command.ts'
 import { jobPath, readFolder } from './names.ts'
-import { type QuorumOptions, quorumOption, quorumQuery } from './quorum.ts'
 import { stateCell } from './text/colour.ts'
 import { followed } from './text/runs.ts'
 import { type Cell, clockTime, table, zonedTime } from './text/table.ts'
-import { addWaiting, type WaitOptions } from './wait.ts'
-
-type ScaleOptions = CommonOptions & WaitOptions & QuorumOptions
 
 export function addJobs(program: Command): void {
   reading(program, 'jobs [jobs...]', 'List jobs').action(
@@ -42,28 +29,6 @@ export function addJobs(program: Command): void {
         )
     },
   )
-  addWaiting(
-    talking(program, 'scale <job> <count>', 'Set the number of instances of a job').addOption(
-      quorumOption(),
-    ),
-    'wait until all instances are stable, or until a batch job has ended',
-  ).action(async (job: string, count: string, options: ScaleOptions, command: Command) => {
-    const client = clientOf(options, command)
-    const body = { count: readArgument('count', count) }
-    const before = await client.get<Job>(jobPath(job), quorumQuery(options))
-    await client.ask({
-      method: 'POST',
-      path: `${jobPath(job)}/scale`,
-      body,
-      query: quorumQuery(options),
-    })
-    print(`${job} scaled to ${count}\n`)
-    if (hasVolumesOf('slot', before.spec)) print(aboutVolumes(before, body.count))
-    if (!options.wait) return
-    // `starling jobs` loads this file too, and starts faster without the code for waiting.
-    const { waitForJob } = await import('./wait-job.ts')
-    await waitForJob(client, job, { ...options, anyVersion: true })
-  })
   reading(program, 'history <job>', 'List the versions of a job').action(
     async (job: string, options: CommonOptions, command: Command) => {
       const items = await clientOf(options, command).list<Change>(`${jobPath(job)}/history`)
@@ -113,15 +78,6 @@ async function exportVersion(
 /** Scaling or deleting a job creates no version. */
 function isVersion({ field, deleted }: Pick<Change, 'field' | 'deleted'>): boolean {
   return field === 'spec' && !deleted
-}
-
-/** Whoever scales a database may expect its data to follow. */
-function aboutVolumes({ id, count: before }: Job, count: number): string {
-  if (count === before) return ''
-  const own =
-    'each instance has volumes of its own, and Starling copies no data from one to another\n'
-  if (count > before) return own
-  return `${own}those of the stopped ones stay, and \`starling scale ${id} ${before}\` uses them again\n`
 }
 
 export async function specOf(client: Client, job: string, version: string): Promise<unknown> {

@@ -21,9 +21,10 @@ export const verbFiles: readonly VerbFile[] = [
   { verbs: ['dispatch', 'runs'], load: async () => (await import('./dispatch.ts')).addDispatch },
   { verbs: ['status'], load: async () => (await import('./status.ts')).addStatus },
   {
-    verbs: ['jobs', 'scale', 'history', 'export'],
+    verbs: ['jobs', 'history', 'export'],
     load: async () => (await import('./jobs.ts')).addJobs,
   },
+  { verbs: ['scale'], load: async () => (await import('./scale.ts')).addScale },
   {
     verbs: ['autoscale', 'pools'],
     load: async () => (await import('./autoscale.ts')).addAutoscale,

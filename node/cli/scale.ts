@@ -1,0 +1,44 @@
+/** `scale`: sets the number of instances of a job. */
+import type { Command } from 'commander'
+import { hasVolumesOf } from '../../protocol/records/job/volume.ts'
+import type { Job } from '../api/jobs.ts'
+import { type CommonOptions, clientOf, print, readArgument, talking } from './command.ts'
+import { jobPath } from './names.ts'
+import { type QuorumOptions, quorumOption, quorumQuery } from './quorum.ts'
+import { addWaiting, type WaitOptions } from './wait.ts'
+
+type ScaleOptions = CommonOptions & WaitOptions & QuorumOptions
+
+export function addScale(program: Command): void {
+  addWaiting(
+    talking(program, 'scale <job> <count>', 'Set the number of instances of a job').addOption(
+      quorumOption(),
+    ),
+    'wait until all instances are stable, or until a batch job has ended',
+  ).action(async (job: string, count: string, options: ScaleOptions, command: Command) => {
+    const client = clientOf(options, command)
+    const body = { count: readArgument('count', count) }
+    const before = await client.get<Job>(jobPath(job), quorumQuery(options))
+    await client.ask({
+      method: 'POST',
+      path: `${jobPath(job)}/scale`,
+      body,
+      query: quorumQuery(options),
+    })
+    print(`${job} scaled to ${count}\n`)
+    if (hasVolumesOf('slot', before.spec)) print(aboutVolumes(before, body.count))
+    if (!options.wait) return
+    // The command starts faster without the code for waiting.
+    const { waitForJob } = await import('./wait-job.ts')
+    await waitForJob(client, job, { ...options, anyVersion: true })
+  })
+}
+
+/** Whoever scales a database may expect its data to follow. */
+function aboutVolumes({ id, count: before }: Job, count: number): string {
+  if (count === before) return ''
+  const own =
+    'each instance has volumes of its own, and Starling copies no data from one to another\n'
+  if (count > before) return own
+  return `${own}those of the stopped ones stay, and \`starling scale ${id} ${before}\` uses them again\n`
+}
