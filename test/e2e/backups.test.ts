@@ -6,7 +6,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { LocalCluster, until } from '../../scripts/cluster/cluster.ts'
 import { run, said } from '../../scripts/testbed/client/command-line.ts'
-import { agree, isRunning } from '../../scripts/testbed/client/shapes.ts'
+import { agree, isRunning, sleeper } from '../../scripts/testbed/client/shapes.ts'
 import { S3Server, whyNoS3Server } from '../../scripts/testbed/s3-server.ts'
 import { skipIf } from '../skip.ts'
 
@@ -218,5 +218,61 @@ e2e('the new cluster deletes no backup of the old one, and another key opens non
   await fails(`restore ${other} --backup ${old[0].id}`, /is not the key/)
   assert.match(await succeeds('backups off'), 'No backups are scheduled')
 })
+
+e2e(
+  'a restore gives waiting, scaled-down and stopped jobs their volumes where they can use them',
+  async () => {
+    const from = place.replace('prod', 'more')
+    const [a, b] = ['data', 'b'].map((name) => ({ name, size: 1 }))
+    const volumes = async () =>
+      (await agent().get('/v1/volumes')).items.filter(({ job }) => job.startsWith('x/'))
+    const inState = (state: string, count: number) =>
+      until(
+        async () => (await volumes()).filter((each) => each.state === state).length === count,
+        `${count} are ${state}`,
+        boundMs,
+      )
+    const remove = async (all: { id: string }[], left: number) => {
+      for (const { id } of all) await agent().request('DELETE', `/v1/volumes/${id}`)
+      await until(
+        async () => (await volumes()).length === left && (await agree(cluster.agents)),
+        'they are deleted',
+        boundMs,
+      )
+    }
+    const label = (node: string, disk: string) =>
+      agent().request('POST', `/v1/nodes/${node}/labels`, { disk })
+    await label('n1', 'ssd')
+    await agent().request('POST', '/v1/jobs', sleeper('x/z', 1))
+    for (const id of ['x/a1', 'x/a2'])
+      await submit(id, 'true', { volumes: [a], needs: ['x/z'] }, { resources: { cpu: 2200 } })
+    await submit('x/idle', 'true', {
+      volumes: [a],
+      constraints: [{ attribute: 'label.disk', operator: '=', value: 'ssd' }],
+    })
+    await submit('x/two', 'true', { volumes: [a, { ...b, keep: 'node' }] })
+    await submit('x/gone', 'true', { volumes: [a] })
+    for (const id of ['a1', 'a2', 'idle', 'two', 'gone'])
+      await until(() => isRunning(agent(), `x/${id}`, 1), `${id} runs`, boundMs)
+    await succeeds('scale x/idle 0')
+    await succeeds('stop x/gone')
+    await inState('free', 2)
+    await succeeds(`backups set ${from} --exclude notes,db --wait`)
+    await succeeds('stop x/ --yes')
+    await inState('free', 6)
+    await remove(
+      (await volumes()).filter(({ name }) => name !== 'b'),
+      1,
+    )
+    await fails(`restore ${from} x/two`, /not from this backup/)
+    await remove(await volumes(), 0)
+    await Promise.all([label('n1', 'hdd'), label('n2', 'ssd')])
+    assert.match(await succeeds(`restore ${from} x/gone`), 'volume x/gone/0:data is on')
+    assert.not.match(await succeeds(`restore ${from} x/`), 'warning')
+    await succeeds('scale x/idle 1')
+    await inState('in-use', 5)
+    assert.is((await volumes()).length, 6)
+  },
+)
 
 e2e.run()

@@ -2,7 +2,7 @@
 import type { Readable } from 'node:stream'
 import { json } from 'node:stream/consumers'
 import { check } from '../../../protocol/base/schema.ts'
-import { CommandFailure, describeIssue } from '../../client/failure.ts'
+import { CommandFailure, describeIssue, Refusal } from '../../client/failure.ts'
 import { decrypt, getBlob } from '../../features/backup/bucket/blobs.ts'
 import { Bucket } from '../../features/backup/bucket/bucket.ts'
 import { backupsIn, indexKey, type Listed } from '../../features/backup/bucket/catalog.ts'
@@ -103,4 +103,23 @@ function choose(all: readonly Listed[], url: string, id: string | undefined): Li
 
 export function fail(error: Error): never {
   throw new CommandFailure(error.message)
+}
+
+/** A blob that cannot be read is a refusal, so the rest of the backup is still restored. */
+export async function sendBlob(
+  backup: OpenBackup,
+  blob: Blob,
+  request: (content: Readable) => Promise<unknown>,
+): Promise<void> {
+  const content = backup.read(blob)
+  try {
+    await request(content)
+  } catch (error) {
+    const cause = error instanceof Refusal ? null : content.errored
+    throw cause === null || cause.name === 'AbortError'
+      ? error
+      : new Refusal(`it cannot be read from the backup: ${cause.message}`, [])
+  } finally {
+    content.destroy()
+  }
 }

@@ -3,7 +3,7 @@ import { printable } from '../../base/printable.ts'
 import type { Client } from '../../client/client.ts'
 import { CommandFailure, Refusal } from '../../client/failure.ts'
 import { format1Prefix } from '../../data/formats/format-1-tasks.ts'
-import type { Restorable } from '../../features/backup/state/items.ts'
+import { isNamedBy, type Restorable } from '../../features/backup/state/items.ts'
 import { print } from '../command.ts'
 import { counted } from './contents.ts'
 
@@ -48,10 +48,15 @@ export function choose(
   items: readonly Restorable[],
   { names }: Choice,
   lister: string,
+  jobsOfVolumes: readonly string[] = [],
 ): Restorable[] {
   const covers = (given: string, { kind, name }: Restorable) =>
     given.endsWith('/') ? `${name}${kind === 'quota' ? '/' : ''}`.startsWith(given) : name === given
-  const unknown = names.filter((given) => !items.some((item) => covers(given, item)))
+  const unknown = names.filter(
+    (given) =>
+      !items.some((item) => covers(given, item)) &&
+      !jobsOfVolumes.some((job) => isNamedBy(given, job)),
+  )
   if (unknown.length > 0)
     throw new CommandFailure(
       `the backup has no ${unknown.join(' and no ')}; ${lister} shows what it has`,
@@ -69,5 +74,9 @@ export function choose(
 /** Throws the error again if it is no refusal. */
 export function describe(what: string, error: unknown): string {
   if (!(error instanceof Refusal)) throw error
-  return printable([what, error.message, ...error.details].join(': '))
+  return printable(
+    [what, error.message, ...error.details.filter((line) => !error.message.includes(line))].join(
+      ': ',
+    ),
+  )
 }

@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { limits } from '../../../protocol/base/limits.ts'
-import { check, integer, object } from '../../../protocol/base/schema.ts'
+import { check, integer, object, text } from '../../../protocol/base/schema.ts'
 import { jobIdSchema, shortName } from '../../../protocol/records/job/job-id.ts'
 import { type ImportedVolume, volumeIdOf } from '../../../protocol/records/volume.ts'
 import type { Backend } from '../../api/backend.ts'
@@ -25,6 +25,7 @@ const ownerSchema = object({
   job: jobIdSchema,
   name: shortName,
   size: integer(0, sizeMax),
+  tag: text({ max: 4, pattern: /^[0-9a-f]*$/, hint: 'must be hexadecimal' }),
 })
 const problem = { shape: problemShape }
 
@@ -40,6 +41,7 @@ export function importRoute(transfers: VolumeTransfers, backend: Backend): Route
       slot: wholeNumber(0, limits.slotsPerJob - 1, 'The index of its instance. Default: 0.'),
       name: name('The name of the volume in the job.'),
       size: wholeNumber(0, sizeMax, 'Its size in MiB.'),
+      tag: name('Up to four hexadecimal digits with which its ID begins.'),
       ofNode: flag('The volume has `keep: node`.'),
     },
     upload: archiveType,
@@ -55,11 +57,12 @@ export function importRoute(transfers: VolumeTransfers, backend: Backend): Route
     endless: true,
     async handle({ query, request, reply }) {
       const { node = backend.self, job, name, size, slot = 0, ofNode } = query
-      const checked = check(ownerSchema, { job, name, size })
+      const checked = check(ownerSchema, { job, name, size, tag: query.tag ?? '' })
       if (!checked.ok) throw parameterProblem(checked.issues)
       if (node !== backend.self) return forwardArchive(backend, node, request, reply)
-      const owner: ImportedVolume = { ...checked.value, slot, ...(ofNode && { isOfNode: true }) }
-      const id = volumeIdOf(randomBytes(4).toString('hex'), owner.name)
+      const { tag, ...given } = checked.value
+      const owner: ImportedVolume = { ...given, slot, ...(ofNode && { isOfNode: true }) }
+      const id = volumeIdOf(tag.padEnd(8, randomBytes(4).toString('hex')), owner.name)
       const requireNew = (): void => requireUnused(backend, owner)
       requireNew()
       await transfers

@@ -9,7 +9,8 @@ import { InvalidXml, parseXml, textOf } from '../../artifacts/sources/xml.ts'
 import type { Location } from './location.ts'
 
 export const objectBytesMax = 256 * 2 ** 20
-const attemptsMax = 4
+/** A store that has answered may be restarting, and gets a minute. One that never has may be a wrong address. */
+const attemptsMax = { atFirst: 4, later: 8 }
 const backOffMs = 500
 const silenceMaxMs = 60_000
 /** A page has 1,000 keys, so this covers a backup of 15 TiB. */
@@ -30,6 +31,7 @@ export class Bucket {
   readonly #root: string
   readonly #prefix: string
   readonly #signal: AbortSignal | undefined
+  #attemptsMax = attemptsMax.atFirst
 
   constructor(location: Location, signal?: AbortSignal) {
     const { url, endpoint, region = 'us-east-1' } = location
@@ -77,9 +79,12 @@ export class Bucket {
     for (let attempt = 1; ; attempt++) {
       const answer = await this.#send(method, url, body).catch((error: Error) => error)
       const isBroken = answer instanceof Error
-      if (!isBroken && answer.status < 300) return answer.body
+      if (!isBroken && answer.status < 300) {
+        this.#attemptsMax = attemptsMax.later
+        return answer.body
+      }
       const isTransient = isBroken || answer.status >= 500 || [408, 429].includes(answer.status)
-      if (!isTransient || attempt === attemptsMax || this.#signal?.aborted) {
+      if (!isTransient || attempt === this.#attemptsMax || this.#signal?.aborted) {
         const why = isBroken ? answer.message || 'no connection' : describeRefusal(answer)
         throw new BucketFailure(`${method} ${url.origin}${url.pathname} failed: ${why}`)
       }

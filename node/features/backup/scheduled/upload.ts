@@ -86,7 +86,12 @@ export class Upload {
     await this.#prune(latest).catch((error: Error) =>
       this.#problems.push(`old backups were not deleted: ${error.message}`),
     )
-    return { state, bytes: this.#bytes + encrypted.length, problems: this.#problems, live }
+    return {
+      state,
+      bytes: this.#bytes + encrypted.length,
+      problems: this.#problems,
+      live: [...new Set(live)],
+    }
   }
 
   #items(): Restorable[] {
@@ -158,7 +163,7 @@ function volumesOf(view: ClusterView, exclude: readonly string[]): VolumeView[] 
     .filter(({ job }) => !exclude.some((given) => isNamedBy(given, job)))
 }
 
-function isLive({ job, name, allocation }: VolumeView, view: ClusterView): boolean {
+function isLive({ job, name, allocation, isNodeHere }: VolumeView, view: ClusterView): boolean {
   const spec = view.job(job)?.activeSpec.volumes?.find((each) => each.name === name)
-  return allocation !== null && spec?.snapshot === undefined
+  return isNodeHere && allocation !== null && spec?.snapshot === undefined
 }
