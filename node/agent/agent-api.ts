@@ -14,7 +14,7 @@ import type { Settings } from './settings.ts'
 export function createAgentApi(
   context: Context,
   settings: Settings,
-  { access, kubernetes }: Features,
+  { access, history, kubernetes }: Features,
   { routes, plugins }: FeatureSet,
   begun: Promise<void>,
 ): Api {
@@ -30,6 +30,7 @@ export function createAgentApi(
     routes,
     plugins,
     begun,
+    history,
     clusterName: () => clusterName,
     onError,
     audit: access.audit,

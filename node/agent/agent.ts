@@ -357,6 +357,8 @@ export class Agent {
       perform: (effects) => this.#performer.performAll(effects),
       onEvent: (event, now, bytes) => {
         this.#recorder.onEvent(event, now, bytes)
+        if (event.type === 'task-exited' || event.type === 'task-stopped')
+          this.#features.history.onTaskEnded(event)
         // The epoch is the first thing that is persisted. With it the core begins, in this step.
         if (event.type !== 'persisted' || this.#hasBegun) return
         this.#hasBegun = true

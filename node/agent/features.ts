@@ -17,6 +17,7 @@ import { conflictsFeature } from '../features/conflicts/feature.ts'
 import { discoveryFeature } from '../features/discovery/feature.ts'
 import { doctorFeature } from '../features/doctor/feature.ts'
 import { exportersFeature } from '../features/exporters/feature.ts'
+import { historyFeature } from '../features/history/feature.ts'
 import { ingressFeature } from '../features/ingress/feature.ts'
 import { portsOf } from '../features/ingress/settings.ts'
 import { joinFeature } from '../features/join/feature.ts'
@@ -49,6 +50,7 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
     access: accessFeature(context, settings.oidc),
     settings: { routes: [settingsRoute(settings)] },
     conditions: conditionsFeature(context),
+    history: historyFeature(context),
     trust,
     artifacts,
     volumes,

@@ -18,12 +18,13 @@ import { messagesOf, mostUrgent } from '../base/conditions.ts'
 import { listOf } from '../http/page.ts'
 import { problemShape, RequestProblem } from '../http/problem.ts'
 import { type Route, route, type Shape } from '../http/route.ts'
+import { time } from '../http/time-parameter.ts'
 import { callerOf, covers } from './auth/caller.ts'
 import { visibleMetrics } from './auth/visible.ts'
 import type { Backend } from './backend.ts'
 import { apiIn } from './cluster/answers.ts'
 import type { Failures } from './cluster/failure-counts.ts'
-import { type FailureCounting, periodsKept, worstJobs } from './cluster/failure-counts.ts'
+import { periodsKept, periodsSince, worstJobs } from './cluster/failure-counts.ts'
 import { OtherAgents } from './cluster/other-agents.ts'
 import { nodeName } from './find.ts'
 import { ask } from './proxy.ts'
@@ -79,7 +80,7 @@ const jobFailures = object({ job: anyText, failures: whole })
 const failuresShape: Shape = {
   name: 'Failures',
   schema: object({
-    /** When the agent that answers has begun to count. */
+    /** When the counts begin. */
     since: whole,
     /** The oldest first. The last one is not over yet. */
     periods: list(
@@ -119,7 +120,7 @@ const readinessShape: Shape = {
 }
 
 export interface ClusterSources {
-  readonly failures: FailureCounting
+  failures(periods: number): Failures | Promise<Failures>
   readonly agents: OtherAgents
 }
 
@@ -169,9 +170,16 @@ export function clusterRoutes(backend: Backend, { failures, agents }: ClusterSou
       method: 'GET',
       path: '/v1/failures',
       need: { role: 'read', subject: 'own' },
-      summary: 'Count the task failures in each half hour of the last day',
+      summary: 'Count the task failures in each half hour',
+      query: { since: time('Default: one day ago. At most seven days are kept.') },
       answers: { 200: { shape: failuresShape } },
-      handle: ({ request }) => visibleFailures(callerOf(request), failures.read()),
+      handle: async ({ query, request }) => {
+        const now = backend.view().time()
+        return visibleFailures(
+          callerOf(request),
+          await failures(periodsSince(query.since?.(now), now)),
+        )
+      },
     }),
     ...monitoringRoutes(backend),
   ]

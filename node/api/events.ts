@@ -2,6 +2,7 @@
 
 import type { Notification } from '../../protocol/contract/effect.ts'
 import { shownEvent } from '../../protocol/contract/shown.ts'
+import { jobOfRun } from '../../protocol/records/job/job-id.ts'
 import { httpLimits } from '../base/limits.ts'
 import { beginEvents } from '../http/event-stream.ts'
 import { flag, name, oneOf, wholeNumber } from '../http/parameter.ts'
@@ -11,7 +12,7 @@ import { callerOf } from './auth/caller.ts'
 import { seesEvent } from './auth/visible.ts'
 import type { AgentEvent, Backend } from './backend.ts'
 import { EventFeed, type PublicEvent } from './cluster/event-feed.ts'
-import { findNode, nodeName } from './find.ts'
+import { findNode, isPartOf, nodeName } from './find.ts'
 
 const eventTypes: { readonly [type in Notification['type']]: true } = {
   'member-changed': true,
@@ -36,9 +37,31 @@ const eventTypes: { readonly [type in Notification['type']]: true } = {
   'message-rejected': true,
 }
 
-export function createFeed(backend: Backend, keepAliveMs: number): EventFeed {
+export const eventFilters = {
+  job: name('Only events of this job and its runs.'),
+  node: name('Only events of this node.'),
+  type: oneOf([...Object.keys(eventTypes), 'task-failed'], 'Only events of this type.'),
+}
+
+export function isOfJob({ job }: PublicEvent, wanted: string): boolean {
+  return typeof job === 'string' && (job === wanted || jobOfRun(job) === wanted)
+}
+
+/** Ids begin alike, so a short text is only taken as a name. */
+export function isOfNode({ node, nodeId }: PublicEvent, wanted: string): boolean {
+  return (
+    node === wanted ||
+    (wanted.length >= 4 && typeof nodeId === 'string' && isPartOf(wanted, nodeId))
+  )
+}
+
+export function createFeed(backend: Backend, keepAliveMs: number, life?: string): EventFeed {
   const nameOf = (member: string) => nodeName(backend.view(), member)
-  return new EventFeed((event: AgentEvent) => shownEvent(event.notification, nameOf), keepAliveMs)
+  return new EventFeed(
+    (event: AgentEvent) => shownEvent(event.notification, nameOf),
+    keepAliveMs,
+    life,
+  )
 }
 
 export function eventRoutes(backend: Backend, feed: EventFeed): Route[] {
@@ -49,8 +72,7 @@ export function eventRoutes(backend: Backend, feed: EventFeed): Route[] {
       need: { role: 'read', subject: 'own' },
       summary: 'Stream events as server-sent events. Last-Event-ID resumes a stream',
       query: {
-        job: name('Only events of this job.'),
-        node: name('Only events of this node.'),
+        ...eventFilters,
         type: oneOf(Object.keys(eventTypes), 'Only events of this type.'),
         tail: wholeNumber(0, httpLimits.eventsKept, 'Start with this many recent events.'),
         follow: flag('Keep streaming until the client disconnects. Default: true.'),
@@ -65,7 +87,7 @@ export function eventRoutes(backend: Backend, feed: EventFeed): Route[] {
         const caller = callerOf(request)
         const wants = (event: PublicEvent) =>
           seesEvent(caller, event) &&
-          (job === undefined || event.job === job) &&
+          (job === undefined || isOfJob(event, job)) &&
           (nodeId === undefined || event.nodeId === nodeId) &&
           (type === undefined || event.type === type)
         beginEvents(reply)

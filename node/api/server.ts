@@ -47,7 +47,7 @@ import { type Access, Gate, type GateOptions } from './auth/gate.ts'
 import type { Backend } from './backend.ts'
 import { batchRoutes } from './batches.ts'
 import type { EventFeed } from './cluster/event-feed.ts'
-import { countFailures } from './cluster/failure-counts.ts'
+import { countFailures, type Failures } from './cluster/failure-counts.ts'
 import { type ClusterSources, clusterRoutes, otherAgentsOf } from './cluster.ts'
 import { deploymentRoutes } from './deployments.ts'
 import { engineRoutes } from './engine.ts'
@@ -89,6 +89,8 @@ export interface ApiOptions extends GateOptions {
   begun?: Promise<void>
   /** Returns the value of `clusterHeader`. */
   clusterName?: () => string
+  /** The stored events. Without them, failures are counted from the start of the API. */
+  history?: { readonly life: string; failures(periods: number): Promise<Failures> }
   /** Those of the features. */
   routes?: readonly Route[]
   plugins?: readonly Plugin[]
@@ -119,9 +121,11 @@ const idleTimeoutMs = 75_000
 const closeGraceMs = 2500
 
 export function createApi(backend: Backend, options: ApiOptions = {}): Api {
-  const feed = createFeed(backend, options.keepAliveMs ?? keepAliveDefaultMs)
+  const feed = createFeed(backend, options.keepAliveMs ?? keepAliveDefaultMs, options.history?.life)
   const unsubscribe = backend.subscribe((event) => feed.publish(event))
-  const failures = countFailures(backend)
+  const counting = options.history ? undefined : countFailures(backend)
+  const failures = (periods: number) =>
+    options.history?.failures(periods) ?? counting!.read(periods)
   const agents = otherAgentsOf(backend)
   const routes = allRoutes(backend, { feed, failures, agents, further: options.routes ?? [] })
   const app = createServer(routes, options)
@@ -174,7 +178,7 @@ export function createApi(backend: Backend, options: ApiOptions = {}): Api {
       unsubscribe()
       gate.close()
       feed.close()
-      failures.close()
+      counting?.close()
       const force = setTimeout(() => app.server.closeAllConnections(), closeGraceMs)
       for (const response of following) response.destroy()
       endSilent?.()

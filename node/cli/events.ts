@@ -1,5 +1,5 @@
 /**
- * `events`: what has happened of late, and what happens now. After a lost connection it goes on where it was.
+ * `events`: what has happened in the last seven days, and what happens now. After a lost connection it goes on where it was.
  * `failures` counts how often tasks have failed.
  */
 
@@ -11,47 +11,114 @@ import type { Failures } from '../api/cluster/failure-counts.ts'
 import { printable } from '../base/printable.ts'
 import type { Client } from '../client/client.ts'
 import { describeEvent } from '../client/event-words.ts'
-import { Unauthorized } from '../client/failure.ts'
+import { CommandFailure, Unauthorized } from '../client/failure.ts'
+import { describeGap, lastLinesOf } from '../client/history-words.ts'
 import type { Query } from '../client/requests.ts'
 import { readEvents } from '../client/streams.ts'
+import type { History } from '../features/history/shapes.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from './command.ts'
 import { showFailureCounts } from './text/failure-counts.ts'
 import { clockTime } from './text/table.ts'
+import { readTime } from './time-option.ts'
 
 interface EventsOptions extends CommonOptions {
   follow?: boolean
-  tail: number
+  tail?: number
+  since?: string
+  until?: string
+  problems?: boolean
   job?: string
   node?: string
   type?: string
 }
 
+const tailDefault = 100
 const retryMs = 1000
 /** An agent that is restarted is back sooner. */
 const awayMaxMs = 60_000
 
 export function addEvents(program: Command): void {
-  reading(program, 'events', 'Print recent cluster events')
+  reading(program, 'events', 'Print the cluster events of the last seven days')
     .option('-f, --follow', 'stream new events')
-    .option('-n, --tail <number>', 'the number of past events to print', readNumber, 100)
+    .option(
+      '-n, --tail <number>',
+      'the number of past events to print (default: 100, or 1024 with --since)',
+      readNumber,
+    )
+    .option('--since <time>', 'only since this time, or this long ago, such as 12h', readTime)
+    .option('--until <time>', 'only until this time, or this long ago', readTime)
+    .option('--problems', 'only failures and warnings')
     .option('--job <job>', 'only of this job')
     .option('--node <node>', 'only of this node')
     .option('--type <type>', 'only of this type')
-    .action(async (options: EventsOptions, command: Command) => {
-      const { follow = false, tail, job, node, type, json = false } = options
-      const query = { follow, tail, job, node, type }
-      await show(clientOf(options, command), query, follow, json ? toJsonLine : toLine)
-    })
-  reading(program, 'failures', 'Count the task failures of the last 24 hours').action(
-    async (options: CommonOptions, command: Command) => {
-      const failures = await clientOf(options, command).get<Failures>('/v1/failures')
+    .action((options: EventsOptions, command: Command) =>
+      showEvents(clientOf(options, command), options),
+    )
+  reading(program, 'failures', 'Count the task failures in each half hour')
+    .option(
+      '--since <time>',
+      'since this time, or this long ago (default: 24h, at most 7d)',
+      readTime,
+    )
+    .action(async (options: CommonOptions & { since?: string }, command: Command) => {
+      const failures = await clientOf(options, command).get<Failures>('/v1/failures', {
+        since: options.since,
+      })
       if (options.json) printJson(failures)
       else print(showFailureCounts(failures, Date.now()))
-    },
-  )
+    })
 }
 
-async function show(
+async function showEvents(client: Client, options: EventsOptions): Promise<void> {
+  const { follow = false, since, until, problems, job, node, type } = options
+  const tail = options.tail ?? (since === undefined ? tailDefault : undefined)
+  const format = options.json ? toJsonLine : toLine
+  const needsHistory = (since ?? until ?? problems) !== undefined || type === 'task-failed'
+  const flags = '--since, --until, --problems or --type task-failed'
+  if (follow && needsHistory) throw new CommandFailure(`--follow cannot be combined with ${flags}`)
+  const history = follow
+    ? undefined
+    : await readHistory(client, { since, until, problems, tail, job, node, type })
+  if (history !== undefined) {
+    print(history.items.map(format).join(''))
+    for (const note of notesOn(history, options)) process.stderr.write(`note: ${note}\n`)
+    return
+  }
+  if (needsHistory)
+    throw new CommandFailure(`this agent stores no events; upgrade it to use ${flags}`)
+  await stream(client, { follow, tail, job, node, type }, follow, format)
+}
+
+/** Resolves with undefined if the agent is too old to have a history. */
+async function readHistory(client: Client, query: Query): Promise<History | undefined> {
+  try {
+    return await client.get<History>('/v1/history', query)
+  } catch (error) {
+    if (error instanceof CommandFailure && error.status === 404) return undefined
+    throw error
+  }
+}
+
+/** Without a range of time, nobody has asked about the time before the first event. */
+function notesOn(
+  { items, gaps, hasOlder }: History,
+  { since, until, node }: EventsOptions,
+): string[] {
+  const hasRange = (since ?? until) !== undefined
+  const [first] = items
+  const notes = gaps
+    .filter(({ from }) => hasRange || (first !== undefined && from >= first.at))
+    .map(({ from, to, code }) => `${clockTime(from)} to ${clockTime(to)}: ${describeGap(code)}`)
+  if (hasOlder && hasRange && first !== undefined)
+    notes.push(
+      `there are older events: add --until ${new Date(first.at).toISOString()} to see them`,
+    )
+  if (first === undefined && node !== undefined)
+    notes.push(`no events match; check the name of node ${printable(node)}`)
+  return notes
+}
+
+async function stream(
   client: Client,
   query: Query,
   follow: boolean,
@@ -92,7 +159,10 @@ function toJsonLine(event: PublicEvent): string {
 function toLine(event: PublicEvent): string {
   const { at, type } = event
   const time = at === undefined ? ' '.repeat(19) : clockTime(at)
-  return `${time}  ${type.padEnd(typeWidth)}  ${printable(sentence(event))}\n`
+  const lines = lastLinesOf(event).map(
+    (line) => `    | ${printable(line.replaceAll('\t', '  '))}\n`,
+  )
+  return `${time}  ${type.padEnd(typeWidth)}  ${printable(sentence(event))}\n${lines.join('')}`
 }
 
 /** The length of `allocation-changed`, the longest type that is usual. */

@@ -1,14 +1,13 @@
 /** `logs`: what one allocation has written, or all instances of a job, in the order of time. */
 
 import { once } from 'node:events'
-import { type Command, InvalidArgumentError } from 'commander'
+import type { Command } from 'commander'
 import type { Job } from '../api/jobs.ts'
 import { jsonWriter } from '../api/lines/json.ts'
 import { toText } from '../api/lines/line.ts'
 import type { Client } from '../client/client.ts'
 import { CommandFailure } from '../client/failure.ts'
 import { LogReader } from '../client/log-reader.ts'
-import { isoTime, readDuration, time } from '../http/time-parameter.ts'
 import {
   type CommonOptions,
   clientOf,
@@ -19,6 +18,7 @@ import {
 } from './command.ts'
 import { jobPath, pathOf, readFolder } from './names.ts'
 import { paint } from './text/colour.ts'
+import { readTime } from './time-option.ts'
 
 interface LogsOptions extends CommonOptions {
   follow?: boolean
@@ -35,7 +35,7 @@ export function addLogs(program: Command): void {
   reading(program, 'logs <target> [slot]', 'Print the logs of a job, instance or folder')
     .option('-f, --follow', 'stream new output, including that of new instances')
     .option('-n, --tail <lines>', 'the number of last lines of each instance', readNumber)
-    .option('--since <time>', 'only output since a duration such as 10m, or a timestamp', readSince)
+    .option('--since <time>', 'only output since a duration such as 10m, or a timestamp', readTime)
     .option('-t, --timestamps', 'begin each line with its time')
     .option('--stdout', 'only stdout')
     .option('--stderr', 'only stderr')
@@ -47,14 +47,6 @@ export function addLogs(program: Command): void {
       const print = target.endsWith('/') ? showFolder : show
       await print(clientOf(options, command), target, slot, options)
     })
-}
-
-/** A time without a zone is one of this machine. */
-function readSince(text: string): string {
-  if (readDuration(text) !== undefined) return text
-  const at = new Date(`${isoTime(text)}`.replace(/^[^T]*$/, '$&T00:00'))
-  if (Number.isNaN(at.getTime())) throw new InvalidArgumentError(`${time('').hint}.`)
-  return at.toISOString()
 }
 
 /** Each followed job takes a connection, and an agent has 1,024 for all its clients. */

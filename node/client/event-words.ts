@@ -49,14 +49,14 @@ export function describeEvent(event: PublicEvent, naming: Naming): EventWords | 
       return {
         state: 'failing',
         about: 'agent',
-        subject: 'This agent',
+        subject: String(node ?? 'This agent'),
         text: `cannot write to its disk: ${event.code}`,
       }
     case 'storage-recovered':
       return {
         state: 'healthy',
         about: 'agent',
-        subject: 'This agent',
+        subject: String(node ?? 'This agent'),
         text: 'can write to its disk again',
       }
   }
@@ -97,6 +97,11 @@ function ofJob(event: PublicEvent, naming: Naming): Predicate | undefined {
       return { state: 'waiting', text: `instance ${event.slot} waits${because(event)}` }
     case 'address-changed':
       return { state: 'waiting', text: `has a new address${because(event)}` }
+    case 'task-failed': {
+      const allocation = naming === 'exact' ? ` (${event.allocation})` : ''
+      const task = `task ${event.task} of instance ${event.slot}${allocation}`
+      return { state: 'failing', text: `${task} on ${node} failed${because(event)}` }
+    }
     case 'task-condition': {
       const allocation = naming === 'exact' ? ` of ${event.allocation}` : ''
       return ofCondition(event, ` in task ${event.task}${allocation} on ${node}`)

@@ -10,6 +10,8 @@ import { summarySchema } from '../../node/features/artifacts/store.ts'
 import { endSchema } from '../../node/features/doctor/last-end.ts'
 import { noteSchema as logCursors } from '../../node/features/exporters/logs/outbox.ts'
 import { changeIn } from '../../node/features/exporters/webhooks/queue.ts'
+import { contentOf } from '../../node/features/history/merge.ts'
+import { entryIn } from '../../node/features/history/shapes.ts'
 import { blocksIn } from '../../node/features/ingress/certificates/stored.ts'
 import { noteSchema as upgrade } from '../../node/features/upgrade/note.ts'
 import { givenSchema } from '../../node/features/variables/given-settings.ts'
@@ -88,6 +90,15 @@ const audited = {
 }
 const readAudited = (line: string) => auditEntryIn(line)?.names.some((name) => isWithin('a', name))
 
+const stored = {
+  event: { id: 'a.1', at: 1, type: 'task-failed', job: 'a/b', lines: ['x'] },
+  key: 'k',
+}
+function readStored(line: string): string | undefined {
+  const entry = entryIn(line)
+  return entry && contentOf(entry.event)
+}
+
 const queued = [
   'a',
   { id: 'a', at: 1, first: null, body: '' },
@@ -111,6 +122,7 @@ export const noteTargets: readonly Target[] = [
   ofJson('notes', noteSamples, readNamedNote),
   ofAnswer('task-state', records, readTaskState),
   ofAnswer('audit-log', [audited], readAudited),
+  ofAnswer('event-history', [stored], readStored),
   ofAnswer('webhook-queue', queued, changeIn),
   {
     name: 'log-times',

@@ -7,6 +7,7 @@ import {
   networkLimits,
   whatIfLimits,
 } from '../../node/base/limits.ts'
+import { historyLimits } from '../../node/features/history/limits.ts'
 import { ingressLimits } from '../../node/features/ingress/table/limits.ts'
 import { limits } from '../../protocol/base/limits.ts'
 import { page, table } from './markdown.ts'
@@ -45,7 +46,8 @@ const sections: { readonly [title: string]: { readonly [what: string]: string } 
     'Versions of a job': count(limits.versionsPerKey),
     'Ended runs of a schedule': count(limits.endedRuns),
     'Ended instances of all batch jobs': count(limits.endedInstances),
-    'Events on each agent': count(httpLimits.eventsKept),
+    'Each of the four tiers of the event history': bytes(historyLimits.tierBytes),
+    'Events from which a stream can resume': count(httpLimits.eventsKept),
     'Each of the two audit log files': bytes(accessLimits.auditFileBytes),
   },
   'Variables, secrets and manifests': {

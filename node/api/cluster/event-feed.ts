@@ -28,7 +28,7 @@ export interface Follower {
 }
 
 export class EventFeed {
-  readonly #life = randomBytes(4).toString('hex')
+  readonly #life: string
   readonly #present: (event: AgentEvent) => { type: string; [field: string]: unknown }
   readonly #followers: EventClients<Follower>
   /** Frames are made when they are sent, because most events are never read. */
@@ -37,7 +37,9 @@ export class EventFeed {
   constructor(
     present: (event: AgentEvent) => { type: string; [field: string]: unknown },
     keepAliveMs: number,
+    life: string = randomBytes(4).toString('hex'),
   ) {
+    this.#life = life
     this.#present = present
     this.#followers = new EventClients({ keepAliveMs })
   }

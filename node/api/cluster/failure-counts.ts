@@ -1,5 +1,5 @@
 /**
- * How often tasks have failed in the whole cluster, in each half hour of the last day. Every agent hears when the
+ * How often tasks have failed in the whole cluster, in each half hour of the last week. Every agent hears when the
  * state or the health of an allocation changes. That a task was restarted stands only in the allocation's record. So
  * the records are also looked at when somebody asks, and at the end of each half hour.
  */
@@ -16,7 +16,8 @@ import { after } from '../../base/timer.ts'
 import type { AgentEvent, Backend } from '../backend.ts'
 
 export const periodMs = 30 * 60_000
-export const periodsKept = 48
+const periodsOfDay = 48
+export const periodsKept = 7 * periodsOfDay
 export const worstJobs = 3
 /** Failures are counted one by one for so many jobs: 10,000 × 100 B = 1 MB, for the present period alone. */
 const jobsMax = 10_000
@@ -39,7 +40,13 @@ export interface Failures {
 }
 
 export interface FailureCounting {
-  read(): Failures
+  read(periods?: number): Failures
+  /** The periods with failures so far. Unlike `read`, it does not look at the allocations. */
+  counted(): Period[]
+  /** Counts the restarts of one allocation now. */
+  lookAt(allocation: AllocationId): void
+  /** Takes all restarts so far as counted, because an earlier run or another agent has counted them. */
+  skipPast(): void
   close(): void
 }
 
@@ -59,10 +66,13 @@ export function countFailures(backend: Pick<Backend, 'view' | 'subscribe'>): Fai
   }
   let cancel = after(leftMs(time()), lookAgain)
   return {
-    read(): Failures {
+    skipPast: () => begun()?.skipPast(backend.view()),
+    counted: () => counts?.counted() ?? [],
+    lookAt: (allocation) => begun()?.lookAt(allocation, backend.view()),
+    read(periods): Failures {
       const known = begun()
       known?.look(backend.view())
-      return { since: known?.since ?? time(), periods: known?.periods() ?? [] }
+      return { since: known?.since ?? time(), periods: known?.periods(periods) ?? [] }
     },
     close() {
       unsubscribe()
@@ -111,14 +121,26 @@ export class FailureCounts {
     this.#advance(view.time())
   }
 
-  /** The oldest first; the last one is not over yet. */
-  periods(): Period[] {
-    const present = { from: this.#from, failures: this.#failures, jobs: worst(this.#byJob) }
-    const known = new Map([...this.#past, present].map((period) => [period.from, period]))
-    return Array.from({ length: periodsKept }, (_, i) => {
-      const from = this.#from - (periodsKept - 1 - i) * periodMs
-      return known.get(from) ?? { from, failures: 0, jobs: [] }
-    })
+  lookAt(id: AllocationId, view: ClusterView): void {
+    const body = view.allocation(id)?.body
+    this.#advance(view.time())
+    if (body !== undefined && isLive(body.state)) this.#countRestarts(body)
+  }
+
+  skipPast(view: ClusterView): void {
+    for (const { body } of view.allocations()) {
+      const restarts = restartsOf(body.tasks)
+      if (restarts > 0 && isLive(body.state)) this.#counted.set(body.id, restarts)
+    }
+  }
+
+  counted(): Period[] {
+    if (this.#failures === 0) return [...this.#past]
+    return [...this.#past, { from: this.#from, failures: this.#failures, jobs: worst(this.#byJob) }]
+  }
+
+  periods(count: number = periodsOfDay): Period[] {
+    return fillPeriods(this.counted(), this.#from, count)
   }
 
   #countRestarts(body: AllocationBody): void {
@@ -157,6 +179,38 @@ export class FailureCounts {
     this.#failures = 0
     this.#byJob = new Map()
   }
+}
+
+/** How many periods reach back to that time. The default is a day. */
+export function periodsSince(since: Millis | undefined, now: Millis): number {
+  if (since === undefined) return periodsOfDay
+  return Math.max(1, Math.min(periodsKept, (beginOf(now) - beginOf(since)) / periodMs + 1))
+}
+
+/** Returns the last `count` periods, the oldest first. The last one is not over yet. */
+export function fillPeriods(counted: readonly Period[], now: Millis, count: number): Period[] {
+  const known = new Map(counted.map((period) => [period.from, period]))
+  return Array.from({ length: count }, (_, i) => {
+    const from = beginOf(now) - (count - 1 - i) * periodMs
+    return known.get(from) ?? { from, failures: 0, jobs: [] }
+  })
+}
+
+/** Makes one period of all that begin at the same time. */
+export function combinePeriods(
+  periods: readonly Period[],
+  combine: (a: number, b: number) => number,
+): (Period & { jobs: JobFailures[] })[] {
+  return [...Map.groupBy(periods, ({ from }) => from)].map(([from, same]) => {
+    const byJob = new Map<JobId, number>()
+    for (const { job, failures } of same.flatMap(({ jobs }) => jobs))
+      byJob.set(job, combine(byJob.get(job) ?? 0, failures))
+    return {
+      from,
+      failures: same.reduce((all, each) => combine(all, each.failures), 0),
+      jobs: worst(byJob),
+    }
+  })
 }
 
 function restartsOf(tasks: readonly TaskStatus[]): number {

@@ -6,7 +6,10 @@ const dayMs = 24 * 60 * 60 * 1000
 
 /** Half hours without a failure are left out. */
 export function showFailureCounts({ since, periods }: Failures, now: number): string {
-  const known = now - since >= dayMs ? 'in the last 24 hours' : `since ${clockTime(since)}`
+  const isDay = periods.length === 48 && now - since >= dayMs
+  const known = isDay
+    ? 'in the last 24 hours'
+    : `since ${clockTime(Math.max(since, periods[0]?.from ?? 0))}`
   const rows = periods
     .filter(({ failures }) => failures > 0)
     .map(({ from, failures, jobs }) => [

@@ -15,14 +15,20 @@ interface EventListProps {
 export function EventList({ events, time }: EventListProps) {
   return (
     <ul class="events">
-      {events.map(({ id, at, state, subject, text, link }) => (
+      {events.map(({ id, at, state, subject, text, link, lines = [] }) => (
         <li key={id}>
           <time dateTime={new Date(at).toISOString()}>{time(at)}</time>
           <StateShape state={state} />
-          <span>
+          <div>
             <b>{link === undefined ? subject : <a href={link}>{subject}</a>}</b>{' '}
             {harmless(text, textMax)}
-          </span>
+            {lines.length > 0 && (
+              <details>
+                <summary>Last log lines</summary>
+                <pre>{lines.map((line) => harmless(line, textMax)).join('\n')}</pre>
+              </details>
+            )}
+          </div>
         </li>
       ))}
     </ul>

@@ -22,11 +22,23 @@ export function summaryOf(events: readonly Told[], now: number): Summary {
   const more = `This agent has kept ${counted(events.length, 'event')}, from the last ${duration(now - oldest.at)}.`
   if (last === undefined)
     return { say: `Nothing has gone wrong in the last ${span}.`, more, isBad: false }
-  const times = bad.length === 1 ? 'One thing has' : `${counted(bad.length, 'thing')} have`
-  const lastly = `${last.subject} ${last.text}, ${duration(now - last.at)} ago.`
+  return trouble(bad.length, last, `in the last ${span}`, now)
+}
+
+/** The same for the events of a chosen time. `when` ends the sentence. */
+export function summaryOfRange(events: readonly Told[], when: string, now: number): Summary {
+  const bad = events.filter(({ state }) => state === 'failing')
+  const [last] = bad
+  if (last === undefined)
+    return { say: `Nothing on record has gone wrong ${when}.`, more: '', isBad: false }
+  return trouble(bad.length, last, when, now)
+}
+
+function trouble(count: number, last: Told, when: string, now: number): Summary {
+  const times = count === 1 ? 'One thing has' : `${counted(count, 'thing')} have`
   return {
-    say: `${times} gone wrong in the last ${span}.`,
-    more: `The last: ${lastly}`,
+    say: `${times} gone wrong ${when}.`,
+    more: `The last: ${last.subject} ${last.text}, ${duration(now - last.at)} ago.`,
     isBad: true,
   }
 }

@@ -1,42 +1,71 @@
-/** All events that this agent still has: as they come, newest first, with filters that are a part of the address. */
+/** The events of the last seven days, as a timeline and a list, with filters that are a part of the address. */
 
-import { useEffect, useState } from 'preact/hooks'
+import { useMemo, useState } from 'preact/hooks'
 import { counted } from '../../client/units.ts'
 import { address, setQuery } from '../data/address.ts'
 import { dayOf, exactTime } from '../data/amounts.ts'
-import { readOlderEvents, recentEvents } from '../data/events.ts'
+import { recentEvents } from '../data/events.ts'
 import { second } from '../data/link.ts'
 import { Opening, Section } from '../parts/section.tsx'
 import { StateShape } from '../parts/state.tsx'
 import './events.css'
+import { time } from '../../http/time-parameter.ts'
+import { useHistory } from './history.ts'
 import { EventList } from './list.tsx'
-import { summaryOf } from './opening.ts'
+import { summaryOf, summaryOfRange } from './opening.ts'
+import { Timeline } from './timeline.tsx'
 import { select, type Told, tell, topics, type Wanted } from './told.ts'
 
 /** So many more are shown at each press of the button. */
 const step = 200
 
+const ranges = new Map([
+  ['1h', 'hour'],
+  ['12h', '12 hours'],
+  ['1d', '24 hours'],
+  ['7d', '7 days'],
+])
+
 export function EventsPage() {
   const [shown, setShown] = useState(step)
-  useEffect(() => {
-    // If the agent does not answer now, the page says so anyway, and the newest events are there.
-    readOlderEvents().catch(() => {})
-  }, [])
-  const told = tell(recentEvents.value)
   const { query } = address.value
   const wanted = {
     text: query.get('text') ?? '',
     topic: query.get('about') ?? '',
     onlyTrouble: query.has('trouble'),
   }
+  const since = query.get('since') || '1d'
+  const until = query.get('until') ?? ''
+  const { history, error } = useHistory({
+    since,
+    until,
+    problems: wanted.onlyTrouble ? 'true' : '',
+  })
+  const recent = recentEvents.value
+  const told = useMemo(() => tell(history?.items.toReversed() ?? recent), [history ?? recent])
   const found = select(told, wanted)
-  const { say, more, isBad } = summaryOf(told, second.value)
+  const now = second.value
+  const range = until === '' && ranges.has(since) ? since : ''
+  const cutAt = history?.hasOlder ? history.items[0]?.at : undefined
+  const when =
+    range && cutAt === undefined ? `in the last ${ranges.get(range)}` : 'in the time shown'
+  const { say, more, isBad } = history ? summaryOfRange(told, when, now) : summaryOf(told, now)
   return (
     <>
       <Opening more={more}>
         <StateShape state={isBad ? 'failing' : 'healthy'} /> {say}
       </Opening>
-      <Filters {...wanted} />
+      <Filters {...wanted} range={range} />
+      {error && <p role="alert">The history cannot be read: {error}</p>}
+      {history && (
+        <Timeline
+          events={found}
+          gaps={history.gaps}
+          from={cutAt ?? timeOf(since, now)}
+          to={timeOf(until, now)}
+        />
+      )}
+      {cutAt !== undefined && <Earlier until={cutAt} />}
       <div class="by-day">
         {byDay(found.slice(0, shown)).map(({ day, events }) => (
           <Section key={day} title={day}>
@@ -56,7 +85,26 @@ export function EventsPage() {
   )
 }
 
-function Filters({ text, topic, onlyTrouble }: Wanted) {
+function timeOf(text: string, now: number): number {
+  return Math.max(0, time('').read(text)?.(now) ?? now)
+}
+
+function Earlier({ until }: { readonly until: number }) {
+  return (
+    <p class="filters quiet">
+      Only the newest events of this time are shown.
+      <button
+        type="button"
+        class="btn"
+        onClick={() => setQuery({ until: new Date(until).toISOString() })}
+      >
+        Go further back
+      </button>
+    </p>
+  )
+}
+
+function Filters({ text, topic, onlyTrouble, range }: Wanted & { readonly range: string }) {
   return (
     <div class="filters">
       <input
@@ -75,6 +123,18 @@ function Filters({ text, topic, onlyTrouble }: Wanted) {
         {Object.keys(topics).map((each) => (
           <option key={each} value={each}>
             {each[0]!.toUpperCase() + each.slice(1)}
+          </option>
+        ))}
+      </select>
+      <select
+        aria-label="Time range"
+        value={range}
+        onChange={({ currentTarget }) => setQuery({ since: currentTarget.value, until: '' })}
+      >
+        {range === '' && <option value="">Selected time</option>}
+        {[...ranges].map(([value, words]) => (
+          <option key={value} value={value}>
+            Last {words}
           </option>
         ))}
       </select>

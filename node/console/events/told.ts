@@ -1,10 +1,13 @@
 /** The events that people are told of, and the filters that choose among them. */
 import type { PublicEvent } from '../../api/cluster/event-feed.ts'
 import { describeEvent, type EventWords } from '../../client/event-words.ts'
+import { lastLinesOf } from '../../client/history-words.ts'
 import { linkTo } from '../data/address.ts'
 
 export interface Told extends Pick<EventWords, 'state' | 'subject' | 'text'> {
   readonly link?: string | undefined
+  /** The last log lines of a failed task. */
+  readonly lines?: readonly string[]
   readonly id: string
   readonly at: number
   readonly type: string
@@ -23,6 +26,7 @@ export const topics = {
     'volume-left-behind',
     'address-changed',
     'task-condition',
+    'task-failed',
   ],
   nodes: [
     'member-changed',
@@ -50,7 +54,16 @@ export function tell(events: readonly PublicEvent[]): Told[] {
   return events.flatMap((event) => {
     const words = describeEvent(event, 'short')
     if (words === undefined || words.isMinor) return []
-    return [{ ...words, link: linkOf(words, event), id: event.id, at: event.at, type: event.type }]
+    return [
+      {
+        ...words,
+        link: linkOf(words, event),
+        lines: lastLinesOf(event),
+        id: event.id,
+        at: event.at,
+        type: event.type,
+      },
+    ]
   })
 }
 

@@ -41,7 +41,8 @@ export function Failures() {
           </div>
           {worst && (
             <p class="quiet">
-              Most are of <JobName id={worst} />, <a href={linkTo('events')}>as the events say</a>.
+              Most are of <JobName id={worst} />,{' '}
+              <a href={linkTo('events', undefined, { trouble: '1' })}>as the events say</a>.
             </p>
           )}
         </>

@@ -108,7 +108,7 @@ function toBytes(value: BundleValue): Buffer {
   return typeof value === 'string' ? Buffer.from(value) : Buffer.from(value.base64, 'base64')
 }
 
-function toText(value: BundleValue): string {
+export function toText(value: BundleValue): string {
   return typeof value === 'string' ? value : toBytes(value).toString()
 }
 

@@ -1,0 +1,56 @@
+/** Takes secrets and tokens out of log lines, and cuts the lines to the size that the history keeps. */
+import { historyLimits } from './limits.ts'
+
+const mark = '[redacted]'
+/** The tokens of tasks, access tokens, and JSON Web Tokens such as those of service accounts. */
+const tokens = /task:[^\s:]+:[^\s:]+:[\w-]{32,}|stl_[\w.-]+|eyJ[\w-]+\.[\w-]+\.[\w-]+/g
+/** A runtime splits very long lines, perhaps inside a secret. So neither such a line nor its rest is kept. */
+const unsplitLength = 4096
+
+export interface RawLine {
+  readonly stream: string
+  readonly text: string
+}
+
+/** Pass one line more than is kept, because it shows whether the next is the rest of a long one. */
+export function redactLines(lines: readonly RawLine[], secrets: readonly string[]): string[] {
+  const forms = [...new Set(secrets.flatMap(formsOf))].filter((form) => form !== '')
+  const wasLong = new Map<string, boolean>()
+  const kept = lines
+    .map(({ stream, text }) => {
+      const isLong = text.length >= unsplitLength
+      const isLeftOut = isLong || wasLong.get(stream)
+      wasLong.set(stream, isLong)
+      return isLeftOut
+        ? '[long line left out]'
+        : redact(text, forms).slice(0, historyLimits.lineLength).toWellFormed()
+    })
+    .slice(-historyLimits.lines)
+  while (Buffer.byteLength(JSON.stringify(kept)) > historyLimits.linesBytes) kept.shift()
+  return kept
+}
+
+/** All matches are found before any is replaced, because secrets can overlap. */
+function redact(text: string, forms: readonly string[]): string {
+  const hidden = new Uint8Array(text.length)
+  for (const form of forms)
+    for (let at = text.indexOf(form); at >= 0; at = text.indexOf(form, at + 1))
+      hidden.fill(1, at, at + form.length)
+  for (const match of text.matchAll(tokens))
+    hidden.fill(1, match.index, match.index + match[0].length)
+  let result = ''
+  for (let i = 0; i < text.length; i++) {
+    if (!hidden[i]) result += text[i]
+    else if (!hidden[i - 1]) result += mark
+  }
+  return result
+}
+
+function formsOf(secret: string): string[] {
+  return [
+    ...secret.split(/[\r\n]+/).map((line) => line.trim()),
+    JSON.stringify(secret).slice(1, -1),
+    encodeURIComponent(secret.toWellFormed()),
+    Buffer.from(secret).toString('base64').replace(/=+$/, ''),
+  ]
+}
