@@ -1,6 +1,6 @@
 /** A task fails, its node is lost, and all other nodes restart. A new node still says what happened. */
 import { randomBytes } from 'node:crypto'
-import { globSync, readFileSync } from 'node:fs'
+import { globSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
@@ -34,7 +34,7 @@ async function submit(
 ): Promise<void> {
   const env = { PASSWORD: { secret: 'shop/db' } }
   const tasks = [{ name: 'main', env, process: { command: ['sh', '-c', script] }, ...ofTask }]
-  const constraints = [{ attribute: 'node.name', operator: '==', value: 'n3' }]
+  const constraints = [{ attribute: 'node.name', operator: '=', value: 'n3' }]
   await said(agent(0), 'run -', JSON.stringify({ id, constraints, tasks, ...fields }))
 }
 
@@ -65,28 +65,22 @@ history('a failure keeps its last lines, without secrets and tokens', async () =
 })
 
 history('no lines are kept if the task had an earlier value of a secret', async () => {
-  await submit('shop/late', 'echo "$PASSWORD"; exec sleep 600', {
-    type: 'batch',
-    restart: { attempts: 0 },
-  })
+  const trigger = join(cluster.directory, 'fail-now')
+  await submit(
+    'shop/late',
+    `echo "$PASSWORD"; until [ -e ${trigger} ]; do sleep 0.1; done; exit 1`,
+    {
+      type: 'batch',
+      restart: { attempts: 0 },
+    },
+  )
   await until(
     async () => (await read(2, 'job=shop/late')).some(({ state }) => state === 'running'),
     'its start',
     boundMs,
   )
   for (const value of ['second', 'third']) await said(agent(2), 'secret set shop/db', value)
-  await said(
-    agent(2),
-    'run -',
-    JSON.stringify({
-      id: 'huge',
-      tasks: [{ name: 'main', process: { command: ['true'] }, resources: { memory: 100_000 } }],
-    }),
-  )
-  for (const { tasks } of (
-    await agent(2).get<{ items: { tasks: { pid: number }[] }[] }>('/v1/allocations?job=shop/late')
-  ).items)
-    process.kill(tasks[0]!.pid, 'SIGKILL')
+  writeFileSync(trigger, '')
   const { lines, linesMissing } = await failureOf('shop/late')
   assert.equal([lines, linesMissing], [undefined, 'secret-changed'])
 })
@@ -96,7 +90,7 @@ history('the history survives the loss of that node and a crash of all others', 
   await until(() => [0, 1].every((i) => onDisk(i).includes('"state":"down"')), 'the death', boundMs)
   const counted = await failures(0)
   assert.ok(counted >= 3)
-  await said(agent(0), 'nodes forget n3')
+  await said(agent(0), 'nodes forget n3 --yes')
   const told = async (i: number): Promise<string[]> =>
     (await read(i, ''))
       .filter(({ type, node }) =>

@@ -25,6 +25,8 @@ const tickMs = 1000
 /** A disk or a peer that hangs does not hold up a shutdown or an answer for longer. */
 const stopMs = 1000
 const diskMs = 10_000
+/** Each open console asks for the failure counts whenever an instance changes. */
+const peerCountsMs = 10_000
 
 export function historyFeature(context: Context): EventHistory {
   return new EventHistory(context)
@@ -40,6 +42,7 @@ class EventHistory implements Feature, HistorySource {
   #counting: FailureCounting | undefined
   #timer: NodeJS.Timeout | undefined
   #flushing: Promise<void> | undefined
+  #peerCounts: { readonly parts: Promise<Part[]>; readonly expiresAt: number } | undefined
   #isDiskFailing = false
   #hasCaughtUp = false
 
@@ -134,7 +137,13 @@ class EventHistory implements Feature, HistorySource {
     this.#counting?.read()
     const now = this.now()
     const filter = { since: Math.max(0, now - historyLimits.keptMs), until: now, tail: 0 }
-    const parts = await this.#archives.gather(await this.readOwn(filter), filter)
+    const own = await this.readOwn(filter)
+    if (this.#peerCounts === undefined || performance.now() > this.#peerCounts.expiresAt)
+      this.#peerCounts = {
+        parts: this.#archives.gather(own, filter),
+        expiresAt: performance.now() + peerCountsMs,
+      }
+    const parts = [own, ...(await this.#peerCounts.parts)]
     const counted = combinePeriods(
       parts.flatMap((part) => part.periods),
       Math.max,

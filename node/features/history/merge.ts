@@ -35,7 +35,8 @@ export function byTime({ event: a }: Entry, { event: b }: Entry): number {
 
 /** What an event says, without the fields that depend on who saw it. */
 export function contentOf(event: PublicEvent): string {
-  if (event.type === 'member-changed') return `${event.nodeId} ${event.state}`
+  if (event.type === 'member-changed')
+    return `${event.nodeId} ${event.state} ${event.state === 'alive' && event.previous === 'suspect'}`
   const { id: _id, at: _at, node: _node, winnerNode: _winner, cause: _cause, ...fields } = event
   return JSON.stringify(Object.entries(fields).sort(([a], [b]) => (a < b ? -1 : 1)))
 }

@@ -1,5 +1,7 @@
 /** Decides which events are news, stores them, and copies those that only this agent sees to the archive nodes. */
 import { randomBytes } from 'node:crypto'
+import type { MemberId } from '../../../protocol/base/id.ts'
+import type { Notification } from '../../../protocol/contract/effect.ts'
 import { shownEvent } from '../../../protocol/contract/shown.ts'
 import { shortened } from '../../../protocol/records/cause.ts'
 import type { AgentEvent } from '../../api/backend.ts'
@@ -13,6 +15,8 @@ import { contentOf } from './merge.ts'
 import type { Entry } from './shapes.ts'
 import type { HistoryStore } from './store.ts'
 import type { TaskFailure } from './task-failures.ts'
+
+type MemberChanged = Extract<Notification, { readonly type: 'member-changed' }>
 
 /** These describe a state that lasts, which the core reports again after a restart. */
 const standingTypes = [
@@ -36,6 +40,8 @@ export class EventRecorder {
   readonly #reported = new Map<string, Promise<Map<string, string>>>()
   /** Jobs that have changed during startup. What follows about them is news. */
   readonly #changed = new Set<unknown>()
+  /** Nodes that are suspect until they confirm their return, with the state before that. */
+  readonly #returning = new Map<MemberId, string>()
   #failures = 0
 
   constructor(context: Context, store: HistoryStore, archives: Archives) {
@@ -54,10 +60,9 @@ export class EventRecorder {
       member === self ? ownName : nodeName(view, member),
     )
     if (type === 'member-changed') {
-      // An agent that starts hears of every node for the first time. So each node reports its own arrival.
-      if (shown.previous === shown.state || (shown.previous === null && shown.nodeId !== self))
-        return
-      if (shown.previous === null && this.#isRestart) shown.previous = 'down'
+      const previous = this.#previousState(notification)
+      if (previous === undefined) return
+      shown.previous = previous
     } else if (identity === undefined && type !== 'message-rejected') return
     if (type === 'storage-failed' || type === 'storage-recovered')
       Object.assign(shown, { node: ownName, nodeId: self })
@@ -76,6 +81,22 @@ export class EventRecorder {
 
   recordFailure(failure: TaskFailure): void {
     this.#keep({ event: bounded({ id: `${this.life}.f${++this.#failures}`, ...failure }) }, true)
+  }
+
+  /** Returns undefined if the change is no news. */
+  #previousState({ update, previous }: MemberChanged): string | null | undefined {
+    const { member, state } = update
+    const before = this.#returning.get(member) ?? previous
+    this.#returning.delete(member)
+    if (state === before) return undefined
+    if (state === 'suspect' && before !== 'alive' && before !== null) {
+      this.#returning.set(member, before)
+      return undefined
+    }
+    if (before !== null) return before
+    // An agent that starts hears of every node for the first time. So each node reports its own arrival.
+    if (member !== this.#context.self) return undefined
+    return this.#isRestart ? 'down' : null
   }
 
   #keep(entry: Entry, isOnlyHere: boolean): void {

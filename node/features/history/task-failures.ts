@@ -49,8 +49,10 @@ export class TaskFailures {
     if (allocation === undefined || status === undefined) return undefined
     const reason = this.#reasonOf(end, allocation, status)
     if (reason === undefined) return undefined
+    const lines = await this.#lastLines(allocation, status)
     return {
-      at: view.time(),
+      // A task that exits at once would otherwise fail before the event of its start, which waits for the disk.
+      at: this.#backend.view().time(),
       type: 'task-failed',
       allocation: end.allocation,
       job: allocation.body.job,
@@ -60,7 +62,7 @@ export class TaskFailures {
       nodeId: view.self,
       exitCode: end.exitCode,
       reason,
-      ...(await this.#lastLines(allocation, status)),
+      ...lines,
     }
   }
 
