@@ -244,7 +244,7 @@ export interface Routes {
   }
   "GET /v1/cluster": { input: object; output: Schemas["Cluster"] }
   "GET /v1/cluster/agents": { input: object; output: Schemas["OtherAgentList"] }
-  "GET /v1/failures": { input: object; output: Schemas["Failures"] }
+  "GET /v1/failures": { input: { query?: { since?: string } }; output: Schemas["Failures"] }
   "GET /healthz": { input: object; output: Schemas["Health"] }
   "GET /readyz": { input: object; output: Schemas["Readiness"] }
   "GET /v1/snapshot": { input: object; output: unknown }
@@ -285,6 +285,36 @@ export interface Routes {
     output: Schemas["NewToken"] | Schemas["LoginWaiting"]
   }
   "GET /v1/settings": { input: object; output: Schemas["Settings"] }
+  "GET /v1/history": {
+    input: {
+      query?: {
+        since?: string
+        until?: string
+        job?: string
+        node?: string
+        type?: "member-changed" | "job-changed" | "job-conflict" | "write-lost" | "deployment-changed" | "allocation-changed" | "slot-waiting" | "volume-replaced" | "volume-left-behind" | "rebalance-changed" | "secret-changed" | "address-changed" | "variable-changed" | "clock-changed" | "task-condition" | "node-condition" | "node-address-changed" | "storage-failed" | "storage-recovered" | "message-rejected" | "task-failed"
+        problems?: boolean
+        tail?: number
+      }
+    }
+    output: Schemas["EventHistory"]
+  }
+  "GET /v1/history/stored": {
+    input: {
+      query?: {
+        since?: string
+        until?: string
+        job?: string
+        node?: string
+        type?: "member-changed" | "job-changed" | "job-conflict" | "write-lost" | "deployment-changed" | "allocation-changed" | "slot-waiting" | "volume-replaced" | "volume-left-behind" | "rebalance-changed" | "secret-changed" | "address-changed" | "variable-changed" | "clock-changed" | "task-condition" | "node-condition" | "node-address-changed" | "storage-failed" | "storage-recovered" | "message-rejected" | "task-failed"
+        problems?: boolean
+        tail?: number
+        folder?: ReadonlyArray<string>
+      }
+    }
+    output: Schemas["StoredEvents"]
+  }
+  "POST /v1/history/stored": { input: { body: Schemas["EventBatch"] }; output: Schemas["EventBatchStored"] }
   "GET /v1/keyring": { input: object; output: Schemas["KeyStatus"] }
   "POST /v1/keyring/rotate": { input: { body?: Schemas["RotationWish"] }; output: Schemas["Rotated"] }
   "PUT /v1/keyring/lock": { input: { body: Schemas["Lock"] }; output: Schemas["Written"] }
@@ -2762,6 +2792,60 @@ export interface Schemas {
   }
   LoginWaiting: { waiting: "authorization_pending" | "slow_down" }
   Settings: { items: ReadonlyArray<{ name: string; value: string; help: string }> }
+  EventHistory: {
+    items: ReadonlyArray<{
+      id: string
+      at: number
+      type: string
+      job?: string
+      node?: string
+      nodeId?: string
+      lines?: ReadonlyArray<string>
+    }>
+    hasOlder: boolean
+    gaps: ReadonlyArray<{
+      from: number
+      to: number
+      code: "not-recorded" | "no-archive" | "dropped" | "routine-dropped"
+    }>
+  }
+  StoredEvents: {
+    spans: ReadonlyArray<{ from: number; to: number; archives: ReadonlyArray<string> }>
+    periods: ReadonlyArray<{
+      from: number
+      failures: number
+      jobs: ReadonlyArray<{ job: string; failures: number }>
+    }>
+    dropped: { routine: number; important: number }
+    member: string
+    entries: ReadonlyArray<{
+      event: {
+        id: string
+        at: number
+        type: string
+        job?: string
+        node?: string
+        nodeId?: string
+        lines?: ReadonlyArray<string>
+      }
+      key?: string
+    }>
+  }
+  EventBatch: {
+    entries: ReadonlyArray<{
+      event: {
+        id: string
+        at: number
+        type: string
+        job?: string
+        node?: string
+        nodeId?: string
+        lines?: ReadonlyArray<string>
+      }
+      key?: string
+    }>
+  }
+  EventBatchStored: object
   KeyStatus: {
     cluster: string
     isLocked: boolean

@@ -1,5 +1,5 @@
 /**
- * `events`: what has happened in the last seven days, and what happens now. After a lost connection it goes on where it was.
+ * `events`: the stored events, or a stream of new ones that resumes after a lost connection.
  * `failures` counts how often tasks have failed.
  */
 

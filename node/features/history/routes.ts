@@ -39,7 +39,7 @@ const parameters = {
 }
 
 export function historyRoutes(source: HistorySource): Route[] {
-  const [forClients, forAgents] = [limiter(), limiter()]
+  const forClients = limiter()
   return [
     route({
       method: 'GET',
@@ -57,6 +57,13 @@ export function historyRoutes(source: HistorySource): Route[] {
         return forClients(() => source.readCluster({ ...filterOf(query, source.now()), folder }))
       },
     }),
+    ...agentRoutes(source),
+  ]
+}
+
+function agentRoutes(source: HistorySource): Route[] {
+  const forAgents = limiter()
+  return [
     route({
       method: 'GET',
       path: storedPath,
