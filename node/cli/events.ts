@@ -23,7 +23,7 @@ import { readTime } from './time-option.ts'
 
 interface EventsOptions extends CommonOptions {
   follow?: boolean
-  tail?: number
+  tail: number | undefined
   since?: string
   until?: string
   problems?: boolean
@@ -32,7 +32,6 @@ interface EventsOptions extends CommonOptions {
   type?: string
 }
 
-const tailDefault = 100
 const retryMs = 1000
 /** An agent that is restarted is back sooner. */
 const awayMaxMs = 60_000
@@ -42,8 +41,9 @@ export function addEvents(program: Command): void {
     .option('-f, --follow', 'stream new events')
     .option(
       '-n, --tail <number>',
-      'the number of past events to print (default: 100, or 1024 with --since)',
+      'the number of past events to print; --since raises the default to 1024',
       readNumber,
+      100,
     )
     .option('--since <time>', 'only since this time, or this long ago, such as 12h', readTime)
     .option('--until <time>', 'only until this time, or this long ago', readTime)
@@ -51,9 +51,14 @@ export function addEvents(program: Command): void {
     .option('--job <job>', 'only of this job')
     .option('--node <node>', 'only of this node')
     .option('--type <type>', 'only of this type')
-    .action((options: EventsOptions, command: Command) =>
-      showEvents(clientOf(options, command), options),
-    )
+    .action((options: EventsOptions, command: Command) => {
+      const wantsAll =
+        options.since !== undefined && command.getOptionValueSource('tail') === 'default'
+      return showEvents(
+        clientOf(options, command),
+        wantsAll ? { ...options, tail: undefined } : options,
+      )
+    })
   reading(program, 'failures', 'Count the task failures in each half hour')
     .option(
       '--since <time>',
@@ -70,8 +75,7 @@ export function addEvents(program: Command): void {
 }
 
 async function showEvents(client: Client, options: EventsOptions): Promise<void> {
-  const { follow = false, since, until, problems, job, node, type } = options
-  const tail = options.tail ?? (since === undefined ? tailDefault : undefined)
+  const { follow = false, tail, since, until, problems, job, node, type } = options
   const format = options.json ? toJsonLine : toLine
   const needsHistory = (since ?? until ?? problems) !== undefined || type === 'task-failed'
   const flags = '--since, --until, --problems or --type task-failed'
