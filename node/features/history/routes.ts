@@ -118,10 +118,6 @@ function limiter(): <T>(read: () => Promise<T>) => Promise<T> {
     if (running >= historyLimits.concurrentReads)
       throw new RequestProblem('overloaded', 'too many clients are reading the history; try again')
     running++
-    try {
-      return await read()
-    } finally {
-      running--
-    }
+    return await read().finally(() => running--)
   }
 }
