@@ -57,6 +57,8 @@ export interface JournalListener {
 }
 
 const reopenMs = 500
+/** The files are checked while the disk writes. After a slower write they are checked again. */
+const recheckMs = 10
 /**
  * A short job costs each agent some ten writes of what others tell of it. An fsync takes 1 to 10 ms, and whatever is
  * urgent would wait for it.
@@ -227,12 +229,14 @@ export class Journal implements Store {
     try {
       const files = await this.#open()
       const operations = batch.flatMap((each) => each.operations)
-      await commit(files.database, this.#tally, operations)
+      const committed = commit(files.database, this.#tally, operations)
+      const wasIntact = files.seemsIntact()
+      await committed
       files.hasWritten = true
       for (const { key, value } of batch.flatMap((each) => each.writes))
         if (value === null) this.#values.delete(key)
         else this.#values.set(key, value)
-      await this.#rewriteIfLost()
+      if (!wasIntact || performance.now() - startedAt > recheckMs) await this.#rewriteIfLost()
       this.#count(operations.length, startedAt)
       for (const each of batch) each.resolve()
     } catch (error) {

@@ -2,7 +2,7 @@
  * Notices that somebody has deleted, emptied or replaced the files of an open LevelDB. It would go on writing into
  * them, and say that the writes are durable. People who have to make room on a disk delete all that is called `*.log`.
  */
-import { closeSync, openSync, readdirSync, readSync, statSync } from 'node:fs'
+import { closeSync, existsSync, openSync, readdirSync, readSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { lacksDescriptors } from '../../base/errors.ts'
 import type { Database } from './database.ts'
@@ -18,6 +18,7 @@ export function inodeOf(path: string): string | undefined {
 export class OpenFiles {
   readonly database: Database
   readonly #lock: string | undefined
+  #intactListing: string | undefined
   /** The log is empty until then. */
   hasWritten = false
 
@@ -37,14 +38,28 @@ export class OpenFiles {
     }
   }
 
+  /** May be called during a write, which can begin a new log. So false only means that `loss` has to be asked. */
+  seemsIntact(): boolean {
+    try {
+      return this.hasWritten && this.#look() === undefined
+    } catch {
+      return false
+    }
+  }
+
   /** A compaction may be under way, so the tables are asked for twice. */
   #look(): string | undefined {
     const { location } = this.database
     if (inodeOf(join(location, 'LOCK')) !== this.#lock) return 'its files were deleted or replaced'
-    const tables = this.#tables()
     const names = readdirSync(location)
-    const table = tables.find((each) => !names.includes(each) && this.#tables().includes(each))
+    // A table that comes or goes changes the listing.
+    const tables = names.join() === this.#intactListing ? [] : this.#tables()
+    const table = tables.find(
+      (each) =>
+        !names.includes(each) && !existsSync(join(location, each)) && this.#tables().includes(each),
+    )
     if (table !== undefined) return `${table} was deleted`
+    this.#intactListing = names.join()
     if (!names.includes('CURRENT') || !names.some((name) => name.startsWith('MANIFEST-')))
       return 'its manifest was deleted'
     const logs = names.filter((name) => /^\d+\.log$/.test(name))
