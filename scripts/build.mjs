@@ -56,12 +56,23 @@ const asciiOnly = {
   },
 }
 
+/** Noise finds the end of each chunk by an error that it catches. That is a fifth of the cost of receiving a message. */
+const noErrorPerChunk = {
+  name: 'no-error-per-chunk',
+  transform(code, id) {
+    if (!id.endsWith('@libp2p/utils/dist/src/length-prefixed-decoder.js')) return null
+    if (!code.includes('while (true)'))
+      throw new Error(`${id} has changed: is this plugin still needed?`)
+    return code.replace('while (true)', 'while (this.buffer.byteLength > 0)')
+  },
+}
+
 const startedAt = new Date()
 rmSync('dist', { recursive: true, force: true })
 const common = {
   platform: 'node',
   external: native,
-  plugins: [placesOfSources, asciiOnly],
+  plugins: [placesOfSources, noErrorPerChunk, asciiOnly],
   logLevel: 'warn',
 }
 const output = { dir: 'dist', format: 'esm', chunkFileNames: '[name]-[hash].js' }

@@ -7,6 +7,7 @@ import type {
 } from '../../protocol/contract/view.ts'
 import { idProblem, isWithin } from '../../protocol/records/job/job-id.ts'
 import { roleOf, type WithRole } from '../../protocol/records/job/role.ts'
+import { kinds } from '../../protocol/records/kinds.ts'
 import { parameterProblem } from '../http/parameter.ts'
 import { RequestProblem } from '../http/problem.ts'
 
@@ -83,7 +84,8 @@ function theOnlyPresent(fits: readonly NodeView[], name: string): NodeView {
 
 /** The name of a node, or its id as long as its record has not arrived. */
 export function nodeName(view: ClusterView, member: string): string {
-  return view.node(member)?.body?.name ?? member
+  // `view.node` would count the node's allocations, for each event.
+  return kinds.node.read(view.record(kinds.node.key(member))?.body ?? null)?.name ?? member
 }
 
 /** The same as `nodeName`, for a list: each node is looked up once. */

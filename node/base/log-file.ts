@@ -3,9 +3,13 @@
  * Nobody waits for the disk, so one that hangs does not stop the agent.
  */
 import { type FileHandle, open, rename, stat } from 'node:fs/promises'
+import { setTimeout as sleep } from 'node:timers/promises'
 
 /** Characters that wait for the disk. That is a second of 20,000 requests with 200 each. */
 const waitingMax = 4 * 2 ** 20
+
+/** The first line is written at once. Those that follow within this time share a write. */
+const gatherMs = 10
 
 /** The file stays open for further lines this long. Then it is looked up again, in case somebody has moved it. */
 const openMs = 100
@@ -21,6 +25,8 @@ export class LogFile {
   readonly #onError: (error: unknown) => void
   #waiting: string[] = []
   #waitingLength = 0
+  #added = 0
+  #written = 0
   #writing: Promise<void> | undefined
   #open: OpenFile | undefined
   #isFailing = false
@@ -37,13 +43,15 @@ export class LogFile {
   add(lines: string): void {
     if (this.#waitingLength > waitingMax) return this.#fail(new Error('the disk is too slow'))
     this.#waiting.push(lines)
+    this.#added++
     this.#waitingLength += lines.length
     this.#writing ??= this.#writeAll()
   }
 
-  /** Resolves when no lines wait. The next line looks the file up again. */
+  /** Resolves when the lines so far are written, even if more keep coming. The next line looks the file up again. */
   async flushed(): Promise<void> {
-    await this.#writing
+    const wanted = this.#added
+    while (this.#written < wanted) await sleep(gatherMs)
     this.#open = undefined
   }
 
@@ -51,6 +59,7 @@ export class LogFile {
     while (this.#waiting.length > 0) {
       // A write that has failed may have left half a line.
       const lines = `${this.#isTorn ? '\n' : ''}${this.#waiting.join('')}`
+      const upTo = this.#added
       this.#waiting = []
       this.#waitingLength = 0
       try {
@@ -60,6 +69,8 @@ export class LogFile {
         this.#isTorn = true
         this.#fail(error)
       }
+      this.#written = upTo
+      await sleep(gatherMs)
     }
     this.#writing = undefined
   }

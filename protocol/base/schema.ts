@@ -203,6 +203,12 @@ export function object<F extends Fields>(
   options: ObjectOptions = {},
 ): Schema<ObjectOf<F>> {
   const names = Object.keys(fields)
+  // Schemas have many shapes, so reading their properties in the loop below would be slow.
+  const declared = names.map((name) => ({
+    name,
+    field: fields[name]!,
+    absent: fields[name]!.absent,
+  }))
   return {
     json: {
       type: 'object',
@@ -216,12 +222,11 @@ export function object<F extends Fields>(
         complain(issues, path, 'must be an object')
         return result as ObjectOf<F>
       }
-      for (const name of names) {
-        const field = fields[name]!
+      for (const { name, field, absent } of declared) {
         const given = Object.hasOwn(value, name) ? value[name] : undefined
         if (given !== undefined) result[name] = field.read(given, join(path, name), issues)
-        else if (field.absent === undefined) complain(issues, join(path, name), 'is required')
-        else if (field.absent.value !== undefined) result[name] = field.absent.value
+        else if (absent === undefined) complain(issues, join(path, name), 'is required')
+        else if (absent.value !== undefined) result[name] = absent.value
       }
       for (const name of Object.keys(value)) {
         if (Object.hasOwn(fields, name) || name === '__proto__') continue

@@ -2,7 +2,7 @@
  * Turns what an agent notices into the event of a webhook. Most things are noticed by every agent, so their ids follow
  * from the replicated state, and come out the same everywhere.
  */
-import { createHash, randomUUID } from 'node:crypto'
+import { hash, randomUUID } from 'node:crypto'
 import type { MemberId } from '../../../../protocol/base/id.ts'
 import type { Notification } from '../../../../protocol/contract/effect.ts'
 import { shownEvent } from '../../../../protocol/contract/shown.ts'
@@ -125,8 +125,8 @@ export interface Teller {
 }
 
 export function idOf(cluster: string, type: string, { key }: Identity): string {
-  const digest = createHash('sha256').update(JSON.stringify([cluster, type, key]))
-  return `msg_${digest.digest('hex').slice(0, 32)}`
+  const digest = hash('sha256', JSON.stringify([cluster, type, key]))
+  return `msg_${digest.slice(0, 32)}`
 }
 
 /** The body has the shape that Standard Webhooks advises, and `data` the fields of `GET /v1/events`. */
