@@ -2708,6 +2708,14 @@ export interface Schemas {
       scope?: string
     }>
   }
+  Event: {
+    id?: string
+    at?: number
+    type: string
+    job?: string
+    node?: string
+    nodeId?: string
+  }
   Access: {
     cluster: string
     authority: string

@@ -1,5 +1,6 @@
 /** What happens in the cluster, as server-sent events. */
 
+import { object, optional } from '../../protocol/base/schema.ts'
 import type { Notification } from '../../protocol/contract/effect.ts'
 import { shownEvent } from '../../protocol/contract/shown.ts'
 import { jobOfRun } from '../../protocol/records/job/job-id.ts'
@@ -7,12 +8,13 @@ import { httpLimits } from '../base/limits.ts'
 import { beginEvents } from '../http/event-stream.ts'
 import { flag, name, oneOf, wholeNumber } from '../http/parameter.ts'
 import { problemShape, RequestProblem } from '../http/problem.ts'
-import { type Route, route } from '../http/route.ts'
+import { type Route, route, type Shape } from '../http/route.ts'
 import { callerOf } from './auth/caller.ts'
 import { seesEvent } from './auth/visible.ts'
 import type { AgentEvent, Backend } from './backend.ts'
 import { EventFeed, type PublicEvent } from './cluster/event-feed.ts'
 import { findNode, isPartOf, nodeName } from './find.ts'
+import { anyText, whole } from './shapes.ts'
 
 const eventTypes: { readonly [type in Notification['type']]: true } = {
   'member-changed': true,
@@ -35,6 +37,22 @@ const eventTypes: { readonly [type in Notification['type']]: true } = {
   'storage-failed': true,
   'storage-recovered': true,
   'message-rejected': true,
+}
+
+/** Each type has further fields. */
+const eventShape: Shape = {
+  name: 'Event',
+  schema: object(
+    {
+      id: optional(anyText),
+      at: optional(whole),
+      type: anyText,
+      job: optional(anyText),
+      node: optional(anyText),
+      nodeId: optional(anyText),
+    },
+    { keepUnknown: true },
+  ),
 }
 
 export const eventFilters = {
@@ -77,7 +95,10 @@ export function eventRoutes(backend: Backend, feed: EventFeed): Route[] {
         tail: wholeNumber(0, httpLimits.eventsKept, 'Start with this many recent events.'),
         follow: flag('Keep streaming until the client disconnects. Default: true.'),
       },
-      answers: { 200: { mediaType: 'text/event-stream' }, 503: { shape: problemShape } },
+      answers: {
+        200: { mediaType: 'text/event-stream', data: eventShape },
+        503: { shape: problemShape },
+      },
       endless: true,
       handle({ query, request, reply }) {
         const { job, node, type, tail = 0, follow = true } = query

@@ -95,7 +95,7 @@ function describeAnswers(answers: Route['answers'], refer: (shape: Shape) => Jso
 function describeContent(answer: Answer, status: number, refer: (shape: Shape) => Json): Json {
   if ('mediaType' in answer)
     return {
-      [answer.mediaType]: {},
+      [answer.mediaType]: answer.data ? { schema: refer(answer.data) } : {},
       ...(answer.lines && { [jsonLinesType]: { schema: refer(answer.lines) } }),
     }
   if (status >= 400) return problemContent(refer)

@@ -25,7 +25,12 @@ export type Answer =
   /** `events` means that a client may ask for server-sent events, each with one value of this shape. */
   | { readonly shape: Shape; readonly events?: true }
   /** A client that accepts JSON lines gets these instead. Each line is one JSON value of this shape. */
-  | { readonly mediaType: string; readonly lines?: Shape }
+  | {
+      readonly mediaType: string
+      readonly lines?: Shape
+      /** The shape of each event's data, if the answer is an event stream. */
+      readonly data?: Shape
+    }
 
 export interface Call<P extends ParametersOf> {
   readonly params: { readonly [name: string]: string }
