@@ -51,6 +51,6 @@ function formsOf(secret: string): string[] {
     ...secret.split(/[\r\n]+/).map((line) => line.trim()),
     JSON.stringify(secret).slice(1, -1),
     encodeURIComponent(secret.toWellFormed()),
-    Buffer.from(secret).toString('base64').replace(/=+$/, ''),
+    Buffer.from(secret).toString('base64').replaceAll('=', ''),
   ]
 }
