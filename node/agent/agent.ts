@@ -359,6 +359,8 @@ export class Agent {
         this.#recorder.onEvent(event, now, bytes)
         if (event.type === 'task-exited' || event.type === 'task-stopped')
           this.#features.history.onTaskEnded(event)
+        if (event.type === 'tasks-observed')
+          this.#features.history.onTasksObserved(event.tasks, this.#begun.promise)
         // The epoch is the first thing that is persisted. With it the core begins, in this step.
         if (event.type !== 'persisted' || this.#hasBegun) return
         this.#hasBegun = true

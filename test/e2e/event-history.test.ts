@@ -124,4 +124,30 @@ history('a folder token sees only its own jobs', async () => {
   assert.not.match(other, /shop|no login/)
 })
 
+history(
+  'a task that fails while its agent is down gets its event when the agent is back',
+  async () => {
+    const trigger = join(cluster.directory, 'fail-unseen')
+    await submit(
+      'shop/unseen',
+      `until [ -e ${trigger} ]; do sleep 0.1; done; rm ${trigger}; echo bye; exit 4`,
+      { constraints: [{ attribute: 'node.name', operator: '=', value: 'n4' }] },
+    )
+    const runs = async () =>
+      (await read(0, 'job=shop/unseen')).some(({ state }) => state === 'running')
+    await until(
+      async () => (await runs()) && agent(3).taskAllocations().length === 1,
+      'only it runs',
+      boundMs,
+    )
+    await agent(3).kill()
+    writeFileSync(trigger, '')
+    await until(() => agent(3).taskPids().length === 0, 'its end', boundMs)
+    agent(3).start()
+    await cluster.whole()
+    assert.equal((await failureOf('shop/unseen')).lines, ['bye'])
+    await agent(0).request('DELETE', '/v1/jobs/shop%2Funseen')
+  },
+)
+
 history.run()

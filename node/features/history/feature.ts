@@ -1,5 +1,6 @@
 /** The event history: seven days of events and failure counts, in files outside the replicated state. */
 import { join } from 'node:path'
+import type { ObservedTask } from '../../../protocol/contract/event.ts'
 import type { AgentEvent } from '../../api/backend.ts'
 import {
   combinePeriods,
@@ -19,7 +20,7 @@ import { EventRecorder } from './recorder.ts'
 import { type HistorySource, historyRoutes } from './routes.ts'
 import type { Entry, History, Part } from './shapes.ts'
 import { HistoryStore } from './store.ts'
-import { type TaskEnd, TaskFailures } from './task-failures.ts'
+import { type TaskEnd, type TaskFailure, TaskFailures } from './task-failures.ts'
 
 const tickMs = 1000
 /** A disk or a peer that hangs does not hold up a shutdown or an answer for longer. */
@@ -91,12 +92,21 @@ class EventHistory implements Feature, HistorySource {
 
   /** Must be called before the core handles the event. */
   onTaskEnded(end: TaskEnd): void {
-    this.#taskFailures
-      .describe(end)
+    this.#record(end.allocation, this.#taskFailures.describe(end))
+  }
+
+  /** The same for the tasks that an agent finds when it starts. */
+  onTasksObserved(tasks: readonly ObservedTask[], begun: Promise<void>): void {
+    for (const found of tasks.filter(({ running }) => !running))
+      this.#record(found.allocation, this.#taskFailures.describeFound(found, begun))
+  }
+
+  #record(allocation: string, described: Promise<TaskFailure | undefined>): void {
+    described
       .then((failure) => {
         if (failure === undefined) return
         this.#recorder.recordFailure(failure)
-        this.#counting?.lookAt(end.allocation)
+        this.#counting?.lookAt(allocation)
         // The node may be about to fail, too.
         return this.#archives.send()
       })

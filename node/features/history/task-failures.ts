@@ -1,9 +1,10 @@
 /** Turns each failure of a task on this node into a `task-failed` event, with the task's last log lines. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { millisOf } from '../../../protocol/base/id.ts'
-import type { Event } from '../../../protocol/contract/event.ts'
+import type { Event, ObservedTask } from '../../../protocol/contract/event.ts'
 import type { AllocationView } from '../../../protocol/contract/view.ts'
 import { secretsOf } from '../../../protocol/placement/job/documents.ts'
+import { endOf } from '../../../protocol/placement/tasks/task-state.ts'
 import type { TaskStatus } from '../../../protocol/records/allocation.ts'
 import { readBundle } from '../../../protocol/records/bundle.ts'
 import { bundlesOf } from '../../../protocol/records/job/mount.ts'
@@ -42,9 +43,29 @@ export class TaskFailures {
   }
 
   /** Must be called before the core handles the event. Resolves with undefined if the end is no failure. */
-  async describe(end: TaskEnd): Promise<TaskFailure | undefined> {
+  describe(end: TaskEnd): Promise<TaskFailure | undefined> {
+    return this.#describe(end, this.#backend.view().allocation(end.allocation))
+  }
+
+  /** The same for a task that has ended while the agent was down. The view has only records until it has `begun`. */
+  async describeFound(found: ObservedTask, begun: Promise<void>): Promise<TaskFailure | undefined> {
+    const { self, view } = this.#backend
+    const { allocation, task } = found
+    const body = kinds.allocation.read(
+      view().record(kinds.allocation.key(self, allocation))?.body ?? null,
+    )
+    if (body?.tasks.find(({ name }) => name === task)?.state !== 'running') return undefined
+    await begun
+    const now = view().allocation(allocation)
+    const end = { type: 'task-exited', allocation, task, ...endOf(found) } as const
+    return this.#describe(end, now && { ...now, body })
+  }
+
+  async #describe(
+    end: TaskEnd,
+    allocation: AllocationView | undefined,
+  ): Promise<TaskFailure | undefined> {
     const view = this.#backend.view()
-    const allocation = view.allocation(end.allocation)
     const status = allocation?.body.tasks.find(({ name }) => name === end.task)
     if (allocation === undefined || status === undefined) return undefined
     const reason = this.#reasonOf(end, allocation, status)

@@ -282,7 +282,7 @@ function isKnown({ state, pid, containerId }: TaskStatus, found: ObservedTask): 
   return state === 'running' && pid === found.pid && containerId === found.containerId
 }
 
-function endOf(found: ObservedTask | undefined): Ended {
+export function endOf(found: ObservedTask | undefined): Ended {
   const exitCode = found?.exitCode ?? null
   const message =
     found === undefined
