@@ -135,10 +135,14 @@ async function give(client: Client, { id }: Volume, job: string): Promise<void> 
 
 async function archive(
   client: Client,
-  { id }: Volume,
+  { id, state }: Volume,
   to: string,
   { force }: VolumeOptions,
 ): Promise<void> {
+  if (state === 'in-use')
+    process.stderr.write(
+      `warning: ${id} is in use, so a database in the archive may be inconsistent\n`,
+    )
   async function* content() {
     const answer = await client.open({ path: `${pathOf('volumes', id)}/archive`, query: { force } })
     try {

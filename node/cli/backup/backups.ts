@@ -100,21 +100,31 @@ async function set(client: Client, url: string | undefined, options: Options): P
 }
 
 async function start(client: Client, options: Options): Promise<void> {
+  const isRunning = options.wait && (await client.get<ShownBackups>(path)).last?.state === 'running'
+  if (isRunning) await untilEnded(client, '', options)
   const { id } = (await client.ask({ method: 'POST', path: '/v1/backups' })).body as { id: string }
   if (options.wait) await awaitBackup(client, id, options)
   else if (options.json) printJson({ id })
   else print(`the backup ${id} has started\n`)
 }
 
-/** Waits for that backup or a later one. IDs begin with their time. */
-async function awaitBackup(client: Client, id: string, options: Options): Promise<void> {
+/** Waits for that backup or a later one, since IDs begin with their time. */
+async function untilEnded(
+  client: Client,
+  id: string,
+  options: Options,
+): Promise<ShownBackups['last']> {
   const look = async () => {
     const { schedule, last } = await client.get<ShownBackups>(path)
     const hasEnded = last !== undefined && last.id >= id && last.state !== 'running'
     return { text: `backup: ${last?.state ?? 'starting'}`, isDone: hasEnded || !schedule, last }
   }
   const late = (passed: string) => new CommandFailure(`the backup has not ended after ${passed}`)
-  const { last } = await waitFor(look, options.timeout ?? Infinity, late)
+  return (await waitFor(look, options.timeout ?? Infinity, late)).last
+}
+
+async function awaitBackup(client: Client, id: string, options: Options): Promise<void> {
+  const last = await untilEnded(client, id, options)
   await showStatus(client, options)
   if (last?.state !== 'complete') throw new CommandFailure('the backup is not complete')
 }

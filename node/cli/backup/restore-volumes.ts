@@ -8,6 +8,7 @@ import type { Client } from '../../client/client.ts'
 import { Refusal } from '../../client/failure.ts'
 import { nameOfVolume, type SavedVolume } from '../../features/backup/bucket/index-file.ts'
 import { print } from '../command.ts'
+import { jobPath } from '../names.ts'
 import { type OpenBackup, sendBlob } from './open-bucket.ts'
 
 const placementMs = 60_000
@@ -57,6 +58,8 @@ export class VolumeRestorer {
       return node ? { volume, node } : this.#lacks(volume, `needs a node named ${volume.node}`)
     })
     for (const { volume, node } of places) await this.#import(volume, node)
+    if (spec === undefined && places.length > 0)
+      say(`${job} is not submitted: run its job file, and it finds its volumes`)
     this.#unplaced = spec
   }
 
@@ -65,6 +68,10 @@ export class VolumeRestorer {
     const spec = this.#unplaced
     this.#unplaced = undefined
     if (spec?.type !== 'service') return
+    for (const needed of spec.needs ?? [])
+      if (!(await this.#client.get(jobPath(needed)).catch(() => undefined)))
+        return say(`warning: ${spec.id} needs ${needed}, which is not there`)
+    say(`waiting for ${spec.id} to start`)
     const isWaiting = ({ state, slot, isOfNode, name }: Volume): boolean =>
       state === 'free' &&
       slot < spec.count &&
