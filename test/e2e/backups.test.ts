@@ -83,7 +83,7 @@ e2e.before(async () => {
     },
   )
   const hold = `while [ -e ${scratch('hold')} ]; do sleep 0.1; done`
-  const dump = `${hold}; cd "$VOLUME_DATA"; mkdir -p .backup; echo whole > .backup/table`
+  const dump = `${hold}; cd "$VOLUME_DATA"; mkdir -p .starling-backup; echo whole > .starling-backup/table`
   await submit('db', '[ -e "$VOLUME_DATA/table" ] || echo torn > "$VOLUME_DATA/table"', {
     volumes: [{ name: 'data', size: 1, snapshot: ['sh', '-ec', dump] }],
     constraints: [{ attribute: 'node.name', operator: '=', value: 'n1' }],
@@ -122,7 +122,7 @@ e2e('the first backup starts by itself, is encrypted, and shows its age', async 
     firstParts.map((path) => readFileSync(path).toString('latin1', 0, 21)),
     Array(5).fill('age-encryption.org/v1'),
   )
-  assert.not(existsSync((await filesOf('db', '.backup'))[0]))
+  assert.not(existsSync((await filesOf('db', '.starling-backup'))[0]))
   const text = async (path: string) => (await agent().request('GET', path)).text()
   assert.ok(Number(/^starling_backup_age_seconds\S* (.+)/m.exec(await text('/metrics'))![1]) > 0)
   for (const path of ['/v1/backup-schedule', '/v1/backup', '/v1/snapshot'])

@@ -37,7 +37,8 @@ import { anyNumber, having, many, unlimitedText } from '../../base/json/shapes.t
 import type { Runtime } from '../../tasks/runtime/runtime.ts'
 import type { TaskArtifacts } from '../artifacts/task-artifacts.ts'
 import { packInto } from './archive.ts'
-import { atRest, contentOf, copying, type VolumeDirectories } from './directories.ts'
+import { atRest, contentOf, copying, temporaryName, type VolumeDirectories } from './directories.ts'
+import { takePrepared } from './prepared.ts'
 
 const lookMs = 15_000
 /** After a failure, the next copy is tried this much later, unless the instance stops or its health changes. */
@@ -75,6 +76,8 @@ interface Attempt {
   readonly begunAt: number
   /** What it waits for, for a person. */
   step: string
+  /** The temporary volume that is copied in place of this one. See prepared.ts. */
+  prepared?: string
 }
 
 type Copying = Pick<VolumeSpec, 'copies' | 'every' | 'onLost' | 'snapshot'>
@@ -156,15 +159,14 @@ export class VolumeCopies extends Chore {
     return this.#underWay.has(volume) || this.#preparing.has(volume)
   }
 
-  /** Runs the snapshot command and `then` while no copy is made. Resolves with false if there is no command to run. */
-  async afterSnapshotCommand(volume: VolumeView, then: () => Promise<boolean>): Promise<boolean> {
+  /** Runs the snapshot command while no copy is made. Resolves as `takePrepared` does. */
+  async prepare(volume: VolumeView, aside: string): Promise<boolean> {
     const settings = this.#settingsOf(volume)
     if (settings?.snapshot === undefined || volume.allocation === null) return false
     while (this.isCopying(volume.id)) await sleep(turnMs)
     this.#preparing.add(volume.id)
     try {
-      await this.#snapshot({ volume, settings })
-      return await then()
+      return await this.#snapshot({ volume, settings }, aside)
     } finally {
       this.#preparing.delete(volume.id)
     }
@@ -212,6 +214,7 @@ export class VolumeCopies extends Chore {
     const { volume } = attempt
     if (this.isCopying(volume.id)) return
     const draft = this.#place(volume, copying)
+    const aside = temporaryName(volume.id)
     let isDrafted = false
     this.#underWay.set(volume.id, attempt)
     this.#failures.delete(volume.id)
@@ -220,7 +223,7 @@ export class VolumeCopies extends Chore {
       await rm(draft, { recursive: true, force: true })
       await mkdir(draft)
       isDrafted = true
-      await this.#snapshot(attempt)
+      if (await this.#snapshot(attempt, aside)) attempt.prepared = aside
       await this.#copyInTurn(attempt)
     } catch (error) {
       // Nothing is wrong if the volume was restored or deleted meanwhile.
@@ -229,6 +232,7 @@ export class VolumeCopies extends Chore {
       this.#tellFailure(volume, (error as Error).message)
     } finally {
       await rm(draft, { recursive: true, force: true }).catch(() => undefined)
+      if (attempt.prepared) await this.#init.directories.remove(aside).catch(() => undefined)
       this.#underWay.delete(volume.id)
     }
   }
@@ -244,7 +248,7 @@ export class VolumeCopies extends Chore {
   }
 
   /** Tells which archives make up the copy, once other nodes have them. */
-  async #copy({ volume, settings, begunAt }: Attempt): Promise<void> {
+  async #copy({ volume, settings, begunAt, prepared }: Attempt): Promise<void> {
     const place = (name: string) => this.#place(volume, name)
     const draft = (name: string) => this.#place(volume, copying, name)
     const [index, path] = [draft('index'), draft('archive')]
@@ -252,9 +256,13 @@ export class VolumeCopies extends Chore {
     // A task that begins from now on removes this mark.
     if (!isInUse) await writeFile(draft(atRest), '')
     if (!this.#isAsBefore(volume)) return
-    const chain = await this.#chainOf(volume)
+    const chain = prepared ? [] : await this.#chainOf(volume)
     if (chain.length > 0) await copyFile(place('index'), index)
-    const sha256 = await packInto(path, contentOf(place('.')), { isInUse, index })
+    const sha256 = prepared
+      ? await packInto(path, contentOf(this.#init.directories.directoryOf(prepared)), {
+          isInUse: false,
+        })
+      : await packInto(path, contentOf(place('.')), { isInUse, index })
     const { size: bytes } = await stat(path)
     await this.#init.artifacts.keepElsewhere({ sha256, path, size: bytes }, copiesOf(settings))
     const made = [...chain, { sha256, bytes }]
@@ -269,17 +277,17 @@ export class VolumeCopies extends Chore {
     await rename(draft(atRest), place(atRest)).catch(() => undefined)
   }
 
-  async #snapshot({
-    volume: { allocation, job },
-    settings,
-  }: Pick<Attempt, 'volume' | 'settings'>): Promise<void> {
+  async #snapshot(
+    { volume: { id, allocation, job }, settings }: Pick<Attempt, 'volume' | 'settings'>,
+    aside: string,
+  ): Promise<boolean> {
     const { snapshot, every = copiedEveryDefault } = settings
-    if (snapshot === undefined || allocation === null) return
+    if (snapshot === undefined || allocation === null) return false
     const tasks = this.#specOf(job)?.tasks ?? []
     const ref = { allocation, task: tasks.find((each) => roleOf(each) === 'main')!.name }
     const limitMs = Math.min(snapshotRounds * durationMs(every), snapshotMaxMs)
     const { exitCode, output } = await this.#init.runtimes.exec(ref, snapshot, limitMs)
-    if (exitCode === 0) return
+    if (exitCode === 0) return await takePrepared(this.#init.directories, id, aside)
     const said = output.trim().split('\n').at(-1) ?? ''
     const how = exitCode === null ? 'was killed' : `ended with ${exitCode}`
     throw new Error(`its snapshot command ${how}${said && `: ${said}`}`)

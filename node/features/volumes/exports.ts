@@ -1,9 +1,4 @@
-/**
- * Reads a volume for a backup. Its `snapshot` command runs first. If that leaves a directory `.backup` in the volume,
- * the archive has this directory in place of the volume, so a database can provide a consistent copy of itself.
- */
-import { lstat, mkdir, rename, unlink } from 'node:fs/promises'
-import { join } from 'node:path'
+/** Reads a volume for a backup, after its `snapshot` command has run. */
 import { json } from 'node:stream/consumers'
 import type { VolumeView } from '../../../protocol/contract/volume-view.ts'
 import type { Backend } from '../../api/backend.ts'
@@ -11,10 +6,8 @@ import { nodeName } from '../../api/find.ts'
 import { ask } from '../../api/proxy.ts'
 import { findVolume } from '../../api/volumes.ts'
 import { snapshotMaxMs, type VolumeCopies } from './copies.ts'
-import { contentOf, temporaryName, type VolumeDirectories } from './directories.ts'
+import { temporaryName, type VolumeDirectories } from './directories.ts'
 import type { VolumeTransfers } from './transfers.ts'
-
-const preparedName = '.backup'
 
 export interface VolumeExportsInit {
   readonly backend: Backend
@@ -53,25 +46,10 @@ export class VolumeExports {
     if (volume.member !== backend.self) throw new Error(`volume ${id} is on another node`)
     const aside = temporaryName(id)
     try {
-      const isPrepared = await copies.afterSnapshotCommand(volume, () =>
-        this.#takePrepared(id, aside),
-      )
+      const isPrepared = await copies.prepare(volume, aside)
       yield* transfers.pack(isPrepared ? aside : id, !isPrepared && volume.allocation !== null)
     } finally {
       await directories.remove(aside)
     }
-  }
-
-  /** It is moved before it is checked, so that the task cannot swap it for a link to the machine's files. */
-  async #takePrepared(id: string, aside: string): Promise<boolean> {
-    const { directories } = this.#init
-    const from = join(contentOf(directories.directoryOf(id)), preparedName)
-    const to = contentOf(directories.directoryOf(aside))
-    if (!(await lstat(from).catch(() => undefined))?.isDirectory()) return false
-    await mkdir(directories.directoryOf(aside), { mode: 0o700 })
-    await rename(from, to)
-    if ((await lstat(to)).isDirectory()) return true
-    await unlink(to)
-    throw new Error(`${preparedName} is not a directory`)
   }
 }

@@ -183,7 +183,7 @@ export class OwnVolumes {
       this.#known.isGivenUp(this.#context.self, each),
     )
     if (id === undefined) return undefined
-    return { code: 'volume-abandoned', message: `its volume ${id} was discarded` }
+    return { code: 'volume-abandoned', message: `its volume ${id} was replaced or deleted` }
   }
 
   /**

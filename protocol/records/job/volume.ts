@@ -78,7 +78,7 @@ export const volumeSchema = part({
   ),
   snapshot: described(
     'A command, such as a database dump, that runs beside the first main task before each snapshot and backup. ' +
-      'If it fails, none is taken. If it writes the directory `.backup`, a backup has that in place of the volume. ' +
+      'If it fails, none is taken. If it writes the directory `.starling-backup`, only that is saved. ' +
       'Without it, files being written may be inconsistent. It is killed after ten times ' +
       '`every`, or an hour at most.',
     optional(list(text({ min: 1, max: 4096 }), 256)),

@@ -434,14 +434,14 @@ jobs:
           - if: replicas
             path: commands/cluster
             text: exec sh patroni.sh bin/python3 -c 'from patroni.ctl import ctl; ctl()' -c patroni/cluster.yaml "${@:-list}"
-          # A backup has `.backup` in place of the volume. Slot 0 copies the primary, and the others save nothing. After a
+          # A backup has `.starling-backup` in place of the volume. Slot 0 copies the primary, and the others save nothing. After a
           # restore they clone slot 0, since a copy from another moment would lack the WAL to follow it.
           - path: backup.sh
             text: |
               set -eu
-              rm -rf "$VOLUME_DATA/.backup" && mkdir -m 700 "$VOLUME_DATA/.backup"
+              rm -rf "$VOLUME_DATA/.starling-backup" && mkdir -m 700 "$VOLUME_DATA/.starling-backup"
               [ "$STARLING_SLOT" = 0 ] || exit 0
-              exec sh commands/client bin/pg_basebackup -w -c fast --no-sync -D "$VOLUME_DATA/.backup/data"
+              exec sh commands/client bin/pg_basebackup -w -c fast --no-sync -D "$VOLUME_DATA/.starling-backup/data"
           - path: healthy.sh
             text: |
               [ "$STARLING_SLOT" -gt {package.replicas} ] || exec bin/pg_isready -h "$HOST" -p "$PORT_POSTGRES"

@@ -1,5 +1,15 @@
 /** Copies of a volume on other nodes, for which a directory stands here, and a slot that goes on with one. */
-import { copyFile, mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
+import {
+  copyFile,
+  mkdir,
+  mkdtemp,
+  readdir,
+  readFile,
+  rm,
+  stat,
+  symlink,
+  writeFile,
+} from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -309,5 +319,28 @@ suiteOfCopies('no task starts with a damaged copy', async () => {
   await writeFile(archive, (await readFile(archive, 'latin1')).replace('xxxx', 'yyyy'), 'latin1')
   assert.match(await bed.found().then(String, String), 'is damaged on this node')
 })
+
+suiteOfCopies(
+  'a directory that the snapshot command prepares takes the place of the volume, but no link does',
+  async () => {
+    const prepared = bed.file('.starling-backup')
+    bed.settings = { ...bed.settings, snapshot: ['dump'] }
+    await bed.look()
+    await mkdir(prepared)
+    await writeFile(join(prepared, 'old'), 'consistent')
+    bed.now += 10 * minute
+    await bed.look()
+    assert.equal(await bed.found(), { old: 'consistent' })
+    assert.equal(
+      [await readdir(bed.file('.')), await bed.directories.list()],
+      [['large', 'old'], ['a.data']],
+    )
+    bed.now += 10 * minute
+    await bed.look()
+    assert.is((await bed.found()).old, 'old')
+    await symlink(bed.folder, prepared)
+    assert.is(await bed.copies.prepare(bed.volume, 'aside'), false)
+  },
+)
 
 suiteOfCopies.run()
