@@ -70,7 +70,7 @@ export function text(options: TextOptions): Schema<string> {
     json: {
       type: 'string',
       minLength: min,
-      maxLength: max,
+      ...jsonBound('maxLength', max),
       ...(pattern && { pattern: pattern.source }),
     },
     read(value, path, issues) {
@@ -83,6 +83,11 @@ export function text(options: TextOptions): Schema<string> {
       return ''
     },
   }
+}
+
+/** JSON has no Infinity, so a schema without a limit leaves the keyword out. */
+function jsonBound(keyword: string, max: number): { readonly [keyword: string]: number } {
+  return Number.isFinite(max) ? { [keyword]: max } : {}
 }
 
 /** An integer of [min, max]. Whoever writes something else is told the `unit`, such as `MiB: write 1024 for 1Gi`. */
@@ -147,7 +152,12 @@ export function choice<const M extends { [word: string]: string }>(
 
 export function list<T>(item: Schema<T>, max: number, min = 0): Schema<T[]> {
   return {
-    json: { type: 'array', items: item.json, maxItems: max, ...(min > 0 && { minItems: min }) },
+    json: {
+      type: 'array',
+      items: item.json,
+      ...jsonBound('maxItems', max),
+      ...(min > 0 && { minItems: min }),
+    },
     read(value, path, issues) {
       if (!Array.isArray(value)) complain(issues, path, 'must be a list')
       else if (value.length > max) complain(issues, path, `must have at most ${max} items`)
@@ -165,7 +175,7 @@ export function dictionary<T>(
   keyPattern?: RegExp,
 ): Schema<{ [key: string]: T }> {
   return {
-    json: { type: 'object', additionalProperties: item.json, maxProperties: max },
+    json: { type: 'object', additionalProperties: item.json, ...jsonBound('maxProperties', max) },
     read(value, path, issues) {
       const result: { [key: string]: T } = {}
       if (!isPlainObject(value)) {
