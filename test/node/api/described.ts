@@ -40,7 +40,7 @@ export class Described {
     assert.ok(described.content[type], `${method} ${pattern} does not describe ${type}`)
     const schema = described.content[type]?.schema
     if (schema === undefined) return
-    for (const value of type === 'application/x-ndjson' ? answer.json : [answer.json]) {
+    for (const value of valuesIn(type, answer)) {
       const isValid = this.#ajv.validate({ $ref: `api${schema.$ref}` }, value)
       assert.ok(isValid, `${method} ${path}: ${this.#ajv.errorsText()}`)
     }
@@ -54,4 +54,11 @@ export class Described {
     }
     throw new Error(`${method} ${path} is not described`)
   }
+}
+
+/** The schema of a stream describes each of its items. */
+function valuesIn(type: string, { json, text }: Asked): unknown[] {
+  if (type === 'text/event-stream')
+    return [...text.matchAll(/^data: (.*)$/gm)].map(([, data]) => JSON.parse(data))
+  return type === 'application/x-ndjson' ? json : [json]
 }

@@ -128,6 +128,7 @@ test('an engine that is busy does not keep the agent from starting; what it runs
   const runtimes = new Runtimes({ runtimes: [runtime], dataDir, openTimeoutMs: 50, onFound })
   try {
     assert.equal(await runtimes.open(), [])
+    await until(() => engine.held.length > 0, 'it has answered the ping, and is asked what it runs')
     assert.equal([runtimes.kinds(), runtimes.unanswered(), found], [['docker'], ['docker'], 0])
     engine.isBusy = false
     for (const response of engine.held) response.end('[]')
