@@ -168,7 +168,7 @@ export class MemberCore implements Core {
   #journaledKeys(): string[] {
     const { replica } = this.parts
     replica.takeChanges()
-    return keyPrefixes.flatMap((prefix) => [...replica.keys(prefix)])
+    return keyPrefixes.flatMap((prefix) => replica.scanKeys(prefix))
   }
 
   #dispatch(event: Event, now: Millis, out: Effect[]): void {

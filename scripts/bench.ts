@@ -1,4 +1,5 @@
 /** `scripts/bench`: measures the figures in docs/benchmarks.md, prints a table, and writes a JSON file. */
+
 import { writeFileSync } from 'node:fs'
 import { cpus, loadavg, totalmem } from 'node:os'
 import { sparseMesh } from '../protocol/membership/gossip-mesh.ts'
@@ -13,6 +14,7 @@ import { benchDns } from './benchmark/dns.ts'
 import { benchDownloads } from './benchmark/downloads.ts'
 import { benchFalseDeaths } from './benchmark/false-deaths.ts'
 import { type Figure, table } from './benchmark/figure.ts'
+import { benchGrowth } from './benchmark/growth/part.ts'
 import { benchIdle } from './benchmark/idle.ts'
 import { benchLogs } from './benchmark/logs.ts'
 import { benchNomad, nomadObstacle } from './benchmark/nomad/part.ts'
@@ -31,7 +33,7 @@ import { benchTrace } from './benchmark/trace.ts'
 import { commandLine, wrongUsage } from './command-line.ts'
 
 const usage = `usage: scripts/bench [parts] [--json FILE] [--quick] [--trace DIR] [--nomad PATH] [--etcd PATH]
-parts with real agents: submit start short-jobs dependent-jobs logs idle death false-deaths
+parts with real agents: submit growth start short-jobs dependent-jobs logs idle death false-deaths
 parts in the simulator: placement trace high-load detection dissemination anti-entropy
 the console:            console
 lookups of services:    dns
@@ -66,6 +68,7 @@ const parts: { [name: string]: () => Promise<Figure[]> | Figure[] } = {
   start: () => benchStart(quick ? 10 : 30),
   'short-jobs': () => benchShortJobs(quick ? 600 : 2000),
   'dependent-jobs': () => benchDependentJobs(quick ? 200 : 1000),
+  growth: () => benchGrowth(quick ? 100 : 1000),
   logs: () => benchLogs(quick ? 15 : 60),
   idle: () => benchIdle(20, quick ? 20 : 60),
   death: async () => {

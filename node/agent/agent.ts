@@ -42,7 +42,7 @@ import type { Runtimes } from '../tasks/runtime/runtimes.ts'
 import type { Secrets } from '../tasks/secrets/secrets.ts'
 import { AddressNews } from '../tasks/services/address-news.ts'
 import { endpointsFor, peersOf } from '../tasks/services/peers.ts'
-import { servicePlaces } from '../tasks/services/service-variables.ts'
+import { servicePlaces, servicesNear } from '../tasks/services/service-variables.ts'
 import { awaitClients } from '../tasks/stopping/await-clients.ts'
 import { UsageSampler } from '../tasks/usage/sampler.ts'
 import {
@@ -473,7 +473,7 @@ export class Agent {
       checks: this.#checks,
       node: { name: settings.name, machine },
       taskAccess: this.#taskAccess,
-      servicesNear: (job) => servicePlaces(local().services(), job, discovery.names.isServing),
+      servicesNear: (job) => servicePlaces(servicesNear(local(), job), discovery.names.isServing),
       slotAddress: (job, slot) => this.view().slotAddress(job, slot),
       awaitClients: (stop) => awaitClients(this.view(), this.#checks, stop),
       peersOf: (job, task) => peersOf(viewFor(task), job),

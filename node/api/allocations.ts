@@ -15,11 +15,10 @@ import {
 import { shownAllocation } from '../../protocol/contract/shown.ts'
 import type { AllocationView, ClusterView } from '../../protocol/contract/view.ts'
 import { conditionsSchema } from '../../protocol/records/condition.ts'
-import { isWithin } from '../../protocol/records/job/job-id.ts'
 import { roleSchema } from '../../protocol/records/job/role.ts'
 import { channelProtocol } from '../http/channels.ts'
 import { folder } from '../http/folder-parameter.ts'
-import { compareKeys, listOf, type Page, page } from '../http/page.ts'
+import { compareKeys, type LazyList, lazyPage, listOf, type Page } from '../http/page.ts'
 import { flag, name, oneOf, paging, texts } from '../http/parameter.ts'
 import { problemShape } from '../http/problem.ts'
 import { type Route, route, type Shape } from '../http/route.ts'
@@ -39,6 +38,7 @@ import {
   wholeByName,
   writtenShape,
 } from './shapes.ts'
+import { ownAllocations, prefixOf } from './whole-cluster.ts'
 
 const states = ['pending', 'starting', 'running', 'stopping', 'complete', 'failed', 'lost'] as const
 
@@ -117,25 +117,35 @@ interface AllocationFilter {
   readonly cursor: string | undefined
 }
 
-export function presentAllocations(view: ClusterView, filter: AllocationFilter): Page<unknown> {
-  const { job, folder, node, state } = filter
-  const all = view.allocations({
+export function presentAllocations(
+  view: ClusterView,
+  filter: AllocationFilter,
+): Promise<Page<unknown>> {
+  const { names, itemsOf } = allocationsByJob(view, filter)
+  const isWanted = ({ state }: AllocationView): boolean => state === (filter.state ?? state)
+  const nameOf = nodeNames(view)
+  const list = { names, itemsOf: (job: string) => itemsOf(job).filter(isWanted), keyOf }
+  return lazyPage(list, filter, (each) =>
+    shownAllocation(each, view, nameOf, view.slotAddress(each.body.job, each.body.slot)),
+  )
+}
+
+function allocationsByJob(
+  view: ClusterView,
+  { job, folder, node }: AllocationFilter,
+): Omit<LazyList<AllocationView>, 'keyOf'> {
+  const prefix = prefixOf(folder)
+  if (job === undefined && node === undefined)
+    return { names: view.placedJobIds(prefix), itemsOf: (id) => ownAllocations(view, id) }
+  const selected = view.allocations({
     ...(job !== undefined && { job }),
     ...(node !== undefined && { member: findNode(view, node).id }),
   })
-  const selected = all.filter(
-    (each) =>
-      (state === undefined || each.state === state) &&
-      (folder === undefined || isWithin(folder, each.body.job)),
-  )
-  // The view lists the allocations of one node in the order in which the node took them.
-  if (node !== undefined) selected.sort((a, b) => compareKeys(keyOf(a), keyOf(b)))
-  const nameOf = nodeNames(view)
-  const slotKey = (of: { job: string; slot: number }) => `${of.job}#${of.slot}`
-  const addresses = new Map(view.slots().map((each) => [slotKey(each), each.address]))
-  return page(selected, keyOf, filter, (each) =>
-    shownAllocation(each, view, nameOf, addresses.get(slotKey(each.body))),
-  )
+  const byJob = Map.groupBy(selected, ({ body }) => body.job)
+  return {
+    names: [...byJob.keys()].filter((id) => id.startsWith(prefix)).sort(),
+    itemsOf: (id) => byJob.get(id)!.sort((a, b) => compareKeys(keyOf(a), keyOf(b))),
+  }
 }
 
 function keyOf({ member, body }: AllocationView): (string | number)[] {

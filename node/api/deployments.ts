@@ -3,10 +3,9 @@
 import { literal, object, optional, text } from '../../protocol/base/schema.ts'
 import { shownDeployment } from '../../protocol/contract/shown.ts'
 import type { DeploymentView } from '../../protocol/contract/view.ts'
-import { isWithin } from '../../protocol/records/job/job-id.ts'
 import { checkBody } from '../http/body.ts'
 import { folder } from '../http/folder-parameter.ts'
-import { listOf, page } from '../http/page.ts'
+import { type LazyList, lazyPage, listOf } from '../http/page.ts'
 import { paging } from '../http/parameter.ts'
 import { ifMatch, ifMatchOf } from '../http/preconditions.ts'
 import { problemShape } from '../http/problem.ts'
@@ -16,6 +15,7 @@ import type { Backend } from './backend.ts'
 import { consistencyOf, quorumWrite } from './consistency.ts'
 import { findJob, nodeNames } from './find.ts'
 import { anyText, memberId, reasonSchema, toWritten, whole, writtenShape } from './shapes.ts'
+import { prefixOf } from './whole-cluster.ts'
 
 export const deploymentSchema = object({
   job: anyText,
@@ -62,12 +62,13 @@ function readingRoutes(backend: Backend): Route[] {
       answers: { 200: { shape: listOf(deploymentShape) } },
       handle({ query, request }) {
         const view = viewFor(backend, request)
-        const isWanted = ({ job }: DeploymentView) =>
-          query.folder === undefined || isWithin(query.folder, job)
-        const newest = view.jobs().flatMap(({ deployment }) => deployment ?? [])
         const nameOf = nodeNames(view)
-        const toItem = (each: DeploymentView) => shownDeployment(each, nameOf)
-        return page(newest.filter(isWanted), ({ job }) => [job], query, toItem)
+        const newest: LazyList<DeploymentView> = {
+          names: view.jobIds(prefixOf(query.folder)),
+          itemsOf: (id) => view.deployments(id).slice(0, 1),
+          keyOf: ({ job }) => [job],
+        }
+        return lazyPage(newest, query, (each) => shownDeployment(each, nameOf))
       },
     }),
     route({

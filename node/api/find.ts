@@ -1,11 +1,13 @@
 /** Finds what the path of a request names. Throws a problem where there is no such thing. */
+
 import type {
   AllocationView,
   ClusterView,
   JobView,
   NodeView,
 } from '../../protocol/contract/view.ts'
-import { idProblem, isWithin } from '../../protocol/records/job/job-id.ts'
+import { byTerms } from '../../protocol/placement/state/job-index.ts'
+import { idProblem } from '../../protocol/records/job/job-id.ts'
 import { roleOf, type WithRole } from '../../protocol/records/job/role.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
 import { parameterProblem } from '../http/parameter.ts'
@@ -17,16 +19,22 @@ export function findJob(view: ClusterView, id: string): JobView {
   return job
 }
 
+/** Finds the jobs in folders by their names without the folder. */
+const byLastPart = byTerms(({ id }) =>
+  id.includes('/') ? [id.slice(id.lastIndexOf('/') + 1)] : [],
+)
+
 /** Whoever has named a folder instead is told so, and what to write. */
 export function noJob(view: ClusterView, id: string): RequestProblem {
   const folder = id.replace(/\/$/, '')
-  const jobs = view.jobs().filter((job) => isWithin(folder, job.id))
+  const jobs = view.jobIds(`${folder}/`)
   if (jobs.length === 0) {
     // The job of a StatefulSet `db` is `db.statefulset`, and that of a service of Compose is `shop/db`.
     // Whoever asks within a folder may have no right to know of the others.
-    const isAlike = (other: string) =>
-      other.startsWith(`${id}.`) || (!id.includes('/') && other.endsWith(`/${id}`))
-    const alike = view.jobIds().find(isAlike)
+    const elsewhere = id.includes('/') ? [] : view.index(byLastPart).jobsWith(id)
+    const alike = [...view.jobIds(`${id}.`).slice(0, 1), ...elsewhere]
+      .sort()
+      .find((other) => view.specs(other) !== undefined)
     const hint = alike === undefined ? '' : `: did you mean ${alike}?`
     return new RequestProblem('not-found', idProblem(id) ?? `no job ${id}${hint}`)
   }
@@ -34,10 +42,10 @@ export function noJob(view: ClusterView, id: string): RequestProblem {
   if (id.endsWith('/'))
     return new RequestProblem(
       'not-found',
-      `${id} is a folder with ${counted}, but a single job is needed: name it, such as ${jobs[0]!.id}`,
+      `${id} is a folder with ${counted}, but a single job is needed: name it, such as ${jobs[0]}`,
     )
   const detail =
-    `no job ${folder}, but the folder ${folder}/ has ${counted}: name one, such as ${jobs[0]!.id}, ` +
+    `no job ${folder}, but the folder ${folder}/ has ${counted}: name one, such as ${jobs[0]}, ` +
     `or write ${folder}/ for all of them, as in \`starling ps ${folder}/\``
   return new RequestProblem('not-found', detail)
 }

@@ -4,13 +4,13 @@ import { limits } from '../../protocol/base/limits.ts'
 import { boolean, list, literal, nullable, object, optional } from '../../protocol/base/schema.ts'
 import { shownJob } from '../../protocol/contract/shown.ts'
 import type { ClusterView, JobView, WhyView } from '../../protocol/contract/view.ts'
+import { scheduleOfRun } from '../../protocol/placement/job/scheduled-run.ts'
 import { jobsMax } from '../../protocol/records/job/dependencies.ts'
 import { hasOnlyRuns, type JobSpec, jobSchema } from '../../protocol/records/job/job.ts'
-import { isWithin } from '../../protocol/records/job/job-id.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
 import { folder } from '../http/folder-parameter.ts'
 import { advised, jobFileOf } from '../http/job-file/written.ts'
-import { listOf, page } from '../http/page.ts'
+import { type LazyList, lazyPage, listOf } from '../http/page.ts'
 import { flag, name, oneOf, paging, wholeNumber } from '../http/parameter.ts'
 import { problemShape, RequestProblem } from '../http/problem.ts'
 import { type Route, route, type Shape } from '../http/route.ts'
@@ -30,6 +30,7 @@ import {
   textByName,
   whole,
 } from './shapes.ts'
+import { jobAsList, prefixOf } from './whole-cluster.ts'
 
 const states = [
   'pending',
@@ -233,12 +234,7 @@ function stateRoutes(backend: Backend): Route[] {
         const view = viewFor(backend, request)
         const nameOf = nodeNames(view)
         const present = query.brief ? shownJob : toJob
-        return page(
-          selectJobs(view, query),
-          (job) => [job.id],
-          query,
-          (job) => present(job, nameOf),
-        )
+        return lazyPage(selectJobs(view, query), query, (job) => present(job, nameOf))
       },
     }),
     route({
@@ -346,21 +342,21 @@ interface JobFilter {
   readonly node: string | undefined
 }
 
-function selectJobs(view: ClusterView, filter: JobFilter): readonly JobView[] {
+function selectJobs(view: ClusterView, filter: JobFilter): LazyList<JobView> {
   const { folder, state, type, node } = filter
-  const there = node === undefined ? undefined : jobsOn(view, node)
-  return view
-    .jobs()
-    .filter(
-      (job) =>
-        (folder === undefined || isWithin(folder, job.id)) &&
-        (state === undefined || job.state === state) &&
-        (type === undefined || job.spec.type === type) &&
-        (there === undefined || there.has(job.id)),
-    )
+  const prefix = prefixOf(folder)
+  const isWanted = (job: JobView): boolean =>
+    (state === undefined || job.state === state) && (type === undefined || job.spec.type === type)
+  return {
+    names: node === undefined ? view.jobIds(prefix) : jobsOn(view, node, prefix),
+    itemsOf: (id) => jobAsList(view, id).filter(isWanted),
+    keyOf: ({ id }) => [id],
+  }
 }
 
-function jobsOn(view: ClusterView, node: string): Set<string> {
+/** The runs of scheduled jobs are not listed. */
+function jobsOn(view: ClusterView, node: string, prefix: string): string[] {
   const member = findNode(view, node).id
-  return new Set(view.allocations({ member }).map((allocation) => allocation.body.job))
+  const jobs = new Set(view.allocations({ member }).map((allocation) => allocation.body.job))
+  return [...jobs].filter((id) => id.startsWith(prefix) && scheduleOfRun(id) === undefined).sort()
 }

@@ -4,14 +4,18 @@
  */
 
 import { list, literal, object, refine, text } from '../../protocol/base/schema.ts'
-import type { ClusterView, SecretView } from '../../protocol/contract/view.ts'
+import type { ClusterView, JobView, SecretView } from '../../protocol/contract/view.ts'
+import { newestVersionOf } from '../../protocol/placement/job/deployment.ts'
 import { secretsOf, wayOfSecret } from '../../protocol/placement/job/documents.ts'
+import { byTerms } from '../../protocol/placement/state/job-index.ts'
 import { passwordsOf } from '../../protocol/records/job/autoscale.ts'
 import { isWithin } from '../../protocol/records/job/job-id.ts'
+import { bundlesOf } from '../../protocol/records/job/mount.ts'
 import { certificatesOf } from '../../protocol/records/job/service.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
 import { valueIdOf } from '../../protocol/records/secret.ts'
 import { httpLimits } from '../base/limits.ts'
+import { flatMapInSlices } from '../base/slices.ts'
 import { checkBody } from '../http/body.ts'
 import { folder } from '../http/folder-parameter.ts'
 import { listOf, page } from '../http/page.ts'
@@ -25,6 +29,7 @@ import type { Backend } from './backend.ts'
 import { consistencyOf, quorumRead, quorumWrite, readByQuorum } from './consistency.ts'
 import { nodeNames } from './find.ts'
 import { anyText, memberId, toWritten, type Written, whole, writtenFields } from './shapes.ts'
+import { jobAsList } from './whole-cluster.ts'
 
 /** What is wrong is said without the value. */
 const valueSchema = refine(
@@ -80,20 +85,25 @@ function toSecret(
   return { name, version, node, nodeId: setBy, at: setAt, key, standing, jobs: usersOf(name) }
 }
 
+const bySecret = byTerms((job) => {
+  const { spec } = newestVersionOf(job)
+  return [...secretsOf(spec), ...certificatesOf(spec), ...passwordsOf(spec.autoscale)]
+})
+
+/** Unlike `bySecret`, it also has those that a task can start without. */
+const byReceivedSecret = byTerms((job) => {
+  const { spec } = newestVersionOf(job)
+  const bundles = spec.tasks.flatMap(({ docker }) => bundlesOf(docker))
+  return [
+    ...secretsOf(spec),
+    ...bundles.flatMap(({ kind, name }) => (kind === 'secret' ? name : [])),
+  ]
+})
+
 /** Lists, for each secret, the jobs that name it. */
 function usersIn(view: ClusterView): (secret: string) => string[] {
-  const users = new Map<string, string[]>()
-  for (const { id, spec } of view.jobs())
-    for (const secret of new Set([
-      ...secretsOf(spec),
-      ...certificatesOf(spec),
-      ...passwordsOf(spec.autoscale),
-    ])) {
-      const known = users.get(secret)
-      if (known === undefined) users.set(secret, [id])
-      else known.push(id)
-    }
-  return (secret) => users.get(secret) ?? []
+  const isVisible = (id: string): boolean => view.specs(id) !== undefined
+  return (secret) => view.index(bySecret).jobsWith(secret).filter(isVisible)
 }
 
 const setShape: Shape = {
@@ -208,13 +218,19 @@ function setRoute(backend: Backend): Route {
         ...consistencyOf(query),
       })
       if (answer.ok) reply.code(answer.created ? 201 : 200).header('etag', `"${answer.version}"`)
-      const users = isNews ? view.jobs().filter(({ live }) => live > 0) : []
+      const users = isNews ? await liveUsers(view, name) : []
       const idsOf = (way: 'roll-out' | 'restart') =>
         users.filter(({ spec }) => wayOfSecret(spec, name) === way).map(({ id }) => id)
       const outdated = idsOf('restart').filter((id) => started?.has(id) ?? true)
       return { ...toWritten(answer), rollOuts: idsOf('roll-out'), outdated }
     },
   })
+}
+
+async function liveUsers(view: ClusterView, secret: string): Promise<JobView[]> {
+  return flatMapInSlices(view.index(byReceivedSecret).jobsWith(secret), (id) =>
+    jobAsList(view, id).filter(({ live }) => live > 0),
+  )
 }
 
 function runningUsers(view: ClusterView, secret: string): Set<string> {

@@ -35,6 +35,7 @@ import { holdUntil, refuseWhenClosing } from '../http/hold.ts'
 import { parseYamlOf, withPositions } from '../http/job-file/positions.ts'
 import { jobSchemaRoute } from '../http/job-file/schema.ts'
 import { parseJsonInput } from '../http/job-file/text.ts'
+import { sliceLongLists } from '../http/long-lists.ts'
 import { describeApi } from '../http/openapi.ts'
 import { readQuery } from '../http/parameter.ts'
 import { refuseUnknownPreconditions } from '../http/preconditions.ts'
@@ -286,6 +287,7 @@ function createServer(routes: readonly Route[], options: ApiOptions): FastifyIns
         )
   app.server.maxConnections = httpLimits.connections
   routeUpgrades(app)
+  sliceLongLists(app)
   app.setErrorHandler(fail)
   app.setNotFoundHandler((request, reply) => answerUnknown(routes, request, reply))
   app.removeAllContentTypeParsers()

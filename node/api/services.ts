@@ -4,10 +4,10 @@ import type { MemberId } from '../../protocol/base/id.ts'
 import { boolean, type Infer, list, literal, object, optional } from '../../protocol/base/schema.ts'
 import type { ServiceView } from '../../protocol/contract/service.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
-import { isWithin } from '../../protocol/records/job/job-id.ts'
+import { flatMapInSlices } from '../base/slices.ts'
 import { readBytes } from '../http/body.ts'
 import { folder } from '../http/folder-parameter.ts'
-import { listOf, page } from '../http/page.ts'
+import { type LazyList, lazyPage, listOf } from '../http/page.ts'
 import { flag, paging } from '../http/parameter.ts'
 import { problemShape } from '../http/problem.ts'
 import { type Route, route, type Shape } from '../http/route.ts'
@@ -24,6 +24,7 @@ import { meantService, noService } from './services/find-service.ts'
 import { targetGroupsShape, targetsOf } from './services/prometheus.ts'
 import { ServiceWatches } from './services/watches.ts'
 import { anyText, memberId, whole } from './shapes.ts'
+import { prefixOf } from './whole-cluster.ts'
 
 const serviceSchema = object({
   name: anyText,
@@ -104,15 +105,13 @@ export function serviceRoutes(backend: Backend): Route[] {
       answers: { 200: { shape: listOf(serviceShape) } },
       handle({ query, request }) {
         const present = presenter(backend.view())
-        const services = viewFor(backend, request)
-          .services()
-          .filter(({ name }) => query.folder === undefined || isWithin(query.folder, name))
-        return page(
-          services,
-          ({ name }) => [name],
-          query,
-          (each) => present(each, 'replica'),
-        )
+        const view = viewFor(backend, request)
+        const services: LazyList<ServiceView> = {
+          names: view.serviceNames(prefixOf(query.folder)),
+          itemsOf: (name) => serviceAsList(view, name),
+          keyOf: ({ name }) => [name],
+        }
+        return lazyPage(services, query, (each) => present(each, 'replica'))
       },
     }),
     route({
@@ -122,11 +121,21 @@ export function serviceRoutes(backend: Backend): Route[] {
       forTasks: true,
       summary: 'List TCP endpoints for Prometheus `http_sd_configs`',
       answers: { 200: { shape: targetGroupsShape } },
-      handle: ({ request }) =>
-        targetsOf(viewFor(backend, request).services(), nodeNames(backend.view())),
+      handle({ request }) {
+        const view = viewFor(backend, request)
+        const nameOf = nodeNames(backend.view())
+        return flatMapInSlices(view.serviceNames(), (name) =>
+          targetsOf(serviceAsList(view, name), nameOf),
+        )
+      },
     }),
     serviceRoute(backend),
   ]
+}
+
+function serviceAsList(view: ClusterView, name: string): ServiceView[] {
+  const service = view.service(name)
+  return service === undefined ? [] : [service]
 }
 
 /** A service whose jobs are gone, or have not arrived here yet. */
@@ -142,8 +151,7 @@ function serviceRoute(backend: Backend): Route {
   const watches = new ServiceWatches(backend, () => {
     const view = backend.view()
     const present = presenter(view)
-    const known = new Map(view.services().map((service) => [service.name, service]))
-    return (name) => present(known.get(name) ?? { ...unknown, name, endpoints: [] }, 'replica')
+    return (name) => present(view.service(name) ?? { ...unknown, name, endpoints: [] }, 'replica')
   })
   return route({
     method: 'GET',
@@ -165,7 +173,7 @@ function serviceRoute(backend: Backend): Route {
     endless: true,
     async handle({ params, query, request, reply }) {
       const view = viewFor(backend, request)
-      const name = meantService(view.services(), params.name!)
+      const name = meantService(view, params.name!)
       requireCovered(callerOf(request), name)
       // Another agent asks only for what runs here.
       const found = wasForwarded(request)

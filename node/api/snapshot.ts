@@ -4,10 +4,13 @@
  * memory. The simulator reads `nodes`, `config` and `records` (protocol/contract/snapshot.ts). `jobs` and
  * `allocations` say the same in a form for people.
  */
+
 import { Readable } from 'node:stream'
 import { snapshotFormat, snapshotRecord } from '../../protocol/contract/snapshot.ts'
+import { Slices } from '../base/slices.ts'
 import { type Route, route } from '../http/route.ts'
 import type { Backend } from './backend.ts'
+import { jobAsList, ownAllocations } from './whole-cluster.ts'
 
 export function snapshotRoutes(backend: Backend): Route[] {
   return [
@@ -27,7 +30,7 @@ export function snapshotRoutes(backend: Backend): Route[] {
   ]
 }
 
-export function* writeSnapshot(backend: Backend, at: number): Generator<string> {
+export async function* writeSnapshot(backend: Backend, at: number): AsyncGenerator<string> {
   const view = backend.view()
   const head = {
     format: snapshotFormat,
@@ -39,32 +42,35 @@ export function* writeSnapshot(backend: Backend, at: number): Generator<string> 
     config: backend.config,
   }
   yield JSON.stringify(head).slice(0, -1)
-  yield* writeList('nodes', view.nodes())
-  yield* writeList(
-    'jobs',
-    view.jobs().map((job) => ({ ...job, history: view.history(job.id) })),
+  yield* writeList('nodes', view.nodes(), (node) => [node])
+  yield* writeList('jobs', view.jobIds(), (id) =>
+    jobAsList(view, id).map((job) => ({ ...job, history: view.history(id) })),
   )
-  yield* writeList('allocations', view.allocations())
-  yield* writeList('records', view.records(), snapshotRecord)
+  yield* writeList('allocations', view.placedJobIds(), (id) => ownAllocations(view, id))
+  yield* writeList('records', view.records(), (record) => [snapshotRecord(record)])
   yield '}\n'
 }
 
 /** Items are gathered into pieces of about this many characters, since a write costs more than an item. */
 const pieceLength = 32_768
 
-function* writeList<T>(
+async function* writeList<T>(
   name: string,
-  items: Iterable<T>,
-  written: (item: T) => unknown = (item) => item,
-): Generator<string> {
+  sources: Iterable<T>,
+  itemsOf: (source: T) => readonly unknown[],
+): AsyncGenerator<string> {
+  const slices = new Slices()
   let piece = `,\n"${name}":[`
   let before = '\n'
-  for (const item of items) {
-    piece += before + JSON.stringify(written(item))
-    before = ',\n'
+  for (const source of sources) {
+    for (const item of itemsOf(source)) {
+      piece += before + JSON.stringify(item)
+      before = ',\n'
+    }
     if (piece.length < pieceLength) continue
     yield piece
     piece = ''
+    if (slices.isOver) await slices.pause()
   }
   yield `${piece}]`
 }

@@ -118,9 +118,10 @@ const cancelledTogether = 64
 
 /** Scheduled runs end with their schedule. Those that somebody has dispatched are jobs of their own. */
 async function cancelRuns(backend: Backend, job: string): Promise<void> {
-  const runs = backend
-    .view()
-    .jobs((id) => id.startsWith(`${job}@`))
+  const view = backend.view()
+  const runs = view
+    .jobIds(`${job}@`)
+    .map((id) => view.job(id)!)
     .filter(({ complete, failed, count }) => complete + failed < count)
   for (let at = 0; at < runs.length; at += cancelledTogether)
     await Promise.all(

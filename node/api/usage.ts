@@ -23,6 +23,7 @@ import { findAllocation, findNode, nodeName } from './find.ts'
 import { elsewhere, explain } from './logs.ts'
 import { askNodes, forward, type Missing, wasForwarded } from './proxy.ts'
 import { anyText, measured, memberId, whole } from './shapes.ts'
+import { allAllocations, prefixOf } from './whole-cluster.ts'
 
 const taskFields = { name: anyText, cpu: measured, memory: measured }
 const sample = object({ at: whole, task: anyText, cpu: measured, memory: measured })
@@ -124,13 +125,14 @@ export function usageRoutes(backend: Backend): Route[] {
         const view = viewFor(backend, request)
         const since = query.since?.(view.time())
         if (wasForwarded(request)) {
-          const here = selectRunning(view, { ...query, node: backend.self })
+          const here = running(await select(view, { ...query, node: backend.self }))
           return { items: await readOwn(backend, here, since), missing: [] }
         }
-        const wanted = selectRunning(view, query)
+        const selected = await select(view, query)
+        const wanted = running(selected)
         const { items, missing } = await usageOf(backend, wanted, since, signalOf(reply))
         const asked = new Set(wanted.map(({ member }) => member))
-        const down = downMembers(view, query)
+        const down = downMembers(view, selected)
           .filter((member) => !asked.has(member))
           .map((member) => ({ node: nodeName(view, member), reason: 'it is down' }))
         return { items, missing: [...missing, ...down] }
@@ -187,20 +189,21 @@ interface Wanted {
   readonly node: string | undefined
 }
 
-function select(view: ClusterView, { job, folder, node }: Wanted): AllocationView[] {
+async function select(view: ClusterView, { job, folder, node }: Wanted): Promise<AllocationView[]> {
+  if (job === undefined && node === undefined) return allAllocations(view, prefixOf(folder))
   const member = node === undefined ? undefined : findNode(view, node).id
   return view
     .allocations({ ...(job !== undefined && { job }), ...(member !== undefined && { member }) })
     .filter(({ body }) => folder === undefined || isWithin(folder, body.job))
 }
 
-function selectRunning(view: ClusterView, wanted: Wanted): AllocationView[] {
-  return select(view, wanted).filter(({ state }) => state === 'running' || state === 'stopping')
+function running(selected: readonly AllocationView[]): AllocationView[] {
+  return selected.filter(({ state }) => state === 'running' || state === 'stopping')
 }
 
 /** The nodes that went down with some of the wanted allocations, which may still run there. */
-function downMembers(view: ClusterView, wanted: Wanted): MemberId[] {
-  const lost = select(view, wanted).filter(({ state }) => state === 'lost')
+function downMembers(view: ClusterView, selected: readonly AllocationView[]): MemberId[] {
+  const lost = selected.filter(({ state }) => state === 'lost')
   const members = new Set(lost.map(({ member }) => member))
   return [...members].filter((member) => view.memberState(member) === 'down')
 }

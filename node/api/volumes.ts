@@ -116,7 +116,9 @@ function listRoute(backend: Backend): Route {
         (job === undefined || volume.job === job) &&
         (folder === undefined || isWithin(folder, volume.job))
       const nameOf = nodeNames(view)
-      return page(view.volumes().filter(isWanted), keyOf, query, (each) => toVolume(each, nameOf))
+      return page(view.volumes(job).filter(isWanted), keyOf, query, (each) =>
+        toVolume(each, nameOf),
+      )
     },
   })
 }

@@ -3,8 +3,10 @@
  * the right place even if that item, or thousands before it, are gone by then, and the server keeps nothing for a
  * client.
  */
+import { lowerBound } from '../../protocol/base/list.ts'
 import { list, object, optional, text } from '../../protocol/base/schema.ts'
 import { httpLimits } from '../base/limits.ts'
+import { Slices } from '../base/slices.ts'
 import { parameterProblem } from './parameter.ts'
 import type { Shape } from './route.ts'
 
@@ -32,6 +34,40 @@ export function page<T, U>(
   const last = shown.at(-1)
   const more = last !== undefined && start + limit < items.length
   return { items: shown.map(present), ...(more && { cursor: writeCursor(keyOf(last)) }) }
+}
+
+/** A list whose items are read only when a page needs them. */
+export interface LazyList<T> {
+  /** Sorted. */
+  readonly names: readonly string[]
+  /** Returns the items of one name, in the order of their keys. The name may be gone by now. */
+  itemsOf(name: string): readonly T[]
+  /** The first part of a key is the name. */
+  keyOf(item: T): SortKey
+}
+
+/** The same as `page`, but it costs only what it has to look at, and reads in slices. */
+export async function lazyPage<T, U>(
+  { names, itemsOf, keyOf }: LazyList<T>,
+  { limit = httpLimits.pageItems, cursor }: PageRequest,
+  present: (item: T) => U,
+): Promise<Page<U>> {
+  const after = cursor === undefined ? [] : readCursor(cursor)
+  const items: U[] = []
+  let last: T | undefined
+  const slices = new Slices()
+  const start = lowerBound(names, (name) => compareKeys([name], after.slice(0, 1)) < 0)
+  for (let at = start; at < names.length; at++) {
+    for (const item of itemsOf(names[at]!)) {
+      if (at === start && compareKeys(keyOf(item), after) <= 0) continue
+      if (items.length === limit) return { items, cursor: writeCursor(keyOf(last!)) }
+      items.push(present(item))
+      last = item
+      if (slices.isOver) await slices.pause()
+    }
+    if (slices.isOver) await slices.pause()
+  }
+  return { items }
 }
 
 export function listOf(shape: Shape): Shape {

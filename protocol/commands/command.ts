@@ -8,18 +8,20 @@ import type { Value } from '../base/value.ts'
 import type { Notification } from '../contract/effect.ts'
 import type { Command, Problem, ProblemCode, Reply } from '../contract/request.ts'
 import type { Job } from '../placement/job/job.ts'
+import type { Indexes } from '../placement/state/job-index.ts'
 import type { Placed } from '../placement/state/placed.ts'
 import type { Volumes } from '../placement/state/volumes.ts'
 import type { JobSpec } from '../records/job/job.ts'
 import type { Dot, ReplicaRecord } from '../replication/store/record.ts'
+import type { Claim } from '../routing/claims.ts'
 
-/** What this member knows now. */ import type { Claim } from '../routing/claims.ts'
-
+/** What this member knows now. */
 export interface Facts {
   readonly self: MemberId
   job(id: JobId): Job | undefined
-  /** All but the runs of scheduled jobs. */
-  jobs(): Iterable<Job>
+  /** Sorted, and without the runs of scheduled jobs. */
+  jobIds(prefix: string): readonly JobId[]
+  readonly index: Indexes
   allocationsOf(job: JobId): readonly Placed[]
   /** The runs of a job that go on, whoever let them begin. */
   runsUnderWay(job: JobId): readonly Job[]
@@ -33,7 +35,7 @@ export interface Facts {
   allowsPlacesOf(spec: JobSpec): boolean
   /** The newest record of a key, which may be a tombstone. */
   record(key: string): ReplicaRecord | undefined
-  /** Returns the keys with this beginning that have a value. It looks at all keys, so it is for rare commands. */
+  /** Returns the keys with this beginning that have a value, sorted. */
   keys(prefix: string): readonly string[]
   /** All records of a key that are kept, the newest first. */
   versions(key: string): readonly ReplicaRecord[]

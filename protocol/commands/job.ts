@@ -9,7 +9,8 @@ import { isSameContent, type Value } from '../base/value.ts'
 import { autoscalerLabel } from '../contract/autoscale.ts'
 import type { Notification } from '../contract/effect.ts'
 import type { Problem } from '../contract/request.ts'
-import { addressesToKeep } from '../discovery/service-addresses.ts'
+import { addressBook } from '../discovery/address-book.ts'
+import { namesOf } from '../discovery/service-addresses.ts'
 import { periodIssues } from '../placement/autoscale/bounds.ts'
 import { metrics } from '../placement/autoscale/needs.ts'
 import { interrupts, isComplete } from '../placement/job/batch.ts'
@@ -202,13 +203,13 @@ export function writeSpec(
   facts: Facts,
   { restarted = job?.restarted ?? null, returnsTo, images }: SaidOfVersion = {},
 ): Outcome {
-  const issues = nodePortIssues(spec, job, () => facts.jobs())
+  const issues = nodePortIssues(spec, job, facts)
   if (issues.length > 0)
     return { problem: { ...refusal('invalid', 'the job is not valid'), issues } }
   const generation = lastGeneration(spec.id, facts) + 1
   const runs = inheritedHash(spec, job, facts, images) ?? (images && hashWithImages(spec, images))
   const born = job?.born ?? facts.stamp()
-  const addresses = addressesToKeep(spec, () => facts.jobs())
+  const addresses = namesOf(spec).length > 0 && facts.index(addressBook).toKeep(spec)
   const claims = claimsToKeep(spec, facts)
   const body: JobBody = {
     ...{ generation, born, spec },

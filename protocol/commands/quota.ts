@@ -6,7 +6,7 @@ import { isSameContent, type Value } from '../base/value.ts'
 import type { Problem } from '../contract/request.ts'
 import { excessOf, measures, useOf } from '../placement/contention/use.ts'
 import { hasOnlyRuns, type JobSpec, slotResources } from '../records/job/job.ts'
-import { foldersOf, idProblem, isWithin, newIdProblem } from '../records/job/job-id.ts'
+import { foldersOf, idProblem, newIdProblem } from '../records/job/job-id.ts'
 import { limitsOf, type TaskSpec } from '../records/job/task.ts'
 import { kinds } from '../records/kinds.ts'
 import { defaultQuota, type Quota, submittedQuotaSchema } from '../records/quota.ts'
@@ -57,12 +57,12 @@ function quotaProblem(folder: string, quota: Quota, isNew: boolean, facts: Facts
     return refusal('invalid', `the share of ${above} is above the limit: lower it, or raise that`)
   if (isNew && facts.keys(kinds.quota.prefix).length >= limits.quotas)
     return refusal('invalid', `the cluster already has ${limits.quotas} quotas: delete one`)
-  const isSystem = ({ id, type }: JobSpec) => type === 'system' && isWithin(folder, id)
-  const system = quota.limit && [...facts.jobs()].find(({ spec }) => isSystem(spec))
+  const isSystem = (id: string): boolean => facts.job(id)!.spec.type === 'system'
+  const system = quota.limit && facts.jobIds(`${folder}/`).find(isSystem)
   if (!system) return undefined
   return refusal(
     'invalid',
-    `a limit cannot apply to the system job ${system.id}, which each node starts by itself: move it to another folder`,
+    `a limit cannot apply to the system job ${system}, which each node starts by itself: move it to another folder`,
   )
 }
 

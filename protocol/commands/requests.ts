@@ -178,7 +178,8 @@ export class Requests {
     return {
       self: replica.self,
       job: (id) => inventory.job(id),
-      jobs: () => inventory.jobIds().map((id) => inventory.job(id)!),
+      jobIds: (prefix) => inventory.jobIds(prefix),
+      index: (kind) => inventory.index(kind),
       allocationsOf: (job) => inventory.allocationsOf(job),
       runsUnderWay: (job) => this.#placement.steward.evaluator.runsUnderWay(job, now),
       isQuarantined: (job) => this.#placement.quarantines.of(job, now) !== undefined,
@@ -188,7 +189,7 @@ export class Requests {
       isPresent: (id) => isPresent(this.#stateOf(id)),
       allowsPlacesOf: (spec) => this.#placement.allowsPlacesOf(spec),
       record: (key) => replica.get(key),
-      keys: (prefix) => [...replica.keys(prefix)],
+      keys: (prefix) => replica.keys(prefix),
       versions: (key) => replica.versions(key),
       reservations: () => reservationsIn(replica),
       stamp: () => replica.stamp(now),

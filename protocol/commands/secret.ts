@@ -1,8 +1,10 @@
 /** Commands about a secret. Its value comes sealed, so no rule here can depend on it. */
+
 import { check } from '../base/schema.ts'
 import type { Value } from '../base/value.ts'
 import type { Notification } from '../contract/effect.ts'
 import type { Problem } from '../contract/request.ts'
+import { byDocument } from '../placement/state/document-index.ts'
 import { kinds } from '../records/kinds.ts'
 import { type SecretBody, secretName, secretVersion, valueIdOf } from '../records/secret.ts'
 import {
@@ -53,7 +55,8 @@ function valueInUse(
   facts: Facts,
 ): SecretBody['before'] {
   const key = kinds.secret.key(name)
-  const inUse = new Set([...facts.jobs()].map(({ proven }) => proven?.settings?.values[key]))
+  const users = facts.index(byDocument).jobsWith(key)
+  const inUse = new Set(users.map((id) => facts.job(id)!.proven?.settings?.values[key]))
   const { sealed, before } = held
   const kept = [{ sealed, valueId: valueIdOf(held) }, ...(before ? [before] : [])]
   return kept.find(({ valueId }) => valueId !== next && inUse.has(valueId))

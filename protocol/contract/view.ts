@@ -6,6 +6,7 @@
 import type { AllocationId, JobId, MemberId, Millis, Stamp } from '../base/id.ts'
 import type { MemberState } from '../base/member-state.ts'
 import type { MovedAddress } from '../discovery/service-addresses.ts'
+import type { Indexes } from '../placement/state/job-index.ts'
 import type { AllocationBody } from '../records/allocation.ts'
 import type { DocumentBody } from '../records/document.ts'
 import type { Images, ResolvedImages } from '../records/job/images.ts'
@@ -18,6 +19,7 @@ import type { Sealed, SecretBody } from '../records/secret.ts'
 import type { ReplicaRecord } from '../replication/store/record.ts'
 import type { Claim } from '../routing/claims.ts'
 import type { AutoscaleViews } from './autoscale.ts'
+import type { Follower } from './changes.ts'
 import type { ConflictViews } from './conflict.ts'
 import type { HistoryEntry, StoppedJobView } from './past-jobs.ts'
 import type { PlanView } from './plan.ts'
@@ -47,6 +49,10 @@ export interface ClusterView extends AutoscaleViews, ConflictViews, QuotaViews, 
   records(): Iterable<ReplicaRecord>
   /** The newest record of a key, which may be a tombstone. */
   record(key: string): ReplicaRecord | undefined
+  /** Returns the keys with this prefix that have a value, sorted. */
+  keys(prefix: string): readonly string[]
+  /** Starts to collect what changes. The caller has to close the follower. */
+  follow(): Follower
   /** By name, then id. Members that left long ago are not among them. */
   nodes(): NodeView[]
   node(member: MemberId): NodeView | undefined
@@ -56,16 +62,24 @@ export interface ClusterView extends AutoscaleViews, ConflictViews, QuotaViews, 
   watch(member: MemberId): WatchView
   /** Multiaddrs at which a member can be reached, best first; empty if none is known. */
   addressesOf(member: MemberId): readonly string[]
-  /** By id: all, or those with ids that pass. */
+  /** By id: all, or those with ids that pass. It visits all jobs, so an agent uses `jobIds` or `index`. */
   jobs(isWanted?: (id: JobId) => boolean): JobView[]
   /** Sorted. This costs far less than `jobs`. */
-  jobIds(): readonly JobId[]
+  jobIds(prefix?: string): readonly JobId[]
+  /** The jobs and runs that have allocations, also deleted ones. Sorted. */
+  placedJobIds(prefix?: string): readonly JobId[]
+  /** The members that have allocations, in no order. */
+  hostIds(): MemberId[]
+  /** An index has all jobs, also those that the caller of a request may not see. */
+  readonly index: Indexes
   job(id: JobId): JobView | undefined
+  /** What the job is to run. This costs far less than `job`. */
+  specs(id: JobId): JobSpecs | undefined
   /** Jobs that somebody has stopped, while they are kept. Sorted. */
   stoppedJobIds(): JobId[]
   /** Returns the hosts and ports of the ingress that these jobs keep. */
   reservations(): readonly Claim[]
-  /** A later version has written fields into these jobs that this one does not know. It looks at all keys. */
+  /** A later version has written fields into these jobs that this one does not know. */
   unreadableJobIds(): JobId[]
   /** Names the write that is the value of the key. */
   newestDot(key: string): string | undefined
@@ -104,22 +118,23 @@ export interface ClusterView extends AutoscaleViews, ConflictViews, QuotaViews, 
   secret(name: string): SecretView | undefined
   variables(): VariableView[]
   variable(name: string): VariableView | undefined
-  /** The documents of doors, by name: all, or those whose names begin like this. It looks at all keys. */
+  /** The documents of doors, by name: all, or those whose names begin like this. */
   documents(prefix?: string): DocumentView[]
   /** They are sorted by id. `admitted` has the names of the machines that have used the token. */
   joinTokens(): (JoinTokenBody & { id: string; admitted: string[] })[]
-  /** It looks at all keys. */
   certificates(): { member: MemberId; name: string; issuer: MemberId; issuedAt: Millis }[]
   /** By job, slot and name. */
-  volumes(): VolumeView[]
-  services(): ServiceView[]
+  volumes(job?: JobId): VolumeView[]
+  /** Sorted. */
+  serviceNames(prefix?: string): readonly string[]
+  services(prefix?: string): ServiceView[]
   service(name: string): ServiceView | undefined
   /** The slots that have addresses of their own. */
-  slots(): SlotView[]
+  slots(job?: JobId): SlotView[]
   /** The slot's own address, if it has one. */
   slotAddress(job: JobId, slot: number): string | undefined
-  /** The addresses of services by name, and those of the folders' resolvers under `<folder>/`. */
-  addresses(): ReadonlyMap<string, string>
+  /** The address of a service, or that of a folder's resolver for `<folder>/`. */
+  address(name: string): string | undefined
   /** What has lost its address to something older when a partition healed. */
   movedAddresses(): readonly MovedAddress[]
   counts(): CountsView
@@ -203,6 +218,13 @@ export interface JobView extends JobCounts {
   troubled: number
   /** Set while the newest version is quarantined, because nodes were lost with its unproven instances. */
   quarantine?: QuarantineView | undefined
+}
+
+export interface JobSpecs extends Pick<JobView, 'id' | 'spec' | 'activeSpec'> {
+  /** That of a system job does not count its nodes. */
+  count: number
+  /** Its schedule is paused. */
+  isPaused: boolean
 }
 
 export interface QuarantineView {

@@ -70,7 +70,9 @@ export function dismantling(
   const live = tasks.filter(({ completedAt }) => completedAt === undefined)
   if (live.length === 0 && now > removedAt! + frameworkTimes.sweepMs) return []
   const stops = view
-    .jobs((id) => folderOf(id) === folder)
+    .jobIds(folder && `${folder}/`)
+    .filter((id) => folderOf(id) === folder)
+    .map((id) => view.specs(id)!)
     .filter(({ spec }) => spec.labels[frameworkLabel] === key)
     .flatMap(({ id, spec }) => (spec.type === 'batch' ? cancelling : deleting)(view, id))
   // The tasks are the mark that something is left to do, so they come last.

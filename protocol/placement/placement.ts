@@ -33,6 +33,7 @@ import { ClockNotifications } from './state/clock-notifications.ts'
 import { conditionNotifications } from './state/condition-notifications.ts'
 import type { PlacementContext } from './state/context.ts'
 import { DocumentNotifications } from './state/document-notifications.ts'
+import { Followers } from './state/followers.ts'
 import { Inventory, type InventoryChange } from './state/inventory.ts'
 import { Isolation, type IsolationInit } from './state/isolation.ts'
 import { recordsOfJob } from './state/job-records.ts'
@@ -65,6 +66,7 @@ export class Placement {
   readonly availability: AvailabilityTable
   readonly strictSlots: StrictSlots
   readonly quarantines: Quarantines
+  readonly followers = new Followers()
   readonly #isolation: Isolation
   readonly #contention: Contention
   readonly #witness: Witness
@@ -241,6 +243,7 @@ export class Placement {
 
   onRecordsChanged(keys: readonly string[], now: Millis, out: EffectSink): void {
     const change = this.inventory.refresh(keys)
+    this.followers.onRecordsChanged(keys, change)
     this.quarantines.onInventoryChanged(change, now)
     this.strictSlots.onInventoryChanged(change, now)
     for (const id of this.strictSlots.onRecordsChanged(keys, now)) this.host.allocations.touch(id)
@@ -254,6 +257,7 @@ export class Placement {
   }
 
   onMembersChanged(members: readonly MemberId[], now: Millis, out: EffectSink): void {
+    this.followers.onMembersChanged(members)
     for (const member of members) this.#reconnected.note(member, this.#context.stateOf(member), now)
     for (const member of members) this.quarantines.onMemberChanged(member, now)
     this.#isolation.review(now)

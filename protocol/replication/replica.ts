@@ -112,11 +112,21 @@ export class Replica {
   }
 
   /** Keys that have a value, sorted. */
-  keys(prefix: string): Iterable<string> {
+  keys(prefix: string): readonly string[] {
     return this.#parts.map.keys(prefix)
   }
 
-  /** Keys that were deleted, while what they had is kept, in no order. */
+  /** See `RecordMap.scanKeys`. */
+  scanKeys(prefix: string): string[] {
+    return this.#parts.map.scanKeys(prefix)
+  }
+
+  /** Whether it holds a record that this version cannot read. */
+  get hasUnreadable(): boolean {
+    return this.#parts.map.room.hasUnreadable
+  }
+
+  /** Keys that were deleted, while what they had is kept. They are sorted. */
   deletedKeys(prefix: string): string[] {
     return this.#parts.map.deletedKeys(prefix)
   }

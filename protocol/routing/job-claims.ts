@@ -1,20 +1,31 @@
 /** The hosts and ports that jobs have asked for, and what a new version of a job may have of them. */
+
 import type { JobId, Stamp } from '../base/id.ts'
 import { remembered } from '../base/remembered.ts'
 import type { Issue } from '../base/schema.ts'
 import type { Facts } from '../commands/command.ts'
+import type { Written } from '../placement/state/context.ts'
+import { byTerms } from '../placement/state/job-index.ts'
 import type { JobBody, JobSpec } from '../records/job/job.ts'
 import { folderOf } from '../records/job/job-id.ts'
 import { isUdp } from '../records/job/service.ts'
 import { kinds } from '../records/kinds.ts'
 import type { Replica } from '../replication/replica.ts'
-import { type Claim, Owners, placeOf, stampIn, takenText } from './claims.ts'
+import { type Claim, Owners, placeOf, stampIn, takenText, wildcardOver } from './claims.ts'
 import { isWish, type Wish } from './wish.ts'
 import { askedBy } from './wishes.ts'
 
-type Records = Pick<Facts, 'record'>
-type Known = Pick<Facts, 'record' | 'job' | 'jobs' | 'stamp' | 'reservations'>
-type Claimed = Pick<Facts, 'record' | 'reservations'> & { jobs(): Iterable<{ id: JobId }> }
+interface Records {
+  record(key: string): Written | undefined
+}
+
+type Claimed = Pick<Facts, 'record' | 'reservations' | 'index'>
+type Known = Claimed & Pick<Facts, 'job' | 'stamp'>
+
+/** Finds jobs by the hosts and ports that they claim. */
+export const byPlace = byTerms(({ id }, records) =>
+  claimsOfJob(id, { record: (key) => records.read(key) }).map(({ place }) => place),
+)
 
 export function placeOfWish({ tasks }: JobSpec, { route, service }: Wish): string {
   return placeOf(route, isUdp(tasks, service))
@@ -54,9 +65,12 @@ export function reservationsIn(replica: Replica): Claim[] {
     .flatMap((id) => claimsOfJob(id, { record }))
 }
 
-function ownersAmongJobs(facts: Claimed): Owners {
-  const claims = [...facts.jobs()].flatMap(({ id }) => claimsOfJob(id, facts))
-  return new Owners([...claims, ...facts.reservations()])
+/** The result is only right for these places. Who owns one depends on it and on the wildcard over it. */
+function ownersOf(places: readonly string[], facts: Claimed): Owners {
+  const index = facts.index(byPlace)
+  const asked = [...places, ...places.map(wildcardOver)]
+  const jobs = new Set(asked.flatMap((place) => index.jobsWith(place)))
+  return new Owners([...[...jobs].flatMap((id) => claimsOfJob(id, facts)), ...facts.reservations()])
 }
 
 /** Labels are not refused, since they may be meant for another proxy. They just give no route. */
@@ -65,7 +79,7 @@ export function takenRoutes(spec: JobSpec, facts: Claimed, withLabels = false): 
     .filter(isWish)
     .filter(({ route, service }) => withLabels || service.routes?.includes(route))
   if (written.length === 0) return []
-  const owners = ownersAmongJobs(facts)
+  const owners = ownersOf(placesOf(spec), facts)
   return written
     .map((wish) => ({ path: wish.field, place: placeOfWish(spec, wish) }))
     .filter(({ place }) => !owners.allows(folderOf(spec.id), place))
@@ -82,7 +96,7 @@ export function claimsToKeep(spec: JobSpec, facts: Known): { [place: string]: St
   const earlier = proven === undefined ? [] : placesOf(proven).filter((place) => held.has(place))
   const places = [...placesOf(spec), ...earlier]
   if (places.length === 0) return undefined
-  const owners = ownersAmongJobs(facts)
+  const owners = ownersOf(places, facts)
   const sinceOf = (place: string) =>
     owners.since(folderOf(spec.id), place) ?? held.get(place) ?? facts.stamp()
   return Object.fromEntries(places.map((place) => [place, sinceOf(place)]))

@@ -4,7 +4,9 @@ import { kinds } from '../records/kinds.ts'
 import type { Replica } from '../replication/replica.ts'
 
 export function unreadableJobIds(replica: Replica): JobId[] {
-  return [...replica.keys(kinds.spec.prefix)]
+  if (!replica.hasUnreadable) return []
+  return replica
+    .keys(kinds.spec.prefix)
     .filter((key) => kinds.spec.isKindOf(key) && !kinds.spec.read(replica.get(key)!.body))
     .map((key) => kinds.spec.idsOf(key)[0])
 }

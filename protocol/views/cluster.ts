@@ -1,6 +1,6 @@
 /**
- * The view: what this member can tell of the whole cluster, computed when asked from what it holds. Nothing is
- * kept here, so nothing can be stale.
+ * The view: what this member can tell of the whole cluster, computed when asked from what it holds. Only
+ * indexes are kept, and each change updates them, so nothing can be stale.
  */
 
 import { compareText, type JobId, type MemberId, type Millis, millisOf } from '../base/id.ts'
@@ -8,11 +8,17 @@ import { isPresent } from '../base/member-state.ts'
 import type { Outcome } from '../commands/command.ts'
 import type { Requests } from '../commands/requests.ts'
 import type { Problem } from '../contract/request.ts'
-import type { AllocationView, ClusterView, JobCounts, JobView, NodeView } from '../contract/view.ts'
+import type {
+  AllocationView,
+  ClusterView,
+  JobCounts,
+  JobSpecs,
+  JobView,
+  NodeView,
+} from '../contract/view.ts'
+import { addressBook } from '../discovery/address-book.ts'
 import type { AddressRange } from '../discovery/address-range.ts'
-import { slotAddress } from '../discovery/service-addresses.ts'
 import type { Membership } from '../membership/membership.ts'
-import { viewAutoscale } from '../placement/autoscale/view.ts'
 import { firmBoundsOf, viewQuotas } from '../placement/contention/quota-view.ts'
 import { isMisplaced } from '../placement/fit/feasibility.ts'
 import { isMeantFor } from '../placement/host/admission.ts'
@@ -40,6 +46,7 @@ import { reservationsIn } from '../routing/job-claims.ts'
 import type { Timekeeper } from '../timekeeping/timekeeper.ts'
 import { unreadableJobIds } from '../upgrade/unreadable-jobs.ts'
 import { viewAdmissions, viewStanding } from './admission.ts'
+import { viewAutoscale } from './autoscale.ts'
 import { viewConflicts } from './conflict.ts'
 import { viewCounts } from './counts.ts'
 import { troubleWith, viewDeployments } from './deployment.ts'
@@ -47,7 +54,7 @@ import { viewDocuments } from './document.ts'
 import { viewHistory } from './history.ts'
 import { viewPlan, viewRollback } from './plan.ts'
 import { explain, runIdsOf, viewRuns, viewSchedule } from './schedule.ts'
-import { viewAddresses, viewMovedAddresses, viewServices } from './service.ts'
+import { byService, type ServiceSources, viewService } from './service.ts'
 import { viewSlots } from './slot.ts'
 import { stoppedJobIds, viewStoppedJob } from './stopped-jobs.ts'
 import { explainStrict, unknownVoters } from './strict.ts'
@@ -85,13 +92,18 @@ export function createView(sources: Sources): ClusterView {
     travelTimes: () => replica.travelTimes(),
     records: () => replica.records(),
     record: (key) => replica.get(key),
+    keys: (prefix) => replica.keys(prefix),
     ...nodeViews(sources),
     memberState: (member) => membership.stateOf(member),
     watch: (member) => viewWatch(self, member, membership.parts, sources.now()),
     addressesOf: (member) => inventory.node(member)?.addresses ?? [],
     jobs: (isWanted = () => true) => inventory.jobIds().filter(isWanted).map(jobView),
-    jobIds: () => inventory.jobIds(),
+    jobIds: (prefix) => inventory.jobIds(prefix),
+    placedJobIds: (prefix) => inventory.placedJobIds(prefix),
+    index: (kind) => inventory.index(kind),
     job: (id) => inventory.job(id) && jobView(id),
+    specs: (id) => viewSpecs(inventory.job(id)),
+    hostIds: () => inventory.hostIds(),
     reservations: () => reservationsIn(replica),
     stoppedJobIds: () => stoppedJobIds(replica),
     unreadableJobIds: () => unreadableJobIds(replica),
@@ -119,19 +131,34 @@ export function createView(sources: Sources): ClusterView {
     ...viewAdmissions(replica),
     ...viewAutoscale(placement, () => sources.time() - sources.timekeeper.scheduleLagMs),
     ...sources.rebalancer.views(),
-    volumes: () => viewVolumes(inventory.volumes, (member) => membership.stateOf(member)),
+    volumes: (job) => viewVolumes(inventory.volumes, (member) => membership.stateOf(member), job),
     firmBounds: (job) => firmBoundsOf(job, placement.steward.scarcity),
     quotas: () => viewQuotas(placement.steward.scarcity),
-    services: () => viewServices(inventory, isLost, range),
-    service: (name) => viewServices(inventory, isLost, range).find((each) => each.name === name),
-    slots: () => viewSlots(inventory, isLost, range),
+    ...serviceViews({ inventory, isLost, range }),
+    follow: () => placement.followers.follow(),
+    counts: () => viewCounts(sources),
+  }
+}
+
+function serviceViews(
+  sources: ServiceSources,
+): Pick<
+  ClusterView,
+  'serviceNames' | 'services' | 'service' | 'slots' | 'slotAddress' | 'address' | 'movedAddresses'
+> {
+  const { inventory, range } = sources
+  const serviceNames = (prefix?: string) => inventory.index(byService).terms(prefix)
+  return {
+    serviceNames,
+    services: (prefix) => serviceNames(prefix).map((name) => viewService(name, sources)!),
+    service: (name) => viewService(name, sources),
+    slots: (job) => viewSlots(sources, job),
     slotAddress: (job, slot) =>
       inventory.job(job)?.spec.slotAddresses
-        ? slotAddress(viewAddresses(inventory, range), job, slot)
+        ? inventory.index(addressBook).slotAddress(job, slot, range)
         : undefined,
-    addresses: () => viewAddresses(inventory, range),
-    movedAddresses: () => viewMovedAddresses(inventory, range),
-    counts: () => viewCounts(sources),
+    address: (name) => inventory.index(addressBook).addressOf(name, range),
+    movedAddresses: () => inventory.index(addressBook).moved(range),
   }
 }
 
@@ -276,6 +303,13 @@ function selectAllocations(
   }
   if (filter.member !== undefined) return inventory.allocationsOn(filter.member)
   return inventory.placedJobIds().flatMap((job) => inventory.allocationsOf(job))
+}
+
+function viewSpecs(job: Job | undefined): JobSpecs | undefined {
+  if (job === undefined) return undefined
+  const { id, count, schedule } = job
+  const { spec } = newestVersionOf(job)
+  return { id, spec, activeSpec: job.spec, count, isPaused: schedule?.isPaused ?? false }
 }
 
 function viewJob(job: Job, sources: Sources): JobView {

@@ -16,7 +16,7 @@ export function viewCounts({ membership, replica, placement, rejections }: Sourc
   return {
     members: membership.census.counts(),
     ...replica.size(),
-    jobs: placement.inventory.jobIds().length,
+    jobs: placement.inventory.jobCount,
     rejections: Object.fromEntries([...rejections].sort(([a], [b]) => compareText(a, b))),
     storageFailed: replica.storageFailed,
   }

@@ -1,6 +1,7 @@
 /** What can be read of a scheduled job: when it runs next, and its last runs. */
 import { compareText, type JobId, type Millis, millisOf } from '../base/id.ts'
 import type { JobState, JobView, RunView, ScheduleView, WhyView } from '../contract/view.ts'
+import { addressBook } from '../discovery/address-book.ts'
 import type { AddressRange } from '../discovery/address-range.ts'
 import { triesOf } from '../placement/job/batch.ts'
 import type { Job } from '../placement/job/job.ts'
@@ -14,7 +15,6 @@ import { readReason } from '../records/cause.ts'
 import { jobOfRun } from '../records/job/job-id.ts'
 import type { Reason } from '../records/reasons.ts'
 import type { RunRecord } from '../records/runs.ts'
-import { viewMovedAddresses } from './service.ts'
 
 interface Sources {
   readonly inventory: Inventory
@@ -89,7 +89,10 @@ const explainedMax = 10
 export function explain(id: JobId, sources: Sources, only?: number): WhyView | undefined {
   const found = sources.why(id, only)
   if (found === undefined) return undefined
-  const moved = viewMovedAddresses(sources.inventory, sources.range).filter(({ job }) => job === id)
+  const moved = sources.inventory
+    .index(addressBook)
+    .moved(sources.range)
+    .filter(({ job }) => job === id)
   const notes = [found.note ?? [], moved.map(({ reason }) => reason)].flat()
   const why = { ...found, note: notes.length === 0 ? undefined : notes.join('; ') }
   const pending = viewRuns(id, sources).find(({ state }) => state === 'pending')

@@ -2,25 +2,26 @@
  * The slots that have addresses of their own. Each looks like a service with one instance, so whoever serves the
  * addresses of services can serve these, too.
  */
+
+import type { JobId } from '../base/id.ts'
 import type { EndpointView, SlotView } from '../contract/service.ts'
-import type { AddressRange } from '../discovery/address-range.ts'
-import { addressesOf, slotAddress } from '../discovery/service-addresses.ts'
+import { addressBook } from '../discovery/address-book.ts'
 import type { Job } from '../placement/job/job.ts'
 import type { Inventory } from '../placement/state/inventory.ts'
+import { byTerms } from '../placement/state/job-index.ts'
 import type { Placed } from '../placement/state/placed.ts'
 import { ofSlot } from '../placement/state/placed-list.ts'
 import { isUdp, portsOfSlot, slotsWithAddress } from '../records/job/service.ts'
-import { jobsOf } from './service.ts'
+import type { ServiceSources } from './service.ts'
 
-export function viewSlots(
-  inventory: Inventory,
-  isLost: (placed: Placed) => boolean,
-  range: AddressRange,
-): SlotView[] {
-  const jobs = jobsOf(inventory)
-  const addressed = jobs.filter(({ spec }) => spec.slotAddresses)
-  if (addressed.length === 0) return []
-  const addresses = addressesOf(jobs, range)
+const withAddresses = byTerms(({ spec }) => (spec.slotAddresses ? [''] : []))
+
+/** Returns those of all jobs, or of one. */
+export function viewSlots({ inventory, isLost, range }: ServiceSources, only?: JobId): SlotView[] {
+  const ids = only === undefined ? inventory.index(withAddresses).jobsWith('') : [only]
+  const addressed = ids
+    .flatMap((id) => inventory.job(id) ?? [])
+    .filter(({ spec, scheduled }) => spec.slotAddresses && scheduled === undefined)
   return addressed.flatMap((job) => {
     const running = inventory
       .allocationsOf(job.id)
@@ -33,7 +34,7 @@ export function viewSlots(
         endpoints.filter((each) => each.isUdp === type).map((each) => each.listen!)
       return {
         ...{ job: job.id, slot, name: `${job.id}#${slot}` },
-        address: slotAddress(addresses, job.id, slot),
+        address: inventory.index(addressBook).slotAddress(job.id, slot, range),
         ...{ ports: portsOf(false), udpPorts: portsOf(true), isSticky: false, endpoints },
       }
     })

@@ -1,6 +1,6 @@
 /** The volumes as this member knows them. */
 
-import { compareText, type MemberId } from '../base/id.ts'
+import { compareText, type JobId, type MemberId } from '../base/id.ts'
 import { isPresent, type MemberState } from '../base/member-state.ts'
 import type { VolumeView } from '../contract/volume-view.ts'
 import type { PlacedVolume, Volumes } from '../placement/state/volumes.ts'
@@ -9,6 +9,7 @@ import { isHandedOver, type VolumeBody } from '../records/volume.ts'
 export function viewVolumes(
   volumes: Volumes,
   stateOf: (member: MemberId) => MemberState | undefined,
+  only?: JobId,
 ): VolumeView[] {
   const view = (placed: PlacedVolume): VolumeView => {
     const { id, member, body } = placed
@@ -45,7 +46,7 @@ export function viewVolumes(
       moveFailure: wish === undefined ? moveFailure : null,
     }
   }
-  return [...volumes.all()].map(view).sort(compare)
+  return [...volumes.all(only)].map(view).sort(compare)
 }
 
 function stateIn(volumes: Volumes, placed: PlacedVolume): VolumeView['state'] {

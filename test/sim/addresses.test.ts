@@ -27,7 +27,9 @@ function submit(machine: Machine, id: string): void {
 
 /** The names by their addresses. */
 function namesAt(machine: Machine): Map<string, string> {
-  const found = [...machine.core.view().addresses()].sort()
+  const view = machine.core.view()
+  const all = ['/', ...view.jobIds().flatMap((id) => [id, `${id}#`])]
+  const found = all.map((name) => [name, view.address(name)!])
   const names = new Map(found.map(([name, address]) => [address, name]))
   assert.is(names.size, found.length, 'each has an address of its own')
   return names

@@ -72,12 +72,11 @@ export function findAccessToken(view: View, id: string): KnownToken | undefined 
   return { ...body, id, expiresAt, state: accessTokenState(body, parent, view.time()) }
 }
 
-/** Returns them by id. It looks at all records, so it is for rare requests. */
-export function allAccessTokens(view: View & Pick<ClusterView, 'records'>): KnownToken[] {
-  const ids = new Set<string>()
-  for (const { key } of view.records())
-    if (kinds.accessToken.isKindOf(key)) ids.add(kinds.accessToken.idsOf(key)[0])
-  return [...ids].sort().flatMap((id) => findAccessToken(view, id) ?? [])
+/** Returns them by id. */
+export function allAccessTokens(view: View & Pick<ClusterView, 'keys'>): KnownToken[] {
+  const keys = view.keys(kinds.accessToken.prefix).filter((key) => kinds.accessToken.isKindOf(key))
+  const ids = keys.map((key) => kinds.accessToken.idsOf(key)[0])
+  return ids.sort().flatMap((id) => findAccessToken(view, id) ?? [])
 }
 
 function bodyOf(view: View, id: string): AccessTokenBody | undefined {

@@ -32,10 +32,13 @@ function within(view: ClusterView, sees: (name: string) => boolean): ClusterView
       sees(name) ? find(name) : undefined
   const named = <T extends { name: string }>(all: T[]) => all.filter(({ name }) => sees(name))
   const ofJobs = <T extends { job: string }>(all: T[]) => all.filter(({ job }) => sees(job))
+  const serviceNames = (prefix?: string) => view.serviceNames(prefix).filter(sees)
   return {
     ...view,
     jobs: (isWanted = () => true) => view.jobs((id) => sees(id) && isWanted(id)),
-    jobIds: () => view.jobIds().filter(sees),
+    jobIds: (prefix) => view.jobIds(prefix).filter(sees),
+    placedJobIds: (prefix) => view.placedJobIds(prefix).filter(sees),
+    specs: one(view.specs),
     job: one(view.job),
     stoppedJobIds: () => view.stoppedJobIds().filter(sees),
     stoppedJob: one(view.stoppedJob),
@@ -46,11 +49,16 @@ function within(view: ClusterView, sees: (name: string) => boolean): ClusterView
     secret: one(view.secret),
     variables: () => named(view.variables()),
     variable: one(view.variable),
-    services: () => named(view.services()),
+    serviceNames,
+    services: (prefix) => serviceNames(prefix).map((name) => view.service(name)!),
     service: one(view.service),
-    volumes: () => ofJobs(view.volumes()),
-    slots: () => ofJobs(view.slots()),
-    ...{ records: () => [], record: () => undefined, documents: () => [], joinTokens: () => [] },
+    volumes: (job) => ofJobs(view.volumes(job)),
+    slots: (job) => ofJobs(view.slots(job)),
+    records: () => [],
+    record: () => undefined,
+    keys: () => [],
+    documents: () => [],
+    joinTokens: () => [],
   }
 }
 

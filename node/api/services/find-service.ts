@@ -1,5 +1,6 @@
 /** Finds the service that somebody means, who may have a name from DNS or an address at hand. */
-import type { ServiceView } from '../../../protocol/contract/service.ts'
+import { isIPv4 } from 'node:net'
+import { lowerBound } from '../../../protocol/base/list.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { isWithin } from '../../../protocol/records/job/job-id.ts'
 import { serviceIn } from '../../../protocol/records/job/service.ts'
@@ -13,25 +14,34 @@ const endings = /(\.service(\.starling)?|\.svc(\.cluster\.local)?)\.?$/
  * Returns the name of the service: `shop/db` for `shop/db`, `db.shop`, `db.shop.service.starling`, the address of the
  * service, and URLs with any of these. What fits nothing stays as it is, since the DHT may know more than this node.
  */
-export function meantService(services: readonly ServiceView[], text: string): string {
-  if (services.some(({ name }) => name === text)) return text
+export function meantService(
+  view: Pick<ClusterView, 'serviceNames' | 'address'>,
+  text: string,
+): string {
+  const names = view.serviceNames()
+  const has = (name: string): boolean => names[lowerBound(names, (each) => each < name)] === name
+  if (has(text)) return text
   const [, host = text] = /^(?:\w+:\/\/)?([^/:]+)(?::\d+)?\/?$/.exec(text.toLowerCase()) ?? []
   const labels = host.replace(endings, '').replace(/\.default$/, '')
-  const fits = ({ name, address }: ServiceView) => address === host || labelsOf(name) === labels
-  return services.find(fits)?.name ?? text
+  if (isIPv4(host)) return names.find((name) => view.address(name) === host) ?? text
+  // The first label is the end of the name, unless that had to be changed for DNS.
+  const [last = '', folder] = labels.split('.')
+  const usual = folder === undefined ? last : `${folder.replaceAll('--', '/')}/${last}`
+  if (has(usual) && labelsOf(usual) === labels) return usual
+  return names.find((name) => labelsOf(name) === labels) ?? text
 }
 
 /** Says what there is instead. */
 export function noService(
-  view: Pick<ClusterView, 'services' | 'job'>,
+  view: Pick<ClusterView, 'serviceNames' | 'job'>,
   text: string,
 ): RequestProblem {
   const instead = insteadOf(view, text.replace(/\/$/, ''))
   return new RequestProblem('not-found', `no service ${text}${instead && `, but ${instead}`}`)
 }
 
-function insteadOf(view: Pick<ClusterView, 'services' | 'job'>, name: string): string {
-  const names = view.services().map((each) => each.name)
+function insteadOf(view: Pick<ClusterView, 'serviceNames' | 'job'>, name: string): string {
+  const names = view.serviceNames()
   const within = names.filter((each) => isWithin(name, each))
   if (within.length > 0) return `the folder ${name}/ has ${listOf(within)}`
   const last = name.split('/').at(-1)!

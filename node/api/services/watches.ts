@@ -15,7 +15,7 @@ interface Watch {
   sent: string
 }
 
-/** Changes come in groups, and to read all services of a large cluster takes some milliseconds. */
+/** Changes come in groups. */
 const gatherMs = 100
 
 export class ServiceWatches {
@@ -23,7 +23,7 @@ export class ServiceWatches {
   readonly #read: () => (name: string) => object
   readonly #watches = new EventClients<Watch>({ start: () => this.#follow() })
 
-  /** `read` returns a function that shows services as they are now. All of them are read at once. */
+  /** `read` returns a function that shows services as they are now. */
   constructor(backend: Pick<Backend, 'subscribe'>, read: () => (name: string) => object) {
     this.#backend = backend
     this.#read = read

@@ -28,7 +28,7 @@ export function localView(view: ClusterView): ClusterView {
       const service = view.service(name)
       return service && ofService(service)
     },
-    services: () => view.services().map(ofService),
-    slots: () => view.slots().map(ofService),
+    services: (prefix) => view.services(prefix).map(ofService),
+    slots: (job) => view.slots(job).map(ofService),
   }
 }

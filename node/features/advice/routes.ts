@@ -10,6 +10,8 @@ import { toJob } from '../../api/jobs.ts'
 import { toNode } from '../../api/nodes.ts'
 import { anyText, measured, toWritten, whole, writtenFields } from '../../api/shapes.ts'
 import { usageOf } from '../../api/usage.ts'
+import { allAllocations, jobAsList } from '../../api/whole-cluster.ts'
+import { flatMapInSlices } from '../../base/slices.ts'
 import { advised } from '../../http/job-file/written.ts'
 import { problemShape, RequestProblem } from '../../http/problem.ts'
 import { type Route, route, type Shape } from '../../http/route.ts'
@@ -140,12 +142,14 @@ async function observe(
   signal: AbortSignal,
 ): Promise<Observed> {
   const nameOf = nodeNames(view)
-  const running = view.allocations().filter(({ state }) => state === 'running')
+  const running = (await allAllocations(view)).filter(({ state }) => state === 'running')
   const { items: uses } = await usageOf(backend, running, view.time() - dayMs, signal)
   return {
     nodes: view.nodes().map(toNode),
-    jobs: view.jobs().map((job) => toJob(job, nameOf)),
-    allocations: running.map((each) => shownAllocation(each, view, nameOf)),
+    jobs: await flatMapInSlices(view.jobIds(), (id) =>
+      jobAsList(view, id).map((job) => toJob(job, nameOf)),
+    ),
+    allocations: await flatMapInSlices(running, (each) => [shownAllocation(each, view, nameOf)]),
     uses,
     lapses: new Map(
       [...lapses.count(Date.now())].map(([member, count]) => [nameOf(member), count]),

@@ -2,8 +2,11 @@
  * Sees to it that three nodes have each file that a job names, also after one of them is lost, and that other files
  * leave the disk when it is short. Nodes need not talk about it: who cares for a file follows from its SHA-256.
  */
+
 import { statfs } from 'node:fs/promises'
-import type { JobView } from '../../../protocol/contract/view.ts'
+import type { ClusterView, JobSpecs, JobView } from '../../../protocol/contract/view.ts'
+import { newestVersionOf } from '../../../protocol/placement/job/deployment.ts'
+import { byTerms } from '../../../protocol/placement/state/job-index.ts'
 import { freeBytes } from '../../base/archive/room.ts'
 import { Chore } from '../../base/chore.ts'
 import { artifactLimits } from '../../base/limits.ts'
@@ -63,6 +66,18 @@ export class ArtifactCare extends Chore {
     const others = files.filter(({ sha256 }) => !named.has(sha256))
     for (const { sha256 } of surplus(others, room)) await store.remove(sha256)
   }
+}
+
+const withFiles = byTerms((job) =>
+  namedIn([{ spec: newestVersionOf(job).spec, activeSpec: job.spec }]).size > 0 ? [''] : [],
+)
+
+/** Returns the jobs that name any file. */
+export function jobsWithFiles(view: ClusterView): JobSpecs[] {
+  return view
+    .index(withFiles)
+    .jobsWith('')
+    .flatMap((id) => view.specs(id) ?? [])
 }
 
 /** The files that jobs name, by SHA-256. */

@@ -18,7 +18,7 @@ import { type Route, route, type Shape } from '../../http/route.ts'
 import { signalOf } from '../../http/stream.ts'
 import type { ContainerEngine, PullProgress } from '../../tasks/runtime/runtime.ts'
 import type { Artifacts } from './artifacts.ts'
-import { namedIn } from './care.ts'
+import { jobsWithFiles, namedIn } from './care.ts'
 import { fileNameOf } from './sources/sources.ts'
 
 const missing = list(object({ node: anyText, reason: anyText }), 100_000)
@@ -147,7 +147,7 @@ function listRoute(backend: Backend, artifacts: Artifacts, engine?: ContainerEng
 }
 
 function filesOf(view: ClusterView, job: string): Set<string> {
-  const copies = view.volumes().flatMap((volume) => (volume.job === job ? volume.archives : []))
+  const copies = view.volumes(job).flatMap(({ archives }) => archives)
   // Volumes outlive their job.
   const jobs = copies.length > 0 && view.job(job) === undefined ? [] : [findJob(view, job)]
   return new Set([...namedIn(jobs).keys(), ...copies])
@@ -155,8 +155,8 @@ function filesOf(view: ClusterView, job: string): Set<string> {
 
 function membersFor(view: ClusterView, job: string | undefined): MemberId[] {
   const present = view.nodes().flatMap(({ id, state }) => (isPresent(state) ? id : []))
-  const isCopied = (volume: VolumeView) => volume.job === job && volume.archives.length > 0
-  if (job === undefined || view.volumes().some(isCopied)) return present
+  const isCopied = (volume: VolumeView) => volume.archives.length > 0
+  if (job === undefined || view.volumes(job).some(isCopied)) return present
   // `status` asks, too, and must not wait for a node that is known to be gone.
   const hosts = new Set(view.allocations({ job }).map(({ member }) => member))
   return present.filter((id) => hosts.has(id))
@@ -181,7 +181,7 @@ async function holdingsHere(backend: Backend, artifacts: Artifacts): Promise<Hol
 /** What jobs and volumes tell of a file: its name, and who needs it. */
 function usersIn(view: ClusterView): (sha256: string) => Pick<Holding, 'name' | 'jobs'> {
   const users = new Map<string, { name?: string; jobs: string[] }>()
-  for (const job of view.jobs())
+  for (const job of jobsWithFiles(view))
     for (const { sha256, source } of namedIn([job]).values()) {
       const known = users.get(sha256) ?? { jobs: [] }
       if (source !== undefined) known.name = fileNameOf(source)

@@ -15,7 +15,7 @@ import {
   taskKey,
 } from '../../tasks/runtime/runtime.ts'
 import { Artifacts } from './artifacts.ts'
-import { ArtifactCare } from './care.ts'
+import { ArtifactCare, jobsWithFiles } from './care.ts'
 import { isKeptElsewhere } from './kept-copies.ts'
 import { askToFetch } from './needed-files.ts'
 import { type AgentLinks, type Cluster, clusterOf, isCarer } from './peers.ts'
@@ -44,7 +44,7 @@ export class TaskArtifacts {
     this.artifacts = new Artifacts(store, cluster, { ...thisMachine, findService })
     this.#cluster = cluster
     this.#view = () => links.view()
-    const jobs = () => links.view().jobs()
+    const jobs = () => jobsWithFiles(links.view())
     const archives = () => {
       const view = links.view()
       return [...view.volumes().flatMap((volume) => volume.archives), ...filesOfUpgrade(view)]

@@ -33,9 +33,10 @@ import {
   toLine,
 } from './messages.ts'
 import { otherRanges } from './other-ranges.ts'
-import { readTable } from './read-table.ts'
+import { readOwnParts } from './read-table.ts'
 import type { NameTable } from './table.ts'
-import { changesBetween } from './table-changes.ts'
+import type { TableChanges } from './table-changes.ts'
+import { TableReader } from './table-reader.ts'
 
 export interface NamesInit {
   readonly isWanted: boolean
@@ -72,9 +73,8 @@ const forbidden = /not permitted|permission denied/i
 const answerMs = 10_000
 /** If it cannot start, something has to change on the machine before it can. */
 const retryMs = 30_000
-/** Changes come in groups. To read all names takes at most a twentieth of the time. */
+/** Changes come in groups. */
 const gatherMs = 50
-const restFactor = 20
 /** An agent meets the others within a second or two of its start. */
 const acquaintanceMs = 10_000
 
@@ -90,11 +90,14 @@ export class Names {
   /** Why this machine will have no addresses, whatever the process says. */
   #lack: string | undefined = 'the agent was started with `--service-discovery off`'
   #timer: NodeJS.Timeout | undefined
-  #notBefore = 0
+  #reader: TableReader | undefined
+  /** Settles when the process has been told what was read last. */
+  #telling: Promise<void> = Promise.resolve()
   /** Another agent has told the process what to serve. */
   #isTakenOver = false
   #knowsOthersBy = 0
-  #told: NameTable | undefined
+  /** The process at the other end of the socket has had the whole table. */
+  #hasTable = false
   #otherRanges: readonly string[] = []
   /** The resolvers that have answered. */
   readonly #answering = new Set<string>()
@@ -147,8 +150,9 @@ export class Names {
   /** Must be called when something in the cluster has changed. */
   follow(): void {
     if (!this.#isStarted || this.#socket === undefined) return
-    const delayMs = Math.max(gatherMs, this.#notBefore - performance.now())
-    this.#timer ??= setTimeout(() => this.#tell(), delayMs)
+    this.#timer ??= setTimeout(() => {
+      this.#telling = this.#telling.then(() => this.#tell())
+    }, gatherMs)
   }
 
   /**
@@ -159,7 +163,7 @@ export class Names {
     if (!this.#state.isServing) return undefined
     const folder = folderOf(job)
     const address = folder
-      ? this.#init.view().addresses().get(resolverOf(folder))
+      ? this.#init.view().address(resolverOf(folder))
       : this.#init.range.resolver
     if (address === undefined || this.#answering.has(address)) return address
     this.follow()
@@ -181,6 +185,7 @@ export class Names {
   close(keepsTasks: boolean): void {
     this.#isClosed = true
     clearTimeout(this.#timer)
+    this.#reader?.close()
     if (!keepsTasks) this.#socket?.write(toLine({ type: 'goodbye' }))
     this.#socket?.end()
   }
@@ -190,20 +195,21 @@ export class Names {
     return trouble === undefined || isServing ? trouble : `${noAddresses}: ${trouble}`
   }
 
-  #tell(): void {
+  async #tell(): Promise<void> {
     this.#timer = undefined
+    if (this.#isClosed) return
     if (!this.#knowsOthers()) return this.follow()
-    const before = cpuMs()
-    const { view, api, range, ingressPorts } = this.#init
-    const table = { ...readTable(view(), api(), range), ...(ingressPorts && { ingressPorts }) }
-    this.#compareRanges(table)
-    const message = this.#news(table)
-    if (message !== undefined) this.#socket?.write(toLine(message))
-    this.#told = table
-    this.#notBefore = performance.now() + restFactor * (cpuMs() - before)
+    this.#reader ??= new TableReader(this.#init.view)
+    const changes = await this.#reader.update()
+    if (this.#isClosed) return
+    if (Object.keys(changes?.nodes ?? {}).length > 0) this.#compareRanges(this.#reader.nodes)
+    const message = this.#news(this.#reader, changes)
+    if (message === undefined || this.#socket === undefined) return
+    this.#socket.write(toLine(message))
+    this.#hasTable = true
   }
 
-  #compareRanges({ nodes }: NameTable): void {
+  #compareRanges(nodes: NameTable['nodes']): void {
     const found = otherRanges(nodes, this.#init.range)
     if (isDeepStrictEqual(found, this.#otherRanges)) return
     this.#otherRanges = found
@@ -211,11 +217,13 @@ export class Names {
   }
 
   /** Undefined if the process knows all of it. */
-  #news(table: NameTable): FromAgent | undefined {
-    if (this.#told === undefined) return { type: 'table', table }
-    const changes = changesBetween(this.#told, table)
-    if (changes === undefined) return undefined
-    return this.#state.takesChanges ? { type: 'changes', changes } : { type: 'table', table }
+  #news(reader: TableReader, changes: TableChanges | undefined): FromAgent | undefined {
+    if (this.#hasTable && changes === undefined) return undefined
+    if (this.#hasTable && changes && this.#state.takesChanges) return { type: 'changes', changes }
+    const { view, api, range, ingressPorts } = this.#init
+    const own = readOwnParts(view().self, api(), range)
+    const table = { ...own, ...reader.parts(), ...(ingressPorts && { ingressPorts }) }
+    return { type: 'table', table }
   }
 
   /**
@@ -242,7 +250,7 @@ export class Names {
   /** Resolves when the process has ended, or this agent. */
   async #talk(socket: Socket): Promise<void> {
     this.#socket = socket
-    this.#told = undefined
+    this.#hasTable = false
     this.#answering.clear()
     socket.on('error', () => socket.destroy())
     const closed = new Promise((resolve) => socket.once('close', resolve))
@@ -315,13 +323,7 @@ export class Names {
 
 /** Whether the agent has met all members that run something. */
 export function knowsHosts(view: ClusterView): boolean {
-  return view.allocations().every(({ member }) => view.memberState(member) !== undefined)
-}
-
-/** Unlike the time, it does not grow while others have the processor. */
-export function cpuMs(): number {
-  const { user, system } = process.cpuUsage()
-  return (user + system) / 1000
+  return view.hostIds().every((member) => view.memberState(member) !== undefined)
 }
 
 /** Resolves with undefined if nobody listens. */

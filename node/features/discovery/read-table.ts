@@ -1,8 +1,12 @@
 /** Reads from the view of the cluster what the names process serves. */
+import type { JobId, MemberId, Millis } from '../../../protocol/base/id.ts'
 import { isPresent } from '../../../protocol/base/member-state.ts'
 import type { EndpointView, ServiceView, SlotView } from '../../../protocol/contract/service.ts'
-import type { ClusterView } from '../../../protocol/contract/view.ts'
+import type { ClusterView, NodeView } from '../../../protocol/contract/view.ts'
 import type { AddressRange } from '../../../protocol/discovery/address-range.ts'
+import { resolverOf } from '../../../protocol/discovery/service-addresses.ts'
+import { folderOf } from '../../../protocol/records/job/job-id.ts'
+import { ownAllocations } from '../../api/whole-cluster.ts'
 import { parseHostPort, toHostPort } from '../../cluster/network/wire/address.ts'
 import { meteredOf } from '../autoscale/traffic/metered.ts'
 import type {
@@ -14,47 +18,70 @@ import type {
   NameTable,
 } from './table.ts'
 
-type View = Pick<
-  ClusterView,
-  'self' | 'time' | 'services' | 'slots' | 'addresses' | 'nodes' | 'allocations' | 'variables'
->
-
-/** `api` is the URL at which the agent's API listens. */
-export function readTable(view: View, api: string, range: AddressRange): NameTable {
+/** Reads the whole table at once. An agent keeps its own up to date with table-reader.ts. */
+export function readTable(view: ClusterView, api: string, range: AddressRange): NameTable {
   const nodes = readNodes(view)
-  const resolvers = [...view.addresses()].flatMap(([name, address]) =>
-    name.endsWith('/') ? [[name.slice(0, -1), address]] : [],
-  )
-  const slots = view.slots()
+  const folders = new Set(['', ...view.jobIds().map(folderOf)])
+  const aliases = view.variables().flatMap(({ name }) => {
+    const alias = aliasNameOf(name)
+    return alias === undefined ? [] : [[alias, readAlias(view, name)]]
+  })
+  const jobs = [...new Set([...view.jobIds(), ...view.placedJobIds()])].flatMap((id) => {
+    const slots = readJob(view, id, view.slots(id), (member) => nodes[member] !== undefined)
+    return slots === undefined ? [] : [[id, slots]]
+  })
   return {
-    self: view.self,
-    cidr: range.cidr,
-    services: view
-      .services()
-      .flatMap((each) => toNamed(each).map((named) => ({ ...named, ...membersOf(each, slots) }))),
-    ...aliasesOf(view),
-    slots: slots.flatMap(toNamed),
-    api: apiAt(new URL(api), view.self, range.api),
-    resolvers: Object.fromEntries(resolvers),
+    ...readOwnParts(view.self, api, range),
+    services: view.serviceNames().flatMap((name) => readService(view, name) ?? []),
+    ...(aliases.length > 0 && { aliases: Object.fromEntries(aliases) }),
+    slots: view.slots().flatMap((each) => toNamed(each) ?? []),
+    resolvers: Object.fromEntries(
+      [...folders].flatMap((folder) => {
+        const address = view.address(resolverOf(folder))
+        return address === undefined ? [] : [[folder, address]]
+      }),
+    ),
     nodes,
-    jobs: jobsOf(view, nodes, slots),
+    jobs: Object.fromEntries(jobs),
   }
 }
 
+/** Returns the parts that never change. `api` is the URL at which the agent's API listens. */
+export function readOwnParts(
+  self: MemberId,
+  api: string,
+  range: AddressRange,
+): Pick<NameTable, 'self' | 'cidr' | 'api'> {
+  return { self, cidr: range.cidr, api: apiAt(new URL(api), self, range.api) }
+}
+
 /** Returns the nodes that are there, by id. */
-export function readNodes(view: Pick<View, 'nodes' | 'time'>): NameTable['nodes'] {
+export function readNodes(view: Pick<ClusterView, 'nodes' | 'time'>): NameTable['nodes'] {
   const nodes: { [id: string]: NamedNode } = {}
-  for (const { id, state, body } of view.nodes()) {
-    // Where an agent was told to leave its tasks running, they are there, though no agent is.
-    const isAway = body?.awayUntil != null && view.time() < body.awayUntil
-    if (body === undefined || !(isPresent(state) || isAway)) continue
-    const { name, host, labels, apiPort, serviceCidr } = body
-    const agent = parseHostPort(toHostPort(body.addresses[0] ?? '') ?? '')
-    const place = { name, host, zone: labels.zone, agent, ...(apiPort && { apiPort }) }
-    const range = serviceCidr !== undefined && { serviceCidr }
-    nodes[id] = { ...place, ...range, ...(state === 'suspect' && { isSuspect: true }) }
+  for (const each of view.nodes()) {
+    const node = readNode(each, view.time())
+    if (node !== undefined) nodes[each.id] = node
   }
   return nodes
+}
+
+/** Undefined for a node that is not there. */
+export function readNode({ state, body }: NodeView, time: Millis): NamedNode | undefined {
+  // Where an agent was told to leave its tasks running, they are there, though no agent is.
+  const isAway = body?.awayUntil != null && time < body.awayUntil
+  if (body === undefined || !(isPresent(state) || isAway)) return undefined
+  const { name, host, labels, apiPort, serviceCidr } = body
+  const agent = parseHostPort(toHostPort(body.addresses[0] ?? '') ?? '')
+  const place = { name, host, zone: labels.zone, agent, ...(apiPort && { apiPort }) }
+  const range = serviceCidr !== undefined && { serviceCidr }
+  return { ...place, ...range, ...(state === 'suspect' && { isSuspect: true }) }
+}
+
+/** Undefined if there is no such service, or it has no address. */
+export function readService(view: ClusterView, name: string): NamedService | undefined {
+  const service = view.service(name)
+  const named = service && toNamed(service)
+  return named && { ...named, ...membersOf(service, view) }
 }
 
 /** Libraries for Mesos add 5050 to a master without a port. */
@@ -72,24 +99,25 @@ function apiAt({ hostname, port }: URL, node: string, address: string): NamedSer
   }
 }
 
-/** Nothing if it has no address. */
-function toNamed(service: ServiceView): NamedService[] {
+/** Undefined if it has no address. */
+export function toNamed(service: ServiceView): NamedService | undefined {
   const { name, address, ports, udpPorts, isSticky, nodePorts, endpoints } = service
-  if (address === undefined) return []
+  if (address === undefined) return undefined
   const [udp, tcp] = [true, false].map((type) => endpoints.filter(({ isUdp }) => isUdp === type))
   const byProtocol = { ports: instancesAt(ports, tcp!), udpPorts: instancesAt(udpPorts, udp!) }
   const more = { ...(nodePorts && { nodePorts }), ...meteredOf([[service, 1]]) }
-  return [{ name, address, ...byProtocol, isSticky, ...more }]
+  return { name, address, ...byProtocol, isSticky, ...more }
 }
 
 function membersOf(
   { slotNames, endpoints }: ServiceView,
-  slots: readonly SlotView[],
+  view: ClusterView,
 ): Pick<NamedService, 'members'> {
   if (slotNames === undefined) return {}
+  const slots = Object.keys(slotNames).flatMap((job) => view.slots(job))
   const healthy = new Set(endpoints.flatMap((each) => (each.healthy ? [each.allocation] : [])))
   const members = slots.flatMap(({ job, slot, address, endpoints: [first] }) => {
-    if (address === undefined || !Object.hasOwn(slotNames, job)) return []
+    if (address === undefined) return []
     return [
       [`${slotNames[job]}-${slot}`, { address, isHealthy: healthy.has(first?.allocation ?? '') }],
     ]
@@ -98,31 +126,28 @@ function membersOf(
 }
 
 /** The variable `shop/db.cname` makes `db` of the folder `shop` another name for its value. */
-function aliasesOf(view: View): Pick<NameTable, 'aliases'> {
-  const aliases = view
-    .variables()
-    .flatMap(({ name, value }) =>
-      name.endsWith('.cname')
-        ? [[name.slice(0, -'.cname'.length), value.trim().toLowerCase().replace(/\.$/, '')]]
-        : [],
-    )
-  return aliases.length === 0 ? {} : { aliases: Object.fromEntries(aliases) }
+export function aliasNameOf(variable: string): string | undefined {
+  return variable.endsWith('.cname') ? variable.slice(0, -'.cname'.length) : undefined
 }
 
-function jobsOf(
-  view: View,
-  nodes: NameTable['nodes'],
-  slots: readonly SlotView[],
-): NameTable['jobs'] {
-  // An allocation may name any job, also `__proto__`.
-  const jobs = new Map<string, { [slot: string]: NamedSlot }>()
-  const slotsOf = (job: string) => jobs.get(job) ?? jobs.set(job, {}).get(job)!
-  for (const { member, state, body } of view.allocations())
-    if (state === 'running' && nodes[member] !== undefined)
-      slotsOf(body.job)[body.slot] = { node: member, ports: body.ports }
-  for (const { job, slot, address } of slots)
-    slotsOf(job)[slot] = { node: '', ports: {}, ...slotsOf(job)[slot], address }
-  return Object.fromEntries(jobs)
+export function readAlias(view: ClusterView, variable: string): string | undefined {
+  return view.variable(variable)?.value.trim().toLowerCase().replace(/\.$/, '')
+}
+
+/** Returns what runs in each slot of the job, or undefined if it has no such slot. */
+export function readJob(
+  view: ClusterView,
+  job: JobId,
+  addressed: readonly SlotView[],
+  isThere: (member: MemberId) => boolean,
+): NameTable['jobs'][string] | undefined {
+  const slots: { [slot: string]: NamedSlot } = {}
+  for (const { member, state, body } of ownAllocations(view, job))
+    if (state === 'running' && isThere(member))
+      slots[body.slot] = { node: member, ports: body.ports }
+  for (const { slot, address } of addressed)
+    slots[slot] = { node: '', ports: {}, ...slots[slot], address }
+  return Object.keys(slots).length === 0 ? undefined : slots
 }
 
 /** A port without a healthy instance is there as well, so that it need not be opened again after a moment. */

@@ -1,8 +1,8 @@
 /**
- * What is different between two tables of names. With thousands of services the whole table has megabytes, and most
+ * Applies changes to a table of names. With thousands of services the whole table has megabytes, and most
  * changes are about one of them.
  */
-import { isSameContent, type Value } from '../../../protocol/base/value.ts'
+import type { Value } from '../../../protocol/base/value.ts'
 import type { NamedService, NameTable } from './table.ts'
 
 interface Entries {
@@ -21,15 +21,6 @@ interface Parts {
 
 /** The entries that are new or different. Those that are gone are null. */
 export type TableChanges = { readonly [part in keyof Parts]: Entries }
-
-/** Undefined if the tables are equal. What an agent says of itself never changes. */
-export function changesBetween(before: NameTable, after: NameTable): TableChanges | undefined {
-  const [old, now] = [partsOf(before), partsOf(after)]
-  const changes = eachPart((part) => differences(old[part], now[part]))
-  return Object.values(changes).every((each) => Object.keys(each).length === 0)
-    ? undefined
-    : changes
-}
 
 /** Returns the table with the changes in it. */
 export function withChanges(table: NameTable, changes: TableChanges): NameTable {
@@ -61,17 +52,6 @@ function eachPart(make: (part: keyof Parts) => Entries): Parts {
 
 function byName(services: readonly NamedService[]): TableParts['services'] {
   return Object.fromEntries(services.map((service) => [service.name, service]))
-}
-
-function differences(before: Entries, after: Entries): Entries {
-  const changed = Object.keys(after).filter(
-    (key) => before[key] === undefined || !isSameContent(before[key], after[key]!),
-  )
-  const gone = Object.keys(before).filter((key) => !(key in after))
-  return Object.fromEntries([
-    ...changed.map((key) => [key, after[key]!] as const),
-    ...gone.map((key) => [key, null] as const),
-  ])
 }
 
 /** An older agent does not tell of all parts. */

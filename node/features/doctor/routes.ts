@@ -1,10 +1,12 @@
 /** `GET /v1/doctor` gathers the checkups of the agents, and judges them together with what this agent knows. */
+
 import { json as readJson } from 'node:stream/consumers'
 import { isPresent } from '../../../protocol/base/member-state.ts'
 import { check } from '../../../protocol/base/schema.ts'
 import type { Backend } from '../../api/backend.ts'
 import { nodeName } from '../../api/find.ts'
 import { ask } from '../../api/proxy.ts'
+import { allAllocations, allJobs } from '../../api/whole-cluster.ts'
 import { named } from '../../base/named.ts'
 import { type Route, route } from '../../http/route.ts'
 import { signalOf } from '../../http/stream.ts'
@@ -75,9 +77,9 @@ async function examine(
     nodes: nodes.map((node) => ({ ...node, ...told.get(node.id) })),
     ...trustFacts((key) => view.record(key), view.time()),
     isLocked: roster.isLocked,
-    jobs: view.jobs(),
+    jobs: await allJobs(view),
     volumes: view.volumes(),
-    pending: view.allocations().filter(({ state }) => state === 'pending'),
+    pending: (await allAllocations(view)).filter(({ state }) => state === 'pending'),
     now: view.time(),
     certificates: overview.certificateProblems(),
   })

@@ -6,7 +6,7 @@ import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
 import type { Backend } from '../../api/backend.ts'
 import type { Logger } from '../../base/logger.ts'
 import { localView } from '../../cluster/machine/local-view.ts'
-import { cpuMs, knowsHosts } from '../discovery/names.ts'
+import { knowsHosts } from '../discovery/names.ts'
 import { Orders } from './certificates/orders.ts'
 import { StoredCertificates } from './certificates/stored.ts'
 import { type IngressSettings, opensPort } from './settings.ts'
@@ -130,4 +130,10 @@ export class Ingress {
     this.#closedPorts = closed
     return { ...table, streams: table.streams.filter(({ port }) => isOpen(port)) }
   }
+}
+
+/** Unlike the time, it does not grow while others have the processor. */
+function cpuMs(): number {
+  const { user, system } = process.cpuUsage()
+  return (user + system) / 1000
 }

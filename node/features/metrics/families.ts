@@ -7,7 +7,7 @@ import { metricLimits } from '../../base/limits.ts'
 import { runningTasks, type TaskUse } from '../../tasks/usage/own-usage.ts'
 import { ConditionFigures } from './condition-figures.ts'
 import { Family } from './family.ts'
-import { type JobFigures, jobFigures, jobLabels, labelsOfJob, readJobs } from './job-figures.ts'
+import { type JobFigures, jobFigures, jobLabels, labelsOfJob } from './job-figures.ts'
 import { nodeFigures } from './node-figures.ts'
 import {
   labelsOfTotal,
@@ -64,8 +64,7 @@ export class Families {
   }
 
   /** Fills all of them at once, so that two readers at the same time both get everything. */
-  fill(view: ClusterView, uses: readonly TaskUse[]): void {
-    const jobs = readJobs(view)
+  fill(view: ClusterView, jobs: readonly JobFigures[], uses: readonly TaskUse[]): void {
     const self = view.node(view.self)
     const node = self === undefined ? '' : nameOf(self)
     const down = missedNodes(view.nodes())

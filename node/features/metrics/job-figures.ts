@@ -3,11 +3,14 @@
  * agents, and `sum` over all agents counts no job twice. The runs of a job count with it: each has a name of its own,
  * and would leave series behind that nobody asks for again.
  */
+
 import type { JobId } from '../../../protocol/base/id.ts'
 import type { ClusterView, JobView } from '../../../protocol/contract/view.ts'
 import { measures } from '../../../protocol/placement/contention/use.ts'
 import { isLive } from '../../../protocol/records/allocation.ts'
 import { jobOfRun } from '../../../protocol/records/job/job-id.ts'
+import { jobAsList } from '../../api/whole-cluster.ts'
+import { flatMapInSlices } from '../../base/slices.ts'
 import type { Figure, Labels } from './family.ts'
 
 /** A job, or all runs of one. */
@@ -89,14 +92,16 @@ export const jobFigures: readonly Figure<JobFigures>[] = [
 ]
 
 /** The jobs that this member is the steward of. Those that still have work come first. */
-export function readJobs(view: ClusterView): JobFigures[] {
-  const mine = view.jobs((id) => view.stewardOf(jobOfRun(id)) === view.self)
-  const groups = [...Map.groupBy(mine, ({ id }) => jobOfRun(id))]
-  const all = groups.map(([id, jobs]): JobFigures => {
+export async function readJobs(view: ClusterView): Promise<JobFigures[]> {
+  const mine = await flatMapInSlices(view.jobIds(), (id) =>
+    view.stewardOf(jobOfRun(id)) === view.self ? jobAsList(view, id) : [],
+  )
+  const groups = Map.groupBy(mine, ({ id }) => jobOfRun(id))
+  const all = await flatMapInSlices(groups, ([id, jobs]): JobFigures[] => {
     const counted = jobs.flatMap((job) => withInstances(view, job))
     const restarts = counted.reduce((sum, job) => sum + restartsOf(view, job), 0)
     const { schedule } = jobs.find((job) => job.id === id) ?? {}
-    return { id, type: jobs[0]!.spec.type, jobs: counted, restarts, schedule }
+    return [{ id, type: jobs[0]!.spec.type, jobs: counted, restarts, schedule }]
   })
   const hasEnded = ({ jobs }: JobFigures) => jobs.every(({ state }) => ended.has(state))
   return [...all.filter((each) => !hasEnded(each)), ...all.filter(hasEnded)]

@@ -20,6 +20,7 @@ import {
 } from '../../tasks/usage/own-usage.ts'
 import { EventLoopLag } from './event-loop.ts'
 import { Families } from './families.ts'
+import { readJobs } from './job-figures.ts'
 
 export interface MetricSources {
   readonly driver: Driver
@@ -78,8 +79,9 @@ export class Metrics {
   async text(): Promise<string> {
     const { view, read } = this.#sources
     const uses = await readUsage(runningTasks(view()).slice(0, metricLimits.tasks), read)
+    const jobs = await readJobs(view())
     this.look(uses)
-    this.#families.fill(view(), uses)
+    this.#families.fill(view(), jobs, uses)
     this.#lag.fill()
     return await this.#registry.metrics()
   }

@@ -100,7 +100,15 @@ export function packageRoutes(backend: Backend): Route[] {
         try {
           const view = viewFor(backend, request)
           const order = { name, given, isUpgrade }
-          const { kept: _, replaced: __, ...planned } = planInstallation(found, order, view.jobs())
+          const {
+            kept: _,
+            replaced: __,
+            ...planned
+          } = planInstallation(
+            found,
+            order,
+            view.jobIds().map((id) => view.specs(id)!),
+          )
           const secrets = planned.secrets.filter((secret) => view.secret(secret) === undefined)
           return { ...planned, secrets }
         } catch (error) {

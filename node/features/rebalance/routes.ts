@@ -97,7 +97,7 @@ function automaticRoutes(backend: Source): Route[] {
 function planOf(options: RebalanceOptions, view: ClusterView) {
   for (const name of options.jobs ?? []) {
     if (!name.endsWith('/') && view.job(name) === undefined) throw noJob(view, name)
-    if (!view.jobIds().some((id) => id.startsWith(name)))
+    if (view.jobIds(name).length === 0)
       throw new RequestProblem('not-found', `no job is in the folder ${name}`)
   }
   return view.planRebalance(options)

@@ -77,8 +77,8 @@ async function begin(backend: Source, wish: Wish): Promise<UpgradeBody | undefin
 }
 
 function nodesIn(view: ClusterView) {
-  const jobs = view.jobs().filter(({ activeSpec }) => isStrict(activeSpec))
-  const running = jobs.flatMap(({ id }) => view.allocations({ job: id }))
+  const jobs = view.jobIds().filter((id) => isStrict(view.specs(id)!.activeSpec))
+  const running = jobs.flatMap((id) => view.allocations({ job: id }))
   const hosts = new Set(running.flatMap(({ state, member }) => (state === 'running' ? member : [])))
   return view.nodes().map((node) => ({ ...node, isStrict: hosts.has(node.id) }))
 }

@@ -2,7 +2,9 @@
 
 import { list, object } from '../../../protocol/base/schema.ts'
 import type { ClusterView, VariableView } from '../../../protocol/contract/view.ts'
+import { newestVersionOf } from '../../../protocol/placement/job/deployment.ts'
 import { variablesOf } from '../../../protocol/placement/job/documents.ts'
+import { byTerms } from '../../../protocol/placement/state/job-index.ts'
 import { isWithin } from '../../../protocol/records/job/job-id.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
 import { variableChangesSchema } from '../../../protocol/records/variable.ts'
@@ -37,11 +39,12 @@ const variableShape: Shape = {
 
 export type Variable = ReturnType<ReturnType<typeof presentIn>>
 
+const byVariable = byTerms((job) => variablesOf(newestVersionOf(job).spec))
+
 function presentIn(view: ClusterView) {
   const nameOf = nodeNames(view)
-  const jobs = view.jobs()
+  const isVisible = (id: string): boolean => view.specs(id) !== undefined
   return ({ name, value, version, setBy, setAt }: VariableView) => {
-    const users = jobs.filter(({ spec }) => variablesOf(spec).includes(name))
     return {
       name,
       value,
@@ -49,7 +52,7 @@ function presentIn(view: ClusterView) {
       node: nameOf(setBy),
       nodeId: setBy,
       at: setAt,
-      jobs: users.map(({ id }) => id),
+      jobs: view.index(byVariable).jobsWith(name).filter(isVisible),
     }
   }
 }

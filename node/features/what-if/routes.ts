@@ -80,7 +80,7 @@ function readWhatIf(backend: Backend, body: unknown): WhatIf {
     .nodes()
     .filter(({ state }) => state === 'alive' || state === 'suspect')
     .map(({ id, body: node }) => [node?.name ?? id, id])
-  const present = { nodes, jobs: view.jobs().map(({ id }) => id), place: 'the cluster' }
+  const present = { nodes, jobs: [...view.jobIds()], place: 'the cluster' }
   const issues = unknownNames(whatIf.changes, present)
   if (issues.length > 0) throw new RequestProblem('invalid', 'the what-if is not valid', { issues })
   return whatIf

@@ -23,7 +23,7 @@ import { whyThereIsNone } from './failure.ts'
 export interface Question {
   /** The directory for files that are there only for a moment. */
   readonly directory: string
-  readonly snapshot: Iterable<string>
+  readonly snapshot: AsyncIterable<string>
   readonly whatIf: WhatIf
   readonly signal: AbortSignal
 }
@@ -90,7 +90,10 @@ function giveWay(pid: number): void {
  * A file that only its holder can read. It has no name any more, so nothing of it is left however the agent ends. All
  * is written at given positions, because who opens `/dev/fd/3` may begin where the last write has ended.
  */
-async function privateFile(directory: string, content: Iterable<string>): Promise<FileHandle> {
+async function privateFile(
+  directory: string,
+  content: Iterable<string> | AsyncIterable<string>,
+): Promise<FileHandle> {
   const path = join(directory, `what-if-${randomBytes(6).toString('hex')}`)
   const file = await open(path, 'wx+', 0o600)
   try {

@@ -7,7 +7,7 @@ import type { Notification } from '../../../protocol/contract/effect.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import type { MovedAddress } from '../../../protocol/discovery/service-addresses.ts'
 
-/** To look at all addresses takes some milliseconds with thousands of jobs. */
+/** The records of a healed partition arrive in groups. */
 const gatherMs = 1000
 
 export class AddressNews {

@@ -10,7 +10,7 @@ import { formatHostPort } from '../../cluster/network/wire/address.ts'
 /** An environment has room for 128 KiB in one variable: 4,000 × 22 characters are 86 KiB. */
 const peersMax = 4000
 
-type View = Pick<ClusterView, 'allocations' | 'job' | 'jobs' | 'node' | 'volumes'>
+type View = Pick<ClusterView, 'allocations' | 'job' | 'jobIds' | 'specs' | 'node' | 'volumes'>
 
 /** Most tasks do not ask, and then nobody looks. */
 export function asksForPeers(task: TaskSpec): boolean {
@@ -48,10 +48,9 @@ function listed(bySlot: ReadonlyMap<number, string>): string {
 function restingPlaces(view: View, job: JobId) {
   const count = view.job(job)?.count ?? 0
   return view
-    .volumes()
+    .volumes(job)
     .filter(
       (each) =>
-        each.job === job &&
         each.slot < count &&
         !each.isOfNode &&
         each.state !== 'left-behind' &&
@@ -74,7 +73,9 @@ export function endpointsFor(
     text.includes(`{starling.endpoints.${service}}`) ||
     text.includes(variableOf(`endpoints.${service}`))
   const found = new Map<string, string[]>()
-  for (const { id, spec } of view.jobs((each) => folderOf(each) === folderOf(job)))
+  const folder = folderOf(job)
+  const near = view.jobIds(folder && `${folder}/`).filter((each) => folderOf(each) === folder)
+  for (const { id, spec } of near.map((each) => view.specs(each)!))
     for (const name of new Set(spec.services.map((service) => service.name)))
       if (isWanted(name)) {
         const { port } = spec.services.find((service) => service.name === name)!

@@ -3,8 +3,10 @@
  * In arguments and files the same is `{starling.service.redis}`. This matters most where services have no addresses on
  * the machine of the task. It then gets the place that a healthy instance had when the task started.
  */
+
 import type { JobId } from '../../../protocol/base/id.ts'
 import type { ServiceView } from '../../../protocol/contract/service.ts'
+import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { folderOf } from '../../../protocol/records/job/job-id.ts'
 
 /** Two short variables each are a hundredth of what Linux lets a program have. */
@@ -26,13 +28,22 @@ export interface ServicePlaces {
   readonly [name: string]: { readonly host: string; readonly port: number }
 }
 
-export function servicePlaces(
-  services: readonly ServiceView[],
+/** Returns the first services of the job's own folder. */
+export function servicesNear(
+  view: Pick<ClusterView, 'serviceNames' | 'service'>,
   job: JobId,
-  hasAddresses: boolean,
-): ServicePlaces {
-  const near = services.filter(({ name }) => folderOf(name) === folderOf(job))
-  const places = near.slice(0, servicesMax).flatMap((service) => {
+): ServiceView[] {
+  const folder = folderOf(job)
+  const near: ServiceView[] = []
+  for (const name of view.serviceNames(folder && `${folder}/`)) {
+    if (folderOf(name) === folder) near.push(view.service(name)!)
+    if (near.length === servicesMax) break
+  }
+  return near
+}
+
+export function servicePlaces(near: readonly ServiceView[], hasAddresses: boolean): ServicePlaces {
+  const places = near.flatMap((service) => {
     const address = hasAddresses ? atAddress(service) : undefined
     const place = address ?? service.endpoints.find(({ healthy }) => healthy)
     const name = service.name.slice(service.name.lastIndexOf('/') + 1)

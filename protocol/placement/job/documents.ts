@@ -123,12 +123,3 @@ export function secretNotSet(name: string): string {
 export function variableNotSet(name: string): string {
   return `variable ${name} is not set: \`starling vars set ${name}=VALUE\` sets it`
 }
-
-/** Whether a task of the job gets the secret or the variable with this key. */
-export function isNamedIn(spec: Tasks, key: string): boolean {
-  const hasName = (name: string) => kinds.secret.key(name) === key
-  return (
-    secretsOf(spec).some(hasName) ||
-    variablesOf(spec).some((name) => kinds.variable.key(name) === key)
-  )
-}

@@ -10,6 +10,7 @@
 import { type BigMap, type BigMaps, plainMaps } from '../../base/big-map.ts'
 import { type AllocationId, compareText, type JobId, type MemberId } from '../../base/id.ts'
 import { blame, invariant } from '../../base/invariant.ts'
+import { SortedKeys } from '../../base/sorted-keys.ts'
 import { SparseMap, type SparseSet } from '../../base/sparse.ts'
 import {
   exchanged,
@@ -22,13 +23,14 @@ import { kindOf, kinds } from '../../records/kinds.ts'
 import type { DrainBody, NodeBody } from '../../records/node.ts'
 import type { GpuKind } from '../fit/fragmentation.ts'
 import { deployed } from '../job/deployment.ts'
-import { isNamedIn } from '../job/documents.ts'
 import { GpuDemand } from '../job/gpu-demand.ts'
 import { type Job, readJob } from '../job/job.ts'
 import { changedRuns, idOfRun, scheduleOfRun } from '../job/scheduled-run.ts'
 import type { PlacementContext } from './context.ts'
 import { Dependents } from './dependents.ts'
+import { byDocument } from './document-index.ts'
 import { type InventoryChange, Touched } from './inventory-change.ts'
+import { type IndexKind, type JobIndex, JobIndexes } from './job-index.ts'
 import { type Placed, readPlaced, takenBy } from './placed.ts'
 import { compareByJob, comparePlaced, replaced } from './placed-list.ts'
 import { RebalanceRecords } from './rebalance.ts'
@@ -42,9 +44,11 @@ export class Inventory {
   readonly #context: PlacementContext
   readonly #maps: BigMaps
   #jobs: BigMap<Job>
-  #jobIds: readonly JobId[] | undefined
+  #jobIds: SortedKeys | undefined
+  readonly #jobIndexes: JobIndexes
   /** The runs of scheduled jobs. They are jobs as well, but without records of their own. */
   #runs: BigMap<Job>
+  readonly #runIndexes: JobIndexes
   #nodes: BigMap<NodeBody>
   #nodeIds: readonly MemberId[] | undefined
   /** This has the members that are draining or cordoned. */
@@ -52,6 +56,7 @@ export class Inventory {
   /** These lists are replaced instead of changed, because in a simulator other members may hold the same ones. */
   #byMember: BigMap<readonly Placed[]>
   #byJob: BigMap<readonly Placed[]>
+  #placedJobIds: SortedKeys | undefined
   #byId: BigMap<Placed>
   #committed: BigMap<Resources>
   readonly #gpuDemand = new GpuDemand()
@@ -62,6 +67,8 @@ export class Inventory {
     this.rebalance = new RebalanceRecords(context)
     this.volumes = new Volumes(context, this.rebalance)
     this.#maps = maps
+    this.#jobIndexes = new JobIndexes(context)
+    this.#runIndexes = new JobIndexes(context)
     this.#jobs = maps.create('jobs')
     this.#runs = maps.create('jobs')
     this.#nodes = maps.create('members')
@@ -80,6 +87,10 @@ export class Inventory {
     this.#byJob = this.#maps.copy(other.#byJob)
     this.#byId = this.#maps.copy(other.#byId)
     this.#committed = this.#maps.copy(other.#committed)
+    this.#jobIds = undefined
+    this.#placedJobIds = undefined
+    this.#jobIndexes.clear()
+    this.#runIndexes.clear()
     for (const [member, drain] of other.#drains) this.#drains.set(member, drain)
     this.#gpuDemand.adopt(other.#gpuDemand)
     this.#dependents.adopt(other.#dependents)
@@ -130,9 +141,18 @@ export class Inventory {
   }
 
   /** Without the runs of scheduled jobs. */
-  jobIds(): readonly JobId[] {
-    this.#jobIds ??= sorted(this.#jobs.keys())
-    return this.#jobIds
+  jobIds(prefix = ''): readonly JobId[] {
+    this.#jobIds ??= new SortedKeys(this.#jobs)
+    return this.#jobIds.list(prefix)
+  }
+
+  get jobCount(): number {
+    return this.#jobs.size
+  }
+
+  /** Returns an index over the jobs, without the runs of scheduled jobs. */
+  index<T extends JobIndex>(kind: IndexKind<T>): T {
+    return this.#jobIndexes.get(kind, () => this.#jobs.values())
   }
 
   node(member: MemberId): NodeBody | undefined {
@@ -159,8 +179,14 @@ export class Inventory {
   }
 
   /** The jobs that have allocations, including deleted jobs. */
-  placedJobIds(): readonly JobId[] {
-    return sorted(this.#byJob.keys())
+  placedJobIds(prefix = ''): readonly JobId[] {
+    this.#placedJobIds ??= new SortedKeys(this.#byJob)
+    return this.#placedJobIds.list(prefix)
+  }
+
+  /** The members that have allocations, in no order. */
+  hostIds(): MemberId[] {
+    return [...this.#byMember.keys()]
   }
 
   /** By slot, and then by age. Includes those that have ended. */
@@ -201,11 +227,9 @@ export class Inventory {
 
   /** The jobs that name the secret or variable may have waited for it, or have to start anew. */
   #refreshUsers(key: string, touched: Touched): void {
-    for (const { id, spec } of this.#runs.values())
-      if (isNamedIn(spec, key)) this.#touchJob(id, touched)
-    for (const { id, spec, proven } of [...this.#jobs.values()])
-      if (isNamedIn(spec, key) || proven?.settings?.values[key] !== undefined)
-        this.#refreshJob(id, touched)
+    const runs = this.#runIndexes.get(byDocument, () => this.#runs.values())
+    for (const id of runs.jobsWith(key)) this.#touchJob(id, touched)
+    for (const id of this.index(byDocument).jobsWith(key)) this.#refreshJob(id, touched)
   }
 
   /** Something has changed that the job waits for, or that its member has to see to. */
@@ -229,7 +253,8 @@ export class Inventory {
     if (held === undefined && job === undefined) return
     if (job === undefined) this.#jobs.delete(id)
     else this.#jobs.set(id, job)
-    if ((held === undefined) !== (job === undefined)) this.#jobIds = undefined
+    if ((held === undefined) !== (job === undefined)) this.#jobIds?.touch(id)
+    this.#jobIndexes.note(id, job)
     this.#gpuDemand.note(id, job)
     this.#dependents.note(id, held?.spec, job?.spec)
     if (!touched.jobs.has(id)) touched.jobs.set(id, held)
@@ -243,6 +268,7 @@ export class Inventory {
     const held = this.#runs.get(id)
     if (run === undefined) this.#runs.delete(id)
     else this.#runs.set(id, run)
+    this.#runIndexes.note(id, run)
     this.#gpuDemand.note(id, run?.scheduled?.end === undefined ? run : undefined)
     if (!touched.jobs.has(id)) touched.jobs.set(id, held)
   }
@@ -326,6 +352,7 @@ export class Inventory {
     const after = replaced(of, change.held, change.placed, comparePlaced)
     if (after.length > 0) this.#byJob.set(job, after)
     else this.#byJob.delete(job)
+    if (of.length === 0 || after.length === 0) this.#placedJobIds?.touch(job)
   }
 }
 

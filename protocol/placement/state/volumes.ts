@@ -96,8 +96,9 @@ export class Volumes {
   }
 
   /** In no order. Those that somebody has deleted are among them while their nodes still have them. */
-  all(): Iterable<PlacedVolume> {
-    return this.#all.values()
+  all(job?: JobId): Iterable<PlacedVolume> {
+    if (job === undefined) return this.#all.values()
+    return [...(this.#byJob.get(job) ?? [])].map((key) => this.#all.get(key)!)
   }
 
   /** Without those that the slot has lost, and never goes back to. */

@@ -65,7 +65,7 @@ export class ConflictLog {
 
   /** The map must already have the records of the journal. */
   replay(): void {
-    for (const key of this.#init.map.keys(kinds.conflict.prefix)) {
+    for (const key of this.#init.map.scanKeys(kinds.conflict.prefix)) {
       this.#keys.add(key)
       const body = this.#bodyOf(key)
       if (body !== undefined) this.#remember(body)

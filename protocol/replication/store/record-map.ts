@@ -15,6 +15,7 @@ import { inserted } from '../../base/list.ts'
 import { isKept } from '../../records/kept.ts'
 import { kindOf, kinds, versionsKept } from '../../records/kinds.ts'
 import { type Entry, hasValue, isExpired, makeEntry, unexpiredVersions } from './entry.ts'
+import { KeyIndex } from './key-index.ts'
 import { isListed, ListedKeys } from './listed-keys.ts'
 import { MerkleTree } from './merkle-tree.ts'
 import { compareRecords, isSameDot, type ReplicaRecord } from './record.ts'
@@ -36,6 +37,7 @@ export class RecordMap {
   readonly #maps: BigMaps
   #tree = new MerkleTree<Entry>()
   #entries: BigMap<Entry>
+  #index: KeyIndex
   #records = 0
   #tombstones = 0
   readonly #listed: ListedKeys
@@ -48,6 +50,7 @@ export class RecordMap {
     this.#maps = maps
     this.#deletedExpireSooner = deletedExpireSooner
     this.#entries = maps.create<Entry>('records')
+    this.#index = new KeyIndex(this.#entries)
     this.#listed = new ListedKeys(maps)
   }
 
@@ -59,6 +62,7 @@ export class RecordMap {
   adopt(other: RecordMap): void {
     this.#tree = other.#tree.copy()
     this.#entries = this.#maps.copy(other.#entries)
+    this.#index = new KeyIndex(this.#entries)
     this.#listed.adopt(other.#listed)
     this.room.adopt(other.room)
     this.#records = other.#records
@@ -69,27 +73,34 @@ export class RecordMap {
     return this.#entries.get(key)
   }
 
-  /** Keys that have a value, sorted. This looks at all keys and is meant for the start of a life. */
-  keys(prefix: string): string[] {
-    return [...this.#keys(prefix)].sort(compareText)
+  /** Keys that have a value, sorted. */
+  keys(prefix: string): readonly string[] {
+    return this.#index.list(prefix, true)
   }
 
-  /** Keys whose newest version is a tombstone, while it still has others behind it, in no order. */
+  /** The same without an index. It looks at all keys, and is meant for the start of a life. */
+  scanKeys(prefix: string): string[] {
+    return [...this.#index.scan(prefix, true)].sort(compareText)
+  }
+
+  /** Keys whose newest version is a tombstone, while it still has others behind it. They are sorted. */
   deletedKeys(prefix: string): string[] {
-    return [...this.#keys(prefix, false)].filter((key) => this.#entries.get(key)!.unexpired > 1)
+    return this.#index.list(prefix, false).filter((key) => this.#entries.get(key)!.unexpired > 1)
   }
 
-  /** All versions that have not expired, by key, then newest first. */
+  /** All versions that have not expired, by key, then newest first. The map may change between two of them. */
   *records(): Generator<ReplicaRecord> {
-    for (const key of [...this.#entries.keys()].sort(compareText))
-      yield* unexpiredVersions(this.#entries.get(key)!)
+    for (const key of [...this.#entries.keys()].sort()) {
+      const entry = this.#entries.get(key)
+      if (entry !== undefined) yield* unexpiredVersions(entry)
+    }
   }
 
   /** Whether any key with this prefix has a value, besides this one. */
   hasOther(prefix: string, key: string): boolean {
     const last = this.#entries.get(this.#other)
     if (this.#other.startsWith(prefix) && this.#other !== key && last && hasValue(last)) return true
-    for (const other of this.#keys(prefix)) {
+    for (const other of this.#index.scan(prefix, true)) {
       if (other === key) continue
       this.#other = other
       return true
@@ -193,12 +204,14 @@ export class RecordMap {
     if (entry.unexpired > 0) this.#tree.remove(entry)
     if (!hasValue(entry)) this.#tombstones -= 1
     this.#entries.delete(entry.key)
+    this.#index.touch(entry.key)
     this.#listed.remove(entry.key)
   }
 
   #insert(record: ReplicaRecord, expiredUpTo: Stamp): void {
     const entry = this.#entryOf([record], expiredUpTo)
     this.#entries.set(entry.key, entry)
+    this.#index.touch(entry.key)
     this.#listed.add(entry.key)
     this.#records += 1
     if (entry.unexpired > 0) this.#tree.add(entry)
@@ -209,7 +222,9 @@ export class RecordMap {
     if (old.unexpired > 0) this.#tree.remove(old)
     if (entry.unexpired > 0) this.#tree.add(entry)
     this.#entries.set(entry.key, entry)
-    if (hasValue(old) !== hasValue(entry)) this.#tombstones += hasValue(entry) ? -1 : 1
+    if (hasValue(old) === hasValue(entry)) return
+    this.#tombstones += hasValue(entry) ? -1 : 1
+    this.#index.touch(entry.key)
   }
 
   #entryOf(versions: readonly ReplicaRecord[], expiredUpTo: Stamp): Entry {
@@ -231,11 +246,6 @@ export class RecordMap {
 
   *#held(): Iterable<ReplicaRecord> {
     for (const key of this.#entries.keys()) yield* this.#entries.get(key)!.versions
-  }
-
-  *#keys(prefix: string, withValue = true): Iterable<string> {
-    for (const key of this.#entries.keys())
-      if (key.startsWith(prefix) && hasValue(this.#entries.get(key)!) === withValue) yield key
   }
 }
 

@@ -69,6 +69,10 @@ export class Room {
     else this.#unreadableBy.delete(record.author)
   }
 
+  get hasUnreadable(): boolean {
+    return this.#unreadable > 0
+  }
+
   admits(record: ReplicaRecord): boolean {
     const full = this.#fullFor('taken', record.author, record.body === null)
     return full === undefined && this.#admitsUnreadable(record)

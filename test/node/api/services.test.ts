@@ -121,13 +121,17 @@ services('a service is found by all its names, and whoever names none hears what
     ['10.96.1.3:5432', 'shop/db'],
     ['new', 'new'],
   ]
-  for (const [text, name] of meant) assert.is(meantService(all, text), name, text)
+  const known = {
+    serviceNames: () => all.map(({ name }) => name).sort(),
+    address: (name: string) => all.find((each) => each.name === name)?.address,
+  }
+  for (const [text, name] of meant) assert.is(meantService(known, text), name, text)
   const offering = (names: string[]) =>
     ({ spec: { id: 'shop/cart', services: names.map((name) => ({ name })) } }) as JobView
   const jobs: { [id: string]: JobView } = { 'shop/cart': offering(['db']), idle: offering([]) }
-  const view = { services: () => all, job: (id: string) => jobs[id] }
+  const view = { ...known, job: (id: string) => jobs[id] }
   const hints: [string, string][] = [
-    ['shop', 'no service shop, but the folder shop/ has shop/web, shop/db'],
+    ['shop', 'no service shop, but the folder shop/ has shop/db, shop/web'],
     ['db', 'no service db, but there is shop/db'],
     ['shop/cart', 'no service shop/cart, but the job shop/cart offers shop/db'],
     ['idle', 'no service idle, but there is a job idle: add `services` to its file to define one'],

@@ -1,17 +1,11 @@
 import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { AddressRange, toNumber } from '../../../protocol/discovery/address-range.ts'
-import {
-  type AddressedJob,
-  addressesOf,
-  addressesToKeep,
-  movedAddresses,
-  slotAddress,
-} from '../../../protocol/discovery/service-addresses.ts'
+import { AddressRange, toNumber, usualRange } from '../../../protocol/discovery/address-range.ts'
+import type { AddressedJob } from '../../../protocol/discovery/service-addresses.ts'
 import { listenPortOf, portsOfSlot } from '../../../protocol/records/job/service.ts'
 import { spec, task } from '../worlds/machine.ts'
-import { offering, pairsOfOneAddress } from '../worlds/same-address.ts'
+import { addressesOf, bookOf, offering, pairsOfOneAddress } from '../worlds/same-address.ts'
 
 const addresses = suite('service addresses')
 
@@ -34,8 +28,34 @@ addresses('each service has one of its own, whatever the order of the jobs', () 
 
 /** The job as it is in the record after its submission. */
 function submitted(job: AddressedJob, among: AddressedJob[]): AddressedJob {
-  return { ...job, addresses: addressesToKeep(job.spec, () => among) }
+  return { ...job, addresses: bookOf(among).toKeep(job.spec) }
 }
+
+const movedAddresses = (jobs: AddressedJob[]) => bookOf(jobs).moved(usualRange)
+
+addresses('a book that has followed all changes equals one of the jobs that are left', () => {
+  const change = fc.record({
+    id: fc.constantFrom('a', 'b', 'c', 'shop/a', 'shop/b'),
+    name: fc.constantFrom(first, second, 'web', undefined),
+    born: fc.nat(3),
+  })
+  const names = [first, second, 'web', 'shop/', 'shop/web', `shop/${first}`]
+  fc.assert(
+    fc.property(fc.array(change, { maxLength: 20 }), (changes) => {
+      const book = bookOf([])
+      const jobs = new Map<string, AddressedJob>()
+      for (const { id, name, born } of changes) {
+        if (name === undefined) jobs.delete(id)
+        else jobs.set(id, offering(id, born, name))
+        book.note(id, jobs.get(id))
+        const fresh = bookOf([...jobs.values()].reverse())
+        for (const each of names)
+          assert.is(book.addressOf(each, usualRange), fresh.addressOf(each, usualRange))
+        assert.equal(book.moved(usualRange), fresh.moved(usualRange))
+      }
+    }),
+  )
+})
 
 addresses('of two with the same hash the older one has it, and the other keeps another one', () => {
   const older = submitted(offering(first, 5), [])
@@ -91,13 +111,15 @@ addresses('each slot has an address of its own, whatever else there is', () => {
   // So many that some have the same hash.
   for (let i = 0; i < 200; i++) jobs.push(submitted(kafka(`kafka-${i}`, i), jobs))
   const all = addressesOf(jobs)
-  const slots = jobs.flatMap(({ spec: { id } }) => [0, 255].map((i) => slotAddress(all, id, i)))
+  const slotAddress = (among: AddressedJob[], id: string, slot: number) =>
+    bookOf(among).slotAddress(id, slot, usualRange)
+  const slots = jobs.flatMap(({ spec: { id } }) => [0, 255].map((i) => slotAddress(jobs, id, i)))
   assert.is(new Set([...slots, ...all.values()]).size, 3 * jobs.length + 1)
   assert.ok(jobs.some((job) => job.addresses))
   const [one] = jobs.filter((job) => job.addresses)
-  assert.is(slotAddress(addressesOf([one!]), one!.spec.id, 7), slotAddress(all, one!.spec.id, 7))
-  assert.is(slotAddress(all, one!.spec.id, 256), undefined)
-  assert.is(slotAddress(all, 'web', 0), undefined)
+  assert.is(slotAddress([one!], one!.spec.id, 7), slotAddress(jobs, one!.spec.id, 7))
+  assert.is(slotAddress(jobs, one!.spec.id, 256), undefined)
+  assert.is(slotAddress(jobs, 'web', 0), undefined)
 })
 
 addresses('jobs of one folder share a service, and each folder has a resolver', () => {

@@ -3,11 +3,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { Effect } from '../../../protocol/contract/effect.ts'
 import { ProvidedServices } from '../../../protocol/discovery/provided-services.ts'
-import {
-  type NamedEndpoint,
-  type OfferedService,
-  serviceViews,
-} from '../../../protocol/discovery/service-index.ts'
+import { serviceView } from '../../../protocol/discovery/service-index.ts'
 
 const telling = suite('provided services')
 
@@ -49,40 +45,22 @@ telling.run()
 
 const index = suite('service index')
 
-function endpoint(service: string, allocation: string, overrides = {}): NamedEndpoint {
-  const place = { job: service, member: 'm1', host: '10.0.0.1', port: 80, weight: 1, tags: [] }
-  return { service, allocation, healthy: true, ...place, ...overrides }
+function endpoint(allocation: string, healthy = true) {
+  const place = { job: 'web', member: 'm1', host: '10.0.0.1', port: 80, weight: 1, tags: [] }
+  return { allocation, healthy, ...place }
 }
 
-index('groups by name, healthy ones first, in a stable order', () => {
-  const endpoints = [
-    endpoint('web', 'web.1'),
-    endpoint('api', 'api.0'),
-    endpoint('web', 'web.0', { healthy: false }),
-    endpoint('web', 'web.2'),
-  ]
-  const none = { ports: [], udpPorts: [], isSticky: false }
-  const offered = new Map<string, OfferedService>([
-    ['web', { ...none, ports: [443, 80, 443] }],
-    ['api', none],
-    ['idle', none],
-  ])
-  const shape = (all: readonly NamedEndpoint[]) =>
-    serviceViews(offered, all, new Map([['web', '10.96.1.2']])).map(
-      ({ name, address, ports: of, endpoints: found }) => [
-        name,
-        address,
-        of,
-        found.map((e) => e.allocation),
-      ],
+index('healthy endpoints come first, in a stable order', () => {
+  const endpoints = [endpoint('web.1'), endpoint('web.0', false), endpoint('web.2')]
+  const offered = { ports: [443, 80, 443], udpPorts: [], isSticky: false }
+  for (const all of [endpoints, endpoints.toReversed()]) {
+    const view = serviceView('web', '10.96.1.2', offered, all)
+    assert.equal([view.name, view.address, view.ports], ['web', '10.96.1.2', [80, 443]])
+    assert.equal(
+      view.endpoints.map(({ allocation }) => allocation),
+      ['web.1', 'web.2', 'web.0'],
     )
-  const expected = [
-    ['api', undefined, [], ['api.0']],
-    ['idle', undefined, [], []],
-    ['web', '10.96.1.2', [80, 443], ['web.1', 'web.2', 'web.0']],
-  ]
-  assert.equal(shape(endpoints), expected)
-  assert.equal(shape(endpoints.toReversed()), expected)
+  }
 })
 
 index.run()

@@ -148,7 +148,7 @@ function portText({ port, nodePort, protocol }: Fields): string {
 /** A Service that selects nothing yet is told the address that it will get, unless another name takes it first. */
 function addressOf(state: State, named: Named): string {
   const name = nativeNameOf(named)
-  const given = state.once('addresses', () => state.view.addresses()).get(name)
+  const given = state.view.address(name)
   return given ?? usualAddressOf(name, rangeOf(state.node(state.view.self) ?? {}))
 }
 

@@ -91,7 +91,8 @@ export function itemsOf(view: ClusterView): Item[] {
   const documents = view.documents().filter(({ name }) => !/^(mesos|backup):/.test(name))
   const bodies = new Map(documents.map(({ name, body }) => [name, body]))
   const jobs = view
-    .jobs()
+    .jobIds()
+    .map((id) => view.specs(id)!)
     .filter(({ spec }) => spec.run === undefined)
     .filter(({ spec }) => (spec.labels[frameworkLabel] ?? spec.labels[roleLabel]) === undefined)
     .sort((a, b) => b.activeSpec.priority - a.activeSpec.priority)
@@ -109,13 +110,13 @@ export function itemsOf(view: ClusterView): Item[] {
       .filter(({ name }) => !belongsToJob(name))
       .map(({ name, body }): Item => ({ kind: 'document', name, body })),
     ...jobs.map(
-      ({ id, activeSpec, count, state }): Item => ({
+      ({ id, activeSpec, count, isPaused }): Item => ({
         kind: 'job',
         name: id,
         // The count of a system job follows from the nodes.
         spec: activeSpec.type === 'system' ? activeSpec : { ...activeSpec, count },
         runsOnce: activeSpec.type === 'batch' && !hasOnlyRuns(activeSpec),
-        isPaused: state === 'paused',
+        isPaused,
         ...(bodies.has(id) && { document: bodies.get(id)! }),
       }),
     ),

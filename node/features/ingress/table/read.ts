@@ -1,7 +1,9 @@
 /** Reads from the view of the cluster which routes are offered, and where they lead. */
+
 import type { JobId } from '../../../../protocol/base/id.ts'
 import type { EndpointView, ServiceView } from '../../../../protocol/contract/service.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
+import { byTerms } from '../../../../protocol/placement/state/job-index.ts'
 import { listenPortOf, serviceIn } from '../../../../protocol/records/job/service.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import { claimsOfJob, placeOfWish } from '../../../../protocol/routing/job-claims.ts'
@@ -15,9 +17,9 @@ import type { RoutingTable } from './table.ts'
 
 type View = Pick<
   ClusterView,
-  'self' | 'time' | 'nodes' | 'services' | 'jobIds' | 'job' | 'record' | 'reservations'
+  'self' | 'time' | 'nodes' | 'service' | 'index' | 'specs' | 'record' | 'reservations'
 >
-export type Services = ReadonlyMap<string, ServiceView>
+export type Services = Pick<ReadonlyMap<string, ServiceView>, 'get'>
 
 /** Returns the routes that do not come from jobs, such as those of Kubernetes Ingress objects. */
 export type OtherOffers = (services: Services) => (Offer | Refused)[]
@@ -26,11 +28,12 @@ export type RouteSource = (view: ClusterView) => OtherOffers
 export type LoadRouteSource = (backend: Backend) => Promise<RouteSource>
 
 export function readOffers(view: View, otherOffers: OtherOffers): (Offer | Refused)[] {
-  const services: Services = new Map(view.services().map((each) => [each.name, each]))
-  const ofJobs = view
-    .jobIds()
-    .filter((id) => mayAsk(view, id))
-    .flatMap((id) => offersOfJob(view, id, services))
+  const read = new Map<string, ServiceView | undefined>()
+  const services: Services = {
+    get: (name) => (read.has(name) ? read : read.set(name, view.service(name))).get(name),
+  }
+  const asking = view.index(withRoutes).jobsWith('')
+  const ofJobs = asking.flatMap((id) => offersOfJob(view, id, services))
   return [...ofJobs, ...otherOffers(services)]
 }
 
@@ -40,14 +43,14 @@ export function readRoutingTable(view: View, otherOffers: OtherOffers): RoutingT
   return { self: view.self, nodes: readNodes(view), ...table }
 }
 
-/** The view of a job costs far more than its record, and most jobs have no route. */
-function mayAsk(view: View, id: JobId): boolean {
-  const body = kinds.spec.read(view.record(kinds.spec.key(id))?.body ?? null)
-  return body !== undefined && (body.claims !== undefined || askedBy(body.spec).length > 0)
-}
+const withRoutes = byTerms(({ id }, records) => {
+  const body = kinds.spec.read(records.read(kinds.spec.key(id))?.body ?? null)
+  return body && (body.claims !== undefined || askedBy(body.spec).length > 0) ? [''] : []
+})
 
 function offersOfJob(view: View, id: JobId, services: Services): (Offer | Refused)[] {
-  const spec = view.job(id)!.activeSpec
+  const spec = view.specs(id)?.activeSpec
+  if (spec === undefined) return []
   const claims = new Map(claimsOfJob(id, view).map(({ place, since }) => [place, since]))
   return askedBy(spec).map((asked) => {
     const origin = { kind: 'job', name: id, field: asked.field } as const

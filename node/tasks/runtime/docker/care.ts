@@ -28,7 +28,8 @@ export class EngineCare extends Chore {
     const { settings, logger, runtimes, view } = this.#init
     if (!runtimes.kinds().includes('docker')) return
     const tasks = view()
-      .jobs()
+      .jobIds()
+      .map((id) => view().specs(id)!)
       .flatMap(({ spec, activeSpec }) => [...spec.tasks, ...activeSpec.tasks])
     const tidied = runtimes.engine?.tidy({
       now: Date.now(),

@@ -16,7 +16,6 @@ import {
   toLine,
 } from '../../../../node/features/discovery/messages.ts'
 import type { NameTable } from '../../../../node/features/discovery/table.ts'
-import { changesBetween } from '../../../../node/features/discovery/table-changes.ts'
 import { until } from '../../../../scripts/cluster/cluster.ts'
 
 const feeding = suite('feeders')
@@ -94,8 +93,8 @@ feeding('the first cluster has the addresses until its last agent says goodbye',
   last.tell('10.96.1.3')
   await until(() => served.at(-1) === '10.96.1.3', 'the last one counts', boundMs)
   assert.is(last.heard.at(-1)!.takesChanges, true)
-  const changes = changesBetween(tableOf('10.96.1.3'), tableOf('10.96.1.4'))
-  last.say({ type: 'changes', changes: changes! })
+  const changes = { services: { web: tableOf('10.96.1.4').services[0] } }
+  last.say({ type: 'changes', changes })
   await until(() => served.at(-1) === '10.96.1.4', 'it may tell changes only', boundMs)
   assert.is(isOver, false)
   last.say({ type: 'goodbye' })

@@ -2,28 +2,15 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { nodePortServices } from '../../../../node/features/discovery/listeners.ts'
-import { readTable } from '../../../../node/features/discovery/read-table.ts'
-import { usualRange } from '../../../../protocol/discovery/address-range.ts'
+import { readNode } from '../../../../node/features/discovery/read-table.ts'
 
 const reading = suite('names/read-table')
 
 reading('a node is there while its agent lives, or is away and has left its tasks running', () => {
   const now = 1_000_000
   const body = { name: 'n1', host: '10.0.0.1', labels: {}, addresses: [], awayUntil: null }
-  const isThere = (state: string, awayUntil: number | null) => {
-    const nodes = () => [{ id: 'a', state, body: { ...body, awayUntil } }]
-    const none = () => []
-    const view = {
-      self: 'a',
-      nodes,
-      services: none,
-      slots: none,
-      variables: none,
-      addresses: () => new Map(),
-    }
-    const all = { ...view, allocations: none, time: () => now } as never
-    return Object.keys(readTable(all, 'http://127.0.0.1:1', usualRange).nodes).length === 1
-  }
+  const isThere = (state: string, awayUntil: number | null) =>
+    readNode({ id: 'a', state, body: { ...body, awayUntil } } as never, now) !== undefined
   assert.ok(isThere('alive', null))
   assert.ok(isThere('suspect', null))
   assert.ok(isThere('left', now + 1))

@@ -28,7 +28,8 @@ function viewOf(count: number): View {
   const view = {
     node: (member: string) => ({ body: { host: `host-${member.slice(-2)}` } }),
     job: () => job,
-    jobs: (isWanted: (id: string) => boolean) => [job].filter(({ id }) => isWanted(id)),
+    jobIds: () => [job.id],
+    specs: () => job,
     allocations: () => [allocation(0, 'n0', 'running'), allocation(1, 'n1', 'ended')],
     volumes: () => [
       volume(1, 'n1', 'free'),

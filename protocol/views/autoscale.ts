@@ -1,8 +1,12 @@
 /** Tells how the counts of jobs follow their load. */
-import { type Millis, millisOf } from '../../base/id.ts'
-import type { AutoscaleViews } from '../../contract/autoscale.ts'
-import type { Placement } from '../placement.ts'
-import { boundsAt } from './bounds.ts'
+
+import { type Millis, millisOf } from '../base/id.ts'
+import type { AutoscaleViews } from '../contract/autoscale.ts'
+import { boundsAt } from '../placement/autoscale/bounds.ts'
+import type { Placement } from '../placement/placement.ts'
+import { byTerms } from '../placement/state/job-index.ts'
+
+const scaledJobs = byTerms(({ scaling }) => (scaling === undefined ? [] : ['']))
 
 /** `time` is that by which schedules go. */
 export function viewAutoscale(
@@ -11,10 +15,10 @@ export function viewAutoscale(
 ): AutoscaleViews {
   return {
     scaledJobs: () =>
-      inventory.jobIds().flatMap((id) => {
-        const { scaling } = inventory.job(id)!
-        return scaling === undefined ? [] : [{ id, policy: scaling.policy }]
-      }),
+      inventory
+        .index(scaledJobs)
+        .jobsWith('')
+        .map((id) => ({ id, policy: inventory.job(id)!.scaling!.policy })),
     autoscale(id) {
       const job = inventory.job(id)
       if (job?.scaling === undefined) return undefined

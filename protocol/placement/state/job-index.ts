@@ -1,0 +1,103 @@
+/**
+ * Indexes over the jobs, so that no request has to visit all of them. An index is built when it is first used, and is
+ * updated with each change from then on. A member that never uses it pays nothing, which matters in the simulator.
+ */
+import { compareText, type JobId } from '../../base/id.ts'
+import { isSameList } from '../../base/list.ts'
+import { SortedKeys } from '../../base/sorted-keys.ts'
+import { SparseMap } from '../../base/sparse.ts'
+import type { Job } from '../job/job.ts'
+import type { PlacementContext } from './context.ts'
+
+export interface JobIndex {
+  /** `job` is undefined if it is gone. */
+  note(id: JobId, job: Job | undefined): void
+}
+
+type Records = Pick<PlacementContext, 'read'>
+
+/** Creates an empty index. The function also names the index, so it has to be a constant. */
+export type IndexKind<T extends JobIndex> = (records: Records) => T
+
+/** Returns the index of that kind, which is up to date. */
+export type Indexes = <T extends JobIndex>(kind: IndexKind<T>) => T
+
+export class JobIndexes {
+  readonly #records: Records
+  readonly #built = new SparseMap<IndexKind<JobIndex>, JobIndex>()
+
+  constructor(records: Records) {
+    this.#records = records
+  }
+
+  get<T extends JobIndex>(kind: IndexKind<T>, jobs: () => Iterable<Job>): T {
+    const built = this.#built.get(kind)
+    if (built !== undefined) return built as T
+    const index = kind(this.#records)
+    for (const job of jobs()) index.note(job.id, job)
+    this.#built.set(kind, index)
+    return index
+  }
+
+  note(id: JobId, job: Job | undefined): void {
+    if (this.#built.size > 0) for (const index of this.#built.values()) index.note(id, job)
+  }
+
+  clear(): void {
+    this.#built.clear()
+  }
+}
+
+/** Returns the kind of an index that finds jobs by terms, such as the names of their services. */
+export function byTerms(
+  termsOf: (job: Job, records: Records) => readonly string[],
+): IndexKind<TermIndex> {
+  return (records) => new TermIndex((job) => termsOf(job, records))
+}
+
+const none: readonly string[] = []
+
+export class TermIndex implements JobIndex {
+  readonly #termsOf: (job: Job) => readonly string[]
+  readonly #byJob = new Map<JobId, readonly string[]>()
+  readonly #byTerm = new Map<string, Set<JobId>>()
+  readonly #sorted = new SortedKeys(this.#byTerm)
+
+  constructor(termsOf: (job: Job) => readonly string[]) {
+    this.#termsOf = termsOf
+  }
+
+  note(id: JobId, job: Job | undefined): void {
+    const before = this.#byJob.get(id) ?? none
+    const after = job === undefined ? none : this.#termsOf(job)
+    if (before.length === after.length && isSameList(before, after)) return
+    for (const term of before) this.#remove(term, id)
+    for (const term of after) this.#add(term, id)
+    if (after.length === 0) this.#byJob.delete(id)
+    else this.#byJob.set(id, after)
+  }
+
+  /** Sorted. */
+  jobsWith(term: string): JobId[] {
+    return [...(this.#byTerm.get(term) ?? none)].sort(compareText)
+  }
+
+  /** Returns the terms of all jobs, sorted. */
+  terms(prefix = ''): readonly string[] {
+    return this.#sorted.list(prefix)
+  }
+
+  #add(term: string, id: JobId): void {
+    const jobs = this.#byTerm.get(term)
+    if (jobs !== undefined) return void jobs.add(id)
+    this.#byTerm.set(term, new Set([id]))
+    this.#sorted.touch(term)
+  }
+
+  #remove(term: string, id: JobId): void {
+    const jobs = this.#byTerm.get(term)
+    if (!jobs?.delete(id) || jobs.size > 0) return
+    this.#byTerm.delete(term)
+    this.#sorted.touch(term)
+  }
+}
