@@ -2,6 +2,7 @@
  * The second half of each step: what is due is performed, then the modules tell each other what changed until
  * nothing does, and what others are to know is published. So no module calls another.
  */
+
 import { earlier, earliest, isDue } from './base/deadline.ts'
 import type { Millis } from './base/id.ts'
 import { blame, invariant } from './base/invariant.ts'
@@ -12,17 +13,20 @@ import { isArrival } from './membership/census.ts'
 import type { OwnTime } from './own-time.ts'
 import type { Parts } from './parts.ts'
 import type { Rejections } from './rejections.ts'
+import { Trimmer } from './trimmer.ts'
 
 export class Settlement {
   readonly #parts: Parts
   readonly #time: OwnTime
   readonly #rejections: Rejections
+  readonly #trimmer: Trimmer
   readonly #provided = new ProvidedServices()
   /** By how much `now` has leapt so far. */
   #leapMs: Millis = 0
 
   constructor(parts: Parts, time: OwnTime, rejections: Rejections) {
     this.#parts = parts
+    this.#trimmer = new Trimmer(parts)
     this.#time = time
     this.#rejections = rejections
   }
@@ -41,6 +45,7 @@ export class Settlement {
   settle(now: Millis, out: Effect[]): void {
     const { placement, leaving, requests, replica, timekeeper } = this.#parts
     this.#time.settle(now, out)
+    this.#trimmer.settle(now)
     for (let round = 0; this.#settleOnce(now, out); round++)
       invariant(round < limits.settleRounds, 'the modules tell each other news without end')
     this.#parts.rebalancer.settle(now, out)

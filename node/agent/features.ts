@@ -26,6 +26,7 @@ import { packagesFeature } from '../features/packages/feature.ts'
 import { poolsFeature } from '../features/pools/feature.ts'
 import { quotasFeature } from '../features/quotas/feature.ts'
 import { rebalanceFeature } from '../features/rebalance/feature.ts'
+import { stateSizeFeature } from '../features/state-size/feature.ts'
 import { trustFeature } from '../features/trust/feature.ts'
 import { upgradeFeature } from '../features/upgrade/feature.ts'
 import { variablesFeature } from '../features/variables/feature.ts'
@@ -50,6 +51,7 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
     access: accessFeature(context, settings.oidc),
     settings: { routes: [settingsRoute(settings)] },
     conditions: conditionsFeature(context),
+    stateSize: stateSizeFeature(context),
     history: historyFeature(context),
     trust,
     artifacts,

@@ -99,6 +99,7 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
     hasFrameworks: true,
     hasReasonCodes: true,
     coordinates: true,
+    trims: true,
     // The first machine of a cluster has `lan` too, so that it answers.
     ...(settings.join.some((entry) => entry !== 'lan') && { joins: true }),
     host,

@@ -17,6 +17,7 @@ import type { NodeBody } from '../records/node.ts'
 import type { Reason } from '../records/reasons.ts'
 import type { Sealed, SecretBody } from '../records/secret.ts'
 import type { ReplicaRecord } from '../replication/store/record.ts'
+import type { Used } from '../replication/store/room.ts'
 import type { Claim } from '../routing/claims.ts'
 import type { AutoscaleViews } from './autoscale.ts'
 import type { Follower } from './changes.ts'
@@ -138,6 +139,8 @@ export interface ClusterView extends AutoscaleViews, ConflictViews, QuotaViews, 
   /** What has lost its address to something older when a partition healed. */
   movedAddresses(): readonly MovedAddress[]
   counts(): CountsView
+  /** How full the replicated state is, and this member's share of it. */
+  stateUsed(): Used
 }
 
 export interface NodeView {

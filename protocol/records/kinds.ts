@@ -88,6 +88,8 @@ export const kinds = {
   }),
   /** The allocations whose records a member still keeps. The others that it wrote before this record are gone. */
   kept: recordKind('kept/<member>', { writer: 'owner', body: keptSchema }),
+  /** The member's old versions up to this stamp are gone, if their key has two newer ones. See protocol/trimmer.ts. */
+  trim: recordKind('trim/<member>', { writer: 'stewards', body: object({ upTo: natural }, open) }),
   /** What somebody wants to run. */
   spec: recordKind('job/<job>/spec', {
     writer: 'people',

@@ -55,6 +55,8 @@ export interface NodeBody {
   readonly hasReasonCodes?: boolean | undefined
   /** Its agent arbitrates conditional writes, and votes on quorum writes. Older agents do neither. */
   readonly coordinates?: boolean | undefined
+  /** Its agent drops the old versions that a `trim` record names. Older agents keep them. */
+  readonly trims?: boolean | undefined
   /** Its agent was told to join other machines, so it is no cluster by itself. Left out otherwise. */
   readonly joins?: boolean | undefined
   /** The address at which the services of the node are reached. */
@@ -106,6 +108,7 @@ export const nodeSchema: Schema<NodeBody> = object(
     hasFrameworks: optional(boolean()),
     hasReasonCodes: optional(boolean()),
     coordinates: optional(boolean()),
+    trims: optional(boolean()),
     joins: optional(boolean()),
     host: text({ max: 256 }),
     bindHost: optional(text({ max: 256 })),

@@ -10,7 +10,7 @@ import { limits } from '../base/limits.ts'
 import { SparseMap } from '../base/sparse.ts'
 import type { Value } from '../base/value.ts'
 import type { EffectSink } from '../contract/effect.ts'
-import { kindOf, ownerOf } from '../records/kinds.ts'
+import { kindOf, kinds, ownerOf } from '../records/kinds.ts'
 import type { RecentWrites } from './conflicts/recent-writes.ts'
 import type { GossipQueue } from './gossip-queue.ts'
 import type { RecordApplier } from './record-applier.ts'
@@ -18,7 +18,7 @@ import type { RecordStorage } from './record-storage.ts'
 import type { RecordWriter } from './record-writer.ts'
 import { type Dot, dotOf, type ReplicaRecord } from './store/record.ts'
 import type { RecordMap } from './store/record-map.ts'
-import type { Full } from './store/room.ts'
+import type { Full, WriteClass } from './store/room.ts'
 import type { Tombstones } from './tombstones.ts'
 import { type Proposal, type Settled, WriteConcern } from './write-concern.ts'
 
@@ -55,6 +55,28 @@ export interface ClientWritesInit {
 
 const rewordings = new WeakSet<ReplicaRecord>()
 
+/** People need these to get out of a full cluster. */
+const controls: ReadonlySet<unknown> = new Set([
+  kinds.drain,
+  kinds.count,
+  kinds.pause,
+  kinds.promotion,
+  kinds.cancellation,
+  kinds.volumeDeletion,
+  kinds.accessToken,
+  kinds.joinToken,
+  kinds.admission,
+  kinds.certificate,
+  kinds.rotation,
+])
+
+function classOf(writes: readonly ProposedWrite[]): WriteClass {
+  if (writes.some(({ body }) => body === null)) return 'deletion'
+  // The edit of a job may change its count, too.
+  if (writes.some(({ key }) => kinds.spec.isKindOf(key))) return 'value'
+  return writes.some(({ key }) => controls.has(kindOf(key))) ? 'control' : 'value'
+}
+
 export class ClientWrites {
   readonly #init: ClientWritesInit
   readonly #concern: WriteConcern
@@ -89,8 +111,7 @@ export class ClientWrites {
     const { self, map, writer, storage } = this.#init
     if (storage.hasFailed) return { refused: 'storage-failed' }
     if (this.#isBusy) return { refused: 'overloaded' }
-    const isDeletion = writes.some(({ body }) => body === null)
-    const full = map.room.refusalOf(self, isDeletion)
+    const full = map.room.refusalOf(self, classOf(writes))
     if (full !== undefined) return { refused: full }
     const records = writes.map(({ key, body, isRewording }) => {
       const isPeoples = kindOf(key)?.writer === 'people' || body === null

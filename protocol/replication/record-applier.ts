@@ -97,8 +97,12 @@ export class RecordApplier {
     this.#changed.add(record.key)
   }
 
-  #dropPushedOut({ superseded, unlisted }: Joined): void {
+  #dropPushedOut({ superseded, unlisted, trimmed }: Joined): void {
     const { storage, tombstones } = this.#init
+    for (const record of trimmed) {
+      storage.delete(record)
+      this.#changed.add(record.key)
+    }
     for (const record of superseded) storage.delete(record)
     for (const record of unlisted) {
       storage.delete(record)

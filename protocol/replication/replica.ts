@@ -26,6 +26,7 @@ import type { Introduce, Replicate, ReplicationMessage } from './message.ts'
 import { sendReceipt } from './record-storage.ts'
 import { createReplicaParts, type ReplicaInit, type ReplicaParts } from './replica-parts.ts'
 import { dotOf, isSameDot, type ReplicaRecord } from './store/record.ts'
+import type { Used } from './store/room.ts'
 import type { AntiEntropy } from './sync/anti-entropy.ts'
 import type { Settled } from './write-concern.ts'
 
@@ -148,6 +149,16 @@ export class Replica {
 
   size(): { records: number; tombstones: number } {
     return this.#parts.map.size()
+  }
+
+  /** How full the replica is, and this member's share of it. */
+  used(): Used {
+    return this.#parts.map.room.usedBy(this.self)
+  }
+
+  /** See `RecordMap.trimmableStamps`. */
+  trimmableStamps(): Stamp[] {
+    return this.#parts.map.trimmableStamps(this.self)
   }
 
   /** A stamp that is greater than all that this member has seen. */

@@ -136,6 +136,7 @@ export function createView(sources: Sources): ClusterView {
     quotas: () => viewQuotas(placement.steward.scarcity),
     ...serviceViews({ inventory, isLost, range }),
     follow: () => placement.followers.follow(),
+    stateUsed: () => replica.used(),
     counts: () => viewCounts(sources),
   }
 }

@@ -49,6 +49,7 @@ const long = [
   'node/agent/agent',
   'node/api/conflicts',
   'node/api/files',
+  'node/api/full-state',
   'node/api/lines',
   'node/features/artifacts/artifacts',
   'node/cli/cli',

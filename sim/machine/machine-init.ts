@@ -47,6 +47,7 @@ export function simulatedNode({
     hasFrameworks: true,
     hasReasonCodes: true,
     coordinates: true,
+    trims: true,
   }
   const said = { addresses: [], host: name, version: 'sim', awayUntil: null, ...knows }
   const { devices } = capacity

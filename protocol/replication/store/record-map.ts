@@ -7,10 +7,13 @@
  * at the same moment. It stays here for a while (see tombstones.ts), to keep older writes of its key from coming back.
  * The versions that a tombstone deleted expire sooner than the tombstone, so that a day of deletions costs a day of
  * small tombstones.
+ *
+ * A `trim` record drops old versions of its author. They may already have pushed out a version of another author, so
+ * after a trim two replicas can differ until they have compared their records.
  */
 
 import { type BigMap, type BigMaps, plainMaps } from '../../base/big-map.ts'
-import { compareText, type Stamp } from '../../base/id.ts'
+import { compareText, type MemberId, type Stamp } from '../../base/id.ts'
 import { inserted } from '../../base/list.ts'
 import { isKept } from '../../records/kept.ts'
 import { kindOf, kinds, versionsKept } from '../../records/kinds.ts'
@@ -26,11 +29,15 @@ export interface Joined {
   readonly superseded: readonly ReplicaRecord[]
   /** Records that are gone because the new record is their author's list of what it keeps, and they are not on it. */
   readonly unlisted: readonly ReplicaRecord[]
+  /** Old versions of other keys that are gone because the new record is a `trim`. */
+  readonly trimmed: readonly ReplicaRecord[]
 }
 
 /** A stamp before all others. */
 export const nothingExpired: Stamp = -1
 const nothing: readonly ReplicaRecord[] = []
+/** A trim leaves so many versions of each key: enough for one rollback, and to start a stopped job again. */
+const untrimmed = 2
 
 export class RecordMap {
   readonly room = new Room(() => this.#held())
@@ -119,6 +126,9 @@ export class RecordMap {
     if (versions === undefined) return isExpired(record, expiredUpTo) || this.#isUnlisted(record)
     const last = versions[versions.length - 1]!
     if (versions.length >= versionsKept(record.key) && isPushedOut(record, versions)) return true
+    const isOld =
+      versions.length >= untrimmed && compareRecords(record, versions[untrimmed - 1]!) < 0
+    if (isOld && this.#isTrimmed(record)) return true
     for (const held of versions) {
       if (isSameDot(held, record)) return true
       if (this.#hidesOlder(held, expiredUpTo) && compareRecords(record, held) < 0) return true
@@ -132,15 +142,55 @@ export class RecordMap {
     this.room.note(record, 1)
     if (entry === undefined) {
       this.#insert(record, expiredUpTo)
-      return { superseded: nothing, unlisted: this.#removeUnlisted(record) }
+      return this.#joined(record, nothing, expiredUpTo)
     }
     const { versions } = entry
     const kept = insertedByAge(record, versions)
-    const superseded = kept.length > versionsKept(record.key) ? [removeLeast(kept)] : nothing
+    // Only this version can have lost its place among the newest.
+    const isTrimmed = kept.length > untrimmed && this.#isTrimmed(kept[untrimmed]!)
+    const trimmed = isTrimmed ? kept.splice(untrimmed, 1) : nothing
+    const superseded = kept.length > versionsKept(record.key) ? [removeLeast(kept)] : trimmed
     this.#records += 1 - superseded.length
     for (const gone of superseded) this.room.note(gone, -1)
     this.#replace(entry, this.#entryOf(kept, expiredUpTo))
-    return { superseded, unlisted: kept[0] === record ? this.#removeUnlisted(record) : nothing }
+    if (kept[0] !== record) return { superseded, unlisted: nothing, trimmed: nothing }
+    return this.#joined(record, superseded, expiredUpTo)
+  }
+
+  /** The record is now the newest of its key, and may end records of other keys. */
+  #joined(record: ReplicaRecord, superseded: readonly ReplicaRecord[], expiredUpTo: Stamp): Joined {
+    const trimmed = kinds.trim.isKindOf(record.key) ? this.#trim(expiredUpTo) : nothing
+    return { superseded, unlisted: this.#removeUnlisted(record), trimmed }
+  }
+
+  /** Returns the stamps of the author's versions that a trim can drop, the oldest first. It looks at all keys. */
+  trimmableStamps(author: MemberId): Stamp[] {
+    const stamps: Stamp[] = []
+    for (const { versions } of this.#entries.values())
+      for (let i = untrimmed; i < versions.length; i++)
+        if (versions[i]!.author === author && isTrimmable(versions[i]!))
+          stamps.push(versions[i]!.stamp)
+    return stamps.sort((a, b) => a - b)
+  }
+
+  #trim(expiredUpTo: Stamp): readonly ReplicaRecord[] {
+    const long = [...this.#entries.values()].filter(({ versions }) => versions.length > untrimmed)
+    const trimmed: ReplicaRecord[] = []
+    for (const entry of long.sort((a, b) => compareText(a.key, b.key))) {
+      const gone = entry.versions.slice(untrimmed).filter((each) => this.#isTrimmed(each))
+      if (gone.length === 0) continue
+      trimmed.push(...gone)
+      const kept = entry.versions.filter((each) => !gone.includes(each))
+      this.#keepOnly(entry, kept, expiredUpTo)
+    }
+    return trimmed
+  }
+
+  /** Whether the version has to go once its key has enough newer ones. */
+  #isTrimmed(record: ReplicaRecord): boolean {
+    const trim = this.#entries.get(kinds.trim.key(record.author))?.versions[0]
+    if (trim === undefined || !isTrimmable(record)) return false
+    return record.stamp <= (kinds.trim.read(trim.body)?.upTo ?? 0)
   }
 
   /** Whether its author has since written a list of what it keeps, and the record is not on it. */
@@ -267,6 +317,19 @@ function removeLeast(versions: ReplicaRecord[]): ReplicaRecord {
     versions.findIndex((other) => other.author === author) < i
   const at = isJoined(versions[0]!.key) ? versions.findLastIndex(isReplaced) : -1
   return versions.splice(at, 1)[0]!
+}
+
+const trimmable: ReadonlySet<unknown> = new Set([
+  kinds.spec,
+  kinds.count,
+  kinds.proven,
+  kinds.variable,
+  kinds.document,
+])
+
+/** A tombstone stays, because it separates a job from an earlier one with its name. */
+function isTrimmable({ key, body }: ReplicaRecord): boolean {
+  return body !== null && trimmable.has(kindOf(key))
 }
 
 function isJoined(key: string): boolean {

@@ -10,7 +10,7 @@ import { weightOf } from '../../base/memory.ts'
 import { sharedOfRecord } from '../../base/sharing.ts'
 import { SparseMap } from '../../base/sparse.ts'
 import type { Value } from '../../base/value.ts'
-import { kindOf } from '../../records/kinds.ts'
+import { kindOf, kinds } from '../../records/kinds.ts'
 import type { ReplicaRecord } from './record.ts'
 import { Shares, shareFullAt } from './shares.ts'
 
@@ -18,11 +18,23 @@ export type RoomLimits = {
   readonly [name in 'records' | 'replicaWeight' | 'shareWeight' | 'unreadableWeight']: number
 }
 
+/** A `control` is a small write by which people steer the cluster, such as a drain. */
+export type WriteClass = 'value' | 'control' | 'deletion'
+
+/** At 1, a member refuses values from its clients. */
+export interface Used {
+  /** Of the share of one author. */
+  readonly share: number
+  /** Of the whole replica. */
+  readonly all: number
+}
+
 export type Full = 'replica-full' | 'share-full'
 
 /** How full a replica may be. Members can go on when clients cannot, and records can be deleted even then. */
 const fullAt = {
   value: { written: 1, taken: 1.1 },
+  control: { written: 1.05, taken: 1.1 },
   deletion: { written: 1.15, taken: 1.2 },
 } as const
 
@@ -74,17 +86,22 @@ export class Room {
   }
 
   admits(record: ReplicaRecord): boolean {
-    const full = this.#fullFor('taken', record.author, record.body === null)
+    // It frees room, and each member has one.
+    if (isOwnTrim(record)) return true
+    const full = this.#fullFor('taken', record.author, record.body === null ? 'deletion' : 'value')
     return full === undefined && this.#admitsUnreadable(record)
   }
 
   /** Says why a member may not write this for a client. It has to stop before the others refuse its records. */
-  refusalOf(self: MemberId, isDeletion: boolean): Full | undefined {
-    return this.#fullFor('written', self, isDeletion)
+  refusalOf(self: MemberId, kind: WriteClass): Full | undefined {
+    return this.#fullFor('written', self, kind)
   }
 
-  #fullFor(use: 'written' | 'taken', author: MemberId, isDeletion: boolean): Full | undefined {
-    const kind = isDeletion ? 'deletion' : 'value'
+  usedBy(author: MemberId): Used {
+    return { share: this.#shares.of(author) / shareFullAt.value.written, all: this.#usedPart() }
+  }
+
+  #fullFor(use: 'written' | 'taken', author: MemberId, kind: WriteClass): Full | undefined {
     if (this.#usedPart() >= fullAt[kind][use]) return 'replica-full'
     return this.#shares.of(author) >= shareFullAt[kind][use] ? 'share-full' : undefined
   }
@@ -100,4 +117,12 @@ export class Room {
     const { records, weight } = this.#all
     return Math.max(records / this.#max.records, weight / this.#max.replicaWeight)
   }
+}
+
+/** Its body is one number, so a large one is not what it claims to be. */
+const trimWeightMax = 2048
+
+function isOwnTrim(record: ReplicaRecord): boolean {
+  if (!kinds.trim.isKindOf(record.key) || record.key !== kinds.trim.key(record.author)) return false
+  return measure(record).weight <= trimWeightMax
 }

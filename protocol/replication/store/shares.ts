@@ -2,22 +2,26 @@
  * Knows which authors hold much of a replica. Each has one share for its values and its deletions, and a record takes
  * as much of it as it takes of an agent's memory.
  *
- * A count for each author would take too much memory in a simulation of thousands of members. So only large authors
- * have one. All records are counted anew when the others have written so much that one of them may be near its limit.
- * That has to be rare, because it takes half a second for 80,000 records.
+ * An agent has a count for each author. That would take too much memory in a simulation of thousands of members, so
+ * there only large authors have one. All records are counted anew when the others have written so much that one of them
+ * may be near its limit. That has to be rare, because it takes half a second for 80,000 records.
  */
+
 import type { MemberId } from '../../base/id.ts'
+import { areRecordsShared } from '../../base/sharing.ts'
 import type { ReplicaRecord } from './record.ts'
 
 /**
  * At these parts of its share a member stops writing for its clients, and the others refuse its records. It can still
- * delete when it cannot write. The last gap has room for the records of its tasks.
+ * drain, scale and delete when it cannot write. The last gap has room for the records of its tasks.
  */
 export const shareFullAt = {
   value: { written: 0.875, taken: 1 },
+  control: { written: 0.92, taken: 1 },
   deletion: { written: 0.94, taken: 1 },
 } as const
-const nearlyFull = shareFullAt.value.written
+/** From this part of a share on, the count of an author is exact. Nothing is decided by less. */
+const exactFrom = 0.65
 /**
  * The indexes of the replica and of the journal were measured at 770 to 880 bytes for each record. The rest is for
  * garbage: a collection takes longer with more records, and a flood goes on meanwhile.
@@ -39,9 +43,12 @@ export class Shares {
   #large: Map<MemberId, number> | undefined
   /** None of the other authors has more bytes than this. */
   #othersMax = 0
+  readonly #countsAll: boolean
 
   constructor(init: SharesInit) {
     this.#init = init
+    this.#countsAll = !areRecordsShared()
+    if (this.#countsAll) this.#large = new Map()
   }
 
   adopt(other: Shares): void {
@@ -51,15 +58,17 @@ export class Shares {
 
   /** Notes that a record has come, or with -1 that it has gone. */
   note(author: MemberId, weight: number, sign: 1 | -1): void {
-    const held = this.#large?.get(author)
-    if (held !== undefined) this.#large!.set(author, held + sign * (weight + indexWeight))
-    else if (sign > 0) this.#othersMax += weight + indexWeight
+    const change = sign * (weight + indexWeight)
+    const held = this.#large?.get(author) ?? (this.#countsAll ? 0 : undefined)
+    if (held === undefined) this.#othersMax += Math.max(0, change)
+    else if (held + change === 0) this.#large!.delete(author)
+    else this.#large!.set(author, held + change)
   }
 
-  /** Returns the part of its share that the author's records take, or 0 if that is not much. */
+  /** Returns the part of its share that the author's records take, or perhaps 0 if that is not much. */
   of(author: MemberId): number {
     const { size } = this.#init
-    if (this.#othersMax >= nearlyFull * size) this.#count()
+    if (this.#othersMax >= exactFrom * size) this.#count()
     return (this.#large?.get(author) ?? 0) / size
   }
 

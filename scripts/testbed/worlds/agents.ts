@@ -290,6 +290,7 @@ export class Agents {
         hasFrameworks: true,
         hasReasonCodes: true,
         coordinates: true,
+        trims: true,
         ...(this.joining.has(member) && { joins: true }),
         ...this.#nodeOf?.(member),
       },

@@ -184,5 +184,6 @@ function nodeNamed(name: string): NodeBody {
     hasFrameworks: true,
     hasReasonCodes: true,
     coordinates: true,
+    trims: true,
   }
 }

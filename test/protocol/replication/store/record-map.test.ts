@@ -94,6 +94,50 @@ test('holds the greatest records of each key, and counts them', () => {
   )
 })
 
+test('replicas with trims are equal once they have compared, and keep the two newest versions', () => {
+  const trims = fc.array(fc.record({ author, stamp: fc.nat(12), upTo: fc.nat(12) }), {
+    maxLength: 5,
+  })
+  fc.assert(
+    fc.property(writes, trims, shuffles, (list, orders, draws) => {
+      const ofTrims = orders.map(({ author, stamp, upTo }) => ({
+        author,
+        stamp,
+        key: kinds.trim.key(author),
+        body: { upTo },
+      }))
+      const records = recordsOf([...list, ...ofTrims])
+      const [one, other] = [0, 1].map(() => joinAll(new RecordMap(), shuffled(records, draws)))
+      for (let round = 0; round < 2; round++) {
+        joinAll(one, [...other.records()])
+        joinAll(other, [...one.records()])
+      }
+      assert.equal(contents(one), contents(other))
+      assert.is(one.size().records, [...one.records()].length)
+      const key = kinds.spec.key('a')
+      const versions = one.get(key)?.versions ?? []
+      assert.equal(versions.slice(0, 2), oracle(records).get(key)?.slice(0, 2) ?? [])
+      for (const { author, stamp, body } of versions.slice(2)) {
+        const trim = one.get(kinds.trim.key(author))?.versions[0].body
+        assert.ok(body === null || trim === undefined || stamp > trim.upTo)
+      }
+    }),
+  )
+})
+
+test('the lists of keys follow each change', () => {
+  fc.assert(
+    fc.property(writes, (list) => {
+      const map = new RecordMap()
+      for (const record of recordsOf(list)) {
+        joinAll(map, [record])
+        for (const prefix of ['job/', 'alloc/m1', ''])
+          assert.equal(map.keys(prefix), map.scanKeys(prefix))
+      }
+    }),
+  )
+})
+
 test('join is commutative, associative and idempotent', () => {
   fc.assert(
     fc.property(writes, shuffles, fc.nat(60), (list, draws, cut) => {
@@ -145,15 +189,17 @@ test('says which records were pushed out', () => {
     signature,
   })
   for (let stamp = 2; stamp <= limits.versionsPerKey + 1; stamp++)
-    assert.equal(map.join(write(stamp), never), { superseded: [], unlisted: [] })
+    assert.equal(map.join(write(stamp), never), { superseded: [], unlisted: [], trimmed: [] })
   assert.ok(map.covers(write(1), never))
   assert.equal(map.join(write(100), never), {
     superseded: [write(2)],
     unlisted: [],
+    trimmed: [],
   })
   assert.equal(map.join(write(50), never), {
     superseded: [write(3)],
     unlisted: [],
+    trimmed: [],
   })
   map.join(write(1, 'node/m1'), never)
   assert.equal(map.join(write(2, 'node/m1'), never).superseded, [write(1, 'node/m1')])

@@ -1,8 +1,10 @@
 /** For which records a replica has room. */
+
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { decodeCanonical, encodeCanonical } from '../../../../protocol/base/bytes.ts'
 import { check } from '../../../../protocol/base/schema.ts'
+import { areRecordsShared } from '../../../../protocol/base/sharing.ts'
 import type { Value } from '../../../../protocol/base/value.ts'
 import type { ReplicaRecord } from '../../../../protocol/replication/store/record.ts'
 import { nothingExpired, RecordMap } from '../../../../protocol/replication/store/record-map.ts'
@@ -61,11 +63,18 @@ rooms('each author may have its share, and all together a tenth more than all', 
 
 rooms('a member refuses its clients before others refuse it, and can still delete', () => {
   const { room, held, fill } = smallRoom()
-  while (room.refusalOf('a', false) === undefined) room.note(held[held.push(variable('a')) - 1]!, 1)
+  while (room.refusalOf('a', 'value') === undefined)
+    room.note(held[held.push(variable('a')) - 1]!, 1)
   assert.ok(room.admits(variable('a')))
-  assert.equal([room.refusalOf('a', false), room.refusalOf('a', true)], ['share-full', undefined])
+  assert.equal(
+    [room.refusalOf('a', 'value'), room.refusalOf('a', 'deletion')],
+    ['share-full', undefined],
+  )
   for (const author of ['b', 'c', 'e']) fill(() => variable(author))
-  assert.equal([room.refusalOf('d', false), room.refusalOf('d', true)], ['replica-full', undefined])
+  assert.equal(
+    [room.refusalOf('d', 'value'), room.refusalOf('d', 'deletion')],
+    ['replica-full', undefined],
+  )
 })
 
 rooms('an author that stays near its limit does not have all records counted again', () => {
@@ -78,7 +87,7 @@ rooms('an author that stays near its limit does not have all records counted aga
       1,
     )
   }
-  assert.is(seen.counts, 1)
+  assert.is(seen.counts, areRecordsShared() ? 1 : 0)
 })
 
 rooms('large records fill a share sooner', () => {
