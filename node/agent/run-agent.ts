@@ -2,7 +2,6 @@
 
 import { execFile } from 'node:child_process'
 import { flushCompileCache } from 'node:module'
-import { fewMillicores } from '../../protocol/base/quantity.ts'
 import { suspectsOf } from '../../protocol/replication/set-aside.ts'
 import { AgentError, bugExitCode } from '../base/errors.ts'
 import { collectWhenCalm } from '../base/garbage.ts'
@@ -21,20 +20,19 @@ import { Agent, type AgentInit } from './agent.ts'
 import { becomeChildOfInit } from './init-process.ts'
 import { listenFailure } from './listen-failure.ts'
 import { seekerOf } from './node-description.ts'
+import type { SettingWarning } from './setting-warnings.ts'
 import { type Flags, isApiOpen, readSettings, type Settings } from './settings.ts'
 
 /** Time to tell the other members and to remove what tasks have left, after the tasks have had their grace. */
 const leaveMarginMs = 30_000
 const forcedExitCode = 1
-/** A node with fewer millicores has no room for a task with the default request. */
-const plausibleCpu = 100
 
 export async function runAgent(flags: Flags): Promise<void> {
   becomeChildOfInit()
-  const settings = readSettings(flags, process.env)
+  const warnings: SettingWarning[] = []
+  const settings = readSettings(flags, process.env, (warning) => warnings.push(warning))
   const logger = createLogger(settings)
-  if (settings.cpu && settings.cpu < plausibleCpu)
-    logger.warn({ code: 'few-millicores' }, `--cpu ${fewMillicores(settings.cpu)}`)
+  for (const { code, message } of warnings) logger.warn({ code }, message)
   onUnreadableFile((file) =>
     logger.warn(
       { code: 'unreadable-file', file },

@@ -159,9 +159,17 @@ export function invalid(message: string): AgentError {
 /** Takes a value of the settings file. */
 export function givenIn(value: unknown, from: string): Given {
   const text = textOf(value)
-  if (!isPlainObject(value)) return { text, from }
-  const pairs = Object.entries(value).map(([key, each]) => `${key}=${textOf(each ?? '')}`.trim())
-  return { text, from, pairs }
+  const pairs = entriesOf(value)?.map(([key, each]) => `${key}=${textOf(each ?? '')}`.trim())
+  return pairs === undefined ? { text, from } : { text, from, pairs }
+}
+
+/** As in a job, a map may also be written as a list of `{ name, value }`. */
+function entriesOf(value: unknown): [unknown, unknown][] | undefined {
+  if (isPlainObject(value)) return Object.entries(value)
+  const isPair = (item: unknown): boolean =>
+    isPlainObject(item) && Object.keys(item).sort().join() === 'name,value'
+  if (!Array.isArray(value) || !value.every(isPair)) return undefined
+  return value.map((item) => [item.name, item.value])
 }
 
 /** Turns lists and maps of the settings file into the text that a flag would have. */

@@ -43,6 +43,7 @@ import {
   readIngress,
   time,
 } from './setting-values.ts'
+import { type Warn, warnOfChangedNumbers, warnOfFewMillicores } from './setting-warnings.ts'
 
 export interface Settings extends ResourceSettings {
   /** The data directory. */
@@ -255,10 +256,15 @@ type Environment = { readonly [name: string]: string | undefined }
 type SettingsFile = { readonly [name: string]: unknown }
 
 /** Throws an AgentError `setting-invalid` that names what is wrong. */
-export function readSettings(flags: Flags, env: Environment): Settings {
+export function readSettings(
+  flags: Flags,
+  env: Environment,
+  warn: Warn = () => undefined,
+): Settings {
   const name = flags.config ?? env.STARLING_CONFIG
-  const file = name === undefined ? undefined : { name, content: readFile(name) }
+  const file = name === undefined ? undefined : { name, content: readFile(name, warn) }
   const settings = givenSettings(flags, env, file)
+  warnOfFewMillicores(settings.cpu, warn)
   return { ...settings, offer: withGpus(settings.offer) }
 }
 
@@ -272,9 +278,11 @@ export function givenSettings(
   return settle((name) => find(name, flags, env, written, file.name), written.protocol)
 }
 
-function readFile(file: string): unknown {
+function readFile(file: string, warn: Warn): unknown {
   if (!existsSync(file)) throw invalid(`there is no settings file ${file}`)
-  return readYamlFile(file, (why) => invalid(`${file}: ${why}`)).value
+  const input = readYamlFile(file, (why) => invalid(`${file}: ${why}`))
+  warnOfChangedNumbers(input, file, warn)
+  return input.value
 }
 
 function settingsIn(content: unknown, file: string): SettingsFile {

@@ -68,7 +68,10 @@ function addAgent(program: Command): void {
   agent.option('--check', 'only check the settings, and start nothing')
   agent.action(async ({ check }: { check?: boolean }) => {
     if (check) {
-      await checkNamedThings(readSettings(flagsOf(agent.opts()), process.env))
+      const settings = readSettings(flagsOf(agent.opts()), process.env, ({ message }) =>
+        process.stderr.write(`warning: ${message}\n`),
+      )
+      await checkNamedThings(settings)
       return print('the settings are valid')
     }
     requireLinux()

@@ -8,7 +8,7 @@ import { CommandFailure } from '../client/failure.ts'
 import { pathOf } from '../client/requests.ts'
 import { compactBytes } from '../client/units.ts'
 import type { Quotas, ShownQuota } from '../features/quotas/routes.ts'
-import { readAmount } from './amounts.ts'
+import { readAmount, readTotalCpu } from './amounts.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from './command.ts'
 import { readFolder } from './names.ts'
 import { type QuorumOptions, quorumOption, quorumQuery, refuseQuorum } from './quorum.ts'
@@ -86,7 +86,7 @@ function addAmounts(text: string, earlier: SetOptions['limit']): Amounts | typeo
     if (measures.includes(name as Measure)) {
       if (amount === none) return [name, undefined]
       if (name === 'gpu' || name === 'instances') return [name, readNumber(amount)]
-      return [name, readAmount(name === 'cpu' ? 'millicores' : 'MiB', amount)]
+      return [name, name === 'cpu' ? readTotalCpu(amount) : readAmount('MiB', amount)]
     }
     throw new InvalidArgumentError(
       `write amounts as in cpu=8000,memory=16Gi. There are ${measures.join(', ')}, and NAME=none removes one.`,

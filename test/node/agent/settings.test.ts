@@ -124,6 +124,14 @@ settings('lists, pairs and addresses', () => {
   assert.equal(read.ports, [30_000, 30_010])
 })
 
+settings('labels may be a list of names and values', () => {
+  withFile(
+    'labels: [{ name: site, value: "hall 1, rack 2" }, { name: zone, value: a }]',
+    (config) =>
+      assert.equal(readSettings({ config }, {}).labels, { site: 'hall 1, rack 2', zone: 'a' }),
+  )
+})
+
 settings('a node that isolates processes leaves them no open API', () => {
   assert.is(readSettings({ processes: 'isolated', auth: 'auto' }, {}).auth, 'always')
 })
