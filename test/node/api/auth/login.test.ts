@@ -137,7 +137,8 @@ async function deviceRequests(client: object, methods: string[], needsPkce = fal
     asked[request.url!] = { ...fields, basic: atob(request.headers.authorization?.slice(6) ?? '') }
     const send = (status: number, body: object) =>
       response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body))
-    if (request.url === '/token') return send(400, { error: 'authorization_pending' })
+    // Google answers with this status, and calls the address `verification_url`.
+    if (request.url === '/token') return send(428, { error: 'authorization_pending' })
     if (request.url !== '/device')
       return send(200, {
         issuer,
@@ -147,12 +148,13 @@ async function deviceRequests(client: object, methods: string[], needsPkce = fal
       })
     if (needsPkce && fields.code_challenge_method !== 'S256')
       return send(400, { error: 'invalid_request' })
-    return send(200, { device_code: 'd', user_code: 'u', verification_uri: issuer, expires_in: 60 })
+    return send(200, { device_code: 'd', user_code: 'u', verification_url: issuer, expires_in: 60 })
   })
   await once(server.listen(0, '127.0.0.1').unref(), 'listening')
   const issuer: string = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
   const settings = settingsAt(issuer, client)
-  const { deviceCode } = await new Provider(settings).beginAsDevice()
+  const { deviceCode, url } = await new Provider(settings).beginAsDevice()
+  assert.is(url, issuer)
   assert.is(await new Provider(settings).finishAsDevice(deviceCode), 'authorization_pending')
   server.close().closeAllConnections()
   return { begin: asked['/device']!, poll: asked['/token']! }
