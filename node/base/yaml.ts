@@ -35,7 +35,7 @@ export interface YamlFault {
   /** This is one line. It does not show the text around the fault, which may have a secret in it. */
   readonly message: string
   readonly offset: number
-  readonly kind?: 'second-document' | 'cycle'
+  readonly kind?: 'second-document' | 'cycle' | 'too-large'
 }
 
 export interface YamlOptions {
@@ -57,7 +57,7 @@ export function parseYamlDocument(text: string, options: YamlOptions = {}): Pars
     const { line, col } = lineCounter.linePos(offset)
     return { line: line + firstLine - 1, column: col }
   }
-  const early = faultInTokens(new Lexer().lex(text))
+  const early = earlyFaultIn(text)
   if (early !== undefined) {
     lineCounter.addNewLine(0)
     for (const { index } of text.slice(0, early.offset).matchAll(/\n/g))
@@ -77,6 +77,11 @@ export function parseYamlDocument(text: string, options: YamlOptions = {}): Pars
   } finally {
     Error.stackTraceLimit = stackTraceLimit
   }
+}
+
+/** Finds the faults that need no parsing. */
+export function earlyFaultIn(text: string): YamlFault | undefined {
+  return faultInTokens(new Lexer().lex(text))
 }
 
 export function withPosition(message: string, { line, column }: Position): string {

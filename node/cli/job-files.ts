@@ -109,7 +109,10 @@ function valuesIn(file: string, text: string): GivenValues {
   let values: unknown
   try {
     const isEnv = /\.env(\.|$)/i.test(basename(file)) && !/\.(ya?ml|json)$/i.test(file)
-    if (isEnv) return readEnvFile(file, text, new Map())
+    if (isEnv)
+      return readEnvFile(file, text, new Map(), (message) => {
+        throw new CommandFailure(message)
+      })
     values = readYaml(text, { merge: true }).asTexts() ?? {}
   } catch (error) {
     if (error instanceof RequestProblem) throw new CommandFailure(`${file}: ${error.message}`)

@@ -5,10 +5,16 @@ export const depthMax = 128
 
 export const nestedTooDeeply = 'the YAML is nested too deeply'
 
+/** The largest Compose file has 50,000 fields of six tokens each. The parser would need many seconds for more. */
+const tokensMax = 400_000
+
 export interface TokenFault {
   readonly message: string
   readonly offset: number
+  readonly kind?: 'too-large'
 }
+
+const tooManyTokens = `the YAML is too large: it exceeds ${tokensMax} words, symbols and line breaks`
 
 /** The lexer adds these marks, which are not in the text. */
 const marks = ['\x02', '\x18', '\x1f']
@@ -21,8 +27,10 @@ export function faultInTokens(tokens: Iterable<string>): TokenFault | undefined 
   let brackets = 0
   let openedInLine = 0
   let isValue = false
+  let count = 0
   for (const token of tokens) {
     if (marks.includes(token)) continue
+    if (++count > tokensMax) return { message: tooManyTokens, offset, kind: 'too-large' }
     if (token === '[' || token === '{') brackets++
     else if (token === ']' || token === '}') brackets = Math.max(0, brackets - 1)
     else if (token === '-' || token === '?' || token === ':') openedInLine += brackets > 0 ? 0 : 1

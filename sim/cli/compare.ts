@@ -1,6 +1,7 @@
 /** `starling sim compare A B`: compares two reports in a table and, with --report, on a page. */
-import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { contentOf } from '../base/yaml-file.ts'
 import { compareReports, differencesOf } from '../report/comparison.ts'
 import { comparisonPage } from '../report/comparison-page.ts'
 import { type Report, reportFormat } from '../report/report.ts'
@@ -8,6 +9,9 @@ import { aligned } from '../report/table.ts'
 import { ScenarioProblem } from '../scenario/file.ts'
 import type { Flags } from './flags.ts'
 import { UsageError } from './usage.ts'
+
+/** V8 cannot hold a text of twice this size. */
+const reportBytesMax = 256 * 1024 * 1024
 
 export function compareCommand({ words, json, report: directory }: Flags): number {
   const [, first, second, more] = words
@@ -33,9 +37,12 @@ export function compareCommand({ words, json, report: directory }: Flags): numbe
 function readReport(path: string): Report {
   try {
     const file = statSync(path).isDirectory() ? join(path, 'report.json') : path
-    const report = JSON.parse(readFileSync(file, 'utf8')) as Report
+    const report = JSON.parse(
+      contentOf(file, reportBytesMax, (line, why) => new ScenarioProblem(file, line, why)),
+    ) as Report
     if (report.format === reportFormat) return report
   } catch (error) {
+    if (error instanceof ScenarioProblem) throw error
     const { code } = error as NodeJS.ErrnoException
     throw new ScenarioProblem(
       path,

@@ -29,8 +29,10 @@ export function readAlibabaDlrm(open: Open): Trace {
 
 function taskOf(row: Row): TraceTask {
   const times = (column: string, factor: number): number => {
-    const value = Number(row.name(column))
-    return value >= 0 ? Math.round(value * factor) : row.fail(`${column} is not an amount`)
+    const text = row.name(column)
+    const value = Math.round(Number(text) * factor)
+    if (value >= 0 && Number.isFinite(value)) return value
+    return row.fail(`${column}: "${text}" is not a number such as 1.5`)
   }
   const [devices, arrivalMs] = [times('gpu_request', 1), times('creation_time', 1000)]
   return {

@@ -3,12 +3,13 @@
 import { dirname, resolve } from 'node:path'
 import type { Command } from 'commander'
 import { httpLimits } from '../../base/limits.ts'
-import { parseYamlDocument, withPosition } from '../../base/yaml.ts'
+import { earlyFaultIn, parseYamlDocument, withPosition } from '../../base/yaml.ts'
 import { CommandFailure } from '../../client/failure.ts'
 import { translateStack } from '../../compat/compose/translate.ts'
 import { convertNomad } from '../../compat/nomad/convert.ts'
 import { allNotes, type Conversion } from '../../compat/shared/conversion.ts'
 import { nativeFile } from '../../compat/shared/native-file.ts'
+import { splitDocuments } from '../../http/job-file/documents.ts'
 import { formatOfText } from '../../http/job-file/other-formats.ts'
 import { collect, print } from '../command.ts'
 import { readInput } from '../job-file.ts'
@@ -44,6 +45,8 @@ export function addConvert(program: Command): void {
 }
 
 async function convert(file: string, text: string, options: ConvertOptions): Promise<Conversion> {
+  const early = earlyFaultIn(splitDocuments(text)[0]?.text ?? '')
+  if (early?.kind === 'too-large') throw new CommandFailure(`${file}: ${early.message}`)
   const format = formatOfText(text)
   if (format === 'compose')
     return await convertCompose({ ...options, file: [file, ...(options.file ?? [])], input: text })

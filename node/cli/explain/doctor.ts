@@ -1,10 +1,10 @@
 /** `doctor`: what is wrong with an agent and its cluster, or with a snapshot, and what to do about it. */
 
-import { readFile } from 'node:fs/promises'
 import type { Command } from 'commander'
 import type { Condition } from '../../../protocol/records/condition.ts'
 import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
 import { conditionsIn, type ReportedConditions } from '../../base/conditions.ts'
+import { readTextFile } from '../../base/decode-text.ts'
 import { printable } from '../../base/printable.ts'
 import type { Client } from '../../client/client.ts'
 import { CommandFailure, Ended, Unreachable } from '../../client/failure.ts'
@@ -14,6 +14,9 @@ import { paint } from '../text/colour.ts'
 
 /** An agent that is well answers /readyz at once. It gives each of the others 20 s at most. */
 const [readyMs, reportMs] = [10_000, 40_000]
+
+/** The simulator takes snapshots of the same size. */
+const snapshotBytesMax = 256 * 1024 * 1024
 
 export function addDoctor(program: Command): void {
   reading(program, 'doctor', 'Run diagnostics on the cluster and suggest fixes')
@@ -29,11 +32,12 @@ export function addDoctor(program: Command): void {
 
 async function read(file: string): Promise<Report> {
   const { examineSnapshot } = await import('../../features/doctor/snapshot.ts')
-  const content: unknown = await readFile(file, 'utf8')
-    .then(JSON.parse)
-    .catch((error: Error) => {
-      throw new CommandFailure(`${file} cannot be read: ${printable(error.message)}`)
-    })
+  let content: unknown
+  try {
+    content = JSON.parse(readTextFile(file, snapshotBytesMax))
+  } catch (error) {
+    throw new CommandFailure(`${file} cannot be read: ${printable((error as Error).message)}`)
+  }
   const report = examineSnapshot(content)
   if ('wrong' in report)
     throw new CommandFailure(`${file} is not a file of \`starling snapshot\`: ${report.wrong}`)

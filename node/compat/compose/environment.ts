@@ -34,7 +34,9 @@ function fromFile(item: Field, known: Variables): Variables {
   const isRaw = option('format')?.oneOf('raw') !== undefined
   if (!isRequired && !existsSync(path)) return new Map()
   const read = (text: string) =>
-    isRaw ? readRawEnvFile(text) : readEnvFile(shown(path), text, known)
+    isRaw
+      ? readRawEnvFile(text)
+      : readEnvFile(shown(path), text, known, (message) => item.remark(message))
   return fromText(item, path, read) ?? new Map()
 }
 

@@ -1,6 +1,7 @@
 /** Turns a Nomad job, in HCL or in the JSON of its API, into jobs: one for each of its groups. */
-import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
+import { EncodingError } from '../../../protocol/input/text.ts'
+import { readTextFile, TooLarge } from '../../base/decode-text.ts'
 import { type Conversion, UnreadableFile } from '../shared/conversion.ts'
 import { Field, notesIn } from '../shared/field.ts'
 import { requireValid, toName } from '../shared/values.ts'
@@ -81,13 +82,18 @@ function namesIn(document: Field, { variables = new Map() }: NomadSource): Map<s
   ])
 }
 
+/** The text becomes part of a job, which is far smaller. */
+const includedBytesMax = 1024 * 1024
+
 function fileAt({ file, directory }: NomadSource, path: string): Field | undefined {
   try {
     return new Field(
       { file, directory, path, line: 1 },
-      readFileSync(resolve(directory, path), 'utf8'),
+      readTextFile(resolve(directory, path), includedBytesMax),
     )
-  } catch {
+  } catch (error) {
+    if (error instanceof TooLarge || error instanceof EncodingError)
+      throw new UnreadableFile(`${path} cannot be read: ${error.message}`)
     return undefined
   }
 }

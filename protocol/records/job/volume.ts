@@ -7,7 +7,6 @@ import {
   described,
   type Infer,
   integer,
-  join,
   list,
   optional,
   text,
@@ -136,12 +135,12 @@ export function checkVolumes(
     const isCopied = copiesOf(volume) > 0
     const copied = volume.copies === undefined ? 'onLost' : 'copies'
     if (!isCopied && every !== undefined)
-      complain(join(path, `[${i}].copies`), 'is missing: without it no snapshot is taken')
+      complain(`${path}[${i}].copies`, 'is missing: without it no snapshot is taken')
     if (isCopied && (keep !== 'slot' || type === 'system'))
-      complain(join(path, `[${i}].${copied}`), 'is only for volumes with keep: slot')
+      complain(`${path}[${i}].${copied}`, 'is only for volumes with keep: slot')
     if (keep === 'memory' && size === 0)
-      complain(join(path, `[${i}].size`), 'must be at least 1 for a volume in memory')
+      complain(`${path}[${i}].size`, 'must be at least 1 for a volume in memory')
     if (every !== undefined && durationMs(every) < 60_000)
-      complain(join(path, `[${i}].every`), 'must be at least 1m')
+      complain(`${path}[${i}].every`, 'must be at least 1m')
   })
 }

@@ -29,7 +29,7 @@ const specOf = async (id: string) =>
   (await api.ask('GET', `/v1/jobs/${encodeURIComponent(id)}`)).json.spec
 const say = (words: string, url = api.url) =>
   runStarling(words.split(' '), { cwd: directory, env: { STARLING_API: url } })
-const save = (name: string, text: string) => writeFileSync(join(directory, name), text)
+const save = (name: string, text: string | Buffer) => writeFileSync(join(directory, name), text)
 const job = (id: string, more = '', task = 'process: { command: [x] }') =>
   `id: ${id}\ntasks: [{ name: a, ${task} }]\n${more}`
 
@@ -139,6 +139,59 @@ input('a huge file is refused by its size', async () => {
   truncateSync(join(directory, 'huge'), 300_000_000)
   for (const words of ['run huge', 'secret set a --file huge'])
     assert.match((await say(words)).err, 'too large')
+  assert.match((await say('doctor --from huge')).err, 'too large')
+  assert.match((await say('sim compare huge huge')).err, /is over \d+ bytes/)
+})
+
+input('YAML with too many values is refused before it is parsed', async () => {
+  save('long.yaml', `services:\n  a:\n    image: a\n    command:\n${'    - a\n'.repeat(100_000)}`)
+  for (const words of ['convert long.yaml', 'up -f long.yaml', 'agent --check --config long.yaml'])
+    assert.match((await say(words)).err, /long.yaml.*the YAML is too large/)
+})
+
+input('a file that a Nomad job includes is bounded, and must be text', async () => {
+  save('a.hcl', 'job "a" {\n  meta {\n    a = file("part")\n  }\n}\n')
+  save('part', Buffer.from('a\nGrüße', 'latin1'))
+  assert.match((await say('convert a.hcl')).err, 'part cannot be read: line 2 is not valid UTF-8')
+  truncateSync(join(directory, 'part'), 300_000_000)
+  assert.match((await say('convert a.hcl')).err, 'part cannot be read: it is too large')
+})
+
+input('Node.js does not read the file of --env-file', async () => {
+  save('compose.yaml', 'services: { a: { image: a, environment: [NODE_OPTIONS] } }')
+  save('app.env', 'NODE_OPTIONS=--require=./tracing.js')
+  const { out, err } = await say('convert compose.yaml --env-file app.env')
+  assert.match(out, 'NODE_OPTIONS: --require=./tracing.js', err)
+  assert.match((await say('convert compose.yaml --env-file no.env')).err, 'no.env does not exist')
+})
+
+input('a dollar sign in a .env file is not dropped silently', async () => {
+  const cause = /word in a.env uses a variable that is not set/
+  save('a.yaml', job('a', 'options: { word: }\nlabels: { a: "{option.word}" }'))
+  save('a.env', 'word=pa$ss')
+  const refused = await say('validate a.yaml --var-file a.env')
+  assert.is(refused.code, 1)
+  assert.match(refused.err, cause)
+  save('compose.yaml', 'services: { a: { image: a } }')
+  assert.match((await say('convert compose.yaml --env-file a.env')).out, cause)
+  save('compose.yaml', 'services: { a: { image: a, env_file: a.env } }')
+  assert.match((await say('convert compose.yaml')).out, cause)
+  save('a.env', "word='pa$ss'")
+  assert.match((await say('validate a.yaml --var-file a.env --json')).out, '"pa$ss"')
+})
+
+input('quotas and agent settings warn of what was probably not meant', async () => {
+  assert.match((await say('quotas set shop --limit cpu=2')).err, /warning: .*write 2000/)
+  assert.not.match((await say('quotas set shop --limit cpu=2m')).err, 'warning')
+  save('agent.yaml', 'cpu: 4\nname: 007\nlabels: { kernel: 5.10, rack: 2, os: "22.10" }')
+  const { code, err } = await say('agent --check --data data --config agent.yaml')
+  assert.is(code, 0, err)
+  assert.equal(err.match(/write [^ \n]+/g), ['write "007"', 'write "5.10"', 'write 4000.'])
+})
+
+input('a wrong field of a volume is named with its path', async () => {
+  const { errors } = (await post(job('a', 'volumes: [{ name: a, size: 1, every: 1d }]'))).json
+  assert.is(errors[0].path, 'volumes[0].copies')
 })
 
 input.run()

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { Random } from '../../../protocol/base/random.ts'
+import { readAlibabaDlrm } from '../../../sim/trace/alibaba-dlrm.ts'
 import { BrokenTrace } from '../../../sim/trace/broken-trace.ts'
 import { gpuCapacityMilli, gpuMilliOf, inflate, withGpus } from '../../../sim/trace/inflate.ts'
 import { readTrace } from '../../../sim/trace/trace.ts'
@@ -95,6 +96,18 @@ trace('a broken line: its file, its number, the reason', () => {
   ]
   for (const [file, line, text, message] of table)
     assert.is(broken(file, line, text), `${file}${message}`)
+})
+
+trace('an amount that is no finite number is named', () => {
+  const header =
+    'instance_sn;app_name;cpu_request;gpu_request;memory_request;creation_time;deletion_time'
+  for (const amount of ['1,5', 'Infinity']) {
+    const text = `${header}\na;b;${amount};0;1;0;1`
+    assert.throws(
+      () => readAlibabaDlrm((path) => ({ path, text })),
+      new RegExp(`:2: cpu_request: "${amount}"`),
+    )
+  }
 })
 
 trace('what cannot be read at all', () => {

@@ -72,12 +72,19 @@ export function pathIn({ origin }: Field, written: string): string {
 }
 
 /** Adds the variables of the files to those that are given, which win. Without files, `.env` is read if it is there. */
-export function withEnvFiles(given: Variables, files: readonly string[], directory: string) {
+export function withEnvFiles(
+  given: Variables,
+  files: readonly string[],
+  directory: string,
+  onUnset?: (message: string) => void,
+): Variables {
   const usual = join(directory, '.env')
   const isUsual = files.length === 0 && existsSync(usual) && statSync(usual).isFile()
   let known = given
-  for (const file of isUsual ? [usual] : files)
-    known = new Map([...known, ...readEnvFile(shown(file), readText(file), known), ...given])
+  for (const file of isUsual ? [usual] : files) {
+    const found = readEnvFile(shown(file), readText(file), known, onUnset)
+    known = new Map([...known, ...found, ...given])
+  }
   return known
 }
 

@@ -14,17 +14,28 @@ const escapes: { readonly [letter: string]: string } = {
 
 /**
  * Values may name the variables of `known`, and those of earlier lines. A name without a value takes that of `known`.
- * Throws an UnreadableFile at the first line that is no assignment.
+ * Throws an UnreadableFile at the first line that is no assignment. `onUnset` is told of each value that uses an
+ * unset variable, as a password with a `$` does. The message leaves out that name, because it may be part of a secret.
  */
-export function readEnvFile(file: string, content: string, known: Variables): Map<string, string> {
+export function readEnvFile(
+  file: string,
+  content: string,
+  known: Variables,
+  onUnset: (message: string) => void = () => undefined,
+): Map<string, string> {
   const text = content.replace(/^\uFEFF/, '').replaceAll('\r\n', '\n')
   const found = new Map<string, string>()
+  const variables = { get: (name: string) => known.get(name) ?? found.get(name) }
   for (let at = skipBlank(text, 0); at < text.length; at = skipBlank(text, assignment.lastIndex)) {
     const fail = (why: string): never => {
       throw new UnreadableFile(`${file}:${text.slice(0, at).split('\n').length}: ${why}`)
     }
     const filled = (written: string) => {
-      const { text, problem } = interpolate(written, new Map([...found, ...known]))
+      const { text, unset, problem } = interpolate(written, variables)
+      if (unset.length > 0)
+        onUnset(
+          `${name} in ${file} uses a variable that is not set. Single quotes keep a $ as it is.`,
+        )
       return problem === undefined ? text : fail(problem)
     }
     assignment.lastIndex = at

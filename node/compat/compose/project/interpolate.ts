@@ -14,7 +14,7 @@ export interface Interpolated {
 const depthMax = 32
 
 /** Knows `$$`, `$NAME`, `${NAME}`, and the forms with `-`, `+` and `?`, each with and without a colon. */
-export function interpolate(written: string, variables: Variables): Interpolated {
+export function interpolate(written: string, variables: Pick<Variables, 'get'>): Interpolated {
   const unset: string[] = []
   let problem: string | undefined
   const fail = (why: string) => {
@@ -22,8 +22,9 @@ export function interpolate(written: string, variables: Variables): Interpolated
     return ''
   }
   const lookUp = (name: string) => {
-    if (!variables.has(name)) unset.push(name)
-    return variables.get(name) ?? ''
+    const value = variables.get(name)
+    if (value === undefined) unset.push(name)
+    return value ?? ''
   }
   const braced = (inside: string, depth: number): string => {
     const [, name, colon, sign, rest = ''] =

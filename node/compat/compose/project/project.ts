@@ -45,8 +45,11 @@ export function loadProject(options: ProjectOptions): Project {
   const files = named.length > 0 ? named : findFiles(workingDirectory)
   const directory = dirname(files[0]!)
   const parse = parserOf(new Map(input === undefined ? [] : [[absolute(['-'])[0]!, input]]))
-  const variables = withEnvFiles(environment, envFiles, directory)
-  return projectIn({ files, directory, variables, parse }, options)
+  const warnings: string[] = []
+  const variables = withEnvFiles(environment, envFiles, directory, (each) => warnings.push(each))
+  const project = projectIn({ files, directory, variables, parse }, options)
+  for (const warning of warnings) project.document.remark(warning)
+  return project
 }
 
 /** Reads the files that were found. It throws like `loadProject`. */

@@ -58,6 +58,13 @@ projects('a file of variables has comments, quotes and references', () => {
   assert.throws(() => readEnvFile('.env', 'A=1\nB="open\n', variables), /^\.env:2: /)
 })
 
+projects('a .env file is read without copying the variables for each line', () => {
+  const text = Array.from({ length: 20_000 }, (_, i) => `A${i}=$A0.`).join('\n')
+  const before = process.cpuUsage()
+  assert.is(readEnvFile('.env', text, new Map()).get('A19999'), '..')
+  assert.ok(process.cpuUsage(before).user < 1_000_000)
+})
+
 projects('a command is split as a shell would split it', () => {
   assert.equal(shellWords(`sh -c 'a "b"' c\\ d "e\\"f" "" --x='y z'`), [
     'sh',
