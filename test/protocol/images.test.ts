@@ -107,6 +107,19 @@ images('instances that began without a digest are replaced once there is one', (
   assert.equal(app.running, Array(2).fill(digest(1)))
 })
 
+images('instances of one version with different images are reported until a restart', () => {
+  const app = new App()
+  const mixed = (): string | undefined => app.view.job('app')!.mixedImages
+  app.agents.startedImage = digest(1)
+  app.submit({})
+  assert.is(mixed(), undefined)
+  app.agents.startedImage = digest(2)
+  app.ask({ type: 'scale-job', job: 'app', count: 2, ...guard })
+  for (const image of [/sha256:1+ on /, /sha256:2+ on /]) assert.match(mixed() ?? '', image)
+  app.ask({ type: 'restart-job', job: 'app', ...guard })
+  assert.is(mixed(), undefined)
+})
+
 images('scheduled and dispatched runs get the digest of their job', () => {
   const app = new App({ type: 'batch', schedule: { every: '30s' } })
   app.submit({ main: digest(1) })

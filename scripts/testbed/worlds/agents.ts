@@ -83,6 +83,8 @@ export class Agents {
   stopTaskMs = 5
   /** While it is set, every start fails with it. */
   startRefusal: { readonly code: string; readonly detail: string } | undefined
+  /** While it is set, every start reports this image, as an engine does that has resolved a tag. */
+  startedImage: string | undefined
   readonly #runtimes: NonNullable<AgentsInit['runtimes']>
   readonly #agents = new Map<MemberId, Agent>()
   #seed: number
@@ -404,7 +406,8 @@ export class Agents {
         exitCode: null,
         ...found,
       })
-      this.tell(member, { type: 'task-started', id, allocation, task, ...found })
+      const image = this.startedImage !== undefined && { image: this.startedImage }
+      this.tell(member, { type: 'task-started', id, allocation, task, ...found, ...image })
     })
   }
 
