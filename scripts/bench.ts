@@ -9,6 +9,7 @@ import { benchConsole } from './benchmark/console.ts'
 import { benchDeath } from './benchmark/death.ts'
 import { benchDependentJobs } from './benchmark/dependent-jobs.ts'
 import { benchDetection, detectionPlans } from './benchmark/detection.ts'
+import { benchDht } from './benchmark/dht.ts'
 import { benchDissemination } from './benchmark/dissemination.ts'
 import { benchDns } from './benchmark/dns.ts'
 import { benchDownloads } from './benchmark/downloads.ts'
@@ -34,7 +35,7 @@ import { commandLine, wrongUsage } from './command-line.ts'
 
 const usage = `usage: scripts/bench [parts] [--json FILE] [--quick] [--trace DIR] [--nomad PATH] [--etcd PATH]
 parts with real agents: submit growth start short-jobs dependent-jobs logs idle death false-deaths
-parts in the simulator: placement trace high-load detection dissemination anti-entropy
+parts in the simulator: placement trace high-load detection dissemination dht anti-entropy
 the console:            console
 lookups of services:    dns
 calls of services:      services
@@ -98,6 +99,7 @@ const parts: { [name: string]: () => Promise<Figure[]> | Figure[] } = {
     ...(quick ? [] : benchDissemination(10_000, 250, 5, sparseMesh)),
     ...(quick ? [] : benchDissemination(100_000, 300, 3)),
   ],
+  dht: () => [...benchDht(1000, 30), ...(quick ? [] : benchDht(10_000, 40))],
   'anti-entropy': () => benchAntiEntropy(100_000),
   nomad: () => (values.nomad === undefined ? [] : benchNomad(values.nomad, quick)),
   quorum: () => (values.etcd === undefined ? [] : benchQuorum(values.etcd, quick ? 2 : 10)),

@@ -6,6 +6,7 @@
 import { randomBytes, randomInt } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { MemberId } from '../../protocol/base/id.ts'
+import { isPresent } from '../../protocol/base/member-state.ts'
 import type { ObservedTask } from '../../protocol/contract/event.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import { type Core, createCore } from '../../protocol/core.ts'
@@ -499,6 +500,10 @@ export class Agent {
       if (notification.type === 'storage-failed' && !this.#hasBegun) {
         this.#begun.resolve()
         this.#caughtUp.resolve()
+      }
+      if (notification.type === 'member-changed') {
+        const { member, state } = notification.update
+        this.#network.noteMember(member, isPresent(state))
       }
       this.#featureSet.onEvent(event)
       if (notification.type === 'job-changed') this.#addressNews.follow()

@@ -1,22 +1,19 @@
 /**
- * Records walks of the DHT among nodes with the agent's libp2p settings: how many nodes are asked, how long the chains
+ * Records walks of the DHT among nodes with the agent's settings and routing table: how many nodes are asked, how long the chains
  * of answers are, and how soon the first provider is found. All nodes run in this one process. So the recorded times
  * say little, and only the counts can be compared with the model.
  */
 import { generateKeyPairFromSeed } from '@libp2p/crypto/keys'
 import { serviceKey } from '../../node/cluster/network/dht.ts'
+import { DhtRouting } from '../../node/cluster/network/dht-routing.ts'
 import { createNode, type Node } from '../../node/cluster/network/libp2p.ts'
 import { protocolIds } from '../../node/cluster/network/wire/cluster.ts'
 import { Counters } from '../../node/cluster/network/wire/counters.ts'
-import { timing } from '../../node/cluster/network/wire/timing.ts'
 import { median, percentile } from '../benchmark/figure.ts'
 import { machine } from './recording.ts'
 
-/** The first walk of a node to itself begins after half to one and a half times this interval. */
-const settleMs = 1.6 * timing.dhtFirstSelfQueryMs
 const services = 12
 const findsEach = 2
-const dialTries = 10
 
 /** An agent ends a walk after 10 s. Here all nodes share one process, so walks need longer to come to their end. */
 const patienceMs = 120_000
@@ -33,11 +30,16 @@ interface Walk {
 export async function recordDht(members: number) {
   const on = machine()
   const nodes: Node[] = []
-  for (let i = 0; i < members; i++) nodes.push(await startNode(i))
+  const addresses = new Map<string, string[]>()
+  const routings = Array.from(
+    { length: members },
+    () => new DhtRouting((id) => addresses.get(id) ?? []),
+  )
   try {
-    await linkAll(nodes)
-    await new Promise((resolve) => setTimeout(resolve, settleMs))
-    const tables = nodes.map(tableSize)
+    for (const [i, routing] of routings.entries()) nodes.push(await startNode(i, routing))
+    for (const node of nodes) addresses.set(String(node.peerId), node.getMultiaddrs().map(String))
+    for (const [i, routing] of routings.entries())
+      for (const other of nodes) if (other !== nodes[i]) routing.note(String(other.peerId), true)
     const [provides, finds]: [Walk[], Walk[]] = [[], []]
     for (let i = 0; i < services; i++) {
       const name = `service-${i}`
@@ -48,8 +50,6 @@ export async function recordDht(members: number) {
     return {
       machine: on,
       members,
-      links: linksOf(members) * 2,
-      table: { mean: mean(tables), least: Math.min(...tables), most: Math.max(...tables) },
       provide: summary(provides),
       find: summary(finds),
     }
@@ -58,7 +58,7 @@ export async function recordDht(members: number) {
   }
 }
 
-async function startNode(seed: number): Promise<Node> {
+async function startNode(seed: number, routing: DhtRouting): Promise<Node> {
   const bytes = new Uint8Array(32)
   new DataView(bytes.buffer).setUint32(0, seed + 1)
   const node = await createNode({
@@ -69,40 +69,9 @@ async function startNode(seed: number): Promise<Node> {
     announce: [],
     counters: new Counters(),
   })
+  routing.install(node)
   await node.start()
   return node
-}
-
-/**
- * Half the links of a member in a cluster of that size: clamp(⌈log2 N⌉, 3, 10). Up to twenty members are all linked.
- */
-function linksOf(members: number): number {
-  if (members <= 20) return (members - 1) / 2
-  return Math.min(10, Math.max(3, Math.ceil(Math.log2(members))))
-}
-
-async function linkAll(nodes: readonly Node[]): Promise<void> {
-  const steps = nodes.length <= 20 ? nodes.length - 1 : linksOf(nodes.length)
-  for (const [i, node] of nodes.entries())
-    for (let ring = 1; ring <= steps; ring++) {
-      const step = nodes.length <= 20 ? ring : 1 + ((ring * ring * 5) % (nodes.length - 1))
-      const other = nodes[(i + step) % nodes.length]!
-      if (other !== node) await link(node, other)
-    }
-}
-
-/** Links two nodes. It tries several times, because on a busy machine a handshake may time out. */
-async function link(node: Node, other: Node): Promise<void> {
-  for (let tries = 1; node.getConnections(other.peerId).length === 0; tries++)
-    try {
-      await node.dial(other.getMultiaddrs())
-    } catch (error) {
-      if (tries === dialTries) throw error
-    }
-}
-
-function tableSize(node: Node): number {
-  return (node.services.dht as unknown as { routingTable: { size: number } }).routingTable.size
 }
 
 async function walk(node: Node, what: 'provide' | 'findProviders', name: string): Promise<Walk> {
@@ -114,6 +83,9 @@ async function walk(node: Node, what: 'provide' | 'findProviders', name: string)
   for await (const event of node.services.dht[what](serviceKey(name), { signal })) {
     const isWrite = 'messageName' in event && event.messageName === 'ADD_PROVIDER'
     if (event.name === 'SEND_QUERY' && !isWrite) asked++
+    // An answer may name a node that the walk has started with.
+    if (event.name === 'DIAL_PEER' && !depthOf.has(String(event.peer)))
+      depthOf.set(String(event.peer), 1)
     if (event.name === 'QUERY_ERROR') failed++
     if (event.name === 'PROVIDER') {
       providers += event.providers.length

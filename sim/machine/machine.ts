@@ -192,7 +192,6 @@ export class Machine implements Agent, AgentMachine {
     this.#become('up')
     this.isOff = false
     this.#simulator.gossip.onStarted(this)
-    this.#simulator.dht.table.forget(this.index)
     this.#traffic.clearTimer(this.index)
     this.network.reset()
     this.#simulator.metrics.started(this.index, this.#simulator.nowUs)
@@ -269,6 +268,7 @@ export class Machine implements Agent, AgentMachine {
   }
 
   #end(): void {
+    this.#simulator.dht.onEnded(this)
     this.#unread = undefined
     this.#become('down')
     this.#core = undefined

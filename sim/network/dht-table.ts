@@ -1,75 +1,50 @@
 /**
- * The routing tables of the DHT. Each machine has a place in a space of 32 bits, which is split into 64 buckets. A
- * machine knows the members that it is linked to, and up to k others of each bucket: those that it asked in a walk, and
- * those that asked it.
- *
- * Not modelled: the walk to itself by which a node of js-libp2p looks for its neighbours. It ends after some twenty
- * events of any kind, and adds some seven members to twelve links, as recordings show. So simulated nodes at first ask
- * about a fifth more members than real ones. Entries are not pinged and replaced either, nor dropped while a machine is
- * away.
+ * The routing tables of the DHT. Each machine has a place in a space of 32 bits. An agent takes its table from
+ * membership (node/cluster/network/dht-routing.ts), so one sorted list serves all machines here.
  */
 import { hashText } from '../../protocol/base/hash.ts'
-
-/** The tree of kad-dht is six levels deep. */
-const bucketBits = 6
+import { lowerBound } from '../../protocol/base/list.ts'
 
 export class DhtTable {
-  readonly #k: number
-  readonly #linked: (machine: number) => Iterable<number>
-  /** For each machine: its place, the members that it met in walks, and how many of those are in each bucket. */
   readonly #places: number[] = []
-  readonly #met: (Set<number> | undefined)[] = []
-  readonly #metInBucket: (Uint8Array | undefined)[] = []
-
-  /** `linked` returns the machines that a machine is linked to. */
-  constructor(k: number, linked: (machine: number) => Iterable<number>) {
-    this.#k = k
-    this.#linked = linked
-  }
+  /** The machines in the order of their places. Undefined after one was added. */
+  #sorted: number[] | undefined
 
   add(machine: number, id: string): void {
-    this.#places[machine] = hashText(id, 0x51ed270b)
+    this.#places[machine] = hashText(id, 0x51ed270b) >>> 0
+    this.#sorted = undefined
   }
 
   placeOf(machine: number): number {
     return this.#places[machine]!
   }
 
-  /** Notes that the machine has met another one in a walk. If the bucket is full, the new one is ignored. */
-  meet(machine: number, other: number): void {
-    const met = this.#met[machine] ?? new Set<number>()
-    this.#met[machine] = met
-    const counts = this.#metInBucket[machine] ?? new Uint8Array(1 << bucketBits)
-    this.#metInBucket[machine] = counts
-    const bucket = this.#places[other]! >>> (32 - bucketBits)
-    if (other === machine || met.has(other) || counts[bucket]! >= this.#k) return
-    met.add(other)
-    counts[bucket]!++
-  }
-
-  /** The machine's agent restarts with an empty table. */
-  forget(machine: number): void {
-    this.#met[machine] = undefined
-    this.#metInBucket[machine] = undefined
-  }
-
-  sizeOf(machine: number): number {
-    return this.#knownTo(machine).size
-  }
-
-  /** The members nearest to a place among those that the machine knows, nearest first. */
-  closestKnown(machine: number, place: number, count: number): number[] {
-    const keyed = [...this.#knownTo(machine)].map(
-      (other) => [(this.#places[other]! ^ place) >>> 0, other] as const,
-    )
-    keyed.sort((a, b) => a[0] - b[0] || a[1] - b[1])
-    return keyed.slice(0, count).map(([, other]) => other)
-  }
-
-  #knownTo(machine: number): Set<number> {
-    const known = new Set(this.#linked(machine))
-    for (const other of this.#met[machine] ?? []) known.add(other)
-    known.delete(machine)
-    return known
+  /** The known machines that are nearest to a place, nearest first. */
+  closest(place: number, count: number, isKnown: (machine: number) => boolean): number[] {
+    const places = this.#places
+    this.#sorted ??= [...places.keys()].sort((a, b) => places[a]! - places[b]! || a - b)
+    const sorted = this.#sorted
+    const found: number[] = []
+    /** The machines from `first` to before `end` have places from `low` to before `low + width`. */
+    const search = (first: number, end: number, low: number, width: number): void => {
+      if (first === end || found.length === count) return
+      if (end - first === 1 || width === 1) {
+        found.push(
+          ...sorted
+            .slice(first, end)
+            .filter(isKnown)
+            .slice(0, count - found.length),
+        )
+        return
+      }
+      const half = width / 2
+      const middle = lowerBound(sorted, (machine) => places[machine]! < low + half)
+      const isInLowerHalf = (place & half) === 0
+      if (isInLowerHalf) search(first, middle, low, half)
+      search(middle, end, low + half, half)
+      if (!isInLowerHalf) search(first, middle, low, half)
+    }
+    search(0, sorted.length, 0, 2 ** 32)
+    return found
   }
 }

@@ -6,7 +6,8 @@
  *
  * The settings are those of the agent (node/cluster/network/dht.ts, timing.ts). The walk is in dht-walk.ts, the routing
  * tables in dht-table.ts. Not modelled: bytes, the work at the members that are asked, and the limit on concurrent
- * walks.
+ * walks. All members know who is there, except that they notice a death only after a while. They notice a start and a
+ * network partition at once.
  */
 import { hashText } from '../../protocol/base/hash.ts'
 import { dialRoundTrips, dialWork, gossipHop } from '../base/measured.ts'
@@ -53,11 +54,13 @@ interface Provided {
 
 /** How long a dial to a silent machine takes. */
 const dialTimeoutUs = 5_000_000
+/** About as long as a large cluster takes to learn of a death. */
+const noticeUs = 2_500_000
 const work = new Delay(gossipHop)
 const dialling = new Delay(dialWork)
 
 export class Dht {
-  readonly table: DhtTable
+  readonly table = new DhtTable()
   /** `asked` and `failed` count the questions of all walks, `stale` the found providers that no longer are any. */
   readonly counts = {
     provided: 0,
@@ -71,15 +74,18 @@ export class Dht {
   }
   readonly #simulator: Simulator
   readonly #knobs: DhtKnobs
+  readonly #endedAtUs = new Map<number, number>()
   /** By service, then by provider. */
   readonly #services = new Map<string, Map<number, Provided>>()
 
   constructor(simulator: Simulator, knobs: Partial<DhtKnobs> = {}) {
     this.#simulator = simulator
     this.#knobs = { ...agentDht, ...knobs }
-    this.table = new DhtTable(this.#knobs.k, (machine) =>
-      simulator.links.others(simulator.machines[machine]!),
-    )
+  }
+
+  /** The machine's agent has ended. */
+  onEnded({ index }: Machine): void {
+    this.#endedAtUs.set(index, this.#simulator.nowUs)
   }
 
   provide(machine: Machine, service: string): void {
@@ -194,21 +200,25 @@ export class Dht {
     const { k, queryUs } = this.#knobs
     const place = placeOf(service)
     const walked = walk({
-      start: this.table.closestKnown(machine.index, place, k),
+      start: this.#closestKnown(machine.index, place),
       k,
       limitUs: queryUs,
       distance: (each) => (this.table.placeOf(each) ^ place) >>> 0,
-      closer: (each) =>
-        this.table.closestKnown(each, place, k).filter((other) => other !== machine.index),
+      closer: (each) => this.#closestKnown(each, place).filter((other) => other !== machine.index),
       ask: (each) => this.#ask(machine, this.#simulator.machines[each]!),
     })
     this.counts.asked += walked.asked
     this.counts.failed += walked.failed
-    for (const { machine: other } of walked.answers) {
-      this.table.meet(machine.index, other)
-      this.table.meet(other, machine.index)
-    }
     return walked
+  }
+
+  #closestKnown(to: number, place: number): number[] {
+    const { machines, network, nowUs } = this.#simulator
+    const seemsUp = (other: number): boolean =>
+      machines[other]!.isUp || nowUs < (this.#endedAtUs.get(other) ?? -noticeUs) + noticeUs
+    const isKnown = (other: number): boolean =>
+      other !== to && seemsUp(other) && network.connects(to, other)
+    return this.table.closest(place, this.#knobs.k, isKnown)
   }
 
   #ask(from: Machine, to: Machine): { us: number; isThere: boolean } {

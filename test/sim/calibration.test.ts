@@ -134,9 +134,6 @@ calibration('gossip is set as the agent sets it', () => {
 
 interface DhtRecording {
   readonly members: number
-  readonly links: number
-  /** How many others a node knows before the first walk. */
-  readonly table: { readonly mean: number }
   readonly provide: DhtWalks
   readonly find: DhtWalks
 }
@@ -148,43 +145,26 @@ interface DhtWalks {
   readonly found: number
 }
 
-/** The links of scripts/calibration/dht.ts, and as many walks, each of which makes tables grow. */
-function simulateDht({ members, links, table: known, provide, find }: DhtRecording, seed: number) {
+/** The walks of scripts/calibration/dht.ts. */
+function simulateDht({ members, provide, find }: DhtRecording, seed: number) {
   const random = new Random(seed)
-  const linked = Array.from({ length: members }, () => new Set<number>())
-  for (let machine = 0; machine < members; machine++)
-    for (let ring = 1; ring <= links / 2; ring++) {
-      const other = (machine + 1 + ((ring * ring * 5) % (members - 1))) % members
-      if (other === machine) continue
-      linked[machine]!.add(other)
-      linked[other]!.add(machine)
-    }
   const { k } = agentDht
-  const table = new DhtTable(k, (machine) => linked[machine]!)
+  const table = new DhtTable()
   for (let machine = 0; machine < members; machine++)
     table.add(machine, `member-${seed}-${machine}`)
-  // Each has met some others before, when it looked for its neighbours.
-  for (let machine = 0; machine < members; machine++)
-    while (table.sizeOf(machine) < known.mean) table.meet(machine, random.below(members))
-  const walkFrom = (from: number, key: number) => {
-    const walked = walk({
-      start: table.closestKnown(from, key, k),
+  const closest = (to: number, key: number) => table.closest(key, k, (other) => other !== to)
+  const walkFrom = (from: number, key: number) =>
+    walk({
+      start: closest(from, key),
       k,
       limitUs: Number.POSITIVE_INFINITY,
       distance: (machine) => (table.placeOf(machine) ^ key) >>> 0,
-      closer: (machine) => table.closestKnown(machine, key, k).filter((other) => other !== from),
+      closer: (machine) => closest(machine, key).filter((other) => other !== from),
       ask: () => ({ us: 1000 + random.below(20_000), isThere: true }),
     })
-    for (const { machine } of walked.answers) {
-      table.meet(from, machine)
-      table.meet(machine, from)
-    }
-    return walked
-  }
   let [asked, depth] = [0, 0]
   for (let i = 0; i < provide.walks; i++) {
     const key = random.uint32()
-    walkFrom((i * 7) % members, key)
     for (let j = 1; j <= find.walks / provide.walks; j++) {
       const walked = walkFrom((i * 7 + j * 11) % members, key)
       asked += walked.asked / find.walks
@@ -194,8 +174,8 @@ function simulateDht({ members, links, table: known, provide, find }: DhtRecordi
   return { asked, depth }
 }
 
-calibration('dht-40: how many a walk asks and how deep it goes, within a fifth', () => {
-  const recording = recorded<DhtRecording>('dht-40')
+calibration('dht-100: how many a walk asks and how deep it goes, within a fifth', () => {
+  const recording = recorded<DhtRecording>('dht-100')
   const runs = [1, 2, 3, 4, 5, 6, 7, 8].map((seed) => simulateDht(recording, seed))
   const mean = (of: 'asked' | 'depth') => runs.reduce((sum, run) => sum + run[of], 0) / runs.length
   isNear(mean('asked'), recording.find.asked.mean, 'members asked')

@@ -10,6 +10,7 @@ import { type GossipMesh, sparseMesh } from '../../../protocol/membership/gossip
 import type { Condition } from '../../../protocol/records/condition.ts'
 import { networkLimits, peerLimits } from '../../base/limits.ts'
 import { ServiceIndex } from './dht.ts'
+import { DhtRouting } from './dht-routing.ts'
 import { DuplicateAgents } from './duplicate-agents.ts'
 import { Gossip } from './gossip.ts'
 import { JoinLoop } from './join/join.ts'
@@ -55,6 +56,7 @@ class Libp2pNetwork implements Network {
   readonly #protocols: ProtocolIds
   readonly #counters = new Counters()
   readonly #peers = new Peers((member) => this.#shutOut(member))
+  readonly #routing = new DhtRouting((member) => this.#init.handlers.addressesOf(member))
   readonly #joins: JoinReport
   readonly #strangers: StrangerReport
   readonly #duplicates: DuplicateAgents
@@ -170,6 +172,10 @@ class Libp2pNetwork implements Network {
     this.#parts?.gossip.setMesh(mesh)
   }
 
+  noteMember(member: MemberId, isPresent: boolean): void {
+    if (member !== this.self) this.#routing.note(member, isPresent)
+  }
+
   isLinked(member: MemberId): boolean {
     return this.#parts?.links.isLinked(member) ?? false
   }
@@ -275,6 +281,7 @@ class Libp2pNetwork implements Network {
     const { join, find, remembered = [], former = [] } = this.#init
     const handlers = this.#whileRunning(this.#init.handlers)
     guardDht(node.services.dht, this.#peers, counters)
+    this.#routing.install(node)
     const links: Links = new Links({
       node,
       self: this.self,

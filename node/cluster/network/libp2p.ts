@@ -2,6 +2,7 @@
  * Creates the libp2p node: TCP, the protection by the cluster key, noise and yamux, and on top of them identify,
  * gossipsub and the DHT. This file only has the settings, each with its reason.
  */
+
 import { gossipsub } from '@chainsafe/libp2p-gossipsub'
 import { identify } from '@libp2p/identify'
 import type { ConnectionGater, MultiaddrConnection, PeerId, PrivateKey } from '@libp2p/interface'
@@ -13,6 +14,7 @@ import { yamux } from '@libp2p/yamux'
 import { createLibp2p } from 'libp2p'
 import type { MemberId } from '../../../protocol/base/id.ts'
 import { networkLimits } from '../../base/limits.ts'
+import { timerMaxMs } from '../../base/timer.ts'
 import type { DuplicateAgents } from './duplicate-agents.ts'
 import { gossipOptions } from './gossip-options.ts'
 import { type OnNewcomer, protector } from './protector.ts'
@@ -112,10 +114,9 @@ function dhtOptions(protocol: string) {
     kBucketSize: networkLimits.dhtCopies,
     // Before the first link, an empty answer is better than a long wait.
     allowQueryWithZeroPeers: true,
-    // A query for ourselves dials twenty members, which would be most of the work of a start. Until the first one,
-    // the links fill the routing table.
-    initialQuerySelfInterval: Math.round(timing.dhtFirstSelfQueryMs * (0.5 + Math.random())),
-    querySelfInterval: timing.dhtSelfQueryMs,
+    // A query for ourselves would only fill the library's routing table. See dht-routing.ts.
+    initialQuerySelfInterval: timerMaxMs,
+    querySelfInterval: timerMaxMs,
     reprovide: {
       concurrency: networkLimits.dhtProvides,
       interval: timing.dhtCheckMs,

@@ -51,6 +51,8 @@ export interface Network {
   publish(bytes: Uint8Array): void
   /** From now on, keeps links to these members, and dials again when one closes. Gossip uses some of them. */
   keepLinks(members: readonly MemberId[], mesh?: GossipMesh): void
+  /** Another member has become present, or is no longer. The DHT routes by that. */
+  noteMember(member: MemberId, isPresent: boolean): void
   isLinked(member: MemberId): boolean
   /** New connections use these keys of the cluster, and prove the first. Links stay as they are. */
   setKeys(keys: readonly Uint8Array[]): void

@@ -1,4 +1,5 @@
 /** The DHT's model: who finds what, how long a record outlives its provider, and what a walk costs. */
+import fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { DhtTable } from '../../../sim/network/dht-table.ts'
@@ -65,25 +66,26 @@ dht('members without power cost a walk a time-out each, and it still finds', () 
   for (const machine of simulator.machines.slice(6)) machine.powerOff()
   const { providers, walk: walked } = simulator.dht.find(other!, 'web')
   assert.is(providers.length, 1)
-  assert.is(walked.failed, 5)
+  assert.ok(walked.failed >= 3, 'at most five of the eight nearest are alive')
   assert.ok(walked.endUs >= 5 * second)
   assert.ok(providers[0]!.atUs < second, 'those that live answer first')
+  simulator.run(3 * second)
+  assert.is(simulator.dht.find(other!, 'web').walk.failed, 0, 'the dead are not asked for long')
 })
 
-dht(
-  'a machine knows its links and whom it met in walks, of each part of the space the first twenty',
-  () => {
-    const table = new DhtTable(20, () => [1, 2])
-    for (let machine = 0; machine < 5000; machine++) table.add(machine, `member-${machine}`)
-    assert.equal(table.closestKnown(0, table.placeOf(2), 20)[0], 2)
-    assert.is(table.sizeOf(0), 2)
-    for (let machine = 0; machine < 5000; machine++) table.meet(0, machine)
-    // 64 parts of 20, and perhaps a link in a part that was full.
-    assert.ok(table.sizeOf(0) >= 1280 && table.sizeOf(0) <= 1282, String(table.sizeOf(0)))
-    table.forget(0)
-    assert.is(table.sizeOf(0), 2)
-  },
-)
+dht('the table finds the nearest machines that are known', () => {
+  const table = new DhtTable()
+  const machines = Array.from({ length: 500 }, (_, machine) => machine)
+  for (const machine of machines) table.add(machine, `member-${machine}`)
+  fc.assert(
+    fc.property(fc.nat(2 ** 32 - 1), fc.integer({ min: 1, max: 100 }), (place, every) => {
+      const isKnown = (machine: number) => machine % every === 0
+      const distance = (machine: number) => (table.placeOf(machine) ^ place) >>> 0
+      const expected = machines.filter(isKnown).sort((a, b) => distance(a) - distance(b))
+      assert.equal(table.closest(place, 8, isKnown), expected.slice(0, 8))
+    }),
+  )
+})
 
 dht('a walk follows answers to the nearest, asks nobody twice, and ends at its limit', () => {
   // Each knows the next ten: places are their own numbers, the key is 0.

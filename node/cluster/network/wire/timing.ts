@@ -56,9 +56,6 @@ export const timing = {
   dhtRenewMs: 150_000,
   dhtCheckMs: 15_000,
   dhtQueryMs: 10_000,
-  /** Time until the first query for ourselves, which fills the routing table, and between later ones. */
-  dhtFirstSelfQueryMs: 60_000,
-  dhtSelfQueryMs: 600_000,
   /** Services that too few members have stored are announced again this long after a link has opened. */
   dhtRepeatMs: 2000,
   /** When the node stops, members get this long to read what is queued for them. */

@@ -4,6 +4,7 @@ import { peerIdFromPrivateKey } from '@libp2p/peer-id'
 import { multiaddr } from '@multiformats/multiaddr'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { networkLimits } from '../../../../node/base/limits.ts'
 import { serviceKey } from '../../../../node/cluster/network/dht.ts'
 import { createNode } from '../../../../node/cluster/network/libp2p.ts'
 import { PeerAddresses } from '../../../../node/cluster/network/peer-addresses.ts'
@@ -51,6 +52,20 @@ dht('a service is found by everyone, from its providers', async () => {
   second.network.withdraw('web')
   for (const each of members) assert.equal(each.network.counters().dropped['dht-failed'], undefined)
   await Promise.all(members.map((each) => each.network.stop()))
+})
+
+dht('members without any link find a provider by asking only the nearest ones', async () => {
+  const members = await Promise.all(Array.from({ length: 20 }, (_, i) => member(i + 1)))
+  const [provider, seeker] = members as [TestMember, TestMember]
+  try {
+    introduce(...members)
+    for (const each of members) for (const { id } of members) each.network.noteMember(id, true)
+    provider.network.provide('web')
+    await findUntil(seeker, 'web', [provider.id])
+    assert.ok(seeker.opened.filter((id) => id !== provider.id).length <= networkLimits.dhtCopies)
+  } finally {
+    await Promise.all(members.map((each) => each.network.stop()))
+  }
 })
 
 dht('alone, there is an answer at once: our own or none', async () => {
