@@ -5,6 +5,7 @@ import { pipeline as connect, type Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { createGzip } from 'node:zlib'
 import { Argument, type Command, InvalidArgumentError } from 'commander'
+import type { Allocation } from '../api/allocations.ts'
 import type { Job } from '../api/jobs.ts'
 import type { Volume } from '../api/volumes.ts'
 import { writeWholeFile } from '../base/whole-file.ts'
@@ -237,13 +238,18 @@ async function waitForRecovery(client: Client, lost: Volume, options: WaitOption
     const next = volumesNamed(fullNameOf(lost), all).find((each) => each.id !== id)
     const text =
       next === undefined ? 'its instance waits for a node' : `it is ${next.id} on ${next.node} now`
-    return { text: `${id}: ${text}`, isDone: next !== undefined }
+    return { text: `${id}: ${text}`, isDone: next !== undefined, next }
   }
-  await waitFor(look, options.timeout ?? defaultTimeoutMs, (passed) => {
+  const { next } = await waitFor(look, options.timeout ?? defaultTimeoutMs, (passed) => {
     const advice = [`\`starling why ${job}\` shows what it waits for`]
     return new CommandFailure(`the instance of ${id} has no node after ${passed}`, advice)
   })
-  await waitForJob(client, job, { ...options, anyVersion: true })
+  // If the lost node returns, its instance counts as healthy until it learns of the recovery.
+  const isRequired = (each: Allocation): boolean =>
+    each.id !== lost.allocation &&
+    each.nodeId === next!.nodeId &&
+    (lost.isOfNode || each.slot === slot)
+  await waitForJob(client, job, { ...options, anyVersion: true, isRequired })
 }
 
 async function remove(

@@ -12,19 +12,24 @@ import { Downloads } from './downloads.ts'
 import { jobPath } from './names.ts'
 import { defaultTimeoutMs, waitFor } from './wait.ts'
 
-/**
- * Rejects with the exit code of the batch, where a batch fails. With `anyVersion` it is enough that all slots are
- * healthy, if the roll-out of the newest version goes no further by itself.
- */
+interface JobWait {
+  readonly timeout?: number
+  /** It is enough that all slots are healthy, if the roll-out of the newest version goes no further by itself. */
+  readonly anyVersion?: boolean
+  /** One of the proven instances of a service must pass this test. */
+  readonly isRequired?: (allocation: Allocation) => boolean
+}
+
+/** Rejects with the exit code of the batch, where a batch fails. */
 export async function waitForJob(
   client: Client,
   id: string,
-  { timeout: timeoutMs, anyVersion = false }: { timeout?: number; anyVersion?: boolean },
+  { timeout: timeoutMs, anyVersion = false, isRequired }: JobWait,
 ): Promise<void> {
   const { type, version, state } = await client.get<Job>(jobPath(id))
   // Such a job has only runs, and each of them can be waited for.
   if (state === 'ready' || state === 'scheduled' || state === 'paused') return
-  const awaited = { client, id, version, anyVersion }
+  const awaited = { client, id, version, anyVersion, isRequired }
   if (type === 'batch') await waitUntilEnded(awaited, timeoutMs)
   else await waitUntilProven(awaited, timeoutMs)
 }
@@ -34,6 +39,7 @@ interface Awaited {
   readonly id: string
   readonly version: string
   readonly anyVersion: boolean
+  readonly isRequired: JobWait['isRequired']
 }
 
 async function lookAt({ client, id, version }: Awaited): Promise<Job> {
@@ -45,7 +51,7 @@ async function lookAt({ client, id, version }: Awaited): Promise<Job> {
 }
 
 async function waitUntilProven(wanted: Awaited, timeoutMs?: number): Promise<void> {
-  const { client, id, anyVersion } = wanted
+  const { client, id, anyVersion, isRequired } = wanted
   const begunAt = Date.now()
   const hindrance = new Hindrance(client, id)
   const downloads = new Downloads(client)
@@ -55,7 +61,11 @@ async function waitUntilProven(wanted: Awaited, timeoutMs?: number): Promise<voi
     const allocations = await client.list<Allocation>(`${jobPath(id)}/allocations`)
     const failure = anyVersion ? undefined : rolloutFailure(job)
     if (failure !== undefined) throw failure
-    const proven = countProven(job, allocations, anyVersion)
+    const lacksRequired =
+      isRequired !== undefined &&
+      !allocations.some((each) => each.state === 'running' && each.proven && isRequired(each))
+    const counted = countProven(job, allocations, anyVersion)
+    const proven = lacksRequired ? Math.min(counted, Math.max(0, job.count - 1)) : counted
     const isDone = isUp(job, allocations, proven, Date.now() - begunAt)
     if (isDone && job.type === 'system' && job.count === 0) await requireAllowed(client, id)
     const awaited = allocations.filter(({ current, version }) =>

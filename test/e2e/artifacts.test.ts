@@ -158,7 +158,9 @@ artifacts('a package takes no volume along that belongs to one with a longer nam
 artifacts('a copy of a volume is kept, verified, and used although its node returns', async () => {
   const gate = join(cluster.directory, 'gate')
   const script = 'echo $STARLING_NODE >> $VOLUME_DATA/s; cat $VOLUME_DATA/s; exec sleep 1000'
-  const check = { type: 'command', command: ['test', '-e', gate], interval: '1s', for: 'readiness' }
+  // An instance that has passed the gate stays healthy.
+  const command = ['sh', '-c', `test -e ${gate} && touch passed; test -e passed`]
+  const check = { type: 'command', command, interval: '1s', for: 'readiness' }
   const slow = {
     id: 'slow',
     volumes: [{ name: 'data', size: 512, copies: 2, every: '1h' }],
@@ -188,14 +190,14 @@ artifacts('a copy of a volume is kept, verified, and used although its node retu
   for (const file of files) renameSync(`${file}.away`, file)
 
   rmSync(gate)
-  const recovered = said(other, 'volume recover slow --wait')
+  const recovered = said(other, 'volume recover slow --wait').then(() => existsSync(gate))
   await until(async () => (await volumesAt(other)).length === 2, 'the slot has a new volume')
   host.start()
   const runsOld = () => host.taskAllocations().some((each) => each.startsWith('slow.'))
   await until(() => !runsOld(), 'the old instance stops', 60_000)
   assert.ok(existsSync(join(host.data, 'volumes', id)), 'the old volume is the last resort')
   writeFileSync(gate, '')
-  await recovered
+  assert.ok(await recovered, 'the old instance does not end the wait')
   await says(other, 'events --type volume-left-behind', new RegExp(`left ${id} behind on ${node}`))
   assert.match(await said(other, 'volumes slow'), `the rest is in ${id} on ${node}`)
   assert.ok(existsSync(join(host.data, 'volumes', id)), 'the old volume is kept')
