@@ -1,10 +1,12 @@
 /**
  * Sees to it that three nodes have each file that a job names, also after one of them is lost, and that other files
  * leave the disk when it is short. Nodes need not talk about it: who cares for a file follows from its SHA-256.
+ * A volume snapshot that a newer one has replaced is removed without waiting for that.
  */
 
 import { statfs } from 'node:fs/promises'
 import type { ClusterView, JobSpecs, JobView } from '../../../protocol/contract/view.ts'
+import type { VolumeView } from '../../../protocol/contract/volume-view.ts'
 import { newestVersionOf } from '../../../protocol/placement/job/deployment.ts'
 import { byTerms } from '../../../protocol/placement/state/job-index.ts'
 import { freeBytes } from '../../base/archive/room.ts'
@@ -23,6 +25,9 @@ export interface Cared {
   jobs(): readonly Naming[]
   /** The SHA-256 of files that make up copies of volumes, and of those that an upgrade needs. */
   archives?(): readonly string[]
+  volumes?(): readonly Pick<VolumeView, 'id' | 'archives'>[]
+  /** Whether this node reaches more than half of the nodes. */
+  isInMajority?(): boolean
 }
 
 /** While a new version takes its place, a job also runs the one before. */
@@ -30,9 +35,13 @@ type Naming = Pick<JobView, 'spec' | 'activeSpec'>
 
 /** A node that restarts is back by then, so nothing is copied because of it. */
 const lookMs = 60_000
+/** By then all nodes know of the newer snapshot, so no recovery begins with the older one. */
+const replacedKeptMs = 2 * lookMs
 
 export class ArtifactCare extends Chore {
   readonly #cared: Cared
+  /** The files here that were part of a snapshot. One that is missed, as in a restart, goes like any unnamed file. */
+  #snapshots = new Map<string, { readonly volume: string; readonly namedAt: number }>()
 
   constructor(cared: Cared) {
     super(lookMs)
@@ -40,7 +49,7 @@ export class ArtifactCare extends Chore {
   }
 
   /** Never rejects. What cannot be had now is looked for again the next time. */
-  async look(): Promise<void> {
+  async look(now = Date.now()): Promise<void> {
     const { artifacts, cluster } = this.#cared
     const members = cluster.members()
     const named = this.#named()
@@ -48,6 +57,26 @@ export class ArtifactCare extends Chore {
     for (const wanted of named.values())
       if (isCarer(cluster.self, wanted.sha256, members, artifactLimits.copies))
         await artifacts.obtain(wanted).catch(() => undefined)
+    await this.#removeReplaced(now).catch(() => undefined)
+  }
+
+  async #removeReplaced(now: number): Promise<void> {
+    const { store, volumes = () => [], isInMajority = () => false } = this.#cared
+    const files = await store.list()
+    const copied = volumes().filter(({ archives }) => archives.length > 0)
+    for (const { id, archives } of copied)
+      for (const sha256 of archives) this.#snapshots.set(sha256, { volume: id, namedAt: now })
+    const here = new Set(files.map(({ sha256 }) => sha256))
+    this.#snapshots = new Map([...this.#snapshots].filter(([sha256]) => here.has(sha256)))
+    // The other side of a partition knows no newer snapshot, and may have failed over to this one.
+    if (!isInMajority()) return
+    const named = this.#named()
+    const stillCopied = new Set(copied.map(({ id }) => id))
+    for (const { sha256, usedAt } of files) {
+      const was = this.#snapshots.get(sha256)
+      if (was === undefined || named.has(sha256) || !stillCopied.has(was.volume)) continue
+      if (now >= Math.max(was.namedAt, usedAt) + replacedKeptMs) await store.remove(sha256)
+    }
   }
 
   #named(): Map<string, Wanted> {

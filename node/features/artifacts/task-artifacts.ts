@@ -49,7 +49,18 @@ export class TaskArtifacts {
       const view = links.view()
       return [...view.volumes().flatMap((volume) => volume.archives), ...filesOfUpgrade(view)]
     }
-    this.#care = new ArtifactCare({ store, cluster, artifacts: this.artifacts, jobs, archives })
+    this.#care = new ArtifactCare({
+      store,
+      cluster,
+      artifacts: this.artifacts,
+      jobs,
+      archives,
+      volumes: () => links.view().volumes(),
+      isInMajority: () => {
+        const nodes = links.view().nodes()
+        return cluster.members().length > nodes.filter(({ state }) => state === 'down').length
+      },
+    })
   }
 
   start(): void {

@@ -1,4 +1,5 @@
 /** Which nodes keep a file, and which files leave a disk that is short. */
+import { createHash } from 'node:crypto'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { ArtifactCare, namedIn, surplus } from '../../../../node/features/artifacts/care.ts'
@@ -37,6 +38,41 @@ care('three nodes get a file that a job names, and one more after a loss', async
   assert.is((await look()).length, 4)
   assert.is(source.requests, 1)
   source.close()
+  await nodes.close()
+})
+
+care('a snapshot is removed soon after its volume has a newer one', async () => {
+  const nodes = await startNodes(['n1'], [])
+  const node = nodes.all[0]!
+  const keep = async (text: string): Promise<string> => {
+    const sha256 = createHash('sha256').update(text).digest('hex')
+    await node.artifacts.put(sha256, Buffer.from(text))
+    return sha256
+  }
+  const [old, base, next] = [await keep('old'), await keep('base'), await keep('next')]
+  const [ofUnknown, pushed] = [await keep('of a forgotten volume'), await keep('pushed')]
+  let volumes = [
+    { id: 'a', archives: [base, old] },
+    { id: 'b', archives: [ofUnknown] },
+  ]
+  let isInMajority = false
+  const care = new ArtifactCare({
+    ...node,
+    jobs: () => [],
+    archives: () => volumes.flatMap(({ archives }) => archives),
+    volumes: () => volumes,
+    isInMajority: () => isInMajority,
+  })
+  const keptAfter = async (minutes: number): Promise<string[]> => {
+    await care.look(Date.now() + minutes * 60_000)
+    return (await node.store.list()).map(({ sha256 }) => sha256).sort()
+  }
+  const all = await keptAfter(0)
+  volumes = [{ id: 'a', archives: [base, next] }]
+  assert.equal(await keptAfter(10), all, 'the other side of a partition may fail over to it')
+  isInMajority = true
+  assert.equal(await keptAfter(1), all, 'not all nodes know of the newer one yet')
+  assert.equal(await keptAfter(10), [base, next, ofUnknown, pushed].sort())
   await nodes.close()
 })
 
