@@ -56,13 +56,14 @@ const eventShape: Shape = {
 }
 
 export const eventFilters = {
-  job: name('Only events of this job and its runs.'),
+  job: name('Only events of this job and its runs, or of the jobs in a folder such as `shop/`.'),
   node: name('Only events of this node.'),
   type: oneOf([...Object.keys(eventTypes), 'task-failed'], 'Only events of this type.'),
 }
 
 export function isOfJob({ job }: PublicEvent, wanted: string): boolean {
-  return typeof job === 'string' && (job === wanted || jobOfRun(job) === wanted)
+  if (typeof job !== 'string') return false
+  return wanted.endsWith('/') ? job.startsWith(wanted) : job === wanted || jobOfRun(job) === wanted
 }
 
 /** Ids begin alike, so a short text is only taken as a name. */

@@ -48,7 +48,7 @@ export function addEvents(program: Command): void {
     .option('--since <time>', 'only since this time, or this long ago, such as 12h', readTime)
     .option('--until <time>', 'only until this time, or this long ago', readTime)
     .option('--problems', 'only failures and warnings')
-    .option('--job <job>', 'only of this job')
+    .option('--job <job>', 'only of this job, or of a folder such as shop/')
     .option('--node <node>', 'only of this node')
     .option('--type <type>', 'only of this type')
     .action((options: EventsOptions, command: Command) => {
@@ -106,7 +106,7 @@ async function readHistory(client: Client, query: Query): Promise<History | unde
 /** Without a range of time, nobody has asked about the time before the first event. */
 function notesOn(
   { items, gaps, hasOlder }: History,
-  { since, until, node }: EventsOptions,
+  { since, until, job, node }: EventsOptions,
 ): string[] {
   const hasRange = (since ?? until) !== undefined
   const [first] = items
@@ -117,8 +117,9 @@ function notesOn(
     notes.push(
       `there are older events: add --until ${new Date(first.at).toISOString()} to see them`,
     )
-  if (first === undefined && node !== undefined)
-    notes.push(`no events match; check the name of node ${printable(node)}`)
+  const names = [job && `job ${job}`, node && `node ${node}`].filter(Boolean)
+  if (first === undefined && names.length > 0)
+    notes.push(`no events match; check the name of ${printable(names.join(' and of '))}`)
   return notes
 }
 

@@ -109,6 +109,8 @@ history('the history survives the loss of that node and a crash of all others', 
   assert.is(out.match(/n3 has joined/g)?.length, 1)
   assert.match(err, 'no agent that answered has a record of this time')
   assert.match(await said(agent(3), 'events --job shop/report'), '    | no login with [redacted]')
+  assert.match(await said(agent(3), 'events --job shop/'), '    | no login with [redacted]')
+  assert.match((await starling(agent(3), 'events --job report')).err, 'no events match')
   assert.is(await said(agent(3), 'events --until 1h'), '')
   for (const i of [0, 1, 2, 3]) assert.not.match(onDisk(i), password)
 })
