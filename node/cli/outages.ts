@@ -1,5 +1,8 @@
-/** Finds the services and system jobs that lack healthy instances. `status` and `ps` print them first. */
-import type { BriefJob } from '../api/jobs.ts'
+/** Finds the jobs that lack healthy instances, and the nodes that are down. `status` and `ps` print them first. */
+import type { Cluster } from '../api/cluster.ts'
+import type { BriefJob, Why } from '../api/jobs.ts'
+import type { Node } from '../api/nodes.ts'
+import { named } from '../base/named.ts'
 import { printable } from '../base/printable.ts'
 import type { Client } from '../client/client.ts'
 import { counted } from '../client/units.ts'
@@ -9,13 +12,29 @@ const shownMax = 10
 
 /** `scope` is a job, or a folder with a trailing slash. Jobs without any healthy instance come first. */
 export async function readOutages(client: Client, scope?: string): Promise<BriefJob[]> {
-  const jobs = await readCandidates(client, scope)
-  return jobs
+  const jobs = (await readCandidates(client, scope))
     .filter(({ type }) => type !== 'batch')
     .filter(({ count, healthy, comingUp, troubled }) => {
       return healthy + (troubled > 0 ? 0 : comingUp) < count
     })
     .sort((a, b) => Number(a.healthy > 0) - Number(b.healthy > 0))
+  return await Promise.all(jobs.map((job, i) => (i < shownMax ? withWaitReason(client, job) : job)))
+}
+
+/** What an instance waits for now matters more than how an earlier one has failed. */
+async function withWaitReason(client: Client, job: BriefJob): Promise<BriefJob> {
+  if (job.waiting === 0) return job
+  // With `slot`, the agent ranks the nodes for only one instance.
+  const why = await client.get<Why>(`${jobPath(job.id)}/why`, { slot: 0 }).catch(() => undefined)
+  const waiting = why?.slots.find(
+    ({ state, reason }) => state === 'waiting' && reason !== undefined,
+  )
+  return waiting?.reason === undefined ? job : { ...job, trouble: waiting.reason }
+}
+
+export async function readDownNodes(client: Client, { members }: Cluster): Promise<string[]> {
+  if (!members.down) return []
+  return (await client.list<Node>('/v1/nodes', { state: 'down' })).map(({ name }) => name)
 }
 
 async function readCandidates(client: Client, scope: string | undefined): Promise<BriefJob[]> {
@@ -35,14 +54,17 @@ async function readCandidates(client: Client, scope: string | undefined): Promis
   }
 }
 
-export function showOutages(jobs: readonly BriefJob[]): string {
+export function showOutages(jobs: readonly BriefJob[], downNodes: readonly string[] = []): string {
   const [first] = jobs
-  if (first === undefined) return ''
   const lines = jobs.slice(0, shownMax).map(showOutage)
   const rest = jobs.length - shownMax
   if (rest > 0) lines.push(`… and ${counted(rest, 'more job')}; \`starling jobs\` lists all`)
-  lines.push(`→ \`starling status ${jobs.length === 1 ? first.id : 'JOB'}\` shows why`)
-  return `${lines.join('\n')}\n\n`
+  if (first !== undefined)
+    lines.push(`→ \`starling status ${jobs.length === 1 ? first.id : 'JOB'}\` shows why`)
+  const names = printable(named(downNodes))
+  if (downNodes.length > 0)
+    lines.push(downNodes.length === 1 ? `node ${names} is down` : `nodes ${names} are down`)
+  return lines.length === 0 ? '' : `${lines.join('\n')}\n\n`
 }
 
 function showOutage({ id, count, healthy, waiting, trouble }: BriefJob): string {

@@ -22,7 +22,11 @@ outages.before(async () => {
 outages.after(() => api.close())
 
 outages('status names the job first, and the status of the job has the remedy', async () => {
-  assert.match((await say('status')).out, /^shop\/db is down: 0 of 1 healthy, 1 waiting\n→ /)
+  assert.equal((await say('status')).out.split('\n').slice(0, 3), [
+    'shop/db is down: 0 of 1 healthy, 1 waiting (its volume is on n3 (down))',
+    '→ `starling status shop/db` shows why',
+    'node n3 is down',
+  ])
   assert.match((await say('status shop/db')).out, '→ start n3 again')
 })
 
@@ -33,6 +37,13 @@ outages('ps names it on standard error, and prints only its table', async () => 
   assert.match(out, /^ALLOCATION .*\nweb\..*\n$/)
   assert.is((await say('ps web')).err, '')
   assert.is((await say('ps --json')).err, '')
+})
+
+outages('events selects the jobs of a folder', async () => {
+  const { out } = await say('events --job shop/')
+  assert.match(out, 'shop/db was submitted')
+  assert.not.match(out, 'web was submitted')
+  assert.is((await say('events --job sho/')).out, '')
 })
 
 outages('the doctor names it', () => {
