@@ -17,7 +17,11 @@ const advice: readonly (readonly [fields: string, instead: string])[] = [
     'write files: [{ path: server.conf, text: … }] in a task, with {starling.port.http} for a port',
   ],
   ['image container driver config', 'write docker: { image: nginx:1.27 } in a task'],
-  ['command cmd args entrypoint process docker', 'write process or docker in a task'],
+  [
+    'command cmd args entrypoint',
+    'write process: { command: [PROGRAM, ARGUMENT] } in a task, or args and entrypoint in its docker',
+  ],
+  ['process docker', 'write process or docker in a task'],
   [
     'volume volumes volumeMounts volume_mount mounts persistent',
     'write volumes: [{ name: data, size: 1024 }] in the job; docker.mounts in a task is for what a node has already',

@@ -93,6 +93,18 @@ schema('a field of another system is refused with what to write here', () => {
   ])
 })
 
+schema('a command in the form of the other runtime is refused with both forms', () => {
+  const tasks = [
+    { name: 'a', docker: { image: 'x', command: ['serve'] } },
+    { name: 'b', process: { command: ['serve'], args: ['-v'] } },
+  ]
+  const checked = check(jobSchema, { id: 'x', tasks })
+  const advice =
+    'is not a known field: write process: { command: [PROGRAM, ARGUMENT] } in a task, ' +
+    'or args and entrypoint in its docker'
+  assert.equal(checked.ok ? [] : checked.issues.map(({ message }) => message), [advice, advice])
+})
+
 schema('defaults are filled in, at every depth', () => {
   const checked = check(jobSchema, {
     id: 'web',
