@@ -5,7 +5,20 @@ import { linkTo } from '../data/address.ts'
 import { Icon } from '../parts/icon.tsx'
 import { places } from './places.ts'
 
-const pages = places.map(({ page, word }) => ({ kind: 'Page', name: word, link: linkTo(page) }))
+/** What a page shows besides what its name says. */
+const topics: { readonly [page: string]: string } = {
+  events: 'timeline history',
+  routes: 'ingress certificates',
+  secrets: 'variables',
+  volumes: 'backups snapshots',
+}
+
+const pages = places.map(({ page, word }) => ({
+  kind: 'Page',
+  name: word,
+  words: topics[page] ?? '',
+  link: linkTo(page),
+}))
 
 const key = navigator.userAgent.includes('Mac') ? '⌘' : 'Ctrl'
 

@@ -6,8 +6,10 @@ import type { Node } from '../../api/nodes.ts'
 import type { StoppedJob } from '../../api/past-jobs.ts'
 import type { Secret } from '../../api/secrets.ts'
 import type { Service } from '../../api/services.ts'
+import type { Volume } from '../../api/volumes.ts'
 import { pathOf } from '../../client/requests.ts'
 import type { ShownRoute } from '../../features/ingress/routes.ts'
+import type { Variable } from '../../features/variables/routes.ts'
 import { linkTo } from '../data/address.ts'
 import { whenIs } from '../data/amounts.ts'
 import { may } from '../data/caller.ts'
@@ -35,11 +37,13 @@ export interface Thing extends Findable {
 
 /** What the console does not know anyway is read when the search is opened. */
 export async function readMore(): Promise<Thing[]> {
-  const [services, secrets, stopped, routes] = await Promise.all([
+  const [services, secrets, variables, volumes, stopped, routes] = await Promise.all([
     list<Service>('/v1/services'),
     list<Secret>('/v1/secrets'),
+    // A simulated run does not answer all of these.
+    list<Variable>('/v1/variables').catch(() => []),
+    list<Volume>('/v1/volumes').catch(() => []),
     list<StoppedJob>('/v1/stopped-jobs'),
-    // A simulated run has no routes.
     readRoutes().catch(() => []),
   ])
   return [
@@ -51,6 +55,14 @@ export async function readMore(): Promise<Thing[]> {
     })),
     ...routesAndCertificates(routes),
     ...secrets.map(({ name }) => ({ kind: 'Secret', name, link: linkTo('secrets') })),
+    ...variables.map(({ name }) => ({ kind: 'Variable', name, link: linkTo('secrets') })),
+    ...volumes.map(({ id, job, slot, name, node }) => ({
+      kind: 'Volume',
+      name: id,
+      words: `${job}/${slot}:${name}`,
+      note: `of ${job}/${slot} on ${node}`,
+      link: linkTo('volumes'),
+    })),
     ...stopped.map(({ id, stoppedAt }) => ({
       kind: 'Stopped job',
       name: id,
@@ -85,7 +97,11 @@ function routesAndCertificates(routes: readonly ShownRoute[]): Thing[] {
 
 /** The job that is meant by `web`, and by the id of one of its instances, such as `web.2.e6cd8cf6`. */
 export function jobMeantBy(text: string): string | undefined {
-  const named = (jobs.value.value ?? []).filter(({ id }) => `${text.trim()}.`.startsWith(`${id}.`))
+  const begins = (name: string): boolean => `${text.trim()}.`.startsWith(`${name}.`)
+  // The id of an instance has `_` in place of `/` and `@`.
+  const named = (jobs.value.value ?? []).filter(
+    ({ id }) => begins(id) || begins(id.replace(/[/@]/g, '_')),
+  )
   return named.sort((a, b) => b.id.length - a.id.length)[0]?.id
 }
 

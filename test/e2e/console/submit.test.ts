@@ -1,6 +1,7 @@
 /** Writing a job in the browser, and finding things: what people type, and what the cluster does then. */
 import * as assert from 'uvu/assert'
 import type { Job } from '../../../node/api/jobs.ts'
+import type { Volume } from '../../../node/api/volumes.ts'
 import { until } from '../../../scripts/cluster/cluster.ts'
 import { isRunning, sleeper } from '../../../scripts/testbed/client/shapes.ts'
 import { cluster, complaints, consoleSuite, end, open, page } from './bed.ts'
@@ -109,6 +110,32 @@ test('the search finds a node by its name, and drains it', async () => {
     (await agent!.get<{ draining: boolean }>(`/v1/nodes/${name}`)).draining
   await until(isDrained, 'the node is drained', 30_000)
   await agent!.request('POST', `/v1/nodes/${name}/drain`, { draining: false })
+  assert.equal(complaints, [])
+})
+
+test('the search finds variables, volumes, backups, and instances in a folder', async () => {
+  const agent = cluster.agents[0]!
+  const job = { ...sleeper('shop/db', 1), volumes: [{ name: 'data', size: 16 }] }
+  await agent.request('POST', '/v1/jobs', job)
+  await agent.request('POST', '/v1/variables', { 'shop/motd': 'hello' })
+  await until(() => isRunning(agent, 'shop/db', 1), 'the job runs', 60_000)
+  const { id, allocation } = (await agent.get<{ items: Volume[] }>('/v1/volumes?job=shop/db'))
+    .items[0]!
+  await open('')
+  await page.getByRole('link', { name: 'shop/db' }).first().waitFor()
+  await page.keyboard.press('Control+k')
+  for (const [text, name] of [
+    ['motd', /Variable$/],
+    [id, /Volume$/],
+    ['backup', /^Volumes/],
+    [allocation!, /Instance$/],
+  ] as const) {
+    await page.getByRole('combobox', { name: /^Find/ }).fill(text)
+    await page.getByRole('option', { name }).waitFor()
+  }
+  await page.keyboard.press('Escape')
+  await agent.request('DELETE', '/v1/variables/shop%2Fmotd')
+  await agent.request('DELETE', '/v1/jobs/shop%2Fdb')
   assert.equal(complaints, [])
 })
 
