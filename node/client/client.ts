@@ -69,6 +69,10 @@ export class Client {
     return this.#agents.current.token
   }
 
+  get hasOtherAgents(): boolean {
+    return this.#agents.hasOthers
+  }
+
   /** Returns a client of the current agent, which demands the same proof of it. */
   withToken(token: string): Client {
     return new Client(this.api, token, { ca: this.#agents.current.ca })

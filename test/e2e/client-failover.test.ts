@@ -101,6 +101,14 @@ test('a write goes to another agent, unless discovery is off', async () => {
   assert.match((await cli('ps', { STARLING_DISCOVER: 'off' })).err, 'no agent at')
 })
 
+test('the doctor reports the dead agent, and examines the cluster through another', async () => {
+  const { code, out } = await cli('doctor')
+  assert.is(code, 1)
+  assert.match(out, `problem (no-agent): Nothing listens at ${agent(0).api}`)
+  assert.match(out, /has examined \d of \d live nodes/)
+  assert.match((await cli('doctor', { STARLING_DISCOVER: 'off' })).out, 'No agent has answered')
+})
+
 test('another cluster at the stored and the learned addresses gets no request', async () => {
   await Promise.all(cluster.running.map((each) => each.kill()))
   const credentials = serverCredentials([new Uint8Array(32)], ['api.starling', '127.0.0.1'])

@@ -62,8 +62,21 @@ async function ask(client: Client): Promise<Report> {
     // The client's own remedy is left out, because the doctor knows a better one.
     const reason = error instanceof Unreachable ? error.reason : error.message
     const absence = await lookForAgent(client.api, signal.aborted ? undefined : reason)
-    const scope = 'No agent has answered, so the cluster has not been examined.'
-    return { scope, findings: [judgeAbsence(absence)] }
+    const report = await askAnother(client)
+    return { ...report, findings: [judgeAbsence(absence), ...report.findings] }
+  }
+}
+
+async function askAnother(client: Client): Promise<Report> {
+  const scope = 'No agent has answered, so the cluster has not been examined.'
+  if (!client.hasOtherAgents) return { scope, findings: [] }
+  try {
+    const signal = AbortSignal.timeout(readyMs + reportMs)
+    return (await client.ask({ path: '/v1/doctor', signal })).body as Report
+  } catch (error) {
+    if (!(error instanceof CommandFailure)) throw error
+    if (error instanceof Unreachable) return { scope, findings: [] }
+    return { scope: `Another agent has not examined the cluster: ${error.message}.`, findings: [] }
   }
 }
 

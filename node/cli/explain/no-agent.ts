@@ -107,7 +107,8 @@ export function judgeAbsence({ api, knocked, failure, data, wrongSetting }: Abse
     return problem(
       'api-unusable',
       `Something listens at ${api}, but the request has failed: ${failure}.`,
-      "Try again if the agent is starting. Otherwise compare --api with the agent's own.",
+      "Try again if the agent is starting. Otherwise compare --api with the agent's own. " +
+        'If the cluster was replaced, remove its context and set it again.',
     )
   if (data?.isReadOnly)
     return problem(
