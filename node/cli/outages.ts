@@ -32,6 +32,22 @@ async function withWaitReason(client: Client, job: BriefJob): Promise<BriefJob> 
   return waiting?.reason === undefined ? job : { ...job, trouble: waiting.reason }
 }
 
+/** Returns a line that names the failed batch jobs, and the last runs of schedules if they have failed. */
+export async function readFailedBatches(client: Client): Promise<string> {
+  const list = (state: string): Promise<BriefJob[]> =>
+    client.list<BriefJob>('/v1/jobs', { type: 'batch', state, brief: true })
+  const [failed, scheduled] = await Promise.all([list('failed'), list('scheduled')])
+  const ids = [
+    ...failed.map(({ id }) => id),
+    ...scheduled.flatMap(({ schedule }) =>
+      schedule?.last?.state === 'failed' ? schedule.last.id : [],
+    ),
+  ]
+  if (ids.length === 0) return ''
+  const names = printable(named(ids))
+  return `${ids.length === 1 ? `batch job ${names} has` : `batch jobs ${names} have`} failed\n\n`
+}
+
 export async function readDownNodes(client: Client, { members }: Cluster): Promise<string[]> {
   if (!members.down) return []
   return (await client.list<Node>('/v1/nodes', { state: 'down' })).map(({ name }) => name)

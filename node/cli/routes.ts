@@ -50,13 +50,14 @@ export function addRoutes(program: Command): void {
 
 function showRoutes(routes: readonly ShownRoute[]): string {
   const rows = routes.flatMap(
-    ({ route, place, service, kind, name, healthy, share, certifiedUntil }) => {
+    ({ route, place, service, kind, name, healthy, share, certifiedUntil, problems }) => {
       if (route === undefined) return []
       const path =
         route.port === undefined ? (route.path ?? '/') + (route.exact ? ' (exact)' : '') : '-'
+      const asked = problems.length > 0 ? 'see below' : 'yes'
       const tls =
         certifiedUntil === undefined
-          ? 'yes'
+          ? asked
           : `until ${new Date(certifiedUntil).toISOString().slice(0, 10)}`
       return [
         [

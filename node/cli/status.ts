@@ -20,7 +20,7 @@ import { type CommonOptions, clientOf, print, printJson, reading } from './comma
 import { showDeployments } from './deployments.ts'
 import { Downloads } from './downloads.ts'
 import { jobPath, pathOf } from './names.ts'
-import { readDownNodes, readOutages, showOutages } from './outages.ts'
+import { readDownNodes, readFailedBatches, readOutages, showOutages } from './outages.ts'
 import { hasEnded, shownState } from './ps.ts'
 import { showAutoscale } from './text/autoscale.ts'
 import { showCluster } from './text/cluster.ts'
@@ -64,7 +64,12 @@ export function addStatus(program: Command): void {
       const conflicts = await readKnownConflicts(client)
       if (options.json) return printJson({ ...cluster, conflicts })
       const outages = showOutages(await readOutages(client), await readDownNodes(client, cluster))
-      return print(outages + showCluster(cluster) + summarizeConflicts(conflicts))
+      return print(
+        outages +
+          (await readFailedBatches(client)) +
+          showCluster(cluster) +
+          summarizeConflicts(conflicts),
+      )
     }
     const path = jobPath(id)
     const [job, deployments, allocations, why] = await Promise.all([

@@ -215,7 +215,8 @@ function progressOf(event: PublicEvent, isRun: boolean): Predicate {
   if (healthy)
     return { state: isRun ? 'working' : 'healthy', text: isRun ? 'is running' : `is healthy${why}` }
   // Either no health check has a result yet, or a task has exited and is restarted.
-  if (why === '') return { state: 'working', text: 'is not healthy', isMinor: isRun }
+  if (why === '')
+    return { state: 'working', text: 'is running, and awaits its health checks', isMinor: isRun }
   return { state: 'waiting', text: `is not healthy${why}`, isMinor: isRun }
 }
 

@@ -370,7 +370,7 @@ function viewJob(job: Job, sources: Sources): JobView {
     state: jobState(job, count, { ...counted, begun }, end),
     reason: cause?.message,
     cause,
-    ...(job.spec.type === 'batch' ? { troubled: 0 } : troubleWith(job, present, now)),
+    ...(job.spec.type === 'batch' ? { troubled: 0 } : troubleWith(job, present, placed, now)),
   }
 }
 

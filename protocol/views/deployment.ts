@@ -1,5 +1,5 @@
 /** What a member can tell of the deployments of a service: the newest one, and the last ones before it. */
-import { type MemberId, type Millis, millisOf } from '../base/id.ts'
+import { type MemberId, type Millis, millisOf, type Stamp } from '../base/id.ts'
 import type { DeploymentView } from '../contract/view.ts'
 import { areCanariesHealthy, newestVersionOf, outcomesOf } from '../placement/job/deployment.ts'
 import { isCurrent, type Job, jobVersion } from '../placement/job/job.ts'
@@ -52,20 +52,31 @@ interface Trouble {
   readonly troubled: number
 }
 
-/** What is wrong with the newest version, if that is more than a slow start. `present` is as above. */
-export function troubleWith(job: Job, present: readonly Placed[], now: Millis): Trouble {
+/** What is wrong with the newest version, if that is more than a slow start. `all` also has the lost allocations. */
+export function troubleWith(
+  job: Job,
+  present: readonly Placed[],
+  all: readonly Placed[],
+  now: Millis,
+): Trouble {
   const current = present.filter(({ body }) => isCurrent(job, body))
   const deadlineMs = durationMs(job.spec.update.healthyDeadline)
   const placeOf = ({ member, body }: Placed) => (job.spec.type === 'system' ? member : body.slot)
   // What has failed is known for an hour. By then another instance may be well.
   const mended = new Set(current.filter(({ body }) => isProven(body)).map(placeOf))
+  // That instance may have been lost since. The earlier failure is not the reason why the slot is empty then.
+  const provenAt = new Map<MemberId | number, Stamp>()
+  for (const placed of all)
+    if (isProven(placed.body)) provenAt.set(placeOf(placed), placed.body.createdStamp)
+  const isOver = (placed: Placed): boolean =>
+    mended.has(placeOf(placed)) || (provenAt.get(placeOf(placed)) ?? 0) > placed.body.createdStamp
   const live: string[] = []
   const ended: string[] = []
   const places = new Set<MemberId | number>()
   for (const placed of current) {
     const { body } = placed
     const trouble = isComingUp(body, deadlineMs, now) ? undefined : troubleOf(body)
-    const failure = body.state === 'failed' && !mended.has(placeOf(placed)) ? body.reason : null
+    const failure = body.state === 'failed' && !isOver(placed) ? body.reason : null
     if (trouble === undefined && failure === null) continue
     places.add(placeOf(placed))
     if (trouble !== undefined) live.push(trouble)

@@ -1,7 +1,9 @@
 /** What the CLI, the doctor and the API say after the node of a database has died. */
+
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { diagnose } from '../../../node/features/doctor/diagnose.ts'
+import { TestCluster } from '../api/cluster.ts'
 import { type Running, startApi, webJob } from '../api/fixture.ts'
 import { runStarling } from './process.ts'
 
@@ -59,5 +61,36 @@ outages('usage lists the dead node as missing', async () => {
   assert.equal(await missing(''), [{ node: 'n3', reason: 'it is down' }])
   assert.equal(await missing('?job=web'), [])
 })
+
+outages('status names a failed batch job', async () => {
+  const tasks = [{ name: 'main', process: { command: ['crash', '100', '7'] } }]
+  api.cluster.submit({ id: 'import', type: 'batch', tasks, restart: { attempts: 0 } })
+  api.cluster.until(() => api.cluster.view().job('import')!.state === 'failed', 'it has failed')
+  assert.match((await say('status')).out, 'batch job import has failed\n')
+})
+
+outages(
+  'an old failure is no trouble once a later instance was healthy, even if that is lost',
+  () => {
+    const cluster = new TestCluster(['n1', 'n2', 'n3'])
+    const constraints = [{ attribute: 'node.name', operator: '=', value: 'n3' }]
+    const job = () => cluster.view().job('web')!
+    cluster.agents.startRefusal = { code: 'start-failed', detail: 'no such program' }
+    const spec = webJob({ count: 1, constraints, restart: { attempts: 0 } })
+    cluster.request({ type: 'submit-job', spec, mode: 'create', ifMatch: null, copies: null })
+    const hasFailed = () =>
+      cluster
+        .view()
+        .allocations()
+        .some(({ state }) => state === 'failed')
+    cluster.until(hasFailed, 'an instance has failed')
+    assert.match(job().trouble, 'no such program')
+    cluster.agents.startRefusal = undefined
+    cluster.until(() => job().proven === 1, 'the next one is healthy')
+    cluster.powerOff('n3')
+    assert.ok(hasFailed())
+    assert.equal([job().trouble, job().troubled, job().waiting], [undefined, 0, 1])
+  },
+)
 
 outages.run()

@@ -98,7 +98,10 @@ events('an instance whose task has exited is not described as started', () => {
     state: 'running',
     healthy: false,
   }
-  assert.is(describeEvent(event, 'short').text, 'instance 0 on n1 is not healthy')
+  assert.is(
+    describeEvent(event, 'short').text,
+    'instance 0 on n1 is running, and awaits its health checks',
+  )
 })
 
 events.run()

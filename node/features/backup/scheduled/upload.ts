@@ -71,7 +71,7 @@ export class Upload {
     const { recipient, exclude } = this.#schedule
     const items = this.#items()
     const volumes = volumesOf(backend.view(), exclude)
-    const live = volumes.filter((volume) => isLive(volume, backend.view())).map(nameOfVolume)
+    const areLive = volumes.map((volume) => isLive(volume, backend.view()))
     const index: Index = {
       format: 'starling-bucket-backup/1',
       id: this.#backup.id,
@@ -79,6 +79,7 @@ export class Upload {
       files: await this.#saveFiles(items),
       volumes: await this.#saveVolumes(volumes),
     }
+    const live = volumes.filter((_, i) => areLive[i] && index.volumes[i]!.blob !== undefined)
     const state = this.#problems.length === 0 ? 'complete' : 'partial'
     const latest: Listed = { ...this.#backup, state }
     const encrypted = await buffer(encrypt([Buffer.from(JSON.stringify(index))], recipient))
@@ -90,7 +91,7 @@ export class Upload {
       state,
       bytes: this.#bytes + encrypted.length,
       problems: this.#problems,
-      live: [...new Set(live)],
+      live: [...new Set(live.map(nameOfVolume))],
     }
   }
 
