@@ -30,6 +30,7 @@ import { benchShortJobs } from './benchmark/short-jobs.ts'
 import { benchSim, simTargets } from './benchmark/sim.ts'
 import { benchStart } from './benchmark/start.ts'
 import { benchSubmit } from './benchmark/submit.ts'
+import { benchSubmitAgainst } from './benchmark/submit-against.ts'
 import { benchTrace } from './benchmark/trace.ts'
 import { commandLine, wrongUsage } from './command-line.ts'
 
@@ -42,7 +43,7 @@ calls of services:      services
 requests from outside:  ingress
 files of five machines: downloads
 the simulator's speed:  queue sim-10k sim-10k-churn sim-100k sim-1m
-side by side:           nomad quorum
+side by side:           nomad quorum submit-against
   --json FILE  where the figures go (bench.json)
   --quick      measure less, in minutes
   --trace DIR  the directory of Alibaba's GPU trace, for the part trace
@@ -69,6 +70,7 @@ const parts: { [name: string]: () => Promise<Figure[]> | Figure[] } = {
   start: () => benchStart(quick ? 10 : 30),
   'short-jobs': () => benchShortJobs(quick ? 600 : 2000),
   'dependent-jobs': () => benchDependentJobs(quick ? 200 : 1000),
+  'submit-against': () => benchSubmitAgainst('5cfa0ea0', quick ? 200 : 500),
   growth: () => benchGrowth(quick ? 100 : 1000),
   logs: () => benchLogs(quick ? 15 : 60),
   idle: () => benchIdle(20, quick ? 20 : 60),

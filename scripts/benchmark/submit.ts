@@ -18,10 +18,10 @@ export async function benchSubmit(jobs: number): Promise<Figure[]> {
   const fsync = fsyncsPerSecond()
   const cluster = await LocalCluster.start({ agents: 3 })
   try {
-    const api = cluster.agents[0]!.api
-    await submitAll(api, 'warm', 200, 16)
-    const one = await submitAll(api, 'one', jobs, 1)
-    const many = await submitAll(api, 'many', jobs, 64)
+    const url = `${cluster.agents[0]!.api}/v1/jobs`
+    await submitAll(url, 'warm', 200, 16)
+    const one = await submitAll(url, 'one', jobs, 1)
+    const many = await submitAll(url, 'many', jobs, 64)
     return [
       { name: 'bare write + fsync, same disk', value: fsync, unit: '/s' },
       {
@@ -52,7 +52,12 @@ function fsyncsPerSecond(): number {
   }
 }
 
-async function submitAll(api: string, prefix: string, jobs: number, atOnce: number) {
+export async function submitAll(
+  url: string,
+  prefix: string,
+  jobs: number,
+  atOnce: number,
+): Promise<{ perSecond: number; note: string }> {
   const agent = new Agent({ keepAlive: true, maxSockets: atOnce })
   const times: number[] = []
   let next = 0
@@ -60,7 +65,7 @@ async function submitAll(api: string, prefix: string, jobs: number, atOnce: numb
   const worker = async () => {
     for (let i = next++; i < jobs; i = next++) {
       const startedAt = performance.now()
-      const answer = await post(agent, `${api}/v1/jobs`, body(`${prefix}-${i}`))
+      const answer = await post(agent, url, body(`${prefix}-${i}`))
       times.push(performance.now() - startedAt)
       copies = Math.min(copies, answer.copies)
     }
