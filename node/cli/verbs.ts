@@ -120,6 +120,7 @@ export function filesFor(
   files: readonly VerbFile[],
   words: readonly string[],
 ): readonly VerbFile[] {
+  if (words.length === 1 && ['--version', '-V'].includes(words[0]!)) return []
   const typed = files.filter(({ verbs }) => verbs.some((verb) => words.includes(verb)))
   return typed.length === 0 || words.includes('completion') ? files : typed
 }
