@@ -20,6 +20,8 @@ export class Archives {
   readonly #older = new Set<MemberId>()
   #candidates: MemberId[] | undefined
   #outbox: Entry[] = []
+  /** The entries at the front of the outbox that `send` was called for. Later ones wait, so that batches fill up. */
+  #dueCount = 0
   /** What was sent within a minority. It is sent again when the network partition ends. */
   #sentInMinority: Entry[] = []
   #isMinority = false
@@ -49,6 +51,9 @@ export class Archives {
 
   /** Sends what waits. A batch stays in the outbox until another node has it. Never rejects. */
   send(): Promise<void> {
+    if (!this.#isMinority)
+      for (const entry of this.#sentInMinority.splice(0)) this.copy(entry, false)
+    this.#dueCount = this.#outbox.length
     this.#sending ??= this.#sendAll().finally(() => {
       this.#sending = undefined
     })
@@ -100,9 +105,7 @@ export class Archives {
   }
 
   async #sendAll(): Promise<void> {
-    if (!this.#isMinority)
-      for (const entry of this.#sentInMinority.splice(0)) this.copy(entry, false)
-    while (this.#outbox.length > 0) {
+    while (this.#dueCount > 0) {
       const others = this.current().filter((id) => id !== this.#backend.self)
       if (others.length === 0) return
       const entries = this.#outbox.slice(0, historyLimits.batchEvents)
@@ -110,6 +113,7 @@ export class Archives {
       const stored = await Promise.all(others.map((member) => this.#sendTo(member, body)))
       if (!stored.includes(true)) return
       this.#outbox = this.#outbox.slice(entries.length)
+      this.#dueCount = Math.max(0, this.#dueCount - entries.length)
       if (this.#isMinority)
         this.#sentInMinority = [...this.#sentInMinority, ...entries].slice(
           -historyLimits.outboxEvents,
