@@ -28,7 +28,7 @@ export interface Change {
 export type Progress = 'wait' | 'ask' | 'chosen' | 'all-leave'
 
 export class Proposal {
-  readonly change: Change
+  change: Change
   readonly generation: number
   readonly #round: number
   readonly #answers = new Map<MemberId, VotersResponse>()
@@ -63,6 +63,22 @@ export class Proposal {
   get recipients(): readonly MemberId[] {
     const { present, newcomer } = this.change
     return this.#members === undefined && newcomer ? [...present, newcomer] : present
+  }
+
+  /**
+   * Takes the change for its own if that is the same first list, and nobody has refused. So the answers of slow members
+   * still count. The first quorum write of a cluster waits for this vote.
+   */
+  continuesAs(change: Change): boolean {
+    const isFirst = this.change.base === undefined && change.base === undefined
+    const isSame =
+      change.electorate.join() === this.change.electorate.join() &&
+      change.present.join() === this.change.present.join()
+    const isRefused =
+      this.#abstainers.size > 0 || [...this.#answers.values()].some(({ vote }) => vote !== 'yes')
+    if (!isFirst || !isSame || isRefused) return false
+    this.change = change
+    return true
   }
 
   onResponse(from: MemberId, response: VotersResponse): Progress {

@@ -92,7 +92,8 @@ export class VoterKeeper {
 
   onDeadline(now: Millis, out: EffectSink): void {
     if (this.#lookAt === undefined || now < this.#lookAt) return
-    const newcomer = this.#proposal?.change.newcomer
+    const last = this.#proposal
+    const newcomer = last?.change.newcomer
     // It may be the one that did not answer, so others come first.
     if (newcomer !== undefined && this.#attempts > 2)
       this.#newcomers.set(newcomer, now + this.#init.config.handoverMs)
@@ -107,7 +108,7 @@ export class VoterKeeper {
     }
     this.#turnAt ??= now + this.#waitMs(change)
     if (now < this.#turnAt) this.#lookAt = this.#turnAt
-    else this.#propose(change, now, out)
+    else this.#propose(change, last, now, out)
   }
 
   onResponse(from: MemberId, response: VotersResponse, now: Millis, out: EffectSink): void {
@@ -136,7 +137,7 @@ export class VoterKeeper {
     return this.isResigning ? resignMs + rank * resignStepMs : rank * turnMs
   }
 
-  #propose(change: Change, now: Millis, out: EffectSink): void {
+  #propose(change: Change, last: Proposal | undefined, now: Millis, out: EffectSink): void {
     const { context, voters, acceptor } = this.#init
     const backOffMs = Math.min(retryMaxMs, retryMs * 2 ** Math.min(this.#attempts, 8))
     this.#attempts += 1
@@ -149,7 +150,8 @@ export class VoterKeeper {
     const generation = Math.max(voters.nextGeneration(), isUnnumbered ? highest.generation : 0)
     const told = highest.generation === generation ? highest.round : 0
     const round = Math.max(told, acceptor.roundOf(generation)) + 1
-    this.#proposal = new Proposal(change, generation, round)
+    const goesOn = last?.generation === generation && last.continuesAs(change)
+    this.#proposal = goesOn ? last : new Proposal(change, generation, round)
     this.#ask(this.#proposal, now, out)
   }
 

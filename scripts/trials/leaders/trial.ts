@@ -43,8 +43,8 @@ export async function tryLeaders(): Promise<boolean> {
   let isComplete = false
   try {
     await bed.start()
-    // Patroni is last. It never initializes a database if its first write times out and yet takes effect.
-    for (const pair of pairs.toReversed()) {
+    // Patroni makes the cluster's first quorum write. If that times out, it never initializes a database.
+    for (const pair of pairs) {
       await pair.start()
       await settle([pair])
     }

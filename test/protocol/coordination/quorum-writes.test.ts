@@ -142,6 +142,16 @@ quorum('a quorum write and a plain write of the same count are the same change',
   )
 })
 
+quorum('slow disks do not make the choice of the first voters begin again', () => {
+  const diskMs = 300
+  for (const member of 'abc') {
+    const registers = start('abc', { diskMs })
+    const write = finished(registers, registers.write({ member, key: 'x' }, '1'))
+    assert.is(write.result, 'ok')
+    assert.ok(write.end - write.start < 11 * diskMs, `${write.end - write.start} ms`)
+  }
+})
+
 quorum('a single node is its own quorum', () => {
   const registers = start('a')
   assert.is(finished(registers, registers.write({ member: 'a', key: 'x' }, '1')).result, 'ok')
