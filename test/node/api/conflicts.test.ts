@@ -489,6 +489,16 @@ async function serveWithTokens({ cluster }: Scene) {
   return { api, as, path: `/v1/conflicts/${cluster.view().conflicts()[0]!.id}` }
 }
 
+conflicts('a token with folders sees the names of the nodes', async () => {
+  const { api, as } = await serveWithTokens(race(sceneWith(), quota(1), quota(2)))
+  try {
+    const [{ node, winnerNode }] = (await as('read', ['shop'])('GET', '/v1/conflicts')).json.items
+    assert.match(`${node} ${winnerNode}`, /^n\d n\d$/)
+  } finally {
+    await api.close()
+  }
+})
+
 /** The kind, the highest role that is refused, the lowest that is allowed, and the answer to an admin of `shop`. */
 const rights = [
   ['count', 'read', 'submit', 200],
