@@ -94,6 +94,8 @@ const quorumResponseSchema = object(
     /** The voter has the records of the base. */
     hasBase: boolean(),
     accepted: optional(acceptedSchema),
+    /** The voter refuses the batch for good, because a deletion may have followed it. */
+    isObsolete: optional(boolean()),
     /** Those that are newer than the base, or a newer voter list. */
     records,
   },

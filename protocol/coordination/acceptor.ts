@@ -15,6 +15,7 @@ import {
   type Accepted,
   acceptedSchema,
   type Ballot,
+  type Batch,
   type Post,
   type QuorumRequest,
   type QuorumResponse,
@@ -22,7 +23,7 @@ import {
 import type { StoreWrite } from '../contract/effect.ts'
 import type { Voters } from '../placement/strict/voters.ts'
 import type { Replica } from '../replication/replica.ts'
-import type { ReplicaRecord } from '../replication/store/record.ts'
+import { isSameDot, type ReplicaRecord } from '../replication/store/record.ts'
 import type { Bases } from './base.ts'
 
 const roundKey = 'quorum-round'
@@ -39,6 +40,8 @@ interface Slot {
   changedAt: Millis
 }
 
+type Floor = Pick<Ballot, 'round' | 'generation'>
+
 type Vote = readonly [to: MemberId, response: QuorumResponse]
 
 export interface AcceptorInit {
@@ -47,8 +50,6 @@ export interface AcceptorInit {
   readonly voters: Voters
   readonly post: Post
   readonly journal: readonly StoreWrite[]
-  /** Whether the batch is so old that a deletion after it may have been forgotten. */
-  readonly isTooOld: (accepted: Accepted) => boolean
 }
 
 export class Acceptor {
@@ -59,12 +60,14 @@ export class Acceptor {
   /** The same for scopes whose promises were dropped. */
   #droppedFloor = 0
   #highestRound = 0
-  #durableRound = 0
+  /** The disk has a round at least as high, and a voter list at least as new. */
+  #durable: Floor = { round: 0, generation: 0 }
   /** What this step has to persist, and the votes that wait for it. */
   readonly #unwritten = new SparseSet<string>()
-  #raisesRound = false
+  /** The generation of the vote for which this step raises the round. */
+  #raisesFor: number | undefined
   #votes: Vote[] = []
-  readonly #writing = new SparseMap<EffectId, { votes: Vote[]; round: number | undefined }>()
+  readonly #writing = new SparseMap<EffectId, { votes: Vote[]; floor: Floor | undefined }>()
   #pausedUntil = 0
   #sweepAt: Millis = 0
 
@@ -93,6 +96,14 @@ export class Acceptor {
     return this.#slots.get(scope)?.accepted
   }
 
+  /** Drops the batch, which another voter has called obsolete. */
+  discard(scope: string, { records }: Batch): void {
+    const slot = this.#slots.get(scope)
+    if (!slot?.accepted || !isSameDot(slot.accepted.batch.records[0]!, records[0]!)) return
+    slot.accepted = undefined
+    this.#unwritten.add(scope)
+  }
+
   /** Promises nothing until then, so that the writes in progress end and the voters can compare their records. */
   pauseUntil(until: Millis): void {
     this.#pausedUntil = until
@@ -105,11 +116,13 @@ export class Acceptor {
   }
 
   onRequest(from: MemberId, request: QuorumRequest, now: Millis): void {
-    const { bases, voters, post } = this.#init
-    const { id, scope, phase, ballot, base } = request
+    const { replica, bases, voters, post } = this.#init
+    const { id, scope, phase, ballot, base, batch } = request
     const list = voters.current()
     this.#dropDecided(scope, now)
-    const isYes = list?.generation === ballot.generation && this.#vote(from, request, now)
+    const isObsolete = batch !== undefined && bases.isObsolete({ base, records: batch }, now)
+    const isYes =
+      list?.generation === ballot.generation && !isObsolete && this.#vote(from, request, now)
     const accepted = phase === 'accept' ? undefined : this.acceptedFor(scope)
     const hasNewerList = list !== undefined && list.generation > ballot.generation
     const response: QuorumResponse = {
@@ -119,10 +132,15 @@ export class Acceptor {
       round: this.#highestRound,
       hasBase: !bases.lacks(base),
       ...(accepted && { accepted }),
+      ...(isObsolete && { isObsolete }),
       records: [...bases.newerThan(base), ...(hasNewerList ? [list.record as ReplicaRecord] : [])],
     }
-    if (isYes && phase !== 'read' && ballot.round > this.#durableRound) this.#raisesRound = true
-    else if (!isYes || phase !== 'accept') return post(from, response)
+    const { round, generation } = this.#durable
+    if (isYes && phase !== 'read' && (ballot.round > round || ballot.generation > generation)) {
+      this.#raisesFor = ballot.generation
+      // After a crash, only the list keeps this voter from taking a higher round of an earlier list.
+      replica.secure([list.record as ReplicaRecord])
+    } else if (!isYes || phase !== 'accept') return post(from, response)
     this.#votes.push([from, response])
   }
 
@@ -149,21 +167,24 @@ export class Acceptor {
 
   /** Returns what this step has to persist. `onWriting` must follow if that is anything. */
   takeWrites(): StoreWrite[] {
-    if (this.#unwritten.size === 0 && !this.#raisesRound) return []
+    if (this.#unwritten.size === 0 && this.#raisesFor === undefined) return []
     const writes = [...this.#unwritten].map((scope) => ({
       key: acceptedPrefix + scope,
       value: (this.acceptedFor(scope) ?? null) as unknown as Value,
     }))
-    if (this.#raisesRound) writes.push({ key: roundKey, value: this.#highestRound + roundsAhead })
+    if (this.#raisesFor !== undefined)
+      writes.push({ key: roundKey, value: this.#highestRound + roundsAhead })
     this.#unwritten.clear()
     return writes
   }
 
   onWriting(id: EffectId): void {
-    const round = this.#raisesRound ? this.#highestRound + roundsAhead : undefined
-    if (this.#votes.length > 0) this.#writing.set(id, { votes: this.#votes, round })
+    const generation = this.#raisesFor
+    const round = this.#highestRound + roundsAhead
+    const floor = generation === undefined ? undefined : { round, generation }
+    if (this.#votes.length > 0) this.#writing.set(id, { votes: this.#votes, floor })
     this.#votes = []
-    this.#raisesRound = false
+    this.#raisesFor = undefined
   }
 
   /** Sends the votes that have waited for the write, unless it has failed. Returns true if there were any. */
@@ -172,7 +193,7 @@ export class Acceptor {
     if (written === undefined) return false
     this.#writing.delete(id)
     if (!isDurable) return false
-    this.#durableRound = Math.max(this.#durableRound, written.round ?? 0)
+    this.#durable = written.floor ?? this.#durable
     for (const [to, response] of written.votes) this.#init.post(to, response)
     return true
   }
@@ -207,13 +228,13 @@ export class Acceptor {
   }
 
   #dropDecided(scope: string, now: Millis): void {
-    const { replica, bases, isTooOld } = this.#init
+    const { replica, bases } = this.#init
     const slot = this.#slots.get(scope)
     if (slot?.accepted === undefined || replica.storageFailed) return
     const { base, records } = slot.accepted.batch
     // Gossip may bring only a part of a batch.
     if (bases.hasSeenAnyOf(records)) replica.takeChosen(records, now)
-    if (!bases.isSuperseded(base) && !isTooOld(slot.accepted)) return
+    if (!bases.isSuperseded(base) && !bases.isObsolete(slot.accepted.batch, now)) return
     replica.secure(bases.recordsOf(base))
     slot.accepted = undefined
     this.#unwritten.add(scope)

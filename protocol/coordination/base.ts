@@ -3,10 +3,10 @@
  * records that users write of one job, or else a single key.
  */
 import { canonicalLength } from '../base/bytes.ts'
-import type { Stamp } from '../base/id.ts'
+import { type Millis, millisOf, type Stamp } from '../base/id.ts'
 import { limits } from '../base/limits.ts'
 import type { Value } from '../base/value.ts'
-import type { Version } from '../contract/coordination.ts'
+import type { Batch, Version } from '../contract/coordination.ts'
 import { belongsToJob } from '../records/document.ts'
 import { kindOf, kinds } from '../records/kinds.ts'
 import type { Replica } from '../replication/replica.ts'
@@ -38,6 +38,14 @@ function jobOf(key: string): string | undefined {
 /** Whether a quorum has decided the record that has this body. */
 export function isByQuorum(body: Value | undefined): boolean {
   return (body as { readonly byQuorum?: unknown } | null | undefined)?.byQuorum === true
+}
+
+/** Both are of one scope. */
+export function isSameBase(a: Base, b: Base): boolean {
+  return a.every(({ newest }, i) => {
+    const other = b[i]?.newest
+    return newest && other ? isSameDot(newest, other) : newest === other
+  })
 }
 
 /** Compares bases with a replica. */
@@ -103,6 +111,24 @@ export class Bases {
             isSameDot(held, record) || (held.replaces !== null && isSameDot(held.replaces, record)),
         ),
     )
+  }
+
+  /**
+   * Whether a deletion may have followed the batch although nothing supersedes its base: the tombstone is old, or may
+   * have been removed. Age alone does not tell, because all nodes may have been off since the batch was chosen.
+   */
+  isObsolete({ base, records }: Batch, now: Millis): boolean {
+    if (!this.areOld(records)) return false
+    return records.some((record) => {
+      if (this.#replica.mayHaveForgotten(millisOf(record.stamp), now)) return true
+      const held = base.some(({ key }) => key === record.key) && this.#replica.get(record.key)
+      return held && held.body === null && compareRecords(held, record) > 0
+    })
+  }
+
+  /** Whether a tombstone of their age would count as no record. */
+  areOld(records: readonly ReplicaRecord[]): boolean {
+    return records.every(({ stamp }) => stamp <= this.#oldUpTo())
   }
 
   #isNewer(record: ReplicaRecord, { newest }: Version): boolean {

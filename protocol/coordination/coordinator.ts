@@ -51,7 +51,6 @@ export interface CoordinatorInit extends ElectorateInit {
   readonly journal: readonly StoreWrite[]
   /** Counts the starts of this agent. */
   readonly life: number
-  readonly now: () => Millis
   readonly time: () => Millis
 }
 
@@ -105,8 +104,6 @@ export class Coordinator {
       post,
       journal,
       voters: placement.strictSlots.voters,
-      isTooOld: ({ batch }) =>
-        batch.records.every(({ stamp }) => stamp < this.#halfTombstoneLifeAgo()),
     })
     this.#context = {
       replica,
@@ -142,6 +139,10 @@ export class Coordinator {
   }
 
   onMessage(from: MemberId, message: CoordinationMessage, now: Millis): void {
+    const { replica } = this.#init
+    // An answer could bring back a record whose deletion the others have forgotten.
+    const isRequest = message.type === 'lock-request' || message.type === 'quorum-request'
+    if (isRequest && from !== replica.self && replica.mayBeStale(now)) return
     switch (message.type) {
       case 'lock-request':
         return this.#arbiter.onRequest(from, message, now)

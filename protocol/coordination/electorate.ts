@@ -17,6 +17,7 @@ export interface ElectorateInit {
   readonly placement: Placement
   readonly stateOf: (member: MemberId) => MemberState | undefined
   readonly present: () => readonly MemberId[]
+  readonly now: () => Millis
 }
 
 export class Electorate {
@@ -30,11 +31,12 @@ export class Electorate {
     return this.#init.replica.get(quorumUseKey) !== undefined
   }
 
-  /** Undefined until a vote has chosen a list. */
+  /** Undefined until a vote has chosen a list, and while this node may hold what the others have deleted. */
   list(): VoterList | undefined {
-    const list = this.#init.placement.strictSlots.voters.current()
-    const isUsable = list !== undefined && list.generation > 0 && list.members.length > 0
-    return isUsable && this.isInUse ? list : undefined
+    const list = this.#chosenList()
+    const { replica, now } = this.#init
+    if (!replica.mayBeStale(now())) return list
+    return list?.members.every((member) => member === replica.self) ? list : undefined
   }
 
   /** Returns true if that is news. */
@@ -63,7 +65,7 @@ export class Electorate {
     const older = this.olderNodes()
     if (older.length > 0)
       return noQuorum(`some agents do not support quorum writes: upgrade ${this.#named(older)}`)
-    const members = this.list()?.members
+    const members = this.#chosenList()?.members
     if (members === undefined) return undefined
     const absent = members.filter((member) => !isPresent(this.#init.stateOf(member)))
     const needed = majorityOf(members.length)
@@ -76,7 +78,7 @@ export class Electorate {
 
   timeoutProblem(): Problem {
     return noQuorum(
-      this.list() === undefined
+      this.#chosenList() === undefined
         ? 'the voters have not been chosen yet, which needs a quorum of the known nodes'
         : 'a quorum of the voters did not agree in time',
     )
@@ -96,6 +98,12 @@ export class Electorate {
       if (kindOf(record.key)?.writer === 'people') dots.push(dotName(record))
     }
     return fingerprint(dots.join())
+  }
+
+  #chosenList(): VoterList | undefined {
+    const list = this.#init.placement.strictSlots.voters.current()
+    const isUsable = list !== undefined && list.generation > 0 && list.members.length > 0
+    return isUsable && this.isInUse ? list : undefined
   }
 
   #named(members: readonly MemberId[]): string {

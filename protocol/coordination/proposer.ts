@@ -22,7 +22,7 @@ import { majorityOf, type VoterList } from '../placement/strict/voters.ts'
 import type { Replica } from '../replication/replica.ts'
 import { isSameDot, type ReplicaRecord } from '../replication/store/record.ts'
 import { type Acceptor, compareBallots } from './acceptor.ts'
-import { type Base, type Bases, isByQuorum, type Scope } from './base.ts'
+import { type Base, type Bases, isByQuorum, isSameBase, type Scope } from './base.ts'
 
 const repeatMs = 250
 const backOffMs = 20
@@ -76,6 +76,8 @@ export class Proposer {
   #own: Batch | undefined
   /** A read waits until this base is superseded. */
   #awaited: Base | undefined
+  /** The first records of the batches that voters have refused as obsolete. */
+  readonly #obsolete: ReplicaRecord[] = []
   #mandate: Mandate | undefined
   #highestRound = 0
   #wakeAt: Millis = 0
@@ -118,8 +120,8 @@ export class Proposer {
     const yes = [...round.answers.values()].filter(({ isYes }) => isYes)
     const noes = round.answers.size - yes.length
     if (yes.length >= majorityOf(members.length)) return this.#onQuorum(round, yes, now)
-    if (members.length - noes < majorityOf(members.length)) this.#retry(now)
-    else if (now >= this.#wakeAt && noes > 0) this.#retry(now)
+    if (members.length - noes < majorityOf(members.length)) this.#onRefused(round, now)
+    else if (now >= this.#wakeAt && noes > 0) this.#onRefused(round, now)
     else if (now >= this.#wakeAt) this.#send(round, now)
     return 'waiting'
   }
@@ -188,6 +190,8 @@ export class Proposer {
     const open = accepted.findLast(({ batch }) => !bases.isSuperseded(batch.base))?.batch
     if (phase === 'read') return open === undefined ? 'current' : this.#waitFor(open, now)
     if (this.#own !== undefined && bases.isSuperseded(this.#own.base)) {
+      // Gossip may have skipped the own batch. Only a prepare that began after the base was replaced must find it.
+      if (isSameBase(round.request.base, this.#own.base)) return this.#retry(now)
       if (!this.#hasLost(this.#own)) return 'unknown'
       this.#own = undefined
     }
@@ -195,6 +199,15 @@ export class Proposer {
     if (next === undefined) return 'current'
     this.#accept(round, next, now)
     return 'waiting'
+  }
+
+  /** Every quorum has a voter that knew a later deletion. So an obsolete batch cannot be chosen again. */
+  #onRefused({ request: { base, batch: records }, answers }: Round, now: Millis): void {
+    if (records !== undefined && [...answers.values()].some(({ isObsolete }) => isObsolete)) {
+      this.#obsolete.push(records[0]!)
+      this.#context.acceptor.discard(this.#scope.name, { base, records })
+    }
+    this.#retry(now)
   }
 
   #onAccepted({ request: { ballot, base, batch }, answers }: Round, now: Millis): Progress {
@@ -214,7 +227,9 @@ export class Proposer {
     const own = this.#context.acceptor.acceptedFor(this.#scope.name)
     const all = yes.flatMap(({ accepted }) => accepted ?? [])
     if (own !== undefined && compareBallots(own.ballot, request.ballot) < 0) all.push(own)
-    return all.sort((a, b) => compareBallots(a.ballot, b.ballot))
+    return all
+      .filter(({ batch }) => !this.#obsolete.some((first) => isSameDot(first, batch.records[0]!)))
+      .sort((a, b) => compareBallots(a.ballot, b.ballot))
   }
 
   /** A chosen batch would have been found by now, unless a later one has replaced its records. */
@@ -245,8 +260,8 @@ export class Proposer {
 
   #accept(prepared: Round, { base, records }: Batch, now: Millis): void {
     const { bases, nextId } = this.#context
-    const isSameBase = !bases.isSuperseded(prepared.request.base)
-    const informed = [...prepared.answers].filter(([, { hasBase }]) => isSameBase && hasBase)
+    const isCurrent = !bases.isSuperseded(prepared.request.base)
+    const informed = [...prepared.answers].filter(([, { hasBase }]) => isCurrent && hasBase)
     this.#round = {
       list: prepared.list,
       request: { ...prepared.request, id: nextId(), phase: 'accept', base, batch: records },
@@ -275,7 +290,9 @@ export class Proposer {
 
   #send({ list, request, answers, informed }: Round, now: Millis): void {
     const { bases, post } = this.#context
-    const ofBase = request.phase === 'accept' ? bases.recordsOf(request.base) : []
+    // The base of an old batch may have been deleted and forgotten.
+    const sendsBase = request.batch !== undefined && !bases.areOld(request.batch)
+    const ofBase = sendsBase ? bases.recordsOf(request.base) : []
     const withBase = { ...request, records: [...request.records, ...ofBase] }
     this.#wakeAt = now + repeatMs
     for (const member of list.members)

@@ -218,6 +218,16 @@ export class Replica {
     return this.#parts.clientWrites.draft(writes, now)
   }
 
+  /** See `OutageLog.mayBeStale`. */
+  mayBeStale(now: Millis): boolean {
+    return this.#parts.outages.mayBeStale(now)
+  }
+
+  /** See `OutageLog.mayHaveForgotten`. */
+  mayHaveForgotten(time: Millis, now: Millis): boolean {
+    return this.#parts.outages.mayHaveForgotten(time, now)
+  }
+
   /** See `RecordApplier.wouldTake`. */
   wouldTake(from: MemberId, records: readonly ReplicaRecord[], now: Millis): boolean {
     return this.#parts.applier.wouldTake(from, records, now)

@@ -86,6 +86,7 @@ const long = [
   'protocol/canaries',
   'protocol/chains',
   'protocol/coordination/conditional-writes',
+  'protocol/coordination/restarts',
   'protocol/crash-moments',
   'protocol/dependencies',
   'protocol/deployment-histories',

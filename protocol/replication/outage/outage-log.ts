@@ -55,6 +55,7 @@ export class OutageLog {
   #seenAt: Millis | undefined
   /** When the next note is due. Undefined before the start. */
   #dueAt: Millis | undefined
+  #hasMet = false
 
   constructor(init: OutageLogInit) {
     this.#self = init.self
@@ -68,6 +69,12 @@ export class OutageLog {
   /** The last time at which an earlier life is known to have been there. */
   get seenAt(): Millis | undefined {
     return this.#seenAt
+  }
+
+  /** It may have been off for long, and no other replica has told its outages since this life began. */
+  mayBeStale(now: Millis): boolean {
+    if (this.#dueAt === undefined) return this.staleUpTo(now) > (this.#seenAt ?? Infinity)
+    return !this.#hasMet && this.#outages?.off !== undefined
   }
 
   /** What others are told. Undefined before the start. */
@@ -106,6 +113,11 @@ export class OutageLog {
     return isUnknown ? Infinity : this.#offTimes.since(time)
   }
 
+  /** Whether the agent has been up for so long since then that it may have removed a tombstone of that time. */
+  mayHaveForgotten(time: Millis, now: Millis): boolean {
+    return this.staleUpTo(now) > time + this.offSince(time)
+  }
+
   /** `present` counts this member as well. */
   onMembersChanged(present: number, now: Millis): void {
     if (this.#outages === undefined || this.#dueAt === undefined) return
@@ -127,6 +139,7 @@ export class OutageLog {
   meet(other: MemberId, told: Outages, now: Millis): boolean {
     const own = this.outages(now)
     if (own === undefined) return false
+    this.#hasMet = true
     const isOwnStale = isStale(own, told, this.#meeting(other))
     if (isOwnStale || joinsClusterOf(own, told)) this.#continueWith(told, now)
     else if (own.isNew) this.#continueWith(own, now)
