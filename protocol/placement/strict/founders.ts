@@ -20,13 +20,15 @@ import type { Inventory } from '../state/inventory.ts'
 export interface FoundersInit {
   readonly config: Pick<Config, 'fullMeshMax'>
   readonly context: Pick<PlacementContext, 'self' | 'read' | 'stateOf' | 'known'>
-  readonly inventory: Pick<Inventory, 'node' | 'nodeCount'>
+  readonly inventory: Pick<Inventory, 'node'>
 }
 
 export class Founders {
   readonly #init: FoundersInit
   /** Members that this one knows only from its journal. */
   readonly #unseen = new SparseSet<MemberId>()
+  /** The membership forgets a member a day after it has gone. */
+  #hasKnownOthers = false
 
   constructor(init: FoundersInit) {
     this.#init = init
@@ -44,13 +46,14 @@ export class Founders {
 
   /** The members of the journal come as changes without a previous state, and a suspicion shows no life either. */
   onStateChanged(member: MemberId, state: MemberState, previous: MemberState | null): void {
+    if (member !== this.#init.context.self) this.#hasKnownOthers = true
     if (state === 'alive' && previous !== null && previous !== 'suspect') this.onHeard(member)
   }
 
-  /** Whether this member was told to join others, and has never met one. */
+  /** Whether this member was told to join others, and knows of none. Records do not count: they can come first. */
   get awaitsCluster(): boolean {
     const { context, inventory } = this.#init
-    if (!inventory.node(context.self)?.joins || inventory.nodeCount > 1) return false
+    if (!inventory.node(context.self)?.joins || this.#hasKnownOthers) return false
     return [...context.known()].every((member) => member === context.self)
   }
 

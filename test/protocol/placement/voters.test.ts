@@ -2,6 +2,7 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { defaultConfig } from '../../../protocol/base/config.ts'
+import { kinds } from '../../../protocol/records/kinds.ts'
 import { Agents } from '../../../scripts/testbed/worlds/agents.ts'
 
 const voters = suite('protocol/placement/voters')
@@ -316,6 +317,19 @@ voters('a new node that has not reached its cluster chooses no list of its own',
   watch(agents, 4 * leaseMs)
   assert.equal(votersAt(agents, 'd'), [...'abcd'])
   assert.is(agents.tasks().length, 1)
+})
+
+voters('a new node that has records of its cluster but knows no member chooses no list', () => {
+  const agents = start([...'abc'], singleton)
+  agents.joining.add('d')
+  startApart(agents, ['d'])
+  agents.advance(second)
+  const records = [agents.core('a').view().record(kinds.node.key('a'))]
+  const message = { type: 'replicate', id: 1, records }
+  agents.tell('d', { type: 'message-received', from: 'a', message })
+  agents.submit('d', singleton)
+  watch(agents, 4 * leaseMs)
+  assert.equal(votersAt(agents, 'd'), [])
 })
 
 voters('nodes that were all told to join each other choose a list when they meet', () => {
