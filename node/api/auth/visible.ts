@@ -3,6 +3,7 @@ import { type ConflictSubject, isAboutNode } from '../../../protocol/contract/co
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import type { Grant } from '../../../protocol/records/access-token.ts'
 import { isWithin } from '../../../protocol/records/job/job-id.ts'
+import { kinds } from '../../../protocol/records/kinds.ts'
 import { callerOf, covers, type Received } from './caller.ts'
 
 /** Returns the cluster as the sender of the request may see it. Everybody sees all nodes. */
@@ -55,7 +56,7 @@ function within(view: ClusterView, sees: (name: string) => boolean): ClusterView
     volumes: (job) => ofJobs(view.volumes(job)),
     slots: (job) => ofJobs(view.slots(job)),
     records: () => [],
-    record: () => undefined,
+    record: (key) => (kinds.node.isKindOf(key) ? view.record(key) : undefined),
     keys: () => [],
     documents: () => [],
     joinTokens: () => [],

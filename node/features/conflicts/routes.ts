@@ -77,10 +77,9 @@ export function conflictRoutes(backend: Source): Route[] {
       query: { job: name('Only conflicts of this job.') },
       answers: { 200: { shape: conflictsShape } },
       handle({ request, query }): Conflicts {
-        const visible = viewFor(backend, request).conflicts()
-        const all = visible.filter(({ job }) => (query.job ?? job) === job)
-        // The view of a token with folders has no records, and so no names of nodes.
-        return { items: all.slice(0, listedMax).map((each) => shown(each, backend.view())) }
+        const view = viewFor(backend, request)
+        const all = view.conflicts().filter(({ job }) => (query.job ?? job) === job)
+        return { items: all.slice(0, listedMax).map((each) => shown(each, view)) }
       },
     }),
     route({
