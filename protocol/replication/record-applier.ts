@@ -23,7 +23,7 @@ import { journaledRecords } from './journaled-records.ts'
 import type { RecordStorage } from './record-storage.ts'
 import type { RecordWriter } from './record-writer.ts'
 import { isExpired } from './store/entry.ts'
-import { compareRecords, dotName, type ReplicaRecord } from './store/record.ts'
+import { compareRecords, dotName, inReadForm, type ReplicaRecord } from './store/record.ts'
 import { type Joined, nothingExpired, type RecordMap } from './store/record-map.ts'
 import { rejectionOf } from './store/rejection.ts'
 import type { DeltaLog } from './sync/delta-log.ts'
@@ -74,7 +74,8 @@ export class RecordApplier {
   /** Takes in the records of the journal. Nothing has expired yet, since nobody has told us the time. */
   replay(entries: Iterable<StoreWrite>): void {
     const { map, writer, storage, tombstones } = this.#init
-    for (const record of journaledRecords(entries)) {
+    for (const stored of journaledRecords(entries)) {
+      const record = inReadForm(stored)
       writer.observe(record)
       if (map.covers(record, nothingExpired)) {
         storage.delete(record)
@@ -124,11 +125,12 @@ export class RecordApplier {
     const joined: ReplicaRecord[] = []
     const deletions: ReplicaRecord[] = []
     let isComplete = true
-    for (const record of records) {
-      if (map.covers(record, expiredUpTo)) {
-        deletions.push(...this.#expiredDeletionOf(record, expiredUpTo))
+    for (const sent of records) {
+      if (map.covers(sent, expiredUpTo)) {
+        deletions.push(...this.#expiredDeletionOf(sent, expiredUpTo))
         continue
       }
+      const record = inReadForm(sent)
       const isTaken =
         !this.#isStale(from, record, staleUpTo) && this.#isBelieved(from, record, voucher, now)
       isComplete &&= isTaken
@@ -157,7 +159,7 @@ export class RecordApplier {
     const news = records.filter(
       (record) => !map.covers(record, expiredUpTo) && this.#isBelieved(self, record, self, now),
     )
-    for (const record of news) {
+    for (const record of news.map(inReadForm)) {
       this.apply(record, now)
       storage.put(record, true)
       gossip.add(record, now)

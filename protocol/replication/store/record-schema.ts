@@ -14,7 +14,7 @@ import {
   text,
 } from '../../base/schema.ts'
 import type { Value } from '../../base/value.ts'
-import { inReadForm, type ReplicaRecord } from './record.ts'
+import type { ReplicaRecord } from './record.ts'
 import { recordSize, withPackedSignature } from './signature.ts'
 
 const memberIdAsSent = text({ min: 1, max: limits.memberIdLength })
@@ -53,6 +53,6 @@ export const recordSchema: Schema<ReplicaRecord> = {
   read(value, path, issues) {
     const before = issues.length
     const record = recordAsSent.read(value, path, issues)
-    return isSoundSince(before, issues) ? inReadForm(withPackedSignature(record)) : record
+    return isSoundSince(before, issues) ? withPackedSignature(record) : record
   },
 }
