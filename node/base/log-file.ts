@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 const waitingMax = 4 * 2 ** 20
 
 /** The first line is written at once. Those that follow within this time share a write. */
-const gatherMs = 10
+const gatherMs = 50
 
 /** The file stays open for further lines this long. Then it is looked up again, in case somebody has moved it. */
 const openMs = 100
