@@ -3,7 +3,9 @@
  * state or the health of an allocation changes. That a task was restarted stands only in the allocation's record. So
  * the records are also looked at when somebody asks, and at the end of each half hour.
  */
+
 import { type AllocationId, type JobId, type Millis, millisOf } from '../../../protocol/base/id.ts'
+import type { Changes, Follower } from '../../../protocol/contract/changes.ts'
 import type { AllocationView, ClusterView } from '../../../protocol/contract/view.ts'
 import { isPreemption } from '../../../protocol/placement/job/stop-reasons.ts'
 import {
@@ -12,6 +14,7 @@ import {
   type TaskStatus,
 } from '../../../protocol/records/allocation.ts'
 import { jobOfRun } from '../../../protocol/records/job/job-id.ts'
+import { kinds } from '../../../protocol/records/kinds.ts'
 import { after } from '../../base/timer.ts'
 import type { AgentEvent, Backend } from '../backend.ts'
 
@@ -60,6 +63,7 @@ export function countFailures(backend: Pick<Backend, 'view' | 'subscribe'>): Fai
     return counts
   }
   const unsubscribe = backend.subscribe((event) => begun()?.note(event, backend.view()))
+  let follower: Follower | undefined
   const lookAgain = () => {
     begun()?.look(backend.view())
     cancel = after(leftMs(time()), lookAgain)
@@ -71,11 +75,13 @@ export function countFailures(backend: Pick<Backend, 'view' | 'subscribe'>): Fai
     lookAt: (allocation) => begun()?.lookAt(allocation, backend.view()),
     read(periods): Failures {
       const known = begun()
-      known?.look(backend.view())
+      follower ??= backend.view().follow()
+      known?.lookAtChanges(follower.take(), backend.view())
       return { since: known?.since ?? time(), periods: known?.periods(periods) ?? [] }
     },
     close() {
       unsubscribe()
+      follower?.close()
       cancel()
     },
   }
@@ -119,6 +125,14 @@ export class FailureCounts {
     const ids = new Set(live.map(({ body }: AllocationView) => body.id))
     for (const id of this.#counted.keys()) if (!ids.has(id)) this.#counted.delete(id)
     this.#advance(view.time())
+  }
+
+  /** The same for the allocations that have changed. */
+  lookAtChanges(changes: Changes | undefined, view: ClusterView): void {
+    if (changes === undefined) return this.look(view)
+    this.#advance(view.time())
+    for (const key of changes.keys)
+      if (kinds.allocation.isKindOf(key)) this.lookAt(kinds.allocation.idsOf(key)[1], view)
   }
 
   lookAt(id: AllocationId, view: ClusterView): void {

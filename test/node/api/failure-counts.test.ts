@@ -74,6 +74,18 @@ failures('restarts that no event has told of are found in the records', () => {
   )
 })
 
+failures('later reads find restarts among the changed records alone', () => {
+  const counts = new FailureCounts(begin)
+  const follower = cluster.view().follow()
+  submit(10)
+  crash(0, 1)
+  counts.lookAtChanges(follower.take(), cluster.view())
+  crash(1, 3)
+  counts.lookAtChanges(follower.take(), cluster.view())
+  counts.lookAtChanges(follower.take(), cluster.view())
+  assert.is(numbersOf(counts).at(-1), 4)
+})
+
 failures('what happened before the agent began does not count', () => {
   submit(10)
   crash(1, 2)
