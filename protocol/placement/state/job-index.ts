@@ -52,22 +52,23 @@ export class JobIndexes {
 export function byTerms(
   termsOf: (job: Job, records: Records) => readonly string[],
 ): IndexKind<TermIndex> {
-  return (records) => new TermIndex((job) => termsOf(job, records))
+  return (records) => new TermIndex((job: Job) => termsOf(job, records))
 }
 
 const none: readonly string[] = []
 
-export class TermIndex implements JobIndex {
-  readonly #termsOf: (job: Job) => readonly string[]
+/** It can also index other things that have ids, such as documents. */
+export class TermIndex<T = Job> {
+  readonly #termsOf: (job: T) => readonly string[]
   readonly #byJob = new Map<JobId, readonly string[]>()
   readonly #byTerm = new Map<string, Set<JobId>>()
   readonly #sorted = new SortedKeys(this.#byTerm)
 
-  constructor(termsOf: (job: Job) => readonly string[]) {
+  constructor(termsOf: (job: T) => readonly string[]) {
     this.#termsOf = termsOf
   }
 
-  note(id: JobId, job: Job | undefined): void {
+  note(id: JobId, job: T | undefined): void {
     const before = this.#byJob.get(id) ?? none
     const after = job === undefined ? none : this.#termsOf(job)
     if (before.length === after.length && isSameList(before, after)) return
@@ -80,6 +81,10 @@ export class TermIndex implements JobIndex {
   /** Sorted. */
   jobsWith(term: string): JobId[] {
     return [...(this.#byTerm.get(term) ?? none)].sort(compareText)
+  }
+
+  countWith(term: string): number {
+    return this.#byTerm.get(term)?.size ?? 0
   }
 
   /** Returns the terms of all jobs, sorted. */
