@@ -18,8 +18,8 @@ export function kubernetesFeature({ backend, onError }: Context): KubernetesFeat
     plugins: [serve],
     admitJob,
     async loadRouteSource(source) {
-      const { ingressObjects } = await import('./store/ingresses.ts')
-      return ingressObjects(source)
+      const { loadIngressObjects } = await import('./store/ingresses.ts')
+      return loadIngressObjects(source)
     },
   }
 }

@@ -6,6 +6,7 @@ import type { JobSpec } from '../../../protocol/records/job/job.ts'
 import type { Backend } from '../../api/backend.ts'
 import type { Need } from '../../http/need.ts'
 import type { Agent } from '../shared/agent.ts'
+import { inSlices } from '../shared/long-json.ts'
 import { type Format, Lazy, pollUntil, useFormat } from '../shared/mount.ts'
 import { withCode } from './objects/refusals.ts'
 import { StatusError } from './schema/status-error.ts'
@@ -33,7 +34,7 @@ const format: Format = {
 export function kubernetesDoor(backend: Backend, onError: OnError) {
   const api = new Lazy(async () => new (await import('./server/door.ts')).Door(backend, onError))
   const handler = async (request: FastifyRequest, reply: FastifyReply) =>
-    (await api.get()).answer(request, reply)
+    inSlices(reply, (await api.get()).answer(request, reply))
   const admitJob = async (caller: Grant, job: JobSpec) => (await api.get()).admitJob(caller, job)
   const serve = async (app: FastifyInstance): Promise<void> => {
     useFormat(app, format, onError)

@@ -14,7 +14,9 @@ import { invalid } from '../objects/refusals.ts'
 import { canonicalQuantity } from '../schema/quantity.ts'
 import { autoscalerPlural, hasOtherReleases } from '../store/autoscalers.ts'
 import type { State } from '../store/state.ts'
+import { parseKey } from '../store/stems.ts'
 import { sentenceOf } from '../store/submit.ts'
+import { terms } from '../store/terms.ts'
 import { readAutoscaler, scaledBy } from '../translate/autoscaler.ts'
 import { age } from './columns.ts'
 import { type Held, type Resource, storedKind, withStatus } from './resource.ts'
@@ -31,12 +33,20 @@ export const autoscalers: Resource = {
     ['Replicas', ({ status }) => status.currentReplicas],
     age,
   ],
-  prepare: (state, scope) =>
-    askStewards(
-      state.backend,
-      stored.list(state, scope).flatMap(({ object }) => scaledBy(object) ?? []),
-    ),
-  list: (state, scope) => stored.list(state, scope).map((held) => withLoad(state, held)),
+  async prepare(store, scope, name) {
+    const { backend, documents } = store.state()
+    const stems =
+      name === undefined
+        ? documents.keysOf(autoscalerPlural, scope).map(parseKey)
+        : [{ namespace: scope ?? '', name }]
+    const jobs = await store
+      .reading()
+      .flatMap(stems, (stem, state) =>
+        stored.objectsAt(state, stem).flatMap(({ object }) => scaledBy(object) ?? []),
+      )
+    await askStewards(backend, jobs)
+  },
+  objectsAt: (state, stem) => stored.objectsAt(state, stem).map((held) => withLoad(state, held)),
   write(state, object) {
     const { refusals, warnings } = readAutoscaler(object, noResources)
     if (refusals.length > 0) throw invalid(object, object.metadata.name, refusals)
@@ -50,11 +60,10 @@ export const autoscalers: Resource = {
 
 /** Kubernetes scales by neither of two. Here the job can have only one policy. */
 function rivalsOf(state: State, object: KubeObject): string[] {
-  const { name, namespace } = object.metadata
-  return stored
-    .list(state, namespace)
-    .filter((other) => other.object.metadata.name !== name)
-    .filter((other) => scaledBy(other.object) === (scaledBy(object) ?? ''))
+  const job = scaledBy(object)
+  return (job === undefined ? [] : state.storedWith(terms.autoscalerOf(job)))
+    .map((each) => each.content())
+    .filter((other) => other.object.metadata.name !== object.metadata.name)
     .map(
       (other) =>
         `${other.object.metadata.name} scales the same workload, and only one of the two applies: delete one`,

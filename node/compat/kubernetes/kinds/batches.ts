@@ -1,4 +1,5 @@
 /** Jobs and CronJobs: batches, and batches with a schedule. */
+
 import { readReason } from '../../../../protocol/records/cause.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import {
@@ -13,8 +14,9 @@ import {
 import { forbidden } from '../objects/refusals.ts'
 import { documentOf } from '../store/documents.ts'
 import { allocationsOf, instancesOf, isOver } from '../store/instances.ts'
-import { type Run, runsIn, runsOf } from '../store/runs.ts'
+import { type Run, runsAt, runsOf } from '../store/runs.ts'
 import type { State } from '../store/state.ts'
+import { jobStems, parseKey } from '../store/stems.ts'
 import type { Plan } from '../store/submit.ts'
 import type { Workload } from '../store/workloads.ts'
 import { age, containers, selector, since } from './columns.ts'
@@ -38,10 +40,10 @@ export const jobs: Resource = {
     ['Duration', durationOf],
     ...[age, ...containers, selector],
   ],
-  list(state, scope) {
-    const runs = runsIn(state, scope).filter(({ isHidden }) => !isHidden)
+  objectsAt(state, stem) {
+    const runs = runsAt(state, stem).filter(({ isHidden }) => !isHidden)
     return [
-      ...ownJobs.list(state, scope),
+      ...ownJobs.objectsAt(state, stem),
       ...runs.map((run) => heldWorkload(state, run, jobStatus(run, state))),
     ]
   },
@@ -51,14 +53,14 @@ export const jobs: Resource = {
   },
   remove: (state, held, how) =>
     runOf(held) ? removeRun(state, runOf(held)!) : ownJobs.remove(state, held, how),
-  gone: (state, since) =>
+  async gone(recent) {
     // A schedule forgets its oldest run whenever it notes a new one.
-    state.changedSince(kinds.runs, since).length > 0
-      ? undefined
-      : [
-          ...ownJobs.gone(state, since),
-          ...runsIn(state, undefined).map(({ object }) => namedBy(object)),
-        ],
+    if ((await recent.changed(kinds.runs)).length > 0) return undefined
+    const runs = await recent.reading.flatMap(jobStems(recent.state(), undefined), (key, state) =>
+      runsAt(state, parseKey(key)).map(({ object }) => namedBy(object)),
+    )
+    return [...(await ownJobs.gone(recent)), ...runs]
+  },
 }
 
 function runOf(held: Held | undefined): Run | undefined {

@@ -1,10 +1,15 @@
 /** PodDisruptionBudgets. They become `update.minHealthy` of the jobs that they select, and they hold back evictions. */
+
 import type { Fields, KubeObject } from '../objects/object.ts'
 import { selects } from '../objects/selectors.ts'
 import { StatusError } from '../schema/status-error.ts'
+import { parseDocumentName } from '../store/documents.ts'
+import { bearersOf, selectorsOf } from '../store/relations.ts'
 import type { State } from '../store/state.ts'
+import { parseKey, possibleStems, sortedStems, stemOfJob } from '../store/stems.ts'
+import { labelsAskedBy } from '../store/terms.ts'
 import { age } from './columns.ts'
-import { podsIn } from './pods.ts'
+import { type HeldPod, podsAt } from './pods.ts'
 import { type Resource, storedKind, withStatus } from './resource.ts'
 
 const stored = storedKind('policy/v1', 'PodDisruptionBudget', 'poddisruptionbudgets')
@@ -18,8 +23,8 @@ export const budgets: Resource = {
     ['Allowed Disruptions', ({ status }) => status.disruptionsAllowed],
     age,
   ],
-  list: (state, scope) =>
-    stored.list(state, scope).map((held) => withStatus(held, statusOf(state, held.object))),
+  objectsAt: (state, stem) =>
+    stored.objectsAt(state, stem).map((held) => withStatus(held, statusOf(state, held.object))),
 }
 
 function isHealthy({ metadata, status }: KubeObject): boolean {
@@ -29,10 +34,21 @@ function isHealthy({ metadata, status }: KubeObject): boolean {
   return isReady && metadata.deletionTimestamp === undefined
 }
 
-function statusOf(state: State, { metadata, spec }: KubeObject): Fields {
-  const pods = podsIn(state, metadata.namespace).filter(({ object }) =>
-    selects(spec.selector, object.metadata.labels),
-  )
+function podsSelectedBy(state: State, budget: KubeObject): HeldPod[] {
+  const labels = labelsAskedBy(budget)
+  if (labels === undefined) return []
+  const stems = bearersOf(state, budget.metadata.namespace!, labels).flatMap((name) => {
+    const noted = parseDocumentName(name)
+    return noted === undefined ? stemOfJob(name) : possibleStems(noted)
+  })
+  return sortedStems(stems, undefined)
+    .flatMap((key) => podsAt(state, parseKey(key)))
+    .filter(({ object }) => selects(budget.spec.selector, object.metadata.labels))
+}
+
+function statusOf(state: State, budget: KubeObject): Fields {
+  const { metadata, spec } = budget
+  const pods = podsSelectedBy(state, budget)
   const owners = new Set(pods.map(({ instance }) => instance.owner?.job))
   const expectedPods = [...owners].reduce((sum, job) => sum + (job?.count ?? 0), 0)
   const amount = (given: number | string) =>
@@ -56,8 +72,9 @@ function statusOf(state: State, { metadata, spec }: KubeObject): Fields {
 /** Names the budgets that an eviction uses. Throws 429 if one is spent, and `kubectl drain` then tries again. */
 export function requireBudget(state: State, pod: KubeObject): string[] {
   const { namespace, labels } = pod.metadata
-  const used = budgets
-    .list(state, namespace)
+  const used = selectorsOf(state, namespace!, [labels ?? {}])
+    .map((name) => parseDocumentName(name)!)
+    .flatMap((named) => (named.plural === budgets.plural ? budgets.objectsAt(state, named) : []))
     .filter(({ object }) => selects(object.spec.selector, labels))
   const spent = used.find(({ object }) => object.status.disruptionsAllowed === 0)
   // Another agent may already count this pod as healthy, so its eviction is ordered in any case.

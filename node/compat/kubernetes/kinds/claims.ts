@@ -1,4 +1,5 @@
 /** PersistentVolumeClaims. A claim is bound when a job that names it has its volume, and its deletion deletes that. */
+import type { JobId } from '../../../../protocol/base/id.ts'
 import type { DocumentChange, Step } from '../../../../protocol/contract/request.ts'
 import type { VolumeView } from '../../../../protocol/contract/volume-view.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
@@ -7,6 +8,7 @@ import { withDefaults } from '../objects/defaults.ts'
 import {
   type Fields,
   type KubeObject,
+  type Named,
   namedBy,
   timeAt,
   timeOf,
@@ -16,21 +18,26 @@ import {
 import { forbidden, invalid } from '../objects/refusals.ts'
 import type { Correction } from '../store/align.ts'
 import {
-  claimsNamedBy,
   nameInSet,
   noteUsers,
   claimPlural as plural,
-  volumesIn,
+  storedClaim,
+  volumesNear,
   volumesOf,
+  volumesOfJob,
 } from '../store/claims.ts'
 import { documentOf, type Stored } from '../store/documents.ts'
-import { namespaceOf, type Scope, type State } from '../store/state.ts'
+import { jobsNaming } from '../store/relations.ts'
+import { namespaceOf, type State } from '../store/state.ts'
+import { sortedStems } from '../store/stems.ts'
 import { type Plan, sentenceOf } from '../store/submit.ts'
-import { workloadsIn } from '../store/workloads.ts'
+import { claimsNamedBy, terms } from '../store/terms.ts'
+import { workloadById } from '../store/workloads.ts'
 import { readClaim } from '../translate/claims.ts'
 import { noRemarks, Fields as ReadFields } from '../translate/fields.ts'
+import { claimsOfJob } from '../translate/native.ts'
 import { age } from './columns.ts'
-import { type Held, heldIn, type Resource, storedKind } from './resource.ts'
+import { type Held, heldIn, type Resource, storedKind, storedObjects } from './resource.ts'
 
 interface HeldClaim extends Held {
   readonly stored?: Stored
@@ -61,7 +68,11 @@ export const claims: Resource = {
     ['StorageClass', ({ spec }) => spec.storageClassName ?? ''],
     age,
   ],
-  list: claimsIn,
+  stems: (state, scope) => [
+    ...plain.stems(state, scope),
+    sortedStems(state.view.volumes().flatMap(claimOfSet), scope),
+  ],
+  objectsAt: (state, stem) => unboundAt(state, stem).map((held) => withVolume(state, held)),
   write: (state, object, held) => write(state, object, held as HeldClaim | undefined),
   remove: (state, held, { isForced }) => remove(state, held as HeldClaim, isForced),
 }
@@ -99,39 +110,43 @@ function write(state: State, object: KubeObject, held: HeldClaim | undefined): P
 
 /** Returns the name of a PersistentVolume of the claim's class that no other claim has. */
 function freeVolumeFor(state: State, { storageClassName }: Fields): string | undefined {
-  const objectsOf = (of: string) => state.stored(of, undefined).map((each) => each.content().object)
-  const taken = objectsOf(plural).map(({ spec }) => spec.volumeName)
-  const fitting = objectsOf('persistentvolumes').filter(
+  if (!storageClassName) return undefined
+  return storedObjects(state, 'persistentvolumes', undefined).find(
     ({ metadata, spec }) =>
-      storageClassName &&
       spec.storageClassName === storageClassName &&
-      !taken.includes(metadata.name),
-  )
-  return fitting.map(({ metadata }) => metadata.name).sort()[0]
+      state.documents.index.countWith(terms.boundTo(metadata.name)) === 0,
+  )?.metadata.name
 }
 
 /** The jobs that name the claim now. */
 function usersOf(state: State, { metadata: { name, namespace } }: KubeObject): string[] {
-  const users = workloadsIn(state, namespace).filter(({ object }) =>
-    claimsNamedBy(object).includes(name),
-  )
-  return users.map(({ job }) => job.id)
+  return jobsNaming(state, namespace!, name).filter((id) => {
+    const workload = workloadById(state, id)
+    return workload !== undefined && claimsNamedBy(workload.object).includes(name)
+  })
 }
 
-function claimsIn(state: State, scope: Scope): HeldClaim[] {
-  return unboundIn(state, scope).map((held) => withVolume(state, held))
+/** Returns the claim that a volume of a StatefulSet has, and nothing for other volumes. */
+function claimOfSet(volume: VolumeView): Named[] {
+  const name = nameInSet(volume)
+  return name === undefined ? [] : [{ namespace: namespaceOf(volume.job), name }]
 }
 
-/** Returns the claims without what their volumes add to them. */
-function unboundIn(state: State, scope: Scope): HeldClaim[] {
-  const written = state
-    .stored(plural, scope)
-    .map((stored): HeldClaim => ({ ...heldIn(stored), stored, volumes: volumesOf(state, stored) }))
-  const claimed = new Set(written.flatMap(({ volumes }) => volumes.map(({ id }) => id)))
-  const others = volumesIn(state, scope).filter(
-    ({ id, state: use }) => !claimed.has(id) && use !== 'deleted',
+/** Returns the claims with this name, without what their volumes add to them. */
+function unboundAt(state: State, named: Named): HeldClaim[] {
+  const { namespace, name } = named
+  const own = storedClaim(state, namespace, name)
+  const isClaimed = (volume: VolumeView): boolean =>
+    [own, storedClaim(state, namespace, volume.name)].some(
+      (claim) => claim && volumesOf(state, claim).some(({ id }) => id === volume.id),
+    )
+  const others = volumesNear(state, named).filter(
+    (volume) => nameInSet(volume) === name && volume.state !== 'deleted' && !isClaimed(volume),
   )
-  return [...written, ...others.flatMap((volume) => ofStatefulSet(state, volume))]
+  return [
+    ...(own ? [{ ...heldIn(own), stored: own, volumes: volumesOf(state, own) }] : []),
+    ...others.flatMap((volume) => ofStatefulSet(state, volume)),
+  ]
 }
 
 /** The claim is computed until the chores have stored it. Its StatefulSet may be gone by then. */
@@ -211,12 +226,20 @@ function remove(state: State, { stored, volumes, object }: HeldClaim, isForced: 
   return { documents: state.put(document, content), steps }
 }
 
-/** Finishes deletions, and stores what has to outlive the jobs: who has used a claim, and the claims of sets. */
-export function claimChores(state: State): Correction[] {
-  const isOfSet = (name: string) => name.endsWith('.statefulset')
-  if (state.stored(plural, undefined).length === 0 && ![...state.documents.keys()].some(isOfSet))
-    return []
-  return unboundIn(state, undefined).flatMap((held): Correction[] => {
+/** Returns the claims that may have chores after a change of the job or its volumes. */
+export function claimsAround(state: State, job: JobId): Named[] {
+  const spec = state.view.specs(job)?.spec
+  const object = state.documents.get(job)?.content().object
+  const names = [...(spec ? claimsOfJob(spec) : []), ...(object ? claimsNamedBy(object) : [])]
+  return [
+    ...names.map((name) => ({ namespace: namespaceOf(job), name })),
+    ...volumesOfJob(state, job).flatMap(claimOfSet),
+  ]
+}
+
+/** Finishes a deletion, and stores what has to outlive the jobs: who has used the claim, or the claim of a set. */
+export function claimChores(state: State, claim: Named): Correction[] {
+  return unboundAt(state, claim).flatMap((held): Correction[] => {
     const { deletionTimestamp, finalizers } = held.object.metadata
     if (deletionTimestamp && !finalizers)
       return [{ ...remove(state, held, true), isRewording: false }]

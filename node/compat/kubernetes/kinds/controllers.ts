@@ -35,8 +35,8 @@ export const deployments: Resource = {
     how.isOrphaning
       ? leaveReplicaSet(state, (held as HeldWorkload).workload)
       : plainDeployments.remove(state, held, how),
-  list: (state, scope) =>
-    plainDeployments.list(state, scope).map((held) => {
+  objectsAt: (state, stem) =>
+    plainDeployments.objectsAt(state, stem).map((held) => {
       const number = String(revisionsOf(state, held.workload).at(-1)!.number)
       const annotations = { ...held.object.metadata.annotations, [revisionAnnotation]: number }
       return { ...held, object: withMetadata(held.object, { annotations }) }

@@ -1,15 +1,17 @@
 /** Where the instances of Services are reached: at the addresses of their nodes. */
+
 import type { Stamp } from '../../../../protocol/base/id.ts'
-import type { EndpointView, ServiceView } from '../../../../protocol/contract/service.ts'
+import type { EndpointView } from '../../../../protocol/contract/service.ts'
 import { uidOf } from '../../shared/uid.ts'
-import { type Fields, type KubeObject, namedBy, ownedBy } from '../objects/object.ts'
-import { instancesIn } from '../store/instances.ts'
-import type { Scope, State } from '../store/state.ts'
+import { type Fields, type KubeObject, type Named, namedBy, ownedBy } from '../objects/object.ts'
+import { type Instance, instancesAt } from '../store/instances.ts'
+import type { State } from '../store/state.ts'
+import { stemOfJob } from '../store/stems.ts'
 import { nativeNameOf } from '../translate/names.ts'
 import { age, listed } from './columns.ts'
 import { nodeNameOf } from './pods.ts'
 import type { Resource } from './resource.ts'
-import { servicesGone, servicesIn } from './services.ts'
+import { services } from './services.ts'
 
 /** One instance of a service, with the ports that it has on its node. */
 interface Target {
@@ -21,20 +23,12 @@ interface Target {
 }
 
 function targetsOf(state: State, service: KubeObject): Target[] {
-  const all = state.once(
-    'services',
-    () => new Map(state.view.services().map((each) => [each.name, each])),
-  )
   const { namespace } = service.metadata
-  const pods = state.once(`pods by allocation ${namespace}`, () =>
-    Map.groupBy(instancesIn(state, namespace), ({ allocation }) => allocation?.body.id),
-  )
-  const endpoints: ServiceView['endpoints'] =
-    all.get(nativeNameOf(namedBy(service)))?.endpoints ?? []
+  const endpoints = state.view.service(nativeNameOf(namedBy(service)))?.endpoints ?? []
   return [...Map.groupBy(endpoints, ({ allocation }) => allocation)].flatMap(
     ([allocation, ports]) => {
       const [{ host: ip, healthy: isReady, member }] = ports as [EndpointView]
-      return (pods.get(allocation) ?? []).map(({ name, uid, changed }) => {
+      return podsOfAllocation(state, allocation).map(({ name, uid, changed }) => {
         const about = {
           nodeName: nodeNameOf(state, member),
           targetRef: { kind: 'Pod', namespace, name, uid },
@@ -45,6 +39,14 @@ function targetsOf(state: State, service: KubeObject): Target[] {
   )
 }
 
+function podsOfAllocation(state: State, allocation: string): Instance[] {
+  const { job } = state.view.allocation(allocation)!.body
+  const pods = state.once(`pods by allocation ${job}`, () =>
+    Map.groupBy(instancesAt(state, stemOfJob(job)), (each) => each.allocation?.body.id),
+  )
+  return pods.get(allocation) ?? []
+}
+
 function portOf({ spec }: KubeObject, { listen, port, isUdp: isOfUdp }: EndpointView): Fields {
   const protocol = isOfUdp ? 'UDP' : 'TCP'
   const name = spec.ports?.find(
@@ -53,10 +55,10 @@ function portOf({ spec }: KubeObject, { listen, port, isUdp: isOfUdp }: Endpoint
   return { name: name ?? '', port, protocol }
 }
 
-function withTargets(state: State, scope: Scope) {
-  const selecting = servicesIn(state, scope).filter(
-    ({ object }) => object.spec.type !== 'ExternalName',
-  )
+function withTargets(state: State, stem: Named) {
+  const selecting = services
+    .objectsAt(state, stem)
+    .filter(({ object }) => object.spec.type !== 'ExternalName')
   return selecting.map((held) => ({ ...held, targets: targetsOf(state, held.object) }))
 }
 
@@ -76,8 +78,9 @@ function metadataOf(
 export const endpoints: Resource = {
   ...{ apiVersion: 'v1', kind: 'Endpoints', plural: 'endpoints', shortNames: ['ep'] },
   columns: [['Endpoints', ({ subsets = [] }) => listed(subsets.flatMap(placesIn))], age],
-  list: (state, scope) =>
-    withTargets(state, scope).map(({ object, written, targets }) => {
+  stems: services.stems,
+  objectsAt: (state, stem) =>
+    withTargets(state, stem).map(({ object, written, targets }) => {
       const subsets = targets.map(({ ip, isReady, about, ports }) => ({
         [isReady ? 'addresses' : 'notReadyAddresses']: [{ ip, ...about }],
         ports,
@@ -90,7 +93,7 @@ export const endpoints: Resource = {
         object: { apiVersion: 'v1', kind: 'Endpoints', metadata, subsets },
       }
     }),
-  gone: servicesGone,
+  gone: services.gone!,
 }
 
 function placesIn({ addresses = [], ports }: Fields): string[] {
@@ -108,8 +111,9 @@ export const endpointSlices: Resource = {
     ['Endpoints', (slice) => listed(slice.endpoints[0].addresses)],
     age,
   ],
-  list: (state, scope) =>
-    withTargets(state, scope).flatMap(({ object, written, targets }) =>
+  stems: services.stems,
+  objectsAt: (state, stem) =>
+    withTargets(state, stem).flatMap(({ object, written, targets }) =>
       targets.map((target) => ({
         written,
         changed: target.changed,

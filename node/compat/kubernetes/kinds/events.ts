@@ -6,10 +6,10 @@ import { referenceTo, timeOf } from '../objects/object.ts'
 import type { State } from '../store/state.ts'
 import { since } from './columns.ts'
 import { waitingReason, whyItWaits } from './pod-status.ts'
-import { type HeldPod, isTerminating, podsIn } from './pods.ts'
+import { type HeldPod, isTerminating, pods, podsAt } from './pods.ts'
 import { type Held, type Resource, storedKind } from './resource.ts'
 
-const { list, write, remove } = storedKind('v1', 'Event', 'events')
+const { stems, objectsAt, write, remove } = storedKind('v1', 'Event', 'events')
 
 export const events: Resource = {
   ...{ apiVersion: 'v1', kind: 'Event', plural: 'events', shortNames: ['ev'], write, remove },
@@ -27,9 +27,10 @@ export const events: Resource = {
     ['Message', ({ message }) => message],
     ['Name', ({ metadata }) => metadata.name, 'wide'],
   ],
-  list: (state, scope) => [
-    ...list(state, scope),
-    ...podsIn(state, scope).flatMap((pod) =>
+  stems: (state, scope) => [...stems(state, scope), ...pods.stems(state, scope)],
+  objectsAt: (state, stem) => [
+    ...objectsAt(state, stem),
+    ...podsAt(state, stem).flatMap((pod) =>
       happeningsOf(state, pod).map((each) => eventOf(pod, each)),
     ),
   ],

@@ -1,15 +1,17 @@
 /** Namespaces: the folders. One is there if somebody has created it, or as long as something is in it. */
+
 import type { Stamp } from '../../../../protocol/base/id.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import { uidOf } from '../../shared/uid.ts'
 import { withDefaults } from '../objects/defaults.ts'
 import { timeOf } from '../objects/object.ts'
-import { documentOf, parseDocumentName } from '../store/documents.ts'
-import { namespaceOf, type State } from '../store/state.ts'
-import { bornOf, workloadsIn } from '../store/workloads.ts'
+import { documentOf } from '../store/documents.ts'
+import { namespaceOf, type Scope, type State } from '../store/state.ts'
+import { jobIdsIn, jobStems, namespacesIn, type Stems, sortedStems } from '../store/stems.ts'
+import { bornOf } from '../store/workloads.ts'
 import { age } from './columns.ts'
 import { type Held, type Resource, storedKind, withStatus } from './resource.ts'
-import { versionsSince } from './workload-kind.ts'
+import { namesInVersions } from './workload-kind.ts'
 
 /** Manifests count on these being there. */
 export const permanentNamespaces = ['default', 'kube-system']
@@ -20,45 +22,63 @@ export const namespaces: Resource = {
   ...stored,
   ...{ shortNames: ['ns'], isGlobal: true, fields: ['status.phase'] },
   columns: [['Status', ({ status }) => status.phase], age],
-  list: (state) =>
-    [...stored.list(state, undefined), ...foldersOf(state)].map((held) =>
-      withStatus(held, { phase: 'Active' }),
-    ),
-  gone: (state, since) => [
-    ...stored.gone(state, since),
-    ...versionsSince(state, since).map(({ id }) => ({ namespace: '', name: namespaceOf(id) })),
+  stems(state) {
+    const names = [...permanentNamespaces, ...contentsOf(state, undefined).flatMap(namespacesIn)]
+    const folders = names.filter(Boolean).map((name) => ({ namespace: '', name }))
+    return [...stored.stems(state, undefined), sortedStems(folders, undefined)]
+  },
+  objectsAt(state, stem) {
+    const created = stored.objectsAt(state, stem)
+    const found =
+      created.length > 0 || !hasNamespace(state, stem.name) ? created : [folderOf(state, stem.name)]
+    return found.map((held) => withStatus(held, { phase: 'Active' }))
+  },
+  gone: async (recent) => [
+    ...(await stored.gone(recent)),
+    ...(await namesInVersions(recent, ({ id }) => [{ namespace: '', name: namespaceOf(id) }])),
   ],
 }
 
 /** Notes about pods and runs are left for a while when their folder is emptied. */
 const notes = ['pods', 'runs']
 
-function foldersOf(state: State): Held[] {
-  const oldest = new Map<string, Stamp>()
-  const note = (name: string, stamp: Stamp) =>
-    oldest.set(name, Math.min(stamp, oldest.get(name) ?? stamp))
-  for (const name of permanentNamespaces) note(name, state.stampOf(kinds.node.key(state.view.self)))
-  for (const { job } of workloadsIn(state, undefined))
-    note(namespaceOf(job.id), bornOf(state, job.id))
-  for (const { name, stamp } of state.documents.values()) {
-    const { namespace, plural = '' } = parseDocumentName(name) ?? {}
-    if (namespace && !notes.includes(plural)) note(namespace, stamp)
+function pluralsOf({ documents }: State): string[] {
+  return documents.plurals().filter((plural) => !notes.includes(plural))
+}
+
+function contentsOf(state: State, scope: Scope): Stems[] {
+  const ofDocuments = pluralsOf(state).map((plural) => state.documents.keysOf(plural, scope))
+  return [jobStems(state, scope), ...ofDocuments]
+}
+
+/** A folder is as old as the oldest thing in it. */
+function folderOf(state: State, name: string): Held {
+  const stamps: Stamp[] = [
+    ...(permanentNamespaces.includes(name) ? [state.stampOf(kinds.node.key(state.view.self))] : []),
+    ...jobIdsIn(state, name).map((id) => bornOf(state, id)),
+    ...pluralsOf(state).flatMap((plural) => state.stored(plural, name).map(({ stamp }) => stamp)),
+  ]
+  const changed = stamps.reduce((a, b) => Math.min(a, b))
+  const metadata = { name, uid: uidOfFolder(name), creationTimestamp: timeOf(changed) }
+  return {
+    written: 0,
+    changed,
+    object: withDefaults({ apiVersion: 'v1', kind: 'Namespace', metadata }),
   }
-  return [...oldest].map(([name, changed]) => {
-    const metadata = { name, uid: uidOf(`folder ${name}`), creationTimestamp: timeOf(changed) }
-    return {
-      written: 0,
-      changed,
-      object: withDefaults({ apiVersion: 'v1', kind: 'Namespace', metadata }),
-    }
-  })
+}
+
+function uidOfFolder(name: string): string {
+  return uidOf(`folder ${name}`)
+}
+
+/** Returns undefined if there is no such namespace. This costs far less than its object. */
+export function uidOfNamespace(state: State, name: string): string | undefined {
+  const [created] = stored.objectsAt(state, { namespace: '', name })
+  return created?.object.metadata.uid ?? (hasNamespace(state, name) ? uidOfFolder(name) : undefined)
 }
 
 export function hasNamespace(state: State, name: string): boolean {
   const isCreated = state.documents.has(documentOf('namespaces', { namespace: '', name }))
-  return (
-    isCreated ||
-    permanentNamespaces.includes(name) ||
-    foldersOf(state).some(({ object }) => object.metadata.name === name)
-  )
+  if (isCreated || permanentNamespaces.includes(name)) return true
+  return /^[^/]+$/.test(name) && contentsOf(state, name).some((stems) => stems.length > 0)
 }

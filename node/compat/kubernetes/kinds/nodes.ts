@@ -9,6 +9,7 @@ import {
   condition,
   type Fields,
   type KubeObject,
+  keyOf,
   type Labels,
   timeOf,
   without,
@@ -53,14 +54,11 @@ export const nodes: Resource = {
     ['Kernel-Version', () => '<unknown>', 'wide'],
     ['Container-Runtime', ({ status }) => status.nodeInfo.containerRuntimeVersion, 'wide'],
   ],
-  list(state) {
-    const known = state.view
-      .nodes()
-      .filter((node) => node.body !== undefined && node.state !== 'left')
-    // A machine that has come back with a new identity has the name of a member that is down.
-    const isDown = (node: NodeView) => Number(node.state === 'down')
-    return known.toSorted((a, b) => isDown(a) - isDown(b)).map((node) => heldNode(state, node))
-  },
+  stems: (state) => [
+    [...nodesByName(state).keys()].map((name) => keyOf({ namespace: '', name })).sort(),
+  ],
+  objectsAt: (state, { name }) =>
+    (nodesByName(state).get(name) ?? []).map((node) => heldNode(state, node)),
   write(state, object, held) {
     if (held !== undefined) return change(state, object, held as HeldNode)
     throw forbidden(
@@ -76,8 +74,25 @@ export const nodes: Resource = {
       'a node leaves when its agent is stopped; `starling nodes forget` is for one that is lost',
     )
   },
-  gone: (state) =>
-    state.view.nodes().map(({ id, body }) => ({ namespace: '', name: body?.name ?? id })),
+  gone: async (recent) =>
+    recent
+      .state()
+      .view.nodes()
+      .map(({ id, body }) => ({ namespace: '', name: body?.name ?? id })),
+}
+
+function nodesByName(state: State): Map<string, NodeView[]> {
+  return state.once('nodes by name', () => {
+    const known = state.view
+      .nodes()
+      .filter((node) => node.body !== undefined && node.state !== 'left')
+    // A machine that has come back with a new identity has the name of a member that is down.
+    const isDown = (node: NodeView) => Number(node.state === 'down')
+    return Map.groupBy(
+      known.toSorted((a, b) => isDown(a) - isDown(b)),
+      ({ body }) => body!.name,
+    )
+  })
 }
 
 function noteOf({ id }: NodeView): string {

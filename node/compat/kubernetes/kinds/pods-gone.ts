@@ -1,4 +1,5 @@
 /** Tells from the records which pods may have gone, for a watch that goes on at another agent. */
+
 import { type Stamp, stampAt } from '../../../../protocol/base/id.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import { jobOfRun } from '../../../../protocol/records/job/job-id.ts'
@@ -6,6 +7,7 @@ import { kinds } from '../../../../protocol/records/kinds.ts'
 import type { Named } from '../objects/object.ts'
 import { parseDocumentName } from '../store/documents.ts'
 import {
+  allocationsOf,
   type Instance,
   instanceOf,
   isOver,
@@ -13,25 +15,30 @@ import {
   patienceMs,
   waitingPlace,
 } from '../store/instances.ts'
+import type { Recent } from '../store/recent.ts'
 import type { State } from '../store/state.ts'
 
 /** A member that has written the list of what it keeps may have forgotten an allocation that a client still knows. */
-export function podsGone(state: State, since: Stamp): Named[] | undefined {
-  if (state.changedSince(kinds.kept, since).length > 0) return undefined
-  const lost = state.view.allocations().filter((each) => each.state === 'lost')
-  const touched = [
-    ...[kinds.spec, kinds.count, kinds.scale, kinds.runs].flatMap((kind) =>
-      state.changedSince(kind, since).map(({ ids }) => ids[0]),
-    ),
-    ...state
-      .changedSince(kinds.allocation, since)
-      .flatMap(({ ids }) => state.view.allocation(ids[1])?.body.job ?? []),
-    ...lost.map(({ body }) => body.job),
-  ]
-  const noted = state.stored('pods', undefined).filter(({ stamp }) => stamp >= since)
-  const jobs = [...new Set(touched.map(jobOfRun))]
+export async function podsGone(recent: Recent): Promise<Named[] | undefined> {
+  const { reading, since } = recent
+  if ((await recent.changed(kinds.kept)).length > 0) return undefined
+  const written: string[][] = []
+  for (const kind of [kinds.spec, kinds.count, kinds.scale, kinds.runs])
+    written.push((await recent.changed(kind)).map(({ ids }) => ids[0]))
+  const placed = await reading.flatMap(
+    await recent.changed(kinds.allocation),
+    ({ ids }, { view }) => [view.allocation(ids[1])?.body.job ?? []].flat(),
+  )
+  const lost = await reading.filter(recent.state().view.placedJobIds(), (job, state) =>
+    allocationsOf(state, job).some((each) => each.state === 'lost'),
+  )
+  const jobs = new Set([...written.flat(), ...placed, ...lost].map(jobOfRun))
+  const noted = recent
+    .state()
+    .stored('pods', undefined)
+    .filter(({ stamp }) => stamp >= since)
   return [
-    ...jobs.flatMap((job) => podsEverOf(state, job, since)),
+    ...(await reading.flatMap(jobs, (job, state) => podsEverOf(state, job, since))),
     ...noted.map(({ name }) => parseDocumentName(name)!),
   ]
 }

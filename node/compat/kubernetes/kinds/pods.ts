@@ -1,4 +1,5 @@
 /** Pods: the allocations of all jobs, and the jobs that were written as a Pod. */
+
 import type { Millis } from '../../../../protocol/base/id.ts'
 import { stampAt } from '../../../../protocol/base/id.ts'
 import { isEqual } from '../../shared/json.ts'
@@ -6,6 +7,8 @@ import { uidOf } from '../../shared/uid.ts'
 import {
   type Fields,
   type KubeObject,
+  keyOf,
+  type Named,
   ownedBy,
   templateIn,
   timeAt,
@@ -19,14 +22,16 @@ import {
   allocationsOf,
   type Instance,
   instanceOf,
-  instancesIn,
+  instancesAt,
   isOver,
+  podStems,
   waitingPlace,
 } from '../store/instances.ts'
 import { hashOf } from '../store/marks.ts'
-import type { Scope, State } from '../store/state.ts'
+import type { State } from '../store/state.ts'
+import { possibleStems } from '../store/stems.ts'
 import { type Plan, planWorkload } from '../store/submit.ts'
-import { templateOfVersion, workloadsIn } from '../store/workloads.ts'
+import { templateOfVersion, workloadsAt } from '../store/workloads.ts'
 import { age, since } from './columns.ts'
 import { podStatus } from './pod-status.ts'
 import { podsGone } from './pods-gone.ts'
@@ -52,15 +57,16 @@ export const pods: Resource = {
     ['Nominated Node', () => '<none>', 'wide'],
     ['Readiness Gates', () => '<none>', 'wide'],
   ],
-  list: podsIn,
+  stems: podStems,
+  objectsAt: podsAt,
   write: (state, object, held) => write(state, object, held as HeldPod | undefined),
   remove: (state, held, how) => remove(state, held as HeldPod, how),
   gone: podsGone,
 }
 
-export function podsIn(state: State, scope: Scope): HeldPod[] {
-  return state.once(`pods ${scope}`, () =>
-    instancesIn(state, scope).map((each) => heldPod(state, each)),
+export function podsAt(state: State, stem: Named): HeldPod[] {
+  return state.once(`pods ${keyOf(stem)}`, () =>
+    instancesAt(state, stem).map((each) => heldPod(state, each)),
   )
 }
 
@@ -68,7 +74,8 @@ const afterEndMs = 5000
 
 /** `kubectl logs -l` lists pods and then asks for their logs. During a roll-out one of them may go in between. */
 export function justEnded(state: State, namespace: string, name: string): HeldPod | undefined {
-  const ended = workloadsIn(state, namespace).flatMap((owner) =>
+  const owners = possibleStems({ namespace, name }).flatMap((stem) => workloadsAt(state, stem))
+  const ended = owners.flatMap((owner) =>
     allocationsOf(state, owner.job.id).flatMap((each) => instanceOf(state, owner, each) ?? []),
   )
   const found = ended.findLast(

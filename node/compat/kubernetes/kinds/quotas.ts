@@ -10,7 +10,7 @@ import { folderOf } from '../translate/names.ts'
 import { amountOf, inUnits, mib } from '../translate/resources.ts'
 import { priorityOfValue } from '../translate/scheduling.ts'
 import { age } from './columns.ts'
-import { type Resource, storedKind, withStatus } from './resource.ts'
+import { type Resource, storedKind, storedObjects, withStatus } from './resource.ts'
 
 type Limit = NonNullable<Quota['limit']>
 
@@ -34,8 +34,8 @@ export const resourceQuotas: Resource = {
   ...stored,
   shortNames: ['quota'],
   columns: [['Request', requestsOf], age],
-  list: (state, scope) =>
-    stored.list(state, scope).map((held) => withStatus(held, statusOf(state, held.object))),
+  objectsAt: (state, stem) =>
+    stored.objectsAt(state, stem).map((held) => withStatus(held, statusOf(state, held.object))),
   write: (state, object, held) => ({
     ...stored.write(state, object),
     steps: stepsFor(state, object, held?.object),
@@ -77,9 +77,11 @@ function stepsFor(state: State, next: KubeObject | undefined, before: KubeObject
   if (namesIn(next).length + namesIn(before).length === 0) return []
   const folder = folderOf(namespace!)
   const held = state.view.quotas().quotas.find((each) => each.folder === folder)
-  const others = stored.list(state, namespace).filter(({ object }) => object.metadata.name !== own)
+  const others = storedObjects(state, stored.plural, namespace).filter(
+    ({ metadata }) => metadata.name !== own,
+  )
   const limit: Limit = {}
-  for (const object of [...others.map((each) => each.object), ...(next ? [next] : [])])
+  for (const object of [...others, ...(next ? [next] : [])])
     for (const [measure, amount] of amountsIn(object))
       limit[measure] = Math.min(amount, limit[measure] ?? amount)
   const dropped = namesIn(before).map((name): string => enforced.get(name)![0])
@@ -151,10 +153,9 @@ export const priorityClasses: Resource = {
   write(state, object) {
     const { metadata, value = 0, preemptionPolicy } = object
     const priority = priorityOfValue(value)
-    const alike = classes
-      .list(state, undefined)
-      .map((each) => each.object)
-      .find((other) => other.metadata.name !== metadata.name && isAlike(other.value ?? 0, value))
+    const alike = storedObjects(state, classes.plural, undefined).find(
+      (other) => other.metadata.name !== metadata.name && isAlike(other.value ?? 0, value),
+    )
     const isIdle = !state.view.quotas().isPreempting && preemptionPolicy !== 'Never' && value > 0
     const warnings = [
       alike &&

@@ -1,9 +1,13 @@
 /** What the server has to know of a kind of object. `resources.ts` lists them all. */
+
 import type { Millis, Stamp } from '../../../../protocol/base/id.ts'
 import { type KubeObject, type Named, namedBy } from '../objects/object.ts'
 import type { Naming } from '../objects/refusals.ts'
 import { documentOf, type Stored } from '../store/documents.ts'
+import type { Recent } from '../store/recent.ts'
 import type { Scope, State } from '../store/state.ts'
+import type { Stems } from '../store/stems.ts'
+import type { Store } from '../store/store.ts'
 import type { Plan } from '../store/submit.ts'
 
 export interface Held {
@@ -43,19 +47,24 @@ export interface Resource extends Naming {
   /** The columns that follow the name. */
   readonly columns: readonly Column[]
   /** Asks other agents for what a status needs, before a client reads the objects. It never rejects. */
-  prepare?(state: State, scope: Scope): Promise<void>
-  /** Returns the objects in any order. If two have one name, the first counts. */
-  list(state: State, scope: Scope): readonly Held[]
+  prepare?(store: Store, scope: Scope, name: string | undefined): Promise<void>
+  /** Returns lists that together have the stems of all objects, and perhaps more. See store/stems.ts. */
+  stems(state: State, scope: Scope): readonly Stems[]
+  /**
+   * Returns the objects that have this stem, in any order. If two have one name, the first counts. Of two with
+   * different stems, the one with the longer stem counts.
+   */
+  objectsAt(state: State, stem: Named): readonly Held[]
   /** It is left out if clients cannot write the kind. The object is valid and complete. Throws a StatusError. */
   write?(state: State, object: KubeObject, held: Held | undefined): Plan
   /** Whether a write that changes nothing has something to do all the same. */
   isOutOfForce?(object: KubeObject): boolean
   remove?(state: State, held: Held, how: Deletion): Plan
   /**
-   * All objects that may have been deleted since then, and perhaps more. Left out, or undefined, if the records do not
+   * All objects that may have been deleted recently, and perhaps more. Left out, or undefined, if the records do not
    * tell. Then a watch that comes from another agent has to begin with a list.
    */
-  gone?(state: State, since: Stamp): readonly Named[] | undefined
+  gone?(recent: Recent): Promise<readonly Named[] | undefined>
 }
 
 export function heldIn(stored: Stored): Held {
@@ -68,7 +77,9 @@ export function storedKind(apiVersion: string, kind: string, plural: string, war
   const nameOf = (object: KubeObject) => documentOf(plural, namedBy(object))
   return {
     ...{ apiVersion, kind, plural },
-    list: (state: State, scope: Scope): Held[] => state.stored(plural, scope).map(heldIn),
+    stems: (state: State, scope: Scope): Stems[] => [state.documents.keysOf(plural, scope)],
+    objectsAt: (state: State, stem: Named): Held[] =>
+      [state.documents.get(documentOf(plural, stem)) ?? []].flat().map(heldIn),
     write: (state: State, object: KubeObject): Plan => ({
       documents: state.put(nameOf(object), { object }),
       warnings:
@@ -77,8 +88,12 @@ export function storedKind(apiVersion: string, kind: string, plural: string, war
     remove: (state: State, { object }: Held): Plan => ({
       documents: state.put(nameOf(object), null),
     }),
-    gone: (state: State, since: Stamp): Named[] => state.deletedSince(plural, since),
+    gone: (recent: Recent): Promise<Named[]> => recent.deleted(plural),
   }
+}
+
+export function storedObjects(state: State, plural: string, scope: Scope): KubeObject[] {
+  return state.stored(plural, scope).map((each) => each.content().object)
 }
 
 export function withStatus(held: Held, status: object): Held {

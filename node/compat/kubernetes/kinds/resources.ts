@@ -76,8 +76,8 @@ function olderVersion(
 ): Resource {
   return {
     ...{ ...of, apiVersion },
-    list: (state, scope) =>
-      of.list(state, scope).map(
+    objectsAt: (state, stem) =>
+      of.objectsAt(state, stem).map(
         (current): Converted => ({
           ...current,
           current,

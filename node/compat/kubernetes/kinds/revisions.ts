@@ -1,15 +1,17 @@
 /**
  * The revisions of workloads, from which `kubectl rollout` reads their history: ReplicaSets and ControllerRevisions.
  */
-import type { Stamp } from '../../../../protocol/base/id.ts'
+
 import { kinds } from '../../../../protocol/records/kinds.ts'
-import { type KubeObject, ownedBy, withMetadata, without } from '../objects/object.ts'
+import { type KubeObject, type Named, ownedBy, withMetadata, without } from '../objects/object.ts'
 import { forbidden } from '../objects/refusals.ts'
 import type { Revision } from '../store/documents.ts'
 import { asNative } from '../store/marks.ts'
-import type { Scope, State } from '../store/state.ts'
+import type { Recent } from '../store/recent.ts'
+import type { State } from '../store/state.ts'
+import { jobStems, parseKey } from '../store/stems.ts'
 import { type Plan, revisionAnnotation, stepsTo } from '../store/submit.ts'
-import { revisionsOf, type Workload, workloadsIn } from '../store/workloads.ts'
+import { revisionsOf, type Workload, workloadsAt, workloadsOfKind } from '../store/workloads.ts'
 import { age, replicaColumns, selector } from './columns.ts'
 import { replicaSetOf } from './pods.ts'
 import type { Held, Resource } from './resource.ts'
@@ -31,9 +33,9 @@ export const replicaSets: Resource = {
   ...ownSets,
   shortNames: ['rs'],
   columns: [...replicaColumns, selector],
-  list: (state, scope) => [
-    ...ownSets.list(state, scope),
-    ...revisionsIn(state, scope, ['Deployment'], asReplicaSet),
+  objectsAt: (state, stem) => [
+    ...ownSets.objectsAt(state, stem),
+    ...revisionsAt(state, stem, ['Deployment'], asReplicaSet),
   ],
   write(state, object, held) {
     if (held === undefined || !('revision' in held)) return ownSets.write(state, object, held)
@@ -45,7 +47,7 @@ export const replicaSets: Resource = {
   },
   remove: (state, held, how) =>
     'revision' in held ? drop(state, held as HeldRevision) : ownSets.remove(state, held, how),
-  gone: (state, since) => (mayHaveDropped(state, since) ? undefined : []),
+  gone: revisionsGone,
 }
 
 export const controllerRevisions: Resource = {
@@ -62,16 +64,16 @@ export const controllerRevisions: Resource = {
     ['Revision', ({ revision }) => revision],
     age,
   ],
-  list: (state, scope) =>
-    revisionsIn(state, scope, ['StatefulSet', 'DaemonSet'], asControllerRevision),
-  gone: (state, since) => (mayHaveDropped(state, since) ? undefined : []),
+  stems: ownSets.stems,
+  objectsAt: (state, stem) =>
+    revisionsAt(state, stem, ['StatefulSet', 'DaemonSet'], asControllerRevision),
+  gone: revisionsGone,
 }
 
 type Present = (state: State, workload: Workload, revision: Revision) => KubeObject
 
-function revisionsIn(state: State, scope: Scope, of: readonly string[], present: Present): Held[] {
-  const workloads = workloadsIn(state, scope).filter(({ object }) => of.includes(object.kind))
-  return workloads.flatMap((workload) => {
+function revisionsAt(state: State, stem: Named, of: readonly string[], present: Present): Held[] {
+  return workloadsOfKind(state, stem, of).flatMap((workload) => {
     const held = heldWorkload(state, workload, {})
     return revisionsOf(state, workload).map((revision): HeldRevision => {
       const origin = {
@@ -145,9 +147,12 @@ export function leaveReplicaSet(state: State, workload: Workload): Plan {
 }
 
 /** Nothing keeps the names of revisions that are gone. */
-function mayHaveDropped(state: State, since: Stamp): boolean {
+async function revisionsGone(recent: Recent): Promise<Named[] | undefined> {
+  if ((await recent.changed(kinds.spec)).some(({ isDeletion }) => isDeletion)) return undefined
   const hasDropped = ({ content, written }: Workload) =>
-    (content ? (content.droppedAt ?? 0) : written) >= since
-  const isStopped = state.changedSince(kinds.spec, since).some(({ isDeletion }) => isDeletion)
-  return isStopped || workloadsIn(state, undefined).some(hasDropped)
+    (content ? (content.droppedAt ?? 0) : written) >= recent.since
+  const dropping = await recent.reading.filter(jobStems(recent.state(), undefined), (key, state) =>
+    workloadsAt(state, parseKey(key)).some(hasDropped),
+  )
+  return dropping.length > 0 ? undefined : []
 }

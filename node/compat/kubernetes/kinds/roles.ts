@@ -1,11 +1,13 @@
 /** Roles and bindings as objects. `rbac/` decides by them. */
-import type { KubeObject } from '../objects/object.ts'
+
+import { type KubeObject, namedBy } from '../objects/object.ts'
 import { forbidden, invalid } from '../objects/refusals.ts'
 import { rulesOfRole } from '../rbac/bindings.ts'
 import { builtInBindings, builtInRoles } from '../rbac/built-in.ts'
 import { refusalsOf, warningsOf } from '../rbac/remarks.ts'
 import { rbacGroup } from '../rbac/rules.ts'
 import type { State } from '../store/state.ts'
+import { sortedStems } from '../store/stems.ts'
 import { age } from './columns.ts'
 import { type Column, type Held, type Resource, storedKind } from './resource.ts'
 
@@ -24,10 +26,17 @@ function rbacKind(kind: string, builtIn: readonly KubeObject[] = []): Resource {
   return {
     ...{ ...stored, isGlobal: kind.startsWith('Cluster'), isStrict: true },
     columns: kind.endsWith('Binding') ? [role, age] : [age],
-    list: (state, scope) =>
-      [...builtIn.map((object) => ({ object, written: 1 })), ...stored.list(state, scope)].map(
-        (held) => withAggregate(state, held),
-      ),
+    stems: (state, scope) => [
+      sortedStems(builtIn.map(namedBy), scope),
+      ...stored.stems(state, scope),
+    ],
+    objectsAt: (state, stem) =>
+      [
+        ...builtIn.flatMap((object) =>
+          object.metadata.name === stem.name ? { object, written: 1 } : [],
+        ),
+        ...stored.objectsAt(state, stem),
+      ].map((held) => withAggregate(state, held)),
     write(state, object) {
       requireOwn(object)
       const refusals = refusalsOf(object)

@@ -1,9 +1,12 @@
 /** ServiceAccounts, as whom pods ask the API. Each namespace has the account `default`. */
+
 import { randomUUID } from 'node:crypto'
 import { uidOf } from '../../shared/uid.ts'
-import { timeAt } from '../objects/object.ts'
+import { type Named, timeAt } from '../objects/object.ts'
+import type { State } from '../store/state.ts'
+import { parseKey, sortedStems } from '../store/stems.ts'
 import { age } from './columns.ts'
-import { namespaces } from './namespaces.ts'
+import { namespaces, uidOfNamespace } from './namespaces.ts'
 import { type Held, type Resource, storedKind } from './resource.ts'
 
 const stored = storedKind('v1', 'ServiceAccount', 'serviceaccounts')
@@ -12,13 +15,18 @@ export const serviceAccounts: Resource = {
   ...stored,
   shortNames: ['sa'],
   columns: [['Secrets', ({ secrets = [] }) => secrets.length], age],
-  list: (state, scope) => [
-    ...stored.list(state, scope),
-    ...namespaces
-      .list(state, undefined)
-      .filter(({ object }) => (scope ?? object.metadata.name) === object.metadata.name)
-      .map(defaultAccountOf),
-  ],
+  stems(state, scope) {
+    const all = namespaces.stems(state, undefined).flat()
+    const usual = all.map((key) => ({ namespace: parseKey(key).name, name: 'default' }))
+    return [...stored.stems(state, scope), sortedStems(usual, scope)]
+  },
+  objectsAt(state, stem) {
+    const written = stored.objectsAt(state, stem)
+    if (written.length > 0 || stem.name !== 'default') return written
+    return namespaces
+      .objectsAt(state, { namespace: '', name: stem.namespace })
+      .map(defaultAccountOf)
+  },
   // Kubernetes makes `default` again at once. The new one has another uid, so the tokens of the old one end.
   remove(state, held, { isWithNamespace }) {
     const { name, namespace = '' } = held.object.metadata
@@ -26,14 +34,26 @@ export const serviceAccounts: Resource = {
     const metadata = { name, namespace, uid: randomUUID(), creationTimestamp: timeAt(state.now) }
     return stored.write(state, { apiVersion: 'v1', kind: 'ServiceAccount', metadata })
   },
-  gone: (state, since) => [
-    ...stored.gone(state, since),
-    ...namespaces.gone!(state, since)!.map(({ name }) => ({ namespace: name, name: 'default' })),
+  gone: async (recent) => [
+    ...(await stored.gone(recent)),
+    ...(await namespaces.gone!(recent))!.map(({ name }) => ({ namespace: name, name: 'default' })),
   ],
+}
+
+/** Returns undefined if there is no such account. This costs far less than its object. */
+export function uidOfAccount(state: State, account: Named): string | undefined {
+  const [written] = stored.objectsAt(state, account)
+  if (written !== undefined || account.name !== 'default') return written?.object.metadata.uid
+  const around = uidOfNamespace(state, account.namespace)
+  return around && defaultUidIn(around)
+}
+
+function defaultUidIn(namespaceUid: string): string {
+  return uidOf(`${namespaceUid} default`)
 }
 
 function defaultAccountOf({ object, written, changed = written }: Held): Held {
   const { name: namespace, uid, creationTimestamp } = object.metadata
-  const metadata = { name: 'default', namespace, uid: uidOf(`${uid} default`), creationTimestamp }
+  const metadata = { name: 'default', namespace, uid: defaultUidIn(uid), creationTimestamp }
   return { object: { apiVersion: 'v1', kind: 'ServiceAccount', metadata }, written: 0, changed }
 }

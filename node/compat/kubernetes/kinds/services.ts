@@ -1,26 +1,37 @@
 /** Services. Each has the address that its name has in the cluster. */
 
-import type { Stamp } from '../../../../protocol/base/id.ts'
 import type { Issue } from '../../../../protocol/base/schema.ts'
+import { byPort } from '../../../../protocol/commands/node-ports.ts'
 import { rangeOf } from '../../../../protocol/discovery/address-range.ts'
 import { usualAddressOf } from '../../../../protocol/discovery/service-addresses.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import { folderOf as folderOfName } from '../../../../protocol/records/job/job-id.ts'
-import { isUdp, listenPortOf } from '../../../../protocol/records/job/service.ts'
+import { isUdp, listenPortOf, serviceIn } from '../../../../protocol/records/job/service.ts'
 import { uidOf } from '../../shared/uid.ts'
 import { withDefaults } from '../objects/defaults.ts'
-import { type Fields, type KubeObject, type Named, namedBy, without } from '../objects/object.ts'
+import {
+  type Fields,
+  type KubeObject,
+  keyOf,
+  type Named,
+  namedBy,
+  without,
+} from '../objects/object.ts'
 import { forbidden, invalid } from '../objects/refusals.ts'
 import { selectedTag } from '../store/marks.ts'
-import { namespaceOf, type Scope, type State } from '../store/state.ts'
+import type { Recent } from '../store/recent.ts'
+import { byOwnService } from '../store/relations.ts'
+import { namespaceOf, type State } from '../store/state.ts'
+import { prefixOfScope } from '../store/stems.ts'
 import { sentenceOf } from '../store/submit.ts'
-import { type Workload, workloadsIn } from '../store/workloads.ts'
+import { terms } from '../store/terms.ts'
+import { type Workload, workloadById } from '../store/workloads.ts'
 import { folderOf, nativeNameOf } from '../translate/names.ts'
 import { checkService, freeNodePort } from '../translate/services.ts'
 import { age, labelsText, listed } from './columns.ts'
 import { type Held, type Resource, storedKind } from './resource.ts'
 import { withSettings } from './settings.ts'
-import { versionsSince } from './workload-kind.ts'
+import { namesInVersions } from './workload-kind.ts'
 
 const stored = withSettings(storedKind('v1', 'Service', 'services'))
 
@@ -38,7 +49,11 @@ export const services: Resource = {
     age,
     ['Selector', ({ spec }) => labelsText(spec.selector), 'wide'],
   ],
-  list: servicesIn,
+  stems: (state, scope) => [
+    ...stored.stems(state, scope),
+    state.view.index(byOwnService).terms(prefixOfScope(scope)),
+  ],
+  objectsAt: servicesAt,
   write(state, object, held) {
     if (held && 'offeredBy' in held) throw isPartOfJob(held)
     const { clusterIP } = object.spec
@@ -69,22 +84,26 @@ export const services: Resource = {
 }
 
 /** Jobs that have not come through this door have such ports, too. */
-function nodePortsBeyond({ view }: State, namespace: string): number[] {
-  const foreign = view.services().filter(({ name }) => folderOfName(name) !== folderOf(namespace))
-  return foreign.flatMap(({ nodePorts = {} }) => Object.keys(nodePorts).map(Number))
+function isOfferedBeyond({ view }: State, namespace: string, port: number): boolean {
+  return view
+    .index(byPort)
+    .jobsWith(String(port))
+    .filter((id) => folderOfName(id) !== folderOf(namespace))
+    .flatMap((id) => view.specs(id)!.activeSpec.services.map(({ name }) => serviceIn(id, name)))
+    .some((name) => view.service(name)?.nodePorts?.[port] !== undefined)
+}
+
+function servicesWithPort(state: State, port: number): KubeObject[] {
+  return state.storedWith(terms.nodePort(port)).map((each) => each.content().object)
 }
 
 /** A Service has its port of the nodes also while no job offers it, so no job of another folder may take that. */
 export function takenNodePorts(state: State, job: JobSpec): Issue[] {
-  const foreign = stored
-    .list(state, undefined)
-    .filter(({ object }) => folderOf(object.metadata.namespace!) !== folderOfName(job.id))
-  const taken = new Set(
-    foreign.flatMap(({ object }) => portsOf(object).map(({ nodePort }) => nodePort)),
-  )
+  const isForeign = ({ metadata }: KubeObject) =>
+    folderOf(metadata.namespace!) !== folderOfName(job.id)
   const message = 'is used by a Service in another folder: choose another one'
   return job.services.flatMap(({ nodePort }, i) =>
-    nodePort !== undefined && taken.has(nodePort)
+    nodePort !== undefined && servicesWithPort(state, nodePort).some(isForeign)
       ? [{ path: `services[${i}].nodePort`, message }]
       : [],
   )
@@ -97,29 +116,22 @@ function withNodePorts(state: State, object: KubeObject, before: KubeObject | un
   const isOpen = spec.type === 'NodePort' || spec.type === 'LoadBalancer'
   if (!isOpen)
     return { ...spec, ports: spec.ports.map((port: Fields) => without(port, 'nodePort')) }
-  const others = stored
-    .list(state, undefined)
-    .filter((each) => each.object.metadata.uid !== metadata.uid)
-  const ofOthers = new Set<number>([
-    ...others.flatMap((each) => portsOf(each.object).map(({ nodePort }) => nodePort)),
-    ...nodePortsBeyond(state, metadata.namespace!),
-  ])
-  const taken = new Set([
-    ...ofOthers,
-    ...[object, before].flatMap(portsOf).map(({ nodePort }) => nodePort),
-  ])
+  const isOfOthers = (port: number): boolean =>
+    servicesWithPort(state, port).some((each) => each.metadata.uid !== metadata.uid) ||
+    isOfferedBeyond(state, metadata.namespace!, port)
+  const own = new Set([object, before].flatMap(portsOf).map(({ nodePort }) => nodePort))
+  const isTaken = (port: number): boolean => own.has(port) || isOfOthers(port)
   const ports = portsOf(object).map((port, i) => {
     const clash = {
       path: `spec.ports[${i}].nodePort`,
       message: 'is used by another Service: choose another one, or leave it out',
     }
-    if (port.nodePort && ofOthers.has(port.nodePort))
-      throw invalid(services, metadata.name, [clash])
+    if (port.nodePort && isOfOthers(port.nodePort)) throw invalid(services, metadata.name, [clash])
     if (port.nodePort || port.protocol === 'UDP') return port
     const had = portsOf(before).find((each) => each.port === port.port && each.nodePort)?.nodePort
     const nodePort =
-      had ?? freeNodePort(`${metadata.namespace}/${metadata.name}:${port.port}`, taken)
-    taken.add(nodePort)
+      had ?? freeNodePort(`${metadata.namespace}/${metadata.name}:${port.port}`, isTaken)
+    own.add(nodePort)
     return { ...port, nodePort }
   })
   return { ...spec, ports }
@@ -134,11 +146,11 @@ function isPartOfJob(held: Held) {
   return forbidden(services, held.object.metadata.name, why)
 }
 
-export function servicesGone(state: State, since: Stamp): Named[] {
-  const ofJobs = versionsSince(state, since).flatMap((job) =>
+async function servicesGone(recent: Recent): Promise<Named[]> {
+  const ofJobs = await namesInVersions(recent, (job) =>
     job.services.map(({ name }) => ({ namespace: namespaceOf(job.id), name })),
   )
-  return [...stored.gone(state, since), ...ofJobs]
+  return [...(await stored.gone(recent)), ...ofJobs]
 }
 
 function portText({ port, nodePort, protocol }: Fields): string {
@@ -152,9 +164,17 @@ function addressOf(state: State, named: Named): string {
   return given ?? usualAddressOf(name, rangeOf(state.node(state.view.self) ?? {}))
 }
 
-export function servicesIn(state: State, scope: Scope): Held[] {
-  const native = workloadsIn(state, scope).flatMap(servicesOfJob)
-  return [...stored.list(state, scope), ...native].map((held) => {
+/** A stored Service hides those of jobs, and the first job hides the others. */
+function ownServiceAt(state: State, named: Named): Held[] {
+  const written = stored.objectsAt(state, named)
+  const [job] = written.length > 0 ? [] : state.view.index(byOwnService).jobsWith(keyOf(named))
+  if (job === undefined) return written
+  const offered = servicesOfJob(workloadById(state, job)!)
+  return offered.filter(({ object }) => object.metadata.name === named.name)
+}
+
+function servicesAt(state: State, named: Named): Held[] {
+  return ownServiceAt(state, named).map((held) => {
     const { spec } = held.object
     const clusterIP = spec.clusterIP ?? addressOf(state, namedBy(held.object))
     const address = spec.type !== 'ExternalName' && { clusterIP, clusterIPs: [clusterIP] }

@@ -1,5 +1,5 @@
 /** What all kinds have in common whose objects are jobs. */
-import type { Stamp } from '../../../../protocol/base/id.ts'
+
 import { isProven } from '../../../../protocol/records/allocation.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
@@ -13,9 +13,11 @@ import {
 import { forbidden } from '../objects/refusals.ts'
 import { type Instance, instancesOf } from '../store/instances.ts'
 import { hashOf } from '../store/marks.ts'
+import type { Recent } from '../store/recent.ts'
 import { namespaceOf, type Scope, type State } from '../store/state.ts'
+import { jobStems, type Stems } from '../store/stems.ts'
 import { type Plan, planWorkload, revisionAnnotation } from '../store/submit.ts'
-import { identityOf, type Workload, workloadsIn } from '../store/workloads.ts'
+import { identityOf, type Workload, workloadsOfKind } from '../store/workloads.ts'
 import { isTerminating } from './pods.ts'
 import type { Deletion, Held } from './resource.ts'
 
@@ -28,10 +30,11 @@ type StatusOf = (workload: Workload, state: State) => Fields
 export function workloadKind(apiVersion: string, kind: string, plural: string, statusOf: StatusOf) {
   return {
     ...{ apiVersion, kind, plural, isInAll: true },
-    list: (state: State, scope: Scope): HeldWorkload[] =>
-      workloadsIn(state, scope)
-        .filter(({ object }) => object.kind === kind)
-        .map((workload) => heldWorkload(state, workload, statusOf(workload, state))),
+    stems: (state: State, scope: Scope): Stems[] => [jobStems(state, scope)],
+    objectsAt: (state: State, stem: Named): HeldWorkload[] =>
+      workloadsOfKind(state, stem, [kind]).map((workload) =>
+        heldWorkload(state, workload, statusOf(workload, state)),
+      ),
     write: (state: State, object: KubeObject, held: Held | undefined): Plan =>
       planWorkload(state, withoutRevision(object), (held as HeldWorkload | undefined)?.workload),
     remove(_: State, held: Held, { isOrphaning }: Deletion): Plan {
@@ -41,8 +44,8 @@ export function workloadKind(apiVersion: string, kind: string, plural: string, s
       const job = (held as HeldWorkload).workload.job.id
       return { steps: [{ type: 'delete-job', job, ifMatch: null, copies: null }] }
     },
-    gone: (state: State, since: Stamp): Named[] =>
-      versionsSince(state, since).flatMap((job) => {
+    gone: (recent: Recent): Promise<Named[]> =>
+      namesInVersions(recent, (job) => {
         const identity = identityOf(job)
         return identity.kind === kind
           ? [{ namespace: namespaceOf(job.id), name: identity.name }]
@@ -51,12 +54,16 @@ export function workloadKind(apiVersion: string, kind: string, plural: string, s
   }
 }
 
-/** All versions that are kept of the jobs that have been changed or stopped since then. */
-export function versionsSince(state: State, since: Stamp): JobSpec[] {
-  const ids = new Set(state.changedSince(kinds.spec, since).map(({ ids: [id] }) => id))
-  const history = [...ids].flatMap((id) => state.view.history(id))
-  return history.flatMap(({ field, value }) =>
-    field === 'spec' && value ? [value as JobSpec] : [],
+/** Calls `namesIn` with all versions that are kept of the jobs that have been changed or stopped recently. */
+export async function namesInVersions(
+  recent: Recent,
+  namesIn: (job: JobSpec) => Named[],
+): Promise<Named[]> {
+  const ids = new Set((await recent.changed(kinds.spec)).map(({ ids: [id] }) => id))
+  return recent.reading.flatMap(ids, (id, { view }) =>
+    view
+      .history(id)
+      .flatMap(({ field, value }) => (field === 'spec' && value ? namesIn(value as JobSpec) : [])),
   )
 }
 

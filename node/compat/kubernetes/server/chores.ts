@@ -4,124 +4,174 @@
  * looks after this. Two that do the same write the same.
  */
 
-import { stampAt } from '../../../../protocol/base/id.ts'
+import { type JobId, type Stamp, stampAt } from '../../../../protocol/base/id.ts'
+import type { Changes, Follower } from '../../../../protocol/contract/changes.ts'
+import type { ClusterView } from '../../../../protocol/contract/view.ts'
+import { TermIndex } from '../../../../protocol/placement/state/job-index.ts'
 import { belongsToJob } from '../../../../protocol/records/document.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
+import type { Reading } from '../../shared/reading.ts'
 import { uidOf } from '../../shared/uid.ts'
-import { claimChores } from '../kinds/claims.ts'
-import { keyOf, namedBy } from '../objects/object.ts'
-import { alignments, type Correction } from '../store/align.ts'
-import { parseDocumentName } from '../store/documents.ts'
+import { claimChores, claims, claimsAround } from '../kinds/claims.ts'
+import { keyOf } from '../objects/object.ts'
+import { alignmentOf } from '../store/align.ts'
+import { parseDocumentName, type Stored } from '../store/documents.ts'
+import { allocationsOf } from '../store/instances.ts'
 import { intentsPrefix } from '../store/intents.ts'
-import { printOfValue } from '../store/marks.ts'
-import { runsIn } from '../store/runs.ts'
+import { dependenciesOf, jobsConcernedBy } from '../store/relations.ts'
+import { runsAt } from '../store/runs.ts'
 import { namespaceOf, type State } from '../store/state.ts'
+import { parseKey, possibleStems } from '../store/stems.ts'
 import type { Store } from '../store/store.ts'
-import { surroundingPlurals } from '../store/workloads.ts'
+import { terms } from '../store/terms.ts'
 
 /** Agents of two releases may not agree on what is right. Then each gives up, until somebody writes again. */
 const correctionsMax = 5
 /** A note or a part may arrive before what it belongs to. */
 const litterAgeMs = 10 * 60_000
 
-interface Looked {
-  /** Fingerprints of the namespace's documents, and of the versions of its jobs. */
-  readonly documents: string
-  readonly jobs: string
-  readonly corrections: number
-}
-
+/** It looks only at the jobs and claims that a change concerns. */
 export class Chores {
   readonly #store: Store
-  #looked = new Map<string, Looked>()
-  #digest = ''
+  #followed: { readonly view: ClusterView; readonly follower: Follower } | undefined
+  readonly #dueJobs = new Set<JobId>()
+  /** The keys of claims. */
+  readonly #dueClaims = new Set<string>()
+  /** Finds jobs by the documents on which they depended at the last look. A changed document may no longer tell. */
+  readonly #dependents = new TermIndex((documents: readonly string[]) => documents)
+  /** How often each job was corrected since a document that concerns it was written. */
+  readonly #corrections = new Map<JobId, number>()
   #sweptAt = 0
 
   constructor(store: Store) {
     this.#store = store
   }
 
+  close(): void {
+    this.#followed?.follower.close()
+    this.#dueJobs.clear()
+    this.#dueClaims.clear()
+  }
+
   async run(): Promise<void> {
+    await this.#store.catchUp()
+    const reading = this.#store.reading()
+    const { view, now } = this.#store.state()
+    if (this.#followed?.view !== view) this.#followed = { view, follower: view.follow() }
+    const changes = this.#followed.follower.take()
+    if (changes === undefined) this.#noteEverything()
+    else await this.#note(changes, reading)
+    for (const key of [...this.#dueClaims]) {
+      if (this.#dueClaims.delete(key)) await this.#tendClaim(key)
+      await reading.pauseIfDue()
+    }
+    for (const id of [...this.#dueJobs]) {
+      if (this.#dueJobs.delete(id)) await this.#store.inTurn(namespaceOf(id), () => this.#align(id))
+      await reading.pauseIfDue()
+    }
+    if (now <= this.#sweptAt + litterAgeMs) return
+    this.#sweptAt = now
+    for (const { name, stamp } of await litterOf(this.#store, reading)) {
+      const documents = [{ name, body: null, ifStamp: stamp }]
+      await this.#store.commit({ documents, isRewording: true })
+      await reading.pauseIfDue()
+    }
+  }
+
+  #noteEverything(): void {
     const state = this.#store.state()
-    const isSweeping = state.now > this.#sweptAt + litterAgeMs
-    if (state.view.digest() === this.#digest && !isSweeping) return
-    this.#digest = state.view.digest()
-    if (isSweeping) this.#sweptAt = state.now
-    const corrections = [...claimChores(state), ...(isSweeping ? litterOf(state, this.#store) : [])]
-    const changed = this.#changedNamespaces(state)
-    for (const each of corrections) await this.#store.commit(each)
-    for (const namespace of changed)
-      await this.#store.inTurn(namespace, () => this.#align(namespace))
+    this.#corrections.clear()
+    for (const id of state.view.jobIds()) this.#dueJobs.add(id)
+    for (const key of claims.stems(state, undefined).flat()) this.#dueClaims.add(key)
   }
 
-  #changedNamespaces(state: State): string[] {
-    const before = this.#looked
-    const documents = Map.groupBy(state.documents.values(), ({ name }) => namespaceOfDocument(name))
-    const jobs = Map.groupBy(state.view.jobIds(), namespaceOf)
-    const versionOf = (id: string) =>
-      [kinds.spec, kinds.count].map((kind) => state.view.record(kind.key(id))?.counter)
-    const written = [...jobs].filter(
-      ([namespace]) => documents.has(namespace) || before.has(namespace),
-    )
-    const classes = state.stored('priorityclasses', undefined)
-    this.#looked = new Map(
-      written.map(([namespace, inIt]) => {
-        const print = printOfValue(
-          [...(documents.get(namespace) ?? []), ...classes].map(({ name, stamp }) => [name, stamp]),
-        )
-        const corrections =
-          before.get(namespace)?.documents === print ? before.get(namespace)!.corrections : 0
-        return [
-          namespace,
-          { documents: print, jobs: printOfValue(inIt.map(versionOf)), corrections },
-        ]
-      }),
-    )
-    const isNews = (now: Looked, then: Looked | undefined) =>
-      now.documents !== then?.documents || now.jobs !== then.jobs
-    return [...this.#looked]
-      .filter(([namespace, now]) => isNews(now, before.get(namespace)))
-      .map(([namespace]) => namespace)
+  async #note({ keys, jobs, members }: Changes, reading: Reading<State>): Promise<void> {
+    if (keys.size + members.size === 0) return
+    await reading.forEach(keys, (key, state) => {
+      if (kinds.document.isKindOf(key)) this.#noteDocument(state, kinds.document.idsOf(key)[0])
+      const [id] = [kinds.spec, kinds.count].find((kind) => kind.isKindOf(key))?.idsOf(key) ?? []
+      // A job that has stopped or was scaled to 0 leaves its claims to others.
+      if (id !== undefined)
+        for (const job of [id, ...this.#dependents.jobsWith(id)]) this.#dueJobs.add(job)
+    })
+    await reading.forEach(jobs, (id, state) => this.#noteClaimsOf(state, id))
+    for (const { name } of this.#store.state().storedWith(terms.deletedClaim))
+      this.#dueClaims.add(keyOf(parseDocumentName(name)!))
   }
 
-  async #align(namespace: string): Promise<void> {
-    const looked = this.#looked.get(namespace)!
-    if (looked.corrections >= correctionsMax) return
-    const due = alignments(this.#store.state(), namespace).filter(({ steps }) => steps?.length)
-    if (due.length === 0) return
-    await Promise.all(due.map((each) => this.#store.commit(each)))
+  #noteDocument(state: State, document: string): void {
+    for (const id of [
+      ...jobsConcernedBy(state, document),
+      ...this.#dependents.jobsWith(document),
+    ]) {
+      this.#dueJobs.add(id)
+      this.#corrections.delete(id)
+    }
+    const named = parseDocumentName(document)
+    if (named?.plural === claims.plural) this.#dueClaims.add(keyOf(named))
+    if (belongsToJob(document)) this.#noteClaimsOf(state, document)
+  }
+
+  #noteClaimsOf(state: State, job: JobId): void {
+    for (const claim of claimsAround(state, job)) this.#dueClaims.add(keyOf(claim))
+  }
+
+  async #tendClaim(key: string): Promise<void> {
+    for (const each of claimChores(this.#store.state(), parseKey(key))) {
+      const problem = await this.#store.commit(each)
+      if (problem !== undefined) this.#dueClaims.add(key)
+    }
+  }
+
+  async #align(id: JobId): Promise<void> {
+    const state = this.#store.state()
+    const dependencies = dependenciesOf(state, id)
+    this.#dependents.note(id, dependencies)
+    if (state.view.specs(id) === undefined) return void this.#corrections.delete(id)
+    const corrections = this.#corrections.get(id) ?? 0
+    const isAlone = dependencies.length === 0 && !state.documents.has(id)
+    const correction = isAlone || corrections >= correctionsMax ? undefined : alignmentOf(state, id)
+    if (!correction?.steps?.length) return
+    await this.#store.commit(correction)
+    this.#corrections.set(id, corrections + 1)
     // It is looked at again, because the core may have refused.
-    this.#looked.set(namespace, { ...looked, jobs: '', corrections: looked.corrections + 1 })
-    this.#digest = ''
+    this.#dueJobs.add(id)
   }
 }
 
-/** Returns undefined for a document on which no job depends. */
-function namespaceOfDocument(name: string): string | undefined {
-  if (belongsToJob(name)) return namespaceOf(name)
-  const { plural = '', namespace } = parseDocumentName(name) ?? {}
-  return surroundingPlurals.includes(plural) ? namespace : undefined
+interface Litter {
+  readonly name: string
+  readonly stamp: Stamp
 }
 
-function litterOf(state: State, store: Store): Correction[] {
-  const allocations = new Set(state.view.allocations().map(({ body }) => uidOf(body.id)))
-  const runs = new Set(runsIn(state, undefined).map(({ object }) => keyOf(namedBy(object))))
+async function litterOf(store: Store, reading: Reading<State>): Promise<Litter[]> {
+  const { view, documents, now } = store.state()
+  const isOld = ({ stamp }: Litter): boolean => stamp < stampAt(now - litterAgeMs)
+  const podNotes = documents.storedAs('pods').filter(isOld)
+  const runNotes = documents.storedAs('runs').filter(isOld)
+  const others = [...documents.strayParts(view), ...view.documents(intentsPrefix)].filter(isOld)
+  const pods = new Set(
+    await reading.flatMap(podNotes.length > 0 ? view.placedJobIds() : [], (job, state) =>
+      allocationsOf(state, job).map(({ body }) => uidOf(body.id)),
+    ),
+  )
   // A job may be stopped at one agent while its document is written at another.
-  const isStopped = (job: string) => state.view.record(kinds.spec.key(job))?.body === null
-  const litter = [
-    ...state
-      .stored('pods', undefined)
-      .filter((note) => !allocations.has(note.content().object.metadata.uid)),
-    ...state
-      .stored('runs', undefined)
-      .filter((note) => !runs.has(keyOf(namedBy(note.content().object)))),
-    ...[...state.documents.values()].filter(({ name }) => belongsToJob(name) && isStopped(name)),
-    ...store.documents.strayParts,
-    ...state.view.documents(intentsPrefix),
+  const ofStopped = await reading.flatMap(documents.names(), (name) => {
+    const stored = belongsToJob(name) ? documents.get(name) : undefined
+    const isStopped = stored !== undefined && view.record(kinds.spec.key(name))?.body === null
+    return isStopped && isOld(stored) ? [stored] : []
+  })
+  return [
+    ...(await reading.filter(podNotes, (note) => !pods.has(note.content().object.metadata.uid))),
+    ...(await reading.filter(runNotes, (note, state) => !hasRun(state, note))),
+    ...ofStopped,
+    ...others,
   ]
-  const old = litter.filter(({ stamp }) => stamp < stampAt(state.now - litterAgeMs))
-  return old.map(({ name, stamp }) => ({
-    documents: [{ name, body: null, ifStamp: stamp }],
-    isRewording: true,
-  }))
+}
+
+function hasRun(state: State, note: Stored): boolean {
+  const named = parseDocumentName(note.name)!
+  return possibleStems(named)
+    .flatMap((stem) => runsAt(state, stem))
+    .some(({ object }) => object.metadata.name === named.name)
 }

@@ -1,13 +1,12 @@
-/** Writes what a request has planned, and then brings the jobs of its namespace in line. */
-import type { DocumentChange } from '../../../../protocol/contract/request.ts'
+/** Writes what a request has planned, and then brings the jobs that it concerns in line. */
 import { minorityWarnings } from '../../../api/minority.ts'
 import { Overtaken } from '../../shared/overtaken.ts'
 import { refusedByCore } from '../objects/refusals.ts'
-import { alignments } from '../store/align.ts'
+import { alignmentOf } from '../store/align.ts'
 import { parseDocumentName } from '../store/documents.ts'
 import { withIntent } from '../store/intents.ts'
+import { jobsConcernedBy, surroundingPlurals } from '../store/relations.ts'
 import type { Plan } from '../store/submit.ts'
-import { surroundingPlurals } from '../store/workloads.ts'
 import type { Call } from './call.ts'
 import { quorumOf } from './consistency.ts'
 
@@ -18,17 +17,25 @@ export async function commit(
   plan: Plan,
   isDryRun: boolean,
 ): Promise<string[]> {
-  const { store, resource, namespace } = call
+  const { store, resource } = call
+  const around = documentsAround(plan)
+  const concerned = (): string[] => {
+    const state = store.state()
+    return around.flatMap((document) => jobsConcernedBy(state, document))
+  }
+  const before = concerned()
   const write = () => store.commit(plan, isDryRun, quorumOf(call))
   const problem = await (isDryRun ? write() : withIntent(call.backend, plan, write))
   if (problem?.code === 'version-mismatch') throw new Overtaken()
   if (problem !== undefined) throw refusedByCore(resource, name, problem)
-  const isAround = (each: DocumentChange) =>
-    surroundingPlurals.includes(parseDocumentName(each.name)?.plural ?? '')
   const doubts = isDryRun ? [] : minorityWarnings(call.backend.view())
-  if (isDryRun || !(plan.gifts?.length || plan.documents?.some(isAround))) return doubts
-  const corrections = alignments(store.state(), namespace!)
-  const problems = await Promise.all(corrections.map((each) => store.commit(each)))
+  if (isDryRun || around.length === 0) return doubts
+  const reading = store.reading()
+  const jobs = [...new Set([...before, ...concerned()])].sort()
+  const corrections = await reading.flatMap(jobs, (id, state) =>
+    [alignmentOf(state, id) ?? []].flat(),
+  )
+  const problems = await Promise.all(await reading.map(corrections, (each) => store.commit(each)))
   // What has lost against another write is tried again by the chores.
   const refused = problems.filter((each) => each?.code === 'invalid')
   return [
@@ -38,4 +45,12 @@ export async function commit(
       (each) => `a job stays as it is, because ${refusedByCore(resource, name, each!).message}`,
     ),
   ]
+}
+
+/** Returns the documents of the plan that other jobs have to follow. A job that takes a volume takes it from others. */
+function documentsAround({ documents = [], gifts = [] }: Plan): string[] {
+  const names = documents.map(({ name }) => name)
+  const isAround = (name: string) =>
+    surroundingPlurals.includes(parseDocumentName(name)?.plural ?? '')
+  return [...names.filter(isAround), ...gifts.flatMap(({ job, volume }) => [job, volume.job])]
 }

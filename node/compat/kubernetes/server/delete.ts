@@ -13,12 +13,13 @@ import { checkFields } from '../schema/check.ts'
 import { StatusError } from '../schema/status-error.ts'
 import { documentOf } from '../store/documents.ts'
 import type { State } from '../store/state.ts'
+import { jobIdsIn } from '../store/stems.ts'
 import type { Plan } from '../store/submit.ts'
-import { workloadsIn } from '../store/workloads.ts'
 import { bodyOf, type Call, isDryRun, numberOf, objectIn, success, warn } from './call.ts'
 import { commit } from './commit.ts'
 import { onLatest } from './consistency.ts'
-import { find, findOrRefuse, objectsOf, selectionOf, shown } from './read.ts'
+import { find, findOrRefuse, selectionOf, shown } from './read.ts'
+import { everything, scanAll } from './scan.ts'
 import { requireVersion } from './write.ts'
 
 export function deleteOne(call: Call): Promise<Fields> {
@@ -59,7 +60,9 @@ export function deleteSelected(call: Call): Promise<Fields> {
     throw notAllowed('name one namespace: they are not all emptied by one request')
   const [options, selection] = [optionsOf(call), selectionOf(call)]
   return onLatest(call, async () => {
-    for (const { object } of selection.of(call.store.state()).values()) {
+    const reading = call.store.reading()
+    for (const { object } of (await scanAll(call, selection, reading)).values()) {
+      await reading.pauseIfDue()
       const state = call.store.state()
       const held = find(state, { ...call, name: object.metadata.name })
       if (held !== undefined) await remove(call, state, held, options)
@@ -149,26 +152,24 @@ async function empty(
   if (permanentNamespaces.includes(namespace))
     throw forbidden(namespaces, namespace, 'this namespace may not be deleted')
   if (isDry) return
-  const carryOut = async (plans: readonly Plan[]) => {
-    for (const plan of plans) {
-      const problem = await store.commit(plan)
-      if (problem !== undefined && problem.code !== 'not-found')
-        throw refusedByCore(namespaces, namespace, problem)
-    }
+  const reading = store.reading()
+  const carryOut = async (plan: Plan): Promise<void> => {
+    const problem = await store.commit(plan)
+    if (problem !== undefined && problem.code !== 'not-found')
+      throw refusedByCore(namespaces, namespace, problem)
+    await reading.pauseIfDue()
   }
   await store.inTurn(namespace, async () => {
-    const jobs = workloadsIn(store.state(), namespace).map(({ job }) => job.id)
-    await carryOut(
-      jobs.map((job) => ({ steps: [{ type: 'delete-job', job, ifMatch: null, copies: null }] })),
-    )
+    for (const job of jobIdsIn(store.state(), namespace))
+      await carryOut({ steps: [{ type: 'delete-job', job, ifMatch: null, copies: null }] })
     for (const resource of currentResources.filter((each) => !each.isGlobal && each.remove)) {
-      const state = store.state()
-      const all = [...objectsOf(state, resource, namespace).values()]
-      await carryOut(
-        all.map((held) =>
-          resource.remove!(state, held, { isForced: false, isWithNamespace: true }),
-        ),
-      )
+      const all = await scanAll({ store, resource, namespace }, everything, reading)
+      for (const { object } of all.values()) {
+        const state = store.state()
+        const held = find(state, { resource, namespace, name: object.metadata.name })
+        const how = { isForced: false, isWithNamespace: true }
+        await carryOut(held === undefined ? {} : resource.remove!(state, held, how))
+      }
     }
   })
 }

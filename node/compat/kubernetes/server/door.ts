@@ -47,6 +47,7 @@ export class Door {
   readonly #store: Store
   readonly #listings = new Listings()
   readonly #watches: Watches
+  readonly #chores: Chores
   readonly #openApi = createOpenApi(
     resources.map((each) => ({ ...each, namespaced: !each.isGlobal })),
   )
@@ -56,11 +57,11 @@ export class Door {
     this.#backend = backend
     this.#store = new Store(backend, servedWishes())
     this.#watches = new Watches(this.#listings, onError)
-    const chores = new Chores(this.#store)
+    this.#chores = new Chores(this.#store)
     const tend = async () => {
       this.#listings.forgetOld()
       if (backend.ready())
-        await chores
+        await this.#chores
           .run()
           .catch((error) => onError(error, 'the background work of the Kubernetes API'))
       if (this.#timer !== undefined) this.#timer = setTimeout(tend, choresMs()).unref()
@@ -72,10 +73,12 @@ export class Door {
     clearTimeout(this.#timer)
     this.#timer = undefined
     this.#watches.close()
+    this.#chores.close()
   }
 
   /** This is for the agent's own API, where a job can name a service account or a `nodePort`. Throws a problem. */
-  admitJob(grant: Grant, job: JobSpec): void {
+  async admitJob(grant: Grant, job: JobSpec): Promise<void> {
+    await this.#store.catchUp()
     const state = this.#store.state()
     const issues = takenNodePorts(state, job)
     if (issues.length > 0) throw new RequestProblem('invalid', 'the job is not valid', { issues })
@@ -87,7 +90,7 @@ export class Door {
   }
 
   /** Returns the body of the answer, or `reply` if it has answered by itself. Throws a StatusError. */
-  answer(request: FastifyRequest, reply: FastifyReply): unknown {
+  async answer(request: FastifyRequest, reply: FastifyReply): Promise<unknown> {
     const [path = '', ...rest] = request.url.split('?')
     const query = new URLSearchParams(rest.join('?'))
     const place = placeOf(path)
@@ -95,6 +98,7 @@ export class Door {
     // An agent that has not read its journal would say that everything is gone.
     if (!this.#backend.ready())
       throw withCode(503, 'this agent is starting or leaving: try again, or ask another one')
+    await this.#store.catchUp()
     const state = this.#store.state()
     requireSameAccount(state, request)
     impersonate(state, request)
@@ -122,7 +126,7 @@ export class Door {
     const isWrite =
       request.method !== 'GET' && !wantsUpgrade(request) && place.subresource !== 'token'
     if (isWrite) return handle()
-    return resource.prepare?.(state, place.namespace).then(handle) ?? handle()
+    return resource.prepare?.(this.#store, place.namespace, place.name).then(handle) ?? handle()
   }
 
   #handlersOf(call: Call): { readonly [method: string]: Handler } {
@@ -143,8 +147,8 @@ export class Door {
     return below.handlers
   }
 
-  #watch(call: Call): FastifyReply {
-    this.#watches.add(call)
+  async #watch(call: Call): Promise<unknown> {
+    await this.#watches.add(call)
     return call.reply
   }
 

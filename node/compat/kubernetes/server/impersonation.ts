@@ -5,13 +5,11 @@ import { check } from '../../../../protocol/base/schema.ts'
 import { grantSchema } from '../../../../protocol/records/access-token.ts'
 import { callerOf, setCaller } from '../../../api/auth/caller.ts'
 import { accountAudience, accountOfUser } from '../../../cluster/identity/account-token.ts'
-import type { Held } from '../kinds/resource.ts'
-import { serviceAccounts } from '../kinds/service-accounts.ts'
+import { uidOfAccount } from '../kinds/service-accounts.ts'
 import { type Fields, timeAt } from '../objects/object.ts'
 import { invalid, withCode } from '../objects/refusals.ts'
 import { checkFields } from '../schema/check.ts'
 import { badRequest } from '../schema/status-error.ts'
-import { documentOf } from '../store/documents.ts'
 import type { State } from '../store/state.ts'
 import { requireAllowed } from './authorize.ts'
 import { bodyOf, type Call, isDryRun } from './call.ts'
@@ -47,11 +45,7 @@ export function impersonate(state: State, request: FastifyRequest): void {
 export function requireSameAccount(state: State, request: FastifyRequest): void {
   const { claims } = callerOf(request)
   if (claims?.uid === undefined) return
-  const named = ({ object }: Held) => object.metadata.name === claims.name
-  const present =
-    state.documents.get(documentOf('serviceaccounts', claims))?.content().object ??
-    serviceAccounts.list(state, claims.namespace).find(named)?.object
-  if (claims.uid === present?.metadata.uid) return
+  if (claims.uid === uidOfAccount(state, claims)) return
   throw withCode(401, `the service account ${claims.name} of this token was deleted`)
 }
 

@@ -6,6 +6,7 @@
 import { randomInt } from 'node:crypto'
 import { type Stamp, stampsPerMs } from '../../../../protocol/base/id.ts'
 import { callerOf } from '../../../api/auth/caller.ts'
+import type { Held } from '../kinds/resource.ts'
 import type { State } from '../store/state.ts'
 import type { Call } from './call.ts'
 import type { Objects } from './read.ts'
@@ -16,8 +17,23 @@ const keptMs = 60_000
 /** An empty listing takes as much room as this many objects. */
 const overhead = 10
 
+interface Listing {
+  readonly objects: Objects
+  readonly size: number
+  /** Set while the client has not had the last page. */
+  readonly unfinished?: { readonly objects: Map<string, Held>; readonly endsAt: string }
+  readonly at: number
+}
+
+export interface ListedPage {
+  readonly after: string
+  readonly objects: readonly (readonly [string, Held])[]
+  /** It is left out for the last page. */
+  readonly endsAt?: string | undefined
+}
+
 export class Listings {
-  readonly #kept = new Map<string, { readonly objects: Objects; readonly at: number }>()
+  readonly #kept = new Map<string, Listing>()
   #size = 0
   #last: Stamp = 0
 
@@ -28,24 +44,43 @@ export class Listings {
   }
 
   remember(call: Call, version: Stamp, objects: Objects): void {
-    const key = keyOf(call, version)
-    this.#forget(key)
-    this.#size += objects.size + overhead
-    for (const older of this.#kept.keys()) if (this.#size > objectsKept) this.#forget(older)
-    this.#kept.set(key, { objects, at: performance.now() })
+    this.#keep(keyOf(call, version), { objects })
   }
 
+  /** A list is remembered if all of its pages come from this agent, in their order. */
+  addPage(call: Call, version: Stamp, { after, objects: page, endsAt }: ListedPage): void {
+    const key = keyOf(call, version)
+    const before =
+      after === ''
+        ? { objects: new Map<string, Held>(), endsAt: '' }
+        : this.#kept.get(key)?.unfinished
+    // If a page is asked for twice, nobody knows which answer the client has.
+    if (before?.endsAt !== after) return this.#forget(key)
+    const { objects } = before
+    for (const [name, held] of page) objects.set(name, held)
+    this.#keep(key, { objects, ...(endsAt !== undefined && { unfinished: { objects, endsAt } }) })
+  }
+
+  /** Returns only a whole list. */
   recall(call: Call, version: Stamp): Objects | undefined {
-    return this.#kept.get(keyOf(call, version))?.objects
+    const listing = this.#kept.get(keyOf(call, version))
+    return listing?.unfinished ? undefined : listing?.objects
   }
 
   forgetOld(): void {
     for (const [key, { at }] of this.#kept) if (at < performance.now() - keptMs) this.#forget(key)
   }
 
+  #keep(key: string, listing: Omit<Listing, 'size' | 'at'>): void {
+    const size = listing.objects.size + overhead
+    this.#forget(key)
+    this.#size += size
+    for (const older of this.#kept.keys()) if (this.#size > objectsKept) this.#forget(older)
+    this.#kept.set(key, { ...listing, size, at: performance.now() })
+  }
+
   #forget(key: string): void {
-    const listing = this.#kept.get(key)
-    if (listing !== undefined) this.#size -= listing.objects.size + overhead
+    this.#size -= this.#kept.get(key)?.size ?? 0
     this.#kept.delete(key)
   }
 }

@@ -1,4 +1,5 @@
 /** `metrics.k8s.io`, for `kubectl top`. Pods are measured when they are asked for, and nodes tell by gossip. */
+
 import { usageOf } from '../../../api/usage.ts'
 import { signalOf } from '../../../http/stream.ts'
 import { type HeldNode, nodes } from '../kinds/nodes.ts'
@@ -9,6 +10,7 @@ import { noSuchPath, notFound } from '../objects/refusals.ts'
 import { canonicalQuantity } from '../schema/quantity.ts'
 import { type Asked, warn } from './call.ts'
 import { selectionOf } from './read.ts'
+import { scanAll } from './scan.ts'
 
 const apiVersion = 'metrics.k8s.io/v1beta1'
 /** The CPU is an average over at least this time. */
@@ -31,7 +33,8 @@ function metricsOf(
     if (asked.subresource !== undefined) throw noSuchPath()
     const state = asked.store.state()
     const timestamp = timeAt(state.now)
-    const selected = selectionOf({ ...asked, resource }).of(state)
+    const call = { ...asked, resource }
+    const selected = await scanAll(call, selectionOf(call))
     const items = (await measure(asked, [...selected.values()])).map(([object, figures]) => {
       const { name, namespace, labels } = object.metadata
       const metadata = { name, namespace, labels, creationTimestamp: timestamp }

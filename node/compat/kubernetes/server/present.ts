@@ -12,34 +12,32 @@ function formOf({ request }: Call): string | undefined {
 
 export function presentOne(call: Call, object: KubeObject, now: number): Fields {
   const form = formOf(call)
-  if (form === 'Table')
-    return tableOf(call, [object], { resourceVersion: object.metadata.resourceVersion }, now)
-  return form === undefined ? object : metadataOf(object)
+  if (form !== 'Table') return form === undefined ? object : metadataOf(object)
+  const { itemOf, listOf } = tableOf(call, now)
+  return listOf([itemOf(object)], { resourceVersion: object.metadata.resourceVersion })
 }
 
-export function presentList(
-  call: Call,
-  items: readonly KubeObject[],
-  metadata: Fields,
-  now: number,
-): Fields {
-  const { apiVersion, kind } = call.resource
+/** The items are presented one by one, so that a long list can pause between them. */
+export interface ListForm {
+  itemOf(object: KubeObject): Fields
+  listOf(items: readonly Fields[], metadata: Fields): Fields
+}
+
+export function listFormOf(call: Call, now: number): ListForm {
   const form = formOf(call)
-  if (form === 'Table') return tableOf(call, items, metadata, now)
-  if (form === undefined) return { kind: `${kind}List`, apiVersion, metadata, items }
-  return { kind: `${form}List`, apiVersion: meta, metadata, items: items.map(metadataOf) }
+  if (form === 'Table') return tableOf(call, now)
+  const { apiVersion, kind } = form === undefined ? call.resource : { apiVersion: meta, kind: form }
+  return {
+    itemOf: (object) => (form === undefined ? object : metadataOf(object)),
+    listOf: (items, metadata) => ({ kind: `${kind}List`, apiVersion, metadata, items }),
+  }
 }
 
 function metadataOf({ metadata }: KubeObject): Fields {
   return { kind: 'PartialObjectMetadata', apiVersion: meta, metadata }
 }
 
-function tableOf(
-  { resource, query }: Call,
-  items: readonly KubeObject[],
-  metadata: Fields,
-  now: number,
-): Fields {
+function tableOf({ resource, query }: Call, now: number): ListForm {
   const hasOwnName = resource.columns.some(([name]) => name === 'Name')
   const columns = hasOwnName
     ? resource.columns
@@ -48,7 +46,7 @@ function tableOf(
     ...{ name, type: 'string', format: name === 'Name' ? 'name' : '' },
     ...{ description: name, priority: wide ? 1 : 0 },
   }))
-  const rows = items.map((object) => {
+  const itemOf = (object: KubeObject): Fields => {
     // Of an object that was deleted before a watch came here only the name is known.
     const isWhole = object.metadata.uid !== undefined
     const cells = columns.map(([name, cell]) =>
@@ -57,6 +55,15 @@ function tableOf(
     const included = query.get('includeObject')
     if (included === 'None') return { cells }
     return { cells, object: included === 'Object' ? object : metadataOf(object) }
-  })
-  return { kind: 'Table', apiVersion: meta, metadata, columnDefinitions, rows }
+  }
+  return {
+    itemOf,
+    listOf: (rows, metadata) => ({
+      kind: 'Table',
+      apiVersion: meta,
+      metadata,
+      columnDefinitions,
+      rows,
+    }),
+  }
 }

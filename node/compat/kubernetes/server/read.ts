@@ -2,31 +2,29 @@
 
 import type { Stamp } from '../../../../protocol/base/id.ts'
 import { callerOf } from '../../../api/auth/caller.ts'
-import type { Held, Resource } from '../kinds/resource.ts'
-import { type KubeObject, keyOf, type Named, namedBy, withMetadata } from '../objects/object.ts'
+import type { Held } from '../kinds/resource.ts'
+import { type KubeObject, type Named, namedBy, withMetadata } from '../objects/object.ts'
 import { notFound } from '../objects/refusals.ts'
 import { parseFieldSelector, parseLabelSelector } from '../objects/selectors.ts'
 import { seesNamespace } from '../rbac/decide.ts'
-import type { Scope, State } from '../store/state.ts'
+import type { State } from '../store/state.ts'
+import { possibleStems } from '../store/stems.ts'
 import type { Call } from './call.ts'
 
 /** The map is sorted by its keys, which `keyOf` makes. */
 export type Objects = ReadonlyMap<string, Held>
 
-export function objectsOf(state: State, resource: Resource, scope: Scope): Objects {
-  return state.once(`objects ${resource.apiVersion} ${resource.plural} ${scope}`, () => {
-    const keyed = resource
-      .list(state, scope)
-      .map((held) => [keyOf(namedBy(held.object)), held] as const)
-    keyed.sort(([a], [b]) => (a < b ? -1 : Number(a > b)))
-    return new Map(keyed.filter(([key], i) => key !== keyed[i - 1]?.[0]))
-  })
-}
-
 type Wanted = Pick<Call, 'resource' | 'namespace' | 'name'>
 
-export function find(state: State, { resource, namespace, name = '' }: Wanted): Held | undefined {
-  return objectsOf(state, resource, namespace).get(keyOf({ namespace: namespace ?? '', name }))
+export function find(
+  state: State,
+  { resource, namespace = '', name = '' }: Wanted,
+): Held | undefined {
+  for (const stem of possibleStems({ namespace, name })) {
+    const held = resource.objectsAt(state, stem).find(({ object }) => object.metadata.name === name)
+    if (held !== undefined) return held
+  }
+  return undefined
 }
 
 /** Throws 404 if it is not there. */
@@ -45,10 +43,13 @@ export function shown(held: Held, version: Stamp = versionOf(held)): KubeObject 
 }
 
 export interface Selection {
-  /** The objects that the request asks for. */
-  of(state: State): Objects
-  /** Whether an object with this name may be one of them. */
+  /** Set if the request can select only the object with this name. */
+  readonly onlyName: string | undefined
+  /** Whether the caller may see what has this name or stem. */
+  isVisible(named: Named): boolean
+  /** Whether an object with this name may be selected. */
   mayHave(named: Named): boolean
+  has(held: Held): boolean
 }
 
 /** Throws 400 for a selector that cannot be read. */
@@ -65,11 +66,11 @@ export function selectionOf({ resource, namespace, name, query, request }: Call)
     (name ?? metadata.name) === metadata.name &&
     (namespace ?? metadata.namespace) === metadata.namespace &&
     byFields({ metadata }, 'metadata.')
-  const isWanted = ({ object }: Held) =>
-    mayHave(namedBy(object)) && byLabels(object) && byFields(object)
+  const [, selected] = /^metadata\.name==?([^,=\\]+)$/.exec(query.get('fieldSelector') ?? '') ?? []
   return {
+    onlyName: resource.isGlobal || namespace !== undefined ? (name ?? selected) : undefined,
+    isVisible,
     mayHave,
-    of: (state) =>
-      new Map([...objectsOf(state, resource, namespace)].filter(([, held]) => isWanted(held))),
+    has: ({ object }) => mayHave(namedBy(object)) && byLabels(object) && byFields(object),
   }
 }

@@ -1,22 +1,26 @@
 /**
- * Watches. While there are any, the objects are computed again whenever the records have changed, and each client is
- * told how they differ from what it was told last. A slow client therefore costs no queue: it skips the states in
- * between.
+ * Watches. While there are any, the objects are computed again in slices whenever the records have changed, and each
+ * client is told how they differ from what it was told last. A slow client therefore costs no queue: it skips the
+ * states in between.
  */
+
 import type { ServerResponse } from 'node:http'
-import type { Stamp } from '../../../../protocol/base/id.ts'
+import type { Millis, Stamp } from '../../../../protocol/base/id.ts'
 import { isEqual } from '../../shared/json.ts'
+import type { Reading } from '../../shared/reading.ts'
 import type { Held } from '../kinds/resource.ts'
 import type { OnError } from '../mount.ts'
 import type { Fields } from '../objects/object.ts'
 import { StatusError } from '../schema/status-error.ts'
 import type { State } from '../store/state.ts'
+import type { Store } from '../store/store.ts'
 import { authorize } from './authorize.ts'
 import { type Call, isSet, numberOf } from './call.ts'
 import type { Listings } from './listings.ts'
 import { presentOne } from './present.ts'
 import { type Objects, type Selection, selectionOf, shown, versionOf } from './read.ts'
-import { eventsSince, type WatchEvent } from './resume.ts'
+import { eventsSince, type Seen, type WatchEvent } from './resume.ts'
+import { everything, scanAll } from './scan.ts'
 
 /** Half of the API's connections, so that others still get one. */
 const watchesMax = 512
@@ -24,7 +28,7 @@ const lookMs = 50
 /** A node's death and the passing of time change objects, but no record. */
 const refreshMs = 1000
 const bookmarkMs = 20_000
-/** Watches take at most a fifth of the agent's time. */
+/** Watches take a fifth of the agent's time at most, unless a look takes so long that `refreshMs` ends the rest. */
 const restPerWork = 4
 const longestSeconds = 3600
 
@@ -33,15 +37,48 @@ interface Watcher {
   readonly selection: Selection
   readonly response: ServerResponse
   readonly endsAt: number
-  known: Objects
+  /** It is undefined until the client has had its first events. */
+  known: Objects | undefined
   bookmarkedAt: number
+}
+
+/** One look at the objects. Watches of the same kind and namespace share what it computes. */
+class Look {
+  readonly reading: Reading<State>
+  /** These are of the beginning of the look, so they are not later than anything that it has read. */
+  readonly now: Millis
+  readonly stamp: Stamp
+  readonly version: Stamp
+  readonly #scans = new Map<string, Promise<Objects>>()
+
+  constructor(store: Store, listings: Listings) {
+    const state = store.state()
+    this.reading = store.reading()
+    this.now = state.now
+    this.stamp = state.stamp
+    this.version = listings.newVersion(state)
+  }
+
+  /** Resolves with the objects that the watch selects, and with all that it has chosen them from. */
+  async at(call: Call, { onlyName, has }: Selection): Promise<Seen> {
+    const { resource, namespace } = call
+    const key = JSON.stringify([resource.apiVersion, resource.plural, namespace, onlyName])
+    if (!this.#scans.has(key))
+      this.#scans.set(key, scanAll(call, { ...everything, onlyName }, this.reading))
+    const all = await this.#scans.get(key)!
+    return { all, present: new Map(await this.reading.filter(all, ([, held]) => has(held))) }
+  }
 }
 
 export class Watches {
   readonly #listings: Listings
   readonly #onError: OnError
   readonly #watchers = new Set<Watcher>()
+  /** So many watches are computing their first objects. */
+  #opening = 0
+  /** It stays set during a look. */
   #timer: NodeJS.Timeout | undefined
+  #isClosed = false
   #looked = { digest: '', at: 0 }
 
   constructor(listings: Listings, onError: OnError) {
@@ -49,84 +86,108 @@ export class Watches {
     this.#onError = onError
   }
 
-  add(call: Call): void {
-    if (this.#watchers.size >= watchesMax)
+  async add(call: Call): Promise<void> {
+    if (this.#watchers.size + this.#opening >= watchesMax)
       throw new StatusError(
         429,
         'TooManyRequests',
         `this agent already serves ${watchesMax} watches: ask another one`,
       )
-    const [state, selection] = [call.store.state(), selectionOf(call)]
+    const [look, selection] = [new Look(call.store, this.#listings), selectionOf(call)]
     const version = numberOf(call, 'resourceVersion')
     const endsAt =
-      state.now +
-      1000 * Math.min(numberOf(call, 'timeoutSeconds') || longestSeconds, longestSeconds)
-    const known = selection.of(state)
+      look.now + 1000 * Math.min(numberOf(call, 'timeoutSeconds') || longestSeconds, longestSeconds)
+    this.#opening++
+    const seen = await look.at(call, selection).finally(() => this.#opening--)
     const { raw: response } = call.reply.hijack()
     response
       .writeHead(200, { 'content-type': 'application/json', 'cache-control': 'no-cache' })
       .flushHeaders()
-    const watcher = { call, selection, response, endsAt, known, bookmarkedAt: state.now }
+    const watcher: Watcher = {
+      call,
+      selection,
+      response,
+      endsAt,
+      known: undefined,
+      bookmarkedAt: look.now,
+    }
     if (response.destroyed) return
+    if (this.#isClosed) return void response.end()
     this.#watchers.add(watcher)
     response.once('close', () => this.#watchers.delete(watcher))
-    this.#guarded(watcher, () => this.#begin(watcher, state, version))
+    await this.#guarded(watcher, () => this.#begin(watcher, look, seen, version))
+    // A look may have passed this watch over meanwhile.
+    this.#looked = { digest: '', at: 0 }
     this.#timer ??= setTimeout(() => this.#look(), lookMs).unref()
   }
 
   close(): void {
+    this.#isClosed = true
     clearTimeout(this.#timer)
     for (const watcher of this.#watchers) this.#end(watcher)
   }
 
-  #begin(watcher: Watcher, state: State, version: Stamp | undefined): void {
-    const { call, selection, known } = watcher
+  async #begin(
+    watcher: Watcher,
+    look: Look,
+    seen: Seen,
+    version: Stamp | undefined,
+  ): Promise<void> {
+    const { call, selection } = watcher
     const wantsAll = isSet(call, 'sendInitialEvents')
     const listed: Objects | undefined =
       version && !wantsAll ? this.#listings.recall(call, version) : new Map()
     const events = listed
-      ? differences(listed, known, state)
-      : eventsSince(call, selection, state, version!, known)
-    send(watcher, state, events)
+      ? await differences(listed, seen.present, look)
+      : await eventsSince(call, selection, look.reading, version!, seen)
+    await send(watcher, look, events)
+    watcher.known = seen.present
     if (wantsAll)
-      this.#bookmark(watcher, state, { annotations: { 'k8s.io/initial-events-end': 'true' } })
-    else if (listed === undefined) this.#bookmark(watcher, state)
+      this.#bookmark(watcher, look, { annotations: { 'k8s.io/initial-events-end': 'true' } })
+    else if (listed === undefined) this.#bookmark(watcher, look)
   }
 
-  #look(): void {
+  async #look(): Promise<void> {
     const [first] = this.#watchers
-    this.#timer = undefined
-    if (first === undefined) return
-    const [digest, at] = [first.call.backend.view().digest(), performance.now()]
+    if (first === undefined) {
+      this.#timer = undefined
+      return
+    }
+    const { backend, store } = first.call
+    const [digest, at] = [backend.view().digest(), performance.now()]
     if (digest !== this.#looked.digest || at >= this.#looked.at + refreshMs) {
       this.#looked = { digest, at }
-      const state = first.call.store.state()
-      for (const watcher of this.#watchers)
-        this.#guarded(watcher, () => this.#update(watcher, state))
+      await store.catchUp()
+      // One that begins during the look may be told newer objects than the look has.
+      const begun = [...this.#watchers].filter(({ known }) => known !== undefined)
+      const look = new Look(store, this.#listings)
+      for (const watcher of begun) await this.#guarded(watcher, () => this.#update(watcher, look))
     }
     const restMs = Math.min(refreshMs, restPerWork * (performance.now() - at))
     this.#timer = setTimeout(() => this.#look(), Math.max(lookMs, restMs)).unref()
   }
 
-  #update(watcher: Watcher, state: State): void {
-    const isOver = state.now >= watcher.endsAt
-    if (watcher.response.writableNeedDrain) return void (isOver && watcher.response.destroy())
+  async #update(watcher: Watcher, look: Look): Promise<void> {
+    const { call, selection, response } = watcher
+    const isOver = look.now >= watcher.endsAt
+    if (!this.#watchers.has(watcher)) return
+    if (response.writableNeedDrain) return void (isOver && response.destroy())
+    const { present } = await look.at(call, selection)
     // The binding by which it has begun may be gone.
-    authorize(watcher.call, watcher.call.resource.isGlobal ?? false, state)
-    const present = watcher.selection.of(state)
-    send(watcher, state, differences(watcher.known, present, state))
+    authorize(call, call.resource.isGlobal ?? false)
+    await send(watcher, look, await differences(watcher.known!, present, look))
     watcher.known = present
-    if (isOver || state.now >= watcher.bookmarkedAt + bookmarkMs) this.#bookmark(watcher, state)
+    if (isOver || look.now >= watcher.bookmarkedAt + bookmarkMs) this.#bookmark(watcher, look)
     if (isOver) this.#end(watcher)
+    await look.reading.pauseIfDue()
   }
 
   /** Keeps the version of a client young while nothing happens, so that another agent can go on from there. */
-  #bookmark(watcher: Watcher, state: State, more: Fields = {}): void {
-    const { call, known: objects, response } = watcher
+  #bookmark(watcher: Watcher, { version, now }: Look, more: Fields = {}): void {
+    const { call, known, response } = watcher
     if (!isSet(call, 'allowWatchBookmarks')) return
-    const version = this.#listings.newVersion(state)
-    this.#listings.remember(call, version, objects)
-    watcher.bookmarkedAt = state.now
+    this.#listings.remember(call, version, known!)
+    watcher.bookmarkedAt = now
     const { apiVersion, kind } = call.resource
     write(response, 'BOOKMARK', {
       apiVersion,
@@ -135,9 +196,9 @@ export class Watches {
     })
   }
 
-  #guarded(watcher: Watcher, act: () => void): void {
+  async #guarded(watcher: Watcher, act: () => Promise<void>): Promise<void> {
     try {
-      act()
+      await act()
     } catch (error) {
       if (error instanceof StatusError) write(watcher.response, 'ERROR', error.body)
       else this.#onError(error, `watching ${watcher.call.request.url}`)
@@ -151,19 +212,32 @@ export class Watches {
   }
 }
 
-function send({ call, response }: Watcher, state: State, events: readonly WatchEvent[]): void {
-  for (const { type, object } of events) write(response, type, presentOne(call, object, state.now))
+function send(
+  { call, response }: Watcher,
+  look: Look,
+  events: readonly WatchEvent[],
+): Promise<void> {
+  return look.reading.forEach(events, ({ type, object }) =>
+    write(response, type, presentOne(call, object, look.now)),
+  )
 }
 
+/** The watch may have ended during a pause. */
 function write(response: ServerResponse, type: string, object: Fields): void {
-  response.write(`${JSON.stringify({ type, object })}\n`)
+  if (!response.writableEnded) response.write(`${JSON.stringify({ type, object })}\n`)
 }
 
 /** An object whose uid has changed is another one. Informers skip an event whose version they have seen. */
-function differences(before: Objects, after: Objects, { stamp }: State): WatchEvent[] {
+async function differences(
+  before: Objects,
+  after: Objects,
+  { stamp, reading }: Look,
+): Promise<WatchEvent[]> {
   const isSame = (a: Held, b: Held | undefined) => a.object.metadata.uid === b?.object.metadata.uid
-  const deleted = [...before].filter(([key, held]) => !isSame(held, after.get(key)))
-  const changed = [...after].flatMap(([key, held]): WatchEvent[] => {
+  const deleted = await reading.flatMap(before, ([key, held]): WatchEvent[] =>
+    isSame(held, after.get(key)) ? [] : [{ type: 'DELETED', object: shown(held, stamp) }],
+  )
+  const changed = await reading.flatMap(after, ([key, held]): WatchEvent[] => {
     const earlier = before.get(key)
     if (!isSame(held, earlier)) return [{ type: 'ADDED', object: shown(held) }]
     if (isEqual(earlier!.object, held.object)) return []
@@ -176,8 +250,5 @@ function differences(before: Objects, after: Objects, { stamp }: State): WatchEv
   })
   // A pod is told to end before its successor is told to begin, as in Kubernetes.
   const isAdded = ({ type }: WatchEvent) => Number(type === 'ADDED')
-  return [
-    ...deleted.map(([, held]): WatchEvent => ({ type: 'DELETED', object: shown(held, stamp) })),
-    ...changed.sort((a, b) => isAdded(a) - isAdded(b)),
-  ]
+  return [...deleted, ...changed.sort((a, b) => isAdded(a) - isAdded(b))]
 }

@@ -3,7 +3,8 @@
  * disruption budgets and autoscalers. They may be written before or after the workload, or at another agent in the same
  * moment.
  */
-import { stampAt } from '../../../../protocol/base/id.ts'
+
+import { type JobId, stampAt } from '../../../../protocol/base/id.ts'
 import { autoscalerLabel } from '../../../../protocol/contract/autoscale.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import type { ServiceSpec } from '../../../../protocol/records/job/service.ts'
@@ -14,9 +15,10 @@ import { StatusError } from '../schema/status-error.ts'
 import { withAutoscaler } from './autoscalers.ts'
 import { documentOf } from './documents.ts'
 import { isTranslation, printOfValue, selectedTag } from './marks.ts'
+import { selectorsOf } from './relations.ts'
 import type { State } from './state.ts'
 import { asItRuns, type Plan, stepsTo, translateWhole } from './submit.ts'
-import { type Workload, workloadsIn } from './workloads.ts'
+import { type Workload, workloadById } from './workloads.ts'
 
 export interface Correction extends Plan {
   /** It loses to whatever a person has written meanwhile, here or elsewhere. */
@@ -26,20 +28,20 @@ export interface Correction extends Plan {
 /** A rewording is as old as the version before it, and the deadline of a roll-out counts from there. */
 const youngMs = 30_000
 
-/** Returns a correction for each job that has to change, and a warning for each that cannot. */
-export function alignments(state: State, namespace: string): Correction[] {
-  return workloadsIn(state, namespace).flatMap((workload) => {
-    const { id, spec } = workload.job
-    const { job: wanted, warnings } = wantedOf(state, workload)
-    const job = withAutoscaler(state, wanted, spec)
-    const isSame = !workload.isBehind && printOfValue(partsOf(job)) === printOfValue(partsOf(spec))
-    if (isSame && warnings.length === 0) return []
-    const isYoung = state.stampOf(kinds.spec.key(id)) > stampAt(state.now - youngMs)
-    const isRewording = isYoung || printOfValue(job.tasks) === printOfValue(spec.tasks)
-    // The count is left out, so that one that somebody sets meanwhile stays.
-    const steps = isSame ? [] : stepsTo(job, workload.job).map(withoutCount)
-    return [{ steps, warnings, isRewording }]
-  })
+/** Returns a correction if the job has to change, or one with only warnings if it cannot. */
+export function alignmentOf(state: State, id: JobId): Correction | undefined {
+  const workload = workloadById(state, id)
+  if (workload === undefined) return undefined
+  const { spec } = workload.job
+  const { job: wanted, warnings } = wantedOf(state, workload)
+  const job = withAutoscaler(state, wanted, spec)
+  const isSame = !workload.isBehind && printOfValue(partsOf(job)) === printOfValue(partsOf(spec))
+  if (isSame && warnings.length === 0) return undefined
+  const isYoung = state.stampOf(kinds.spec.key(id)) > stampAt(state.now - youngMs)
+  const isRewording = isYoung || printOfValue(job.tasks) === printOfValue(spec.tasks)
+  // The count is left out, so that one that somebody sets meanwhile stays.
+  const steps = isSame ? [] : stepsTo(job, workload.job).map(withoutCount)
+  return { steps, warnings, isRewording }
 }
 
 function withoutCount<T extends Fields>(step: T): T {
@@ -84,9 +86,9 @@ function lacksService(state: State, { job, object }: Workload): boolean {
 function withServices(state: State, { job: { spec }, object }: Workload) {
   const own = spec.services.filter(({ tags }) => !tags.includes(selectedTag))
   const { labels } = templateIn(object).metadata
-  const selecting = state
-    .stored('services', object.metadata.namespace)
-    .map((stored) => stored.content().object)
+  const selecting = selectorsOf(state, object.metadata.namespace!, [labels ?? {}])
+    .map((name) => state.documents.get(name)!.content().object)
+    .filter(({ kind }) => kind === 'Service')
     .filter((each) => each.spec.selector && selects({ matchLabels: each.spec.selector }, labels))
     .filter(({ metadata }) => !own.some(({ name }) => name === metadata.name))
   const found = selecting.flatMap((service) =>

@@ -2,23 +2,22 @@
  * Gives a job the `autoscale` of the HorizontalPodAutoscaler that names it. A label of the job says which one that is,
  * so that the field goes with it, and one that somebody has written natively stays.
  */
+
 import { isPresent } from '../../../../protocol/base/member-state.ts'
 import { autoscalerLabel } from '../../../../protocol/contract/autoscale.ts'
 import { type JobSpec, slotResources } from '../../../../protocol/records/job/job.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import { type KubeObject, without } from '../objects/object.ts'
-import { readAutoscaler, scaledBy } from '../translate/autoscaler.ts'
+import { readAutoscaler } from '../translate/autoscaler.ts'
 import { documentOf } from './documents.ts'
 import { namespaceOf, type State } from './state.ts'
+import { terms } from './terms.ts'
 
 export const autoscalerPlural = 'horizontalpodautoscalers'
 
 /** If several name the job, the first by name counts. */
 function autoscalerOf(state: State, id: string): KubeObject | undefined {
-  const all = state.stored(autoscalerPlural, namespaceOf(id)).map((each) => each.content().object)
-  return all
-    .filter((each) => scaledBy(each) === id)
-    .sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1))[0]
+  return state.storedWith(terms.autoscalerOf(id))[0]?.content().object
 }
 
 /** `previous` is the version that the job has now. */

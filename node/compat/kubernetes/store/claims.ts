@@ -5,21 +5,34 @@
 import type { JobId } from '../../../../protocol/base/id.ts'
 import type { DocumentChange } from '../../../../protocol/contract/request.ts'
 import type { VolumeView } from '../../../../protocol/contract/volume-view.ts'
-import { type Fields, type KubeObject, templateIn } from '../objects/object.ts'
+import { type Named, namedBy } from '../objects/object.ts'
 import { jobIdOf } from '../translate/names.ts'
 import { documentOf, type Stored } from './documents.ts'
-import { isIn, lastPartOf, namespaceOf, type Scope, type State } from './state.ts'
+import { lastPartOf, namespaceOf, type State } from './state.ts'
 
 export const claimPlural = 'persistentvolumeclaims'
 
 /** A volume that is deleted counts for as long as a pod still uses it. */
-export function volumesIn(state: State, scope: Scope): VolumeView[] {
+export function volumesOfJob(state: State, job: JobId): VolumeView[] {
   const counts = ({ state: use, allocation, isNodeHere }: VolumeView) =>
     use === 'deleted' ? allocation !== null && isNodeHere : use !== 'left-behind'
-  const all = state.once('volumes', () => state.view.volumes())
-  return state.once(`volumes ${scope}`, () =>
-    all.filter((volume) => isIn(scope, volume.job) && counts(volume)),
+  return state.once(`volumes ${job}`, () => state.view.volumes(job).filter(counts))
+}
+
+/** Returns the volumes of those StatefulSets from which a claim with this name may come, and of `others`. */
+export function volumesNear(
+  state: State,
+  { namespace, name }: Named,
+  others: readonly JobId[] = [],
+): VolumeView[] {
+  const [, rest = ''] = /^(.{1,253})-\d+$/.exec(name) ?? []
+  const sets = [...rest.matchAll(/-/g)].map(({ index }) =>
+    jobIdOf('StatefulSet', namespace, rest.slice(index + 1)),
   )
+  return [...new Set([...sets, ...others])]
+    .filter((job) => namespaceOf(job) === namespace)
+    .sort()
+    .flatMap((job) => volumesOfJob(state, job))
 }
 
 /** Returns a name such as `data-db-0`, or undefined if the job of the volume is no StatefulSet. */
@@ -33,17 +46,12 @@ export function nameInSet({ job, name, slot }: VolumeView): string | undefined {
 /** A claim that is being deleted has only the volumes that it had by then. */
 export function volumesOf(state: State, claim: Stored): VolumeView[] {
   const { object, jobs = [], volumes: doomed } = claim.content()
-  const { name, namespace } = object.metadata
-  return volumesIn(state, namespace).filter(
+  const { name } = object.metadata
+  return volumesNear(state, namedBy(object), jobs).filter(
     (volume) =>
       doomed?.includes(volume.id) ??
       (nameInSet(volume) === name || (jobs.includes(volume.job) && volume.name === name)),
   )
-}
-
-export function claimsNamedBy(workload: KubeObject): string[] {
-  const volumes: Fields[] = templateIn(workload).spec.volumes ?? []
-  return volumes.flatMap((volume) => volume.persistentVolumeClaim?.claimName ?? [])
 }
 
 export function storedClaim(state: State, namespace: string, name: string): Stored | undefined {

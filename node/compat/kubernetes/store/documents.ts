@@ -3,16 +3,24 @@
  * long for one record is split into parts, whose names are new with each write, so parts of two writes are never
  * joined.
  */
+
 import { randomBytes } from 'node:crypto'
 import type { MemberId, Stamp } from '../../../../protocol/base/id.ts'
+import { SortedKeys } from '../../../../protocol/base/sorted-keys.ts'
+import type { Follower } from '../../../../protocol/contract/changes.ts'
 import type { DocumentChange } from '../../../../protocol/contract/request.ts'
 import type { ClusterView, DocumentView } from '../../../../protocol/contract/view.ts'
+import { TermIndex } from '../../../../protocol/placement/state/job-index.ts'
+import { belongsToJob } from '../../../../protocol/records/document.ts'
+import { kinds } from '../../../../protocol/records/kinds.ts'
 import type { Backend } from '../../../api/backend.ts'
 import { anyNumber, having, many, mapOf, maybe, unlimitedText } from '../../../base/json/shapes.ts'
+import { forEachInSlices } from '../../../base/slices.ts'
 import { sealedAs } from '../../../tasks/secrets/sealer.ts'
 import { pack, unpack } from '../../shared/documents.ts'
-import type { Fields, KubeObject, Named } from '../objects/object.ts'
+import { type Fields, type KubeObject, keyOf, type Named } from '../objects/object.ts'
 import { withCode } from '../objects/refusals.ts'
+import { termsOfContent } from './terms.ts'
 
 /** One template that a workload has had. */
 export interface Revision {
@@ -87,45 +95,88 @@ function partNames(id: string, count: number): string[] {
   return Array.from({ length: count }, (_, i) => `${partPrefix}${id}:${i}`)
 }
 
-/** Reads and writes documents. It remembers only what it has unpacked, and that only while the record is the same. */
+const shared = new WeakMap<ClusterView, Documents>()
+
+/** The API and the ingress of an agent share their documents. */
+export function documentsOf(backend: Pick<Backend, 'view' | 'sealer'>): Documents {
+  const view = backend.view()
+  if (!shared.has(view)) shared.set(view, new Documents(backend.sealer))
+  return shared.get(view)!
+}
+
+/** The documents of one plural, by the keys of their objects. */
+interface Shelf {
+  readonly stored: Map<string, Stored>
+  readonly keys: SortedKeys
+}
+
+/** Reads and writes documents. It follows the view, and reads again only the records that have changed. */
 export class Documents {
   readonly #sealer: Backend['sealer']
-  #digest = ''
-  #all = new Map<string, Stored>()
-  #sound = new Map<string, Stored>()
-  #strayParts: readonly DocumentView[] = []
+  #followed: { readonly view: ClusterView; readonly follower: Follower } | undefined
+  /** The names of the documents that have changed and are not read yet. */
+  readonly #due = new Set<string>()
+  /** These wait for their new parts, and are as they were before. */
+  readonly #incomplete = new Set<string>()
+  readonly #all = new Map<string, Stored>()
   /** These cannot be unpacked. They count as missing, and the next write takes their place. */
   readonly #damaged = new WeakSet<Stored>()
+  readonly #shelves = new Map<string, Shelf>()
+  /** Finds the names of documents by the terms of terms.ts. */
+  readonly index = new TermIndex((terms: readonly string[]) => terms)
 
   constructor(sealer: Backend['sealer']) {
     this.#sealer = sealer
   }
 
-  /** Returns all documents by name. An object whose new parts are still on their way is as it was before. */
-  read(view: ClusterView): ReadonlyMap<string, Stored> {
-    if (view.digest() === this.#digest) return this.#sound
-    const records = new Map(view.documents().map((each) => [each.name, each]))
-    const all = new Map<string, Stored>()
-    for (const record of records.values()) {
-      if (record.name.startsWith(partPrefix)) continue
-      const known = this.#all.get(record.name)
-      const isSame = known?.stamp === record.stamp && known.author === record.author
-      const stored = isSame ? known : (this.#stored(record, records) ?? known)
-      if (stored !== undefined) all.set(record.name, stored)
-    }
-    const used = new Set([...all.values()].flatMap(({ parts }) => parts))
-    this.#strayParts = [...records.values()].filter(
-      ({ name }) => name.startsWith(partPrefix) && !used.has(name),
-    )
-    this.#digest = view.digest()
-    this.#all = all
-    this.#sound = new Map([...all].filter(([, stored]) => !this.#damaged.has(stored)))
-    return this.#sound
+  /** Brings the documents up to date. */
+  read(view: ClusterView): this {
+    this.#collect(view)
+    for (const name of this.#due) this.#refresh(view, name)
+    return this
   }
 
-  /** The parts that belonged to no object at the last `read`, as those of a write that has lost to another. */
-  get strayParts(): readonly DocumentView[] {
-    return this.#strayParts
+  /** Does the same in slices. After a start or a burst of writes, `read` would have much to do. */
+  async catchUp(view: ClusterView): Promise<void> {
+    this.#collect(view)
+    await forEachInSlices(this.#due, (name) => this.#refresh(view, name))
+  }
+
+  get(name: string): Stored | undefined {
+    const stored = this.#all.get(name)
+    return stored && this.#damaged.has(stored) ? undefined : stored
+  }
+
+  has(name: string): boolean {
+    return this.get(name) !== undefined
+  }
+
+  /** Returns the names of all documents, also of damaged ones. */
+  names(): string[] {
+    return [...this.#all.keys()]
+  }
+
+  plurals(): string[] {
+    return [...this.#shelves.keys()]
+  }
+
+  /** Returns the keys of the objects, sorted: all, or those of one namespace. */
+  keysOf(plural: string, namespace?: string): readonly string[] {
+    return (
+      this.#shelves.get(plural)?.keys.list(namespace === undefined ? '' : `${namespace}/`) ?? []
+    )
+  }
+
+  /** They are in the order of `keysOf`. */
+  storedAs(plural: string, namespace?: string): Stored[] {
+    const shelf = this.#shelves.get(plural)
+    return this.keysOf(plural, namespace).map((key) => shelf!.stored.get(key)!)
+  }
+
+  /** Returns the parts that belong to no object, as those of a write that has lost to another. */
+  strayParts(view: ClusterView): DocumentView[] {
+    const used = new Set([...this.read(view).#all.values()].flatMap(({ parts }) => parts))
+    return view.documents(partPrefix).filter(({ name }) => !used.has(name))
   }
 
   /** Returns the changes that put `content` in the place of `held`. With null they delete it. */
@@ -148,24 +199,62 @@ export class Documents {
     return [...parts, { name, body: { text: `parts ${id} ${count}` }, ifStamp }, ...dropped]
   }
 
-  #stored(record: DocumentView, records: ReadonlyMap<string, DocumentView>): Stored | undefined {
-    const { name, stamp, author, body } = record
+  #collect(view: ClusterView): void {
+    if (this.#followed?.view !== view) {
+      this.#followed?.follower.close()
+      this.#followed = { view, follower: view.follow() }
+    }
+    const changes = this.#followed.follower.take()
+    if (changes === undefined) for (const name of this.#all.keys()) this.#due.add(name)
+    let hasNewPart = false
+    for (const key of changes?.keys ?? view.keys(kinds.document.prefix)) {
+      if (!kinds.document.isKindOf(key)) continue
+      const [name] = kinds.document.idsOf(key)
+      if (belongsToJob(name) || name.startsWith('k8s:')) this.#due.add(name)
+      hasNewPart ||= name.startsWith(partPrefix)
+    }
+    if (hasNewPart) for (const name of this.#incomplete) this.#due.add(name)
+  }
+
+  #refresh(view: ClusterView, name: string): void {
+    this.#due.delete(name)
+    this.#incomplete.delete(name)
+    const record = recordOf(view, name)
+    if (record === undefined) return this.#keep(name, undefined, [])
+    const { stamp, author, body } = record
+    const known = this.#all.get(name)
+    if (known?.stamp === stamp && known.author === author) return
     const [, id, count] = inParts.exec(body.text) ?? []
     const parts = id === undefined ? [] : partNames(id, Number(count))
-    if (!parts.every((part) => records.has(part))) return undefined
-    const pieces = id === undefined ? [record] : parts.map((part) => records.get(part)!)
-    let content: Content | undefined
-    const stored = {
-      name,
-      stamp,
-      author,
-      parts,
-      content: () => (content ??= this.#unpack(name, pieces)),
-    }
+    const pieces = id === undefined ? [record] : parts.flatMap((part) => recordOf(view, part) ?? [])
+    if (pieces.length < parts.length) return void this.#incomplete.add(name)
+    const stored = { name, stamp, author, parts, content: this.#lazyContent(name, pieces) }
     // Most documents are never asked for, so what is unpacked here is not kept.
     const text = this.#textOf(pieces)
-    if (text !== undefined && unpack(text, contentSchema) === undefined) this.#damaged.add(stored)
-    return stored
+    const content = text === undefined ? undefined : (unpack(text, contentSchema) as Content)
+    if (text !== undefined && content === undefined) this.#damaged.add(stored)
+    const namespace = parseDocumentName(name)?.namespace ?? content?.object.metadata.namespace
+    this.#keep(name, stored, content ? termsOfContent(content, namespace ?? '') : [])
+  }
+
+  #keep(name: string, stored: Stored | undefined, terms: readonly string[]): void {
+    if (stored === undefined) this.#all.delete(name)
+    else this.#all.set(name, stored)
+    this.index.note(name, terms)
+    const named = parseDocumentName(name)
+    if (named === undefined) return
+    const [shelf, key] = [this.#shelves.get(named.plural) ?? newShelf(), keyOf(named)]
+    const had = shelf.stored.has(key)
+    if (this.has(name)) shelf.stored.set(key, stored!)
+    else shelf.stored.delete(key)
+    if (had !== shelf.stored.has(key)) shelf.keys.touch(key)
+    if (shelf.stored.size > 0) this.#shelves.set(named.plural, shelf)
+    else this.#shelves.delete(named.plural)
+  }
+
+  #lazyContent(name: string, pieces: readonly DocumentView[]): () => Content {
+    let content: Content | undefined
+    return () => (content ??= this.#unpack(name, pieces))
   }
 
   /** Returns undefined if no key of this agent opens it. */
@@ -185,4 +274,15 @@ export class Documents {
       `${name} is encrypted with key ${key}: give this node the cluster's current key file`,
     )
   }
+}
+
+function newShelf(): Shelf {
+  const stored = new Map<string, Stored>()
+  return { stored, keys: new SortedKeys(stored) }
+}
+
+function recordOf(view: ClusterView, name: string): DocumentView | undefined {
+  const record = view.record(kinds.document.key(name))
+  const body = kinds.document.read(record?.body ?? null)
+  return body && { name, body, stamp: record!.stamp, author: record!.author }
 }

@@ -8,24 +8,32 @@ import type { OtherOffers, RouteSource, Services } from '../../../features/ingre
 import { type Fields, namedBy } from '../objects/object.ts'
 import { readIngress } from '../translate/ingress.ts'
 import { nativeNameOf } from '../translate/names.ts'
-import { Documents, documentOf, parseDocumentName, type Stored } from './documents.ts'
-
-type ByName = ReadonlyMap<string, Stored>
+import {
+  type Documents,
+  documentOf,
+  documentsOf,
+  parseDocumentName,
+  type Stored,
+} from './documents.ts'
 
 const guarded =
   'another Ingress restricts access to this host in a way that the ingress cannot: change or delete that one'
 
-export function ingressObjects({ sealer }: Backend): RouteSource {
-  const documents = new Documents(sealer)
-  return (view) => ingressesIn(documents.read(view))
+export function ingressObjects(backend: Backend): RouteSource {
+  return (view) => ingressesIn(documentsOf(backend).read(view))
 }
 
-export function ingressesIn(documents: ByName): OtherOffers {
+export async function loadIngressObjects(backend: Backend): Promise<RouteSource> {
+  await documentsOf(backend).catchUp(backend.view())
+  return ingressObjects(backend)
+}
+
+export function ingressesIn(documents: Documents): OtherOffers {
   return (services) => offersOfIngresses(documents, services)
 }
 
-function offersOfIngresses(documents: ByName, services: Services): (Offer | Refused)[] {
-  const stored = [...documents.values()].filter(({ name }) => name.startsWith('k8s:ingresses:'))
+function offersOfIngresses(documents: Documents, services: Services): (Offer | Refused)[] {
+  const stored = documents.storedAs('ingresses')
   const damaged = new Set<Stored>()
   // Another member may have stored fields of any type, and this runs where an error would end the agent.
   const ofAll = <T>(read: (each: Stored) => readonly T[]) =>
@@ -74,7 +82,7 @@ function securedBy(stored: Stored): string[] {
 
 function offersOf(
   stored: Stored,
-  documents: ByName,
+  documents: Documents,
   services: Services,
   secure: ReadonlySet<string>,
 ): (Offer | Refused)[] {

@@ -2,6 +2,7 @@
  * Which pods there are. A pod is an allocation, or a slot that waits for one. What clients write to such a pod, such as
  * a label, is a note beside it: a document that is deleted when the allocation is forgotten.
  */
+
 import { hex32 } from '../../../../protocol/base/hash.ts'
 import { type JobId, type Stamp, stampAt } from '../../../../protocol/base/id.ts'
 import type { AllocationView } from '../../../../protocol/contract/view.ts'
@@ -11,12 +12,13 @@ import { allocationIdOf, jobOfRun } from '../../../../protocol/records/job/job-i
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import { uidOf } from '../../shared/uid.ts'
 import { keyOf, type Named } from '../objects/object.ts'
-import { podNameOf } from '../translate/names.ts'
+import { jobIdOf, podNameOf, workloadKinds } from '../translate/names.ts'
 import { type Content, documentOf } from './documents.ts'
 import { originOf } from './marks.ts'
-import { runsIn } from './runs.ts'
-import { isIn, lastPartOf, namespaceOf, type Scope, type State } from './state.ts'
-import { bornOf, type Workload, workloadsIn } from './workloads.ts'
+import { runsAt } from './runs.ts'
+import { lastPartOf, namespaceOf, type Scope, type State } from './state.ts'
+import { jobStems, type Stems, sortedStems, stemOfJob } from './stems.ts'
+import { bornOf, type Workload, workloadsAt } from './workloads.ts'
 
 export interface Instance extends Named {
   readonly uid: string
@@ -39,12 +41,20 @@ export const patienceMs = 2000
 /** A job shows at most this many waiting slots: 1,000 × 2 KiB of JSON. */
 const waitingShown = 1000
 
-export function instancesIn(state: State, scope: Scope): Instance[] {
-  return state.once(`instances ${scope}`, () => {
-    const runs = runsIn(state, scope).filter(({ isHidden }) => !isHidden)
-    const owners = [...workloadsIn(state, scope), ...runs]
-    return [...owners.flatMap((owner) => instancesOf(state, owner)), ...orphansIn(state, scope)]
-  })
+/** Stopped jobs have pods while those end. */
+export function podStems(state: State, scope: Scope): Stems[] {
+  return [jobStems(state, scope), sortedStems(state.view.stoppedJobIds().map(stemOfJob), scope)]
+}
+
+export function instancesAt(state: State, stem: Named): Instance[] {
+  const runs = runsAt(state, stem).filter(({ isHidden }) => !isHidden)
+  const owners = [...workloadsAt(state, stem, (spec) => mayHavePods(state, spec)), ...runs]
+  return [...owners.flatMap((owner) => instancesOf(state, owner)), ...orphansAt(state, stem)]
+}
+
+function mayHavePods(state: State, { id }: JobSpec): boolean {
+  const isWanted = state.view.specs(id)!.count > 0 || state.documents.has(id)
+  return isWanted || allocationsOf(state, id).length > 0
 }
 
 export function instancesOf(state: State, owner: Workload): Instance[] {
@@ -97,10 +107,11 @@ function endedOf(
 }
 
 /** The allocations of stopped jobs, while they end. */
-function orphansIn(state: State, scope: Scope): Instance[] {
-  const stopped = state
-    .once('stopped', () => state.view.stoppedJobIds())
-    .filter((id) => isIn(scope, id))
+function orphansAt(state: State, { namespace, name }: Named): Instance[] {
+  const plain = jobIdOf('Deployment', namespace, name)
+  const stopped = [plain, ...workloadKinds.map((kind) => `${plain}.${kind.toLowerCase()}`)]
+    .filter((id) => state.view.record(kinds.spec.key(id))?.body === null)
+    .filter((id) => stemOfJob(id).name === name)
   const ending = stopped
     .flatMap((job) => state.view.allocations({ job }))
     .filter((allocation) => !isOver({ allocation }))

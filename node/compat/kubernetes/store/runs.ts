@@ -5,10 +5,10 @@ import { hasOnlyRuns } from '../../../../protocol/records/job/job.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import { uidOf } from '../../shared/uid.ts'
 import { withDefaults } from '../objects/defaults.ts'
-import { type KubeObject, ownedBy, timeAt } from '../objects/object.ts'
+import { type KubeObject, type Named, ownedBy, timeAt } from '../objects/object.ts'
 import { documentOf } from './documents.ts'
-import type { Scope, State } from './state.ts'
-import { templateOfVersion, type Workload, workloadsIn } from './workloads.ts'
+import type { State } from './state.ts'
+import { templateOfVersion, type Workload, workloadsAt } from './workloads.ts'
 
 export interface Run extends Workload {
   readonly run: RunView
@@ -16,9 +16,8 @@ export interface Run extends Workload {
   readonly isHidden: boolean
 }
 
-export function runsIn(state: State, scope: Scope): Run[] {
-  const schedules = workloadsIn(state, scope).filter(({ job }) => hasOnlyRuns(job.spec))
-  return schedules.flatMap((schedule) => runsOf(state, schedule))
+export function runsAt(state: State, stem: Named): Run[] {
+  return workloadsAt(state, stem, hasOnlyRuns).flatMap((schedule) => runsOf(state, schedule))
 }
 
 /** Returns the runs of a schedule, the newest first. */

@@ -12,13 +12,12 @@ import {
 import type { DocumentChange } from '../../../../protocol/contract/request.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { folderOf } from '../../../../protocol/records/job/job-id.ts'
-import type { RecordKind } from '../../../../protocol/records/kind.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import type { NodeBody } from '../../../../protocol/records/node.ts'
 import type { Backend } from '../../../api/backend.ts'
 import { isEqual } from '../../shared/json.ts'
 import type { Wish } from '../rbac/rules.ts'
-import { type Content, type Documents, parseDocumentName, type Stored } from './documents.ts'
+import type { Content, Documents, Stored } from './documents.ts'
 
 /** A namespace, or undefined for all of them. */
 export type Scope = string | undefined
@@ -27,10 +26,9 @@ export class State {
   readonly backend: Backend
   readonly view: ClusterView
   readonly now: Millis
-  readonly documents: ReadonlyMap<string, Stored>
+  readonly documents: Documents
   /** Every verb on every resource that this API serves. */
   readonly served: readonly Wish[]
-  readonly #codec: Documents
   readonly #computed = new Map<string, unknown>()
 
   constructor(backend: Backend, documents: Documents, served: readonly Wish[]) {
@@ -39,7 +37,6 @@ export class State {
     this.view = backend.view()
     this.now = Math.floor(this.view.time())
     this.documents = documents.read(this.view)
-    this.#codec = documents
   }
 
   /** Computes what has this name only once. */
@@ -49,19 +46,21 @@ export class State {
   }
 
   stored(plural: string, scope: Scope): Stored[] {
-    const prefix = `k8s:${plural}:${scope === undefined ? '' : `${scope}:`}`
-    return this.once(prefix, () =>
-      [...this.documents.values()].filter(({ name }) => name.startsWith(prefix)),
-    )
+    return this.documents.storedAs(plural, scope)
+  }
+
+  /** Returns the documents that have a term of terms.ts, sorted by name. */
+  storedWith(term: string): Stored[] {
+    return this.documents.index.jobsWith(term).map((name) => this.documents.get(name)!)
   }
 
   /** Returns the changes that store this content. With null they delete the document. */
   put(document: string, content: Content | null): DocumentChange[] {
     const held = this.documents.get(document)
-    if (content === null) return this.#codec.changes(document, null, held)
+    if (content === null) return this.documents.changes(document, null, held)
     const { object = content.object, relabelled: before = 0 } = held?.content() ?? {}
     const isSame = isEqual(object.metadata.labels, content.object.metadata.labels)
-    return this.#codec.changes(
+    return this.documents.changes(
       document,
       { ...content, relabelled: isSame ? before : this.stamp },
       held,
@@ -84,26 +83,6 @@ export class State {
     )
   }
 
-  /** The records of a kind that were written or deleted since then. This looks at all records. */
-  changedSince<Ids extends readonly string[]>(
-    kind: Pick<RecordKind<Ids>, 'isKindOf' | 'idsOf'>,
-    since: Stamp,
-  ) {
-    const recent = this.once(`since ${since}`, () =>
-      [...this.view.records()].filter(({ stamp }) => stamp >= since),
-    )
-    const ofKind = recent.filter(({ key }) => kind.isKindOf(key))
-    return ofKind.map(({ key, body }) => ({ ids: kind.idsOf(key), isDeletion: body === null }))
-  }
-
-  /** The objects whose documents were deleted since then. */
-  deletedSince(plural: string, since: Stamp) {
-    const deleted = this.changedSince(kinds.document, since).filter(({ isDeletion }) => isDeletion)
-    return deleted
-      .flatMap(({ ids }) => parseDocumentName(ids[0]) ?? [])
-      .filter((each) => each.plural === plural)
-  }
-
   get stamp(): Stamp {
     return stampAt(this.now)
   }
@@ -116,8 +95,4 @@ export function namespaceOf(id: string): string {
 
 export function lastPartOf(id: string): string {
   return id.slice(id.lastIndexOf('/') + 1)
-}
-
-export function isIn(scope: Scope, id: string): boolean {
-  return scope === undefined || namespaceOf(id) === scope
 }

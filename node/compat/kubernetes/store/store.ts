@@ -3,28 +3,43 @@
 import type { Command, Problem } from '../../../../protocol/contract/request.ts'
 import type { Backend } from '../../../api/backend.ts'
 import { giveVolume } from '../../../api/volumes.ts'
+import { forEachInSlices } from '../../../base/slices.ts'
 import { commandOf, foresee, writeInOrder } from '../../shared/commit.ts'
+import { Reading } from '../../shared/reading.ts'
 import type { Wish } from '../rbac/rules.ts'
 import type { Correction } from './align.ts'
-import { Documents, isNewPart } from './documents.ts'
+import { documentsOf, isNewPart } from './documents.ts'
+import { byOwnService, byPodTerm } from './relations.ts'
 import { State } from './state.ts'
+import { byStem } from './stems.ts'
 import type { Plan } from './submit.ts'
 
 export class Store {
-  readonly documents: Documents
   readonly #backend: Backend
   readonly #served: readonly Wish[]
   /** The last change of each namespace that is under way. */
   readonly #turns = new Map<string, Promise<unknown>>()
+  #indexed: Promise<void> | undefined
 
   constructor(backend: Backend, served: readonly Wish[]) {
     this.#served = served
     this.#backend = backend
-    this.documents = new Documents(backend.sealer)
   }
 
   state(): State {
-    return new State(this.#backend, this.documents, this.#served)
+    return new State(this.#backend, documentsOf(this.#backend), this.#served)
+  }
+
+  reading(): Reading<State> {
+    return new Reading(() => this.state())
+  }
+
+  /** Does in slices what the next state would have to do at once. That is much after a start or a burst of writes. */
+  async catchUp(): Promise<void> {
+    const view = this.#backend.view()
+    this.#indexed ??= forEachInSlices([byStem, byOwnService, byPodTerm], (kind) => view.index(kind))
+    await this.#indexed
+    await documentsOf(this.#backend).catchUp(view)
   }
 
   /**

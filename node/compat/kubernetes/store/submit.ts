@@ -1,4 +1,5 @@
 /** Turns the write of a workload into the writes of its job and its document. */
+
 import type { Command, DocumentChange, Step } from '../../../../protocol/contract/request.ts'
 import type { JobView } from '../../../../protocol/contract/view.ts'
 import type { VolumeView } from '../../../../protocol/contract/volume-view.ts'
@@ -18,11 +19,12 @@ import { scalableKinds } from '../translate/autoscaler.ts'
 import type { Remark } from '../translate/fields.ts'
 import { templateHash } from '../translate/names.ts'
 import { withAutoscaler } from './autoscalers.ts'
-import { claimsNamedBy, noteUsers, storedClaim, volumesOf } from './claims.ts'
+import { noteUsers, storedClaim, volumesOf } from './claims.ts'
 import { type Content, fitsOneRecord } from './documents.ts'
 import { hashOf, isTranslation, printOfValue, withMarks } from './marks.ts'
 import type { State } from './state.ts'
-import { revisionsOf, translate, type Workload, withRevision, workloadsIn } from './workloads.ts'
+import { claimsNamedBy } from './terms.ts'
+import { revisionsOf, translate, type Workload, withRevision, workloadById } from './workloads.ts'
 
 /** What a request changes. `documents` and `steps` are written in one batch. */
 export interface Plan {
@@ -92,7 +94,7 @@ function asScaled(state: State, translated: Translated, held: JobView | undefine
 
 /** Returns what a deleted Deployment has left under this id, if anything. Throws 422 if something else has the id. */
 function adopted(state: State, object: KubeObject, id: string): Workload | undefined {
-  const other = workloadsIn(state, object.metadata.namespace).find(({ job }) => job.id === id)
+  const other = workloadById(state, id)
   if (other === undefined || (object.kind === 'Deployment' && other.object.kind === 'ReplicaSet'))
     return other
   const message = `cannot be used, as the job ${id} is a ${other.object.kind}: choose another name`

@@ -6,7 +6,6 @@
 
 import { type JobId, millisOf, type Stamp } from '../../../../protocol/base/id.ts'
 import type { JobView } from '../../../../protocol/contract/view.ts'
-import { belongsToJob } from '../../../../protocol/records/document.ts'
 import { hasOnlyRuns, type JobSpec } from '../../../../protocol/records/job/job.ts'
 import { jobOfRun } from '../../../../protocol/records/job/job-id.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
@@ -15,6 +14,7 @@ import { uidOf } from '../../shared/uid.ts'
 import {
   type Fields,
   type KubeObject,
+  type Named,
   templateIn,
   timeAt,
   timeOf,
@@ -24,12 +24,14 @@ import {
 import { scalableKinds } from '../translate/autoscaler.ts'
 import type { Holder } from '../translate/pod.ts'
 import { translateWorkload } from '../translate/workload.ts'
-import { autoscalerPlural } from './autoscalers.ts'
-import { claimPlural, volumesOf } from './claims.ts'
+import { storedClaim, volumesOf } from './claims.ts'
 import type { Content, Revision } from './documents.ts'
 import { hashOf, isTranslation, originOf } from './marks.ts'
 import { objectOfJob, templateOfJob } from './native.ts'
-import { isIn, type Scope, type State } from './state.ts'
+import { surroundingsOf } from './relations.ts'
+import type { State } from './state.ts'
+import { jobIdsAt } from './stems.ts'
+import { claimsNamedBy } from './terms.ts'
 
 export interface Workload {
   readonly job: JobView
@@ -43,39 +45,35 @@ export interface Workload {
   readonly isBehind: boolean
 }
 
-/** The runs of schedules are not among them. */
-export function workloadsIn(state: State, scope: Scope): Workload[] {
-  return state.once(`workloads ${scope}`, () =>
-    state.view
-      .jobs((id) => isIn(scope, id) && jobOfRun(id) === id)
-      .map((job) => workloadOf(state, job)),
-  )
-}
-
-export const surroundingPlurals = [
-  'services',
-  'persistentvolumeclaims',
-  'poddisruptionbudgets',
-  autoscalerPlural,
-]
-
-/** What the translation of a workload depends on, besides the workload. */
-export function surroundingsOf(state: State, namespace: string): KubeObject[] {
-  return state.once(`surroundings ${namespace}`, () => {
-    const ofJobs = [...state.documents.values()].filter(
-      ({ name }) => belongsToJob(name) && isIn(namespace, name),
-    )
-    const all = [
-      ...[...surroundingPlurals, 'serviceaccounts'].flatMap((plural) =>
-        state.stored(plural, namespace),
-      ),
-      ...state.stored('persistentvolumes', undefined),
-      ...state.stored('priorityclasses', undefined),
-      ...ofJobs,
-    ]
-    return all.map((stored) => stored.content().object)
+/** Returns undefined if there is no such job, and for a run. */
+export function workloadById(state: State, id: JobId): Workload | undefined {
+  return state.once(`workload ${id}`, () => {
+    const job = jobOfRun(id) === id ? state.view.job(id) : undefined
+    return job && workloadOf(state, job)
   })
 }
+
+/** `mayBeWanted` gets the newest spec, and spares the work for the jobs that it refuses. */
+export function workloadsAt(
+  state: State,
+  stem: Named,
+  mayBeWanted: (spec: JobSpec) => boolean = () => true,
+): Workload[] {
+  return jobIdsAt(state, stem)
+    .filter((id) => mayBeWanted(state.view.specs(id)!.spec))
+    .map((id) => workloadById(state, id)!)
+}
+
+/** Returns the workloads of these kinds. */
+export function workloadsOfKind(state: State, stem: Named, kinds: readonly string[]): Workload[] {
+  const mayBe = (spec: JobSpec): boolean =>
+    kinds.includes(state.documents.get(spec.id)?.content().object.kind ?? '') ||
+    kindsOfType[spec.type].some((kind) => kinds.includes(kind))
+  return workloadsAt(state, stem, mayBe).filter(({ object }) => kinds.includes(object.kind))
+}
+
+/** What a job without a document is shown as. */
+const kindsOfType = { service: ['Deployment'], system: ['DaemonSet'], batch: ['Job', 'CronJob'] }
 
 /** The caller sets `mayTake` if it will hand the job the volumes of its claims that other jobs no longer use. */
 export function translate(
@@ -85,13 +83,15 @@ export function translate(
   mayTake = false,
 ) {
   const { kind, metadata } = object
-  const objects = surroundingsOf(state, metadata.namespace!).filter(
-    (other) => other.kind !== kind || other.metadata.name !== metadata.name,
-  )
-  const holders = holdersOfClaims(state, metadata.namespace!)
   const revisions = (previous && state.documents.get(previous.id)?.content().revisions)?.map(
     ({ hash, template }) => ({ hash, labels: template.metadata.labels ?? {} }),
   )
+  const objects = surroundingsOf(
+    state,
+    object,
+    revisions?.map(({ labels }) => labels) ?? [],
+  ).filter((other) => other.kind !== kind || other.metadata.name !== metadata.name)
+  const holders = holdersOfClaims(state, object)
   return translateWorkload(object, {
     objects,
     holders,
@@ -103,16 +103,14 @@ export function translate(
 }
 
 /** A volume outlives its job, so the next workload that names its claim would otherwise get an empty one. */
-function holdersOfClaims(state: State, namespace: string): Map<string, Holder> {
-  return state.once(`holders ${namespace}`, () => {
-    const held = state.stored(claimPlural, namespace).flatMap((claim) => {
-      const { name } = claim.content().object.metadata
-      return volumesOf(state, claim).map(({ job, name: inJob, allocation }) => {
-        return [name, { job, isInUse: allocation !== null, isOfSet: inJob !== name }] as const
-      })
+function holdersOfClaims(state: State, workload: KubeObject): Map<string, Holder> {
+  const held = claimsNamedBy(workload).flatMap((name) => {
+    const claim = storedClaim(state, workload.metadata.namespace!, name)
+    return (claim ? volumesOf(state, claim) : []).map(({ job, name: inJob, allocation }) => {
+      return [name, { job, isInUse: allocation !== null, isOfSet: inJob !== name }] as const
     })
-    return new Map(held)
   })
+  return new Map(held)
 }
 
 /** Whether the job has no pods, and gets none unless somebody changes it. */

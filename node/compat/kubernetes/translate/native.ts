@@ -21,7 +21,7 @@ export interface ShownWorkload {
 export function workloadOf(job: JobSpec): ShownWorkload {
   const { type, count, update, schedule } = job
   const template = podTemplateOf(job)
-  const selector = { matchLabels: labelsOf(job) }
+  const selector = { matchLabels: labelsOfJob(job) }
   const shown = (apiVersion: string, kind: string, spec: object) => ({
     apiVersion,
     kind,
@@ -62,13 +62,22 @@ export function workloadOf(job: JobSpec): ShownWorkload {
   })
 }
 
-function labelsOf({ id }: JobSpec) {
+export function labelsOfJob({ id }: JobSpec): { readonly [key: string]: string } {
   return {
     'starling/job': id
       .slice(id.lastIndexOf('/') + 1)
       .replace('@', '-')
       .slice(0, 63),
   }
+}
+
+/** Returns the names of the volumes that are shown as claims. */
+export function claimsOfJob({ volumes = [] }: JobSpec): string[] {
+  return volumes.flatMap(({ name, keep = 'slot' }) => (isClaim(keep) ? name : []))
+}
+
+function isClaim(keep: string): boolean {
+  return keep === 'slot' || keep === 'node'
 }
 
 export function podTemplateOf(job: JobSpec): JsonObject {
@@ -82,7 +91,7 @@ export function podTemplateOf(job: JobSpec): JsonObject {
     containers: tasks.filter((task) => !isFirst(task)).map((task) => containerOf(task, job)),
     volumes: unlessEmpty(
       volumes.map(({ name, keep = 'slot' }) =>
-        keep === 'slot' || keep === 'node'
+        isClaim(keep)
           ? { name, persistentVolumeClaim: { claimName: name } }
           : { name, emptyDir: { medium: keep === 'memory' ? 'Memory' : undefined } },
       ),
@@ -96,7 +105,7 @@ export function podTemplateOf(job: JobSpec): JsonObject {
     restartPolicy: type === 'batch' ? 'OnFailure' : 'Always',
     terminationGracePeriodSeconds: Math.max(...tasks.map(({ stopGrace }) => secondsOf(stopGrace))),
   }
-  return toJson({ metadata: { labels: labelsOf(job) }, spec })
+  return toJson({ metadata: { labels: labelsOfJob(job) }, spec })
 }
 
 /** A process has no image, and is shown with the word `process` in its place. */

@@ -81,13 +81,13 @@ function readService(object: Fields): Service {
 /** Returns the hash of `place`, such as `shop/web:80`, or the next port after it that is free. */
 export function freeNodePort(
   place: string,
-  taken: ReadonlySet<number> = new Set(),
+  isTaken: (port: number) => boolean = () => false,
 ): number | undefined {
   const { first, count } = usualNodePorts
   const start = hashText(place)
   for (let i = 0; i < count; i++) {
     const port = first + ((start + i) % count)
-    if (!taken.has(port)) return port
+    if (!isTaken(port)) return port
   }
   return undefined
 }
