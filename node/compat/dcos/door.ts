@@ -22,6 +22,7 @@ import { infoRoutes } from './marathon/info.ts'
 import { podRoutes } from './marathon/pods.ts'
 import { queueRoutes } from './marathon/queue.ts'
 import { taskRoutes } from './marathon/tasks.ts'
+import { portIndexOf } from './store/port-index.ts'
 
 const others: Routes = [...adminRoutes, ...cosmosRoutes]
 
@@ -82,6 +83,7 @@ export class Door {
   }
 
   async #write(handler: Handler, call: Call): Promise<unknown> {
+    await portIndexOf(call.backend.view()).catchUp()
     this.#events.look()
     declineForwardedWrite(call.request)
     const answer = await inTurn(handler, call)

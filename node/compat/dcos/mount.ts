@@ -4,6 +4,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { Access } from '../../api/auth/gate.ts'
 import { headersOf } from '../../http/problem.ts'
 import type { Agent } from '../shared/agent.ts'
+import { inSlices } from '../shared/long-json.ts'
 import { type Format, Lazy, useFormat } from '../shared/mount.ts'
 
 const paths = [
@@ -32,7 +33,7 @@ const format: Format = {
 export function dcosDoor(agent: Agent) {
   const api = new Lazy(async () => new (await import('./door.ts')).Door(agent))
   const handler = async (request: FastifyRequest, reply: FastifyReply) =>
-    (await api.get()).answer(request, reply)
+    inSlices(reply, (await api.get()).answer(request, reply))
   return async (app: FastifyInstance): Promise<void> => {
     useFormat(app, format, agent.onError)
     api.closeWith(app)

@@ -6,6 +6,7 @@ import { isUsed } from '../../../protocol/frameworks/records.ts'
 import type { Access } from '../../api/auth/gate.ts'
 import { headersOf } from '../../http/problem.ts'
 import type { Agent } from '../shared/agent.ts'
+import { inSlices } from '../shared/long-json.ts'
 import { type Format, Lazy, pollUntil, requireReady, useFormat } from '../shared/mount.ts'
 import { Refusal } from '../shared/refusal.ts'
 
@@ -134,7 +135,7 @@ export function mesosDoor(agent: Agent) {
       const handler = async (request: FastifyRequest, reply: FastifyReply) => {
         requireReady(agent.backend)
         keepConnection(request, reply)
-        return (await api.get()).answer(request, reply)
+        return inSlices(reply, (await api.get()).answer(request, reply))
       }
       for (const url of paths)
         app.route({

@@ -1,12 +1,14 @@
 /** The HTTP interface of Mesos-DNS. It answers from the same zone as the agent's DNS, for the folders of the caller. */
-import { rangeOf } from '../../../../protocol/discovery/address-range.ts'
+import { callerOf } from '../../../api/auth/caller.ts'
 import { viewFor } from '../../../api/auth/visible.ts'
+import { allAllocations } from '../../../api/whole-cluster.ts'
+import { flatMapInSlices } from '../../../base/slices.ts'
 import { movingTtl } from '../../../features/discovery/dns/records.ts'
-import { Zone } from '../../../features/discovery/dns/zone.ts'
-import { readTable } from '../../../features/discovery/read-table.ts'
+import { readNodes } from '../../../features/discovery/read-table.ts'
 import { mesosLabel, nodeName } from '../../../tasks/services/full-names.ts'
 import type { Call, Routes } from '../http/call.ts'
 import { ownHost } from './admin-router.ts'
+import { type KnownZone, zoneFor } from './zones.ts'
 
 export const dnsRoutes: Routes = [
   [
@@ -19,15 +21,14 @@ export const dnsRoutes: Routes = [
   [/^\/v1\/enumerate$/, { GET: enumerate }],
 ]
 
-function tableOf({ backend, request }: Call) {
-  const view = viewFor(backend, request)
-  return readTable(view, backend.api(), rangeOf(view.node(view.self)?.body ?? {}))
+function zoneOf({ backend, request }: Call): Promise<KnownZone> {
+  return zoneFor(backend, callerOf(request))
 }
 
-function recordsOf(call: Call, table: ReturnType<typeof tableOf>, types: readonly string[]) {
+function recordsOf(call: Call, { zone }: KnownZone, types: readonly string[]) {
   const labels = call.params[0]!.toLowerCase().split('.').filter(Boolean)
   const isOurs = ['mesos', 'starling'].includes(labels.at(-1) ?? '')
-  const records = (isOurs && new Zone(table).find(labels.slice(0, -1))) || []
+  const records = (isOurs && zone.find(labels.slice(0, -1))) || []
   return records.filter(({ type }) => types.includes(type)).map(({ data }) => data)
 }
 
@@ -36,19 +37,19 @@ function nameIn({ params }: Call): string {
 }
 
 /** Mesos-DNS answers a name that it does not know with one record that is empty. */
-function hosts(call: Call) {
+async function hosts(call: Call) {
   const host = nameIn(call)
   const isMaster = /^(leader|master)\.mesos\.$/.test(host)
-  const found = isMaster ? [ownHost(call)] : recordsOf(call, tableOf(call), ['A', 'AAAA'])
+  const found = isMaster ? [ownHost(call)] : recordsOf(call, await zoneOf(call), ['A', 'AAAA'])
   return found.length > 0 ? found.map((ip) => ({ host, ip })) : [{ host: '', ip: '' }]
 }
 
-function services(call: Call) {
-  const table = tableOf(call)
+async function services(call: Call) {
+  const known = await zoneOf(call)
   const addresses = new Map(
-    Object.values(table.nodes).map(({ name, host }) => [nodeName(name), host]),
+    Object.values(known.nodes).map(({ name, host }) => [nodeName(name), host]),
   )
-  const records = recordsOf(call, table, ['SRV']) as { target: string; port: number }[]
+  const records = recordsOf(call, known, ['SRV']) as { target: string; port: number }[]
   const found = records.map(({ target, port }) => ({
     ...{ service: call.params[0], host: `${target}.` },
     ...{ ip: addresses.get(target) ?? '', port: String(port) },
@@ -56,10 +57,10 @@ function services(call: Call) {
   return found.length > 0 ? found : [{ service: '', host: '', ip: '', port: '' }]
 }
 
-function enumerate(call: Call) {
+async function enumerate(call: Call) {
   const view = viewFor(call.backend, call.request)
-  const { nodes } = tableOf(call)
-  const tasks = view.allocations().flatMap(({ state, member, body }) => {
+  const nodes = readNodes(view)
+  const tasks = await flatMapInSlices(await allAllocations(view), ({ state, member, body }) => {
     const [node, name] = [nodes[member], mesosLabel(body.job)]
     if (state !== 'running' || node === undefined) return []
     const host = view.slotAddress(body.job, body.slot) ?? node.host

@@ -1,5 +1,7 @@
 /** Installs and uninstalls packages. What is installed is known by the labels of its jobs, as it is in Cosmos. */
+
 import { check } from '../../../../protocol/base/schema.ts'
+import type { JobSpecs } from '../../../../protocol/contract/view.ts'
 import { submittedJobSchema } from '../../../../protocol/placement/job/submission.ts'
 import { requireCovered } from '../../../api/auth/caller.ts'
 import { planInstallation } from '../../../features/packages/installation.ts'
@@ -35,8 +37,15 @@ export interface Installed {
   readonly isOwn: boolean
 }
 
+function specsIn(site: Site): JobSpecs[] {
+  return site.view
+    .jobIds()
+    .filter((id) => site.sees(id))
+    .map((id) => site.view.specs(id)!)
+}
+
 export function installedIn(site: Site): Installed[] {
-  const jobs = site.view.jobs((id) => site.sees(id) && !id.includes('@'))
+  const jobs = specsIn(site).filter(({ id }) => !id.includes('@'))
   const parts = jobs.flatMap(({ id, spec: { labels } }) => {
     const ours = installationOf(id, labels)
     const name = ours?.package ?? labels.DCOS_PACKAGE_NAME
@@ -80,7 +89,7 @@ function planOwn(call: Call, offer: Offer, { options, appId }: Order, isChecked 
   const all = completeOptions(offer.definition.config as Json, options)
   const name = resolved(appId ?? String(own(all.service, 'name')))
   const site = isChecked ? siteOf(call, name) : undefined
-  const present = site?.view.jobs((id) => site.sees(id)) ?? []
+  const present = site ? specsIn(site) : []
   const order = { name, given: (own(options, found.package) ?? {}) as Values, isUpgrade: false }
   try {
     return { name, ...planInstallation(found, order, present, site?.view.stoppedJob(name)) }
@@ -132,9 +141,9 @@ async function installOwn(call: Call, offer: Offer, order: Order): Promise<strin
 export async function uninstall(call: Call, all: readonly Installed[]): Promise<void> {
   const ids = all.flatMap(({ jobs }) => jobs)
   const batch = batchOf(call, ...ids)
-  const runs = batch.site.view.jobs((id) => ids.some((job) => id.startsWith(`${job}@`)))
+  const runs = ids.flatMap((job) => batch.site.view.jobIds(`${job}@`))
   // A run that somebody has dispatched would outlast its job by a day. One of a schedule goes with its job.
-  const dispatched = runs.filter(({ id }) => !/@\d{8}T\d{6}Z$/.test(id)).map(({ id }) => id)
+  const dispatched = runs.filter((id) => !/@\d{8}T\d{6}Z$/.test(id))
   const changes = [...ids, ...dispatched].map((id): Change => {
     const app =
       all.some((each) => each.id === id && !each.isOwn) && batch.site.entry(appDialect, id)

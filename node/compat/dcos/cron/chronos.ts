@@ -15,7 +15,7 @@ import {
 } from '../http/call.ts'
 import { invalidField } from '../http/refusal.ts'
 import { type ChronosJob, chronosCounts, chronosSchema } from '../schema/cron.ts'
-import { type Entry, type Site, siteOf } from '../store/site.ts'
+import { type Entry, readEntries, type Site, siteOf } from '../store/site.ts'
 import { chronosDialect } from '../translate/chronos.ts'
 import { markLabel } from '../translate/dialect.ts'
 import {
@@ -36,7 +36,7 @@ const usualEpsilon = '1m'
 export const chronosRoutes: Routes = [
   [/^\/(iso8601|dependency)$/, { POST: write, PUT: write }],
   [/^\/jobs(?:\/search)?$/, { GET: search }],
-  [/^\/jobs\/summary$/, { GET: (call) => ({ jobs: all(call, summaryOf) }) }],
+  [/^\/jobs\/summary$/, { GET: async (call) => ({ jobs: await all(call, summaryOf) }) }],
   [/^\/job\/stat\/([^/]+)$/, { GET: (call) => statsOf(...jobIn(call, chronosDialect)) }],
   [/^\/job\/success\/([^/]+)$/, { PUT: markSuccess }],
   [
@@ -48,9 +48,8 @@ export const chronosRoutes: Routes = [
   [/^\/graph\/(csv|dot)$/, { GET: graph }],
 ]
 
-function all<T>(call: Call, show: (site: Site, entry: Entry<ChronosJob>) => T): T[] {
-  const site = siteOf(call)
-  return site.entries(chronosDialect).map((entry) => show(site, entry))
+function all<T>(call: Call, show: (site: Site, entry: Entry<ChronosJob>) => T): Promise<T[]> {
+  return readEntries(call, chronosDialect, (site, entry) => [show(site, entry)])
 }
 
 function shownJob(site: Site, { id, definition, job }: Entry<ChronosJob>) {
@@ -68,12 +67,12 @@ function shownJob(site: Site, { id, definition, job }: Entry<ChronosJob>) {
   }
 }
 
-function search(call: Call) {
+async function search(call: Call) {
   const has = (parameter: string, ...texts: string[]) =>
     texts.some((text) =>
       text.toLowerCase().includes(call.query.get(parameter)?.toLowerCase() ?? ''),
     )
-  return all(call, shownJob).filter(
+  return (await all(call, shownJob)).filter(
     ({ name, command }) =>
       has('name', name) && has('command', command) && has('any', name, command),
   )
@@ -144,17 +143,17 @@ function statsOf(site: Site, { id, definition }: Entry<ChronosJob>) {
 }
 
 /** These figures are seconds. */
-function ranking(call: Call) {
+async function ranking(call: Call) {
   const figure = call.params[1] ?? `${call.params[0]}thPercentile`
-  const times = all(call, (site, entry) => ({
+  const times = await all(call, (site, entry) => ({
     jobNameLabel: entry.definition.name,
     time: statsOf(site, entry).histogram[figure]! / 1000,
   }))
   return times.sort((a, b) => b.time - a.time)
 }
 
-function graph(call: Call) {
-  const jobs = all(call, summaryOf)
+async function graph(call: Call) {
+  const jobs = await all(call, summaryOf)
   const links = jobs.flatMap(({ name, parents }) => parents.map((parent) => [parent, name]))
   const csv = [
     ...jobs.map(({ name, status, state }) => `node,${name},${status},${state}`),

@@ -77,7 +77,8 @@ export function followersOf<T extends object>(
   dialect: Dialect<T>,
   id: string,
 ): Entry<T>[] {
-  return site.entries(dialect).filter(({ spec }) => spec.schedule?.after?.includes(id))
+  const isAfter = (other: string) => site.view.specs(other)!.spec.schedule?.after?.includes(id)
+  return site.entries(dialect, site.view.jobIds().filter(isAfter))
 }
 
 export function isActive({ state }: RunView): boolean {

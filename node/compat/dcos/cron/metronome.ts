@@ -19,7 +19,7 @@ import {
   type Schedule,
   scheduleSchema,
 } from '../schema/cron.ts'
-import { type Entry, type Site, siteOf } from '../store/site.ts'
+import { type Entry, readEntries, type Site, siteOf } from '../store/site.ts'
 import { metronomeDialect } from '../translate/metronome.ts'
 import {
   deleteJob,
@@ -72,8 +72,7 @@ function timeOf(ms: number | undefined): string | null {
 }
 
 function listJobs(call: Call) {
-  const site = siteOf(call)
-  return site.entries(metronomeDialect).map((entry) => shownJob(call, site, entry))
+  return readEntries(call, metronomeDialect, (site, entry) => [shownJob(call, site, entry)])
 }
 
 /** One client fails at a field that it has not asked for, and another takes `activeRuns` to mean that some run. */
@@ -214,8 +213,7 @@ async function stop(call: Call) {
 }
 
 function listQueue(call: Call) {
-  const site = siteOf(call)
-  return site.entries(metronomeDialect).flatMap(({ id, definition }) => {
+  return readEntries(call, metronomeDialect, (site, { id, definition }) => {
     const waiting = site.view.runs(id, true).filter(({ state }) => state === 'pending')
     const runs = waiting.map((each) => ({ runId: suffixOf(each.id), message: each.reason }))
     return runs.length > 0 ? [{ jobId: definition.id, runs }] : []

@@ -67,7 +67,9 @@ export function appWishes(
   const counts = () =>
     (known ??= new Map([
       ...site.view
-        .jobs((id) => site.sees(id) && !gone.includes(id))
+        .jobIds()
+        .filter((id) => site.sees(id) && !gone.includes(id))
+        .map((id) => site.view.specs(id)!)
         .flatMap(({ id, spec, count }) => (spec.type === 'service' ? [[id, count] as const] : [])),
       ...apps.map(({ id, definition }) => [id, definition.instances] as const),
     ]))

@@ -5,14 +5,14 @@ import { bodyOf, type Call, flag, type Routes, read, timeText } from '../http/ca
 import type { App } from '../schema/app.ts'
 import { batchOf, prepare } from '../store/batch.ts'
 import { planAction, planWrite, type Wish } from '../store/plan.ts'
-import { type Entry, type Site, siteOf } from '../store/site.ts'
+import { type Entry, readEntries, type Site, siteOf } from '../store/site.ts'
 import { versionsOf } from '../store/versions.ts'
 import { appDialect } from '../translate/app.ts'
 import { digestIn } from '../translate/change.ts'
 import type { Dialect } from '../translate/dialect.ts'
 import { appWishes, type Given, readApp } from './app-wishes.ts'
 import { deploy, isDryRun } from './deploy.ts'
-import { idIn, isInGroup, requireUsable } from './ids.ts'
+import { idIn, requireUsable } from './ids.ts'
 import { selectorOf } from './label-selector.ts'
 import { embedsOf, shownApp, shownDefinition } from './shown-apps.ts'
 
@@ -40,16 +40,17 @@ export function versionNamed<T extends object>(site: Site, entry: Entry<T>, vers
   throw new Refusal(404, `'/${entry.id}' does not exist in version ${version}`)
 }
 
-function listApps(call: Call) {
-  const site = siteOf(call)
+async function listApps(call: Call) {
   const has = (name: string, text = '') =>
     text.toLowerCase().includes(call.query.get(name)?.toLowerCase() ?? '')
   const selects = selectorOf(call.query.get('label') ?? '')
   const embeds = embedsOf(call)
-  const apps = site
-    .entries(appDialect, (id) => isInGroup(idIn(call), id) && has('id', `/${id}`))
-    .filter(({ definition }) => has('cmd', definition.cmd) && selects(definition.labels))
-  return { apps: apps.map((entry) => shownApp(site, entry, embeds)) }
+  const show = (site: Site, entry: Entry<App>): object[] => {
+    if (!has('id', `/${entry.id}`)) return []
+    const { cmd, labels } = entry.definition
+    return has('cmd', cmd) && selects(labels) ? [shownApp(site, entry, embeds)] : []
+  }
+  return { apps: await readEntries(call, appDialect, show, idIn(call)) }
 }
 
 function get(call: Call) {

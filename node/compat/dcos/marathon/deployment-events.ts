@@ -1,6 +1,9 @@
 /** Finds the events of Marathon in what happens to jobs, whoever has caused it. */
+import type { Changes } from '../../../../protocol/contract/changes.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
+import { TermIndex } from '../../../../protocol/placement/state/job-index.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
+import { Reading } from '../../shared/reading.ts'
 import { timeText } from '../http/call.ts'
 import type { App } from '../schema/app.ts'
 import { idsOn, nameOf, storedAs } from '../store/documents.ts'
@@ -30,43 +33,78 @@ function ofPlan(eventType: string, all: readonly Progress[]): Happening {
   return { eventType, fieldsFor }
 }
 
+/** Time alone can end a deployment, so each look takes this many of the others in turn. */
+const lookedInTurn = 100
+
 /** It remembers what it has last seen, and that only while somebody listens. */
 export class DeploymentEvents {
-  #digest = ''
   /** The stamps of the last changes, by job and by `folder/`. */
-  #stamps: Map<string, number>
-  /** The deployments that have not ended. */
+  readonly #stamps = new Map<string, number>()
+  /** The deployments that have not ended. The first has waited longest for a look. */
   readonly #open = new Map<string, Progress[]>()
+  /** Finds open deployments by their jobs. */
+  readonly #byJob = new TermIndex((parts: readonly Progress[]) => parts.map(({ id }) => id))
 
-  constructor(view: ClusterView) {
-    const site = wholeSite(view)
-    this.#stamps = stampsIn(view)
-    const all = [...this.#stamps.keys()].flatMap((id) => lastOf(site, id) ?? [])
-    for (const [deployment, parts] of Map.groupBy(all, (each) => each.deployment))
-      if (parts.some(({ isActive }) => isActive)) this.#open.set(deployment, parts)
+  /** Reads in slices what there is now. The first look has to get all changes since this call. */
+  static async open(view: ClusterView): Promise<DeploymentEvents> {
+    const events = new DeploymentEvents()
+    const reading = new Reading(() => wholeSite(view))
+    const all = await reading.flatMap(allIds(view), (id, site) => {
+      events.#noteStamp(view, id)
+      return events.#stamps.has(id) ? [lastOf(site, id) ?? []].flat() : []
+    })
+    await reading.forEach(
+      Map.groupBy(all, (each) => each.deployment),
+      ([deployment, parts]) => {
+        if (parts.some(({ isActive }) => isActive)) events.#setOpen(deployment, parts)
+      },
+    )
+    return events
   }
 
-  /** Returns what has happened to definitions and deployments since the last look. */
-  look(view: ClusterView): Happening[] {
-    if (view.digest() === this.#digest) return this.#ends(wholeSite(view))
-    this.#digest = view.digest()
-    const [site, before] = [wholeSite(view), this.#stamps]
-    this.#stamps = stampsIn(view)
-    const ids = new Set([...before.keys(), ...this.#stamps.keys()])
-    const changed = [...ids].filter((id) => before.get(id) !== this.#stamps.get(id))
+  /** Returns what has happened to definitions and deployments since the last look. Undefined means any change. */
+  look(view: ClusterView, changes: Changes | undefined): Happening[] {
+    const site = wholeSite(view)
+    const touched = new Set(
+      changes
+        ? [...changes.jobs, ...[...changes.keys].flatMap(idOfDocument)]
+        : [...this.#stamps.keys(), ...allIds(view)],
+    )
+    const known = new Set([...touched].filter((id) => this.#stamps.has(id)))
+    const changed = [...touched].filter((id) => this.#noteStamp(view, id))
     const parts = changed.flatMap((id) => lastOf(site, id) ?? [])
     const begun = [...Map.groupBy(parts, ({ deployment }) => deployment)].flatMap(([id, own]) => {
-      const known = this.#open.get(id)
-      const others = known?.filter((part) => !own.some((each) => each.id === part.id)) ?? []
-      this.#open.set(id, [...others, ...own])
-      return known ? [] : ofPlan('deployment_info', own)
+      const earlier = this.#open.get(id)
+      const others = earlier?.filter((part) => !own.some((each) => each.id === part.id)) ?? []
+      this.#setOpen(id, [...others, ...own])
+      return earlier ? [] : ofPlan('deployment_info', own)
     })
-    const written = changed.flatMap((id) => writesOf(site, id, before.has(id)))
-    return [...written, ...begun, ...this.#ends(site)]
+    const written = changed.flatMap((id) => writesOf(site, id, known.has(id)))
+    const due = new Set([
+      ...[...this.#open.keys()].slice(0, lookedInTurn),
+      ...[...touched].flatMap((id) => this.#byJob.jobsWith(id)),
+      ...parts.map(({ deployment }) => deployment),
+    ])
+    return [...written, ...begun, ...this.#ends(site, due)]
   }
 
-  #ends(site: Site): Happening[] {
-    return [...this.#open].flatMap(([deployment, parts]) => {
+  /** Returns whether it has changed. */
+  #noteStamp(view: ClusterView, id: string): boolean {
+    const [before, stamp] = [this.#stamps.get(id), stampOf(view, id)]
+    if (stamp === undefined) this.#stamps.delete(id)
+    else this.#stamps.set(id, stamp)
+    return stamp !== before
+  }
+
+  #setOpen(deployment: string, parts: Progress[] | undefined): void {
+    this.#open.delete(deployment)
+    if (parts !== undefined) this.#open.set(deployment, parts)
+    this.#byJob.note(deployment, parts)
+  }
+
+  #ends(site: Site, due: ReadonlySet<string>): Happening[] {
+    return [...due].flatMap((deployment) => {
+      const parts = this.#open.get(deployment)!
       const own = parts.filter(({ kind }) => kind !== 'group')
       const now = own.map(({ id }) => lastOf(site, id))
       // The next deployment may be known here before the end of this one is.
@@ -74,30 +112,34 @@ export class DeploymentEvents {
       const isCut = left.some(
         (each) => each?.deployment !== deployment || each.isCancelled || each.isReverted,
       )
-      if (!isCut && left.some((each) => each?.isActive)) return []
-      this.#open.delete(deployment)
+      const goesOn = !isCut && left.some((each) => each?.isActive)
+      this.#setOpen(deployment, goesOn ? parts : undefined)
+      if (goesOn) return []
       if (isCut) return [ofPlan('deployment_failed', parts)]
       return [ofPlan('deployment_step_success', parts), ofPlan('deployment_success', parts)]
     })
   }
 }
 
-/** A change of a document alone is told by no notification, so the records are compared. */
-function stampsIn(view: ClusterView): Map<string, number> {
-  const stampOf = (key: string) => view.record(key)?.stamp ?? 0
-  const ofJob = (id: string) => {
-    const documents = dialects.map(({ kind }) => kinds.document.key(nameOf(kind, id)))
-    return Math.max(...[kinds.spec.key(id), kinds.count.key(id), ...documents].map(stampOf))
-  }
-  const isService = (id: string) =>
-    kinds.spec.read(view.record(kinds.spec.key(id))?.body ?? null)?.spec.type === 'service'
-  return new Map([
-    ...view
-      .jobIds()
-      .filter(isService)
-      .map((id) => [id, ofJob(id)] as const),
-    ...idsOn(view, 'group').map((id) => [`${id}/`, storedAs(view, 'group', id)!.stamp] as const),
-  ])
+function allIds(view: ClusterView): string[] {
+  return [...view.jobIds(), ...idsOn(view, 'group').map((id) => `${id}/`)]
+}
+
+/** Returns the job or the `folder/` that the key is about, if it is that of a document of Marathon. */
+function idOfDocument(key: string): string[] {
+  const name = kinds.document.isKindOf(key) ? kinds.document.idsOf(key)[0] : ''
+  const [, shelf, id] = /^dcos:(app|pod|group):(.*)$/.exec(name) ?? []
+  return id === undefined ? [] : [shelf === 'group' ? `${id}/` : id]
+}
+
+/** Returns undefined unless it is a service or a written group. */
+function stampOf(view: ClusterView, id: string): number | undefined {
+  if (id.endsWith('/')) return storedAs(view, 'group', id.slice(0, -1))?.stamp
+  const spec = kinds.spec.read(view.record(kinds.spec.key(id))?.body ?? null)?.spec
+  if (spec?.type !== 'service' || view.specs(id) === undefined) return undefined
+  const documents = dialects.map(({ kind }) => kinds.document.key(nameOf(kind, id)))
+  const keys = [kinds.spec.key(id), kinds.count.key(id), ...documents]
+  return Math.max(...keys.map((key) => view.record(key)?.stamp ?? 0))
 }
 
 function lastOf(site: Site, id: string): Progress | undefined {

@@ -1,5 +1,6 @@
 /** `/v2/deployments`: those that go on, and the two ways to end one. */
 
+import { flatMapInSlices } from '../../../base/slices.ts'
 import { Refusal } from '../../shared/refusal.ts'
 import { type Call, flag, type Routes, withStatus } from '../http/call.ts'
 import { prepare } from '../store/batch.ts'
@@ -17,19 +18,21 @@ import {
 import { type Site, siteOf } from '../store/site.ts'
 import { versionsOf } from '../store/versions.ts'
 import { deployAnyway, isDryRun } from './deploy.ts'
-import { deploymentsIn, dialects, type Progress, serviceOf, shownDeployment } from './progress.ts'
+import { dialects, type Progress, readDeployments, serviceOf, shownDeployment } from './progress.ts'
 
 export const deploymentRoutes: Routes = [
-  [
-    /^\/v2\/deployments$/,
-    { GET: (call) => [...deploymentsIn(siteOf(call)).values()].map(shownDeployment) },
-  ],
+  [/^\/v2\/deployments$/, { GET: list }],
   [/^\/v2\/deployments\/([^/]+)$/, { DELETE: end }],
 ]
 
-function end(call: Call) {
+async function list(call: Call) {
+  const all = await readDeployments(call)
+  return flatMapInSlices(all.values(), (parts) => [shownDeployment(parts)])
+}
+
+async function end(call: Call) {
   const deployment = call.params[0]!
-  const parts = deploymentsIn(siteOf(call)).get(deployment)
+  const parts = (await readDeployments(call)).get(deployment)
   if (parts === undefined) throw new Refusal(404, `DeploymentPlan ${deployment} does not exist`)
   return flag(call, 'force') ? cancel(call, parts) : rollBack(call, parts)
 }

@@ -3,6 +3,7 @@
  */
 
 import type { ServerResponse } from 'node:http'
+import type { Follower } from '../../../../protocol/contract/changes.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { callerOf, covers } from '../../../api/auth/caller.ts'
 import { beginEvents, EventClients, push } from '../../../http/event-stream.ts'
@@ -29,13 +30,17 @@ export class EventStreams {
     start: () => this.#start(),
   })
   #deployments: DeploymentEvents | undefined
+  /** Set while the deployments are read for the first listeners. */
+  #opening: Promise<DeploymentEvents> | undefined
+  #follower: Follower | undefined
 
   constructor(agent: Agent) {
     this.#agent = agent
   }
 
-  add({ request, reply, query }: Call) {
+  async add({ request, reply, query }: Call) {
     if (request.method === 'HEAD') return reply.type('text/event-stream').send()
+    this.#deployments ??= await this.#open()
     if (this.#listeners.isFull)
       throw new Refusal(
         503,
@@ -53,7 +58,7 @@ export class EventStreams {
 
   /** A write has to come after this, or a deployment that has just ended would count as cut short by it. */
   look(): void {
-    this.#find((view) => this.#deployments?.look(view) ?? [])
+    this.#find((view) => this.#deployments?.look(view, this.#follower!.take()) ?? [])
   }
 
   tellOfEmpty(deployment: string): void {
@@ -62,11 +67,23 @@ export class EventStreams {
 
   close(): void {
     this.#listeners.stop()
+    this.#follower?.close()
+  }
+
+  #open(): Promise<DeploymentEvents> {
+    if (this.#opening !== undefined) return this.#opening
+    const view = this.#agent.backend.view()
+    this.#follower?.close()
+    this.#follower = view.follow()
+    this.#follower.take()
+    this.#opening = DeploymentEvents.open(view).finally(() => {
+      this.#opening = undefined
+    })
+    return this.#opening
   }
 
   #start(): () => void {
     const { backend } = this.#agent
-    this.#deployments = new DeploymentEvents(backend.view())
     const tasks = new TaskEvents()
     const unsubscribe = backend.subscribe(({ notification }) =>
       this.#find((view) => tasks.of(view, notification)),
@@ -76,6 +93,7 @@ export class EventStreams {
       unsubscribe()
       clearInterval(timer)
       this.#deployments = undefined
+      this.#follower?.close()
     }
   }
 

@@ -1,7 +1,9 @@
 /** `/v2/groups`. A group is a folder. One with a service in it is there without being created. */
+
 import { millisOf } from '../../../../protocol/base/id.ts'
 import { folderOf } from '../../../../protocol/records/job/job-id.ts'
 import { requireCovered } from '../../../api/auth/caller.ts'
+import { flatMapInSlices } from '../../../base/slices.ts'
 import { isObject } from '../../shared/json.ts'
 import { Refusal } from '../../shared/refusal.ts'
 import { bodyOf, type Call, type Routes, read, timeText } from '../http/call.ts'
@@ -17,7 +19,7 @@ import { appWishes, type Group } from './app-wishes.ts'
 import { deploy } from './deploy.ts'
 import { type GivenGroup, groupSchema, isDropped, readGroups } from './group-tree.ts'
 import { groupsAround, idIn, isInGroup, resolved } from './ids.ts'
-import { servicesIn } from './progress.ts'
+import { readServices, servicesIn } from './progress.ts'
 import { embedsOf, shownApp, shownDefinition } from './shown-apps.ts'
 
 export const groupRoutes: Routes = [
@@ -33,42 +35,103 @@ interface Contents {
   readonly written: readonly string[]
 }
 
-function contentsOf(site: Site, group: string): Contents | undefined {
-  const entries = servicesIn(site, (id) => isInGroup(group, id))
-  const written = idsOn(site.view, 'group').filter(
+function writtenIn(site: Site, group: string): string[] {
+  return idsOn(site.view, 'group').filter(
     (id) => (id === group || isInGroup(group, id)) && site.sees(`${id}/`),
   )
+}
+
+function contentsOf(site: Site, group: string): Contents | undefined {
+  const [entries, written] = [servicesIn(site, group), writtenIn(site, group)]
   return group === '' || entries.length + written.length > 0 ? { entries, written } : undefined
 }
 
 /** A token also sees the groups around its folders, and in them only the way to its own. */
+function requireVisible({ caller }: Site, group: string): void {
+  if (!caller.folders?.some((folder) => isInGroup(group, folder)))
+    requireCovered(caller, `${group}/`)
+}
+
+function noSuchGroup(group: string): Refusal {
+  return new Refusal(404, `Group '/${group}' does not exist`)
+}
+
 function existingGroup(site: Site, group: string): Contents {
-  if (!site.caller.folders?.some((folder) => isInGroup(group, folder)))
-    requireCovered(site.caller, `${group}/`)
+  requireVisible(site, group)
   const contents = contentsOf(site, group)
-  if (contents === undefined) throw new Refusal(404, `Group '/${group}' does not exist`)
+  if (contents === undefined) throw noSuchGroup(group)
   return contents
 }
 
-/** Returns the definition that each entry had then. One that was not there yet has none. */
-function asOf(site: Site, entries: readonly Entry<object>[], version: string) {
+/** Reads the group of the path in slices. */
+async function readGroup<Shown>(call: Call, show: (site: Site, entry: Entry<object>) => Shown) {
+  const group = idIn(call)
+  requireVisible(siteOf(call), group)
+  const shown = await readServices(call, (site, entry) => [show(site, entry)], group)
+  const written = writtenIn(siteOf(call), group)
+  if (group !== '' && shown.length + written.length === 0) throw noSuchGroup(group)
+  return { shown, written }
+}
+
+/** Returns the definition that the entry had then. One that was not there yet has none. */
+function asOf(site: Site, entry: Entry<object>, version: string) {
   const time = Date.parse(version)
-  const versions = entries.map((entry) => [entry, versionsOf(site, entry)] as const)
-  const found = versions.map(([entry, all]) => ({ entry, past: all.find(({ at }) => at <= time) }))
-  const isKnown = versions.some(([, all]) => all.some(({ at }) => at === time))
-  if (isKnown && found.every(({ entry, past }) => past || site.bornAt(entry.id) > time))
-    return found
+  const past = versionsOf(site, entry).find(({ at }) => at <= time)
+  const isKnown = past !== undefined || site.bornAt(entry.id) > time
+  return { entry, past, isKnown, isOfThen: past?.at === time }
+}
+
+function requireKnown(found: readonly ReturnType<typeof asOf>[], version: string): void {
+  if (found.some(({ isOfThen }) => isOfThen) && found.every(({ isKnown }) => isKnown)) return
   throw new Refusal(404, `The group is not known in version ${version}.`)
 }
 
-function get(call: Call) {
-  const [site, root, version] = [siteOf(call), idIn(call), call.params[1]]
-  const { entries, written } = existingGroup(site, root)
+/** An app or a pod, as its group shows it. */
+interface Member {
+  readonly id: string
+  readonly kind: string
+  readonly at: number
+  readonly shown: object
+}
+
+function memberOf(
+  { id, dialect: { kind } }: Entry<object>,
+  definition: object,
+  at: number,
+): Member {
+  const shown =
+    kind === 'app'
+      ? shownDefinition(definition as App, at)
+      : { ...definition, version: timeText(at) }
+  return { id, kind, at, shown }
+}
+
+function presentMembers(call: Call) {
   const embeds = embedsOf(call)
-  const shown = version
-    ? asOf(site, entries, version).flatMap(({ entry, past }) => (past ? { entry, ...past } : []))
-    : entries.map((entry) => ({ entry, at: entry.changedAt, definition: entry.definition }))
-  const byFolder = Map.groupBy(shown, ({ entry }) => folderOf(entry.id))
+  return readGroup(call, (site, entry): Member => {
+    const { id, dialect, changedAt: at } = entry
+    if (dialect.kind !== 'app') return memberOf(entry, entry.definition, at)
+    return { id, kind: dialect.kind, at, shown: shownApp(site, entry as Entry<App>, embeds) }
+  })
+}
+
+async function pastMembers(call: Call, version: string) {
+  const { shown: found, written } = await readGroup(call, (site, entry) =>
+    asOf(site, entry, version),
+  )
+  requireKnown(found, version)
+  const shown = await flatMapInSlices(found, ({ entry, past }) =>
+    past ? [memberOf(entry, past.definition, past.at)] : [],
+  )
+  return { shown, written }
+}
+
+async function get(call: Call) {
+  const version = call.params[1]
+  const { shown, written } = await (version ? pastMembers(call, version) : presentMembers(call))
+  const site = siteOf(call)
+  const documents = new Map(written.map((id) => [id, storedAs<Group>(site.view, 'group', id)]))
+  const byFolder = Map.groupBy(shown, ({ id }) => folderOf(id))
   const folders = new Set(
     [...byFolder.keys(), ...written].flatMap((id) => [id, ...groupsAround(id)]),
   )
@@ -76,27 +139,23 @@ function get(call: Call) {
   const groupOf = (id: string): { version: string } => {
     const own = byFolder.get(id) ?? []
     const groups = (inner.get(id) ?? []).map(groupOf)
-    const stored = written.includes(id) ? storedAs<Group>(site.view, 'group', id) : undefined
-    const times = [millisOf(stored?.stamp ?? 0), ...own.map(({ at }) => at)].map(timeText)
-    const of = (kind: string) => own.filter(({ entry }) => entry.dialect.kind === kind)
-    const apps = of('app').map(({ entry, at, definition }) =>
-      version
-        ? shownDefinition(definition as App, at)
-        : shownApp(site, entry as Entry<App>, embeds),
+    const stored = documents.get(id)
+    const time = own.reduce((last, { at }) => Math.max(last, at), millisOf(stored?.stamp ?? 0))
+    const [apps, pods] = ['app', 'pod'].map((kind) =>
+      own.filter((each) => each.kind === kind).map((each) => each.shown),
     )
-    const pods = of('pod').map(({ at, definition }) => ({ ...definition, version: timeText(at) }))
     const about = { id: `/${id}`, dependencies: stored?.content.dependencies ?? [] }
-    const newest = [...times, ...groups.map((each) => each.version)].sort().at(-1)!
+    const newest = [timeText(time), ...groups.map((each) => each.version)].sort().at(-1)!
     return { ...{ ...about, apps, pods, groups }, version: version ?? newest }
   }
-  return groupOf(root)
+  return groupOf(idIn(call))
 }
 
-function listVersions(call: Call) {
-  const site = siteOf(call)
-  const { entries } = existingGroup(site, idIn(call))
-  const times = entries.flatMap((entry) => versionsOf(site, entry).map(({ at }) => timeText(at)))
-  return [...new Set(times)].sort().reverse()
+async function listVersions(call: Call) {
+  const { shown } = await readGroup(call, (site, entry) =>
+    versionsOf(site, entry).map(({ at }) => timeText(at)),
+  )
+  return [...new Set(shown.flat())].sort().reverse()
 }
 
 function create(call: Call) {
@@ -191,7 +250,11 @@ function scale(call: Call, group: string, factor: number) {
 
 /** What was stopped since then does not come back, because the versions of a job end with it. */
 async function goBack(call: Call, group: string, version: string) {
-  const foundIn = (site: Site) => asOf(site, existingGroup(site, group).entries, version)
+  const foundIn = (site: Site) => {
+    const found = existingGroup(site, group).entries.map((entry) => asOf(site, entry, version))
+    requireKnown(found, version)
+    return found
+  }
   const { batch, wishes } = await prepare(call, [`${group}/`], ({ site }) =>
     foundIn(site).flatMap(({ entry: { id, dialect }, past }) =>
       past ? { id, dialect, definition: past.definition } : [],

@@ -2,8 +2,7 @@
 
 import { Refusal } from '../../shared/refusal.ts'
 import { type Call, plainText, type Routes } from '../http/call.ts'
-import { siteOf } from '../store/site.ts'
-import { deploymentsIn, servicesIn } from './progress.ts'
+import { readDeployments, readServices } from './progress.ts'
 import { servicePortRange } from './service-ports.ts'
 
 /** The last release, whose API this is. */
@@ -42,14 +41,15 @@ function abdicate(): never {
   throw new Refusal(501, 'Starling has no leader that could abdicate. Every agent answers.')
 }
 
-function metrics(call: Call) {
-  const site = siteOf(call)
-  const all = servicesIn(site)
-  const pods = all.filter(({ dialect }) => dialect.kind === 'pod').length
+async function metrics(call: Call) {
+  const all = await readServices(call, (_, { dialect, job }) => [
+    { kind: dialect.kind, running: job.running },
+  ])
+  const pods = all.filter(({ kind }) => kind === 'pod').length
   const figures = {
     ...{ 'apps.active': all.length - pods, 'pods.active': pods },
-    'deployments.active': deploymentsIn(site).size,
-    'instances.running': all.reduce((sum, { job }) => sum + job.running, 0),
+    'deployments.active': (await readDeployments(call)).size,
+    'instances.running': all.reduce((sum, { running }) => sum + running, 0),
   }
   const gauges = Object.entries(figures).map(([name, value]) => [
     `marathon.${name}.gauge`,

@@ -9,7 +9,7 @@ import { invalidField } from '../http/refusal.ts'
 import { type Pod, podSchema } from '../schema/pod.ts'
 import { batchOf, prepare } from '../store/batch.ts'
 import { planAction, planWrite } from '../store/plan.ts'
-import { type Entry, type Site, siteOf } from '../store/site.ts'
+import { type Entry, readEntries, type Site, siteOf } from '../store/site.ts'
 import { versionsOf } from '../store/versions.ts'
 import { podDialect } from '../translate/pod.ts'
 import { existing, versionNamed } from './apps.ts'
@@ -19,7 +19,10 @@ import { presentOf, versionOf } from './shown-tasks.ts'
 import { stopAll, taskIds } from './tasks.ts'
 
 export const podRoutes: Routes = [
-  [/^\/v2\/pods$/, { GET: (call) => siteOf(call).entries(podDialect).map(shownPod), POST: write }],
+  [
+    /^\/v2\/pods$/,
+    { GET: (call) => readEntries(call, podDialect, (_, entry) => [shownPod(entry)]), POST: write },
+  ],
   [/^\/v2\/pods\/?::status$/, { GET: listStatuses }],
   [/^\/v2\/pods\/(.+)::status$/, { GET: (call) => statusOf(...podIn(call)) }],
   [/^\/v2\/pods\/(.+)::versions$/, { GET: listVersions }],
@@ -38,8 +41,7 @@ export function shownPod({ definition, changedAt }: Entry<Pod>) {
 }
 
 function listStatuses(call: Call) {
-  const site = siteOf(call)
-  return site.entries(podDialect).map((entry) => statusOf(site, entry))
+  return readEntries(call, podDialect, (site, entry) => [statusOf(site, entry)])
 }
 
 function listVersions(call: Call) {

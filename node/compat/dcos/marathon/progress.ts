@@ -2,13 +2,15 @@
  * Deployments. Nothing is recorded while one goes on: the last change of a job is a deployment for as long as the
  * instances have not caught up with it.
  */
+
 import { isEnded, isLive } from '../../../../protocol/records/allocation.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
+import { Reading } from '../../shared/reading.ts'
 import { uidOf } from '../../shared/uid.ts'
-import { timeText } from '../http/call.ts'
-import { type Content, idsOn, storedAs, timeOf } from '../store/documents.ts'
+import { type Call, timeText } from '../http/call.ts'
+import { type Content, idInKey, keysOn, storedAs, timeOf } from '../store/documents.ts'
 import type { Action, Change } from '../store/plan.ts'
-import type { Entry, Site } from '../store/site.ts'
+import { type Entry, readEntries, type Site, siteOf } from '../store/site.ts'
 import { appDialect } from '../translate/app.ts'
 import type { Dialect } from '../translate/dialect.ts'
 import { podDialect } from '../translate/pod.ts'
@@ -31,8 +33,20 @@ export const dialects = [appDialect, podDialect] as Dialect<object>[]
 /** The records of ended instances are forgotten, and then a slot that has failed looks like one that never ran. */
 const scaleMs = 30 * 60_000
 
-export function servicesIn(site: Site, isWanted?: (id: string) => boolean): Entry<object>[] {
-  return dialects.flatMap((dialect) => site.entries(dialect, isWanted))
+/** A write decides by one moment. A read uses `readServices`. */
+export function servicesIn(site: Site, group: string): Entry<object>[] {
+  return dialects.flatMap((dialect) => site.entries(dialect, site.idsInGroup(group)))
+}
+
+/** Reads the apps and then the pods of a group in slices. */
+export async function readServices<Shown>(
+  call: Call,
+  show: (site: Site, entry: Entry<object>) => readonly Shown[],
+  group = '',
+): Promise<Shown[]> {
+  const all: Shown[][] = []
+  for (const dialect of dialects) all.push(await readEntries(call, dialect, show, group))
+  return ([] as Shown[]).concat(...all)
 }
 
 export function serviceOf(site: Site, id: string): Entry<object> | undefined {
@@ -72,7 +86,7 @@ function isScaling<T>(site: Site, { id, job }: Entry<T>): boolean {
 
 /** Returns the deployment that has stopped the job, if it was stopped here. */
 export function stopOf(site: Site, { kind }: Dialect<object>, id: string): Progress | undefined {
-  if (!site.sees(id) || site.view.job(id) !== undefined) return undefined
+  if (!site.sees(id) || site.view.specs(id) !== undefined) return undefined
   const stored = storedAs<Content<object>>(site.view, kind, id)
   if (stored === undefined || timeOf(stored) !== site.timesOf(id).specAt) return undefined
   const isActive = site.view
@@ -83,11 +97,14 @@ export function stopOf(site: Site, { kind }: Dialect<object>, id: string): Progr
 }
 
 /** Returns the deployments that go on, by their ids, each with the parts that the caller may see. */
-export function deploymentsIn(site: Site): Map<string, Progress[]> {
-  const stops = dialects.flatMap((dialect) =>
-    idsOn(site.view, dialect.kind).flatMap((id) => stopOf(site, dialect, id) ?? []),
-  )
-  const all = [...servicesIn(site).map((entry) => progressOf(site, entry)), ...stops]
+export async function readDeployments(call: Call): Promise<Map<string, Progress[]>> {
+  const all = await readServices(call, (site, entry) => [progressOf(site, entry)])
+  const reading = new Reading(() => siteOf(call))
+  for (const dialect of dialects)
+    await reading.forEach(keysOn(call.backend.view(), dialect.kind), (key, site) => {
+      const stop = stopOf(site, dialect, idInKey(dialect.kind, key))
+      if (stop !== undefined) all.push(stop)
+    })
   const byId = Map.groupBy(all, ({ deployment }) => deployment)
   return new Map([...byId].filter(([, parts]) => parts.some(({ isActive }) => isActive)))
 }

@@ -12,7 +12,7 @@ import type { Pod } from '../schema/pod.ts'
 import { type Entry, type Site, siteOf } from '../store/site.ts'
 import { idIn } from './ids.ts'
 import { shownPod } from './pods.ts'
-import { serviceOf, servicesIn } from './progress.ts'
+import { readServices, serviceOf } from './progress.ts'
 import { shownApp } from './shown-apps.ts'
 import { presentOf } from './shown-tasks.ts'
 import { stopAll } from './tasks.ts'
@@ -48,12 +48,12 @@ function reasonsOf({ cause }: WhyCandidate): string[] {
   return found.length > 0 ? found.map(([name]) => name) : ['UnfulfilledConstraint']
 }
 
-function listQueue(call: Call) {
-  const site = siteOf(call)
+async function listQueue(call: Call) {
   const withOffers = call.query.getAll('embed').includes('lastUnusedOffers')
-  const queue = servicesIn(site)
-    .filter(({ job }) => job.waiting > 0 || job.proven < job.count)
-    .flatMap((entry) => itemOf(site, entry, withOffers))
+  const queue = await readServices(call, (site, entry) => {
+    const { waiting, proven, count } = entry.job
+    return waiting > 0 || proven < count ? itemOf(site, entry, withOffers) : []
+  })
   return { queue }
 }
 

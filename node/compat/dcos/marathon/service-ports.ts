@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import type { Note } from '../../shared/conversion.ts'
 import { Refusal } from '../../shared/refusal.ts'
 import type { App } from '../schema/app.ts'
-import { type Content, idsOn, storedAs } from '../store/documents.ts'
+import { portIndexOf } from '../store/port-index.ts'
 import type { Site } from '../store/site.ts'
 import { portsOf } from '../translate/app.ts'
 import type { Port } from '../translate/ports.ts'
@@ -14,7 +14,8 @@ export const servicePortRange = { first: 10_000, count: 10_001 }
 /** Two agents that cannot see each other begin at other numbers for other apps, so they seldom give out the same. */
 export class ServicePorts {
   readonly #site: Site
-  #taken: Map<number, string> | undefined
+  /** The ports that this request has given out. */
+  readonly #given = new Set<number>()
 
   constructor(site: Site) {
     this.#site = site
@@ -52,31 +53,24 @@ export class ServicePorts {
   notesOn(app: App, before: App | undefined): Note[] {
     const had = before ? portsOf(before).map(({ service }) => service) : []
     return portsOf(app).flatMap(({ service, path }) => {
-      const other = service > 0 && !had.includes(service) && this.#owners().get(service)
+      const other = service > 0 && !had.includes(service) && this.#ownerOf(service)
       if (!other || `/${other}` === app.id || !this.#site.view.job(other)) return []
       const name = this.#site.sees(other) ? `/${other}` : 'Another app'
       return [{ path, text: `${name} has the service port ${service}, too.` }]
     })
   }
 
-  #owners(): Map<number, string> {
-    const { view } = this.#site
-    const portsIn = (id: string) =>
-      portsOf(storedAs<Content<App>>(view, 'app', id)!.content.definition)
-    this.#taken ??= new Map(
-      idsOn(view, 'app').flatMap((id) => portsIn(id).map(({ service }) => [service, id] as const)),
-    )
-    return this.#taken
+  #ownerOf(port: number): string | undefined {
+    return portIndexOf(this.#site.view).ownerOf(port)
   }
 
   #free(seed: string, own: readonly number[]): number {
-    const taken = this.#owners()
     const { first, count } = servicePortRange
     const start = createHash('sha256').update(seed).digest().readUInt32BE()
     for (let i = 0; i < count; i++) {
       const port = first + ((start + i) % count)
-      if (taken.has(port) || own.includes(port)) continue
-      taken.set(port, '')
+      if (this.#given.has(port) || own.includes(port) || this.#ownerOf(port) !== undefined) continue
+      this.#given.add(port)
       return port
     }
     throw new Refusal(409, 'All service ports are in use. Choose one outside the range.')

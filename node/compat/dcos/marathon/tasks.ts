@@ -10,11 +10,11 @@ import { fields, word } from '../schema/parts.ts'
 import { batchOf } from '../store/batch.ts'
 import { request } from '../store/commit.ts'
 import { planWrite } from '../store/plan.ts'
-import { type Entry, type Site, siteOf } from '../store/site.ts'
+import { type Entry, readEntries, type Site, siteOf } from '../store/site.ts'
 import { appDialect, portsOf } from '../translate/app.ts'
 import { existing } from './apps.ts'
 import { deploy, isDryRun } from './deploy.ts'
-import { idIn, isInGroup } from './ids.ts'
+import { idIn } from './ids.ts'
 import { presentOf, shownTask } from './shown-tasks.ts'
 
 export const taskIds = list(word, 1000)
@@ -39,26 +39,28 @@ function tasksOf(site: Site, entries: readonly Entry<App>[]): Task[] {
   )
 }
 
+type ReadApps = <Shown>(show: (site: Site, entry: Entry<App>) => Shown[]) => Promise<Shown[]>
+
 function listOfGroup(call: Call) {
-  const site = siteOf(call)
-  const entries = site.entries(appDialect, (id) => isInGroup(idIn(call), id))
-  return listed(call, site, entries)
+  return listed(call, (show) => readEntries(call, appDialect, show, idIn(call)))
 }
 
 function listOfApp(call: Call) {
   const site = siteOf(call, idIn(call))
-  return listed(call, site, [existing(site, appDialect, idIn(call))])
+  return listed(call, async (show) => show(site, existing(site, appDialect, idIn(call))))
 }
 
-function listed(call: Call, site: Site, entries: readonly Entry<App>[]) {
+async function listed(call: Call, readApps: ReadApps) {
   if (/^text\/plain/.test(call.request.headers.accept ?? ''))
-    return plainText(call, entries.map((entry) => linesOf(site, entry)).join(''))
+    return plainText(call, (await readApps((site, entry) => [linesOf(site, entry)])).join(''))
   const asked = [...call.query.getAll('status'), ...call.query.getAll('status[]')]
   const states = asked.map((status) => `TASK_${status.toUpperCase()}`)
-  const tasks = tasksOf(site, entries).filter(
-    ({ allocation }) => states.length === 0 || states.includes(stateOf(allocation)),
+  const tasks = await readApps((site, entry) =>
+    presentOf(site, entry)
+      .filter((allocation) => states.length === 0 || states.includes(stateOf(allocation)))
+      .map((allocation) => shownTask(site, entry, allocation)),
   )
-  return { tasks: tasks.map(({ entry, allocation }) => shownTask(site, entry, allocation)) }
+  return { tasks }
 }
 
 /** Scripts for load balancers read a line for each service port, with the places of the tasks that run. */
@@ -92,11 +94,8 @@ async function killOfApp(call: Call) {
 function killNamed(call: Call) {
   const { ids } = read(fields({ ids: taskIds }), bodyOf(call)).value
   const site = siteOf(call)
-  const jobs = new Set(ids.map((id) => site.allocation(id)?.body.job))
-  const tasks = tasksOf(
-    site,
-    site.entries(appDialect, (id) => jobs.has(id)),
-  )
+  const jobs = new Set(ids.flatMap((id) => site.allocation(id)?.body.job ?? []))
+  const tasks = tasksOf(site, site.entries(appDialect, [...jobs].sort()))
   return kill(
     call,
     tasks.filter(({ allocation }) => ids.includes(allocation.body.id)),

@@ -66,12 +66,20 @@ export function storedAs<C>(view: ClusterView, shelf: Shelf, id: string): Stored
   return content === undefined ? undefined : { stamp: record!.stamp, content: content as C }
 }
 
+/** Returns the ids of the documents that can be read. */
 export function idsOn(view: ClusterView, shelf: Shelf): string[] {
-  const prefix = nameOf(shelf, '')
-  return view
-    .documents()
-    .filter(({ name, body }) => name.startsWith(prefix) && unpacked(body, shelf) !== undefined)
-    .map(({ name }) => name.slice(prefix.length))
+  return keysOn(view, shelf)
+    .map((key) => idInKey(shelf, key))
+    .filter((id) => storedAs(view, shelf, id) !== undefined)
+}
+
+/** Returns the keys of the records, also of those that cannot be read. This costs far less than `idsOn`. */
+export function keysOn(view: ClusterView, shelf: Shelf): readonly string[] {
+  return view.keys(kinds.document.key(nameOf(shelf, '')))
+}
+
+export function idInKey(shelf: Shelf, key: string): string {
+  return kinds.document.idsOf(key)[0].slice(nameOf(shelf, '').length)
 }
 
 export function timeOf({ stamp, content }: Stored<Content<unknown>>): number {

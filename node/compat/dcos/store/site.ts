@@ -11,6 +11,7 @@ import type { NodeBody } from '../../../../protocol/records/node.ts'
 import { callerOf, requireCovered } from '../../../api/auth/caller.ts'
 import { noteSubjects } from '../../../api/auth/gate.ts'
 import { CallerView } from '../../shared/caller-view.ts'
+import { Reading } from '../../shared/reading.ts'
 import type { Call } from '../http/call.ts'
 import { definitionOf } from '../translate/change.ts'
 import { type Dialect, type Kind, markLabel } from '../translate/dialect.ts'
@@ -41,15 +42,20 @@ export class Site extends CallerView {
   /** Throws a problem if the id is in another folder, whether there is such a job or not. */
   entry<T extends object>(dialect: Dialect<T>, id: string): Entry<T> | undefined {
     requireCovered(this.caller, id)
-    const job = this.view.job(id)
-    return job && isOfKind(dialect.kind, job.spec) ? this.#entryOf(dialect, job) : undefined
+    const spec = this.view.specs(id)?.spec
+    return spec && isOfKind(dialect.kind, spec)
+      ? this.#entryOf(dialect, this.view.job(id)!)
+      : undefined
   }
 
-  entries<T extends object>(dialect: Dialect<T>, isWanted = (_id: string) => true): Entry<T>[] {
-    return this.view
-      .jobs((id) => this.sees(id) && isWanted(id))
-      .filter(({ spec }) => isOfKind(dialect.kind, spec))
-      .map((job) => this.#entryOf(dialect, job))
+  /** Returns the entries among these jobs that the caller may see. */
+  entries<T extends object>(dialect: Dialect<T>, ids: readonly string[]): Entry<T>[] {
+    return ids.flatMap((id) => (this.sees(id) && this.entry(dialect, id)) || [])
+  }
+
+  /** The root group is the empty text. */
+  idsInGroup(group: string): readonly string[] {
+    return this.view.jobIds(group === '' ? '' : `${group}/`)
   }
 
   /** Returns the text as it is, unless it is the address of exactly one node. */
@@ -98,6 +104,18 @@ export function siteOf({ backend, request }: Call, ...about: string[]): Site {
   if (about.length > 0) noteSubjects(request, about.slice(0, subjectsMax))
   for (const id of about) requireCovered(caller, id)
   return new Site(backend.view(), caller)
+}
+
+/** Reads the entries of a group in slices, and resolves with all that `show` returns. */
+export function readEntries<T extends object, Shown>(
+  call: Call,
+  dialect: Dialect<T>,
+  show: (site: Site, entry: Entry<T>) => readonly Shown[],
+  group = '',
+): Promise<Shown[]> {
+  return new Reading(() => siteOf(call)).flatMap(siteOf(call).idsInGroup(group), (id, site) =>
+    site.entries(dialect, [id]).flatMap((entry) => show(site, entry)),
+  )
 }
 
 /** An entry of the audit log stays below 32 × 128 B. */

@@ -17,8 +17,7 @@ export function notesOnVolumes(
 ): Note[] {
   const [before, after] = [keptIn(held), keptIn(next)]
   if (held === undefined) {
-    const isFound =
-      after.length > 0 && view.volumes().some(({ job, name }) => job === id && after.includes(name))
+    const isFound = after.length > 0 && view.volumes(id).some(({ name }) => after.includes(name))
     const text = `The tasks get the data of an earlier /${id}. \`starling volume delete\` removes that.`
     return isFound ? [{ path: 'volumes', text }] : []
   }

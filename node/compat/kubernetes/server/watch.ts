@@ -97,6 +97,7 @@ export class Watches {
     const version = numberOf(call, 'resourceVersion')
     const endsAt =
       look.now + 1000 * Math.min(numberOf(call, 'timeoutSeconds') || longestSeconds, longestSeconds)
+    const digest = call.backend.view().digest()
     this.#opening++
     const seen = await look.at(call, selection).finally(() => this.#opening--)
     const { raw: response } = call.reply.hijack()
@@ -117,7 +118,7 @@ export class Watches {
     response.once('close', () => this.#watchers.delete(watcher))
     await this.#guarded(watcher, () => this.#begin(watcher, look, seen, version))
     // A look may have passed this watch over meanwhile.
-    this.#looked = { digest: '', at: 0 }
+    if (digest !== call.backend.view().digest()) this.#looked = { digest: '', at: 0 }
     this.#timer ??= setTimeout(() => this.#look(), lookMs).unref()
   }
 

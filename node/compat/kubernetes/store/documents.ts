@@ -7,7 +7,6 @@
 import { randomBytes } from 'node:crypto'
 import type { MemberId, Stamp } from '../../../../protocol/base/id.ts'
 import { SortedKeys } from '../../../../protocol/base/sorted-keys.ts'
-import type { Follower } from '../../../../protocol/contract/changes.ts'
 import type { DocumentChange } from '../../../../protocol/contract/request.ts'
 import type { ClusterView, DocumentView } from '../../../../protocol/contract/view.ts'
 import { TermIndex } from '../../../../protocol/placement/state/job-index.ts'
@@ -17,6 +16,7 @@ import type { Backend } from '../../../api/backend.ts'
 import { anyNumber, having, many, mapOf, maybe, unlimitedText } from '../../../base/json/shapes.ts'
 import { forEachInSlices } from '../../../base/slices.ts'
 import { sealedAs } from '../../../tasks/secrets/sealer.ts'
+import { DocumentFeed } from '../../shared/document-feed.ts'
 import { pack, unpack } from '../../shared/documents.ts'
 import { type Fields, type KubeObject, keyOf, type Named } from '../objects/object.ts'
 import { withCode } from '../objects/refusals.ts'
@@ -113,7 +113,7 @@ interface Shelf {
 /** Reads and writes documents. It follows the view, and reads again only the records that have changed. */
 export class Documents {
   readonly #sealer: Backend['sealer']
-  #followed: { readonly view: ClusterView; readonly follower: Follower } | undefined
+  readonly #feed = new DocumentFeed()
   /** The names of the documents that have changed and are not read yet. */
   readonly #due = new Set<string>()
   /** These wait for their new parts, and are as they were before. */
@@ -200,16 +200,8 @@ export class Documents {
   }
 
   #collect(view: ClusterView): void {
-    if (this.#followed?.view !== view) {
-      this.#followed?.follower.close()
-      this.#followed = { view, follower: view.follow() }
-    }
-    const changes = this.#followed.follower.take()
-    if (changes === undefined) for (const name of this.#all.keys()) this.#due.add(name)
     let hasNewPart = false
-    for (const key of changes?.keys ?? view.keys(kinds.document.prefix)) {
-      if (!kinds.document.isKindOf(key)) continue
-      const [name] = kinds.document.idsOf(key)
+    for (const name of this.#feed.take(view, this.#all.keys())) {
       if (belongsToJob(name) || name.startsWith('k8s:')) this.#due.add(name)
       hasNewPart ||= name.startsWith(partPrefix)
     }

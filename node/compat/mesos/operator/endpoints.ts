@@ -21,7 +21,7 @@ import {
 
 type Endpoint = (call: Call, query: URLSearchParams) => unknown
 
-const rolesOf = (call: Call) => rolesAt(siteOf(call), pictureOf(siteOf(call)))
+const rolesOf = async (call: Call) => rolesAt(siteOf(call), await pictureOf(siteOf(call)))
 
 const files: { readonly [path: string]: Endpoint } = {
   '/files/browse': (call, query) => filesIn(call, query.get('path') ?? ''),
@@ -37,11 +37,11 @@ const endpoints: { readonly [path: string]: Endpoint } = {
   '/frameworks': frameworkList,
   '/tasks': taskList,
   '/roles': roleList,
-  '/weights': (call) => weightsOf(rolesOf(call)),
-  '/quota': (call) => quotaStatusOf(rolesOf(call)),
+  '/weights': async (call) => weightsOf(await rolesOf(call)),
+  '/quota': async (call) => quotaStatusOf(await rolesOf(call)),
   '/flags': (call) => ({ flags: flagsOf(call) }),
   '/version': () => ({ version: mesosVersion }),
-  '/metrics/snapshot': (call) => Object.fromEntries(metricsAt(siteOf(call))),
+  '/metrics/snapshot': async (call) => Object.fromEntries(await metricsAt(siteOf(call))),
   '/maintenance/schedule': () => ({}),
   '/maintenance/status': () => ({}),
 }

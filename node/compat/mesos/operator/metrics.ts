@@ -24,8 +24,8 @@ export function agentCountsOf({ agents }: Picture) {
 
 type Figure = [name: string, value: number]
 
-export function metricsAt(site: CallerView): Figure[] {
-  const picture = pictureOf(site)
+export async function metricsAt(site: CallerView): Promise<Figure[]> {
+  const picture = await pictureOf(site)
   const frameworks = picture.frameworks.filter((each) => !isRemoved(each))
   const active = frameworks.filter((each) => each.active).length
   const inactive = frameworks.length - active

@@ -72,7 +72,7 @@ function present<T>(part: T | undefined, name: string): T {
 }
 
 const pictureFor = (call: Call) => pictureOf(siteOf(call))
-const rolesFor = (call: Call) => rolesAt(siteOf(call), pictureFor(call))
+const rolesFor = async (call: Call) => rolesAt(siteOf(call), await pictureFor(call))
 
 /** Each returns the part of the response that has the name of the call. */
 const readers: { readonly [type: string]: (call: Call, sent: OperatorCall) => object } = {
@@ -82,28 +82,28 @@ const readers: { readonly [type: string]: (call: Call, sent: OperatorCall) => ob
     flags: Object.entries(flagsOf(call)).map(([name, value]) => ({ name, value })),
   }),
   GET_LOGGING_LEVEL: () => ({ level: 0 }),
-  GET_METRICS: (call) => ({
-    metrics: metricsAt(siteOf(call)).map(([name, value]) => ({ name, value })),
+  GET_METRICS: async (call) => ({
+    metrics: (await metricsAt(siteOf(call))).map(([name, value]) => ({ name, value })),
   }),
   GET_MASTER: ({ backend }) => ({
     master_info: masterInfoOf(backend),
     start_time: startTime(),
     elected_time: startTime(),
   }),
-  GET_STATE: (call) => stateOf(pictureFor(call)),
+  GET_STATE: async (call) => stateOf(await pictureFor(call)),
   GET_AGENTS: (call) => ({ agents: agentsAt(siteOf(call)) }),
-  GET_FRAMEWORKS: (call) => frameworksOf(pictureFor(call)),
-  GET_TASKS: (call) => tasksOf(pictureFor(call)),
-  GET_EXECUTORS: (call) => ({ executors: pictureFor(call).executors }),
+  GET_FRAMEWORKS: async (call) => frameworksOf(await pictureFor(call)),
+  GET_TASKS: async (call) => tasksOf(await pictureFor(call)),
+  GET_EXECUTORS: async (call) => ({ executors: (await pictureFor(call)).executors }),
   GET_OPERATIONS: (call) => ({ operations: operationsAt(siteOf(call)) }),
-  GET_ROLES: (call) => ({
-    roles: rolesFor(call).map(({ name, weight, frameworks, allocated }) => ({
+  GET_ROLES: async (call) => ({
+    roles: (await rolesFor(call)).map(({ name, weight, frameworks, allocated }) => ({
       ...{ name, weight, resources: scalarsOf(allocated) },
       frameworks: frameworks.map((value) => ({ value })),
     })),
   }),
-  GET_WEIGHTS: (call) => ({ weight_infos: weightsOf(rolesFor(call)) }),
-  GET_QUOTA: (call) => ({ status: quotaStatusOf(rolesFor(call)) }),
+  GET_WEIGHTS: async (call) => ({ weight_infos: weightsOf(await rolesFor(call)) }),
+  GET_QUOTA: async (call) => ({ status: quotaStatusOf(await rolesFor(call)) }),
   GET_MAINTENANCE_STATUS: () => ({ status: {} }),
   GET_MAINTENANCE_SCHEDULE: () => ({ schedule: {} }),
   async LIST_FILES(call, { list_files }) {
@@ -158,7 +158,7 @@ export class Operator {
     const sent = readCall(request, calls)
     const [type, accepted] = [present(sent.type, 'type'), acceptedBy(request)]
     if (type === 'SUBSCRIBE') {
-      this.#subscribers.add(call, stateOf)
+      await this.#subscribers.add(call, stateOf)
       return reply
     }
     if (type === 'TEARDOWN') {

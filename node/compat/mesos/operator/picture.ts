@@ -1,4 +1,4 @@
-/** The cluster as a master of Mesos would list it for one caller, at one moment. */
+/** The cluster as a master of Mesos would list it for one caller. */
 
 import { isPresent } from '../../../../protocol/base/member-state.ts'
 import type { NodeView } from '../../../../protocol/contract/view.ts'
@@ -12,7 +12,7 @@ import { reservedOn, shownRoom } from '../translate/reserved.ts'
 import { agentInfoOf, resourcesOf } from '../wire/cluster.ts'
 import type { ExecutorInfo, Resource, TimeInfo } from '../wire/messages.ts'
 import type { ListedAgent, ListedExecutor, ListedFramework } from './messages.ts'
-import { type ListedTask, tasksAt } from './tasks.ts'
+import { type ListedTask, readTasks } from './tasks.ts'
 
 export interface Picture {
   readonly agents: readonly ListedAgent[]
@@ -27,9 +27,10 @@ export function frameworksAt(site: CallerView): Framework[] {
   return frameworksIn(site.view).filter(({ folder }) => site.sees(`${folder}/`))
 }
 
-export function pictureOf(site: CallerView): Picture {
+/** The tasks are read in slices. */
+export async function pictureOf(site: CallerView): Promise<Picture> {
   const subscribed = frameworksAt(site)
-  const [tasks, executors] = [tasksAt(site, subscribed), executorsAt(site, subscribed)]
+  const [tasks, executors] = [await readTasks(site, subscribed), executorsAt(site, subscribed)]
   const taken = Map.groupBy(takersOf({ tasks, executors }), ({ framework }) => framework)
   const all = [...builtInFrameworks.map(builtIn), ...subscribed.map((each) => listed(site, each))]
   const frameworks = all.map((each) => {

@@ -1,6 +1,7 @@
 /** The answers of `/state` and its kin. They are older than the API v1: an agent is a slave, and an id is a text. */
 
 import { frameworksIn } from '../../../../protocol/frameworks/records.ts'
+import { flatMapInSlices } from '../../../base/slices.ts'
 import { mesosVersion } from '../../shared/mesos/version.ts'
 import { Refusal } from '../../shared/refusal.ts'
 import { masterInfoOf } from '../wire/cluster.ts'
@@ -81,9 +82,14 @@ function summaryOf({
   }
 }
 
+interface ShownTask {
+  readonly list: ListedTask['list']
+  readonly shown: ReturnType<typeof taskOf>
+}
+
 function frameworkOf(
   framework: ListedFramework,
-  tasks: readonly ListedTask[],
+  tasks: readonly ShownTask[],
   own: readonly ListedExecutor[],
 ) {
   const {
@@ -96,7 +102,8 @@ function frameworkOf(
     labels,
   } = framework.framework_info
   const { registered_time, reregistered_time, unregistered_time } = framework
-  const listed = (name: ListedTask['list']) => tasks.filter(({ list }) => list === name).map(taskOf)
+  const listed = (name: ListedTask['list']) =>
+    tasks.filter(({ list }) => list === name).map(({ shown }) => shown)
   const executors = own.map(({ executor_info: info, agent_id }) => ({
     ...{ executor_id: info.executor_id.value, name: info.name ?? '', slave_id: agent_id.value },
     ...{ framework_id: info.framework_id?.value, resources: roomOf(info.resources) },
@@ -123,8 +130,9 @@ function frameworkOf(
   }
 }
 
-function frameworkLists({ frameworks, tasks, executors }: Picture, only?: string | null) {
-  const tasksOf = Map.groupBy(tasks, ({ task }) => task.framework_id.value)
+async function frameworkLists({ frameworks, tasks, executors }: Picture, only?: string | null) {
+  const all = await flatMapInSlices(tasks, (each) => [{ list: each.list, shown: taskOf(each) }])
+  const tasksOf = Map.groupBy(all, ({ shown }) => shown.framework_id)
   const executorsOf = Map.groupBy(
     executors,
     ({ executor_info }) => executor_info.framework_id!.value,
@@ -149,8 +157,8 @@ function matches(wanted: string | null | undefined, id: string): boolean {
   return (wanted ?? id) === id
 }
 
-export function masterState(call: Call) {
-  const picture = pictureOf(siteOf(call))
+export async function masterState(call: Call) {
+  const picture = await pictureOf(siteOf(call))
   const leader_info = masterInfoOf(call.backend)
   const { id, pid, hostname, domain } = leader_info
   const { active, inactive, unreachable } = agentCountsOf(picture)
@@ -168,7 +176,7 @@ export function masterState(call: Call) {
     ...{ start_time: startTime(), elected_time: startTime(), flags: flagsOf(call) },
     ...{ activated_slaves: active, deactivated_slaves: inactive, unreachable_slaves: unreachable },
     ...{ slaves: picture.agents.map(slaveOf), recovered_slaves: [], orphan_tasks: [] },
-    ...frameworkLists(picture),
+    ...(await frameworkLists(picture)),
   }
 }
 
@@ -176,8 +184,8 @@ export function flagsOf({ cluster, backend }: Call) {
   return { cluster, port: String(masterInfoOf(backend).port) }
 }
 
-export function stateSummary(call: Call) {
-  const { agents, frameworks, tasks } = pictureOf(siteOf(call))
+export async function stateSummary(call: Call) {
+  const { agents, frameworks, tasks } = await pictureOf(siteOf(call))
   const byAgent = Map.groupBy(tasks, ({ task }) => task.agent_id.value)
   const byFramework = Map.groupBy(tasks, ({ task }) => task.framework_id.value)
   const folders = new Map(frameworksIn(call.backend.view()).map(({ id, folder }) => [id, folder]))
@@ -210,26 +218,27 @@ export function slaveList(call: Call, query: URLSearchParams) {
   }
 }
 
-export function frameworkList(call: Call, query: URLSearchParams) {
-  return frameworkLists(pictureOf(siteOf(call)), query.get('framework_id'))
+export async function frameworkList(call: Call, query: URLSearchParams) {
+  return frameworkLists(await pictureOf(siteOf(call)), query.get('framework_id'))
 }
 
 /** The list has the newest hundred tasks by default, and all of them if the limit is negative, as in Mesos. */
-export function taskList(call: Call, query: URLSearchParams) {
+export async function taskList(call: Call, query: URLSearchParams) {
   const whole = (name: string, usual: number) =>
     /^-?\d+$/.test(query.get(name) ?? '') ? Number(query.get(name)) : usual
   const [offset, limit] = [Math.max(0, whole('offset', 0)), whole('limit', 100)]
   const direction = query.get('order') === 'asc' ? 1 : -1
-  const tasks = pictureOf(siteOf(call))
-    .tasks.filter(({ task }) => matches(query.get('framework_id'), task.framework_id.value))
+  const tasks = (await pictureOf(siteOf(call))).tasks
+    .filter(({ task }) => matches(query.get('framework_id'), task.framework_id.value))
     .filter(({ task }) => matches(query.get('task_id'), task.task_id.value))
     .sort((a, b) => direction * (a.beganAt - b.beganAt))
-  return { tasks: tasks.slice(offset, limit < 0 ? undefined : offset + limit).map(taskOf) }
+  const page = tasks.slice(offset, limit < 0 ? undefined : offset + limit)
+  return { tasks: await flatMapInSlices(page, (each) => [taskOf(each)]) }
 }
 
-export function roleList(call: Call) {
+export async function roleList(call: Call) {
   const site = siteOf(call)
-  const roles = rolesAt(site, pictureOf(site)).map(({ quota, ...role }) => ({
+  const roles = rolesAt(site, await pictureOf(site)).map(({ quota, ...role }) => ({
     ...{ ...role, resources: role.allocated },
     quota: { role: role.name, guarantee: {}, limit: {}, consumed: role.allocated, ...quota },
   }))
@@ -237,8 +246,8 @@ export function roleList(call: Call) {
 }
 
 /** Any agent answers for every node. Clients look for the sandbox of a task in the list of executors. */
-export function agentState(call: Call, member: string) {
-  const picture = pictureOf(siteOf(call))
+export async function agentState(call: Call, member: string) {
+  const picture = await pictureOf(siteOf(call))
   const agent = picture.agents.find(({ agent_info }) => agent_info.id.value === member)
   if (agent === undefined) throw new Refusal(404, `There is no node ${member}.`)
   const here = picture.tasks.filter(({ task }) => task.agent_id.value === member)

@@ -1,7 +1,9 @@
 /** Operators who follow the cluster. Each gets the state, and then what changes in it. */
+
 import type { Grant } from '../../../../protocol/records/access-token.ts'
 import { callerOf } from '../../../api/auth/caller.ts'
 import { httpLimits } from '../../../base/limits.ts'
+import { forEachInSlices } from '../../../base/slices.ts'
 import type { Agent } from '../../shared/agent.ts'
 import { CallerView } from '../../shared/caller-view.ts'
 import { Refusal } from '../../shared/refusal.ts'
@@ -30,13 +32,32 @@ interface Audience {
 export class Subscribers {
   readonly #agent: Agent
   readonly #audiences = new Map<string, Audience>()
+  /** It stays set during a look. */
   #timer: NodeJS.Timeout | undefined
+  #isClosed = false
+  /** A picture takes several slices, and an older one must not be told after a newer one. */
+  #turn: Promise<unknown> = Promise.resolve()
 
   constructor(agent: Agent) {
     this.#agent = agent
   }
 
-  add({ request, reply }: Call, stateOf: (picture: Picture) => object): void {
+  add(call: Call, stateOf: (picture: Picture) => object): Promise<void> {
+    return this.#inTurn(() => this.#add(call, stateOf))
+  }
+
+  close(): void {
+    this.#isClosed = true
+    clearTimeout(this.#timer)
+  }
+
+  #inTurn(work: () => Promise<void>): Promise<void> {
+    const done = this.#turn.then(work)
+    this.#turn = done.catch(() => {})
+    return done
+  }
+
+  async #add({ request, reply }: Call, stateOf: (picture: Picture) => object): Promise<void> {
     const count = [...this.#audiences.values()].reduce((sum, { streams }) => sum + streams.size, 0)
     if (count >= httpLimits.eventClients)
       throw new Refusal(
@@ -53,7 +74,7 @@ export class Subscribers {
       picture: nothing,
       mark: '',
     }
-    this.#tell(audience)
+    await this.#tell(audience)
     audience.streams.add(stream)
     this.#audiences.set(key, audience)
     const heart = setInterval(() => stream.send({ type: 'HEARTBEAT' }), heartbeatMs)
@@ -68,31 +89,33 @@ export class Subscribers {
     }
     stream.send({ type: 'SUBSCRIBED', subscribed })
     stream.send({ type: 'HEARTBEAT' })
-    this.#timer ??= setTimeout(() => this.#look(), lookEveryMs)
+    this.#timer ??= this.#lookAfter(lookEveryMs)
   }
 
-  close(): void {
-    clearTimeout(this.#timer)
+  #lookAfter(ms: number): NodeJS.Timeout | undefined {
+    return this.#isClosed ? undefined : setTimeout(() => this.#inTurn(() => this.#look()), ms)
   }
 
-  #look(): void {
+  async #look(): Promise<void> {
     const began = performance.now()
     try {
-      for (const audience of this.#audiences.values()) this.#tell(audience)
+      for (const audience of this.#audiences.values()) await this.#tell(audience)
     } catch (error) {
       this.#agent.onError(error, 'the Mesos operator events')
     }
     const pauseMs = Math.max(lookEveryMs, pauseFactor * (performance.now() - began))
-    this.#timer = this.#audiences.size > 0 ? setTimeout(() => this.#look(), pauseMs) : undefined
+    this.#timer = this.#audiences.size > 0 ? this.#lookAfter(pauseMs) : undefined
   }
 
-  #tell(audience: Audience): void {
+  async #tell(audience: Audience): Promise<void> {
     const view = this.#agent.backend.view()
     const mark = view.digest() + view.nodes().map(({ id, state }) => id + state)
     if (mark === audience.mark) return
-    const picture = pictureOf(new CallerView(view, audience.caller))
+    const picture = await pictureOf(new CallerView(view, audience.caller))
     const changes = changesBetween(audience.picture, picture, view.time())
-    for (const stream of audience.streams) for (const event of changes) stream.send(event)
+    await forEachInSlices(changes, (event) => {
+      for (const stream of audience.streams) stream.send(event)
+    })
     Object.assign(audience, { picture, mark })
   }
 }

@@ -16,8 +16,10 @@ import { latestStatus } from '../../../../protocol/frameworks/report.ts'
 import { isTerminal, stateFor } from '../../../../protocol/frameworks/status.ts'
 import { isEnded } from '../../../../protocol/records/allocation.ts'
 import { noResources } from '../../../../protocol/records/job/resources.ts'
-import type { CallerView } from '../../shared/caller-view.ts'
+import { ownAllocations } from '../../../api/whole-cluster.ts'
+import { CallerView } from '../../shared/caller-view.ts'
 import { addressesOf, healthOf, stateOf } from '../../shared/mesos/task-status.ts'
+import { Reading } from '../../shared/reading.ts'
 import { shownStatus } from '../scheduler/shown.ts'
 import { shownRoom } from '../translate/reserved.ts'
 import { resourcesOf } from '../wire/cluster.ts'
@@ -34,27 +36,28 @@ export interface ListedTask {
   sandbox(): string | undefined
 }
 
-export function tasksAt(site: CallerView, frameworks: readonly Framework[]): ListedTask[] {
+export async function readTasks(
+  { view, caller }: CallerView,
+  frameworks: readonly Framework[],
+): Promise<ListedTask[]> {
+  const reading = new Reading(() => new CallerView(view, caller))
   const byKey = new Map(frameworks.map((each) => [each.key, each]))
-  const launched = tasksIn(site.view).flatMap((task) => {
+  const launched = await reading.flatMap(byKey.size > 0 ? tasksIn(view) : [], (task, site) => {
     const framework = byKey.get(task.framework)
-    return framework ? launchedTask(site, framework, task) : []
+    return framework ? [launchedTask(site, framework, task)] : []
   })
-  const others = site.view
-    .allocations()
-    .filter(
-      ({ member, body }) =>
-        site.sees(body.job) && site.node(member) && site.view.memberState(member) !== 'left',
-    )
-  const ofJobs = [...Map.groupBy(others, ({ body }) => body.job)].flatMap(([job, allocations]) => {
-    const framework = builtInFrameworkOf(site, job)
-    return framework ? allocations.flatMap((each) => tasksOfInstance(site, framework, each)) : []
+  const ofJobs = await reading.flatMap(view.placedJobIds(), (job, site) => {
+    const framework = site.sees(job) && builtInFrameworkOf(site, job)
+    if (!framework) return []
+    return ownAllocations(view, job)
+      .filter(({ member }) => site.node(member) && view.memberState(member) !== 'left')
+      .flatMap((each) => tasksOfInstance(site, framework, each))
   })
   return [...launched, ...ofJobs]
 }
 
 function builtInFrameworkOf({ view }: CallerView, job: string): string | undefined {
-  const spec = (view.job(job) ?? view.stoppedJob(job))?.spec
+  const spec = (view.specs(job) ?? view.stoppedJob(job))?.spec
   if (spec && (frameworkLabel in spec.labels || 'mesos.role' in spec.labels)) return undefined
   return spec?.type === 'batch' || job.includes('@') ? 'metronome' : 'marathon'
 }

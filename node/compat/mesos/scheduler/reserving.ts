@@ -225,7 +225,7 @@ export class Reserving {
       if (twin.owner.role !== role || twin.volume?.id !== id) continue
       demand(this.#known.includes(twin) && this.#view.job(twin.job) === undefined, refusal)
       demand(
-        !this.#view.volumes().some(({ job }) => job === twin.job),
+        this.#view.volumes(twin.job).length === 0,
         `${refusal}: the stopped job ${twin.job} has left its data. \`starling volume delete\` frees the id`,
       )
     }
