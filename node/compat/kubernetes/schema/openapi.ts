@@ -57,7 +57,7 @@ export function createOpenApi(served: readonly Served[]) {
   }
 }
 
-function prefixOf({ apiVersion }: KindName): string {
+export function prefixOf({ apiVersion }: Pick<KindName, 'apiVersion'>): string {
   return apiVersion === 'v1' ? 'api/v1' : `apis/${apiVersion}`
 }
 

@@ -4,6 +4,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Grant } from '../../../../protocol/records/access-token.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import type { Backend } from '../../../api/backend.ts'
+import { forEachInSlices } from '../../../base/slices.ts'
 import { RequestProblem } from '../../../http/problem.ts'
 import { wantsUpgrade } from '../../../http/upgrade.ts'
 import { declineForwardedWrite } from '../../shared/forwarded-write.ts'
@@ -13,7 +14,7 @@ import { resources } from '../kinds/resources.ts'
 import { takenNodePorts } from '../kinds/services.ts'
 import type { OnError } from '../mount.ts'
 import { noSuchPath, notAllowed, withCode } from '../objects/refusals.ts'
-import { createOpenApi } from '../schema/openapi.ts'
+import { createOpenApi, prefixOf } from '../schema/openapi.ts'
 import { StatusError } from '../schema/status-error.ts'
 import { Store } from '../store/store.ts'
 import { authorize, requireAccountsHeld } from './authorize.ts'
@@ -94,6 +95,7 @@ export class Door {
     const [path = '', ...rest] = request.url.split('?')
     const query = new URLSearchParams(rest.join('?'))
     const place = placeOf(path)
+    if (path === '/openapi/v3') await this.#prepareSchemas()
     if (place?.plural === undefined) return this.#describe(request, reply, path, query, place)
     // An agent that has not read its journal would say that everything is gone.
     if (!this.#backend.ready())
@@ -150,6 +152,14 @@ export class Door {
   async #watch(call: Call): Promise<unknown> {
     await this.#watches.add(call)
     return call.reply
+  }
+
+  /** The list of the schemas has the hash of each. */
+  #prepareSchemas(): Promise<void> {
+    const versions = new Set(resources.map(({ apiVersion }) => apiVersion))
+    return forEachInSlices(versions, (apiVersion) =>
+      this.#openApi(`/openapi/v3/${prefixOf({ apiVersion })}`, {}, undefined),
+    )
   }
 
   #describe(

@@ -11,26 +11,29 @@ import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import { jobOfRun } from '../../../../protocol/records/job/job-id.ts'
 import { type KubeObject, keyOf, type Labels, templateIn } from '../objects/object.ts'
 import { scaledBy } from '../translate/autoscaler.ts'
-import { claimsOfJob, labelsOfJob } from '../translate/native.ts'
+import { claimsOfJob, jobLabel, labelLengthMax, labelsOfJob } from '../translate/native.ts'
 import { autoscalerPlural } from './autoscalers.ts'
 import { claimPlural } from './claims.ts'
 import { documentOf, parseDocumentName } from './documents.ts'
 import { markNames, selectedTag } from './marks.ts'
 import { namespaceOf, type State } from './state.ts'
-import { jobIdsIn } from './stems.ts'
+import { jobIdsAt, jobIdsIn, possibleStems } from './stems.ts'
 import { claimsNamedBy, indexedPairs, labelsAskedBy, templateLabels, terms } from './terms.ts'
 
-/** Finds jobs by the labels and the claims of their pods. Their documents may have more. */
+/** Finds jobs by the labels and the claims of their pods. Their documents may have more. `jobLabel` is left out. */
 export const byPodTerm = byTerms((job) => {
   if (jobOfRun(job.id) !== job.id) return []
-  const namespace = namespaceOf(job.id)
-  const specs = new Set([newestVersionOf(job).spec, job.spec, job.proven?.spec ?? job.spec])
-  const all = [...specs].flatMap((spec) => [
-    ...Object.entries(nativeLabels(spec)).map((pair) => terms.label(namespace, pair)),
-    ...claimsOfJob(spec).map((name) => terms.claim(namespace, name)),
-  ])
-  return [...new Set(all)]
+  const specs = [newestVersionOf(job).spec, job.spec, job.proven?.spec ?? job.spec]
+  return [...new Set(specs.filter((spec, i) => spec !== specs[i - 1]).flatMap(podTermsOf))]
 })
+
+function podTermsOf(spec: JobSpec): string[] {
+  const labels = Object.entries(spec.labels).filter(([key]) => !markNames.includes(key))
+  return [
+    ...labels.map((pair) => terms.label(namespaceOf(spec.id), pair)),
+    ...claimsOfJob(spec).map((name) => terms.claim(namespaceOf(spec.id), name)),
+  ]
+}
 
 /** Finds jobs by the keys of the Services that they offer by themselves. */
 export const byOwnService = byTerms((job) => {
@@ -38,11 +41,6 @@ export const byOwnService = byTerms((job) => {
   const own = newestVersionOf(job).spec.services.filter(({ tags }) => !tags.includes(selectedTag))
   return own.map(({ name }) => keyOf({ namespace: namespaceOf(job.id), name }))
 })
-
-function nativeLabels(spec: JobSpec): Labels {
-  const own = Object.entries(spec.labels).filter(([key]) => !markNames.includes(key))
-  return { ...Object.fromEntries(own), ...labelsOfJob(spec) }
-}
 
 /** Returns the ids of jobs and the names of documents that have the term. */
 function namesWith({ view, documents }: State, term: string): string[] {
@@ -52,9 +50,17 @@ function namesWith({ view, documents }: State, term: string): string[] {
 
 /** Returns the jobs whose pods may have all of these labels, and the notes that may give them to a pod. */
 export function bearersOf(state: State, namespace: string, labels: Labels): string[] {
+  const name = labels[jobLabel]
+  // That label has the name of a job, unless it was cut.
+  if (name !== undefined && name.length < labelLengthMax)
+    return [
+      ...possibleStems({ namespace, name }).flatMap((stem) => jobIdsAt(state, stem)),
+      ...namesWith(state, terms.label(namespace, [jobLabel, name])),
+    ]
   const countOf = (term: string): number =>
     state.view.index(byPodTerm).countWith(term) + state.documents.index.countWith(term)
   const [rarest] = indexedPairs(labels)
+    .filter(([key]) => key !== jobLabel)
     .map((pair) => terms.label(namespace, pair))
     .sort((a, b) => countOf(a) - countOf(b))
   return rarest === undefined ? jobIdsIn(state, namespace) : namesWith(state, rarest)
@@ -122,7 +128,10 @@ export function dependenciesOf(state: State, id: JobId): string[] {
   if (spec === undefined) return []
   const namespace = namespaceOf(id)
   const content = state.documents.get(id)?.content()
-  const labels = [nativeLabels(spec), ...(content ? templateLabels(content) : [])]
+  const labels = [
+    { ...spec.labels, ...labelsOfJob(spec) },
+    ...(content ? templateLabels(content) : []),
+  ]
   const offered = spec.services.filter(({ tags }) => tags.includes(selectedTag))
   const autoscaler = spec.labels[autoscalerLabel]
   const all = new Set([

@@ -62,12 +62,15 @@ export function workloadOf(job: JobSpec): ShownWorkload {
   })
 }
 
+export const jobLabel = 'starling/job'
+export const labelLengthMax = 63
+
 export function labelsOfJob({ id }: JobSpec): { readonly [key: string]: string } {
   return {
-    'starling/job': id
+    [jobLabel]: id
       .slice(id.lastIndexOf('/') + 1)
       .replace('@', '-')
-      .slice(0, 63),
+      .slice(0, labelLengthMax),
   }
 }
 
