@@ -1,6 +1,6 @@
 /**
- * Lists, in pages. A page of a long list is computed when it is asked for. Later pages of a short one come from what was
- * computed for the first.
+ * Lists, in pages. A page of a long list is computed when it is asked for. Later pages of a short one come from what
+ * was computed for the first.
  */
 
 import type { Fields } from '../objects/object.ts'

@@ -1,4 +1,4 @@
-/** Computes the objects of a kind in the order of their keys, stem by stem and in slices. A page ends the work early. */
+/** Computes the objects of a kind in the order of their keys, stem by stem and in slices. */
 import type { Reading } from '../../shared/reading.ts'
 import type { Held } from '../kinds/resource.ts'
 import { keyOf, namedBy } from '../objects/object.ts'

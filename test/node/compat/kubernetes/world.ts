@@ -1,5 +1,7 @@
 /** The Kubernetes API of a test cluster in virtual time, and random changes of what it serves. */
+
 import * as fc from 'fast-check'
+import type { FastifyInstance } from 'fastify'
 import { kubernetesDoor } from '../../../../node/compat/kubernetes/mount.ts'
 import { Chores } from '../../../../node/compat/kubernetes/server/chores.ts'
 import { Store } from '../../../../node/compat/kubernetes/store/store.ts'
@@ -13,9 +15,8 @@ export class World {
   readonly store = new Store(this.backend, [])
   readonly failures: unknown[] = []
   readonly #chores = new Chores(this.store)
-  readonly #api = apiOf(this.backend, {
-    plugins: [kubernetesDoor(this.backend, (error) => this.failures.push(error)).serve],
-  })
+  readonly #api = apiOf(this.backend, { plugins: [(app) => this.#serve(app)] })
+  #isLoaded = false
   url = ''
 
   /** Throws the first failure of the API, if there was one. */
@@ -25,6 +26,8 @@ export class World {
     world.url = (await world.#api.listen('127.0.0.1', 0)).url
     try {
       await world.ask('POST', '/api/v1/namespaces', { metadata: { name: 'shop' } })
+      world.#isLoaded = true
+      world.backend.isReady = false
       await test(world)
     } finally {
       await world.#api.close()
@@ -32,12 +35,19 @@ export class World {
     if (world.failures.length > 0) throw world.failures[0]
   }
 
-  /** The API's own chores run at real times. They rest between requests, because the agent is not ready then. */
-  async ask(method: string, path: string, body?: object): Promise<Asked> {
-    this.backend.isReady = true
-    const answer = await askOf(this.url, method, path, body)
-    this.backend.isReady = false
-    return answer
+  /** The API's own chores run on a real timer. It never finds the agent ready, so only `tend` does chores. */
+  #serve(app: FastifyInstance): Promise<void> {
+    app.addHook('preHandler', async () => {
+      this.backend.isReady = true
+      setImmediate(() => {
+        this.backend.isReady = !this.#isLoaded
+      })
+    })
+    return kubernetesDoor(this.backend, (error) => this.failures.push(error)).serve(app)
+  }
+
+  ask(method: string, path: string, body?: object): Promise<Asked> {
+    return askOf(this.url, method, path, body)
   }
 
   async put(namespace: string, object: Manifest): Promise<Asked> {
@@ -48,11 +58,9 @@ export class World {
 
   /** Resolves with the type and the name of the first events. `path` has a query. */
   async watch(path: string, count: number): Promise<string[]> {
-    this.backend.isReady = true
     const { body } = await fetch(`${this.url}${path}&watch=1`, {
       signal: AbortSignal.timeout(60_000),
     })
-    this.backend.isReady = false
     let text = ''
     for await (const chunk of body!) {
       text += Buffer.from(chunk).toString()
