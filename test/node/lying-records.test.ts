@@ -72,7 +72,7 @@ lies('an allocation of the job __proto__ gives no property to all objects', () =
   const polluted = Object.keys(Object.prototype)
   for (const name of polluted) Reflect.deleteProperty(Object.prototype, name)
   assert.equal(polluted, [])
-  assert.equal(Object.keys(jobs), ['__proto__', 'web'])
+  assert.equal(Object.keys(jobs).sort(), ['__proto__', 'web'])
 })
 
 const uncallable = [{ host: '' }, { host: 'a\0' }, { ports: { http: 0 } }]

@@ -7,7 +7,7 @@ export const conditions = {
     severity: 'warning',
     meaning: 'The records that this node has written take over 80% of its share.',
     remedy:
-      'Send new jobs to other nodes, or delete large jobs and variables. Old versions are dropped only if all agents are upgraded.',
+      'Send new jobs to other nodes, or delete large ones. Old versions are dropped only if all agents are upgraded.',
   },
   stateFull: {
     code: 'state-full',
