@@ -1,4 +1,4 @@
-/** Counts the nodes that a DHT lookup asks in the simulator's model, while one node in a hundred has just lost power. */
+/** Counts the nodes that a DHT lookup asks in the simulator's model, just after 1% of them have lost power. */
 import { Simulator } from '../../sim/simulator/simulator.ts'
 import { startWarm } from '../../sim/simulator/warm-start.ts'
 import { atMost, type Figure, median } from './figure.ts'

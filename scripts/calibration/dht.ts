@@ -1,7 +1,7 @@
 /**
- * Records walks of the DHT among nodes with the agent's settings and routing table: how many nodes are asked, how long the chains
- * of answers are, and how soon the first provider is found. All nodes run in this one process. So the recorded times
- * say little, and only the counts can be compared with the model.
+ * Records walks of the DHT among nodes with the agent's settings and routing table: how many nodes are asked, how long
+ * the chains of answers are, and how soon the first provider is found. All nodes run in this one process. So the
+ * recorded times say little, and only the counts can be compared with the model.
  */
 import { generateKeyPairFromSeed } from '@libp2p/crypto/keys'
 import { serviceKey } from '../../node/cluster/network/dht.ts'
