@@ -326,8 +326,11 @@ function longFunctions(lines: string[]): string[] {
   return lines.flatMap((line, i) => {
     const indent = start.exec(line)?.[1]
     if (indent === undefined || keyword.test(line)) return []
-    const length = lines.slice(i).indexOf(`${indent}}`) + 1
-    return length > 70 ? [`${i + 1}: a function of ${length} lines`] : []
+    const end = new RegExp(`^${indent}(?:\\}[,)]*|\\),?)$`)
+    const length = lines.slice(i).findIndex((each) => end.test(each)) + 1
+    // What ends with a parenthesis is a call.
+    const isFunction = !lines[i + length - 1]?.includes(')')
+    return isFunction && length > 70 ? [`${i + 1}: a function of ${length} lines`] : []
   })
 }
 
