@@ -42,6 +42,9 @@ export function hashWords(name: string): { readonly high: number; readonly low: 
   return { high: Number.parseInt(name.slice(0, 8), 16), low: Number.parseInt(name.slice(8), 16) }
 }
 
+const hexOfByte = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'))
+
 export function hex32(value: number): string {
-  return (value >>> 0).toString(16).padStart(8, '0')
+  const high = hexOfByte[value >>> 24]! + hexOfByte[(value >>> 16) & 255]!
+  return high + hexOfByte[(value >>> 8) & 255]! + hexOfByte[value & 255]!
 }

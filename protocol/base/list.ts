@@ -25,17 +25,10 @@ export function isSameList(a: readonly unknown[], b: readonly unknown[]): boolea
 
 /** The list with one more item, at this index. */
 export function inserted<T>(list: readonly T[], at: number, item: T): T[] {
-  const longer = new Array<T>(list.length + 1)
-  for (let i = 0; i < at; i++) longer[i] = list[i]!
-  longer[at] = item
-  for (let i = at; i < list.length; i++) longer[i + 1] = list[i]!
-  return longer
+  return list.toSpliced(at, 0, item)
 }
 
 /** The list without the item at this index. */
 export function removed<T>(list: readonly T[], at: number): T[] {
-  const shorter = new Array<T>(list.length - 1)
-  for (let i = 0; i < at; i++) shorter[i] = list[i]!
-  for (let i = at + 1; i < list.length; i++) shorter[i - 1] = list[i]!
-  return shorter
+  return list.toSpliced(at, 1)
 }

@@ -275,16 +275,36 @@ export function keysOfJob(job: JobId): string[] {
 
 /** Returns undefined for a kind that this version does not know. */
 export function kindOf(key: string): RecordKind | undefined {
-  const candidates = byName.get(key.slice(0, key.indexOf('/')))
-  return candidates?.find((kind) => kind.isKindOf(key))
+  return parsed(key).kind
 }
 
 /** Returns the only member that may write the key, or undefined if the key is shared. */
 export function ownerOf(key: string): MemberId | undefined {
-  const kind = kindOf(key)
-  if (kind?.writer !== 'owner') return undefined
-  const end = key.indexOf('/', kind.prefix.length)
-  return key.slice(kind.prefix.length, end < 0 ? undefined : end)
+  return parsed(key).owner
+}
+
+interface ParsedKey {
+  readonly kind: RecordKind | undefined
+  readonly owner: MemberId | undefined
+}
+
+/** A record's key is asked for a dozen times while it is taken in. This has room for the keys of several batches. */
+const parsedKeys = new Map<string, ParsedKey>()
+const parsedKeysMax = 2048
+
+function parsed(key: string): ParsedKey {
+  let found = parsedKeys.get(key)
+  if (found !== undefined) return found
+  const kind = byName.get(key.slice(0, key.indexOf('/')))?.find((each) => each.isKindOf(key))
+  found = { kind, owner: kind?.writer === 'owner' ? firstIdOf(key, kind) : undefined }
+  if (parsedKeys.size >= parsedKeysMax) parsedKeys.clear()
+  parsedKeys.set(key, found)
+  return found
+}
+
+function firstIdOf(key: string, { prefix }: RecordKind): string {
+  const end = key.indexOf('/', prefix.length)
+  return key.slice(prefix.length, end < 0 ? undefined : end)
 }
 
 /**

@@ -1,6 +1,6 @@
 /** The services that this node has healthy instances of. */
 import { isServing } from '../../records/allocation.ts'
-import { leadsTo, type ServiceSpec, serviceIn } from '../../records/job/service.ts'
+import { leadsTo, serviceIn } from '../../records/job/service.ts'
 import { servedPortOf } from '../job/proven-version.ts'
 import type { Inventory } from '../state/inventory.ts'
 import type { AllocationRunner } from './allocation-runner.ts'
@@ -10,13 +10,14 @@ export function servicesOf(
   runners: Iterable<AllocationRunner>,
   inventory: Pick<Inventory, 'job'>,
 ): readonly string[] {
-  const names = [...runners].flatMap(({ body, spec }) => {
-    if (!isServing(body)) return []
+  const names = new Set<string>()
+  for (const { body, spec } of runners) {
+    if (!isServing(body)) continue
     const job = inventory.job(body.job) ?? (spec && { spec })
-    if (job === undefined) return []
-    const isThere = (service: ServiceSpec) =>
-      servedPortOf(job, service, body) !== undefined && leadsTo(service, body)
-    return job.spec.services.filter(isThere).map(({ name }) => serviceIn(body.job, name))
-  })
-  return [...new Set(names)].sort()
+    if (job === undefined) continue
+    for (const service of job.spec.services)
+      if (servedPortOf(job, service, body) !== undefined && leadsTo(service, body))
+        names.add(serviceIn(body.job, service.name))
+  }
+  return [...names].sort()
 }

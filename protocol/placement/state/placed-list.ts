@@ -49,6 +49,8 @@ export const replaced = shared(
     const at = held === undefined ? -1 : place(list, held)
     const isListed = held === undefined || list[at] === held
     invariant(isListed, 'an allocation is missing from the index of its job or its member')
+    const keepsPlace = held !== undefined && placed !== undefined && compare(held, placed) === 0
+    if (keepsPlace) return list.with(at, placed)
     const rest = held === undefined ? list : removed(list, at)
     return placed === undefined ? rest : inserted(rest, place(rest, placed), placed)
   },

@@ -5,7 +5,7 @@
 import { hashName, hashText } from '../../base/hash.ts'
 import type { Stamp } from '../../base/id.ts'
 import { invariant } from '../../base/invariant.ts'
-import { areStepsShared } from '../../base/sharing.ts'
+import { areRecordsShared, areStepsShared } from '../../base/sharing.ts'
 import { DeletedEntry } from './deleted-entry.ts'
 import type { TreeItem } from './merkle-node.ts'
 import { dotName, type ReplicaRecord } from './record.ts'
@@ -57,11 +57,10 @@ const singles = new WeakMap<ReplicaRecord, Entry>()
 export function makeEntry(versions: readonly ReplicaRecord[], unexpired: number): Entry {
   const newest = versions[0]
   invariant(newest !== undefined, 'an entry was made without any version of its key')
-  if (!areStepsShared()) {
-    const entry = hashedEntry(newest.key, versions, unexpired)
-    return newest.body === null ? new DeletedEntry(entry) : entry
-  }
-  if (versions.length > 1 || unexpired === 0) return hashedEntry(newest.key, versions, unexpired)
+  if (newest.body === null && !areStepsShared())
+    return new DeletedEntry(hashedEntry(newest.key, versions, unexpired))
+  if (!areRecordsShared() || versions.length > 1 || unexpired === 0)
+    return hashedEntry(newest.key, versions, unexpired)
   const known = singles.get(newest)
   if (known !== undefined) return known
   const entry = hashedEntry(newest.key, versions, unexpired)
