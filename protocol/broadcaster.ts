@@ -47,19 +47,35 @@ export class Broadcaster {
     out: EffectSink,
   ): void {
     for (let i = 0; i === 0 || i < updates.length; i += limits.updatesPerExchange) {
-      this.#sequence += 1
-      const part = {
-        author: this.#self,
-        sequence: this.#sequence,
-        updates: updates.slice(i, i + limits.updatesPerExchange),
-        records: i === 0 ? records : [],
-        ...(i === 0 && availability && { availability }),
-        signature: unsigned,
-      }
-      // It stays the same object, so what was encoded to sign it is not encoded again.
-      if (needsSignature(part)) part.signature = this.#seal.sign(signedBytesOfBroadcast(part))
-      out.push({ type: 'publish', broadcast: part })
+      const some = updates.slice(i, i + limits.updatesPerExchange)
+      const broadcast = i === 0 ? this.signed(some, records, availability) : this.signed(some, [])
+      out.push({ type: 'publish', broadcast })
     }
+  }
+
+  /** Returns this member's next broadcast. */
+  signed(
+    updates: readonly MemberUpdate[],
+    records: readonly ReplicaRecord[],
+    availability?: Availability,
+  ): Broadcast {
+    this.#sequence += 1
+    const made = {
+      author: this.#self,
+      sequence: this.#sequence,
+      updates,
+      records,
+      ...(availability && { availability }),
+      signature: unsigned,
+    }
+    // It stays the same object, so what was encoded to sign it is not encoded again.
+    if (needsSignature(made)) made.signature = this.#seal.sign(signedBytesOfBroadcast(made))
+    return made
+  }
+
+  /** Returns a broadcast of nothing but the parts. It needs no signature, because each of them is checked alone. */
+  aggregateOf(parts: readonly Broadcast[]): Broadcast {
+    return { ...this.signed([], []), parts }
   }
 
   /** What may be believed, or why the whole broadcast is dropped. */

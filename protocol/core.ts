@@ -287,6 +287,8 @@ export class MemberCore implements Core {
       case 'sync-ask':
       case 'sync-answer':
         return replica.onMessage(from, message, now, out)
+      case 'aggregate':
+        return this.#onPart(from, message.part, now, out)
       case 'clock':
         return timekeeper.onMessage(from, message, now, out)
       default:
@@ -295,16 +297,38 @@ export class MemberCore implements Core {
   }
 
   #onBroadcast(broadcast: Broadcast, now: Millis, out: Effect[]): void {
+    const { aggregation, replica } = this.parts
+    const { author, records, parts } = broadcast
+    if (author === this.#self || !this.#takeIn(broadcast, now, out)) return
+    if (records.length === 0 && parts === undefined) return
+    replica.noteBroadcast(now, parts?.length)
+    aggregation.noteBatches(parts?.length ?? 1, now)
+    for (const part of parts ?? [])
+      if (part.author === this.#self) aggregation.onEcho(part)
+      else this.#takeIn(part, now, out)
+  }
+
+  /** A member asks this one to broadcast its batch. */
+  #onPart(from: MemberId, part: Broadcast, now: Millis, out: Effect[]): void {
+    if (part.author !== from)
+      return this.#rejections.add({ from, reason: 'not-the-owner', detail: 'aggregate' }, out)
+    if (this.#takeIn(part, now, out)) this.parts.aggregation.add(part, now, out)
+  }
+
+  /** Applies what the author itself says in a broadcast. Returns false if that is rejected. */
+  #takeIn(broadcast: Broadcast, now: Millis, out: Effect[]): boolean {
     const { broadcaster, membership, placement, replica } = this.parts
-    if (broadcast.author === this.#self) return
     const opened = broadcaster.open(broadcast)
-    if (isRejection(opened)) return this.#rejections.add(opened, out)
+    if (isRejection(opened)) {
+      this.#rejections.add(opened, out)
+      return false
+    }
     membership.applyUpdates(opened.updates, now, out)
     if (opened.availability !== undefined) placement.hear(opened.availability, now)
     const { author, records } = broadcast
-    if (records.length === 0) return
-    replica.noteBroadcast(now)
-    replica.joinRecords(author, records, now, opened.vouchesForRecords ? author : null)
+    if (records.length > 0)
+      replica.joinRecords(author, records, now, opened.vouchesForRecords ? author : null)
+    return true
   }
 
   #onRequest(event: Event & { type: 'request-received' }, now: Millis, out: Effect[]): void {

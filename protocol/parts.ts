@@ -3,6 +3,7 @@
  * that none imports another. Nothing is decided here.
  */
 
+import { Aggregation } from './aggregation/aggregation.ts'
 import type { BigMaps } from './base/big-map.ts'
 import type { Config } from './base/config.ts'
 import type { EffectId, MemberId, Millis } from './base/id.ts'
@@ -60,6 +61,7 @@ export interface Parts {
   readonly requests: Requests
   readonly coordinator: Coordinator
   readonly broadcaster: Broadcaster
+  readonly aggregation: Aggregation
   readonly leaving: Leaving
   readonly memberJournal: MemberJournal
 }
@@ -105,7 +107,6 @@ export function createParts(
     keeper: placement.strictSlots.keeper,
     membership,
   })
-  const memberJournal = new MemberJournal()
   return {
     epoch,
     timekeeper,
@@ -116,8 +117,9 @@ export function createParts(
     requests,
     coordinator: createCoordinator(init, { ...made, membership, replica }, placement, requests),
     broadcaster,
+    aggregation: createAggregation(self, { broadcaster, membership, placement }),
     leaving,
-    memberJournal,
+    memberJournal: new MemberJournal(),
   }
 }
 
@@ -130,6 +132,23 @@ interface Made {
   readonly maps: BigMaps | undefined
   readonly membership: Membership
   readonly replica: Replica
+}
+
+function createAggregation(
+  self: MemberId,
+  { broadcaster, membership, placement }: Pick<Parts, 'broadcaster' | 'membership' | 'placement'>,
+): Aggregation {
+  return new Aggregation({
+    self,
+    broadcaster,
+    presentCount: () => membership.census.presentCount,
+    hasOlderAgent: () => {
+      for (const member of placement.inventory.notAggregating())
+        if (isPresent(membership.stateOf(member))) return true
+      return false
+    },
+    ownerOf: (name) => placement.steward.stewardship.stewardOf(name),
+  })
 }
 
 function createCoordinator(
@@ -164,12 +183,12 @@ function createTimekeeper(
     self,
     maxClockDriftMs: config.maxClockDriftMs,
     isPresent: (member) => isPresent(stateOf(member)),
-    isLone: () => parts().membership.census.known().length <= 1,
+    isLone: () => parts().membership.census.size <= 1,
     machinesAhead: () => {
       const { membership, placement } = parts()
-      const present = membership.census.present()
-      if (2 * placement.steward.stewardship.workerOnlyCount <= present.length) return []
-      return present.map(machineAheadOf)
+      const { census } = membership
+      if (2 * placement.steward.stewardship.workerOnlyCount <= census.presentCount) return []
+      return census.present().map(machineAheadOf)
     },
     machineAheadOf,
     expected: () => {
@@ -218,6 +237,7 @@ function createReplica(
       peers: () => membership.links.list().filter((member) => member !== self && isHere(member)),
       presentCount: () => membership.census.presentCount,
       isPresent: isHere,
+      isNeighbour: (member) => membership.parts.around.neighbours().includes(member),
       isIsolated: () => membership.census.reachedCount === 1,
     },
     maps,

@@ -35,7 +35,7 @@ export class Settlement {
   deadline(): Millis | undefined {
     const { replica, placement, rebalancer, timekeeper, memberJournal, coordinator } = this.#parts
     return earliest(
-      replica.deadline(),
+      earlier(replica.deadline(), this.#parts.aggregation.deadline),
       earlier(placement.deadline(), rebalancer.deadline),
       timekeeper.deadline(),
       earlier(memberJournal.deadline, coordinator.deadline()),
@@ -134,11 +134,15 @@ export class Settlement {
   }
 
   #publish(now: Millis, out: Effect[]): void {
-    const { membership, replica, placement, broadcaster } = this.#parts
+    const { membership, replica, placement, broadcaster, aggregation, leaving } = this.#parts
     const updates = membership.takeUrgent()
     const records = replica.takeBatch(now)
     const availability = records.length > 0 ? placement.availability.takeOwn(now) : undefined
-    if (updates.length > 0 || records.length > 0)
+    // News of members is urgent, and an agent that leaves cannot wait to hear its batch.
+    if (updates.length > 0 || (records.length > 0 && leaving.isLeaving))
       broadcaster.publish(updates, records, availability, out)
+    else if (records.length > 0)
+      aggregation.publish(broadcaster.signed([], records, availability), now, out)
+    aggregation.settle(now, out)
   }
 }

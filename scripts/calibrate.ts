@@ -1,6 +1,7 @@
 /** `scripts/calibrate`: records the timings of real agents on this machine in scripts/calibration/recorded/. */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { recordCpu } from './calibration/cpu.ts'
 import { recordDht } from './calibration/dht.ts'
 import { recordDial } from './calibration/dial.ts'
 import { recordGossip } from './calibration/gossip.ts'
@@ -9,7 +10,7 @@ import { root } from './cluster/checkout.ts'
 import { commandLine, wholeNumber, wrongUsage } from './command-line.ts'
 
 const usage = `usage: scripts/calibrate WHAT… [--agents N] [--messages N]
-WHAT is one of gossip, machine (disk, processes and containers), dial, dht. The machine should have nothing else to do.
+WHAT is one of gossip, machine (disk, processes and containers), dial, dht, cpu. The machine should have nothing else to do.
   --agents N    how many agents take part in gossip and dht (20)
   --messages N  how many broadcasts gossip records (100)
 `
@@ -27,6 +28,7 @@ const recordings: { readonly [what: string]: () => Promise<[file: string, record
   gossip: async () => [`gossip-${agents}`, await recordGossip(agents, messages)],
   machine: async () => ['machine', await recordMachine()],
   dht: async () => [`dht-${agents}`, await recordDht(agents)],
+  cpu: async () => ['cpu', await recordCpu()],
   dial: async () => ['dial', await recordDial()],
 }
 

@@ -154,3 +154,6 @@ export const defaultConfig: Config = {
 
 /** Gossip brings every record to everybody within this time. */
 export const newsMs = 2000
+
+/** From this size on, a busy cluster saves messages at the cost of some delay. Smaller ones have few enough. */
+export const largeClusterMembers = 50

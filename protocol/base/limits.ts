@@ -93,6 +93,10 @@ export const limits = {
   recordsPerMessage: 256,
   /** New records of this member that wait for a broadcast: 4,096 × 1 KiB. Anti-entropy brings the others. */
   gossipQueueRecords: 4096,
+  /** Batches of a member that an aggregator has not broadcast yet: one in each 100 ms, for 1.5 s. */
+  batchesAtAggregators: 16,
+  /** Members that send their batches to one aggregator, on average. Each takes one of its 200 connections. */
+  writersPerAggregator: 96,
 
   // Writes.
 

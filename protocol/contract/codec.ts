@@ -3,6 +3,7 @@
  * never throws: whatever arrives gives a checked message, or the reason why it is none.
  */
 
+import { aggregationMessages } from '../aggregation/message.ts'
 import { decodeCanonical, encodeCanonical, hexOf } from '../base/bytes.ts'
 import { limits } from '../base/limits.ts'
 import { remembered } from '../base/remembered.ts'
@@ -14,6 +15,7 @@ import {
   natural,
   object,
   optional,
+  refine,
   type Schema,
   text,
 } from '../base/schema.ts'
@@ -43,14 +45,24 @@ const exchangeSchema: Schema<Exchange> = object({
   availability: list(availabilitySchema, limits.availabilityPerExchange),
 })
 
-const broadcastSchema: Schema<Broadcast> = object({
+const broadcastFields = {
   author: text({ min: 1, max: limits.memberIdLength }),
   sequence: natural,
   updates: list(updateSchema, limits.updatesPerExchange),
   records: list(recordSchema, limits.recordsPerBroadcast),
   availability: optional(availabilitySchema),
   signature: bytes(64),
-})
+}
+
+const partSchema: Schema<Broadcast> = object({ ...broadcastFields, updates: list(updateSchema, 0) })
+
+const broadcastSchema: Schema<Broadcast> = refine(
+  object({ ...broadcastFields, parts: optional(list(partSchema, limits.recordsPerBroadcast)) }),
+  ({ records, parts = [] }, path, complain) => {
+    const count = parts.reduce((sum, part) => sum + part.records.length, records.length)
+    if (count > limits.recordsPerBroadcast) complain(path, 'has too many records')
+  },
+)
 
 export const messageSchemas: { readonly [type: string]: Schema<unknown> } = {
   ...membershipMessages,
@@ -59,11 +71,13 @@ export const messageSchemas: { readonly [type: string]: Schema<unknown> } = {
   ...voterMessages,
   ...coordinationMessages,
   ...timekeepingMessages,
+  ...aggregationMessages,
 }
 
 /** Fields that the modules' own schemas leave unchecked, because the shapes are another module's. */
 const carried: { readonly [field: string]: Schema<unknown> } = {
   exchange: exchangeSchema,
+  part: partSchema,
   records: list(recordSchema, limits.recordsPerBroadcast),
 }
 

@@ -3,6 +3,7 @@
  * sure who has sent a direct message. A broadcast is passed on by others, so it has its author's signature.
  */
 
+import type { AggregationMessage } from '../aggregation/message.ts'
 import type { MemberId, Stamp } from '../base/id.ts'
 import type { MemberUpdate } from '../membership/member.ts'
 import type { MembershipMessage } from '../membership/message.ts'
@@ -21,6 +22,7 @@ export type Message =
   | VoterMessage
   | CoordinationMessage
   | ClockMessage
+  | AggregationMessage
 
 /** What every probe and ack carries besides. So its cost does not grow with the cluster. */
 export interface Exchange {
@@ -42,6 +44,8 @@ export interface Broadcast {
   readonly records: readonly ReplicaRecord[]
   /** What its author has free, if that has changed with the records. */
   readonly availability?: Availability
+  /** Batches of several members, each signed by its own author. They have neither updates nor parts. */
+  readonly parts?: readonly Broadcast[]
   /** Made by the author, over the canonical bytes of all other fields. */
   readonly signature: Uint8Array
 }

@@ -29,7 +29,9 @@ export interface SharedDeath {
 }
 
 /** The death that the broadcast tells; undefined if it tells anything else, or several deaths, which is rare. */
-export function deathIn({ updates, records, availability }: Broadcast): MemberUpdate | undefined {
+export function deathIn(broadcast: Broadcast): MemberUpdate | undefined {
+  const { updates, records, availability, parts } = broadcast
+  if (parts !== undefined) return undefined
   if (updates.length !== 1 || records.length > 0 || availability !== undefined) return undefined
   return updates[0]!.state === 'down' ? updates[0] : undefined
 }

@@ -57,6 +57,8 @@ export interface NodeBody {
   readonly coordinates?: boolean | undefined
   /** Its agent drops the old versions that a `trim` record names. Older agents keep them. */
   readonly trims?: boolean | undefined
+  /** Its agent aggregates the batches of others, and reads such broadcasts. Older agents reject them. */
+  readonly aggregates?: boolean | undefined
   /** Its agent was told to join other machines, so it is no cluster by itself. Left out otherwise. */
   readonly joins?: boolean | undefined
   /** The address at which the services of the node are reached. */
@@ -109,6 +111,7 @@ export const nodeSchema: Schema<NodeBody> = object(
     hasReasonCodes: optional(boolean()),
     coordinates: optional(boolean()),
     trims: optional(boolean()),
+    aggregates: optional(boolean()),
     joins: optional(boolean()),
     host: text({ max: 256 }),
     bindHost: optional(text({ max: 256 })),

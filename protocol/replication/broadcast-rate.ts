@@ -7,6 +7,7 @@
  */
 import type { Millis } from '../base/id.ts'
 import { clamp, mulDiv } from '../base/integer.ts'
+import { WindowCount } from '../base/window-count.ts'
 
 const windowMs = 1000
 /** Broadcasts within a window that cost a member next to nothing. */
@@ -14,29 +15,25 @@ const harmlessPerWindow = 5
 /** A steward holds a slot for an accepted allocation for 5 s; the allocation's record has to arrive within them. */
 const longestMs = 2000
 
+/** So many parts of an aggregated broadcast count as one more broadcast. Each costs the check of a signature. */
+const partsPerBroadcast = 8
+const harmlessParts = harmlessPerWindow * partsPerBroadcast
+
 export class BroadcastRate {
-  #startedAt: Millis = 0
-  #count = 0
-  #before = 0
+  /** In parts. */
+  readonly #heard = new WindowCount(windowMs)
 
   /** A broadcast was heard or sent. */
-  note(now: Millis): void {
-    this.#startWindow(now)
-    this.#count += 1
+  note(now: Millis, parts = 0): void {
+    this.#heard.add(partsPerBroadcast + parts, now)
+  }
+
+  isHarmless(now: Millis): boolean {
+    return this.#heard.at(now) <= harmlessParts
   }
 
   /** `intervalMs`, made longer in proportion to what is broadcast. */
   stretch(intervalMs: Millis, now: Millis): Millis {
-    this.#startWindow(now)
-    const heard = Math.max(this.#count, this.#before)
-    return clamp(mulDiv(intervalMs, heard, harmlessPerWindow), intervalMs, longestMs)
-  }
-
-  #startWindow(now: Millis): void {
-    const windows = Math.floor((now - this.#startedAt) / windowMs)
-    if (windows === 0) return
-    this.#before = windows === 1 ? this.#count : 0
-    this.#count = 0
-    this.#startedAt += windows * windowMs
+    return clamp(mulDiv(intervalMs, this.#heard.at(now), harmlessParts), intervalMs, longestMs)
   }
 }

@@ -10,6 +10,7 @@
  * What does not fit is left to anti-entropy, which repairs whatever gossip has missed.
  */
 
+import { largeClusterMembers } from '../base/config.ts'
 import type { Millis } from '../base/id.ts'
 import { limits } from '../base/limits.ts'
 import { SparseMap } from '../base/sparse.ts'
@@ -40,9 +41,14 @@ export class GossipQueue {
     this.#members = members
   }
 
-  /** Another member has broadcast records. */
-  noteBroadcast(now: Millis): void {
-    this.#rate.note(now)
+  /** Another member has broadcast records: its own, or so many `parts` of others. */
+  noteBroadcast(now: Millis, parts = 0): void {
+    this.#rate.note(now, parts)
+  }
+
+  /** Whether the cluster is large and broadcasts so much that no two replicas are equal for long. */
+  isStorm(now: Millis): boolean {
+    return !this.#rate.isHarmless(now) && this.#members() >= largeClusterMembers
   }
 
   /** The record may wait for others for `gatherMs`, and longer while much is broadcast. */

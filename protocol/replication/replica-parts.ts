@@ -30,6 +30,8 @@ export interface ReplicaHooks {
   /** The number of alive and suspect members, this one included. */
   presentCount(): number
   isPresent(member: MemberId): boolean
+  /** Whether the link to the member is kept, and not only open for some messages. Left out, all are. */
+  isNeighbour?(member: MemberId): boolean
   /** No other member answers probes, though they may not be declared down yet. */
   isIsolated?(): boolean
 }
@@ -98,6 +100,8 @@ export function createReplicaParts(init: ReplicaInit): ReplicaParts {
     ...{ config, self, random, time, map, log, outages, applier, peers },
     presentCount: () => hooks.presentCount(),
     isPresent: (member) => hooks.isPresent(member),
+    isNeighbour: (member) => hooks.isNeighbour?.(member) ?? true,
+    isStorm: (now) => gossip.isStorm(now),
   })
   const isIsolated = () => hooks.isIsolated?.() === true
   const clientWrites = new ClientWrites({ ...common, applier, gossip, peers, isIsolated })

@@ -309,8 +309,8 @@ export class Replica {
     }
   }
 
-  noteBroadcast(now: Millis): void {
-    this.#parts.gossip.noteBroadcast(now)
+  noteBroadcast(now: Millis, parts = 0): void {
+    this.#parts.gossip.noteBroadcast(now, parts)
   }
 
   /** Takes in records of a broadcast, or of another message. `voucher`: see `Receiver` in store/rejection.ts. */

@@ -111,6 +111,7 @@ const long = [
   'scripts/fuzz-parsers',
   'scripts/test',
   'sim/addresses',
+  'sim/aggregation',
   'sim/batches',
   'sim/calibration',
   'sim/cli/determinism',

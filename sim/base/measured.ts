@@ -62,3 +62,14 @@ export const dialWork: QuantileTable = {
   us: [38874, 38874, 40662, 50619, 61358, 75046, 83134, 84051, 93290, 93290, 93290, 93290],
 }
 export const dialRoundTrips = 6
+
+/**
+ * The CPU time of an agent's main thread. A broadcast includes its duplicates and its forwarding, and a record is a new
+ * one of a job. Both are recorded. The others are those of a direct message at each end, and of checking a signature.
+ */
+export const cpuCost = {
+  broadcastUs: 3039,
+  recordUs: 827,
+  messageUs: 200,
+  signatureUs: 100,
+} as const

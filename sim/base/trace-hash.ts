@@ -118,6 +118,8 @@ function markOfMessage(message: Message): number {
       return chain(kind, message.id)
     case 'sync-root':
       return chain(kind, Number(message.isReply))
+    case 'aggregate':
+      return chain(kind, markOfBroadcast(message.part))
     case 'awaited-news':
       return kind
     case 'load-report':
@@ -130,7 +132,8 @@ function markOfMessage(message: Message): number {
 }
 
 function markOfBroadcast(broadcast: Broadcast): number {
-  const { author, sequence, updates, records, availability } = broadcast
+  const { author, sequence, updates, records, availability, parts } = broadcast
+  if (parts !== undefined) return chain(chain(hashText(author), sequence), parts.length)
   const contents = chain(chain(updates.length, records.length), availability?.counter ?? 0)
   return chain(chain(hashText(author), sequence), chain(contents, records[0]?.counter ?? 0))
 }

@@ -72,7 +72,7 @@ export class CoreMaker {
   #create(init: SimulatedInit, recorder: FlightRecorder | undefined): Core {
     const { quietRows: rows, deaths, options } = this.#simulator
     const watched = recorder?.begin(init) ?? init
-    if (options.fullCoresOnly) return createFullCore(watched)
+    if (options.fullCoresOnly || options.cpuCost) return createFullCore(watched)
     return createQuietCore(watched, { rows, row: this.#agent.index, deaths })
   }
 

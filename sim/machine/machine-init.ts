@@ -46,6 +46,7 @@ export function simulatedNode({
     hasQuotas: true,
     hasFrameworks: true,
     hasReasonCodes: true,
+    aggregates: true,
     coordinates: true,
     trims: true,
   }

@@ -18,6 +18,7 @@ import type { QuietTraffic } from '../quiet/quiet-traffic.ts'
 import type { CoreRecipe, WarmCore } from '../quiet/warm-up.ts'
 import type { Kind } from '../simulator/queue.ts'
 import type { Simulator } from '../simulator/simulator.ts'
+import { AgentLoop } from './agent-loop.ts'
 import { type Agent, CoreMaker } from './core-maker.ts'
 import { Disk } from './disk.ts'
 import type { FlightRecorder } from './flight-recorder.ts'
@@ -48,6 +49,8 @@ export class Machine implements Agent, AgentMachine {
   readonly #random: Random
   readonly #performer: Performer
   readonly #identity: MachineIdentity | undefined
+  /** Undefined if steps take no time. */
+  readonly #loop: AgentLoop | undefined
   #core: Core | undefined
   /** What the core is created from if something needs it. */
   #recipe: CoreRecipe | undefined
@@ -73,6 +76,8 @@ export class Machine implements Agent, AgentMachine {
     this.cores = new CoreMaker(simulator, this, init.random)
     this.network = new MachineNetwork(simulator, this)
     this.#performer = new Performer(this)
+    if (simulator.options.cpuCost)
+      this.#loop = new AgentLoop(this, simulator.metrics.agentCpu, (event) => this.#step(event))
     this.#become('down')
   }
 
@@ -270,6 +275,7 @@ export class Machine implements Agent, AgentMachine {
   #end(): void {
     this.#simulator.dht.onEnded(this)
     this.#unread = undefined
+    this.#loop?.clear()
     this.#become('down')
     this.#core = undefined
     this.#simulator.quietRows.end(this.index)
@@ -321,6 +327,11 @@ export class Machine implements Agent, AgentMachine {
   }
 
   receive(event: Event): void {
+    if (this.#loop === undefined) this.#step(event)
+    else if (this.isUp) this.#loop.offer(event)
+  }
+
+  #step(event: Event): void {
     if (!this.isUp) return
     if (this.#unread !== undefined) {
       this.#unread.push(event)
@@ -336,6 +347,7 @@ export class Machine implements Agent, AgentMachine {
     this.#recorder?.onStepped(effects)
     this.#simulator.stepping = undefined
     this.#simulator.recordStep(this.index, event)
+    this.#loop?.charge(event, effects)
     for (const effect of effects)
       if (effect.type === 'start-task' && harmOf(effect.task))
         this.#simulator.harmListener?.onAsked(this, effect)

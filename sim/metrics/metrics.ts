@@ -33,6 +33,11 @@ export class Metrics {
   readonly placement = new Histogram()
   /** The same for the jobs with a priority above the usual one. */
   readonly urgent = new Histogram()
+  /** The largest share of a second for which an agent was busy, and the longest wait of an event for it. */
+  readonly agentCpu = { usedPpm: 0, waitUs: 0 }
+  #firstWantedUs: number | undefined
+  #lastPlacedUs = 0
+  #placedSlots = 0
   /** Instances that were stopped to make room for others. */
   preemptions = 0
   /** An estimate of the bytes of all direct messages. */
@@ -99,8 +104,15 @@ export class Metrics {
   /** A new job with so many slots was acknowledged. */
   wanted(job: string, count: number, nowUs: number, isUrgent = false): void {
     if (count === 0) return
+    this.#firstWantedUs ??= nowUs
     if ((this.runningOfJob.get(job) ?? 0) >= count) this.#placed(0, isUrgent)
     else this.#placing.set(job, { sinceUs: nowUs, count, isUrgent })
+  }
+
+  /** Instances a second, from the first acknowledged job until the last first start of an instance. */
+  placementRate(): number | undefined {
+    const us = this.#lastPlacedUs - (this.#firstWantedUs ?? Number.POSITIVE_INFINITY)
+    return us > 0 ? (this.#placedSlots * 1_000_000) / us : undefined
   }
 
   #placed(afterUs: number, isUrgent: boolean): void {
@@ -111,6 +123,10 @@ export class Metrics {
   taskStarted({ job, slot, allocation, resources }: TaskSize, nowUs: number): void {
     this.starts.tasks++
     const before = this.#slots.get(`${job}/${slot}`)
+    if (before === undefined) {
+      this.#placedSlots++
+      this.#lastPlacedUs = nowUs
+    }
     if (before !== allocation) this.#slots.set(`${job}/${slot}`, allocation)
     if (before !== undefined && before !== allocation) this.starts.moved++
     this.#add(resources, 1)

@@ -39,6 +39,7 @@ export class Sampler {
   readonly #ledger: Ledger
   readonly #before = { messages: 0, bytes: 0, events: 0 }
   #hasRunAll = false
+  #sighted = { state: '', ppm: 0 }
 
   constructor(simulator: Simulator, ledger: Ledger) {
     this.#simulator = simulator
@@ -54,7 +55,7 @@ export class Sampler {
     const shares = this.#shares(metrics.running)
     this.series.add([
       up.length,
-      shareOf(asked, (machine) => machine.core.view().counts().members.alive === up.length),
+      this.#sightedPpm(asked, up.length),
       agreement(asked),
       runningPpm,
       metrics.running.tasks,
@@ -77,6 +78,16 @@ export class Sampler {
       running += Math.min(count, runningOfJob.get(job) ?? 0)
     }
     return wanted === 0 ? 1_000_000 : Math.floor((running * 1_000_000) / wanted)
+  }
+
+  /** To count costs a look at every member, so it is only done again when the answer may be another. */
+  #sightedPpm(asked: readonly Machine[], up: number): number {
+    const lives = asked.map(({ index, life }) => `${index}.${life}`)
+    const state = `${this.#simulator.memberChanges} ${up} ${lives.join()}`
+    if (state === this.#sighted.state) return this.#sighted.ppm
+    const ppm = shareOf(asked, (machine) => machine.core.view().counts().members.alive === up)
+    this.#sighted = { state, ppm }
+    return ppm
   }
 
   #noteLeast(ppm: number): void {

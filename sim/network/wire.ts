@@ -33,7 +33,8 @@ export const bytesOf = remembered((message: Message) => encodeMessage(message).l
 
 /** The size of the encoded broadcast. Those of its records are known, since its author has chosen them by size. */
 export function bytesOfBroadcast(broadcast: Broadcast): number {
-  const { records } = broadcast
+  const { records, parts } = broadcast
+  if (parts !== undefined) return encodeBroadcast(broadcast).length
   const frame = { ...broadcast, records: records.map(() => null) }
   const frameBytes = canonicalLength(frame as unknown as Value) - records.length
   return records.reduce((sum, record) => sum + recordSize(record), frameBytes)

@@ -68,6 +68,21 @@ export const measures = {
     better: less,
     about: 'from the acknowledgement of a job until all of it runs',
   },
+  'placement.rate': {
+    unit: 'rate',
+    better: more,
+    about: 'instances started per second, from the first job until the last instance',
+  },
+  'agent.cpu': {
+    unit: 'share',
+    better: less,
+    about: 'of a core, in the busiest second of any agent',
+  },
+  'agent.wait': {
+    unit: 'duration',
+    better: less,
+    about: 'the longest that an event waited for a busy agent',
+  },
   'urgent.p99': {
     unit: 'duration',
     better: less,

@@ -226,7 +226,7 @@ function setsClocks(fault: FaultShape): boolean {
 }
 
 function simulatorOptions(
-  { seed, members, links, clocks, faults, workload, encode }: SeededScenario,
+  { seed, members, links, clocks, faults, workload, encode, cpuCost }: SeededScenario,
   topology: Topology,
   { trace, machines, fullCoresOnly = false }: RunOptions,
 ): SimulatorOptions {
@@ -239,9 +239,12 @@ function simulatorOptions(
     clockDriftPpm: driftPpm,
     ...(faults.some(setsClocks) && { epochMs: afterYearsMs }),
     encode,
+    // Busy members take in records in different orders, and then their maps have little to share.
+    ...(cpuCost && { cpuCost, ownMaps: true }),
     // The rows of quiet members would go on without the agent, and a door reads the time of its core.
     fullCoresOnly:
       fullCoresOnly ||
+      cpuCost === true ||
       faults.some(({ fault }) => fault === 'freeze') ||
       workload.some(({ load }) => load === 'framework'),
     capacity: (machine) => capacityOf(topology, machine),

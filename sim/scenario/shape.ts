@@ -169,6 +169,8 @@ export const scenarioSchema = object({
   /** True if users may want more than the cluster has. Then a slot that fits on no machine does not break S4. */
   mayBeFull: optional(boolean()),
   promises: withDefault(list(literal(...promises), promises.length), ['S1', 'S2', 'S3', 'S4']),
+  /** True if each agent has one core, and its steps take the CPU time that they take a real one. */
+  cpuCost: optional(boolean()),
   /** True to encode and decode every message, as agents do. The trace is the same either way. */
   encode: withDefault(boolean(), false),
 })

@@ -71,6 +71,8 @@ export interface SimulatorOptions {
   readonly ownMaps?: boolean
   /** True to make every step in a full core, also those of quiet members. Tests show that the trace is the same. */
   readonly fullCoresOnly?: boolean
+  /** True if each step takes the CPU time that it takes a real agent. All steps are then made in full cores. */
+  readonly cpuCost?: boolean
   /** Called with each line of the trace, to find out where two runs differ. */
   readonly trace?: (line: string) => void
 }
@@ -125,6 +127,8 @@ export class Simulator {
   /** Microseconds since the start. */
   nowUs = 0
   events = 0
+  /** How often any agent has reported a change of a member. */
+  memberChanges = 0
   /** Empty lists of effects, which steps use again. */
   readonly effectLists: Effect[][] = []
   readonly #queue = new LadderQueue()
@@ -252,7 +256,9 @@ export class Simulator {
     this.onNotified?.(machine, notification)
     if (isPreemption(notification) && 'member' in notification)
       if (notification.member === this.machines[machine]?.id) this.metrics.preemptions++
-    if (notification.type !== 'member-changed' || notification.update.state !== 'down') return
+    if (notification.type !== 'member-changed') return
+    this.memberChanges++
+    if (notification.update.state !== 'down') return
     const subject = this.byId.get(notification.update.member)?.index
     if (subject === undefined) return
     this.metrics.noticedDown(machine, subject, this.network.connects(machine, subject), this.nowUs)

@@ -10,6 +10,7 @@
 import { type BigMap, type BigMaps, plainMaps } from '../../base/big-map.ts'
 import { type AllocationId, compareText, type JobId, type MemberId } from '../../base/id.ts'
 import { blame, invariant } from '../../base/invariant.ts'
+import { lowerBound } from '../../base/list.ts'
 import { SortedKeys } from '../../base/sorted-keys.ts'
 import { SparseMap, type SparseSet } from '../../base/sparse.ts'
 import {
@@ -51,6 +52,7 @@ export class Inventory {
   readonly #runIndexes: JobIndexes
   #nodes: BigMap<NodeBody>
   #nodeIds: readonly MemberId[] | undefined
+  #notAggregating: BigMap<true>
   /** This has the members that are draining or cordoned. */
   readonly #drains = new SparseMap<MemberId, DrainBody>()
   /** These lists are replaced instead of changed, because in a simulator other members may hold the same ones. */
@@ -58,6 +60,8 @@ export class Inventory {
   #byJob: BigMap<readonly Placed[]>
   #placedJobIds: SortedKeys | undefined
   #byId: BigMap<Placed>
+  /** Two members have used the same id, so `#byId` may lack an allocation. */
+  #hasSharedIds = false
   #committed: BigMap<Resources>
   readonly #gpuDemand = new GpuDemand()
   readonly #dependents = new Dependents()
@@ -72,6 +76,7 @@ export class Inventory {
     this.#jobs = maps.create('jobs')
     this.#runs = maps.create('jobs')
     this.#nodes = maps.create('members')
+    this.#notAggregating = maps.create('members')
     this.#byMember = maps.create('members')
     this.#byJob = maps.create('jobs')
     this.#byId = maps.create('allocations')
@@ -83,9 +88,11 @@ export class Inventory {
     this.#jobs = this.#maps.copy(other.#jobs)
     this.#runs = this.#maps.copy(other.#runs)
     this.#nodes = this.#maps.copy(other.#nodes)
+    this.#notAggregating = this.#maps.copy(other.#notAggregating)
     this.#byMember = this.#maps.copy(other.#byMember)
     this.#byJob = this.#maps.copy(other.#byJob)
     this.#byId = this.#maps.copy(other.#byId)
+    this.#hasSharedIds = other.#hasSharedIds
     this.#committed = this.#maps.copy(other.#committed)
     this.#jobIds = undefined
     this.#placedJobIds = undefined
@@ -166,6 +173,11 @@ export class Inventory {
   nodeIds(): readonly MemberId[] {
     this.#nodeIds ??= sorted(this.#nodes.keys())
     return this.#nodeIds
+  }
+
+  /** The members whose agents cannot read aggregated broadcasts, in no order. */
+  notAggregating(): Iterable<MemberId> {
+    return this.#notAggregating.keys()
   }
 
   /** Whether others have to take over what the member runs: somebody drains it, or its agent is about to end. */
@@ -280,6 +292,8 @@ export class Inventory {
     if (held !== undefined && !touched.nodes.has(member)) touched.nodes.set(member, held)
     if (body === undefined) this.#nodes.delete(member)
     else this.#nodes.set(member, body)
+    if (body === undefined || body.aggregates) this.#notAggregating.delete(member)
+    else this.#notAggregating.set(member, true)
     if ((held === undefined) !== (body === undefined)) this.#nodeIds = undefined
     touched.members.add(member)
   }
@@ -300,13 +314,22 @@ export class Inventory {
     placed: Placed | undefined,
     touched: Touched,
   ): void {
-    const held = this.allocationsOn(member).find((each) => each.body.id === id)
+    const held = this.#heldOn(member, id)
     if (held === undefined && placed === undefined) return
     this.#recount(member, held, placed, touched)
     this.#index(member, id, { held, placed })
     if (!touched.allocations.has(id)) touched.allocations.set(id, held)
     if (held !== undefined) touched.placedJobs.add(held.body.job)
     if (placed !== undefined) touched.placedJobs.add(placed.body.job)
+  }
+
+  #heldOn(member: MemberId, id: AllocationId): Placed | undefined {
+    const held = this.#byId.get(id)
+    const on = this.allocationsOn(member)
+    // A simulator's maps may hold an equal object in the place of the listed one.
+    if (held?.member === member) return on[lowerBound(on, (each) => compareByJob(each, held) < 0)]
+    if (held !== undefined) this.#hasSharedIds = true
+    return this.#hasSharedIds ? on.find((each) => each.body.id === id) : undefined
   }
 
   #recount(

@@ -7,7 +7,7 @@
  * Of two neighbours the one with the smaller id leads, and the other gives it time, so they rarely both start. A
  * member leads few comparisons at a time and answers few, so a new member is not sent the same records by everyone.
  * While writes go on all the time, roots hardly ever match; a comparison that found only what gossip was about to
- * bring anyway holds off all others for an interval.
+ * bring anyway holds off all others for an interval. In a large cluster they are rarer still (storm-pace.ts).
  */
 
 import type { ClusterTime } from '../../base/cluster-time.ts'
@@ -31,6 +31,7 @@ import { Failures } from './failures.ts'
 import { OutageExchange } from './outage-exchange.ts'
 import { PeerTable } from './peer-table.ts'
 import { Session } from './session.ts'
+import { StormPace } from './storm-pace.ts'
 
 /** How often a question is asked in all before the other side is given up. */
 const attemptsMax = 3
@@ -48,6 +49,9 @@ export interface AntiEntropyInit {
   readonly peers: () => readonly MemberId[]
   readonly presentCount: () => number
   readonly isPresent: (member: MemberId) => boolean
+  readonly isNeighbour: (member: MemberId) => boolean
+  /** See `GossipQueue.isStorm`. */
+  readonly isStorm: (now: Millis) => boolean
 }
 
 export class AntiEntropy {
@@ -62,6 +66,7 @@ export class AntiEntropy {
   /** Comparisons that this member leads. */
   readonly #sessions = new SparseMap<MemberId, Session>()
   readonly #deadlines = new Deadlines()
+  readonly #pace: StormPace
   /** No comparison is begun before this. */
   #quietUntil: Millis = 0
   #lastId = 0
@@ -72,23 +77,32 @@ export class AntiEntropy {
     this.#map = init.map
     this.#config = init.config
     this.#peers = new PeerTable(init)
+    this.#pace = new StormPace(init.config.antiEntropyIntervalMs)
     this.#outages = new OutageExchange({ ...init, peers: this.#peers })
   }
 
-  /** A member has told its root, with a probe, an ack or a `sync-…` message. */
-  onPeerRoot(from: MemberId, root: string, now: Millis): void {
+  /** A member has told its root, with a probe or an ack, or else in a `sync-…` message. */
+  onPeerRoot(from: MemberId, root: string, now: Millis, isSync = false): void {
     const peer = this.#peers.get(from)
     peer.root = root
     peer.heardAt = now
     if (root === this.#map.tree.root()) this.#noteEqual(from, now)
     else if (peer.differsSince === undefined) {
+      if (!isSync && this.#expectsDifferences(now) && !this.#pace.takeTurn(now)) return
       peer.differsSince = now
       this.#schedule(from, now + this.#patience(from))
     }
   }
 
   onLinkOpened(member: MemberId, now: Millis, out: EffectSink): void {
-    if (this.#leads(member) && !this.#isPaused) this.#sendRoot(member, { isReply: false }, now, out)
+    if (!this.#leads(member) || this.#isPaused) return
+    if (this.#expectsDifferences(now) && !this.#init.isNeighbour(member)) return
+    this.#sendRoot(member, { isReply: false }, now, out)
+  }
+
+  /** Whether a root that differs says nothing, because new records are always under way. */
+  #expectsDifferences(now: Millis): boolean {
+    return this.hasCompared && this.#init.isStorm(now)
   }
 
   /**
@@ -124,7 +138,7 @@ export class AntiEntropy {
   onRoot(from: MemberId, message: SyncRoot, now: Millis, out: EffectSink): void {
     if (this.#isPaused) return
     this.#hearOutages(from, message, now)
-    this.onPeerRoot(from, nameOf(message.root), now)
+    this.onPeerRoot(from, nameOf(message.root), now, true)
     if (message.onlyOutages) return
     if (!message.isReply) this.#sendRoot(from, { isReply: true }, now, out)
     else if (this.#peers.get(from).differsSince !== undefined) this.#start(from, now, out)
@@ -273,6 +287,7 @@ export class AntiEntropy {
     this.failures.clear()
     this.hasCompared = true
     const isEqual = this.#peers.isEqual(member)
+    if (session.isUseful) this.#pace.onRepaired(now)
     if (!isEqual && !session.isUseful) this.#quietUntil = now + this.#config.antiEntropyIntervalMs
     this.#putOff(member, isEqual ? now : now + this.#config.antiEntropyIntervalMs)
     if (isEqual) this.#noteEqual(member, now)

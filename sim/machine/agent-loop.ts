@@ -1,0 +1,113 @@
+/**
+ * The event loop of an agent whose steps take CPU time. Events wait while it is busy, so a member that is asked for
+ * more than one core falls behind. As in node/cluster/event-queue.ts, the failure detector and the machine's own events
+ * come first, and messages are dropped when too many wait.
+ *
+ * Not modelled: the work of starting tasks and of opening links, garbage collection, and a steward's search for nodes.
+ */
+import type { Effect } from '../../protocol/contract/effect.ts'
+import type { Event } from '../../protocol/contract/event.ts'
+import { membershipMessages } from '../../protocol/membership/message.ts'
+import { cpuCost } from '../base/measured.ts'
+import type { Metrics } from '../metrics/metrics.ts'
+
+/** As many as the agent keeps of one sender, and all gossip counts as one. */
+const waitingMax = 8192
+const secondUs = 1_000_000
+
+export interface LoopMachine {
+  readonly nowUs: number
+  after(delayUs: number, run: () => void): void
+}
+
+interface Waiting {
+  readonly event: Event
+  readonly sinceUs: number
+}
+
+export class AgentLoop {
+  readonly #machine: LoopMachine
+  readonly #worst: Metrics['agentCpu']
+  readonly #step: (event: Event) => void
+  readonly #urgent: Waiting[] = []
+  readonly #others: Waiting[] = []
+  #busyUntilUs = 0
+  #isWaking = false
+  /** The CPU time of the steps that began in the current second. */
+  #second = 0
+  #usedUs = 0
+
+  /** `step` has to call `charge` before it performs the effects. */
+  constructor(machine: LoopMachine, worst: Metrics['agentCpu'], step: (event: Event) => void) {
+    this.#machine = machine
+    this.#worst = worst
+    this.#step = step
+  }
+
+  offer(event: Event): void {
+    const { nowUs } = this.#machine
+    if (!this.#isWaking && nowUs >= this.#busyUntilUs) return this.#step(event)
+    if (event.type === 'tick' && this.#urgent.some((each) => each.event.type === 'tick')) return
+    const lane = isUrgent(event) ? this.#urgent : this.#others
+    const mayDrop = event.type === 'broadcast-received' || event.type === 'message-received'
+    if (mayDrop && lane.length >= waitingMax) return
+    lane.push({ event, sinceUs: nowUs })
+    this.#wakeLater()
+  }
+
+  /** Keeps the loop busy for as long as this step takes a real agent. */
+  charge(event: Event, effects: readonly Effect[]): void {
+    const { nowUs } = this.#machine
+    const us = costUs(event, effects)
+    this.#busyUntilUs = nowUs + us
+    const second = Math.floor(nowUs / secondUs)
+    this.#usedUs = (second === this.#second ? this.#usedUs : 0) + us
+    this.#second = second
+    this.#worst.usedPpm = Math.max(this.#worst.usedPpm, Math.min(secondUs, this.#usedUs))
+  }
+
+  /** The agent has ended, and with it all that waited. */
+  clear(): void {
+    this.#urgent.length = 0
+    this.#others.length = 0
+    this.#busyUntilUs = 0
+  }
+
+  #wakeLater(): void {
+    if (this.#isWaking) return
+    this.#isWaking = true
+    const delayUs = Math.max(0, this.#busyUntilUs - this.#machine.nowUs)
+    this.#machine.after(delayUs, () => this.#wake())
+  }
+
+  #wake(): void {
+    const { nowUs } = this.#machine
+    while (nowUs >= this.#busyUntilUs) {
+      const next = this.#urgent.shift() ?? this.#others.shift()
+      if (next === undefined) break
+      this.#worst.waitUs = Math.max(this.#worst.waitUs, nowUs - next.sinceUs)
+      this.#step(next.event)
+    }
+    this.#isWaking = false
+    if (this.#urgent.length + this.#others.length > 0) this.#wakeLater()
+  }
+}
+
+function isUrgent(event: Event): boolean {
+  if (event.type === 'message-received')
+    return Object.hasOwn(membershipMessages, event.message.type)
+  return event.type !== 'broadcast-received' && event.type !== 'request-received'
+}
+
+/** A record costs only if it is new, and then it is written to the disk. */
+function costUs(event: Event, effects: readonly Effect[]): number {
+  let us = event.type === 'message-received' ? cpuCost.messageUs : 0
+  if (event.type === 'broadcast-received')
+    us += cpuCost.broadcastUs + cpuCost.signatureUs * (event.broadcast.parts?.length ?? 0)
+  for (const effect of effects)
+    if (effect.type === 'send') us += cpuCost.messageUs
+    else if (effect.type === 'publish') us += cpuCost.broadcastUs
+    else if (effect.type === 'persist')
+      for (const { value } of effect.writes) if (value !== null) us += cpuCost.recordUs
+  return us
+}
