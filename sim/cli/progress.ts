@@ -5,6 +5,7 @@
  */
 
 import { durationUs } from '../base/quantity.ts'
+import type { Estimate } from '../scenario/estimate.ts'
 import { grouped, writtenDuration } from '../scenario/measure.ts'
 import type { Run } from '../scenario/run.ts'
 
@@ -22,6 +23,16 @@ const guessedBootUs = 8_000_000
 const guessedRestUs = 10_000_000
 /** The speed is a moving mean over this time, because a boot is much slower than what follows. */
 const meanOverMs = 5000
+
+/** A shorter run is over before anybody could decide against it. */
+const announcedFromMs = 60_000
+
+/** The line that comes before a long run, or nothing. */
+export function estimateLine({ cpuMs, memoryMiB }: Estimate): string {
+  if (cpuMs < announcedFromMs) return ''
+  const memory = `${(memoryMiB / 1024).toFixed(1)} GiB`
+  return `estimate ${roughly(cpuMs)} of CPU and ${memory} of memory; fewer --members take less\n`
+}
 
 export class Progress {
   readonly #run: Run

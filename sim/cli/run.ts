@@ -8,10 +8,11 @@ import { summarise } from '../report/summary.ts'
 import { reportLine, reportTable } from '../report/table.ts'
 import { Timeline } from '../report/timeline.ts'
 import { breakAgain, breakOf } from '../scenario/broken-run.ts'
+import { estimate } from '../scenario/estimate.ts'
 import type { Run } from '../scenario/run.ts'
 import { type BreakContext, brokenRun } from './broken.ts'
 import type { Flags } from './flags.ts'
-import { Progress, type Screen } from './progress.ts'
+import { estimateLine, Progress, type Screen } from './progress.ts'
 import { type Recorded, recordedCluster } from './recorded.ts'
 import { SeedPool } from './seed-pool.ts'
 import { commandOf, runOf } from './seed-run.ts'
@@ -69,6 +70,9 @@ async function runSeed(
   const run = runOf(flags, seed, { recorded, ...(trace && { trace }) })
   // The seed is printed only now, when the scenario has been read.
   if (isSingle) (flags.json ? process.stderr : process.stdout).write(`seed ${seed}\n`)
+  // The load of a recorded trace is not in the scenario.
+  if (seed === flags.seed && recorded === undefined)
+    standardError.write(estimateLine(estimate(run.scenario, run.topology)))
   const startedAt = performance.now()
   const recorder = flags.record === undefined ? undefined : recordMember(run, flags.record, seed)
   const timeline = isSingle ? timelineOf(run, flags, seed) : undefined
