@@ -10,7 +10,7 @@ import { root } from './cluster/checkout.ts'
 import { commandLine, wholeNumber, wrongUsage } from './command-line.ts'
 
 const usage = `usage: scripts/calibrate WHAT… [--agents N] [--messages N]
-WHAT is one of gossip, machine (disk, processes and containers), dial, dht, cpu. The machine should have nothing else to do.
+WHAT is one of gossip, machine (disk, processes and containers), dial, dht, cpu. The machine should be idle.
   --agents N    how many agents take part in gossip and dht (20)
   --messages N  how many broadcasts gossip records (100)
 `

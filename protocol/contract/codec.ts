@@ -3,7 +3,6 @@
  * never throws: whatever arrives gives a checked message, or the reason why it is none.
  */
 
-import { aggregationMessages } from '../aggregation/message.ts'
 import { decodeCanonical, encodeCanonical, hexOf } from '../base/bytes.ts'
 import { limits } from '../base/limits.ts'
 import { remembered } from '../base/remembered.ts'
@@ -26,6 +25,7 @@ import { voterMessages } from '../placement/strict/message.ts'
 import { replicationMessages } from '../replication/message.ts'
 import { recordSchema } from '../replication/store/record-schema.ts'
 import { timekeepingMessages } from '../timekeeping/message.ts'
+import { aggregationMessages } from './aggregation.ts'
 import { coordinationMessages } from './coordination.ts'
 import type { Broadcast, Exchange, Message, RejectionReason } from './message.ts'
 

@@ -3,7 +3,6 @@
  * sure who has sent a direct message. A broadcast is passed on by others, so it has its author's signature.
  */
 
-import type { AggregationMessage } from '../aggregation/message.ts'
 import type { MemberId, Stamp } from '../base/id.ts'
 import type { MemberUpdate } from '../membership/member.ts'
 import type { MembershipMessage } from '../membership/message.ts'
@@ -13,6 +12,7 @@ import type { VoterMessage } from '../placement/strict/message.ts'
 import type { ReplicationMessage } from '../replication/message.ts'
 import type { ReplicaRecord } from '../replication/store/record.ts'
 import type { ClockMessage } from '../timekeeping/message.ts'
+import type { AggregationMessage } from './aggregation.ts'
 import type { CoordinationMessage } from './coordination.ts'
 
 export type Message =

@@ -1,7 +1,7 @@
 /**
  * Decides when a root that differs is worth a comparison, while a large cluster writes all the time. Then nearly all
  * roots differ, and a comparison mostly fetches what gossip is about to bring. So a member follows up one difference in
- * each interval, and none in the first, which is longer than most storms. After a repair it follows up the next at once.
+ * each interval, and none in the first, which is longer than most storms. After a repair it takes the next at once.
  */
 import type { Millis } from '../../base/id.ts'
 

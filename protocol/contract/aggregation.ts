@@ -1,6 +1,6 @@
 /** The message by which a member asks an aggregator to broadcast a batch for it. */
 import { anything, type Infer, literal, object, type Schema } from '../base/schema.ts'
-import type { Broadcast } from '../contract/message.ts'
+import type { Broadcast } from './message.ts'
 
 /** The codec checks the shape of `part`. The only answer is the broadcast that has it. */
 const aggregateSchema = object({
