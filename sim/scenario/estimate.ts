@@ -1,7 +1,7 @@
 /**
  * Estimates what a run will take before it starts. Every member applies every record and every change of a member, so
  * the cost is mostly the product of the members and the changes. The factors are fitted to runs of `rack-loss` and
- * `many-instances` with 50 to 1,000 members on a busy virtual machine.
+ * `many-instances` with 25 to 500 members on a busy virtual machine.
  */
 import { countRange, durationUs, sharePpm } from '../base/quantity.ts'
 import type { Topology } from '../network/topology.ts'
