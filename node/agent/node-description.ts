@@ -100,6 +100,7 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
     hasReasonCodes: true,
     coordinates: true,
     trims: true,
+    aggregates: true,
     // The first machine of a cluster has `lan` too, so that it answers.
     ...(settings.join.some((entry) => entry !== 'lan') && { joins: true }),
     host,
