@@ -13,10 +13,11 @@ export interface Config {
   suspicionMaxMs: number
   /**
    * A member that says nothing, while its machine still takes connections for it, is busy and is not suspected before
-   * this: event loops were seen blocked for 1 to 3 s. A process that was stopped (SIGSTOP) is found dead that much
-   * later.
+   * this: event loops were seen blocked for 1 to 3 s. Each later answer of its port delays its death by as much.
    */
   busyMs: number
+  /** A busy member is declared down after this at the latest, counted from the failed probe. */
+  busyMaxMs: number
   /** The number of probe rings is ⌈log2 N⌉ of N members, within these bounds. */
   ringsMin: number
   ringsMax: number
@@ -62,8 +63,8 @@ export interface Config {
   candidatesSpilled: number
   /**
    * A member that does not answer a placement request by then is passed over; one that is found dead, at once. This
-   * is longer than a busy member takes, because a slot for which two members are asked runs twice for a while: a busy
-   * member counts as alive for probeTimeoutMs + busyMs + suspicionMinMs = 4500.
+   * is longer than most stalls, because a slot for which two members are asked runs twice for a while: a busy member
+   * is suspected after probeTimeoutMs + busyMs = 3500.
    */
   placementTimeoutMs: number
   /** Slots that fit nowhere are tried again after this at the latest. */
@@ -119,6 +120,7 @@ export const defaultConfig: Config = {
   suspicionMinMs: 1000,
   suspicionMaxMs: 10_000,
   busyMs: 3000,
+  busyMaxMs: 30_000,
   ringsMin: 3,
   ringsMax: 10,
   fullMeshMax: 20,
