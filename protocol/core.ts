@@ -193,7 +193,7 @@ export class MemberCore implements Core {
       case 'clock-set':
         return timekeeper.onMachineSet(event.aheadMs)
       case 'knock-answered':
-        return membership.watch.onKnockAnswered(event.member)
+        return membership.watch.onKnockAnswered(event.member, now)
       case 'loop-delayed':
         placement.steward.postponeAsks(event.delayMs)
         return membership.watch.onLoopDelayed(event.delayMs, now)

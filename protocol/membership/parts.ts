@@ -53,7 +53,7 @@ export interface MembershipInit {
 export type MembershipParts = ReturnType<typeof createMembershipParts>
 
 export function createMembershipParts(init: MembershipInit) {
-  const { config, self: id, incarnation, random, hooks, maps } = init
+  const { config, self: id, incarnation, random, hooks, recorded, maps } = init
   const self = new Self(id, incarnation)
   const table = new MemberTable(maps)
   const rings = init.rings?.() ?? new ProbeRings(config.ringsMin, config.ringsMax)
@@ -62,11 +62,21 @@ export function createMembershipParts(init: MembershipInit) {
   const links = new LinkSet()
   const contacts = new Contacts()
   const timeout = new ProbeTimeout(config)
-  const suspicions = new Suspicions(init, { around, links, contacts, census, timeout })
+  const suspicions = new Suspicions(init, { around, links, contacts, census, timeout, recorded })
   const updates = new UpdateQueue()
   const writer = new ProbeWriter(self, updates, hooks.exchangeFor)
   const probes = new Probes()
-  const watch = new Watch({ around, links, contacts, probes, timeout, suspicions, writer })
+  const unconfirmedDeaths = new UnconfirmedDeaths()
+  const watch = new Watch({
+    around,
+    links,
+    contacts,
+    probes,
+    timeout,
+    suspicions,
+    unconfirmedDeaths,
+    writer,
+  })
   const tables = new TableExchange(table, links, self)
   const deadMembers = new DeadMembers({ config, self: id, random, census, tables })
   return {
@@ -86,6 +96,6 @@ export function createMembershipParts(init: MembershipInit) {
     schedule: new ProbeSchedule(config, id),
     claims: new Claims(census),
     urgent: new UrgentUpdates(),
-    unconfirmedDeaths: new UnconfirmedDeaths(),
+    unconfirmedDeaths,
   }
 }

@@ -14,10 +14,12 @@ import type { MemberId, Millis } from '../base/id.ts'
 import { mulDiv } from '../base/integer.ts'
 import { SparseMap } from '../base/sparse.ts'
 import type { EffectSink } from '../contract/effect.ts'
+import { BusyGrace } from './busy-grace.ts'
 import type { Census } from './census.ts'
 import type { Contacts } from './contacts.ts'
 import type { LinkSet } from './link-set.ts'
 import type { Neighbourhood } from './neighbourhood.ts'
+import type { RecordedMembers } from './parts.ts'
 import type { ProbeTimeout } from './probe-timeout.ts'
 import { confirmationsNeeded, suspicionTimeoutMs } from './suspicion-time.ts'
 
@@ -40,8 +42,10 @@ interface Suspicion {
   isAnnounced: boolean
   /** When the subject counts as dead. Undefined before it is accused. */
   deadAt: Millis | undefined
-  /** `excused` while its machine answers for it, which counts once. */
+  /** `excused` while the accusation waits because its port accepts connections. That counts once. */
   excuse: 'none' | 'excused' | 'over'
+  /** How long its death waits for the same reason. */
+  readonly grace: BusyGrace
   /** How many observers without a link to us are asked; those that are linked always are. */
   calls: number
   /** Observers whose report is awaited, or has come. */
@@ -56,6 +60,7 @@ export interface SuspicionParts {
   readonly contacts: Pick<Contacts, 'isCutOff'>
   readonly census: Pick<Census, 'incarnationOf'>
   readonly timeout: ProbeTimeout
+  readonly recorded: Pick<RecordedMembers, 'has'>
 }
 
 export class Suspicions {
@@ -115,6 +120,8 @@ export class Suspicions {
   postpone(byMs: Millis): void {
     for (const [subject, suspicion] of this.#suspicions) {
       suspicion.since += byMs
+      suspicion.grace.postpone(byMs)
+      this.#deadlines.postpone(`knock/${subject}`, byMs)
       if (suspicion.isAnnounced) this.#arm(subject, suspicion)
       else this.#deadlines.postpone(`ask/${subject}`, byMs)
     }
@@ -133,6 +140,7 @@ export class Suspicions {
       isAnnounced: false,
       deadAt: undefined,
       excuse: 'none',
+      grace: new BusyGrace(this.#config, now),
       calls: atOnce ? 1 : Number.POSITIVE_INFINITY,
       asked: new Set(),
       unreached: new Set(),
@@ -141,6 +149,18 @@ export class Suspicions {
     this.#askOthers(subject, suspicion, out)
     if (suspicion.asked.size === 0) this.#suspect(subject, suspicion, out)
     else this.#awaitReports(subject, now)
+    this.#knock(subject, now, out)
+  }
+
+  /**
+   * Tests whether the subject's port accepts connections, and again until it does. Without the record of its node we
+   * have no address, so we can neither knock nor dial. Its silence then proves nothing, unless its link has closed.
+   */
+  #knock(subject: MemberId, now: Millis, out: EffectSink): void {
+    const { recorded, contacts } = this.#parts
+    this.#deadlines.set(`knock/${subject}`, now + this.#config.probeTimeoutMs)
+    if (recorded.has(subject)) out.push({ type: 'knock', member: subject })
+    else if (!contacts.isCutOff(subject)) this.excuse(subject, now)
   }
 
   /** The others take as long to give up as we did, and a little longer to say so. */
@@ -150,19 +170,26 @@ export class Suspicions {
 
   /**
    * The subject's process is there and says nothing: its event loop is blocked, by a big job, its garbage or its disk.
-   * It is not accused before `busyMs` have passed, whatever others find; then others are given time once more.
+   * It is not accused before `busyMs` have passed, whatever others find. After that it is a suspect, which gets no new
+   * instances, but it is not dead while its grace lasts.
    */
-  excuse(subject: MemberId): void {
+  excuse(subject: MemberId, now: Millis): void {
     const suspicion = this.#suspicions.get(subject)
-    if (suspicion === undefined || suspicion.isAnnounced || suspicion.excuse !== 'none') return
+    if (suspicion === undefined) return
+    this.#deadlines.set(`knock/${subject}`, suspicion.grace.renew(now))
+    if (suspicion.isAnnounced) return this.#arm(subject, suspicion)
+    if (suspicion.excuse !== 'none') return
     suspicion.excuse = 'excused'
     this.#deadlines.set(`ask/${subject}`, suspicion.since + this.#config.busyMs)
   }
 
-  /** Its link closed, so the subject is not busy: its process has ended. */
-  endExcuse(subject: MemberId, now: Millis): void {
+  /** Its link closed: its process has ended, or the link has timed out. A new knock tells which. */
+  endExcuse(subject: MemberId, now: Millis, out: EffectSink): void {
     const suspicion = this.#suspicions.get(subject)
-    if (suspicion?.excuse !== 'excused') return
+    if (suspicion === undefined) return
+    suspicion.grace.endBy(now + mulDiv(this.#parts.timeout.ms, 3, 2))
+    this.#knock(subject, now, out)
+    if (suspicion.excuse !== 'excused') return
     suspicion.excuse = 'over'
     this.#awaitReports(subject, now)
   }
@@ -235,7 +262,7 @@ export class Suspicions {
 
   /** Sets the time at which the subject counts as dead: the more observers miss it, the sooner. */
   #arm(subject: MemberId, suspicion: Suspicion): void {
-    const { since, unreached } = suspicion
+    const { since, unreached, grace } = suspicion
     const others = this.#awaited(subject)
     const confirmed = others.filter((each) => unreached.has(each))
     const { suspicionMinMs, suspicionMaxMs, probeTimeoutMs } = this.#config
@@ -249,7 +276,7 @@ export class Suspicions {
     )
     // The observer with the smallest id declares the death, and the others hear of it before their turn.
     const turn = Math.min(4, confirmed.filter((each) => each < this.#self).length)
-    suspicion.deadAt = since + timeoutMs + declareStaggerMs * turn
+    suspicion.deadAt = Math.max(since + timeoutMs, grace.until) + declareStaggerMs * turn
     this.#deadlines.set(`suspect/${subject}`, suspicion.deadAt)
   }
 
@@ -299,6 +326,7 @@ export class Suspicions {
     this.#suspicions.delete(subject)
     this.#deadlines.clear(`ask/${subject}`)
     this.#deadlines.clear(`suspect/${subject}`)
+    this.#deadlines.clear(`knock/${subject}`)
   }
 
   onDeadlines(now: Millis, out: EffectSink): void {
@@ -306,6 +334,10 @@ export class Suspicions {
       const subject = key.slice(key.indexOf('/') + 1)
       const suspicion = this.#suspicions.get(subject)
       if (suspicion === undefined) continue
+      if (key.startsWith('knock/')) {
+        this.#knock(subject, now, out)
+        continue
+      }
       if (suspicion.excuse === 'excused') {
         suspicion.excuse = 'over'
         suspicion.since = now

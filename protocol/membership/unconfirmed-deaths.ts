@@ -29,6 +29,11 @@ export class UnconfirmedDeaths {
     return true
   }
 
+  /** This member was stalled, so an answer may be waiting unread. */
+  postpone(byMs: Millis): void {
+    for (const member of this.#waiting.keys()) this.#deadlines.postpone(member, byMs)
+  }
+
   /** The member has spoken. */
   drop(member: MemberId): void {
     if (this.#waiting.delete(member)) this.#deadlines.clear(member)

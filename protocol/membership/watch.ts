@@ -16,6 +16,7 @@ import type { ProbeTimeout } from './probe-timeout.ts'
 import type { ProbeWriter } from './probe-writer.ts'
 import { ownProbe, type Probe, type Probes } from './probes.ts'
 import type { Suspicions } from './suspicions.ts'
+import type { UnconfirmedDeaths } from './unconfirmed-deaths.ts'
 
 /** How fresh a word from the subject must be to vouch for it without another probe. */
 const freshMs = 250
@@ -33,6 +34,7 @@ export interface WatchParts {
   readonly probes: Probes
   readonly timeout: ProbeTimeout
   readonly suspicions: Suspicions
+  readonly unconfirmedDeaths: UnconfirmedDeaths
   readonly writer: ProbeWriter
 }
 
@@ -55,13 +57,14 @@ export class Watch {
 
   /** We were asleep: what came meanwhile is not read yet, and nobody else is to blame. */
   onLoopDelayed(sleptMs: Millis, now: Millis): void {
-    const { timeout, suspicions, probes } = this.#parts
+    const { timeout, suspicions, probes, unconfirmedDeaths } = this.#parts
     timeout.onLoopDelayed(sleptMs)
     const isToRead = now >= this.#readAgainAt
     if (isToRead) this.#readAgainAt = now + readingEveryMs
     const byMs = isToRead ? sleptMs + readingMs : sleptMs
     suspicions.postpone(byMs)
     probes.postpone(byMs)
+    unconfirmedDeaths.postpone(byMs)
   }
 
   deadline(): Millis | undefined {
@@ -111,9 +114,9 @@ export class Watch {
     suspicions.onHeard(member, out)
   }
 
-  /** The member's machine lives: the member is busy, and gets more time. */
-  onKnockAnswered(member: MemberId): void {
-    if (this.#parts.links.has(member)) this.#parts.suspicions.excuse(member)
+  /** The member's port accepts connections: the member is busy, and gets more time. */
+  onKnockAnswered(member: MemberId, now: Millis): void {
+    this.#parts.suspicions.excuse(member, now)
   }
 
   /** Links that are not kept close when they are idle: that says nothing of their other end. */
@@ -122,7 +125,7 @@ export class Watch {
     const isKept = around.neighbours().includes(member) || probes.get(member) !== undefined
     contacts.onLinkClosed(member, isKept)
     if (!isKept) return
-    suspicions.endExcuse(member, now)
+    suspicions.endExcuse(member, now, out)
     suspicions.review(out)
     if (probes.get(member) !== undefined) this.#onProbeFailed(member, now, out)
     else if (around.subjects().includes(member)) suspicions.ask(member, { atOnce: true }, now, out)
@@ -198,7 +201,6 @@ export class Watch {
     // With nobody to ask, one lost message must not be enough.
     if (isAlone && !probe.isRetry && isLinked)
       return this.#start(subject, { ...ownProbe, isRetry: true }, now, out)
-    if (isLinked) out.push({ type: 'knock', member: subject })
     suspicions.ask(subject, { atOnce: contacts.isCutOff(subject) }, now, out)
   }
 }

@@ -1,9 +1,10 @@
 /**
- * An agent that is stopped in its tracks (SIGSTOP) keeps its sockets open and its tasks running: to the others it
- * is as dead as one whose machine burnt. When it goes on, it finds out, and what runs twice is resolved.
+ * An agent that is stopped in its tracks (SIGSTOP) keeps its sockets open and its tasks running: the others
+ * wait for `busyMaxMs`, and then declare it down. When it goes on, it finds out, and what runs twice is resolved.
  */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { defaultConfig } from '../../protocol/base/config.ts'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
 import {
   agree,
@@ -44,6 +45,9 @@ frozen('it is down for all, replaced, and resolved once it goes on', async () =>
 
   victim.child!.kill('SIGSTOP')
   const isDown = async (each: LocalAgent) => (await seenBy(each)).state === 'down'
+  const { busyMaxMs } = defaultConfig
+  const downMs = await until(() => isDown(first), 'it is down', busyMaxMs + 30_000)
+  assert.ok(downMs > busyMaxMs - 1000, `down after ${downMs} ms`)
   for (const each of others) await until(() => isDown(each), `down, says ${each.name}`, 30_000)
   await first.request('POST', '/v1/jobs/grows/scale', { count: 6 })
   await others.at(-1)!.request('DELETE', '/v1/jobs/goes')

@@ -29,6 +29,7 @@ class Bed {
         contacts: { isCutOff: (member) => this.cutOff.has(member) },
         census: { incarnationOf: () => 1 },
         timeout: new ProbeTimeout(defaultConfig),
+        recorded: { has: () => true },
       },
     )
   }
@@ -37,7 +38,10 @@ class Bed {
   saying(act: (out: Effect[]) => void): string {
     this.#out = []
     act(this.#out)
-    return this.#out.map(textOf).join(' ')
+    return this.#out
+      .filter(({ type }) => type !== 'knock')
+      .map(textOf)
+      .join(' ')
   }
 
   ask(now: number, atOnce = false): string {

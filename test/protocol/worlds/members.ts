@@ -27,6 +27,8 @@ export class Members {
   readonly #seed: number
   readonly #agents = new Map<MemberId, Agent>()
   readonly network: Network
+  /** Members whose node record has reached nobody, so their addresses are unknown. */
+  readonly unrecorded = new Set<MemberId>()
   sent = 0
 
   constructor({ seed = 1, config = defaultConfig } = {}) {
@@ -61,7 +63,10 @@ export class Members {
       incarnation,
       random: new Random(seed),
       hooks: { exchangeFor: () => emptyExchange, onExchange: () => {}, onAck: () => {} },
-      recorded: { has: (other) => this.#agents.has(other), count: () => this.#agents.size },
+      recorded: {
+        has: (other) => this.#agents.has(other) && !this.unrecorded.has(other),
+        count: () => this.#agents.size,
+      },
     })
     this.#agents.set(member, { membership, kept: [] })
     this.network.start(member)
@@ -88,6 +93,11 @@ export class Members {
       if (lateMs > 0) membership.watch.onLoopDelayed(lateMs, this.network.now)
       for (const act of waiting) this.#step(member, act)
     })
+  }
+
+  /** Tells the member that its link has closed. The other end must be blocked, or it would be heard again. */
+  closeLink(member: MemberId, other: MemberId): void {
+    this.#step(member, ({ membership }, now, out) => membership.onLinkClosed(other, now, out))
   }
 
   stateAt(member: MemberId, about: MemberId): MemberState | undefined {
@@ -134,7 +144,7 @@ export class Members {
       const to = effect.member
       this.network.after(2 * this.network.latencyMs, () => {
         if (this.network.takesConnection(from, to))
-          this.#step(from, ({ membership }) => membership.watch.onKnockAnswered(to))
+          this.#step(from, ({ membership }, now) => membership.watch.onKnockAnswered(to, now))
       })
     } else if (effect.type === 'send') {
       // Both ends hold the same message. Nobody may change one, which `sim/encoding.test.ts` checks.
