@@ -7,7 +7,7 @@ import { connect } from 'node:net'
 import { type HostPort, listenedOn } from './wire/address.ts'
 
 /** Addresses of one agent that are tried, all at the same time. */
-const addressesMax = 4
+export const addressesMax = 4
 
 /** `silent`: no answer has come in time. `no-route`: a router or a firewall has said no, or the name is unknown. */
 export const knockResults = ['open', 'refused', 'silent', 'no-route'] as const

@@ -16,9 +16,9 @@ import { Gossip } from './gossip.ts'
 import { JoinLoop } from './join/join.ts'
 import { JoinReport } from './join/report.ts'
 import { StrangerReport } from './join/strangers.ts'
-import { isListening } from './knock.ts'
 import { createNode, type Node } from './libp2p.ts'
 import { Links } from './links.ts'
+import { isRunning } from './liveness.ts'
 import type { Network, NetworkHandlers, NetworkInit } from './network.ts'
 import { PeerAddresses } from './peer-addresses.ts'
 import { guardDht } from './peers/dht-guard.ts'
@@ -210,7 +210,7 @@ class Libp2pNetwork implements Network {
   }
 
   async knock(member: MemberId): Promise<boolean> {
-    return await isListening(this.#init.handlers.addressesOf(member), timing.knockMs)
+    return await isRunning(this.#init.handlers.addressesOf(member), this.#init.listen)
   }
 
   provide(name: string): void {

@@ -25,8 +25,10 @@ export const timing = {
   yieldMs: 150,
   /** A link that was open for this long is dialled again without a back-off. */
   stableMs: 5000,
-  /** Time for a knock. The protocol has no use for a later answer. */
+  /** Time for a knock. The protocol has knocked again by then. */
   knockMs: 1000,
+  /** A silent connection must stay open for this long to count as an answer to a knock. */
+  knockHoldMs: 100,
   /** Pauses between rounds of the join addresses while this agent is linked to nobody. */
   joinMinMs: 250,
   joinMaxMs: 10_000,

@@ -1,0 +1,71 @@
+/**
+ * The knock of the failure detector: whether the process of a silent member still runs. A wrong yes delays a failover,
+ * so an accepted connection is not enough. This machine may have the same address, and a proxy or a process that is
+ * exiting accepts a connection and then closes it.
+ */
+import { connect } from 'node:net'
+import { networkInterfaces } from 'node:os'
+import { addressesMax } from './knock.ts'
+import { type HostPort, listenedOn } from './wire/address.ts'
+import { timing } from './wire/timing.ts'
+
+/** `addresses` are the member's multiaddrs, and `own` is where this agent listens. Never rejects. */
+export async function isRunning(addresses: readonly string[], own: HostPort): Promise<boolean> {
+  const tried = distinctAddresses(listenedOn(addresses), own, localHosts()).slice(0, addressesMax)
+  return await Promise.any(tried.map(holdConnection)).then(
+    () => true,
+    () => false,
+  )
+}
+
+/**
+ * Leaves out the addresses at which another process than the member's would answer. Many machines have the same
+ * address on a Docker bridge, so addresses of this machine count only if the member has no others.
+ */
+export function distinctAddresses(
+  addresses: readonly HostPort[],
+  own: HostPort,
+  local: readonly string[],
+): HostPort[] {
+  const remote = addresses.filter(({ host }) => !local.includes(host))
+  if (remote.length > 0) return remote
+  const isEverywhere = own.host === '0.0.0.0' || own.host === '::'
+  return addresses.filter(
+    ({ host, port }) => port !== own.port || !(isEverywhere || host === own.host),
+  )
+}
+
+function localHosts(): string[] {
+  try {
+    return Object.values(networkInterfaces()).flatMap((all = []) => all.map((each) => each.address))
+  } catch {
+    // The call needs a file descriptor. Without one, the knock fails too.
+    return []
+  }
+}
+
+/** Resolves when the other side sends something or keeps the connection open. */
+function holdConnection({ host, port }: HostPort): Promise<void> {
+  return new Promise<void>((resolve, reject) => {
+    const socket = connect({ host, port })
+    const accept = (): void => {
+      resolve()
+      socket.destroy()
+    }
+    // If this process was stalled, what has arrived meanwhile is read before the next immediate.
+    let timer = setTimeout(
+      () => setImmediate(() => socket.connecting && socket.destroy()),
+      timing.knockMs,
+    )
+    socket.once('connect', () => {
+      clearTimeout(timer)
+      timer = setTimeout(() => setImmediate(accept), timing.knockHoldMs)
+    })
+    socket.once('data', accept)
+    for (const event of ['end', 'error', 'close'])
+      socket.on(event, () => {
+        clearTimeout(timer)
+        reject(new Error('no process holds the connection'))
+      })
+  })
+}
