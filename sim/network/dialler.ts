@@ -132,7 +132,8 @@ export class Dialler {
     const { life } = to
     const workUs = work.drawUs(network.randomOf(from.index))
     const openUs = network.openingUs(from.index, to.index, dialRoundTrips) + workUs
-    if (openUs > attemptUs) {
+    // The kernel accepts the connection for a frozen agent, but the handshake gets no answer.
+    if (openUs > attemptUs || to.isFrozen) {
       this.counts.timedOut++
       return this.#after(attemptUs, from, to, target, () => this.#onFailure(from, to, target))
     }
