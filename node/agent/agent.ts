@@ -451,7 +451,7 @@ export class Agent {
       this.#format1Tasks,
       this.#addressNews,
       machine,
-      new DiskWatch({ journal: directory.journal, driver, logger }),
+      new DiskWatch({ journal: directory.journal, driver, network: this.#network, logger }),
       new WorkCare(settings.data, view),
       new EngineCare({ settings, runtimes, logger, view }),
     ]

@@ -69,6 +69,7 @@ class Libp2pNetwork implements Network {
   #keys: readonly Uint8Array[]
   /** The addresses of the last agents that have turned this one away, the latest last. */
   #rejections: string[] = []
+  #refusingUntil = 0
 
   constructor(init: NetworkInit) {
     const { privateKey } = init
@@ -96,6 +97,7 @@ class Libp2pNetwork implements Network {
       privateKey: this.#privateKey,
       keys: () => this.#keys,
       admits: (member, connection) => this.#admits(member, connection),
+      isRefusing: () => performance.now() < this.#refusingUntil,
       protocols: this.#protocols,
       listen: toMultiaddr(this.#init.listen),
       announce: this.#init.announce ?? [],
@@ -211,6 +213,10 @@ class Libp2pNetwork implements Network {
 
   async knock(member: MemberId): Promise<boolean> {
     return await isRunning(this.#init.handlers.addressesOf(member), this.#init.listen)
+  }
+
+  refuseConnections(forMs: number): void {
+    this.#refusingUntil = performance.now() + forMs
   }
 
   provide(name: string): void {

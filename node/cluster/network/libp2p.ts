@@ -30,6 +30,8 @@ export interface NodeInit {
   keys(): readonly Uint8Array[]
   /** Without it, everybody who has the key is let in. */
   admits?(member: MemberId, connection: MultiaddrConnection): boolean
+  /** While it is true, inbound connections are closed before anything is sent. */
+  isRefusing?(): boolean
   protocols: ProtocolIds
   listen: string
   announce: string[]
@@ -132,7 +134,7 @@ function dhtOptions(protocol: string) {
  */
 function gater(
   connectionsOf: (peer: PeerId) => number,
-  { counters, admits }: NodeInit,
+  { counters, admits, isRefusing }: NodeInit,
 ): ConnectionGater {
   const refuses = (peer: PeerId, connection: MultiaddrConnection): boolean => {
     if (peer.type !== 'Ed25519' || admits?.(peer.toString(), connection) === false) return true
@@ -140,5 +142,9 @@ function gater(
     if (full) counters.drop('connection-limit')
     return full
   }
-  return { denyInboundEncryptedConnection: refuses, denyOutboundEncryptedConnection: refuses }
+  return {
+    denyInboundConnection: () => isRefusing?.() ?? false,
+    denyInboundEncryptedConnection: refuses,
+    denyOutboundEncryptedConnection: refuses,
+  }
 }

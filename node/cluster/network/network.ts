@@ -66,8 +66,10 @@ export interface Network {
   joinAttempted(): Promise<void>
   /** Reports the addresses that a lone agent cannot join, and the agents that it refuses. */
   conditions(): readonly Condition[]
-  /** Whether the member's machine accepts connections where its agent listens. Never rejects. */
+  /** Whether a process holds the member's port. Never rejects. */
   knock(member: MemberId): Promise<boolean>
+  /** Closes new inbound connections for so long, so that knocks get no answer. Links stay. 0 ends it. */
+  refuseConnections(forMs: number): void
   /** Announces this node in the DHT as a provider of the service, until `withdraw`. */
   provide(name: string): void
   withdraw(name: string): void

@@ -1,7 +1,7 @@
 /**
  * Notices a disk that hangs: one that neither writes nor refuses. The agent would go on answering probes, and so keep
  * its slots and its stewardships, though it can do nothing for them. So the core is paused until the disk answers, and
- * the others take the node for down, as they do with a frozen process.
+ * the others take the node for down. It refuses their knocks, or they would wait for it as for a busy one.
  */
 
 import type { ClusterView } from '../../../protocol/contract/view.ts'
@@ -9,16 +9,20 @@ import { type Condition, raise } from '../../../protocol/records/condition.ts'
 import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
 import { Chore } from '../../base/chore.ts'
 import type { Logger } from '../../base/logger.ts'
+import type { Network } from '../network/network.ts'
 import type { Journal } from './journal.ts'
 import type { SetAside } from './set-aside.ts'
 
 const lookMs = 5000
-/** Others declare a node down that is silent for so long. */
+/** A stall that is longer than this is logged. */
 const standstillMs = 10_000
+/** Others have declared the node down by then. Later connections are accepted, so that `doctor` can ask why. */
+const refusingMs = 10_000
 
 export interface DiskWatchInit {
   readonly journal: Journal
   readonly driver: { pause(): void; resume(): void }
+  readonly network: Pick<Network, 'refuseConnections'>
   readonly logger: Pick<Logger, 'error' | 'warn' | 'info'>
 }
 
@@ -27,7 +31,7 @@ export class DiskWatch extends Chore {
   readonly #logger: DiskWatchInit['logger']
   #lookedAt: number | undefined
 
-  constructor({ journal, driver, logger }: DiskWatchInit) {
+  constructor({ journal, driver, network, logger }: DiskWatchInit) {
     super(lookMs)
     this.#journal = journal
     this.#logger = logger
@@ -35,10 +39,12 @@ export class DiskWatch extends Chore {
       // The log comes last, because it may be on the same disk.
       onHung() {
         driver.pause()
+        network.refuseConnections(refusingMs)
         logger.error(hungDisk)
       },
       onAnswer(afterMs) {
         driver.resume()
+        network.refuseConnections(0)
         logger.info({ seconds: Math.round(afterMs / 1000) }, 'the disk responds again')
       },
       onRewritten: (loss) =>

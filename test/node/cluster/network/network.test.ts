@@ -60,6 +60,20 @@ network('two members join and exchange messages both ways, in order', async () =
   assert.equal(counters.dropped, {})
 })
 
+network('a member that refuses connections answers no knock, and keeps its links', async () => {
+  const [a, b] = [await add(1), await add(2)]
+  introduce(a, b)
+  a.network.keepLinks([b.id])
+  await until('linked', () => linked(a, b))
+  assert.ok(await a.network.knock(b.id))
+  b.network.refuseConnections(60_000)
+  assert.not(await a.network.knock(b.id))
+  a.network.send(b.id, bytes('still linked'))
+  await until('it arrived', () => b.received.length === 1)
+  b.network.refuseConnections(0)
+  assert.ok(await a.network.knock(b.id))
+})
+
 network(
   'the largest message arrives whole, one byte more is refused where it is sent',
   async () => {

@@ -36,7 +36,8 @@ function withJournal(run: (bed: Bed) => Promise<void>): () => Promise<void> {
     const tell = (word: string) => () => void told.push(word)
     const driver = { pause: tell('pause'), resume: tell('resume') }
     const logger = { error: tell('error'), warn: tell('warn'), info: tell('info') }
-    const watch = new DiskWatch({ journal, driver, logger })
+    const network = { refuseConnections: (ms: number) => tell(ms > 0 ? 'refuse' : 'accept')() }
+    const watch = new DiskWatch({ journal, driver, network, logger })
     const troubles = () => storageConditions({ journal, setAside: new SetAside(data) }, undefined)
     try {
       await run({
@@ -123,10 +124,10 @@ for (const isIdle of [false, true])
       const writer = openSync(pipe, 'r+')
       for (const file of await Promise.all(waiting)) await file.close()
       closeSync(writer)
-      assert.equal(seen, ['', '', '', '', 'pause,error', 'pause,error'])
+      assert.equal(seen, ['', '', '', '', 'pause,refuse,error', 'pause,refuse,error'])
       assert.match(trouble, 'the disk does not answer')
-      await until(() => told.length === 4, 'the disk answers')
-      assert.equal([told.slice(2), troubles()], [['resume', 'info'], ''])
+      await until(() => told.length === 6, 'the disk answers')
+      assert.equal([told.slice(3), troubles()], [['resume', 'accept', 'info'], ''])
     }),
   )
 
