@@ -17,6 +17,7 @@ import { benchFalseDeaths } from './benchmark/false-deaths.ts'
 import { type Figure, table } from './benchmark/figure.ts'
 import { benchGrowth } from './benchmark/growth/part.ts'
 import { benchIdle } from './benchmark/idle.ts'
+import { benchJoinAtOnce } from './benchmark/join-at-once.ts'
 import { benchLogs } from './benchmark/logs.ts'
 import { benchNomad, nomadObstacle } from './benchmark/nomad/part.ts'
 import { sideBySide } from './benchmark/nomad/side-by-side.ts'
@@ -35,7 +36,7 @@ import { benchTrace } from './benchmark/trace.ts'
 import { commandLine, wrongUsage } from './command-line.ts'
 
 const usage = `usage: scripts/bench [parts] [--json FILE] [--quick] [--trace DIR] [--nomad PATH] [--etcd PATH]
-parts with real agents: submit growth start short-jobs dependent-jobs logs idle death false-deaths
+parts with real agents: submit growth start short-jobs dependent-jobs logs idle death false-deaths join
 parts in the simulator: placement trace high-load detection dissemination dht anti-entropy
 the console:            console
 lookups of services:    dns
@@ -81,6 +82,7 @@ const parts: { [name: string]: () => Promise<Figure[]> | Figure[] } = {
     return figures
   },
   'false-deaths': () => benchFalseDeaths(quick ? 20 : 50, quick ? 30 : 600, quick ? 30 : 120),
+  join: () => benchJoinAtOnce(quick ? 10 : 30),
   console: () => benchConsole(quick ? 1 : 5),
   services: () => benchServiceAddresses(quick ? 3 : 10),
   ingress: () => benchIngress(quick ? 3 : 9),
