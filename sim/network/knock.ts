@@ -7,17 +7,19 @@ import type { Machine } from '../machine/machine.ts'
 import type { Simulator } from '../simulator/simulator.ts'
 
 /** `knockMs` and `knockHoldMs` of node/cluster/network/wire/timing.ts. A lost SYN is sent again too late. */
-const knockUs = 1_000_000
+const knockUs = 900_000
 const holdUs = 100_000
 
 export function knock(from: Machine, { byId, network }: Simulator, member: MemberId): void {
   const to = byId.get(member)
-  if (to === undefined) return
   const { life } = from
+  const fail = (): void => from.tell(life, { type: 'knock-failed', member })
+  if (to === undefined) return from.after(0, fail)
   const openUs = network.openingUs(from.index, to.index, 1)
-  if (openUs >= knockUs) return
-  from.after(openUs + holdUs, () => {
-    if (to.isUp && network.connects(from.index, to.index))
-      from.tell(life, { type: 'knock-answered', member })
-  })
+  if (openUs >= knockUs || to.isOff || !network.connects(from.index, to.index))
+    return from.after(knockUs, fail)
+  if (!to.isUp) return from.after(openUs, fail)
+  from.after(openUs + holdUs, () =>
+    to.isUp ? from.tell(life, { type: 'knock-answered', member }) : fail(),
+  )
 }
