@@ -194,6 +194,8 @@ export class MemberCore implements Core {
         return timekeeper.onMachineSet(event.aheadMs)
       case 'knock-answered':
         return membership.watch.onKnockAnswered(event.member, now)
+      case 'knock-failed':
+        return membership.watch.onKnockFailed(event.member)
       case 'loop-delayed':
         placement.steward.postponeAsks(event.delayMs)
         return membership.watch.onLoopDelayed(event.delayMs, now)

@@ -253,8 +253,8 @@ export class Performer {
   }
 
   async #knock(member: MemberId): Promise<void> {
-    if (await this.#world.network.knock(member))
-      this.#world.tell({ type: 'knock-answered', member })
+    const isAnswered = await this.#world.network.knock(member)
+    this.#world.tell({ type: isAnswered ? 'knock-answered' : 'knock-failed', member })
   }
 
   #answer(id: EffectId, act: () => Promise<Event>): void {

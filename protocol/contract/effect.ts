@@ -28,7 +28,7 @@ export type Effect =
   | KeepLinks
   /**
    * Asks the member's machine, and not its agent, whether it still takes connections for the agent. It does while the
-   * agent's process lives, however busy that is. The event `knock-answered` tells so; without an answer there is none.
+   * agent's process lives, however busy that is. The result is the event `knock-answered` or `knock-failed`.
    */
   | { readonly type: 'knock'; readonly member: MemberId }
   | Persist

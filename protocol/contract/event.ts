@@ -37,6 +37,8 @@ export type Event =
   | { readonly type: 'link-closed'; readonly member: MemberId }
   /** The machine of a member that says nothing still takes connections for its agent. */
   | { readonly type: 'knock-answered'; readonly member: MemberId }
+  /** The connection was refused, or got no answer in time. */
+  | { readonly type: 'knock-failed'; readonly member: MemberId }
   /** A timer fired this much too late, so this process is slow itself (Lifeguard's local health). */
   | { readonly type: 'loop-delayed'; readonly delayMs: Millis }
   /** The machine's wall clock is this far ahead of `now`, because it was set or the machine has slept. */

@@ -4,41 +4,67 @@
  */
 import type { Config } from '../base/config.ts'
 import type { Millis } from '../base/id.ts'
+import { clamp, mulDiv } from '../base/integer.ts'
+import type { ProbeTimeout } from './probe-timeout.ts'
+
+/** So many knocks in a row must fail before the grace ends, because packets get lost. */
+const tries = 3
+/** In an overloaded cluster, the limit is up to this many times `busyMaxMs`. */
+const stretchMax = 10
 
 export class BusyGrace {
   readonly #config: Config
-  #limit: Millis
-  #until: Millis
+  readonly #timeout: Pick<ProbeTimeout, 'ms'>
+  #since: Millis
+  #renewedUntil: Millis
+  /** Whether the latest result of a knock was a failure. A slow observer may not even have sent its knock yet. */
+  #hasFailed = false
 
-  constructor(config: Config, now: Millis) {
+  constructor(config: Config, timeout: Pick<ProbeTimeout, 'ms'>, now: Millis) {
     this.#config = config
-    this.#limit = now + config.busyMaxMs
-    this.#until = now
+    this.#timeout = timeout
+    this.#since = now
+    this.#renewedUntil = now
   }
 
   /** The member is not declared down before this. */
   get until(): Millis {
-    return this.#until
+    const limit = this.#since + this.#limitMs
+    return this.#hasFailed ? Math.min(this.#renewedUntil, limit) : limit
+  }
+
+  /** When even usual answers take longer than `busyMs`, the limit grows in proportion. */
+  get #limitMs(): Millis {
+    const { busyMs, busyMaxMs, probeTimeoutMs } = this.#config
+    const usualMs = Math.max(1, busyMs, probeTimeoutMs)
+    return mulDiv(busyMaxMs, clamp(this.#timeout.ms, usualMs, stretchMax * usualMs), usualMs)
   }
 
   /**
-   * A knock was answered. Returns when to knock next. That leaves time for three knocks, in case packets are lost. It
-   * is no sooner, because each knock stays in the accept queue of a blocked process, and a full queue answers none.
+   * Returns when to knock next. Knocks are rare, because a busy process accepts one connection in each turn of its event
+   * loop, and real dials wait behind them.
    */
-  renew(now: Millis): Millis {
-    const { busyMs, suspicionMinMs, probeTimeoutMs } = this.#config
-    this.#until = Math.min(now + busyMs + suspicionMinMs, this.#limit)
-    return now + Math.max(probeTimeoutMs, busyMs - probeTimeoutMs)
+  onAnswered(now: Millis): Millis {
+    const { busyMs, probeTimeoutMs } = this.#config
+    const { ms } = this.#timeout
+    const nextAt = now + Math.max(ms, busyMs - probeTimeoutMs)
+    this.#hasFailed = false
+    this.#renewedUntil = nextAt + tries * ms
+    return nextAt
   }
 
-  /** Earlier answers count until then at most. */
-  endBy(at: Millis): void {
-    this.#until = Math.min(this.#until, at)
+  onFailed(): void {
+    this.#hasFailed = true
+  }
+
+  /** Earlier answers count for little more, because the process may have ended. */
+  onLinkClosed(now: Millis): void {
+    this.#renewedUntil = Math.min(this.#renewedUntil, now + mulDiv(this.#timeout.ms, 3, 2))
   }
 
   /** The observer's own stall does not use up the grace. */
   postpone(byMs: Millis): void {
-    this.#limit += byMs
-    this.#until += byMs
+    this.#since += byMs
+    this.#renewedUntil += byMs
   }
 }

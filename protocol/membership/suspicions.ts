@@ -140,7 +140,7 @@ export class Suspicions {
       isAnnounced: false,
       deadAt: undefined,
       excuse: 'none',
-      grace: new BusyGrace(this.#config, now),
+      grace: new BusyGrace(this.#config, this.#parts.timeout, now),
       calls: atOnce ? 1 : Number.POSITIVE_INFINITY,
       asked: new Set(),
       unreached: new Set(),
@@ -157,10 +157,17 @@ export class Suspicions {
    * have no address, so we can neither knock nor dial. Its silence then proves nothing, unless its link has closed.
    */
   #knock(subject: MemberId, now: Millis, out: EffectSink): void {
-    const { recorded, contacts } = this.#parts
-    this.#deadlines.set(`knock/${subject}`, now + this.#config.probeTimeoutMs)
+    const { recorded, contacts, timeout } = this.#parts
+    this.#deadlines.set(`knock/${subject}`, now + timeout.ms)
     if (recorded.has(subject)) out.push({ type: 'knock', member: subject })
-    else if (!contacts.isCutOff(subject)) this.excuse(subject, now)
+    else if (contacts.isCutOff(subject)) this.onKnockFailed(subject)
+    else this.excuse(subject, now)
+  }
+
+  onKnockFailed(subject: MemberId): void {
+    const suspicion = this.#suspicions.get(subject)
+    suspicion?.grace.onFailed()
+    if (suspicion?.isAnnounced) this.#arm(subject, suspicion)
   }
 
   /** The others take as long to give up as we did, and a little longer to say so. */
@@ -176,7 +183,7 @@ export class Suspicions {
   excuse(subject: MemberId, now: Millis): void {
     const suspicion = this.#suspicions.get(subject)
     if (suspicion === undefined) return
-    this.#deadlines.set(`knock/${subject}`, suspicion.grace.renew(now))
+    this.#deadlines.set(`knock/${subject}`, suspicion.grace.onAnswered(now))
     if (suspicion.isAnnounced) return this.#arm(subject, suspicion)
     if (suspicion.excuse !== 'none') return
     suspicion.excuse = 'excused'
@@ -187,7 +194,7 @@ export class Suspicions {
   endExcuse(subject: MemberId, now: Millis, out: EffectSink): void {
     const suspicion = this.#suspicions.get(subject)
     if (suspicion === undefined) return
-    suspicion.grace.endBy(now + mulDiv(this.#parts.timeout.ms, 3, 2))
+    suspicion.grace.onLinkClosed(now)
     this.#knock(subject, now, out)
     if (suspicion.excuse !== 'excused') return
     suspicion.excuse = 'over'

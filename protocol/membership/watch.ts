@@ -119,6 +119,10 @@ export class Watch {
     this.#parts.suspicions.excuse(member, now)
   }
 
+  onKnockFailed(member: MemberId): void {
+    this.#parts.suspicions.onKnockFailed(member)
+  }
+
   /** Links that are not kept close when they are idle: that says nothing of their other end. */
   onLinkClosed(member: MemberId, now: Millis, out: EffectSink): void {
     const { around, contacts, probes, suspicions } = this.#parts

@@ -42,7 +42,7 @@ export class RealMember implements AgentMachine {
         for (const member of members)
           this.after(0, () => this.receive({ type: 'link-opened', member }))
       },
-      knock: () => {},
+      knock: (member) => this.after(0, () => this.receive({ type: 'knock-failed', member })),
       provide: () => {},
       withdraw: () => {},
     }

@@ -339,6 +339,10 @@ export class Agents {
         agent.kept = effect.members
         for (const other of effect.members) this.network.dial(member, other)
         return
+      case 'knock':
+        return this.#after(1, member, () =>
+          this.tell(member, { type: 'knock-failed', member: effect.member }),
+        )
       case 'send':
         return this.#send(member, effect)
       case 'publish':

@@ -3,6 +3,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { type Config, defaultConfig } from '../../../protocol/base/config.ts'
 import type { MemberId } from '../../../protocol/base/id.ts'
+import { BusyGrace } from '../../../protocol/membership/busy-grace.ts'
 import { Members } from '../worlds/members.ts'
 
 const grace = suite('membership/busy-grace')
@@ -90,6 +91,19 @@ grace("an observer's own stall does not confirm a death that it was told of", ()
   membership.watch.onLoopDelayed(5000, now + 5000)
   membership.onDeadlines(now + 5000, [])
   assert.is(membership.stateOf('b'), 'alive')
+})
+
+grace('a death waits for the result of the knock', () => {
+  const cluster = clusterOf('ab')
+  cluster.knockDelayMs = 5000
+  cluster.block('b', 20_000)
+  cluster.network.advance(25_000)
+  assert.not.match(cluster.network.takeLog().join('\n'), / down\//)
+})
+
+grace('the limit grows when usual answers take longer than busyMs, up to ten times', () => {
+  const limitAt = (ms: number): number => new BusyGrace(defaultConfig, { ms }, 0).until
+  assert.equal([500, 3000, 9000, 90_000].map(limitAt), [30_000, 30_000, 90_000, 300_000])
 })
 
 grace('a member without a known address gets the grace, unless its link closes', () => {

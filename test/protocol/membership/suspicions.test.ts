@@ -10,7 +10,7 @@ import { Suspicions } from '../../../protocol/membership/suspicions.ts'
 const suspicions = suite('membership/suspicions')
 const { suspicionMinMs, suspicionMaxMs, probeTimeoutMs } = defaultConfig
 
-/** `me` watches `s`, as do the `observers`; to all in `linked` it has links. */
+/** `me` watches `s`, as do the `observers`; to all in `linked` it has links. `s` answers no knock. */
 class Bed {
   observers: MemberId[]
   readonly linked: Set<MemberId>
@@ -45,7 +45,9 @@ class Bed {
   }
 
   ask(now: number, atOnce = false): string {
-    return this.saying((out) => this.suspicions.ask('s', { atOnce }, now, out))
+    const said = this.saying((out) => this.suspicions.ask('s', { atOnce }, now, out))
+    this.suspicions.onKnockFailed('s')
+    return said
   }
 
   confirm(from: MemberId): string {

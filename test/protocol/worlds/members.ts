@@ -29,6 +29,8 @@ export class Members {
   readonly network: Network
   /** Members whose node record has reached nobody, so their addresses are unknown. */
   readonly unrecorded = new Set<MemberId>()
+  /** How long knocks wait before they are sent, as they do behind a slow write. */
+  knockDelayMs = 0
   sent = 0
 
   constructor({ seed = 1, config = defaultConfig } = {}) {
@@ -142,9 +144,10 @@ export class Members {
       for (const other of effect.members) this.network.dial(from, other)
     } else if (effect.type === 'knock') {
       const to = effect.member
-      this.network.after(2 * this.network.latencyMs, () => {
+      this.network.after(2 * this.network.latencyMs + this.knockDelayMs, () => {
         if (this.network.takesConnection(from, to))
           this.#step(from, ({ membership }, now) => membership.watch.onKnockAnswered(to, now))
+        else this.#step(from, ({ membership }) => membership.watch.onKnockFailed(to))
       })
     } else if (effect.type === 'send') {
       // Both ends hold the same message. Nobody may change one, which `sim/encoding.test.ts` checks.

@@ -25,8 +25,8 @@ export const timing = {
   yieldMs: 150,
   /** A link that was open for this long is dialled again without a back-off. */
   stableMs: 5000,
-  /** Time for a knock. The protocol has knocked again by then. */
-  knockMs: 1000,
+  /** Time for a knock. A death waits for its result, so it is shorter than `suspicionMinMs`. */
+  knockMs: 900,
   /** A silent connection must stay open for this long to count as an answer to a knock. */
   knockHoldMs: 100,
   /** Pauses between rounds of the join addresses while this agent is linked to nobody. */
