@@ -41,8 +41,8 @@ export class BusyGrace {
   }
 
   /**
-   * Returns when to knock next. Knocks are rare, because a busy process accepts one connection in each turn of its event
-   * loop, and real dials wait behind them.
+   * Returns when to knock next. Knocks are rare, because a busy process accepts one connection in each turn of its
+   * event loop, and real dials wait behind them.
    */
   onAnswered(now: Millis): Millis {
     const { busyMs, probeTimeoutMs } = this.#config

@@ -13,7 +13,7 @@ const holdUs = 100_000
 export function knock(from: Machine, { byId, network }: Simulator, member: MemberId): void {
   const to = byId.get(member)
   const { life } = from
-  const fail = (): void => from.tell(life, { type: 'knock-failed', member })
+  const fail = (): boolean => from.tell(life, { type: 'knock-failed', member })
   if (to === undefined) return from.after(0, fail)
   const openUs = network.openingUs(from.index, to.index, 1)
   if (openUs >= knockUs || to.isOff || !network.connects(from.index, to.index))
