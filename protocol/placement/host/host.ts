@@ -168,6 +168,11 @@ export class Host {
     for (const member of changed.filter((each) => each !== this.#context.self))
       for (const { body } of this.#inventory.allocationsOn(member))
         this.allocations.touchSlot(body.job, body.slot)
+    // Its own entry changes when this member refutes its death.
+    if (changed.includes(this.#context.self)) {
+      this.allocations.records.markOld()
+      this.allocations.touchAll()
+    }
     this.#lookForSuccessors()
     this.#settle(now, out)
   }

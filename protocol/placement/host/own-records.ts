@@ -35,7 +35,7 @@ const listDelayMs = 60_000
 export class OwnRecords {
   readonly #context: PlacementContext
   readonly #written = new SparseMap<AllocationId, AllocationBody>()
-  /** Those that this agent has not written itself since it started. */
+  /** Those that this agent has not written itself since it started, or since it was declared down. */
   readonly #old = new SparseSet<AllocationId>()
   /** Those that go with the next list. */
   readonly #forgotten = new SparseSet<AllocationId>()
@@ -49,6 +49,11 @@ export class OwnRecords {
   restore(body: AllocationBody): void {
     this.#written.set(body.id, body)
     this.#old.add(body.id)
+  }
+
+  /** Others doubt all records of a member that they had declared down. */
+  markOld(): void {
+    for (const id of this.#written.keys()) this.#old.add(id)
   }
 
   isOld(id: AllocationId): boolean {
