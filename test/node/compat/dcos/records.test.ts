@@ -1,8 +1,9 @@
 /** What the door computes from the records of real cores, over times that are too long for real agents. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { everything, setCaller } from '../../../../node/api/auth/caller.ts'
 import { wholeSite } from '../../../../node/compat/dcos/marathon/happening.ts'
-import { deploymentsIn } from '../../../../node/compat/dcos/marathon/progress.ts'
+import { readDeployments } from '../../../../node/compat/dcos/marathon/progress.ts'
 import { planWrite } from '../../../../node/compat/dcos/store/plan.ts'
 import { sweepOf } from '../../../../node/compat/dcos/store/sweep.ts'
 import { appDialect } from '../../../../node/compat/dcos/translate/app.ts'
@@ -33,24 +34,27 @@ function cluster() {
     )
   }
   write({ cmd: 'serve', cpus: 0.1, backoffFactor: 2, backoffSeconds: 60 }, 'first')
-  return { agents, site, ask, entry, write, deployments: () => [...deploymentsIn(site()).keys()] }
+  const call = { backend: agents.core('a'), request: { raw: {} } }
+  setCaller(call.request, { name: 'test', ...everything })
+  const deployments = async () => [...(await readDeployments(call)).keys()]
+  return { agents, site, ask, entry, write, deployments }
 }
 
-records('a scale that has ended does not come back when a task fails', () => {
+records('a scale that has ended does not come back when a task fails', async () => {
   const { agents, site, write, deployments } = cluster()
   write({ instances: 2 }, 'scale')
   for (const { body } of site().view.allocations()) agents.exit('a', body.id, 1)
   agents.advance(1000)
-  assert.equal([site().view.job(id)!.healthy, deployments()], [0, []])
+  assert.equal([site().view.job(id)!.healthy, await deployments()], [0, []])
 })
 
-records('a scale without room is a deployment for half an hour', () => {
+records('a scale without room is a deployment for half an hour', async () => {
   const { agents, write, deployments } = cluster()
   write({ cpus: 1 }, 'larger')
   write({ instances: 50 }, 'scale')
-  assert.equal(deployments(), ['scale'])
+  assert.equal(await deployments(), ['scale'])
   agents.advance(31 * 60_000)
-  assert.equal(deployments(), [])
+  assert.equal(await deployments(), [])
 })
 
 records(
