@@ -99,9 +99,14 @@ export class BlastRadius implements HarmListener {
 
   #whoIsUnaware(): Set<Machine> {
     const failed = this.#simulator.machines.filter(({ isUp }) => !isUp)
-    const isUnaware = ({ core }: Machine) =>
-      failed.some(({ id }) => isPresent(core.view().memberState(id)))
-    return new Set(this.#running().filter(isUnaware))
+    const unaware = new Set<Machine>()
+    for (const lost of failed) {
+      const late = this.#running().filter(({ core }) => isPresent(core.view().memberState(lost.id)))
+      // A machine that is off notices such a recent failure only after its reboot.
+      const off = late.length > 0 ? failed.filter((each) => each !== lost) : []
+      for (const machine of [...late, ...off]) unaware.add(machine)
+    }
+    return unaware
   }
 
   #running(): Machine[] {
