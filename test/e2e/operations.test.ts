@@ -271,7 +271,7 @@ operations('what keeps an agent from starting is one line, with an exit code', a
     [`${elsewhere} --listen ${port}`, 1, /is already in use; choose another address/],
     [`--data ${cluster.directory}/x --key ${cluster.directory}`, 2, /key file .* cannot be read/],
     [`--data ${cluster.keyFile} ${key}`, 1, /data directory .* is a file$/],
-    ['--cpu many', 2, /^error: --cpu: a whole number/],
+    ['--cpu many', 2, /^error: --cpu: many must be millicores/],
   ]
   const ended = await Promise.all(cases.map(([words]) => starling(agent(1), `agent ${words}`)))
   for (const [i, { code, err }] of ended.entries()) {
