@@ -12,7 +12,8 @@ const deploymentEvery = 50
 export class FilledAgent {
   readonly cluster: LocalCluster
   readonly #connections = new Agent({ keepAlive: true })
-  #made = 0
+  #submitted = 0
+  #applied = 0
 
   constructor(cluster: LocalCluster) {
     this.cluster = cluster
@@ -26,13 +27,13 @@ export class FilledAgent {
     await this.#expect(201, '/api/v1/namespaces', { metadata: { name: folder } })
     for (let i = 0; i < jobs / deploymentEvery; i++) await this.apply()
     const submitMore = async (): Promise<void> => {
-      while (this.#made < jobs) await this.submit()
+      while (this.#submitted + this.#applied < jobs) await this.submit()
     }
     await Promise.all(Array.from({ length: 32 }, submitMore))
   }
 
   async submit(): Promise<void> {
-    const name = `job-${this.#made++}`
+    const name = `job-${this.#submitted++}`
     const process = { command: ['sleep', '60'] }
     await this.#expect(201, '/v1/jobs', {
       id: `${folder}/${name}`,
@@ -44,7 +45,7 @@ export class FilledAgent {
 
   /** Creates a Deployment and its Service. */
   async apply(): Promise<void> {
-    const name = `app-${this.#made++}`
+    const name = `app-${this.#applied++}`
     const labels = { app: name }
     const containers = [{ name: 'main', image: 'app', ports: [{ containerPort: 8080 }] }]
     const template = { metadata: { labels }, spec: { containers } }

@@ -22,9 +22,9 @@ function get(path: string, status = 200): Request {
 const deployments = `/apis/apps/v1/namespaces/${folder}/deployments`
 
 const requests: { readonly [name: string]: Request } = {
-  'get a job': get(`/v1/jobs/${folder}%2Fjob-99`),
+  'get a job': get(`/v1/jobs/${folder}%2Fjob-50`),
   'get a missing job': get('/v1/jobs/nothing', 404),
-  'get a service': get(`/v1/services/${folder}%2Fjob-99`),
+  'get a service': get(`/v1/services/${folder}%2Fjob-50`),
   'a page of 20 jobs': get('/v1/jobs?limit=20'),
   'a page of 20 services': get('/v1/services?limit=20'),
   submit: (agent) => agent.submit(),
@@ -49,7 +49,7 @@ const otherLists = [
   '/v2/groups',
   '/v2/tasks',
   '/mesos/master/state',
-  `/mesos_dns/v1/hosts/job-99.${folder}.service.starling`,
+  `/mesos_dns/v1/hosts/job-50.${folder}.service.starling`,
 ]
 
 /** These never end. */
