@@ -15,7 +15,10 @@ const answerMs = 30_000
 
 /** Returns the packages in the order of their names. */
 export async function listPackages(): Promise<Package[]> {
-  return await Promise.all([...(await ownPackages()).values()].map(readFrom))
+  const packages: Package[] = []
+  // One at a time, so that the event loop runs between them.
+  for (const path of (await ownPackages()).values()) packages.push(await readFrom(path))
+  return packages
 }
 
 /** The paths of those that come with Starling, by their names. */
