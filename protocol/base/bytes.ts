@@ -6,10 +6,9 @@
  *
  * Decoding never throws. It returns undefined for whatever is no value, is too large or nests too deeply.
  */
-import { decode, type Token, Tokenizer } from 'cborg'
+import { valueOfBytes } from './canonical-reader.ts'
 import { canonicalBytesOf } from './canonical-writer.ts'
 import { limits } from './limits.ts'
-import { objectsPerByteString } from './memory.ts'
 import type { Value } from './value.ts'
 
 export const encodeCanonical = canonicalBytesOf
@@ -67,71 +66,15 @@ function isLowSurrogate(unit: number): boolean {
   return unit >= 0xdc00 && unit < 0xe000
 }
 
-const decodeOptions = {
-  strict: true,
-  allowIndefinite: false,
-  allowUndefined: false,
-  allowInfinity: false,
-  allowNaN: false,
-  allowBigInt: false,
-  rejectDuplicateMapKeys: true,
-}
-
 export function decodeCanonical(
   bytes: Uint8Array,
   bytesMax: number = limits.messageBytes,
 ): Value | undefined {
   if (bytes.length > bytesMax) return undefined
   try {
-    return decode(bytes, {
-      ...decodeOptions,
-      tokenizer: new ShallowTokenizer(plain(bytes), bytesMax / limits.bytesPerObject),
-    }) as Value
+    // Without this limit, a message of empty byte strings would take 100 MB.
+    return valueOfBytes(bytes, bytesMax / limits.bytesPerObject)
   } catch {
     return undefined
   }
-}
-
-/**
- * Refuses what nests deeper than `limits.valueDepth`. The decoder recurses, so half a megabyte of opening brackets
- * would exhaust its stack. It also refuses too many objects: as many empty byte strings would take 100 MB.
- */
-class ShallowTokenizer extends Tokenizer {
-  /** For each list or map that is open, how many items are still to come. */
-  readonly #open: number[] = []
-  #objectsLeft: number
-
-  constructor(bytes: Uint8Array, objectsMax: number) {
-    super(bytes, decodeOptions)
-    this.#objectsLeft = objectsMax
-  }
-
-  override next(): Token {
-    const token = super.next()
-    this.#objectsLeft -= objectsOf(token)
-    if (this.#objectsLeft < 0) throw new RangeError('too many objects')
-    const open = this.#open
-    const top = open.length - 1
-    if (top >= 0) open[top]! -= 1
-    const items = itemsOf(token)
-    if (items > 0 && open.push(items) > limits.valueDepth) throw new RangeError('too deep')
-    while (open.length > 0 && open[open.length - 1] === 0) open.pop()
-    return token
-  }
-}
-
-/** The same bytes without the subclass of the platform, which deep comparisons do not take for equal. */
-function plain(bytes: Uint8Array): Uint8Array {
-  return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength)
-}
-
-function objectsOf({ type: { name } }: Token): number {
-  if (name === 'bytes') return objectsPerByteString
-  return name === 'array' || name === 'map' ? 1 : 0
-}
-
-function itemsOf(token: Token): number {
-  if (token.type.name === 'array') return token.value
-  if (token.type.name === 'map') return 2 * token.value
-  return 0
 }

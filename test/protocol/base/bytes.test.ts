@@ -1,8 +1,13 @@
-import { encode } from 'cborg'
+import { decode, encode } from 'cborg'
 import fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { canonicalLength, decodeCanonical, encodeCanonical } from '../../../protocol/base/bytes.ts'
+import {
+  canonicalLength,
+  decodeCanonical,
+  encodeCanonical,
+  hexOf,
+} from '../../../protocol/base/bytes.ts'
 import { limits } from '../../../protocol/base/limits.ts'
 import type { Value } from '../../../protocol/base/value.ts'
 
@@ -99,6 +104,58 @@ test('random bytes never throw, and neither does a value with some bytes changed
       decodeCanonical(bytes)
     }),
   )
+})
+
+function decodedByLibrary(bytes: Uint8Array): Value | undefined {
+  const refusing = {
+    strict: true,
+    rejectDuplicateMapKeys: true,
+    allowIndefinite: false,
+    allowUndefined: false,
+    allowInfinity: false,
+    allowNaN: false,
+    allowBigInt: false,
+  }
+  try {
+    return decode(bytes, refusing)
+  } catch {
+    return undefined
+  }
+}
+
+test('bytes are read or refused as a library does it', () => {
+  const changes = fc.array(fc.tuple(fc.nat(200), fc.nat(255)), { maxLength: 2 })
+  const changed = fc.tuple(tree, changes).map(([value, changes]) => {
+    const bytes = encodeCanonical(value)
+    for (const [at, byte] of changes) bytes[at % bytes.length] = byte
+    return bytes
+  })
+  const isReadAlike = (bytes: Uint8Array) =>
+    assert.equal(decodeCanonical(bytes), decodedByLibrary(bytes), hexOf(bytes))
+  const hasNoMark = (bytes: Uint8Array) => !hexOf(bytes).includes('efbbbf')
+  fc.assert(fc.property(changed.filter(hasNoMark), isReadAlike), { seed: 1, numRuns: 1000 })
+  const tails = ['', '00', '17', '18', '00ff', '0100', '7c00', '0000ffff', '00010000', '7f800000']
+  const long = ['00000000ffffffff', '001ffffffffffffe', '001fffffffffffff', '0020000000000000']
+  for (let first = 0; first < 256; first++)
+    for (const tail of [...tails, ...long])
+      isReadAlike(Uint8Array.of(first, ...Buffer.from(tail, 'hex')))
+})
+
+test('a text keeps a byte order mark at its start', () => {
+  for (const value of ['\ufeff', '\ufeffname=1', `\ufeff${'x'.repeat(100)}`])
+    assert.is(decodeCanonical(encodeCanonical(value)), value)
+})
+
+test('texts with the same hash stay different', () => {
+  const value = ['Aa', 'BB', 'Aa', '', 'BB', '\0', '\0\0']
+  assert.equal(decodeCanonical(encodeCanonical(value)), value)
+})
+
+test('decoded bytes do not change with the buffer that they came in', () => {
+  const buffer = Buffer.from(encodeCanonical(Uint8Array.of(1, 2)))
+  const decoded = decodeCanonical(buffer)
+  buffer.fill(0)
+  assert.equal(decoded, Uint8Array.of(1, 2))
 })
 
 const refused: [string, number[]][] = [
