@@ -219,6 +219,7 @@ export function object<F extends Fields>(
     field: fields[name]!,
     absent: fields[name]!.absent,
   }))
+  const places = new Map(names.map((name, place) => [name, place]))
   return {
     json: {
       type: 'object',
@@ -227,24 +228,43 @@ export function object<F extends Fields>(
       ...(!options.keepUnknown && { additionalProperties: false }),
     },
     read(value, path, issues) {
-      const result: { [name: string]: unknown } = {}
       if (!isPlainObject(value)) {
         complain(issues, path, 'must be an object')
-        return result as ObjectOf<F>
+        return {} as ObjectOf<F>
       }
-      for (const { name, field, absent } of declared) {
-        const given = Object.hasOwn(value, name) ? value[name] : undefined
-        if (given !== undefined) result[name] = field.read(given, join(path, name), issues)
-        else if (absent === undefined) complain(issues, join(path, name), 'is required')
-        else if (absent.value !== undefined) result[name] = absent.value
-      }
+      // Most declared fields are absent, so it is cheaper to start from those that are given.
+      const values: unknown[] = new Array(names.length)
+      const unknown: string[] = []
+      let isSame = true
+      let last = -1
       for (const name of Object.keys(value)) {
-        if (Object.hasOwn(fields, name) || name === '__proto__') continue
+        const place = places.get(name)
+        const given = value[name]
+        if (place === undefined) unknown.push(name)
+        else values[place] = given
+        isSame &&= (place ?? names.length) >= last && given !== undefined
+        last = place ?? names.length
+      }
+      for (let place = 0; place < declared.length; place++) {
+        const { name, field, absent } = declared[place]!
+        const given = values[place]
+        if (given !== undefined) values[place] = field.read(given, join(path, name), issues)
+        else if (absent === undefined) complain(issues, join(path, name), 'is required')
+        else values[place] = absent.value
+        isSame &&= values[place] === given
+      }
+      if (isSame && unknown.length === 0) return value as ObjectOf<F>
+      const result: { [name: string]: unknown } = {}
+      for (let place = 0; place < names.length; place++)
+        if (values[place] !== undefined) result[names[place]!] = values[place]
+      for (const name of unknown) {
+        isSame &&= options.keepUnknown === true && name !== '__proto__'
+        if (name === '__proto__') continue
         if (options.keepUnknown) result[name] = value[name]
         else if (issues.length < issuesMax)
           issues.push(unknownField(path, name, names, options.instead))
       }
-      return (isSameObject(result, value) ? value : result) as ObjectOf<F>
+      return (isSame ? value : result) as ObjectOf<F>
     },
   }
 }
@@ -363,18 +383,6 @@ export function refine<T>(
 
 export function join(path: string, name: string): string {
   return path === '' ? name : `${path}.${name}`
-}
-
-/** Whether both have the very same values under the same names, and in the same order. */
-function isSameObject(a: { [name: string]: unknown }, b: { [name: string]: unknown }): boolean {
-  const names = Object.keys(a)
-  const others = Object.keys(b)
-  if (names.length !== others.length) return false
-  for (let i = 0; i < names.length; i++) {
-    const name = names[i]!
-    if (name !== others[i] || a[name] !== b[name]) return false
-  }
-  return true
 }
 
 export function isPlainObject(value: unknown): value is { [key: string]: unknown } {
