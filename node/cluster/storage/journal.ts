@@ -305,7 +305,7 @@ export class Journal implements Store {
   async #shut(): Promise<void> {
     const files = this.#files
     this.#files = undefined
-    await files?.database.close().catch(() => undefined)
+    await files?.close().catch(() => undefined)
   }
 }
 

@@ -15,10 +15,26 @@ export function inodeOf(path: string): string | undefined {
   return found && `${found.dev}:${found.ino}`
 }
 
+/** File times move in ticks of the kernel's clock. After this long, another change gets another time. */
+const tickMs = 20
+
+/** What a look has found, if nothing was lost. */
+interface Seen {
+  /** It changes when a file of the directory comes, goes or is replaced. */
+  readonly version: string
+  /** When a look first found this version. */
+  readonly since: number
+  /** Whether a look found it after its tick had passed. */
+  readonly isSettled: boolean
+  /** The descriptor of the newest log. */
+  readonly log: number
+}
+
 export class OpenFiles {
   readonly database: Database
   readonly #lock: string | undefined
   #intactListing: string | undefined
+  #seen: Seen | undefined
   /** The log is empty until then. */
   hasWritten = false
 
@@ -41,15 +57,34 @@ export class OpenFiles {
   /** May be called during a write, which can begin a new log. So false only means that `loss` has to be asked. */
   seemsIntact(): boolean {
     try {
-      return this.hasWritten && this.#look() === undefined
+      if (!this.hasWritten) return false
+      const seen = this.#seen
+      if (seen?.isSettled && versionOf(this.database.location) === seen.version)
+        return !isEmptied(seen.log)
+      return this.#look() === undefined
     } catch {
       return false
     }
   }
 
+  close(): Promise<void> {
+    this.#forget()
+    return this.database.close()
+  }
+
+  #forget(): void {
+    if (this.#seen !== undefined) closeSync(this.#seen.log)
+    this.#seen = undefined
+  }
+
   /** A compaction may be under way, so the tables are asked for twice. */
   #look(): string | undefined {
     const { location } = this.database
+    const before = this.#seen
+    this.#forget()
+    const startedAt = performance.now()
+    const version = versionOf(location)
+    const since = before?.version === version ? before.since : performance.now()
     if (inodeOf(join(location, 'LOCK')) !== this.#lock) return 'its files were deleted or replaced'
     const names = readdirSync(location)
     // A table that comes or goes changes the listing.
@@ -65,7 +100,9 @@ export class OpenFiles {
     const logs = names.filter((name) => /^\d+\.log$/.test(name))
     const log = logs.sort((a, b) => Number.parseInt(a, 10) - Number.parseInt(b, 10)).at(-1)
     if (log === undefined) return 'its log was deleted'
-    return this.hasWritten && isEmptied(join(location, log)) ? `${log} was emptied` : undefined
+    const isSettled = version !== '' && startedAt - since > tickMs
+    this.#seen = { version, since, isSettled, log: openSync(join(location, log), 'r') }
+    return this.hasWritten && isEmptied(this.#seen.log) ? `${log} was emptied` : undefined
   }
 
   #tables(): string[] {
@@ -74,13 +111,15 @@ export class OpenFiles {
   }
 }
 
+/** It is empty if the directory is gone, or if its file system counts only whole seconds. */
+function versionOf(directory: string): string {
+  const found = statSync(directory, { throwIfNoEntry: false })
+  return found === undefined || found.ctimeMs % 1000 === 0 ? '' : `${found.ino}:${found.ctimeMs}`
+}
+
+const header = Buffer.alloc(headerBytes)
+
 /** LevelDB goes on where it was, so a file that was emptied begins with a hole. */
-function isEmptied(log: string): boolean {
-  const [file, header] = [openSync(log, 'r'), Buffer.alloc(headerBytes)]
-  try {
-    readSync(file, header)
-    return header[headerBytes - 1] === 0
-  } finally {
-    closeSync(file)
-  }
+function isEmptied(log: number): boolean {
+  return readSync(log, header, 0, headerBytes, 0) < headerBytes || header[headerBytes - 1] === 0
 }

@@ -75,16 +75,20 @@ for (const harm of [
   'rm -r journal',
   'cp -r journal old && rm -r journal && mv old journal',
 ])
-  test(
-    `a write is acknowledged only when all is on the disk again after: ${harm}`,
-    withJournal(async ({ data, journal, told, troubles }) => {
-      execSync(harm, { cwd: data })
-      await journal.write([{ key: 'after', value: 3 }])
-      assert.equal(await keysOnDisk(data), ['after', 'log', 'table'])
-      assert.equal(told, ['error'])
-      assert.match(troubles(), 'journal-rebuilt: its journal was damaged')
-    }),
-  )
+  for (const isBusy of [false, true])
+    test(
+      `a write ${isBusy ? 'among many ' : ''}is acknowledged only when all is on the disk again after: ${harm}`,
+      withJournal(async ({ data, journal, told, troubles }) => {
+        // A busy journal lists its directory only when that has changed.
+        const endsAt = performance.now() + (isBusy ? 100 : 0)
+        while (performance.now() < endsAt) await journal.write([{ key: 'log', value: 2 }])
+        execSync(harm, { cwd: data })
+        await journal.write([{ key: 'after', value: 3 }])
+        assert.equal(await keysOnDisk(data), ['after', 'log', 'table'])
+        assert.equal(told, ['error'])
+        assert.match(troubles(), 'journal-rebuilt: its journal was damaged')
+      }),
+    )
 
 test(
   'a loss is found while nothing is written',
