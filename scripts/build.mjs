@@ -56,14 +56,29 @@ const asciiOnly = {
   },
 }
 
-/** Noise finds the end of each chunk by an error that it catches. That is a fifth of the cost of receiving a message. */
-const noErrorPerChunk = {
-  name: 'no-error-per-chunk',
+/** Each makes the messages between agents cheaper. The libraries have no options for them. */
+const patches = [
+  {
+    // Noise finds the end of each chunk by an error that it catches. That is a fifth of the cost of receiving one.
+    file: '@libp2p/utils/dist/src/length-prefixed-decoder.js',
+    from: 'while (true)',
+    to: 'while (this.buffer.byteLength > 0)',
+  },
+  {
+    // From this size on, Noise uses the cipher of Node.js. Its own is nearly three times as fast at 1,200 bytes.
+    file: '@libp2p/noise/dist/src/crypto/index.js',
+    from: '.byteLength < 1200',
+    to: '.byteLength < 4096',
+  },
+]
+
+const patchLibraries = {
+  name: 'patch-libraries',
   transform(code, id) {
-    if (!id.endsWith('@libp2p/utils/dist/src/length-prefixed-decoder.js')) return null
-    if (!code.includes('while (true)'))
-      throw new Error(`${id} has changed: is this plugin still needed?`)
-    return code.replace('while (true)', 'while (this.buffer.byteLength > 0)')
+    const patch = patches.find(({ file }) => id.endsWith(file))
+    if (patch === undefined) return null
+    if (!code.includes(patch.from)) throw new Error(`${id} has changed: is its patch still needed?`)
+    return code.replaceAll(patch.from, patch.to)
   },
 }
 
@@ -72,7 +87,7 @@ rmSync('dist', { recursive: true, force: true })
 const common = {
   platform: 'node',
   external: native,
-  plugins: [placesOfSources, noErrorPerChunk, asciiOnly],
+  plugins: [placesOfSources, patchLibraries, asciiOnly],
   logLevel: 'warn',
 }
 const output = { dir: 'dist', format: 'esm', chunkFileNames: '[name]-[hash].js' }
