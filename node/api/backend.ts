@@ -33,7 +33,7 @@ export interface Backend extends TokenSources {
   /** For files that are there only for a moment. */
   readonly directory: string
   /** Seals the values of secrets. Only the documents of doors are opened again for clients. */
-  readonly sealer: Pick<Sealer, 'seal' | 'open' | 'nameOf' | 'standingOf'>
+  readonly sealer: Pick<Sealer, 'key' | 'seal' | 'open' | 'macOf' | 'nameOf' | 'standingOf'>
   view(): ClusterView
   /** `headers` are those of the client's request, which may say that it is part of a trace. */
   request(command: Command, headers?: TraceHeaders): Promise<Reply>

@@ -1,11 +1,12 @@
 /**
- * A read token names the records of one write. A request that brings it waits until this agent has them. It is sealed,
- * because otherwise a client could use the wait to learn about records that it may not read.
+ * A read token names the records of one write. A request that brings it waits until this agent has them. It has a
+ * MAC, because otherwise a client could use the wait to learn about records that it may not read.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { FastifyInstance } from 'fastify'
 import { stampAt } from '../../protocol/base/id.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
+import { isSameToken } from '../http/auth.ts'
 import { parameterProblem } from '../http/parameter.ts'
 import { RequestProblem } from '../http/problem.ts'
 import { readTokenHeader } from '../http/read-token-header.ts'
@@ -14,8 +15,6 @@ import type { Backend } from './backend.ts'
 type Source = Pick<Backend, 'view' | 'sealer' | 'config'>
 type Version = readonly [key: string, stamp: number]
 
-/** No secret or document has a name with a space. */
-const sealedAs = 'read token'
 /** So many keys of 256 characters fit well into the 16 KiB of all headers. */
 const keysMax = 16
 const waitMs = 2000
@@ -30,8 +29,9 @@ export function readTokenFor(backend: Source, keys: readonly string[]): string |
     .slice(0, keysMax)
   if (newest.length === 0) return undefined
   const versions = newest.map(({ key, stamp }): Version => [key, stamp])
-  const { key, text } = backend.sealer.seal(sealedAs, JSON.stringify(versions))
-  return `${key}.${text}`
+  const text = Buffer.from(JSON.stringify(versions)).toString('base64url')
+  const { sealer } = backend
+  return `${sealer.key}.${text}.${sealer.macOf(text, sealer.key)}`
 }
 
 export function awaitReadTokens(app: FastifyInstance, backend: Source): void {
@@ -43,15 +43,16 @@ export function awaitReadTokens(app: FastifyInstance, backend: Source): void {
 }
 
 async function awaitWrite(backend: Source, token: string): Promise<void> {
-  const [key = '', text = ''] = token.split('.')
+  const [key = '', text = '', mac = ''] = token.split('.')
+  const expected = backend.sealer.macOf(text, key)
   // The key was retired by a rotation, which takes longer than replication.
-  if (text !== '' && backend.sealer.standingOf({ key }) === 'unknown') return
-  const opened = backend.sealer.open(sealedAs, { key, text })
-  if (opened === undefined)
+  if (text !== '' && expected === undefined) return
+  if (expected === undefined || !isSameToken(mac, expected))
     throw parameterProblem([{ path: readTokenHeader, message: 'is not a token of this cluster' }])
   // The tombstone of an old deletion may be gone.
   const oldUpTo = stampAt(Math.floor(backend.view().time() - backend.config.tombstoneTtlMs / 2))
-  const versions = (JSON.parse(opened) as Version[]).filter(([, stamp]) => stamp > oldUpTo)
+  const named = JSON.parse(Buffer.from(text, 'base64url').toString()) as Version[]
+  const versions = named.filter(([, stamp]) => stamp > oldUpTo)
   const endsAt = performance.now() + waitMs
   while (!hasAll(backend.view(), versions)) {
     if (performance.now() > endsAt)

@@ -168,6 +168,10 @@ e2e('with its read token a write is seen at every agent', async () => {
   }
   const forged = await ask(agent(0), 'GET', path, undefined, { 'starling-read-token': 'forged' })
   assert.is(forged.status, 400)
+  const [key, , mac] = (await ask(agent(0), 'PUT', path, { value: '' })).json.readToken.split('.')
+  const other = Buffer.from(JSON.stringify([['secret/other', 1]])).toString('base64url')
+  const changed = { 'starling-read-token': `${key}.${other}.${mac}` }
+  assert.is((await ask(agent(0), 'GET', path, undefined, changed)).status, 400)
 })
 
 e2e('the CLI takes a lock once', async () => {

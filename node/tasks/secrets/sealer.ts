@@ -5,7 +5,13 @@
  *
  * Each value gets a nonce of 12 random bytes. With one key that is safe for 2^32 values.
  */
-import { createCipheriv, createDecipheriv, createSecretKey, randomBytes } from 'node:crypto'
+import {
+  createCipheriv,
+  createDecipheriv,
+  createHmac,
+  createSecretKey,
+  randomBytes,
+} from 'node:crypto'
 import type { SecretView } from '../../../protocol/contract/view.ts'
 import { type Sealed, valueIdOf } from '../../../protocol/records/secret.ts'
 import { derive, keyName } from '../../cluster/identity/cluster-key.ts'
@@ -27,13 +33,19 @@ export function sealedAs(document: string): string {
 type Keys = Pick<Keyring, 'keys' | 'former'>
 
 function deriveAll({ keys, former }: Keys) {
-  const sealing = (key: Uint8Array) =>
-    [keyName(key), createSecretKey(derive(key, 'starling/1/secrets', keyBytes))] as const
+  const keysFor = (purpose: string) =>
+    new Map(
+      [...keys, ...former].map((key) => [
+        keyName(key),
+        createSecretKey(derive(key, purpose, keyBytes)),
+      ]),
+    )
   return {
     from: keys,
     accepted: keys.map(keyName),
     former: new Set(former.map(keyName)),
-    keys: new Map([...keys, ...former].map(sealing)),
+    keys: keysFor('starling/1/secrets'),
+    macKeys: keysFor('starling/1/mac'),
   }
 }
 
@@ -77,6 +89,12 @@ export class Sealer {
     cipher.setAAD(Buffer.from(name))
     const parts = [nonce, cipher.update(value, 'utf8'), cipher.final(), cipher.getAuthTag()]
     return { key: this.key, text: Buffer.concat(parts).toString('base64url') }
+  }
+
+  /** Returns the HMAC of a text that need not be hidden. It is undefined if this agent has no key of that name. */
+  macOf(text: string, key: string): string | undefined {
+    const macKey = this.#held.macKeys.get(key)
+    return macKey && createHmac('sha256', macKey).update(text).digest('base64url')
   }
 
   /** Returns the name of a value: that of an earlier one of the secret, if it is the same, or a new one. */
