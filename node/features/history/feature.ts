@@ -67,8 +67,8 @@ class EventHistory implements Feature, HistorySource {
   start(): void {
     this.#update()
     this.#timer = setInterval(() => {
-      void this.#archives.send()
       this.#update()
+      void this.#archives.send()
       this.#flushing ??= this.#flush(false)
     }, tickMs).unref()
   }
@@ -87,7 +87,7 @@ class EventHistory implements Feature, HistorySource {
     const { notification } = event
     if (notification.type === 'member-changed')
       this.#archives.onMemberChanged(notification.update.member)
-    this.#recorder.record(event)
+    this.#recorder.add(event)
   }
 
   /** Must be called before the core handles the event. */
@@ -163,6 +163,7 @@ class EventHistory implements Feature, HistorySource {
   }
 
   #update(): void {
+    this.#recorder.recordWaiting()
     const now = this.now()
     if (now === 0) return
     if (!this.#hasCaughtUp && this.#context.isReady()) {

@@ -8,7 +8,7 @@ import type { AgentEvent } from '../../api/backend.ts'
 import type { PublicEvent } from '../../api/cluster/event-feed.ts'
 import type { Context } from '../../api/feature.ts'
 import { nodeName } from '../../api/find.ts'
-import { identify, idOf } from '../exporters/webhooks/event.ts'
+import { type Identity, identify, idOf } from '../exporters/webhooks/event.ts'
 import type { Archives } from './archives.ts'
 import { historyLimits } from './limits.ts'
 import { contentOf } from './merge.ts'
@@ -27,6 +27,8 @@ const standingTypes = [
   'clock-changed',
 ]
 const startupMs = 60_000
+/** A batch of this size takes a few milliseconds. */
+const waitingMax = 256
 
 export class EventRecorder {
   /** The first part of the ids of this run's events. */
@@ -42,6 +44,7 @@ export class EventRecorder {
   readonly #changed = new Set<unknown>()
   /** Nodes that are suspect until they confirm their return, with the state before that. */
   readonly #returning = new Map<MemberId, string>()
+  readonly #waiting: [AgentEvent, Identity | undefined][] = []
   #failures = 0
 
   constructor(context: Context, store: HistoryStore, archives: Archives) {
@@ -51,11 +54,25 @@ export class EventRecorder {
     this.#isRestart = context.directory.entries.length > 0
   }
 
-  record({ id, at, notification }: AgentEvent): void {
+  /** The event waits for `recordWaiting`, so that it does not delay the answer to a write. */
+  add(event: AgentEvent): void {
+    this.#waiting.push([event, identify(event.notification, this.#context.view())])
+    if (this.#waiting.length >= waitingMax) this.recordWaiting()
+  }
+
+  recordWaiting(): void {
+    for (const [event, identity] of this.#waiting.splice(0))
+      try {
+        this.#record(event, identity)
+      } catch (error) {
+        this.#context.onError(error, 'recording an event')
+      }
+  }
+
+  #record({ id, at, notification }: AgentEvent, identity: Identity | undefined): void {
     const { self, nodeName: ownName } = this.#context
     const view = this.#context.view()
     const { type } = notification
-    const identity = identify(notification, view)
     const shown = shownEvent(notification, (member) =>
       member === self ? ownName : nodeName(view, member),
     )
@@ -80,6 +97,7 @@ export class EventRecorder {
   }
 
   recordFailure(failure: TaskFailure): void {
+    this.recordWaiting()
     this.#keep({ event: bounded({ id: `${this.life}.f${++this.#failures}`, ...failure }) }, true)
   }
 

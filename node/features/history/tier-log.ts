@@ -25,7 +25,7 @@ export class TierLog {
   readonly #tier: Tier
   readonly #bytesMax: number
   readonly #segments: Segment[] = []
-  readonly #pending: Entry[] = []
+  readonly #pending: { readonly entry: Entry; readonly line: string }[] = []
   #pendingBytes = 0
 
   constructor(directory: string, tier: Tier, bytesMax: number = historyLimits.tierBytes) {
@@ -45,7 +45,8 @@ export class TierLog {
   }
 
   add(entry: Entry): void {
-    const bytes = Buffer.byteLength(lineOf(entry))
+    const line = lineOf(entry)
+    const bytes = Buffer.byteLength(line)
     if (
       bytes > historyLimits.eventBytes ||
       this.#pendingBytes + bytes > historyLimits.pendingBytes
@@ -53,20 +54,21 @@ export class TierLog {
       this.droppedUntil = Math.max(this.droppedUntil, entry.event.at)
       return
     }
-    this.#pending.push(entry)
+    this.#pending.push({ entry, line })
     this.#pendingBytes += bytes
   }
 
   /** If it rejects, the events stay in memory for the next call. Calls must not overlap. */
   async flush(now: number): Promise<void> {
     await this.#trim(now)
-    const entries = [...this.#pending]
+    const entries = this.#pending.map(({ entry }) => entry)
     if (entries.length === 0) return
+    const text = this.#pending.map(({ line }) => line).join('')
     const bytes = this.#pendingBytes
     await prepareDirectory(this.#directory)
     const segment = this.#segmentFor(now)
     const file = this.#fileOf(segment)
-    await appendFile(file, entries.map(lineOf).join(''), { mode: 0o600 })
+    await appendFile(file, text, { mode: 0o600 })
     segment.bytes = (await stat(file)).size
     if (segment.newest !== undefined) segment.newest = Math.max(segment.newest, newestOf(entries))
     this.#pending.splice(0, entries.length)
@@ -83,7 +85,7 @@ export class TierLog {
       const byId = new Map([...wanted, ...found].map((entry) => [entry.event.id, entry]))
       found = [...byId.values()].sort(byTime).slice(-count)
     }
-    take(this.#pending)
+    take(this.#pending.map(({ entry }) => entry))
     for (const segment of this.#segments.toReversed()) {
       const from = found.length < count ? since : found[0]!.event.at
       if ((segment.newest ?? Infinity) >= from) take(await this.#load(segment))
