@@ -381,6 +381,19 @@ export function refine<T>(
   }
 }
 
+/** `vouchFor` names one value that the schema has returned and that nobody changes. To read it costs nothing. */
+export function vouchable<T>(schema: Schema<T>): Schema<T> & { vouchFor(value: T): void } {
+  let vouched: T | undefined
+  return {
+    ...schema,
+    read: (value, path, issues) =>
+      vouched !== undefined && value === vouched ? vouched : schema.read(value, path, issues),
+    vouchFor(value) {
+      vouched = value
+    },
+  }
+}
+
 export function join(path: string, name: string): string {
   return path === '' ? name : `${path}.${name}`
 }

@@ -25,7 +25,13 @@ import { submittedJobSchema } from '../placement/job/submission.ts'
 import type { Placed } from '../placement/state/placed.ts'
 import { scheduleIssues } from '../placement/timetable/timetable.ts'
 import type { Images } from '../records/job/images.ts'
-import { countSchema, hasOnlyRuns, type JobBody, type JobSpec } from '../records/job/job.ts'
+import {
+  countSchema,
+  hasOnlyRuns,
+  type JobBody,
+  type JobSpec,
+  storedJobSchema,
+} from '../records/job/job.ts'
 import { slotsWithAddress } from '../records/job/service.ts'
 import { keysOfJob, kinds } from '../records/kinds.ts'
 import { claimsToKeep, takenRoutes } from '../routing/job-claims.ts'
@@ -53,6 +59,7 @@ function submit(command: CommandOf<'submit-job'>, facts: Facts): Outcome {
   const checked = check(submittedJobSchema, command.spec)
   if (!checked.ok)
     return { problem: { ...refusal('invalid', 'the job is not valid'), issues: checked.issues } }
+  storedJobSchema.vouchFor(checked.value)
   const job = facts.job(checked.value.id)
   const spec = keepsCount(command.spec, job)
     ? { ...checked.value, count: countFor(checked.value, job) }
@@ -212,7 +219,9 @@ export function writeSpec(
   const addresses = namesOf(spec).length > 0 && facts.index(addressBook).toKeep(spec)
   const claims = claimsToKeep(spec, facts)
   const body: JobBody = {
-    ...{ generation, born, spec },
+    generation,
+    born,
+    spec,
     ...(runs !== undefined && { runs }),
     ...(images && { images }),
     ...(restarted !== null && { restarted }),

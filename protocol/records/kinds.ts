@@ -34,7 +34,7 @@ import {
 } from './deployment.ts'
 import { belongsToJob, documentSchema } from './document.ts'
 import { imagesSchema } from './job/images.ts'
-import { type JobBody, jobSchema, slotCount } from './job/job.ts'
+import { type JobBody, slotCount, storedJobSchema } from './job/job.ts'
 import { serviceAddresses } from './job/service.ts'
 import { admissionSchema, joinTokenSchema } from './join-token.ts'
 import { keptSchema } from './kept.ts'
@@ -62,7 +62,7 @@ const jobFields = {
   generation: natural,
   born: withDefault(natural, 0),
   restarted: optional(natural),
-  spec: jobSchema,
+  spec: storedJobSchema,
   runs: optional(text({ min: 1, max: 32 })),
   images: optional(imagesSchema),
   returnsTo: optional(versionName),

@@ -19,6 +19,7 @@ import {
   optional,
   refine,
   text,
+  vouchable,
   withDefault,
 } from '../../base/schema.ts'
 import { autoscaleSchema } from './autoscale.ts'
@@ -249,6 +250,9 @@ export const jobSchema = refine(
 )
 
 export type JobSpec = Infer<typeof jobSchema>
+
+/** A job that was just checked as a submission is not checked again as a record. */
+export const storedJobSchema = vouchable(jobSchema)
 
 function checkRoles(
   job: Pick<JobSpec, 'tasks' | 'volumes'>,
