@@ -236,7 +236,8 @@ export class Journal implements Store {
       for (const { key, value } of batch.flatMap((each) => each.writes))
         if (value === null) this.#values.delete(key)
         else this.#values.set(key, value)
-      if (!wasIntact || performance.now() - startedAt > recheckMs) await this.#rewriteIfLost()
+      const wasSlow = performance.now() - startedAt > recheckMs
+      if (!wasIntact || (wasSlow && !files.seemsIntact())) await this.#rewriteIfLost()
       this.#count(operations.length, startedAt)
       for (const each of batch) each.resolve()
     } catch (error) {
