@@ -119,6 +119,7 @@ export class Acceptor {
     const { replica, bases, voters, post } = this.#init
     const { id, scope, phase, ballot, base, batch } = request
     const list = voters.current()
+    if (request.skipsPrepare) this.#learnBase(from, request, now)
     this.#dropDecided(scope, now)
     const isObsolete = batch !== undefined && bases.isObsolete({ base, records: batch }, now)
     const isYes =
@@ -196,6 +197,15 @@ export class Acceptor {
     this.#durable = written.floor ?? this.#durable
     for (const [to, response] of written.votes) this.#init.post(to, response)
     return true
+  }
+
+  /** A base names only records that were chosen. The request need not carry those that were accepted here. */
+  #learnBase(from: MemberId, { scope, base }: QuorumRequest, now: Millis): void {
+    const accepted = this.acceptedFor(scope)?.batch.records ?? []
+    const named = accepted.filter((record) =>
+      base.some(({ newest }) => newest !== undefined && isSameDot(newest, record)),
+    )
+    this.#init.replica.joinRecords(from, named, now, from)
   }
 
   #vote(from: MemberId, request: QuorumRequest, now: Millis): boolean {

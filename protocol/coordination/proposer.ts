@@ -139,7 +139,7 @@ export class Proposer {
     records: readonly ReplicaRecord[],
     now: Millis,
   ): void {
-    const { bases, nextId, preamble, post } = this.#context
+    const { nextId, preamble, post } = this.#context
     this.#own = { base: [...mandate.base], records: [...records] }
     const request: QuorumRequest = {
       type: 'quorum-request',
@@ -153,8 +153,8 @@ export class Proposer {
       records: preamble(list),
     }
     this.#round = { list, request, answers: new Map(), informed: new Set() }
-    // The last quorum has stored the preamble already.
-    const short = { ...request, records: bases.recordsOf(mandate.base) }
+    // The last quorum has stored the preamble already, and has accepted the batch that has written the base.
+    const short = { ...request, records: [] }
     for (const member of mandate.quorum) post(member, short)
     this.#wakeAt = now + othersAfterMs
   }
