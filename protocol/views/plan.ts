@@ -99,11 +99,7 @@ export function viewRollback(job: string, version: string | null, { requests, no
   return written ? kinds.spec.read(written.body)?.spec : undefined
 }
 
-function foreseenJob(
-  id: string,
-  writes: readonly Write[],
-  { replica, placement, now }: Sources,
-): Job {
+function foreseenJob(id: string, writes: readonly Write[], { replica, now }: Sources): Job {
   const stamp = Math.max(stampAt(now()), (replica.get(kinds.spec.key(id))?.stamp ?? 0) + 1)
   const written = new Map(
     writes.map(({ key, body }): [string, Written] => [
@@ -118,5 +114,5 @@ function foreseenJob(
       ...replica.versions(key),
     ],
   }
-  return deployed(readJob(records, id, placement.inventory.job(id))!, records)
+  return deployed(readJob(records, id)!, records)
 }

@@ -29,7 +29,7 @@ export function viewStoppedJob(id: JobId, replica: Replica): StoppedJobView | un
   const versions = (key: string) =>
     replica.versions(key).filter(({ stamp }) => stamp < deletion.stamp)
   const records = { versions, read: (key: string) => versions(key)[0] }
-  const submitted = readJob(records, id, undefined)
+  const submitted = readJob(records, id)
   if (submitted === undefined || submitted.spec.run !== undefined) return undefined
   const job = deployed(submitted, records)
   const spec = { ...job.spec, count: countOf(job) }

@@ -35,7 +35,6 @@ export interface Job extends SpecHashes {
   readonly settings?: Settings | undefined
   /** When the spec or a setting was last changed. */
   readonly stamp: Stamp
-  readonly createdStamp: Stamp
   /** When the job was first submitted, or submitted again after it had been deleted. */
   readonly born: Stamp
   /** When somebody has last asked for its instances to be started anew. */
@@ -102,13 +101,12 @@ type Records = Pick<PlacementContext, 'read' | 'versions'>
  * Returns the newest version of a job. Returns undefined if there is no such job, or none that this version of the
  * agent understands.
  */
-export function readJob(context: Records, id: JobId, held: Job | undefined): Job | undefined {
+export function readJob(context: Records, id: JobId): Job | undefined {
   const written = context.read(kinds.spec.key(id))
   if (written === undefined) return undefined
   const counted = context.read(kinds.count.key(id))
   const proven = context.read(kinds.proven.key(id))
-  const createdStamp = held?.createdStamp ?? written.stamp
-  const asWritten = jobFrom(written, id, counted, proven, createdStamp, bornWith(context, id))
+  const asWritten = jobFrom(written, id, counted, proven, bornWith(context, id))
   const job = asWritten && withScaling(asWritten, context)
   const found = job && presentSettings(job.spec, context)
   if (job === undefined || found === undefined) return job
@@ -136,7 +134,6 @@ const jobFrom = shared(
     id: JobId,
     counted: Written | undefined,
     proven: Written | undefined,
-    createdStamp: Stamp,
     bornWith: Stamp,
   ): Job | undefined => {
     const body = kinds.spec.read(written.body)
@@ -150,7 +147,6 @@ const jobFrom = shared(
       spec: body.spec,
       ...(body.images && { images: body.images }),
       stamp: written.stamp,
-      createdStamp,
       ...hashesOf(body),
       born,
       restarted: body.restarted,

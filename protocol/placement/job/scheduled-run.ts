@@ -146,7 +146,7 @@ function isCancelled(run: RunRecord, schedule: JobId, { read }: Records): boolea
 const runJob = sharedOfRecord((run: RunRecord, id: JobId, of: JobSpec, generation: number): Job => {
   const spec = runSpec(of, id, run.at)
   const { version, specHash, born } = run
-  const times = { born, stamp: born, createdStamp: born }
+  const times = { born, stamp: born }
   return { id, version, generation, count: spec.count, spec, specHash, ...times, scheduled: run }
 })
 

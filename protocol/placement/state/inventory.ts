@@ -2,9 +2,8 @@
  * The replicated records, indexed by job, by member and by allocation. The index is updated key by key. To read 100,000
  * records again in each step would cost more than everything else together.
  *
- * Invariant: the index depends only on the records, and not on the order in which they arrived. The only exception is
- * the `createdStamp` of a job, which comes from the first version that was seen here. It decides nothing but the order
- * in which blocked jobs are tried. An array that was returned is valid until the next `refresh`.
+ * Invariant: the index depends only on the records, and not on the order in which they arrived. An array that was
+ * returned is valid until the next `refresh`.
  */
 
 import { type BigMap, type BigMaps, plainMaps } from '../../base/big-map.ts'
@@ -260,7 +259,7 @@ export class Inventory {
   /** `cancelled`: the scheduled run of the job that has news of its own. */
   #refreshJob(id: JobId, touched: Touched, cancelled?: JobId): void {
     const held = this.#jobs.get(id)
-    const newest = readJob(this.#context, id, held)
+    const newest = readJob(this.#context, id)
     const job = newest && deployed(newest, this.#context)
     if (held === undefined && job === undefined) return
     if (job === undefined) this.#jobs.delete(id)

@@ -117,11 +117,9 @@ export function byUrgency(jobs: Job[]): JobId[] {
   return jobs.sort(compareUrgency).map((job) => job.id)
 }
 
-/** By priority, and then by age. */
+/** By priority, and then by the first submission. That is in the records, so a restart does not change the order. */
 function compareUrgency(a: Job, b: Job): number {
-  return (
-    b.spec.priority - a.spec.priority || a.createdStamp - b.createdStamp || compareText(a.id, b.id)
-  )
+  return b.spec.priority - a.spec.priority || a.born - b.born || compareText(a.id, b.id)
 }
 
 function insert(jobs: Job[], job: Job): void {

@@ -29,7 +29,7 @@ const jobs = new Map(
 
 function jobOf(id: string, changes: object = {}): Job {
   const made = spec({ id, ...changes })
-  const stamps = { stamp: 5, createdStamp: 5, born: 5 }
+  const stamps = { stamp: 5, born: 5 }
   const version = { version: '2-a', generation: 2, specHash: specHashOf(made) }
   return { id, ...version, count: made.count, spec: made, ...stamps }
 }

@@ -1,12 +1,14 @@
 /** What-ifs on snapshots of simulated clusters: what is told is what the members then do, and the same each time. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import type { Act } from '../../../sim/what-if/act.ts'
+import { type Act, perform } from '../../../sim/what-if/act.ts'
 import { type Forecast, forecast } from '../../../sim/what-if/forecast.ts'
 import { parseJobFile } from '../../../sim/what-if/job-file.ts'
+import { movesBetween, placedSlots } from '../../../sim/what-if/placements.ts'
 import { type Prediction, predict } from '../../../sim/what-if/predict.ts'
+import { runToRest } from '../../../sim/what-if/rest.ts'
 import { parseSnapshot } from '../../../sim/what-if/snapshot-file.ts'
-import { job, madeSnapshot, mixedJobs } from './made.ts'
+import { job, madeCluster, madeSnapshot, mixedJobs, snapshotText } from './made.ts'
 
 const whatIf = suite('sim/what-if')
 const file = 'x.json'
@@ -46,6 +48,18 @@ whatIf('a death moves the same slots however slow the network is', () => {
     assert.ok(moves.every(({ from, to }) => from === node && to !== node))
     const [least, most] = steps[1]!.convergedMsRange!
     assert.ok(least > 500 && most < 5000, `${least} to ${most} ms`)
+  }
+})
+
+whatIf('the cluster of the snapshot moves what was predicted, also after jobs were edited', () => {
+  const edits = mixedJobs.toReversed().map((spec) => ({ ...spec, labels: { edited: 'yes' } }))
+  for (const node of ['n0', 'n1', 'n2', 'n3', 'n4']) {
+    const cluster = madeCluster({ jobs: [...mixedJobs, ...edits] })
+    const predicted = foretold([kill(node)], parseSnapshot(snapshotText(cluster), file))
+    const before = placedSlots(cluster)
+    perform(kill(node), cluster)
+    assert.ok(runToRest(cluster, 20_000_000))
+    assert.equal(told({ moves: movesBetween(before, placedSlots(cluster)) }), told(predicted))
   }
 })
 

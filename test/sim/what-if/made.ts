@@ -13,7 +13,12 @@ export interface MadeOptions extends Partial<SimulatorOptions> {
 }
 
 /** After the jobs have been submitted, one after the other, and all have proved to be healthy. */
-export function madeSnapshot({ jobs, ...options }: MadeOptions): string {
+export function madeSnapshot(options: MadeOptions): string {
+  return snapshotText(madeCluster(options))
+}
+
+/** A job that is listed a second time is an edit. */
+export function madeCluster({ jobs, ...options }: MadeOptions): Simulator {
   // No seed of a forecast: what is drawn again would have the same name.
   const simulator = new Simulator({ seed: 90_001, members: 5, ...options })
   for (const machine of simulator.machines) machine.runtime.failedPpm = 0
@@ -26,11 +31,11 @@ export function madeSnapshot({ jobs, ...options }: MadeOptions): string {
   simulator.run(provenUs)
   if (runToRest(simulator, 20 * second) === undefined)
     throw new Error('the cluster did not come to rest')
-  return snapshotText(simulator)
+  return simulator
 }
 
 function submit({ machines }: Simulator, spec: object): void {
-  const command = { type: 'submit-job', spec, mode: 'create', ifMatch: null, copies: null } as const
+  const command = { type: 'submit-job', spec, mode: 'upsert', ifMatch: null, copies: null } as const
   machines[0]!.request(command, (reply) => {
     if (!reply.ok) throw new Error(reply.problem.detail)
   })

@@ -41,7 +41,6 @@ export function job({ wasProven, ...change }: { [field: string]: unknown } = {})
     count: made.count,
     spec: made,
     stamp: (now - 500_000) * stampsPerMs,
-    createdStamp: 1,
     specHash: 'e',
     born: 0,
     ...(wasProven === true && { proven: { version: '1-old', specHash: 'was', spec: made } }),
