@@ -105,8 +105,8 @@ export class SlotPlacer {
   }
 
   /** A member is gone, or is being drained. */
-  noteDeparture(now: Millis): void {
-    this.#failureBaseline.note(now)
+  noteDeparture(member: MemberId, now: Millis): void {
+    this.#failureBaseline.note(member, now)
   }
 
   /** Whether such a slot may have a chance, now that the member has more room. */

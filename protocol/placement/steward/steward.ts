@@ -115,7 +115,7 @@ export class Steward {
       this.#absences.note(update.member, update.state, at)
       this.#init.reconnected?.note(update.member, update.state, at)
       this.#init.quarantines.onMemberChanged(update.member, at)
-      this.#slotPlacer.noteDeparture(at)
+      this.#slotPlacer.noteDeparture(update.member, at)
     }
     const members = deaths.map(({ update }) => update.member)
     this.#slotPlacer.note(members)
@@ -241,7 +241,7 @@ export class Steward {
     const changes = new Map<MemberId, RingWeight>()
     for (const member of members) {
       if (isPresent(context.stateOf(member))) changes.set(member, this.#ringWeights.of(member, now))
-      if (inventory.isDraining(member)) this.#slotPlacer.noteDeparture(now)
+      if (inventory.isDraining(member)) this.#slotPlacer.noteDeparture(member, now)
       this.#enqueueJobsOn(member)
       this.#freed.add(member)
     }
@@ -274,7 +274,7 @@ export class Steward {
   }
 
   #giveUpOn(member: MemberId, now: Millis): void {
-    this.#slotPlacer.noteDeparture(now)
+    this.#slotPlacer.noteDeparture(member, now)
     for (const placement of this.pending.awaitedFrom(member)) {
       const reason: Reason = { code: 'no-answer', message: `${member} is gone` }
       this.#onDeclined(placement, { reason, isSilent: true }, now)

@@ -53,6 +53,20 @@ failureBaseline('nor does a capacity report that arrives before the records', ()
   )
 })
 
+failureBaseline('nor does a replacement by a steward that heard of the death much earlier', () => {
+  const { stage } = onFourth()
+  placeOther(stage, 'm4')
+  stage.pass(5000)
+  const wanted = { job: 'other', slot: 0, version: '1', allocation: 'other.0.1', failures: 0 }
+  stage.place('m2', wanted, { ...healthy, resources: some })
+  stage.pass(10 * stage.config.placementFormingMs)
+  stage.setState('m4', 'down')
+  assert.equal(
+    stage.takeAsked().map(({ to }) => to),
+    ['m1'],
+  )
+})
+
 failureBaseline('a drain is a departure too', () => {
   const { stage } = onFourth(1, 'service')
   placeOther(stage)
