@@ -18,7 +18,7 @@ const lineSchema = having({
   progressDetail: maybe(having({ current: maybeNumber, total: maybeNumber })),
   /** The engine answers with status 200 even when a pull fails. */
   errorDetail: maybe(having({ message: maybeText })),
-  /** The same, deprecated since API 1.48. */
+  /** The same, deprecated since API 1.48. A later version may leave it empty or omit it. */
   error: maybeText,
 })
 
@@ -75,7 +75,7 @@ export class Pull {
   take(text: string): void {
     const line = readJson(text || '{}', lineSchema)
     if (line === undefined) throw new Error('a progress message of the pull has an unknown format')
-    this.#refusal = line.error ?? line.errorDetail?.message ?? this.#refusal
+    this.#refusal = line.errorDetail?.message || line.error || this.#refusal
     this.#count(line)
   }
 

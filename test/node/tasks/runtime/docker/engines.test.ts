@@ -57,6 +57,14 @@ test('a pull fails by errorDetail alone', () => {
   assert.throws(() => pull.conclude(''), /no space left/)
 })
 
+test('an empty error field neither fails a pull nor hides its reason', () => {
+  const pull = new Pull('a')
+  pull.take('{"status":"Downloading","error":""}')
+  assert.not.throws(() => pull.conclude(''))
+  pull.take('{"errorDetail":{"message":"no space left"},"error":""}')
+  assert.throws(() => pull.conclude(''), /no space left/)
+})
+
 function mountsOn(info: object) {
   const docker = {
     image: 'a',
