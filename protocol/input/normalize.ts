@@ -85,14 +85,14 @@ export function isTextMap({ additionalProperties: values }: JsonSchema): boolean
   return isPlainObject(values) && isText(values)
 }
 
-/** A variant of a union has a required field with only one possible value. */
+/** A variant of a union has a required field that names it, by one word or by one of several. */
 function variantOf(schema: JsonSchema, value: Fields): JsonSchema {
   if (schema.type !== undefined) return schema
   const matches = ({ type, properties, required = [] }: JsonSchema): boolean =>
     type === 'object' &&
     (required as string[]).every((name) => {
       const words = childOf(childOf(properties, name), 'enum') as unknown[] | undefined
-      return words?.length !== 1 || words[0] === value[name]
+      return words === undefined || words.includes(value[name])
     })
   return alternativesOf(schema).find(matches) ?? {}
 }

@@ -94,4 +94,19 @@ file('a file that is not there', () => {
   assert.throws(() => readScenarioFile('no/such.yaml'), /^no\/such\.yaml: there is no such file$/)
 })
 
+file('sizes and durations are converted in every kind of load', () => {
+  const loads = `  - { load: delete, at: 1m30s }
+  - { load: machines, comeAfter: 1m30s, pools: [{ name: a, cpu: 2 cores, memory: 1Gi, max: 1 }] }
+  - { load: framework, tasks: 1, runs: 1s, cpu: 0.5, memory: 1Gi }
+faults:`
+  const text = sound
+    .replace('faults:', loads)
+    .replace('members:', 'durations: { safety: 5m }\nmembers:')
+  const [, deletion, machines, framework] = parseScenario(text, 'small').workload
+  assert.ok(machines?.load === 'machines' && framework?.load === 'framework')
+  const { cpu, memory } = machines.pools[0]!
+  assert.equal([deletion!.at, machines.comeAfter, cpu, memory], ['90s', '90s', 2000, 1024])
+  assert.equal([framework.cpu, framework.memory], [500, 1024])
+})
+
 file.run()
