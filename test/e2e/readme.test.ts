@@ -77,26 +77,33 @@ readme('the commands of getting started', async () => {
   assert.match(output, /printenv RELEASE.*\n1\n/)
 })
 
-readme('the tour works without the first agent, and Ctrl-C leaves no task', async () => {
-  const kill = (name: string): string =>
-    `kill -9 $(awk '$1 == "${name}" && $3 == "pid" { print $4 }' terminal.log)\n`
-  const end = `${kill('agent-2')}starling ps
-pgrep -f http.server
+const kill = (name: string): string =>
+  `kill -9 $(awk '$1 == "${name}" && $3 == "pid" { print $4 }' terminal.log)\n`
+
+/** Until then, `logs` fails because it cannot read the instance of that node. */
+const untilDown = (name: string): string =>
+  `until starling nodes | grep -E '^${name} +down' >/dev/null; do sleep 0.1; done\n`
+
+const ctrlC = `pgrep -f http.server
 kill -INT -- "-$terminal"
 while pgrep -f scripts/start.ts >/dev/null; do sleep 0.1; done
 terminal=
 cat terminal.log
 echo "left: $(pgrep -fc 'http.server|main.[jt]s agent')"
 `
-  const output = await follow(
-    'docs/getting-started.md',
-    (script) =>
-      script
+
+for (const [i, name] of ['agent-1', 'agent-2', 'agent-3'].entries())
+  readme(`the tour works without ${name}, and Ctrl-C leaves no task`, async () => {
+    const next = `agent-${((i + 1) % 3) + 1}`
+    const output = await follow('docs/getting-started.md', (script) => {
+      const tour = script
         .slice(0, script.indexOf('starling what-if'))
-        .replace('starling nodes', (line) => kill('agent-1') + line) + end,
-  )
-  assert.match(output, '127.0.0.1:4600 is unavailable; using')
-  assert.match(output, /^left: 0$/m, output)
-})
+        .replace('starling ps', (line) => kill(name) + untilDown(name) + line)
+      return `${tour}${kill(next)}starling ps\n${ctrlC}`
+    })
+    if (i === 0) assert.match(output, '127.0.0.1:4600 is unavailable; using')
+    assert.match(output, /printenv RELEASE.*\n(warning: .*\n)?1\n/)
+    assert.match(output, /^left: 0$/m, output)
+  })
 
 readme.run()
