@@ -3825,6 +3825,7 @@ export interface Schemas {
       }
       losses: ReadonlyArray<{ node: string; slots: number }> | null
       risks: ReadonlyArray<{ kind: "short" | "unsettled" | "loss" | "together" | "copies"; text: string }>
+      warnings?: ReadonlyArray<string>
     }
     problem?: {
       type: string

@@ -1,6 +1,7 @@
 /** Warns of valid settings that were probably meant differently. Existing nodes rely on what they mean. */
 import { fewMillicores } from '../../protocol/base/quantity.ts'
 import { isPlainObject } from '../../protocol/base/schema.ts'
+import { isFewCpu } from '../../protocol/input/cpu-warnings.ts'
 import type { Input } from '../../protocol/input/normalize.ts'
 
 export interface SettingWarning {
@@ -10,11 +11,8 @@ export interface SettingWarning {
 
 export type Warn = (warning: SettingWarning) => void
 
-/** A node with fewer millicores has no room for a task with the default request. */
-const plausibleCpu = 100
-
 export function warnOfFewMillicores(cpu: number | undefined, warn: Warn): void {
-  if (cpu && cpu < plausibleCpu)
+  if (isFewCpu('total', cpu))
     warn({ code: 'few-millicores', message: `--cpu ${fewMillicores(cpu)}` })
 }
 

@@ -42,6 +42,8 @@ export function addWhatIf(program: Command): void {
       const client = clientOf(options, command)
       const changes = (await Promise.all(given.map((each) => read(each, options, client)))).flat()
       const prediction = await ask(client, changes)
+      for (const warning of prediction.warnings ?? [])
+        process.stderr.write(`warning: ${printable(warning)}\n`)
       if (options.json) printJson(prediction)
       else print(showPrediction(prediction))
     })

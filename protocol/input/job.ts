@@ -1,9 +1,9 @@
 /** Turns a job as it is written into the form that every release reads. The CLI, the API and the simulator use it. */
 
 import { limits } from '../base/limits.ts'
-import { fewMillicores } from '../base/quantity.ts'
 import type { Checked, Issue } from '../base/schema.ts'
 import { jobSchema } from '../records/job/job.ts'
+import { cpuWarningsAt } from './cpu-warnings.ts'
 import { type GivenValues, withOptions } from './job-options.ts'
 import { childOf, type Input, normalize } from './normalize.ts'
 
@@ -53,16 +53,11 @@ function* foreignForms(task: unknown): Generator<Issue> {
     }
 }
 
-/** Ten millicores are a usual request of a sidecar. */
-const plausibleCpu = 10
-
 /** Takes a normalized job. */
 export function cpuWarnings(job: unknown): string[] {
   return tasksOf(job).flatMap((task, i) =>
-    ['resources.cpu', 'limits.cpu', 'docker.limits.cpu'].flatMap((path) => {
-      const cpu = fieldAt(task, path)
-      const isFew = typeof cpu === 'number' && cpu > 0 && cpu < plausibleCpu
-      return isFew ? `tasks[${i}].${path}: ${fewMillicores(cpu)}` : []
-    }),
+    ['resources.cpu', 'limits.cpu', 'docker.limits.cpu'].flatMap((path) =>
+      cpuWarningsAt(`tasks[${i}].${path}`, 'request', fieldAt(task, path)),
+    ),
   )
 }

@@ -10,12 +10,14 @@ import { Timeline } from '../report/timeline.ts'
 import { breakAgain, breakOf } from '../scenario/broken-run.ts'
 import { estimate } from '../scenario/estimate.ts'
 import type { Run } from '../scenario/run.ts'
+import type { Scenario } from '../scenario/shape.ts'
+import { scenarioWarnings } from '../scenario/warnings.ts'
 import { type BreakContext, brokenRun } from './broken.ts'
 import type { Flags } from './flags.ts'
 import { estimateLine, Progress, type Screen } from './progress.ts'
 import { type Recorded, recordedCluster } from './recorded.ts'
 import { SeedPool } from './seed-pool.ts'
-import { commandOf, runOf } from './seed-run.ts'
+import { commandOf, runOf, scenarioOf } from './seed-run.ts'
 import { UsageError } from './usage.ts'
 
 /** A step of the run takes about this long, so that the progress moves and Ctrl-C works. */
@@ -59,6 +61,10 @@ class Interrupt {
   }
 }
 
+function warnOf(scenario: Scenario): void {
+  for (const warning of scenarioWarnings(scenario)) standardError.write(`warning: ${warning}\n`)
+}
+
 async function runSeed(
   flags: Flags,
   seed: number,
@@ -70,6 +76,7 @@ async function runSeed(
   const run = runOf(flags, seed, { recorded, ...(trace && { trace }) })
   // The seed is printed only now, when the scenario has been read.
   if (isSingle) (flags.json ? process.stderr : process.stdout).write(`seed ${seed}\n`)
+  if (seed === flags.seed && flags.scenario !== undefined) warnOf(run.scenario)
   // The load of a recorded trace is not in the scenario.
   if (seed === flags.seed && recorded === undefined)
     standardError.write(estimateLine(estimate(run.scenario, run.topology)))
@@ -136,6 +143,7 @@ function show(report: Report, seed: number, flags: Flags): void {
 /** Runs the seeds in several threads, and prints the reports in the order of the seeds. */
 async function runInWorkers(flags: Flags, interrupt: Interrupt): Promise<number> {
   let code = 0
+  if (flags.scenario !== undefined) warnOf(scenarioOf(flags, flags.seed))
   const pool = new SeedPool(flags)
   for await (const { seed, report, found } of pool.reports()) {
     if (report === undefined) {

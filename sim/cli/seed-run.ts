@@ -16,7 +16,7 @@ export function runOf(
   })
 }
 
-function scenarioOf(flags: Flags, seed: number, recorded?: Recorded): SeededScenario {
+export function scenarioOf(flags: Flags, seed: number, recorded?: Recorded): SeededScenario {
   const { members, seconds } = flags
   const override: Overrides = (scenario) => ({
     ...scenario,

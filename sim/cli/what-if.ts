@@ -11,6 +11,7 @@ import { type ForecastProgress, forecast } from '../what-if/forecast.ts'
 import { PredictionBroke, predict } from '../what-if/predict.ts'
 import { readSnapshot } from '../what-if/snapshot-file.ts'
 import { forecastTable } from '../what-if/table.ts'
+import { actWarnings } from '../what-if/warnings.ts'
 import { whyIn } from '../what-if/why.ts'
 import { checkActs, parseAct } from './acts.ts'
 import { type BreakContext, BrokenRun, brokenRun } from './broken.ts'
@@ -47,6 +48,8 @@ function printPrediction(flags: Flags): number {
   }
   const acts = words.flatMap(parseAct)
   checkActs(acts, snapshot, file)
+  const warnings = actWarnings(acts)
+  if (!flags.progress) for (const each of warnings) process.stderr.write(`warning: ${each}\n`)
   const restMs = seconds === undefined ? undefined : seconds * 1000
   const runs = seedsGiven ?? usualRuns(snapshot.nodes.length)
   const isEnough = () => flags.progress && performance.now() > enoughMs
@@ -60,8 +63,9 @@ function printPrediction(flags: Flags): number {
       isEnough,
       onProgress,
     })
-    if (flags.progress) process.stdout.write(`${JSON.stringify({ result: foreseen })}\n`)
-    else if (json) process.stdout.write(`${JSON.stringify(foreseen, null, 2)}\n`)
+    const result = { ...foreseen, ...(warnings.length > 0 && { warnings }) }
+    if (flags.progress) process.stdout.write(`${JSON.stringify({ result })}\n`)
+    else if (json) process.stdout.write(`${JSON.stringify(result, null, 2)}\n`)
     else process.stdout.write(forecastTable(foreseen))
     return 0
   } catch (error) {

@@ -1,6 +1,7 @@
 /** Who gets the room when it is scarce: the quotas of folders, and the switch for preemption. */
 
 import { useState } from 'preact/hooks'
+import type { Written } from '../../api/shapes.ts'
 import { pathOf } from '../../client/requests.ts'
 import { counted } from '../../client/units.ts'
 import type { Quotas, ShownQuota } from '../../features/quotas/routes.ts'
@@ -17,9 +18,10 @@ type Amounts = NonNullable<ShownQuota['limit']>
 const quotas = live(() => ask<Quotas>('/v1/quotas'), { everyMs: 5000 })
 const needs = 'admin everywhere'
 
-async function change(path: string, method: 'PUT' | 'DELETE', body?: object): Promise<void> {
-  await ask(path, { method, body })
+async function change(path: string, method: 'PUT' | 'DELETE', body?: object): Promise<Written> {
+  const answer = await ask<Written>(path, { method, body })
   quotas.refresh()
+  return answer
 }
 
 export function QuotaList() {
@@ -125,12 +127,13 @@ function read(text: string): unknown {
 function QuotaForm({ held, all }: { held: ShownQuota | undefined; all: readonly ShownQuota[] }) {
   const [folder, setFolder] = useState(held?.folder ?? '')
   const [texts, setTexts] = useState(fields.map(([name]) => written(held?.[name])))
+  const [warnings, setWarnings] = useState<readonly string[]>([])
   const name = folder.trim().replace(/\/$/, '')
   const isOther = name !== held?.folder && all.some((each) => each.folder === name)
   const set = async () => {
     if (name === '') throw new Error('Name a folder.')
     const body = Object.fromEntries(fields.map(([field], i) => [field, read(texts[i]!)]))
-    await change(pathOf('quotas', name), 'PUT', body)
+    setWarnings((await change(pathOf('quotas', name), 'PUT', body)).warnings ?? [])
   }
   return (
     <form class="fields note quota" onSubmit={(event) => event.preventDefault()}>
@@ -149,6 +152,11 @@ function QuotaForm({ held, all }: { held: ShownQuota | undefined; all: readonly 
           Set the quota
         </Action>
       </span>
+      {warnings.map((warning) => (
+        <small role="status" key={warning}>
+          {warning}
+        </small>
+      ))}
     </form>
   )
 }

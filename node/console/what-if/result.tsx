@@ -15,6 +15,11 @@ export function Result({ prediction }: { prediction: Prediction }) {
   return (
     <div class="cols halves">
       <div>
+        {prediction.warnings?.map((warning) => (
+          <p class="note" key={warning}>
+            {warning}
+          </p>
+        ))}
         <Trouble prediction={prediction} />
         <Room prediction={prediction} />
       </div>

@@ -4,6 +4,7 @@ import type { IncomingHttpHeaders } from 'node:http'
 import { boolean, list, object, optional, type Schema } from '../../../protocol/base/schema.ts'
 import { versionOf } from '../../../protocol/commands/condition.ts'
 import type { QuotaView } from '../../../protocol/contract/quota.ts'
+import { quotaWarnings } from '../../../protocol/input/cpu-warnings.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
 import { submittedQuotaSchema } from '../../../protocol/records/quota.ts'
 import { viewFor } from '../../api/auth/visible.ts'
@@ -105,7 +106,9 @@ function writingRoutes(backend: Backend): Route[] {
   ) => {
     const condition = { mode: putMode(headers, 'upsert'), ifMatch: ifMatchOf(headers) }
     const terms = { ...condition, ...consistencyOf(query) }
-    return toWritten(await backend.request({ type: 'set-quota', folder, quota, ...terms }))
+    const done = toWritten(await backend.request({ type: 'set-quota', folder, quota, ...terms }))
+    const warnings = quotaWarnings(quota)
+    return warnings.length === 0 ? done : { ...done, warnings }
   }
   return [
     route({

@@ -76,6 +76,10 @@ const prediction = object({
       movesMax,
     ),
   ),
+  warnings: described(
+    'Values in the changes that were probably meant differently, such as `cpu: 4`.',
+    optional(list(anyText, movesMax)),
+  ),
 })
 
 const progress = object({

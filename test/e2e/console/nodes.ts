@@ -30,6 +30,12 @@ test('a node is drained and taken back, and its labels are changed and changed b
 test('a quota is set, shows what is used of it, and is deleted', async () => {
   await open('capacity')
   await page.getByLabel('Folder').fill('lab')
+  await page.getByLabel('Limit').fill('cpu=2')
+  await press('Set the quota')
+  await page.getByText('limit.cpu: 2 means 2/1000 of a core.').waitFor()
+  await press('Delete the quota of lab')
+  await press('Delete this quota?')
+  await page.getByText('No folder has a quota.').waitFor()
   await page.getByLabel('Limit').fill('cpu=2000, instances=3')
   await press('Set the quota')
   await page.getByText('Its limit is 2 cores, 3 instances.').waitFor()

@@ -2,6 +2,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import type { Written } from '../../../node/api/shapes.ts'
+import type { ShownQuota } from '../../../node/features/quotas/routes.ts'
 import type { Prediction, PredictionLine } from '../../../node/features/what-if/shapes.ts'
 import { type LocalAgent, LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
 import { said, says, starling } from '../../../scripts/testbed/client/command-line.ts'
@@ -116,6 +118,23 @@ whatIf('an agent predicts for one client; when that goes, the simulator ends', a
   await says(agent(1), 'what-if --kill n2', /^\d instances? would move\. The cluster/)
   const left = readdirSync(agent(1).data).filter((name) => name.startsWith('what-if'))
   assert.equal(left, [])
+})
+
+whatIf('a bare number of CPUs gets a warning, as in a quota', async () => {
+  const warning = 'cpu: 4 means 4/1000 of a core. If you meant whole cores, write 4000.'
+  const { code, err } = await starling(agent(2), 'what-if --add 1:cpu=4,memory=1Gi')
+  assert.equal([code, err], [0, `warning: add 1 node: ${warning}\n`])
+  const warningsOf = async (quota: object): Promise<unknown> => {
+    const answer = await agent(2).request('PUT', '/v1/quotas/shop', quota)
+    assert.is(answer.status, 200)
+    return ((await answer.json()) as Written).warnings
+  }
+  assert.is(await warningsOf({ limit: { cpu: '4 cores' }, share: { cpu: 0 } }), undefined)
+  assert.equal(await warningsOf({ limit: { cpu: 4 }, share: { cpu: '4' } }), [
+    `limit.${warning}`,
+    `share.${warning}`,
+  ])
+  assert.equal((await agent(2).get<ShownQuota>('/v1/quotas/shop')).limit, { cpu: 4 })
 })
 
 /** The processes that this agent has started for predictions. */

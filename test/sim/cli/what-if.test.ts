@@ -47,6 +47,22 @@ cli('a table for people, JSON for programs, and the what-ifs in their order', ()
   assert.is(told.moves.filter((each: { job: string }) => each.job === 'new').length, 2)
 })
 
+cli('a bare number of CPUs means millicores, and gets a warning', () => {
+  file(
+    'few.yaml',
+    'id: few\ntasks: [{ name: a, process: { command: [x] }, resources: { cpu: 2 } }]',
+  )
+  const words = '--add 1:cpu=4,memory=8192 --deploy few.yaml --seeds 1 --json'
+  const { code, out, err } = run(`sim --from five.json ${words}`)
+  const { capacity, warnings } = JSON.parse(out)
+  assert.equal([code, capacity.after.capacity.cpu - capacity.before.capacity.cpu], [0, 4])
+  assert.equal(warnings, [
+    'add 1 node: cpu: 4 means 4/1000 of a core. If you meant whole cores, write 4000.',
+    'deploy few: tasks[0].resources.cpu: 2 means 2/1000 of a core. If you meant whole cores, write 2000.',
+  ])
+  assert.is(err, warnings.map((warning: string) => `warning: ${warning}\n`).join(''))
+})
+
 /** [words, exit code, the line]. */
 const wrong: [string, number, RegExp][] = [
   ['sim --kill n3', 2, /^starling sim: --kill needs --from SNAPSHOT$/m],

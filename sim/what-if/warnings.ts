@@ -1,0 +1,13 @@
+/** Warns of values in valid what-ifs that were probably meant differently. */
+import { cpuWarningsAt } from '../../protocol/input/cpu-warnings.ts'
+import { cpuWarnings } from '../../protocol/input/job.ts'
+import { type Act, describeAct } from './act.ts'
+
+export function actWarnings(acts: readonly Act[]): string[] {
+  return acts.flatMap((act) => warningsOf(act).map((warning) => `${describeAct(act)}: ${warning}`))
+}
+
+function warningsOf(act: Act): string[] {
+  if (act.type === 'add') return cpuWarningsAt('cpu', 'total', act.capacity?.cpu)
+  return act.type === 'deploy' ? cpuWarnings(act.spec) : []
+}
