@@ -19,7 +19,7 @@ export function waryAgentFor(api: URL): Agent | undefined {
   return agent
 }
 
-function isOfThisMachine(host: string): boolean {
+export function isOfThisMachine(host: string): boolean {
   const own = Object.values(networkInterfaces()).flatMap((all) => all ?? [])
   return (
     /^(127\.|localhost$|0\.0\.0\.0$)/.test(host) ||

@@ -65,6 +65,7 @@ async function set(name: string, options: Options): Promise<void> {
   const token = options.token ?? process.env.STARLING_TOKEN ?? stored
   if (token === '') throw new InvalidArgumentError('the token is empty')
   const trusted = options.ca === undefined ? old?.ca : readCa(options.ca)
+  if (trusted === undefined) await refuseExposure(token, addresses)
   const { authority } = await clientFor({
     api,
     token,
@@ -81,6 +82,18 @@ async function set(name: string, options: Options): Promise<void> {
   writeContexts({ ...all, contexts: [...others, { ...old, name, api, token, ca }] })
   const hint = all.current === name ? '' : `; \`starling context use ${name}\` selects it`
   print(`stored the context ${name}${hint}\n`)
+}
+
+/** A remote agent refuses an access token without TLS, but by then the network has seen it. */
+async function refuseExposure(token: string | undefined, addresses: readonly URL[]): Promise<void> {
+  if (!token?.startsWith('stl_')) return
+  const { isOfThisMachine } = await import('../../client/wary-agent.ts')
+  const remote = addresses.find((api) => api.protocol === 'http:' && !isOfThisMachine(api.hostname))
+  if (remote !== undefined)
+    throw new InvalidArgumentError(
+      `the token was not sent, because ${remote.host} would get it without TLS: ` +
+        'save the output of `starling authority` on a node, and give that file with --ca',
+    )
 }
 
 function readCa(file: string): string {

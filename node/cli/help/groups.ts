@@ -148,7 +148,7 @@ export const commandGroups: readonly CommandGroup[] = [
       token: 'token --role submit --folder shop --name ci',
       tokens: 'tokens ls',
       login: 'login',
-      context: 'context set prod --api 10.0.0.1:4600,10.0.0.2:4600',
+      context: 'context set prod --api 10.0.0.1:4600,10.0.0.2:4600 --ca prod.pem',
       whoami: 'whoami',
       audit: 'audit --since 2h',
       authority: 'authority',
