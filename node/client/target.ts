@@ -6,6 +6,8 @@ import { addressesMax, findContext, type NamedContext, readContexts } from './co
 import { CommandFailure } from './failure.ts'
 import type { ConnectOptions } from './public-types.ts'
 
+const notInHeader = /[^\t\x20-\x7e\x80-\xff]/
+
 export function clientFor(options: ConnectOptions): Client {
   const { env } = process
   const context = contextFor(options)
@@ -18,6 +20,10 @@ export function clientFor(options: ConnectOptions): Client {
   if (given === '' && (context?.token !== undefined || addresses.some((api) => localAccessTo(api))))
     throw usage('the token is empty: give one, or unset STARLING_TOKEN')
   const token = given || undefined
+  if (token !== undefined && notInHeader.test(token))
+    throw usage(
+      'the token has a line break or another invalid character: give only the token itself',
+    )
   const ca = options.ca ?? context?.ca
   // Node.js would use its public CAs instead.
   if (ca === '') throw usage('the CA certificate is empty')

@@ -48,6 +48,22 @@ program('a token, where the agent asks for one', async () => {
   await closed.close()
 })
 
+program('a token with a line break is refused in one line', async () => {
+  for (const token of ['secret\r', 'secret\nIt is not shown again.']) {
+    const { code, err } = await say('jobs', '', { STARLING_TOKEN: token })
+    assert.is(code, 2)
+    assert.match(err, /^error: the token has a line break[^\n]*\n$/)
+  }
+})
+
+program('a new context sends no access token to a remote agent without TLS', async () => {
+  const token = `stl_${'0'.repeat(12)}_${'0'.repeat(48)}`
+  const words = `context set prod --api ${api.url},agent.invalid:4600 --token ${token}`
+  const { code, err } = await say(words)
+  assert.is(code, 2)
+  assert.match(err, /the token was not sent, because agent\.invalid:4600 .* --ca/)
+})
+
 program('a wrong command line is 2, help is 0', async () => {
   const wrong = ['nonsense', 'scale web x', 'scale web', 'run', 'run --id x', 'ps --nope', 'logs']
   const ended = await Promise.all(wrong.map((words) => say(words)))
