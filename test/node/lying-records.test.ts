@@ -4,7 +4,7 @@ import { pino } from 'pino'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { pack, unpack } from '../../node/compat/shared/documents.ts'
-import { readTable } from '../../node/features/discovery/read-table.ts'
+import { TableReader } from '../../node/features/discovery/table-reader.ts'
 import { StoredCertificates } from '../../node/features/ingress/certificates/stored.ts'
 import { readRoutingTable } from '../../node/features/ingress/table/read.ts'
 import { poolsFileSchema } from '../../node/features/pools/config.ts'
@@ -14,7 +14,6 @@ import { stampAt } from '../../protocol/base/id.ts'
 import { anything } from '../../protocol/base/schema.ts'
 import type { Value } from '../../protocol/base/value.ts'
 import type { Command } from '../../protocol/contract/request.ts'
-import { usualRange } from '../../protocol/discovery/address-range.ts'
 import { slotsWithAddress } from '../../protocol/records/job/service.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
 import { signRecord } from '../../protocol/replication/store/signature.ts'
@@ -39,8 +38,11 @@ class World extends Agents {
     return this.core('a').view()
   }
 
-  get names() {
-    return readTable(this.view, 'http://127.0.0.1:1', usualRange)
+  async names() {
+    const reader = new TableReader(() => this.view)
+    await reader.update()
+    reader.close()
+    return reader.parts()
   }
 
   /** Returns the key of the record of its one allocation. */
@@ -65,10 +67,10 @@ class World extends Agents {
   }
 }
 
-lies('an allocation of the job __proto__ gives no property to all objects', () => {
+lies('an allocation of the job __proto__ gives no property to all objects', async () => {
   const world = new World()
   world.lie(world.runWeb(), { job: '__proto__' })
-  const { jobs } = world.names
+  const { jobs } = await world.names()
   const polluted = Object.keys(Object.prototype)
   for (const name of polluted) Reflect.deleteProperty(Object.prototype, name)
   assert.equal(polluted, [])
@@ -77,23 +79,23 @@ lies('an allocation of the job __proto__ gives no property to all objects', () =
 
 const uncallable = [{ host: '' }, { host: 'a\0' }, { ports: { http: 0 } }]
 for (const fields of uncallable)
-  lies(`no proxy is told of an instance with ${JSON.stringify(fields)}`, () => {
+  lies(`no proxy is told of an instance with ${JSON.stringify(fields)}`, async () => {
     const world = new World()
     const allocation = world.runWeb()
-    const counts = () => [
-      world.names.services[0]!.ports[80]!.length,
+    const counts = async () => [
+      (await world.names()).services[0]!.ports[80]!.length,
       readRoutingTable(world.view, () => []).rules[0]!.targets.length,
     ]
-    assert.equal(counts(), [1, 1])
+    assert.equal(await counts(), [1, 1])
     world.lie('host' in fields ? kinds.node.key('b') : allocation, fields)
-    assert.equal(counts(), [0, 0])
+    assert.equal(await counts(), [0, 0])
   })
 
-lies('a count gives a job no more slots with names than it has addresses', () => {
+lies('a count gives a job no more slots with names than it has addresses', async () => {
   const world = new World()
   world.runWeb()
   world.lie(kinds.count.key('web'), { count: 10_000 })
-  assert.is(Object.keys(world.names.jobs.web!).length, slotsWithAddress)
+  assert.is(Object.keys((await world.names()).jobs.web!).length, slotsWithAddress)
 })
 
 lies('a job whose last success is at a time that no Date can hold is shown', () => {

@@ -4,8 +4,6 @@ import { isPresent } from '../../../protocol/base/member-state.ts'
 import type { EndpointView, ServiceView, SlotView } from '../../../protocol/contract/service.ts'
 import type { ClusterView, NodeView } from '../../../protocol/contract/view.ts'
 import type { AddressRange } from '../../../protocol/discovery/address-range.ts'
-import { resolverOf } from '../../../protocol/discovery/service-addresses.ts'
-import { folderOf } from '../../../protocol/records/job/job-id.ts'
 import { ownAllocations } from '../../api/whole-cluster.ts'
 import { parseHostPort, toHostPort } from '../../cluster/network/wire/address.ts'
 import { meteredOf } from '../autoscale/traffic/metered.ts'
@@ -17,34 +15,6 @@ import type {
   NamedSlot,
   NameTable,
 } from './table.ts'
-
-/** Reads the whole table at once. An agent keeps its own up to date with table-reader.ts. */
-export function readTable(view: ClusterView, api: string, range: AddressRange): NameTable {
-  const nodes = readNodes(view)
-  const folders = new Set(['', ...view.jobIds().map(folderOf)])
-  const aliases = view.variables().flatMap(({ name }) => {
-    const alias = aliasNameOf(name)
-    return alias === undefined ? [] : [[alias, readAlias(view, name)]]
-  })
-  const jobs = [...new Set([...view.jobIds(), ...view.placedJobIds()])].flatMap((id) => {
-    const slots = readJob(view, id, view.slots(id), (member) => nodes[member] !== undefined)
-    return slots === undefined ? [] : [[id, slots]]
-  })
-  return {
-    ...readOwnParts(view.self, api, range),
-    services: view.serviceNames().flatMap((name) => readService(view, name) ?? []),
-    ...(aliases.length > 0 && { aliases: Object.fromEntries(aliases) }),
-    slots: view.slots().flatMap((each) => toNamed(each) ?? []),
-    resolvers: Object.fromEntries(
-      [...folders].flatMap((folder) => {
-        const address = view.address(resolverOf(folder))
-        return address === undefined ? [] : [[folder, address]]
-      }),
-    ),
-    nodes,
-    jobs: Object.fromEntries(jobs),
-  }
-}
 
 /** Returns the parts that never change. `api` is the URL at which the agent's API listens. */
 export function readOwnParts(

@@ -2,11 +2,22 @@
 import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { readOwnParts, readTable } from '../../../../node/features/discovery/read-table.ts'
+import {
+  aliasNameOf,
+  readAlias,
+  readJob,
+  readNodes,
+  readOwnParts,
+  readService,
+  toNamed,
+} from '../../../../node/features/discovery/read-table.ts'
 import type { NameTable } from '../../../../node/features/discovery/table.ts'
 import { withChanges } from '../../../../node/features/discovery/table-changes.ts'
 import { TableReader } from '../../../../node/features/discovery/table-reader.ts'
+import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { usualRange } from '../../../../protocol/discovery/address-range.ts'
+import { resolverOf } from '../../../../protocol/discovery/service-addresses.ts'
+import { folderOf } from '../../../../protocol/records/job/job-id.ts'
 import { memberNamed, TestCluster } from '../../api/cluster.ts'
 
 const test = suite('names/table-reader')
@@ -20,6 +31,34 @@ function job(id: string, service: object, more: object = {}) {
 
 function submit(cluster: TestCluster, spec: object) {
   cluster.request({ type: 'submit-job', spec, mode: 'upsert', ifMatch: null, copies: 1 })
+}
+
+/** Reads the whole table at once. */
+function readTable(view: ClusterView): NameTable {
+  const nodes = readNodes(view)
+  const folders = new Set(['', ...view.jobIds().map(folderOf)])
+  const aliases = view.variables().flatMap(({ name }) => {
+    const alias = aliasNameOf(name)
+    return alias === undefined ? [] : [[alias, readAlias(view, name)]]
+  })
+  const jobs = [...new Set([...view.jobIds(), ...view.placedJobIds()])].flatMap((id) => {
+    const slots = readJob(view, id, view.slots(id), (member) => nodes[member] !== undefined)
+    return slots === undefined ? [] : [[id, slots]]
+  })
+  return {
+    ...readOwnParts(view.self, api, usualRange),
+    services: view.serviceNames().flatMap((name) => readService(view, name) ?? []),
+    ...(aliases.length > 0 && { aliases: Object.fromEntries(aliases) }),
+    slots: view.slots().flatMap((each) => toNamed(each) ?? []),
+    resolvers: Object.fromEntries(
+      [...folders].flatMap((folder) => {
+        const address = view.address(resolverOf(folder))
+        return address === undefined ? [] : [[folder, address]]
+      }),
+    ),
+    nodes,
+    jobs: Object.fromEntries(jobs),
+  }
 }
 
 function comparable({ services, slots, ...rest }: NameTable) {
@@ -65,7 +104,7 @@ test('the changes that are told add up to the whole table', async () => {
       cluster.agents.advance(waitMs)
       const changes = await reader.update()
       if (changes !== undefined) told = withChanges(told, changes)
-      assert.equal(comparable(told), comparable(readTable(view, api, usualRange)))
+      assert.equal(comparable(told), comparable(readTable(view)))
     }
   })
   await fc.assert(property, { numRuns: 12 })
