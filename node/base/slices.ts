@@ -16,6 +16,11 @@ function resumeNext(): void {
 /** The time of one read. The state can change during a pause, so what was found before it may be gone. */
 export class Slices {
   #endsAt = performance.now() + sliceMs
+  #pauses = 0
+
+  get pauses(): number {
+    return this.#pauses
+  }
 
   get isOver(): boolean {
     return performance.now() >= this.#endsAt
@@ -26,15 +31,22 @@ export class Slices {
       waiting.push(resolve)
       if (waiting.length === 1) setImmediate(resumeNext)
     })
+    this.#pauses++
     this.#endsAt = performance.now() + sliceMs
+  }
+
+  /** For a loop that awaits something else, which may resolve without a turn of the event loop. */
+  async pauseIfDue(): Promise<void> {
+    if (this.isOver) await this.pause()
   }
 }
 
+/** Loops that belong to one read share its `slices`. */
 export async function forEachInSlices<T>(
   items: Iterable<T>,
   visit: (item: T) => void,
+  slices: Slices = new Slices(),
 ): Promise<void> {
-  const slices = new Slices()
   for (const item of items) {
     visit(item)
     if (slices.isOver) await slices.pause()
@@ -44,10 +56,12 @@ export async function forEachInSlices<T>(
 export async function flatMapInSlices<T, U>(
   items: Iterable<T>,
   map: (item: T) => readonly U[],
+  slices: Slices = new Slices(),
 ): Promise<U[]> {
   const all: U[] = []
-  await forEachInSlices(items, (item) => {
+  const add = (item: T): void => {
     for (const each of map(item)) all.push(each)
-  })
+  }
+  await forEachInSlices(items, add, slices)
   return all
 }

@@ -2,7 +2,7 @@
  * A long read that pauses for other work. What an API has derived from the view is outdated after a pause, so each
  * slice gets a new state. Each item is consistent in itself, but they are of different moments.
  */
-import { Slices } from '../../base/slices.ts'
+import { flatMapInSlices, forEachInSlices, Slices } from '../../base/slices.ts'
 
 export class Reading<State> {
   readonly #slices = new Slices()
@@ -12,27 +12,12 @@ export class Reading<State> {
     this.#newState = newState
   }
 
-  async forEach<T>(items: Iterable<T>, visit: (item: T, state: State) => void): Promise<void> {
-    let state: State | undefined
-    for (const item of items) {
-      if (this.#slices.isOver) {
-        await this.#slices.pause()
-        state = undefined
-      }
-      state ??= this.#newState()
-      visit(item, state)
-    }
+  forEach<T>(items: Iterable<T>, visit: (item: T, state: State) => void): Promise<void> {
+    return forEachInSlices(items, this.#withState(visit), this.#slices)
   }
 
-  async flatMap<T, U>(
-    items: Iterable<T>,
-    map: (item: T, state: State) => readonly U[],
-  ): Promise<U[]> {
-    const all: U[] = []
-    await this.forEach(items, (item, state) => {
-      for (const each of map(item, state)) all.push(each)
-    })
-    return all
+  flatMap<T, U>(items: Iterable<T>, map: (item: T, state: State) => readonly U[]): Promise<U[]> {
+    return flatMapInSlices(items, this.#withState(map), this.#slices)
   }
 
   map<T, U>(items: Iterable<T>, map: (item: T, state: State) => U): Promise<U[]> {
@@ -43,8 +28,17 @@ export class Reading<State> {
     return this.flatMap(items, (item, state) => (isWanted(item, state) ? [item] : []))
   }
 
-  /** For a loop that awaits something else, which may resolve without a turn of the event loop. */
-  async pauseIfDue(): Promise<void> {
-    if (this.#slices.isOver) await this.#slices.pause()
+  pauseIfDue(): Promise<void> {
+    return this.#slices.pauseIfDue()
+  }
+
+  /** Each loop begins with a new state, and gets another one after each pause. */
+  #withState<T, U>(use: (item: T, state: State) => U): (item: T) => U {
+    let current: { readonly state: State; readonly pauses: number } | undefined
+    return (item) => {
+      const { pauses } = this.#slices
+      if (current?.pauses !== pauses) current = { state: this.#newState(), pauses }
+      return use(item, current.state)
+    }
   }
 }
