@@ -15,6 +15,8 @@ export class TooLarge extends Error {
 /** This is enough for any file of jobs, manifests or values. */
 export const textFileBytesMax = 8 * 1024 * 1024
 
+const growthBytes = 65_536
+
 export function readTextFile(file: string, bytesMax = textFileBytesMax): string {
   return decodeText(readFileUpTo(file, bytesMax))
 }
@@ -26,8 +28,11 @@ export function readFileUpTo(file: string, bytesMax: number): Buffer {
     const found = fstatSync(descriptor)
     if (found.isDirectory()) throw new Error('it is a directory')
     if (found.size > bytesMax) throw new TooLarge(bytesMax)
-    const buffer = Buffer.allocUnsafe(bytesMax + 1)
+    // V8 counts a large buffer as used even if it stays empty, and a few of them cause a full garbage collection.
+    let buffer = Buffer.allocUnsafe(found.size + 1)
     for (let length = 0; length <= bytesMax; ) {
+      if (length === buffer.length)
+        buffer = Buffer.concat([buffer], Math.min(2 * length + growthBytes, bytesMax + 1))
       const read = readSync(descriptor, buffer, length, buffer.length - length, null)
       if (read === 0) return buffer.subarray(0, length)
       length += read
