@@ -24,10 +24,18 @@ export class Census {
   readonly #table: MemberTable
   readonly #around: Neighbourhood
   readonly #isSuspect: (member: MemberId) => boolean
+  /** All suspects are among these. */
+  readonly #doubted: () => Iterable<MemberId>
   #changes: MemberChange[] = []
   #forgotten: MemberId[] = []
 
-  constructor(table: MemberTable, around: Neighbourhood, isSuspect: (member: MemberId) => boolean) {
+  constructor(
+    table: MemberTable,
+    around: Neighbourhood,
+    isSuspect: (member: MemberId) => boolean,
+    doubted: () => Iterable<MemberId>,
+  ) {
+    this.#doubted = doubted
     this.#table = table
     this.#around = around
     this.#isSuspect = isSuspect
@@ -99,7 +107,9 @@ export class Census {
 
   counts(): { alive: number; suspect: number; down: number; left: number } {
     const counts = { alive: 0, suspect: 0, down: 0, left: 0 }
-    for (const member of this.#table.ids()) counts[this.stateOf(member)!]++
+    for (const member of this.#table.dead()) counts[this.#table.get(member)!.state]++
+    for (const member of this.#doubted()) if (this.stateOf(member) === 'suspect') counts.suspect++
+    counts.alive = this.size - counts.suspect - counts.down - counts.left
     return counts
   }
 

@@ -58,7 +58,12 @@ export function createMembershipParts(init: MembershipInit) {
   const table = new MemberTable(maps)
   const rings = init.rings?.() ?? new ProbeRings(config.ringsMin, config.ringsMax)
   const around = new Neighbourhood(config, id, rings)
-  const census: Census = new Census(table, around, (member) => suspicions.isSuspect(member))
+  const census: Census = new Census(
+    table,
+    around,
+    (member) => suspicions.isSuspect(member),
+    () => suspicions.subjects(),
+  )
   const links = new LinkSet()
   const contacts = new Contacts()
   const timeout = new ProbeTimeout(config)
