@@ -78,6 +78,7 @@ function metadataOf(
 export const endpoints: Resource = {
   ...{ apiVersion: 'v1', kind: 'Endpoints', plural: 'endpoints', shortNames: ['ep'] },
   columns: [['Endpoints', ({ subsets = [] }) => listed(subsets.flatMap(placesIn))], age],
+  source: 'services',
   stems: services.stems,
   objectsAt: (state, stem) =>
     withTargets(state, stem).map(({ object, written, targets }) => {
@@ -111,6 +112,7 @@ export const endpointSlices: Resource = {
     ['Endpoints', (slice) => listed(slice.endpoints[0].addresses)],
     age,
   ],
+  source: 'services',
   stems: services.stems,
   objectsAt: (state, stem) =>
     withTargets(state, stem).flatMap(({ object, written, targets }) =>

@@ -27,6 +27,7 @@ export const events: Resource = {
     ['Message', ({ message }) => message],
     ['Name', ({ metadata }) => metadata.name, 'wide'],
   ],
+  source: 'jobs',
   stems: (state, scope) => [...stems(state, scope), ...pods.stems(state, scope)],
   objectsAt: (state, stem) => [
     ...objectsAt(state, stem),

@@ -16,6 +16,7 @@ import { type Resource, storedKind } from './resource.ts'
 
 export const ingresses: Resource = {
   ...storedKind('networking.k8s.io/v1', 'Ingress', 'ingresses'),
+  source: 'documents',
   shortNames: ['ing'],
   columns: [
     ['Class', ({ spec }) => spec?.ingressClassName ?? '<none>'],

@@ -57,6 +57,7 @@ export const pods: Resource = {
     ['Nominated Node', () => '<none>', 'wide'],
     ['Readiness Gates', () => '<none>', 'wide'],
   ],
+  source: 'jobs',
   stems: podStems,
   objectsAt: podsAt,
   write: (state, object, held) => write(state, object, held as HeldPod | undefined),

@@ -64,6 +64,7 @@ export const controllerRevisions: Resource = {
     ['Revision', ({ revision }) => revision],
     age,
   ],
+  source: 'jobs',
   stems: ownSets.stems,
   objectsAt: (state, stem) =>
     revisionsAt(state, stem, ['StatefulSet', 'DaemonSet'], asControllerRevision),

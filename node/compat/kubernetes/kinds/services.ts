@@ -49,6 +49,7 @@ export const services: Resource = {
     age,
     ['Selector', ({ spec }) => labelsText(spec.selector), 'wide'],
   ],
+  source: 'services',
   stems: (state, scope) => [
     ...stored.stems(state, scope),
     state.view.index(byOwnService).terms(prefixOfScope(scope)),

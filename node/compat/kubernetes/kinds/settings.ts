@@ -17,12 +17,14 @@ const noToken = 'no token is put into this Secret: `kubectl create token ACCOUNT
 
 export const configMaps: Resource = {
   ...withSettings(storedKind('v1', 'ConfigMap', 'configmaps')),
+  source: 'documents',
   shortNames: ['cm'],
   columns: [keys, age],
 }
 
 export const secrets: Resource = {
   ...withSettings(storedKind('v1', 'Secret', 'secrets')),
+  source: 'documents',
   fields: ['type'],
   columns: [['Type', ({ type }) => type], keys, age],
 }

@@ -15,7 +15,12 @@ function kept(
   more: Partial<Resource> = {},
 ): Resource {
   const plural = kind.toLowerCase().replace(/s$/, 'se').replace(/y$/, 'ie')
-  return { ...storedKind(apiVersion, kind, `${plural}s`, warning), columns: [age], ...more }
+  return {
+    ...storedKind(apiVersion, kind, `${plural}s`, warning),
+    source: 'documents',
+    columns: [age],
+    ...more,
+  }
 }
 
 const noPolicies =

@@ -30,6 +30,7 @@ type StatusOf = (workload: Workload, state: State) => Fields
 export function workloadKind(apiVersion: string, kind: string, plural: string, statusOf: StatusOf) {
   return {
     ...{ apiVersion, kind, plural, isInAll: true },
+    source: 'jobs' as const,
     stems: (state: State, scope: Scope): Stems[] => [jobStems(state, scope)],
     objectsAt: (state: State, stem: Named): HeldWorkload[] =>
       workloadsOfKind(state, stem, [kind]).map((workload) =>

@@ -6,10 +6,9 @@
 import { randomInt } from 'node:crypto'
 import { type Stamp, stampsPerMs } from '../../../../protocol/base/id.ts'
 import { callerOf } from '../../../api/auth/caller.ts'
-import type { Held } from '../kinds/resource.ts'
 import type { State } from '../store/state.ts'
 import type { Call } from './call.ts'
-import type { Objects } from './read.ts'
+import type { Found, Objects } from './read.ts'
 
 /** 10,000 objects of 3 KiB are 30 MiB. The newest listing stays, however long it is. */
 const objectsKept = 10_000
@@ -21,13 +20,13 @@ interface Listing {
   readonly objects: Objects
   readonly size: number
   /** Set while the client has not had the last page. */
-  readonly unfinished?: { readonly objects: Map<string, Held>; readonly endsAt: string }
+  readonly unfinished?: { readonly objects: Map<string, Found>; readonly endsAt: string }
   readonly at: number
 }
 
 export interface ListedPage {
   readonly after: string
-  readonly objects: readonly (readonly [string, Held])[]
+  readonly objects: readonly (readonly [string, Found])[]
   /** It is left out for the last page. */
   readonly endsAt?: string | undefined
 }
@@ -52,7 +51,7 @@ export class Listings {
     const key = keyOf(call, version)
     const before =
       after === ''
-        ? { objects: new Map<string, Held>(), endsAt: '' }
+        ? { objects: new Map<string, Found>(), endsAt: '' }
         : this.#kept.get(key)?.unfinished
     // If a page is asked for twice, nobody knows which answer the client has.
     if (before?.endsAt !== after) return this.#forget(key)

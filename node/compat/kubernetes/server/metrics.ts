@@ -5,11 +5,11 @@ import { signalOf } from '../../../http/stream.ts'
 import { type HeldNode, nodes } from '../kinds/nodes.ts'
 import { type HeldPod, pods } from '../kinds/pods.ts'
 import type { Resource } from '../kinds/resource.ts'
-import { type Fields, type KubeObject, timeAt } from '../objects/object.ts'
+import { type Fields, type KubeObject, namedBy, timeAt } from '../objects/object.ts'
 import { noSuchPath, notFound } from '../objects/refusals.ts'
 import { canonicalQuantity } from '../schema/quantity.ts'
 import { type Asked, warn } from './call.ts'
-import { selectionOf } from './read.ts'
+import { find, selectionOf } from './read.ts'
 import { scanAll } from './scan.ts'
 
 const apiVersion = 'metrics.k8s.io/v1beta1'
@@ -35,7 +35,12 @@ function metricsOf(
     const timestamp = timeAt(state.now)
     const call = { ...asked, resource }
     const selected = await scanAll(call, selectionOf(call))
-    const items = (await measure(asked, [...selected.values()])).map(([object, figures]) => {
+    const held = await asked.store
+      .reading()
+      .flatMap(selected.values(), ({ object }, current) =>
+        [find(current, { resource, ...namedBy(object) }) ?? []].flat(),
+      )
+    const items = (await measure(asked, held)).map(([object, figures]) => {
       const { name, namespace, labels } = object.metadata
       const metadata = { name, namespace, labels, creationTimestamp: timestamp }
       return { metadata, timestamp, window, ...figures }

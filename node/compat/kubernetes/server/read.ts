@@ -11,8 +11,18 @@ import type { State } from '../store/state.ts'
 import { possibleStems } from '../store/stems.ts'
 import type { Call } from './call.ts'
 
-/** The map is sorted by its keys, which `keyOf` makes. */
-export type Objects = ReadonlyMap<string, Held>
+/** Lists and watches keep thousands of these, so it lacks what the object was computed from. */
+export interface Found extends Held {
+  /** The key of the stem at which it was found. */
+  readonly stem: string
+}
+
+export function foundAt(stem: string, { object, written, changed = 0, relabelled }: Held): Found {
+  return { object, written, changed, relabelled, stem }
+}
+
+/** `keyOf` makes the keys. The map of a scan is sorted by them. */
+export type Objects = ReadonlyMap<string, Found>
 
 type Wanted = Pick<Call, 'resource' | 'namespace' | 'name'>
 

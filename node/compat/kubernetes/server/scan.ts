@@ -5,7 +5,7 @@ import { keyOf, namedBy } from '../objects/object.ts'
 import type { State } from '../store/state.ts'
 import { mergedStems, parseKey, possibleStems } from '../store/stems.ts'
 import type { Call } from './call.ts'
-import { find, type Objects, type Selection } from './read.ts'
+import { type Found, find, foundAt, type Objects, type Selection } from './read.ts'
 
 type Scanned = Pick<Call, 'store' | 'resource' | 'namespace'>
 
@@ -47,10 +47,11 @@ export async function scan(
   reading: Reading<State> = call.store.reading(),
 ): Promise<Scan> {
   const { store, resource, namespace } = call
-  const objects = new Map<string, Held>()
+  const objects = new Map<string, Found>()
   // A later stem may still have an object with a smaller key than these, or with the same.
-  const open = new Map<string, Held>()
-  const add = (held: Held): void => void open.set(keyOf(namedBy(held.object)), held)
+  const open = new Map<string, Found>()
+  const add = (held: Held, stem: string): void =>
+    void open.set(keyOf(namedBy(held.object)), foundAt(stem, held))
   const closeBefore = (stem?: string): void => {
     for (const key of [...open.keys()].filter((key) => stem === undefined || key < stem).sort()) {
       if (key > after && selection.has(open.get(key)!)) objects.set(key, open.get(key)!)
@@ -74,12 +75,13 @@ export async function scan(
   if (selection.onlyName === undefined)
     await reading.forEach(stemsToVisit(), (key, state) => {
       const stem = parseKey(key)
-      if (selection.isVisible(stem)) resource.objectsAt(state, stem).toReversed().forEach(add)
+      if (!selection.isVisible(stem)) return
+      for (const held of resource.objectsAt(state, stem).toReversed()) add(held, key)
     })
   else
     await reading.forEach([selection.onlyName], (name, state) => {
       const held = find(state, { resource, namespace, name })
-      if (held !== undefined) add(held)
+      if (held !== undefined) add(held, keyOf(namedBy(held.object)))
     })
   if (isComplete) closeBefore()
   return { objects, isComplete }

@@ -1,26 +1,24 @@
 /**
- * Watches. While there are any, the objects are computed again in slices whenever the records have changed, and each
- * client is told how they differ from what it was told last. A slow client therefore costs no queue: it skips the
- * states in between.
+ * Watches. While there are any, the objects that a change concerns are computed again in slices, and each client is
+ * told how they differ from what it was told last. A slow client therefore costs no queue: it skips the states in
+ * between.
  */
 
 import type { ServerResponse } from 'node:http'
-import type { Millis, Stamp } from '../../../../protocol/base/id.ts'
+import type { Stamp } from '../../../../protocol/base/id.ts'
 import { isEqual } from '../../shared/json.ts'
-import type { Reading } from '../../shared/reading.ts'
 import type { Held } from '../kinds/resource.ts'
 import type { OnError } from '../mount.ts'
 import type { Fields } from '../objects/object.ts'
 import { StatusError } from '../schema/status-error.ts'
-import type { State } from '../store/state.ts'
-import type { Store } from '../store/store.ts'
 import { authorize } from './authorize.ts'
 import { type Call, isSet, numberOf } from './call.ts'
 import type { Listings } from './listings.ts'
+import { type Compared, Known, Look, type News } from './look.ts'
 import { presentOne } from './present.ts'
 import { type Objects, type Selection, selectionOf, shown, versionOf } from './read.ts'
 import { eventsSince, type Seen, type WatchEvent } from './resume.ts'
-import { everything, scanAll } from './scan.ts'
+import { TouchedFeed } from './touched.ts'
 
 /** Half of the API's connections, so that others still get one. */
 const watchesMax = 512
@@ -38,36 +36,10 @@ interface Watcher {
   readonly response: ServerResponse
   readonly endsAt: number
   /** It is undefined until the client has had its first events. */
-  known: Objects | undefined
+  known: Known | undefined
+  /** The last look has updated it, so it needs only the changes since then. */
+  isInStep: boolean
   bookmarkedAt: number
-}
-
-/** One look at the objects. Watches of the same kind and namespace share what it computes. */
-class Look {
-  readonly reading: Reading<State>
-  /** These are of the beginning of the look, so they are not later than anything that it has read. */
-  readonly now: Millis
-  readonly stamp: Stamp
-  readonly version: Stamp
-  readonly #scans = new Map<string, Promise<Objects>>()
-
-  constructor(store: Store, listings: Listings) {
-    const state = store.state()
-    this.reading = store.reading()
-    this.now = state.now
-    this.stamp = state.stamp
-    this.version = listings.newVersion(state)
-  }
-
-  /** Resolves with the objects that the watch selects, and with all that it has chosen them from. */
-  async at(call: Call, { onlyName, has }: Selection): Promise<Seen> {
-    const { resource, namespace } = call
-    const key = JSON.stringify([resource.apiVersion, resource.plural, namespace, onlyName])
-    if (!this.#scans.has(key))
-      this.#scans.set(key, scanAll(call, { ...everything, onlyName }, this.reading))
-    const all = await this.#scans.get(key)!
-    return { all, present: new Map(await this.reading.filter(all, ([, held]) => has(held))) }
-  }
 }
 
 export class Watches {
@@ -79,7 +51,9 @@ export class Watches {
   /** It stays set during a look. */
   #timer: NodeJS.Timeout | undefined
   #isClosed = false
-  #looked = { digest: '', at: 0 }
+  #digest = ''
+  #refreshed = { count: 0, at: 0 }
+  #feed: TouchedFeed | undefined
 
   constructor(listings: Listings, onError: OnError) {
     this.#listings = listings
@@ -110,6 +84,7 @@ export class Watches {
       response,
       endsAt,
       known: undefined,
+      isInStep: false,
       bookmarkedAt: look.now,
     }
     if (response.destroyed) return
@@ -118,13 +93,14 @@ export class Watches {
     response.once('close', () => this.#watchers.delete(watcher))
     await this.#guarded(watcher, () => this.#begin(watcher, look, seen, version))
     // A look may have passed this watch over meanwhile.
-    if (digest !== call.backend.view().digest()) this.#looked = { digest: '', at: 0 }
+    if (digest !== call.backend.view().digest()) this.#digest = ''
     this.#timer ??= setTimeout(() => this.#look(), lookMs).unref()
   }
 
   close(): void {
     this.#isClosed = true
     clearTimeout(this.#timer)
+    this.#feed?.close()
     for (const watcher of this.#watchers) this.#end(watcher)
   }
 
@@ -139,10 +115,12 @@ export class Watches {
     const listed: Objects | undefined =
       version && !wantsAll ? this.#listings.recall(call, version) : new Map()
     const events = listed
-      ? await differences(listed, seen.present, look)
+      ? await differences({ before: listed, after: seen.present }, look)
       : await eventsSince(call, selection, look.reading, version!, seen)
     await send(watcher, look, events)
-    watcher.known = seen.present
+    const known = new Known()
+    await known.update({ before: new Map(), after: seen.present }, look.reading)
+    watcher.known = known
     if (wantsAll)
       this.#bookmark(watcher, look, { annotations: { 'k8s.io/initial-events-end': 'true' } })
     else if (listed === undefined) this.#bookmark(watcher, look)
@@ -152,32 +130,41 @@ export class Watches {
     const [first] = this.#watchers
     if (first === undefined) {
       this.#timer = undefined
+      this.#feed?.close()
+      this.#feed = undefined
       return
     }
     const { backend, store } = first.call
+    this.#feed ??= new TouchedFeed(store)
     const [digest, at] = [backend.view().digest(), performance.now()]
-    if (digest !== this.#looked.digest || at >= this.#looked.at + refreshMs) {
-      this.#looked = { digest, at }
+    const isRefresh = at >= this.#refreshed.at + refreshMs
+    if (isRefresh) this.#refreshed = { count: this.#refreshed.count + 1, at }
+    if (isRefresh || digest !== this.#digest) {
+      this.#digest = digest
       await store.catchUp()
       // One that begins during the look may be told newer objects than the look has.
       const begun = [...this.#watchers].filter(({ known }) => known !== undefined)
       const look = new Look(store, this.#listings)
-      for (const watcher of begun) await this.#guarded(watcher, () => this.#update(watcher, look))
+      const touched = await this.#feed.take(isRefresh)
+      const news = touched && { touched, refresh: isRefresh ? this.#refreshed.count : undefined }
+      for (const watcher of begun)
+        await this.#guarded(watcher, () => this.#update(watcher, look, news))
     }
     const restMs = Math.min(refreshMs, restPerWork * (performance.now() - at))
     this.#timer = setTimeout(() => this.#look(), Math.max(lookMs, restMs)).unref()
   }
 
-  async #update(watcher: Watcher, look: Look): Promise<void> {
-    const { call, selection, response } = watcher
+  async #update(watcher: Watcher, look: Look, news: News | undefined): Promise<void> {
+    const { call, selection, response, known, isInStep } = watcher
     const isOver = look.now >= watcher.endsAt
     if (!this.#watchers.has(watcher)) return
+    watcher.isInStep = !response.writableNeedDrain
     if (response.writableNeedDrain) return void (isOver && response.destroy())
-    const { present } = await look.at(call, selection)
+    const compared = await look.compare(call, selection, known!, isInStep ? news : undefined)
     // The binding by which it has begun may be gone.
     authorize(call, call.resource.isGlobal ?? false)
-    await send(watcher, look, await differences(watcher.known!, present, look))
-    watcher.known = present
+    await send(watcher, look, await differences(compared, look))
+    await known!.update(compared, look.reading)
     if (isOver || look.now >= watcher.bookmarkedAt + bookmarkMs) this.#bookmark(watcher, look)
     if (isOver) this.#end(watcher)
     await look.reading.pauseIfDue()
@@ -187,7 +174,7 @@ export class Watches {
   #bookmark(watcher: Watcher, { version, now }: Look, more: Fields = {}): void {
     const { call, known, response } = watcher
     if (!isSet(call, 'allowWatchBookmarks')) return
-    this.#listings.remember(call, version, known!)
+    this.#listings.remember(call, version, new Map(known!.objects))
     watcher.bookmarkedAt = now
     const { apiVersion, kind } = call.resource
     write(response, 'BOOKMARK', {
@@ -230,8 +217,7 @@ function write(response: ServerResponse, type: string, object: Fields): void {
 
 /** An object whose uid has changed is another one. Informers skip an event whose version they have seen. */
 async function differences(
-  before: Objects,
-  after: Objects,
+  { before, after }: Compared,
   { stamp, reading }: Look,
 ): Promise<WatchEvent[]> {
   const isSame = (a: Held, b: Held | undefined) => a.object.metadata.uid === b?.object.metadata.uid

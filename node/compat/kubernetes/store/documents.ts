@@ -87,8 +87,12 @@ export function fitsOneRecord(content: Content): boolean {
   return pack({ ...content, relabelled: Number.MAX_SAFE_INTEGER }, partLength - 64) !== undefined
 }
 
+export function isPart(name: string): boolean {
+  return name.startsWith(partPrefix)
+}
+
 export function isNewPart({ name, body }: DocumentChange): boolean {
-  return body !== null && name.startsWith(partPrefix)
+  return body !== null && isPart(name)
 }
 
 function partNames(id: string, count: number): string[] {
@@ -203,7 +207,7 @@ export class Documents {
     let hasNewPart = false
     for (const name of this.#feed.take(view, this.#all.keys())) {
       if (belongsToJob(name) || name.startsWith('k8s:')) this.#due.add(name)
-      hasNewPart ||= name.startsWith(partPrefix)
+      hasNewPart ||= isPart(name)
     }
     if (hasNewPart) for (const name of this.#incomplete) this.#due.add(name)
   }

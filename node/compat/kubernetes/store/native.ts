@@ -18,7 +18,14 @@ import { markNames } from './marks.ts'
 import { lastPartOf, namespaceOf } from './state.ts'
 
 /** It has the defaults of its kind, and neither a uid nor a time. */
-export const objectOfJob = remembered((job: JobSpec): KubeObject => {
+export function objectOfJob(job: JobSpec): KubeObject {
+  return JSON.parse(textOfJob(job))
+}
+
+/** V8 marks many values of a weak map while it stops the agent. One text takes far less time than all of its objects. */
+const textOfJob = remembered((job: JobSpec): string => JSON.stringify(translated(job)))
+
+function translated(job: JobSpec): KubeObject {
   // A batch with parameters has only runs, so it is a CronJob that no time starts.
   const onDemand = job.parameters && !job.schedule && { schedule: { cron: '@dispatch' } }
   const shown = { ...workloadOf({ ...job, ...onDemand }) } as Fields as KubeObject
@@ -28,7 +35,7 @@ export const objectOfJob = remembered((job: JobSpec): KubeObject => {
   const whole = withTemplate({ ...shown, metadata }, { ...template, metadata: { labels } })
   // It is brought into the form in which a client's copy of it comes back.
   return withDefaults(without(checkFields(whole, whole, 'Ignore').object as KubeObject, 'status'))
-})
+}
 
 export function templateOfJob(job: JobSpec): Fields {
   return templateIn(objectOfJob(job))

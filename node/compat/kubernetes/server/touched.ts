@@ -1,0 +1,98 @@
+/** Tells watches which stems may have other objects since the last look. */
+import type { JobId } from '../../../../protocol/base/id.ts'
+import type { Changes, Follower } from '../../../../protocol/contract/changes.ts'
+import { belongsToJob } from '../../../../protocol/records/document.ts'
+import type { JobSpec } from '../../../../protocol/records/job/job.ts'
+import { jobOfRun } from '../../../../protocol/records/job/job-id.ts'
+import { kindOf, kinds } from '../../../../protocol/records/kinds.ts'
+import type { Reading } from '../../shared/reading.ts'
+import type { Resource } from '../kinds/resource.ts'
+import type { Named } from '../objects/object.ts'
+import { isPart, parseDocumentName } from '../store/documents.ts'
+import { namespaceOf, type State } from '../store/state.ts'
+import { possibleStems, stemOfJob } from '../store/stems.ts'
+import type { Store } from '../store/store.ts'
+
+export interface Touched {
+  readonly jobs: ReadonlySet<JobId>
+  readonly documents: readonly (Named & { readonly plural: string })[]
+}
+
+/** A slot gets a pod when it has waited for 2 s, and no record tells that. So a job is due at this many refreshes. */
+const refreshesPerChange = 4
+/** Further jobs of one second are left to the sweep of look.ts. */
+const recentMax = 10_000
+
+export class TouchedFeed {
+  readonly #store: Store
+  readonly #follower: Follower
+  /** The jobs that changed between two refreshes, the newest first. */
+  #recent = [new Set<JobId>()]
+
+  constructor(store: Store) {
+    this.#store = store
+    this.#follower = store.state().view.follow()
+  }
+
+  close(): void {
+    this.#follower.close()
+  }
+
+  /** Resolves with undefined if anything may have changed. */
+  async take(isRefresh: boolean): Promise<Touched | undefined> {
+    const changes = this.#follower.take()
+    const reading = this.#store.reading()
+    const jobs = new Set(changes ? await jobsIn(changes, reading) : [])
+    for (const id of jobs) if (this.#recent[0]!.size < recentMax) this.#recent[0]!.add(id)
+    if (isRefresh) {
+      for (const earlier of this.#recent) for (const id of earlier) jobs.add(id)
+      this.#recent = [new Set<JobId>(), ...this.#recent].slice(0, refreshesPerChange)
+    }
+    const names = await reading.flatMap(changes?.keys ?? [], documentIn)
+    // The name of a part does not tell which object it completes.
+    if (changes === undefined || names.some(isPart)) return undefined
+    return { jobs, documents: names.flatMap((name) => parseDocumentName(name) ?? []) }
+  }
+}
+
+function documentIn(key: string): string[] {
+  return kinds.document.isKindOf(key) ? [kinds.document.idsOf(key)[0]] : []
+}
+
+async function jobsIn({ keys, jobs, members }: Changes, reading: Reading<State>): Promise<JobId[]> {
+  const written = await reading.flatMap(keys, (key) => {
+    const kind = kindOf(key)
+    if (kind?.prefix === kinds.spec.prefix) return [kind.idsOf(key)[0]!]
+    return documentIn(key).filter(belongsToJob)
+  })
+  const hosted = await reading.flatMap(members, (member, { view }) =>
+    view.allocations({ member }).map(({ body }) => body.job),
+  )
+  return [...jobs, ...written, ...hosted].map(jobOfRun)
+}
+
+/** Clients write these beside the pods and runs of a job. */
+const notes = ['pods', 'runs']
+
+/** The kind must have a `source`. */
+export async function stemsTouched(
+  { plural, source }: Resource,
+  { jobs, documents }: Touched,
+  reading: Reading<State>,
+): Promise<Named[]> {
+  const stored = source === 'services' ? 'services' : plural
+  const own = documents.filter((each) => each.plural === stored)
+  if (source === 'documents') return own
+  if (source === 'services') return [...own, ...(await reading.flatMap(jobs, servicesOf))]
+  const noted = documents.filter((each) => notes.includes(each.plural)).flatMap(possibleStems)
+  return [...own, ...noted, ...(await reading.map(jobs, stemOfJob))]
+}
+
+/** Returns the services that the job has, or has had in a version that is kept. */
+function servicesOf(id: JobId, { view }: State): Named[] {
+  const written = view.history(id).filter(({ field }) => field === 'spec')
+  const specs = [view.specs(id)?.activeSpec, ...written.map(({ value }) => value as JobSpec | null)]
+  return specs
+    .flatMap((spec) => spec?.services ?? [])
+    .map(({ name }) => ({ namespace: namespaceOf(id), name }))
+}
