@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { misspelt } from '../../../protocol/base/nearest.ts'
 import { readTextFile } from '../../base/decode-text.ts'
+import { Slices } from '../../base/slices.ts'
 import { type Package, PackageFailure, readPackage } from './package.ts'
 
 const ownDirectory = fileURLToPath(new URL('./catalog/', import.meta.url))
@@ -13,11 +14,25 @@ const isPackageFile = /\.ya?ml$/
 const bytesMax = 1024 * 1024
 const answerMs = 30_000
 
-/** Returns the packages in the order of their names. */
-export async function listPackages(): Promise<Package[]> {
+/** The catalog is a part of the program, so it never changes. */
+let catalog: Promise<readonly Package[]> | undefined
+
+/** Returns the packages in the order of their names. All callers get the same objects. */
+export function listPackages(): Promise<readonly Package[]> {
+  catalog ??= readCatalog().catch((error) => {
+    catalog = undefined
+    throw error
+  })
+  return catalog
+}
+
+async function readCatalog(): Promise<Package[]> {
   const packages: Package[] = []
-  // One at a time, so that the event loop runs between them.
-  for (const path of (await ownPackages()).values()) packages.push(await readFrom(path))
+  const slices = new Slices()
+  for (const path of (await ownPackages()).values()) {
+    packages.push(await readFrom(path))
+    await slices.pauseIfDue()
+  }
   return packages
 }
 

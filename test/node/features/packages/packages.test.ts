@@ -177,6 +177,7 @@ packages('each package makes jobs that an agent takes, those of the manual, too'
   const example = /```yaml\n(package: hello\n[\s\S]*?)```/.exec(manual)![1]!
   const all = await listPackages()
   assert.ok(all.length > 0)
+  assert.ok((await listPackages()) === all, 'the catalog was read again')
   const others = [readPackage('packages.md', example), readPackage('template.yaml', template)]
   for (const each of [...others, ...all]) {
     for (const job of render(each, each.package, {}).jobs) {
