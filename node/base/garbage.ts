@@ -19,11 +19,11 @@ let gc: ((how: object) => Promise<void>) | undefined
 
 /** Of a core. An agent with nothing to do uses a hundredth. */
 const calmShare = 0.05
+/** The start leaves 7 MiB of garbage. The first look collects it, unless the agent does more than meet the others. */
+const startingShare = 0.2
 /** With 5 s for each look, 0.2 s / 60 s = 0.3 % of a core at worst. */
 const looksBetween = 12
 const worthBytes = 4 * 1024 * 1024
-/** An idle agent holds a third of this. More may be a member's share that fills slowly, so garbage has to go sooner. */
-const largeBytes = 128 * 1024 * 1024
 /** To collect more than this at once could stop the agent for a second. A cluster with so much is left to V8. */
 const quicklyCollectedBytes = 256 * 1024 * 1024
 
@@ -32,8 +32,8 @@ export function collectWhenCalm(lookEveryMs = 5000, waitedMs = readWaitedMs): vo
   let cpu = process.cpuUsage()
   let waited = waitedMs()
   let heldAtLast = 0
-  // An agent that ends within a minute, as most in tests do, need not collect anything.
   let looksLeft = looksBetween
+  let isFirst = true
   const look = async () => {
     const { user, system } = process.cpuUsage(cpu)
     cpu = process.cpuUsage()
@@ -41,9 +41,11 @@ export function collectWhenCalm(lookEveryMs = 5000, waitedMs = readWaitedMs): vo
     const hadToWait = waitedMs() - waited > usedMs
     waited = waitedMs()
     looksLeft -= 1
-    if (heldBytes() > largeBytes && heldBytes() < quicklyCollectedBytes) collectSooner()
-    if (hadToWait || usedMs > calmShare * lookEveryMs) return
-    if (looksLeft > 0 || heldBytes() < heldAtLast + worthBytes) return
+    limitGrowth()
+    const [isDue, share] = isFirst ? [true, startingShare] : [looksLeft <= 0, calmShare]
+    isFirst = false
+    if (hadToWait || usedMs > share * lookEveryMs) return
+    if (!isDue || heldBytes() < heldAtLast + worthBytes) return
     looksLeft = looksBetween
     await collect('last-resort')
     heldAtLast = heldBytes()
@@ -51,13 +53,29 @@ export function collectWhenCalm(lookEveryMs = 5000, waitedMs = readWaitedMs): vo
   setInterval(() => void look(), lookEveryMs).unref()
 }
 
+/**
+ * V8 would let a busy heap grow to four times what it holds before it collects. With much less room than this it cannot
+ * finish its small steps in time, and stops the agent for the rest.
+ */
+const growthBytes = 48 * 1024 * 1024
+
+/** Returns by how much the heap may grow until V8 collects it in small steps. */
+export function growthPercent(usedBytes: number): number {
+  return Math.max(10, Math.min(300, Math.round((100 * growthBytes) / usedBytes)))
+}
+
+function limitGrowth(): void {
+  if (frugal !== undefined) return
+  setFlagsFromString(`--heap-growing-percent=${growthPercent(getHeapStatistics().used_heap_size)}`)
+}
+
 /** The flags are taken back so long after the last call, because they slow the agent down. */
 const frugalMs = 60_000
 let frugal: NodeJS.Timeout | undefined
 
 /**
- * V8 lets a busy heap grow to four times what it holds before it collects. For the next minute it may grow by a tenth,
- * and V8 gives free pages back. V8 sets the next limit when it collects, so it has to collect once now.
+ * For the next minute the heap may grow by only a tenth, and V8 gives free pages back. V8 sets the next limit when it
+ * collects, so it has to collect once now.
  */
 export function collectSooner(): void {
   if (frugal !== undefined) return void frugal.refresh()
@@ -65,7 +83,8 @@ export function collectSooner(): void {
   if (heldBytes() < quicklyCollectedBytes) void collect('regular')
   frugal = setTimeout(() => {
     frugal = undefined
-    setFlagsFromString('--heap-growing-percent=0 --no-optimize-for-size')
+    setFlagsFromString('--no-optimize-for-size')
+    limitGrowth()
   }, frugalMs).unref()
 }
 

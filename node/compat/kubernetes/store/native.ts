@@ -22,7 +22,7 @@ export function objectOfJob(job: JobSpec): KubeObject {
   return JSON.parse(textOfJob(job))
 }
 
-/** V8 marks many values of a weak map while it stops the agent. One text takes far less time than all of its objects. */
+/** V8 marks many values of a weak map while it stops the agent. It marks one text far sooner than many objects. */
 const textOfJob = remembered((job: JobSpec): string => JSON.stringify(translated(job)))
 
 function translated(job: JobSpec): KubeObject {
