@@ -4,6 +4,7 @@
  */
 import { cpSync, globSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
+import { isBuiltin } from 'node:module'
 import { dirname, relative } from 'node:path'
 import { build } from 'rolldown'
 
@@ -27,6 +28,12 @@ const assets = [
 ]
 /** Native code stays in its packages. The client of Docker's engine works without its two. */
 const native = [/^classic-level$/, /^cpu-features$/, /\.node$/]
+/** Fastify loads these only for routes with its schemas, and for `inject`. The agent uses neither. */
+const unused = [
+  '@fastify/ajv-compiler',
+  '@fastify/fast-json-stringify-compiler',
+  'light-my-request',
+]
 
 /** Files that are read beside a source must be found from the chunk that it becomes a part of. */
 const placesOfSources = {
@@ -82,15 +89,53 @@ const patchLibraries = {
   },
 }
 
+/**
+ * To import a module of Node.js reads all of its exports, and many of those load further modules when they are read.
+ * For example, `node:fs` loads streams and readline. `getBuiltinModule` loads only what is used.
+ */
+const onlyUsedBuiltins = {
+  name: 'only-used-builtins',
+  renderChunk(code) {
+    return code.replace(
+      /^import (?:(\S+), )?(\{[^}]*\}|\S+) from "([\w:/]+)";$/gm,
+      (line, whole, part, name) => {
+        if (!isBuiltin(name)) return line
+        const bindings = whole === undefined ? [part] : [whole, part]
+        const loaded = `globalThis.process.getBuiltinModule("${name}")`
+        return bindings
+          .map((each) => `const ${each.replaceAll(' as ', ': ')} = ${loaded};`)
+          .join(' ')
+      },
+    )
+  },
+}
+
+/** Commander loads `node:child_process` for subcommands that are programs of their own. We have none. */
+const lateChildProcess = {
+  name: 'late-child-process',
+  transform(code, id) {
+    if (!id.endsWith('commander/lib/command.js')) return null
+    const early = "const childProcess = require('node:child_process');"
+    if (!code.includes(early)) throw new Error(`${id} has changed: is this plugin still needed?`)
+    return code.replace(early, '').replaceAll('childProcess.', "require('node:child_process').")
+  },
+}
+
 const startedAt = new Date()
 rmSync('dist', { recursive: true, force: true })
 const common = {
   platform: 'node',
-  external: native,
-  plugins: [placesOfSources, patchLibraries, asciiOnly],
+  external: [...native, ...unused],
+  plugins: [placesOfSources, noErrorPerChunk, lateChildProcess, onlyUsedBuiltins, asciiOnly],
   logLevel: 'warn',
 }
-const output = { dir: 'dist', format: 'esm', chunkFileNames: '[name]-[hash].js' }
+const output = {
+  dir: 'dist',
+  format: 'esm',
+  chunkFileNames: '[name]-[hash].js',
+  // A process keeps its source in memory, with all comments.
+  comments: { legal: true, annotation: false, jsdoc: false },
+}
 const inputOf = (entry) => [entry, `${entry}.ts`]
 await build({ ...common, input: Object.fromEntries(entries.map(inputOf)), output })
 // Agents keep a copy of this one, so it shares no file with the others.

@@ -256,6 +256,11 @@ function isForUnknownMethod({ code }: FastifyError): boolean {
   return code === 'FST_ERR_ROUTE_MISSING_CONTENT_TYPE'
 }
 
+/** Without it Fastify loads its own compilers at each start, although no route has a schema for them. */
+function noCompiler(): never {
+  throw new Error('a route must not give a schema to Fastify')
+}
+
 function createServer(routes: readonly Route[], options: ApiOptions): FastifyInstance {
   const { requestTimeoutMs = requestTimeoutDefaultMs } = options
   const app = fastify({
@@ -273,6 +278,9 @@ function createServer(routes: readonly Route[], options: ApiOptions): FastifyIns
       shouldUpgradeCallback: wantsUpgrade,
     },
     routerOptions: { maxParamLength: 2 * limits.keyLength },
+    schemaController: {
+      compilersFactory: { buildValidator: noCompiler, buildSerializer: noCompiler },
+    },
     clientErrorHandler: answerClientError,
     frameworkErrors: (error, request, reply) => fail(error, request, reply),
   })

@@ -56,7 +56,7 @@ export interface NamesInit {
 }
 
 /** The connections that it passes on are outside of the heap. */
-const heap = ['--max-semi-space-size=2', '--max-old-space-size=256']
+const heap = ['--max-semi-space-size=2', '--max-old-space-size=256', '--no-parallel-scavenge']
 
 const program = fileURLToPath(new URL('./process.ts', import.meta.url))
 /** The process starts within half a second, but not on a busy machine. */
@@ -279,11 +279,15 @@ export class Names {
   /** Resolves with a connection to it, or with undefined if it cannot serve. */
   async #startProcess(): Promise<Socket | undefined> {
     const [first, ...rest] = withoutOurFiles(this.#command)
-    const { PATH = defaultPath, NODE_COMPILE_CACHE } = process.env
+    const { PATH = defaultPath, NODE_COMPILE_CACHE, MALLOC_ARENA_MAX } = process.env
     const child = spawn(first, rest, {
       cwd: '/',
       detached: true,
-      env: { PATH, ...(NODE_COMPILE_CACHE && { NODE_COMPILE_CACHE }) },
+      env: {
+        PATH,
+        ...(NODE_COMPILE_CACHE && { NODE_COMPILE_CACHE }),
+        ...(MALLOC_ARENA_MAX && { MALLOC_ARENA_MAX }),
+      },
       stdio: ['ignore', 'ignore', 'pipe'],
     })
     const ended = Promise.all([text(child.stderr), once(child, 'exit')])
