@@ -18,7 +18,9 @@ interface CatchUpInit {
 
 export async function catchUp(init: CatchUpInit): Promise<void> {
   const view = init.view()
-  const knowsOthers = view.nodes().some(({ id, state }) => id !== view.self && state !== 'left')
+  const knowsOthers = view
+    .nodeBriefs()
+    .some(({ id, state }) => id !== view.self && state !== 'left')
   if (!knowsOthers && !init.joins) return
   const startedAt = performance.now()
   while (!init.hasCompared() && !init.isClosing()) {
@@ -29,5 +31,5 @@ export async function catchUp(init: CatchUpInit): Promise<void> {
 }
 
 function hasPeers(view: ClusterView): boolean {
-  return view.nodes().some(({ id, state }) => id !== view.self && state === 'alive')
+  return view.nodeBriefs().some(({ id, state }) => id !== view.self && state === 'alive')
 }

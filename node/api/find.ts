@@ -4,6 +4,7 @@ import type {
   AllocationView,
   ClusterView,
   JobView,
+  NodeBrief,
   NodeView,
 } from '../../protocol/contract/view.ts'
 import { byTerms } from '../../protocol/placement/state/job-index.ts'
@@ -60,18 +61,20 @@ export function findAllocation(view: ClusterView, id: string): AllocationView {
 export function findNode(view: ClusterView, name: string): NodeView {
   const exact = view.node(name)
   if (exact !== undefined) return exact
-  const nodes = view.nodes()
+  const nodes = view.nodeBriefs()
   const named = nodes.filter((node) => node.body?.name === name)
   const fits = named.length > 0 ? named : nodes.filter((node) => isPartOf(name, node.id))
-  if (fits.length === 1) return fits[0]!
+  if (fits.length === 1) return view.node(fits[0]!.id)!
   if (fits.length === 0) throw new RequestProblem('not-found', `no node ${name}`)
-  return theOnlyPresent(fits, name)
+  return view.node(theOnlyPresent(fits, name).id)!
 }
 
 /** Machines may have had one name in turn. Returns all of them that are down, or else the one node that is meant. */
 export function findGoneNodes(view: ClusterView, name: string): NodeView[] {
-  const gone = view.nodes().filter(({ body, state }) => body?.name === name && state === 'down')
-  return gone.length > 0 ? gone : [findNode(view, name)]
+  const gone = view
+    .nodeBriefs()
+    .filter(({ body, state }) => body?.name === name && state === 'down')
+  return gone.length > 0 ? gone.map(({ id }) => view.node(id)!) : [findNode(view, name)]
 }
 
 export function isPartOf(name: string, id: string): boolean {
@@ -79,7 +82,7 @@ export function isPartOf(name: string, id: string): boolean {
 }
 
 /** A machine that was set up anew has its old name and a new id, and the node with its old id is down or has left. */
-function theOnlyPresent(fits: readonly NodeView[], name: string): NodeView {
+function theOnlyPresent(fits: readonly NodeBrief[], name: string): NodeBrief {
   const present = fits.filter((node) => node.state === 'alive' || node.state === 'suspect')
   if (present.length === 1) return present[0]!
   const meant = present.length > 0 ? present : fits

@@ -126,7 +126,7 @@ async function askSomeEngine(backend: Backend, docker: DockerSpec): Promise<Answ
   const view = backend.view()
   if (view.node(view.self)?.body?.runtimes.includes('docker')) return await askOwn(backend, docker)
   const able = view
-    .nodes()
+    .nodeBriefs()
     .filter(({ state, body }) => state === 'alive' && body?.runtimes.includes('docker'))
   const other = able.find(({ linked }) => linked) ?? able[0]
   if (other === undefined) return {}

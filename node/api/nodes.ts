@@ -142,10 +142,16 @@ export function nodeRoutes(backend: Backend): Route[] {
       query: { ...paging, state: nodeStates },
       answers: { 200: { shape: listOf(nodeShape) } },
       handle({ query }) {
-        const all = backend.view().nodes()
+        const view = backend.view()
+        const all = view.nodeBriefs()
         const { state } = query
         const selected = state === undefined ? all : all.filter((node) => node.state === state)
-        return page(selected, (node) => [node.body?.name ?? '', node.id], query, present)
+        return page(
+          selected,
+          (node) => [node.body?.name ?? '', node.id],
+          query,
+          ({ id }) => present(view.node(id)!),
+        )
       },
     }),
     route({

@@ -4,6 +4,7 @@ import type { MemberId } from '../../protocol/base/id.ts'
 import { boolean, type Infer, list, literal, object, optional } from '../../protocol/base/schema.ts'
 import type { ServiceView } from '../../protocol/contract/service.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
+import { byService } from '../../protocol/views/service.ts'
 import { flatMapInSlices } from '../base/slices.ts'
 import { readBytes } from '../http/body.ts'
 import { folder } from '../http/folder-parameter.ts'
@@ -24,7 +25,7 @@ import { meantService, noService } from './services/find-service.ts'
 import { targetGroupsShape, targetsOf } from './services/prometheus.ts'
 import { ServiceWatches } from './services/watches.ts'
 import { anyText, memberId, whole } from './shapes.ts'
-import { prefixOf } from './whole-cluster.ts'
+import { buildIndexes, prefixOf } from './whole-cluster.ts'
 
 const serviceSchema = object({
   name: anyText,
@@ -103,7 +104,8 @@ export function serviceRoutes(backend: Backend): Route[] {
       summary: 'List services and their endpoints, from the replicated state',
       query: { ...paging, folder },
       answers: { 200: { shape: listOf(serviceShape) } },
-      handle({ query, request }) {
+      async handle({ query, request }) {
+        await buildIndexes(backend.view(), byService)
         const present = presenter(backend.view())
         const view = viewFor(backend, request)
         const services: LazyList<ServiceView> = {
@@ -121,10 +123,11 @@ export function serviceRoutes(backend: Backend): Route[] {
       forTasks: true,
       summary: 'List TCP endpoints for Prometheus `http_sd_configs`',
       answers: { 200: { shape: targetGroupsShape } },
-      handle({ request }) {
+      async handle({ request }) {
+        await buildIndexes(backend.view(), byService)
         const view = viewFor(backend, request)
         const nameOf = nodeNames(backend.view())
-        return flatMapInSlices(view.serviceNames(), (name) =>
+        return await flatMapInSlices(view.serviceNames(), (name) =>
           targetsOf(serviceAsList(view, name), nameOf),
         )
       },

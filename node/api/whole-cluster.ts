@@ -1,7 +1,17 @@
 /** Reads all jobs or allocations in slices. Each item is consistent in itself, but they are of different moments. */
 import type { JobId } from '../../protocol/base/id.ts'
 import type { AllocationView, ClusterView, JobView } from '../../protocol/contract/view.ts'
-import { flatMapInSlices } from '../base/slices.ts'
+import type { IndexKind, TermIndex } from '../../protocol/placement/state/job-index.ts'
+import { flatMapInSlices, forEachInSlices, Slices } from '../base/slices.ts'
+
+/** The first use of an index would otherwise visit all jobs at once. */
+export async function buildIndexes(
+  view: Pick<ClusterView, 'indexSteps'>,
+  ...kinds: IndexKind<TermIndex>[]
+): Promise<void> {
+  const slices = new Slices()
+  for (const kind of kinds) await forEachInSlices(view.indexSteps(kind), () => undefined, slices)
+}
 
 export function allJobs(view: ClusterView): Promise<JobView[]> {
   return flatMapInSlices(view.jobIds(), (id) => jobAsList(view, id))

@@ -99,7 +99,7 @@ export const peerLimits = {
 export const metricLimits = {
   /**
    * Jobs and running tasks that one agent tells Prometheus of, and tasks that it has counters for: 2,000 × 7 + 1,000 +
-   * 2,000 × 2 = 19,000 series, which are 1.9 MB and take 0.17 s. Each job is told by one agent, so 10,000 jobs have
+   * 2,000 × 2 = 19,000 series, which are 1.9 MB. Each job is told by one agent, so 10,000 jobs have
    * 70,000 series, however many agents there are.
    */
   jobs: 2000,

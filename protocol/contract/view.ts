@@ -6,7 +6,7 @@
 import type { AllocationId, JobId, MemberId, Millis, Stamp } from '../base/id.ts'
 import type { MemberState } from '../base/member-state.ts'
 import type { MovedAddress } from '../discovery/service-addresses.ts'
-import type { Indexes } from '../placement/state/job-index.ts'
+import type { Indexes, IndexKind, TermIndex } from '../placement/state/job-index.ts'
 import type { AllocationBody } from '../records/allocation.ts'
 import type { DocumentBody } from '../records/document.ts'
 import type { Images, ResolvedImages } from '../records/job/images.ts'
@@ -56,6 +56,8 @@ export interface ClusterView extends AutoscaleViews, ConflictViews, QuotaViews, 
   follow(): Follower
   /** By name, then id. Members that left long ago are not among them. */
   nodes(): NodeView[]
+  /** The same nodes in the same order. This costs far less than `nodes`, which visits all allocations. */
+  nodeBriefs(): NodeBrief[]
   node(member: MemberId): NodeView | undefined
   /** Undefined if this node reaches a majority of those that have not left. A suspect is not reached. */
   minority(): { readonly reached: number; readonly total: number } | undefined
@@ -73,6 +75,8 @@ export interface ClusterView extends AutoscaleViews, ConflictViews, QuotaViews, 
   hostIds(): MemberId[]
   /** An index has all jobs, also those that the caller of a request may not see. */
   readonly index: Indexes
+  /** Builds an index in small steps, so that its first use need not visit all jobs. It has none if the index is there. */
+  indexSteps(kind: IndexKind<TermIndex>): Iterable<void>
   job(id: JobId): JobView | undefined
   /** What the job is to run. This costs far less than `job`. */
   specs(id: JobId): JobSpecs | undefined
@@ -168,6 +172,8 @@ export interface NodeView {
   /** Whether it is a neighbour on the probe rings, to which `keep-links` holds a link. */
   linked: boolean
 }
+
+export type NodeBrief = Pick<NodeView, 'id' | 'state' | 'body' | 'linked'>
 
 export interface JobCounts {
   /** Live allocations, those of them that run, and those that run and are healthy. */

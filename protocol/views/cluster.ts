@@ -14,6 +14,7 @@ import type {
   JobCounts,
   JobSpecs,
   JobView,
+  NodeBrief,
   NodeView,
 } from '../contract/view.ts'
 import { addressBook } from '../discovery/address-book.ts'
@@ -101,6 +102,7 @@ export function createView(sources: Sources): ClusterView {
     jobIds: (prefix) => inventory.jobIds(prefix),
     placedJobIds: (prefix) => inventory.placedJobIds(prefix),
     index: (kind) => inventory.index(kind),
+    indexSteps: (kind) => inventory.indexSteps(kind),
     job: (id) => inventory.job(id) && jobView(id),
     specs: (id) => viewSpecs(inventory.job(id)),
     hostIds: () => inventory.hostIds(),
@@ -163,12 +165,22 @@ function serviceViews(
   }
 }
 
-function nodeViews(sources: Sources): Pick<ClusterView, 'nodes' | 'minority' | 'node'> {
+function nodeViews(
+  sources: Sources,
+): Pick<ClusterView, 'nodes' | 'nodeBriefs' | 'minority' | 'node'> {
   const { membership, placement } = sources
   const nodeView = (member: MemberId) => viewNode(member, sources)
   const lostVoters = () => unknownVoters(placement, (member) => membership.stateOf(member))
+  const briefOf = (id: MemberId): NodeBrief => ({
+    id,
+    state: viewStanding(id, membership.stateOf(id) ?? 'down', sources.replica).state,
+    body: placement.inventory.node(id),
+    linked: membership.links.has(id),
+  })
+  const members = (): MemberId[] => [...membership.census.known(), ...lostVoters()]
   return {
-    nodes: () => sortNodes([...membership.census.known(), ...lostVoters()].map(nodeView)),
+    nodes: () => sortNodes(members().map(nodeView)),
+    nodeBriefs: () => sortNodes(members().map(briefOf)),
     minority: () => minorityOf(sources, lostVoters().length),
     node: (member) =>
       membership.stateOf(member) === undefined && !lostVoters().includes(member)
@@ -239,8 +251,8 @@ function drainOf(
   return { draining, drainUntil: millisOf(written!.stamp) + deadlineMs }
 }
 
-function sortNodes(nodes: NodeView[]): NodeView[] {
-  const name = (node: NodeView) => node.body?.name ?? ''
+function sortNodes<T extends NodeBrief>(nodes: T[]): T[] {
+  const name = (node: NodeBrief) => node.body?.name ?? ''
   return nodes.sort((a, b) => compareText(name(a), name(b)) || compareText(a.id, b.id))
 }
 

@@ -54,7 +54,7 @@ export function accessRoute(backend: Source, keyring: Keyring): Route {
 function agentsOf(backend: Source): ApiAccess['agents'] {
   const present = backend
     .view()
-    .nodes()
+    .nodeBriefs()
     .filter(({ state }) => isPresent(state))
   const open = present.flatMap(({ body }) =>
     body?.apiPort ? [{ node: body.name, host: body.host, port: body.apiPort }] : [],

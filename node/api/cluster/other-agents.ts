@@ -5,7 +5,7 @@
 
 import type { MemberId } from '../../../protocol/base/id.ts'
 import { isPresent } from '../../../protocol/base/member-state.ts'
-import type { ClusterView, NodeView } from '../../../protocol/contract/view.ts'
+import type { ClusterView, NodeBrief } from '../../../protocol/contract/view.ts'
 import { isLoopback } from '../../http/auth.ts'
 
 /** So many are told, and at most twice as many are asked: some on other machines, and some on this one. */
@@ -68,13 +68,13 @@ export class OtherAgents {
 }
 
 /** Those to which there is a link already answer first. */
-function candidates(view: ClusterView): { here: NodeView[]; elsewhere: NodeView[] } {
+function candidates(view: ClusterView): { here: NodeBrief[]; elsewhere: NodeBrief[] } {
   const host = view.node(view.self)?.body?.host
   const others = view
-    .nodes()
+    .nodeBriefs()
     .filter(({ id, state }) => id !== view.self && state === 'alive')
     .sort((a, b) => Number(b.linked) - Number(a.linked))
-  const isHere = ({ body }: NodeView) => body?.host === host
+  const isHere = ({ body }: NodeBrief) => body?.host === host
   return {
     here: others.filter(isHere).slice(0, agentsMax),
     elsewhere: others.filter((each) => !isHere(each)).slice(0, agentsMax),

@@ -3,6 +3,9 @@ import { createHash } from 'node:crypto'
 import { isIP } from 'node:net'
 import { p256 } from '@noble/curves/nist.js'
 
+// Few certificates are made, and the usual table of points would block the event loop for the first one.
+p256.Point.BASE.precompute(3)
+
 export interface Holder {
   readonly name: string
   readonly secretKey: Uint8Array

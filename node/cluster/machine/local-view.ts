@@ -4,12 +4,12 @@
  * address here.
  */
 import type { ServiceView } from '../../../protocol/contract/service.ts'
-import type { ClusterView, NodeView } from '../../../protocol/contract/view.ts'
+import type { ClusterView, NodeBrief } from '../../../protocol/contract/view.ts'
 
 export function localView(view: ClusterView): ClusterView {
   const host = view.node(view.self)?.body?.bindHost
   if (host === undefined) return view
-  const ofNode = (node: NodeView): NodeView =>
+  const ofNode = <T extends NodeBrief>(node: T): T =>
     node.id === view.self && node.body ? { ...node, body: { ...node.body, host } } : node
   const ofService = <T extends Pick<ServiceView, 'endpoints'>>(service: T): T => ({
     ...service,
@@ -24,6 +24,7 @@ export function localView(view: ClusterView): ClusterView {
       return node && ofNode(node)
     },
     nodes: () => view.nodes().map(ofNode),
+    nodeBriefs: () => view.nodeBriefs().map(ofNode),
     service: (name) => {
       const service = view.service(name)
       return service && ofService(service)

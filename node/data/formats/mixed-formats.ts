@@ -17,7 +17,7 @@ export class MixedFormats {
     const at = performance.now()
     if (this.#found === undefined || at - this.#found.at >= freshMs) {
       const names = view
-        .nodes()
+        .nodeBriefs()
         .flatMap(({ state, body }) =>
           state === 'alive' && body && hasFormat1(body) ? body.name : [],
         )

@@ -73,16 +73,22 @@ export function adviceRoutes(backend: Backend): Route[] {
       async handle({ request, reply }) {
         const now = backend.view().time()
         const observed = await observe(backend, viewFor(backend, request), lapses, signalOf(reply))
-        const all = [
-          ...adviseOnNodes(observed),
-          ...adviseOnRequests(observed, now),
-          ...adviseOnJobs(observed),
-        ]
+        const all = [...adviseOnNodes(observed), ...(await adviseInSlices(observed, now))]
         return { items: all.sort((a, b) => gainOf(b) - gainOf(a)) }
       },
     }),
     applyRoute(backend),
   ]
+}
+
+async function adviseInSlices(observed: Observed, now: number): Promise<Advice[]> {
+  const uses = Map.groupBy(observed.uses, ({ job }) => job)
+  const allocations = Map.groupBy(observed.allocations, ({ job }) => job)
+  return await flatMapInSlices(observed.jobs, (job) => {
+    const own = { uses: uses.get(job.id) ?? [], allocations: allocations.get(job.id) ?? [] }
+    const ofJob: Observed = { ...observed, ...own, jobs: [job] }
+    return [...adviseOnRequests(ofJob, now), ...adviseOnJobs(ofJob)]
+  })
 }
 
 function applyRoute(backend: Backend): Route {

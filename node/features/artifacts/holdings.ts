@@ -154,7 +154,7 @@ function filesOf(view: ClusterView, job: string): Set<string> {
 }
 
 function membersFor(view: ClusterView, job: string | undefined): MemberId[] {
-  const present = view.nodes().flatMap(({ id, state }) => (isPresent(state) ? id : []))
+  const present = view.nodeBriefs().flatMap(({ id, state }) => (isPresent(state) ? id : []))
   const isCopied = (volume: VolumeView) => volume.archives.length > 0
   if (job === undefined || view.volumes(job).some(isCopied)) return present
   // `status` asks, too, and must not wait for a node that is known to be gone.

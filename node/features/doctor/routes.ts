@@ -73,6 +73,7 @@ async function examine(
   const told = new Map(answers)
   const { Overview } = await import('../ingress/overview.ts')
   const overview = new Overview(backend, settings.ingress, await loadRouteSource(backend))
+  await overview.prepare()
   const findings = diagnose({
     nodes: nodes.map((node) => ({ ...node, ...told.get(node.id) })),
     ...trustFacts((key) => view.record(key), view.time()),

@@ -1,6 +1,7 @@
 /** The routes as people and other proxies get them. It is loaded with the first request. */
 import { takenText, wildcardOver } from '../../../protocol/routing/claims.ts'
 import type { Backend } from '../../api/backend.ts'
+import { buildIndexes } from '../../api/whole-cluster.ts'
 import { compareKeys, type SortKey } from '../../http/page.ts'
 import { failureOf } from './certificates/orders.ts'
 import { StoredCertificates } from './certificates/stored.ts'
@@ -10,7 +11,7 @@ import type { ShownRoute } from './routes.ts'
 import { type IngressSettings, opensPort } from './settings.ts'
 import { type Built, buildTable } from './table/build.ts'
 import { isOffer, mayWake, type Offer, type Refused } from './table/offer.ts'
-import { type RouteSource, readOffers, readRoutingTable } from './table/read.ts'
+import { type RouteSource, readOffers, readRoutingTable, withRoutes } from './table/read.ts'
 import type { SecureHost } from './table/table.ts'
 
 type Certified = Pick<ShownRoute, 'certifiedUntil' | 'problems'>
@@ -24,6 +25,11 @@ export class Overview {
     this.#settings = settings
     this.#backend = backend
     this.#routeSource = routeSource
+  }
+
+  /** Does in slices what the first read would do at once. */
+  prepare(): Promise<void> {
+    return buildIndexes(this.#backend.view(), withRoutes)
   }
 
   /** They are in the order of their keys. */

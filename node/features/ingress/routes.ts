@@ -54,7 +54,9 @@ export function ingressRoutes(
 ): Route[] {
   const load = async () => {
     const { Overview } = await import('./overview.ts')
-    return new Overview(backend, settings, await loadRouteSource(backend))
+    const loaded = new Overview(backend, settings, await loadRouteSource(backend))
+    await loaded.prepare()
+    return loaded
   }
   let overview: ReturnType<typeof load> | undefined
   const open = () => (overview ??= load())

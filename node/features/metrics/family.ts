@@ -1,5 +1,7 @@
-/** Metrics with the same labels, which are filled anew for each answer from one list of things. */
-import { Counter, Gauge, type Registry } from 'prom-client'
+/**
+ * Writes metrics with the same labels from one list of things, in the text format of Prometheus. prom-client would
+ * keep an object for each series and format its labels each time, which blocks the event loop with thousands of jobs.
+ */
 
 export type Labels = { readonly [name: string]: string | number }
 
@@ -12,32 +14,37 @@ export interface Figure<T> {
   read(thing: T): number | undefined
 }
 
-export class Family<T> {
-  readonly #labelsOf: (thing: T) => Labels
-  readonly #metrics: readonly { readonly figure: Figure<T>; readonly metric: Counter | Gauge }[]
-
-  constructor(
-    registry: Registry,
-    labelNames: readonly string[],
-    labelsOf: (thing: T) => Labels,
-    figures: readonly Figure<T>[],
-  ) {
-    this.#labelsOf = labelsOf
-    this.#metrics = figures.map((figure) => {
-      const { name, help, isCounter } = figure
-      const definition = { name: `starling_${name}`, help, labelNames, registers: [registry] }
-      return { figure, metric: isCounter ? new Counter(definition) : new Gauge(definition) }
-    })
-  }
-
-  fill(things: readonly T[]): void {
-    for (const { metric } of this.#metrics) metric.reset()
-    for (const thing of things) {
-      const labels = this.#labelsOf(thing)
-      for (const { figure, metric } of this.#metrics) {
-        const amount = figure.read(thing)
-        if (amount !== undefined) metric.inc(labels, amount)
-      }
+/** Returns the lines of each figure as one text. Things with equal labels are added up. */
+export function writeFamily<T>(
+  things: readonly T[],
+  labelsOf: (thing: T) => Labels,
+  figures: readonly Figure<T>[],
+): string[] {
+  const series = Map.groupBy(things, (thing) => writeLabels(labelsOf(thing)))
+  return figures.map((figure) => {
+    const name = `starling_${figure.name}`
+    const type = figure.isCounter ? 'counter' : 'gauge'
+    const lines = [`# HELP ${name} ${figure.help}`, `# TYPE ${name} ${type}`]
+    for (const [labels, alike] of series) {
+      const amount = sumOf(alike, figure)
+      if (amount !== undefined) lines.push(`${name}{${labels}} ${amount}`)
     }
+    return lines.join('\n')
+  })
+}
+
+function sumOf<T>(things: readonly T[], figure: Figure<T>): number | undefined {
+  let sum: number | undefined
+  for (const thing of things) {
+    const amount = figure.read(thing)
+    if (amount !== undefined) sum = (sum ?? 0) + amount
   }
+  return sum
+}
+
+function writeLabels(labels: Labels): string {
+  const escaped = (value: string): string => value.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n')
+  return Object.entries(labels)
+    .map(([name, value]) => `${name}="${escaped(String(value))}"`)
+    .join(',')
 }

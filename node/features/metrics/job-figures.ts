@@ -10,7 +10,8 @@ import { measures } from '../../../protocol/placement/contention/use.ts'
 import { isLive } from '../../../protocol/records/allocation.ts'
 import { jobOfRun } from '../../../protocol/records/job/job-id.ts'
 import { jobAsList } from '../../api/whole-cluster.ts'
-import { flatMapInSlices } from '../../base/slices.ts'
+import { metricLimits } from '../../base/limits.ts'
+import { flatMapInSlices, forEachInSlices } from '../../base/slices.ts'
 import type { Figure, Labels } from './family.ts'
 
 /** A job, or all runs of one. */
@@ -24,8 +25,6 @@ export interface JobFigures {
 }
 
 /** Prometheus calls what it scrapes a `job`, and would rename a label of that name. */
-export const jobLabels = ['job_name', 'type']
-
 export function labelsOfJob({ id, type }: JobFigures): Labels {
   return { job_name: id, type }
 }
@@ -91,20 +90,34 @@ export const jobFigures: readonly Figure<JobFigures>[] = [
   },
 ]
 
+export interface ReadJobs {
+  readonly jobs: readonly JobFigures[]
+  /** So many are over the limit. */
+  readonly leftOut: number
+}
+
 /** The jobs that this member is the steward of. Those that still have work come first. */
-export async function readJobs(view: ClusterView): Promise<JobFigures[]> {
+export async function readJobs(view: ClusterView): Promise<ReadJobs> {
   const mine = await flatMapInSlices(view.jobIds(), (id) =>
-    view.stewardOf(jobOfRun(id)) === view.self ? jobAsList(view, id) : [],
+    view.stewardOf(jobOfRun(id)) === view.self ? [id] : [],
   )
-  const groups = Map.groupBy(mine, ({ id }) => jobOfRun(id))
-  const all = await flatMapInSlices(groups, ([id, jobs]): JobFigures[] => {
+  const groups = Map.groupBy(mine, jobOfRun)
+  const [working, done]: [JobFigures[], JobFigures[]] = [[], []]
+  let found = 0
+  await forEachInSlices(groups, ([id, ids]) => {
+    if (working.length === metricLimits.jobs) return void found++
+    const jobs = ids.flatMap((each) => jobAsList(view, each))
+    if (jobs.length === 0) return
+    found++
     const counted = jobs.flatMap((job) => withInstances(view, job))
     const restarts = counted.reduce((sum, job) => sum + restartsOf(view, job), 0)
     const { schedule } = jobs.find((job) => job.id === id) ?? {}
-    return [{ id, type: jobs[0]!.spec.type, jobs: counted, restarts, schedule }]
+    const list = counted.every(({ state }) => ended.has(state)) ? done : working
+    if (list.length < metricLimits.jobs)
+      list.push({ id, type: jobs[0]!.spec.type, jobs: counted, restarts, schedule })
   })
-  const hasEnded = ({ jobs }: JobFigures) => jobs.every(({ state }) => ended.has(state))
-  return [...all.filter((each) => !hasEnded(each)), ...all.filter(hasEnded)]
+  const jobs = [...working, ...done].slice(0, metricLimits.jobs)
+  return { jobs, leftOut: found - jobs.length }
 }
 
 /**

@@ -40,7 +40,7 @@ export class Metrics {
   readonly #registry = new Registry()
   readonly #notifications: Counter
   readonly #sources: MetricSources
-  readonly #families: Families
+  readonly #families = new Families()
   readonly #lag: EventLoopLag
 
   constructor(sources: MetricSources) {
@@ -53,7 +53,6 @@ export class Metrics {
       registers: [this.#registry],
     })
     this.#sources = sources
-    this.#families = new Families(this.#registry)
     this.#addDriver(sources)
     this.#addNetwork(sources)
     this.#addCluster(sources)
@@ -81,9 +80,9 @@ export class Metrics {
     const uses = await readUsage(runningTasks(view()).slice(0, metricLimits.tasks), read)
     const jobs = await readJobs(view())
     this.look(uses)
-    this.#families.fill(view(), jobs, uses)
+    const families = this.#families.write(view(), jobs, uses)
     this.#lag.fill()
-    return await this.#registry.metrics()
+    return `${await this.#registry.metrics()}\n${families.join('\n\n')}\n`
   }
 
   /** Registers the metrics of features. */

@@ -27,7 +27,7 @@ export function metricsRoutes(backend: Backend): Route[] {
       answers: { 200: { shape: targetGroupsShape } },
       handle({ request }) {
         const targets = [request.headers.host ?? 'localhost']
-        const here = backend.view().nodes()
+        const here = backend.view().nodeBriefs()
         // A node that is down is asked, too, and Prometheus says since when it does not answer.
         const members = here.filter(({ state }) => state !== 'left')
         return members.map(({ id, body }) => {

@@ -13,8 +13,6 @@ export interface OnNode {
 }
 
 /** The runs of a job have its name, since each would otherwise leave series behind that nobody asks for again. */
-export const taskLabels = ['job_name', 'slot', 'task', 'node']
-
 export function labelsOfTotal({ job, slot, task, node }: TaskTotal & OnNode): Labels {
   return labelsOf(job, slot, task, node)
 }

@@ -30,7 +30,7 @@ import type { PlacementContext } from './context.ts'
 import { Dependents } from './dependents.ts'
 import { byDocument } from './document-index.ts'
 import { type InventoryChange, Touched } from './inventory-change.ts'
-import { type IndexKind, type JobIndex, JobIndexes } from './job-index.ts'
+import { type IndexKind, type JobIndex, JobIndexes, type TermIndex } from './job-index.ts'
 import { type Placed, readPlaced, takenBy } from './placed.ts'
 import { compareByJob, comparePlaced, replaced } from './placed-list.ts'
 import { RebalanceRecords } from './rebalance.ts'
@@ -159,6 +159,10 @@ export class Inventory {
   /** Returns an index over the jobs, without the runs of scheduled jobs. */
   index<T extends JobIndex>(kind: IndexKind<T>): T {
     return this.#jobIndexes.get(kind, () => this.#jobs.values())
+  }
+
+  indexSteps(kind: IndexKind<TermIndex>): Iterable<void> {
+    return this.#jobIndexes.build(kind, this.#jobs)
   }
 
   node(member: MemberId): NodeBody | undefined {

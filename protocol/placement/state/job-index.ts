@@ -16,6 +16,11 @@ export interface JobIndex {
 
 type Records = Pick<PlacementContext, 'read'>
 
+interface Jobs {
+  keys(): Iterable<JobId>
+  get(id: JobId): Job | undefined
+}
+
 /** Creates an empty index. The function also names the index, so it has to be a constant. */
 export type IndexKind<T extends JobIndex> = (records: Records) => T
 
@@ -25,6 +30,8 @@ export type Indexes = <T extends JobIndex>(kind: IndexKind<T>) => T
 export class JobIndexes {
   readonly #records: Records
   readonly #built = new SparseMap<IndexKind<JobIndex>, JobIndex>()
+  /** The remaining steps of the indexes that `build` has begun. */
+  readonly #unfinished = new SparseMap<IndexKind<JobIndex>, Iterator<void>>()
 
   constructor(records: Records) {
     this.#records = records
@@ -32,11 +39,29 @@ export class JobIndexes {
 
   get<T extends JobIndex>(kind: IndexKind<T>, jobs: () => Iterable<Job>): T {
     const built = this.#built.get(kind)
+    if (this.#unfinished.size > 0) while (this.#step(kind));
     if (built !== undefined) return built as T
     const index = kind(this.#records)
     for (const job of jobs()) index.note(job.id, job)
     this.#built.set(kind, index)
     return index
+  }
+
+  /** Builds an index with one job in each step. Jobs may change between two steps, and `get` does all that are left. */
+  *build(kind: IndexKind<JobIndex>, jobs: Jobs): Iterable<void> {
+    if (!this.#built.has(kind)) {
+      const index = kind(this.#records)
+      this.#built.set(kind, index)
+      this.#unfinished.set(kind, noteEach(index, [...jobs.keys()], jobs))
+    }
+    while (this.#step(kind)) yield
+  }
+
+  /** False if nothing is left to do. */
+  #step(kind: IndexKind<JobIndex>): boolean {
+    if (this.#unfinished.get(kind)?.next().done === false) return true
+    this.#unfinished.delete(kind)
+    return false
   }
 
   note(id: JobId, job: Job | undefined): void {
@@ -45,7 +70,12 @@ export class JobIndexes {
 
   clear(): void {
     this.#built.clear()
+    this.#unfinished.clear()
   }
+}
+
+function* noteEach(index: JobIndex, ids: readonly JobId[], jobs: Jobs): Iterator<void> {
+  for (const id of ids) yield index.note(id, jobs.get(id))
 }
 
 /** Returns the kind of an index that finds jobs by terms, such as the names of their services. */

@@ -5,6 +5,8 @@ import * as assert from 'uvu/assert'
 import { forEachInSlices } from '../../../node/base/slices.ts'
 import { jsonOfList } from '../../../node/http/long-lists.ts'
 import { lazyPage } from '../../../node/http/page.ts'
+import { byTerms } from '../../../protocol/placement/state/job-index.ts'
+import { TestCluster } from './cluster.ts'
 import { startApi } from './fixture.ts'
 
 const test = suite('long lists')
@@ -103,6 +105,49 @@ test('requests build the views of only the jobs that they return', async () => {
   } finally {
     await close()
   }
+})
+
+test('requests build the views of only the nodes that they return', async () => {
+  const { cluster, ask, close } = await startApi(['n1', 'n2', 'n3'])
+  try {
+    const view = cluster.view()
+    const briefs = view.nodes().map(({ id, state, body, linked }) => ({ id, state, body, linked }))
+    assert.equal(view.nodeBriefs(), briefs)
+    view.nodes = () => assert.unreachable('it has built all nodes') as never
+    const first = (await ask('GET', '/v1/nodes?limit=2')).json
+    const rest = (await ask('GET', `/v1/nodes?cursor=${first.cursor}`)).json
+    assert.equal(
+      [...first.items, ...rest.items].map(({ name }) => name),
+      ['n1', 'n2', 'n3'],
+    )
+    assert.equal((await ask('GET', '/v1/nodes/n3')).json, rest.items[0])
+  } finally {
+    await close()
+  }
+})
+
+test('an index that is built in steps has the changes between them', () => {
+  const cluster = new TestCluster(['n1'])
+  const tasks = [{ name: 'main', process: { command: ['serve'] } }]
+  const submit = (id: string, priority: number) => cluster.submit({ id, count: 0, priority, tasks })
+  const remove = (job: string) =>
+    cluster.apply({ type: 'delete-job', job, ifMatch: null, copies: 1 })
+  for (const id of 'abcdef') submit(id, 1)
+  let visits = 0
+  const kind = byTerms(({ id, spec }) => {
+    visits++
+    return [`${id} ${spec.priority}`]
+  })
+  const view = cluster.view()
+  const steps = view.indexSteps(kind)[Symbol.iterator]()
+  steps.next()
+  steps.next()
+  assert.is(visits, 2)
+  for (const id of 'aeg') submit(id, 2)
+  for (const id of 'bf') remove(id)
+  steps.next()
+  assert.equal(view.index(kind).terms(), ['a 2', 'c 1', 'd 1', 'e 2', 'g 2'])
+  assert.equal([steps.next().done, [...view.indexSteps(kind)]], [true, []])
 })
 
 test.run()

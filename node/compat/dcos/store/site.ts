@@ -61,7 +61,7 @@ export class Site extends CallerView {
   /** Returns the text as it is, unless it is the address of exactly one node. */
   nameOfHost(host: string): string {
     this.#byHost ??= Map.groupBy(
-      this.view.nodes().flatMap(({ body }) => body ?? []),
+      this.view.nodeBriefs().flatMap(({ body }) => body ?? []),
       (body) => body.host,
     )
     const [first, second] = this.#byHost.get(host) ?? []

@@ -51,7 +51,7 @@ export function withAutoscaler(state: State, job: JobSpec, previous: JobSpec | u
 export function hasOtherReleases(state: State): boolean {
   return state.once('other releases', () => {
     const versions = state.view
-      .nodes()
+      .nodeBriefs()
       .flatMap(({ state, body }) => (isPresent(state) && body?.version) || [])
     return new Set(versions).size > 1
   })

@@ -1,10 +1,10 @@
 /** Where requests get the state of the cluster, and have their changes written. */
 
 import type { Command, Problem } from '../../../../protocol/contract/request.ts'
-import type { ClusterView } from '../../../../protocol/contract/view.ts'
+import { byService } from '../../../../protocol/views/service.ts'
 import type { Backend } from '../../../api/backend.ts'
 import { giveVolume } from '../../../api/volumes.ts'
-import { Slices } from '../../../base/slices.ts'
+import { buildIndexes } from '../../../api/whole-cluster.ts'
 import { commandOf, foresee, writeInOrder } from '../../shared/commit.ts'
 import { Reading } from '../../shared/reading.ts'
 import type { Wish } from '../rbac/rules.ts'
@@ -38,7 +38,7 @@ export class Store {
   /** Does in slices what the next state would have to do at once. That is much after a start or a burst of writes. */
   async catchUp(): Promise<void> {
     const view = this.#backend.view()
-    this.#indexed ??= buildIndexes(view)
+    this.#indexed ??= buildIndexes(view, byStem, byOwnService, byPodTerm, byService)
     await this.#indexed
     await documentsOf(this.#backend).catchUp(view)
   }
@@ -77,15 +77,6 @@ export class Store {
     const commands = documents.length + steps.length > 0 ? [...own, ...after] : after
     return (await writeInOrder(this.#backend, commands))?.problem
   }
-}
-
-/** Each takes a look at all jobs, so each gets its own turn of the event loop. */
-async function buildIndexes(view: ClusterView): Promise<void> {
-  for (const kind of [byStem, byOwnService, byPodTerm]) {
-    await new Slices().pause()
-    view.index(kind)
-  }
-  await new Slices().pause()
 }
 
 /** The parts of a large object may not fit into one message. They have new names, so they can be written first. */

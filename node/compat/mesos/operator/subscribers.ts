@@ -109,7 +109,7 @@ export class Subscribers {
 
   async #tell(audience: Audience): Promise<void> {
     const view = this.#agent.backend.view()
-    const mark = view.digest() + view.nodes().map(({ id, state }) => id + state)
+    const mark = view.digest() + view.nodeBriefs().map(({ id, state }) => id + state)
     if (mark === audience.mark) return
     const picture = await pictureOf(new CallerView(view, audience.caller))
     const changes = changesBetween(audience.picture, picture, view.time())

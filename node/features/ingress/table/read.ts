@@ -43,7 +43,7 @@ export function readRoutingTable(view: View, otherOffers: OtherOffers): RoutingT
   return { self: view.self, nodes: readNodes(view), ...table }
 }
 
-const withRoutes = byTerms(({ id }, records) => {
+export const withRoutes = byTerms(({ id }, records) => {
   const body = kinds.spec.read(records.read(kinds.spec.key(id))?.body ?? null)
   return body && (body.claims !== undefined || askedBy(body.spec).length > 0) ? [''] : []
 })
