@@ -20,6 +20,10 @@ export function viewDeployments(
   present: readonly Placed[],
 ): DeploymentView[] {
   if (job.spec.type !== 'service') return []
+  const [newest, submissions] = [newestVersionOf(job), submissionsOf(job, replica)]
+  // Only earlier versions need the records below.
+  if (submissions.length === 1 && submissions[0]!.version === newest.version)
+    return [{ ...aboutOf(job, submissions[0]!), ...stateOfNewest(job, present) }]
   const provenRecords = replica.versions(kinds.proven.key(job.id))
   const proven = new Set(provenRecords.map(({ body }) => kinds.proven.read(body)?.version))
   const records = {
@@ -29,9 +33,8 @@ export function viewDeployments(
   const outcomes = new Map(
     outcomesOf(job.id, records).map((each) => [versionOfRelease(each.version), each]),
   )
-  const newest = newestVersionOf(job)
-  return submissionsOf(job, replica).map(({ version, author, at, isLost }): DeploymentView => {
-    const about = { job: job.id, version, submittedBy: author, submittedAt: at }
+  return submissions.map((submission): DeploymentView => {
+    const [{ version, isLost }, about] = [submission, aboutOf(job, submission)]
     if (version === newest.version) return { ...about, ...stateOfNewest(job, present) }
     const outcome = outcomes.get(version)
     // If only a setting has failed, the version was good before.
@@ -43,6 +46,10 @@ export function viewDeployments(
     if (isLost) return { ...about, state: 'lost' }
     return { ...about, state: proven.has(version) ? 'successful' : 'replaced' }
   })
+}
+
+function aboutOf({ id }: Job, { version, author, at }: Submission) {
+  return { job: id, version, submittedBy: author, submittedAt: at }
 }
 
 interface Trouble {
@@ -59,6 +66,7 @@ export function troubleWith(
   all: readonly Placed[],
   now: Millis,
 ): Trouble {
+  if (present.length === 0) return { trouble: undefined, troubled: 0 }
   const current = present.filter(({ body }) => isCurrent(job, body))
   const deadlineMs = durationMs(job.spec.update.healthyDeadline)
   const placeOf = ({ member, body }: Placed) => (job.spec.type === 'system' ? member : body.slot)
