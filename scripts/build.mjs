@@ -8,10 +8,9 @@ import { isBuiltin } from 'node:module'
 import { dirname, relative } from 'node:path'
 import { build } from 'rolldown'
 
-/** The programs, and the files that a worker and another process run. */
+/** The simulator, and the files that a worker and another process run. */
 const entries = [
   ...[
-    'node/main',
     'node/features/ingress/worker/process',
     'node/features/discovery/process',
     'node/features/discovery/socket-maker',
@@ -138,6 +137,14 @@ const output = {
 }
 const inputOf = (entry) => [entry, `${entry}.ts`]
 await build({ ...common, input: Object.fromEntries(entries.map(inputOf)), output })
+// What every command needs goes into one file, so that the CLI starts sooner. The entry itself stays apart: it awaits
+// the files of the commands, and those import this one.
+const cli = { name: 'cli', tags: ['$initial'], test: (id) => !id.endsWith('/node/main.ts') }
+await build({
+  ...common,
+  input: Object.fromEntries([inputOf('node/main')]),
+  output: { ...output, codeSplitting: { groups: [cli] } },
+})
 // Agents keep a copy of this one, so it shares no file with the others.
 await build({
   ...common,
