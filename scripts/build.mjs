@@ -125,7 +125,7 @@ rmSync('dist', { recursive: true, force: true })
 const common = {
   platform: 'node',
   external: [...native, ...unused],
-  plugins: [placesOfSources, noErrorPerChunk, lateChildProcess, onlyUsedBuiltins, asciiOnly],
+  plugins: [placesOfSources, patchLibraries, lateChildProcess, onlyUsedBuiltins, asciiOnly],
   logLevel: 'warn',
 }
 const output = {
@@ -164,6 +164,8 @@ writeFileSync(
 )
 cpSync('node/client/public-types.ts', 'dist/node/client/public-types.d.ts')
 for (const path of globSync(assets, { exclude: ['node/console/**'] })) cpSync(path, `dist/${path}`)
+const { listPackages } = await import('../node/features/packages/sources.ts')
+writeFileSync('dist/node/features/packages/catalog.json', JSON.stringify(await listPackages()))
 await import('./build-console.mjs')
 const { name, version, type } = JSON.parse(await readFile('package.json', 'utf8'))
 writeFileSync('dist/package.json', `${JSON.stringify({ name, version, type })}\n`)

@@ -1,6 +1,6 @@
 /** Where packages come from: those that come with Starling, a file or a directory, or a URL. */
 
-import { readdir, stat } from 'node:fs/promises'
+import { readdir, readFile, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { misspelt } from '../../../protocol/base/nearest.ts'
@@ -9,6 +9,8 @@ import { Slices } from '../../base/slices.ts'
 import { type Package, PackageFailure, readPackage } from './package.ts'
 
 const ownDirectory = fileURLToPath(new URL('./catalog/', import.meta.url))
+/** The build writes it. The first large YAML file that an agent parses would block it for almost 0.1 s. */
+const parsedCatalog = new URL('./catalog.json', import.meta.url)
 const isPackageFile = /\.ya?ml$/
 /** A package with 1,000 artifacts has some 200 KB. */
 const bytesMax = 1024 * 1024
@@ -27,6 +29,8 @@ export function listPackages(): Promise<readonly Package[]> {
 }
 
 async function readCatalog(): Promise<Package[]> {
+  const parsed = await readFile(parsedCatalog, 'utf8').catch(() => undefined)
+  if (parsed !== undefined) return JSON.parse(parsed)
   const packages: Package[] = []
   const slices = new Slices()
   for (const path of (await ownPackages()).values()) {

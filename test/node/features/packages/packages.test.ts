@@ -178,6 +178,8 @@ packages('each package makes jobs that an agent takes, those of the manual, too'
   const all = await listPackages()
   assert.ok(all.length > 0)
   assert.ok((await listPackages()) === all, 'the catalog was read again')
+  // The build stores it as JSON.
+  assert.equal(JSON.parse(JSON.stringify(all)), all)
   const others = [readPackage('packages.md', example), readPackage('template.yaml', template)]
   for (const each of [...others, ...all]) {
     for (const job of render(each, each.package, {}).jobs) {
