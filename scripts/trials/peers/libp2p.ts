@@ -46,11 +46,12 @@ function provider(a: Attacker, key: Uint8Array, addresses: readonly Uint8Array[]
 
 const loopbackPort = (port: number) => Buffer.of(4, 127, 0, 0, 1, 6, (port >> 8) & 255, port & 255)
 
-/** Opens a new stream whenever the victim has reset the last one. */
+/** Opens a new stream whenever the victim has reset the last one. A busy machine needs longer to fill the DHT. */
 async function dhtFlood(a: Attacker, next: (i: number) => Uint8Array): Promise<void> {
   let sent = 0
-  const endAt = performance.now() + 10_000
-  while (performance.now() < endAt && !a.isCalledOff) {
+  const [startedAt, before] = [performance.now(), await a.count('dht-full')]
+  const limitMs = async () => ((await a.count('dht-full')) > before ? 10_000 : 60_000)
+  while (performance.now() - startedAt < (await limitMs()) && !a.isCalledOff) {
     const stream = await a.open(a.ids.dht).catch(() => undefined)
     if (stream === undefined && (await a.link()).connection.status !== 'open') return
     if (stream !== undefined) await a.flood(stream, () => next(sent++), 1000)
