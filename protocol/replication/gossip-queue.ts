@@ -2,7 +2,8 @@
  * This member's new records on their way into gossip. The first goes out when it is due, then one batch in each
  * interval, which grows with what the others broadcast (broadcast-rate.ts). A newer record of a key takes the place
  * of an older one that still waits. So the start of a task, whose first record may wait for the next, costs the
- * cluster one message, and so does all of a batch that ends at once.
+ * cluster one message, and so does all of a batch that ends at once. Versions that a replica keeps are all sent.
+ * Otherwise all replicas would differ from this one, until each has compared its records with a neighbour.
  *
  * A broadcast costs the cluster something for each member, so members of a small one wait less. With five members it is
  * 17 ms, and a job that is submitted right after another is seen to run as soon as the first one was.
@@ -14,9 +15,10 @@ import { largeClusterMembers } from '../base/config.ts'
 import type { Millis } from '../base/id.ts'
 import { limits } from '../base/limits.ts'
 import { SparseMap } from '../base/sparse.ts'
+import { versionsKept } from '../records/kinds.ts'
 import { BroadcastRate } from './broadcast-rate.ts'
 import { firstThatFit } from './store/message-room.ts'
-import { compareRecords, type ReplicaRecord } from './store/record.ts'
+import { compareRecords, isSameDot, type ReplicaRecord } from './store/record.ts'
 
 /** From this many members on, the whole interval is kept. */
 const manyMembers = 30
@@ -27,9 +29,9 @@ const fewRecords = 8
 export class GossipQueue {
   readonly #intervalMs: Millis
   readonly #members: () => number
-  /** The keys in the order in which they came. */
-  #queue: string[] = []
-  readonly #newest = new SparseMap<string, ReplicaRecord>()
+  /** The keys in the order in which they came, each with its versions, the oldest first. */
+  readonly #waiting = new SparseMap<string, readonly ReplicaRecord[]>()
+  #records = 0
   readonly #rate = new BroadcastRate()
   /** The interval since the last batch ends then. */
   #nextAt: Millis = 0
@@ -53,12 +55,13 @@ export class GossipQueue {
 
   /** The record may wait for others for `gatherMs`, and longer while much is broadcast. */
   add(record: ReplicaRecord, now: Millis, gatherMs: Millis = 0): void {
-    const held = this.#newest.get(record.key)
-    if (held === undefined) {
-      if (this.#queue.length >= limits.gossipQueueRecords) return
-      this.#queue.push(record.key)
-    } else if (compareRecords(held, record) > 0) return
-    this.#newest.set(record.key, record)
+    const held = this.#waiting.get(record.key) ?? []
+    const room = this.#records < limits.gossipQueueRecords ? versionsKept(record.key) : held.length
+    if (room === 0) return
+    const others = held.filter((each) => !isSameDot(each, record))
+    const versions = [...others, record].sort(compareRecords).slice(-room)
+    if (!versions.includes(record)) return
+    this.#set(record.key, versions)
     const waitMs = gatherMs === 0 ? 0 : this.#rate.stretch(gatherMs, now)
     this.#dueAt = Math.min(this.#dueAt, now + waitMs)
   }
@@ -68,18 +71,23 @@ export class GossipQueue {
     const deadline = this.deadline()
     if (deadline === undefined || now < deadline) return []
     this.#rate.note(now)
-    const waiting = this.#queue.map((key) => this.#newest.get(key)!)
+    const waiting = [...this.#waiting.values()].flat()
     const batch = firstThatFit(waiting, limits.broadcastBytes)
     const members = batch.length > fewRecords ? manyMembers : Math.min(this.#members(), manyMembers)
     const intervalMs = Math.ceil((this.#intervalMs * members) / manyMembers)
     this.#nextAt = now + this.#rate.stretch(intervalMs, now)
-    for (const record of batch) this.#newest.delete(record.key)
-    this.#queue = this.#queue.slice(batch.length)
-    if (this.#queue.length === 0) this.#dueAt = Number.POSITIVE_INFINITY
+    for (const { key } of batch) this.#set(key, this.#waiting.get(key)!.slice(1))
+    if (this.#records === 0) this.#dueAt = Number.POSITIVE_INFINITY
     return batch
   }
 
+  #set(key: string, versions: readonly ReplicaRecord[]): void {
+    this.#records += versions.length - (this.#waiting.get(key)?.length ?? 0)
+    if (versions.length > 0) this.#waiting.set(key, versions)
+    else this.#waiting.delete(key)
+  }
+
   deadline(): Millis | undefined {
-    return this.#queue.length > 0 ? Math.max(this.#nextAt, this.#dueAt) : undefined
+    return this.#records > 0 ? Math.max(this.#nextAt, this.#dueAt) : undefined
   }
 }

@@ -74,7 +74,17 @@ test('what may wait for others waits longer in a storm', () => {
   assert.is(queue.deadline(), 1100, 'what may not wait does not')
 })
 
-test('of one key only the newest goes', () => {
+test('of a shared key all versions go that a replica keeps', () => {
+  const queue = new GossipQueue(100, () => 30)
+  const versions = Array.from({ length: limits.versionsPerKey + 2 }, (_, i) =>
+    write(i + 1, 'job/web/proven'),
+  )
+  for (const record of [...versions, ...versions]) queue.add(record, 0)
+  assert.equal(queue.take(1000), versions.slice(2))
+  assert.is(queue.deadline(), undefined)
+})
+
+test('of an owned key only the newest goes', () => {
   const queue = new GossipQueue(100, () => 30)
   for (const counter of [1, 3, 2]) queue.add(write(counter, 'node/m1'), 0)
   assert.equal(queue.take(1000), [write(3, 'node/m1')])
