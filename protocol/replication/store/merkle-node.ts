@@ -1,18 +1,18 @@
 /**
- * The nodes of a Merkle tree. They never change: a change of the tree makes new nodes along the path from the root to
- * one bucket, which takes about a microsecond, and keeps all others.
+ * The nodes of a Merkle tree. They never change: a batch of changes makes new nodes along the paths from the root to
+ * its buckets, and keeps all others.
  *
  * Up to `bucketMax` items below a node stay one sorted list, its bucket. The bucket is split when it grows and gathered
  * again when it shrinks, so an empty replica costs one node and 100,000 records cost about 5,000. The rejected
  * alternative, 65,536 leaves from the beginning, costs a megabyte for each of thousands of simulated replicas.
  *
- * In a simulator thousands of replicas make the same change to the same node. Each node remembers the last change that
- * was made to it, and equal nodes are looked for among the latest ones, so replicas that hold the same share one tree.
+ * In a simulator thousands of replicas hold the same items. Equal nodes are looked for among the latest ones, so these
+ * replicas share one tree.
  */
 import { compareText } from '../../base/id.ts'
 import { invariant } from '../../base/invariant.ts'
 import { limits } from '../../base/limits.ts'
-import { inserted, isSameList, lowerBound, removed } from '../../base/list.ts'
+import { isSameList, lowerBound } from '../../base/list.ts'
 import { areStepsShared } from '../../base/sharing.ts'
 import { fanOut } from './packed-hashes.ts'
 
@@ -38,18 +38,12 @@ export interface TreeNode<T> {
   /** A node has either a bucket of items or children. */
   readonly items: readonly T[] | undefined
   readonly children: readonly (TreeNode<T> | undefined)[] | undefined
-  /** The hash as text, once somebody has asked for it. */
-  name: string | undefined
-  lastChange: Change<T> | undefined
 }
 
-export interface Step<T> {
-  readonly item: T
-  readonly type: 'add' | 'remove'
-}
-
-interface Change<T> extends Step<T> {
-  readonly result: TreeNode<T>
+/** Changes in their order. Each item is added or, where `isRemoved` says so, removed. */
+export interface Changes<T> {
+  readonly items: T[]
+  readonly isRemoved: boolean[]
 }
 
 /** Digits of a path from the root to the bottom of the tree. */
@@ -60,81 +54,80 @@ export function emptyRoot<T extends TreeItem>(): TreeNode<T> {
   return bucketWith<T>([], 0)
 }
 
-/** The node after the step. */
-export function changed<T extends TreeItem>(node: TreeNode<T>, step: Step<T>): TreeNode<T> {
-  if (!areStepsShared()) return performed(node, step)
-  const { lastChange } = node
-  if (lastChange !== undefined && lastChange.item === step.item && lastChange.type === step.type)
-    return lastChange.result
-  const result = known(performed(node, step))
-  node.lastChange = { ...step, result }
-  return result
-}
-
-function performed<T extends TreeItem>(node: TreeNode<T>, step: Step<T>): TreeNode<T> {
-  return step.type === 'add' ? withItem(node, step) : withoutItem(node, step)
-}
-
-function withItem<T extends TreeItem>(node: TreeNode<T>, step: Step<T>): TreeNode<T> {
-  const { item } = step
-  const { items, depth } = node
-  if (items !== undefined) {
-    const at = indexIn(items, item)
-    const next = items[at]
-    invariant(
-      next === undefined || comparePositions(next, item) !== 0,
-      () => `${item.key} was added to the Merkle tree twice`,
-    )
-    return splitIfLarge(inserted(items, at, item), depth)
+/** Returns the node after the changes, which all have to belong below it. */
+export function changed<T extends TreeItem>(node: TreeNode<T>, changes: Changes<T>): TreeNode<T> {
+  let { high, low, count } = node
+  for (let i = 0; i < changes.items.length; i++) {
+    high ^= changes.items[i]!.high
+    low ^= changes.items[i]!.low
+    count += changes.isRemoved[i] ? -1 : 1
   }
-  const digit = digitAt(item.place, depth)
-  const child = node.children![digit]
-  const after = child === undefined ? known(bucketWith([item], depth + 1)) : changed(child, step)
-  return withChild(node, digit, after, step)
-}
-
-function withoutItem<T extends TreeItem>(node: TreeNode<T>, step: Step<T>): TreeNode<T> {
-  const { item } = step
   const { depth } = node
-  const isSmall = node.count - 1 <= bucketMax / 2
-  if (node.items !== undefined || isSmall) {
-    const items = node.items ?? [...itemsOf(node, undefined)]
-    const at = indexIn(items, item)
-    const held = items[at]
-    invariant(
-      held?.key === item.key && held.high === item.high && held.low === item.low,
-      () => `${item.key} was removed from the Merkle tree, which does not have it with this hash`,
-    )
-    return bucketWith(removed(items, at), depth)
+  if (node.children !== undefined && count > bucketMax / 2) {
+    const children = changedChildren(node, changes)
+    return known({ depth, high, low, count, items: undefined, children })
   }
-  const digit = digitAt(item.place, depth)
-  const child = node.children![digit]
-  invariant(
-    child !== undefined,
-    () => `${item.key} was removed from an empty part of the Merkle tree`,
-  )
-  const after = child.count === 1 ? undefined : changed(child, step)
-  return withChild(node, digit, after, step)
+  const items = changedItems(node.items ?? [...itemsOf(node, undefined)], changes)
+  return splitIfLarge({ depth, high, low, count, items, children: undefined })
 }
 
-function withChild<T extends TreeItem>(
-  node: TreeNode<T>,
-  digit: number,
-  child: TreeNode<T> | undefined,
-  { item, type }: Step<T>,
-): TreeNode<T> {
-  const children = node.children!.slice()
-  children[digit] = child
-  return {
-    depth: node.depth,
-    high: node.high ^ item.high,
-    low: node.low ^ item.low,
-    count: node.count + (type === 'add' ? 1 : -1),
-    items: undefined,
-    children,
-    name: undefined,
-    lastChange: undefined,
+function changedChildren<T extends TreeItem>(
+  { children, depth }: TreeNode<T>,
+  { items, isRemoved }: Changes<T>,
+): (TreeNode<T> | undefined)[] {
+  const shares = new Array<Changes<T> | undefined>(fanOut)
+  for (let i = 0; i < items.length; i++) {
+    const digit = digitAt(items[i]!.place, depth)
+    shares[digit] ??= { items: [], isRemoved: [] }
+    shares[digit].items.push(items[i]!)
+    shares[digit].isRemoved.push(isRemoved[i]!)
   }
+  return children!.map((child, digit) => {
+    const share = shares[digit]
+    if (share === undefined) return child
+    const after = changed(child ?? bucketWith<T>([], depth + 1), share)
+    return after.count === 0 ? undefined : after
+  })
+}
+
+function changedItems<T extends TreeItem>(before: readonly T[], changes: Changes<T>): readonly T[] {
+  const items = before.slice()
+  for (let i = 0; i < changes.items.length; i++) {
+    const item = changes.items[i]!
+    if (!changes.isRemoved[i]) {
+      insert(items, item)
+      continue
+    }
+    const at = indexOfHeld(items, item)
+    const next = changes.items[i + 1]
+    // Most removals make room for a newer version of the same key.
+    if (next?.key === item.key && next.place === item.place && !changes.isRemoved[i + 1]) {
+      items[at] = next
+      i++
+    } else items.splice(at, 1)
+  }
+  // An array that has grown has spare room.
+  return items.length > before.length ? items.slice() : items
+}
+
+function insert<T extends TreeItem>(items: T[], item: T): void {
+  const at = indexIn(items, item)
+  const next = items[at]
+  if (next !== undefined && comparePositions(next, item) === 0)
+    invariant(false, `${item.key} was added to the Merkle tree twice`)
+  items.splice(at, 0, item)
+}
+
+function indexOfHeld(items: readonly TreeItem[], item: TreeItem): number {
+  const same = items.indexOf(item)
+  if (same >= 0) return same
+  const at = indexIn(items, item)
+  const held = items[at]
+  invariant(
+    held?.key === item.key && held.high === item.high && held.low === item.low,
+    () => `${item.key} was removed from the Merkle tree, which does not have it with this hash`,
+  )
+  return at
 }
 
 function bucketWith<T extends TreeItem>(items: readonly T[], depth: number): TreeNode<T> {
@@ -144,20 +137,19 @@ function bucketWith<T extends TreeItem>(items: readonly T[], depth: number): Tre
     high ^= item.high
     low ^= item.low
   }
-  const none = { children: undefined, name: undefined, lastChange: undefined }
-  return { depth, high, low, count: items.length, items, ...none }
+  return { depth, high, low, count: items.length, items, children: undefined }
 }
 
-/** A bucket of the items or, where they are too many for one, a node with a bucket for each digit. */
-function splitIfLarge<T extends TreeItem>(items: readonly T[], depth: number): TreeNode<T> {
-  const bucket = bucketWith(items, depth)
-  if (items.length <= bucketMax || depth === pathDigitsMax) return bucket
+/** The bucket or, where its items are too many for one, a node with a bucket for each digit. */
+function splitIfLarge<T extends TreeItem>(bucket: TreeNode<T>): TreeNode<T> {
+  const { depth, high, low, count } = bucket
+  if (count <= bucketMax || depth === pathDigitsMax) return known(bucket)
   const shares: T[][] = Array.from({ length: fanOut }, () => [])
-  for (const item of items) shares[digitAt(item.place, depth)]!.push(item)
+  for (const item of bucket.items!) shares[digitAt(item.place, depth)]!.push(item)
   const children = shares.map((share) =>
-    share.length === 0 ? undefined : splitIfLarge(share, depth + 1),
+    share.length === 0 ? undefined : splitIfLarge(bucketWith(share.slice(), depth + 1)),
   )
-  return { ...bucket, items: undefined, children }
+  return known({ depth, high, low, count, items: undefined, children })
 }
 
 /** All items below the node in the order of the tree, beginning at `from`. */
@@ -191,13 +183,14 @@ function indexIn(items: readonly TreeItem[], item: TreeItem): number {
   return lowerBound(items, (each) => comparePositions(each, item) < 0)
 }
 
-const nodesRemembered = 4096
-const lastNodes = new Array<TreeNode<TreeItem> | undefined>(nodesRemembered)
+const nodesRemembered = 16_384
+let lastNodes: (TreeNode<TreeItem> | undefined)[] | undefined
 
 /** An equal node that another replica of this process has made lately, or else this one. */
 function known<T extends TreeItem>(node: TreeNode<T>): TreeNode<T> {
   if (!areStepsShared()) return node
-  const slot = (node.high ^ node.low) & (nodesRemembered - 1)
+  lastNodes ??= new Array(nodesRemembered)
+  const slot = (node.high ^ node.low ^ node.depth) & (nodesRemembered - 1)
   const held = lastNodes[slot]
   const isAlike = held?.high === node.high && held.low === node.low && held.count === node.count
   if (isAlike && held.depth === node.depth && isSame(held, node)) return held as TreeNode<T>

@@ -8,11 +8,15 @@
  * answer for every path, whether or not the tree has a node there, so two trees can be compared that are split
  * differently.
  *
+ * The root hash is needed all the time, and the nodes only for a comparison. So changes wait, and are made together.
+ *
  * Its 64 bits resist accidents, not adversaries (see base/hash.ts).
  */
 import { hashName } from '../../base/hash.ts'
 import { compareText } from '../../base/id.ts'
+import { areRecordsShared } from '../../base/sharing.ts'
 import {
+  type Changes,
   changed,
   digitAt,
   emptyRoot,
@@ -24,28 +28,58 @@ import {
 } from './merkle-node.ts'
 import { fanOut } from './packed-hashes.ts'
 
+/**
+ * So many changes may wait. Each keeps an item in memory that may be gone otherwise. Simulated members share their
+ * items, so there it costs nothing.
+ */
+const waitingMax = { own: 32, shared: 4096 }
+
 export class MerkleTree<T extends TreeItem> {
   #root: TreeNode<T> = emptyRoot<T>()
+  /** The changes that the nodes do not have yet, and the hash of everything with them. */
+  #waiting: Changes<T> | undefined
+  #high = 0
+  #low = 0
+  #name: string | undefined
 
   copy(): MerkleTree<T> {
     const copy = new MerkleTree<T>()
-    copy.#root = this.#root
+    copy.#root = this.#currentRoot()
+    copy.#high = this.#high
+    copy.#low = this.#low
+    copy.#name = this.root()
     return copy
   }
 
   /** The hash of everything, as sixteen hexadecimal digits. */
   root(): string {
-    this.#root.name ??= hashName(this.#root.high, this.#root.low)
-    return this.#root.name
+    this.#name ??= nameOf(this.#high, this.#low)
+    return this.#name
   }
 
   add(item: T): void {
-    this.#root = changed(this.#root, { item, type: 'add' })
+    this.#note(item, false)
   }
 
   /** The item must have the hash with which it was added. */
   remove(item: T): void {
-    this.#root = changed(this.#root, { item, type: 'remove' })
+    this.#note(item, true)
+  }
+
+  #note(item: T, isRemoved: boolean): void {
+    this.#high ^= item.high
+    this.#low ^= item.low
+    this.#name = undefined
+    this.#waiting ??= { items: [], isRemoved: [] }
+    this.#waiting.isRemoved.push(isRemoved)
+    const count = this.#waiting.items.push(item)
+    if (count >= (areRecordsShared() ? waitingMax.shared : waitingMax.own)) this.#currentRoot()
+  }
+
+  #currentRoot(): TreeNode<T> {
+    if (this.#waiting !== undefined) this.#root = changed(this.#root, this.#waiting)
+    this.#waiting = undefined
+    return this.#root
   }
 
   /** The number of items below the path. */
@@ -85,7 +119,7 @@ export class MerkleTree<T extends TreeItem> {
 
   /** The node of the path or, where the tree is not split that far, the bucket that holds what is below the path. */
   #find(path: string): TreeNode<T> | undefined {
-    let node: TreeNode<T> | undefined = this.#root
+    let node: TreeNode<T> | undefined = this.#currentRoot()
     for (let depth = 0; depth < path.length; depth++) {
       if (node.children === undefined) return node
       node = node.children[Number.parseInt(path[depth]!, fanOut)]
@@ -93,6 +127,19 @@ export class MerkleTree<T extends TreeItem> {
     }
     return node
   }
+}
+
+const namesKept = 256
+const lastNames = new Array<{ high: number; low: number; name: string } | undefined>(namesKept)
+
+/** Simulated replicas with the same hash get the same string, which is compared without a look at its characters. */
+function nameOf(high: number, low: number): string {
+  const slot = low & (namesKept - 1)
+  const held = lastNames[slot]
+  if (held?.high === high && held.low === low) return held.name
+  const name = hashName(high, low)
+  lastNames[slot] = { high, low, name }
+  return name
 }
 
 /** The first digits of the path to a place. */
