@@ -95,6 +95,11 @@ function needsSignature({ updates, records, availability }: Broadcast): boolean 
   return updates.length > 0 || records.length > 1 || availability !== undefined
 }
 
+/** Whether the broadcast concerns only membership. */
+export function hasOnlyUpdates({ records, parts, availability }: Broadcast): boolean {
+  return records.length === 0 && parts === undefined && availability === undefined
+}
+
 export function isRejection(opened: Opened | Rejection): opened is Rejection {
   return 'reason' in opened
 }

@@ -10,7 +10,7 @@
 import { earlier } from './base/deadline.ts'
 import { type EffectId, type MemberId, type Millis, stampsPerMs } from './base/id.ts'
 import { invariant, unreachable } from './base/invariant.ts'
-import { isRejection } from './broadcaster.ts'
+import { hasOnlyUpdates, isRejection } from './broadcaster.ts'
 import { coordinationMessages } from './contract/coordination.ts'
 import type { Effect, EffectSink } from './contract/effect.ts'
 import type { Event } from './contract/event.ts'
@@ -403,6 +403,7 @@ function promisesNothing(effect: Effect): boolean {
 /** Only membership is concerned, unless it finds something new. */
 function isRoutine(event: Event): boolean {
   if (event.type === 'tick') return true
+  if (event.type === 'broadcast-received') return hasOnlyUpdates(event.broadcast)
   return event.type === 'message-received' && isMembershipMessage(event.message)
 }
 

@@ -98,17 +98,17 @@ class QuietCore implements Core {
 
   /** Gives the full core what the row has, as far as the step needs it. */
   #handBack(event: Event, now: Millis): void {
+    const mayBeDue = !this.#row.isQuiet || now >= this.#row.get(column.otherDeadline)
     if (this.#row.isQuiet) this.#row.handBack()
-    if (this.#needsTimes(event, now)) {
+    if ((mayBeDue && isDue(this.#full.othersDeadline, now)) || this.#needsTimes(event)) {
       this.#tellAgreed()
       this.#row.tellHeard()
     }
     if (!this.#deaths.isEmpty) this.#deaths.apply()
   }
 
-  /** Whether the step may ask when neighbours were last heard, or last had the same records. */
-  #needsTimes(event: Event, now: Millis): boolean {
-    if (isDue(this.#full.othersDeadline, now)) return true
+  /** Whether the event may make the core ask when neighbours were last heard, or last had the same records. */
+  #needsTimes(event: Event): boolean {
     if (event.type === 'broadcast-received')
       return event.broadcast.updates.some(({ member }) => this.#row.neighbourOf(member) !== none)
     if (event.type !== 'message-received')

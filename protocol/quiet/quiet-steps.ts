@@ -1,13 +1,14 @@
 /**
  * The steps that a quiet member makes with its row alone: it probes, answers its neighbours, postpones deaths that do
- * not concern it, and notes that a write is durable which nobody waits for. Each method either does what the full step
- * would do, or changes nothing and returns false.
+ * not concern it, skips old news of members, and notes that a write is durable which nobody waits for. Each method
+ * either does what the full step would do, or changes nothing and returns false.
  */
 import { hashName, hashWords } from '../base/hash.ts'
 import { type EffectId, type MemberId, type Millis, stampsPerMs } from '../base/id.ts'
+import { hasOnlyUpdates, isRejection } from '../broadcaster.ts'
 import type { Effect, EffectSink } from '../contract/effect.ts'
 import type { Event } from '../contract/event.ts'
-import type { Message } from '../contract/message.ts'
+import type { Broadcast, Message } from '../contract/message.ts'
 import type { Ack, Join, Probe } from '../membership/message.ts'
 import type { Parts } from '../parts.ts'
 import type { PostponedDeaths } from './postponed-deaths.ts'
@@ -34,12 +35,26 @@ export class QuietSteps {
       case 'message-received':
         return this.#onMessage(event.from, event.message, now, sink)
       case 'broadcast-received':
-        return this.#deaths.postpone(event.broadcast, now, sink)
+        return (
+          this.#isOldNews(event.broadcast, now) || this.#deaths.postpone(event.broadcast, now, sink)
+        )
       case 'persisted':
         return this.#onPersisted(event.id, now, sink)
       default:
         return false
     }
+  }
+
+  /** Several neighbours announce a member that is back. All but the first of these broadcasts change nothing. */
+  #isOldNews(broadcast: Broadcast, now: Millis): boolean {
+    if (!hasOnlyUpdates(broadcast) || now >= this.#row.deadline || !this.#deaths.isEmpty)
+      return false
+    const { membership, broadcaster } = this.#parts
+    for (const { member, state, incarnation } of broadcast.updates) {
+      const held = state === 'alive' ? membership.census.get(member) : undefined
+      if (held?.state !== 'alive' || held.incarnation < incarnation) return false
+    }
+    return !isRejection(broadcaster.open(broadcast))
   }
 
   #onPersisted(id: EffectId, now: Millis, sink: EffectSink): boolean {
