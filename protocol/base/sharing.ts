@@ -42,3 +42,18 @@ export function sharedOfRecord<K extends object, A extends readonly unknown[], R
   const remember = remembered(make)
   return (of, ...others) => (isSharingRecords ? remember(of, ...others) : make(of, ...others))
 }
+
+/** The same for a function of the record alone. It is faster, for what every member asks of every record. */
+export function factOfRecord<K extends object, R extends object | string>(
+  make: (of: K) => R,
+): (of: K) => R {
+  const facts = new WeakMap<K, R>()
+  return (of) => {
+    if (!isSharingRecords) return make(of)
+    const known = facts.get(of)
+    if (known !== undefined) return known
+    const fact = make(of)
+    facts.set(of, fact)
+    return fact
+  }
+}

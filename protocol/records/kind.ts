@@ -2,7 +2,9 @@
  * A kind of replicated record: what its keys look like, who writes it, and what its body has to be. All kinds are
  * listed in kinds.ts.
  */
+import { interned } from '../base/interned.ts'
 import { check, type Schema } from '../base/schema.ts'
+import { areRecordsShared } from '../base/sharing.ts'
 import { isSameContent, type Value } from '../base/value.ts'
 import { type Moved, unmoved } from './moved-times.ts'
 
@@ -41,6 +43,8 @@ export interface RecordKindOptions<Body> {
   readonly isJoined?: boolean
 }
 
+const keysMax = 4096
+
 export class RecordKind<Ids extends readonly string[] = readonly string[], Body = unknown> {
   readonly writer: Writer
   readonly isListed: boolean
@@ -53,6 +57,8 @@ export class RecordKind<Ids extends readonly string[] = readonly string[], Body 
   readonly #moveTimes: (body: Body, moved: Moved) => Body
   /** A body is immutable, so it is checked once. In a simulator, many members share it. */
   readonly #read = new WeakMap<object, Body | undefined>()
+  /** Simulated members ask for the same keys, and a new string has to be hashed again for each lookup. */
+  readonly #keys = new Map<string, string>()
 
   constructor(pattern: string, options: RecordKindOptions<Body>) {
     const { writer, body, isListed = false, moveTimes = unmoved } = options
@@ -68,6 +74,16 @@ export class RecordKind<Ids extends readonly string[] = readonly string[], Body 
 
   /** A `/` within an id is written `%2F`, so that every key can be taken apart again. */
   key(...ids: Ids): string {
+    if (ids.length !== 1 || !areRecordsShared()) return this.#keyOf(ids)
+    let key = this.#keys.get(ids[0]!)
+    if (key !== undefined) return key
+    if (this.#keys.size >= keysMax) this.#keys.clear()
+    key = interned(this.#keyOf(ids))
+    this.#keys.set(ids[0]!, key)
+    return key
+  }
+
+  #keyOf(ids: Ids): string {
     let key = this.prefix
     for (let i = 0; i < ids.length; i++) key += i === 0 ? escaped(ids[i]!) : `/${escaped(ids[i]!)}`
     return key + this.suffix

@@ -9,6 +9,7 @@
  */
 
 import type { JobId, MemberId, Stamp } from '../base/id.ts'
+import { internedIfShared } from '../base/interned.ts'
 import { limits } from '../base/limits.ts'
 import {
   boolean,
@@ -20,6 +21,7 @@ import {
   text,
   withDefault,
 } from '../base/schema.ts'
+import { areRecordsShared } from '../base/sharing.ts'
 import { accessTokenSchema } from './access-token.ts'
 import { allocationSchema, moveAllocationTimes } from './allocation.ts'
 import { conflictSchema } from './conflict.ts'
@@ -283,28 +285,48 @@ export function ownerOf(key: string): MemberId | undefined {
   return parsed(key).owner
 }
 
+/** Returns the first id in a key of a known kind. */
+export function firstIdOf(key: string): string {
+  const found = parsed(key)
+  found.id ??= internedIfShared(found.kind!.idsOf(key)[0]!)
+  return found.id
+}
+
 interface ParsedKey {
+  readonly key: string
   readonly kind: RecordKind | undefined
   readonly owner: MemberId | undefined
+  /** The first id, once somebody has asked for it. */
+  id: string | undefined
 }
 
 /** A record's key is asked for a dozen times while it is taken in. This has room for the keys of several batches. */
 const parsedKeys = new Map<string, ParsedKey>()
-const parsedKeysMax = 2048
+/** Simulated members share it, and some of them are far behind the others. */
+const parsedKeysMax = { own: 2048, shared: 262_144 }
+let lastParsed: ParsedKey | undefined
 
 function parsed(key: string): ParsedKey {
-  let found = parsedKeys.get(key)
-  if (found !== undefined) return found
+  if (lastParsed?.key !== key) lastParsed = parsedKeys.get(key) ?? parse(key)
+  return lastParsed
+}
+
+function parse(key: string): ParsedKey {
   const kind = byName.get(key.slice(0, key.indexOf('/')))?.find((each) => each.isKindOf(key))
-  found = { kind, owner: kind?.writer === 'owner' ? firstIdOf(key, kind) : undefined }
-  if (parsedKeys.size >= parsedKeysMax) parsedKeys.clear()
+  const found = {
+    key,
+    kind,
+    owner: kind?.writer === 'owner' ? ownerIn(key, kind) : undefined,
+    id: undefined,
+  }
+  if (parsedKeys.size >= parsedKeysMax[areRecordsShared() ? 'shared' : 'own']) parsedKeys.clear()
   parsedKeys.set(key, found)
   return found
 }
 
-function firstIdOf(key: string, { prefix }: RecordKind): string {
+function ownerIn(key: string, { prefix }: RecordKind): string {
   const end = key.indexOf('/', prefix.length)
-  return key.slice(prefix.length, end < 0 ? undefined : end)
+  return internedIfShared(key.slice(prefix.length, end < 0 ? undefined : end))
 }
 
 /**

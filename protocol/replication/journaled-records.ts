@@ -1,6 +1,7 @@
 /** How records stand in the journal: each under a key of its own, `record/<key>#<dot>`. */
+import { internedIfShared } from '../base/interned.ts'
 import { check } from '../base/schema.ts'
-import { sharedOfRecord } from '../base/sharing.ts'
+import { factOfRecord } from '../base/sharing.ts'
 import type { Value } from '../base/value.ts'
 import type { StoreWrite } from '../contract/effect.ts'
 import { dotName, type ReplicaRecord } from './store/record.ts'
@@ -8,12 +9,12 @@ import { recordSchema } from './store/record-schema.ts'
 
 const prefix = 'record/'
 
-export const journalKeyOf = sharedOfRecord(
-  (record: ReplicaRecord) => `${prefix}${record.key}#${dotName(record)}`,
+export const journalKeyOf = factOfRecord((record: ReplicaRecord) =>
+  internedIfShared(`${prefix}${record.key}#${dotName(record)}`),
 )
 
 /** Puts the record into the journal. */
-export const recordWrite = sharedOfRecord((record: ReplicaRecord): StoreWrite => {
+export const recordWrite = factOfRecord((record: ReplicaRecord): StoreWrite => {
   return { key: journalKeyOf(record), value: record as unknown as Value }
 })
 

@@ -5,8 +5,10 @@
  * The counter of the dots only grows. After a disk was lost, others may still hold records of an earlier life; the
  * counter goes on behind those as soon as one of them comes back.
  */
+
 import type { ClusterTime } from '../base/cluster-time.ts'
 import { type MemberId, type Millis, numbersPerEpoch, type Stamp } from '../base/id.ts'
+import { internedIfShared } from '../base/interned.ts'
 import { invariant } from '../base/invariant.ts'
 import type { Seal } from '../base/seal.ts'
 import type { Value } from '../base/value.ts'
@@ -50,7 +52,14 @@ export class RecordWriter {
       `the number of the next record of this member, ${counter}, is too large to be different from the last`,
     )
     this.#counter = counter
-    const fields = { author: this.#author, counter, key, stamp, replaces, body }
+    const fields = {
+      author: this.#author,
+      counter,
+      key: internedIfShared(key),
+      stamp,
+      replaces,
+      body,
+    }
     return signRecord(inReadForm(fields), this.#seal)
   }
 

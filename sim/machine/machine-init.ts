@@ -1,5 +1,7 @@
 /** What a simulated machine is made with. */
+
 import type { MemberId } from '../../protocol/base/id.ts'
+import { interned } from '../../protocol/base/interned.ts'
 import type { Random } from '../../protocol/base/random.ts'
 import { type Resources, withDevices } from '../../protocol/records/job/resources.ts'
 import type { NodeBody } from '../../protocol/records/node.ts'
@@ -26,13 +28,6 @@ export interface MachineIdentity {
 
 export function idOf({ index, identity }: Pick<MachineInit, 'index' | 'identity'>): MemberId {
   return interned(identity?.id ?? `member-${String(index).padStart(6, '0')}`)
-}
-
-/**
- * Returns the same text as V8 stores property names. Two such texts are compared by their addresses, which is faster.
- */
-function interned(text: string): string {
-  return Object.keys({ [text]: true })[0]!
 }
 
 /** The node record of a simulated machine. */

@@ -159,10 +159,12 @@ export class OwnAllocations {
   }
 
   touchSlot(job: JobId, slot: number): void {
-    for (const runner of this.roster.ofSlot(job, slot)) this.touch(runner.body.id)
+    if (!this.roster.hasJob(job)) return
+    for (const { body } of this.roster.ofJob(job)) if (body.slot === slot) this.touch(body.id)
   }
 
   touchJob(job: JobId): void {
+    if (!this.roster.hasJob(job)) return
     this.#services = undefined
     for (const runner of this.roster.ofJob(job)) this.touch(runner.body.id)
   }

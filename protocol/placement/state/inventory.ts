@@ -9,7 +9,6 @@
 import { type BigMap, type BigMaps, plainMaps } from '../../base/big-map.ts'
 import { type AllocationId, compareText, type JobId, type MemberId } from '../../base/id.ts'
 import { blame, invariant } from '../../base/invariant.ts'
-import { lowerBound } from '../../base/list.ts'
 import { SortedKeys } from '../../base/sorted-keys.ts'
 import { SparseMap, type SparseSet } from '../../base/sparse.ts'
 import {
@@ -19,7 +18,7 @@ import {
   noResources,
   type Resources,
 } from '../../records/job/resources.ts'
-import { kindOf, kinds } from '../../records/kinds.ts'
+import { firstIdOf, kindOf, kinds } from '../../records/kinds.ts'
 import type { DrainBody, NodeBody } from '../../records/node.ts'
 import type { GpuKind } from '../fit/fragmentation.ts'
 import { deployed } from '../job/deployment.ts'
@@ -32,7 +31,7 @@ import { byDocument } from './document-index.ts'
 import { type InventoryChange, Touched } from './inventory-change.ts'
 import { type IndexKind, type JobIndex, JobIndexes, type TermIndex } from './job-index.ts'
 import { type Placed, readPlaced, takenBy } from './placed.ts'
-import { compareByJob, comparePlaced, replaced } from './placed-list.ts'
+import { compareByJob, comparePlaced, indexOfPlaced, replaced } from './placed-list.ts'
 import { RebalanceRecords } from './rebalance.ts'
 import { Volumes } from './volumes.ts'
 
@@ -227,16 +226,16 @@ export class Inventory {
     const kind = kindOf(key)
     if (kind === undefined) return
     if (kind === kinds.allocation) return this.#refreshAllocation(key, touched)
-    const [id] = kind.idsOf(key)
-    if (kind === kinds.node) this.#refreshNode(id!, touched)
-    else if (kind === kinds.drain) this.#refreshDrain(id!, touched)
+    const id = firstIdOf(key)
+    if (kind === kinds.node) this.#refreshNode(id, touched)
+    else if (kind === kinds.drain) this.#refreshDrain(id, touched)
     else if (kind === kinds.secret || kind === kinds.variable) this.#refreshUsers(key, touched)
     else if (Volumes.has(kind)) this.#touchJob(this.volumes.refresh(key), touched)
     else if (RebalanceRecords.has(kind))
       for (const job of this.rebalance.refresh()) this.#touchJob(job, touched)
     else if (kind.prefix === kinds.spec.prefix) {
-      const schedule = scheduleOfRun(id!)
-      this.#refreshJob(schedule ?? id!, touched, schedule === undefined ? undefined : id)
+      const schedule = scheduleOfRun(id)
+      this.#refreshJob(schedule ?? id, touched, schedule === undefined ? undefined : id)
     }
   }
 
@@ -330,7 +329,7 @@ export class Inventory {
     const held = this.#byId.get(id)
     const on = this.allocationsOn(member)
     // A simulator's maps may hold an equal object in the place of the listed one.
-    if (held?.member === member) return on[lowerBound(on, (each) => compareByJob(each, held) < 0)]
+    if (held?.member === member) return on[indexOfPlaced(on, held, compareByJob)]
     if (held !== undefined) this.#hasSharedIds = true
     return this.#hasSharedIds ? on.find((each) => each.body.id === id) : undefined
   }

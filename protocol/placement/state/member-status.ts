@@ -106,7 +106,8 @@ export interface MemberStatusSources {
 }
 
 /**
- * Returns a function that tells the status of members for one job. It remembers them, so it looks at each member once.
+ * Returns a function that tells the status of members for one job. It remembers them, so it looks at each absent member
+ * once.
  */
 export function statusesFor(
   spec: Pick<JobSpec, 'type' | 'restart' | 'lostAfter' | 'singleton' | 'volumes'>,
@@ -126,6 +127,7 @@ export function statusesFor(
     if (held !== undefined) return held
     const state = context.stateOf(member)
     const missingSince = absences.sinceOf(member, state, now)
+    if (state === 'alive') return here
     const node = inventory.node(member)
     // An agent that is tried may crash without a word. The one before it comes back then, and finds the tasks.
     const isTried = node?.installation?.attempt?.state === 'trying'

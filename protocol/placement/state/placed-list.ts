@@ -36,22 +36,43 @@ export function ofSlot(placed: readonly Placed[], slot: number): readonly Placed
   return placed.slice(low, end)
 }
 
+/** To copy a shorter list is cheaper than to look up whether another member has made the same change. */
+const sharedFrom = 32
+/** Up to this length it is cheaper to look for the very object than to read some of the others. */
+const scannedMax = 512
+
+/** Returns the index of the allocation, or of an equal one, or where it would be. */
+export function indexOfPlaced(list: readonly Placed[], placed: Placed, compare: Compare): number {
+  const at = list.length <= scannedMax ? list.indexOf(placed) : -1
+  return at >= 0 ? at : placeOf(list, placed, compare)
+}
+
+function placeOf(list: readonly Placed[], placed: Placed, compare: Compare): number {
+  return lowerBound(list, (each) => compare(each, placed) < 0)
+}
+
 /** Returns the list without `held`, which has to be in it, and with `placed`. */
-export const replaced = shared(
-  (
-    list: readonly Placed[],
-    held: Placed | undefined,
-    placed: Placed | undefined,
-    compare: Compare,
-  ): readonly Placed[] => {
-    const place = (of: readonly Placed[], item: Placed) =>
-      lowerBound(of, (each) => compare(each, item) < 0)
-    const at = held === undefined ? -1 : place(list, held)
-    const isListed = held === undefined || list[at] === held
-    invariant(isListed, 'an allocation is missing from the index of its job or its member')
-    const keepsPlace = held !== undefined && placed !== undefined && compare(held, placed) === 0
-    if (keepsPlace) return list.with(at, placed)
-    const rest = held === undefined ? list : removed(list, at)
-    return placed === undefined ? rest : inserted(rest, place(rest, placed), placed)
-  },
-)
+export function replaced(
+  list: readonly Placed[],
+  held: Placed | undefined,
+  placed: Placed | undefined,
+  compare: Compare,
+): readonly Placed[] {
+  return (list.length < sharedFrom ? replace : replaceShared)(list, held, placed, compare)
+}
+
+const replace: typeof replaced = (list, held, placed, compare) => {
+  const at = held === undefined ? -1 : indexOfPlaced(list, held, compare)
+  const isListed = held === undefined || list[at] === held
+  invariant(isListed, 'an allocation is missing from the index of its job or its member')
+  const keepsPlace = held !== undefined && placed !== undefined && compare(held, placed) === 0
+  if (keepsPlace) {
+    const copy = list.slice()
+    copy[at] = placed
+    return copy
+  }
+  const rest = held === undefined ? list : removed(list, at)
+  return placed === undefined ? rest : inserted(rest, placeOf(rest, placed, compare), placed)
+}
+
+const replaceShared = shared(replace)

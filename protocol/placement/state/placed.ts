@@ -1,5 +1,7 @@
 /** An allocation together with the member that has it. */
+
 import type { MemberId, Stamp } from '../../base/id.ts'
+import { internedIfShared } from '../../base/interned.ts'
 import { type AllocationBody, isEnded } from '../../records/allocation.ts'
 import { noResources, type Resources } from '../../records/job/resources.ts'
 import { kinds } from '../../records/kinds.ts'
@@ -20,7 +22,7 @@ export function readPlaced(key: string, written: Written): Placed | undefined {
   const [member, id] = kinds.allocation.idsOf(key)
   const body = kinds.allocation.read(written.body)
   if (body === undefined || body.id !== id) return undefined
-  const placed = { member, stamp: written.stamp, body }
+  const placed = { member: internedIfShared(member), stamp: written.stamp, body }
   readOf.set(written, placed)
   return placed
 }

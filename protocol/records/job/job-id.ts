@@ -9,7 +9,9 @@
  * - `0.kafka` is slot 0 of `kafka` in DNS. That is why no part may be only digits.
  * - `shop_cart.0.1a2b3c4d` is an allocation of `shop/cart`. It names directories and containers, so it has no `/`.
  */
+
 import type { AllocationId, JobId } from '../../base/id.ts'
+import { internedIfShared } from '../../base/interned.ts'
 import { limits } from '../../base/limits.ts'
 import { check, refine, type Schema, text } from '../../base/schema.ts'
 
@@ -123,7 +125,7 @@ export function isWithin(folder: string, id: JobId): boolean {
 
 /** `digits` are eight hexadecimal digits, drawn at random by whoever asks for the allocation. */
 export function allocationIdOf(job: JobId, slot: number, digits: string): AllocationId {
-  return `${job.replace(/[/@]/g, '_')}.${slot}.${digits}`
+  return internedIfShared(`${job.replace(/[/@]/g, '_')}.${slot}.${digits}`)
 }
 
 /** The eight digits by which the allocation differs from all others of its slot. */

@@ -5,6 +5,7 @@
 import { hashName, hashText } from '../../base/hash.ts'
 import type { Stamp } from '../../base/id.ts'
 import { invariant } from '../../base/invariant.ts'
+import { isSameList } from '../../base/list.ts'
 import { areRecordsShared, areStepsShared } from '../../base/sharing.ts'
 import { DeletedEntry } from './deleted-entry.ts'
 import type { TreeItem } from './merkle-node.ts'
@@ -49,22 +50,24 @@ export function unexpiredVersions({ versions, unexpired }: Entry): readonly Repl
 }
 
 /**
- * Entries that were made of one version, as most are. Thousands of simulated replicas that hold the same record share
- * its entry, and hash it once.
+ * The last entry that was made with each record as its newest version. Thousands of simulated replicas that hold the
+ * same records share the entry, and hash it once.
  */
-const singles = new WeakMap<ReplicaRecord, Entry>()
+const byNewest = new WeakMap<ReplicaRecord, Entry>()
 
 export function makeEntry(versions: readonly ReplicaRecord[], unexpired: number): Entry {
   const newest = versions[0]
   invariant(newest !== undefined, 'an entry was made without any version of its key')
   if (newest.body === null && !areStepsShared())
     return new DeletedEntry(hashedEntry(newest.key, versions, unexpired))
-  if (!areRecordsShared() || versions.length > 1 || unexpired === 0)
-    return hashedEntry(newest.key, versions, unexpired)
-  const known = singles.get(newest)
-  if (known !== undefined) return known
+  // An entry with older versions keeps their entries alive, and so all that ever were.
+  const isShared = versions.length > 1 ? areStepsShared() : areRecordsShared()
+  if (!isShared) return hashedEntry(newest.key, versions, unexpired)
+  const known = byNewest.get(newest)
+  const isAlike = known?.unexpired === unexpired && known.versions.length === versions.length
+  if (isAlike && isSameList(known.versions, versions)) return known
   const entry = hashedEntry(newest.key, versions, unexpired)
-  singles.set(newest, entry)
+  byNewest.set(newest, entry)
   return entry
 }
 

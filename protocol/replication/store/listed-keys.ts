@@ -34,7 +34,8 @@ export class ListedKeys {
   add(key: string): void {
     if (!isListed(key)) return
     const owner = ownerOf(key)!
-    this.#byOwner.set(owner, withKey(this.of(owner), key))
+    const keys = this.of(owner)
+    this.#byOwner.set(owner, keys.length === 0 ? [key] : withKey(keys, key))
   }
 
   remove(key: string): void {

@@ -7,7 +7,7 @@
 import type { MemberId } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
 import { weightOf } from '../../base/memory.ts'
-import { sharedOfRecord } from '../../base/sharing.ts'
+import { factOfRecord } from '../../base/sharing.ts'
 import { SparseMap } from '../../base/sparse.ts'
 import type { Value } from '../../base/value.ts'
 import { kindOf, kinds } from '../../records/kinds.ts'
@@ -38,7 +38,7 @@ const fullAt = {
   deletion: { written: 1.15, taken: 1.2 },
 } as const
 
-const measure = sharedOfRecord((record: ReplicaRecord) => {
+const measure = factOfRecord((record: ReplicaRecord) => {
   const kind = kindOf(record.key)
   const isReadable = kind !== undefined && (record.body === null || !!kind.read(record.body))
   return { weight: weightOf(record as unknown as Value), isReadable }

@@ -30,6 +30,9 @@ const indexWeight = 1200
 /** An author is large from this part of a share on. The fullest replica has room for fewer than 300 of them. */
 const largeFrom = 0.05
 
+/** If a count finds at most so many authors, each keeps its count, and no other is needed. */
+const fewAuthors = 1024
+
 export interface SharesInit {
   /** One share holds so many bytes. */
   readonly size: number
@@ -43,7 +46,7 @@ export class Shares {
   #large: Map<MemberId, number> | undefined
   /** None of the other authors has more bytes than this. */
   #othersMax = 0
-  readonly #countsAll: boolean
+  #countsAll: boolean
 
   constructor(init: SharesInit) {
     this.#init = init
@@ -54,6 +57,7 @@ export class Shares {
   adopt(other: Shares): void {
     this.#large = other.#large && new Map(other.#large)
     this.#othersMax = other.#othersMax
+    this.#countsAll = other.#countsAll
   }
 
   /** Notes that a record has come, or with -1 that it has gone. */
@@ -77,7 +81,9 @@ export class Shares {
     const all = new Map<MemberId, number>()
     for (const record of held())
       all.set(record.author, (all.get(record.author) ?? 0) + weightOf(record) + indexWeight)
-    this.#large = new Map([...all].filter(([, bytes]) => bytes >= largeFrom * size))
-    this.#othersMax = largeFrom * size
+    this.#countsAll = all.size <= fewAuthors
+    const least = this.#countsAll ? 0 : largeFrom * size
+    this.#large = new Map([...all].filter(([, bytes]) => bytes >= least))
+    this.#othersMax = least
   }
 }
