@@ -1,7 +1,7 @@
 /**
  * Estimates what a run will take before it starts. Every member applies every record and every change of a member, so
  * the cost is mostly the product of the members and the changes. The factors are fitted to runs of `rack-loss` and
- * `many-instances` with 25 to 500 members on a busy virtual machine.
+ * `many-instances` with 12 to 600 members on a busy virtual machine.
  */
 import { countRange, durationUs, sharePpm } from '../base/quantity.ts'
 import type { Topology } from '../network/topology.ts'
@@ -14,10 +14,11 @@ export interface Estimate {
   readonly memoryMiB: number
 }
 
-const cpuMs = { member: 10, instance: 2, recordAtMember: 0.04, outageAtMember: 1 }
-const memoryMiB = { least: 300, member: 0.25 }
-/** Members with a CPU cost have their own maps. */
-const bytesOfRecordAtMember = { shared: 50, own: 200 }
+const cpuMs = { member: 10, instance: 3, outageAtMember: 1 }
+/** Members with a CPU cost are for loads that come in large batches, which share the cost of a step. */
+const cpuMsOfRecordAtMember = { usual: 0.09, batched: 0.03 }
+const memoryMiB = { least: 300, member: 0.25, instance: 0.01 }
+const bytesOfRecordAtMember = 50
 /** An allocation is broadcast when it runs, and again when it is stable. */
 const recordsPerInstance = 2
 /** Faults that the other members see as a death and a return. */
@@ -42,11 +43,12 @@ export function estimate(scenario: Scenario, topology: Topology): Estimate {
     if (outages.has(fault.fault) && 'target' in fault)
       struck += strikesOf(fault, safetyUs) * sizeOf(fault.target, members, topology)
   const records = recordsPerInstance * instances + (scenario.start === 'cold' ? members : 0)
-  const atMemberMs = cpuMs.member + records * cpuMs.recordAtMember + struck * cpuMs.outageAtMember
-  const bytes = records * bytesOfRecordAtMember[scenario.cpuCost ? 'own' : 'shared']
+  const recordMs = cpuMsOfRecordAtMember[scenario.cpuCost ? 'batched' : 'usual']
+  const atMemberMs = cpuMs.member + records * recordMs + struck * cpuMs.outageAtMember
+  const atMemberMiB = memoryMiB.member + (records * bytesOfRecordAtMember) / 2 ** 20
   return {
     cpuMs: members * atMemberMs + instances * cpuMs.instance,
-    memoryMiB: memoryMiB.least + members * (memoryMiB.member + bytes / 2 ** 20),
+    memoryMiB: memoryMiB.least + members * atMemberMiB + instances * memoryMiB.instance,
   }
 }
 
