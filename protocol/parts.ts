@@ -38,6 +38,8 @@ export interface CoreInit {
   readonly node: NodeBody
   /** What others do is told as well; left out, only what this member does itself. */
   readonly news?: 'all'
+  /** A simulation gives nodes a small share of the replica, so that it is soon full. @default limits.shareWeight */
+  readonly shareWeight?: number | undefined
 }
 
 /** Structures that thousands of members in one process share; left out, a member has its own. */
@@ -221,7 +223,7 @@ function createMembership(
 }
 
 function createReplica(
-  { config, self, seal }: CoreInit,
+  { config, self, seal, shareWeight }: CoreInit,
   { epoch, random, hooks, journal, timekeeper, maps, membership }: Omit<Made, 'replica'>,
 ): Replica {
   const isHere = (member: MemberId) => isPresent(membership.stateOf(member))
@@ -241,6 +243,7 @@ function createReplica(
       isIsolated: () => membership.census.reachedCount === 1,
     },
     maps,
+    shareWeight,
     time: timekeeper.time,
     journal,
   })

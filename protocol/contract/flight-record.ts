@@ -45,6 +45,7 @@ export interface InitFrame {
   readonly seed: number
   readonly node: NodeBody
   readonly news?: 'all'
+  readonly shareWeight?: number
   /** False if the journal and the first steps are missing. */
   readonly complete: boolean
 }
@@ -198,6 +199,7 @@ const initShape = object(
     seed: natural,
     node: object({}, open),
     news: optional(literal('all')),
+    shareWeight: optional(natural),
     complete: boolean(),
   },
   open,

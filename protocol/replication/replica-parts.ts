@@ -46,6 +46,7 @@ export interface ReplicaInit {
   readonly seal: Seal
   readonly random: Random
   readonly maps?: BigMaps | undefined
+  readonly shareWeight?: number | undefined
   readonly hooks: ReplicaHooks
   /** The cluster's time. By default it is the same as `now`. */
   readonly time?: ClusterTime
@@ -73,7 +74,7 @@ export function createReplicaParts(init: ReplicaInit): ReplicaParts {
   const { config, self, random, epoch, salt = 0, seal, hooks, time = new ClusterTime() } = init
   const { tombstoneTtlMs, maxClockDriftMs } = config
   const deletedTtlMs = Math.min(config.endedRetentionMs, tombstoneTtlMs)
-  const map = new RecordMap(init.maps, stampAt(tombstoneTtlMs - deletedTtlMs))
+  const map = new RecordMap(init.maps, stampAt(tombstoneTtlMs - deletedTtlMs), init.shareWeight)
   const writer = new RecordWriter({ self, epoch, salt, seal, time })
   const log = new DeltaLog()
   const storage = new RecordStorage(self, config.storageRetryMs)

@@ -11,8 +11,6 @@ export const undrawnCommands: { readonly [type in CommandType]?: string } = {
   'certify-nodes': onlyForAgents,
   'lock-cluster': onlyForAgents,
   'rotate-key': onlyForAgents,
-  'create-access-token': onlyForAgents,
-  'revoke-access-token': onlyForAgents,
   'set-upgrade': onlyForAgents,
   'reseal-secret': 'it follows a key rotation, and changes no value that a task gets',
 }

@@ -80,6 +80,7 @@ export function drawMixedScenario(seed: number, limits = usualMembers): SeededSc
     workload: [
       ...parts.flatMap(({ workload }) => workload),
       { load: 'commands', at: '10s', mean: '12s', acts },
+      ...drawFullState(seed),
     ],
     faults: [
       ...drawFaults(random, isLong),
@@ -102,6 +103,12 @@ export function drawMixedScenario(seed: number, limits = usualMembers): SeededSc
   if (!checked.ok)
     throw new Error(`seed ${seed} draws no scenario: ${JSON.stringify(checked.issues)}`)
   return { ...checked.value, seed }
+}
+
+/** It has its own random numbers, because it goes with any features and faults. */
+function drawFullState(seed: number): object[] {
+  const random = new Random(~seed)
+  return random.chance(1, 8) ? [{ load: 'fill-state', at: `${random.below(50)}s` }] : []
 }
 
 function drawFaults(random: Random, isLong: boolean): object[] {

@@ -45,9 +45,10 @@ export class CoreMaker {
   /** What a core would begin with, had the agent's disk that journal. */
   initWith(journal: readonly StoreWrite[], seed = this.#random.uint32()): SimulatedInit {
     const { id, node } = this.#agent
-    const { config } = this.#simulator
+    const { config, options } = this.#simulator
     const shared = memoryOf(this.shared)
-    return { config, self: id, seed, seal: toySeal(id), journal, node, shared }
+    const { shareWeight } = options
+    return { config, self: id, seed, seal: toySeal(id), journal, node, shared, shareWeight }
   }
 
   /** A life that begins with what the disk holds. */

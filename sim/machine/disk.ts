@@ -8,6 +8,7 @@
  *
  * Not modelled: damaged files, which the real store finds by checksums, bandwidth, and LevelDB's compactions.
  */
+import { type BigMap, type BigMaps, plainMaps } from '../../protocol/base/big-map.ts'
 import { compareText } from '../../protocol/base/id.ts'
 import type { Random } from '../../protocol/base/random.ts'
 import type { StoreWrite } from '../../protocol/contract/effect.ts'
@@ -19,6 +20,8 @@ const batchOperationsMax = 4096
 const reopenUs = 500_000
 /** The chance in percent that the current batch is durable after a power cut, a kill, or a failed write. */
 const durableAfter = { powerOff: 50, kill: 95, failure: 10 }
+
+const logMax = 2048
 
 const fsyncDelay = new Delay(fsync)
 
@@ -41,7 +44,9 @@ export class Disk {
    */
   readonly counts = { batches: 0, writes: 0, failed: 0, torn: 0, lost: 0, untold: 0, slowed: 0 }
   /** What was written on top of the base. Null means that a key of the base was deleted. */
-  readonly #durable = new Map<string, StoreWrite['value']>()
+  readonly #durable: BigMap<StoreWrite['value']>
+  /** Durable writes that are not in that map yet. Most disks are never read, and a list is cheaper to write. */
+  #log: StoreWrite[] = []
   /** What was on the disk at the start. Thousands of disks share one base. */
   #base: ReadonlyMap<string, StoreWrite['value']> = new Map()
   readonly #random: Random
@@ -51,7 +56,8 @@ export class Disk {
   /** True if the batch that ended last has failed. */
   #isFailing = false
 
-  constructor(random: Random) {
+  constructor(random: Random, maps: BigMaps = plainMaps) {
+    this.#durable = maps.create('journal')
     this.#random = random
   }
 
@@ -101,6 +107,7 @@ export class Disk {
 
   /** Sets what was on the disk at the start. */
   restore(base: ReadonlyMap<string, StoreWrite['value']>): void {
+    this.#applyLog()
     this.#base = base
   }
 
@@ -111,14 +118,18 @@ export class Disk {
 
   /** All entries, sorted by key, as an agent reads them at its start. */
   journal(): StoreWrite[] {
-    return [...new Map([...this.#base, ...this.#durable])]
+    this.#applyLog()
+    const entries = new Map(this.#base)
+    for (const key of this.#durable.keys()) entries.set(key, this.#durable.get(key) ?? null)
+    return [...entries]
       .filter(([, value]) => value !== null)
       .map(([key, value]) => ({ key, value }))
       .sort((a, b) => compareText(a.key, b.key))
   }
 
   destroy(): void {
-    this.#durable.clear()
+    for (const key of [...this.#durable.keys()]) this.#durable.delete(key)
+    this.#log = []
     this.#base = new Map()
     this.#batches = []
   }
@@ -131,9 +142,15 @@ export class Disk {
 
   #commit(writes: readonly StoreWrite[]): void {
     this.counts.writes += writes.length
-    for (const { key, value } of writes) {
+    for (const write of writes) this.#log.push(write)
+    if (this.#log.length >= logMax) this.#applyLog()
+  }
+
+  #applyLog(): void {
+    for (const { key, value } of this.#log) {
       if (value === null && !this.#base.has(key)) this.#durable.delete(key)
       else this.#durable.set(key, value)
     }
+    this.#log = []
   }
 }

@@ -37,10 +37,11 @@ export class FlightRecorder {
 
   /** Records the start of a life. Returns the init with a seal that records signatures. */
   begin(init: SimulatedInit): SimulatedInit {
-    const { config, self, seed, node, seal, journal, like } = init
+    const { config, self, seed, node, seal, journal, like, shareWeight } = init
     this.#endStep(null)
     const writes = like === undefined ? [...journal] : undefined
-    for (const frame of framesOfStart({ config, self, seed, node }, writes)) this.#write(frame)
+    const life = { config, self, seed, node, ...(shareWeight !== undefined && { shareWeight }) }
+    for (const frame of framesOfStart(life, writes)) this.#write(frame)
     return { ...init, seal: watchedSeal(seal, () => this.#current?.notes) }
   }
 

@@ -105,7 +105,7 @@ export class Machine implements Agent, AgentMachine {
 
   get disk(): Disk {
     this.ensureCore()
-    this.#disk ??= new Disk(this.#random)
+    this.#disk ??= new Disk(this.#random, this.#simulator.shared?.maps)
     return this.#disk
   }
 

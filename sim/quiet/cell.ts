@@ -22,6 +22,6 @@ export function* cellsOf(simulator: Simulator, size: number): Iterable<Cell> {
  * Gives the cell structures of its own to share. Some are searched from end to end, so others should not be in them.
  */
 function separate({ shared, config }: Simulator, machines: readonly Machine[]): void {
-  const own = shared && share(config)
+  const own = shared && share(config, shared.maps.rule)
   for (const machine of machines) machine.cores.shared = own
 }

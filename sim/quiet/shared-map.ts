@@ -5,20 +5,31 @@
  * nodes. Nodes with equal contents are one node (hash-consing), so maps are the same again after the same changes in
  * another order. 10,000 maps of 10,000 entries take little more memory than one.
  *
+ * Busy members make their changes in different orders, so their trees would have little to share. A key that many
+ * maps write therefore gets a column: a place in an array of each map, where a write costs 8 bytes and no new node.
+ *
  * Decision: a tree with 32 children a node. Instead of: a list of chunks of 1,024 entries for each map. Why: it costs
  * one pointer a map instead of a list, and copies 1 kB instead of 8 when a change is new.
  */
 import type { BigMap, BigMaps } from '../../protocol/base/big-map.ts'
 import { mix32 } from '../../protocol/base/hash.ts'
+import { invariant } from '../../protocol/base/invariant.ts'
 import { isSameList } from '../../protocol/base/list.ts'
+import {
+  type ColumnRule,
+  KeyDirectory,
+  type KeyEntry,
+  noColumn,
+  noColumns,
+  oneOf,
+} from './key-directory.ts'
+import { itemAt, type PagedArray, setItem } from './paged-array.ts'
 
 const bits = 5
 const fanOut = 1 << bits
 const digit = fanOut - 1
 /** How many nodes are compared with new ones: enough for the concurrent versions of some hundred changes. */
 const consed = 32_768
-/** How many values of a key are compared with a new one: enough for a few concurrent changes. */
-const alikeAmong = 8
 
 interface Node {
   readonly slots: readonly unknown[]
@@ -33,63 +44,22 @@ interface Node {
   result: Node | undefined
 }
 
-/** The numbers of the keys, in the order in which they first appeared in any map, and the last values of each. */
-class Directory {
-  readonly keys: string[] = []
-  readonly #ordinals = new Map<string, number>()
-  readonly #lately: (unknown[] | undefined)[] = []
-
-  find(key: string): number | undefined {
-    return this.#ordinals.get(key)
-  }
-
-  ordinalOf(key: string): number {
-    let ordinal = this.#ordinals.get(key)
-    if (ordinal === undefined) {
-      ordinal = this.keys.push(key) - 1
-      this.#ordinals.set(key, ordinal)
-    }
-    return ordinal
-  }
-
-  /**
-   * Returns the same object for all equal values. Each member makes its own list of a job's allocations, and its own
-   * sums of resources. Without this, the nodes with these values would be different for each member.
-   */
-  oneOf(ordinal: number, value: unknown): unknown {
-    if (typeof value !== 'object' || value === null) return value
-    const lately = this.#lately[ordinal]
-    if (lately === undefined) {
-      // A literal takes the room of one, an array that has grown that of seventeen.
-      this.#lately[ordinal] = [value]
-      return value
-    }
-    const held = lately.indexOf(value) >= 0 ? value : lately.find((each) => isAlike(each, value))
-    if (held !== undefined) return held
-    if (lately.length === alikeAmong) lately.shift()
-    lately.push(value)
-    return value
-  }
-}
-
-/** The same items, or the same under the same names. */
-function isAlike(a: unknown, b: object): boolean {
-  if (Array.isArray(a) && Array.isArray(b)) return a.length === b.length && isSameList(a, b)
-  if (Array.isArray(a) || Array.isArray(b)) return false
-  const one = a as Record<string, unknown>
-  const other = b as Record<string, unknown>
-  for (const name in one) if (one[name] !== other[name]) return false
-  for (const name in other) if (!(name in one)) return false
-  return true
-}
+/** Stands in a column for a key that was deleted. */
+const deleted = Symbol('deleted')
 
 export class SharedMaps implements BigMaps {
-  readonly #directories = new Map<string, Directory>()
+  readonly #directories = new Map<string, KeyDirectory>()
+  readonly rule: ColumnRule
 
-  create<V>(kind: string): SharedMap<V> {
+  constructor(rule: ColumnRule = noColumns) {
+    this.rule = rule
+  }
+
+  /** The first map of a kind decides about the columns of all. */
+  create<V>(kind: string, rule = this.rule): SharedMap<V> {
     let directory = this.#directories.get(kind)
     if (directory === undefined) {
-      directory = new Directory()
+      directory = new KeyDirectory(rule)
       this.#directories.set(kind, directory)
     }
     return new SharedMap<V>(directory)
@@ -101,12 +71,16 @@ export class SharedMaps implements BigMaps {
 }
 
 export class SharedMap<V> implements BigMap<V> {
-  readonly #directory: Directory
+  readonly #directory: KeyDirectory
   #root: Node = empty
   /** Bits of an ordinal above the root's digit are zero. */
   #shift = 0
+  /** What was written to keys with a column. It hides what the tree has for them. */
+  #columns: PagedArray<V | typeof deleted> | undefined
+  /** How many entries the map has more than its tree. */
+  #added = 0
 
-  constructor(directory: Directory) {
+  constructor(directory: KeyDirectory) {
     this.#directory = directory
   }
 
@@ -114,21 +88,30 @@ export class SharedMap<V> implements BigMap<V> {
     const copy = new SharedMap<V>(this.#directory)
     copy.#root = this.#root
     copy.#shift = this.#shift
+    copy.#columns = this.#columns?.map((page) => page?.slice())
+    copy.#added = this.#added
     return copy
   }
 
   get size(): number {
-    return this.#root.count
+    return this.#root.count + this.#added
   }
 
   /** The same object as long as, and wherever, the contents are the same: what is derived can be kept by it. */
   get identity(): object {
+    invariant(this.#columns === undefined, 'a map with columns has no identity')
     return this.#root
   }
 
   get(key: string): V | undefined {
-    const ordinal = this.#directory.find(key)
-    return ordinal === undefined ? undefined : this.#at(ordinal)
+    const entry = this.#directory.find(key)
+    return entry === undefined ? undefined : this.#valueOf(entry)
+  }
+
+  #valueOf({ column, ordinal }: KeyEntry): V | undefined {
+    const own = column === noColumn ? undefined : this.#columns && itemAt(this.#columns, column)
+    if (own === undefined) return this.#at(ordinal)
+    return own === deleted ? undefined : own
   }
 
   #at(ordinal: number): V | undefined {
@@ -144,31 +127,58 @@ export class SharedMap<V> implements BigMap<V> {
   }
 
   set(key: string, value: V): this {
-    const ordinal = this.#directory.ordinalOf(key)
+    const entry = this.#directory.toWrite(key)
+    const { ordinal, column } = entry
+    if (column !== noColumn) {
+      if (this.#valueOf(entry) === undefined) this.#added++
+      this.#setColumn(column, oneOf(entry, value) as V)
+      return this
+    }
     while (ordinal >>> this.#shift >= fanOut) {
       if (this.#root.count > 0) this.#root = changed(empty, slotFor(0, empty, this.#root))
       this.#shift += bits
     }
     this.#root =
       lastResult(this.#root, ordinal, value) ??
-      changedAt(this.#root, this.#shift, ordinal, this.#directory.oneOf(ordinal, value))
+      changedAt(this.#root, this.#shift, ordinal, oneOf(entry, value))
     return this
   }
 
   delete(key: string): boolean {
-    const ordinal = this.#directory.find(key)
-    if (ordinal === undefined || this.#at(ordinal) === undefined) return false
-    this.#root = changedAt(this.#root, this.#shift, ordinal, undefined)
+    const entry = this.#directory.find(key)
+    if (entry === undefined || this.#valueOf(entry) === undefined) return false
+    if (entry.column === noColumn)
+      this.#root = changedAt(this.#root, this.#shift, entry.ordinal, undefined)
+    else {
+      this.#added--
+      this.#setColumn(entry.column, deleted)
+    }
     return true
   }
 
+  #setColumn(column: number, value: V | typeof deleted): void {
+    this.#columns ??= []
+    setItem(this.#columns, column, value)
+  }
+
   *keys(): Iterable<string> {
-    for (const [ordinal] of entriesOf(this.#root, this.#shift, 0))
-      yield this.#directory.keys[ordinal]!
+    for (const { key } of this.#entries()) yield key
   }
 
   *values(): Iterable<V> {
-    for (const [, value] of entriesOf(this.#root, this.#shift, 0)) yield value as V
+    for (const entry of this.#entries()) yield this.#valueOf(entry)!
+  }
+
+  *#entries(): Iterable<KeyEntry> {
+    if (this.size === 0) return
+    const { byOrdinal, byColumn } = this.#directory
+    for (const ordinal of ordinalsOf(this.#root, this.#shift, 0)) {
+      const entry = byOrdinal[ordinal]!
+      if (entry.column === noColumn || this.#valueOf(entry) !== undefined) yield entry
+    }
+    if (this.#columns === undefined) return
+    for (const entry of byColumn)
+      if (this.#valueOf(entry) !== undefined && this.#at(entry.ordinal) === undefined) yield entry
   }
 }
 
@@ -282,11 +292,11 @@ function numberOf(value: unknown): number {
   return number
 }
 
-function* entriesOf(node: Node, shift: number, above: number): Iterable<[number, unknown]> {
+function* ordinalsOf(node: Node, shift: number, above: number): Iterable<number> {
   for (let i = 0; i < fanOut; i++) {
     const slot = node.slots[i]
     if (slot === undefined) continue
-    if (shift === 0) yield [above + i, slot]
-    else yield* entriesOf(slot as Node, shift - bits, above + i * 2 ** shift)
+    if (shift === 0) yield above + i
+    else yield* ordinalsOf(slot as Node, shift - bits, above + i * 2 ** shift)
   }
 }

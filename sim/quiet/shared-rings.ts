@@ -10,6 +10,7 @@ import { hashText } from '../../protocol/base/hash.ts'
 import { compareText, type MemberId } from '../../protocol/base/id.ts'
 import { type MemberRings, ringCount } from '../../protocol/membership/ring.ts'
 import type { SharedMemory } from '../../protocol/parts.ts'
+import { type ColumnRule, noColumns } from './key-directory.ts'
 import { type SharedMap, SharedMaps } from './shared-map.ts'
 
 /** How many sorted lists are kept. A list of 100,000 members takes 0.8 MB, and few versions are in use at a time. */
@@ -21,8 +22,8 @@ export interface Shared {
   readonly circles: Circles
 }
 
-export function share({ ringsMin, ringsMax }: Config): Shared {
-  const maps = new SharedMaps()
+export function share({ ringsMin, ringsMax }: Config, columns: ColumnRule = noColumns): Shared {
+  const maps = new SharedMaps(columns)
   return { maps, circles: new Circles(maps, { min: ringsMin, max: ringsMax }) }
 }
 
@@ -50,7 +51,7 @@ export class Circles {
 
   /** Returns the rings as a new member sees them, without any member. */
   view(): SharedRings {
-    return new SharedRings(this, this.#maps.create<true>('present'))
+    return new SharedRings(this, this.#maps.create<true>('present', noColumns))
   }
 
   copy(map: SharedMap<true>): SharedMap<true> {

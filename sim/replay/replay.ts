@@ -130,9 +130,9 @@ class Player {
   }
 
   #createCore(): Core {
-    const { config, self, seed, node, news } = this.#init!
+    const { config, self, seed, node, news, shareWeight } = this.#init!
     const init = { config, self, seed, node, seal: this.#seal, journal: this.#journal }
-    return createCore({ ...init, ...(news && { news }) })
+    return createCore({ ...init, shareWeight, ...(news && { news }) })
   }
 
   #compare(frame: StepFrame, then: readonly Effect[], now: readonly Effect[]): boolean {

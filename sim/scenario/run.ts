@@ -24,6 +24,7 @@ import { Topology } from '../network/topology.ts'
 import { Simulator, type SimulatorOptions } from '../simulator/simulator.ts'
 import { startWarm } from '../simulator/warm-start.ts'
 import type { ArrivalSource } from '../workload/arrival.ts'
+import { smallShareWeight } from '../workload/state-filler.ts'
 import { Workload } from '../workload/workload.ts'
 import type { SeededScenario } from './draw.ts'
 import type { FaultShape } from './fault-shape.ts'
@@ -144,6 +145,7 @@ export class Run {
     else yield* this.#reportUnrest()
     this.violations.push(...lostWrites(this.simulator, this.workload.ledger))
     this.violations.push(...this.workload.frameworks.violations())
+    this.violations.push(...this.workload.room.violations)
     this.phase = 'over'
   }
 
@@ -239,8 +241,8 @@ function simulatorOptions(
     clockDriftPpm: driftPpm,
     ...(faults.some(setsClocks) && { epochMs: afterYearsMs }),
     encode,
-    // Busy members take in records in different orders, and then their maps have little to share.
-    ...(cpuCost && { cpuCost, ownMaps: true }),
+    ...(workload.some(({ load }) => load === 'fill-state') && { shareWeight: smallShareWeight }),
+    ...(cpuCost && { cpuCost }),
     // The rows of quiet members would go on without the agent, and a door reads the time of its core.
     fullCoresOnly:
       fullCoresOnly ||

@@ -231,6 +231,12 @@ const commandsSchema = object({
   acts: list(operatorActs, 100, 1),
 })
 
+/** A client fills the first node's share of the replicated state (workload/state-filler.ts). */
+const fillStateSchema = object({
+  load: literal('fill-state'),
+  at: withDefault(duration, '0s'),
+})
+
 /** A framework of Mesos, which subscribes at any agent. */
 const frameworkSchema = object({
   load: literal('framework'),
@@ -264,6 +270,7 @@ export const workloadSchema = refine(
     framework: frameworkSchema,
     'volume-commands': volumeCommandsSchema,
     commands: commandsSchema,
+    'fill-state': fillStateSchema,
   }),
   (entry, path, complain) => {
     if (entry.load === 'jobs' && (entry.jobs === undefined) === (entry.fill === undefined))

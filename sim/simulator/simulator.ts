@@ -30,6 +30,7 @@ import { Gossip } from '../network/gossip.ts'
 import type { GossipKnobs } from '../network/gossip-settings.ts'
 import { Links } from '../network/links.ts'
 import { type Geography, Network, type NetworkKnobs } from '../network/network.ts'
+import type { ColumnRule } from '../quiet/key-directory.ts'
 import { QuietTraffic } from '../quiet/quiet-traffic.ts'
 import { type Shared, share } from '../quiet/shared-rings.ts'
 import {
@@ -73,6 +74,8 @@ export interface SimulatorOptions {
   readonly fullCoresOnly?: boolean
   /** True if each step takes the CPU time that it takes a real agent. All steps are then made in full cores. */
   readonly cpuCost?: boolean
+  /** The bytes of the replicated state that each member may write. Left out, as many as an agent. */
+  readonly shareWeight?: number | undefined
   /** Called with each line of the trace, to find out where two runs differ. */
   readonly trace?: (line: string) => void
 }
@@ -137,12 +140,12 @@ export class Simulator {
   readonly #hash = new TraceHash()
 
   constructor(options: SimulatorOptions) {
-    shareAmongMembers({ steps: !options.ownMaps })
+    shareAmongMembers({ steps: !options.ownMaps && !options.cpuCost })
     this.options = options
     this.config = { ...defaultConfig, ...options.config }
     this.epochMs = options.epochMs ?? usualEpochMs
     this.quietRows = new QuietRows(this.config, options.members)
-    this.shared = options.ownMaps ? undefined : share(this.config)
+    this.shared = options.ownMaps ? undefined : share(this.config, columnsFor(options))
     this.deaths = this.shared && this.#createSharedDeaths()
     this.random = new Random(options.seed)
     const knobs = { ...usualNetwork, ...options.network }
@@ -308,6 +311,15 @@ export class Simulator {
     if (isCopy(payload)) this.gossip.onCopy(destination, source, message)
     else this.gossip.onFirstRead(destination, source, message)
   }
+}
+
+/** The columns of one map take at most 64 MiB in all members together. */
+const cellsMax = 2 ** 23
+
+/** Members with a CPU cost fall behind each other, so their maps are never equal, and all keys get a column. */
+function columnsFor({ members, cpuCost }: SimulatorOptions): ColumnRule {
+  if (cpuCost) return { afterWrites: 0, max: Number.POSITIVE_INFINITY }
+  return { afterWrites: 16, max: Math.floor(cellsMax / Math.max(1, members)) }
 }
 
 const zones = [{ zone: 'z0' }, { zone: 'z1' }, { zone: 'z2' }] as const

@@ -2,7 +2,9 @@
  * Plays the users: they submit, scale, edit and delete jobs, each time at an agent drawn at random. What they do comes
  * from the scenario or from a trace. What they were told goes into the ledger.
  */
+
 import type { JobId } from '../../protocol/base/id.ts'
+import { interned } from '../../protocol/base/interned.ts'
 import type { Random } from '../../protocol/base/random.ts'
 import type { Command, Reply } from '../../protocol/contract/request.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
@@ -10,6 +12,7 @@ import { lookUs, Provider } from '../autoscale/provider.ts'
 import { specOfTraffic, stepUs, Traffic } from '../autoscale/traffic.ts'
 import { even } from '../base/distribution.ts'
 import { countRange, durationUs, sharePpm } from '../base/quantity.ts'
+import { RoomChecker } from '../checker/room.ts'
 import { PlayedFrameworks } from '../frameworks/frameworks.ts'
 import type { Machine } from '../machine/machine.ts'
 import type { Scenario } from '../scenario/shape.ts'
@@ -31,6 +34,7 @@ import { type DrawnJob, drawJob, type Sizes, usualSizes } from './job.ts'
 import { Ledger } from './ledger.ts'
 import { Operator } from './operator.ts'
 import { Rebalances } from './rebalances.ts'
+import { fillStepUs, StateFiller } from './state-filler.ts'
 import { VolumeOperator } from './volume-operator.ts'
 
 /** After so many draws of a machine that is down, one is drawn from the list of those that are up. */
@@ -56,6 +60,7 @@ export class Workload {
   readonly providers: Provider[] = []
   readonly rebalances: Rebalances
   readonly volumeOperator: VolumeOperator
+  readonly room = new RoomChecker()
   readonly frameworks: PlayedFrameworks
   readonly #simulator: Simulator
   readonly #random: Random
@@ -89,6 +94,8 @@ export class Workload {
       else if (entry.load === 'rebalance') this.#playRebalance(entry)
       else if (entry.load === 'volume-commands') this.#playVolumeCommands(entry, endUs)
       else if (entry.load === 'commands') this.#playCommands(entry, endUs)
+      else if (entry.load === 'fill-state')
+        this.#after(durationUs(entry.at), () => this.#playFillState())
       else if (entry.load === 'framework')
         this.#after(durationUs(entry.at), () => this.frameworks.play(entry, this.#random))
       else this.#after(durationUs(entry.at), () => this.#playActs(entry))
@@ -153,6 +160,11 @@ export class Workload {
     const provider = new Provider(this.#simulator, entry)
     this.providers.push(provider)
     this.#repeat(lookUs, () => provider.look())
+  }
+
+  #playFillState(): void {
+    const filler = new StateFiller(this.#simulator.machines[0]!, this.room)
+    this.#repeat(fillStepUs, () => filler.step())
   }
 
   #repeat(everyUs: number, run: () => void): void {
@@ -299,7 +311,7 @@ export class Workload {
   }
 
   #name({ folder, group }: Sizes): JobId {
-    const job = `${folder === undefined ? '' : `${folder}/`}job-${this.#named++}`
+    const job = interned(`${folder === undefined ? '' : `${folder}/`}job-${this.#named++}`)
     if (group !== undefined) this.#groups.set(job, group)
     return job
   }

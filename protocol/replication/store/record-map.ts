@@ -14,6 +14,7 @@
 
 import { type BigMap, type BigMaps, plainMaps } from '../../base/big-map.ts'
 import { compareText, type MemberId, type Stamp } from '../../base/id.ts'
+import { limits } from '../../base/limits.ts'
 import { inserted } from '../../base/list.ts'
 import { isKept } from '../../records/kept.ts'
 import { kindOf, kinds, versionsKept } from '../../records/kinds.ts'
@@ -40,7 +41,7 @@ const nothing: readonly ReplicaRecord[] = []
 const untrimmed = 2
 
 export class RecordMap {
-  readonly room = new Room(() => this.#held())
+  readonly room: Room
   readonly #maps: BigMaps
   #tree = new MerkleTree<Entry>()
   #entries: BigMap<Entry>
@@ -53,7 +54,9 @@ export class RecordMap {
   /** By how much sooner than a tombstone expires what it deleted. */
   readonly #deletedExpireSooner: Stamp
 
-  constructor(maps: BigMaps = plainMaps, deletedExpireSooner: Stamp = 0) {
+  constructor(maps: BigMaps = plainMaps, deletedExpireSooner: Stamp = 0, shareWeight?: number) {
+    const max = shareWeight === undefined ? limits : { ...limits, shareWeight }
+    this.room = new Room(() => this.#held(), max)
     this.#maps = maps
     this.#deletedExpireSooner = deletedExpireSooner
     this.#entries = maps.create<Entry>('records')

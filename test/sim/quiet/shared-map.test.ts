@@ -3,6 +3,7 @@ import fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { Random } from '../../../protocol/base/random.ts'
+import type { ColumnRule } from '../../../sim/quiet/key-directory.ts'
 import { type SharedMap, SharedMaps } from '../../../sim/quiet/shared-map.ts'
 
 const maps = suite('sim/shared-map')
@@ -21,9 +22,11 @@ const act = fc.record({
   claim: fc.constantFrom(...claims),
 })
 
+const rule = fc.record({ afterWrites: fc.nat(2), max: fc.constantFrom(0, 5, 10_000) })
+
 /** Maps whose keys have their places already, so that the first key of a test may be far from the second. */
-function allKeys(): SharedMaps {
-  const shared = new SharedMaps()
+function allKeys(rule: ColumnRule): SharedMaps {
+  const shared = new SharedMaps(rule)
   const filled = shared.create('claims')
   for (let i = 0; i <= 5000; i++) filled.set(`member-${i}`, claims[0]!)
   return shared
@@ -54,29 +57,34 @@ maps('the same changes in another order meet in the same nodes, nearly always', 
 
 maps('do what plain maps do, and copies are independent', () => {
   fc.assert(
-    fc.property(fc.boolean(), fc.array(act, { maxLength: 200 }), (isWide, acts) => {
-      const shared = isWide ? allKeys() : new SharedMaps()
-      const ours: SharedMap<Claim>[] = [shared.create<Claim>('claims')]
-      const plain: Map<string, Claim>[] = [new Map()]
-      for (const { what, which, key: name, claim } of acts) {
-        const i = which % ours.length
-        if (what === 'copy') {
-          ours.push(shared.copy(ours[i]!))
-          plain.push(new Map(plain[i]))
-        } else if (what === 'delete') assert.is(ours[i]!.delete(name), plain[i]!.delete(name))
-        else {
-          ours[i]!.set(name, claim)
-          plain[i]!.set(name, claim)
+    fc.property(
+      fc.boolean(),
+      rule,
+      fc.array(act, { maxLength: 200, size: 'max' }),
+      (isWide, columns, acts) => {
+        const shared = isWide ? allKeys(columns) : new SharedMaps(columns)
+        const ours: SharedMap<Claim>[] = [shared.create<Claim>('claims')]
+        const plain: Map<string, Claim>[] = [new Map()]
+        for (const { what, which, key: name, claim } of acts) {
+          const i = which % ours.length
+          if (what === 'copy') {
+            ours.push(shared.copy(ours[i]!))
+            plain.push(new Map(plain[i]))
+          } else if (what === 'delete') assert.is(ours[i]!.delete(name), plain[i]!.delete(name))
+          else {
+            ours[i]!.set(name, claim)
+            plain[i]!.set(name, claim)
+          }
+          assert.is(ours[i]!.size, plain[i]!.size)
+          assert.is(ours[i]!.get(name), plain[i]!.get(name))
+          assert.is(ours[i]!.has(name), plain[i]!.has(name))
         }
-        assert.is(ours[i]!.size, plain[i]!.size)
-        assert.is(ours[i]!.get(name), plain[i]!.get(name))
-        assert.is(ours[i]!.has(name), plain[i]!.has(name))
-      }
-      ours.forEach((map, i) => {
-        assert.equal(contents(map), contents(plain[i]!))
-        assert.is([...map.values()].length, map.size)
-      })
-    }),
+        ours.forEach((map, i) => {
+          assert.equal(contents(map), contents(plain[i]!))
+          assert.is([...map.values()].length, map.size)
+        })
+      },
+    ),
   )
 })
 
