@@ -70,10 +70,19 @@ const controls: ReadonlySet<unknown> = new Set([
   kinds.rotation,
 ])
 
-function classOf(writes: readonly ProposedWrite[]): WriteClass {
+const ofFrameworks = kinds.document.key('mesos:')
+const ofReports = kinds.document.key('mesos:report:')
+
+/** A Mesos framework must still hear of the tasks that it has, and be able to end them. */
+function tracksTasks(key: string, map: RecordMap): boolean {
+  return key.startsWith(ofReports) || (key.startsWith(ofFrameworks) && map.get(key) !== undefined)
+}
+
+function classOf(writes: readonly ProposedWrite[], map: RecordMap): WriteClass {
   if (writes.some(({ body }) => body === null)) return 'deletion'
   // The edit of a job may change its count, too.
   if (writes.some(({ key }) => kinds.spec.isKindOf(key))) return 'value'
+  if (writes.every(({ key }) => tracksTasks(key, map))) return 'control'
   return writes.some(({ key }) => controls.has(kindOf(key))) ? 'control' : 'value'
 }
 
@@ -111,7 +120,7 @@ export class ClientWrites {
     const { self, map, writer, storage } = this.#init
     if (storage.hasFailed) return { refused: 'storage-failed' }
     if (this.#isBusy) return { refused: 'overloaded' }
-    const full = map.room.refusalOf(self, classOf(writes))
+    const full = map.room.refusalOf(self, classOf(writes, map))
     if (full !== undefined) return { refused: full }
     const records = writes.map(({ key, body, isRewording }) => {
       const isPeoples = kindOf(key)?.writer === 'people' || body === null

@@ -80,7 +80,7 @@ export function drawMixedScenario(seed: number, limits = usualMembers): SeededSc
     workload: [
       ...parts.flatMap(({ workload }) => workload),
       { load: 'commands', at: '10s', mean: '12s', acts },
-      ...drawFullState(seed, names),
+      ...drawFullState(seed),
     ],
     faults: [
       ...drawFaults(random, isLong),
@@ -105,10 +105,8 @@ export function drawMixedScenario(seed: number, limits = usualMembers): SeededSc
   return { ...checked.value, seed }
 }
 
-/** It has its own random numbers, because it goes with any faults and nearly all features. */
-function drawFullState(seed: number, names: readonly FeatureName[]): object[] {
-  // The status reports of Mesos have no reserve, so a framework does not hear from a full node.
-  if (names.includes('frameworks')) return []
+/** It has its own random numbers, because it goes with any faults and features. */
+function drawFullState(seed: number): object[] {
   const random = new Random(~seed)
   return random.chance(1, 8) ? [{ load: 'fill-state', at: `${random.below(50)}s` }] : []
 }

@@ -1,6 +1,7 @@
 /** A node whose share of the state fills up drops old versions, and keeps a reserve. The checker sees it if not. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { drawMixedScenario } from '../../sim/fuzz/mixed.ts'
 import { parseScenario } from '../../sim/scenario/file.ts'
 import { Run } from '../../sim/scenario/run.ts'
 
@@ -34,6 +35,15 @@ test('the checker fails if nothing is trimmed, as beside an agent of an earlier 
   run.simulator.addMachine({ id: 'older', node: { ...node, name: 'older' }, starts: 0 })
   for (const _ of run.steps());
   assert.match(run.violations[0], /^room: n0 refused set-variables .* old versions/)
+})
+
+test('a Mesos framework hears of the end of its tasks on a full node', () => {
+  const scenario = drawMixedScenario(175)
+  const loads = scenario.workload.map(({ load }) => load)
+  assert.ok(loads.includes('framework') && loads.includes('fill-state'))
+  const run = new Run(scenario)
+  for (const _ of run.steps());
+  assert.equal(run.violations, [])
 })
 
 test.run()
