@@ -15,7 +15,7 @@ import { invariant } from '../base/invariant.ts'
 import { limits } from '../base/limits.ts'
 import { SparseMap } from '../base/sparse.ts'
 import type { EffectSink } from '../contract/effect.ts'
-import { MessageRoom } from './store/message-room.ts'
+import { firstThatFit, MessageRoom } from './store/message-room.ts'
 import type { ReplicaRecord } from './store/record.ts'
 
 /** What a client wants to write: all of the records or none. */
@@ -42,8 +42,10 @@ interface Write extends Proposal {
   isSettled: boolean
 }
 
-/** One message of a round. */
+/** What one member is sent in a round. It is one message, unless a single write is too large for that. */
 interface Batch {
+  /** The number of its messages that have no answer yet. */
+  unanswered: number
   readonly peer: MemberId
   readonly writes: readonly Write[]
   readonly round: Round
@@ -59,6 +61,9 @@ interface Round {
 /** A write with the default copies waits so many times `writeTimeoutMs` while other members are reachable. */
 const patience = 5
 
+/** The records in one message. Its type and its id take far less than the rest. */
+const partBytes = limits.messageBytes - 1024
+
 /** The copies that a write needs. The default is two, or one where there is nobody to hold the second. */
 export function copiesWanted(asked: number | null, peers: number): number {
   return asked ?? (peers > 0 ? 2 : 1)
@@ -72,6 +77,7 @@ export class WriteConcern {
   readonly #writes = new SparseMap<RequestId, Write>()
   /** Those of them that wait for a round. */
   #queue: Write[] = []
+  /** By the id of each message that has no answer yet. */
   readonly #batches = new SparseMap<number, Batch>()
   readonly #rounds = new SparseMap<number, Round>()
   readonly #deadlines = new Deadlines()
@@ -137,6 +143,8 @@ export class WriteConcern {
     if (batch?.peer !== from) return
     this.#batches.delete(id)
     this.#deadlines.clear(`late/${id}`)
+    batch.unanswered -= 1
+    if (batch.unanswered > 0) return
     for (const write of batch.writes) {
       write.holders.add(from)
       if (copiesOf(write) >= write.wanted) this.#settle(write)
@@ -201,11 +209,14 @@ export class WriteConcern {
     for (const peer of peers) {
       const share = byPeer.get(peer)
       if (share === undefined) continue
-      const id = ++this.#lastId
-      this.#batches.set(id, { peer, writes: share, round })
-      this.#deadlines.set(`late/${id}`, now + patience * this.#config.writeTimeoutMs)
-      const records = share.flatMap((write) => write.records)
-      out.push({ type: 'send', to: peer, message: { type: 'replicate', id, records } })
+      const parts = partsOf(share.flatMap((write) => write.records))
+      const batch = { peer, writes: share, round, unanswered: parts.length }
+      for (const records of parts) {
+        const id = ++this.#lastId
+        this.#batches.set(id, batch)
+        this.#deadlines.set(`late/${id}`, now + patience * this.#config.writeTimeoutMs)
+        out.push({ type: 'send', to: peer, message: { type: 'replicate', id, records } })
+      }
     }
   }
 
@@ -251,6 +262,14 @@ function firstWrites(writes: readonly Write[]): readonly Write[] {
   const room = new MessageRoom(limits.syncBytes)
   const end = writes.findIndex((write) => !room.take(...write.records))
   return end < 0 ? writes : writes.slice(0, end)
+}
+
+/** The records of each message. There is at least one message. */
+function partsOf(records: readonly ReplicaRecord[]): ReplicaRecord[][] {
+  const first = firstThatFit(records, partBytes)
+  return first.length === records.length
+    ? [first]
+    : [first, ...partsOf(records.slice(first.length))]
 }
 
 /** Which peers each write goes to: as many as it lacks copies, first those that were not asked for it yet. */

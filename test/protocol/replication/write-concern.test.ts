@@ -1,7 +1,10 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { defaultConfig } from '../../../protocol/base/config.ts'
+import { limits } from '../../../protocol/base/limits.ts'
+import { encodeMessage } from '../../../protocol/contract/codec.ts'
 import type { Effect } from '../../../protocol/contract/effect.ts'
+import type { Replicate } from '../../../protocol/replication/message.ts'
 import { copiesWanted, WriteConcern } from '../../../protocol/replication/write-concern.ts'
 import { makeRecord } from '../../../scripts/testbed/worlds/replicas.ts'
 
@@ -183,6 +186,28 @@ test('an answer from someone else, or to nothing, counts for nothing', () => {
   member.durable([1])
   for (let id = 0; id < 10; id++) member.writes.onReplicated('m3', id)
   assert.equal(member.settled(), [])
+})
+
+test('a write that is larger than a message is sent in parts, and counts when all are answered', () => {
+  const { writes, settled } = setUp(['m2'])
+  const body = 'x'.repeat(16_000)
+  const records = Array.from({ length: 64 }, (_, i) =>
+    makeRecord({ author: 'm1', counter: i + 1, key: `variable/v${i}`, body }),
+  )
+  writes.gatherCopies({ request: 1, records, copies: 2 }, 1000)
+  const out: Effect[] = []
+  writes.send(1000, out)
+  const messages = out.map((effect) => (effect as Effect & { type: 'send' }).message as Replicate)
+  assert.equal(
+    messages.flatMap((message) => message.records),
+    records,
+  )
+  for (const message of messages) {
+    assert.ok(encodeMessage(message).length <= limits.messageBytes, 'the part fits into a message')
+    assert.equal(settled(), [])
+    writes.onReplicated('m2', message.id)
+  }
+  assert.equal(settled(), ['1 written 2'])
 })
 
 test('a proposal that failed on the disk is settled as such', () => {
