@@ -33,6 +33,11 @@ export class BusyGrace {
     return this.#hasFailed ? Math.min(this.#renewedUntil, limit) : limit
   }
 
+  /** Whether a knock was answered lately. */
+  isRenewed(now: Millis): boolean {
+    return now < this.#renewedUntil
+  }
+
   /** When even usual answers take longer than `busyMs`, the limit grows in proportion. */
   get #limitMs(): Millis {
     const { busyMs, busyMaxMs, probeTimeoutMs } = this.#config

@@ -28,6 +28,8 @@ export class Probes {
   readonly #deadlines = new Deadlines()
   /** When the last probes were sent, by sequence: also of those that are given up, whose answers may still come. */
   readonly #sentAt = new SparseMap<number, Millis>()
+  /** The subjects of those that were given up. */
+  readonly #givenUp = new SparseMap<number, MemberId>()
   #sequence = 0
 
   get size(): number {
@@ -57,6 +59,18 @@ export class Probes {
 
   end(subject: MemberId): void {
     if (this.#bySubject.delete(subject)) this.#deadlines.clear(subject)
+  }
+
+  /** Ends a probe that has failed. Its answer may still come. */
+  giveUp(subject: MemberId): void {
+    for (const old of this.#givenUp.keys()) if (!this.#sentAt.has(old)) this.#givenUp.delete(old)
+    this.#givenUp.set(this.#bySubject.get(subject)!.sequence, subject)
+    this.end(subject)
+  }
+
+  /** The answers to the subject's failed probes are no longer timed. */
+  ignoreLateAnswers(subject: MemberId): void {
+    for (const [sequence, of] of this.#givenUp) if (of === subject) this.#sentAt.delete(sequence)
   }
 
   /** Returns when the probe was sent; undefined when that is not known any more. */

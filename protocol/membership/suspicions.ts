@@ -95,6 +95,18 @@ export class Suspicions {
     return this.#suspicions.get(subject)?.isAnnounced ?? false
   }
 
+  /**
+   * Whether the subject's process alone stands still: its port accepts connections, and others answer in time. It will
+   * answer all its probes at once, and that says nothing about how long answers take.
+   */
+  isBlocked(subject: MemberId, now: Millis): boolean {
+    const { ms } = this.#parts.timeout
+    if (this.#suspicions.size > 1 || ms >= this.#config.busyMs) return false
+    const suspicion = this.#suspicions.get(subject)
+    if (suspicion === undefined) return false
+    return suspicion.grace.isRenewed(now) && now >= suspicion.since + ms
+  }
+
   /** Whether other observers are looking for the subject right now. */
   isAsking(subject: MemberId): boolean {
     const suspicion = this.#suspicions.get(subject)

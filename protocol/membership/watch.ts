@@ -182,7 +182,10 @@ export class Watch {
 
   /** Probes that were not answered in time. */
   onDeadlines(now: Millis, out: EffectSink): void {
-    for (const subject of this.#parts.probes.due(now)) this.#onProbeFailed(subject, now, out)
+    const { probes, suspicions } = this.#parts
+    for (const subject of probes.due(now)) this.#onProbeFailed(subject, now, out)
+    for (const subject of suspicions.subjects())
+      if (suspicions.isBlocked(subject, now)) probes.ignoreLateAnswers(subject)
   }
 
   #start(subject: MemberId, how: Omit<Probe, 'sequence'>, now: Millis, out: EffectSink): void {
@@ -196,7 +199,7 @@ export class Watch {
     const { around, links, contacts, probes, suspicions } = this.#parts
     const probe = probes.get(subject)
     if (probe === undefined) return
-    probes.end(subject)
+    probes.giveUp(subject)
     contacts.onSilent(subject)
     for (const observer of probe.waiting) suspicions.report(observer, subject, false, out)
     if (!probe.isOwn || suspicions.has(subject)) return

@@ -60,6 +60,20 @@ for (const names of ['ab', 'abc', 'abcdefg']) {
   })
 }
 
+for (const names of ['ab', 'abc', 'abcdefg'])
+  grace(`${names.length} members: a pause that has ended does not delay the next death`, () => {
+    const msAfterPauseOf = (pauseMs: number): number => {
+      const cluster = clusterOf(names)
+      cluster.block('b', pauseMs)
+      cluster.network.advance(pauseMs + 2000)
+      cluster.network.silence('b')
+      return msUntilDown(cluster, 'b')
+    }
+    const usualMs = msAfterPauseOf(0)
+    for (const pauseMs of [6000, 12_000, 25_000])
+      assertBetween(msAfterPauseOf(pauseMs), 0, usualMs + 1000)
+  })
+
 grace('knocks that get no answer for a second do not end the grace', () => {
   for (let atMs = 5000; atMs < 8000; atMs += 250) {
     const cluster = clusterOf('abc')
