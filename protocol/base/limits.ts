@@ -173,8 +173,6 @@ export const limits = {
   probesRemembered: 64,
   /** Members whose clocks are compared: those that are probed now, and as many that were probed before. */
   clocksRemembered: 64,
-  /** Members without a record that are watched one by one. If there are more, they have come together. */
-  unheardMembers: 64,
 
   /**
    * Members that decide about strict slots. Ten of them may be missing. A host of such slots needs an answer of each

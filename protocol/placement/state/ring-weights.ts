@@ -26,7 +26,7 @@ export function isWorkerOnly(weight: RingWeight): weight is WorkerOnly {
 
 export class RingWeights {
   readonly #patienceMs: Millis
-  readonly #inventory: Pick<Inventory, 'node'>
+  readonly #inventory: Pick<Inventory, 'node' | 'nodeCount'>
   /** Until when a record is waited for, in this order. If too many are missing, this member itself is catching up. */
   readonly #awaited = new SparseMap<MemberId, Millis>()
 
@@ -35,7 +35,7 @@ export class RingWeights {
     inventory,
   }: {
     config: Pick<Config, 'unknownMemberMs'>
-    inventory: Pick<Inventory, 'node'>
+    inventory: Pick<Inventory, 'node' | 'nodeCount'>
   }) {
     this.#patienceMs = config.unknownMemberMs
     this.#inventory = inventory
@@ -48,7 +48,9 @@ export class RingWeights {
       const isFit = node.clockAheadMs === undefined && node.isBehind !== true
       return isFit ? node.capacity : { workerOnly: node.capacity }
     }
-    if (this.#awaited.size < limits.unheardMembers && !this.#awaited.has(member))
+    // Membership takes so many on hearsay. One that is not awaited would stay a steward until it is declared down.
+    const awaitedMax = limits.hearsayMembers.usual + this.#inventory.nodeCount
+    if (this.#awaited.size < awaitedMax && !this.#awaited.has(member))
       this.#awaited.set(member, now + this.#patienceMs)
     return 'unknown'
   }
