@@ -68,8 +68,8 @@ export const dialRoundTrips = 6
  * one of a job. Both are recorded. The others are those of a direct message at each end, and of checking a signature.
  */
 export const cpuCost = {
-  broadcastUs: 3039,
-  recordUs: 827,
+  broadcastUs: 3173,
+  recordUs: 524,
   messageUs: 200,
   signatureUs: 100,
 } as const
