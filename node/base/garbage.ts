@@ -19,8 +19,6 @@ let gc: ((how: object) => Promise<void>) | undefined
 
 /** Of a core. An agent with nothing to do uses a hundredth. */
 const calmShare = 0.05
-/** The start leaves 7 MiB of garbage. The first look collects it, unless the agent does more than meet the others. */
-const startingShare = 0.2
 /** With 5 s for each look, 0.2 s / 60 s = 0.3 % of a core at worst. */
 const looksBetween = 12
 const worthBytes = 4 * 1024 * 1024
@@ -32,8 +30,8 @@ export function collectWhenCalm(lookEveryMs = 5000, waitedMs = readWaitedMs): vo
   let cpu = process.cpuUsage()
   let waited = waitedMs()
   let heldAtLast = 0
+  // An agent that ends within a minute, as most in tests do, need not collect anything.
   let looksLeft = looksBetween
-  let isFirst = true
   const look = async () => {
     const { user, system } = process.cpuUsage(cpu)
     cpu = process.cpuUsage()
@@ -42,10 +40,8 @@ export function collectWhenCalm(lookEveryMs = 5000, waitedMs = readWaitedMs): vo
     waited = waitedMs()
     looksLeft -= 1
     limitGrowth()
-    const [isDue, share] = isFirst ? [true, startingShare] : [looksLeft <= 0, calmShare]
-    isFirst = false
-    if (hadToWait || usedMs > share * lookEveryMs) return
-    if (!isDue || heldBytes() < heldAtLast + worthBytes) return
+    if (hadToWait || usedMs > calmShare * lookEveryMs) return
+    if (looksLeft > 0 || heldBytes() < heldAtLast + worthBytes) return
     looksLeft = looksBetween
     await collect('last-resort')
     heldAtLast = heldBytes()
