@@ -47,7 +47,8 @@ export class S3Server {
     const flags = [
       `--addr=127.0.0.1:${this.#port}`,
       `--auth-key=${keyId},${secret}`,
-      '--dir-cache-time=0',
+      // With 0, rclone's timer for each directory fires without a pause, and takes a whole core.
+      '--dir-cache-time=10ms',
     ]
     this.#child = spawn(rclone, ['serve', 's3', join(this.directory, 'buckets'), ...flags], {
       stdio: 'ignore',

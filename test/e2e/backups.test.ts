@@ -96,6 +96,9 @@ e2e.before(async () => {
   original = await digestsOf('notes', 'big')
 })
 
+// A failed test must not make the later ones wait.
+e2e.after.each(() => rmSync(scratch('hold'), { force: true }))
+
 e2e.after(async () => {
   await cluster?.stop()
   await s3.stop()
@@ -138,8 +141,12 @@ e2e('the schedule makes further backups, and old ones are deleted', async () => 
     boundMs,
   )
   await succeeds('backups set --cron @yearly')
+  await until(() => agree(cluster.agents), 'both have the new schedule', boundMs)
+  // An agent may still be claiming a backup of the old schedule. No such claim can follow this one.
+  const starts = async () => (await agent().request('POST', '/v1/backups')).ok
+  await until(starts, 'a last backup starts', boundMs)
   await until(
-    async () => (await agree(cluster.agents)) && (await status()).last.state === 'complete',
+    async () => (await status()).last.state === 'complete' && (await agree(cluster.agents)),
     'it rests',
     boundMs,
   )
