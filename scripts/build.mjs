@@ -62,7 +62,7 @@ const asciiOnly = {
   },
 }
 
-/** Each makes the messages between agents cheaper. The libraries have no options for them. */
+/** Each makes a message or a start cheaper. The libraries have no options for them. They apply in this order. */
 const patches = [
   {
     // Noise finds the end of each chunk by an error that it catches. That is a fifth of the cost of receiving one.
@@ -76,15 +76,24 @@ const patches = [
     from: '.byteLength < 1200',
     to: '.byteLength < 4096',
   },
+  {
+    // Commander loads `node:child_process` for subcommands that are programs of their own. We have none.
+    file: 'commander/lib/command.js',
+    from: "const childProcess = require('node:child_process');",
+    to: '',
+  },
+  { file: 'commander/lib/command.js', from: 'childProcess.', to: "require('node:child_process')." },
 ]
 
 const patchLibraries = {
   name: 'patch-libraries',
   transform(code, id) {
-    const patch = patches.find(({ file }) => id.endsWith(file))
-    if (patch === undefined) return null
-    if (!code.includes(patch.from)) throw new Error(`${id} has changed: is its patch still needed?`)
-    return code.replaceAll(patch.from, patch.to)
+    const own = patches.filter(({ file }) => id.endsWith(file))
+    if (own.length === 0) return null
+    return own.reduce((text, { from, to }) => {
+      if (!text.includes(from)) throw new Error(`${id} has changed: is its patch still needed?`)
+      return text.replaceAll(from, to)
+    }, code)
   },
 }
 
@@ -109,23 +118,12 @@ const onlyUsedBuiltins = {
   },
 }
 
-/** Commander loads `node:child_process` for subcommands that are programs of their own. We have none. */
-const lateChildProcess = {
-  name: 'late-child-process',
-  transform(code, id) {
-    if (!id.endsWith('commander/lib/command.js')) return null
-    const early = "const childProcess = require('node:child_process');"
-    if (!code.includes(early)) throw new Error(`${id} has changed: is this plugin still needed?`)
-    return code.replace(early, '').replaceAll('childProcess.', "require('node:child_process').")
-  },
-}
-
 const startedAt = new Date()
 rmSync('dist', { recursive: true, force: true })
 const common = {
   platform: 'node',
   external: [...native, ...unused],
-  plugins: [placesOfSources, patchLibraries, lateChildProcess, onlyUsedBuiltins, asciiOnly],
+  plugins: [placesOfSources, patchLibraries, onlyUsedBuiltins, asciiOnly],
   logLevel: 'warn',
 }
 const output = {
