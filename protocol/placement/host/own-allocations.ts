@@ -160,7 +160,7 @@ export class OwnAllocations {
 
   touchSlot(job: JobId, slot: number): void {
     if (!this.roster.hasJob(job)) return
-    for (const { body } of this.roster.ofJob(job)) if (body.slot === slot) this.touch(body.id)
+    for (const runner of this.roster.ofSlot(job, slot)) this.touch(runner.body.id)
   }
 
   touchJob(job: JobId): void {
