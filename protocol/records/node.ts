@@ -1,5 +1,5 @@
 /** The body of a node's record: what a member says about its machine. */
-import type { Millis } from '../base/id.ts'
+import type { MemberId, Millis } from '../base/id.ts'
 import {
   boolean,
   dictionary,
@@ -27,6 +27,12 @@ export interface NodeBody {
   readonly name: string
   /** Multiaddrs without the peer id, the best first. */
   readonly addresses: readonly string[]
+  /** Present exactly if others cannot dial the node. It names the members that relay for it, and can be empty. */
+  readonly relays?: readonly MemberId[] | undefined
+  /** Others can dial the node, and it relays for those that they cannot dial. Left out otherwise. */
+  readonly offersRelay?: boolean | undefined
+  /** Its agent reaches nodes through their relays. Older agents do not. */
+  readonly dialsRelays?: boolean | undefined
   readonly labels: { readonly [key: string]: string }
   readonly capacity: Resources
   /** How many it lends of each kind, with the cores that tasks can have to themselves. Left out if it has none. */
@@ -95,6 +101,9 @@ export const nodeSchema: Schema<NodeBody> = object(
   {
     name: text({ max: 256 }),
     addresses: list(text({ max: 1024 }), 64),
+    relays: optional(list(text({ max: 128 }), 8)),
+    offersRelay: optional(boolean()),
+    dialsRelays: optional(boolean()),
     labels: dictionary(text({ max: 1024 }), 1024),
     capacity: capacitySchema,
     devices: optional(deviceCounts(0)),
