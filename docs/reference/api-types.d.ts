@@ -352,6 +352,7 @@ export interface Routes {
   "GET /v1/jobs/{id}/autoscale": { input: { params: { id: string } }; output: Schemas["Autoscale"] }
   "GET /v1/pools": { input: object; output: Schemas["Pools"] }
   "POST /v1/pools/plan": { input: { body: Schemas["PoolsFile"] }; output: Schemas["Pools"] }
+  "GET /v1/mesh": { input: object; output: Schemas["Mesh"] }
   "POST /v1/webhooks/{name}/events": {
     input: { params: { name: string }; body: Schemas["OfferedEvents"] }
     output: Schemas["SettledEvents"]
@@ -3003,6 +3004,7 @@ export interface Schemas {
     bootTime?: string
     removeAfter?: string
   }
+  Mesh: { on: boolean; cidr: string; mtu: number; tunnel: "wireguard" | "none" }
   OfferedEvents: {
     events: ReadonlyArray<{
       id: string

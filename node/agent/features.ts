@@ -21,6 +21,7 @@ import { historyFeature } from '../features/history/feature.ts'
 import { ingressFeature } from '../features/ingress/feature.ts'
 import { portsOf } from '../features/ingress/settings.ts'
 import { joinFeature } from '../features/join/feature.ts'
+import { meshFeature } from '../features/mesh/feature.ts'
 import { metricsFeature } from '../features/metrics/feature.ts'
 import { packagesFeature } from '../features/packages/feature.ts'
 import { poolsFeature } from '../features/pools/feature.ts'
@@ -59,6 +60,7 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
     variables: variablesFeature(context),
     autoscale,
     pools: poolsFeature(context, settings.pools),
+    mesh: meshFeature(context),
     discovery: discoveryFeature(context, settings, ingressPorts, autoscale),
     exporters: exportersFeature(context, settings.outlets),
     ingress: ingressFeature(context, settings.ingress, kubernetes.loadRouteSource, autoscale),

@@ -327,8 +327,8 @@ export class Performer {
 
   #placed(effect: StartTask | WatchChecks): PlacedTask {
     const { name: node, machine } = this.#world.node
-    const { advertised } = machine
-    const host = hasHostNetwork(effect.task) ? machine.bind : advertised
+    const advertised = effect.mesh?.host ?? machine.advertised
+    const host = hasHostNetwork(effect.task) ? (effect.mesh?.host ?? machine.bind) : advertised
     const address = this.#world.slotAddress(effect.job, effect.slot)
     const { allocation, task, volumes = [] } = effect
     const pathOf = (volume: TaskVolume) =>

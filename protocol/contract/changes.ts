@@ -6,7 +6,7 @@ export interface Changes {
   readonly keys: ReadonlySet<string>
   /** Jobs and runs whose records, volumes or allocations have changed. They may be gone. */
   readonly jobs: ReadonlySet<JobId>
-  /** Members whose state, node record or drain has changed. The jobs that run there are not in `jobs` for that. */
+  /** Members whose state, record, drain or mesh block has changed. The jobs that run there are not in `jobs` for that. */
   readonly members: ReadonlySet<MemberId>
 }
 

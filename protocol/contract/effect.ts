@@ -14,6 +14,7 @@ import type { Value } from '../base/value.ts'
 import type { GossipMesh } from '../membership/gossip-mesh.ts'
 import type { MemberUpdate } from '../membership/member.ts'
 import type { TaskSpec } from '../records/job/task.ts'
+import type { MeshAddresses } from '../records/mesh.ts'
 import type { Reason } from '../records/reasons.ts'
 import type { Sealed } from '../records/secret.ts'
 import type { WriteLost } from './conflict.ts'
@@ -131,6 +132,8 @@ export interface StartTask {
   readonly volumes?: readonly TaskVolume[]
   /** The host ports of the whole allocation, by name. The task gets them as PORT_<NAME>. */
   readonly ports: { readonly [name: string]: number }
+  /** Left out if the allocation is not on the mesh. */
+  readonly mesh?: MeshAddresses
   /** The ports of all tasks with which this one shares a network, and its own. Left out if it shares none. */
   readonly groupPorts?: TaskSpec['ports']
   /** Tasks with the same number share a GPU. The driver chooses which one. Left out if the task has no share. */
@@ -205,6 +208,7 @@ export interface WatchChecks {
   readonly slot: number
   readonly task: TaskSpec
   readonly ports: { readonly [name: string]: number }
+  readonly mesh?: MeshAddresses
   readonly volumes?: readonly TaskVolume[]
   /** The checks for its start-up have passed before, so they are over. */
   readonly isUp?: true

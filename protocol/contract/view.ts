@@ -22,6 +22,7 @@ import type { Claim } from '../routing/claims.ts'
 import type { AutoscaleViews } from './autoscale.ts'
 import type { Follower } from './changes.ts'
 import type { ConflictViews } from './conflict.ts'
+import type { MeshViews } from './mesh.ts'
 import type { HistoryEntry, StoppedJobView } from './past-jobs.ts'
 import type { PlanView } from './plan.ts'
 import type { QuotaViews } from './quota.ts'
@@ -31,7 +32,12 @@ import type { ServiceView, SlotView } from './service.ts'
 import type { VolumeView } from './volume-view.ts'
 import type { WatchView } from './watch.ts'
 
-export interface ClusterView extends AutoscaleViews, ConflictViews, QuotaViews, RebalanceViews {
+export interface ClusterView
+  extends AutoscaleViews,
+    ConflictViews,
+    MeshViews,
+    QuotaViews,
+    RebalanceViews {
   readonly self: MemberId
   /** The cluster's time. It is the machine's time while the machine's clock is right. */
   time(): Millis

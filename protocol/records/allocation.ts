@@ -39,6 +39,7 @@ import {
 import type { Resources } from './job/resources.ts'
 import { takenSchema } from './job/resources.ts'
 import { isBeside, roleOf, roleSchema, type TaskRole } from './job/role.ts'
+import { meshAddressSchema } from './mesh.ts'
 import { type Moved, movedTime } from './moved-times.ts'
 import type { Reason } from './reasons.ts'
 import { type Succession, successionSchema } from './rebalance.ts'
@@ -119,6 +120,10 @@ export interface AllocationBody {
   readonly reservation?: Reservation
   /** What it has of the reservations of others, besides `resources`. */
   readonly reserved?: Reserved
+  /** The mesh address of its node, at which its host ports are reached. Left out if it was admitted without the mesh. */
+  readonly host?: string
+  /** Its own address on the mesh. Left out if it has none. */
+  readonly address?: string
   /** Host ports by port name. */
   readonly ports: { readonly [name: string]: number }
   /** The ids of the volumes that it has, by their names in the job. Left out if there are none. */
@@ -312,6 +317,8 @@ const allocationFields: Schema<AllocationBody> = object(
     resources: takenSchema,
     reservation: optional(reservationSchema),
     reserved: optional(reservedSchema),
+    host: optional(meshAddressSchema),
+    address: optional(meshAddressSchema),
     ports: hostPorts,
     volumes: optional(dictionary(text({ max: volumeIdLength }), limits.volumesPerJob)),
     tasks: list(taskStatusSchema, limits.tasksPerJob),

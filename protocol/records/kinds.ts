@@ -41,6 +41,7 @@ import { serviceAddresses } from './job/service.ts'
 import { admissionSchema, joinTokenSchema } from './join-token.ts'
 import { keptSchema } from './kept.ts'
 import { type RecordKind, recordKind } from './kind.ts'
+import { meshReadySchema, meshSchema } from './mesh.ts'
 import type { Moved } from './moved-times.ts'
 import { drainSchema, moveNodeTimes, nodeLabelsSchema, nodeSchema } from './node.ts'
 import { preemptionSchema, quotaSchema } from './quota.ts'
@@ -216,6 +217,10 @@ export const kinds = {
   quota: recordKind('quota/<folder>', { writer: 'people', body: quotaSchema }),
   /** It says whether jobs stop others that have a lower priority. There is one such record. */
   preemption: recordKind('preemption/<cluster>', { writer: 'people', body: preemptionSchema }),
+  /** It says whether the mesh is on, and how. There is one such record, as of the next kind. */
+  mesh: recordKind('mesh/<cluster>/setting', { writer: 'people', body: meshSchema }),
+  /** All nodes that run tasks have set up their tunnels, so instances may get mesh addresses. */
+  meshReady: recordKind('mesh/<cluster>/ready', { writer: 'stewards', body: meshReadySchema }),
   /** Somebody wants these moves. There is one such record, as of each of the next four kinds. */
   rebalance: recordKind('rebalance/<cluster>/plan', { writer: 'people', body: rebalanceSchema }),
   /** No further move of this rebalance begins. */

@@ -18,6 +18,7 @@ import { type Condition, conditionsSchema } from './condition.ts'
 import { type Devices, deviceCounts } from './job/device-amounts.ts'
 import type { Resources } from './job/resources.ts'
 import { capacitySchema } from './job/resources.ts'
+import { type BlockClaim, blockClaimSchema, type NodeMesh, nodeMeshSchema } from './mesh.ts'
 import { type Moved, movedTime } from './moved-times.ts'
 import { type Policy, policySchema } from './policy.ts'
 import { type Installation, installationSchema } from './upgrade.ts'
@@ -75,6 +76,10 @@ export interface NodeBody {
   readonly apiPort?: number | undefined
   /** Where it has the addresses of services. Left out if it is the usual range (discovery/address-range.ts). */
   readonly serviceCidr?: string | undefined
+  /** What its agent reports about the mesh, also while that is off. Older agents leave it out. */
+  readonly mesh?: NodeMesh | undefined
+  /** The block of mesh addresses that it claims. The core writes this. Another claim may win, so read it with `blockOf`. */
+  readonly block?: BlockClaim | undefined
   readonly version: string
   /** The commit that its agent was built from, for people. Left out if it is not known, and by older agents. */
   readonly commit?: string | undefined
@@ -126,6 +131,8 @@ export const nodeSchema: Schema<NodeBody> = object(
     bindHost: optional(text({ max: 256 })),
     apiPort: optional(integer(1, 65_535)),
     serviceCidr: optional(text({ max: 18 })),
+    mesh: optional(nodeMeshSchema),
+    block: optional(blockClaimSchema),
     version: text({ max: 256 }),
     commit: optional(text({ max: 64 })),
     platform: optional(text({ max: 64 })),
@@ -174,5 +181,6 @@ export function withLabels(body: NodeBody, changes: LabelChanges): NodeBody {
 }
 
 export function moveNodeTimes(body: NodeBody, moved: Moved): NodeBody {
-  return { ...body, awayUntil: movedTime(body.awayUntil, moved) }
+  const block = body.block && { block: { ...body.block, claimedAt: moved(body.block.claimedAt) } }
+  return { ...body, awayUntil: movedTime(body.awayUntil, moved), ...block }
 }

@@ -53,6 +53,7 @@ import { viewCounts } from './counts.ts'
 import { troubleWith, viewDeployments } from './deployment.ts'
 import { viewDocuments } from './document.ts'
 import { viewHistory } from './history.ts'
+import { viewMesh } from './mesh.ts'
 import { viewPlan, viewRollback } from './plan.ts'
 import { explain, runIdsOf, viewRuns, viewSchedule } from './schedule.ts'
 import { byService, type ServiceSources, viewService } from './service.ts'
@@ -131,6 +132,7 @@ export function createView(sources: Sources): ClusterView {
     },
     ...viewDocuments(replica),
     ...viewAdmissions(replica),
+    ...viewMesh(sources),
     ...viewAutoscale(placement, () => sources.time() - sources.timekeeper.scheduleLagMs),
     ...sources.rebalancer.views(),
     volumes: (job) => viewVolumes(inventory.volumes, (member) => membership.stateOf(member), job),

@@ -89,7 +89,7 @@ function endpointOf(
   { member, body }: Placed,
   inventory: Inventory,
 ): EndpointView | undefined {
-  const host = inventory.node(member)?.host
+  const host = inventory.mesh.hostOf({ member, body })
   const port = servedPortOf({ spec, proven }, service, body)
   if (host === undefined || port === undefined || !leadsTo(service, body)) return undefined
   return {

@@ -54,7 +54,7 @@ function endpointsOf(
   { member, body }: Placed,
   inventory: Inventory,
 ): EndpointView[] {
-  const host = inventory.node(member)?.host
+  const host = inventory.mesh.hostOf({ member, body })
   if (host === undefined) return []
   return portsOfSlot(spec, body.ports).map(({ listen, name }) => ({
     ...{ allocation: body.id, job, member, host, port: body.ports[name]!, portName: name },

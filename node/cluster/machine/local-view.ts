@@ -7,14 +7,14 @@ import type { ServiceView } from '../../../protocol/contract/service.ts'
 import type { ClusterView, NodeBrief } from '../../../protocol/contract/view.ts'
 
 export function localView(view: ClusterView): ClusterView {
-  const host = view.node(view.self)?.body?.bindHost
+  const { bindHost: host, host: advertised } = view.node(view.self)?.body ?? {}
   if (host === undefined) return view
   const ofNode = <T extends NodeBrief>(node: T): T =>
     node.id === view.self && node.body ? { ...node, body: { ...node.body, host } } : node
   const ofService = <T extends Pick<ServiceView, 'endpoints'>>(service: T): T => ({
     ...service,
     endpoints: service.endpoints.map((each) =>
-      each.member === view.self ? { ...each, host } : each,
+      each.member === view.self && each.host === advertised ? { ...each, host } : each,
     ),
   })
   return {
@@ -23,6 +23,8 @@ export function localView(view: ClusterView): ClusterView {
       const node = view.node(member)
       return node && ofNode(node)
     },
+    hostOf: (each) =>
+      each.member === view.self && each.body.host === undefined ? host : view.hostOf(each),
     nodes: () => view.nodes().map(ofNode),
     nodeBriefs: () => view.nodeBriefs().map(ofNode),
     service: (name) => {

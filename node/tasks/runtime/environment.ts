@@ -23,6 +23,7 @@ import {
 } from '../../../protocol/records/job/placeholder.ts'
 import { portInside } from '../../../protocol/records/job/service.ts'
 import type { TaskSpec } from '../../../protocol/records/job/task.ts'
+import type { MeshAddresses } from '../../../protocol/records/mesh.ts'
 import { fillInAsFormat1 } from './format-1-arguments.ts'
 import { RuntimeFailure, type TaskRef, type TaskStart, type TextFile } from './runtime.ts'
 
@@ -38,6 +39,8 @@ export interface PlacedTask extends Omit<TaskRef, 'task'> {
   readonly given?: GivenValues
   /** Host ports of the whole allocation by name. */
   readonly ports: { readonly [name: string]: number }
+  /** The addresses of the allocation on the mesh. Undefined if it is not on the mesh. */
+  readonly mesh?: MeshAddresses | undefined
   /** Name of the node. */
   readonly node: string
   /** The address of the node, as the task has to use it: see `hasHostNetwork`. */
@@ -67,7 +70,8 @@ export function taskStart(placed: PlacedTask): TaskStart {
   const env = taskEnvironment(placed)
   const file = payload !== undefined && { payload: Buffer.from(payload, 'base64') }
   const texts = textsOf(placed).filter((text) => !text.isSecret)
-  return { allocation, task: task.name, job, slot, spec, ports, env, texts, ...file }
+  const mesh = placed.mesh && { mesh: placed.mesh }
+  return { allocation, task: task.name, job, slot, spec, ports, env, texts, ...file, ...mesh }
 }
 
 /** Throws if a placeholder or one of Starling's variables has no value: the command would fail in an obscure way. */

@@ -7,6 +7,7 @@ import type { AllocationId } from '../../../protocol/base/id.ts'
 import type { ObservedTask } from '../../../protocol/contract/event.ts'
 import type { DockerSpec } from '../../../protocol/records/job/docker.ts'
 import type { TaskSpec } from '../../../protocol/records/job/task.ts'
+import type { MeshAddresses } from '../../../protocol/records/mesh.ts'
 import type { Reason } from '../../../protocol/records/reasons.ts'
 import type { FilesReport } from '../../base/archive/task.ts'
 import type { Cgroup } from './cgroup.ts'
@@ -51,6 +52,8 @@ export interface TaskStart extends TaskRef {
   readonly volumes?: Promise<readonly VolumeMount[]>
   /** Host ports of the whole allocation by name. */
   readonly ports: { readonly [name: string]: number }
+  /** The addresses of the allocation on the mesh. Undefined if it is not on the mesh. */
+  readonly mesh?: MeshAddresses | undefined
   /** All environment variables, except those that the kind of runtime adds, such as PATH. */
   readonly env: { readonly [name: string]: string }
   /** Processes are not told to begin before it resolves, and never if it rejects. */

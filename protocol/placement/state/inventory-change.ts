@@ -9,7 +9,7 @@ import type { Placed } from './placed.ts'
 export interface InventoryChange {
   /** Jobs whose spec or count has changed, and jobs that have come or gone. */
   readonly jobs: readonly JobId[]
-  /** Members whose node record or drain has changed. */
+  /** Members whose node record, drain or part in the mesh has changed. */
   readonly members: readonly MemberId[]
   readonly allocations: readonly AllocationId[]
   /** The jobs of `allocations`. */

@@ -30,6 +30,7 @@ import { Dependents } from './dependents.ts'
 import { byDocument } from './document-index.ts'
 import { type InventoryChange, Touched } from './inventory-change.ts'
 import { type IndexKind, type JobIndex, JobIndexes, type TermIndex } from './job-index.ts'
+import { MeshRecords } from './mesh.ts'
 import { type Placed, readPlaced, takenBy } from './placed.ts'
 import { compareByJob, comparePlaced, indexOfPlaced, replaced } from './placed-list.ts'
 import { RebalanceRecords } from './rebalance.ts'
@@ -40,6 +41,7 @@ export type { InventoryChange }
 export class Inventory {
   readonly volumes: Volumes
   readonly rebalance: RebalanceRecords
+  readonly mesh: MeshRecords
   readonly #context: PlacementContext
   readonly #maps: BigMaps
   #jobs: BigMap<Job>
@@ -68,6 +70,7 @@ export class Inventory {
     this.#context = context
     this.rebalance = new RebalanceRecords(context)
     this.volumes = new Volumes(context, this.rebalance)
+    this.mesh = new MeshRecords(context, this, maps)
     this.#maps = maps
     this.#jobIndexes = new JobIndexes(context)
     this.#runIndexes = new JobIndexes(context)
@@ -101,6 +104,7 @@ export class Inventory {
     this.#dependents.adopt(other.#dependents)
     this.volumes.adopt(other.volumes)
     this.rebalance.adopt(other.rebalance)
+    this.mesh.adopt(other.mesh)
   }
 
   refresh(keys: readonly string[]): InventoryChange {
@@ -233,6 +237,8 @@ export class Inventory {
     else if (Volumes.has(kind)) this.#touchJob(this.volumes.refresh(key), touched)
     else if (RebalanceRecords.has(kind))
       for (const job of this.rebalance.refresh()) this.#touchJob(job, touched)
+    else if (MeshRecords.has(kind))
+      for (const member of this.mesh.refresh()) touched.members.add(member)
     else if (kind.prefix === kinds.spec.prefix) {
       const schedule = scheduleOfRun(id)
       this.#refreshJob(schedule ?? id, touched, schedule === undefined ? undefined : id)
@@ -298,6 +304,8 @@ export class Inventory {
     else this.#notAggregating.set(member, true)
     if ((held === undefined) !== (body === undefined)) this.#nodeIds = undefined
     touched.members.add(member)
+    for (const other of this.mesh.noteClaim(member, held?.block, body?.block))
+      touched.members.add(other)
   }
 
   /** A change of the deadline alone is news as well: the member may have to be empty at once. */

@@ -10,6 +10,7 @@ import { digestOf } from '../../records/job/images.ts'
 import type { JobSpec } from '../../records/job/job.ts'
 import { hasLiveDirectories } from '../../records/job/mount.ts'
 import type { TaskSpec } from '../../records/job/task.ts'
+import type { MeshAddresses } from '../../records/mesh.ts'
 import { sharedGpuOf } from '../fit/devices.ts'
 import { isStartupOver } from './health.ts'
 import type { RunStep, Step } from './step.ts'
@@ -36,6 +37,7 @@ export function startTask(
     ...(payload !== undefined && { payload }),
     ...(Object.keys(settings).length > 0 && { given: settings }),
     ...(volumes && { volumes }),
+    ...meshOf(body),
     ...(isInGroup(task) && {
       groupPorts: spec.tasks.filter(isInGroup).flatMap((each) => each.ports),
     }),
@@ -43,6 +45,10 @@ export function startTask(
   }
   out.push({ type: 'start-task', id, allocation, job, slot, task, ports, ...given })
   return startAsked(run, id)
+}
+
+function meshOf({ host, address }: AllocationBody): { readonly mesh?: MeshAddresses } {
+  return host === undefined ? {} : { mesh: { host, ...(address !== undefined && { address }) } }
 }
 
 function isInGroup({ docker }: TaskSpec): boolean {
@@ -102,7 +108,7 @@ export function watchChecks(
   const { id: allocation, job, slot, ports } = body
   const isUp = isStartupOver(run.spec.checks, run.checks) && { isUp: true as const }
   const volumes = own.forTasks(spec, body)
-  const given = { ...(volumes && { volumes }), ...isUp }
+  const given = { ...(volumes && { volumes }), ...meshOf(body), ...isUp }
   out.push({ type: 'watch-checks', allocation, job, slot, task: run.spec, ports, ...given })
   return { ...run, isWatched: true }
 }
