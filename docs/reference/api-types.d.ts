@@ -483,7 +483,12 @@ export interface Schemas {
     labels?: Record<string, string>
     tasks: ReadonlyArray<{
       name: string
-      process?: { command: ReadonlyArray<string>; directory?: string; user?: string }
+      process?: {
+        command: ReadonlyArray<string>
+        directory?: string
+        user?: string
+        ownAddress?: boolean
+      }
       docker?: {
         image: string
         args?: ReadonlyArray<string>
@@ -574,6 +579,7 @@ export interface Schemas {
         stable?: boolean
         container?: number
         protocol?: "tcp" | "udp"
+        public?: boolean
       }>
       checks?: ReadonlyArray<{
         type: "http" | "tcp" | "command" | "grpc" | "image"
@@ -654,6 +660,46 @@ export interface Schemas {
       tags?: ReadonlyArray<string>
     }>
     slotAddresses?: boolean
+    network?: {
+      ingress?: ReadonlyArray<{
+        peers?: ReadonlyArray<{
+          folder?: string
+          folderMatch?: ReadonlyArray<{
+            key: string
+            operator: "in" | "not-in" | "exists" | "absent"
+            values?: ReadonlyArray<string>
+          }>
+          labels?: Record<string, string>
+          match?: ReadonlyArray<{
+            key: string
+            operator: "in" | "not-in" | "exists" | "absent"
+            values?: ReadonlyArray<string>
+          }>
+          cidr?: string
+          except?: ReadonlyArray<string>
+        }>
+        ports?: ReadonlyArray<{ port?: number; endPort?: number; name?: string; protocol?: "tcp" | "udp" }>
+      }>
+      egress?: ReadonlyArray<{
+        peers?: ReadonlyArray<{
+          folder?: string
+          folderMatch?: ReadonlyArray<{
+            key: string
+            operator: "in" | "not-in" | "exists" | "absent"
+            values?: ReadonlyArray<string>
+          }>
+          labels?: Record<string, string>
+          match?: ReadonlyArray<{
+            key: string
+            operator: "in" | "not-in" | "exists" | "absent"
+            values?: ReadonlyArray<string>
+          }>
+          cidr?: string
+          except?: ReadonlyArray<string>
+        }>
+        ports?: ReadonlyArray<{ port?: number; endPort?: number; name?: string; protocol?: "tcp" | "udp" }>
+      }>
+    }
     constraints?: ReadonlyArray<{
       attribute: string
       operator: "=" | "!=" | "like" | "unlike" | "unique" | "max-per" | "cluster" | "group-by"
@@ -915,7 +961,12 @@ export interface Schemas {
         labels?: Record<string, string>
         tasks: ReadonlyArray<{
           name: string
-          process?: { command: ReadonlyArray<string>; directory?: string; user?: string }
+          process?: {
+            command: ReadonlyArray<string>
+            directory?: string
+            user?: string
+            ownAddress?: boolean
+          }
           docker?: {
             image: string
             args?: ReadonlyArray<string>
@@ -1006,6 +1057,7 @@ export interface Schemas {
             stable?: boolean
             container?: number
             protocol?: "tcp" | "udp"
+            public?: boolean
           }>
           checks?: ReadonlyArray<{
             type: "http" | "tcp" | "command" | "grpc" | "image"
@@ -1086,6 +1138,46 @@ export interface Schemas {
           tags?: ReadonlyArray<string>
         }>
         slotAddresses?: boolean
+        network?: {
+          ingress?: ReadonlyArray<{
+            peers?: ReadonlyArray<{
+              folder?: string
+              folderMatch?: ReadonlyArray<{
+                key: string
+                operator: "in" | "not-in" | "exists" | "absent"
+                values?: ReadonlyArray<string>
+              }>
+              labels?: Record<string, string>
+              match?: ReadonlyArray<{
+                key: string
+                operator: "in" | "not-in" | "exists" | "absent"
+                values?: ReadonlyArray<string>
+              }>
+              cidr?: string
+              except?: ReadonlyArray<string>
+            }>
+            ports?: ReadonlyArray<{ port?: number; endPort?: number; name?: string; protocol?: "tcp" | "udp" }>
+          }>
+          egress?: ReadonlyArray<{
+            peers?: ReadonlyArray<{
+              folder?: string
+              folderMatch?: ReadonlyArray<{
+                key: string
+                operator: "in" | "not-in" | "exists" | "absent"
+                values?: ReadonlyArray<string>
+              }>
+              labels?: Record<string, string>
+              match?: ReadonlyArray<{
+                key: string
+                operator: "in" | "not-in" | "exists" | "absent"
+                values?: ReadonlyArray<string>
+              }>
+              cidr?: string
+              except?: ReadonlyArray<string>
+            }>
+            ports?: ReadonlyArray<{ port?: number; endPort?: number; name?: string; protocol?: "tcp" | "udp" }>
+          }>
+        }
         constraints?: ReadonlyArray<{
           attribute: string
           operator: "=" | "!=" | "like" | "unlike" | "unique" | "max-per" | "cluster" | "group-by"
@@ -1324,7 +1416,12 @@ export interface Schemas {
       labels?: Record<string, string>
       tasks: ReadonlyArray<{
         name: string
-        process?: { command: ReadonlyArray<string>; directory?: string; user?: string }
+        process?: {
+          command: ReadonlyArray<string>
+          directory?: string
+          user?: string
+          ownAddress?: boolean
+        }
         docker?: {
           image: string
           args?: ReadonlyArray<string>
@@ -1415,6 +1512,7 @@ export interface Schemas {
           stable?: boolean
           container?: number
           protocol?: "tcp" | "udp"
+          public?: boolean
         }>
         checks?: ReadonlyArray<{
           type: "http" | "tcp" | "command" | "grpc" | "image"
@@ -1495,6 +1593,46 @@ export interface Schemas {
         tags?: ReadonlyArray<string>
       }>
       slotAddresses?: boolean
+      network?: {
+        ingress?: ReadonlyArray<{
+          peers?: ReadonlyArray<{
+            folder?: string
+            folderMatch?: ReadonlyArray<{
+              key: string
+              operator: "in" | "not-in" | "exists" | "absent"
+              values?: ReadonlyArray<string>
+            }>
+            labels?: Record<string, string>
+            match?: ReadonlyArray<{
+              key: string
+              operator: "in" | "not-in" | "exists" | "absent"
+              values?: ReadonlyArray<string>
+            }>
+            cidr?: string
+            except?: ReadonlyArray<string>
+          }>
+          ports?: ReadonlyArray<{ port?: number; endPort?: number; name?: string; protocol?: "tcp" | "udp" }>
+        }>
+        egress?: ReadonlyArray<{
+          peers?: ReadonlyArray<{
+            folder?: string
+            folderMatch?: ReadonlyArray<{
+              key: string
+              operator: "in" | "not-in" | "exists" | "absent"
+              values?: ReadonlyArray<string>
+            }>
+            labels?: Record<string, string>
+            match?: ReadonlyArray<{
+              key: string
+              operator: "in" | "not-in" | "exists" | "absent"
+              values?: ReadonlyArray<string>
+            }>
+            cidr?: string
+            except?: ReadonlyArray<string>
+          }>
+          ports?: ReadonlyArray<{ port?: number; endPort?: number; name?: string; protocol?: "tcp" | "udp" }>
+        }>
+      }
       constraints?: ReadonlyArray<{
         attribute: string
         operator: "=" | "!=" | "like" | "unlike" | "unique" | "max-per" | "cluster" | "group-by"
@@ -1856,7 +1994,12 @@ export interface Schemas {
       labels?: Record<string, string>
       tasks: ReadonlyArray<{
         name: string
-        process?: { command: ReadonlyArray<string>; directory?: string; user?: string }
+        process?: {
+          command: ReadonlyArray<string>
+          directory?: string
+          user?: string
+          ownAddress?: boolean
+        }
         docker?: {
           image: string
           args?: ReadonlyArray<string>
@@ -1947,6 +2090,7 @@ export interface Schemas {
           stable?: boolean
           container?: number
           protocol?: "tcp" | "udp"
+          public?: boolean
         }>
         checks?: ReadonlyArray<{
           type: "http" | "tcp" | "command" | "grpc" | "image"
@@ -2027,6 +2171,46 @@ export interface Schemas {
         tags?: ReadonlyArray<string>
       }>
       slotAddresses?: boolean
+      network?: {
+        ingress?: ReadonlyArray<{
+          peers?: ReadonlyArray<{
+            folder?: string
+            folderMatch?: ReadonlyArray<{
+              key: string
+              operator: "in" | "not-in" | "exists" | "absent"
+              values?: ReadonlyArray<string>
+            }>
+            labels?: Record<string, string>
+            match?: ReadonlyArray<{
+              key: string
+              operator: "in" | "not-in" | "exists" | "absent"
+              values?: ReadonlyArray<string>
+            }>
+            cidr?: string
+            except?: ReadonlyArray<string>
+          }>
+          ports?: ReadonlyArray<{ port?: number; endPort?: number; name?: string; protocol?: "tcp" | "udp" }>
+        }>
+        egress?: ReadonlyArray<{
+          peers?: ReadonlyArray<{
+            folder?: string
+            folderMatch?: ReadonlyArray<{
+              key: string
+              operator: "in" | "not-in" | "exists" | "absent"
+              values?: ReadonlyArray<string>
+            }>
+            labels?: Record<string, string>
+            match?: ReadonlyArray<{
+              key: string
+              operator: "in" | "not-in" | "exists" | "absent"
+              values?: ReadonlyArray<string>
+            }>
+            cidr?: string
+            except?: ReadonlyArray<string>
+          }>
+          ports?: ReadonlyArray<{ port?: number; endPort?: number; name?: string; protocol?: "tcp" | "udp" }>
+        }>
+      }
       constraints?: ReadonlyArray<{
         attribute: string
         operator: "=" | "!=" | "like" | "unlike" | "unique" | "max-per" | "cluster" | "group-by"
@@ -3532,7 +3716,12 @@ export interface Schemas {
         labels?: Record<string, string>
         tasks: ReadonlyArray<{
           name: string
-          process?: { command: ReadonlyArray<string>; directory?: string; user?: string }
+          process?: {
+            command: ReadonlyArray<string>
+            directory?: string
+            user?: string
+            ownAddress?: boolean
+          }
           docker?: {
             image: string
             args?: ReadonlyArray<string>
@@ -3623,6 +3812,7 @@ export interface Schemas {
             stable?: boolean
             container?: number
             protocol?: "tcp" | "udp"
+            public?: boolean
           }>
           checks?: ReadonlyArray<{
             type: "http" | "tcp" | "command" | "grpc" | "image"
@@ -3703,6 +3893,46 @@ export interface Schemas {
           tags?: ReadonlyArray<string>
         }>
         slotAddresses?: boolean
+        network?: {
+          ingress?: ReadonlyArray<{
+            peers?: ReadonlyArray<{
+              folder?: string
+              folderMatch?: ReadonlyArray<{
+                key: string
+                operator: "in" | "not-in" | "exists" | "absent"
+                values?: ReadonlyArray<string>
+              }>
+              labels?: Record<string, string>
+              match?: ReadonlyArray<{
+                key: string
+                operator: "in" | "not-in" | "exists" | "absent"
+                values?: ReadonlyArray<string>
+              }>
+              cidr?: string
+              except?: ReadonlyArray<string>
+            }>
+            ports?: ReadonlyArray<{ port?: number; endPort?: number; name?: string; protocol?: "tcp" | "udp" }>
+          }>
+          egress?: ReadonlyArray<{
+            peers?: ReadonlyArray<{
+              folder?: string
+              folderMatch?: ReadonlyArray<{
+                key: string
+                operator: "in" | "not-in" | "exists" | "absent"
+                values?: ReadonlyArray<string>
+              }>
+              labels?: Record<string, string>
+              match?: ReadonlyArray<{
+                key: string
+                operator: "in" | "not-in" | "exists" | "absent"
+                values?: ReadonlyArray<string>
+              }>
+              cidr?: string
+              except?: ReadonlyArray<string>
+            }>
+            ports?: ReadonlyArray<{ port?: number; endPort?: number; name?: string; protocol?: "tcp" | "udp" }>
+          }>
+        }
         constraints?: ReadonlyArray<{
           attribute: string
           operator: "=" | "!=" | "like" | "unlike" | "unique" | "max-per" | "cluster" | "group-by"

@@ -43,6 +43,7 @@ import { keptSchema } from './kept.ts'
 import { type RecordKind, recordKind } from './kind.ts'
 import { meshReadySchema, meshSchema } from './mesh.ts'
 import type { Moved } from './moved-times.ts'
+import { isolationSchema, networkPolicySchema } from './network-policy.ts'
 import { drainSchema, moveNodeTimes, nodeLabelsSchema, nodeSchema } from './node.ts'
 import { preemptionSchema, quotaSchema } from './quota.ts'
 import {
@@ -215,6 +216,13 @@ export const kinds = {
   upgrade: recordKind('upgrade/<cluster>', { writer: 'people', body: upgradeSchema }),
   /** What the jobs within the folder may take together. */
   quota: recordKind('quota/<folder>', { writer: 'people', body: quotaSchema }),
+  /** Only jobs within the folder may connect to its jobs. */
+  isolation: recordKind('isolation/<folder>', { writer: 'people', body: isolationSchema }),
+  /** Restricts the connections of some jobs of the folder. */
+  networkPolicy: recordKind('network-policy/<folder>/<name>', {
+    writer: 'people',
+    body: networkPolicySchema,
+  }),
   /** It says whether jobs stop others that have a lower priority. There is one such record. */
   preemption: recordKind('preemption/<cluster>', { writer: 'people', body: preemptionSchema }),
   /** It says whether the mesh is on, and how. There is one such record, as of the next kind. */

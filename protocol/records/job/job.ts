@@ -29,6 +29,7 @@ import { afterSchema, needsSchema } from './dependencies.ts'
 import { duration } from './duration.ts'
 import type { Images } from './images.ts'
 import { jobIdSchema } from './job-id.ts'
+import { networkRulesSchema } from './network.ts'
 import { type Parameters, parametersSchema, runSchema } from './parameters.ts'
 import { part } from './part.ts'
 import { checkReservations, reservationFields, withReservations } from './reservation.ts'
@@ -122,6 +123,12 @@ export const jobSchema = refine(
       optional(boolean()),
       true,
     ),
+    network: described(
+      'A network policy for this job. It needs the mesh. Editing it restarts only instances that have no address of ' +
+        'their own yet.',
+      optional(networkRulesSchema),
+      { ingress: [{ peers: [{ labels: { tier: 'web' } }] }] },
+    ),
     constraints: described(
       'Conditions that a node must all meet. An instance moves if its node stops matching.',
       withDefault(list(constraintSchema, 32), []),
@@ -204,6 +211,11 @@ export const jobSchema = refine(
     const names = new Set(job.tasks.map((task) => task.name))
     if (names.size < job.tasks.length) complain(join(path, 'tasks'), 'must have different names')
     checkRoles(job, path, complain)
+    if (
+      job.tasks.some(({ process }) => process?.ownAddress) &&
+      job.tasks.some(({ docker }) => docker)
+    )
+      complain(join(path, 'tasks'), 'must all be processes if one has ownAddress')
     checkDevices(job.tasks, join(path, 'tasks'), complain)
     if (job.batch !== undefined && job.type !== 'batch')
       complain(join(path, 'batch'), 'is only for a job with type: batch')

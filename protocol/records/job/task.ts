@@ -54,6 +54,12 @@ const processSchema = part({
     optional(text({ min: 1, max: 64 })),
     'www-data',
   ),
+  ownAddress: described(
+    "With the mesh on, runs the instance's processes in a network namespace with its own IP address, which is then " +
+      '`$HOST`. A job under a network policy always gets one.',
+    optional(boolean()),
+    true,
+  ),
 })
 
 const portSchema = object({
@@ -83,7 +89,19 @@ const portSchema = object({
     optional(choice({ tcp: 'TCP connections', udp: 'UDP datagrams' })),
     'udp',
   ),
+  public: described(
+    'With the mesh on, opens the port to machines outside the cluster. Default: true for a fixed `host` port.',
+    optional(boolean()),
+    true,
+  ),
 })
+
+export type PortSpec = Infer<typeof portSchema>
+
+/** With the mesh on, only members can reach the other ports. */
+export function isPublished(port: Pick<PortSpec, 'host' | 'public'>): boolean {
+  return port.public ?? port.host !== undefined
+}
 
 export const taskSchema = refine(
   part({

@@ -1,0 +1,91 @@
+/**
+ * Collects what restricts the connections of a job: its isolated folders, the network policies that select it, and its
+ * own `network`. Each of these is a layer, and a connection needs a rule in every layer. So no policy can open an
+ * isolated folder. The policies of a folder are one layer together, because they add up as in Kubernetes.
+ */
+import type { Value } from '../base/value.ts'
+import type { JobSpec } from '../records/job/job.ts'
+import { folderOf, foldersOf } from '../records/job/job-id.ts'
+import type { NetworkRules, PortRange, Rule } from '../records/job/network.ts'
+import { isPublished } from '../records/job/task.ts'
+import { kinds } from '../records/kinds.ts'
+import { type NetworkPolicy, topFolder } from '../records/network-policy.ts'
+import { meets, policyLabelsOf } from './labels.ts'
+
+export interface PolicyRecords {
+  record(key: string): { readonly body: Value } | undefined
+  /** The keys with this prefix. Those of deleted records may be among them. */
+  keys(prefix: string): Iterable<string>
+}
+
+/** A layer allows what one of its rules allows. */
+export type Layer = readonly Rule[]
+
+export interface Restrictions {
+  readonly ingress: readonly Layer[]
+  readonly egress: readonly Layer[]
+}
+
+export type RestrictedSpec = Pick<JobSpec, 'id' | 'labels' | 'tasks' | 'services' | 'network'>
+
+/** A policy that a later release has written may mean anything, so it closes its whole folder. */
+const unreadablePolicy: NetworkPolicy = { match: [], ingress: [], egress: [] }
+
+export function restrictionsOf(spec: RestrictedSpec, records: PolicyRecords): Restrictions {
+  const policies = policiesOf(spec, records)
+  const layersOf = (direction: keyof NetworkRules): Layer[] => {
+    const added = policies.filter((policy) => policy[direction] !== undefined)
+    const own = spec.network?.[direction]
+    return [
+      ...(added.length > 0 ? [added.flatMap((policy) => policy[direction]!)] : []),
+      ...(own ? [own] : []),
+    ]
+  }
+  return {
+    ingress: [...isolationLayers(spec, records), ...layersOf('ingress')],
+    egress: layersOf('egress'),
+  }
+}
+
+/** Whether the job may run only where its connections can be restricted. */
+export function isUnderPolicy(spec: RestrictedSpec, records: PolicyRecords): boolean {
+  if (spec.tasks.every(({ docker }) => docker?.network === 'none')) return false
+  const { ingress, egress } = restrictionsOf(spec, records)
+  return ingress.length + egress.length > 0
+}
+
+/** What the keys of the folder's policies begin with. */
+export function policyPrefixOf(folder: string): string {
+  return kinds.networkPolicy.key(folder || topFolder, '')
+}
+
+function policiesOf(spec: RestrictedSpec, records: PolicyRecords): NetworkPolicy[] {
+  const selecting: NetworkPolicy[] = []
+  for (const key of records.keys(policyPrefixOf(folderOf(spec.id)))) {
+    const body = records.record(key)?.body ?? null
+    if (body === null) continue
+    const policy = kinds.networkPolicy.read(body) ?? unreadablePolicy
+    if (meets(policyLabelsOf(spec), policy.match)) selecting.push(policy)
+  }
+  return selecting
+}
+
+function isolationLayers(spec: RestrictedSpec, records: PolicyRecords): Layer[] {
+  return foldersOf(spec.id).flatMap((folder) => {
+    const body = records.record(kinds.isolation.key(folder))?.body ?? null
+    if (body === null) return []
+    const allowed = [folder, ...(kinds.isolation.read(body)?.allow ?? [])]
+    const inside: Rule = { peers: allowed.map((each) => ({ folder: each })) }
+    const ports = publishedPorts(spec)
+    return [ports.length > 0 ? [inside, { ports }] : [inside]]
+  })
+}
+
+function publishedPorts({ tasks, services }: RestrictedSpec): PortRange[] {
+  const hasNodePort = (name: string) =>
+    services.some(({ port, nodePort }) => port === name && nodePort !== undefined)
+  return tasks
+    .flatMap(({ ports }) => ports)
+    .filter((port) => isPublished(port) || hasNodePort(port.name))
+    .map(({ name, protocol = 'tcp' }) => ({ name, protocol }))
+}
