@@ -5,6 +5,7 @@
 
 import type { Duplex } from 'node:stream'
 import type { MemberId } from '../../protocol/base/id.ts'
+import { isPresent } from '../../protocol/base/member-state.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import { TaskAccess } from '../api/auth/task-access.ts'
 import type { Context } from '../api/feature.ts'
@@ -14,7 +15,7 @@ import type { Driver } from '../cluster/driver.ts'
 import { AccountTokens } from '../cluster/identity/account-token.ts'
 import type { MachineAddresses } from '../cluster/machine/addresses.ts'
 import { createNetwork } from '../cluster/network/libp2p-network.ts'
-import type { DuplicateAgent, Network } from '../cluster/network/network.ts'
+import type { DuplicateAgent, KnownNode, Network } from '../cluster/network/network.ts'
 import { receive } from '../cluster/receive.ts'
 import { type DataDirectory, journaledAddresses } from '../data/data-directory.ts'
 import type { TaskWatch } from '../features/conditions/task-watch.ts'
@@ -160,7 +161,8 @@ export interface NetworkHooks {
   onStream(stream: Duplex): void
   onDuplicate(duplicate: DuplicateAgent): void
   readonly onNewcomer: JoinFeature['answer']
-  addressesOf(member: MemberId): readonly string[]
+  /** Returns undefined until the journal is read. It may be out of date before the agent is ready. */
+  storedView(): ClusterView | undefined
   /** Returns undefined until the agent is ready. */
   view(): ClusterView | undefined
 }
@@ -171,6 +173,12 @@ export function connectAgent(
 ): Network {
   const { keyring, roster, entries, identity } = directory
   const [clusterKey, ...otherKeys] = keyring.keys
+  const nodeOf = (id: MemberId): KnownNode | undefined => {
+    const view = hooks.storedView()
+    const [body, state] = [view?.nodeBody(id), view?.memberState(id)]
+    if (body === undefined || roster.isRevoked(id)) return undefined
+    return { id, body, isAlive: state !== undefined && isPresent(state) }
+  }
   const network: Network = createNetwork({
     privateKey: identity.privateKey,
     clusterKey,
@@ -182,6 +190,8 @@ export function connectAgent(
     join: [...settings.join],
     find: (address) => findAgents(address, seekerOf(settings, machine.advertised, keyring.cluster)),
     ...journaledAddresses(entries, identity.self),
+    relay: settings.relay,
+    ...(directory.needsRelay && { relays: [] }),
     handlers: {
       ...receive(driver, (member, bytes) => network.penalize(member, bytes)),
       onLinkOpened: (member) => {
@@ -197,7 +207,10 @@ export function connectAgent(
         hooks.onChanged()
       },
       refusalOf: (member) => unwelcome[roster.standingOfKeyHolder(member, hooks.view())],
-      addressesOf: (member) => (roster.isRevoked(member) ? [] : hooks.addressesOf(member)),
+      addressesOf: (member) =>
+        roster.isRevoked(member) ? [] : (hooks.storedView()?.addressesOf(member) ?? []),
+      nodeOf,
+      nodes: () => (hooks.storedView()?.nodeBriefs() ?? []).flatMap(({ id }) => nodeOf(id) ?? []),
       stoppedAddresses: () =>
         (hooks.view()?.nodes() ?? [])
           .filter(({ state }) => state === 'left')

@@ -226,6 +226,7 @@ export class Agent {
     const { machine } = this.#init
     machine.follow((previous) => {
       this.#reporter.update()
+      this.#network.noteOwnAddressChanged()
       // A link from an address that is gone would stay silent until both ends have given it up.
       if (machine.has(previous)) return
       for (const { id } of this.view().nodes())
@@ -337,7 +338,7 @@ export class Agent {
       onDuplicate: (duplicate) => this.#claim.onDuplicate(duplicate),
       onNewcomer: (connection, signal) => this.#features.join.answer(connection, signal),
       view: () => (this.#isReady ? this.view() : undefined),
-      addressesOf: (member) => this.#core?.view().addressesOf(member) ?? [],
+      storedView: () => this.#core?.view(),
     }
   }
 

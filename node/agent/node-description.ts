@@ -10,6 +10,7 @@ import { messagesOf } from '../base/conditions.ts'
 import { version } from '../base/version.ts'
 import { MachineAddresses, type Place } from '../cluster/machine/addresses.ts'
 import { isLinkLocal, isWildcard } from '../cluster/machine/interfaces.ts'
+import type { RelayState } from '../cluster/network/network.ts'
 import { formatHostPort, toHostPort, toMultiaddr } from '../cluster/network/wire/address.ts'
 import type { Seeker } from '../features/join/find.ts'
 import { isLoopback } from '../http/auth.ts'
@@ -70,6 +71,7 @@ export interface Offer {
   readonly machine: Pick<MachineAddresses, 'bind' | 'advertised'>
   readonly conditions: readonly Condition[]
   readonly addresses: readonly string[]
+  readonly relayState?: RelayState
   readonly capacity: Resources
   readonly runtimes: NodeBody['runtimes']
   readonly policy: NodeBody['policy']
@@ -85,6 +87,7 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
   return {
     name: settings.name,
     addresses: reachable(offer.addresses, host),
+    ...offer.relayState,
     labels: { ...labelsOf(settings.offer), ...settings.labels },
     capacity: offer.capacity,
     ...(devices && { devices }),
@@ -101,6 +104,7 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
     coordinates: true,
     trims: true,
     aggregates: true,
+    dialsRelays: true,
     // The first machine of a cluster has `lan` too, so that it answers.
     ...(settings.join.some((entry) => entry !== 'lan') && { joins: true }),
     host,

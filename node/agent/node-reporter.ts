@@ -73,6 +73,7 @@ export class NodeReporter {
       machine,
       conditions: conditions.replicated(),
       addresses: network.addresses(),
+      relayState: network.relayState(),
       capacity: this.#capacity,
       runtimes: runtimes.kinds(),
       policy: runtimes.policy?.told,

@@ -66,6 +66,8 @@ export interface Settings extends ResourceSettings {
   readonly listen: HostPort
   /** The host at which others reach this node. If undefined, it is found from `listen`. */
   readonly advertise: string | undefined
+  /** With `off` it relays for no other node. With `always` it uses relays, whether it can be dialled or not. */
+  readonly relay: 'auto' | 'off' | 'always'
   /** These are addresses of agents, or say where to look for them (join/find.ts). */
   readonly join: readonly string[]
   /** If there is no key file, the cluster's key is fetched with this. */
@@ -164,6 +166,11 @@ export const settingTable = {
     value: 'HOST',
     help: 'the address that other nodes use to reach this node',
     fallback: 'found from --listen',
+  },
+  relay: {
+    value: 'auto|off|always',
+    help: 'off: do not relay for nodes behind NAT; always: treat this node as behind NAT',
+    fallback: 'auto: it relays if others can dial it, and otherwise uses relays',
   },
   join: {
     value: 'HOST:PORT,…',
@@ -359,6 +366,7 @@ function settle(given: (name: SettingName) => Given | undefined, protocol: unkno
     outlets: text('outlets'),
     pools: text('pools'),
     advertise: text('advertise'),
+    relay: oneOf(given('relay'), ['auto', 'off', 'always'], 'auto'),
     join: joinAddresses(given('join')),
     joinToken: joinToken(given('join-token')),
     key: text('key'),

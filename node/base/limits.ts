@@ -56,6 +56,24 @@ export const networkLimits = {
   dhtProvides: 2,
 } as const
 
+/** Circuits, by which agents reach a node that they cannot dial. */
+export const relayLimits = {
+  /** So many relays are kept by a node that cannot be dialled. */
+  relays: 2,
+  /** So many are measured to choose one. */
+  candidates: 4,
+  /** Nodes that one relay serves. Each takes one of its `networkLimits.connections`. */
+  reservations: 128,
+  /** Circuits through one relay: 20 kept links for each of its nodes. */
+  circuits: 2560,
+  /** Circuits of one member through one relay: 20 kept links, 64 on demand, and some that are being replaced. */
+  circuitsPerLink: 128,
+  /** What a relay holds for a slow end of a circuit: the windows of 32 streams. Beyond that it closes the circuit. */
+  circuitBufferBytes: 32 * mib,
+  /** Open questions on one link, such as whether a relay is connected to a silent node. */
+  questions: 32,
+} as const
+
 /** What one member may use of this agent. docs/security/threat-model.md says what happens beyond it. */
 export const peerLimits = {
   /**

@@ -5,6 +5,7 @@ import { type Config, defaultConfig } from '../../protocol/base/config.ts'
 import type { MemberId } from '../../protocol/base/id.ts'
 import type { StoreWrite } from '../../protocol/contract/effect.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
+import type { NodeBody } from '../../protocol/records/node.ts'
 import { journaledRecords } from '../../protocol/replication/journaled-records.ts'
 import { makeDirectory } from '../base/directory.ts'
 import { AgentError, type ErrorCode } from '../base/errors.ts'
@@ -48,6 +49,8 @@ export interface DataDirectory {
   readonly inherited: Inherited | undefined
   /** Name for the control groups of its tasks. */
   readonly groups: string
+  /** It has just joined, and the agent that admitted it could not dial it. */
+  readonly needsRelay: boolean
 }
 
 const codes: { readonly [storeCode: string]: ErrorCode } = {
@@ -69,7 +72,11 @@ export async function openDataDirectory(
     const file = settings.key ?? ownKeyFile(settings.data)
     if (entries.length > 0) requireIdentity(settings.data)
     const roster = await Roster.read(settings.data)
-    const given = await findKeyring(file, { ...settings, roster }, fetchKey)
+    const { keyring: given, needsRelay = false } = await findKeyring(
+      file,
+      { ...settings, roster },
+      fetchKey,
+    )
     await requireOwnCluster(settings.data, { cluster: given.cluster, keyFile: file })
     const keyring = await LiveKeyring.open(given, { directory: settings.data, file })
     const identity = await loadIdentity(settings.data)
@@ -80,7 +87,18 @@ export async function openDataDirectory(
     const formats = new FormatConditions(entries)
     const own = { data: settings.data, key: settings.key }
     const inherited = await openFormat(stated, { self: identity.self, entries, own })
-    return { journal, entries, keyring, roster, identity, groups, setAside, inherited, formats }
+    return {
+      journal,
+      entries,
+      keyring,
+      roster,
+      identity,
+      groups,
+      setAside,
+      inherited,
+      formats,
+      needsRelay,
+    }
   } catch (error) {
     await journal.close()
     throw agentError(settings.data, error)
@@ -138,19 +156,23 @@ async function findKeyring(
   file: string,
   settings: DataDirectorySettings & { readonly roster: Roster },
   fetchKey: FetchKey | undefined,
-): Promise<Keyring> {
+): Promise<Pick<Handover, 'keyring' | 'needsRelay'>> {
   const found = await readKeyring(file)
   if (found === undefined) {
-    const { keyring, roster = {} } = fetchKey
+    const {
+      keyring,
+      roster = {},
+      needsRelay,
+    } = fetchKey
       ? await fetchKey(await loadIdentity(settings.data))
-      : { keyring: firstKeyring(file, settings), roster: { isLocked: true } }
+      : { keyring: firstKeyring(file, settings), roster: { isLocked: true }, needsRelay: false }
     // The roster comes first, because an agent with the key and without it would admit too many.
     if (settings.roster.learn(roster)) await settings.roster.save()
     await writeKeyring(file, keyring)
-    return keyring
+    return { keyring, needsRelay }
   }
   const wanted = settings.joinToken?.cluster ?? found.cluster
-  if (wanted === found.cluster) return found
+  if (wanted === found.cluster) return { keyring: found }
   throw new AgentError(
     'other-cluster',
     `the join token is for cluster ${wanted}, but this machine has the key of cluster ${found.cluster} in ` +
@@ -187,18 +209,20 @@ const rememberedMax = 16
 /**
  * Addresses from the journal. `remembered` are those of other members: after a long absence, nobody else may try to
  * reach this node. `former` are those of this node: an agent that has the same identity and answers there now is
- * another one.
+ * another one. `relays` are those that this node had.
  */
 export function journaledAddresses(
   entries: readonly StoreWrite[],
   self: MemberId,
-): { remembered: string[]; former: string[] } {
+): { remembered: string[]; former: string[]; relays: readonly MemberId[] | undefined } {
   const nodes = journaledNodes(entries)
   const best = (isOwn: boolean) =>
     nodes
-      .filter(({ member }) => (member === self) === isOwn)
+      // The private address of a node behind NAT may be a stranger's here.
+      .filter(({ member, relays }) => (member === self ? isOwn : !isOwn && relays === undefined))
       .flatMap(({ addresses }) => addresses.slice(0, 1))
-  return { remembered: best(false).slice(0, rememberedMax), former: best(true) }
+  const relays = nodes.find(({ member }) => member === self)?.relays
+  return { remembered: best(false).slice(0, rememberedMax), former: best(true), relays }
 }
 
 function journaledCertificates(entries: readonly StoreWrite[]): MemberId[] {
@@ -209,13 +233,11 @@ function journaledCertificates(entries: readonly StoreWrite[]): MemberId[] {
   )
 }
 
-function journaledNodes(
-  entries: readonly StoreWrite[],
-): { member: MemberId; addresses: readonly string[] }[] {
+function journaledNodes(entries: readonly StoreWrite[]): (NodeBody & { member: MemberId })[] {
   // Checking a record takes time, and most entries are of other kinds.
   const records = journaledRecords(entries.filter(({ key }) => key.includes('/node/')))
   return [...records].flatMap(({ key, author, body }) => {
     const node = kinds.node.isKindOf(key) ? kinds.node.read(body) : undefined
-    return node === undefined ? [] : [{ member: author, addresses: node.addresses }]
+    return node === undefined ? [] : [{ ...node, member: author }]
   })
 }

@@ -67,6 +67,8 @@ export interface ClusterView
   node(member: MemberId): NodeView | undefined
   /** Undefined if this node reaches a majority of those that have not left. A suspect is not reached. */
   minority(): { readonly reached: number; readonly total: number } | undefined
+  /** The record of the member's node. This costs far less than `node`. */
+  nodeBody(member: MemberId): NodeBody | undefined
   memberState(member: MemberId): MemberState | undefined
   watch(member: MemberId): WatchView
   /** Multiaddrs at which a member can be reached, best first; empty if none is known. */

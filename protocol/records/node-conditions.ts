@@ -100,6 +100,20 @@ export const nodeConditions = {
     meaning: 'The agent is alone, and cannot join a given address.',
     remedy: 'Its log says why, and what to do.',
   },
+  noRelay: {
+    code: 'no-relay',
+    severity: 'problem',
+    meaning: 'Other nodes cannot dial this node, and no node relays for it.',
+    remedy:
+      'Check that it reaches a node that others can dial, and that does not run with --relay off. Or forward its port.',
+  },
+  notDialable: {
+    code: 'not-dialable',
+    severity: 'warning',
+    meaning: 'The node uses relays, although it is not behind NAT or has `--advertise`.',
+    remedy:
+      'Open that TCP port in its firewall, or correct --advertise. If this is intended, start it with --relay always.',
+  },
   noCertificate: {
     code: 'no-certificate',
     severity: 'problem',

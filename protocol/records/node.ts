@@ -102,6 +102,11 @@ export interface NodeBody {
 
 export const troublesMax = 8
 
+/** The label `site` names a place whose nodes share a network, such as an office or a cloud region. */
+export function siteOf(body: Pick<NodeBody, 'labels'> | undefined): string | undefined {
+  return body?.labels.site || undefined
+}
+
 export const nodeSchema: Schema<NodeBody> = object(
   {
     name: text({ max: 256 }),

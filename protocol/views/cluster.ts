@@ -96,6 +96,7 @@ export function createView(sources: Sources): ClusterView {
     record: (key) => replica.get(key),
     keys: (prefix) => replica.keys(prefix),
     ...nodeViews(sources),
+    nodeBody: (member) => inventory.node(member),
     memberState: (member) => membership.stateOf(member),
     watch: (member) => viewWatch(self, member, membership.parts, sources.now()),
     addressesOf: (member) => inventory.node(member)?.addresses ?? [],

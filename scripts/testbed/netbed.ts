@@ -54,16 +54,21 @@ export class NetBed {
   }
 
   async #reach(index: number, port: number): Promise<void> {
-    const server = createServer().listen(port, '127.0.0.1')
-    await once(server, 'listening')
-    const [command, ...args] = this.options.wrap(index)
-    const child = spawn(command!, [...args, process.execPath, '--no-warnings', relay, `${port}`], {
-      stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
-    })
-    this.#relays.push(child)
-    await new Promise((resolve) => child.send('listen', server, resolve))
-    server.close()
+    this.#relays.push(await forwardPort(this.options.wrap(index), port))
   }
+}
+
+/** Forwards a loopback port of this machine to the same port where `wrap` runs commands. Returns the forwarder. */
+export async function forwardPort(wrap: readonly string[], port: number): Promise<ChildProcess> {
+  const server = createServer().listen(port, '127.0.0.1')
+  await once(server, 'listening')
+  const [command, ...args] = wrap
+  const child = spawn(command!, [...args, process.execPath, '--no-warnings', relay, `${port}`], {
+    stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+  })
+  await new Promise((resolve) => child.send('listen', server, resolve))
+  server.close()
+  return child
 }
 
 /** Why this machine cannot have such hosts, or undefined. */

@@ -1,11 +1,17 @@
 /** Runs the scripts of scripts/testbed: what tests need of the machine around them. */
 import { spawnSync } from 'node:child_process'
 
-export function testbed(name: string, args: readonly string[], timeoutMs: number): void {
+export function testbed(
+  name: string,
+  args: readonly string[],
+  timeoutMs: number,
+  env: NodeJS.ProcessEnv = {},
+): void {
   const file = new URL(`./${name}`, import.meta.url).pathname
   const { status, stderr, error } = spawnSync(file, args, {
     timeout: timeoutMs,
     encoding: 'utf8',
+    env: { ...process.env, ...env },
     // Its daemons must not hold a pipe of ours open.
     stdio: ['ignore', 'ignore', 'pipe'],
   })

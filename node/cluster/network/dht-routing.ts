@@ -2,6 +2,8 @@
  * Gives the DHT its routing table. Membership knows every node, so a query starts at the nodes that are closest to its
  * key, and asks about `dhtCopies` of them in a cluster of any size. The library's own table holds only the peers that
  * it has met, and a query from there visits a large part of the cluster. It is used until membership knows a node.
+ *
+ * Nodes that cannot be dialled ask the DHT, but store nothing for others.
  */
 import { hash } from 'node:crypto'
 import type { PeerId } from '@libp2p/interface'
@@ -37,10 +39,15 @@ interface Entry {
 
 export class DhtRouting {
   readonly #addressesOf: (member: MemberId) => readonly string[]
+  readonly #isRelayed: (member: MemberId) => boolean
   readonly #entries = new Map<MemberId, Entry>()
 
-  constructor(addressesOf: (member: MemberId) => readonly string[]) {
+  constructor(
+    addressesOf: (member: MemberId) => readonly string[],
+    isRelayed: (member: MemberId) => boolean = () => false,
+  ) {
     this.#addressesOf = addressesOf
+    this.#isRelayed = isRelayed
   }
 
   /** Notes that another member has come or gone. */
@@ -78,7 +85,7 @@ export class DhtRouting {
     for (const entry of this.#entries.values()) {
       const distance = distanceOf(entry)
       if (closest.length === count && distance >= distanceOf(closest.at(-1)!)) continue
-      if (exclude.some((peer) => peer.equals(entry.peer))) continue
+      if (exclude.some((peer) => peer.equals(entry.peer)) || this.#isRelayed(entry.member)) continue
       const at = lowerBound(closest, (each) => distanceOf(each) <= distance)
       closest.splice(at, 0, entry)
       if (closest.length > count) closest.pop()

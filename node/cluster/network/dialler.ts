@@ -10,8 +10,10 @@ import { backOffMs, timing } from './wire/timing.ts'
 
 export interface DiallerInit {
   self: MemberId
-  /** Resolves once the member is linked. */
-  dial(member: MemberId): Promise<void>
+  /** Resolves once the member is linked. The signal aborts when the member's route has changed. */
+  dial(member: MemberId, outdated: AbortSignal): Promise<void>
+  /** When this changes, earlier failures say nothing, so the back-off ends. */
+  readonly routeOf?: ((member: MemberId) => string) | undefined
   isLinked(member: MemberId): boolean
   onFailed(member: MemberId): void
 }
@@ -24,6 +26,8 @@ interface Target {
   linkedAt: number
   attempt: Promise<void> | undefined
   timer: NodeJS.Timeout | undefined
+  /** The route of the last attempt, and how to abort that. */
+  tried?: { readonly route: string | undefined; readonly abort: () => void }
 }
 
 export class Dialler {
@@ -82,9 +86,10 @@ export class Dialler {
     if (target.kept) this.#schedule(member, target, wasStable ? this.#yieldMs(member) : 0)
   }
 
-  /** Forgets members that need not be dialled any more. */
+  /** Follows changed routes, and forgets members that need not be dialled any more. */
   sweep(now: number): void {
     for (const [member, target] of this.#targets) {
+      if (!this.#init.isLinked(member)) this.#followRoute(member, target)
       if (target.kept || target.attempt !== undefined || now < target.notBefore) continue
       if (!this.#init.isLinked(member)) this.#targets.delete(member)
     }
@@ -94,6 +99,15 @@ export class Dialler {
     this.#stopped = true
     for (const target of this.#targets.values()) clearTimeout(target.timer)
     this.#targets.clear()
+  }
+
+  #followRoute(member: MemberId, target: Target): void {
+    const { tried } = target
+    if (tried === undefined || tried.route === this.#init.routeOf?.(member)) return
+    target.failures = 0
+    target.notBefore = 0
+    if (target.attempt !== undefined) tried.abort()
+    else if (target.kept) this.#schedule(member, target, 0)
   }
 
   #target(member: MemberId): Target {
@@ -135,8 +149,11 @@ export class Dialler {
 
   #attempt(member: MemberId, target: Target): Promise<void> {
     clearTimeout(target.timer)
-    target.attempt ??= this.#init
-      .dial(member)
+    if (target.attempt !== undefined) return target.attempt
+    const outdated = new AbortController()
+    target.tried = { route: this.#init.routeOf?.(member), abort: () => outdated.abort() }
+    target.attempt = this.#init
+      .dial(member, outdated.signal)
       .catch(() => this.#onFailure(member, target))
       .finally(() => {
         target.attempt = undefined

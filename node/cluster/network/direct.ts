@@ -14,6 +14,7 @@ import type { MemberId } from '../../../protocol/base/id.ts'
 import { limits } from '../../../protocol/base/limits.ts'
 import { isNotice, noticeBytes } from './duplicate-notice.ts'
 import type { Peer } from './peers/peers.ts'
+import { hostIn, relayIn } from './wire/address.ts'
 import { helloBytes, isHello } from './wire/cluster.ts'
 import type { Counters, DropReason } from './wire/counters.ts'
 import { encodeFrames, FrameDecoder } from './wire/frame.ts'
@@ -50,6 +51,8 @@ const ping = new Uint8Array(0)
 export class DirectStream {
   readonly member: MemberId
   readonly connection: Connection
+  /** The member that relays the connection. Undefined for a direct one. */
+  readonly relay: MemberId | undefined
   readonly openedAt = performance.now()
   /** When anything was last received. */
   receivedAt = performance.now()
@@ -78,6 +81,7 @@ export class DirectStream {
   constructor(init: DirectInit) {
     this.member = init.connection.remotePeer.toString()
     this.connection = init.connection
+    this.relay = relayIn(init.connection.remoteAddr)
     this.#stream = init.stream
     this.#ourHello = init.ourHello
     this.#theirHellos = init.theirHellos
@@ -97,6 +101,29 @@ export class DirectStream {
 
   get isProven(): boolean {
     return this.#state === 'proven'
+  }
+
+  /** The IP address at the other end of a direct connection. */
+  get remoteHost(): string | undefined {
+    return this.relay === undefined ? hostIn(this.connection.remoteAddr) : undefined
+  }
+
+  /** A ping has had no answer for a while. The connection may still recover. */
+  get isStalled(): boolean {
+    return this.#pingedAt !== 0 && performance.now() - this.#pingedAt >= timing.stalledMs
+  }
+
+  /** Whether it is stalled, although the member has answered on the other stream meanwhile. */
+  isSilentSince(other: DirectStream): boolean {
+    return this.isStalled && other.receivedAt > this.#pingedAt + timing.stalledMs
+  }
+
+  /** Tests the connection now. The member would not answer if it has just sent something, but then no test is needed. */
+  ping(now: number): void {
+    const isBusy = this.#pingedAt !== 0 || this.#pause !== undefined
+    if (isBusy || !this.isProven || now - this.receivedAt < timing.sweepMs) return
+    this.#pingedAt = now
+    this.#write([ping])
   }
 
   sayHello(): void {

@@ -5,9 +5,7 @@
  */
 import { connect } from 'node:net'
 import { type HostPort, listenedOn } from './wire/address.ts'
-
-/** Addresses of one agent that are tried, all at the same time. */
-export const addressesMax = 4
+import { addressesMax } from './wire/distinct-addresses.ts'
 
 /** `silent`: no answer has come in time. `no-route`: a router or a firewall has said no, or the name is unknown. */
 export const knockResults = ['open', 'refused', 'silent', 'no-route'] as const

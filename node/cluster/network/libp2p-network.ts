@@ -19,13 +19,15 @@ import { StrangerReport } from './join/strangers.ts'
 import { createNode, type Node } from './libp2p.ts'
 import { Links } from './links.ts'
 import { isRunning } from './liveness.ts'
-import type { Network, NetworkHandlers, NetworkInit } from './network.ts'
+import type { Network, NetworkHandlers, NetworkInit, Path, RelayState } from './network.ts'
 import { PeerAddresses } from './peer-addresses.ts'
 import { guardDht } from './peers/dht-guard.ts'
 import { Peers } from './peers/peers.ts'
+import { measureLatency } from './relay/latency.ts'
+import { Relaying } from './relay/relaying.ts'
 import { Sweep } from './sweep.ts'
 import { toMultiaddr } from './wire/address.ts'
-import { networkKey, type ProtocolIds, protocolIds } from './wire/cluster.ts'
+import { circuitProtocols, networkKey, type ProtocolIds, protocolIds } from './wire/cluster.ts'
 import { Counters, type NetworkCounters } from './wire/counters.ts'
 import { OwnLife } from './wire/life.ts'
 import { openLimit, toDuplex } from './wire/stream.ts'
@@ -39,6 +41,7 @@ interface Parts {
   join: JoinLoop
   sweep: Sweep
   peerAddresses: PeerAddresses
+  relaying: Relaying
 }
 
 /** Only one of them is asked for the reason. */
@@ -56,7 +59,10 @@ class Libp2pNetwork implements Network {
   readonly #protocols: ProtocolIds
   readonly #counters = new Counters()
   readonly #peers = new Peers((member) => this.#shutOut(member))
-  readonly #routing = new DhtRouting((member) => this.#init.handlers.addressesOf(member))
+  readonly #routing = new DhtRouting(
+    (member) => this.#init.handlers.addressesOf(member),
+    (member) => this.#isRelayed(member),
+  )
   readonly #joins: JoinReport
   readonly #strangers: StrangerReport
   readonly #duplicates: DuplicateAgents
@@ -97,6 +103,7 @@ class Libp2pNetwork implements Network {
       privateKey: this.#privateKey,
       keys: () => this.#keys,
       admits: (member, connection) => this.#admits(member, connection),
+      isRelayed: (member) => this.#isRelayed(member),
       isRefusing: () => performance.now() < this.#refusingUntil,
       protocols: this.#protocols,
       listen: toMultiaddr(this.#init.listen),
@@ -122,6 +129,7 @@ class Libp2pNetwork implements Network {
       if (this.#init.handlers.refusalOf?.(member) !== undefined) detail.abort(cutOff)
     })
     await parts.links.start()
+    await parts.relaying.install()
     await node.handle(this.#protocols.http, this.#onStream, {
       maxInboundStreams: networkLimits.httpStreamsPerLink,
       maxOutboundStreams: networkLimits.httpStreamsPerLink,
@@ -137,7 +145,7 @@ class Libp2pNetwork implements Network {
     parts.sweep.start()
     parts.peerAddresses.start()
     parts.join.start()
-    parts.links.dialler.keep(this.#kept)
+    this.#keepLinks()
     parts.gossip.setMesh(this.#mesh)
     for (const name of this.#provided) parts.index.provide(name)
   }
@@ -150,6 +158,7 @@ class Libp2pNetwork implements Network {
     parts.sweep.stop()
     parts.peerAddresses.stop()
     parts.index.stop()
+    parts.relaying.routes.stop()
     parts.links.dialler.stop()
     await parts.links.end(timing.endMs)
     parts.links.stop()
@@ -170,16 +179,43 @@ class Libp2pNetwork implements Network {
   keepLinks(members: readonly MemberId[], mesh: GossipMesh = sparseMesh): void {
     this.#kept = members
     this.#mesh = mesh
-    this.#parts?.links.dialler.keep(members)
+    this.#keepLinks()
     this.#parts?.gossip.setMesh(mesh)
   }
 
   noteMember(member: MemberId, isPresent: boolean): void {
-    if (member !== this.self) this.#routing.note(member, isPresent)
+    if (member === this.self) return
+    this.#routing.note(member, isPresent)
+    this.#parts?.relaying.noteMember(member, isPresent)
   }
 
   isLinked(member: MemberId): boolean {
     return this.#parts?.links.isLinked(member) ?? false
+  }
+
+  pathTo(member: MemberId): Path {
+    const stream = this.#parts?.links.streamTo(member)
+    if (stream === undefined) return { kind: 'none' }
+    const { rtt } = stream.connection
+    const latency = rtt !== undefined && { latencyMs: rtt }
+    if (stream.relay !== undefined) return { kind: 'relayed', via: stream.relay, ...latency }
+    const observedHost = stream.remoteHost
+    return { kind: 'direct', ...latency, ...(observedHost !== undefined && { observedHost }) }
+  }
+
+  async measurePath(member: MemberId, signal?: AbortSignal): Promise<Path> {
+    const links = this.#parts?.links
+    const measured = links?.connect(member, openLimit(signal)).then(measureLatency)
+    const latencyMs = await measured?.catch(() => undefined)
+    return latencyMs === undefined ? { kind: 'none' } : { ...this.pathTo(member), latencyMs }
+  }
+
+  relayState(): RelayState {
+    return this.#parts?.relaying.state ?? {}
+  }
+
+  noteOwnAddressChanged(): void {
+    this.#parts?.relaying.onOwnAddressChanged()
   }
 
   setKeys(keys: readonly Uint8Array[]): void {
@@ -208,11 +244,15 @@ class Libp2pNetwork implements Network {
   conditions(): readonly Condition[] {
     const isAlone = this.#parts?.links.count === 0
     const joins = isAlone ? this.#joins.conditions(this.#init.handlers.stoppedAddresses?.()) : []
-    return [...joins, ...this.#strangers.conditions()]
+    return [
+      ...joins,
+      ...this.#strangers.conditions(),
+      ...(this.#parts?.relaying.conditions() ?? []),
+    ]
   }
 
   async knock(member: MemberId): Promise<boolean> {
-    return await isRunning(this.#init.handlers.addressesOf(member), this.#init.listen)
+    return (await this.#parts?.relaying.knock(member)) ?? false
   }
 
   refuseConnections(forMs: number): void {
@@ -242,6 +282,14 @@ class Libp2pNetwork implements Network {
 
   counters(): NetworkCounters {
     return this.#counters.snapshot(this.#parts?.links.count ?? 0)
+  }
+
+  #isRelayed(member: MemberId): boolean {
+    return this.#parts?.relaying.relaysOf(member) !== undefined
+  }
+
+  #keepLinks(): void {
+    this.#parts?.links.dialler.keep([...this.#kept, ...(this.relayState().relays ?? [])])
   }
 
   #admits(member: MemberId, { remoteAddr, direction }: MultiaddrConnection): boolean {
@@ -298,10 +346,24 @@ class Libp2pNetwork implements Network {
       handlers,
       peers: this.#peers,
       duplicates: this.#duplicates,
+      dialRelayed: (member, signal) =>
+        this.#isRelayed(member) ? relaying.routes.dial(member, signal) : undefined,
+      routeOf: (member) => String(relaying.relaysOf(member)),
+      onProven: (stream) => relaying.onProven(stream),
     })
+    const relaying: Relaying = new Relaying({
+      ...{ ...this.#init, node, links, counters },
+      self: this.self,
+      protocols: this.#protocols,
+      keys: () => this.#keys,
+      isRunning: (addresses) => isRunning(addresses, this.#init.listen),
+      onRelaysChanged: () => this.#keepLinks(),
+    })
+    const lasting = [this.#protocols.http, ...Object.values(circuitProtocols)]
     return {
       node,
       links,
+      relaying,
       gossip: new Gossip({
         node,
         topic: this.#protocols.gossip,
@@ -312,7 +374,7 @@ class Libp2pNetwork implements Network {
       index: new ServiceIndex(node, counters),
       join: new JoinLoop({ links, given: join, find, remembered, former, report: this.#joins }),
       peerAddresses: new PeerAddresses(node, (member) => handlers.addressesOf(member)),
-      sweep: new Sweep({ node, links, http: this.#protocols.http, counters }),
+      sweep: new Sweep({ node, links, lasting, counters, onSwept: (now) => relaying.look(now) }),
     }
   }
 

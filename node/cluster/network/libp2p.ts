@@ -5,11 +5,17 @@
 
 import { gossipsub } from '@chainsafe/libp2p-gossipsub'
 import { identify } from '@libp2p/identify'
-import type { ConnectionGater, MultiaddrConnection, PeerId, PrivateKey } from '@libp2p/interface'
+import type {
+  ConnectionGater,
+  MultiaddrConnection,
+  PeerId,
+  PrivateKey,
+  Upgrader,
+} from '@libp2p/interface'
 import { kadDHT, passthroughMapper } from '@libp2p/kad-dht'
 import { noise } from '@libp2p/noise'
 import { ping } from '@libp2p/ping'
-import { tcp } from '@libp2p/tcp'
+import { type TCPComponents, tcp } from '@libp2p/tcp'
 import { yamux } from '@libp2p/yamux'
 import { createLibp2p } from 'libp2p'
 import type { MemberId } from '../../../protocol/base/id.ts'
@@ -30,6 +36,8 @@ export interface NodeInit {
   keys(): readonly Uint8Array[]
   /** Without it, everybody who has the key is let in. */
   admits?(member: MemberId, connection: MultiaddrConnection): boolean
+  /** libp2p does not dial such a member by itself, as the DHT would. */
+  isRelayed?(member: MemberId): boolean
   /** While it is true, inbound connections are closed before anything is sent. */
   isRefusing?(): boolean
   protocols: ProtocolIds
@@ -41,6 +49,8 @@ export interface NodeInit {
   onHandshake?: OnHandshake
   onNewcomer?: OnNewcomer
 }
+
+type Internals = TCPComponents & { readonly upgrader: Upgrader }
 
 export type Node = Awaited<ReturnType<typeof createNode>>
 
@@ -71,6 +81,8 @@ export async function createNode(init: NodeInit) {
       ping: ping(),
       pubsub: gossipsub(gossipOptions(init.protocols.gossip)),
       dht: kadDHT(dhtOptions(init.protocols.dht)),
+      // Transports that are made later need these (relay/).
+      internals: (components: Internals) => ({ components }),
     },
     ...debugLog(),
   })
@@ -134,7 +146,7 @@ function dhtOptions(protocol: string) {
  */
 function gater(
   connectionsOf: (peer: PeerId) => number,
-  { counters, admits, isRefusing }: NodeInit,
+  { counters, admits, isRefusing, isRelayed }: NodeInit,
 ): ConnectionGater {
   const refuses = (peer: PeerId, connection: MultiaddrConnection): boolean => {
     if (peer.type !== 'Ed25519' || admits?.(peer.toString(), connection) === false) return true
@@ -143,6 +155,7 @@ function gater(
     return full
   }
   return {
+    denyDialPeer: (peer) => isRelayed?.(peer.toString()) ?? false,
     denyInboundConnection: () => isRefusing?.() ?? false,
     denyInboundEncryptedConnection: refuses,
     denyOutboundEncryptedConnection: refuses,

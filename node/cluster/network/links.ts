@@ -4,7 +4,7 @@
  *
  * Two members that dial each other at the same time get two connections, and keep both: if each closed one, both
  * might be gone. Messages take the latest connection, because a member that dials again has given up the earlier
- * one.
+ * one. But a direct connection that answers comes before a circuit.
  */
 import type { Connection, Stream } from '@libp2p/interface'
 import type { Multiaddr } from '@multiformats/multiaddr'
@@ -35,9 +35,16 @@ export interface LinksInit {
   peers?: Peers
   /** Without it, everybody who proves to be a member is linked. */
   duplicates?: DuplicateAgents
+  /** Returns undefined for a member that libp2p can dial at its addresses. */
+  dialRelayed?(member: MemberId, signal: AbortSignal): Promise<unknown> | undefined
+  /** Changes when the member may be reached in another way than before. */
+  routeOf?(member: MemberId): string
+  onProven?(stream: DirectStream): void
   /** The agent that we have dialled there has hung up before it proved to be a member. */
   onHungUp?(address: Multiaddr): void
 }
+
+const hungUp = 'it closed before it authenticated as a node of the cluster'
 
 export class Links implements DirectOwner {
   readonly dialler: Dialler
@@ -51,12 +58,15 @@ export class Links implements DirectOwner {
   readonly #queues = new Map<MemberId, SendQueue>()
   /** Callbacks of those who have dialled a member and wait for its proof. */
   readonly #awaitingProof = new Map<MemberId, (() => void)[]>()
+  /** The same for the proof on one connection. */
+  readonly #awaitingProofOn = new WeakMap<Connection, () => void>()
 
   constructor(init: LinksInit) {
     this.#init = init
     this.dialler = new Dialler({
       self: init.self,
-      dial: (member) => this.#dialMember(member),
+      dial: (member, signal) => this.#dialMember(member, signal),
+      routeOf: init.routeOf,
       isLinked: (member) => this.isLinked(member),
       onFailed: (member) => this.#dropQueue(member),
     })
@@ -85,7 +95,15 @@ export class Links implements DirectOwner {
 
   /** The stream on which messages to the member are sent. */
   streamTo(member: MemberId): DirectStream | undefined {
-    return this.#linked.get(member)?.at(-1)
+    const streams = this.streamsTo(member)
+    const latest = streams.at(-1)
+    if (latest?.relay === undefined) return latest
+    return streams.findLast(({ relay, isStalled }) => relay === undefined && !isStalled) ?? latest
+  }
+
+  /** The proven streams of the member, the latest last. */
+  streamsTo(member: MemberId): readonly DirectStream[] {
+    return this.#linked.get(member) ?? []
   }
 
   streams(): IterableIterator<DirectStream> {
@@ -120,7 +138,17 @@ export class Links implements DirectOwner {
 
   /** Dials an address without knowing whose it is. Resolves when that member is linked. */
   async dialAddress(address: string): Promise<void> {
-    await this.#dial(dialable([address]))
+    await this.#dial(dialable([address]), this.#dialLimit())
+  }
+
+  /** Resolves when the member has proved itself on this very connection. Rejects when it closes first. */
+  async awaitProofOn(connection: Connection): Promise<void> {
+    if (connection.status === 'open' && !this.isProven(connection))
+      await new Promise<void>((resolve) => {
+        this.#awaitingProofOn.set(connection, resolve)
+        connection.addEventListener('close', () => resolve(), { once: true })
+      })
+    if (!this.isProven(connection)) throw new Error(hungUp)
   }
 
   /** Gives members a moment to read what was sent before the stop. */
@@ -156,6 +184,8 @@ export class Links implements DirectOwner {
     this.dialler.onLinked(member)
     for (const settle of this.#awaitingProof.get(member) ?? []) settle()
     this.#awaitingProof.delete(member)
+    this.#awaitingProofOn.get(stream.connection)?.()
+    this.#init.onProven?.(stream)
     if (streams.length === 0) this.#init.handlers.onLinkOpened(member)
     this.#sendQueue(member, stream)
   }
@@ -179,13 +209,19 @@ export class Links implements DirectOwner {
     this.#init.handlers.onLinkClosed(member)
   }
 
-  #dialMember(member: MemberId): Promise<void> {
-    return this.#dial(dialable(this.#init.handlers.addressesOf(member), member))
+  async #dialMember(member: MemberId, outdated: AbortSignal): Promise<void> {
+    const { dialRelayed, handlers } = this.#init
+    const signal = this.#dialLimit(outdated)
+    await (dialRelayed?.(member, signal) ??
+      this.#dial(dialable(handlers.addressesOf(member), member), signal))
   }
 
-  async #dial(addresses: ReturnType<typeof dialable>): Promise<void> {
+  #dialLimit(...more: AbortSignal[]): AbortSignal {
+    return AbortSignal.any([AbortSignal.timeout(timing.dialMs), this.#stopping.signal, ...more])
+  }
+
+  async #dial(addresses: ReturnType<typeof dialable>, signal: AbortSignal): Promise<void> {
     if (addresses.length === 0) throw new Error('no address is known')
-    const signal = AbortSignal.any([AbortSignal.timeout(timing.dialMs), this.#stopping.signal])
     const connection = await this.#init.node.dial(addresses, { signal })
     await this.#awaitProof(connection)
   }
@@ -209,7 +245,7 @@ export class Links implements DirectOwner {
     }
     if (this.isLinked(member)) return
     this.#init.onHungUp?.(connection.remoteAddr)
-    throw new Error('it closed before it authenticated as a node of the cluster', { cause })
+    throw new Error(hungUp, { cause })
   }
 
   /** The side that has dialled opens the stream and proves itself first. */

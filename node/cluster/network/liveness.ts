@@ -4,9 +4,8 @@
  * exiting accepts a connection and then closes it.
  */
 import { connect } from 'node:net'
-import { networkInterfaces } from 'node:os'
-import { addressesMax } from './knock.ts'
 import { type HostPort, listenedOn } from './wire/address.ts'
+import { addressesMax, distinctAddresses, localHosts } from './wire/distinct-addresses.ts'
 import { timing } from './wire/timing.ts'
 
 /** `addresses` are the member's multiaddrs, and `own` is where this agent listens. Never rejects. */
@@ -16,32 +15,6 @@ export async function isRunning(addresses: readonly string[], own: HostPort): Pr
     () => true,
     () => false,
   )
-}
-
-/**
- * Leaves out the addresses at which another process than the member's would answer. Many machines have the same
- * address on a Docker bridge, so addresses of this machine count only if the member has no others.
- */
-export function distinctAddresses(
-  addresses: readonly HostPort[],
-  own: HostPort,
-  local: readonly string[],
-): HostPort[] {
-  const remote = addresses.filter(({ host }) => !local.includes(host))
-  if (remote.length > 0) return remote
-  const isEverywhere = own.host === '0.0.0.0' || own.host === '::'
-  return addresses.filter(
-    ({ host, port }) => port !== own.port || !(isEverywhere || host === own.host),
-  )
-}
-
-function localHosts(): string[] {
-  try {
-    return Object.values(networkInterfaces()).flatMap((all = []) => all.map((each) => each.address))
-  } catch {
-    // The call needs a file descriptor. Without one, the knock fails too.
-    return []
-  }
 }
 
 /** Resolves when the other side sends something or keeps the connection open. */

@@ -8,6 +8,7 @@ import type { MultiaddrConnection, PrivateKey } from '@libp2p/interface'
 import type { MemberId } from '../../../protocol/base/id.ts'
 import type { GossipMesh } from '../../../protocol/membership/gossip-mesh.ts'
 import type { Condition } from '../../../protocol/records/condition.ts'
+import type { NodeBody } from '../../../protocol/records/node.ts'
 import type { NetworkCounters } from './wire/counters.ts'
 
 export interface NetworkInit {
@@ -32,7 +33,36 @@ export interface NetworkInit {
   remembered?: string[]
   /** Multiaddrs at which this agent itself was then. */
   former?: string[]
+  /** With `off` it relays for nobody. With `always` it uses relays without testing whether it can be dialled. */
+  relay?: 'auto' | 'off' | 'always'
+  /** Present if this node could not be dialled when it joined or last ran. These were its relays. */
+  relays?: readonly MemberId[] | undefined
   handlers: NetworkHandlers
+}
+
+/** What this node's record says about relays. */
+export type RelayState = Pick<NodeBody, 'relays' | 'offersRelay'>
+
+/** How this agent reaches a member's agent now. */
+export interface Path {
+  /** `none` if there is no link. In a large cluster that is usual, so use `measurePath` to judge. */
+  readonly kind: 'direct' | 'relayed' | 'none'
+  /** The member that relays. */
+  readonly via?: MemberId
+  /** The round-trip time when it was last measured on this connection. */
+  readonly latencyMs?: number
+  /** The IP address at the other end of a direct connection. For a member behind a NAT it is the router's. */
+  readonly observedHost?: string
+}
+
+export interface KnownNode {
+  readonly id: MemberId
+  /** It is neither down nor has it left. */
+  readonly isAlive: boolean
+  readonly body: Pick<
+    NodeBody,
+    'name' | 'host' | 'labels' | 'relays' | 'offersRelay' | 'dialsRelays'
+  >
 }
 
 export interface Network {
@@ -54,6 +84,12 @@ export interface Network {
   /** Another member has become present, or is no longer. The DHT routes by that. */
   noteMember(member: MemberId, isPresent: boolean): void
   isLinked(member: MemberId): boolean
+  pathTo(member: MemberId): Path
+  /** Connects to the member if there is no link, and measures the latency. Never rejects. */
+  measurePath(member: MemberId, signal?: AbortSignal): Promise<Path>
+  relayState(): RelayState
+  /** This machine has another address, so it may be dialable now, or no longer. */
+  noteOwnAddressChanged(): void
   /** New connections use these keys of the cluster, and prove the first. Links stay as they are. */
   setKeys(keys: readonly Uint8Array[]): void
   /** The member has sent so many bytes that are no message. After too many of those it is refused for a while. */
@@ -99,6 +135,10 @@ export interface NetworkHandlers {
   onReport?(level: 'info' | 'warn', text: string): void
   /** The multiaddrs of a member, or none if they are unknown. */
   addressesOf(member: MemberId): readonly string[]
+  /** Undefined if the member has no record, or was revoked. Without it, no relays are used. */
+  nodeOf?(member: MemberId): KnownNode | undefined
+  /** All nodes of which `nodeOf` knows, this one too. */
+  nodes?(): readonly KnownNode[]
   /** The multiaddrs of the members that were stopped cleanly. Nobody is expected to answer there. */
   stoppedAddresses?(): readonly string[]
 }

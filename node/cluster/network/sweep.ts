@@ -11,13 +11,22 @@ import type { Links } from './links.ts'
 import type { Counters } from './wire/counters.ts'
 import { timing } from './wire/timing.ts'
 
+export interface SweepInit {
+  readonly node: Node
+  readonly links: Links
+  /** The protocols of streams that keep their link open. */
+  readonly lasting: readonly string[]
+  readonly counters: Counters
+  onSwept?(now: number): void
+}
+
 export class Sweep {
-  readonly #init: { node: Node; links: Links; http: string; counters: Counters }
+  readonly #init: SweepInit
   #timer: NodeJS.Timeout | undefined
   #repairAt = 0
   #sweptAt = 0
 
-  constructor(init: { node: Node; links: Links; http: string; counters: Counters }) {
+  constructor(init: SweepInit) {
     this.#init = init
   }
 
@@ -39,6 +48,7 @@ export class Sweep {
       for (const stream of links.streams()) if (stream.isProven) stream.checkSilence(now)
     for (const stream of unneeded(this.#onDemand(), now)) void close(stream.connection)
     links.dialler.sweep(now)
+    if (!wasBlocked) this.#init.onSwept?.(now)
     if (now < this.#repairAt) return
     this.#repairAt = now + timing.gossipRepairMs
     this.#repairGossip(now)
@@ -54,12 +64,12 @@ export class Sweep {
 
   /** Links that we have opened and do not keep. Those that others have opened are closed by them. */
   #onDemand(): DirectStream[] {
-    const { links, http } = this.#init
+    const { links, lasting } = this.#init
     return [...links.streams()].filter(
       ({ member, connection }) =>
         connection.direction === 'outbound' &&
         !links.dialler.isKept(member) &&
-        !connection.streams.some(({ protocol }) => protocol === http),
+        !connection.streams.some(({ protocol }) => lasting.includes(protocol)),
     )
   }
 

@@ -51,6 +51,7 @@ export function askForKey(
       name,
       ...address,
       hasRoster: true,
+      dialsRelays: true,
     })
   })
 }

@@ -46,6 +46,8 @@ export const requestSchema = object(
     port: integer(1, 65_535),
     /** It checks certificates. Earlier releases leave this out. */
     hasRoster: optional(boolean()),
+    /** It can be reached through relays. Earlier releases leave this out. */
+    dialsRelays: optional(boolean()),
   },
   open,
 )
@@ -69,6 +71,8 @@ export const answerSchema = union('type', {
       type: literal('admitted'),
       keyring: text({ max: 4096 }),
       roster: optional(rosterSchema),
+      /** The agent could not dial the newcomer. */
+      needsRelay: optional(boolean()),
       ...signed,
     },
     open,

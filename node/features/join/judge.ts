@@ -8,6 +8,7 @@ import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
 import { hasMakerEnded } from '../../api/auth/access-tokens.ts'
 import type { Logger } from '../../base/logger.ts'
+import { named } from '../../base/named.ts'
 import type { Driver } from '../../cluster/driver.ts'
 import { keyName } from '../../cluster/identity/cluster-key.ts'
 import type { Identity } from '../../cluster/identity/identity.ts'
@@ -69,12 +70,16 @@ export class Judge {
       this.#checkToken(request, connection, view) ??
       refusalFor(view.foresee(use)) ??
       checkName(request, view) ??
-      (await checkAddress(request, connection))
+      checkLoopback(request, connection)
     if (refusal !== undefined) return refusal
+    const needsRelay = !(await isListening([toMultiaddr(request)], knockMs))
+    const unreachable = needsRelay ? checkRelays(request, view) : undefined
+    if (unreachable !== undefined) return unreachable
     const reply = await driver.request(use)
     if (!reply.ok) return refusalFor(reply.problem)!
     logger.info({ id: member }, `${name} at ${connection.from} was admitted with join token ${id}`)
-    return { type: 'admitted', keyring: formatKeyring(keyring), roster: roster.toHandOver(view) }
+    const handover = { keyring: formatKeyring(keyring), roster: roster.toHandOver(view) }
+    return { type: 'admitted', ...handover, ...(needsRelay && { needsRelay }) }
   }
 
   #checkToken(request: JoinRequest, { from, binding }: Connection, view: ClusterView) {
@@ -144,17 +149,28 @@ function checkName({ name, member }: JoinRequest, view: ClusterView): JoinAnswer
   )
 }
 
-async function checkAddress({ host, port }: JoinRequest, { from }: Connection) {
+function checkLoopback({ host, port }: JoinRequest, { from }: Connection) {
   if (isLoopback(host) && !isLoopback(from.replace(/^\[|\]$/g, '')))
     return refused(
       'the new machine listens only on its loopback address, where other nodes cannot reach it',
       `start it with --listen ${from.includes(':') ? `'[::]:${port}'` : `0.0.0.0:${port}`}`,
     )
-  if (await isListening([toMultiaddr({ host, port })], knockMs)) return undefined
-  return refused(
-    `the cluster cannot reach the new machine at ${host}, port ${port}`,
-    'open that TCP port in its firewall, or give it another address with --advertise',
-  )
+  return undefined
+}
+
+/** A machine that cannot be dialled is admitted if all nodes can reach it through relays. */
+function checkRelays({ host, port, dialsRelays }: JoinRequest, view: ClusterView) {
+  const bodies = view.nodeBriefs().flatMap(({ state, body }) => (isPresent(state) && body) || [])
+  const older = bodies.filter((body) => !body.dialsRelays).map(({ name }) => name)
+  const refuse = (otherwise: string) =>
+    refused(
+      `the cluster cannot reach the new machine at ${host}, port ${port}`,
+      `open that TCP port in its firewall, or give it another address with --advertise. Behind NAT, ${otherwise}`,
+    )
+  if (!dialsRelays) return refuse('install the release of the cluster')
+  if (older.length > 0) return refuse(`upgrade ${named(older)} first`)
+  if (bodies.some(({ offersRelay }) => offersRelay)) return undefined
+  return refuse('it needs a node that can be dialled and does not run with --relay off')
 }
 
 function final(reason: string, advice: string): JoinAnswer {

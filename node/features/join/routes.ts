@@ -156,7 +156,10 @@ export async function createJoinToken(
 
 function addressesIn(view: ClusterView): string[] {
   const others = view.nodes().filter(({ id, state }) => id !== view.self && state === 'alive')
-  return [view.self, ...others.map(({ id }) => id)]
+  // A node behind NAT can be joined only from its own LAN, so it comes last, and only if the command is made there.
+  const ids = [view.self, ...others.map(({ id }) => id)]
+  const dialable = ids.filter((id) => view.nodeBody(id)?.relays === undefined)
+  return [...new Set([...dialable, view.self])]
     .flatMap((member) => toHostPort(view.addressesOf(member)[0] ?? '') ?? [])
     .slice(0, addressesTold)
 }

@@ -50,6 +50,7 @@ settings('with nothing given, the defaults', () => {
     ingress: undefined,
     listen: { host: '127.0.0.1', port: 4601 },
     advertise: undefined,
+    relay: 'auto',
     join: [],
     joinToken: undefined,
     key: undefined,

@@ -48,6 +48,21 @@ export function listenedOn(addresses: readonly string[]): HostPort[] {
   })
 }
 
+/** A listener on `::` sees an IPv4 address in IPv6 form. It is returned as IPv4. */
+export function hostIn(address: Multiaddr): string | undefined {
+  const host = address.getComponents()[0]?.value
+  const [, high, low] = /^::ffff:([\da-f]{1,4}):([\da-f]{1,4})$/.exec(host ?? '') ?? []
+  if (high === undefined) return host?.replace(/^::ffff:(?=\d+\.)/, '')
+  return Buffer.from(high.padStart(4, '0') + low!.padStart(4, '0'), 'hex').join('.')
+}
+
+/** Returns the member that relays a circuit, or undefined if the address is that of a direct connection. */
+export function relayIn(address: Multiaddr): MemberId | undefined {
+  const parts = address.getComponents()
+  const at = parts.findIndex(({ name }) => name === 'p2p-circuit')
+  return at < 0 ? undefined : (parts[at - 1]?.value ?? '')
+}
+
 /** Parses multiaddrs for dialling. They come from other members, so malformed ones are left out. */
 export function dialable(addresses: readonly string[], member?: MemberId): Multiaddr[] {
   return addresses.flatMap((address) => {

@@ -14,11 +14,27 @@ export interface ProtocolIds {
   gossip: string
   http: string
   dht: string
+  /** Questions about connections (relay/questions.ts). */
+  reach: string
 }
+
+export const pingProtocol = '/ipfs/ping/1.0.0'
+
+/** The protocols of a circuit: from the dialler to the relay, and from there to the other end. */
+export const circuitProtocols = {
+  hop: '/libp2p/circuit/relay/0.2.0/hop',
+  stop: '/libp2p/circuit/relay/0.2.0/stop',
+} as const
 
 export function protocolIds(cluster: string, cell: string): ProtocolIds {
   const of = (name: string) => `/starling/1/${cluster}/${cell}/${name}`
-  return { direct: of('direct'), gossip: of('gossip'), http: of('http'), dht: of('dht') }
+  return {
+    direct: of('direct'),
+    gossip: of('gossip'),
+    http: of('http'),
+    dht: of('dht'),
+    reach: of('reach'),
+  }
 }
 
 /** The key with which protector.ts encrypts everything between members. */

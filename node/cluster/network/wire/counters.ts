@@ -32,6 +32,8 @@ export type DropReason =
   | 'dht-full'
   /** A member has used up its score, and is refused for a while. */
   | 'shut-out'
+  /** A reservation, a circuit or its buffer beyond the limits of this relay. */
+  | 'relay-full'
 
 export interface NetworkCounters {
   links: number

@@ -43,6 +43,26 @@ export const timing = {
   idleCheckMs: 20_000,
   unansweredMs: 4000,
   pingTimeoutMs: 10_000,
+  /** A link across a NAT whose ping has had no answer for this long gets a second connection. */
+  stalledMs: 1500,
+  /** Time to connect when a member asks whether it can be dialled. A lost SYN is sent again after a second. */
+  dialBackMs: 1500,
+  /** A node asks again after this long whether it can be dialled, if it could and if it could not. */
+  dialableMs: 300_000,
+  undialableMs: 30_000,
+  /** The head start of one address over the next and over a circuit, and of one relay over the next. */
+  nextRouteMs: 150,
+  nextRelayMs: 400,
+  /** Pauses between attempts to replace a circuit by a direct connection. */
+  directMinMs: 15_000,
+  directMaxMs: 900_000,
+  /** The choice of a relay waits this long for the latencies of the candidates. */
+  measureRelaysMs: 800,
+  /** Time for the request of a reservation, and how long one lasts. It is renewed after a quarter of that. */
+  reserveMs: 3000,
+  reservationMs: 3_600_000,
+  /** A node reports that it has no relay after this long. */
+  noRelayMs: 10_000,
   /** Links that are not kept are closed when they have carried no message for this long. */
   idleMs: 60_000,
   /** Interval of the checks in sweep.ts. */

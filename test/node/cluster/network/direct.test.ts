@@ -153,7 +153,7 @@ direct('a gossip stream that is lost is opened again', async () => {
     peers: new Peers(),
     onGossip() {},
   })
-  const sweep = new Sweep({ node, links, http: protocols.http, counters })
+  const sweep = new Sweep({ node, links, lasting: [protocols.http], counters })
   await links.start()
   gossip.start()
   links.dialler.keep([other.id])

@@ -4,8 +4,9 @@ import { once } from 'node:events'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { distinctAddresses, isRunning } from '../../../../node/cluster/network/liveness.ts'
+import { isRunning } from '../../../../node/cluster/network/liveness.ts'
 import type { HostPort } from '../../../../node/cluster/network/wire/address.ts'
+import { distinctAddresses } from '../../../../node/cluster/network/wire/distinct-addresses.ts'
 
 const liveness = suite('network/liveness')
 const own: HostPort = { host: '0.0.0.0', port: 4601 }
