@@ -18,6 +18,7 @@ import type { Broadcast, Exchange, Message } from './contract/message.ts'
 import type { ClusterView } from './contract/view.ts'
 import { rangeOf } from './discovery/address-range.ts'
 import { membershipMessages } from './membership/message.ts'
+import { MeshKeeper } from './mesh/keeper.ts'
 import { OwnNode } from './own-node.ts'
 import { OwnTime } from './own-time.ts'
 import { type CoreInit, createParts, type Parts, type SharedMemory } from './parts.ts'
@@ -76,7 +77,8 @@ export class MemberCore implements Core {
     this.parts = createParts(init, hooks, shared)
     this.#node = new OwnNode(this.parts, init.node)
     this.#time = new OwnTime(this.parts, this.#node)
-    this.#settlement = new Settlement(this.parts, this.#time, this.#rejections)
+    const mesh = new MeshKeeper(this.parts, this.#node, init.config)
+    this.#settlement = new Settlement(this.parts, this.#time, mesh, this.#rejections)
     this.#view = createView({
       ...this.parts,
       self: init.self,

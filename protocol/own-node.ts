@@ -18,6 +18,8 @@ export interface OwnNodeParts {
   readonly placement: Placement
 }
 
+type OwnBlock = Pick<NodeBody, 'block' | 'lacksBlock'>
+
 export class OwnNode {
   readonly #parts: OwnNodeParts
   readonly #key: string
@@ -107,13 +109,25 @@ export class OwnNode {
     this.write(now)
   }
 
-  write(now: Millis): void {
+  /** Replaces what the record says about this node's block of mesh addresses. */
+  setBlock(block: OwnBlock, now: Millis): void {
+    this.write(now, block)
+  }
+
+  /** The claim is only in the record, so it outlasts a restart. */
+  #heldBlock(): OwnBlock {
+    const { block, lacksBlock } = (this.#parts.replica.value(this.#key) ?? {}) as OwnBlock
+    return { ...(block && { block }), ...(lacksBlock && { lacksBlock }) }
+  }
+
+  write(now: Millis, block = this.#heldBlock()): void {
     const { replica } = this.#parts
     const key = this.#key
     const clock = this.#clockAheadMs === 0 ? {} : { clockAheadMs: this.#clockAheadMs }
     const troubles = [behindCondition.message, ...(this.#body.troubles ?? [])].slice(0, troublesMax)
     const behind = this.#isBehind && { isBehind: true, troubles }
-    const body = { ...this.#body, ...clock, ...behind, ...this.#departure } as unknown as Value
+    const { block: _, lacksBlock: __, ...said } = this.#body
+    const body = { ...said, ...clock, ...behind, ...block, ...this.#departure } as unknown as Value
     const held = replica.value(key)
     // A newer record tells the others that a forgotten node is back, and counts again.
     const isForgotten = this.#forgottenAt > (replica.get(key)?.stamp ?? 0)

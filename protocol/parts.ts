@@ -20,6 +20,7 @@ import { firstIncarnation, journaledMembers, MemberJournal } from './member-jour
 import { Membership } from './membership/membership.ts'
 import type { MembershipHooks, MembershipInit, RecordedMembers } from './membership/parts.ts'
 import type { MemberRings } from './membership/ring.ts'
+import { networkWishesOf } from './mesh/wishes.ts'
 import { Placement } from './placement/placement.ts'
 import type { PlacementContext } from './placement/state/context.ts'
 import { expectedMembers } from './placement/state/forgotten.ts'
@@ -273,6 +274,8 @@ function createPlacement(
     scheduleLag: () => timekeeper.scheduleLagMs,
     steadyTime: (now) => timekeeper.steadyTime(now),
     toNow: (time) => timekeeper.time.toNow(time),
+    networkWishesOf: (spec) =>
+      networkWishesOf(spec, { record: context.read, keys: (prefix) => replica.keys(prefix) }),
     canPersist: () => !replica.storageFailed,
   }
   const recordOf = (key: string) => replica.get(key)

@@ -10,6 +10,7 @@ import { limits } from './base/limits.ts'
 import type { Effect } from './contract/effect.ts'
 import { ProvidedServices } from './discovery/provided-services.ts'
 import { isArrival } from './membership/census.ts'
+import type { MeshKeeper } from './mesh/keeper.ts'
 import type { OwnTime } from './own-time.ts'
 import type { Parts } from './parts.ts'
 import type { Rejections } from './rejections.ts'
@@ -18,16 +19,18 @@ import { Trimmer } from './trimmer.ts'
 export class Settlement {
   readonly #parts: Parts
   readonly #time: OwnTime
+  readonly #mesh: MeshKeeper
   readonly #rejections: Rejections
   readonly #trimmer: Trimmer
   readonly #provided = new ProvidedServices()
   /** By how much `now` has leapt so far. */
   #leapMs: Millis = 0
 
-  constructor(parts: Parts, time: OwnTime, rejections: Rejections) {
+  constructor(parts: Parts, time: OwnTime, mesh: MeshKeeper, rejections: Rejections) {
     this.#parts = parts
     this.#trimmer = new Trimmer(parts)
     this.#time = time
+    this.#mesh = mesh
     this.#rejections = rejections
   }
 
@@ -37,7 +40,7 @@ export class Settlement {
     return earliest(
       earlier(replica.deadline(), this.#parts.aggregation.deadline),
       earlier(placement.deadline(), rebalancer.deadline),
-      timekeeper.deadline(),
+      earlier(timekeeper.deadline(), this.#mesh.deadline),
       earlier(memberJournal.deadline, coordinator.deadline()),
     )
   }
@@ -93,7 +96,7 @@ export class Settlement {
     const members = this.#passOnMembers(now, out)
     const records = this.passOnRecords(now, out)
     const asked = this.#parts.placement.settle(now, out)
-    if (members || records || asked) return true
+    if (members || records || asked || this.#mesh.settle(now)) return true
     // It decides commands, so it comes when the other modules know everything.
     return this.#parts.coordinator.settle(now, out)
   }

@@ -104,7 +104,7 @@ write_settings() {
   [ -s "$work/settings" ] || return 0
   options=$($current/bin/starling agent --help)
   while IFS=: read -r name _; do
-    case $options in *"  --$name <"*) ;; *) fail "there is no option --$name, here or in \"starling agent --help\"" ;; esac
+    case $options in *"  --$name <"* | *"  --$name ["*) ;; *) fail "there is no option --$name, here or in \"starling agent --help\"" ;; esac
   done <"$work/settings"
   awk -F: 'NR == FNR { given[$1] = $0; next }
     /^[^ -]/ { replaced = $1 in given; if (replaced) { print given[$1]; delete given[$1] } }
@@ -199,6 +199,7 @@ from=$(dirname "$0") format=$(usual_format) unprivileged='' no_start='' downgrad
 while [ $# -gt 0 ]; do
   case $1 in
     --unprivileged) unprivileged=yes && shift && continue ;;
+    --mesh) case ${2:---} in --*) add_setting mesh on && shift && continue ;; esac ;;
     --no-start) no_start=yes && shift && continue ;;
     --downgrade) downgrade=yes && shift && continue ;;
     --auth) fail 'the unit sets --auth always; STARLING_AUTH in /etc/starling/agent.env changes that' ;;

@@ -292,7 +292,7 @@ export interface Routes {
         until?: string
         job?: string
         node?: string
-        type?: "member-changed" | "job-changed" | "job-conflict" | "write-lost" | "deployment-changed" | "allocation-changed" | "slot-waiting" | "volume-replaced" | "volume-left-behind" | "rebalance-changed" | "secret-changed" | "address-changed" | "variable-changed" | "clock-changed" | "task-condition" | "node-condition" | "node-address-changed" | "storage-failed" | "storage-recovered" | "message-rejected" | "task-failed"
+        type?: "member-changed" | "job-changed" | "job-conflict" | "write-lost" | "deployment-changed" | "allocation-changed" | "slot-waiting" | "volume-replaced" | "volume-left-behind" | "rebalance-changed" | "secret-changed" | "address-changed" | "variable-changed" | "clock-changed" | "task-condition" | "node-condition" | "node-address-changed" | "mesh-changed" | "storage-failed" | "storage-recovered" | "message-rejected" | "task-failed"
         problems?: boolean
         tail?: number
       }
@@ -306,7 +306,7 @@ export interface Routes {
         until?: string
         job?: string
         node?: string
-        type?: "member-changed" | "job-changed" | "job-conflict" | "write-lost" | "deployment-changed" | "allocation-changed" | "slot-waiting" | "volume-replaced" | "volume-left-behind" | "rebalance-changed" | "secret-changed" | "address-changed" | "variable-changed" | "clock-changed" | "task-condition" | "node-condition" | "node-address-changed" | "storage-failed" | "storage-recovered" | "message-rejected" | "task-failed"
+        type?: "member-changed" | "job-changed" | "job-conflict" | "write-lost" | "deployment-changed" | "allocation-changed" | "slot-waiting" | "volume-replaced" | "volume-left-behind" | "rebalance-changed" | "secret-changed" | "address-changed" | "variable-changed" | "clock-changed" | "task-condition" | "node-condition" | "node-address-changed" | "mesh-changed" | "storage-failed" | "storage-recovered" | "message-rejected" | "task-failed"
         problems?: boolean
         tail?: number
         folder?: ReadonlyArray<string>
@@ -353,6 +353,10 @@ export interface Routes {
   "GET /v1/pools": { input: object; output: Schemas["Pools"] }
   "POST /v1/pools/plan": { input: { body: Schemas["PoolsFile"] }; output: Schemas["Pools"] }
   "GET /v1/mesh": { input: object; output: Schemas["Mesh"] }
+  "PUT /v1/mesh": {
+    input: { query?: { w?: number }; body: Schemas["MeshSwitch"] }
+    output: Schemas["Written"]
+  }
   "POST /v1/webhooks/{name}/events": {
     input: { params: { name: string }; body: Schemas["OfferedEvents"] }
     output: Schemas["SettledEvents"]
@@ -1689,6 +1693,7 @@ export interface Schemas {
       node: string
       nodeId: string
       host: string | null
+      meshAddress?: string
       address?: string
       version: string
       current: boolean
@@ -2546,6 +2551,7 @@ export interface Schemas {
     node: string
     nodeId: string
     host: string | null
+    meshAddress?: string
     address?: string
     version: string
     current: boolean
@@ -3188,7 +3194,31 @@ export interface Schemas {
     bootTime?: string
     removeAfter?: string
   }
-  Mesh: { on: boolean; cidr: string; mtu: number; tunnel: "wireguard" | "none" }
+  Mesh: {
+    on: boolean
+    state: "off" | "starting" | "rolling" | "on" | "stopping"
+    cidr: string
+    mtu: number
+    tunnel: "wireguard" | "none"
+    instances: { mesh: number; plain: number; outdated: number }
+    outdatedJobs: ReadonlyArray<string>
+    nodes: ReadonlyArray<{
+      id: string
+      name: string
+      state: "up" | "starting" | "unable" | "full" | "down" | "off"
+      block: string | null
+      address: string | null
+      lacks: ReadonlyArray<string>
+      awaited: boolean
+    }>
+  }
+  MeshSwitch: {
+    on: boolean
+    cidr?: string
+    mtu?: number
+    tunnel?: "wireguard" | "none"
+    force?: boolean
+  }
   OfferedEvents: {
     events: ReadonlyArray<{
       id: string
@@ -3324,6 +3354,12 @@ export interface Schemas {
         weight?: number
         maxPriority?: number
       }
+    } | {
+      kind: "mesh"
+      name: "cluster"
+      cidr: string
+      mtu: number
+      tunnel: "wireguard" | "none"
     } | { kind: "preemption"; name: "cluster" } | {
       kind: "rebalancePolicy"
       name: "cluster"
@@ -3361,6 +3397,12 @@ export interface Schemas {
       weight?: number
       maxPriority?: number
     }
+  } | {
+    kind: "mesh"
+    name: "cluster"
+    cidr: string
+    mtu: number
+    tunnel: "wireguard" | "none"
   } | { kind: "preemption"; name: "cluster" } | {
     kind: "rebalancePolicy"
     name: "cluster"

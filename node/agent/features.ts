@@ -22,6 +22,7 @@ import { ingressFeature } from '../features/ingress/feature.ts'
 import { portsOf } from '../features/ingress/settings.ts'
 import { joinFeature } from '../features/join/feature.ts'
 import { meshFeature } from '../features/mesh/feature.ts'
+import { meshFlagFeature } from '../features/mesh-flag/feature.ts'
 import { metricsFeature } from '../features/metrics/feature.ts'
 import { packagesFeature } from '../features/packages/feature.ts'
 import { poolsFeature } from '../features/pools/feature.ts'
@@ -61,6 +62,7 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
     autoscale,
     pools: poolsFeature(context, settings.pools),
     mesh: meshFeature(context),
+    meshFlag: meshFlagFeature(context, settings.mesh),
     discovery: discoveryFeature(context, settings, ingressPorts, autoscale),
     exporters: exportersFeature(context, settings.outlets),
     ingress: ingressFeature(context, settings.ingress, kubernetes.loadRouteSource, autoscale),

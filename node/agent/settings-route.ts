@@ -19,7 +19,7 @@ const settingsShape = {
         value: short,
         help: short,
       }),
-      64,
+      128,
     ),
   }),
 }
@@ -81,6 +81,12 @@ function textOf(settings: Settings, name: SettingName): string {
       return settings.logLevel
     case 'service-cidr':
       return settings.serviceCidr
+    case 'mesh':
+      return settings.mesh ? 'on' : ''
+    case 'mesh-cidr':
+      return settings.mesh?.cidr ?? ''
+    case 'mesh-tunnel':
+      return settings.mesh?.tunnel ?? ''
     case 'cluster-token':
       return settings.clusterToken
     case 'on-stop':

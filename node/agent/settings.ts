@@ -18,6 +18,7 @@ import type { HostPort } from '../cluster/network/wire/address.ts'
 import { type CloudName, cloudNames } from '../features/cloud/cloud.ts'
 import { type IngressSettings, ingressSettings } from '../features/ingress/settings.ts'
 import type { JoinToken } from '../features/join/token.ts'
+import { type MeshWish, meshSettings, readMeshWish } from '../features/mesh-flag/settings.ts'
 import { isLoopback } from '../http/auth.ts'
 import { policySettings, readPolicy } from '../tasks/runtime/policy/settings.ts'
 import { usualPorts } from '../tasks/runtime/ports.ts'
@@ -99,6 +100,8 @@ export interface Settings extends ResourceSettings {
   readonly names: 'auto' | 'off'
   /** Where services have their addresses: one of the ranges of `address-range.ts`. */
   readonly serviceCidr: string
+  /** Undefined without `--mesh`. */
+  readonly mesh: MeshWish | undefined
   /** Undefined if the agent takes no requests from outside. */
   readonly ingress: IngressSettings | undefined
   /** Whether tasks are stopped when the agent is told to stop. */
@@ -125,6 +128,8 @@ interface Setting {
   readonly value: string
   readonly help: string
   readonly fallback: string
+  /** As a flag it needs no value. */
+  readonly isSwitch?: boolean
 }
 
 /** All settings, in the order in which `starling agent --help` shows them. */
@@ -228,6 +233,7 @@ export const settingTable = {
     help: "the range of the services' virtual IPs; the same on all nodes",
     fallback: usualRange.cidr,
   },
+  ...meshSettings,
   ...ingressSettings,
   'on-stop': {
     value: 'stop|keep',
@@ -386,6 +392,7 @@ function settle(given: (name: SettingName) => Given | undefined, protocol: unkno
     logLevel: oneOf(given('log-level'), logLevels, 'info'),
     names: oneOf(given('names'), ['auto', 'off'], 'auto'),
     serviceCidr: oneOf(given('service-cidr'), cidrs, usualRange.cidr),
+    mesh: readMeshWish(given),
     ingress: readIngress(given, {
       api: [api.port, api.port],
       listen: [listen.port, listen.port],

@@ -72,7 +72,10 @@ export const allocationShape: Shape = {
     slot: whole,
     node: anyText,
     nodeId: memberId,
+    /** Where its ports are reached. With the mesh on, that is the mesh address of its node. */
     host: nullable(anyText),
+    /** Its own address on the mesh. */
+    meshAddress: optional(anyText),
     /** The slot's own, which stays while the slot moves. Only a job with `slotAddresses` has them. */
     address: optional(anyText),
     version: anyText,

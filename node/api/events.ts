@@ -34,6 +34,7 @@ const eventTypes: { readonly [type in Notification['type']]: true } = {
   'task-condition': true,
   'node-condition': true,
   'node-address-changed': true,
+  'mesh-changed': true,
   'storage-failed': true,
   'storage-recovered': true,
   'message-rejected': true,

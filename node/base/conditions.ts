@@ -16,6 +16,11 @@ export interface ReportedConditions {
 
 type Node = Pick<NodeView, 'body' | 'clockAheadMs'>
 
+const rangeIsFull = raise(
+  nodeConditions.meshRangeFull,
+  'the range of the mesh has no free block, so this node takes no job that has ports',
+)
+
 export function conditionsIn({ conditions = [], troubles = [] }: ReportedConditions): Condition[] {
   const messages = new Set(messagesOf(conditions))
   const older = troubles.filter((trouble) => !messages.has(trouble))
@@ -27,6 +32,7 @@ export function coreConditions({ body, clockAheadMs }: Node): Condition[] {
   const clock = clockTrouble(clockAheadMs)
   return [
     ...(body?.isBehind ? [behindCondition] : []),
+    ...(body?.lacksBlock ? [rangeIsFull] : []),
     ...(clock === undefined ? [] : [raise(nodeConditions.clock, clock)]),
   ]
 }

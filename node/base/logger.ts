@@ -159,6 +159,8 @@ function logMachineNews(
       if (member !== self) return
       return isActive ? logger.warn(fields, reason) : logger.info(fields, `no longer: ${reason}`)
     }
+    case 'mesh-changed':
+      return logger.info(`the mesh is ${notification.state}`)
     case 'node-address-changed': {
       const { member, address, previous } = notification
       return logger.warn({ address, previous }, `the address of node ${nameOf(member)} has changed`)

@@ -58,9 +58,11 @@ function addAgent(program: Command): void {
       'after',
       `\nEach option is also read from ${variableOf('<name>')}, and from a settings file in YAML.`,
     )
-  for (const [name, { value, help, fallback }] of Object.entries(settingTable)) {
+  for (const [name, setting] of Object.entries(settingTable)) {
+    const { value, help, fallback } = setting
+    const form = 'isSwitch' in setting ? `[${value}]` : `<${value}>`
     const [standard, ...older] = spellingsOf(name as SettingName)
-    agent.option(`--${standard} <${value}>`, `${help} (default: ${fallback})`)
+    agent.option(`--${standard} ${form}`, `${help} (default: ${fallback})`)
     // install.sh accepts only the settings that the help shows.
     for (const old of older) agent.option(`--${old} <${value}>`, `the old name of --${standard}`)
   }

@@ -7,7 +7,15 @@ import { counted, duration } from './units.ts'
 export interface EventWords {
   /** How good or bad the news is. */
   readonly state: 'healthy' | 'working' | 'waiting' | 'failing' | 'gone'
-  readonly about: 'job' | 'node' | 'secret' | 'variable' | 'rebalance' | 'conflict' | 'agent'
+  readonly about:
+    | 'job'
+    | 'node'
+    | 'secret'
+    | 'variable'
+    | 'rebalance'
+    | 'conflict'
+    | 'agent'
+    | 'mesh'
   /** The sentence is the subject, followed by the text. */
   readonly subject: string
   readonly text: string
@@ -45,6 +53,8 @@ export function describeEvent(event: PublicEvent, naming: Naming): EventWords | 
       }
     case 'rebalance-changed':
       return ofRebalance(event)
+    case 'mesh-changed':
+      return ofMesh(event)
     case 'storage-failed':
       return {
         state: 'failing',
@@ -218,6 +228,13 @@ function progressOf(event: PublicEvent, isRun: boolean): Predicate {
   if (why === '')
     return { state: 'working', text: 'is running, and awaits its health checks', isMinor: isRun }
   return { state: 'waiting', text: `is not healthy${why}`, isMinor: isRun }
+}
+
+function ofMesh({ state, node }: PublicEvent): EventWords {
+  const about = { about: 'mesh', subject: 'The mesh' } as const
+  return state === 'ready'
+    ? { ...about, state: 'healthy', text: 'is ready, so instances get mesh addresses' }
+    : { ...about, state: 'working', text: `was switched ${state} at ${node}` }
 }
 
 function ofRebalance({ state, moves, done, isAutomatic }: PublicEvent): EventWords {

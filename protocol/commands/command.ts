@@ -6,6 +6,7 @@
 import type { AllocationId, JobId, MemberId, Millis, Stamp } from '../base/id.ts'
 import type { Value } from '../base/value.ts'
 import type { Notification } from '../contract/effect.ts'
+import type { MeshUse } from '../contract/mesh.ts'
 import type { Command, Problem, ProblemCode, Reply } from '../contract/request.ts'
 import type { Job } from '../placement/job/job.ts'
 import type { Indexes } from '../placement/state/job-index.ts'
@@ -33,6 +34,8 @@ export interface Facts {
   isPresent(id: MemberId): boolean
   /** Whether the job's instances may stay where they are, as far as its constraints about each other go. */
   allowsPlacesOf(spec: JobSpec): boolean
+  /** Also counts the allocations of members that restart. */
+  meshUse(): MeshUse
   /** The newest record of a key, which may be a tombstone. */
   record(key: string): ReplicaRecord | undefined
   /** Returns the keys with this beginning that have a value, sorted. */

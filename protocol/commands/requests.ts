@@ -9,6 +9,7 @@ import { isPresent, type MemberState } from '../base/member-state.ts'
 import { SparseMap } from '../base/sparse.ts'
 import type { EffectSink, Notification } from '../contract/effect.ts'
 import type { Command, Problem, Reply } from '../contract/request.ts'
+import { meshUse } from '../mesh/use.ts'
 import type { Placement } from '../placement/placement.ts'
 import { forReceiver } from '../placement/state/message.ts'
 import type { Placed } from '../placement/state/placed.ts'
@@ -188,6 +189,7 @@ export class Requests {
       isMember: (id) => this.#stateOf(id) !== undefined,
       isPresent: (id) => isPresent(this.#stateOf(id)),
       allowsPlacesOf: (spec) => this.#placement.allowsPlacesOf(spec),
+      meshUse: () => meshUse(inventory, this.#stateOf, now),
       record: (key) => replica.get(key),
       keys: (prefix) => replica.keys(prefix),
       versions: (key) => replica.versions(key),

@@ -8,6 +8,7 @@ import { conflictRules } from './conflict.ts'
 import { deploymentRules } from './deployment.ts'
 import { jobRules } from './job.ts'
 import { joinTokenRules } from './join-token.ts'
+import { meshRules } from './mesh.ts'
 import { nodeRules } from './node.ts'
 import { quotaRules } from './quota.ts'
 import { readRules } from './read.ts'
@@ -24,6 +25,7 @@ const rules: Rules<CommandType> = {
   ...deploymentRules,
   ...batchRules,
   ...nodeRules,
+  ...meshRules,
   ...joinTokenRules,
   ...trustRules,
   ...accessTokenRules,

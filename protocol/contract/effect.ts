@@ -329,11 +329,21 @@ export type Notification =
       readonly reason: string
     }
   | {
-      /** `address` and `previous` are the same if only the address behind a NAT has changed. */
+      /**
+       * `address` and `previous` are the same if only the address behind a NAT has changed. They are mesh addresses if
+       * the node has claimed another block.
+       */
       readonly type: 'node-address-changed'
       readonly member: MemberId
       readonly address: string
       readonly previous: string
+    }
+  | {
+      /** `on` is also told when the values change. `ready` means that instances get mesh addresses from now on. */
+      readonly type: 'mesh-changed'
+      readonly state: 'on' | 'off' | 'ready'
+      /** The member that took the command, or found the tunnels ready. */
+      readonly member: MemberId
     }
   | RebalanceChanged
   | WriteLost

@@ -4,6 +4,7 @@
  */
 import type { MemberId } from '../base/id.ts'
 import type { Hosted } from '../placement/state/mesh.ts'
+import type { AllocationBody } from '../records/allocation.ts'
 import type { MeshBody } from '../records/mesh.ts'
 
 export interface MeshViews {
@@ -22,6 +23,10 @@ export interface MeshViews {
   hostOf(allocation: Hosted): string | undefined
   /** This visits each node that has allocations, and only those allocations that have changed. */
   meshUse(): MeshUse
+  /** The members whose tunnels have to come up before the mesh is ready. */
+  meshAwaits(): MemberId[]
+  /** The allocations that are still to be replaced for their addresses. This visits all allocations. */
+  meshOutdated(): AllocationBody[]
 }
 
 /** How many allocations that have not ended and are not lost have a mesh address, and how many have a plain one. */

@@ -5,6 +5,7 @@ import type { Issue } from '../base/schema.ts'
 import type { Grant } from '../records/access-token.ts'
 import type { DocumentBody } from '../records/document.ts'
 import type { ResolvedImages } from '../records/job/images.ts'
+import type { TunnelKind } from '../records/mesh.ts'
 import type { Move, RebalanceOptions, RebalancePolicy } from '../records/rebalance.ts'
 import type { Sealed } from '../records/secret.ts'
 import type { Rotation } from '../records/trust.ts'
@@ -92,6 +93,16 @@ type Request =
       readonly ttlMs: Millis
     })
   | (Write & { readonly type: 'revoke-access-token'; readonly id: string })
+  /** The core checks the values. Those that are left out stay as they were. */
+  | (Write & {
+      readonly type: 'set-mesh'
+      readonly isOn: boolean
+      readonly cidr?: string | undefined
+      readonly mtu?: number | undefined
+      readonly tunnel?: TunnelKind | undefined
+      /** It is switched on although some nodes cannot run it. */
+      readonly isForced?: boolean | undefined
+    })
   | (Write & { readonly type: 'set-upgrade'; readonly upgrade: UpgradeBody })
   | (Write & {
       readonly type: 'begin-rebalance'

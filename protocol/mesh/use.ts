@@ -1,5 +1,6 @@
 /** Counts the allocations that have a mesh address, and those that have a plain one. */
-import type { MemberId } from '../base/id.ts'
+import type { MemberId, Millis } from '../base/id.ts'
+import { isPresent, type MemberState } from '../base/member-state.ts'
 import { remembered } from '../base/remembered.ts'
 import type { MeshUse } from '../contract/mesh.ts'
 import type { Inventory } from '../placement/state/inventory.ts'
@@ -13,8 +14,14 @@ export const useOn = remembered((allocations: readonly Placed[]): MeshUse => {
   return { meshed, plain: running.length - meshed }
 })
 
-/** `mayRun` says whether the allocations of a member count. */
-export function meshUse(inventory: Inventory, mayRun: (member: MemberId) => boolean): MeshUse {
+/** The tasks of an agent that restarts still run. Those of a node that is down do not count. */
+export function meshUse(
+  inventory: Inventory,
+  stateOf: (member: MemberId) => MemberState | undefined,
+  time: Millis,
+): MeshUse {
+  const mayRun = (member: MemberId): boolean =>
+    isPresent(stateOf(member)) || (inventory.node(member)?.awayUntil ?? 0) > time
   const total = { meshed: 0, plain: 0 }
   for (const member of inventory.hostIds().filter(mayRun)) {
     const { meshed, plain } = useOn(inventory.allocationsOn(member))

@@ -37,6 +37,7 @@ import { Followers } from './state/followers.ts'
 import { Inventory, type InventoryChange } from './state/inventory.ts'
 import { Isolation, type IsolationInit } from './state/isolation.ts'
 import { recordsOfJob } from './state/job-records.ts'
+import { MeshNotifications } from './state/mesh-notifications.ts'
 import type { PlacementMessage, StopRequest } from './state/message.ts'
 import { forReceiver } from './state/message.ts'
 import { ReconnectedMembers } from './state/reconnected-members.ts'
@@ -83,6 +84,7 @@ export class Placement {
   #newsSince: Millis | undefined
   readonly #clockNews = new ClockNotifications()
   readonly #documentNews = new DocumentNotifications()
+  readonly #meshNews = new MeshNotifications()
   readonly #volumeNews = new VolumeNotifications()
 
   constructor({ config, context, random, node, news, maps, recordOf, linked }: PlacementInit) {
@@ -382,6 +384,7 @@ export class Placement {
       ...conditionNotifications(change, this.inventory, sources),
       ...this.#clockNews.of(others, this.inventory),
       ...this.#documentNews.of(keys, this.#context, since),
+      ...this.#meshNews.of(keys, this.inventory.mesh, this.#context, since),
       ...this.#volumeNews.of(keys, this.#context, since),
     ]
     for (const notification of news) out.push({ type: 'notify', notification })

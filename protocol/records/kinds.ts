@@ -229,6 +229,11 @@ export const kinds = {
   mesh: recordKind('mesh/<cluster>/setting', { writer: 'people', body: meshSchema }),
   /** All nodes that run tasks have set up their tunnels, so instances may get mesh addresses. */
   meshReady: recordKind('mesh/<cluster>/ready', { writer: 'stewards', body: meshReadySchema }),
+  /** The member list has dropped the member, so the quarantine of its block has begun. It deletes this if it returns. */
+  blockRelease: recordKind('block-release/<member>', {
+    writer: 'stewards',
+    body: object({}, open),
+  }),
   /** Somebody wants these moves. There is one such record, as of each of the next four kinds. */
   rebalance: recordKind('rebalance/<cluster>/plan', { writer: 'people', body: rebalanceSchema }),
   /** No further move of this rebalance begins. */

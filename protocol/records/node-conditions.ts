@@ -81,6 +81,13 @@ export const nodeConditions = {
     meaning: 'The node reaches other nodes, but does not receive their records.',
     remedy: 'Compare the MTUs of the nodes, and check whether this one is overloaded.',
   },
+  meshRangeFull: {
+    code: 'mesh-range-full',
+    severity: 'problem',
+    meaning: 'The range of the mesh has no free block for the node.',
+    remedy:
+      'Switch the mesh off, and on with a larger --cidr. A block is also free 48 hours after `starling nodes forget`.',
+  },
   addressGone: {
     code: 'address-gone',
     severity: 'problem',

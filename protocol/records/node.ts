@@ -80,6 +80,8 @@ export interface NodeBody {
   readonly mesh?: NodeMesh | undefined
   /** The block of mesh addresses that it claims. The core writes this. Another claim may win, so read it with `blockOf`. */
   readonly block?: BlockClaim | undefined
+  /** It has found no free block in the range. Left out otherwise. */
+  readonly lacksBlock?: boolean | undefined
   readonly version: string
   /** The commit that its agent was built from, for people. Left out if it is not known, and by older agents. */
   readonly commit?: string | undefined
@@ -138,6 +140,7 @@ export const nodeSchema: Schema<NodeBody> = object(
     serviceCidr: optional(text({ max: 18 })),
     mesh: optional(nodeMeshSchema),
     block: optional(blockClaimSchema),
+    lacksBlock: optional(boolean()),
     version: text({ max: 256 }),
     commit: optional(text({ max: 64 })),
     platform: optional(text({ max: 64 })),

@@ -1,10 +1,12 @@
 /** The mesh as this member knows it. */
-import type { MemberId, Millis } from '../base/id.ts'
-import { isPresent } from '../base/member-state.ts'
+import type { Millis } from '../base/id.ts'
 import type { MeshViews } from '../contract/mesh.ts'
 import type { Membership } from '../membership/membership.ts'
+import { isAwaited } from '../mesh/start.ts'
 import { meshUse } from '../mesh/use.ts'
 import type { Placement } from '../placement/placement.ts'
+import type { Placed } from '../placement/state/placed.ts'
+import { isEnded } from '../records/allocation.ts'
 
 interface Sources {
   readonly membership: Membership
@@ -15,8 +17,10 @@ interface Sources {
 export function viewMesh({ membership, placement, time }: Sources): MeshViews {
   const { inventory } = placement
   const { mesh } = inventory
-  const mayRun = (member: MemberId): boolean =>
-    isPresent(membership.stateOf(member)) || (inventory.node(member)?.awayUntil ?? 0) > time()
+  const isOutdated = (placed: Placed): boolean => {
+    const job = isEnded(placed.body.state) ? undefined : inventory.job(placed.body.job)
+    return job !== undefined && inventory.networking.isOutdated(job, placed)
+  }
   return {
     meshSetting: () => mesh.setting,
     isMeshReady: () => mesh.isReady,
@@ -26,6 +30,14 @@ export function viewMesh({ membership, placement, time }: Sources): MeshViews {
       return member !== undefined && mesh.blockOf(member) === block ? member : undefined
     },
     hostOf: (allocation) => mesh.hostOf(allocation),
-    meshUse: () => meshUse(inventory, mayRun),
+    meshUse: () => meshUse(inventory, (member) => membership.stateOf(member), time()),
+    meshAwaits: () =>
+      mesh.setting?.isOn && !mesh.isReady
+        ? membership.census.present().filter((member) => isAwaited(member, inventory))
+        : [],
+    meshOutdated: () =>
+      (mesh.setting === undefined ? [] : membership.census.present())
+        .flatMap((member) => inventory.allocationsOn(member).filter(isOutdated))
+        .map(({ body }) => body),
   }
 }

@@ -26,6 +26,7 @@ export function viewSlots({ inventory, isLost, range }: ServiceSources, only?: J
     const running = inventory
       .allocationsOf(job.id)
       .filter((placed) => placed.body.state === 'running' && !isLost(placed))
+      .filter((placed) => !inventory.mesh.hasLostBlock(placed))
     // The count has a record of its own, which no schema compares with the job.
     return Array.from({ length: Math.min(job.count, slotsWithAddress) }, (_, slot) => {
       const placed = whoAnswers(ofSlot(running, slot))

@@ -68,6 +68,7 @@ const aboutNodes = [
   'clock-changed',
   'node-condition',
   'node-address-changed',
+  'mesh-changed',
   'storage-failed',
   'storage-recovered',
 ]

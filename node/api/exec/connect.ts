@@ -11,17 +11,18 @@ export function isPort(port: number): boolean {
 
 /**
  * The containers of a pod share their network, so another that runs will do if this task does not. A process has the
- * network of its machine.
+ * network of its machine, unless it has an address of its own.
  */
 export async function connectToTask(backend: Backend, ref: TaskRef, port: number): Promise<Socket> {
   if (!isPort(port)) throw new Error('this is not a valid port')
   const view = backend.view()
-  const all = view.allocation(ref.allocation)?.body.tasks ?? []
+  const { tasks: all = [], host, address } = view.allocation(ref.allocation)?.body ?? {}
   const running = all.filter(({ state }) => state === 'running')
   const task = running.find(({ name }) => name === ref.task) ?? running[0]
   if (task === undefined) throw new Error('it is not running')
   if (task.containerId !== null)
     return await backend.engine!.connect({ ...ref, task: task.name }, port)
-  const hosts = ['127.0.0.1', '::1', localView(view).node(view.self)!.body!.host]
+  if (address !== undefined) return await connectTo(address, port)
+  const hosts = ['127.0.0.1', '::1', host ?? localView(view).node(view.self)!.body!.host]
   return await firstConnection(hosts.map((host) => () => connectTo(host, port)))
 }

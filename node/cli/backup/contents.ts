@@ -8,6 +8,7 @@ export const listName = 'backup.json'
 export const filePrefix = 'files/'
 
 const shownKinds: { readonly [kind: string]: string } = {
+  mesh: 'setting',
   preemption: 'setting',
   secretValue: 'secret',
   documentValue: 'document',

@@ -131,6 +131,7 @@ export const commandGroups: readonly CommandGroup[] = [
   {
     title: 'Cluster',
     examples: {
+      mesh: 'mesh on --wait',
       rebalance: 'rebalance --plan',
       quotas: 'quotas set shop --limit cpu=8000',
       preemption: 'preemption on',

@@ -34,6 +34,7 @@ export const topics = {
     'clock-changed',
     'node-condition',
     'node-address-changed',
+    'mesh-changed',
     'storage-failed',
     'storage-recovered',
   ],

@@ -67,7 +67,7 @@ export function InstanceDetails({ job, instance, refresh }: InstanceDetailsProps
 }
 
 function Tasks({ allocation, job }: { allocation: Allocation; job: Job }) {
-  const { tasks, ports, host, address } = allocation
+  const { tasks, ports, host, address, meshAddress } = allocation
   const reached = Object.entries(ports).map(([name, port]) => `${name} ${host ?? ''}:${port}`)
   return (
     <dl class="task-facts">
@@ -100,6 +100,12 @@ function Tasks({ allocation, job }: { allocation: Allocation; job: Job }) {
         <div>
           <dt>Its own address</dt>
           <dd class="mono">{address}</dd>
+        </div>
+      )}
+      {meshAddress !== undefined && (
+        <div>
+          <dt>Mesh address</dt>
+          <dd class="mono">{meshAddress}</dd>
         </div>
       )}
       {reached.map((place) => (

@@ -19,7 +19,7 @@ import { mendRoute } from './service-network.ts'
 import { SilenceWatch } from './silence.ts'
 import { socketsIn } from './sockets.ts'
 import { type Predecessor, startSuccessor } from './succession.ts'
-import type { NameTable } from './table.ts'
+import type { NamedNode, NameTable } from './table.ts'
 
 /** Connections that are open after an upgrade have so much time. Clients of databases keep theirs for good. */
 const successionMs = 3_600_000
@@ -111,9 +111,7 @@ export class NamesServer {
     const before = this.#table?.nodes ?? {}
     this.#table = table
     // A connection to an address that its node has lost would hang.
-    this.#connections.endTo(
-      (node) => node in before && before[node]!.host !== table.nodes[node]?.host,
-    )
+    this.#connections.endTo((node) => hasLostAddress(before[node], table.nodes[node]))
     this.#silence.update(table)
     const { services, slots } = table
     const nodes = this.#silence.mark(table.nodes)
@@ -178,4 +176,9 @@ export class NamesServer {
       if (this.#connections.open === 0 && !this.#predecessor?.isThere) process.exit()
     }, lookMs)
   }
+}
+
+function hasLostAddress(before: NamedNode | undefined, now: NamedNode | undefined): boolean {
+  if (before === undefined) return false
+  return before.host !== now?.host || (before.meshHost ?? now.meshHost) !== now.meshHost
 }

@@ -4,6 +4,7 @@ import { isPresent } from '../../../protocol/base/member-state.ts'
 import type { EndpointView, ServiceView, SlotView } from '../../../protocol/contract/service.ts'
 import type { ClusterView, NodeView } from '../../../protocol/contract/view.ts'
 import type { AddressRange } from '../../../protocol/discovery/address-range.ts'
+import { nodeAddressIn } from '../../../protocol/records/mesh-range.ts'
 import { ownAllocations } from '../../api/whole-cluster.ts'
 import { parseHostPort, toHostPort } from '../../cluster/network/wire/address.ts'
 import { meteredOf } from '../autoscale/traffic/metered.ts'
@@ -26,17 +27,23 @@ export function readOwnParts(
 }
 
 /** Returns the nodes that are there, by id. */
-export function readNodes(view: Pick<ClusterView, 'nodes' | 'time'>): NameTable['nodes'] {
+export function readNodes(
+  view: Pick<ClusterView, 'nodes' | 'time' | 'blockOf'>,
+): NameTable['nodes'] {
   const nodes: { [id: string]: NamedNode } = {}
   for (const each of view.nodes()) {
-    const node = readNode(each, view.time())
+    const node = readNode(each, view.time(), view.blockOf(each.id))
     if (node !== undefined) nodes[each.id] = node
   }
   return nodes
 }
 
 /** Undefined for a node that is not there. */
-export function readNode({ state, body }: NodeView, time: Millis): NamedNode | undefined {
+export function readNode(
+  { state, body }: NodeView,
+  time: Millis,
+  block?: string,
+): NamedNode | undefined {
   // Where an agent was told to leave its tasks running, they are there, though no agent is.
   const isAway = body?.awayUntil != null && time < body.awayUntil
   if (body === undefined || !(isPresent(state) || isAway)) return undefined
@@ -44,7 +51,8 @@ export function readNode({ state, body }: NodeView, time: Millis): NamedNode | u
   const agent = parseHostPort(toHostPort(body.addresses[0] ?? '') ?? '')
   const place = { name, host, zone: labels.zone, agent, ...(apiPort && { apiPort }) }
   const range = serviceCidr !== undefined && { serviceCidr }
-  return { ...place, ...range, ...(state === 'suspect' && { isSuspect: true }) }
+  const mesh = block !== undefined && { meshHost: nodeAddressIn(block) }
+  return { ...place, ...range, ...mesh, ...(state === 'suspect' && { isSuspect: true }) }
 }
 
 /** Undefined if there is no such service, or it has no address. */
@@ -113,8 +121,8 @@ export function readJob(
 ): NameTable['jobs'][string] | undefined {
   const slots: { [slot: string]: NamedSlot } = {}
   for (const { member, state, body } of ownAllocations(view, job))
-    if (state === 'running' && isThere(member))
-      slots[body.slot] = { node: member, ports: body.ports }
+    if (state === 'running' && isThere(member) && view.hostOf({ member, body }) !== undefined)
+      slots[body.slot] = { node: member, ports: body.ports, ...(body.host && { host: body.host }) }
   for (const { slot, address } of addressed)
     slots[slot] = { node: '', ports: {}, ...slots[slot], address }
   return Object.keys(slots).length === 0 ? undefined : slots

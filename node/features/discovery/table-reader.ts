@@ -127,7 +127,7 @@ export class TableReader {
   #readNode(view: ClusterView, member: MemberId): JobId[] {
     const node = view.node(member)
     const before = this.#nodes.entries.get(member)
-    const after = node && readNode(node, view.time())
+    const after = node && readNode(node, view.time(), view.blockOf(member))
     this.#nodes.set(member, after)
     if (after !== undefined && !isPresent(node!.state)) this.#away.add(member)
     else this.#away.delete(member)

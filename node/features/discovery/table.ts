@@ -48,6 +48,8 @@ export interface InstancesByPort {
 export interface NamedNode {
   readonly name: string
   readonly host: string
+  /** Its mesh address, if it holds a block. */
+  readonly meshHost?: string | undefined
   /** Its label `zone`. */
   readonly zone?: string | undefined
   /** Where other machines reach the API of its agent, if they can. */
@@ -66,6 +68,8 @@ export interface NamedSlot {
   readonly node: string
   /** The host ports, by the names that the job gives to them. */
   readonly ports: { readonly [name: string]: number }
+  /** The mesh address at which these are reached. Without one that is the address of the node. */
+  readonly host?: string | undefined
   /** The slot's own, which stays while the slot moves. */
   readonly address?: string | undefined
 }

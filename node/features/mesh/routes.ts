@@ -1,14 +1,36 @@
 /** The setting of the mesh and its status. Only an admin of the whole cluster changes the setting. */
-import { boolean, literal, object } from '../../../protocol/base/schema.ts'
-import { meshDefaults, tunnelKinds } from '../../../protocol/records/mesh.ts'
+import {
+  boolean,
+  check,
+  described,
+  literal,
+  object,
+  optional,
+  text,
+} from '../../../protocol/base/schema.ts'
+import { meshDefaults, mtuSchema, tunnelKinds } from '../../../protocol/records/mesh.ts'
 import type { Backend } from '../../api/backend.ts'
-import { anyText, whole } from '../../api/shapes.ts'
-import { type Route, route, type Shape } from '../../http/route.ts'
+import { meshStatus, statusSchema } from '../../api/mesh-status.ts'
+import { toWritten, writtenShape } from '../../api/shapes.ts'
+import { copies } from '../../http/parameter.ts'
+import { problemShape, RequestProblem } from '../../http/problem.ts'
+import { type Route, route } from '../../http/route.ts'
 
-const statusShape: Shape = {
-  name: 'Mesh',
-  schema: object({ on: boolean(), cidr: anyText, mtu: whole, tunnel: literal(...tunnelKinds) }),
-}
+const switchSchema = object({
+  on: boolean(),
+  cidr: described(
+    `The range of addresses. At first it is ${meshDefaults.cidr}.`,
+    optional(text({ max: 64 })),
+  ),
+  mtu: described(`At first it is ${meshDefaults.mtu}.`, optional(mtuSchema)),
+  tunnel: described(
+    '`none` uses plain routes, which encrypt nothing.',
+    optional(literal(...tunnelKinds)),
+  ),
+  force: described('Switch it on although some nodes cannot run it.', optional(boolean())),
+})
+
+const problem = { shape: problemShape }
 
 export function meshRoutes(backend: Backend): Route[] {
   return [
@@ -17,12 +39,35 @@ export function meshRoutes(backend: Backend): Route[] {
       path: '/v1/mesh',
       need: { role: 'read', subject: 'cluster' },
       summary: 'Get the setting and the status of the mesh',
-      answers: { 200: { shape: statusShape } },
-      handle() {
-        const setting = backend.view().meshSetting()
-        const { cidr, mtu, tunnel } = setting ?? meshDefaults
-        return { on: setting?.isOn ?? false, cidr, mtu, tunnel }
+      answers: { 200: { shape: { name: 'Mesh', schema: statusSchema } } },
+      handle: () => meshStatus(backend.view()),
+    }),
+    route({
+      method: 'PUT',
+      path: '/v1/mesh',
+      need: { role: 'admin', subject: 'cluster' },
+      summary: 'Switch the mesh on or off. Fields that are left out keep their values',
+      query: copies,
+      body: { name: 'MeshSwitch', schema: switchSchema },
+      answers: {
+        200: { shape: writtenShape },
+        ...{ 400: problem, 409: problem, 413: problem, 415: problem, 422: problem },
+        ...{ 503: problem, 507: problem },
+      },
+      async handle({ query, body }) {
+        const command = { type: 'set-mesh', ...readSwitch(body), copies: query.w ?? null } as const
+        return toWritten(await backend.request(command))
       },
     }),
   ]
+}
+
+function readSwitch(body: unknown) {
+  const checked = check(switchSchema, body ?? {})
+  if (!checked.ok)
+    throw new RequestProblem('invalid', 'the mesh is not valid', { issues: checked.issues })
+  const { on: isOn, force: isForced, ...values } = checked.value
+  if (!isOn && (isForced || Object.values(values).some((value) => value !== undefined)))
+    throw new RequestProblem('invalid', 'cidr, mtu, tunnel and force only go with "on": true')
+  return { isOn, isForced, ...values }
 }

@@ -46,3 +46,8 @@ export function toLabel(name: string): string {
     .replace(/[^a-z0-9_-]/g, '-')
     .slice(0, labelLengthMax)
 }
+
+/** The name of a node's mesh address. */
+export function meshName(node: string): string {
+  return `${toLabel(node)}.mesh.${domain}`
+}

@@ -1,16 +1,19 @@
 /** Where the instances of a job are reached, for tasks that have to know each other, such as those of a database. */
 import type { JobId } from '../../../protocol/base/id.ts'
+import type { MeshViews } from '../../../protocol/contract/mesh.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { isLive } from '../../../protocol/records/allocation.ts'
 import { folderOf } from '../../../protocol/records/job/job-id.ts'
 import { variableOf } from '../../../protocol/records/job/placeholder.ts'
 import type { TaskSpec } from '../../../protocol/records/job/task.ts'
+import { nodeAddressIn } from '../../../protocol/records/mesh-range.ts'
 import { formatHostPort } from '../../cluster/network/wire/address.ts'
 
 /** An environment has room for 128 KiB in one variable: 4,000 × 22 characters are 86 KiB. */
 const peersMax = 4000
 
-type View = Pick<ClusterView, 'allocations' | 'job' | 'jobIds' | 'specs' | 'node' | 'volumes'>
+type View = Pick<ClusterView, 'allocations' | 'job' | 'jobIds' | 'specs' | 'node' | 'volumes'> &
+  MeshViews
 
 /** Most tasks do not ask, and then nobody looks. */
 export function asksForPeers(task: TaskSpec): boolean {
@@ -24,19 +27,29 @@ export function asksForPeers(task: TaskSpec): boolean {
  */
 export function peersOf(view: View, job: JobId): { readonly [port: string]: string } {
   const peers = new Map<string, Map<number, string>>()
-  const add = (slot: number, member: string, ports: { readonly [name: string]: number }) => {
-    const host = view.node(member)?.body?.host
+  const add = (
+    slot: number,
+    host: string | undefined,
+    ports: { readonly [name: string]: number },
+  ) => {
     if (host === undefined) return
     for (const [name, port] of Object.entries(ports)) {
       const bySlot = peers.get(name) ?? new Map<number, string>()
       peers.set(name, bySlot.set(slot, formatHostPort({ host, port })))
     }
   }
-  for (const { slot, member, ports } of restingPlaces(view, job)) add(slot, member, ports)
+  for (const { slot, member, ports } of restingPlaces(view, job))
+    add(slot, nextHostOf(view, member), ports)
   // While a slot gets a new instance, the newer one counts.
   for (const { body, member } of view.allocations({ job }).slice(0, peersMax))
-    if (isLive(body.state)) add(body.slot, member, body.ports)
+    if (isLive(body.state)) add(body.slot, view.hostOf({ member, body }), body.ports)
   return Object.fromEntries([...peers].map(([name, bySlot]) => [name, listed(bySlot)]))
+}
+
+/** Where the ports of the next instance on the member will be reached. */
+function nextHostOf(view: View, member: string): string | undefined {
+  const block = view.meshSetting()?.isOn ? view.blockOf(member) : undefined
+  return block === undefined ? view.node(member)?.body?.host : nodeAddressIn(block)
 }
 
 function listed(bySlot: ReadonlyMap<number, string>): string {

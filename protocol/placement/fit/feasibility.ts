@@ -17,6 +17,7 @@ import { keptVolumes, spaceOf } from '../../records/job/volume.ts'
 import type { NodeBody } from '../../records/node.ts'
 import type { Shortage } from '../../records/reason-facts.ts'
 import type { Reason } from '../../records/reasons.ts'
+import type { NetworkNeeds } from '../state/networking.ts'
 import { attributeOf } from './attribute.ts'
 import { deviceShortage, deviceShortages } from './devices.ts'
 import type { GpuKind } from './fragmentation.ts'
@@ -36,6 +37,8 @@ export interface SlotRequirements {
   readonly groups: ReadonlyMap<string, ReadonlySet<string>>
   /** What a free GPU may be wanted for. */
   readonly gpuKinds: readonly GpuKind[]
+  /** Undefined if the network of any node will do. */
+  readonly network?: NetworkNeeds | undefined
 }
 
 export interface Candidate {
@@ -77,9 +80,7 @@ export type Refusal =
   | Runtime
   | Dimension
   | 'devices'
-  | typeof volumeIsElsewhere
-  | typeof volumeIsTaken
-  | typeof volumeIsTooFull
+  | Reason
   | Constraint
   | Wish
 
@@ -109,6 +110,7 @@ export function requirementsOf(
   spec: JobSpec,
   groups: SlotRequirements['groups'] = noGroups,
   gpuKinds: SlotRequirements['gpuKinds'] = [],
+  network?: NetworkNeeds,
 ): SlotRequirements {
   const runtimes: Runtime[] = []
   if (spec.tasks.some((task) => task.process !== undefined)) runtimes.push('process')
@@ -120,6 +122,7 @@ export function requirementsOf(
     wishes: wishesOfJob(spec),
     groups,
     gpuKinds,
+    network,
   }
 }
 
@@ -139,6 +142,7 @@ export function refusalOf(
   return (
     broken ??
     forbiddenBy(candidate.node?.policy, requirements.wishes) ??
+    requirements.network?.refusalOf(candidate.member) ??
     shortage(requirements.need, candidate.free) ??
     deviceShortage(requirements.need, candidate.free, candidate.node?.devices)
   )

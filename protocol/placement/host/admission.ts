@@ -33,6 +33,7 @@ import { stablePorts } from '../state/numbered-ports.ts'
 import type { Placed } from '../state/placed.ts'
 import { newStatus } from '../tasks/task-state.ts'
 import type { OwnVolumes, TakenVolumes } from '../volumes/own-volumes.ts'
+import type { OwnAddresses } from './mesh-addresses.ts'
 import type { Reservations } from './reservations.ts'
 
 /** What this member knows of itself when it decides. */
@@ -59,6 +60,7 @@ export interface OwnState {
   /** Returns why the version may not begin here, if it is quarantined. */
   quarantineOf(job: JobId, version: JobVersion, now: Millis): Reason | undefined
   readonly volumes: Pick<OwnVolumes, 'refusal' | 'heldBy' | 'portsOf'>
+  readonly addresses: Pick<OwnAddresses, 'refusal'>
   readonly reservations: Pick<Reservations, 'refusal' | 'portsFor'>
 }
 
@@ -138,6 +140,7 @@ export function refusalToBegin(
     volumes.refusal(spec, slot, now) ??
     own.reservations.refusal(spec) ??
     refusalOfSpec(spec, withVolumes, now) ??
+    own.addresses.refusal(spec) ??
     refusalOfPorts(Object.values(stable), ports)
   )
 }

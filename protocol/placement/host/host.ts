@@ -288,7 +288,7 @@ export class Host {
 
   ownState(): OwnState {
     const { self } = this.#context
-    const { roster, volumes } = this.allocations
+    const { roster, volumes, addresses } = this.allocations
     return {
       member: self,
       node: this.#node,
@@ -311,6 +311,7 @@ export class Host {
         return job?.specHash === specHash ? this.#quarantines.refusalOfHost(job, now) : undefined
       },
       volumes,
+      addresses,
     }
   }
 

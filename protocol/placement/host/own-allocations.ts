@@ -43,6 +43,7 @@ import { AllocationRunner } from './allocation-runner.ts'
 import { EarlierEnds } from './earlier-ends.ts'
 import { byAllocation, nothingFound } from './found-tasks.ts'
 import { renewLease, reviewLease } from './leased-tasks.ts'
+import { OwnAddresses } from './mesh-addresses.ts'
 import { OwnRecords } from './own-records.ts'
 import { servicesOf } from './own-services.ts'
 import { needsConfirming } from './rivals.ts'
@@ -67,6 +68,7 @@ export class OwnAllocations {
   readonly roster = new Roster()
   readonly records: OwnRecords
   readonly volumes: OwnVolumes
+  readonly addresses: OwnAddresses
   readonly #init: OwnAllocationsInit
   readonly #claims: SlotClaims
   readonly #earlierEnds: EarlierEnds
@@ -85,6 +87,7 @@ export class OwnAllocations {
     this.#earlierEnds = new EarlierEnds(init)
     this.records = new OwnRecords(init.context)
     this.volumes = new OwnVolumes(init.context, init.inventory.volumes, this.roster)
+    this.addresses = new OwnAddresses(init.context.self, init.inventory, this.roster)
     this.#beginRequests = new BeginRequests({ ...init, self: init.context.self })
   }
 
@@ -114,7 +117,8 @@ export class OwnAllocations {
     const volumes = this.volumes.take(wanted.allocation, spec, wanted, now)
     const free = subtract(hooks.capacity(), this.roster.committed)
     const plain = newAllocation(wanted, spec, context.stamp(now), { ports, volumes, free })
-    const body = this.roster.reservations.given(images ? { ...plain, images } : plain, spec)
+    const own = { ...plain, ...(images && { images }), ...this.addresses.take(spec) }
+    const body = this.roster.reservations.given(own, spec)
     const short = shortage(body.resources, free)
     invariant(short === undefined, `a slot was admitted although the node has too little ${short}`)
     const given = settingsOfAllocation(body, this.#init)

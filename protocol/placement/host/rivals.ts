@@ -100,7 +100,20 @@ export function isSystemTurn(
   parallel = job.spec.update.parallel,
 ): boolean {
   const isHere = (member: MemberId): boolean => isPresent(context.stateOf(member))
-  return isTurnOf(context.self, job, inventory.allocationsOf(job.id), isHere, parallel)
+  const isReaddressed =
+    inventory.mesh.setting && ((placed: Placed) => awaitsAddresses(job, placed, inventory))
+  const allocations = inventory.allocationsOf(job.id)
+  return isTurnOf(context.self, job, allocations, isHere, parallel, isReaddressed)
+}
+
+/** Whether an allocation of a system job has outdated addresses, and its node could start another one. */
+export function awaitsAddresses(
+  job: Job,
+  placed: Pick<Placed, 'member' | 'body'>,
+  { networking }: Inventory,
+): boolean {
+  if (!networking.isOutdated(job, placed)) return false
+  return networking.needsOf(job.spec)?.refusalOf(placed.member) === undefined
 }
 
 /**

@@ -24,8 +24,10 @@ export interface SlotFacts {
   readonly isJobGone: boolean
   /** Why a system job may not run on this node. Undefined when it may. */
   readonly ineligible: Reason | undefined
-  /** True if it is this node's turn to change to the new version of a system job. */
+  /** True if it is this node's turn to replace its outdated allocation of a system job. */
   readonly isTurn: boolean
+  /** True for an allocation of a system job that has to be replaced for its mesh addresses. */
+  readonly hasOldAddresses?: boolean
   /** The allocation that keeps the slot, among all live ones on present members. It may be this one. */
   readonly winner: Placed | undefined
   /** Another allocation that has begun the work of a batch's slot, while this one has not. */
@@ -83,5 +85,7 @@ function systemStopReason(body: AllocationBody, job: Job, facts: SlotFacts): Rea
     return { code: 'duplicate', message: 'a system job has one instance on each node' }
   // A node that may not run the job any more takes no turn: the others would wait for its new allocation.
   if (facts.ineligible !== undefined) return facts.ineligible
-  return !isCurrent(job, body) && facts.isTurn ? changedReason : undefined
+  if (!facts.isTurn) return undefined
+  if (!isCurrent(job, body)) return changedReason
+  return facts.hasOldAddresses ? reasonOf('mesh') : undefined
 }

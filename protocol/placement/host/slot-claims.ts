@@ -16,6 +16,7 @@ import { needsProof } from '../state/duplicate.ts'
 import type { Placed } from '../state/placed.ts'
 import type { AllocationRunner } from './allocation-runner.ts'
 import {
+  awaitsAddresses,
   begunElsewhere,
   canBeTakenOver,
   drainEndsAt,
@@ -83,12 +84,20 @@ export class SlotClaims {
     const hasEnded = this.#hasEnded(body.id, judgement)
     // A system job has the same slot on each node, so a thousand others would be compared for nothing.
     const hasRivals = job !== undefined && !isSystem
+    const hasOldAddresses =
+      isSystem && awaitsAddresses(job, { member: context.self, body }, inventory)
+    // Its turn also depends on the records of other nodes, which do not touch this allocation.
+    if (hasOldAddresses) judgement.judgeAgainAt(now + reviewMs)
     return stopReason(body, {
       job,
       isJobGone: this.#unknownJobs.isGone(body.job, judgement),
       ineligible: isSystem ? hooks.ineligible(job.spec, now) : undefined,
       winner: hasRivals ? winnerOfSlot(job, body, ours, hasEnded, this.#init) : undefined,
-      isTurn: isSystem && this.#isTurn(job, body, judgement),
+      hasOldAddresses,
+      isTurn:
+        isSystem &&
+        (hasOldAddresses || !isCurrent(job, body)) &&
+        this.#isTurn(job, body, judgement),
       noRestart: job && !mayRun ? refusalToRestart(job, body, quarantines, now) : undefined,
       begunElsewhere: job && begunElsewhere(job, body, this.#init),
       drainedFrom: this.#drainedFrom(judgement),
@@ -101,8 +110,9 @@ export class SlotClaims {
 
   /** A node keeps its old instance of a system job while the new version is quarantined. */
   #isTurn(job: Job, body: AllocationBody, { now, judgeAgainAt }: Judgement): boolean {
-    const { hooks, quarantines } = this.#init
-    if (isCurrent(job, body) || !hooks.fitsInstead(job.spec, body)) return false
+    const { hooks, quarantines, inventory, context } = this.#init
+    if (!hooks.fitsInstead(job.spec, body)) return false
+    if (inventory.networking.needsOf(job.spec)?.refusalOf(context.self)) return false
     const { type } = quarantines.standingOf(job.id, now)
     if (type === 'clear') return isSystemTurn(job, this.#init)
     judgeAgainAt(now + reviewMs)

@@ -19,6 +19,7 @@ const reasons = {
   leave: { code: 'node-leaving', message: 'the node is leaving' },
   move: { code: 'volumes-moved', message: 'its volumes go to another node' },
   rebalance: { code: 'rebalanced', message: 'a rebalance moves it to another node' },
+  mesh: { code: 'mesh-changed', message: 'it gets new addresses, because the mesh has changed' },
   constraints: {
     code: 'constraints-changed',
     message: 'its node no longer meets the constraints of the job',
@@ -53,12 +54,18 @@ export function madeWayForUpdate(body: ReasonFields): boolean {
   return stopCodeOf(body) === 'updated'
 }
 
+/** True if the next allocation of the slot takes the place of this one, and should get its room. */
+export function madeWayInPlace(body: ReasonFields): boolean {
+  return madeWayForUpdate(body) || stopCodeOf(body) === 'mesh-changed'
+}
+
 const changes: ReadonlySet<ReasonCode | undefined> = new Set([
   'updated',
   'drained',
   'volumes-moved',
   'rebalanced',
   'constraints-changed',
+  'mesh-changed',
 ] as const)
 
 /** True if a change has stopped it: a rollout, a drain, a move or new constraints. A node that leaves is no change. */

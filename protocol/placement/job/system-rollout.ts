@@ -17,21 +17,29 @@ interface Nodes {
   readonly changing: readonly MemberId[]
 }
 
+/** Whether the allocation is replaced for its addresses, whatever its version is. */
+type IsReaddressed = (placed: Placed) => boolean
+
+const changeCodes: readonly unknown[] = ['system-job-updated', 'mesh-changed']
+
 /** In a simulator, members share the lists of allocations, so this is computed once for all of them. */
-const nodesOf = remembered((allocations: readonly Placed[], job: Job): Nodes => {
-  const latest = new Map<MemberId, Placed>()
-  for (const placed of allocations) latest.set(placed.member, placed)
-  const all = [...latest.values()]
-  const isNew = ({ body }: Placed): boolean => isCurrent(job, body)
-  const isChanging = ({ body }: Placed): boolean =>
-    isCurrent(job, body) ? !isProven(body) : stopCodeOf(body) === 'system-job-updated'
-  const outdated = all.filter((each) => !isNew(each) && isLive(each.body.state))
-  const changing = all.filter(isChanging)
-  return {
-    outdated: outdated.sort(compareTurns).map(({ member }) => member),
-    changing: changing.map(({ member }) => member),
-  }
-})
+const nodesOf = remembered(
+  (allocations: readonly Placed[], job: Job, isReaddressed?: IsReaddressed): Nodes => {
+    const latest = new Map<MemberId, Placed>()
+    for (const placed of allocations) latest.set(placed.member, placed)
+    const all = [...latest.values()]
+    const isNew = (placed: Placed): boolean =>
+      isCurrent(job, placed.body) && !isReaddressed?.(placed)
+    const isChanging = (placed: Placed): boolean =>
+      isNew(placed) ? !isProven(placed.body) : changeCodes.includes(stopCodeOf(placed.body))
+    const outdated = all.filter((each) => !isNew(each) && isLive(each.body.state))
+    const changing = all.filter(isChanging)
+    return {
+      outdated: outdated.sort(compareTurns).map(({ member }) => member),
+      changing: changing.map(({ member }) => member),
+    }
+  },
+)
 
 function compareTurns(a: Placed, b: Placed): number {
   return Number(a.body.healthy) - Number(b.body.healthy) || compareText(a.member, b.member)
@@ -39,7 +47,7 @@ function compareTurns(a: Placed, b: Placed): number {
 
 /** Returns what the roll-out waits for: the new allocation on the first node where it has not proved itself. */
 export function waitsFor(job: Job, allocations: readonly Placed[]): Placed | undefined {
-  const { outdated, changing } = nodesOf(allocations, job)
+  const { outdated, changing } = nodesOf(allocations, job, undefined)
   if (outdated.length === 0) return undefined
   return allocations.findLast(({ member, body }) => member === changing[0] && isCurrent(job, body))
 }
@@ -53,8 +61,9 @@ export function isTurnOf(
   allocations: readonly Placed[],
   isHere: (member: MemberId) => boolean,
   parallel = job.spec.update.parallel,
+  isReaddressed?: IsReaddressed,
 ): boolean {
-  const { outdated, changing } = nodesOf(allocations, job)
+  const { outdated, changing } = nodesOf(allocations, job, isReaddressed)
   let turns = parallel - changing.filter(isHere).length
   for (const member of outdated) {
     if (turns <= 0) return false

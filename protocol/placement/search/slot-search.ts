@@ -78,6 +78,7 @@ export class SlotSearch {
       job.spec,
       groupsOf(job.spec, () => nodesOf(init)),
       inventory.gpuKinds(),
+      inventory.networking.needsOf(job.spec),
     )
     this.occupancy = new Occupancy(job.spec, (member) => inventory.node(member))
     this.#awaited = this.#homesOfWaiting()

@@ -2,6 +2,7 @@
 import { type MemberId, type Millis, millisOf } from '../../base/id.ts'
 import type { Notification } from '../../contract/effect.ts'
 import { type Condition, isSameCondition } from '../../records/condition.ts'
+import { nodeAddressIn } from '../../records/mesh-range.ts'
 import type { NodeBody } from '../../records/node.ts'
 import type { NotificationSources } from './change-notifications.ts'
 import type { Inventory, InventoryChange } from './inventory.ts'
@@ -38,6 +39,9 @@ function ofNode(member: MemberId, before: NodeBody, now: NodeBody | undefined): 
       address: now.host,
       previous: before.host,
     })
+  const [previous, address] = [before, now].map(({ block }) => block && nodeAddressIn(block.cidr))
+  if (previous && address && previous !== address)
+    notifications.push({ type: 'node-address-changed', member, address, previous })
   return notifications
 }
 

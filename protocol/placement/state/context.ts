@@ -8,6 +8,7 @@ import type { MemberState } from '../../base/member-state.ts'
 import type { Value } from '../../base/value.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import type { PresenceChange } from '../../membership/member.ts'
+import type { JobSpec } from '../../records/job/job.ts'
 
 /** A record: the newest version of its key, or a tombstone where `body` is null. */
 export interface Written {
@@ -17,6 +18,13 @@ export interface Written {
   /** The version that its author replaced; null where there was none. */
   readonly replaces?: { readonly author: MemberId; readonly counter: number } | null
   readonly body: Value
+}
+
+export interface NetworkWishes {
+  readonly isUnderPolicy: boolean
+  readonly wantsAddress: boolean
+  /** Set if the job is under a policy that no node could enforce. It says what to change. */
+  readonly unenforceable?: string | undefined
 }
 
 export interface PlacementContext {
@@ -61,6 +69,8 @@ export interface PlacementContext {
   steadyTime(now: Millis): Millis
   /** Converts a time from a record to this member's `now`, which may have begun with a wrong clock. */
   toNow(time: Millis): Millis
+  /** What the job needs of the network, under the policies of now. */
+  networkWishesOf?(spec: JobSpec): NetworkWishes
   /** False while the disk refuses writes. Nothing new is admitted then. */
   canPersist(): boolean
 }

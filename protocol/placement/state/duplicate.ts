@@ -9,10 +9,11 @@
  * 4. For a batch, one that has begun its work wins.
  * 5. One whose volumes have been used wins.
  * 6. One that does not have to leave its node wins. See `hasToLeave`.
- * 7. One whose tasks have not been lost wins.
- * 8. One that a rebalance has begun wins against the one that it succeeds.
- * 9. The job's `onHeal` decides.
- * 10. The one that comes first on the placement ring wins.
+ * 7. One whose mesh addresses are not outdated wins.
+ * 8. One whose tasks have not been lost wins.
+ * 9. One that a rebalance has begun wins against the one that it succeeds.
+ * 10. The job's `onHeal` decides.
+ * 11. The one that comes first on the placement ring wins.
  */
 import { compareText, type MemberId } from '../../base/id.ts'
 import { mulDiv } from '../../base/integer.ts'
@@ -27,6 +28,8 @@ import { isCurrent, type Job } from '../job/job.ts'
 import { isHashOf } from '../job/spec-hash.ts'
 import { reasonOf } from '../job/stop-reasons.ts'
 import { isStrict } from '../job/strict.ts'
+import type { MeshRecords } from './mesh.ts'
+import type { Networking } from './networking.ts'
 import type { Placed } from './placed.ts'
 import { clockwiseDistance, keyOfSlot, pointsOf } from './placement-ring.ts'
 import { givenUpRank, type Volumes } from './volumes.ts'
@@ -37,6 +40,8 @@ export interface MemberRecords {
   isDraining(member: MemberId): boolean
   committed(member: MemberId): Resources
   readonly volumes: Pick<Volumes, 'rankOf' | 'wishFor' | 'areMoving'>
+  readonly mesh: Pick<MeshRecords, 'hasLostBlock'>
+  readonly networking: Pick<Networking, 'isOutdated'>
 }
 
 type Ranked = Pick<Job, 'id' | 'spec' | 'specHash' | 'plainHash' | 'born' | 'proven'>
@@ -52,14 +57,15 @@ export function hasToLeave(
 
 /**
  * Whether the winner of a slot has to prove itself before this allocation ends: if it is of a new version, or if the
- * allocation has to leave its node. An agent that is about to end has no time for that.
+ * allocation has to leave its node or its addresses. An agent that is about to end has no time for that.
  */
 export function needsProof(
   job: Job,
   { member, body }: Pick<Placed, 'member' | 'body'>,
-  records: Pick<MemberRecords, 'isDraining' | 'node'>,
+  records: Pick<MemberRecords, 'isDraining' | 'node' | 'networking'>,
 ): boolean {
   if (records.node(member)?.isLeaving) return false
+  if (records.networking.isOutdated(job, { member, body })) return true
   return !isCurrent(job, body) || hasToLeave(job, member, records)
 }
 
@@ -145,6 +151,7 @@ function rankOf(
     job.spec.type === 'batch' && !hasBegun(body) ? 1 : 0,
     volumeRank,
     hasToLeave(job, member, records) ? 1 : 0,
+    records.networking.isOutdated(job, placed) ? 1 : 0,
     hasLostTasks(body) ? 1 : 0,
     live.some((other) => isSucceededBy(body, other.body)) ? 1 : 0,
     policyRank(job.spec.onHeal, member, body, records),

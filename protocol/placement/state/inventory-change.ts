@@ -12,7 +12,7 @@ export interface InventoryChange {
   /** Members whose node record, drain or part in the mesh has changed. */
   readonly members: readonly MemberId[]
   readonly allocations: readonly AllocationId[]
-  /** The jobs of `allocations`. */
+  /** The jobs of `allocations`, and those whose mesh addresses may have become valid or invalid. */
   readonly placedJobs: readonly JobId[]
   /** Members whose allocations take another amount now, and those of them that take less of something. */
   readonly recounted: readonly MemberId[]

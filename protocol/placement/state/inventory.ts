@@ -19,6 +19,7 @@ import {
   type Resources,
 } from '../../records/job/resources.ts'
 import { firstIdOf, kindOf, kinds } from '../../records/kinds.ts'
+import { topFolder } from '../../records/network-policy.ts'
 import type { DrainBody, NodeBody } from '../../records/node.ts'
 import type { GpuKind } from '../fit/fragmentation.ts'
 import { deployed } from '../job/deployment.ts'
@@ -31,6 +32,7 @@ import { byDocument } from './document-index.ts'
 import { type InventoryChange, Touched } from './inventory-change.ts'
 import { type IndexKind, type JobIndex, JobIndexes, type TermIndex } from './job-index.ts'
 import { MeshRecords } from './mesh.ts'
+import { Networking } from './networking.ts'
 import { type Placed, readPlaced, takenBy } from './placed.ts'
 import { compareByJob, comparePlaced, indexOfPlaced, replaced } from './placed-list.ts'
 import { RebalanceRecords } from './rebalance.ts'
@@ -42,6 +44,7 @@ export class Inventory {
   readonly volumes: Volumes
   readonly rebalance: RebalanceRecords
   readonly mesh: MeshRecords
+  readonly networking: Networking
   readonly #context: PlacementContext
   readonly #maps: BigMaps
   #jobs: BigMap<Job>
@@ -71,6 +74,7 @@ export class Inventory {
     this.rebalance = new RebalanceRecords(context)
     this.volumes = new Volumes(context, this.rebalance)
     this.mesh = new MeshRecords(context, this, maps)
+    this.networking = new Networking(context, this)
     this.#maps = maps
     this.#jobIndexes = new JobIndexes(context)
     this.#runIndexes = new JobIndexes(context)
@@ -105,6 +109,7 @@ export class Inventory {
     this.volumes.adopt(other.volumes)
     this.rebalance.adopt(other.rebalance)
     this.mesh.adopt(other.mesh)
+    this.networking.adopt(other.networking)
   }
 
   refresh(keys: readonly string[]): InventoryChange {
@@ -238,7 +243,8 @@ export class Inventory {
     else if (RebalanceRecords.has(kind))
       for (const job of this.rebalance.refresh()) this.#touchJob(job, touched)
     else if (MeshRecords.has(kind))
-      for (const member of this.mesh.refresh()) touched.members.add(member)
+      for (const member of this.mesh.refresh()) this.#touchHolder(member, touched)
+    else if (Networking.has(kind)) this.#refreshPolicy(key, id, touched)
     else if (kind.prefix === kinds.spec.prefix) {
       const schedule = scheduleOfRun(id)
       this.#refreshJob(schedule ?? id, touched, schedule === undefined ? undefined : id)
@@ -250,6 +256,13 @@ export class Inventory {
     const runs = this.#runIndexes.get(byDocument, () => this.#runs.values())
     for (const id of runs.jobsWith(key)) this.#touchJob(id, touched)
     for (const id of this.index(byDocument).jobsWith(key)) this.#refreshJob(id, touched)
+  }
+
+  /** The jobs within the folder may need other nodes or addresses now. */
+  #refreshPolicy(key: string, folder: string, touched: Touched): void {
+    this.networking.refresh(key)
+    for (const id of this.jobIds(folder === topFolder ? '' : `${folder}/`))
+      this.#touchJob(id, touched)
   }
 
   /** Something has changed that the job waits for, or that its member has to see to. */
@@ -305,7 +318,14 @@ export class Inventory {
     if ((held === undefined) !== (body === undefined)) this.#nodeIds = undefined
     touched.members.add(member)
     for (const other of this.mesh.noteClaim(member, held?.block, body?.block))
-      touched.members.add(other)
+      this.#touchHolder(other, touched)
+  }
+
+  /** The member may have won or lost its block, and with it the addresses of its allocations. */
+  #touchHolder(member: MemberId, touched: Touched): void {
+    touched.members.add(member)
+    for (const { body } of this.allocationsOn(member))
+      if (body.host !== undefined) touched.placedJobs.add(body.job)
   }
 
   /** A change of the deadline alone is news as well: the member may have to be empty at once. */

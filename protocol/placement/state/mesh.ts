@@ -26,6 +26,8 @@ export interface Hosted {
   readonly body: Pick<AllocationBody, 'host'>
 }
 
+type Records = Pick<PlacementContext, 'read' | 'versions'>
+
 interface Nodes {
   node(member: MemberId): NodeBody | undefined
   nodeIds(): readonly MemberId[]
@@ -43,7 +45,7 @@ export class MeshRecords {
   setting: MeshBody | undefined
   /** The mesh is on and its tunnels have come up, so instances get mesh addresses. */
   isReady = false
-  readonly #records: Pick<PlacementContext, 'read'>
+  readonly #records: Records
   readonly #nodes: Nodes
   readonly #maps: BigMaps
   /** By block, with the winner first. Most clusters have no claims. */
@@ -54,7 +56,7 @@ export class MeshRecords {
     return kind === kinds.mesh || kind === kinds.meshReady || kind === kinds.rotation
   }
 
-  constructor(records: Pick<PlacementContext, 'read'>, nodes: Nodes, maps: BigMaps) {
+  constructor(records: Records, nodes: Nodes, maps: BigMaps) {
     this.#records = records
     this.#nodes = nodes
     this.#maps = maps
@@ -69,11 +71,15 @@ export class MeshRecords {
 
   /** Reads the records about the whole cluster again. Returns the members that the change concerns. */
   refresh(): readonly MemberId[] {
-    const { read } = this.#records
+    const { read, versions } = this.#records
     const before = { setting: this.setting, isReady: this.isReady, revoked: this.#revoked }
     this.setting = kinds.mesh.read(read(meshKey)?.body ?? null)
-    const ready = kinds.meshReady.read(read(meshReadyKey)?.body ?? null)
-    this.isReady = this.setting?.isOn === true && this.setting.since === ready?.since
+    // A member with old news may have written about an earlier start since.
+    const starts = [...(versions?.(meshReadyKey) ?? [])].map(({ body }) =>
+      kinds.meshReady.read(body),
+    )
+    const { isOn = false, since } = this.setting ?? {}
+    this.isReady = isOn && starts.some((start) => start?.since === since)
     const rotation = kinds.rotation.read(read(rotationKey)?.body ?? null)
     this.#revoked = rotation === undefined ? noneRevoked : membersOf(rotation.revoked)
     if (before.setting !== this.setting || before.isReady !== this.isReady)

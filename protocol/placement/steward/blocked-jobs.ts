@@ -16,6 +16,7 @@ import { requirementsOf, type SlotRequirements } from '../fit/feasibility.ts'
 import { countsSlots } from '../fit/occupancy.ts'
 import type { Job } from '../job/job.ts'
 import { fallbackOf } from '../job/proven-version.ts'
+import type { Networking } from '../state/networking.ts'
 
 interface Shape {
   requirements: SlotRequirements
@@ -45,11 +46,15 @@ export class BlockedJobs {
    * True if the version that the job would fall back to fits on no node, while the current version asks for something
    * else.
    */
-  isFallbackHopeless(job: Job): boolean {
+  isFallbackHopeless(job: Job, networking: Pick<Networking, 'needsOf'>): boolean {
     const fallback = this.isEmpty ? undefined : fallbackOf(job)
     if (fallback === undefined) return false
-    const shape = shapeOf(fallback, requirementsOf(fallback.spec))
-    return this.refusalOf(shape) !== undefined && shape !== shapeOf(job, requirementsOf(job.spec))
+    const shapeOfVersion = (version: Job): string => {
+      const network = networking.needsOf(version.spec)
+      return shapeOf(version, { ...requirementsOf(version.spec), network })
+    }
+    const shape = shapeOfVersion(fallback)
+    return this.refusalOf(shape) !== undefined && shape !== shapeOfVersion(job)
   }
 
   /**
@@ -128,7 +133,10 @@ function insert(jobs: Job[], job: Job): void {
 }
 
 /** Returns a name for what a slot of the job requires. */
-export function shapeOf({ id, spec }: Job, { need, runtimes, wishes }: SlotRequirements): string {
+export function shapeOf(
+  { id, spec }: Job,
+  { need, runtimes, wishes, network }: SlotRequirements,
+): string {
   // Such constraints depend on the job's other slots, and volumes on the slot, so no other job has that shape.
   const isOwn = spec.constraints.some(countsSlots) || hasKeptVolumes(spec)
   const rules = spec.constraints.map((each) => [each.attribute, each.operator, each.value ?? ''])
@@ -137,6 +145,7 @@ export function shapeOf({ id, spec }: Job, { need, runtimes, wishes }: SlotRequi
     runtimes,
     rules,
     wishes,
+    network && [network.hasPorts, network.isUnderPolicy, network.unenforceable],
     // These decide whose room the job can take.
     [isOwn ? id : folderOf(id), spec.priority, spec.preempt],
   ])

@@ -379,7 +379,7 @@ export class Evaluator {
       end: endOfBatch(job, (time) => now >= context.toNow(time)),
       hasUsedVolumes: inventory.volumes.areUsed(job.id),
       isWaiting: this.#init.blocked.has(job.id),
-      isFallbackHopeless: this.#init.blocked.isFallbackHopeless(job),
+      isFallbackHopeless: this.#init.blocked.isFallbackHopeless(job, inventory.networking),
       isFallbackBeyondLimit: (slot) => this.#init.slotPlacer.isFallbackBeyondLimit(job, slot),
       isDoubted: (placed) => reconnected?.doubtedUntil(placed, now) !== undefined,
       now,

@@ -70,10 +70,10 @@ export interface SlotToPlace {
 export interface SlotToReplace extends SlotToPlace {
   readonly old: Placed
   /**
-   * `constraints` means that its node does not meet them any more, `move` that somebody moves its volumes, and `leave`
-   * that the agent of its node is about to end.
+   * `constraints` means that its node does not meet them any more, `move` that somebody moves its volumes, `leave`
+   * that the agent of its node is about to end, and `mesh` that its addresses are outdated.
    */
-  readonly cause: 'update' | 'drain' | 'constraints' | 'move' | 'leave'
+  readonly cause: 'update' | 'drain' | 'constraints' | 'move' | 'leave' | 'mesh'
   /**
    * When the old allocation is stopped: once the new one has proved itself; or before, because no node has room for
    * both, or because it has a port that the new one needs on the same machine; or always first. It is never stopped

@@ -1,6 +1,7 @@
 /**
  * Chooses which outdated slots of a job may be replaced now. A slot is outdated if it runs an earlier version, or if it
- * has to leave its node, which is draining or no longer meets the constraints. At most `update.parallel` slots change
+ * has to leave its node, which is draining or no longer meets the constraints, or if its mesh
+ * addresses are. At most `update.parallel` slots change
  * at a time, and no healthy allocation is stopped if fewer than `update.minHealthy` slots would have one then. Slots
  * that serve nobody come first: replacing them costs nothing, and the new version may be what they need.
  *
@@ -144,7 +145,7 @@ function choose(
     const isUpdate = verdict.cause === 'update'
     const mayStop = !isHealthy || (mayBeStopped > 0 && !(isFailing && isUpdate && !keepsTrying))
     if (!stopsFirst(job)) {
-      const early = isUpdate ? 'for-room' : 'for-port'
+      const early = isUpdate || verdict.cause === 'mesh' ? 'for-room' : 'for-port'
       const stopsOld = mayStop && !(isUpdate && hasCanaries(job)) ? early : 'when-replaced'
       replace.push({ ...replacement, stopsOld })
     } else {

@@ -7,13 +7,14 @@ import { type Millis, millisOf } from '../../base/id.ts'
 import { isEnded, isLive, isProven } from '../../records/allocation.ts'
 import { durationMs } from '../../records/job/duration.ts'
 import { minHealthyMs } from '../../records/job/update.ts'
+import type { Reason } from '../../records/reasons.ts'
 import { failedForGood, lastTry, mayRepeat, triesOf } from '../job/batch.ts'
 import { hasCanaries, mayTry } from '../job/deployment.ts'
 import { isCurrent, type Job } from '../job/job.ts'
 import { fallbackOf } from '../job/proven-version.ts'
 import { backoffMs, failuresAfter } from '../job/reschedule.ts'
 import { isHashOf } from '../job/spec-hash.ts'
-import { madeWayForChange, madeWayForUpdate, reasonOf, wasRetired } from '../job/stop-reasons.ts'
+import { madeWayForChange, madeWayInPlace, reasonOf, wasRetired } from '../job/stop-reasons.ts'
 import { canariesOf, stopsFirst } from '../job/update-policy.ts'
 import { endOfMove, givesWay, hasToLeave, needsProof, winnerOf } from '../state/duplicate.ts'
 import type { Placed } from '../state/placed.ts'
@@ -77,12 +78,18 @@ export function viewSlot(
   input: JobFacts,
   stop: AllocationToStop[],
 ): SlotView {
-  const { job, statusOf, stopping } = input
+  const { job, statusOf, stopping, records } = input
   const remaining = placed.filter(
     (each) => !isEnded(each.body.state) && statusOf(each.member).type !== 'lost',
   )
   const live = remaining.filter((each) => isLive(each.body.state) && !stopping.has(each.body.id))
-  const isHealthy = live.some((each) => each.body.healthy && statusOf(each.member).type === 'here')
+  // Nobody reaches an allocation whose node has lost its block.
+  const isHealthy = live.some(
+    (each) =>
+      each.body.healthy &&
+      statusOf(each.member).type === 'here' &&
+      !records.mesh.hasLostBlock(each),
+  )
   const failure = failureOf(job, placed)
   const verdict = paced(judge({ slot, placed, remaining, live }, input, stop), placed, input.now)
   return {
@@ -157,6 +164,11 @@ function isDone(job: Job, { body }: Placed): boolean {
   return body.state === 'complete' && isCurrent(job, body)
 }
 
+const drainComesFirst: Reason = {
+  code: 'node-draining',
+  message: 'the instance has to leave a draining node first',
+}
+
 function judgeLive(facts: SlotAllocations, input: JobFacts, stop: AllocationToStop[]): Verdict {
   const { slot } = facts
   const { job, statusOf, records, isDoubted = () => false } = input
@@ -177,17 +189,22 @@ function judgeLive(facts: SlotAllocations, input: JobFacts, stop: AllocationToSt
   // The successor of a healthy canary is left alone, or that would be replaced without end.
   const servesNew = live.some(({ body }) => body.healthy && isCurrent(job, body))
   if (isUpToDate && !servesNew && leftBehind !== undefined) {
-    stop.push({
-      placed: chosen,
-      reason: { code: 'node-draining', message: 'the instance has to leave a draining node first' },
-    })
+    const reason = records.isDraining(leftBehind.member) ? drainComesFirst : reasonOf('mesh')
+    stop.push({ placed: chosen, reason })
     return waiting(slot, 'stopping')
   }
-  if (!isUpToDate || hasToLeave(job, chosen.member, records) || isWantedElsewhere(chosen, records))
+  if (!isUpToDate || hasToMove(job, chosen, records) || records.networking.isOutdated(job, chosen))
     return judgeOutdated(facts, chosen, input)
   // The canary next to it serves the slot until it runs elsewhere.
-  if (leftBehind !== undefined) stop.push({ placed: leftBehind, reason: reasonOf('drain') })
+  if (leftBehind !== undefined) {
+    const cause = records.isDraining(leftBehind.member) ? 'drain' : 'mesh'
+    stop.push({ placed: leftBehind, reason: reasonOf(cause) })
+  }
   return giveBackBeside(facts, chosen, input) ?? { type: 'keep', slot, placed: chosen }
+}
+
+function hasToMove(job: Job, placed: Placed, records: JobFacts['records']): boolean {
+  return hasToLeave(job, placed.member, records) || isWantedElsewhere(placed, records)
 }
 
 function isWantedElsewhere({ member, body }: Placed, { volumes }: JobFacts['records']): boolean {
@@ -195,12 +212,13 @@ function isWantedElsewhere({ member, body }: Placed, { volumes }: JobFacts['reco
 }
 
 /**
- * True if an allocation of the fallback version is on a draining node. It moves as it is, whatever becomes of the new
- * version. Otherwise no node could be drained while a release fails.
+ * True if an allocation of the fallback version is on a draining node, or has outdated addresses. It is replaced as it
+ * is, whatever becomes of the new version. Otherwise no node could be drained while a release fails.
  */
-function isLeftBehind({ member, body }: Placed, { job, records }: JobFacts): boolean {
+function isLeftBehind(placed: Placed, { job, records }: JobFacts): boolean {
   const fallback = fallbackOf(job)
-  return fallback !== undefined && isCurrent(fallback, body) && records.isDraining(member)
+  if (fallback === undefined || !isCurrent(fallback, placed.body)) return false
+  return records.isDraining(placed.member) || records.networking.isOutdated(fallback, placed)
 }
 
 function judgeOutdated(facts: SlotAllocations, old: Placed, input: JobFacts): Verdict {
@@ -218,13 +236,13 @@ function judgeOutdated(facts: SlotAllocations, old: Placed, input: JobFacts): Ve
       slot,
       failures: 0,
       old,
-      cause: causeToLeave(old, records),
+      cause: causeToLeave(fallbackOf(job)!, old, records),
       isFallback: true,
     }
   const failure = failureOf(job, placed)
   if (failure !== undefined && now < failure.retryAt)
     return waiting(slot, 'backing-off', failure.retryAt)
-  const cause = isUpToDate ? causeToLeave(old, records) : 'update'
+  const cause = isUpToDate ? causeToLeave(job, old, records) : 'update'
   const tries = triesBefore(job, placed)
   return { type: 'outdated', slot, failures: failure?.failures ?? 0, ...tries, old, cause }
 }
@@ -236,13 +254,14 @@ function judgeOutdated(facts: SlotAllocations, old: Placed, input: JobFacts): Ve
 function staysUntilItEnds(job: Job, old: Placed, records: JobFacts['records']): boolean {
   if (!mayRepeat(job.spec, triesOf(old.body))) return true
   const isUnderWay = old.body.tasks.some(({ state }) => state === 'starting' || state === 'running')
-  return isUnderWay && causeToLeave(old, records) === 'drain'
+  return isUnderWay && causeToLeave(job, old, records) === 'drain'
 }
 
-function causeToLeave(old: Placed, records: JobFacts['records']): SlotToReplace['cause'] {
+function causeToLeave(job: Job, old: Placed, records: JobFacts['records']): SlotToReplace['cause'] {
   if (records.node(old.member)?.isLeaving) return 'leave'
   if (records.isDraining(old.member)) return 'drain'
-  return isWantedElsewhere(old, records) ? 'move' : 'constraints'
+  if (isWantedElsewhere(old, records)) return 'move'
+  return hasToLeave(job, old.member, records) ? 'constraints' : 'mesh'
 }
 
 /** True if only one allocation of the slot may run at a time, and one is stopping. */
@@ -285,7 +304,7 @@ function judgeEmpty({ slot, placed }: SlotAllocations, input: JobFacts): Verdict
   // A lost allocation has not failed, but the failures before it still count.
   const carried = latest === undefined || isEnded(latest.body.state) ? 0 : latest.body.failures
   const isFallback = wanted !== job && { isFallback: true }
-  const isChanging = latest !== undefined && madeWayForUpdate(latest.body) && { isChanging: true }
+  const isChanging = latest !== undefined && madeWayInPlace(latest.body) && { isChanging: true }
   const wasStopped = latest !== undefined && hasMadeWay(latest)
   const tries = triesBefore(job, placed)
   return {

@@ -154,13 +154,20 @@ function moveNote({ moves, slotSearch }: WhyFacts): string | undefined {
   return told.length === 0 ? undefined : `a rebalance moves ${told.join(', ')}${more}`
 }
 
-/** Room may come by itself, but a policy stays until a person changes it or the job. */
+const lastingRefusals: readonly unknown[] = [
+  'policy-refused',
+  'network-policy-unenforced',
+  'mesh-unavailable',
+  'mesh-range-full',
+]
+
+/** Room may come by itself, but these refusals stay until a person changes the node or the job. */
 function policyNote(slots: readonly WhySlot[]): Reason | undefined {
   const stuck = slots.filter(
     ({ state, candidates }) => state === 'waiting' && candidates.every(({ refusal }) => refusal),
   )
   const refusals = stuck.flatMap(({ candidates }) => candidates.map(({ cause }) => cause))
-  return refusals.find((refusal) => refusal?.code === 'policy-refused')
+  return refusals.find((refusal) => lastingRefusals.includes(refusal?.code))
 }
 
 function revertNote(job: Job): string | undefined {
@@ -201,6 +208,7 @@ const changes = {
   constraints: 'move',
   move: 'move',
   leave: 'move',
+  mesh: 'change of addresses',
 } as const
 
 /** A healthy allocation is not stopped for a new version that has room nowhere. Returns what is missing. */

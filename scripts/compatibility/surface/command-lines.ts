@@ -86,6 +86,8 @@ const lines: readonly (string | CommandLine)[] = [
   'quotas --json',
   'preemption off --json',
   'preemption --json',
+  'mesh off --json',
+  'mesh --json',
   'push text --copies 1 --json',
   'artifacts --json',
   'token --role read --name ci --json',

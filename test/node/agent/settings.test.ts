@@ -47,6 +47,7 @@ settings('with nothing given, the defaults', () => {
     oidc: undefined,
     outlets: undefined,
     pools: undefined,
+    mesh: undefined,
     ingress: undefined,
     listen: { host: '127.0.0.1', port: 4601 },
     advertise: undefined,

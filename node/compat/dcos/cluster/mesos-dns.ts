@@ -5,7 +5,7 @@ import { allAllocations } from '../../../api/whole-cluster.ts'
 import { flatMapInSlices } from '../../../base/slices.ts'
 import { movingTtl } from '../../../features/discovery/dns/records.ts'
 import { readNodes } from '../../../features/discovery/read-table.ts'
-import { mesosLabel, nodeName } from '../../../tasks/services/full-names.ts'
+import { meshName, mesosLabel, nodeName } from '../../../tasks/services/full-names.ts'
 import type { Call, Routes } from '../http/call.ts'
 import { ownHost } from './admin-router.ts'
 import { type KnownZone, zoneFor } from './zones.ts'
@@ -62,12 +62,14 @@ async function enumerate(call: Call) {
   const nodes = readNodes(view)
   const tasks = await flatMapInSlices(await allAllocations(view), ({ state, member, body }) => {
     const [node, name] = [nodes[member], mesosLabel(body.job)]
-    if (state !== 'running' || node === undefined) return []
-    const host = view.slotAddress(body.job, body.slot) ?? node.host
+    const reached = view.hostOf({ member, body })
+    if (state !== 'running' || node === undefined || reached === undefined) return []
+    const host = view.slotAddress(body.job, body.slot) ?? reached
+    const target = body.host === undefined ? nodeName(node.name) : meshName(node.name)
     const ofPorts = Object.entries(body.ports).flatMap(([port, number]) =>
       [`_${name}`, `_${port}._${name}`].map((first) => ({
         name: `${first}._tcp.marathon.mesos.`,
-        ...{ host: `${nodeName(node.name)}.:${number}`, rtype: 'SRV' },
+        ...{ host: `${target}.:${number}`, rtype: 'SRV' },
       })),
     )
     const address = {

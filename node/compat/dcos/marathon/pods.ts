@@ -114,7 +114,7 @@ const instanceStates: { readonly [state: string]: string } = {
 
 function instanceOf(site: Site, entry: Entry<Pod>, allocation: AllocationView) {
   const { member, body, state } = allocation
-  const { host, labels } = site.node(member) ?? {}
+  const [host, labels] = [site.view.hostOf(allocation), site.node(member)?.labels]
   const isStable = state === 'running' && body.healthy
   const { cpu, memory, disk, gpu } = body.resources
   return {

@@ -34,7 +34,7 @@ export function shownTask(
   allocation: AllocationView,
 ) {
   const { member, body } = allocation
-  const { host = '', labels = {} } = site.node(member) ?? {}
+  const [host = '', labels = {}] = [site.view.hostOf(allocation), site.node(member)?.labels]
   const ports = portsOf(app)
   // A task of an earlier version has its ports under the names that they had then.
   const isGone = (name: string) =>
@@ -99,7 +99,7 @@ export function lastFailureOf(site: Site, { id }: Entry<App>) {
   const { allocation, message, at } = last
   const { member, body } = allocation
   return {
-    ...{ appId: `/${id}`, host: site.node(member)?.host, slaveId: member, taskId: body.id },
+    ...{ appId: `/${id}`, host: site.view.hostOf(allocation), slaveId: member, taskId: body.id },
     ...{ message, state: states.failed, timestamp: timeText(at) },
     version: versionOf(site, allocation),
   }

@@ -53,7 +53,7 @@ export class TaskEvents {
     const [path, version, host] = [
       `/${body.job}`,
       versionOf(site, allocation),
-      site.node(member)?.host,
+      site.view.hostOf(allocation),
     ]
     const ofInstance = { instanceId: body.id, runSpecId: path, runSpecVersion: version }
     const ofTask = { taskId: body.id, appId: path, version }

@@ -65,11 +65,11 @@ async function listed(call: Call, readApps: ReadApps) {
 
 /** Scripts for load balancers read a line for each service port, with the places of the tasks that run. */
 function linesOf(site: Site, entry: Entry<App>): string {
-  const running = presentOf(site, entry).filter((each) => stateOf(each) === 'TASK_RUNNING')
+  const running = presentOf(site, entry).filter(
+    (each) => stateOf(each) === 'TASK_RUNNING' && site.view.hostOf(each) !== undefined,
+  )
   const lines = portsOf(entry.definition).map(({ name, service }) => {
-    const places = running.map(
-      ({ member, body }) => `${site.node(member)?.host}:${body.ports[name]}`,
-    )
+    const places = running.map((each) => `${site.view.hostOf(each)}:${each.body.ports[name]}`)
     return `${[entry.id.replaceAll('/', '_'), service, ...places].join('\t')}\n`
   })
   return lines.join('')
@@ -80,10 +80,11 @@ async function killOfApp(call: Call) {
   // Some clients make the path of the app from the id of the task, and take its slot for a part of that.
   const id = (wanted && siteOf(call).allocation(wanted)?.body.job) || idIn(call)
   const site = siteOf(call, id)
-  const isThere = (member: string) =>
-    [site.node(member)?.host, site.node(member)?.name, '*'].includes(host)
+  const isThere = ({ member, body }: AllocationView) =>
+    [site.node(member)?.host, body.host, site.node(member)?.name, '*'].includes(host)
   const tasks = tasksOf(site, [existing(site, appDialect, id)]).filter(
-    ({ allocation: { member, body } }) => (wanted ?? body.id) === body.id && isThere(member),
+    ({ allocation }) =>
+      (wanted ?? allocation.body.id) === allocation.body.id && isThere(allocation),
   )
   if (wanted && tasks.length === 0) throw new Refusal(404, `Task '${wanted}' does not exist`)
   const answer = await kill(call, tasks)

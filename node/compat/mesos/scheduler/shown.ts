@@ -2,7 +2,7 @@
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import type { StreamEvent } from '../../../../protocol/frameworks/holder.ts'
 import type { Offer as OwnOffer } from '../../../../protocol/frameworks/offers.ts'
-import type { Framework } from '../../../../protocol/frameworks/records.ts'
+import type { Framework, Task } from '../../../../protocol/frameworks/records.ts'
 import { type Status, stateFor } from '../../../../protocol/frameworks/status.ts'
 import type { Update } from '../../../../protocol/frameworks/updates.ts'
 import { shownOperation, shownRoom } from '../translate/reserved.ts'
@@ -23,6 +23,10 @@ function shownOffer(view: ClusterView, framework: Framework, offer: OwnOffer): O
   }
 }
 
+function hostOfTask(view: ClusterView, { job, member }: Pick<Task, 'job' | 'member'>) {
+  return view.hostOf(view.allocations({ job, member }).at(-1) ?? { member, body: {} })
+}
+
 export function shownStatus(
   view: ClusterView,
   framework: Pick<Framework, 'capabilities'>,
@@ -32,7 +36,7 @@ export function shownStatus(
   // A scheduler that has failed over learns the addresses of its tasks from a reconciliation.
   const isOnAgent =
     'key' in task && (source !== 'SOURCE_MASTER' || reason === 'REASON_RECONCILIATION')
-  const ip_address = isOnAgent ? view.node(task.member)?.body?.host : undefined
+  const ip_address = isOnAgent ? hostOfTask(view, task) : undefined
   const container_status = isOnAgent && {
     container_id: { value: task.key },
     network_infos: ip_address

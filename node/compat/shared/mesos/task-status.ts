@@ -21,7 +21,7 @@ export function stateOf({ state, body }: Pick<AllocationView, 'state' | 'body'>)
 }
 
 export function addressesOf(site: CallerView, { member, body }: AllocationView) {
-  const ipAddress = site.view.slotAddress(body.job, body.slot) ?? site.node(member)?.host
+  const ipAddress = site.view.slotAddress(body.job, body.slot) ?? site.view.hostOf({ member, body })
   return ipAddress ? [{ ipAddress, protocol: ipAddress.includes(':') ? 'IPv6' : 'IPv4' }] : []
 }
 

@@ -23,6 +23,7 @@ import {
   documentSchema,
 } from '../../../../protocol/records/document.ts'
 import { hasOnlyRuns, type JobSpec } from '../../../../protocol/records/job/job.ts'
+import { mtuSchema, tunnelKinds } from '../../../../protocol/records/mesh.ts'
 import { quotaSchema } from '../../../../protocol/records/quota.ts'
 import { rebalancePolicySchema, theRebalance } from '../../../../protocol/records/rebalance.ts'
 import { sealedSchema } from '../../../../protocol/records/secret.ts'
@@ -42,6 +43,12 @@ const itemKinds = {
   }),
   secret: object({ kind: literal('secret'), name: anyText, sealed: sealedSchema }),
   quota: object({ kind: literal('quota'), name: anyText, quota: quotaSchema }),
+  /** The mesh is on. */
+  mesh: object({
+    kind: literal('mesh'),
+    name: literal(wholeCluster),
+    ...{ cidr: anyText, mtu: mtuSchema, tunnel: literal(...tunnelKinds) },
+  }),
   /** Preemption is on. */
   preemption: object({ kind: literal('preemption'), name: literal(wholeCluster) }),
   /** The cluster rebalances by itself. */
@@ -99,6 +106,7 @@ export function itemsOf(view: ClusterView): Item[] {
   const { quotas, isPreempting } = view.quotas()
   const policy = view.rebalancePolicy()
   return [
+    ...meshItems(view),
     ...quotas.map(
       ({ folder, used, isBorrowing, ...quota }): Item => ({ kind: 'quota', name: folder, quota }),
     ),
@@ -121,6 +129,14 @@ export function itemsOf(view: ClusterView): Item[] {
       }),
     ),
   ]
+}
+
+/** It comes first, so that no restored job starts in clear. */
+function meshItems(view: ClusterView): Item[] {
+  const setting = view.meshSetting()
+  if (!setting?.isOn) return []
+  const { cidr, mtu, tunnel } = setting
+  return [{ kind: 'mesh', name: wholeCluster, cidr, mtu, tunnel }]
 }
 
 /** Returns undefined if no key opens it. */

@@ -43,6 +43,10 @@ function commandFor(item: Item, { sealer }: Target): Command {
       return { type: 'set-variables', changes: { [name]: item.value }, copies: null }
     case 'quota':
       return { type: 'set-quota', folder: name, quota: item.quota, copies: null }
+    case 'mesh': {
+      const { cidr, mtu, tunnel } = item
+      return { type: 'set-mesh', isOn: true, cidr, mtu, tunnel, copies: null }
+    }
     case 'preemption':
       return { type: 'set-preemption', isOn: true, copies: null }
     case 'rebalancePolicy':

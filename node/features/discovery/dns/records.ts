@@ -1,7 +1,7 @@
 /** The DNS records of what is in the cluster, without the names to which they belong. */
 import { isIP } from 'node:net'
 import { type Answer, answer, type RecordType } from '@dnsquery/dns-packet'
-import { domain, memberName, nodeName } from '../../../tasks/services/full-names.ts'
+import { domain, memberName, meshName, nodeName } from '../../../tasks/services/full-names.ts'
 import type {
   Instance,
   InstancesByPort,
@@ -27,7 +27,7 @@ const farPriority = 2
 const nameServer = `ns.${domain}`
 
 export type Nodes = Pick<NameTable, 'self' | 'nodes'>
-export type Place = Pick<Instance, 'node' | 'port' | 'weight'>
+export type Place = Pick<Instance, 'node' | 'port' | 'weight'> & Pick<NamedSlot, 'host'>
 
 export function addressRecords(hosts: Iterable<string>, ttl = movingTtl): DnsRecord[] {
   return [...new Set(hosts)].flatMap((data) => {
@@ -38,12 +38,13 @@ export function addressRecords(hosts: Iterable<string>, ttl = movingTtl): DnsRec
 
 export function placeRecords(places: readonly Place[], { self = '', nodes }: Nodes): DnsRecord[] {
   const zone = nodes[self]?.zone
-  return places.flatMap(({ node: id, port, weight = 1 }) => {
+  return places.flatMap(({ node: id, host, port, weight = 1 }) => {
     const node = nodes[id]
     if (node === undefined) return []
     const isNear = id === self || (zone !== undefined && node.zone === zone)
     const priority = isNear ? nearPriority : farPriority
-    const data = { priority, weight, port, target: nodeName(node.name) }
+    const target = host !== undefined && host === node.meshHost ? meshName : nodeName
+    const data = { priority, weight, port, target: target(node.name) }
     return [{ type: 'SRV', ttl: movingTtl, data }]
   })
 }
@@ -99,7 +100,9 @@ export type Slots = readonly (readonly [string, NamedSlot])[]
 
 /** `slots` are by their numbers. */
 export function slotRecords(slots: Slots, nodes: Nodes): DnsRecord[] {
-  const hosts = slots.flatMap(([, { node, address }]) => address ?? nodes.nodes[node]?.host ?? [])
+  const hosts = slots.flatMap(
+    ([, { node, host, address }]) => address ?? host ?? nodes.nodes[node]?.host ?? [],
+  )
   const texts = slots.map(([slot, { node, ports }]) => {
     const ofPorts = Object.entries(ports).map(([name, port]) => [`port.${name}`, port])
     const name = nodes.nodes[node]?.name ?? node
@@ -110,10 +113,10 @@ export function slotRecords(slots: Slots, nodes: Nodes): DnsRecord[] {
 
 /** Where the ports of slots are, or those with this name. */
 export function placesOf(slots: Slots, wanted?: string): Place[] {
-  return slots.flatMap(([, { node, ports }]) =>
+  return slots.flatMap(([, { node, host, ports }]) =>
     Object.entries(ports)
       .filter(([name]) => wanted === undefined || name === wanted)
-      .map(([, port]) => ({ node, port })),
+      .map(([, port]) => ({ node, host, port })),
   )
 }
 

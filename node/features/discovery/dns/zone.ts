@@ -5,7 +5,7 @@
  * - `_http._tcp.db.service.starling`: where the port `http` of its instances is
  * - `pg-0.db.service.starling`: a slot of a service with `slotNames`
  * - `web.job.starling`, `0.web.job.starling`: the nodes on which a job and a slot run
- * - `n1.node.starling`: a node
+ * - `n1.node.starling`: a node; `n1.mesh.starling`: its mesh address
  * - `api.starling`: the API, at an address that each node has for it; `_http._tcp.api.starling`: where agents have it
  * - `kubernetes.service.starling`, and so `kubernetes.default.svc`: the same address, for clients in pods
  * - `cart-shop.marathon.starling`, `_cart-shop._tcp.marathon.starling`: the job `shop/cart` as Mesos-DNS calls it
@@ -16,7 +16,7 @@
 import { type AddressRange, rangeOf } from '../../../../protocol/discovery/address-range.ts'
 import { folderOf } from '../../../../protocol/records/job/job-id.ts'
 import { folderLabel, labelsOf, mesosLabel, toLabel } from '../../../tasks/services/full-names.ts'
-import type { Instance, NameTable } from '../table.ts'
+import type { Instance, NamedNode, NameTable } from '../table.ts'
 import {
   addressRecords,
   apexRecords,
@@ -89,6 +89,8 @@ export class Zone {
         return this.#findJob(rest)
       case 'node':
         return this.#findNode(rest)
+      case 'mesh':
+        return this.#findMeshHost(rest)
       case 'marathon':
         return this.#findTask(rest)
       case 'slave':
@@ -169,6 +171,12 @@ export class Zone {
     return node && nodeRecords(node)
   }
 
+  #findMeshHost([name, ...rest]: readonly string[]): Records {
+    if (name === undefined) return Object.values(this.#table.nodes).some(hasBlock) ? [] : undefined
+    const host = rest.length === 0 ? this.#nodes().get(name)?.meshHost : undefined
+    return host === undefined ? undefined : addressRecords([host])
+  }
+
   /** `web`, `_web._tcp` for its ports, or `_http._web._tcp` for one of them. */
   #findTask(path: readonly string[]): Records {
     if (path.length === 0) return []
@@ -201,6 +209,10 @@ function lazily<T>(make: () => T): () => T {
     made ??= make()
     return made
   }
+}
+
+function hasBlock({ meshHost }: NamedNode): boolean {
+  return meshHost !== undefined
 }
 
 function portRecords(records: DnsRecord[]): Records {

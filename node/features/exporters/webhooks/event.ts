@@ -7,6 +7,7 @@ import type { MemberId } from '../../../../protocol/base/id.ts'
 import type { Notification } from '../../../../protocol/contract/effect.ts'
 import { shownEvent } from '../../../../protocol/contract/shown.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
+import { meshKey, meshReadyKey } from '../../../../protocol/placement/state/mesh.ts'
 import { isLive } from '../../../../protocol/records/allocation.ts'
 import { shortened } from '../../../../protocol/records/cause.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
@@ -69,6 +70,8 @@ const identities: { readonly [T in Type]: (of: Of<T>, view: Sources) => Identity
   'task-condition': ofOwnNode,
   'node-condition': ofOwnNode,
   'node-address-changed': ofOwnNode,
+  'mesh-changed': ({ state, member }, view) =>
+    ofWrite(state === 'ready' ? meshReadyKey : meshKey, member, view),
   'storage-failed': unique,
   'storage-recovered': unique,
 }

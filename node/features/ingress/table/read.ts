@@ -17,7 +17,7 @@ import type { RoutingTable } from './table.ts'
 
 type View = Pick<
   ClusterView,
-  'self' | 'time' | 'nodes' | 'service' | 'index' | 'specs' | 'record' | 'reservations'
+  'self' | 'blockOf' | 'time' | 'nodes' | 'service' | 'index' | 'specs' | 'record' | 'reservations'
 >
 export type Services = Pick<ReadonlyMap<string, ServiceView>, 'get'>
 

@@ -27,6 +27,8 @@ function viewOf(count: number): View {
   const job = { id: 'shop/db', count, spec: { services } }
   const view = {
     node: (member: string) => ({ body: { host: `host-${member.slice(-2)}` } }),
+    hostOf: ({ member }: { member: string }) => `host-${member.slice(-2)}`,
+    meshSetting: () => undefined,
     job: () => job,
     jobIds: () => [job.id],
     specs: () => job,

@@ -20,6 +20,8 @@ const records: MemberRecords = {
   node: () => node({ capacity }),
   isDraining: (member) => member === 'drained',
   volumes: { rankOf: () => 0, wishFor: () => undefined, areMoving: () => false },
+  mesh: { hasLostBlock: () => false },
+  networking: { isOutdated: () => false },
   committed: (member) => ({
     ...capacity,
     cpu: member === 'full' ? 1000 : 0,

@@ -26,6 +26,8 @@ const statuses: { [member: string]: MemberStatus } = {
 const records = {
   node: (name: string) => node({ name, isLeaving: name.startsWith('leaving') }),
   isDraining: (member: string) => /^(drained|leaving)/.test(member),
+  mesh: { hasLostBlock: () => false },
+  networking: { isOutdated: () => false },
   committed: () => noResources,
   volumes: { rankOf: () => 0, wishFor: () => undefined, areMoving: () => false },
 }

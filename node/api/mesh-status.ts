@@ -1,0 +1,78 @@
+/** The status of the mesh for people: its setting, the part of each node, and how far the instances have changed. */
+import { isPresent } from '../../protocol/base/member-state.ts'
+import { boolean, type Infer, list, literal, nullable, object } from '../../protocol/base/schema.ts'
+import type { ClusterView, NodeBrief } from '../../protocol/contract/view.ts'
+import { lacksFor, meshDefaults, tunnelKinds } from '../../protocol/records/mesh.ts'
+import { nodeAddressIn } from '../../protocol/records/mesh-range.ts'
+import { anyText, whole } from './shapes.ts'
+
+/** The status names so many of the jobs that have outdated instances. */
+const jobsMax = 100
+const nodesMax = 100_000
+
+const nodeSchema = object({
+  id: anyText,
+  name: anyText,
+  /** `starting`: it has not set up its tunnel yet. `unable`: it lacks something. `full`: no block is free for it. */
+  state: literal('up', 'starting', 'unable', 'full', 'down', 'off'),
+  block: nullable(anyText),
+  address: nullable(anyText),
+  /** The codes `upgrade`, `root`, `ip`, `nft`, `wg` and `wireguard`. Later releases may add more. */
+  lacks: list(anyText, 16),
+  /** The start of the mesh waits for this node. */
+  awaited: boolean(),
+})
+
+export const statusSchema = object({
+  on: boolean(),
+  /** `starting`: the tunnels come up. `rolling`: instances get mesh addresses. `stopping`: some still have one. */
+  state: literal('off', 'starting', 'rolling', 'on', 'stopping'),
+  cidr: anyText,
+  mtu: whole,
+  tunnel: literal(...tunnelKinds),
+  /** How many have a mesh address, how many have a plain one, and how many of both are still to be replaced. */
+  instances: object({ mesh: whole, plain: whole, outdated: whole }),
+  outdatedJobs: list(anyText, jobsMax),
+  nodes: list(nodeSchema, nodesMax),
+})
+
+export type MeshStatus = Infer<typeof statusSchema>
+export type MeshNode = Infer<typeof nodeSchema>
+
+export function meshStatus(view: ClusterView): MeshStatus {
+  const { isOn: on = false, cidr, mtu, tunnel } = { ...meshDefaults, ...view.meshSetting() }
+  const { meshed: mesh, plain } = view.meshUse()
+  const outdated = view.meshOutdated()
+  const awaited = new Set(view.meshAwaits())
+  const nodeOf = (node: NodeBrief): MeshNode => {
+    const { id, body } = node
+    const block = view.blockOf(id) ?? null
+    const lacks = body === undefined ? [] : [...lacksFor(body.mesh, tunnel)]
+    const state = stateOfNode(node, { block, lacks }, on)
+    const address = block && nodeAddressIn(block)
+    return { id, name: body?.name ?? id, state, block, address, lacks, awaited: awaited.has(id) }
+  }
+  const whileOn = view.isMeshReady() ? (outdated.length > 0 ? 'rolling' : 'on') : 'starting'
+  const whileOff = mesh > 0 ? 'stopping' : 'off'
+  return {
+    ...{ on, state: on ? whileOn : whileOff, cidr, mtu, tunnel },
+    instances: { mesh, plain, outdated: outdated.length },
+    outdatedJobs: [...new Set(outdated.map(({ job }) => job))].sort().slice(0, jobsMax),
+    nodes: view
+      .nodeBriefs()
+      .filter(({ state }) => state !== 'left')
+      .map(nodeOf),
+  }
+}
+
+function stateOfNode(
+  { state, body }: NodeBrief,
+  { block, lacks }: Pick<MeshNode, 'block' | 'lacks'>,
+  isOn: boolean,
+): MeshNode['state'] {
+  if (!isPresent(state)) return 'down'
+  if (body?.mesh?.serves !== undefined && body.mesh.serves === block) return 'up'
+  if (lacks.length > 0) return 'unable'
+  if (!isOn) return 'off'
+  return body?.lacksBlock ? 'full' : 'starting'
+}
