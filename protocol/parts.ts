@@ -26,6 +26,7 @@ import type { PlacementContext } from './placement/state/context.ts'
 import { expectedMembers } from './placement/state/forgotten.ts'
 import { Rebalancer } from './rebalance/rebalancer.ts'
 import type { NodeBody } from './records/node.ts'
+import { siteOf } from './records/node.ts'
 import { Replica } from './replication/replica.ts'
 import { Timekeeper } from './timekeeping/timekeeper.ts'
 
@@ -87,6 +88,7 @@ export function createParts(
   const recorded: RecordedMembers = {
     has: (member) => placement.inventory.node(member) !== undefined,
     count: () => placement.inventory.nodeCount,
+    siteOf: (member) => siteOf(placement.inventory.node(member)),
   }
   const membership = createMembership(init, { ...made, rings, onAck, recorded })
   const replica = createReplica(init, { ...made, membership })

@@ -18,6 +18,8 @@ export interface Config {
   busyMs: number
   /** A busy member is declared down after this at the latest, counted from the failed probe. */
   busyMaxMs: number
+  /** A member in another site is not declared down before this, unless a node of its own site misses it too. */
+  sitePatienceMs: number
   /** The number of probe rings is ⌈log2 N⌉ of N members, within these bounds. */
   ringsMin: number
   ringsMax: number
@@ -121,6 +123,7 @@ export const defaultConfig: Config = {
   suspicionMaxMs: 10_000,
   busyMs: 3000,
   busyMaxMs: 30_000,
+  sitePatienceMs: 15_000,
   ringsMin: 3,
   ringsMax: 10,
   fullMeshMax: 20,

@@ -36,6 +36,8 @@ export interface MembershipHooks {
 export interface RecordedMembers {
   has(member: MemberId): boolean
   count(): number
+  /** Its label `site`. */
+  siteOf(member: MemberId): string | undefined
 }
 
 export interface MembershipInit {

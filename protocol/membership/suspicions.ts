@@ -18,9 +18,8 @@ import { BusyGrace } from './busy-grace.ts'
 import type { Census } from './census.ts'
 import type { Contacts } from './contacts.ts'
 import type { LinkSet } from './link-set.ts'
-import type { Neighbourhood } from './neighbourhood.ts'
-import type { RecordedMembers } from './parts.ts'
 import type { ProbeTimeout } from './probe-timeout.ts'
+import { areInOneSite, type SiteParts, witnessesOf } from './sites.ts'
 import { confirmationsNeeded, suspicionTimeoutMs } from './suspicion-time.ts'
 
 /** Observers of one member declare its death one after the other, so that one broadcast is enough. */
@@ -46,6 +45,8 @@ interface Suspicion {
   excuse: 'none' | 'excused' | 'over'
   /** How long its death waits for the same reason. */
   readonly grace: BusyGrace
+  /** Until then, its silence may be an outage between its site and ours. 0 if it cannot be. */
+  outageUntil: Millis
   /** How many observers without a link to us are asked; those that are linked always are. */
   calls: number
   /** Observers whose report is awaited, or has come. */
@@ -54,13 +55,11 @@ interface Suspicion {
   readonly unreached: Set<MemberId>
 }
 
-export interface SuspicionParts {
-  readonly around: Pick<Neighbourhood, 'otherObservers'>
+export interface SuspicionParts extends SiteParts {
   readonly links: Pick<LinkSet, 'has'>
   readonly contacts: Pick<Contacts, 'isCutOff'>
   readonly census: Pick<Census, 'incarnationOf'>
   readonly timeout: ProbeTimeout
-  readonly recorded: Pick<RecordedMembers, 'has'>
 }
 
 export class Suspicions {
@@ -133,6 +132,7 @@ export class Suspicions {
     for (const [subject, suspicion] of this.#suspicions) {
       suspicion.since += byMs
       suspicion.grace.postpone(byMs)
+      if (suspicion.outageUntil > 0) suspicion.outageUntil += byMs
       this.#deadlines.postpone(`knock/${subject}`, byMs)
       if (suspicion.isAnnounced) this.#arm(subject, suspicion)
       else this.#deadlines.postpone(`ask/${subject}`, byMs)
@@ -146,6 +146,7 @@ export class Suspicions {
    */
   ask(subject: MemberId, { atOnce }: { atOnce: boolean }, now: Millis, out: EffectSink): void {
     if (this.#suspicions.has(subject)) return
+    const isNear = areInOneSite(this.#self, subject, this.#parts)
     const suspicion: Suspicion = {
       incarnation: this.#incarnationOf(subject),
       since: now,
@@ -153,12 +154,16 @@ export class Suspicions {
       deadAt: undefined,
       excuse: 'none',
       grace: new BusyGrace(this.#config, this.#parts.timeout, now),
+      outageUntil: isNear ? 0 : now + this.#config.sitePatienceMs,
       calls: atOnce ? 1 : Number.POSITIVE_INFINITY,
       asked: new Set(),
       unreached: new Set(),
     }
     this.#suspicions.set(subject, suspicion)
     this.#askOthers(subject, suspicion, out)
+    const { incarnation } = suspicion
+    for (const to of isNear ? [] : witnessesOf(subject, this.#parts))
+      out.push({ type: 'send', to, message: { type: 'probe-request', subject, incarnation } })
     if (suspicion.asked.size === 0) this.#suspect(subject, suspicion, out)
     else this.#awaitReports(subject, now)
     this.#knock(subject, now, out)
@@ -242,13 +247,15 @@ export class Suspicions {
     return others.filter((each) => this.#isLinked(each))
   }
 
-  /** Another observer does not reach the subject. */
+  /** Another observer does not reach the subject, or a witness in its site. */
   confirm(from: MemberId, subject: MemberId, out: EffectSink): void {
     const suspicion = this.#suspicions.get(subject)
     if (suspicion === undefined || suspicion.unreached.has(from)) return
-    if (!this.#parts.around.otherObservers(subject).includes(from)) return
-    suspicion.unreached.add(from)
-    this.#weigh(subject, suspicion, out)
+    const isObserver = this.#parts.around.otherObservers(subject).includes(from)
+    const isWitness = suspicion.outageUntil > 0 && areInOneSite(from, subject, this.#parts)
+    if (isObserver) suspicion.unreached.add(from)
+    if (isWitness) suspicion.outageUntil = 0
+    if (isObserver || isWitness) this.#weigh(subject, suspicion, out)
   }
 
   #weigh(subject: MemberId, suspicion: Suspicion, out: EffectSink): void {
@@ -281,7 +288,7 @@ export class Suspicions {
 
   /** Sets the time at which the subject counts as dead: the more observers miss it, the sooner. */
   #arm(subject: MemberId, suspicion: Suspicion): void {
-    const { since, unreached, grace } = suspicion
+    const { since, unreached, grace, outageUntil } = suspicion
     const others = this.#awaited(subject)
     const confirmed = others.filter((each) => unreached.has(each))
     const { suspicionMinMs, suspicionMaxMs, probeTimeoutMs } = this.#config
@@ -295,7 +302,8 @@ export class Suspicions {
     )
     // The observer with the smallest id declares the death, and the others hear of it before their turn.
     const turn = Math.min(4, confirmed.filter((each) => each < this.#self).length)
-    suspicion.deadAt = Math.max(since + timeoutMs, grace.until) + declareStaggerMs * turn
+    suspicion.deadAt =
+      Math.max(since + timeoutMs, grace.until, outageUntil) + declareStaggerMs * turn
     this.#deadlines.set(`suspect/${subject}`, suspicion.deadAt)
   }
 

@@ -29,7 +29,7 @@ class Bed {
         contacts: { isCutOff: (member) => this.cutOff.has(member) },
         census: { incarnationOf: () => 1 },
         timeout: new ProbeTimeout(defaultConfig),
-        recorded: { has: () => true },
+        recorded: { has: () => true, siteOf: () => undefined },
       },
     )
   }

@@ -20,7 +20,11 @@ class Member {
     incarnation: 1,
     random: new Random(1),
     hooks: { exchangeFor: () => exchange, onExchange: () => {}, onAck: () => {} },
-    recorded: { has: (member) => ['a', 'b', 'c', 'd'].includes(member), count: () => 3 },
+    recorded: {
+      has: (member) => ['a', 'b', 'c', 'd'].includes(member),
+      count: () => 3,
+      siteOf: () => undefined,
+    },
   })
   readonly out: Effect[] = []
 

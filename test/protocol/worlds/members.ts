@@ -29,6 +29,8 @@ export class Members {
   readonly network: Network
   /** Members whose node record has reached nobody, so their addresses are unknown. */
   readonly unrecorded = new Set<MemberId>()
+  /** The labels `site`. */
+  readonly sites = new Map<MemberId, string>()
   /** How long knocks wait before they are sent, as they do behind a slow write. */
   knockDelayMs = 0
   sent = 0
@@ -68,6 +70,7 @@ export class Members {
       recorded: {
         has: (other) => this.#agents.has(other) && !this.unrecorded.has(other),
         count: () => this.#agents.size,
+        siteOf: (other) => this.sites.get(other),
       },
     })
     this.#agents.set(member, { membership, kept: [] })
