@@ -1,7 +1,8 @@
 /**
  * Chooses the instance that gets a connection. The one with the fewest comes first. Among equals it is the one on this
- * node, and then one in the same zone. So what is near is preferred only as long as the others have as much to do. If
- * instances have different weights, only those count.
+ * node, and then one in the same zone. So what is near is preferred only as long as the others have as much to do. But
+ * an instance in another site gets a connection only if none in this site answers. If instances have different
+ * weights, only those count.
  */
 import { hashText } from '../../../protocol/base/hash.ts'
 import { remembered } from '../../../protocol/base/remembered.ts'
@@ -19,7 +20,8 @@ interface Target {
   readonly metered: Metered | undefined
 }
 
-/** More than the rank of any other living instance. */
+/** Each is more than the rank of any instance without that drawback. */
+const otherSiteRank = 5e4
 const spareRank = 1e5
 const suspectRank = 1e6
 /** An instance that did not answer comes last for so long. The agents know by then whether it has ended. */
@@ -93,7 +95,7 @@ export class Balancer {
     how: Pick<Target, 'isSticky' | 'metered'>,
   ): void {
     for (const [port, instances] of Object.entries(ports)) {
-      const isWeighted = instances.some(({ weight }) => weight !== instances[0]!.weight)
+      const isWeighted = hasWeights(instances)
       this.#targets.set(`${address}:${port}`, { instances, isWeighted, ...how })
     }
   }
@@ -103,7 +105,8 @@ export class Balancer {
     const isSuspect =
       this.#place.nodes[instance.node]?.isSuspect === true || this.#distrusted.has(keyOf(instance))
     const behind = (instance.isSpare ? spareRank : 0) + (isSuspect ? suspectRank : 0)
-    return this.#rankAmongLiving(instance, target, client) + behind
+    const isFar = !target.isWeighted && !isInOwnSite(this.#place, instance.node)
+    return this.#rankAmongLiving(instance, target, client) + behind + (isFar ? otherSiteRank : 0)
   }
 
   #rankAmongLiving(instance: Instance, { isSticky, isWeighted }: Target, client: string): number {
@@ -118,6 +121,27 @@ export class Balancer {
   #load(key: string): number {
     return this.#loads.get(key) ?? 0
   }
+}
+
+function hasWeights(instances: readonly Pick<Instance, 'weight'>[]): boolean {
+  return instances.some(({ weight }) => weight !== instances[0]!.weight)
+}
+
+/** Nodes without the label `site` are one site. */
+export function isInOwnSite(
+  { self = '', nodes }: Pick<NameTable, 'self' | 'nodes'>,
+  node: string,
+): boolean {
+  return nodes[node]?.site === nodes[self]?.site
+}
+
+/** Returns the instances that get connections while they answer: those in this site, if it has any. */
+export function preferred<T extends Pick<Instance, 'node' | 'weight'>>(
+  place: Pick<NameTable, 'self' | 'nodes'>,
+  instances: readonly T[],
+): readonly T[] {
+  const near = instances.filter(({ node }) => isInOwnSite(place, node))
+  return near.length === 0 || hasWeights(instances) ? instances : near
 }
 
 /** 0 on this node, 1 in its zone, and 2 elsewhere. */

@@ -9,7 +9,7 @@
  * which tries all instances.
  */
 import { isIPv4 } from 'node:net'
-import { distance } from './balancer.ts'
+import { distance, preferred } from './balancer.ts'
 import type { Footprint } from './footprint.ts'
 import type { Instance, NameTable } from './table.ts'
 
@@ -19,7 +19,8 @@ export type Rules = ReadonlyMap<string, string>
 export function rulesFor(names: Pick<NameTable, 'self' | 'services' | 'nodes'>): Rules {
   const rules = new Map<string, string>()
   for (const { address, ports, isSticky, metered } of names.services)
-    for (const [port, instances] of Object.entries(ports)) {
+    for (const [port, all] of Object.entries(ports)) {
+      const instances = preferred(names, all)
       const [nearest = 0, ...others] = instances.map(({ node }) => distance(names, node))
       const isEasy = nearest > 0 && others.every((each) => each === nearest)
       // If a node does not answer, the proxy tries the next one.

@@ -5,6 +5,7 @@ import type { EndpointView, ServiceView, SlotView } from '../../../protocol/cont
 import type { ClusterView, NodeView } from '../../../protocol/contract/view.ts'
 import type { AddressRange } from '../../../protocol/discovery/address-range.ts'
 import { nodeAddressIn } from '../../../protocol/records/mesh-range.ts'
+import { siteOf } from '../../../protocol/records/node.ts'
 import { ownAllocations } from '../../api/whole-cluster.ts'
 import { parseHostPort, toHostPort } from '../../cluster/network/wire/address.ts'
 import { meteredOf } from '../autoscale/traffic/metered.ts'
@@ -51,8 +52,10 @@ export function readNode(
   const agent = parseHostPort(toHostPort(body.addresses[0] ?? '') ?? '')
   const place = { name, host, zone: labels.zone, agent, ...(apiPort && { apiPort }) }
   const range = serviceCidr !== undefined && { serviceCidr }
+  const site = siteOf(body)
+  const way = { ...(site !== undefined && { site }), ...(body.relays && { isRelayed: true }) }
   const mesh = block !== undefined && { meshHost: nodeAddressIn(block) }
-  return { ...place, ...range, ...mesh, ...(state === 'suspect' && { isSuspect: true }) }
+  return { ...place, ...way, ...range, ...mesh, ...(state === 'suspect' && { isSuspect: true }) }
 }
 
 /** Undefined if there is no such service, or it has no address. */

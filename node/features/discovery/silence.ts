@@ -2,11 +2,15 @@
  * Notices within some two seconds that a machine is gone to which there are connections. The agents find that out,
  * too, but they are patient with each other on busy machines, and then need many seconds. Here the kernel of the other
  * machine answers, however busy its programs are: it takes a connection for its agent, or refuses it.
+ *
+ * Nodes in other sites are left to the agents, because an outage between sites must not end connections. So are nodes
+ * behind NAT, whose kernel cannot be asked.
  */
 import { connect, isIP, type Socket } from 'node:net'
 import { setImmediate as afterEvents, setTimeout as pause } from 'node:timers/promises'
 import { lacksDescriptors } from '../../base/errors.ts'
 import type { HostPort } from '../../cluster/network/wire/address.ts'
+import { isInOwnSite } from './balancer.ts'
 import type { NameTable } from './table.ts'
 
 const lookMs = 700
@@ -40,6 +44,8 @@ export class SilenceWatch {
   readonly #hooks: SilenceHooks
   /** Where the agents of other nodes listen, by the ids of the nodes. */
   #agents = new Map<string, HostPort>()
+  /** They serve only as witnesses. */
+  #inOtherSites = new Set<string>()
   readonly #asked = new Set<string>()
   /** They are asked until they answer, or have left the cluster. */
   readonly #silent = new Set<string>()
@@ -50,11 +56,16 @@ export class SilenceWatch {
   }
 
   update({ self, nodes }: Pick<NameTable, 'self' | 'nodes'>): void {
-    const known = Object.entries(nodes).flatMap(([id, { agent }]) =>
-      id === self || agent === undefined || isIP(agent.host) === 0 ? [] : [[id, agent] as const],
+    const known = Object.entries(nodes).flatMap(([id, { agent, isRelayed }]) =>
+      id === self || isRelayed || agent === undefined || isIP(agent.host) === 0
+        ? []
+        : [[id, agent] as const],
     )
     this.#agents = new Map(known)
-    for (const node of this.#silent) if (!this.#agents.has(node)) this.#silent.delete(node)
+    const ids = [...this.#agents.keys()]
+    this.#inOtherSites = new Set(ids.filter((id) => !isInOwnSite({ self, nodes }, id)))
+    for (const node of this.#silent)
+      if (!this.#agents.has(node) || this.#inOtherSites.has(node)) this.#silent.delete(node)
   }
 
   /** Returns the same nodes. Those that are silent may be dead. */
@@ -79,7 +90,7 @@ export class SilenceWatch {
 
   async #ask(node: string): Promise<void> {
     const agent = this.#agents.get(node)
-    if (agent === undefined || this.#asked.has(node)) return
+    if (agent === undefined || this.#asked.has(node) || this.#inOtherSites.has(node)) return
     this.#asked.add(node)
     const isHeard = await answers(agent, firstMs)
     const isSilent = !isHeard && (await this.#isAloneSilent(node, agent))

@@ -52,6 +52,10 @@ export interface NamedNode {
   readonly meshHost?: string | undefined
   /** Its label `zone`. */
   readonly zone?: string | undefined
+  /** Its label `site`. */
+  readonly site?: string | undefined
+  /** Its agent cannot be dialled, so its address may be a stranger's here. */
+  readonly isRelayed?: boolean
   /** Where other machines reach the API of its agent, if they can. */
   readonly apiPort?: number | undefined
   /** Where other agents reach its agent. */

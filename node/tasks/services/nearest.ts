@@ -2,6 +2,7 @@
 import type { MemberId } from '../../../protocol/base/id.ts'
 import type { EndpointView } from '../../../protocol/contract/service.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
+import { siteOf } from '../../../protocol/records/node.ts'
 
 type Compared = Pick<EndpointView, 'healthy' | 'member'>
 
@@ -12,16 +13,13 @@ export function nearestFirst(view: ClusterView): (a: Compared, b: Compared) => n
     Number(b.healthy) - Number(a.healthy) || distanceOf(a.member) - distanceOf(b.member)
 }
 
-/** 0 for the node that answers, 1 for those in its zone, and 2 for the others. */
+/** 0 for the node that answers, 1 for those in its zone, 2 for the others in its site, and 3 for the rest. */
 function distances(view: ClusterView): (member: MemberId) => number {
-  const zones = new Map<MemberId, string | undefined>()
-  const zoneOf = (member: MemberId) => {
-    if (!zones.has(member)) zones.set(member, view.node(member)?.body?.labels.zone)
-    return zones.get(member)
-  }
+  const own = view.nodeBody(view.self)
   return (member) => {
     if (member === view.self) return 0
-    const own = zoneOf(view.self)
-    return own !== undefined && zoneOf(member) === own ? 1 : 2
+    const other = view.nodeBody(member)
+    if (siteOf(other) !== siteOf(own)) return 3
+    return own?.labels.zone !== undefined && other?.labels.zone === own.labels.zone ? 1 : 2
   }
 }

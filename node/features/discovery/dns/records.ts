@@ -21,9 +21,10 @@ export interface DnsRecord {
 /** A service keeps its address. Instances move. */
 const serviceTtl = 30
 export const movingTtl = 2
-/** A client first asks the instances in its own zone. */
+/** A client first asks the instances in its own zone, and those in other sites last. */
 const nearPriority = 1
 const farPriority = 2
+const otherSitePriority = 3
 const nameServer = `ns.${domain}`
 
 export type Nodes = Pick<NameTable, 'self' | 'nodes'>
@@ -42,7 +43,8 @@ export function placeRecords(places: readonly Place[], { self = '', nodes }: Nod
     const node = nodes[id]
     if (node === undefined) return []
     const isNear = id === self || (zone !== undefined && node.zone === zone)
-    const priority = isNear ? nearPriority : farPriority
+    const inSite = isNear ? nearPriority : farPriority
+    const priority = node.site === nodes[self]?.site ? inSite : otherSitePriority
     const target = host !== undefined && host === node.meshHost ? meshName : nodeName
     const data = { priority, weight, port, target: target(node.name) }
     return [{ type: 'SRV', ttl: movingTtl, data }]

@@ -17,6 +17,8 @@ interface Asked {
   readonly isSticky?: boolean
   readonly self?: string
   readonly suspect?: string
+  /** This node is in another site than the others. */
+  readonly abroad?: string
 }
 
 /** A service with an instance on each of these nodes. */
@@ -26,6 +28,7 @@ function balancer({
   isSticky = false,
   self = 'here',
   suspect,
+  abroad,
 }: Asked): Balancer {
   const instances = on.map(
     (node): Instance => ({ node, host: node, port: 1, weight: weights[node] }),
@@ -34,7 +37,7 @@ function balancer({
   const service = { name: 'web', address: '10.96.1.2', ports: { 80: instances }, isSticky }
   const seen = Object.entries(nodes).map(([id, node]) => [
     id,
-    { ...node, isSuspect: id === suspect },
+    { ...node, isSuspect: id === suspect, site: id === abroad ? 'shop' : undefined },
   ])
   made.update({ self, services: [service], nodes: Object.fromEntries(seen) })
   return made
@@ -112,6 +115,28 @@ balancing('a client keeps its instance while others come and go', () => {
     clients.map((client) => first(elsewhere, client).node),
     before,
   )
+})
+
+balancing('another site gets connections only if no instance in this one answers', () => {
+  const on = ['near', 'far']
+  for (const isSticky of [false, true]) {
+    const of = balancer({ on, isSticky, abroad: 'near' })
+    for (let i = 0; i < 50; i++) {
+      const instance = first(of, `client-${i}`)
+      assert.is(instance.node, 'far')
+      of.count(instance)
+    }
+    assert.is(of.best(called, '', [keyOf(first(of))])?.node, 'near')
+    of.distrust(first(of))
+    assert.is(first(of).node, 'near')
+  }
+  assert.is(first(balancer({ on, abroad: 'near', suspect: 'far' })).node, 'near')
+})
+
+balancing('weights count across sites, so a canary in this site gets only its share', () => {
+  const of = balancer({ on: ['near', 'far'], weights: { far: 99 }, isSticky: true, abroad: 'far' })
+  const chosen = Array.from({ length: 200 }, (_, i) => first(of, `client-${i}`).node)
+  assert.ok(chosen.filter((node) => node === 'near').length < 10)
 })
 
 balancing.run()

@@ -21,6 +21,7 @@ const nodes: NameTable['nodes'] = {
   near: { name: 'near', host: '10.0.0.2', zone: 'z1' },
   far: { name: 'far', host: '10.0.0.3', zone: 'z2' },
   farther: { name: 'farther', host: '10.0.0.4' },
+  abroad: { name: 'abroad', host: '10.0.0.6', site: 'shop' },
   silent: { name: 'silent', host: '10.0.0.5', isSuspect: true },
 }
 
@@ -41,6 +42,9 @@ kernel('only the easy cases have rules', () => {
       rules([on('far', { weight: 3 }), on('farther')]),
       'dnat ip to numgen random mod 4 map { 0-2 : 10.0.0.3 . 2000, 3-3 : 10.0.0.4 . 2000 }',
     ],
+    ['its own site first', rules([on('abroad'), on('far')]), 'dnat to 10.0.0.3:2000'],
+    ['only in another site', rules([on('abroad')]), 'dnat to 10.0.0.6:2000'],
+    ['a suspect in its own site', rules([on('abroad'), on('silent')]), undefined],
     ['none', rules([]), undefined],
     ['one here, which is preferred', rules([on('far'), on('here')]), undefined],
     ['one in the zone, which is preferred', rules([on('far'), on('near')]), undefined],

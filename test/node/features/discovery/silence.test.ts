@@ -17,7 +17,7 @@ server.listen({ port: 0, host: '${host}', backlog: 1 }, () => {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)
 })`
 
-silence('only a machine that says nothing is silent', async () => {
+silence('only a machine of this site that can be dialled and says nothing is silent', async () => {
   const child = spawn(process.execPath, ['-e', stuck], { stdio: ['ignore', 'pipe', 'inherit'] })
   const port = Number((await once(child.stdout, 'data'))[0])
   const waiting = [connect(port, host), connect(port, host)]
@@ -30,13 +30,16 @@ silence('only a machine that says nothing is silent', async () => {
   assert.ok(await answers({ host, port: 1 }, boundMs), 'nobody listens there')
   const [silent, heard] = [Promise.withResolvers<string>(), Promise.withResolvers<string>()]
   const watch = new SilenceWatch({
-    connected: async () => new Set(['open', 'stuck', 'unknown']),
+    connected: async () => new Set(['abroad', 'relayed', 'open', 'stuck', 'unknown']),
     onSilent: silent.resolve,
     onHeard: heard.resolve,
   })
   const nodes = {
     open: { name: 'open', host, agent: open },
     stuck: { name: 'stuck', host, agent: { host, port } },
+    // These are asked first, and would be reported first.
+    abroad: { name: 'abroad', host, agent: { host, port }, site: 'shop' },
+    relayed: { name: 'relayed', host, agent: { host, port }, isRelayed: true },
   }
   watch.update({ nodes })
   assert.is(await silent.promise, 'stuck')
