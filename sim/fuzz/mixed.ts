@@ -73,7 +73,11 @@ export function drawMixedScenario(seed: number, limits = usualMembers): SeededSc
   const drawn = {
     name: `mixed-${seed}`,
     about: names.join(', '),
-    members: { count: members, classes: [{ name: 'usual', cpu: machineCpu, memory: 16_384 }] },
+    members: {
+      count: members,
+      classes: [{ name: 'usual', cpu: machineCpu, memory: 16_384 }],
+      ...drawRegions(seed, members),
+    },
     links: { sameRack: { latency: `200us..${1 + random.below(20)}ms` } },
     clocks: { skew: `${random.below(300)}ms`, driftPpm: random.below(200) },
     ...Object.assign({}, ...parts.map(({ rules }) => rules)),
@@ -109,6 +113,22 @@ export function drawMixedScenario(seed: number, limits = usualMembers): SeededSc
 function drawFullState(seed: number): object[] {
   const random = new Random(~seed)
   return random.chance(1, 8) ? [{ load: 'fill-state', at: `${random.below(50)}s` }] : []
+}
+
+/**
+ * One run in four has regions behind NAT, sites, or both. It needs two public machines, because one may be destroyed.
+ * This has its own random numbers, too.
+ */
+function drawRegions(seed: number, members: number): object {
+  const random = new Random(seed ^ 0x6e6174)
+  if (members < 4 || !random.chance(1, 4)) return {}
+  const { nat, site } = random.pick([
+    { nat: true, site: false },
+    { nat: true, site: true },
+    { nat: false, site: true },
+  ])!
+  const inside = ['office', 'shop'].map((name) => ({ name, nat, site }))
+  return { regions: [{ name: 'cloud', weight: 2, site }, ...inside] }
 }
 
 function drawFaults(random: Random, isLong: boolean): object[] {

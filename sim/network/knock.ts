@@ -1,6 +1,6 @@
 /**
  * Asks whether a member's machine still takes connections for its agent (node/cluster/network/liveness.ts). Its
- * kernel does so while the agent itself is blocked.
+ * kernel does so while the agent itself is blocked. For a machine behind NAT, its relays answer instead.
  */
 import type { MemberId } from '../../protocol/base/id.ts'
 import type { Machine } from '../machine/machine.ts'
@@ -15,6 +15,13 @@ export function knock(from: Machine, { byId, network }: Simulator, member: Membe
   const { life } = from
   const fail = (): boolean => from.tell(life, { type: 'knock-failed', member })
   if (to === undefined) return from.after(0, fail)
+  if (network.nat?.isHidden(from.index, to.index)) {
+    const answer = (): boolean =>
+      network.nat!.isHeldByRelay(from, to)
+        ? from.tell(life, { type: 'knock-answered', member })
+        : fail()
+    return from.after(Math.min(knockUs, 2 * network.latencyUs(from.index, to.index)), answer)
+  }
   const openUs = network.openingUs(from.index, to.index, 1)
   if (openUs >= knockUs || to.isOff || !network.connects(from.index, to.index))
     return from.after(knockUs, fail)

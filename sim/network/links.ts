@@ -87,6 +87,14 @@ export class Links {
       if (network.reaches(machine.index, other.index)) this.resetLater(connection, other)
       else this.#endIfSilent(connection, other)
     }
+    network.nat?.onEnded(machine)
+  }
+
+  /** Ends the machine's links to these others at its own end. */
+  resetSome(machine: Machine, isReset: (other: number) => boolean): void {
+    machine.ensureCore()
+    for (const connection of this.#connections.sorted(machine))
+      if (isReset(connection.other(machine).index)) this.resetLater(connection, machine)
   }
 
   /** The machine lost its power. Nobody tells the other ends, so they have to find out. */
@@ -95,6 +103,7 @@ export class Links {
       this.#forget(connection, machine)
       this.#endIfSilent(connection, connection.other(machine))
     }
+    this.#simulator.network.nat?.onEnded(machine)
   }
 
   /** Lets both ends find out about those links of the machines on which nothing gets through any more. */

@@ -13,6 +13,7 @@ import { Random } from '../../protocol/base/random.ts'
 import { networkLimits as limits } from '../base/limits.ts'
 import type { Range } from '../base/quantity.ts'
 import type { LinkPlan, NetworkPlan } from '../scenario/plan.ts'
+import type { Nat } from './nat.ts'
 import type { Topology } from './topology.ts'
 
 export interface NetworkKnobs {
@@ -61,6 +62,8 @@ const randomsBits = 10
 const million = 1_000_000
 
 export class Network {
+  /** Undefined if no region is behind NAT. */
+  nat: Nat | undefined
   readonly #links: (from: number, to: number) => LinkPlan
   readonly #seed: number
   /** The states of the machines' random streams. Every message draws from one, so they lie close together in memory. */
@@ -124,10 +127,11 @@ export class Network {
   }
 
   get hasBarriers(): boolean {
-    return this.#barriers.size > 0
+    return this.#barriers.size > 0 || this.nat?.isDisturbed === true
   }
 
   reaches(from: number, to: number): boolean {
+    if (this.nat?.needsRelay(from, to) && !this.nat.carries(from, to)) return false
     if (this.#barriers.size === 0) return true
     for (const barrier of this.#barriers) if (barrier.stops(from, to)) return false
     return true
@@ -262,8 +266,14 @@ export class Network {
     return range.min + this.randomOf(machine).below(range.max - range.min + 1)
   }
 
+  #latencyUs(link: LinkPlan, from: number, to: number): number {
+    const relay = this.nat?.needsRelay(from, to) ? this.nat.relayOf(from, to)?.index : undefined
+    if (relay === undefined) return this.#hopUs(link, from, to)
+    return this.latencyUs(from, relay) + this.latencyUs(relay, to)
+  }
+
   /** The latency of the pair, which is the same in both directions, and jitter. */
-  #latencyUs({ latencyMinUs, latencyMaxUs, jitterUs }: LinkPlan, from: number, to: number): number {
+  #hopUs({ latencyMinUs, latencyMaxUs, jitterUs }: LinkPlan, from: number, to: number): number {
     const spread = latencyMaxUs - latencyMinUs + 1
     const pair = Math.imul(Math.min(from, to) + 1, 0x9e3779b1) ^ Math.max(from, to)
     const own = spread === 1 ? 0 : mix32(this.#seed ^ mix32(pair)) % spread

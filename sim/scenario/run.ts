@@ -262,10 +262,10 @@ function capacityOf(topology: Topology, machine: number): Resources {
 }
 
 function labelsOf(topology: Topology, machine: number): { readonly [key: string]: string } {
-  const region = topology.regions[topology.regionOf(machine)]!.name
+  const { name: region, site } = topology.regions[topology.regionOf(machine)]!
   const rack = topology.rackNames[topology.rackOf(machine)]!
   const { name, labels } = topology.classes[topology.classOf(machine)]!
-  return { region, zone: region, rack, class: name, ...labels }
+  return { region, zone: region, rack, class: name, ...(site && { site: region }), ...labels }
 }
 
 /** Starts all agents, spread over this time. Each joins the first two. */

@@ -59,6 +59,10 @@ const regionSchema = refine(
     weight: withDefault(integer(1, 1000), 1),
     racks: optional(integer(1, limits.racksPerRegion)),
     rackSize: optional(integer(1, 10_000)),
+    /** Its members cannot be dialled from other regions. */
+    nat: optional(boolean()),
+    /** Its members get its name as their label `site`. */
+    site: optional(boolean()),
   }),
   (region, path, complain) => {
     if (region.racks !== undefined && region.rackSize !== undefined)
@@ -84,6 +88,8 @@ const membersSchema = refine(
     regions: withDefault(list(regionSchema, limits.regions, 1), [{ name: 'one', weight: 1 }]),
   }),
   ({ classes, regions }, path, complain) => {
+    if (regions.length > 1 && regions.every(({ nat }) => nat))
+      complain(`${path}.regions`, 'are all behind NAT, so none can relay: remove `nat` from one')
     for (const [field, items] of Object.entries({ classes, regions })) {
       const names = items.map((each) => each.name)
       names.forEach((each, i) => {

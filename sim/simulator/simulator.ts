@@ -29,6 +29,7 @@ import { Dht, type DhtKnobs } from '../network/dht.ts'
 import { Gossip } from '../network/gossip.ts'
 import type { GossipKnobs } from '../network/gossip-settings.ts'
 import { Links } from '../network/links.ts'
+import { Nat } from '../network/nat.ts'
 import { type Geography, Network, type NetworkKnobs } from '../network/network.ts'
 import type { ColumnRule } from '../quiet/key-directory.ts'
 import { QuietTraffic } from '../quiet/quiet-traffic.ts'
@@ -150,6 +151,8 @@ export class Simulator {
     this.random = new Random(options.seed)
     const knobs = { ...usualNetwork, ...options.network }
     this.network = new Network(knobs, new Random(this.random.uint32()), options.geography)
+    const topology = options.geography?.topology
+    if (topology?.regions.some(({ nat }) => nat)) this.network.nat = new Nat(this, topology)
     this.links = new Links(this)
     this.traffic = new QuietTraffic(this)
     this.gossip = new Gossip(this, options.gossip)
