@@ -8,7 +8,7 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { fuzzLimits as limits } from '../sim/base/limits.ts'
-import { type Finding, verdictOf } from '../sim/fuzz/finding.ts'
+import { type Finding, type Verdict, verdictOf } from '../sim/fuzz/finding.ts'
 import { drawMixedScenario } from '../sim/fuzz/mixed.ts'
 import { shrink } from '../sim/fuzz/shrink.ts'
 import { writeScenario } from '../sim/scenario/file.ts'
@@ -16,12 +16,13 @@ import { drawScenario, type SeededScenario } from '../sim/scenario/run.ts'
 import { commandLine, wholeNumber } from './command-line.ts'
 
 const usage = `usage: scripts/fuzz [--seconds N] [--seeds N] [--seed FIRST] [--members A..B] [--out DIR]
-                    [--plain] [--all]
+                    [--plain | --mesh] [--all]
   --seconds N      begin no new seed after N seconds (60, unless --seeds is given)
   --seeds N        run N seeds
   --seed FIRST     the first seed; without it a random one
   --members A..B   the number of members of a scenario (3..7, or 5..30 with --plain)
   --plain          draw only plain services under short faults, instead of a mix of all features
+  --mesh           give each scenario the mesh and make it short, and count the claims of blocks that collide
   --all            go on after a seed that breaks a promise, and make no scenario smaller
   --out DIR        the directory for the scenario that broke a promise (the system's directory for temporary files)
 exit codes: 0 nothing broke, 1 a promise or an invariant broke, 2 wrong usage
@@ -38,6 +39,7 @@ interface Plan {
   readonly membersMax: number
   readonly out: string
   readonly isPlain: boolean
+  readonly isAboutMesh: boolean
   readonly goesOn: boolean
 }
 
@@ -45,7 +47,9 @@ function planOf(): Plan {
   const option = { type: 'string' } as const
   const options = { seconds: option, seeds: option, seed: option, members: option, out: option }
   const flag = { type: 'boolean', default: false } as const
-  const { values } = commandLine(usage, { options: { ...options, plain: flag, all: flag } })
+  const { values } = commandLine(usage, {
+    options: { ...options, plain: flag, mesh: flag, all: flag },
+  })
   const [least, most] = (values.members ?? (values.plain ? '5..30' : '3..7')).split('..')
   const membersMin = whole('members', least ?? '', 1, 10_000)
   const seconds = values.seconds ?? (values.seeds === undefined ? '60' : undefined)
@@ -58,6 +62,7 @@ function planOf(): Plan {
     membersMax: whole('members', most ?? least ?? '', membersMin, 10_000),
     out: resolve(values.out ?? tmpdir()),
     isPlain: values.plain,
+    isAboutMesh: values.mesh,
     goesOn: values.all,
   }
 }
@@ -69,22 +74,31 @@ function whole(flag: string, text: string, min: number, max: number): number {
 /** Returns the exit code. */
 function fuzz(plan: Plan): number {
   const draw = plan.isPlain ? drawScenario : drawMixedScenario
+  const collided = { seeds: 0, lost: 0, lostInUse: 0 }
   let code = 0
   for (let i = 0; i < plan.seeds && performance.now() < plan.endMs; i++) {
     const scenario = { ...draw(plan.first + i, plan), mayBeFull: true }
-    const finding = tryOne(scenario)
+    const { finding, claims: { lost, lostInUse } = { lost: 0, lostInUse: 0 } } = tryOne(scenario)
+    collided.seeds += Number(lost > 0)
+    collided.lost += lost
+    collided.lostInUse += lostInUse
     if (finding === undefined) continue
     code = 1
     if (plan.goesOn) continue
     reportBreak(scenario, finding, plan.out)
     break
   }
+  if (plan.isAboutMesh)
+    process.stdout.write(
+      `${collided.lost} claims lost in ${collided.seeds} seeds, ${collided.lostInUse} of them while in use\n`,
+    )
   return code
 }
 
-function tryOne(scenario: SeededScenario): Finding | undefined {
+function tryOne(scenario: SeededScenario): Verdict {
   const startedAt = performance.now()
-  const { finding, strikes, isFull } = verdictOf(scenario)
+  const result = verdictOf(scenario)
+  const { finding, strikes, isFull } = result
   const seconds = ((performance.now() - startedAt) / 1000).toFixed(1)
   const kinds = scenario.faults.map(({ fault }) => fault).join(' ')
   const verdict =
@@ -94,7 +108,7 @@ function tryOne(scenario: SeededScenario): Finding | undefined {
   process.stdout.write(
     `seed ${seed}  ${members.count} members  ${mix}  ${strikes} strikes of ${kinds}  ${verdict}  ${seconds} s\n`,
   )
-  return finding
+  return result
 }
 
 function reportBreak(scenario: SeededScenario, finding: Finding, out: string): void {

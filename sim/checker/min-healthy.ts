@@ -54,6 +54,8 @@ export class MinHealthyChecker implements TaskWatcher {
     const job = view.job(stopped.job)
     const body = view.allocation(allocation)?.body
     if (job?.spec.type !== 'service' || !(body?.healthy || body?.wasHealthy) || !wasServing) return
+    // Its node has lost its block, so it served nobody.
+    if (view.hostOf({ member: machine.id, body }) === undefined) return
     if (stopped.slot >= job.count || this.#ledger.wasStoppedByHand(allocation)) return
     if (!this.#calm.holdsSince(nowUs) || this.#isServed(stopped, nowUs)) return
     this.checked++

@@ -9,6 +9,7 @@ import { shortage, subtract } from '../../protocol/records/job/resources.ts'
 import { mayBorrow } from '../../protocol/records/quota.ts'
 import { harmOf } from '../machine/harm.ts'
 import type { Machine } from '../machine/machine.ts'
+import type { Tunnels } from '../machine/tunnels.ts'
 import type { Simulator } from '../simulator/simulator.ts'
 import { measures, type Taken, useOfFolder, useOfSlot } from './quotas.ts'
 
@@ -20,10 +21,12 @@ export class Waiting {
   wasFull = false
   readonly #simulator: Simulator
   readonly #mayBeFull: boolean
+  readonly #tunnels: Tunnels | undefined
   /** The jobs whose quarantine was found too long to wait for. */
   readonly #longQuarantined = new Set<string>()
 
-  constructor(simulator: Simulator, mayBeFull: boolean) {
+  constructor(simulator: Simulator, mayBeFull: boolean, tunnels?: Tunnels) {
+    this.#tunnels = tunnels
     this.#simulator = simulator
     this.#mayBeFull = mayBeFull
   }
@@ -35,11 +38,21 @@ export class Waiting {
     const holders = this.#holdersOf(job, slot, witness)
     if (holders.some(({ isDestroyed }) => isDestroyed)) return true
     if (isSplit(job, slot, witness)) return true
-    if (!this.#mayBeFull) return false
-    const machines = holders.length > 0 ? holders : this.#simulator.up()
+    const all = holders.length > 0 ? holders : this.#simulator.up()
+    const machines = all.filter((machine) => !this.#lacksMesh(machine, job))
+    if (!this.#mayBeFull) return machines.length === 0
     const isFull = !machines.some((machine) => hasRoom(machine, job))
     this.wasFull ||= isFull
     return isFull
+  }
+
+  /** While the mesh is on, a machine that cannot run it or has found no block takes no job with ports. */
+  #lacksMesh(machine: Machine, { activeSpec }: JobView): boolean {
+    if (this.#tunnels === undefined || !machine.isUp) return false
+    const view = machine.core.view()
+    if (!view.meshSetting()?.isOn || activeSpec.tasks.every(({ ports }) => ports.length === 0))
+      return false
+    return this.#tunnels.isUnable(machine) || view.nodeBody(machine.id)?.lacksBlock === true
   }
 
   #isQuarantined({ id, activeSpec, quarantine }: JobView, witness: Machine): boolean {

@@ -10,8 +10,6 @@ export const undrawnCommands: { readonly [type in CommandType]?: string } = {
   'use-join-token': onlyForAgents,
   'certify-nodes': onlyForAgents,
   'lock-cluster': onlyForAgents,
-  'rotate-key': onlyForAgents,
   'set-upgrade': onlyForAgents,
-  'set-mesh': 'simulated nodes do not report on the mesh yet',
   'reseal-secret': 'it follows a key rotation, and changes no value that a task gets',
 }

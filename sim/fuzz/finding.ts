@@ -2,6 +2,7 @@
  * Names what a run broke: the promise, or the exception without its numbers. Two runs with the same name broke the
  * same, so the fuzzer can ask whether a smaller scenario still breaks it.
  */
+import type { Tunnels } from '../machine/tunnels.ts'
 import { Run, type SeededScenario } from '../scenario/run.ts'
 
 export interface Finding {
@@ -16,6 +17,8 @@ export interface Verdict {
   readonly strikes: number
   /** True if a slot was right to wait because it fitted on no machine. */
   readonly isFull: boolean
+  /** Undefined without the mesh. */
+  readonly claims?: Tunnels['counts'] | undefined
 }
 
 export function verdictOf(scenario: SeededScenario): Verdict {
@@ -31,7 +34,7 @@ export function judge(run: Run): Verdict {
   const isFull = run.waiting.wasFull
   const [text] = run.violations
   const finding = text === undefined ? undefined : { name: promiseOf(text), text }
-  return { finding, strikes: strikesOf(run), isFull }
+  return { finding, strikes: strikesOf(run), isFull, claims: run.tunnels?.counts }
 }
 
 /** The promise at the beginning of a violation: `S4: web runs …`, `S1 at 12 µs: …`, `boot: members: …`. */

@@ -10,10 +10,13 @@ import type { FaultName } from '../scenario/fault-shape.ts'
 import { promises, scenarioSchema } from '../scenario/shape.ts'
 import { type Dice, type FeatureName, features, machineCpu, type Part } from './features.ts'
 import { drawFocus } from './focus.ts'
+import { drawMesh, hasMesh } from './mesh.ts'
 
 export interface MixedLimits {
   readonly membersMin: number
   readonly membersMax: number
+  /** Each scenario has the mesh, and is short. Otherwise one in four has it. */
+  readonly isAboutMesh?: boolean
 }
 
 export const usualMembers: MixedLimits = { membersMin: 3, membersMax: 7 }
@@ -69,7 +72,7 @@ export function drawMixedScenario(seed: number, limits = usualMembers): SeededSc
   const dice: Dice = { random, members, folder: () => random.pick(folders)! }
   const parts: Part[] = names.map((name) => features[name](dice))
   const acts = [...new Set(parts.flatMap((part) => part.acts ?? [])), 'forget']
-  const isLong = random.chance(1, 8)
+  const isLong = random.chance(1, 8) && !limits.isAboutMesh
   const drawn = {
     name: `mixed-${seed}`,
     about: names.join(', '),
@@ -92,7 +95,7 @@ export function drawMixedScenario(seed: number, limits = usualMembers): SeededSc
       ...parts.flatMap((part) => part.faults ?? []),
     ],
     start: 'warm',
-    durations: { safety: isLong ? '260s' : '110s', liveness: '400s' },
+    durations: { safety: isLong ? '260s' : limits.isAboutMesh ? '60s' : '110s', liveness: '400s' },
     idleKnobs: 'tell',
     mayBeFull: true,
     promises: [...promises],
@@ -103,7 +106,13 @@ export function drawMixedScenario(seed: number, limits = usualMembers): SeededSc
     faults: focus.faults,
     workload: [...drawn.workload, ...focus.workload],
   }
-  const checked = check(scenarioSchema, { ...drawn, ...focused })
+  const { workload, faults } = { ...drawn, ...focused }
+  const mesh = (limits.isAboutMesh || hasMesh(seed)) && drawMesh(seed)
+  const meshed = mesh && {
+    workload: [...workload, ...mesh.workload],
+    faults: [...faults, ...mesh.faults],
+  }
+  const checked = check(scenarioSchema, { ...drawn, ...focused, ...meshed })
   if (!checked.ok)
     throw new Error(`seed ${seed} draws no scenario: ${JSON.stringify(checked.issues)}`)
   return { ...checked.value, seed }

@@ -72,6 +72,7 @@ export function strike(fault: FaultShape, scene: Scene): Undo {
         scene,
         even(scene.random, countRange(fault.count)),
         durationUs(fault.skew ?? '0s'),
+        fault.besideSeed ?? false,
       )
     case 'flood':
       return each(scene, (machine) => flood(scene, machine, fault.perSecond))
@@ -310,14 +311,21 @@ function endDrain(simulator: Simulator, machine: Machine, tries: number): void {
     })
 }
 
-function addMembers({ simulator, tally, random }: Scene, count: number, skewUs: number): Undo {
+function addMembers(
+  { simulator, tally, random }: Scene,
+  count: number,
+  skewUs: number,
+  isBesideSeed: boolean,
+): Undo {
   // New nodes that reach only each other would be a cluster of their own.
   const known = simulator.up().filter(hasJoined)
   for (let i = 0; i < count; i++) {
     const machine = simulator.addMachine(undefined, { joins: true })
     if (skewUs > 0) machine.clock.jump(random.below(2 * skewUs + 1) - skewUs)
     // A new agent is told of several members to join, since one may die before it answers.
-    machine.start(random.sample([...known], 3))
+    const seeds = random.sample([...known], 3)
+    if (isBesideSeed && seeds[0]) simulator.network.placeBeside(machine.index, seeds[0].index)
+    machine.start(seeds)
     tally.effect++
   }
   return () => {}

@@ -27,14 +27,14 @@ export interface NetworkKnobs {
 
 /** Stops what one group of machines sends to another. A network that is cut in both directions has two barriers. */
 export class Barrier {
-  readonly from: ReadonlySet<number>
-  readonly to: ReadonlySet<number>
+  readonly from: Set<number>
+  readonly to: Set<number>
   /** How many messages it has stopped. */
   blocked = 0
 
   constructor(from: ReadonlySet<number>, to: ReadonlySet<number>) {
-    this.from = from
-    this.to = to
+    this.from = new Set(from)
+    this.to = new Set(to)
   }
 
   stops(from: number, to: number): boolean {
@@ -108,6 +108,12 @@ export class Network {
 
   raise(barrier: Barrier): void {
     this.#barriers.add(barrier)
+  }
+
+  /** Puts a new machine on the side of each barrier on which the other one is. */
+  placeBeside(machine: number, other: number): void {
+    for (const { from, to } of this.#barriers)
+      for (const side of [from, to]) if (side.has(other)) side.add(machine)
   }
 
   lower(barrier: Barrier): void {

@@ -135,6 +135,8 @@ export const faultSchema = refine(
       count: counts(1, limits.members),
       /** The wall clocks of the new members are ahead or behind by up to this. */
       skew: optional(duration),
+      /** Each is on the side of a network partition on which its first seed is. Otherwise it reaches both sides. */
+      besideSeed: optional(boolean()),
     }),
     /** Sends nonsense to each target, so many messages a second, from strangers and from members. */
     flood: object({ fault: literal('flood'), ...striking, perSecond: integer(1, 100_000) }),

@@ -7,17 +7,19 @@
  */
 import { Random } from '../../protocol/base/random.ts'
 import type { Resources } from '../../protocol/records/job/resources.ts'
-import { durationUs } from '../base/quantity.ts'
+import { durationUs, sharePpm } from '../base/quantity.ts'
 import { BlastRadius } from '../checker/blast-radius.ts'
 import { Calm } from '../checker/calm.ts'
 import { divergences, doMembersAgree, findingsMax, isConverged } from '../checker/convergence.ts'
 import { ConversionChecker } from '../checker/conversions.ts'
 import { lostWrites } from '../checker/durability.ts'
+import { MeshChecker } from '../checker/mesh.ts'
 import { MinHealthyChecker } from '../checker/min-healthy.ts'
 import { QuotaChecker } from '../checker/quotas.ts'
 import { watchStarts } from '../checker/starts.ts'
 import { VolumeChecker } from '../checker/volumes.ts'
 import { Waiting } from '../checker/waiting.ts'
+import { Tunnels } from '../machine/tunnels.ts'
 import { Sampler, sampleUs } from '../metrics/sample.ts'
 import { Nemesis } from '../nemesis/nemesis.ts'
 import { Topology } from '../network/topology.ts'
@@ -83,6 +85,9 @@ export class Run {
   readonly minHealthy: MinHealthyChecker
   readonly quotas: QuotaChecker
   readonly waiting: Waiting
+  /** Both are undefined unless the scenario has the mesh. */
+  readonly tunnels: Tunnels | undefined
+  readonly mesh: MeshChecker | undefined
   phase: Phase = 'boot'
   bootUs: number | undefined
   healedUs: number | undefined
@@ -109,12 +114,16 @@ export class Run {
     const { ledger } = this.workload
     const { promises, workload, mayBeFull = false } = scenario
     const calm = new Calm(simulator, this.nemesis)
-    this.waiting = new Waiting(simulator, mayBeFull)
+    const mesh = workload.find((entry) => entry.load === 'mesh')
+    this.tunnels = mesh && new Tunnels(simulator, new Random(seed + 4), sharePpm(mesh.unable))
+    this.waiting = new Waiting(simulator, mayBeFull, this.tunnels)
+    this.mesh = this.tunnels && new MeshChecker(simulator, this.tunnels, this.waiting.isRight)
     this.minHealthy = new MinHealthyChecker(calm, ledger, violations)
     this.quotas = new QuotaChecker(simulator, calm, ledger, violations)
     if (promises.includes('S9')) simulator.taskWatchers.push(this.minHealthy)
     if (promises.includes('quotas')) simulator.taskWatchers.push(this.quotas)
     if (simulator.taskWatchers.length > 0) this.#calm = calm
+    if (this.mesh !== undefined) simulator.taskWatchers.push(this.mesh)
     if (promises.includes('S5') || workload.some((load) => 'singleton' in load || 'onLost' in load))
       simulator.taskWatchers.push(new ConversionChecker(violations))
   }
@@ -182,7 +191,8 @@ export class Run {
       if (this.phase === 'liveness' && rounds++ % tidyRounds === 0) this.workload.tidyUp()
       // A task may have taken a machine down, which can have the only copy of a write until it is back.
       const areAllUp = () => this.simulator.machines.every((each) => each.isUp || each.isDestroyed)
-      if (mayRest && areAllUp() && isConverged(this.simulator, this.waiting.isRight)) return true
+      const isQuiet = mayRest && areAllUp() && isConverged(this.simulator, this.waiting.isRight)
+      if (isQuiet && !this.mesh?.findings().length) return true
       if (this.simulator.nowUs >= endUs) return false
       yield* this.#advance(Math.min(everyUs, endUs - this.simulator.nowUs))
     }
@@ -195,6 +205,7 @@ export class Run {
     while (simulator.nowUs < endUs && !doMembersAgree(simulator, agreePairs))
       yield* this.#advance(sampleUs / 10)
     this.violations.push(...divergences(simulator, findingsMax, this.waiting.isRight))
+    this.violations.push(...(this.mesh?.findings().slice(0, findingsMax) ?? []))
   }
 
   /** Lets simulated time pass in steps, and takes the samples that are due. */
@@ -243,12 +254,12 @@ function simulatorOptions(
     encode,
     ...(workload.some(({ load }) => load === 'fill-state') && { shareWeight: smallShareWeight }),
     ...(cpuCost && { cpuCost }),
-    // The rows of quiet members would go on without the agent, and a door reads the time of its core.
+    // The rows of quiet members would go on without the agent, and doors and tunnels read the time of its core.
     fullCoresOnly:
       fullCoresOnly ||
       cpuCost === true ||
       faults.some(({ fault }) => fault === 'freeze') ||
-      workload.some(({ load }) => load === 'framework'),
+      workload.some(({ load }) => load === 'framework' || load === 'mesh'),
     capacity: (machine) => capacityOf(topology, machine),
     labels: (machine) => labelsOf(topology, machine),
     ...machines,

@@ -143,7 +143,7 @@ const durationsSchema = object({
  * The promises that a run can check. The expectation `moves = 0` checks S7; S8 has a test of its own.
  * S9 and `quotas` are checked only if the scenario names them.
  */
-export const promises = ['S1', 'S2', 'S3', 'S4', 'S5', 'S6', 'S9', 'S11', 'quotas'] as const
+export const promises = ['S1', 'S2', 'S3', 'S4', 'S5', 'S6', 'S9', 'S11', 'S13', 'quotas'] as const
 
 /** For example `detection.p99 <= 3.5s`. The measures are in measure.ts. */
 const expectation: Schema<string> = text({ min: 1, max: 120 })

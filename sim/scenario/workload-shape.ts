@@ -21,10 +21,12 @@ import {
   union,
   withDefault,
 } from '../../protocol/base/schema.ts'
+import { rangeProblem } from '../../protocol/mesh/range.ts'
 import { poolsFields } from '../../protocol/placement/pools/pool.ts'
 import { autoscaleSchema } from '../../protocol/records/job/autoscale.ts'
 import { deviceCounts } from '../../protocol/records/job/device-amounts.ts'
 import { shortName } from '../../protocol/records/job/job-id.ts'
+import { meshDefaults } from '../../protocol/records/mesh.ts'
 import { intervalSchema, optionFields } from '../../protocol/records/rebalance.ts'
 import { scenarioLimits as limits } from '../base/limits.ts'
 import { counts, duration, durationRange, share } from '../base/quantity.ts'
@@ -70,6 +72,8 @@ const sizeFields = {
   minHealthy: optional(text({ max: 4, pattern: /^(100|[1-9]?[0-9])%$/, hint: 'must be a share' })),
   /** The tasks have this `stopGrace`, and take all of it to stop. */
   stopGrace: optional(duration),
+  /** The tasks ask for addresses of their own, which they get while the mesh is on. */
+  ownAddress: optional(boolean()),
   /** The slots of the jobs are strict: see `singleton` in a job. */
   singleton: optional(boolean()),
   /** The slots only keep their CPU and memory from others: see `reservation` in a job. */
@@ -219,6 +223,8 @@ const operatorActs = literal(
   'quorum-write',
   'quorum-read',
   'conflict',
+  'mesh',
+  'revoke',
 )
 
 /** An operator gives commands about the jobs and nodes that there are, at random moments (workload/operator.ts). */
@@ -229,6 +235,21 @@ const commandsSchema = object({
   /** The mean interval between two commands. */
   mean: duration,
   acts: list(operatorActs, 100, 1),
+})
+
+/** An admin switches the mesh on, as with `starling mesh on --force`. The act `mesh` then switches it off and on. */
+const meshSchema = object({
+  load: literal('mesh'),
+  at: withDefault(duration, '0s'),
+  cidr: withDefault(
+    refine(text({ max: 18 }), (cidr, path, complain) => {
+      const problem = rangeProblem(cidr)
+      if (problem !== undefined) complain(path, problem)
+    }),
+    meshDefaults.cidr,
+  ),
+  /** The share of the machines that cannot run the mesh. */
+  unable: withDefault(share, '0%'),
 })
 
 /** A client fills the first node's share of the replicated state (workload/state-filler.ts). */
@@ -270,6 +291,7 @@ export const workloadSchema = refine(
     framework: frameworkSchema,
     'volume-commands': volumeCommandsSchema,
     commands: commandsSchema,
+    mesh: meshSchema,
     'fill-state': fillStateSchema,
   }),
   (entry, path, complain) => {
@@ -288,6 +310,7 @@ export type MachinesShape = Infer<typeof machinesSchema>
 export type RebalanceShape = Infer<typeof rebalanceSchema>
 export type VolumeCommandsShape = Infer<typeof volumeCommandsSchema>
 export type CommandsShape = Infer<typeof commandsSchema>
+export type MeshShape = Infer<typeof meshSchema>
 export type OperatorAct = Infer<typeof operatorActs>
 export type FrameworkShape = Infer<typeof frameworkSchema>
 export type ActShape = Infer<typeof actSchema>

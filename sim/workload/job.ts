@@ -22,6 +22,7 @@ export type Sizes = Pick<
   | 'constraints'
   | 'runs'
   | 'lifetimes'
+  | 'ownAddress'
   | 'singleton'
   | 'reserves'
   | 'onLost'
@@ -74,7 +75,7 @@ export function drawJob(id: string, sizes: Sizes, random: Random): DrawnJob {
   const isChecked = typeof healthyUs === 'number'
   const task = {
     name: 'main',
-    process: { command: sleepCommand(runsUs) },
+    process: { command: sleepCommand(runsUs), ...(sizes.ownAddress && { ownAddress: true }) },
     env: {
       EDITION: String(random.below(1_000_000)),
       ...drawHarm(sizes, random),

@@ -8,6 +8,7 @@ import type { Random } from '../../protocol/base/random.ts'
 import type { Command } from '../../protocol/contract/request.ts'
 import type { ClusterView, JobView } from '../../protocol/contract/view.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
+import { wholeCluster } from '../../protocol/records/trust.ts'
 import type { OperatorAct } from '../scenario/workload-shape.ts'
 import type { Simulator } from '../simulator/simulator.ts'
 import { settingName } from './job.ts'
@@ -86,6 +87,19 @@ const commands: Commands = {
     return { type: 'label-node', member: random.pick(view.nodes())!.id, labels, ...write }
   },
   forget: ({ simulator, random }) => random.pick(forgetting(simulator)),
+  revoke: ({ view, simulator }) => {
+    const gone = simulator.machines.filter(({ isDestroyed }) => isDestroyed)
+    const revoked = gone.map(({ id: member, name }) => ({ member, name }))
+    const held = kinds.rotation.read(view.record(kinds.rotation.key(wholeCluster))?.body ?? null)
+    const rotation = { number: (held?.number ?? 0) + 1, key: 'simulated', graceUntil: 0, revoked }
+    return gone.length > 0
+      ? { type: 'rotate-key', rotation, isLocking: false, ...write }
+      : undefined
+  },
+  mesh: ({ view }) => {
+    const setting = view.meshSetting()
+    return setting && { type: 'set-mesh', isOn: !setting.isOn, isForced: true, ...write }
+  },
   variable: ({ random }) => settingVariable(random),
   secret: ({ random }) =>
     random.chance(1, 4)

@@ -22,6 +22,7 @@ import type {
   CommandsShape,
   JobsShape,
   MachinesShape,
+  MeshShape,
   RebalanceShape,
   TrafficShape,
   VolumeCommandsShape,
@@ -94,6 +95,7 @@ export class Workload {
       else if (entry.load === 'rebalance') this.#playRebalance(entry)
       else if (entry.load === 'volume-commands') this.#playVolumeCommands(entry, endUs)
       else if (entry.load === 'commands') this.#playCommands(entry, endUs)
+      else if (entry.load === 'mesh') this.#playMesh(entry)
       else if (entry.load === 'fill-state')
         this.#after(durationUs(entry.at), () => this.#playFillState())
       else if (entry.load === 'framework')
@@ -160,6 +162,11 @@ export class Workload {
     const provider = new Provider(this.#simulator, entry)
     this.providers.push(provider)
     this.#repeat(lookUs, () => provider.look())
+  }
+
+  #playMesh({ at, cidr }: MeshShape): void {
+    const command = { type: 'set-mesh', isOn: true, cidr, isForced: true, copies: null } as const
+    this.#after(durationUs(at), () => this.#command(() => [command]))
   }
 
   #playFillState(): void {
