@@ -15,7 +15,7 @@ import { drawMesh, hasMesh } from './mesh.ts'
 export interface MixedLimits {
   readonly membersMin: number
   readonly membersMax: number
-  /** Each scenario has the mesh, and is short. Otherwise one in four has it. */
+  /** Each scenario has the mesh and one other feature, and is short. Otherwise one in four has it. */
   readonly isAboutMesh?: boolean
 }
 
@@ -67,7 +67,8 @@ export function drawMixedScenario(seed: number, limits = usualMembers): SeededSc
   const more = (): number => random.below(limits.membersMax - limits.membersMin + 1)
   // Some faults strike two members.
   const members = Math.max(2, limits.membersMin + Math.min(more(), more()))
-  const names = random.sample(Object.keys(features) as FeatureName[], 2 + random.below(3)).sort()
+  const featureCount = limits.isAboutMesh ? 1 : 2 + random.below(3)
+  const names = random.sample(Object.keys(features) as FeatureName[], featureCount).sort()
   const folders = names.includes('quotas') ? [{}, { folder: 'lab' }, { folder: 'data' }] : [{}]
   const dice: Dice = { random, members, folder: () => random.pick(folders)! }
   const parts: Part[] = names.map((name) => features[name](dice))
@@ -87,7 +88,7 @@ export function drawMixedScenario(seed: number, limits = usualMembers): SeededSc
     workload: [
       ...parts.flatMap(({ workload }) => workload),
       { load: 'commands', at: '10s', mean: '12s', acts },
-      ...drawFullState(seed),
+      ...(limits.isAboutMesh ? [] : drawFullState(seed)),
     ],
     faults: [
       ...drawFaults(random, isLong),
