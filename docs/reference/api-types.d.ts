@@ -357,6 +357,15 @@ export interface Routes {
     input: { query?: { w?: number }; body: Schemas["MeshSwitch"] }
     output: Schemas["Written"]
   }
+  "GET /v1/network-policies": { input: object; output: Schemas["NetworkPolicies"] }
+  "PUT /v1/isolation/{name}": {
+    input: { params: { name: string }; query?: { w?: number }; body: Schemas["Isolation"] }
+    output: Schemas["Written"]
+  }
+  "DELETE /v1/isolation/{name}": {
+    input: { params: { name: string }; query?: { w?: number } }
+    output: Schemas["Written"]
+  }
   "POST /v1/webhooks/{name}/events": {
     input: { params: { name: string }; body: Schemas["OfferedEvents"] }
     output: Schemas["SettledEvents"]
@@ -3219,6 +3228,60 @@ export interface Schemas {
     tunnel?: "wireguard" | "none"
     force?: boolean
   }
+  NetworkPolicies: {
+    enforced: boolean
+    isolated: ReadonlyArray<{ folder: string; allow: ReadonlyArray<string> }>
+    policies: ReadonlyArray<{
+      folder: string
+      name: string
+      rules: {
+        match: ReadonlyArray<{
+          key: string
+          operator: "in" | "not-in" | "exists" | "absent"
+          values?: ReadonlyArray<string>
+        }>
+        ingress?: ReadonlyArray<{
+          peers?: ReadonlyArray<{
+            folder?: string
+            folderMatch?: ReadonlyArray<{
+              key: string
+              operator: "in" | "not-in" | "exists" | "absent"
+              values?: ReadonlyArray<string>
+            }>
+            labels?: Record<string, string>
+            match?: ReadonlyArray<{
+              key: string
+              operator: "in" | "not-in" | "exists" | "absent"
+              values?: ReadonlyArray<string>
+            }>
+            cidr?: string
+            except?: ReadonlyArray<string>
+          }>
+          ports?: ReadonlyArray<{ port?: number; endPort?: number; name?: string; protocol?: "tcp" | "udp" }>
+        }>
+        egress?: ReadonlyArray<{
+          peers?: ReadonlyArray<{
+            folder?: string
+            folderMatch?: ReadonlyArray<{
+              key: string
+              operator: "in" | "not-in" | "exists" | "absent"
+              values?: ReadonlyArray<string>
+            }>
+            labels?: Record<string, string>
+            match?: ReadonlyArray<{
+              key: string
+              operator: "in" | "not-in" | "exists" | "absent"
+              values?: ReadonlyArray<string>
+            }>
+            cidr?: string
+            except?: ReadonlyArray<string>
+          }>
+          ports?: ReadonlyArray<{ port?: number; endPort?: number; name?: string; protocol?: "tcp" | "udp" }>
+        }>
+      }
+    }>
+  }
+  Isolation: { allow?: ReadonlyArray<string> }
   OfferedEvents: {
     events: ReadonlyArray<{
       id: string
@@ -3360,7 +3423,7 @@ export interface Schemas {
       cidr: string
       mtu: number
       tunnel: "wireguard" | "none"
-    } | { kind: "preemption"; name: "cluster" } | {
+    } | { kind: "isolation"; name: string; isolation: unknown } | { kind: "networkPolicy"; name: string; policy: unknown } | { kind: "preemption"; name: "cluster" } | {
       kind: "rebalancePolicy"
       name: "cluster"
       policy: {
@@ -3403,7 +3466,7 @@ export interface Schemas {
     cidr: string
     mtu: number
     tunnel: "wireguard" | "none"
-  } | { kind: "preemption"; name: "cluster" } | {
+  } | { kind: "isolation"; name: string; isolation: unknown } | { kind: "networkPolicy"; name: string; policy: unknown } | { kind: "preemption"; name: "cluster" } | {
     kind: "rebalancePolicy"
     name: "cluster"
     policy: {

@@ -460,7 +460,7 @@ export class Agent {
 
   #createPerformer(): Performer {
     const { settings, logger, machine } = this.#init
-    const { artifacts, volumes, variables, discovery } = this.#features
+    const { artifacts, volumes, variables, discovery, networkPolicy } = this.#features
     const local = () => localView(this.view())
     const viewFor = (task: TaskSpec) => (hasHostNetwork(task) ? local() : this.view())
     return new Performer({
@@ -484,6 +484,7 @@ export class Agent {
       guards: createGuards(settings.data, this.#clock, logger),
       taskFiles: variables.taskFiles,
       resolverFor: (job) => discovery.names.resolverFor(job),
+      networkFor: networkPolicy.prepare,
       tell: (event) => this.#driver.tell(event),
       reply: (request, reply) => this.#driver.reply(request, reply),
       notify: (notification) => this.#notifications.publish(notification),

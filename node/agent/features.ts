@@ -24,6 +24,7 @@ import { joinFeature } from '../features/join/feature.ts'
 import { meshFeature } from '../features/mesh/feature.ts'
 import { meshFlagFeature } from '../features/mesh-flag/feature.ts'
 import { metricsFeature } from '../features/metrics/feature.ts'
+import { networkPolicyFeature } from '../features/network-policy/feature.ts'
 import { packagesFeature } from '../features/packages/feature.ts'
 import { poolsFeature } from '../features/pools/feature.ts'
 import { quotasFeature } from '../features/quotas/feature.ts'
@@ -46,6 +47,11 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
   const autoscale = autoscaleFeature(context)
   const trust = trustFeature(context, settings.joinToken)
   const kubernetes = kubernetesFeature(context)
+  const networkPolicy = networkPolicyFeature(
+    context,
+    settings.serviceCidr,
+    kubernetes.loadFolderLabels,
+  )
   const ingressPorts = settings.ingress && portsOf(settings.ingress)
   const agent = agentOf(context, artifacts, kubernetes.admitJob)
   return {
@@ -63,6 +69,7 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
     pools: poolsFeature(context, settings.pools),
     mesh: meshFeature(context),
     meshFlag: meshFlagFeature(context, settings.mesh),
+    networkPolicy,
     discovery: discoveryFeature(context, settings, ingressPorts, autoscale),
     exporters: exportersFeature(context, settings.outlets),
     ingress: ingressFeature(context, settings.ingress, kubernetes.loadRouteSource, autoscale),

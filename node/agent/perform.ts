@@ -52,7 +52,12 @@ import type { Guards } from '../tasks/runtime/guard/guards.ts'
 import type { CheckMonitor } from '../tasks/runtime/health.ts'
 import { startTask, stopTask } from '../tasks/runtime/hooks.ts'
 import type { PortTable } from '../tasks/runtime/ports.ts'
-import { type Runtime, RuntimeFailure } from '../tasks/runtime/runtime.ts'
+import {
+  type Runtime,
+  RuntimeFailure,
+  type TaskNetwork,
+  type TaskStart,
+} from '../tasks/runtime/runtime.ts'
 import type { Runtimes } from '../tasks/runtime/runtimes.ts'
 import type { Secrets } from '../tasks/secrets/secrets.ts'
 import { asksForPeers } from '../tasks/services/peers.ts'
@@ -93,6 +98,8 @@ export interface World {
   readonly transfers: Pick<VolumeTransfers, 'send'>
   /** Where the tasks of a job find their DNS resolver, if they have one of their own. */
   resolverFor(job: JobId): Promise<string | undefined>
+  /** Resolves when the rules for a task on the mesh are in place. */
+  networkFor(task: TaskStart): Promise<TaskNetwork>
   tell(event: Event): void
   reply(request: RequestId, reply: Reply): void
   notify(notification: Notification): void
@@ -249,7 +256,7 @@ export class Performer {
   #watch(effect: WatchChecks): void {
     const task = runnableTask(this.#placed(effect))
     this.#world.taskFiles.watch(() => this.#placed(effect))
-    this.#world.checks.watch(effect.allocation, task, effect.ports, effect.isUp)
+    this.#world.checks.watch(effect.allocation, task, effect.ports, effect.isUp, effect.mesh)
   }
 
   async #knock(member: MemberId): Promise<void> {
@@ -295,7 +302,8 @@ export class Performer {
     const files = this.#world.artifacts.prepare(start)
     const volumes = this.#world.volumes.prepare(effect).then((own) => [...own, ...directories])
     const links = this.#world.taskFiles.prepare(placed)
-    for (const each of [volumes, links]) each.catch(() => undefined)
+    const network = start.mesh && this.#world.networkFor(start)
+    for (const each of [volumes, links, network]) each?.catch(() => undefined)
     const { guardedUntil } = effect
     const guard = guardedUntil !== undefined && {
       guard: this.#world.guards.guardFor(start, guardedUntil),
@@ -305,6 +313,7 @@ export class Performer {
       ...whole,
       imageDigest: effect.imageDigest,
       resolver,
+      network,
       volumes,
       links,
       mayBegin,
@@ -328,8 +337,13 @@ export class Performer {
   #placed(effect: StartTask | WatchChecks): PlacedTask {
     const { name: node, machine } = this.#world.node
     const advertised = effect.mesh?.host ?? machine.advertised
-    const host = hasHostNetwork(effect.task) ? (effect.mesh?.host ?? machine.bind) : advertised
-    const address = this.#world.slotAddress(effect.job, effect.slot)
+    const own = effect.mesh?.address
+    const host = hasHostNetwork(effect.task)
+      ? (own ?? effect.mesh?.host ?? machine.bind)
+      : advertised
+    // Such a task binds `{starling.address}`, and its own address makes the virtual IP unnecessary.
+    const bound = effect.task.docker?.hasAddress ? own : undefined
+    const address = bound ?? this.#world.slotAddress(effect.job, effect.slot)
     const { allocation, task, volumes = [] } = effect
     const pathOf = (volume: TaskVolume) =>
       task.docker
@@ -372,7 +386,8 @@ export class Performer {
   }
 }
 
-function needsOnlyDirectory({ task, volumes = [] }: StartTask): boolean {
+function needsOnlyDirectory({ task, volumes = [], mesh }: StartTask): boolean {
+  if (mesh?.address !== undefined) return false
   const { process, artifacts = [], files = [] } = task
   return process !== undefined && volumes.length + artifacts.length + files.length === 0
 }

@@ -10,3 +10,9 @@ export function isProxied(remoteAddress: string | undefined): boolean {
 
 /** An agent that passes a request on to another one names itself in this header. */
 export const forwardedHeader = 'x-starling-forwarded-by'
+
+/**
+ * The group of the service proxy and the ingress under an agent of root. Network policies trust its connections. No
+ * distribution gives the number out.
+ */
+export const proxyGroup = 65_529

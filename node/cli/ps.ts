@@ -72,6 +72,7 @@ export function showAllocations(
     return each.reason ?? (isOver ? undefined : failure?.reason)
   }
   const hasAddress = allocations.some(({ address }) => address !== undefined)
+  const hasIp = allocations.some(({ meshAddress }) => meshAddress !== undefined)
   const hasReason = allocations.some((each) => reasonOf(each) !== undefined)
   const rows = allocations.map((each): Cell[] => [
     each.id,
@@ -83,11 +84,12 @@ export function showAllocations(
     showPorts(each.ports),
     String(each.tasks.reduce((sum, task) => sum + task.restarts, 0)),
     compactDuration(now - each.createdAt),
+    ...(hasIp ? [each.meshAddress ?? '-'] : []),
     ...(hasAddress ? [each.address ?? '-'] : []),
     ...(hasOld ? [each.current ? each.version : `${each.version} (old)`] : []),
     ...(hasReason ? [showReason(reasonOf(each))] : []),
   ])
-  const more = [hasAddress && 'ADDRESS', hasOld && 'VERSION', hasReason && 'REASON']
+  const more = [hasIp && 'IP', hasAddress && 'ADDRESS', hasOld && 'VERSION', hasReason && 'REASON']
   return table([...heads, ...more.filter((head) => head !== false)], rows)
 }
 

@@ -200,11 +200,14 @@ function showSlots({ job, allocations, why }: Status, now: number): string {
   const live = allocations.filter((each) => !hasEnded(each))
   const failures = failuresOf(allocations)
   const running = job.deployment?.runs ?? job.version
+  const hasIp = live.some(({ meshAddress }) => meshAddress !== undefined)
+  const ip = (text = '-'): string[] => (hasIp ? [text] : [])
   const rows = live.map((each): Cell[] => [
     String(each.slot),
     // A change that took no restart has brought the instance to the version that runs now.
     each.current ? running : each.version,
     each.node,
+    ...ip(each.meshAddress),
     stateCell(shownState(each)),
     each.healthy ? 'yes' : 'no',
     compactDuration(now - each.createdAt),
@@ -213,10 +216,19 @@ function showSlots({ job, allocations, why }: Status, now: number): string {
   const held = new Set(live.map(({ slot }) => slot))
   const empty = job.type === 'system' ? [] : why.slots.filter(({ slot }) => !held.has(slot))
   for (const { slot, state, reason } of empty)
-    rows.push([String(slot), '-', '-', stateCell(state), '-', '-', firstLine(reason) ?? ''])
+    rows.push([
+      String(slot),
+      '-',
+      '-',
+      ...ip(),
+      stateCell(state),
+      '-',
+      '-',
+      firstLine(reason) ?? '',
+    ])
   if (rows.length === 0) return ''
   rows.sort((a, b) => Number(a[0]) - Number(b[0]))
-  const heads = ['SLOT', 'VERSION', 'NODE', 'STATE', 'HEALTHY', 'AGE', 'LAST FAILURE']
+  const heads = ['SLOT', 'VERSION', 'NODE', ...ip('IP'), 'STATE', 'HEALTHY', 'AGE', 'LAST FAILURE']
   return table(rows.some((row) => row.at(-1) !== '') ? heads : heads.slice(0, -1), rows)
 }
 

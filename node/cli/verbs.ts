@@ -82,6 +82,7 @@ export const verbFiles: readonly VerbFile[] = [
   },
   { verbs: ['vars'], load: async () => (await import('./variables.ts')).addVariables },
   { verbs: ['conflicts'], load: async () => (await import('./conflicts.ts')).addConflicts },
+  { verbs: ['isolate'], load: async () => (await import('./isolate.ts')).addIsolate },
   {
     verbs: ['quotas', 'preemption'],
     load: async () => (await import('./quotas.ts')).addQuotas,

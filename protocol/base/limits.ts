@@ -232,6 +232,8 @@ export const limits = {
   rivalsCompared: 256,
   /** Quotas in the cluster: 4,096 × 300 B = 1.2 MB. */
   quotas: 4096,
+  /** Network policies in the cluster, and as many isolated folders. */
+  networkPolicies: 4096,
   /** Open permits of one keeper. Each request adds them up: 1,024 × 2 µs. */
   permits: 1024,
   /** Kinds of GPU slots that a score weighs: 16 candidates × 2 × 64 kinds × 8 devices = 16,000 comparisons. */

@@ -9,6 +9,7 @@ import { deploymentRules } from './deployment.ts'
 import { jobRules } from './job.ts'
 import { joinTokenRules } from './join-token.ts'
 import { meshRules } from './mesh.ts'
+import { networkPolicyRules } from './network-policy.ts'
 import { nodeRules } from './node.ts'
 import { quotaRules } from './quota.ts'
 import { readRules } from './read.ts'
@@ -36,6 +37,7 @@ const rules: Rules<CommandType> = {
   ...variableRules,
   ...volumeRules,
   ...quotaRules,
+  ...networkPolicyRules,
   ...readRules,
   ...conflictRules,
   ...togetherRules({ decide, keysOf }),

@@ -35,6 +35,11 @@ interface Consistency {
   readonly quorum?: 'required' | 'if-supported' | undefined
 }
 
+interface Restriction extends Write {
+  /** It comes from a backup, so it is accepted while the mesh is off. Its jobs then wait, and never run unprotected. */
+  readonly isRestored?: boolean
+}
+
 export interface DocumentChange {
   readonly name: string
   /** null deletes the document. */
@@ -196,6 +201,19 @@ export type Step =
   /** `quota` is what the client sent, or null to delete it. The core checks it. */
   | (Write &
       Condition & { readonly type: 'set-quota'; readonly folder: string; readonly quota: unknown })
+  /** `isolation` is what the client sent, or null to end the isolation. The core checks it. */
+  | (Restriction & {
+      readonly type: 'set-isolation'
+      readonly folder: string
+      readonly isolation: unknown
+    })
+  /** The same for `policy`. The folder is empty for the jobs that are in none. */
+  | (Restriction & {
+      readonly type: 'set-network-policy'
+      readonly folder: string
+      readonly name: string
+      readonly policy: unknown
+    })
   /** `keys` are those of the conflict's records. */
   | (Write & {
       readonly type: 'dismiss-conflict'

@@ -9,7 +9,7 @@ import { folderOf, foldersOf } from '../records/job/job-id.ts'
 import type { NetworkRules, PortRange, Rule } from '../records/job/network.ts'
 import { isPublished } from '../records/job/task.ts'
 import { kinds } from '../records/kinds.ts'
-import { type NetworkPolicy, topFolder } from '../records/network-policy.ts'
+import { type NetworkPolicy, topFolder, unreadablePolicy } from '../records/network-policy.ts'
 import { meets, policyLabelsOf } from './labels.ts'
 
 export interface PolicyRecords {
@@ -28,11 +28,15 @@ export interface Restrictions {
 
 export type RestrictedSpec = Pick<JobSpec, 'id' | 'labels' | 'tasks' | 'services' | 'network'>
 
-/** A policy that a later release has written may mean anything, so it closes its whole folder. */
-const unreadablePolicy: NetworkPolicy = { match: [], ingress: [], egress: [] }
-
-export function restrictionsOf(spec: RestrictedSpec, records: PolicyRecords): Restrictions {
-  const policies = policiesOf(spec, records)
+/** With `areLabelsUnknown`, each policy of the folder counts as selecting the job. */
+export function restrictionsOf(
+  spec: RestrictedSpec,
+  records: PolicyRecords,
+  areLabelsUnknown = false,
+): Restrictions {
+  const policies = policiesIn(folderOf(spec.id), records).filter(
+    ({ match }) => areLabelsUnknown || meets(policyLabelsOf(spec), match),
+  )
   const layersOf = (direction: keyof NetworkRules): Layer[] => {
     const added = policies.filter((policy) => policy[direction] !== undefined)
     const own = spec.network?.[direction]
@@ -59,15 +63,11 @@ export function policyPrefixOf(folder: string): string {
   return kinds.networkPolicy.key(folder || topFolder, '')
 }
 
-function policiesOf(spec: RestrictedSpec, records: PolicyRecords): NetworkPolicy[] {
-  const selecting: NetworkPolicy[] = []
-  for (const key of records.keys(policyPrefixOf(folderOf(spec.id)))) {
+function policiesIn(folder: string, records: PolicyRecords): NetworkPolicy[] {
+  return [...records.keys(policyPrefixOf(folder))].flatMap((key) => {
     const body = records.record(key)?.body ?? null
-    if (body === null) continue
-    const policy = kinds.networkPolicy.read(body) ?? unreadablePolicy
-    if (meets(policyLabelsOf(spec), policy.match)) selecting.push(policy)
-  }
-  return selecting
+    return body === null ? [] : [kinds.networkPolicy.read(body) ?? unreadablePolicy]
+  })
 }
 
 function isolationLayers(spec: RestrictedSpec, records: PolicyRecords): Layer[] {

@@ -2,7 +2,7 @@
  * The records that restrict connections: network policies, which select jobs of one folder by their labels, and
  * isolated folders. A restriction with an unknown field cannot be enforced, so these schemas keep none.
  */
-import { described, type Infer, list, object } from '../base/schema.ts'
+import { described, type Infer, list, object, withDefault } from '../base/schema.ts'
 import { folderPatternSchema, requirementsSchema, ruleFields } from './job/network.ts'
 
 export const networkPolicySchema = object({
@@ -15,10 +15,13 @@ export const networkPolicySchema = object({
 
 export type NetworkPolicy = Infer<typeof networkPolicySchema>
 
+/** A policy that a later release has written may mean anything, so it counts as one that closes its whole folder. */
+export const unreadablePolicy: NetworkPolicy = { match: [], ingress: [], egress: [] }
+
 export const isolationSchema = object({
   allow: described(
     'Other folders whose jobs may connect, each with its subfolders.',
-    list(folderPatternSchema, 63),
+    withDefault(list(folderPatternSchema, 63), []),
   ),
 })
 

@@ -66,16 +66,17 @@ export class TaskAccess {
   }
 
   /** A container with a network of its own cannot reach the loopback of its machine. */
-  #urlFor({ spec }: TaskStart): string | undefined {
+  #urlFor({ spec, mesh }: TaskStart): string | undefined {
     if (spec.docker?.network === 'none') return undefined
     const address = this.#init.apiAddress()
     if (address !== undefined) return `http://${address}`
     const url = this.#init.api()
-    return hasOwnNetwork({ spec }) && isLoopback(hostIn(url)) ? undefined : url
+    return hasOwnNetwork({ spec, mesh }) && isLoopback(hostIn(url)) ? undefined : url
   }
 }
 
-function hasOwnNetwork({ spec }: Pick<TaskStart, 'spec'>): boolean {
+function hasOwnNetwork({ spec, mesh }: Pick<TaskStart, 'spec' | 'mesh'>): boolean {
+  if (mesh?.address !== undefined) return true
   return spec.docker !== undefined && spec.docker.network !== 'host'
 }
 

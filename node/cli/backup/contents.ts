@@ -10,6 +10,8 @@ export const filePrefix = 'files/'
 const shownKinds: { readonly [kind: string]: string } = {
   mesh: 'setting',
   preemption: 'setting',
+  isolation: 'isolated folder',
+  networkPolicy: 'network restriction',
   secretValue: 'secret',
   documentValue: 'document',
 }

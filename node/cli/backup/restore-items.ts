@@ -1,4 +1,5 @@
 /** Chooses items of a backup, and restores them one by one. */
+import { folderOf, foldersOf } from '../../../protocol/records/job/job-id.ts'
 import { printable } from '../../base/printable.ts'
 import type { Client } from '../../client/client.ts'
 import { CommandFailure, Refusal } from '../../client/failure.ts'
@@ -68,7 +69,12 @@ export function choose(
   // Without these documents, a job of format 1 would get other arguments.
   const isOfFormat1 = ({ kind, name }: Restorable): boolean =>
     kind === 'document' && name.startsWith(format1Prefix)
-  return [...new Set([...items.filter(isOfFormat1), ...chosen])]
+  // A job must not come back without what restricts its connections.
+  const jobs = chosen.flatMap(({ kind, name }) => (kind === 'job' ? [name] : []))
+  const [own, outer] = [new Set(jobs.map(folderOf)), new Set(jobs.flatMap(foldersOf))]
+  const restricts = ({ kind, name }: Restorable): boolean =>
+    kind === 'isolation' ? outer.has(name) : kind === 'networkPolicy' && own.has(folderOf(name))
+  return [...new Set([...items.filter(isOfFormat1), ...items.filter(restricts), ...chosen])]
 }
 
 /** Throws the error again if it is no refusal. */

@@ -12,6 +12,7 @@ import {
   translateStack,
 } from '../../compat/compose/translate.ts'
 import { allNotes } from '../../compat/shared/conversion.ts'
+import type { NetworkPolicies } from '../../features/network-policy/routes.ts'
 import type { WrittenJob } from '../job-file.ts'
 import { enginesAmong, findHome, type Home, isLoopback, type Remembered, recall } from './home.ts'
 import { localImages, prepareImages } from './images.ts'
@@ -59,11 +60,12 @@ export async function prepareStack(
   project: Project,
   flags: StackFlags,
 ): Promise<PreparedStack> {
-  const [cluster, nodes, inFolder, remembered] = await Promise.all([
+  const [cluster, nodes, inFolder, remembered, hasMesh] = await Promise.all([
     client.get<Cluster>('/v1/cluster'),
     client.list<Node>('/v1/nodes'),
     jobsInFolder(client, project),
     recall(client, project),
+    isMeshOn(client),
   ])
   const present = inFolder.filter((job) => isOfStack(job, project))
   const home = findHome(client, cluster, nodes, flags.node ?? remembered.node)
@@ -74,6 +76,7 @@ export async function prepareStack(
     home: home.node,
     engineVolumes: [...remembered.volumes, ...adopted],
     isLoopback: nodes.every(({ address }) => isLoopback(address)),
+    hasMesh,
     isUnrestricted: flags.unrestricted,
   }
   // Nobody should wait for a build only to hear that the file is refused.
@@ -89,7 +92,7 @@ export async function prepareStack(
   const stack = accepted(translateStack(project, { ...around, images }))
   const warnings = [
     ...linesOf(allNotes(stack)),
-    ...warningsOfCluster(stack, cluster, around.isLoopback),
+    ...warningsOfCluster(stack, cluster, around.isLoopback || hasMesh),
     ...warningsOfHome(stack, home, remembered),
   ]
   for (const line of warnings) tell(`warning: ${line}`)
@@ -117,6 +120,16 @@ export async function prepareStack(
     home,
     remembered,
     nodes,
+  }
+}
+
+/** Agents of earlier releases do not have this route. */
+async function isMeshOn(client: Client): Promise<boolean> {
+  try {
+    return (await client.get<NetworkPolicies>('/v1/network-policies')).enforced
+  } catch (error) {
+    if (error instanceof CommandFailure && error.status === 404) return false
+    throw error
   }
 }
 
@@ -163,7 +176,7 @@ function requireHome(home: Home, jobs: readonly StackJob[]): void {
 function warningsOfCluster(
   { jobs }: TranslatedStack,
   cluster: Cluster,
-  isLoopback: boolean,
+  arePortsPrivate: boolean,
 ): string[] {
   const { servicePath, servicePathReason, name } = cluster
   const lacksNames = jobs.length > 1 && servicePath === 'host-ports'
@@ -171,7 +184,7 @@ function warningsOfCluster(
     lacksNames
       ? `On ${name} the services do not find each other by name: ${servicePathReason}.`
       : [],
-    !isLoopback && jobs.some(({ hasInnerPorts }) => hasInnerPorts)
+    !arePortsPrivate && jobs.some(({ hasInnerPorts }) => hasInnerPorts)
       ? 'Ports that are not published are open at a free port of their node, for whoever reaches that node.'
       : [],
   ].flat()

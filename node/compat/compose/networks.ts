@@ -1,10 +1,12 @@
 /**
- * The names and networks of a stack. All services of a cluster can reach each other and the world. So networks do no
- * harm as long as they only connect, and are refused where they keep something apart.
+ * The names and networks of a stack. All services of a cluster can reach each other and the world. So networks need
+ * nothing as long as they only connect. Those that keep something apart become network policies, which need the mesh.
  */
+import { jobNameLabel } from '../../../protocol/network-policy/labels.ts'
+import type { NetworkRules, Peer } from '../../../protocol/records/job/network.ts'
 import { childrenOf, type Entries, type Field, warnOf } from '../shared/field.ts'
 import { toName } from '../shared/values.ts'
-import { type Service, type Stack, unenforced } from './stack.ts'
+import { type Service, type Stack, stackLabel, unenforced } from './stack.ts'
 
 export function networkModeOf({ field }: Service): 'bridge' | 'host' | 'none' {
   const mode = field.get('network_mode')
@@ -54,7 +56,7 @@ const oneNetwork = 'Starling does not create networks, so this is ignored.'
 
 export function checkNetworks(stack: Stack): void {
   const declared: Entries = stack.document.get('networks')?.entries() ?? new Map()
-  const members = [...stack.services].filter(([, field]) => !field.get('network_mode'))
+  const members = membersOf(stack)
   const used = new Set(members.flatMap(([, field]) => [...joinedBy(field).keys()]))
   for (const [name, network] of declared) (used.has(name) ? readNetwork : ignore)(network)
   const internal = [...used].filter((name) => declared.get(name)?.get('internal')?.flag())
@@ -65,12 +67,64 @@ export function checkNetworks(stack: Stack): void {
         settings!.refuse(`The file has no network ${network}. Add it to the networks at the top.`)
       if (settings) warnOf(settings, { ipv4_address: ownAddress, ipv6_address: ownAddress })
     }
-    if ([...joined.keys()].some((network) => !internal.includes(network))) continue
-    const what = `Starling cannot keep ${name} from reaching other machines, as its internal network does.`
+    if (stack.hasMesh || [...joined.keys()].some((network) => !internal.includes(network))) continue
+    const what = `Without the mesh, Starling cannot keep ${name} from reaching machines outside its internal network.`
     const source = declared.get([...joined.keys()][0]!)!.get('internal')!
-    unenforced(stack, source, what, 'Leave out `internal`')
+    unenforced(stack, source, what, 'Run `starling mesh on`, leave out `internal`')
   }
-  checkSeparation(stack, members)
+  if (!stack.hasMesh) checkSeparation(stack, members)
+}
+
+function membersOf({ services }: Stack): [string, Field][] {
+  return [...services].filter(([, field]) => !field.get('network_mode'))
+}
+
+function shareNetwork(a: Field, b: Field): boolean {
+  return [...joinedBy(a).keys()].some((network) => joinedBy(b).has(network))
+}
+
+/** A condition on a label has at most this many values. */
+const valuesMax = 64
+
+/**
+ * Returns the policy of a service, or undefined if the networks of its stack keep nothing apart. `published` are the
+ * ports that everybody may reach.
+ */
+export function networkRulesOf(
+  { field, stack }: Service,
+  published: readonly { readonly name: string; readonly protocol?: string }[],
+): NetworkRules | undefined {
+  if (!stack.hasMesh || field.get('network_mode')) return undefined
+  const members = membersOf(stack)
+  const networksOf = (service: Field) =>
+    [...joinedBy(service).keys()].map((name) => stack.document.get('networks')?.entries().get(name))
+  const isInternal = (service: Field) =>
+    networksOf(service).every((it) => it?.get('internal')?.flag())
+  const isConfined = ([, service]: [string, Field]) =>
+    isInternal(service) || members.some(([, other]) => !shareNetwork(service, other))
+  if (!members.some(isConfined)) return undefined
+  const names = members.flatMap(([name, other]) => (shareNetwork(field, other) ? toName(name) : []))
+  const peers: Peer[] = []
+  for (let at = 0; at < names.length; at += valuesMax)
+    peers.push({
+      match: [{ key: jobNameLabel, operator: 'in', values: names.slice(at, at + valuesMax) }],
+    })
+  if (isInternal(field)) return { ingress: [{ peers }], egress: [{ peers }] }
+  if (networksOf(field).some((network) => network && isExternal(network)))
+    peers.push({
+      folder: '*',
+      match: [{ key: stackLabel, operator: 'not-in', values: [stack.project.name] }],
+    })
+  const ports = published.map(({ name, protocol }) => ({
+    name,
+    ...(protocol === 'udp' && { protocol: 'udp' as const }),
+  }))
+  return { ingress: [{ peers }, ...(ports.length > 0 ? [{ ports }] : [])] }
+}
+
+function isExternal(network: Field): boolean {
+  const external = network.get('external')
+  return external?.isMap || external?.flag() === true
 }
 
 function ignore(network: Field): void {
@@ -82,23 +136,26 @@ function readNetwork(network: Field): void {
   warnOf(network, { ipam: oneNetwork, driver_opts: oneNetwork, enable_ipv6: oneNetwork })
   const driver = network.get('driver')
   if (driver && !['bridge', 'overlay'].includes(driver.text() ?? '')) driver.warn(oneNetwork)
-  const external = network.get('external')
-  if (external?.isMap || external?.flag())
-    external.warn(
-      'The services do not join this Docker network. They find a service of another stack as SERVICE.STACK.',
-    )
+  if (isExternal(network))
+    network
+      .get('external')!
+      .warn(
+        'The services do not join this Docker network. They find a service of another stack as SERVICE.STACK.',
+      )
 }
 
 /** One pair is named, since all have the same remedy. */
 function checkSeparation(stack: Stack, members: readonly [string, Field][]): void {
   for (const [name, field] of members) {
-    const own = joinedBy(field)
-    const apart = members.find(([, other]) =>
-      [...joinedBy(other).keys()].every((it) => !own.has(it)),
-    )
+    const apart = members.find(([, other]) => !shareNetwork(field, other))
     const source = field.get('networks')
     if (apart === undefined || source === undefined || childrenOf(source).length === 0) continue
-    const what = `Starling cannot keep ${name} and ${apart[0]} apart, which share no network.`
-    return unenforced(stack, source, what, 'Put all services into one network')
+    const what = `Without the mesh, Starling cannot keep ${name} and ${apart[0]} apart, which share no network.`
+    return unenforced(
+      stack,
+      source,
+      what,
+      'Run `starling mesh on`, put all services into one network',
+    )
   }
 }

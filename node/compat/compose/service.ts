@@ -5,6 +5,7 @@ import { pruned, toName } from '../shared/values.ts'
 import { containerOf, devicesOf, mapOf, stoppingOf } from './container.ts'
 import { extensionsOf, placementOf, resourcesOf, updateOf } from './deploy.ts'
 import { awaitedAs, dependenciesFor, healthOf, type Kinds } from './lifetime.ts'
+import { networkRulesOf } from './networks.ts'
 import { type ReadService, reachOf } from './read-service.ts'
 import { imageLabel, jobOfService, serviceLabel, stackLabel } from './stack.ts'
 
@@ -13,7 +14,12 @@ export function jobOf(service: ReadService, others: readonly ReadService[], kind
   const { name, stack, count, storage, facts } = service
   const kind = kinds.get(name)!
   const type = kind === 'batch' || kind === 'system' ? kind : undefined
-  const { ports, services, isPublished } = reachOf(service, others, kind === 'batch')
+  const { ports: declared, services, isPublished } = reachOf(service, others, kind === 'batch')
+  // A port with a fixed number is published anyway.
+  const ports = declared.map((port, i) =>
+    stack.hasMesh && isPublished[i] && port.host === undefined ? { ...port, public: true } : port,
+  )
+  const open = ports.filter((_, i) => isPublished[i])
   const { checks, deadlines } = healthOf(service)
   const isOnlyOne = checks.length > 0 && type !== 'system' && (count ?? 1) === 1
   const { resources, limits: most } = resourcesOf(service)
@@ -53,6 +59,7 @@ export function jobOf(service: ReadService, others: readonly ReadService[], kind
     ...{ tasks: [task], volumes: storage.volumes },
     // Compose leads to a container whatever its check says. Among several, the healthy ones are better.
     services: services.map((each) => ({ ...each, ...(isOnlyOne && { evenUnhealthy: true }) })),
+    network: networkRulesOf(service, open),
     constraints: [...constraints, ...home.constraints],
     ...{ spread, ...extensionsOf(service) },
     affinities: preferred && [{ attribute: 'node.name', value: preferred, weight: 100 }],
@@ -60,7 +67,7 @@ export function jobOf(service: ReadService, others: readonly ReadService[], kind
     ...dependenciesFor(service, kinds),
     update: type === 'batch' ? undefined : { ...updateOf(service, count ?? 1), ...deadlines },
   })
-  const published = ports.filter((_, i) => isPublished[i]).map((port) => port.name)
+  const published = open.map((port) => port.name)
   return {
     job,
     isAtHome: home.isAtHome ?? preferred !== undefined,

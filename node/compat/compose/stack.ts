@@ -14,6 +14,8 @@ export interface Surroundings {
   readonly engineVolumes?: readonly string[]
   /** All nodes are on the loopback of one machine, so no port is open to others. */
   readonly isLoopback?: boolean
+  /** The mesh is on, so networks can be enforced and only published ports are open. */
+  readonly hasMesh?: boolean
   /** The user has agreed that restrictions do not hold which Starling cannot enforce. */
   readonly isUnrestricted?: boolean | undefined
   /** The jobs are for a file that somebody keeps, so `up` neither prepares them nor knows them later. */

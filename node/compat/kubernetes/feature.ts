@@ -3,6 +3,7 @@ import type { JobSpec } from '../../../protocol/records/job/job.ts'
 import type { Caller } from '../../api/auth/caller.ts'
 import type { Context, Feature } from '../../api/feature.ts'
 import type { LoadRouteSource } from '../../features/ingress/table/read.ts'
+import type { FolderLabels } from '../../features/network-policy/workloads.ts'
 import { kubernetesDoor } from './mount.ts'
 
 export interface KubernetesFeature extends Feature {
@@ -10,6 +11,8 @@ export interface KubernetesFeature extends Feature {
   admitJob(caller: Caller, job: JobSpec): Promise<void>
   /** Reads the routes of Ingress objects. */
   readonly loadRouteSource: LoadRouteSource
+  /** Reads the labels of namespaces. */
+  loadFolderLabels(): Promise<FolderLabels>
 }
 
 export function kubernetesFeature({ backend, onError }: Context): KubernetesFeature {
@@ -20,6 +23,10 @@ export function kubernetesFeature({ backend, onError }: Context): KubernetesFeat
     async loadRouteSource(source) {
       const { loadIngressObjects } = await import('./store/ingresses.ts')
       return loadIngressObjects(source)
+    },
+    async loadFolderLabels() {
+      const { loadFolderLabels } = await import('./store/folder-labels.ts')
+      return loadFolderLabels(backend)
     },
   }
 }

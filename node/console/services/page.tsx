@@ -11,6 +11,7 @@ import { StateShape } from '../parts/state.tsx'
 import { compareStates } from '../parts/states.ts'
 import { healthyOf, type Service, stateOf, wordOn } from './health.ts'
 import { OneService } from './one-service.tsx'
+import { Policies } from './policies.tsx'
 
 const services = live(() => list<Service>('/v1/services'), { on: jobEvents })
 
@@ -26,9 +27,12 @@ function AllServices() {
   if (known === undefined) return <Reading what="the services" of={services} />
   if (known.length === 0)
     return (
-      <Opening more="A job gives its ports a name under “services”, and others find the healthy instances by it.">
-        No job offers a service.
-      </Opening>
+      <>
+        <Opening more="A job gives its ports a name under “services”, and others find the healthy instances by it.">
+          No job offers a service.
+        </Opening>
+        <Policies />
+      </>
     )
   const all = known.toSorted((a, b) => compareStates(stateOf(a), stateOf(b)))
   return (
@@ -46,6 +50,7 @@ function AllServices() {
         </thead>
         <RowsInView items={all} row={(service) => <Row key={service.name} service={service} />} />
       </table>
+      <Policies />
     </>
   )
 }

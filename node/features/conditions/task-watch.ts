@@ -96,6 +96,8 @@ export class TaskWatch extends Chore {
     { allocation, task }: RunningTask,
     facts: TaskFacts,
   ): Promise<Condition | undefined> {
+    // Placement replaces an allocation whose mesh address is out of date.
+    if (allocation.host !== undefined) return undefined
     const { view, machine } = this.#init
     const jobOf = (): JobSpec | undefined => view().job(allocation.job)?.activeSpec
     const specOf = (): TaskSpec | undefined => jobOf()?.tasks.find(({ name }) => name === task.name)

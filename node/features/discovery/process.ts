@@ -5,6 +5,7 @@
  */
 
 import { rangeOf } from '../../../protocol/discovery/address-range.ts'
+import { proxyGroup } from '../../base/proxied.ts'
 import { footprintOf } from './footprint.ts'
 import { forbiddenExitCode } from './messages.ts'
 import { NamesServer } from './names-server.ts'
@@ -14,6 +15,11 @@ import { Predecessor } from './succession.ts'
 // A signal for the agent's whole group is not for this process, which outlives the agent.
 for (const signal of ['SIGINT', 'SIGHUP'] as const) process.on(signal, () => undefined)
 process.stderr.on('error', () => undefined)
+try {
+  process.setgid?.(proxyGroup)
+} catch {
+  // A user namespace may lack the group. Network policies on other nodes then deny this proxy.
+}
 try {
   const predecessor = Predecessor.find()
   const footprint = footprintOf(rangeOf({ serviceCidr: process.argv[2] }))

@@ -97,10 +97,17 @@ function membersOf(
   if (slotNames === undefined) return {}
   const slots = Object.keys(slotNames).flatMap((job) => view.slots(job))
   const healthy = new Set(endpoints.flatMap((each) => (each.healthy ? [each.allocation] : [])))
-  const members = slots.flatMap(({ job, slot, address, endpoints: [first] }) => {
+  const members = slots.flatMap(({ job, slot, address, endpoints: ports }) => {
     if (address === undefined) return []
+    const [first] = ports
+    // A port that has a second number has that only at the address of the slot.
+    const isPlain = new Set(ports.map(({ portName }) => portName)).size === ports.length
+    const own = first && isPlain ? view.allocation(first.allocation)?.body.address : undefined
     return [
-      [`${slotNames[job]}-${slot}`, { address, isHealthy: healthy.has(first?.allocation ?? '') }],
+      [
+        `${slotNames[job]}-${slot}`,
+        { address: own ?? address, isHealthy: healthy.has(first?.allocation ?? '') },
+      ],
     ]
   })
   return { members: Object.fromEntries(members) }

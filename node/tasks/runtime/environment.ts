@@ -147,11 +147,13 @@ function limited<T extends string | undefined>(fill: (text: string) => T): (text
 function ownValues(placed: PlacedTask): OwnValues {
   const { job, slot, allocation, task, node, host, address, ports } = placed
   const { volumePaths = {}, peers = {}, endpoints = {}, services = {} } = placed
+  const ip = placed.mesh?.address ?? placed.advertised
   const values: { [name: string]: string } = {
     ...{ job, slot: String(slot), allocation, task: task.name, node, host },
     instance: instanceOf(allocation),
     ...(placed.advertised !== undefined && { advertised: placed.advertised }),
     ...(address !== undefined && { address }),
+    ...(ip !== undefined && { ip }),
   }
   for (const [name, port] of Object.entries(ports)) values[`port.${name}`] = String(port)
   for (const port of task.docker ? task.ports : [])

@@ -15,6 +15,7 @@ import type { AllocationId } from '../../../protocol/base/id.ts'
 import type { CheckSpec } from '../../../protocol/records/job/check.ts'
 import { durationMs } from '../../../protocol/records/job/duration.ts'
 import type { TaskSpec } from '../../../protocol/records/job/task.ts'
+import type { MeshAddresses } from '../../../protocol/records/mesh.ts'
 import { timerMaxMs } from '../../base/timer.ts'
 import type { MachineAddresses } from '../../cluster/machine/addresses.ts'
 import { type CheckResult, type CheckTarget, type Exec, runCheck } from './check.ts'
@@ -80,6 +81,8 @@ interface Watched {
   readonly index: number
   readonly spec: CheckSpec
   readonly port: number
+  /** The mesh address at which the port is. Undefined if the task is not on the mesh. */
+  readonly host: string | undefined
   readonly secretVariables: readonly string[]
   startedAtMs: number
   state: CheckState
@@ -123,6 +126,7 @@ export class CheckMonitor {
     task: TaskSpec,
     ports: { readonly [name: string]: number },
     isUp = false,
+    mesh?: MeshAddresses,
   ): void {
     this.unwatch(allocation, task.name)
     const secretVariables = [...secretVariablesOf(task), ...secretNamesOf(task)]
@@ -133,6 +137,7 @@ export class CheckMonitor {
         index,
         spec,
         port: ports[spec.port ?? ''] ?? 0,
+        host: spec.loopback && mesh?.address === undefined ? undefined : mesh?.host,
         secretVariables,
         startedAtMs: now,
         state: isUp && spec.for === 'startup' ? passed : initialState,
@@ -223,7 +228,8 @@ export class CheckMonitor {
     if (check.isWatched && all.filter(isStartup).every(isOver)) this.#begin(all)
   }
 
-  #hostOf({ spec }: Watched): string {
+  #hostOf({ spec, host }: Watched): string {
+    if (host !== undefined) return host
     return spec.loopback || this.#machine === undefined ? '127.0.0.1' : this.#machine.bind
   }
 

@@ -54,6 +54,8 @@ export interface TaskStart extends TaskRef {
   readonly ports: { readonly [name: string]: number }
   /** The addresses of the allocation on the mesh. Undefined if it is not on the mesh. */
   readonly mesh?: MeshAddresses | undefined
+  /** Resolves when the rules for a task on the mesh are in place. It must not start before. */
+  readonly network?: Promise<TaskNetwork> | undefined
   /** All environment variables, except those that the kind of runtime adds, such as PATH. */
   readonly env: { readonly [name: string]: string }
   /** Processes are not told to begin before it resolves, and never if it rejects. */
@@ -74,6 +76,26 @@ export interface TaskStart extends TaskRef {
   readonly sharedGpu?: number | undefined
   /** Undefined on a node that lends nothing. */
   readonly lent?: Promise<Lent> | undefined
+}
+
+/** Where a task has its own address. Both are left out if it has none. */
+export interface TaskNetwork {
+  /** For a process: the file of its network namespace. */
+  readonly namespace?: string
+  /** For a container. */
+  readonly bridge?: EngineNetwork & { readonly address: string }
+}
+
+export interface EngineNetwork {
+  readonly name: string
+  readonly id: string
+}
+
+export interface WantedBridge {
+  readonly block: string
+  /** The name of its link. */
+  readonly bridge: string
+  readonly mtu: number
 }
 
 /** What a task gets of the GPUs, devices and cores of its node. */
@@ -205,6 +227,10 @@ export interface EngineBridge {
 /** What only the runtime of containers does. */
 export interface ContainerEngine {
   bridge(): Promise<EngineBridge | undefined>
+  /** Makes the network for a block of mesh addresses, unless it exists. */
+  openBridge(wanted: WantedBridge): Promise<EngineNetwork>
+  /** Removes those of all other blocks. Rejects if a container runs in one. */
+  removeBridges(kept: readonly string[]): Promise<void>
   pulls(): PullProgress[]
   /** The command of the HEALTHCHECK in the image of a running task. */
   healthCommand(ref: TaskRef): Promise<string[]>

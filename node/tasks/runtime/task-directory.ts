@@ -70,6 +70,8 @@ export interface TaskRecord extends TaskRef {
   readonly mounts?: readonly string[]
   /** The devices that it is kept from, and those that it gets (resources/fence.ts). Left out if there are none. */
   readonly fence?: readonly string[]
+  /** The file of its network namespace. Left out if it has the network of the machine. */
+  readonly namespace?: string
   /** Both are missing in files of older agents. */
   readonly stopSignal?: NodeJS.Signals
   readonly stopSignalTo?: 'main' | 'all'
@@ -106,6 +108,7 @@ const recordSchema = having({
   ...{
     userName: maybe(unlimitedText),
     resolverFile: maybe(unlimitedText),
+    namespace: maybe(unlimitedText),
     stopSignal: maybe(unlimitedText),
   },
 })

@@ -22,7 +22,7 @@ export async function awaitClients(
   const spec = view.job(body.job)?.activeSpec
   // The health checks of a sidecar would look like clients, and decide nothing any more.
   for (const { name } of body.tasks) checks.unwatch(allocation, name)
-  const containers = body.tasks.flatMap(({ containerId, pid }) => (containerId && pid ? [pid] : []))
+  const containers = separatePids(body)
   const called = { ports: Object.values(body.ports), containers }
   const mayBeConnected = delayMs === 0 || (await untilUncalled(called, delayMs))
   if (drains && mayBeConnected) await untilAnswered(await servedPorts(body, spec), graceMs)
@@ -60,7 +60,12 @@ async function servedPorts(
         .flatMap((port) => portInside(task, port) ?? onMachine(name)),
     )
   const served = [at('self', onMachine)]
-  for (const { containerId, pid } of body.tasks)
-    if (containerId && pid && (await hasOwnNetwork(pid))) served.push(at(pid, inContainer))
+  for (const pid of separatePids(body))
+    if (await hasOwnNetwork(pid)) served.push(at(pid, inContainer))
   return served.filter(({ ports }) => ports.length > 0)
+}
+
+/** The first processes of the tasks that may have a network namespace of their own. */
+function separatePids({ tasks, address }: AllocationBody): number[] {
+  return tasks.flatMap(({ containerId, pid }) => ((containerId || address) && pid ? [pid] : []))
 }

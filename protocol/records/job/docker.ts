@@ -288,7 +288,8 @@ export const dockerSchema = part({
   ),
   hasAddress: described(
     "With `network: group` and `slotAddresses`, lets programs bind to the instance's virtual IP. The first task to " +
-      'start sets it. It needs a root agent and `nft`.',
+      "start sets it. It needs a root agent and `nft`. With the mesh on, `{starling.address}` is the instance's own " +
+      'address instead.',
     optional(boolean()),
   ),
   hosts: described(

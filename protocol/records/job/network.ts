@@ -141,17 +141,29 @@ const ruleSchema = object({
 
 export type Rule = Infer<typeof ruleSchema>
 
+/** Each pair of a peer and a port is a rule in the firewall of many nodes. */
+const pairsMax = 1024
+
+const rulesSchema = refine(list(ruleSchema, 64), (rules, path, complain) => {
+  const pairsOf = ({ peers, ports }: Rule): number => (peers?.length ?? 1) * (ports?.length ?? 1)
+  if (rules.reduce((sum, rule) => sum + pairsOf(rule), 0) > pairsMax)
+    complain(
+      path,
+      `must have at most ${pairsMax} pairs of a peer and a port: use port ranges or wider peers`,
+    )
+})
+
 export const ruleFields = {
   ingress: described(
     'Allows only incoming connections that match one of these rules. An empty list allows none. Health checks and ' +
       'the ingress are always allowed.',
-    optional(list(ruleSchema, 64)),
+    optional(rulesSchema),
     [{ peers: [{ labels: { tier: 'web' } }], ports: [{ port: 5432 }] }],
   ),
   egress: described(
     "Allows only outgoing connections that match one of these rules. An empty list allows none. The cluster's DNS " +
       'is always allowed.',
-    optional(list(ruleSchema, 64)),
+    optional(rulesSchema),
     [{ peers: [{ folder: 'shop' }] }],
   ),
 }

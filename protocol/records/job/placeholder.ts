@@ -32,6 +32,7 @@ export function placeholderNames(
   const ports = tasks.flatMap((each) => each.ports.map(({ name }) => name))
   const inside = task.docker ? task.ports.map(({ name }) => `containerPort.${name}`) : []
   const own = ['job', 'slot', 'allocation', 'instance', 'task', 'node', 'host', 'advertised']
+  own.push('ip')
   if (slotAddresses) own.push('address')
   const paths = volumes.map(({ name }) => `volume.${name}`)
   const reached = ports.flatMap((name) => [`port.${name}`, `peers.${name}`])

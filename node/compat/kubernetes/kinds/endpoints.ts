@@ -1,7 +1,8 @@
-/** Where the instances of Services are reached: at the addresses of their nodes. */
+/** Where the instances of Services are reached: at their own addresses, or else at those of their nodes. */
 
 import type { Stamp } from '../../../../protocol/base/id.ts'
 import type { EndpointView } from '../../../../protocol/contract/service.ts'
+import { instanceOf } from '../../../../protocol/network-policy/read-workload.ts'
 import { uidOf } from '../../shared/uid.ts'
 import { type Fields, type KubeObject, type Named, namedBy, ownedBy } from '../objects/object.ts'
 import { type Instance, instancesAt } from '../store/instances.ts'
@@ -13,7 +14,7 @@ import { nodeNameOf } from './pods.ts'
 import type { Resource } from './resource.ts'
 import { services } from './services.ts'
 
-/** One instance of a service, with the ports that it has on its node. */
+/** One instance of a service, with the ports that it has at that address. */
 interface Target {
   readonly ip: string
   readonly isReady: boolean
@@ -26,7 +27,8 @@ function targetsOf(state: State, service: KubeObject): Target[] {
   const { namespace } = service.metadata
   const endpoints = state.view.service(nativeNameOf(namedBy(service)))?.endpoints ?? []
   return [...Map.groupBy(endpoints, ({ allocation }) => allocation)].flatMap(
-    ([allocation, ports]) => {
+    ([allocation, atNode]) => {
+      const ports = atOwnAddress(state, atNode) ?? atNode
       const [{ host: ip, healthy: isReady, member }] = ports as [EndpointView]
       return podsOfAllocation(state, allocation).map(({ name, uid, changed }) => {
         const about = {
@@ -37,6 +39,18 @@ function targetsOf(state: State, service: KubeObject): Target[] {
       })
     },
   )
+}
+
+/** The endpoints are those of one allocation. Returns undefined if it has no address of its own. */
+function atOwnAddress(state: State, endpoints: EndpointView[]): EndpointView[] | undefined {
+  const placed = state.view.allocation(endpoints[0]!.allocation)!
+  const { address: host, job } = placed.body
+  if (host === undefined) return undefined
+  const { ports } = instanceOf(state.view, placed, state.view.specs(job)?.activeSpec)
+  return endpoints.map((each) => {
+    const port = ports.find((it) => it.host === each.port)?.inside ?? each.port
+    return { ...each, host, port }
+  })
 }
 
 function podsOfAllocation(state: State, allocation: string): Instance[] {

@@ -26,8 +26,8 @@ export function podStatus(state: State, instance: Instance, spec: Fields): Field
     }
   }
   const { body, member } = allocation
-  const hostIP = state.node(member)?.host ?? ''
-  const podIP = state.view.slotAddress(job.id, slot) ?? hostIP
+  const hostIP = body.host ?? state.node(member)?.host ?? ''
+  const podIP = body.address ?? state.view.slotAddress(job.id, slot) ?? hostIP
   const isNew = body.runningSince === null && state.now < millisOf(instance.created) + patienceMs
   const statusesOf = (containers: Fields[] = []) =>
     containers.map((container) => containerStatus(instance, container, isNew))

@@ -9,6 +9,7 @@ import { endpointSlices, endpoints } from './endpoints.ts'
 import { events } from './events.ts'
 import { ingresses, toFirstIngress } from './ingresses.ts'
 import { namespaces } from './namespaces.ts'
+import { networkPolicies } from './network-policies.ts'
 import { nodes } from './nodes.ts'
 import { pods } from './pods.ts'
 import { priorityClasses, resourceQuotas } from './quotas.ts'
@@ -43,6 +44,7 @@ export const currentResources: readonly Resource[] = [
     budgets,
     endpointSlices,
     ingresses,
+    networkPolicies,
     ...rolesAndBindings,
     priorityClasses,
     resourceQuotas,

@@ -1,5 +1,4 @@
 /** The kinds that are kept so that charts install, and that do nothing. Each write is told so. */
-import { forbidden } from '../objects/refusals.ts'
 import { age } from './columns.ts'
 import { type Resource, storedKind } from './resource.ts'
 
@@ -23,20 +22,8 @@ function kept(
   }
 }
 
-const noPolicies =
-  'Starling cannot restrict which tasks reach each other. Leave the policy out if they may, or use the firewalls of ' +
-  'the nodes. Most charts leave it out with --set networkPolicy.enabled=false'
-
-const networkPolicies: Resource = {
-  ...kept(networking, 'NetworkPolicy', undefined, { shortNames: ['netpol'] }),
-  write: (_, { metadata }) => {
-    throw forbidden(networkPolicies, metadata.name, noPolicies)
-  },
-}
-
 export const storedOnly: readonly Resource[] = [
   kept(networking, 'IngressClass', noClasses, { isGlobal: true }),
-  networkPolicies,
   kept('v1', 'PersistentVolume', onlyPaths, { isGlobal: true, shortNames: ['pv'] }),
   kept('storage.k8s.io/v1', 'StorageClass', noVolumes, { isGlobal: true, shortNames: ['sc'] }),
   kept('v1', 'LimitRange', 'it gives neither defaults nor limits', { shortNames: ['limits'] }),

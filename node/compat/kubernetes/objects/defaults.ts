@@ -77,6 +77,10 @@ const ofKinds: { readonly [kind: string]: (object: KubeObject) => void } = {
   },
   PersistentVolumeClaim: (claim) => specOf(claim, { volumeMode: 'Filesystem' }),
   HorizontalPodAutoscaler: (autoscaler) => specOf(autoscaler, { minReplicas: 1 }),
+  NetworkPolicy(policy) {
+    const policyTypes = policy.spec?.egress?.length > 0 ? ['Ingress', 'Egress'] : ['Ingress']
+    specOf(policy, { podSelector: {}, policyTypes })
+  },
   PodDisruptionBudget: (budget) => specOf(budget),
 }
 

@@ -98,6 +98,7 @@ export function translate(
     previous,
     revisions,
     mayTake,
+    hasMesh: state.view.meshSetting()?.isOn === true,
     isIdle: (id) => isIdle(state.view.job(id)),
   })
 }

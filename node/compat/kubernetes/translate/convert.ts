@@ -72,7 +72,6 @@ function notesOf({ warnings, refusals }: Remarks, object: JsonObject): Note[] {
 /** These are a part of the jobs, or only hold them. */
 const absorbed = ['Namespace', 'PodDisruptionBudget']
 const restricting = [
-  'NetworkPolicy',
   'ValidatingAdmissionPolicy',
   'ValidatingWebhookConfiguration',
   'PodSecurityPolicy',
@@ -87,6 +86,11 @@ function remarksOn(written: JsonObject, jobs: readonly ConvertedJob[]): Remarks 
     return readAutoscaler(written, noResources)
   if (kind === 'ConfigMap' || kind === 'Secret') return settingRemarks(written)
   if (kind === 'PersistentVolumeClaim') readClaim(object.child('spec'))
+  else if (kind === 'NetworkPolicy')
+    object.refuse(
+      '',
+      'is not a part of a job: apply it with kubectl, or write its rules into the field `network` of the jobs',
+    )
   else if (restricting.includes(kind))
     object.refuse(
       '',

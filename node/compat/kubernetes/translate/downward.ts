@@ -42,10 +42,14 @@ function fromMap(map: Labels, key: string | undefined): string {
   return keys.map((each) => `${each}=${JSON.stringify(map[each])}`).join('\n')
 }
 
-/** The address that Docker gives to a container leads nowhere on other machines, so a pod has that of its slot. */
-function addressOf(reference: Fields, { spec, type, count, needs }: Pod): string {
+/**
+ * Without the mesh, the address that Docker gives to a container leads nowhere on other machines. So a pod has that of
+ * its slot. With `hasAddress` the same placeholder is the pod's own address once it has one.
+ */
+function addressOf(reference: Fields, { spec, type, count, needs, around }: Pod): string {
   if (spec.flag('hostNetwork')) return '{starling.host}'
   if (type !== 'service' || count > slotsWithAddress) {
+    if (around.hasMesh) return '{starling.ip}'
     reference.warn(
       'fieldPath',
       'gives the address of the node, since this pod has none of its own: let the program listen on 0.0.0.0',

@@ -15,6 +15,8 @@ export interface Surroundings {
   readonly isIdle?: (job: string) => boolean
   /** The caller sees to it that the job gets the volumes of its claims from the jobs that had them. */
   readonly mayTake?: boolean
+  /** The mesh is on, so each pod has its own address. */
+  readonly hasMesh?: boolean
   /** What the workload was last translated to. */
   readonly previous?: JobSpec | undefined
   /** The templates that it has had. Their pods may still run, and Services may select them by other labels. */

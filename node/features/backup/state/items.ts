@@ -23,7 +23,9 @@ import {
   documentSchema,
 } from '../../../../protocol/records/document.ts'
 import { hasOnlyRuns, type JobSpec } from '../../../../protocol/records/job/job.ts'
+import { kinds } from '../../../../protocol/records/kinds.ts'
 import { mtuSchema, tunnelKinds } from '../../../../protocol/records/mesh.ts'
+import { topFolder } from '../../../../protocol/records/network-policy.ts'
 import { quotaSchema } from '../../../../protocol/records/quota.ts'
 import { rebalancePolicySchema, theRebalance } from '../../../../protocol/records/rebalance.ts'
 import { sealedSchema } from '../../../../protocol/records/secret.ts'
@@ -49,6 +51,9 @@ const itemKinds = {
     name: literal(wholeCluster),
     ...{ cidr: anyText, mtu: mtuSchema, tunnel: literal(...tunnelKinds) },
   }),
+  isolation: object({ kind: literal('isolation'), name: anyText, isolation: anything() }),
+  /** Its name has its folder, as that of a job does. */
+  networkPolicy: object({ kind: literal('networkPolicy'), name: anyText, policy: anything() }),
   /** Preemption is on. */
   preemption: object({ kind: literal('preemption'), name: literal(wholeCluster) }),
   /** The cluster rebalances by itself. */
@@ -112,6 +117,7 @@ export function itemsOf(view: ClusterView): Item[] {
     ),
     ...(isPreempting ? [{ kind: 'preemption', name: wholeCluster } as const] : []),
     ...(policy ? [{ kind: 'rebalancePolicy', name: theRebalance, policy } as const] : []),
+    ...restrictionsIn(view),
     ...view.variables().map(({ name, value }): Item => ({ kind: 'variable', name, value })),
     ...view.secrets().map(({ name, sealed }): Item => ({ kind: 'secret', name, sealed })),
     ...documents
@@ -137,6 +143,19 @@ function meshItems(view: ClusterView): Item[] {
   if (!setting?.isOn) return []
   const { cidr, mtu, tunnel } = setting
   return [{ kind: 'mesh', name: wholeCluster, cidr, mtu, tunnel }]
+}
+
+function restrictionsIn(view: ClusterView): Item[] {
+  const bodyOf = (key: string) => view.record(key)!.body
+  const isolated = view.keys(kinds.isolation.prefix).map((key): Item => {
+    return { kind: 'isolation', name: kinds.isolation.idsOf(key)[0], isolation: bodyOf(key) }
+  })
+  const policies = view.keys(kinds.networkPolicy.prefix).map((key): Item => {
+    const [folder, own] = kinds.networkPolicy.idsOf(key)
+    const name = folder === topFolder ? own : `${folder}/${own}`
+    return { kind: 'networkPolicy', name, policy: bodyOf(key) }
+  })
+  return [...isolated, ...policies]
 }
 
 /** Returns undefined if no key opens it. */

@@ -1,7 +1,9 @@
 /** Restores one item of a backup. What the cluster has already stays as it is, so a restore can be repeated. */
 import type { Command } from '../../../../protocol/contract/request.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
+import { folderOf } from '../../../../protocol/records/job/job-id.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
+import { topFolder } from '../../../../protocol/records/network-policy.ts'
 import type { Backend } from '../../../api/backend.ts'
 import { toWritten } from '../../../api/shapes.ts'
 import { RequestProblem } from '../../../http/problem.ts'
@@ -11,6 +13,7 @@ import type { Item, Restorable } from './items.ts'
 type Target = Pick<Backend, 'view' | 'request' | 'sealer'>
 
 const usual = { ifMatch: null, copies: null }
+const restored = { isRestored: true, copies: null }
 
 /** Resolves with false if there is something of that name already. Rejects with a RequestProblem. */
 export async function restore(given: Restorable, target: Target): Promise<boolean> {
@@ -31,8 +34,15 @@ function encrypted(item: Restorable, { sealer }: Target): Item {
 }
 
 function isThere({ kind, name }: Item, view: ClusterView): boolean {
-  const key = kinds[kind === 'job' ? 'spec' : kind].key(name)
+  const key =
+    kind === 'networkPolicy'
+      ? kinds.networkPolicy.key(folderOf(name) || topFolder, lastPartOf(name))
+      : kinds[kind === 'job' ? 'spec' : kind].key(name)
   return (view.record(key)?.body ?? null) !== null
+}
+
+function lastPartOf(name: string): string {
+  return name.slice(name.lastIndexOf('/') + 1)
 }
 
 function commandFor(item: Item, { sealer }: Target): Command {
@@ -46,6 +56,12 @@ function commandFor(item: Item, { sealer }: Target): Command {
     case 'mesh': {
       const { cidr, mtu, tunnel } = item
       return { type: 'set-mesh', isOn: true, cidr, mtu, tunnel, copies: null }
+    }
+    case 'isolation':
+      return { type: 'set-isolation', folder: name, isolation: item.isolation, ...restored }
+    case 'networkPolicy': {
+      const named = { folder: folderOf(name), name: lastPartOf(name) }
+      return { type: 'set-network-policy', ...named, policy: item.policy, ...restored }
     }
     case 'preemption':
       return { type: 'set-preemption', isOn: true, copies: null }

@@ -1,5 +1,6 @@
 /** What an agent and the processes of its ingress say to each other. */
 
+import { proxyGroup } from '../../../base/proxied.ts'
 import type { HostPort } from '../../../cluster/network/wire/address.ts'
 import type { Traffic } from '../../autoscale/traffic/meters.ts'
 import type { Certificates } from '../proxy/front.ts'
@@ -42,8 +43,8 @@ export interface Engine {
   drain(): Promise<void>
 }
 
-/** Under an agent of root, this user and group read what strangers send. No distribution gives the number out. */
-export const ingressUser = 65_529
+/** Under an agent of root, this user and group read what strangers send. */
+export const ingressUser = proxyGroup
 /** With this signal the next agent says that its own processes listen. */
 export const succession = 'SIGUSR2'
 /** Requests that are under way when the agent stops have so much time. */

@@ -5,13 +5,14 @@
 
 import type { ContainerCreateOptions, HostConfig } from 'dockerode'
 import type { DockerSpec } from '../../../../protocol/records/job/docker.ts'
-import type { TaskSpec } from '../../../../protocol/records/job/task.ts'
+import { isPublished, type TaskSpec } from '../../../../protocol/records/job/task.ts'
 import { boundsOf, cpuPeriodUs } from '../limits/bounds.ts'
 import { processesMax } from '../limits/cgroups.ts'
 import {
   bytesPerMib,
   type Lent,
   RuntimeFailure,
+  type TaskNetwork,
   type TaskStart,
   type VolumeMount,
 } from '../runtime.ts'
@@ -35,6 +36,8 @@ export interface Attachments {
   /** The network mode by which it joins its group. */
   readonly group?: string | undefined
   readonly lent?: Lent | undefined
+  /** The network in which it has its mesh address. */
+  readonly bridge?: TaskNetwork['bridge']
 }
 
 /** Docker refuses a lower limit. */
@@ -57,12 +60,13 @@ export function containerOptions(
   } = {},
 ): ContainerCreateOptions {
   const { resolver, volumes = [], group, lent, engine } = given
+  const bridge = group ? undefined : given.bridge
   const spec = task.spec.docker
   if (!spec) throw new RuntimeFailure('not-docker', `${task.task} is not a container`, true)
   const published = bindings(spec.network === 'bridge' ? task.spec.ports : [], task, settings)
   // A group has its ports and its resolver from its holder.
   const { ExposedPorts, ...network } = networkOf(
-    group ?? spec.network,
+    group ?? bridge?.name ?? spec.network,
     published,
     group ? undefined : resolver,
   )
@@ -85,6 +89,7 @@ export function containerOptions(
     }).map(([name, value]) => `${name}=${value}`),
     Labels: labelsOf({ ...task, ...settings }),
     ExposedPorts,
+    ...addressOn(bridge),
     ...(!group && hostnameOf(spec)),
     HostConfig: {
       ...own,
@@ -101,10 +106,14 @@ export function containerOptions(
 export function holderOptions(
   task: TaskStart,
   settings: ContainerSettings,
-  { image, resolver }: { readonly image: string; readonly resolver: string | undefined },
+  given: Pick<Attachments, 'bridge'> & {
+    readonly image: string
+    readonly resolver: string | undefined
+  },
 ): ContainerCreateOptions {
+  const { image, resolver, bridge } = given
   const published = bindings(task.groupPorts ?? [], task, settings)
-  const { ExposedPorts, ...network } = networkOf('bridge', published, resolver)
+  const { ExposedPorts, ...network } = networkOf(bridge?.name ?? 'bridge', published, resolver)
   const { 'starling.task': _, ...Labels } = labelsOf({ ...task, ...settings })
   return {
     name: holderName(task.allocation),
@@ -114,6 +123,7 @@ export function holderOptions(
     StopSignal: 'SIGKILL',
     Labels,
     ExposedPorts,
+    ...addressOn(bridge),
     ...hostnameOf(task.spec.docker!),
     HostConfig: {
       ...network,
@@ -122,6 +132,12 @@ export function holderOptions(
       LogConfig: { Type: 'none', Config: {} },
     },
   }
+}
+
+function addressOn(bridge: Attachments['bridge']): ContainerCreateOptions {
+  if (bridge === undefined) return {}
+  const endpoint = { IPAMConfig: { IPv4Address: bridge.address } }
+  return { NetworkingConfig: { EndpointsConfig: { [bridge.name]: endpoint } } }
 }
 
 function hostConfig(task: TaskStart, spec: DockerSpec, settings: ContainerSettings): HostConfig {
@@ -273,11 +289,14 @@ function bindings(
   settings: ContainerSettings,
 ): Bindings {
   const bindings: Bindings = {}
-  for (const { name, container, protocol = 'tcp' } of ports) {
+  for (const port of ports) {
+    const { name, container, protocol = 'tcp' } = port
     const host = task.ports[name]
     if (host === undefined) continue
     const key = `${container ?? host}/${protocol}`
-    bindings[key] = [...(bindings[key] ?? []), { HostIp: settings.hostIp, HostPort: String(host) }]
+    const onMesh = task.mesh && (isPublished(port) ? '0.0.0.0' : task.mesh.host)
+    const HostIp = onMesh ?? settings.hostIp
+    bindings[key] = [...(bindings[key] ?? []), { HostIp, HostPort: String(host) }]
   }
   return bindings
 }

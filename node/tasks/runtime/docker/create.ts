@@ -10,6 +10,7 @@ import type { NodePolicy } from '../policy/node-policy.ts'
 import { RuntimeFailure, type TaskStart, type VolumeMount } from '../runtime.ts'
 import { secretVariablesOf } from '../secret-variables.ts'
 import { archiveOf, payloadPath } from './archive.ts'
+import { isOn, resolverMount } from './bridges.ts'
 import { type Attachments, type ContainerSettings, containerOptions } from './container.ts'
 import { ask, infoOf, inspect, inspectImage, removeContainer } from './engine/engine.ts'
 import { statusOf } from './engine/failure.ts'
@@ -93,7 +94,9 @@ export class ContainerCreator {
     const signed = await unlessCancelled(this.#signatures.pin(task, kept), signal)
     // The directories that it mounts are written anew for each start.
     await task.volumes
-    const attached = { lent: await task.lent, group: await this.#networks.open(task), signed }
+    const { bridge } = (await task.network) ?? {}
+    const [lent, group] = [await task.lent, await this.#networks.open(task)]
+    const attached = { lent, group, bridge, signed }
     const id =
       had && this.#isUsable(had, task, attached)
         ? had.Id
@@ -118,6 +121,12 @@ export class ContainerCreator {
     const [link] = (await task.links) ?? []
     const linked = link && { source: dirname(link.source), target: linkedPath, readOnly: true }
     const mounts = [...(volumes ?? []), ...(linked ? [linked] : [])]
+    if (attached.bridge && resolver) {
+      const file = await resolverMount(this.#directory, resolver)
+      const taken = [...mounts, ...task.spec.docker!.mounts].map(({ target }) => target)
+      const written = (task.spec.files ?? []).map(({ path }) => path)
+      if (![...taken, ...written].includes(file.target)) mounts.push(file)
+    }
     const pinned = attached.signed ?? (await this.#pinned(task, signal))
     const engine =
       mounts.length > 0 || task.spec.docker!.tmpfs ? await infoOf(this.#docker) : undefined
@@ -228,7 +237,11 @@ export class ContainerCreator {
   }
 
   #isUsable(found: Docker.ContainerInspectInfo, task: TaskStart, attached: Given): boolean {
-    return isUpToDate(found, task, attached) && hasAddresses(found, this.#settings.hostIp, task.env)
+    if (!isUpToDate(found, task, attached)) return false
+    // The mesh addresses of an allocation never change.
+    if (task.mesh === undefined) return hasAddresses(found, this.#settings.hostIp, task.env)
+    const { bridge, group } = attached
+    return bridge === undefined || group !== undefined || isOn(found, bridge)
   }
 
   async #setAside(id: string, task: TaskStart): Promise<void> {

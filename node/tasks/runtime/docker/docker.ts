@@ -37,6 +37,7 @@ import {
 } from '../runtime.ts'
 import { variablesOf } from '../secret-variables.ts'
 import { endedMeanwhile, type Session } from '../session.ts'
+import { bridgesOf } from './bridges.ts'
 import type { ContainerSettings } from './container.ts'
 import { ContainerCreator, cancelled } from './create.ts'
 import {
@@ -138,6 +139,7 @@ class DockerRuntime implements Runtime {
     const tidier = new Tidier({ ...parts, docker: this.#docker, node: options.nodeId, remove })
     this.engine = {
       bridge: () => bridgeOf(this.#docker),
+      ...bridgesOf(this.#docker, options.nodeId),
       pulls: () => this.#images.pulls(),
       healthCommand: async (ref) => healthCommandOf(this.#docker, await this.#runningId(ref)),
       closeNetwork: (allocation) => this.#networks.close(allocation),

@@ -8,6 +8,7 @@ import type Docker from 'dockerode'
 import type { AllocationId } from '../../../../protocol/base/id.ts'
 import type { Reason } from '../../../../protocol/records/reasons.ts'
 import { RuntimeFailure, type TaskStart } from '../runtime.ts'
+import { isOn } from './bridges.ts'
 import { type ContainerSettings, holderOptions } from './container.ts'
 import {
   ask,
@@ -48,12 +49,17 @@ export class GroupNetworks {
   /** Resolves with the network mode by which the task joins its group, or with undefined if it is in none. */
   async open(task: TaskStart): Promise<string | undefined> {
     if (task.spec.docker?.network !== 'group') return undefined
+    const { bridge } = (await task.network) ?? {}
+    const isUsable = (holder: Docker.ContainerInspectInfo): boolean =>
+      task.mesh === undefined
+        ? hasAddresses(holder, this.#settings.hostIp)
+        : bridge === undefined || isOn(holder, bridge)
     return await this.#inTurn(task.allocation, async () => {
       const name = holderName(task.allocation)
       let found = await inspect(this.#docker, name)
       if (found && found.Config.Labels['starling.node'] !== this.#settings.node)
         throw new RuntimeFailure('name-taken', `container ${name} is not this node's`, true)
-      if (found && !hasAddresses(found, this.#settings.hostIp)) {
+      if (found && !isUsable(found)) {
         await stopContainer(this.#docker, found.Id, 0)
         await removeContainer(this.#docker, found.Id)
         found = undefined
@@ -63,7 +69,7 @@ export class GroupNetworks {
       if (!found?.State.Running) {
         await this.#endTasksOf(task.allocation)
         await ask('network-failed', this.#docker.getContainer(id).start())
-        await this.#addAddress(task, id)
+        if (bridge === undefined) await this.#addAddress(task, id)
       }
       return `container:${id}`
     })
@@ -79,6 +85,7 @@ export class GroupNetworks {
     const given = {
       image: await this.#images.idle(),
       resolver: await resolverFor(task, this.#docker),
+      bridge: (await task.network)?.bridge,
     }
     const options = holderOptions(task, this.#settings, given)
     return (await ask('network-failed', this.#docker.createContainer(options))).id

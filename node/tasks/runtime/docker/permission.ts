@@ -12,6 +12,7 @@ import { folderOf } from '../../../../protocol/records/job/job-id.ts'
 import { realPathOf } from '../policy/guarded-paths.ts'
 import type { NodePolicy } from '../policy/node-policy.ts'
 import { type Lent, RuntimeFailure, type TaskStart } from '../runtime.ts'
+import { resolversIn } from './bridges.ts'
 import { lentPermissions } from './container.ts'
 import type { EngineVolume } from './engine/answers.ts'
 import { infoOf, inspect } from './engine/engine.ts'
@@ -90,7 +91,9 @@ export function wishesOfFound(
   signed: string | undefined,
 ): Wish[] {
   const isOurs = (path: string) =>
-    isInside(`${dataDir}/volumes`, path) || path.startsWith('/dev/shm/starling-')
+    isInside(`${dataDir}/volumes`, path) ||
+    isInside(resolversIn(dataDir), path) ||
+    path.startsWith('/dev/shm/starling-')
   const binds = Mounts.filter(({ Type, Source }) => Type === 'bind' && !isOurs(Source))
   const mapped: Docker.DeviceMapping[] = HostConfig.Devices ?? []
   const devices = mapped.filter((each) => each.CgroupPermissions !== lentPermissions)

@@ -22,6 +22,8 @@ export interface Surroundings {
   readonly mounts?: readonly string[] | undefined
   /** Only a task of a node that lends devices has one. */
   readonly fence?: readonly string[] | undefined
+  /** The file of its network namespace. Only a task with its own address has one. */
+  readonly namespace?: string | undefined
   /** The first process of the task, if that runs already. */
   readonly wrapper?: ProcessIdentity | undefined
 }
@@ -32,7 +34,8 @@ shift
 exec "$@"`
 
 export function invocationOf(command: readonly string[], around: Surroundings): Invocation {
-  const { env, directory, resolverFile, mounts, fence, wrapper } = around
+  const { env, directory, resolverFile, mounts, fence, namespace, wrapper } = around
+  const entering = namespace === undefined ? [] : ['nsenter', `--net=${namespace}`, '--']
   const user = around.user ?? undefined
   const behindFence = (inner: string[]) => (fence ? fenced(fence, inner) : inner)
   if (mounts !== undefined) {
@@ -41,13 +44,14 @@ export function invocationOf(command: readonly string[], around: Surroundings): 
     const whole = wrapper
       ? beside(wrapper.pid, user!, own)
       : behindFence(isolated(mounts, user!, own))
-    return { command: whole, env: heldBack(env), directory: '/', user: undefined }
+    return { command: [...entering, ...whole], env: heldBack(env), directory: '/', user: undefined }
   }
   const resolving = resolvingWith(resolverFile, user)
-  if (resolving.length === 0 && fence === undefined) return { command, env, directory, user }
-  const isHeld = user !== undefined || fence !== undefined
+  const needsRoot = fence !== undefined || namespace !== undefined
+  if (resolving.length === 0 && !needsRoot) return { command, env, directory, user }
+  const isHeld = user !== undefined || needsRoot
   const own = [...(user ? becoming(user) : []), ...(isHeld ? restoring('', command) : command)]
-  const whole = behindFence([...resolving, ...own])
+  const whole = [...entering, ...behindFence([...resolving, ...own])]
   return { command: whole, env: isHeld ? heldBack(env) : env, directory, user: undefined }
 }
 

@@ -51,6 +51,7 @@ interface Prepared {
   readonly resolverFile: string | undefined
   readonly mounts: readonly string[] | undefined
   readonly fence: readonly string[] | undefined
+  readonly namespace: string | undefined
 }
 
 export interface Started {
@@ -134,7 +135,9 @@ async function prepare(task: TaskStart, settings: StartSettings): Promise<Prepar
   if (resolverFile) await writeFile(resolverFile, resolverText(resolver))
   const secretFiles = links.map(({ source }) => source)
   const mounts = await isolation?.prepare(user!, { paths, volumes, secretFiles, resolverFile })
-  return { command, env, directory, user, resolverFile, mounts, fence: fenceOf(lent, user) }
+  const { namespace } = (await task.network) ?? {}
+  const fence = fenceOf(lent, user)
+  return { command, env, directory, user, resolverFile, mounts, fence, namespace }
 }
 
 /**
@@ -250,7 +253,7 @@ async function markForKill(pid: number, { spec }: TaskStart): Promise<void> {
 
 function recordOf(
   task: TaskStart,
-  { env, directory, user, resolverFile, mounts, fence }: Prepared,
+  { env, directory, user, resolverFile, mounts, fence, namespace }: Prepared,
   cgroup: Cgroup,
   pids: { readonly wrapper: number; readonly command: number },
 ): Omit<TaskRecord, 'bootId'> {
@@ -270,6 +273,7 @@ function recordOf(
     ...(resolverFile && { resolverFile }),
     ...(mounts && { mounts }),
     ...(fence && { fence }),
+    ...(namespace && { namespace }),
     stopSignal: task.spec.stopSignal ?? 'SIGTERM',
     stopSignalTo: task.spec.stopSignalTo ?? 'main',
     memory: limitsOf(task.spec).memory,

@@ -301,4 +301,25 @@ stacks('networks and addresses are refused only where they keep something apart'
   }
 })
 
+stacks('with the mesh, networks that keep something apart become policies', () => {
+  const top = 'networks: { n: , m: , closed: { internal: true } }'
+  const jobOf = (ofA: string, ofB: string) => {
+    const { job, notes } = stackWith(ofA, `b: { image: b, ${ofB} }`, top, { hasMesh: true })
+    assert.not([...notes, ...job.notes].some(({ isRefusal }) => isRefusal))
+    return job.job
+  }
+  const only = (...values: string[]) => ({
+    peers: [{ match: [{ key: 'starling/job', operator: 'in', values }] }],
+  })
+  assert.is(jobOf('networks: [n, m]', 'networks: [m]').network, undefined)
+  const apart = jobOf('networks: [n], ports: [80], expose: [81]', 'networks: [m]')
+  assert.equal(apart.network, { ingress: [only('a'), { ports: [{ name: 'tcp-80' }] }] })
+  assert.equal(
+    [at(apart, 'tasks.0.ports.0.public'), at(apart, 'tasks.0.ports.1.public')],
+    [true, undefined],
+  )
+  const { network } = jobOf('networks: [closed]', 'networks: [m, closed]')
+  assert.equal(network, { ingress: [only('a', 'b')], egress: [only('a', 'b')] })
+})
+
 stacks.run()

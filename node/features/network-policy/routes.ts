@@ -1,0 +1,103 @@
+/** Isolated folders, which only an admin of the whole cluster changes, and the list of network policies. */
+
+import { limits } from '../../../protocol/base/limits.ts'
+import { boolean, list, object } from '../../../protocol/base/schema.ts'
+import type { ClusterView } from '../../../protocol/contract/view.ts'
+import { isWithin } from '../../../protocol/records/job/job-id.ts'
+import { kinds } from '../../../protocol/records/kinds.ts'
+import {
+  type Isolation,
+  isolationSchema,
+  type NetworkPolicy,
+  networkPolicySchema,
+  topFolder,
+  unreadablePolicy,
+} from '../../../protocol/records/network-policy.ts'
+import { type Caller, callerOf, covers } from '../../api/auth/caller.ts'
+import type { Backend } from '../../api/backend.ts'
+import { anyText, toWritten, writtenShape } from '../../api/shapes.ts'
+import { copies } from '../../http/parameter.ts'
+import { problemShape } from '../../http/problem.ts'
+import { type Route, route, type Shape } from '../../http/route.ts'
+
+export interface NetworkPolicies {
+  /** The mesh is on. Otherwise jobs under a policy do not run. */
+  readonly enforced: boolean
+  readonly isolated: readonly ({ readonly folder: string } & Isolation)[]
+  readonly policies: readonly {
+    /** Empty for the jobs that are in no folder. */
+    readonly folder: string
+    readonly name: string
+    readonly rules: NetworkPolicy
+  }[]
+}
+
+const shape: Shape = {
+  name: 'NetworkPolicies',
+  schema: object({
+    enforced: boolean(),
+    isolated: list(object({ folder: anyText, allow: list(anyText, 64) }), limits.networkPolicies),
+    policies: list(
+      object({ folder: anyText, name: anyText, rules: networkPolicySchema }),
+      limits.networkPolicies,
+    ),
+  }),
+}
+
+const problem = { shape: problemShape }
+const written = { 200: { shape: writtenShape }, 422: problem, 503: problem, 507: problem }
+
+export function networkPolicyRoutes(backend: Backend): Route[] {
+  const set = async (folder: string, isolation: unknown, copies: number | null) =>
+    toWritten(await backend.request({ type: 'set-isolation', folder, isolation, copies }))
+  return [
+    route({
+      method: 'GET',
+      path: '/v1/network-policies',
+      need: { role: 'read', subject: 'own' },
+      summary: 'List the isolated folders and the network policies',
+      answers: { 200: { shape } },
+      handle: ({ request }): NetworkPolicies => shown(backend.view(), callerOf(request)),
+    }),
+    route({
+      method: 'PUT',
+      path: '/v1/isolation/:name',
+      need: { role: 'admin', subject: 'cluster' },
+      summary:
+        'Isolate a folder: only its own jobs, and those of the folders in `allow`, may connect to its jobs',
+      query: copies,
+      body: { name: 'Isolation', schema: isolationSchema },
+      answers: { ...written, 400: problem, 413: problem, 415: problem },
+      handle: ({ params, query, body }) => set(params.name!, body ?? {}, query.w ?? null),
+    }),
+    route({
+      method: 'DELETE',
+      path: '/v1/isolation/:name',
+      need: { role: 'admin', subject: 'cluster' },
+      summary: 'End the isolation of a folder',
+      query: copies,
+      answers: { ...written, 404: problem },
+      handle: ({ params, query }) => set(params.name!, null, query.w ?? null),
+    }),
+  ]
+}
+
+function shown(view: ClusterView, caller: Caller): NetworkPolicies {
+  // The isolation of a folder further out holds for the caller's jobs, too.
+  const holdsForCaller = (folder: string): boolean =>
+    covers(caller, `${folder}/`) || (caller.folders ?? []).some((own) => isWithin(folder, own))
+  const isolated = view.keys(kinds.isolation.prefix).map((key) => ({
+    folder: kinds.isolation.idsOf(key)[0],
+    allow: kinds.isolation.read(view.record(key)!.body)?.allow ?? [],
+  }))
+  const policies = view.keys(kinds.networkPolicy.prefix).map((key) => {
+    const [folder, name] = kinds.networkPolicy.idsOf(key)
+    const rules = kinds.networkPolicy.read(view.record(key)!.body) ?? unreadablePolicy
+    return { folder: folder === topFolder ? '' : folder, name, rules }
+  })
+  return {
+    enforced: view.meshSetting()?.isOn === true,
+    isolated: isolated.filter(({ folder }) => holdsForCaller(folder)),
+    policies: policies.filter(({ folder }) => covers(caller, `${folder}/`)),
+  }
+}

@@ -1,0 +1,40 @@
+/** Decides whether a folder, a job, an address or a port is one that a rule names. */
+import { anyFolder, type Peer, type PortRange } from '../records/job/network.ts'
+import { parseAddress } from '../records/mesh-range.ts'
+import { meets, requirementsOf } from './labels.ts'
+import type { Folder, TaskPort, Workload } from './workload.ts'
+
+/** `own` is the folder of the job that has the rule. */
+export function selectsFolder(peer: Peer, own: string, { name, labels }: Folder): boolean {
+  const { folder, folderMatch } = peer
+  if (folder === undefined && folderMatch === undefined) return name === own
+  const isWithin =
+    folder === undefined || folder === anyFolder || `${name}/`.startsWith(`${folder}/`)
+  return isWithin && meets(labels, folderMatch ?? [])
+}
+
+export function selectsLabels({ labels = {}, match = [] }: Peer, workload: Workload): boolean {
+  return meets(workload.labels, match) && meets(workload.labels, requirementsOf(labels))
+}
+
+export function selectsAddress({ cidr, except = [] }: Peer, address: string): boolean {
+  return cidr !== undefined && isIn(cidr, address) && !except.some((each) => isIn(each, address))
+}
+
+/** The address of a range may have bits set behind its prefix. They are ignored. */
+function isIn(cidr: string, address: string): boolean {
+  const [first = '', bits = ''] = cidr.split('/')
+  const size = 2 ** (32 - Number(bits))
+  const place = parseAddress(address)
+  return place !== undefined && Math.floor(place / size) === Math.floor(parseAddress(first)! / size)
+}
+
+export function selectsPort(ranges: readonly PortRange[] | undefined, port: TaskPort): boolean {
+  if (ranges === undefined) return true
+  return ranges.some(({ name, port: first, endPort = first, protocol = 'tcp' }) => {
+    if (protocol !== port.protocol) return false
+    if (name !== undefined) return name === port.name
+    if (first === undefined) return true
+    return port.inside !== undefined && first <= port.inside && port.inside <= endPort!
+  })
+}

@@ -1,0 +1,124 @@
+/** Reads from the view of the cluster what network policies need to know about a job. */
+import type { JobId } from '../base/id.ts'
+import type { AllocationView, ClusterView } from '../contract/view.ts'
+import { hashesOf, isHashOf } from '../placement/job/spec-hash.ts'
+import { type AllocationBody, isEnded } from '../records/allocation.ts'
+import type { JobSpec } from '../records/job/job.ts'
+import { jobOfRun } from '../records/job/job-id.ts'
+import { listenPortOf, portInside, portsOfSlot, serviceIn } from '../records/job/service.ts'
+import { isPublished } from '../records/job/task.ts'
+import { kinds } from '../records/kinds.ts'
+import { parseAddress } from '../records/mesh-range.ts'
+import { policyLabelsOf } from './labels.ts'
+import { restrictionsOf } from './restrictions.ts'
+import type { Entrance, Instance, InstancePort, TaskPort, Workload } from './workload.ts'
+
+/** `before` is what was read last. The instances of a deleted job keep those rules until they have ended. */
+export function readWorkload(
+  view: ClusterView,
+  id: JobId,
+  before: Workload | undefined,
+): Workload | undefined {
+  const running = view.allocations({ job: id }).filter(({ body }) => !isEnded(body.state))
+  const spec = view.specs(id)?.activeSpec
+  const instances = running.map((each) => instanceOf(view, each, spec))
+  if (spec !== undefined)
+    return {
+      id,
+      labels: policyLabelsOf(spec),
+      restrictions: restrictionsOf(spec, view),
+      instances,
+      entrances: [...serviceEntrances(view, spec), ...slotEntrances(view, spec, running)],
+    }
+  if (running.length === 0) return undefined
+  if (before === undefined) return unknownWorkload(view, id, instances)
+  const isSame = (a: Instance, b: Instance): boolean =>
+    a.address === b.address && a.host === b.host && a.ports[0]?.host === b.ports[0]?.host
+  const known = instances.map((each) => before.instances.find((old) => isSame(old, each)) ?? each)
+  return { ...before, instances: known }
+}
+
+/** Nobody knows the labels of this job, so it is closed if its folder has any restriction. */
+function unknownWorkload(view: ClusterView, id: JobId, instances: Instance[]): Workload {
+  const spec = { id, labels: {}, tasks: [], services: [] }
+  const { ingress, egress } = restrictionsOf(spec, view, true)
+  const restrictions = { ingress: ingress.map(() => []), egress: egress.map(() => []) }
+  return { id, labels: {}, restrictions, instances, entrances: [] }
+}
+
+/** `active` is the version of the job that runs now. */
+export function instanceOf(view: ClusterView, placed: AllocationView, active?: JobSpec): Instance {
+  const { member, body } = placed
+  const tasks = versionOf(view, body, active)?.tasks ?? []
+  const ports = Object.entries(body.ports).flatMap(([name, host]): InstancePort[] => {
+    const port = portNamed(tasks, name)
+    if (port !== undefined) return [{ ...port, inside: port.inside ?? host, host }]
+    const unknown = { name, inside: host, host, isPublished: false }
+    return (['tcp', 'udp'] as const).map((protocol) => ({ ...unknown, protocol }))
+  })
+  return {
+    isLocal: member === view.self,
+    isProcess: tasks.some(({ process }) => process !== undefined),
+    hasNetwork: tasks.some(({ docker }) => docker?.network !== 'none'),
+    host: ifIpv4(view.hostOf(placed)),
+    address: ifIpv4(body.address),
+    ports,
+  }
+}
+
+/** A node without the mesh may have a hostname or an IPv6 address, and these texts become part of rules. */
+function ifIpv4(address: string | undefined): string | undefined {
+  return parseAddress(address ?? '') === undefined ? undefined : address
+}
+
+/** During a rolling update, older instances listen on the ports of their own version. */
+function versionOf(view: ClusterView, body: AllocationBody, active?: JobSpec): JobSpec | undefined {
+  for (const kind of [kinds.spec, kinds.proven]) {
+    const version = kind.read(view.record(kind.key(jobOfRun(body.job)))?.body ?? null)
+    if (version !== undefined && isHashOf(hashesOf(version), body.specHash)) return version.spec
+  }
+  return active
+}
+
+function portNamed(
+  tasks: JobSpec['tasks'],
+  name: string,
+): (TaskPort & { readonly isPublished: boolean }) | undefined {
+  for (const task of tasks) {
+    const port = task.ports.find((each) => each.name === name)
+    if (port === undefined) continue
+    const inside = portInside(task, port) ?? port.host
+    return { name, protocol: port.protocol ?? 'tcp', inside, isPublished: isPublished(port) }
+  }
+  return undefined
+}
+
+function serviceEntrances(view: ClusterView, { id, tasks, services }: JobSpec): Entrance[] {
+  return services.flatMap((service) => {
+    const target = portNamed(tasks, service.port)
+    const port = listenPortOf(tasks, service)
+    if (target === undefined || port === undefined) return []
+    const address = view.address(serviceIn(id, service.name))
+    const { nodePort } = service
+    return [
+      ...(address === undefined ? [] : [{ address, port, target }]),
+      ...(nodePort === undefined ? [] : [{ address: undefined, port: nodePort, target }]),
+    ]
+  })
+}
+
+function slotEntrances(
+  view: ClusterView,
+  spec: JobSpec,
+  running: readonly AllocationView[],
+): Entrance[] {
+  if (!spec.slotAddresses) return []
+  return running.flatMap(({ body }) => {
+    const address = view.slotAddress(spec.id, body.slot)
+    if (address === undefined) return []
+    return portsOfSlot(spec, body.ports).map(({ listen, name }) => {
+      const port = portNamed(spec.tasks, name)!
+      return { address, port: listen, target: { ...port, inside: port.inside ?? body.ports[name] } }
+    })
+  })
+}

@@ -1,0 +1,54 @@
+/** What network policies need to know about a job: its labels, its restrictions, and all ways to reach it. */
+import type { JobId } from '../base/id.ts'
+import type { Labels } from './labels.ts'
+import type { Restrictions } from './restrictions.ts'
+
+export type Protocol = 'tcp' | 'udp'
+
+/** A port as rules see it, by whichever address it is reached. */
+export interface TaskPort {
+  readonly name: string
+  readonly protocol: Protocol
+  /** The number on which the program listens. Undefined for a service whose instances each have another one. */
+  readonly inside: number | undefined
+}
+
+export interface InstancePort extends TaskPort {
+  readonly inside: number
+  readonly host: number
+  readonly isPublished: boolean
+}
+
+export interface Instance {
+  readonly isLocal: boolean
+  readonly isProcess: boolean
+  /** False if all of its containers have `network: none`. */
+  readonly hasNetwork: boolean
+  /** Where its host ports are. Undefined if its node has lost its block, so that its addresses identify nobody. */
+  readonly host: string | undefined
+  readonly address: string | undefined
+  readonly ports: readonly InstancePort[]
+}
+
+/** A port of the service proxy that leads to the job. */
+export interface Entrance {
+  /** The address of a service or a slot. Undefined for a node port. */
+  readonly address: string | undefined
+  readonly port: number
+  readonly target: TaskPort
+}
+
+export interface Workload {
+  readonly id: JobId
+  readonly labels: Labels
+  readonly restrictions: Restrictions
+  readonly instances: readonly Instance[]
+  readonly entrances: readonly Entrance[]
+}
+
+/** The jobs of one folder, without those of its subfolders. */
+export interface Folder {
+  readonly name: string
+  readonly labels: Labels
+  readonly workloads: readonly Workload[]
+}
