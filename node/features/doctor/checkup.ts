@@ -75,7 +75,8 @@ export function byUrgency(view: ClusterView): NodeView[] {
 
 /** Nodes that are down get half of the places at most, so that they do not hide a firewall among the others. */
 function toKnockAt(view: ClusterView): NodeView[] {
-  const known = byUrgency(view).filter(({ body }) => body !== undefined)
+  // The address of a node that uses relays leads nowhere, or to a stranger.
+  const known = byUrgency(view).filter(({ body }) => body !== undefined && !body.relays)
   const down = known.filter(({ state }) => !isPresent(state)).slice(0, examinedMax / 2)
   return [...down, ...known.filter(({ state }) => isPresent(state))].slice(0, examinedMax)
 }

@@ -6,9 +6,10 @@ import { jobRules } from './rules/jobs.ts'
 import { machineRules } from './rules/machine.ts'
 import { jobsDown } from './rules/outages.ts'
 import { reachRules } from './rules/reach.ts'
+import { relayRules } from './rules/relays.ts'
 import { waitRules } from './rules/waits.ts'
 
-const rules = [...reachRules, ...machineRules, ...clusterRules, ...jobRules]
+const rules = [...reachRules, ...relayRules, ...machineRules, ...clusterRules, ...jobRules]
 
 /** Nodes that have left on purpose, or were revoked, matter only if a job waits for them. */
 export function diagnose(facts: Facts): Finding[] {

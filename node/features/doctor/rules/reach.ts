@@ -18,7 +18,8 @@ function reachability(facts: Facts): Finding[] {
   )
   const byTarget = Map.groupBy(all, ({ nodeId }) => nodeId)
   const byName = Map.groupBy(living(facts), nameOf)
-  const at = ({ id }: Patient) => byTarget.get(id) ?? []
+  // Older agents also knock at a node that uses relays.
+  const at = ({ id, body }: Patient) => (body?.relays ? [] : (byTarget.get(id) ?? []))
   return [
     forEach(
       down,

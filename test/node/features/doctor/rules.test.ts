@@ -63,6 +63,10 @@ const dns = { address: '10.96.0.10', isReached: true, answers: true, upstream: t
 const rotation = { key: 'new', ageMs: 200_000, hasGrace: false }
 const heir = { name: 'n2', addresses: ['/ip4/10.0.0.2/tcp/4601'] }
 
+const meshed = { mesh: { serves: '10.112.3.0/24' } }
+const relayed = (...relays: string[]): Illness => ({ ...nothing, body: { ...meshed, relays } })
+const blocked = { relays: ['id1', 'id2'], conditions: [{ code: 'not-dialable', message: 'no' }] }
+
 const cases: [what: string, Illness, ...causes: string[]][] = [
   ['all is well', { checkup: { dns }, rotation }],
   ['a node has left', { ...nothing, node: { state: 'left' } }],
@@ -87,6 +91,19 @@ const cases: [what: string, Illness, ...causes: string[]][] = [
   ['an address is forwarded', { checkup: { hasItsAddress: false } }],
   ['the ports of tasks are closed', both({ task: 'silent' }), 'task-ports-closed'],
   ['a port outside its range is closed', both({ task: 'silent', taskPort: 30_000 })],
+  ['a node has two relays', relayed('id1', 'id2')],
+  ['a node has one relay', relayed('id1'), 'single-relay'],
+  ['one of two relays is gone', relayed('id1', 'id9'), 'single-relay'],
+  ['a node has no relay', relayed(), 'no-relay'],
+  ['a node behind NAT has no mesh', { body: { relays: ['id1', 'id2'] } }, 'behind-nat'],
+  ['a node behind NAT is down', { ...relayed('id1'), ...down }, 'down'],
+  ['a firewall makes a node use relays', { ...nothing, body: blocked }, 'not-dialable'],
+  [
+    'a wrong address makes a node use relays',
+    { ...nothing, body: blocked, checkup: { hasItsAddress: false } },
+    'wrong-address',
+    'not-dialable',
+  ],
   ['a node has just died', { ...nothing, node: { silence: 'no link' } }, 'no-answer'],
   ['a clock is wrong', { node: { clockAheadMs: -9000 } }, 'clock'],
   ['a key is missing', says("cannot get the cluster's new key from a:1: no"), 'key-missing'],
