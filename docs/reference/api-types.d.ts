@@ -2439,6 +2439,7 @@ export interface Schemas {
       instances: number
       address: string
       addresses: ReadonlyArray<string>
+      relays?: ReadonlyArray<string>
       labels: Record<string, string>
       runtimes: ReadonlyArray<"process" | "docker">
       troubles: ReadonlyArray<string>
@@ -2496,6 +2497,7 @@ export interface Schemas {
     instances: number
     address: string
     addresses: ReadonlyArray<string>
+    relays?: ReadonlyArray<string>
     labels: Record<string, string>
     runtimes: ReadonlyArray<"process" | "docker">
     troubles: ReadonlyArray<string>

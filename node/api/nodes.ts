@@ -61,6 +61,8 @@ export const nodeShape: Shape = {
     instances: whole,
     address: anyText,
     addresses: list(anyText, 64),
+    /** Present if other nodes cannot dial it: the ids of the nodes that relay for it. */
+    relays: optional(list(anyText, 8)),
     labels: textByName,
     runtimes: list(literal('process', 'docker'), 2),
     /** The messages of its conditions. */

@@ -65,6 +65,7 @@ export function shownNode({
     instances,
     address: body?.host ?? '',
     addresses: body?.addresses ?? [],
+    ...(body?.relays && { relays: body.relays }),
     labels: body?.labels ?? {},
     runtimes: body?.runtimes ?? [],
     troubles: body?.troubles ?? [],

@@ -117,7 +117,7 @@ export const nodeConditions = {
   notDialable: {
     code: 'not-dialable',
     severity: 'warning',
-    meaning: 'The node uses relays, although it is not behind NAT or has `--advertise`.',
+    meaning: 'The node uses relays because of a firewall, or a wrong or missing `--advertise`.',
     remedy:
       'Open that TCP port in its firewall, or correct --advertise. If this is intended, start it with --relay always.',
   },

@@ -21,7 +21,6 @@ import type { DirectStream } from './direct.ts'
 import { decodeNotice, encodeNotice } from './duplicate-notice.ts'
 import type { DuplicateAgent } from './network.ts'
 import { toHostPort } from './wire/address.ts'
-import { pingProtocol } from './wire/cluster.ts'
 import { isSameLife, isSenior, type Life, type OwnLife } from './wire/life.ts'
 import { timing } from './wire/timing.ts'
 
@@ -149,6 +148,8 @@ function addressOf(
   const addresses = known.map((address) => toHostPort(address) ?? address)
   return addresses.find((address) => address.startsWith(`${host}:`)) ?? host
 }
+
+const pingProtocol = '/ipfs/ping/1.0.0'
 
 /** Uses libp2p's ping on this very connection, because agents of all releases answer it. */
 async function answersPing(connection: Connection): Promise<boolean> {

@@ -134,6 +134,7 @@ class Libp2pNetwork implements Network {
       maxInboundStreams: networkLimits.httpStreamsPerLink,
       maxOutboundStreams: networkLimits.httpStreamsPerLink,
     })
+    await node.handle(this.#protocols.key, this.#onKeyStream, { maxInboundStreams: 1 })
     this.#parts = parts
     try {
       await node.start()
@@ -273,11 +274,19 @@ class Libp2pNetwork implements Network {
     if (this.#parts !== undefined) yield* this.#parts.index.find(name, signal)
   }
 
-  async openStream(to: MemberId, signal?: AbortSignal): Promise<Duplex> {
+  openStream(to: MemberId, signal?: AbortSignal): Promise<Duplex> {
+    return this.#open(to, this.#protocols.http, signal)
+  }
+
+  openKeyStream(to: MemberId): Promise<Duplex> {
+    return this.#open(to, this.#protocols.key)
+  }
+
+  async #open(to: MemberId, protocol: string, signal?: AbortSignal): Promise<Duplex> {
     if (this.#parts === undefined) throw new Error('the network is not running')
     const limit = openLimit(signal)
     const connection = await this.#parts.links.connect(to, limit)
-    return toDuplex(await connection.newStream(this.#protocols.http, { signal: limit }))
+    return toDuplex(await connection.newStream(protocol, { signal: limit }))
   }
 
   counters(): NetworkCounters {
@@ -398,6 +407,13 @@ class Libp2pNetwork implements Network {
         if (this.#parts !== undefined) handlers.onLinkClosed(member)
       },
     }
+  }
+
+  #onKeyStream = async (stream: Stream, connection: Connection): Promise<void> => {
+    if (this.#parts?.links.isProven(connection))
+      await this.#init.handlers.onNewcomer?.(stream, AbortSignal.timeout(timing.proofMs))
+    else this.#counters.drop('not-linked')
+    stream.abort(new Error('the exchange is over'))
   }
 
   #onStream = (stream: Stream, connection: Connection): void => {

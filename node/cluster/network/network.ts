@@ -4,7 +4,7 @@
  */
 
 import type { Duplex } from 'node:stream'
-import type { MultiaddrConnection, PrivateKey } from '@libp2p/interface'
+import type { MultiaddrConnection, PrivateKey, Stream } from '@libp2p/interface'
 import type { MemberId } from '../../../protocol/base/id.ts'
 import type { GossipMesh } from '../../../protocol/membership/gossip-mesh.ts'
 import type { Condition } from '../../../protocol/records/condition.ts'
@@ -113,6 +113,8 @@ export interface Network {
   findProviders(name: string, signal: AbortSignal): AsyncIterable<MemberId>
   /** Opens a byte stream, which the member's `onStream` gets. Rejects if the member cannot be reached. */
   openStream(to: MemberId, signal?: AbortSignal): Promise<Duplex>
+  /** The same for the member's `onNewcomer`, where its port cannot be dialled. */
+  openKeyStream(to: MemberId): Promise<Duplex>
   counters(): NetworkCounters
 }
 
@@ -128,7 +130,10 @@ export interface NetworkHandlers {
   /** Another agent has our identity. This is called again and again while both run. */
   onDuplicate?(duplicate: DuplicateAgent): void
   /** Answers a machine that asks for the cluster's key. Resolves with the reason if it was refused. */
-  onNewcomer?(connection: MultiaddrConnection, signal?: AbortSignal): Promise<string | undefined>
+  onNewcomer?(
+    connection: MultiaddrConnection | Stream,
+    signal?: AbortSignal,
+  ): Promise<string | undefined>
   /** Returns why a machine that has the cluster's key must not be linked, or undefined if it may. */
   refusalOf?(member: MemberId): string | undefined
   /** Something that the operator should know. */

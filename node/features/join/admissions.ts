@@ -8,7 +8,7 @@ import { X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
 import { addAbortSignal, Duplex } from 'node:stream'
 import { createSecureContext, type SecureContext, TLSSocket } from 'node:tls'
-import type { MultiaddrConnection } from '@libp2p/interface'
+import type { MessageStream, MultiaddrConnection, Stream } from '@libp2p/interface'
 import { authorityCertificate, serverCredentials } from '../../cluster/identity/authority.ts'
 import { keyName } from '../../cluster/identity/cluster-key.ts'
 import { hostOf } from '../../cluster/network/join/strangers.ts'
@@ -50,7 +50,10 @@ export class Admissions {
   }
 
   /** Resolves with the reason, for this agent's operator, if the machine was refused. Never rejects. */
-  async answer(connection: MultiaddrConnection, signal?: AbortSignal): Promise<string | undefined> {
+  async answer(
+    connection: MultiaddrConnection | Stream,
+    signal?: AbortSignal,
+  ): Promise<string | undefined> {
     let refusal: string | undefined
     const contexts = this.#presentContexts()
     const inUse = contexts[0]!.context
@@ -65,7 +68,8 @@ export class Admissions {
     }).on('error', () => socket.destroy())
     try {
       if (signal) addAbortSignal(signal, socket)
-      const answer = await this.#decide(socket, hostOf(connection.remoteAddr) ?? '')
+      const from = 'remoteAddr' in connection ? hostOf(connection.remoteAddr) : undefined
+      const answer = await this.#decide(socket, from ?? '')
       if (answer.type === 'refused') refusal = `${answer.reason}; ${answer.advice}`
       writeLine(socket, answer)
       // The other side hangs up first. Otherwise the reset of the connection could overtake the answer.
@@ -105,7 +109,7 @@ function contextOf(clusterKey: Uint8Array, cluster: string): Context {
 }
 
 /** The stream needs no back-pressure, because it ends the connection after `bytesMax`. */
-function toDuplex(connection: MultiaddrConnection): Duplex {
+function toDuplex(connection: MessageStream): Duplex {
   const duplex = new Duplex({
     read() {},
     write(chunk, _encoding, done) {

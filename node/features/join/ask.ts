@@ -1,6 +1,7 @@
 /** Asks one agent for the key (exchange.ts). The newcomer makes sure of the cluster before it shows its token. */
 import { once } from 'node:events'
-import { connect, type Socket } from 'node:net'
+import { connect } from 'node:net'
+import type { Duplex } from 'node:stream'
 import { connect as connectTls, type TLSSocket } from 'node:tls'
 import type { MemberId } from '../../../protocol/base/id.ts'
 import { within } from '../../base/within.ts'
@@ -56,9 +57,12 @@ export function askForKey(
   })
 }
 
-/** `from` is the agent that has answered, if it has proved that. The caller decides whether to trust it. */
+/**
+ * `agent` is an address, or a stream from `openKeyStream`. `from` is the agent that has answered, if it has proved that.
+ * The caller decides whether to trust it.
+ */
 export function askAsMember(
-  agent: HostPort,
+  agent: HostPort | Duplex,
   { identity, cluster }: Pick<Newcomer, 'identity'> & { readonly cluster: string },
 ): Promise<{ answer: JoinAnswer; from: MemberId | undefined }> {
   return talkTo(agent, memberName, async (socket) => {
@@ -73,16 +77,21 @@ export function askAsMember(
 }
 
 async function talkTo<T>(
-  agent: HostPort,
+  agent: HostPort | Duplex,
   servername: string,
   talk: (socket: TLSSocket) => Promise<T>,
 ) {
-  const socket = connect(agent).on('error', () => socket.destroy())
+  const isPort = 'port' in agent
+  const socket: Duplex = isPort ? connect(agent) : agent
+  socket.on('error', () => socket.destroy())
   try {
-    await within(once(socket, 'connect'), connectMs, () => {
-      throw new DOMException('no answer', 'TimeoutError')
-    })
-    return await within(secure(socket, servername).then(talk), timing.proofMs, () => {
+    if (isPort)
+      await within(once(socket, 'connect'), connectMs, () => {
+        throw new DOMException('no answer', 'TimeoutError')
+      })
+    const greeted = isPort ? greet(socket) : Promise.resolve()
+    const answered = greeted.then(() => secure(socket, servername)).then(talk)
+    return await within(answered, timing.proofMs, () => {
       throw new Refusal('silent')
     })
   } finally {
@@ -90,9 +99,7 @@ async function talkTo<T>(
   }
 }
 
-async function secure(plain: Socket, servername: string): Promise<TLSSocket> {
-  plain.write(Uint8Array.of(newcomerByte))
-  await skipGreeting(plain)
+async function secure(plain: Duplex, servername: string): Promise<TLSSocket> {
   // The usual check would ask the authorities of the web. The callers make sure of the agent instead.
   const options = { servername, rejectUnauthorized: false }
   const socket = connectTls({ socket: plain, minVersion: 'TLSv1.3', ...options })
@@ -118,7 +125,8 @@ async function exchange(socket: TLSSocket, request: JoinRequest | MemberRequest)
 }
 
 /** An agent greets with the version of its handshake, which is a small number, and a nonce. */
-async function skipGreeting(socket: Socket): Promise<void> {
+async function greet(socket: Duplex): Promise<void> {
+  socket.write(Uint8Array.of(newcomerByte))
   let greeting = Buffer.of()
   for await (const piece of socket.iterator({ destroyOnReturn: false })) {
     greeting = Buffer.concat([greeting, piece])

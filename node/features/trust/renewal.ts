@@ -4,6 +4,7 @@
  * why, if it is no member.
  */
 
+import type { MemberId } from '../../../protocol/base/id.ts'
 import { isPresent } from '../../../protocol/base/member-state.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { type Condition, type ConditionKind, raise } from '../../../protocol/records/condition.ts'
@@ -22,7 +23,7 @@ import { findKey } from './key-steps.ts'
 
 export interface RenewalInit {
   readonly directory: Pick<DataDirectory, 'identity' | 'keyring' | 'roster'>
-  readonly network: Pick<Network, 'takeRejections' | 'counters'>
+  readonly network: Pick<Network, 'takeRejections' | 'counters' | 'openKeyStream'>
   readonly logger: Pick<Logger, 'warn'>
   view(): ClusterView
   /** Returns undefined if the agent was started without a join token. */
@@ -30,6 +31,9 @@ export interface RenewalInit {
   onHandover(handover: Handover): Promise<void>
   onRevoked(): void
 }
+
+/** An agent to ask. One that uses relays has a `member`, and is asked over its link. */
+type Source = HostPort & { readonly member?: MemberId }
 
 const pauses = { minMs: 500, maxMs: 15_000 }
 /** After so long without a question the pauses begin anew. */
@@ -64,7 +68,7 @@ export class Renewal {
     const now = performance.now()
     if (this.#isAsking || now < this.#notBefore) return
     const holders = this.#holders()
-    const sources = [...holders, ...listenedOn(this.#init.network.takeRejections())]
+    const sources: Source[] = [...holders, ...listenedOn(this.#init.network.takeRejections())]
     if (sources.length === 0) return
     if (now - this.#notBefore > calmMs) this.hurry()
     this.#isAsking = true
@@ -85,22 +89,28 @@ export class Renewal {
   }
 
   /** Everybody who has the key passes it on, so the number of holders doubles with each round. */
-  #holders(): HostPort[] {
+  #holders(): Source[] {
     const { roster } = this.#init.directory
     if (!this.#lacksKey()) return []
     return holdersOf(roster.rotation!.key, this.#init.view())
       .filter(({ id }) => !roster.isRevoked(id))
-      .flatMap(({ body }) => listenedOn(body!.addresses).slice(0, 1))
+      .flatMap(({ id, body }) =>
+        listenedOn(body!.addresses)
+          .slice(0, 1)
+          .map((place) => (body!.relays ? { ...place, member: id } : place)),
+      )
   }
 
-  async #ask(agent: HostPort): Promise<void> {
+  async #ask(agent: Source): Promise<void> {
     const { identity, keyring, roster } = this.#init.directory
     const { askAsMember, askForKey } = await import('../join/ask.ts')
-    const { answer, from } = await askAsMember(agent, { identity, cluster: keyring.cluster })
+    const way =
+      agent.member === undefined ? agent : await this.#init.network.openKeyStream(agent.member)
+    const { answer, from } = await askAsMember(way, { identity, cluster: keyring.cluster })
     const isTrusted = from !== undefined && roster.trusts(from, this.#init.view())
     if (answer.type === 'admitted' && isTrusted) return await this.#take(answer)
     if (answer.type === 'refused' && answer.isRevoked && isTrusted) return this.#init.onRevoked()
-    const newcomer = this.#asNewcomer()
+    const newcomer = agent.member === undefined ? this.#asNewcomer() : undefined
     const last = newcomer === undefined ? answer : await askForKey(agent, newcomer)
     if (last.type === 'refused') {
       const kind = last.lacksCertificate ? nodeConditions.noCertificate : nodeConditions.cannotJoin

@@ -6,7 +6,7 @@ import { isIPv4 } from 'node:net'
 import { isPrivateIp } from '@libp2p/utils'
 import type { MemberId } from '../../../../protocol/base/id.ts'
 import type { KnownNode } from '../network.ts'
-import { timing } from '../wire/timing.ts'
+import { backOffMs, timing } from '../wire/timing.ts'
 import type { Answer } from './questions.ts'
 
 /** Members of so many networks are asked. */
@@ -24,10 +24,12 @@ export interface DialabilityInit {
   onChanged(): void
 }
 
-interface Verdict {
+export interface Verdict {
   readonly isDialable: boolean
   /** The member has seen this node at an address that is not on its machine. */
   readonly isBehindNat: boolean
+  /** It can be dialled at this address, which is not in its record. */
+  readonly forwardedAt: string | undefined
   /** Monotonic time at which the network is asked again. */
   readonly until: number
 }
@@ -39,6 +41,8 @@ export class Dialability {
   #lookedAt = Number.NEGATIVE_INFINITY
   #lookAt = 0
   #isAsking = false
+  /** Questions in a row that had no answer. */
+  #unanswered = 0
 
   constructor(init: DialabilityInit) {
     this.#init = init
@@ -49,10 +53,9 @@ export class Dialability {
     return this.#needsRelay
   }
 
-  /** Others see this machine's own address, and still cannot dial it. So a firewall or a setting is the cause. */
-  get isBlocked(): boolean {
-    const failed = [...this.#verdicts.values()].filter(({ isDialable }) => !isDialable)
-    return failed.length > 0 && failed.every(({ isBehindNat }) => !isBehindNat)
+  /** What those have found who cannot dial this node. */
+  get failures(): Verdict[] {
+    return [...this.#verdicts.values()].filter(({ isDialable }) => !isDialable)
   }
 
   /** There may be somebody new to ask. */
@@ -113,23 +116,31 @@ export class Dialability {
     // Without a NAT, the cause may be a lost packet.
     if (verdict?.isDialable === false && !verdict.isBehindNat && !this.#needsRelay)
       verdict = await this.#verdictOf(member)
-    if (verdict !== undefined) this.#verdicts.set(network, verdict)
-    else this.onMembersChanged()
+    this.#unanswered = verdict === undefined ? this.#unanswered + 1 : 0
+    if (verdict !== undefined) return void this.#verdicts.set(network, verdict)
+    const pauseMs = backOffMs(this.#unanswered, {
+      minMs: timing.redialMinMs,
+      maxMs: timing.undialableMs,
+    })
+    this.#lookAt = Math.min(this.#lookAt, performance.now() + pauseMs)
   }
 
   async #verdictOf(member: MemberId): Promise<Verdict | undefined> {
-    const { isSo, seenAt } = await this.#init.askToDialBack(member).catch((): Answer => ({}))
+    const { isSo, seenAt, isForwarded } = await this.#init
+      .askToDialBack(member)
+      .catch((): Answer => ({}))
     if (isSo === undefined) return undefined
     return {
       isDialable: isSo,
       isBehindNat: seenAt !== undefined && !this.#init.isOwn(seenAt),
+      forwardedAt: isForwarded ? seenAt : undefined,
       until: this.#lookedAt + (isSo ? timing.dialableMs : timing.undialableMs),
     }
   }
 
   #decide(): void {
     if (this.#verdicts.size === 0) return
-    this.#needsRelay = [...this.#verdicts.values()].some(({ isDialable }) => !isDialable)
+    this.#needsRelay = this.failures.length > 0
     this.#init.onChanged()
   }
 }

@@ -1,31 +1,22 @@
-/** Measures the round-trip time of a connection, with the ping that agents of all releases answer. */
-import { randomBytes } from 'node:crypto'
-import { once } from 'node:events'
+/**
+ * Measures the round-trip time of a connection by asking for a protocol that nobody has. Agents of all releases decline
+ * at once. libp2p's ping is not used, because a connection allows only one at a time, and others need it.
+ */
 import type { Connection } from '@libp2p/interface'
-import { pingProtocol } from '../wire/cluster.ts'
 import { timing } from '../wire/timing.ts'
 
-/** libp2p allows one ping at a time on a connection, so callers share it. */
-const pending = new WeakMap<Connection, Promise<number>>()
-
-/** Resolves with the milliseconds, which are also left in `connection.rtt`. */
-export function measureLatency(connection: Connection): Promise<number> {
-  const measured =
-    pending.get(connection) ?? ping(connection).finally(() => pending.delete(connection))
-  pending.set(connection, measured)
-  return measured
+/** Resolves with the milliseconds, which are also left in `connection.rtt`. The better of two tries counts. */
+export async function measureLatency(connection: Connection): Promise<number> {
+  const signal = AbortSignal.timeout(timing.dialAddressMs)
+  const ms = Math.min(await roundTrip(connection, signal), await roundTrip(connection, signal))
+  connection.rtt = Math.round(10 * ms) / 10
+  return connection.rtt
 }
 
-async function ping(connection: Connection): Promise<number> {
-  const signal = AbortSignal.timeout(timing.dialAddressMs)
-  const stream = await connection.newStream(pingProtocol, { signal })
-  try {
-    const sentAt = performance.now()
-    stream.send(randomBytes(32))
-    await once(stream, 'message', { signal })
-    connection.rtt = Math.round(10 * (performance.now() - sentAt)) / 10
-    return connection.rtt
-  } finally {
-    stream.abort(new Error('measured'))
-  }
+async function roundTrip(connection: Connection, signal: AbortSignal): Promise<number> {
+  const sentAt = performance.now()
+  await connection.newStream('/starling/1/none', { signal }).catch((error: Error) => {
+    if (error.name !== 'UnsupportedProtocolError') throw error
+  })
+  return performance.now() - sentAt
 }

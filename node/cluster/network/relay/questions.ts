@@ -34,7 +34,9 @@ const answerSchema = object(
     /** Left out if the agent cannot tell. */
     isSo: optional(boolean()),
     /** The IP address from which the question came. */
-    seenAt: optional(text({ max: 64 })),
+    seenAt: optional(text({ max: 64, pattern: /^[\da-f.:]*$/ })),
+    /** The asker does answer at that address, so a NAT forwards its port. */
+    isForwarded: optional(boolean()),
   },
   open,
 )

@@ -9,7 +9,7 @@ import type { DirectStream } from '../direct.ts'
 import type { Node } from '../libp2p.ts'
 import type { Links } from '../links.ts'
 import type { NetworkInit, RelayState } from '../network.ts'
-import { hostIn, listenedOn } from '../wire/address.ts'
+import { hostIn, listenedOn, toMultiaddr } from '../wire/address.ts'
 import { circuitProtocols, networkKey, type ProtocolIds } from '../wire/cluster.ts'
 import type { Counters } from '../wire/counters.ts'
 import { localHosts } from '../wire/distinct-addresses.ts'
@@ -45,8 +45,8 @@ export class Relaying {
   readonly #repair: Repair
   #circuits: Promise<Circuits> | undefined
   #told: string
-  /** When this node last needed no relay, or had one. */
-  #reachableAt = performance.now()
+  /** For how long this node has needed a relay and had none. A stall of the agent does not count. */
+  #cutOffMs = 0
 
   constructor(init: RelayingInit) {
     const { self, links, handlers, protocols } = init
@@ -113,12 +113,13 @@ export class Relaying {
     )
   }
 
-  /** Must be called about once a second. */
+  /** Must be called at each sweep. */
   look(now: number): void {
     const isReady = this.#init.handlers.nodeOf?.(this.#init.self) !== undefined
     if (isReady && this.#init.relay !== 'always') this.#dialability.look(now)
     if (isReady && this.#needsRelay) this.#own.look(now)
-    if (!this.#needsRelay || this.#own.working.length > 0) this.#reachableAt = now
+    const isCutOff = isReady && this.#needsRelay && this.#own.working.length === 0
+    this.#cutOffMs = isCutOff ? this.#cutOffMs + timing.sweepMs : 0
     this.#repair.look(this.state.relays ?? [], now)
   }
 
@@ -148,16 +149,25 @@ export class Relaying {
   }
 
   conditions(): Condition[] {
-    if (performance.now() - this.#reachableAt > timing.noRelayMs)
-      return [raise(nodeConditions.noRelay, 'other nodes cannot dial it, and it has no relay')]
-    const isMisconfigured = this.#dialability.isBlocked || (this.#init.announce?.length ?? 0) > 0
-    if (!this.#dialability.needsRelay || this.#init.relay === 'always' || !isMisconfigured)
-      return []
-    const [place] = listenedOn(this.#init.handlers.addressesOf(this.#init.self))
-    const at = place === undefined ? 'its address' : `${place.host}, port ${place.port}`
-    return [
-      raise(nodeConditions.notDialable, `other nodes cannot dial it at ${at}, so it uses relays`),
-    ]
+    const isCutOff = this.#cutOffMs > timing.noRelayMs
+    const noRelay = raise(nodeConditions.noRelay, 'other nodes cannot dial it, and it has no relay')
+    return [...(isCutOff ? [noRelay] : []), ...this.#misconfiguration()]
+  }
+
+  /** To be behind NAT is no fault. But a firewall, a wrong --advertise or a missing one may not be intended. */
+  #misconfiguration(): Condition[] {
+    const { announce = [], handlers, self } = this.#init
+    const { failures } = this.#dialability
+    const [place] = listenedOn(handlers.addressesOf(self))
+    if (failures.length === 0 || place === undefined) return []
+    const message = `other nodes cannot dial it at ${place.host}, port ${place.port}, so it uses relays`
+    const better = failures.find(({ forwardedAt }) => forwardedAt !== undefined)?.forwardedAt
+    if (better !== undefined) {
+      const remedy = `Start its agent with --advertise ${better}.`
+      return [raise(nodeConditions.notDialable, `${message}. They can at ${better}`, remedy)]
+    }
+    const isIntended = announce.length === 0 && failures.some(({ isBehindNat }) => isBehindNat)
+    return isIntended ? [] : [raise(nodeConditions.notDialable, message)]
   }
 
   /**
@@ -208,8 +218,13 @@ export class Relaying {
     const member = connection.remotePeer.toString()
     const addresses = this.#init.handlers.addressesOf(member)
     if (addresses.length === 0) return {}
-    const isSo = (await findAgent(addresses, this.#lifeOf(member))) !== undefined
-    return { isSo, seenAt: hostIn(connection.remoteAddr) ?? '' }
+    const [life, seenAt] = [this.#lifeOf(member), hostIn(connection.remoteAddr) ?? '']
+    if (await findAgent(addresses, life)) return { isSo: true, seenAt }
+    const places = listenedOn(addresses)
+    if (places.length === 0 || places.some(({ host }) => host === seenAt))
+      return { isSo: false, seenAt }
+    const forwarded = await findAgent([toMultiaddr({ host: seenAt, port: places[0]!.port })], life)
+    return { isSo: false, seenAt, isForwarded: forwarded !== undefined }
   }
 
   #lifeOf(member: MemberId): OwnLife {

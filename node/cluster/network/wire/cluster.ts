@@ -16,9 +16,9 @@ export interface ProtocolIds {
   dht: string
   /** Questions about connections (relay/questions.ts). */
   reach: string
+  /** A member asks one that it cannot dial for the cluster's newest key. */
+  key: string
 }
-
-export const pingProtocol = '/ipfs/ping/1.0.0'
 
 /** The protocols of a circuit: from the dialler to the relay, and from there to the other end. */
 export const circuitProtocols = {
@@ -34,6 +34,7 @@ export function protocolIds(cluster: string, cell: string): ProtocolIds {
     http: of('http'),
     dht: of('dht'),
     reach: of('reach'),
+    key: of('key'),
   }
 }
 

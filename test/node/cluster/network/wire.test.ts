@@ -95,7 +95,7 @@ wire('a proof of membership is for one key, one sender and one receiver', () => 
 wire('clusters and cells do not share a protocol id', () => {
   assert.is(protocolIds('c1', 'main').direct, '/starling/1/c1/main/direct')
   const ids = [protocolIds('c1', 'main'), protocolIds('c2', 'main'), protocolIds('c1', 'other')]
-  assert.is(new Set(ids.flatMap((each) => Object.values(each))).size, 15)
+  assert.is(new Set(ids.flatMap((each) => Object.values(each))).size, 18)
 })
 
 wire('HOST:PORT', () => {
