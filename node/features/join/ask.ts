@@ -58,8 +58,8 @@ export function askForKey(
 }
 
 /**
- * `agent` is an address, or a stream from `openKeyStream`. `from` is the agent that has answered, if it has proved that.
- * The caller decides whether to trust it.
+ * `agent` is an address, or a stream from `openKeyStream`. `from` is the agent that has answered, if it has proved
+ * that. The caller decides whether to trust it.
  */
 export function askAsMember(
   agent: HostPort | Duplex,
