@@ -357,6 +357,7 @@ export interface Routes {
     input: { query?: { w?: number }; body: Schemas["MeshSwitch"] }
     output: Schemas["Written"]
   }
+  "GET /v1/mesh/paths": { input: { query?: { probe?: boolean } }; output: Schemas["MeshPaths"] }
   "GET /v1/network-policies": { input: object; output: Schemas["NetworkPolicies"] }
   "PUT /v1/isolation/{name}": {
     input: { params: { name: string }; query?: { w?: number }; body: Schemas["Isolation"] }
@@ -3229,6 +3230,16 @@ export interface Schemas {
     mtu?: number
     tunnel?: "wireguard" | "none"
     force?: boolean
+  }
+  MeshPaths: {
+    paths: ReadonlyArray<{
+      node: string
+      kind: "direct" | "relayed" | "none" | "idle"
+      via?: string
+      endpoint?: string
+      latencyMs?: number
+      isMtuFaulty?: boolean
+    }>
   }
   NetworkPolicies: {
     enforced: boolean

@@ -172,6 +172,7 @@ export class Agent {
       conditions: this.#conditions,
       usage: this.#usage,
       upgrader: upgrade.upgrader,
+      mesh: this.#features.mesh,
     })
     this.#routines = this.#createRoutines()
   }
@@ -460,7 +461,7 @@ export class Agent {
 
   #createPerformer(): Performer {
     const { settings, logger, machine } = this.#init
-    const { artifacts, volumes, variables, discovery, networkPolicy } = this.#features
+    const { artifacts, volumes, variables, discovery, mesh } = this.#features
     const local = () => localView(this.view())
     const viewFor = (task: TaskSpec) => (hasHostNetwork(task) ? local() : this.view())
     return new Performer({
@@ -484,7 +485,7 @@ export class Agent {
       guards: createGuards(settings.data, this.#clock, logger),
       taskFiles: variables.taskFiles,
       resolverFor: (job) => discovery.names.resolverFor(job),
-      networkFor: networkPolicy.prepare,
+      networkFor: mesh.prepare,
       tell: (event) => this.#driver.tell(event),
       reply: (request, reply) => this.#driver.reply(request, reply),
       notify: (notification) => this.#notifications.publish(notification),

@@ -53,6 +53,7 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
     kubernetes.loadFolderLabels,
   )
   const ingressPorts = settings.ingress && portsOf(settings.ingress)
+  const discovery = discoveryFeature(context, settings, ingressPorts, autoscale)
   const agent = agentOf(context, artifacts, kubernetes.admitJob)
   return {
     metrics: metricsFeature(context),
@@ -67,10 +68,10 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
     variables: variablesFeature(context),
     autoscale,
     pools: poolsFeature(context, settings.pools),
-    mesh: meshFeature(context),
+    mesh: meshFeature(context, settings.listen.host, discovery.names, networkPolicy),
     meshFlag: meshFlagFeature(context, settings.mesh),
     networkPolicy,
-    discovery: discoveryFeature(context, settings, ingressPorts, autoscale),
+    discovery,
     exporters: exportersFeature(context, settings.outlets),
     ingress: ingressFeature(context, settings.ingress, kubernetes.loadRouteSource, autoscale),
     join: joinFeature(context, settings, trust),

@@ -68,7 +68,7 @@ function servesOthers(api: Settings['api'], { advertised, bind }: Offer['machine
 }
 
 export interface Offer {
-  readonly machine: Pick<MachineAddresses, 'bind' | 'advertised'>
+  readonly machine: Pick<MachineAddresses, 'bind' | 'advertised' | 'meshAddresses'>
   readonly conditions: readonly Condition[]
   readonly addresses: readonly string[]
   readonly relayState?: RelayState
@@ -76,6 +76,7 @@ export interface Offer {
   readonly runtimes: NodeBody['runtimes']
   readonly policy: NodeBody['policy']
   readonly keys: readonly string[]
+  readonly mesh?: NodeBody['mesh']
   readonly installation?: NodeBody['installation']
 }
 
@@ -86,7 +87,7 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
   const commit = ownCommit()
   return {
     name: settings.name,
-    addresses: reachable(offer.addresses, host),
+    addresses: reachable(offer.addresses, host).filter((each) => !isOnMesh(each, offer.machine)),
     ...offer.relayState,
     labels: { ...labelsOf(settings.offer), ...settings.labels },
     capacity: offer.capacity,
@@ -115,6 +116,12 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
     version,
     ...(commit !== undefined && { commit }),
     ...(offer.installation && { installation: offer.installation }),
+    ...(offer.mesh && { mesh: offer.mesh }),
     awayUntil: null,
   }
+}
+
+/** Agents never depend on the tunnel, so that they can repair it. */
+function isOnMesh(address: string, { meshAddresses }: Offer['machine']): boolean {
+  return meshAddresses.includes(address.split('/')[2] ?? '')
 }

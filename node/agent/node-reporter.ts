@@ -5,6 +5,7 @@
 import type { Resources } from '../../protocol/records/job/resources.ts'
 import type { NodeBody } from '../../protocol/records/node.ts'
 import type { Context } from '../api/feature.ts'
+import type { MeshFeature } from '../features/mesh/feature.ts'
 import type { Upgrader } from '../features/upgrade/upgrader.ts'
 import { cpuOf } from '../tasks/runtime/resources/settings.ts'
 import type { UsageSampler } from '../tasks/usage/sampler.ts'
@@ -20,6 +21,7 @@ export interface NodeReporterInit {
   readonly conditions: OwnConditions
   readonly usage: Pick<UsageSampler, 'total'>
   readonly upgrader: Pick<Upgrader, 'installation'>
+  readonly mesh: Pick<MeshFeature, 'describe'>
 }
 
 export class NodeReporter {
@@ -67,7 +69,7 @@ export class NodeReporter {
   }
 
   #describe(): NodeBody {
-    const { context, settings, conditions, upgrader } = this.#init
+    const { context, settings, conditions, upgrader, mesh } = this.#init
     const { machine, network, runtimes, secrets } = context
     return describeNode(settings, {
       machine,
@@ -78,6 +80,7 @@ export class NodeReporter {
       runtimes: runtimes.kinds(),
       policy: runtimes.policy?.told,
       keys: secrets.sealer.accepted,
+      mesh: mesh.describe(),
       installation: upgrader.installation(),
     })
   }

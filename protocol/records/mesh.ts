@@ -39,6 +39,8 @@ export interface NodeMesh {
   readonly endpoints?: readonly string[] | undefined
   /** The TCP port at which it relays the encrypted packets of others. */
   readonly relayPort?: number | undefined
+  /** The hash of the TLS certificate that it shows on links to relays. */
+  readonly certificate?: string | undefined
   /** The codes of what the machine lacks. Read them with `lacksFor`. */
   readonly lacks?: readonly string[] | undefined
   /** The block for which its routes and its tunnel are set up now. */
@@ -90,6 +92,7 @@ export const nodeMeshSchema: Schema<NodeMesh> = object(
     key: optional(text({ max: 64 })),
     endpoints: optional(list(text({ max: 256 }), 16)),
     relayPort: optional(integer(1, 65_535)),
+    certificate: optional(text({ max: 64 })),
     lacks: optional(list(text({ max: 64 }), 16)),
     serves: optional(text({ max: 18 })),
     enforcesPolicy: optional(boolean()),

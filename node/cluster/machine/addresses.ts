@@ -17,6 +17,7 @@ import {
   canonical,
   type InterfaceAddress,
   isAssigned,
+  isOfMesh,
   isVirtual,
   isWildcard,
   rankAddresses,
@@ -68,6 +69,11 @@ export class MachineAddresses extends Chore {
     return this.#advertise ?? this.#bind
   }
 
+  /** The IP addresses that `--advertise` stands for. */
+  get advertisedAddresses(): readonly string[] {
+    return this.#resolved
+  }
+
   /** Where the ports of containers are published. A NAT may forward to any address of the machine. */
   get published(): string {
     return this.#advertise !== undefined && !isIPv6(this.#bind) ? '0.0.0.0' : this.#bind
@@ -76,6 +82,11 @@ export class MachineAddresses extends Chore {
   /** Every address of the machine. */
   get all(): string[] {
     return this.#all.map(({ address }) => address)
+  }
+
+  /** The addresses that the machine has on the mesh. */
+  get meshAddresses(): string[] {
+    return this.#all.filter(isOfMesh).map(({ address }) => address)
   }
 
   has(address: string): boolean {

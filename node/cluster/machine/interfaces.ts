@@ -27,6 +27,11 @@ export function isVirtual({ name }: InterfaceAddress): boolean {
   return virtualName.test(name)
 }
 
+/** The label of the mesh address, the tunnel, and the links to instances. */
+export function isOfMesh({ name }: Pick<InterfaceAddress, 'name'>): boolean {
+  return /^(lo:starling$|starling-|stv)/.test(name)
+}
+
 /** An IPv6 address has many spellings. Anything else is returned as it is. */
 export function canonical(host: string): string {
   return isIPv6(host) ? new SocketAddress({ address: host, family: 'ipv6' }).address : host
@@ -45,7 +50,11 @@ export function rankAddresses(
   withIPv6: boolean,
 ): InterfaceAddress[] {
   const usable = all.filter(
-    ({ name, address }) => name !== 'lo' && !/^127\.|^::1$/.test(address) && !isLinkLocal(address),
+    ({ name, address }) =>
+      name !== 'lo' &&
+      !isOfMesh({ name }) &&
+      !/^127\.|^::1$/.test(address) &&
+      !isLinkLocal(address),
   )
   const ranked = usable.filter(({ address }) => isIPv4(address))
   if (withIPv6) {

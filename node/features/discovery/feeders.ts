@@ -3,6 +3,7 @@
  * its cluster does. If all of them have gone without a goodbye, they have crashed or left their tasks running. Those
  * tasks still use the addresses, so the last table stays, also if there are agents of another cluster.
  */
+
 import { once } from 'node:events'
 import { chmodSync, mkdirSync, renameSync, rmSync } from 'node:fs'
 import { createServer, type Socket } from 'node:net'
@@ -10,10 +11,15 @@ import { dirname } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { version } from '../../base/version.ts'
 import type { Traffic } from '../autoscale/traffic/meters.ts'
+import type { FromTunnel, ToTunnel } from '../mesh/tunnel/plan.ts'
 import { removeDeadSockets } from './dead-sockets.ts'
 import { type FromAgent, readMessages, type ToAgent, toLine } from './messages.ts'
 import type { NameTable } from './table.ts'
 import { withChanges } from './table-changes.ts'
+
+const abilities = { takesChanges: true, hostsTunnel: true } as const
+
+type State = Omit<ToAgent, 'isServing' | keyof typeof abilities>
 
 interface Feeder {
   readonly socket: Socket
@@ -23,6 +29,7 @@ interface Feeder {
 
 export interface FeederHooks {
   onTable(table: NameTable): void
+  onTunnel(message: ToTunnel, answer: (message: FromTunnel) => void): void
   /** No agent is there to tell what changes. */
   onSilence(): void
   /** The last agent has said goodbye. */
@@ -45,7 +52,7 @@ export class Feeders {
   readonly #hooks: FeederHooks
   readonly #server = createServer((socket) => this.#welcome(socket))
   #orphaned: NodeJS.Timeout | undefined
-  #state: Omit<ToAgent, 'isServing' | 'takesChanges'> = {}
+  #state: State = {}
 
   constructor(hooks: FeederHooks) {
     this.#hooks = hooks
@@ -71,7 +78,7 @@ export class Feeders {
   }
 
   /** Tells the agents what works, and what does not. */
-  tell(state: Omit<ToAgent, 'isServing' | 'takesChanges'>): void {
+  tell(state: State): void {
     if (isDeepStrictEqual(state, this.#state)) return
     this.#state = state
     this.#answerAll()
@@ -81,7 +88,7 @@ export class Feeders {
   tellTraffic(traffic: Traffic): void {
     const socket = this.#first()?.socket
     if (socket?.writableNeedDrain === false)
-      socket.write(toLine({ isServing: true, takesChanges: true, ...this.#state, traffic }))
+      socket.write(toLine({ isServing: true, ...abilities, ...this.#state, traffic }))
   }
 
   #welcome(socket: Socket): void {
@@ -106,6 +113,8 @@ export class Feeders {
     } else if (message.type === 'table') this.#note(feeder, message.table)
     else if (message.type === 'changes')
       this.#note(feeder, withChanges(feeder.table!, message.changes))
+    else if (message.type === 'tunnel')
+      this.#hooks.onTunnel(message.message, (tunnel) => feeder.socket.write(toLine({ tunnel })))
     else {
       this.#part(feeder)
       feeder.socket.end()
@@ -158,7 +167,7 @@ export class Feeders {
     for (const { socket, cluster } of this.#feeders) {
       const isServing = cluster === this.#owner
       const state = isServing ? this.#state : { trouble }
-      socket.write(toLine({ isServing, takesChanges: true, ...state }))
+      socket.write(toLine({ isServing, ...abilities, ...state }))
     }
   }
 }

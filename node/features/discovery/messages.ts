@@ -1,7 +1,9 @@
 /** How agents and the names process talk: lines of JSON, on a socket that only root can open. */
+
 import { createInterface } from 'node:readline'
 import type { Readable } from 'node:stream'
 import type { Traffic } from '../autoscale/traffic/meters.ts'
+import type { FromTunnel, ToTunnel } from '../mesh/tunnel/plan.ts'
 import type { NameTable } from './table.ts'
 import type { TableChanges } from './table-changes.ts'
 
@@ -19,6 +21,8 @@ export type FromAgent =
   | { readonly type: 'table'; readonly table: NameTable }
   /** What is different from the table that it has told. */
   | { readonly type: 'changes'; readonly changes: TableChanges }
+  /** It may be sent only to a process that `hostsTunnel`. */
+  | { readonly type: 'tunnel'; readonly message: ToTunnel }
   /** The agent ends, and so does what it runs. */
   | { readonly type: 'goodbye' }
 
@@ -31,11 +35,18 @@ export interface ToAgent {
   readonly usesKernel?: boolean
   /** Processes of older releases do not, and have to be told the whole table. */
   readonly takesChanges?: boolean
+  /** It can run the tunnel of the mesh. Processes of older releases cannot. */
+  readonly hostsTunnel?: boolean
   /** Only the agent whose table counts is told. */
   readonly traffic?: Traffic
 }
 
-export function toLine(message: FromAgent | ToAgent): string {
+/** Only an agent that has sent a `tunnel` message gets these. */
+export interface TunnelNews {
+  readonly tunnel: FromTunnel
+}
+
+export function toLine(message: FromAgent | ToAgent | TunnelNews): string {
   return `${JSON.stringify(message)}\n`
 }
 

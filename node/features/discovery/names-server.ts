@@ -5,6 +5,8 @@ import type { Socket } from 'node:net'
 import { lacksDescriptors } from '../../base/errors.ts'
 import { leadsToSquatter } from '../../tasks/runtime/isolation/squatters.ts'
 import { Meters } from '../autoscale/traffic/meters.ts'
+import type { FromTunnel, ToTunnel } from '../mesh/tunnel/plan.ts'
+import type { TunnelHost } from '../mesh/tunnel/tunnel-host.ts'
 import { apiService } from './api-service.ts'
 import { Balancer } from './balancer.ts'
 import { DatagramProxy } from './datagram-proxy.ts'
@@ -52,9 +54,12 @@ export class NamesServer {
   readonly #dns: DnsServer
   readonly #listeners: Listeners
   #kernel: KernelPath | undefined
+  #tunnelCode: Promise<{ readonly TunnelHost: typeof TunnelHost }> | undefined
+  #tunnel: TunnelHost | undefined
   /** What the agents have told last. Undefined once a successor serves. */
   #table: NameTable | undefined
   #served: Served | undefined
+  #hasSuccessor = false
   readonly #silence = new SilenceWatch({
     connected: async () =>
       new Set([...this.#connections.nodes(), ...((await this.#kernel?.nodes()) ?? [])]),
@@ -67,6 +72,7 @@ export class NamesServer {
   })
   readonly #feeders = new Feeders({
     onTable: (table) => void this.#follow(table),
+    onTunnel: (message, answer) => void this.#tellTunnel(message, answer),
     onSilence: () => this.#kernel?.pause(),
     onEnd: () => this.end(),
     onUpgrade: (command) => this.#giveWay(command),
@@ -99,8 +105,18 @@ export class NamesServer {
   end(): void {
     this.#feeders.close()
     this.#kernel?.close()
+    this.#tunnel?.close(false)
     rmSync(this.#footprint.socket, { force: true })
     process.exit()
+  }
+
+  /** Messages keep their order, because all of them wait for the same import. */
+  async #tellTunnel(message: ToTunnel, answer: (message: FromTunnel) => void): Promise<void> {
+    this.#tunnelCode ??= import('../mesh/tunnel/tunnel-host.ts')
+    const { TunnelHost } = await this.#tunnelCode
+    if (this.#hasSuccessor) return
+    this.#tunnel ??= new TunnelHost()
+    this.#tunnel.take(message, answer)
   }
 
   #serveAgain(): void {
@@ -154,6 +170,8 @@ export class NamesServer {
         isReached = true
         this.#table = undefined
         this.#kernel?.release()
+        this.#tunnel?.close(true)
+        this.#hasSuccessor = true
         this.#feeders.close()
       },
       onServed: () => {

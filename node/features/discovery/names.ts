@@ -24,12 +24,14 @@ import { within } from '../../base/within.ts'
 import { withoutOurFiles } from '../../tasks/runtime/clean-start.ts'
 import { defaultPath, requireProgram } from '../../tasks/runtime/command.ts'
 import type { ServicePath } from '../../tasks/services/service-path.ts'
+import type { FromTunnel, ToTunnel } from '../mesh/tunnel/plan.ts'
 import { footprintOf } from './footprint.ts'
 import {
   type FromAgent,
   forbiddenExitCode,
   readMessages,
   type ToAgent,
+  type TunnelNews,
   toLine,
 } from './messages.ts'
 import { otherRanges } from './other-ranges.ts'
@@ -79,6 +81,8 @@ const gatherMs = 50
 const acquaintanceMs = 10_000
 
 export class Names {
+  /** Is called with what the tunnel of the mesh says. */
+  onTunnel: ((message: FromTunnel) => void) | undefined
   readonly #init: NamesInit
   readonly #command: readonly string[]
   #socket: Socket | undefined
@@ -98,6 +102,7 @@ export class Names {
   #knowsOthersBy = 0
   /** The process at the other end of the socket has had the whole table. */
   #hasTable = false
+  #hostsTunnel = false
   #otherRanges: readonly string[] = []
   /** The resolvers that have answered. */
   readonly #answering = new Set<string>()
@@ -145,6 +150,20 @@ export class Names {
     if (this.isServing) return undefined
     const { trouble = 'the service discovery process is starting' } = this.#state
     return this.#lack ?? trouble
+  }
+
+  /** Whether the process runs, or is being started. */
+  get isExpected(): boolean {
+    return this.#lack === undefined
+  }
+
+  /** Stands for the connection to a process that can run the tunnel. It is another object after each reconnection. */
+  get tunnelConnection(): object | undefined {
+    return this.#hostsTunnel ? this.#socket : undefined
+  }
+
+  tellTunnel(message: ToTunnel): void {
+    if (this.#hostsTunnel) this.#socket?.write(toLine({ type: 'tunnel', message }))
   }
 
   /** Must be called when something in the cluster has changed. */
@@ -251,10 +270,13 @@ export class Names {
   async #talk(socket: Socket): Promise<void> {
     this.#socket = socket
     this.#hasTable = false
+    this.#hostsTunnel = false
     this.#answering.clear()
     socket.on('error', () => socket.destroy())
     const closed = new Promise((resolve) => socket.once('close', resolve))
-    readMessages<ToAgent>(socket, (state) => this.#note(state))
+    readMessages<ToAgent | TunnelNews>(socket, (message) =>
+      'tunnel' in message ? this.onTunnel?.(message.tunnel) : this.#note(message),
+    )
     socket.write(
       toLine({ type: 'hello', cluster: this.#init.cluster, version, command: this.#command }),
     )
@@ -269,6 +291,7 @@ export class Names {
     if (traffic !== undefined) this.#init.onTraffic(traffic)
     const isNews = state.trouble !== this.#state.trouble
     this.#state = state
+    this.#hostsTunnel = state.hostsTunnel === true
     this.#answered.resolve()
     if (!isNews) return
     // Otherwise it is a condition, which is logged as such.

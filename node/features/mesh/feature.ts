@@ -1,7 +1,33 @@
 /** The private network between the nodes. */
+import type { NodeMesh } from '../../../protocol/records/mesh.ts'
 import type { Context, Feature } from '../../api/feature.ts'
+import type { TaskNetwork, TaskStart } from '../../tasks/runtime/runtime.ts'
+import type { Names } from '../discovery/names.ts'
+import { MeshNode, type MeshNodeInit } from './mesh-node.ts'
+import { pathRoutes } from './path-routes.ts'
 import { meshRoutes } from './routes.ts'
 
-export function meshFeature({ backend }: Context): Feature {
-  return { routes: meshRoutes(backend) }
+export interface MeshFeature extends Feature {
+  /** Returns what the node's record says about the mesh. */
+  describe(): NodeMesh
+  /** Resolves when a task on the mesh may start: its addresses are there, and its ports are closed to strangers. */
+  prepare(task: TaskStart): Promise<TaskNetwork>
+}
+
+export function meshFeature(
+  context: Context,
+  listenHost: string,
+  names: Names,
+  tasks: MeshNodeInit['tasks'],
+): MeshFeature {
+  const node = new MeshNode({ context, listenHost, names, tasks })
+  return {
+    routes: [...meshRoutes(context.backend), ...pathRoutes((measures) => node.paths(measures))],
+    start: () => node.load(),
+    onEvent: () => node.load(),
+    conditions: () => node.conditions(),
+    stop: () => node.stop(),
+    describe: () => node.describe(),
+    prepare: (task) => node.prepare(task),
+  }
 }

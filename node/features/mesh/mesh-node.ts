@@ -1,0 +1,110 @@
+/** What this node reports about the mesh. The code of the tunnel is loaded only once the mesh has a setting. */
+import type { MeshPath } from '../../../protocol/contract/mesh.ts'
+import { type Condition, raise } from '../../../protocol/records/condition.ts'
+import { kinds } from '../../../protocol/records/kinds.ts'
+import { describeLacks, lacksFor, type NodeMesh } from '../../../protocol/records/mesh.ts'
+import { journaledRecords } from '../../../protocol/replication/journaled-records.ts'
+import type { Context } from '../../api/feature.ts'
+import { RuntimeFailure, type TaskNetwork, type TaskStart } from '../../tasks/runtime/runtime.ts'
+import type { NetworkPolicyFeature } from '../network-policy/feature.ts'
+import { conditions } from './conditions.ts'
+import { findLacks } from './lacks.ts'
+import type { Planner, PlannerInit } from './planner.ts'
+
+export interface MeshNodeInit extends Omit<PlannerInit, 'lacks'> {
+  readonly tasks: Pick<NetworkPolicyFeature, 'abilities' | 'prepare'>
+}
+
+/** Somebody may install what the machine lacks. */
+const lookAgainMs = 5000
+
+export class MeshNode {
+  readonly #init: MeshNodeInit
+  /** It is repeated until the tunnel answers. Peers would drop a node whose record has lost its key. */
+  #stored: NodeMesh | undefined
+  #lacks = findLacks()
+  #lookedAt = performance.now()
+  #loading: Promise<void> | undefined
+  #planner: Planner | undefined
+  #isStopped = false
+
+  constructor(init: MeshNodeInit) {
+    this.#init = init
+    this.#stored = storedMesh(init.context)
+  }
+
+  /** Must be called when the cluster may have got its setting. */
+  load(): void {
+    const { context } = this.#init
+    if (this.#loading !== undefined || context.view().meshSetting() === undefined) return
+    this.#loading = import('./planner.ts')
+      .then(({ Planner }) => {
+        if (this.#isStopped) return
+        this.#planner = new Planner({ ...this.#init, lacks: () => this.#lacks })
+        this.#planner.start()
+        context.onChanged()
+      })
+      .catch((error) => context.onError(error, 'loading the mesh'))
+  }
+
+  stop(): void {
+    const { keepsTasks, view, self } = this.#init.context
+    this.#isStopped = true
+    this.#planner?.stop(keepsTasks && !view().node(self)?.isRevoked)
+  }
+
+  async paths(measures: boolean): Promise<readonly MeshPath[]> {
+    return (await this.#planner?.paths(measures)) ?? []
+  }
+
+  conditions(): Condition[] {
+    const { isReady, view } = this.#init.context
+    if (this.#lacks.length > 0 && performance.now() - this.#lookedAt > lookAgainMs) {
+      this.#lacks = findLacks()
+      this.#lookedAt = performance.now()
+    }
+    if (!isReady()) return []
+    this.load()
+    const setting = view().meshSetting()
+    const missing = setting?.isOn ? lacksFor({ lacks: this.#lacks }, setting.tunnel) : []
+    if (missing.length > 0)
+      return [raise(conditions.unavailable, `the mesh needs ${describeLacks(missing)}`)]
+    return this.#planner?.trouble ? [raise(conditions.failing, this.#failure())] : []
+  }
+
+  describe(): NodeMesh {
+    const { context, tasks } = this.#init
+    const abilities = context.isReady() ? tasks.abilities() : undefined
+    const serves = this.#planner?.serves
+    // Without the abilities, instances would start without their own addresses, and then be replaced.
+    const isKnown = this.#planner?.isKnown && (serves === undefined || abilities !== undefined)
+    if (this.#stored?.serves !== undefined && !isKnown) return this.#stored
+    this.#stored = undefined
+    return {
+      ...(this.#lacks.length > 0 && { lacks: this.#lacks }),
+      ...this.#planner?.describe(),
+      ...(serves && abilities && { serves, ...abilities }),
+    }
+  }
+
+  async prepare(task: TaskStart): Promise<TaskNetwork> {
+    this.load()
+    await this.#loading
+    if (!(await this.#planner?.isApplied()))
+      throw new RuntimeFailure('network-failed', this.#failure(), true)
+    return await this.#init.tasks.prepare(task)
+  }
+
+  #failure(): string {
+    return `the mesh does not work: ${this.#planner?.trouble ?? 'it is not set up'}`
+  }
+}
+
+/** Returns what the node's record said when the last agent ended. */
+function storedMesh({ self, directory }: Context): NodeMesh | undefined {
+  const key = kinds.node.key(self)
+  const entries = directory.entries.filter((entry) => entry.key.includes(key))
+  const own = [...journaledRecords(entries)].filter((record) => record.key === key)
+  const [newest] = own.sort((a, b) => b.stamp - a.stamp)
+  return newest && kinds.node.read(newest.body)?.mesh
+}
