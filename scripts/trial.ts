@@ -20,6 +20,7 @@ import { tryKubectl } from './trials/kubectl/trial.ts'
 import { tryLeaders } from './trials/leaders/trial.ts'
 import { trySimulatedHistories } from './trials/linearizable/simulated.ts'
 import { tryLinearizable } from './trials/linearizable/trial.ts'
+import { tryMesh } from './trials/mesh/trial.ts'
 import { tryMesos } from './trials/mesos/trial.ts'
 import { tryOutlets } from './trials/outlets/trial.ts'
 import { tryPackage } from './trials/packages.ts'
@@ -41,6 +42,7 @@ const trials = {
   image: tryImage,
   signatures: trySignatures,
   join: tryJoin,
+  mesh: tryMesh,
   keys: tryKeys,
   peers: tryPeers,
   install: tryInstall,
@@ -84,6 +86,10 @@ signatures: a node with --image-keys gets images that cosign has signed in both 
 join: thirty machines, or as many as $MACHINES says, join by a loop over the line of starling join-command. Then
   some try what cannot work, and both sides have to say why. A lost cluster is restored from its backup, and a spot
   machine drains. It needs root, curl and nft.
+mesh: two public nodes and two behind NAT switch the mesh on, and keep connections open through restarts, outages and
+  lost relays, also with random ports and without UDP. PostgreSQL and Kafka run across the NATs. Then throughput and
+  memory are measured. It needs root, nft, conntrack, WireGuard, tcpdump, nmap, iperf3, and what kafka and postgres
+  need. $ONLY selects among faults, databases and cost by a pattern.
 keys: the cluster's key is rotated and a node is revoked, while a service gets 1,000 requests a second and the APIs 50.
   It fails if one of them fails elsewhere than on that node. Then both sides of a partition rotate. It needs root.
 peers: a member that holds the key attacks an agent in many ways. It fails if the agent ends, takes 300 MiB, stops its

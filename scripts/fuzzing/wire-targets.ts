@@ -1,9 +1,12 @@
 /** Decoders of what members send each other, and of what else comes from sockets before anybody is known. */
+
 import { encode as encodeDns } from '@dnsquery/dns-packet'
 import { decodeNotice, encodeNotice } from '../../node/cluster/network/duplicate-notice.ts'
 import { encodeFrames, FrameDecoder } from '../../node/cluster/network/wire/frame.ts'
 import { readQuery } from '../../node/features/discovery/dns/query.ts'
 import { answerSchema, parseLine, requestSchema } from '../../node/features/join/exchange.ts'
+import { decodeProbe } from '../../node/features/mesh/tunnel/probes.ts'
+import { decodePackets, encodeHeader } from '../../node/features/mesh/tunnel/relay-link.ts'
 import { decodeCanonical } from '../../protocol/base/bytes.ts'
 import { check } from '../../protocol/base/schema.ts'
 import { decodeBroadcast, decodeMessage } from '../../protocol/contract/codec.ts'
@@ -79,6 +82,20 @@ export const wireTargets: readonly Target[] = [
     name: 'dns-query',
     samples: dnsQuestions,
     read: (bytes) => [readQuery(bytes)].find((query) => typeof query === 'object'),
+  },
+  {
+    name: 'mesh-probe',
+    samples: () =>
+      asJson({ id: 1, isAnswer: false, sees: '198.51.100.1:4601', isSeenAt: '[2001:db8::1]:9' }),
+    read: decodeProbe,
+    format: json,
+  },
+  {
+    name: 'mesh-packets',
+    samples: () => [
+      Buffer.concat([encodeHeader({ from: 1, to: 2, bytes: Buffer.alloc(32) }), Buffer.alloc(42)]),
+    ],
+    read: (bytes) => decodePackets(bytes).packets[0],
   },
   ofText(
     'join-exchange',

@@ -25,10 +25,12 @@ const relations = {
   deb: {
     depends: ['libc6 (>= 2.28)', 'libstdc++6', 'libgcc-s1'],
     recommends: ['conntrack', 'iproute2', 'nftables'],
+    // Debian's package recommends a kernel, so it is not installed unasked.
+    suggests: ['wireguard-tools'],
   },
   rpm: {
     depends: ['/bin/sh', 'libc.so.6(GLIBC_2.28)(64bit)', 'libstdc++.so.6()(64bit)'],
-    recommends: ['iproute', 'nftables', 'tar', 'util-linux'],
+    recommends: ['iproute', 'nftables', 'tar', 'util-linux', 'wireguard-tools'],
   },
 }
 

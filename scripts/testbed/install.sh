@@ -1,6 +1,6 @@
 #!/bin/bash
 # install.sh: installs what tests need of this machine: a Docker engine with a static busybox and iproute2, Chromium,
-# nft, conntrack, and spin with a C compiler. current-docker.sh adds a second, current engine.
+# nft, conntrack, WireGuard, tcpdump, and spin with a C compiler. current-docker.sh adds a second, current engine.
 #
 #   install.sh                        installs what is missing; it needs root and a Debian or Ubuntu package archive
 #   install.sh check engine|browser   installs nothing
@@ -17,6 +17,7 @@ has_engine() {
 has_browser() { command -v chromium >/dev/null; }
 # Only root can use it.
 has_firewall() { [ "$(id -u)" != 0 ] || { command -v nft && command -v conntrack; } >/dev/null; }
+has_tunnel() { [ "$(id -u)" != 0 ] || { command -v wg && command -v wireguard-go && command -v tcpdump; } >/dev/null; }
 has_spin() { command -v spin >/dev/null && command -v cc >/dev/null; }
 
 refuse() {
@@ -38,7 +39,7 @@ esac
 # Without it one long test is skipped.
 [ "$(id -u)" != 0 ] || "$(dirname "$0")/current-docker.sh" >/dev/null
 
-has_engine && has_browser && has_firewall && has_spin && exit 0
+has_engine && has_browser && has_firewall && has_tunnel && has_spin && exit 0
 has_engine && has_browser && [ "$(id -u)" != 0 ] && exit 0
 [ "$(id -u)" = 0 ] || refuse "no Docker engine or no Chromium: they would have to be installed, and this is not root"
 command -v apt-get >/dev/null || refuse "no Docker engine or no Chromium: there is no apt-get to install them"
@@ -66,5 +67,6 @@ limit_s=60 bounded "${apt[@]}" update
 has_engine || install docker.io busybox-static iproute2 || echo "no Docker engine: $(tail -n 1 "$log")" >&2
 has_browser || install chromium || echo "no browser: $(tail -n 1 "$log")" >&2
 has_firewall || install nftables conntrack || echo "no nft: $(tail -n 1 "$log")" >&2
+has_tunnel || install wireguard-tools wireguard-go tcpdump || echo "no WireGuard: $(tail -n 1 "$log")" >&2
 has_spin || install spin gcc libc6-dev || echo "no spin: $(tail -n 1 "$log")" >&2
 has_engine && has_browser

@@ -10,6 +10,7 @@ const shared =
 const longest = [
   'e2e/duplicate-agents',
   'e2e/upgrade/mixed-cluster',
+  'e2e/mesh/',
   'e2e/partition',
   'e2e/jobs/strict-slots',
   'e2e/releases',

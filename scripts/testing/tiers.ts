@@ -29,6 +29,7 @@ const long = [
   'e2e/jobs/schedules',
   'e2e/jobs/strict-slots',
   'e2e/joins',
+  'e2e/mesh/',
   'e2e/kubernetes/races',
   'e2e/logs',
   'e2e/machine/init-process',

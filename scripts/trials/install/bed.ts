@@ -33,7 +33,7 @@ export function prepare(): void {
     cpSync(join(import.meta.dirname, name), join(files, name))
 }
 
-const packages = 'systemd-sysv,dbus,udev,kmod,iproute2,nftables,curl,python3'
+const packages = 'systemd-sysv,dbus,udev,kmod,iproute2,nftables,wireguard-tools,curl,python3'
 /** What mmdebstrap needs to know of each system. Debian has no package with the keys of Ubuntu. */
 const systems = {
   debian: `--include=${packages},busybox bookworm draft.tar`,

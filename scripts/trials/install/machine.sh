@@ -2,7 +2,7 @@
 # machine.sh boots a Debian root with its systemd, and ends when that machine does. It needs root.
 #
 #   machine.sh container ROOT FILES     boots it with systemd-nspawn, in the network of the caller
-#   machine.sh virtual ROOT FILES       boots it with QEMU and Debian's kernel, without a network, and runs story_reboot
+#   machine.sh virtual ROOT FILES STORY boots it with QEMU and Debian's kernel, without a network, and runs the story
 #   machine.sh enter ROOT COMMAND...    runs a command in the container
 #
 # The machine has the directory FILES at /trial.
@@ -46,11 +46,11 @@ virtual() {
   cp -a kernel/lib/modules "$root/lib/"
   chroot "$root" depmod "${kernel#linux-image-}"
   cp -al "$1" "$root/trial"
-  cat >"$root/etc/systemd/system/trial.service" <<'END'
+  cat >"$root/etc/systemd/system/trial.service" <<END
 [Unit]
 FailureAction=poweroff-force
 [Service]
-ExecStart=/bin/bash /trial/stories.sh reboot
+ExecStart=/bin/bash /trial/stories.sh $2
 StandardOutput=tty
 TTYPath=/dev/ttyS0
 SuccessExitStatus=SIGTERM

@@ -174,4 +174,52 @@ after_reboot() {
   systemctl poweroff
 }
 
+# The installed agent and one in a network namespace use the kernel's WireGuard, directly and through the packet relay.
+story_mesh() {
+  patience=900
+  systemctl is-system-running --wait
+  inventory >before
+  ip netns add other
+  ip link add near type veth peer name far netns other
+  ip address add 198.51.100.1/24 dev near
+  ip link set near up
+  ip -n other -batch - <<<$'address add 198.51.100.2/24 dev far\nlink set far up\nlink set lo up'
+  # Nodes in different sites have more time to answer, which they need in the emulator.
+  sh 0.0.1/install.sh --format run --listen 0.0.0.0:4601 --labels site=near --mesh
+  await 'the interface is one of the kernel' prints 'starling-' ip link show type wireguard
+  local token other address
+  token=$(starling join-command | grep -oP -- '--join-token \K\S+')
+  nsenter --net=/run/netns/other starling agent --name other --data /trial/other --labels site=far \
+    --listen 0.0.0.0:4601 --join 198.51.100.1:4601 --join-token "$token" >other.log 2>&1 &
+  other=$!
+  await 'the path is direct' prints direct starling mesh paths
+  starling run - --wait --timeout 10m <<'END'
+id: files
+constraints: [{ attribute: node.name, operator: "=", value: other }]
+tasks:
+  - name: main
+    process: { command: [busybox, httpd, -f, -p, "{starling.port.http}", -h, /etc] }
+    ports: [{ name: http }]
+services: [{ name: files, port: http }]
+END
+  starling services files | grep -oE '10\.(9[6-9]|10[0-9]|11[01])\.[0-9]+\.[0-9]+' | sed -n 1p >address
+  await 'the service answers through the tunnel' prints root web passwd
+  address=198.51.100.2:$(starling services files | grep -oP '\.1:\K2\d{4}' | sed -n 1p)
+  check 'its port is closed outside of the tunnel' refuses 'timed out' curl --max-time 5 "http://$address/passwd"
+  nft 'table inet trial { chain input { type filter hook input priority 0; iifname near meta l4proto udp drop; }; }'
+  await 'without UDP the path is relayed' prints relayed starling mesh paths
+  await 'the service answers through the relay' prints root web passwd
+  nft delete table inet trial
+  kill "$other"
+  wait "$other"
+  check 'the agent that has left has removed its tunnel' prints '^$' ip -n other link show type wireguard
+  ip link delete near
+  ip netns delete other
+  umount /run/netns
+  rmdir /run/netns
+  patience=120 uninstall
+  echo 'ok   the story has ended'
+  systemctl poweroff
+}
+
 "story_$1"

@@ -33,6 +33,7 @@ const parts: { readonly [name: string]: () => void | Promise<void> } = {
   rpm: () => inDirectory(tryRpm),
   image: () => inDirectory(tryImage),
   arm64: () => inDirectory(tryArm),
+  mesh: () => inDirectory((at) => tryVirtual(at, 'mesh')),
   ansible: () => withMachines(2, tryAnsible),
 }
 
@@ -51,7 +52,7 @@ export async function tryInstall(): Promise<boolean> {
     }
   }
   // The emulator takes as long as all other parts together, so it runs beside them.
-  const virtual = attempt('reboot', () => inDirectory(tryReboot))
+  const virtual = attempt('reboot', () => inDirectory((at) => tryVirtual(at, 'reboot')))
   const outcomes: boolean[] = []
   for (const [name, part] of Object.entries(parts)) outcomes.push(await attempt(name, part))
   return (await virtual) && outcomes.every(Boolean)
@@ -146,9 +147,9 @@ function tryAnsible(directory: string): void {
   shell(script, directory)
 }
 
-async function tryReboot(directory: string): Promise<void> {
+async function tryVirtual(directory: string, name: string): Promise<void> {
   const machine = freshRoot(directory, 'virtual')
-  const script = `${machineScript} virtual ${machine} ${files} | tee log | sed -u 's/^/virtual: /'`
+  const script = `${machineScript} virtual ${machine} ${files} ${name} | tee log | sed -u 's/^/virtual: /'`
   await once(spawn('bash', ['-c', script], { cwd: directory, stdio: 'inherit' }), 'exit')
   shell(`grep -q 'the story has ended' log`, directory)
 }
