@@ -2,8 +2,8 @@
 import type { MemberId } from '../../../protocol/base/id.ts'
 import { isPresent } from '../../../protocol/base/member-state.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
-import { type AllocationBody, isEnded } from '../../../protocol/records/allocation.ts'
-import { isPublished } from '../../../protocol/records/job/task.ts'
+import { instanceOf } from '../../../protocol/network-policy/read-workload.ts'
+import { isEnded } from '../../../protocol/records/allocation.ts'
 import { isEndpoint } from './tunnel/endpoint.ts'
 import type { HostPort, Peer, Ports } from './tunnel/plan.ts'
 
@@ -33,22 +33,14 @@ export function readPeer(view: ClusterView, member: MemberId): Peer | undefined 
 export function readPorts(view: ClusterView): Ports {
   const closed: HostPort[] = []
   const forwarded: HostPort[] = []
-  for (const { body } of view.allocations({ member: view.self })) {
-    if (body.host === undefined || isEnded(body.state)) continue
-    for (const [name, port] of Object.entries(body.ports)) {
-      const spec = portSpecOf(view, body, name)
-      if (spec === undefined) closed.push({ protocol: 'tcp', port }, { protocol: 'udp', port })
-      else if (!isPublished(spec)) closed.push({ protocol: spec.protocol ?? 'tcp', port })
+  for (const placed of view.allocations({ member: view.self })) {
+    const { host, address, state, job } = placed.body
+    if (host === undefined || isEnded(state)) continue
+    const { ports } = instanceOf(view, placed, view.specs(job)?.activeSpec)
+    for (const { protocol, host: port, isPublished } of ports)
+      if (!isPublished) closed.push({ protocol, port })
       // The rules for an instance with its own address forward its ports already.
-      else if (body.address === undefined)
-        forwarded.push({ protocol: spec.protocol ?? 'tcp', port })
-    }
+      else if (address === undefined) forwarded.push({ protocol, port })
   }
   return { closed, forwarded }
-}
-
-/** The job's active version decides, so a port is closed or opened as soon as that is submitted. */
-function portSpecOf(view: ClusterView, { job }: AllocationBody, name: string) {
-  const tasks = view.specs(job)?.activeSpec.tasks ?? []
-  return tasks.flatMap(({ ports = [] }) => ports).find((port) => port.name === name)
 }
