@@ -1,4 +1,4 @@
-/** PostgreSQL with a replica, and Kafka, with instances behind both NATs. Their clients write during an outage. */
+/** PostgreSQL with a replica, and Kafka, with instances behind three NATs. Their clients write during an outage. */
 import assert from 'node:assert/strict'
 import { randomUUID } from 'node:crypto'
 import { join } from 'node:path'
@@ -15,12 +15,12 @@ const patienceMs = 600_000
 
 const writes = 200
 
-/** The two NATs have random ports, so all traffic between them is relayed. */
+/** All instances are behind NATs with random ports, so all traffic between them is relayed. */
 export async function tryDatabases(bed: MeshBed): Promise<void> {
+  await keepDownloads('postgres', { replicas: 1 })
   await keepDownloads('kafka')
-  bed.net.nat('ra', 'hard')
-  bed.net.nat('rb', 'hard')
-  for (const host of ['p1', 'a1', 'b1'] as const) {
+  for (const router of ['ra', 'rb', 'rd'] as const) bed.net.nat(router, 'hard')
+  for (const host of ['p1', 'a1', 'b1', 'd1'] as const) {
     giveDownloads({ data: join(bed.net.directory, host) })
     await bed.add(host, host === 'p1' ? ['--mesh'] : [])
   }
@@ -34,7 +34,6 @@ export async function tryDatabases(bed: MeshBed): Promise<void> {
     p1,
     'install postgres --set replicas=1 --set disk=1024 --set memory=256 --wait --timeout 10m',
   )
-  await said(p1, 'drain p1 --off')
   await step('PostgreSQL', () => write(bed, 'postgres', 'psycopg[binary]==3.3.9', password))
   await step('PostgreSQL has streaming replicas', async () => {
     const query = "select count(*) from pg_stat_replication where state = 'streaming'"
@@ -55,7 +54,7 @@ async function write(
 ): Promise<string> {
   const p1 = bed.agent('p1')
   const nodes = (await runningOf(p1, name)).map(({ node }) => node).sort()
-  assert.ok(nodes.includes('a1') && nodes.includes('b1'), nodes.join())
+  assert.ok(new Set(nodes).size > 1 && !nodes.includes('p1'), nodes.join())
   const wrap = bed.net.wrap('p1')
   const client = new Client(bed.net.directory, { name, library, password, apis: [p1.api], wrap })
   try {
