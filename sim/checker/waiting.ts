@@ -3,6 +3,7 @@
  * the machines, and not by the reason that an agent gives.
  */
 import type { JobView } from '../../protocol/contract/view.ts'
+import { isUnderPolicy } from '../../protocol/network-policy/restrictions.ts'
 import { slotResources } from '../../protocol/records/job/job.ts'
 import { isWithin } from '../../protocol/records/job/job-id.ts'
 import { shortage, subtract } from '../../protocol/records/job/resources.ts'
@@ -46,12 +47,16 @@ export class Waiting {
     return isFull
   }
 
-  /** While the mesh is on, a machine that cannot run it or has found no block takes no job with ports. */
+  /**
+   * While the mesh is on, a machine that cannot run it or has found no block takes no job with ports. A job under a
+   * network policy needs the mesh in any case.
+   */
   #lacksMesh(machine: Machine, { activeSpec }: JobView): boolean {
     if (this.#tunnels === undefined || !machine.isUp) return false
     const view = machine.core.view()
-    if (!view.meshSetting()?.isOn || activeSpec.tasks.every(({ ports }) => ports.length === 0))
-      return false
+    const isRestricted = isUnderPolicy(activeSpec, view)
+    if (!view.meshSetting()?.isOn) return isRestricted
+    if (!isRestricted && activeSpec.tasks.every(({ ports }) => ports.length === 0)) return false
     return this.#tunnels.isUnable(machine) || view.nodeBody(machine.id)?.lacksBlock === true
   }
 

@@ -11,7 +11,5 @@ export const undrawnCommands: { readonly [type in CommandType]?: string } = {
   'certify-nodes': onlyForAgents,
   'lock-cluster': onlyForAgents,
   'set-upgrade': onlyForAgents,
-  'set-isolation': 'it needs the mesh',
-  'set-network-policy': 'it needs the mesh',
   'reseal-secret': 'it follows a key rotation, and changes no value that a task gets',
 }

@@ -3,6 +3,12 @@ import { Random } from '../../protocol/base/random.ts'
 import type { Part } from './features.ts'
 
 const ownPort = { ports: '100%', ownAddress: true, cpu: '50..200' }
+const restrictions = {
+  load: 'commands',
+  at: '20s',
+  mean: '8s',
+  acts: ['isolate', 'network-policy'],
+}
 
 /** It has its own random numbers, because it goes with any faults and features. */
 export function drawMesh(seed: number): Required<Pick<Part, 'workload' | 'faults'>> {
@@ -13,6 +19,7 @@ export function drawMesh(seed: number): Required<Pick<Part, 'workload' | 'faults
   const fields = { services: [{ name: 'meshed', port: 'http' }], update: { minHealthyTime: '2s' } }
   const jobs = { ...ownPort, group: 'meshed', count: '2..6', fields }
   const acts = random.pick([['revoke'], ['mesh', 'revoke'], ['mesh', 'forget', 'revoke']])
+  const isRestricting = new Random(seed ^ 0x706f6c69).chance(1, 2)
   return {
     workload: [
       {
@@ -24,6 +31,7 @@ export function drawMesh(seed: number): Required<Pick<Part, 'workload' | 'faults
       { load: 'jobs', at: '1s', jobs: 1, ...jobs },
       { load: 'arrivals', at: `${cutAt + 5}s`, mean: '6s', until: `${cutAt + 25}s`, ...jobs },
       { load: 'commands', at: '20s', mean: '15s', acts },
+      ...(isRestricting ? [restrictions] : []),
     ],
     faults: [
       { fault: 'cut', at: `${cutAt}s`, target: { share: '50%' }, for: '15s..30s' },

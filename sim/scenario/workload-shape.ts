@@ -217,6 +217,8 @@ const operatorActs = literal(
   'secret',
   'quota',
   'preemption',
+  'isolate',
+  'network-policy',
   'rebalance',
   'cancel-rebalance',
   'conditional-scale',

@@ -7,6 +7,8 @@
 import type { Random } from '../../protocol/base/random.ts'
 import type { Command } from '../../protocol/contract/request.ts'
 import type { ClusterView, JobView } from '../../protocol/contract/view.ts'
+import { policyPrefixOf } from '../../protocol/network-policy/restrictions.ts'
+import { folderOf, foldersOf } from '../../protocol/records/job/job-id.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
 import { wholeCluster } from '../../protocol/records/trust.ts'
 import type { OperatorAct } from '../scenario/workload-shape.ts'
@@ -110,6 +112,17 @@ const commands: Commands = {
     if (found === undefined) return undefined
     const cpu = Math.ceil((found.limit!.cpu! * (2 + random.below(5))) / 4)
     return { type: 'set-quota', folder: found.folder, quota: { limit: { cpu } }, ...write }
+  },
+  isolate: ({ view, random }) => {
+    const folder = random.pick([...new Set(view.jobIds().flatMap(foldersOf))]) ?? 'shop'
+    const isolation = view.record(kinds.isolation.key(folder))?.body ? null : { allow: [] }
+    return { type: 'set-isolation', folder, isolation, ...write }
+  },
+  'network-policy': ({ view, job }) => {
+    const folder = folderOf(job(isService)?.id ?? '')
+    const isSet = view.keys(policyPrefixOf(folder)).length > 0
+    const policy = isSet ? null : { match: [], ingress: [{ peers: [{}] }] }
+    return { type: 'set-network-policy', folder, name: 'own-folder', policy, ...write }
   },
   preemption: ({ view }) => ({
     type: 'set-preemption',
