@@ -4,9 +4,11 @@
  * A node filters what reaches its instances and what leaves them. The service proxy hides its callers from the
  * instance, so a node also filters what its own callers send to the proxy, by the rules of the jobs behind it.
  */
+import { remembered } from '../base/remembered.ts'
 import { folderOf } from '../records/job/job-id.ts'
 import type { Peer, PortRange, Rule } from '../records/job/network.ts'
 import { selectsAddress, selectsFolder, selectsLabels, selectsPort } from './matching.ts'
+import type { Restrictions } from './restrictions.ts'
 import type { Folder, Instance, Protocol, TaskPort, Workload } from './workload.ts'
 
 export interface Ports {
@@ -50,13 +52,24 @@ export function destinationOf(address: string, protocol: Protocol, port: number)
 }
 
 export function compileFilter(folders: readonly Folder[]): Filter {
+  const { filter, steps } = compileInSteps(folders)
+  for (const _ of steps);
+  return filter
+}
+
+/** The filter is complete after the last step. No step takes long, so a driver can do other work in between. */
+export function compileInSteps(folders: readonly Folder[]): {
+  filter: Filter
+  steps: Iterable<void>
+} {
   const compiler = new Compiler(folders)
-  for (const { workloads } of folders) for (const workload of workloads) compiler.add(workload)
-  return compiler.filter
+  return { filter: compiler.filter, steps: compiler.steps() }
 }
 
 /** Callers of the proxy are always local, so its gates need no addresses of other nodes. */
 type Scope = 'local' | 'cluster'
+
+const textOf = remembered(({ ingress }: Restrictions): string => JSON.stringify(ingress))
 
 class Compiler {
   readonly filter = {
@@ -67,13 +80,26 @@ class Compiler {
     services: new Map<string, Gate>(),
     hostPorts: new Map<string, Gate>(),
   }
+  /** The sets of targets, which are filled last. Each has to look at all instances. */
+  readonly #unfilled: { readonly found: string[]; readonly rule: Rule; readonly own: string }[] = []
+  readonly #gates = new Map<string, Gate>()
   readonly #folders: { readonly [scope in Scope]: readonly Folder[] }
 
   constructor(folders: readonly Folder[]) {
     this.#folders = { cluster: folders, local: folders.flatMap(localPartOf) }
   }
 
-  add(workload: Workload): void {
+  *steps(): Iterable<void> {
+    const { cluster } = this.#folders
+    for (const { workloads } of cluster) for (const workload of workloads) yield this.#add(workload)
+    for (const { found, rule, own } of this.#unfilled)
+      for (const folder of cluster) {
+        for (const target of targetsIn(folder, rule, own)) found.push(target)
+        yield
+      }
+  }
+
+  #add(workload: Workload): void {
     const { incoming, outgoing, services, hostPorts } = this.filter
     const { ingress, egress } = workload.restrictions
     const folder = folderOf(workload.id)
@@ -83,12 +109,7 @@ class Compiler {
       if (address !== undefined) narrow(outgoing, address, gate)
     }
     if (ingress.length === 0) return
-    const gateOf = (port: TaskPort, scope: Scope): Gate =>
-      ingress.map((layer) =>
-        layer
-          .filter(({ ports }) => selectsPort(ports, port))
-          .flatMap((rule) => this.#peers(rule, folder, scope)),
-      )
+    const gateOf = (port: TaskPort, scope: Scope): Gate => this.#gateOf(workload, port, scope)
     for (const instance of local) {
       for (const port of instance.ports)
         narrow(hostPorts, portOf(port.protocol, port.host), gateOf(port, 'cluster'))
@@ -102,6 +123,21 @@ class Compiler {
       if (address === undefined)
         narrow(hostPorts, portOf(target.protocol, port), gateOf(target, 'cluster'))
       else narrow(services, destinationOf(address, target.protocol, port), gateOf(target, 'local'))
+  }
+
+  /** Jobs of a folder that have the same rules get the same object, so that it is written out once. */
+  #gateOf({ id, restrictions }: Workload, port: TaskPort, scope: Scope): Gate {
+    const folder = folderOf(id)
+    const key = `${scope} ${folder} ${port.name} ${port.protocol} ${port.inside} ${textOf(restrictions)}`
+    const gate =
+      this.#gates.get(key) ??
+      restrictions.ingress.map((layer) =>
+        layer
+          .filter(({ ports }) => selectsPort(ports, port))
+          .flatMap((rule) => this.#peers(rule, folder, scope)),
+      )
+    this.#gates.set(key, gate)
+    return gate
   }
 
   #peers({ peers }: Rule, own: string, scope: Scope): Clause[] {
@@ -118,8 +154,9 @@ class Compiler {
   #leaving(rule: Rule, own: string): Clause[] {
     const targets = JSON.stringify([rule.peers?.some(dependsOnFolder) ? own : null, rule])
     if (!this.filter.targets.has(targets)) {
-      const found = this.#folders.cluster.flatMap((folder) => targetsIn(folder, rule, own))
+      const found: string[] = []
       this.filter.targets.set(targets, found)
+      this.#unfilled.push({ found, rule, own })
     }
     return [{ targets }, ...atPorts(this.#peers(rule, own, 'cluster'), rule.ports, undefined)]
   }
@@ -127,7 +164,8 @@ class Compiler {
 
 /** Several jobs can offer one service. The proxy may choose any of them, so all of them must allow the caller. */
 function narrow(gates: Map<string, Gate>, key: string, gate: Gate): void {
-  gates.set(key, [...(gates.get(key) ?? []), ...gate])
+  const held = gates.get(key)
+  gates.set(key, held === undefined ? gate : [...held, ...gate])
 }
 
 function localPartOf(folder: Folder): Folder[] {

@@ -1,6 +1,8 @@
 /** Decides whether a folder, a job, an address or a port is one that a rule names. */
+
+import { remembered } from '../base/remembered.ts'
 import { anyFolder, type Peer, type PortRange } from '../records/job/network.ts'
-import { parseAddress } from '../records/mesh-range.ts'
+import { contains, type Ipv4Range, parseAddress } from '../records/mesh-range.ts'
 import { meets, requirementsOf } from './labels.ts'
 import type { Folder, TaskPort, Workload } from './workload.ts'
 
@@ -9,7 +11,10 @@ export function selectsFolder(peer: Peer, own: string, { name, labels }: Folder)
   const { folder, folderMatch } = peer
   if (folder === undefined && folderMatch === undefined) return name === own
   const isWithin =
-    folder === undefined || folder === anyFolder || `${name}/`.startsWith(`${folder}/`)
+    folder === undefined ||
+    folder === anyFolder ||
+    name === folder ||
+    (name[folder.length] === '/' && name.startsWith(folder))
   return isWithin && meets(labels, folderMatch ?? [])
 }
 
@@ -17,17 +22,22 @@ export function selectsLabels({ labels = {}, match = [] }: Peer, workload: Workl
   return meets(workload.labels, match) && meets(workload.labels, requirementsOf(labels))
 }
 
-export function selectsAddress({ cidr, except = [] }: Peer, address: string): boolean {
-  return cidr !== undefined && isIn(cidr, address) && !except.some((each) => isIn(each, address))
+export function selectsAddress(peer: Peer, address: string): boolean {
+  const first = parseAddress(address)
+  if (peer.cidr === undefined || first === undefined) return false
+  const [whole, ...excepted] = rangesOf(peer)
+  const isIn = (range: Ipv4Range): boolean => contains(range, { first, size: 1 })
+  return isIn(whole!) && !excepted.some(isIn)
 }
 
 /** The address of a range may have bits set behind its prefix. They are ignored. */
-function isIn(cidr: string, address: string): boolean {
-  const [first = '', bits = ''] = cidr.split('/')
-  const size = 2 ** (32 - Number(bits))
-  const place = parseAddress(address)
-  return place !== undefined && Math.floor(place / size) === Math.floor(parseAddress(first)! / size)
-}
+const rangesOf = remembered(({ cidr, except = [] }: Peer): Ipv4Range[] =>
+  [cidr!, ...except].map((text) => {
+    const [address = '', bits = ''] = text.split('/')
+    const size = 2 ** (32 - Number(bits))
+    return { first: Math.floor(parseAddress(address)! / size) * size, size }
+  }),
+)
 
 export function selectsPort(ranges: readonly PortRange[] | undefined, port: TaskPort): boolean {
   if (ranges === undefined) return true

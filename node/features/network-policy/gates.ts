@@ -3,6 +3,7 @@
  * one chain, and a chain never changes. A denied packet is dropped and not rejected: a caller that has just started may
  * be unknown here for a moment, and its retransmission then gets through.
  */
+import { remembered } from '../../../protocol/base/remembered.ts'
 import type { Clause, Filter, Gate } from '../../../protocol/network-policy/filter.ts'
 import { digestOf } from './names.ts'
 import type { NftChain, NftSet, NftTable } from './table.ts'
@@ -40,12 +41,12 @@ export function gatesOf(filter: Filter, proxied: string): NftTable {
     return [...conditions.filter(Boolean), 'return'].join(' ')
   }
   const addMap = (name: string, type: string, gates: ReadonlyMap<string, Gate>, side: Side) => {
-    const elements = new Map<string, string>()
-    for (const [key, gate] of gates) {
+    const verdictOf = remembered((gate: Gate): string => {
       const layers = gate.map((layer) => chainOf([...layer.map((it) => ruleOf(it, side)), 'drop']))
       const jumps = [...new Set(layers)].map((chain) => `jump ${chain}`)
-      elements.set(key, jumps.length === 1 ? jumps[0]! : `jump ${chainOf(jumps)}`)
-    }
+      return jumps.length === 1 ? jumps[0]! : `jump ${chainOf(jumps)}`
+    })
+    const elements = new Map([...gates].map(([key, gate]) => [key, verdictOf(gate)]))
     sets.set(name, { kind: 'map', type: `${type} : verdict`, elements })
   }
   for (const [key, all] of filter.groups) sets.set(nameOf('g', key), setOf('ipv4_addr', all))

@@ -3,9 +3,10 @@
  * the namespaces of processes. All of it stays while the agent is down, and goes when nothing needs it.
  */
 import { readFile } from 'node:fs/promises'
+import { setImmediate } from 'node:timers/promises'
 import type { AddressRange } from '../../../protocol/discovery/address-range.ts'
 import { resolverOf } from '../../../protocol/discovery/service-addresses.ts'
-import { compileFilter } from '../../../protocol/network-policy/filter.ts'
+import { compileInSteps } from '../../../protocol/network-policy/filter.ts'
 import type { Folder, Instance } from '../../../protocol/network-policy/workload.ts'
 import { isEnded } from '../../../protocol/records/allocation.ts'
 import { type Condition, raise } from '../../../protocol/records/condition.ts'
@@ -13,6 +14,7 @@ import type { MeshBody } from '../../../protocol/records/mesh.ts'
 import { blockAround, parseRange } from '../../../protocol/records/mesh-range.ts'
 import type { Context } from '../../api/feature.ts'
 import { run } from '../../base/run.ts'
+import { forEachInSlices } from '../../base/slices.ts'
 import { within } from '../../base/within.ts'
 import { RuntimeFailure, type TaskNetwork, type TaskStart } from '../../tasks/runtime/runtime.ts'
 import { conditions } from './conditions.ts'
@@ -42,6 +44,8 @@ const followMs = 200
 const verifyMs = 2000
 /** What is outside of the table is checked less often, because that takes several programs. */
 const tidyMs = 30_000
+/** In a large cluster, the node rests so many times as long as it took to compile its rules. A start does not wait. */
+const restFactor = 10
 const engineMs = 5000
 
 interface Setup {
@@ -70,6 +74,7 @@ export class TaskNetworks {
   #tidied: ReadonlySet<string> | undefined
   #unenforced: readonly string[] = []
   #failure: string | undefined
+  #restUntil = 0
   #verifyAt = 0
   #tidyAt = 0
   #isWaiting = false
@@ -101,7 +106,7 @@ export class TaskNetworks {
   }
 
   follow(): void {
-    if (this.#isWaiting) return
+    if (this.#isWaiting || performance.now() < this.#restUntil) return
     this.#isWaiting = true
     void this.#rules(() => this.#update()).finally(() => {
       this.#isWaiting = false
@@ -190,7 +195,12 @@ export class TaskNetworks {
     const wasLost = performance.now() >= this.#verifyAt && !(await this.#verify())
     // After a failure, the next attempt waits for the next check of the table.
     if (this.#applied === undefined && !wasLost && !isNew) return
-    this.#wanted ??= this.#compile(setup)
+    if (this.#wanted === undefined) {
+      const began = performance.now()
+      this.#wanted = await this.#compile(setup)
+      const now = performance.now()
+      this.#restUntil = now + Math.min(verifyMs, restFactor * (now - began))
+    }
     await this.#apply(this.#wanted)
     await this.#tidy(setup, isDue || wasLost).catch((error) =>
       this.#init.logger.warn(`the networks of tasks could not be updated: ${firstLineOf(error)}`),
@@ -235,7 +245,7 @@ export class TaskNetworks {
     if (before !== enforcesPolicy) this.#wanted = undefined
   }
 
-  #compile({ mesh, block, probePort }: Setup): NftTable {
+  async #compile({ mesh, block, probePort }: Setup): Promise<NftTable> {
     const { services, view } = this.#init
     const folders = this.#workloads.folders()
     const withLocal = folders.filter((folder) => localInstancesOf(folder).length > 0)
@@ -246,6 +256,9 @@ export class TaskNetworks {
       .filter(({ restrictions: { ingress, egress } }) => ingress.length + egress.length > 0)
       .filter(({ instances }) => instances.some((each) => !this.#canProtect(each)))
       .map(({ id }) => id)
+    const { filter, steps } = compileInSteps(folders)
+    await forEachInSlices(steps, () => undefined)
+    await setImmediate()
     return tableFor({
       mesh,
       block,
@@ -253,7 +266,7 @@ export class TaskNetworks {
       links: this.#names.links,
       probePort,
       isRestricting: this.#workloads.isRestricting,
-      filter: compileFilter(folders),
+      filter,
       resolvers: withLocal.flatMap(({ name }) => view().address(resolverOf(name)) ?? []),
       processes: addressed.filter(({ isProcess }) => isProcess),
     })
@@ -275,6 +288,7 @@ export class TaskNetworks {
   async #apply(wanted: NftTable): Promise<void> {
     const applied = this.#applied
     const load = async (before: NftTable | undefined): Promise<void> => {
+      await setImmediate()
       const commands = commandsFor(this.#names.table, before, wanted)
       if (commands !== '') await run(['nft', '-f', '-'], commands)
     }
