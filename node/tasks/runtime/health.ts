@@ -137,7 +137,7 @@ export class CheckMonitor {
         index,
         spec,
         port: ports[spec.port ?? ''] ?? 0,
-        host: spec.loopback && mesh?.address === undefined ? undefined : mesh?.host,
+        host: mesh && meshHostOf(task, spec, mesh),
         secretVariables,
         startedAtMs: now,
         state: isUp && spec.for === 'startup' ? passed : initialState,
@@ -267,6 +267,12 @@ export class CheckMonitor {
 }
 
 const passed: CheckState = { passing: true, failures: 0 }
+
+/** A process is checked at its own address, which works also while somebody has flushed the firewall. */
+function meshHostOf(task: TaskSpec, check: CheckSpec, mesh: MeshAddresses): string | undefined {
+  if (mesh.address === undefined) return check.loopback ? undefined : mesh.host
+  return task.process === undefined ? mesh.host : mesh.address
+}
 
 function isStartup({ spec }: Watched): boolean {
   return spec.for === 'startup'
