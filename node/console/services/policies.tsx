@@ -9,6 +9,7 @@ import { live, useLive } from '../data/live.ts'
 import { Action } from '../parts/action.tsx'
 import { Section } from '../parts/section.tsx'
 import { TextField } from '../parts/text-field.tsx'
+import './policies.css'
 
 const restrictions = live(() => ask<NetworkPolicies>('/v1/network-policies'), { everyMs: 5000 })
 const needs = 'admin everywhere'
@@ -94,7 +95,7 @@ function IsolationForm() {
     await isolate(nameIn(folder), allow.split(',').map(nameIn).filter(Boolean))
   }
   return (
-    <form class="fields note" onSubmit={(event) => event.preventDefault()}>
+    <form class="note isolation" onSubmit={(event) => event.preventDefault()}>
       <TextField label="Folder" example="shop" value={folder} onChange={setFolder} />
       <TextField label="Also allow" example="monitoring, ops" value={allow} onChange={setAllow} />
       <span>
