@@ -39,6 +39,7 @@ const long = [
   'e2e/names/applications',
   'e2e/names/hosts',
   'e2e/nat',
+  'e2e/network-policy/connections',
   'e2e/operations',
   'e2e/partition',
   'e2e/readme',

@@ -22,6 +22,8 @@ const documents = [
   { name: 'web', body: { text: 'manifest' } },
   { name: 'k8s:secrets:a:b', body: sealer.seal(sealedAs('k8s:secrets:a:b'), 'hidden') },
 ]
+const policy = { match: [{ key: 'tier', operator: 'exists' }], ingress: [] }
+const restored = { isRestored: true, copies: null }
 const commands: Command[] = [
   submit('web', { count: 1 }),
   { type: 'scale-job', job: 'web', count: 3, ...usual },
@@ -32,6 +34,9 @@ const commands: Command[] = [
   submit('render', { type: 'batch', parameters: {} }),
   { type: 'dispatch-job', job: 'render', token: 'first', given: {}, copies: null },
   { type: 'set-variables', changes: { limit: '7' }, copies: null },
+  { type: 'set-isolation', folder: 'shop/eu', isolation: { allow: ['blog'] }, ...restored },
+  { type: 'set-network-policy', folder: 'shop/eu', name: 'closed', policy, ...restored },
+  { type: 'set-network-policy', folder: '', name: 'closed', policy, ...restored },
   {
     type: 'set-secret',
     name: 'db',
@@ -62,6 +67,7 @@ backups('has no runs and no secret in clear, and marks what would run again', ()
   const jobs = items.flatMap((item) => (item.kind === 'job' ? `${item.name} ${item.runsOnce}` : []))
   assert.equal(jobs, ['each false', 'nightly false', 'once true', 'render false', 'web false'])
   assert.not.match(file, 'hidden')
+  assert.is(items.filter(({ kind }) => kind === 'isolation' || kind === 'networkPolicy').length, 3)
 })
 
 backups('gives a new cluster all that the old one had, and replaces nothing', async () => {
