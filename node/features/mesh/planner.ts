@@ -85,11 +85,14 @@ export class Planner {
   /** Resolves with whether the firewall has the ports of all allocations that the view has now. */
   async isApplied(): Promise<boolean> {
     const endsAt = performance.now() + answerMs
+    let awaited: number | undefined
     await this.#updating
     while (performance.now() < endsAt && !this.#isStopped) {
       await this.#updateOnce()
+      // Later plans have the same ports, and on a busy node there is always a later one.
+      awaited ??= this.#told?.number
       const state = this.#state
-      if (state !== undefined && state.number === this.#told?.number)
+      if (awaited !== undefined && state !== undefined && state.number >= awaited)
         return state.isGuarded === true
       await within(this.#nextState.promise, answerMs / 16, () => undefined)
     }
