@@ -27,13 +27,17 @@ export class MeshBed {
   readonly #held: HeldConnection[] = []
 
   /** The public hosts are one site, and each router has its own. */
-  async add(host: NatHost, flags: readonly string[] = []): Promise<LocalAgent> {
+  async add(
+    host: NatHost,
+    flags: readonly string[] = [],
+    env: NodeJS.ProcessEnv = {},
+  ): Promise<LocalAgent> {
     // Programs that refuse to run as root have to reach their volumes.
     chmodSync(this.net.directory, 0o755)
     this.hosts.push(host)
     return await this.net.add(host, {
       flags: ['--labels', `site=${host[0]}`, '--on-stop', 'keep', ...flags],
-      env: { STARLING_NAMES: 'auto' },
+      env: { STARLING_NAMES: 'auto', ...env },
     })
   }
 
