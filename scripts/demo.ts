@@ -9,6 +9,8 @@ import { ingressObjects } from '../node/compat/kubernetes/store/ingresses.ts'
 import { adviceRoutes } from '../node/features/advice/routes.ts'
 import { conflictRoutes } from '../node/features/conflicts/routes.ts'
 import { ingressRoutes } from '../node/features/ingress/routes.ts'
+import { meshRoutes } from '../node/features/mesh/routes.ts'
+import { pathsFeature } from '../node/features/paths/feature.ts'
 import { whatIfRoutes } from '../node/features/what-if/routes.ts'
 import { route } from '../node/http/route.ts'
 import { commandLine, wholeNumber } from './command-line.ts'
@@ -54,10 +56,17 @@ const noBackups = route({
   answers: { 200: { mediaType: 'application/json' } },
   handle: () => ({ schedule: null }),
 })
+const noLinks = {
+  pathTo: () => ({ kind: 'none' }) as const,
+  measurePath: async () => ({ kind: 'direct' }) as const,
+}
 const api = createApi(backend, {
   routes: [
     noBackups,
     ...conflictRoutes(backend),
+    ...meshRoutes(backend),
+    ...pathsFeature({ backend, view: () => backend.view(), network: noLinks }, async () => [])
+      .routes!,
     ...adviceRoutes(backend),
     ...whatIfRoutes(backend),
     ...ingressRoutes(backend, undefined, async (source) => ingressObjects(source)),

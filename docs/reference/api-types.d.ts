@@ -399,6 +399,11 @@ export interface Routes {
   "DELETE /v1/backup-schedule": { input: object; output: Schemas["Written"] }
   "GET /v1/backups": { input: object; output: Schemas["BackupList"] }
   "POST /v1/backups": { input: object; output: Schemas["StartedBackup"] }
+  "GET /v1/network": { input: { query?: { probe?: boolean } }; output: Schemas["NetworkMap"] }
+  "GET /v1/network/paths": {
+    input: { query?: { probe?: boolean; to?: ReadonlyArray<string> } }
+    output: Schemas["NodePaths"]
+  }
   "GET /v1/doctor": { input: object; output: Schemas["DoctorReport"] }
   "GET /v1/doctor/checkup": { input: object; output: Schemas["Checkup"] }
   "GET /v1/packages": {
@@ -3221,6 +3226,7 @@ export interface Schemas {
       block: string | null
       address: string | null
       lacks: ReadonlyArray<string>
+      trouble: string | null
       awaited: boolean
     }>
   }
@@ -3544,6 +3550,51 @@ export interface Schemas {
     }>
   }
   StartedBackup: { id: string }
+  NetworkMap: {
+    nodes: ReadonlyArray<{
+      id: string
+      name: string
+      site?: string
+      alive: boolean
+      relays?: ReadonlyArray<string>
+    }>
+    answered: number
+    silent: ReadonlyArray<string>
+    paths: ReadonlyArray<{
+      from: string
+      to: string
+      agent: {
+        kind: "direct" | "relayed" | "none" | "idle"
+        via?: string
+        latencyMs?: number
+        isMtuFaulty?: boolean
+      }
+      tunnel?: {
+        kind: "direct" | "relayed" | "none" | "idle"
+        via?: string
+        latencyMs?: number
+        isMtuFaulty?: boolean
+      }
+    }>
+  }
+  NodePaths: {
+    items: ReadonlyArray<{
+      from: string
+      to: string
+      agent: {
+        kind: "direct" | "relayed" | "none" | "idle"
+        via?: string
+        latencyMs?: number
+        isMtuFaulty?: boolean
+      }
+      tunnel?: {
+        kind: "direct" | "relayed" | "none" | "idle"
+        via?: string
+        latencyMs?: number
+        isMtuFaulty?: boolean
+      }
+    }>
+  }
   DoctorReport: {
     scope: string
     findings: ReadonlyArray<{

@@ -26,6 +26,7 @@ import { meshFlagFeature } from '../features/mesh-flag/feature.ts'
 import { metricsFeature } from '../features/metrics/feature.ts'
 import { networkPolicyFeature } from '../features/network-policy/feature.ts'
 import { packagesFeature } from '../features/packages/feature.ts'
+import { pathsFeature } from '../features/paths/feature.ts'
 import { poolsFeature } from '../features/pools/feature.ts'
 import { quotasFeature } from '../features/quotas/feature.ts'
 import { rebalanceFeature } from '../features/rebalance/feature.ts'
@@ -55,6 +56,8 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
   const ingressPorts = settings.ingress && portsOf(settings.ingress)
   const discovery = discoveryFeature(context, settings, ingressPorts, autoscale)
   const agent = agentOf(context, artifacts, kubernetes.admitJob)
+  const mesh = meshFeature(context, settings.listen.host, discovery.names, networkPolicy)
+  const paths = pathsFeature(context, mesh.paths)
   return {
     metrics: metricsFeature(context),
     access: accessFeature(context, settings.oidc),
@@ -68,7 +71,7 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
     variables: variablesFeature(context),
     autoscale,
     pools: poolsFeature(context, settings.pools),
-    mesh: meshFeature(context, settings.listen.host, discovery.names, networkPolicy),
+    mesh,
     meshFlag: meshFlagFeature(context, settings.mesh),
     networkPolicy,
     discovery,
@@ -79,7 +82,8 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
     upgrade: upgradeFeature(context, settings.upgrades, artifacts),
     advice: adviceFeature(context),
     backup: backupFeature(context, artifacts, volumes),
-    doctor: doctorFeature(context, settings, kubernetes.loadRouteSource),
+    paths,
+    doctor: doctorFeature(context, settings, kubernetes.loadRouteSource, paths),
     packages: packagesFeature(context),
     quotas: quotasFeature(context),
     conflicts: conflictsFeature(context),

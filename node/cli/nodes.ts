@@ -13,6 +13,7 @@ import { compactBytes, compactCores } from '../client/units.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, talking } from './command.ts'
 import { isConfirmed } from './confirm.ts'
 import { pathOf } from './names.ts'
+import { pathCells } from './paths.ts'
 import { stateCell } from './text/colour.ts'
 import { showKeys } from './text/keys.ts'
 import { clockTime, table } from './text/table.ts'
@@ -38,7 +39,12 @@ export function addNodes(program: Command): void {
       if (action !== undefined) return await act(client, action, nodes, options)
       const items = await client.list<Node>('/v1/nodes')
       if (options.json) printJson({ items })
-      else print(showNodes(items) + showConditions(items) + showKeys(items))
+      else
+        print(
+          showNodes(items, await pathCells(client, items)) +
+            showConditions(items) +
+            showKeys(items),
+        )
     })
   reading(program, 'watchers <node>', 'Show which nodes probe a node, and their results').action(
     async (node: string, options: CommonOptions, command: Command) => {
@@ -162,16 +168,18 @@ interface DrainOptions extends CommonOptions, WaitOptions {
   deadline?: string
 }
 
-function showNodes(nodes: readonly Node[]): string {
+function showNodes(nodes: readonly Node[], paths: ReadonlyMap<string, string> | undefined): string {
   const hasDevices = nodes.some((node) => showDevices(node) !== '')
   const amounts = ['CPU', 'MEMORY', ...(hasDevices ? ['DEVICES'] : [])]
   const hasCommits = nodes.some((node) => node.commit !== undefined)
   const program = ['VERSION', ...(hasCommits ? ['COMMIT'] : [])]
-  const heads = ['NAME', 'STATE', 'ADDRESS', ...amounts, 'RUNS', 'LABELS', ...program, 'ID']
+  const place = ['ADDRESS', ...(paths ? ['PATH'] : [])]
+  const heads = ['NAME', 'STATE', ...place, ...amounts, 'RUNS', 'LABELS', ...program, 'ID']
   const rows = nodes.map((node) => [
     node.name,
     showState(node),
     node.address || '-',
+    ...(paths ? [paths.get(node.id) ?? '-'] : []),
     `${compactCores(node.committed.cpu)}/${compactCores(node.capacity.cpu)}` +
       (node.realCpu ? ` on ${compactCores(node.realCpu)}` : ''),
     `${compactBytes(node.committed.memory)}/${compactBytes(node.capacity.memory)}`,

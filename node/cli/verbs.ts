@@ -73,7 +73,7 @@ export const verbFiles: readonly VerbFile[] = [
     load: async () => (await import('./artifacts/list.ts')).addArtifacts,
   },
   { verbs: ['lock'], load: async () => (await import('./artifacts/lock.ts')).addLock },
-  { verbs: ['mesh'], load: async () => (await import('./mesh/mesh.ts')).addMesh },
+  { verbs: ['mesh'], load: async () => (await import('./mesh.ts')).addMesh },
   { verbs: ['services'], load: async () => (await import('./services.ts')).addServices },
   { verbs: ['routes'], load: async () => (await import('./routes.ts')).addRoutes },
   {

@@ -72,6 +72,7 @@ function linkOf({ about }: EventWords, { job, node }: PublicEvent): string | und
   if (about === 'job') return linkTo('jobs', String(job))
   if (about === 'node') return linkTo('nodes', String(node))
   if (about === 'conflict') return linkTo('overview')
+  if (about === 'mesh') return linkTo('network')
   if (about === 'secret') return linkTo('secrets')
   return about === 'rebalance' ? linkTo('capacity') : undefined
 }

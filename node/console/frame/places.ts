@@ -67,6 +67,11 @@ export const places: readonly Place[] = [
     load: async () => (await import('../routes/page.tsx')).RoutesPage,
   },
   {
+    page: 'network',
+    word: 'Network',
+    load: async () => (await import('../network/page.tsx')).NetworkPage,
+  },
+  {
     page: 'schedules',
     word: 'Schedules',
     load: async () => (await import('../schedules/page.tsx')).SchedulesPage,

@@ -4,12 +4,20 @@ import { clusterRules } from './rules/cluster.ts'
 import type { Facts, Finding } from './rules/facts.ts'
 import { jobRules } from './rules/jobs.ts'
 import { machineRules } from './rules/machine.ts'
+import { meshRules } from './rules/mesh.ts'
 import { jobsDown } from './rules/outages.ts'
 import { reachRules } from './rules/reach.ts'
 import { relayRules } from './rules/relays.ts'
 import { waitRules } from './rules/waits.ts'
 
-const rules = [...reachRules, ...relayRules, ...machineRules, ...clusterRules, ...jobRules]
+const rules = [
+  ...reachRules,
+  ...relayRules,
+  ...meshRules,
+  ...machineRules,
+  ...clusterRules,
+  ...jobRules,
+]
 
 /** Nodes that have left on purpose, or were revoked, matter only if a job waits for them. */
 export function diagnose(facts: Facts): Finding[] {

@@ -1,6 +1,7 @@
 /** Examines the cluster for `starling doctor`. */
 import type { Context, Feature } from '../../api/feature.ts'
 import type { LoadRouteSource } from '../ingress/table/read.ts'
+import type { PathsFeature } from '../paths/feature.ts'
 import type { OwnSettings } from './checkup.ts'
 import { doctorRoutes } from './routes.ts'
 
@@ -8,6 +9,8 @@ export function doctorFeature(
   { backend, directory }: Context,
   settings: OwnSettings,
   loadRouteSource: LoadRouteSource,
+  paths: PathsFeature,
 ): Feature {
-  return { routes: doctorRoutes({ backend, settings, roster: directory.roster, loadRouteSource }) }
+  const { roster } = directory
+  return { routes: doctorRoutes({ backend, settings, roster, loadRouteSource, paths }) }
 }

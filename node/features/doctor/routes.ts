@@ -11,8 +11,10 @@ import { named } from '../../base/named.ts'
 import { type Route, route } from '../../http/route.ts'
 import { signalOf } from '../../http/stream.ts'
 import type { LoadRouteSource } from '../ingress/table/read.ts'
+import type { PathsFeature } from '../paths/feature.ts'
 import { byUrgency, checkUp, type OwnSettings } from './checkup.ts'
 import { diagnose } from './diagnose.ts'
+import { meshFacts } from './mesh-facts.ts'
 import {
   checkupSchema,
   examinedMax,
@@ -30,6 +32,7 @@ interface Sources {
   readonly loadRouteSource: LoadRouteSource
   readonly backend: Backend
   readonly settings: OwnSettings
+  readonly paths: Pick<PathsFeature, 'gather'>
   readonly roster: { readonly isLocked: boolean }
 }
 
@@ -58,29 +61,34 @@ export function doctorRoutes(sources: Sources): Route[] {
 }
 
 async function examine(
-  { backend, settings, roster, loadRouteSource }: Sources,
+  { backend, settings, roster, loadRouteSource, paths }: Sources,
   signal: AbortSignal,
 ): Promise<Report> {
   const view = backend.view()
   const nodes = view.nodes()
   const others = byUrgency(view).filter(({ id, state }) => id !== view.self && isPresent(state))
-  const answers = await Promise.all([
+  const tested = view.meshSetting()?.isOn ? paths.gather(true, signal) : undefined
+  const asked = Promise.all([
     checkUp(backend, settings).then((checkup): [string, Told] => [view.self, { checkup }]),
     ...others
       .slice(0, examinedMax - 1)
       .map(async ({ id }): Promise<[string, Told]> => [id, await askAgent(backend, id, signal)]),
   ])
+  const [answers, map] = await Promise.all([asked, tested])
   const told = new Map(answers)
   const { Overview } = await import('../ingress/overview.ts')
   const overview = new Overview(backend, settings.ingress, await loadRouteSource(backend))
   await overview.prepare()
+  const allocations = await allAllocations(view)
   const findings = diagnose({
     nodes: nodes.map((node) => ({ ...node, ...told.get(node.id) })),
     ...trustFacts((key) => view.record(key), view.time()),
     isLocked: roster.isLocked,
     jobs: await allJobs(view),
     volumes: view.volumes(),
-    pending: (await allAllocations(view)).filter(({ state }) => state === 'pending'),
+    pending: allocations.filter(({ state }) => state === 'pending'),
+    ...meshFacts(view, allocations),
+    paths: map?.paths ?? [],
     now: view.time(),
     certificates: overview.certificateProblems(),
   })

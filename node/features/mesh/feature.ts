@@ -1,4 +1,5 @@
 /** The private network between the nodes. */
+import type { MeshPath } from '../../../protocol/contract/mesh.ts'
 import type { NodeMesh } from '../../../protocol/records/mesh.ts'
 import type { Context, Feature } from '../../api/feature.ts'
 import type { TaskNetwork, TaskStart } from '../../tasks/runtime/runtime.ts'
@@ -10,6 +11,8 @@ import { meshRoutes } from './routes.ts'
 export interface MeshFeature extends Feature {
   /** Returns what the node's record says about the mesh. */
   describe(): NodeMesh
+  /** Returns the paths of this node's tunnel. With `measures` they are tested first. */
+  paths(measures: boolean): Promise<readonly MeshPath[]>
   /** Resolves when a task on the mesh may start: its addresses are there, and its ports are closed to strangers. */
   prepare(task: TaskStart): Promise<TaskNetwork>
 }
@@ -27,6 +30,7 @@ export function meshFeature(
     onEvent: () => node.load(),
     conditions: () => node.conditions(),
     stop: () => node.stop(),
+    paths: (measures) => node.paths(measures),
     describe: () => node.describe(),
     prepare: (task) => node.prepare(task),
   }

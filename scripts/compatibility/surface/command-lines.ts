@@ -88,6 +88,7 @@ const lines: readonly (string | CommandLine)[] = [
   'preemption --json',
   'mesh off --json',
   'mesh --json',
+  'mesh paths --json',
   'push text --copies 1 --json',
   'artifacts --json',
   'token --role read --name ci --json',

@@ -33,6 +33,7 @@ const openings: readonly [string, RegExp][] = [
   ['packages/kafka', /Install kafka/],
   ['services', /service/],
   ['routes', /There is no route/],
+  ['network', /The mesh is off/],
   ['schedules', /Nothing runs by itself/],
   ['frameworks', /No Mesos framework/],
   ['volumes', /There is no volume/],

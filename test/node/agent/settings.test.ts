@@ -265,4 +265,25 @@ settings(
   },
 )
 
+settings('--mesh is a switch, and its values are checked', () => {
+  const wish = { cidr: '10.112.0.0/12', tunnel: 'wireguard' }
+  assert.equal(readSettings({ mesh: 'true' }, {}).mesh, wish)
+  assert.equal(readSettings({ 'mesh-tunnel': 'none' }, { STARLING_MESH: 'on' }).mesh, {
+    ...wish,
+    tunnel: 'none',
+  })
+  assert.is(readSettings({ mesh: 'off', 'mesh-tunnel': 'none' }, {}).mesh, undefined)
+  const wrong = [
+    [{ mesh: 'yes' }, /--mesh: on or off/],
+    [{ 'mesh-cidr': '10.8.0.0/16' }, /--mesh-cidr: it needs --mesh/],
+    [{ mesh: 'on', 'mesh-cidr': '8.8.0.0/16' }, /--mesh-cidr: .* public addresses/],
+    [{ mesh: 'on', 'mesh-tunnel': 'vxlan' }, /--mesh-tunnel: one of wireguard, none/],
+  ] as const
+  for (const [flags, why] of wrong)
+    assert.match(
+      complaintOf(() => readSettings(flags, {})),
+      why,
+    )
+})
+
 settings.run()

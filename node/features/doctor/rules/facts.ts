@@ -17,8 +17,10 @@ import type { AllocationView, JobView, NodeView } from '../../../../protocol/con
 import type { VolumeView } from '../../../../protocol/contract/volume-view.ts'
 import { conditionSchema, conditionsSchema } from '../../../../protocol/records/condition.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
+import type { MeshBody } from '../../../../protocol/records/mesh.ts'
 import { wholeCluster } from '../../../../protocol/records/trust.ts'
 import type { ReplicaRecord } from '../../../../protocol/replication/store/record.ts'
+import type { NodePath } from '../../../api/network-map.ts'
 import { knockResults } from '../../../cluster/network/knock.ts'
 
 /** So many agents are examined, and each knocks at so many nodes: 32 × 32 × 5 = 5,120 short connections at most. */
@@ -109,6 +111,14 @@ export interface Facts {
   readonly volumes?: readonly VolumeView[]
   /** The instances that are placed and have not started. */
   readonly pending?: readonly AllocationView[]
+  /** Undefined if the mesh has never been on. `ageMs` counts from when it was switched on. */
+  readonly mesh?:
+    | (MeshBody & { readonly ageMs: number; readonly awaited: readonly string[] })
+    | undefined
+  /** They are tested only while the mesh is on. */
+  readonly paths?: readonly NodePath[]
+  /** By node: the jobs that listen there on a port that they do not publish. */
+  readonly unpublished?: ReadonlyMap<string, readonly string[]>
   /** The time of the cluster. */
   readonly now?: number
   /** The newest rotation. `ageMs` counts from its start, and `hasGrace` says that the earlier key still counts. */

@@ -114,7 +114,8 @@ function agentPort(node: Patient, name: string, knocks: Heard): Finding | undefi
 }
 
 function taskPorts(node: Patient, name: string, knocks: Heard): Finding | undefined {
-  if (node.checkup === undefined) return undefined
+  // On the mesh these ports are closed on purpose.
+  if (node.checkup === undefined || node.body?.mesh?.serves !== undefined) return undefined
   const [first, last] = node.checkup.taskPorts as [number, number]
   const failed = knocks
     .filter(({ taskPort }) => first <= taskPort && taskPort <= last)

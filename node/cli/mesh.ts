@@ -1,14 +1,15 @@
 /** `mesh`: shows the private network of the cluster, and switches it on or off. */
 import { Argument, type Command, Option } from 'commander'
-import { meshDefaults, type TunnelKind, tunnelKinds } from '../../../protocol/records/mesh.ts'
-import type { MeshStatus } from '../../api/mesh-status.ts'
-import type { Written } from '../../api/shapes.ts'
-import type { Client } from '../../client/client.ts'
-import { CommandFailure } from '../../client/failure.ts'
-import { describeMesh, describeMeshNode, describeSetting } from '../../client/mesh-words.ts'
-import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from '../command.ts'
-import { table } from '../text/table.ts'
-import { addWaiting, defaultTimeoutMs, type WaitOptions, waitFor } from '../wait.ts'
+import { meshDefaults, type TunnelKind, tunnelKinds } from '../../protocol/records/mesh.ts'
+import type { MeshStatus } from '../api/mesh-status.ts'
+import type { Written } from '../api/shapes.ts'
+import type { Client } from '../client/client.ts'
+import { CommandFailure } from '../client/failure.ts'
+import { describeMesh, describeMeshNode, describeSetting } from '../client/mesh-words.ts'
+import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from './command.ts'
+import { showPaths } from './paths.ts'
+import { table } from './text/table.ts'
+import { addWaiting, defaultTimeoutMs, type WaitOptions, waitFor } from './wait.ts'
 
 interface MeshOptions extends CommonOptions, WaitOptions {
   cidr?: string
@@ -22,11 +23,14 @@ const examples = `
   starling mesh on --wait           sets up tunnels, and then replaces the instances one by one
   starling mesh on --tunnel none    for one node or a flat network: the same addresses, not encrypted
   starling mesh off
+  starling mesh paths               tests how up to 32 nodes reach each other
 `
 
 export function addMesh(program: Command): void {
   const mesh = reading(program, 'mesh', 'Show, enable or disable the private network of the nodes')
-    .addArgument(new Argument('[action]').choices(['status', 'on', 'off']).default('status'))
+    .addArgument(
+      new Argument('[action]').choices(['status', 'on', 'off', 'paths']).default('status'),
+    )
     .option('--cidr <range>', `the range of addresses (at first: ${meshDefaults.cidr})`)
     .option('--mtu <bytes>', `the MTU of the tunnels (at first: ${meshDefaults.mtu})`, readNumber)
     .addOption(
@@ -42,6 +46,7 @@ export function addMesh(program: Command): void {
       const { cidr, mtu, tunnel, force } = options
       if (action !== 'on' && (cidr ?? mtu ?? tunnel ?? force) !== undefined)
         throw new CommandFailure('--cidr, --mtu, --tunnel and --force go with `starling mesh on`')
+      if (action === 'paths') return await showPaths(client, options)
       if (action !== 'status') return await switchTo(action === 'on', client, options)
       if (options.wait) await waitUntilSettled(client, options)
       show(await client.get<MeshStatus>('/v1/mesh'), options)

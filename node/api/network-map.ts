@@ -1,0 +1,60 @@
+/** The paths between nodes as the API shows them: the links of the agents, and the tunnels of the mesh. */
+import { boolean, type Infer, list, literal, object, optional } from '../../protocol/base/schema.ts'
+import { anyText, measured, memberId, whole } from './shapes.ts'
+
+/** So many agents are asked, each about the others: 992 paths at most. */
+export const askedMax = 32
+
+const nodesMax = 100_000
+const open = { keepUnknown: true }
+
+const waySchema = object(
+  {
+    /** `idle`: it has not been used lately, and was not tested. */
+    kind: literal('direct', 'relayed', 'none', 'idle'),
+    /** The node that relays. */
+    via: optional(memberId),
+    /** The round-trip time. */
+    latencyMs: optional(measured),
+    /** Small packets arrive, and those of the full MTU do not. */
+    isMtuFaulty: optional(boolean()),
+  },
+  open,
+)
+
+const pathSchema = object(
+  {
+    from: memberId,
+    to: memberId,
+    /** How the agents reach each other. */
+    agent: waySchema,
+    /** How the tasks do. It is left out unless both nodes are on the mesh. */
+    tunnel: optional(waySchema),
+  },
+  open,
+)
+
+export const pathsSchema = object({ items: list(pathSchema, nodesMax) }, open)
+
+const nodeSchema = object({
+  id: memberId,
+  name: anyText,
+  /** Its label `site`. */
+  site: optional(anyText),
+  alive: boolean(),
+  /** Present if other nodes cannot dial it: the live nodes that relay for it. */
+  relays: optional(list(memberId, 8)),
+})
+
+export const networkMapSchema = object({
+  nodes: list(nodeSchema, nodesMax),
+  /** How many agents have told their paths, and the ones that were asked in vain. */
+  answered: whole,
+  silent: list(memberId, askedMax),
+  paths: list(pathSchema, nodesMax),
+})
+
+export type Way = Infer<typeof waySchema>
+export type NodePath = Infer<typeof pathSchema>
+export type MapNode = Infer<typeof nodeSchema>
+export type NetworkMap = Infer<typeof networkMapSchema>
