@@ -3,11 +3,13 @@
  * that in the node's record. A restarted agent reports nothing at first. No packets of tasks are simulated.
  */
 import type { Random } from '../../protocol/base/random.ts'
-import type { BlockClaim, NodeMesh } from '../../protocol/records/mesh.ts'
+import { type BlockClaim, lacksFor, type NodeMesh } from '../../protocol/records/mesh.ts'
 import type { Simulator } from '../simulator/simulator.ts'
 import type { Machine } from './machine.ts'
 
 const lookUs = 250_000
+
+export const abilities: NodeMesh = { hasAddresses: true, enforcesPolicy: true }
 
 interface Tunnel {
   readonly isUnable: boolean
@@ -63,7 +65,7 @@ export class Tunnels {
     if (body.mesh !== undefined && body.mesh.serves === serves) return
     const mesh: NodeMesh = tunnel.isUnable
       ? { lacks: ['root'] }
-      : { hasAddresses: true, enforcesPolicy: true, ...(serves && { serves }) }
+      : { ...abilities, ...(serves && { serves }) }
     machine.receive({ type: 'node-changed', node: { ...machine.node, mesh } })
   }
 
@@ -75,4 +77,16 @@ export class Tunnels {
     this.#tunnels.set(machine, tunnel)
     return tunnel
   }
+}
+
+/** Lets one machine serve whichever block it holds, unless its record says that it cannot run the mesh. */
+export function keepServing(machine: Machine): void {
+  if (!machine.isUp) return
+  const view = machine.core.view()
+  const { node } = machine
+  const isAble = lacksFor(node.mesh, view.meshSetting()?.tunnel ?? 'none').length === 0
+  const serves = view.blockOf(machine.id)
+  if (isAble && serves !== undefined && serves !== view.nodeBody(machine.id)?.mesh?.serves)
+    machine.receive({ type: 'node-changed', node: { ...node, mesh: { ...node.mesh, serves } } })
+  machine.after(lookUs, () => keepServing(machine))
 }

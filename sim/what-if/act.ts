@@ -5,6 +5,7 @@ import type { Change } from '../../protocol/contract/what-if.ts'
 import type { NodeBody } from '../../protocol/records/node.ts'
 import type { Machine } from '../machine/machine.ts'
 import { simulatedNode } from '../machine/machine-init.ts'
+import { abilities, keepServing } from '../machine/tunnels.ts'
 import type { Simulator } from '../simulator/simulator.ts'
 import { makeReliable } from './restore.ts'
 
@@ -117,6 +118,7 @@ function addNodes(simulator: Simulator, act: Addition): void {
     })
     makeReliable(machine)
     machine.start(seeds)
+    if (seeds[0]?.core.view().meshSetting()?.isOn) keepServing(machine)
   }
 }
 
@@ -124,7 +126,7 @@ function addNodes(simulator: Simulator, act: Addition): void {
 function modelOf({ like, capacity, labels }: Addition, { machines }: Simulator): NodeBody {
   if (capacity !== undefined) {
     const node = simulatedNode({ name: '', capacity, labels })
-    return { ...node, runtimes: ['process', 'docker'] }
+    return { ...node, runtimes: ['process', 'docker'], mesh: abilities }
   }
   const model = machines.find(({ name, id }) => name === like || id === like)
   invariant(model !== undefined, `no node is named ${like}`)

@@ -1,6 +1,8 @@
 /** What-ifs on snapshots of simulated clusters: what is told is what the members then do, and the same each time. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { Random } from '../../../protocol/base/random.ts'
+import { Tunnels } from '../../../sim/machine/tunnels.ts'
 import { type Act, perform } from '../../../sim/what-if/act.ts'
 import { type Forecast, forecast } from '../../../sim/what-if/forecast.ts'
 import { parseJobFile } from '../../../sim/what-if/job-file.ts'
@@ -166,6 +168,29 @@ whatIf('of several runs the likeliest is told, with what else there was', () => 
   assert.is(runs, 3)
   assert.ok(seed >= 5 && seed < 8)
   assert.ok(moves.every((move) => move.runs <= 3 && Array.isArray(move.otherwise)))
+})
+
+whatIf('a node that is added to a cluster with the mesh takes jobs with ports', () => {
+  const simulator = madeCluster({ members: 2, jobs: [] })
+  new Tunnels(simulator, new Random(1), 0)
+  const task = { name: 'main', process: { command: ['serve'] }, resources: { cpu: 3000 } }
+  const spec = { id: 'web', count: 4, tasks: [{ ...task, ports: [{ name: 'http' }] }] }
+  for (const command of [
+    { type: 'set-mesh', isOn: true, copies: null },
+    { type: 'submit-job', spec, mode: 'upsert', ifMatch: null, copies: null },
+  ] as const) {
+    simulator.run(5_000_000)
+    simulator.machines[0]!.request(command, ({ ok }) => assert.ok(ok))
+  }
+  simulator.run(15_000_000)
+  const snapshot = parseSnapshot(snapshotText(simulator), file)
+  const add = { type: 'add', count: 1, labels: {} } as const
+  const acts = [
+    { ...add, like: 'n0' },
+    { ...add, capacity: simulator.machines[0]!.capacity },
+  ]
+  const { moves, waiting } = foretold(acts, snapshot)
+  assert.equal([moves.map(({ to }) => to).sort(), waiting], [['new1', 'new2'], []])
 })
 
 whatIf.run()
