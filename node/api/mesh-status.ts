@@ -2,6 +2,7 @@
 import { isPresent } from '../../protocol/base/member-state.ts'
 import { boolean, type Infer, list, literal, nullable, object } from '../../protocol/base/schema.ts'
 import type { ClusterView, NodeBrief } from '../../protocol/contract/view.ts'
+import { conditionOf } from '../../protocol/records/condition.ts'
 import { lacksFor, meshDefaults, tunnelKinds } from '../../protocol/records/mesh.ts'
 import { nodeAddressIn } from '../../protocol/records/mesh-range.ts'
 import { anyText, whole } from './shapes.ts'
@@ -19,6 +20,8 @@ const nodeSchema = object({
   address: nullable(anyText),
   /** The codes `upgrade`, `root`, `ip`, `nft`, `wg` and `wireguard`. Later releases may add more. */
   lacks: list(anyText, 16),
+  /** Why it cannot set up its tunnel, for a person. */
+  trouble: nullable(anyText),
   /** The start of the mesh waits for this node. */
   awaited: boolean(),
 })
@@ -50,7 +53,9 @@ export function meshStatus(view: ClusterView): MeshStatus {
     const lacks = body === undefined ? [] : [...lacksFor(body.mesh, tunnel)]
     const state = stateOfNode(node, { block, lacks }, on)
     const address = block && nodeAddressIn(block)
-    return { id, name: body?.name ?? id, state, block, address, lacks, awaited: awaited.has(id) }
+    const trouble = conditionOf(body ?? {}, 'mesh-failing')?.message ?? null
+    const name = body?.name ?? id
+    return { id, name, state, block, address, lacks, trouble, awaited: awaited.has(id) }
   }
   const whileOn = view.isMeshReady() ? (outdated.length > 0 ? 'rolling' : 'on') : 'starting'
   const whileOff = mesh > 0 ? 'stopping' : 'off'

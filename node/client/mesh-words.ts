@@ -11,9 +11,11 @@ export function describeMesh({ state, instances, outdatedJobs, nodes }: MeshStat
     case 'off':
       return 'the mesh is off'
     case 'starting': {
-      const awaited = nodes.filter((node) => node.awaited).map(({ name }) => name)
-      const who = awaited.length === 0 ? '' : `: it waits for ${named(awaited)}`
-      return `the mesh is starting${who}`
+      const awaited = nodes.filter((node) => node.awaited)
+      if (awaited.length === 0) return 'the mesh is starting'
+      const troubled = awaited.find(({ trouble }) => trouble !== null)
+      const why = troubled === undefined ? '' : ` (${troubled.name}: ${troubled.trouble})`
+      return `the mesh is starting: it waits for ${named(awaited.map(({ name }) => name))}${why}`
     }
     case 'rolling':
       return `the mesh is on, with ${toReplace}`
@@ -33,7 +35,8 @@ export function describeSetting({ cidr, mtu, tunnel }: MeshStatus): string {
   return `${cidr}, ${how}, MTU ${mtu}`
 }
 
-export function describeMeshNode({ state, lacks }: MeshNode): string {
+export function describeMeshNode({ state, lacks, trouble }: MeshNode): string {
+  if (trouble && state !== 'down') return trouble
   if (state === 'unable') return `lacks ${describeLacks(lacks)}`
   if (state === 'full') return 'no block of the range is free'
   return state === 'off' ? 'can run the mesh' : state

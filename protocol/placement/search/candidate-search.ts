@@ -144,12 +144,13 @@ export class CandidateSearch {
   }
 }
 
-/** True if no constraint or affinity matters, and the usual policy allows the slot. Then the rows can judge it. */
-function hasOnlyNeeds({ spec, need, gpuKinds, wishes }: SlotRequirements): boolean {
+/** The rows can judge a slot if no constraint, affinity or network matters, and the usual policy allows it. */
+function hasOnlyNeeds({ spec, need, gpuKinds, wishes, network }: SlotRequirements): boolean {
   const { constraints, spread, affinities } = spec
   const others = constraints.length + spread.length + affinities.length + gpuKinds.length
   return (
     others === 0 &&
+    !(network?.hasPorts || network?.isUnderPolicy) &&
     need.devices === undefined &&
     !hasKeptVolumes(spec) &&
     forbiddenBy({}, wishes) === undefined &&

@@ -109,6 +109,11 @@ export class MeshRecords {
     return concerned
   }
 
+  /** A member that has just joined hears of claims before it has the setting. Until then it takes the mesh as on. */
+  get isOn(): boolean {
+    return this.setting?.isOn ?? (this.#claims?.size ?? 0) > 0
+  }
+
   /** Undefined without a valid setting. */
   get range(): Ipv4Range | undefined {
     return this.setting && rangeOf(this.setting)

@@ -2,9 +2,10 @@
  * What the mesh and network policies mean for placement: which nodes can take a job, and which allocations have to be
  * replaced because their addresses are outdated. Stewards and hosts judge by the same records.
  */
-import type { MemberId } from '../../base/id.ts'
+import type { JobId, MemberId } from '../../base/id.ts'
 import { SparseSet } from '../../base/sparse.ts'
 import type { JobSpec } from '../../records/job/job.ts'
+import { jobOfRun } from '../../records/job/job-id.ts'
 import type { RecordKind } from '../../records/kind.ts'
 import { kinds } from '../../records/kinds.ts'
 import { describeLacks, lacksFor } from '../../records/mesh.ts'
@@ -27,6 +28,7 @@ type Version = Pick<Job, 'spec' | 'specHash' | 'plainHash' | 'born' | 'restarted
 interface Sources {
   readonly mesh: MeshRecords
   node(member: MemberId): NodeBody | undefined
+  job(id: JobId): Job | undefined
 }
 
 const refusals = {
@@ -75,14 +77,23 @@ export class Networking {
     this.#needs = undefined
   }
 
-  /** Undefined if the mesh is off and nothing restricts the job. */
+  /** Undefined if the job does not need the mesh now, and nothing restricts it. */
   needsOf(spec: JobSpec): NetworkNeeds | undefined {
-    const isOn = this.#sources.mesh.setting?.isOn ?? false
+    const { isOn } = this.#sources.mesh
     if (!isOn && this.#policyKeys.size === 0 && spec.network === undefined) return undefined
     this.#needs ??= new WeakMap()
     const needs = this.#needs.get(spec) ?? this.#findNeeds(spec)
     this.#needs.set(spec, needs)
-    return isOn || needs.isUnderPolicy ? needs : undefined
+    return needs.isUnderPolicy || (isOn && !this.#staysPlain(spec)) ? needs : undefined
+  }
+
+  /**
+   * Until the mesh is ready, a job that is older than it goes on as before. Otherwise one node without its tunnel would
+   * stop all failover.
+   */
+  #staysPlain({ id }: JobSpec): boolean {
+    const { setting, isReady } = this.#sources.mesh
+    return !isReady && (this.#sources.job(jobOfRun(id))?.born ?? Infinity) < (setting?.since ?? 0)
   }
 
   /** The block from which the member gives addresses to new allocations now. */
@@ -125,7 +136,7 @@ export class Networking {
 
   #refusalOf(needs: NetworkNeeds, member: MemberId): Reason | undefined {
     const { hasPorts, isUnderPolicy, unenforceable } = needs
-    if (!this.#sources.mesh.setting?.isOn) return isUnderPolicy ? refusals.off : undefined
+    if (!this.#sources.mesh.isOn) return isUnderPolicy ? refusals.off : undefined
     if (unenforceable !== undefined)
       return { code: 'network-policy-unenforced', message: `network policy: ${unenforceable}` }
     if (!hasPorts && !isUnderPolicy) return undefined
@@ -137,8 +148,9 @@ export class Networking {
   #whyClosed(member: MemberId): Reason {
     const { mesh } = this.#sources
     if (mesh.servedBlockOf(member) !== undefined) return refusals.waiting
+    if (mesh.setting === undefined) return refusals.settingUp
     const node = this.#sources.node(member)
-    const lacks = lacksFor(node?.mesh, mesh.setting!.tunnel)
+    const lacks = lacksFor(node?.mesh, mesh.setting.tunnel)
     if (lacks.length === 0) return node?.lacksBlock ? refusals.noBlock : refusals.settingUp
     const message = `mesh: the node lacks ${describeLacks(lacks)}`
     return { code: 'mesh-unavailable', detail: lacks.join(' '), message }

@@ -1,7 +1,9 @@
 /** Allocations get their mesh addresses at admission, and a rolling update replaces those that are outdated. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { kinds } from '../../../protocol/records/kinds.ts'
 import { blockAround, nodeAddressIn } from '../../../protocol/records/mesh-range.ts'
+import { Machine, node, spec, task } from '../worlds/machine.ts'
 import { MeshCluster, second, service } from './cluster.ts'
 
 const addresses = suite('protocol/mesh/addresses')
@@ -29,7 +31,7 @@ function assertOnMesh(cluster: MeshCluster, job: string, count: number, isOn = t
 }
 
 /** Each job with the number of its slots that must stay healthy. */
-const kinds: readonly (readonly [name: string, fields: object, least: number, task?: object])[] = [
+const jobs: readonly (readonly [name: string, fields: object, least: number, task?: object])[] = [
   ['plain', {}, 3],
   ['stop-first', { update: { ...update, order: 'stop-first' } }, 2],
   ['singleton', { singleton: true }, 2],
@@ -41,10 +43,10 @@ const kinds: readonly (readonly [name: string, fields: object, least: number, ta
   ['system', { type: 'system', count: 1 }, 2],
 ]
 
-for (const [name, fields, least, task] of kinds)
+for (const [name, fields, least, ofTask] of jobs)
   addresses(`a job of the kind ${name} rolls on and off, and keeps ${least} of 3 healthy`, () => {
     const cluster = new MeshCluster(members)
-    cluster.submit(service('web', fields, task))
+    cluster.submit(service('web', fields, ofTask))
     cluster.advance(30 * second)
     assertOnMesh(cluster, 'web', 3, false)
     for (const isOn of [true, false]) {
@@ -120,6 +122,56 @@ addresses('no instance gets a mesh address before all nodes have their tunnels',
   )
   assert.equal(events, ['on', 'ready'])
 })
+
+addresses('while the start waits, a job that was there before still replaces its instances', () => {
+  const cluster = new MeshCluster(members)
+  const unique = [{ attribute: 'node.name', operator: 'max-per', value: '2' }]
+  cluster.submit(service('web', { count: 4, constraints: unique }))
+  cluster.advance(10 * second)
+  cluster.stuck.add('c')
+  cluster.set()
+  cluster.advance(10 * second)
+  assert.ok(cluster.running('web').some(({ member }) => member === 'b'))
+  cluster.agents.powerOff('b')
+  cluster.advance(30 * second)
+  assert.not.ok(cluster.view().isMeshReady())
+  assertOnMesh(cluster, 'web', 4, false)
+})
+
+addresses(
+  'a node that joins starts nothing in clear, and is not asked before it has its tunnel',
+  () => {
+    const cluster = meshOn()
+    const { agents } = cluster
+    cluster.submit(service('each', { type: 'system', count: 1 }))
+    cluster.submit(service('web', { count: 4 }, { resources: { cpu: 3000 } }))
+    cluster.advance(15 * second)
+    const before = agents.starts.length
+    cluster.stuck.add('d')
+    agents.start('d')
+    cluster.advance(20 * second)
+    assert.is(agents.starts.length, before)
+    const waits = cluster.told.flatMap(({ notification }) =>
+      notification.type === 'slot-waiting' ? notification.cause.code : [],
+    )
+    assert.not(waits.includes('declined'))
+    cluster.stuck.clear()
+    cluster.advance(20 * second)
+    for (const job of ['web', 'each']) assertOnMesh(cluster, job, 4)
+  },
+)
+
+addresses(
+  'a node that knows of a claim, but not yet of the setting, declines jobs with ports',
+  () => {
+    const machine = new Machine()
+    machine.start()
+    const block = { cidr: '10.112.0.0/24', claimedAt: 1, generation: 0 }
+    machine.put(kinds.node.key('m2'), node({ block }), 'm2')
+    machine.putJob(spec({ tasks: [task({ ports: [{ name: 'http' }] })] }))
+    assert.is(machine.place().cause?.code, 'mesh-starting')
+  },
+)
 
 addresses('a forced start waits for a stuck node only for a while', () => {
   const cluster = new MeshCluster(members)

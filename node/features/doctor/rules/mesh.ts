@@ -34,7 +34,7 @@ function lateStart({ mesh, nodes }: Facts): Finding[] {
   return [
     problem(
       'mesh-starting',
-      `The mesh waits for the tunnels of ${names}, and no job with ports can start until then.`,
+      `The mesh waits for the tunnels of ${names}, and new jobs with ports do not start until then.`,
       'Repair or stop those nodes. Or run `starling mesh on --force`, or `starling mesh off`.',
     ),
   ]
