@@ -131,6 +131,7 @@ const long = [
   'sim/fuzz/shrink',
   'sim/last-node',
   'sim/loss',
+  'sim/mesh',
   'sim/nemesis/nemesis',
   'sim/network/gossip',
   'sim/promises',

@@ -54,67 +54,67 @@ export const places: readonly Place[] = [
   {
     page: 'packages',
     word: 'Packages',
-    load: async () => (await import('../packages/page.tsx')).PackagesPage,
+    load: async () => (await import('./small-pages.ts')).PackagesPage,
   },
   {
     page: 'services',
     word: 'Services',
-    load: async () => (await import('../services/page.tsx')).ServicesPage,
+    load: async () => (await import('./small-pages.ts')).ServicesPage,
   },
   {
     page: 'routes',
     word: 'Routes',
-    load: async () => (await import('../routes/page.tsx')).RoutesPage,
+    load: async () => (await import('./small-pages.ts')).RoutesPage,
   },
   {
     page: 'network',
     word: 'Network',
-    load: async () => (await import('../network/page.tsx')).NetworkPage,
+    load: async () => (await import('./small-pages.ts')).NetworkPage,
   },
   {
     page: 'schedules',
     word: 'Schedules',
-    load: async () => (await import('../schedules/page.tsx')).SchedulesPage,
+    load: async () => (await import('./small-pages.ts')).SchedulesPage,
   },
   {
     page: 'frameworks',
     word: 'Frameworks',
-    load: async () => (await import('../frameworks/page.tsx')).FrameworksPage,
+    load: async () => (await import('./small-pages.ts')).FrameworksPage,
   },
   {
     page: 'volumes',
     word: 'Volumes',
-    load: async () => (await import('../volumes/page.tsx')).VolumesPage,
+    load: async () => (await import('./small-pages.ts')).VolumesPage,
   },
   {
     page: 'artifacts',
     word: 'Artifacts',
-    load: async () => (await import('../artifacts/page.tsx')).ArtifactsPage,
+    load: async () => (await import('./small-pages.ts')).ArtifactsPage,
   },
   {
     page: 'secrets',
     word: 'Secrets',
-    load: async () => (await import('../secrets/page.tsx')).SecretsPage,
+    load: async () => (await import('./small-pages.ts')).SecretsPage,
   },
   {
     page: 'events',
     word: 'Events',
-    load: async () => (await import('../events/page.tsx')).EventsPage,
+    load: async () => (await import('./small-pages.ts')).EventsPage,
   },
   {
     page: 'access',
     word: 'Access',
-    load: async () => (await import('../access/page.tsx')).AccessPage,
+    load: async () => (await import('./small-pages.ts')).AccessPage,
   },
   {
     page: 'simulations',
     word: 'Simulations',
-    load: async () => (await import('../simulations/page.tsx')).SimulationsPage,
+    load: async () => (await import('./small-pages.ts')).SimulationsPage,
   },
   {
     page: 'settings',
     word: 'Settings',
-    load: async () => (await import('../settings/page.tsx')).SettingsPage,
+    load: async () => (await import('./small-pages.ts')).SettingsPage,
   },
 ]
 
