@@ -70,6 +70,8 @@ export const relayLimits = {
   circuitsPerLink: 128,
   /** What a relay holds for a slow end of a circuit: the windows of 32 streams. Beyond that it closes the circuit. */
   circuitBufferBytes: 32 * mib,
+  /** Circuits that an agent opens at the same time. As with TCP, more handshakes at once would time out. */
+  dials: 6,
   /** Open questions on one link, such as whether a relay is connected to a silent node. */
   questions: 32,
 } as const

@@ -12,6 +12,7 @@
 import type { Connection, Stream, StreamMessageEvent } from '@libp2p/interface'
 import type { MemberId } from '../../../protocol/base/id.ts'
 import { limits } from '../../../protocol/base/limits.ts'
+import { Patience } from '../../../protocol/base/patience.ts'
 import { isNotice, noticeBytes } from './duplicate-notice.ts'
 import type { Peer } from './peers/peers.ts'
 import { hostIn, relayIn } from './wire/address.ts'
@@ -42,6 +43,8 @@ export interface DirectInit {
   counters: Counters
   /** Without it, the member may send as fast as it can. */
   peer?: Peer | undefined
+  /** How long pings take at present, on all links together. */
+  patience?: Patience
   owner: DirectOwner
 }
 
@@ -68,6 +71,7 @@ export class DirectStream {
   readonly #counters: Counters
   readonly #owner: DirectOwner
   readonly #peer: Peer | undefined
+  readonly #patience: Patience
   readonly #decoder: FrameDecoder
   readonly #queue = new SendQueue()
   #state: 'unproven' | 'held' | 'proven' | 'closed' = 'unproven'
@@ -88,6 +92,7 @@ export class DirectStream {
     this.#counters = init.counters
     this.#owner = init.owner
     this.#peer = init.peer
+    this.#patience = init.patience ?? new Patience()
     // The side that was dialled may send a notice instead of its proof, which says why it refuses us.
     const isDialler = init.connection.direction === 'outbound'
     this.#decoder = new FrameDecoder(isDialler ? noticeBytes : helloBytes)
@@ -110,12 +115,17 @@ export class DirectStream {
 
   /** A ping has had no answer for a while. The connection may still recover. */
   get isStalled(): boolean {
-    return this.#pingedAt !== 0 && performance.now() - this.#pingedAt >= timing.stalledMs
+    return this.#pingedAt !== 0 && performance.now() - this.#pingedAt >= this.#stalledMs
+  }
+
+  /** When everything is slow, more handshakes would only make it slower. */
+  get #stalledMs(): number {
+    return Math.min(timing.stalledMaxMs, this.#patience.atLeast(timing.stalledMs))
   }
 
   /** Whether it is stalled, although the member has answered on the other stream meanwhile. */
   isSilentSince(other: DirectStream): boolean {
-    return this.isStalled && other.receivedAt > this.#pingedAt + timing.stalledMs
+    return this.isStalled && other.receivedAt > this.#pingedAt + this.#stalledMs
   }
 
   /** Tests the connection now. The member would not answer if it has just sent something, but then no test is needed. */
@@ -221,6 +231,7 @@ export class DirectStream {
 
   #onData(event: StreamMessageEvent): void {
     this.receivedAt = performance.now()
+    if (this.#pingedAt !== 0) this.#patience.observe(Math.round(this.receivedAt - this.#pingedAt))
     this.#pingedAt = 0
     const chunks = event.data instanceof Uint8Array ? [event.data] : event.data
     for (const chunk of chunks) {

@@ -10,6 +10,7 @@ import type { Connection, Stream } from '@libp2p/interface'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import type { MemberId } from '../../../protocol/base/id.ts'
 import { limits } from '../../../protocol/base/limits.ts'
+import { Patience } from '../../../protocol/base/patience.ts'
 import { within } from '../../base/within.ts'
 import { Dialler } from './dialler.ts'
 import { type DirectOwner, DirectStream } from './direct.ts'
@@ -48,6 +49,8 @@ const hungUp = 'it closed before it authenticated as a node of the cluster'
 
 export class Links implements DirectOwner {
   readonly dialler: Dialler
+  /** How long pings take at present. */
+  readonly patience = new Patience()
   readonly #init: LinksInit
   readonly #stopping = new AbortController()
   /** All streams of messages, proven or not, by the id of their connection. */
@@ -281,6 +284,7 @@ export class Links implements DirectOwner {
       theirHellos: keys.map((key) => hello(key, member, self)),
       counters,
       peer: this.#init.peers?.of(member),
+      patience: this.patience,
       owner: this,
     })
     this.#streams.set(connection.id, direct)

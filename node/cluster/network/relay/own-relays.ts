@@ -125,10 +125,17 @@ export class OwnRelays {
       .sort((a, b) => a.isFar - b.isFar || a.hash - b.hash)
       .slice(0, relayLimits.candidates)
     const measured = candidates.map(async (each) => {
-      const ms = await measure(each.id).catch(() => this.#onFailed(each.id))
-      if (ms !== undefined) each.steps = Math.floor(ms / latencyStepMs)
+      const ms = await measure(each.id).catch((error) => {
+        this.#onFailed(each.id)
+        throw error
+      })
+      each.steps = Math.floor(ms / latencyStepMs)
     })
-    await within(Promise.all(measured), timing.measureRelaysMs, () => this.onMembersChanged())
+    // On a slow link every candidate takes long, so the time counts from the first answer.
+    await Promise.any(measured).catch(() => undefined)
+    await within(Promise.allSettled(measured), timing.measureRelaysMs, () =>
+      this.onMembersChanged(),
+    )
     return candidates
       .filter(({ steps }) => Number.isFinite(steps))
       .sort((a, b) => a.isFar - b.isFar || a.steps - b.steps || a.hash - b.hash)
@@ -150,7 +157,7 @@ export class OwnRelays {
     return true
   }
 
-  #onFailed(member: MemberId): undefined {
+  #onFailed(member: MemberId): void {
     const count = this.#failed.get(member)?.count ?? 0
     const pauseMs = backOffMs(count, { minMs: timing.sweepMs, maxMs: timing.undialableMs })
     this.#failed.set(member, { count: count + 1, until: performance.now() + pauseMs })

@@ -83,6 +83,7 @@ export class Relaying {
       reserve: async (connection) => (await this.#loadCircuits()).reserve(connection),
     })
     this.#repair = new Repair({
+      self,
       links,
       routes,
       lasting: [protocols.http],

@@ -10,6 +10,7 @@ import { timing } from '../wire/timing.ts'
 import type { Routes } from './routes.ts'
 
 export interface RepairInit {
+  readonly self: MemberId
   readonly links: Links
   readonly routes: Routes
   /** The protocols of streams that would break if their connection closed. */
@@ -43,8 +44,10 @@ export class Repair {
   }
 
   #check(member: MemberId, streams: readonly DirectStream[], now: number): void {
-    const { links, routes } = this.#init
+    const { self, links, routes } = this.#init
     const best = links.streamTo(member)!
+    // If both ends chose among two circuits, each might close another one.
+    const mayChoose = best.relay === undefined || self < member
     if (streams.every(({ isStalled }) => isStalled)) return this.#dialAgain(member)
     if (best.relay !== undefined) routes.improve(member, now)
     if (best.relay !== undefined && routes.answering(best.relay) === undefined) best.ping(now)
@@ -53,11 +56,11 @@ export class Repair {
       if (stream.isSilentSince(answering)) stream.abort('silent')
       else if (stream === best) continue
       else if (stream.receivedAt < best.openedAt) stream.ping(now)
-      else if (best.relay === undefined && this.#isSpare(stream, now)) stream.abort()
+      else if (mayChoose && this.#isSpare(stream, now)) stream.abort()
     }
   }
 
-  /** A circuit beside a direct connection, once nothing uses it. */
+  /** A circuit beside a better connection, once nothing uses it. */
   #isSpare({ relay, usedAt, connection }: DirectStream, now: number): boolean {
     if (relay === undefined || now - usedAt < timing.stalledMs) return false
     return !connection.streams.some(({ protocol }) => this.#init.lasting.includes(protocol))

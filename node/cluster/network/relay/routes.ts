@@ -8,7 +8,9 @@
  */
 import type { Connection, Transport } from '@libp2p/interface'
 import { tcp } from '@libp2p/tcp'
+import { Queue } from '@libp2p/utils'
 import type { MemberId } from '../../../../protocol/base/id.ts'
+import { relayLimits } from '../../../base/limits.ts'
 import type { DirectStream } from '../direct.ts'
 import type { Node } from '../libp2p.ts'
 import type { Links } from '../links.ts'
@@ -43,6 +45,7 @@ export class Routes {
   readonly #init: RoutesInit
   readonly #direct = new Map<MemberId, Direct>()
   readonly #stopping = new AbortController()
+  readonly #dials = new Queue<Connection>({ concurrency: relayLimits.dials })
   #tcp: Transport | undefined
 
   constructor(init: RoutesInit) {
@@ -80,7 +83,7 @@ export class Routes {
     // The direct attempt goes on if a circuit is faster, and then replaces it.
     const direct = this.#dialDirectly(member)
     const attempts = [() => direct, (own: AbortSignal) => this.#dialCircuit(member, relays, own)]
-    return await firstOf(attempts, timing.nextRouteMs, signal)
+    return await firstOf(attempts, this.#headStartMs(timing.nextRouteMs), signal)
   }
 
   /** Tries to replace a circuit by a direct connection, unless that has failed lately. */
@@ -99,6 +102,11 @@ export class Routes {
   answering(member: MemberId): DirectStream | undefined {
     const streams = this.#init.links.streamsTo(member)
     return streams.findLast(({ relay, isStalled }) => relay === undefined && !isStalled)
+  }
+
+  /** A handshake takes several round trips. On slow links a short head start would only double the work. */
+  #headStartMs(leastMs: number): number {
+    return Math.min(timing.dialAddressMs / 2, leastMs + this.#init.links.patience.atLeast(0))
   }
 
   #directOf(member: MemberId): Direct {
@@ -157,9 +165,9 @@ export class Routes {
       .sort((a, b) => isReady(b) - isReady(a))
       .map((relay) => async (own: AbortSignal) => {
         const [loaded] = await Promise.all([circuits(), this.connectDirectly(relay, own)])
-        return await loaded.dial(relay, member, own)
+        return await this.#dials.add(() => loaded.dial(relay, member, own), { signal: own })
       })
-    const connection = await firstOf(attempts, timing.nextRelayMs, signal)
+    const connection = await firstOf(attempts, this.#headStartMs(timing.nextRelayMs), signal)
     await links.awaitProofOn(connection)
     return connection
   }

@@ -43,8 +43,9 @@ export const timing = {
   idleCheckMs: 20_000,
   unansweredMs: 4000,
   pingTimeoutMs: 10_000,
-  /** A link across a NAT whose ping has had no answer for this long gets a second connection. */
+  /** A link across a NAT whose ping has had no answer for this long gets a second connection. Slow pings raise it. */
   stalledMs: 1500,
+  stalledMaxMs: 8000,
   /** Time to connect when a member asks whether it can be dialled. A lost SYN is sent again after a second. */
   dialBackMs: 1500,
   /** A node asks again after this long whether it can be dialled, if it could and if it could not. */
@@ -56,10 +57,10 @@ export const timing = {
   /** Pauses between attempts to replace a circuit by a direct connection. */
   directMinMs: 15_000,
   directMaxMs: 900_000,
-  /** The choice of a relay waits this long for the latencies of the candidates. */
+  /** The choice of a relay waits this long for other candidates after the first has answered. */
   measureRelaysMs: 800,
   /** Time for the request of a reservation, and how long one lasts. It is renewed after a quarter of that. */
-  reserveMs: 3000,
+  reserveMs: 5000,
   reservationMs: 3_600_000,
   /** A node reports that it has no relay after this long. */
   noRelayMs: 10_000,
