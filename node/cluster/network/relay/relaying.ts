@@ -43,6 +43,7 @@ export class Relaying {
   readonly #dialability: Dialability
   readonly #own: OwnRelays
   readonly #repair: Repair
+  readonly #presentSince = new Map<MemberId, number>()
   #circuits: Promise<Circuits> | undefined
   #told: string
   /** For how long this node has needed a relay and had none. A stall of the agent does not count. */
@@ -139,7 +140,10 @@ export class Relaying {
   noteMember(member: MemberId, isPresent: boolean): void {
     this.#dialability.onMembersChanged()
     this.#own.onMembersChanged()
+    if (isPresent && !this.#presentSince.has(member))
+      this.#presentSince.set(member, performance.now())
     if (isPresent) return
+    this.#presentSince.delete(member)
     this.routes.forget(member)
     for (const stream of this.#init.links.streams())
       if (stream.relay === member) stream.ping(performance.now())
@@ -183,6 +187,9 @@ export class Relaying {
     const found = this.routes.foundAt(member)
     if (found !== undefined) return await isRunning([found])
     if (this.#directTo(member) !== undefined) return true
+    // A node that has just joined is still looking for relays, so nobody can reach it yet.
+    const ageMs = performance.now() - (this.#presentSince.get(member) ?? Number.NEGATIVE_INFINITY)
+    if (relays.length === 0) return ageMs < timing.noRelayMs
     const asked = relays
       .filter((relay) => relay !== self)
       .map(async (relay) => (await this.#mayBeAt(relay, member)) || Promise.reject())
@@ -195,12 +202,13 @@ export class Relaying {
     const question = { type: 'is-connected', member } as const
     const asked = this.routes
       .connectDirectly(relay, AbortSignal.timeout(timing.knockMs))
-      .then((connection) => this.#ask(connection, question, timing.knockMs))
+      .then((connection) => this.#ask(connection, question, timing.handshakeMs))
       .catch((): Answer => ({}))
     const { isSo } = await within(asked, timing.knockMs / 2, (): Answer => ({}))
     if (isSo !== undefined) return isSo
+    // This agent may be the slow one, so the knock gets its whole time, and a late answer counts.
     const runs = isRunning(handlers.addressesOf(relay))
-    return await within(runs, timing.knockMs / 2, () => false)
+    return await Promise.race([runs, asked.then((late) => late.isSo ?? runs)])
   }
 
   /** A member in the same LAN has dialled this one. If the way back works too, it can be knocked at. */

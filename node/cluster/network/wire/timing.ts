@@ -62,7 +62,7 @@ export const timing = {
   /** Time for the request of a reservation, and how long one lasts. It is renewed after a quarter of that. */
   reserveMs: 5000,
   reservationMs: 3_600_000,
-  /** A node reports that it has no relay after this long. */
+  /** A node has this long to find a relay. Then it reports that it has none, and others may declare it down. */
   noRelayMs: 10_000,
   /** Links that are not kept are closed when they have carried no message for this long. */
   idleMs: 60_000,

@@ -134,6 +134,14 @@ relays('the relays of its own site come first, and a lost one is replaced', asyn
   assert.is((await a.network.measurePath(b.id)).via, far.id)
 })
 
+relays('a newcomer without a relay answers the knock, until it is down', async () => {
+  const [a, b] = [await hidden(), await hidden()]
+  a.network.noteMember(b.id, true)
+  assert.is(await a.network.knock(b.id), true)
+  a.network.noteMember(b.id, false)
+  assert.is(await a.network.knock(b.id), false)
+})
+
 relays('a revoked node is refused on a circuit too, and loses its relay', async () => {
   const [p, a, b] = [await add(), await hidden(), await hidden()]
   await Promise.all([hasRelays(a, p), hasRelays(b, p)])
