@@ -175,6 +175,7 @@ nat('a relay that loses power is replaced, and nobody else is declared down', as
     await until(isReplaced, `${name} uses ${others}`, patienceMs)
   }
   await execWorks()
+  await until(() => everDown().includes(lost!), `${lost} is down`, patienceMs)
   await bed.whole()
   assert.equal(everDown(), [lost])
 })
