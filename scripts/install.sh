@@ -135,6 +135,7 @@ print_hints() {
   has dockerd || echo 'Install Docker if this machine is to run containers.'
   grep -q '^listen:' $config || { echo 'Other machines cannot reach this one. For a cluster add --listen 0.0.0.0:4601.' && return; }
   echo 'Let the other machines, and nobody else, reach 4601/tcp and 20000-29999/tcp and udp, unless you set other ports.'
+  echo 'With the mesh they need only 4601/tcp, 4601/udp and 4602/tcp, and this machine needs nftables and wireguard-tools.'
   if has ufw; then echo '  ufw allow from THEIR_NETWORK && ufw allow in on docker0'; fi
   if has firewall-cmd; then
     echo '  firewall-cmd --permanent --zone=trusted --add-source=THEIR_NETWORK && firewall-cmd --reload'
