@@ -89,6 +89,7 @@ const lines: readonly (string | CommandLine)[] = [
   'mesh off --json',
   'mesh --json',
   'mesh paths --json',
+  'isolate --json',
   'push text --copies 1 --json',
   'artifacts --json',
   'token --role read --name ci --json',
