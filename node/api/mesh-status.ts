@@ -60,7 +60,11 @@ export function meshStatus(view: ClusterView): MeshStatus {
   const whileOn = view.isMeshReady() ? (outdated.length > 0 ? 'rolling' : 'on') : 'starting'
   const whileOff = mesh > 0 ? 'stopping' : 'off'
   return {
-    ...{ on, state: on ? whileOn : whileOff, cidr, mtu, tunnel },
+    on,
+    state: on ? whileOn : whileOff,
+    cidr,
+    mtu,
+    tunnel,
     instances: { mesh, plain, outdated: outdated.length },
     outdatedJobs: [...new Set(outdated.map(({ job }) => job))].sort().slice(0, jobsMax),
     nodes: view

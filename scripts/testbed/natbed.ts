@@ -59,7 +59,10 @@ export class NatBed {
     if (made === undefined) spawnSync(options.program ?? program, ['init', keyFile])
     const [apiPort] = await freePorts(1)
     const agent = new LocalAgent({
-      ...{ name, keyFile, env, program: options.program },
+      name,
+      keyFile,
+      env,
+      program: options.program,
       data: join(this.directory, name),
       host: '0.0.0.0',
       apiPort: apiPort!,
@@ -67,7 +70,12 @@ export class NatBed {
       join: made?.join ?? [],
       wrap: this.wrap(host),
       flags: [
-        ...['--cpu', '4000', '--memory', '4096', '--runtime', 'process'],
+        '--cpu',
+        '4000',
+        '--memory',
+        '4096',
+        '--runtime',
+        'process',
         ...(made === undefined ? [] : ['--join-token', made.token]),
         ...flags,
       ],

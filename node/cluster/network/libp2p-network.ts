@@ -361,7 +361,10 @@ class Libp2pNetwork implements Network {
       onProven: (stream) => relaying.onProven(stream),
     })
     const relaying: Relaying = new Relaying({
-      ...{ ...this.#init, node, links, counters },
+      ...this.#init,
+      node,
+      links,
+      counters,
       self: this.self,
       protocols: this.#protocols,
       keys: () => this.#keys,

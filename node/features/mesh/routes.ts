@@ -51,8 +51,13 @@ export function meshRoutes(backend: Backend): Route[] {
       body: { name: 'MeshSwitch', schema: switchSchema },
       answers: {
         200: { shape: writtenShape },
-        ...{ 400: problem, 409: problem, 413: problem, 415: problem, 422: problem },
-        ...{ 503: problem, 507: problem },
+        400: problem,
+        409: problem,
+        413: problem,
+        415: problem,
+        422: problem,
+        503: problem,
+        507: problem,
       },
       async handle({ query, body }) {
         const command = { type: 'set-mesh', ...readSwitch(body), copies: query.w ?? null } as const

@@ -57,7 +57,9 @@ function mapNodes(view: ClusterView): MapNode[] {
     .map(({ id, body }) => {
       const site = body && siteOf(body)
       return {
-        ...{ id, name: body?.name ?? id, alive: isAlive(id) },
+        id,
+        name: body?.name ?? id,
+        alive: isAlive(id),
         ...(site !== undefined && { site }),
         ...(body?.relays && { relays: body.relays.filter(isAlive) }),
       }

@@ -95,7 +95,9 @@ export function service(id: string, fields: object = {}, task: object = {}): obj
   const process = { command: ['sleep', '1000'], ownAddress: true }
   const resources = { cpu: 10, memory: 16 }
   return {
-    ...{ id, count: 3, services: [{ name: id.split('/').at(-1), port: 'http' }] },
+    id,
+    count: 3,
+    services: [{ name: id.split('/').at(-1), port: 'http' }],
     tasks: [{ name: 'main', process, resources, ports: [{ name: 'http' }], ...task }],
     update: { minHealthyTime: '1s' },
     ...fields,

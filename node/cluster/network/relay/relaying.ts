@@ -65,7 +65,9 @@ export class Relaying {
     const connect = (member: MemberId) =>
       routes.connectDirectly(member, AbortSignal.timeout(timing.dialMs))
     this.#dialability = new Dialability({
-      ...{ self, nodes, onChanged },
+      self,
+      nodes,
+      onChanged,
       needsRelay: init.relays !== undefined,
       isLinked: (member) => links.isLinked(member),
       isOwn: (host) => localHosts().includes(host),
@@ -73,7 +75,9 @@ export class Relaying {
         this.#ask(await connect(member), { type: 'dial-back' }, timing.proofMs),
     })
     this.#own = new OwnRelays({
-      ...{ self, nodes, onChanged },
+      self,
+      nodes,
+      onChanged,
       named: init.relays ?? [],
       offersRelay: (member) => {
         const node = handlers.nodeOf?.(member)

@@ -69,7 +69,8 @@ async function enumerate(call: Call) {
     const ofPorts = Object.entries(body.ports).flatMap(([port, number]) =>
       [`_${name}`, `_${port}._${name}`].map((first) => ({
         name: `${first}._tcp.marathon.mesos.`,
-        ...{ host: `${target}.:${number}`, rtype: 'SRV' },
+        host: `${target}.:${number}`,
+        rtype: 'SRV',
       })),
     )
     const address = {

@@ -99,7 +99,10 @@ export function lastFailureOf(site: Site, { id }: Entry<App>) {
   const { allocation, message, at } = last
   const { member, body } = allocation
   return {
-    ...{ appId: `/${id}`, host: site.view.hostOf(allocation), slaveId: member, taskId: body.id },
+    appId: `/${id}`,
+    host: site.view.hostOf(allocation),
+    slaveId: member,
+    taskId: body.id,
     ...{ message, state: states.failed, timestamp: timeText(at) },
     version: versionOf(site, allocation),
   }

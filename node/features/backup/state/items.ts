@@ -49,7 +49,9 @@ const itemKinds = {
   mesh: object({
     kind: literal('mesh'),
     name: literal(wholeCluster),
-    ...{ cidr: anyText, mtu: mtuSchema, tunnel: literal(...tunnelKinds) },
+    cidr: anyText,
+    mtu: mtuSchema,
+    tunnel: literal(...tunnelKinds),
   }),
   isolation: object({ kind: literal('isolation'), name: anyText, isolation: anything() }),
   /** Its name has its folder, as that of a job does. */
