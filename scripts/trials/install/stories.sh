@@ -174,6 +174,8 @@ after_reboot() {
   systemctl poweroff
 }
 
+has_logged() { prints "$1" journalctl --unit starling --output cat --since "@${2:-0}"; }
+
 # The installed agent and one in a network namespace use the kernel's WireGuard, directly and through the packet relay.
 story_mesh() {
   patience=900
@@ -187,12 +189,13 @@ story_mesh() {
   # Nodes in different sites have more time to answer, which they need in the emulator.
   sh 0.0.1/install.sh --format run --listen 0.0.0.0:4601 --labels site=near --mesh
   await 'the interface is one of the kernel' prints 'starling-' ip link show type wireguard
-  local token other address
+  check 'the unit has loaded br_netfilter' test -d /sys/module/br_netfilter
+  local token other address blocked
   token=$(starling join-command | grep -oP -- '--join-token \K\S+')
   nsenter --net=/run/netns/other starling agent --name other --data /trial/other --labels site=far \
     --listen 0.0.0.0:4601 --join 198.51.100.1:4601 --join-token "$token" >other.log 2>&1 &
   other=$!
-  await 'the path is direct' prints direct starling mesh paths
+  await 'the path is direct' has_logged 'the tunnel to other is direct'
   starling run - --wait --timeout 10m <<'END'
 id: files
 constraints: [{ attribute: node.name, operator: "=", value: other }]
@@ -206,8 +209,9 @@ END
   await 'the service answers through the tunnel' prints root web passwd
   address=198.51.100.2:$(starling services files | grep -oP '\.1:\K2\d{4}' | sed -n 1p)
   check 'its port is closed outside of the tunnel' refuses 'timed out' curl --max-time 5 "http://$address/passwd"
+  blocked=$(date +%s)
   nft 'table inet trial { chain input { type filter hook input priority 0; iifname near meta l4proto udp drop; }; }'
-  await 'without UDP the path is relayed' prints relayed starling mesh paths
+  await 'without UDP the path is relayed' has_logged 'the tunnel to other is relayed' "$blocked"
   await 'the service answers through the relay' prints root web passwd
   nft delete table inet trial
   kill "$other"
