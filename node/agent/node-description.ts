@@ -87,7 +87,7 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
   const commit = ownCommit()
   return {
     name: settings.name,
-    addresses: reachable(offer.addresses, host).filter((each) => !isOnMesh(each, offer.machine)),
+    addresses: outsideMesh(reachable(offer.addresses, host), offer),
     ...offer.relayState,
     labels: { ...labelsOf(settings.offer), ...settings.labels },
     capacity: offer.capacity,
@@ -122,6 +122,7 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
 }
 
 /** Agents never depend on the tunnel, so that they can repair it. */
-function isOnMesh(address: string, { meshAddresses }: Offer['machine']): boolean {
-  return meshAddresses.includes(address.split('/')[2] ?? '')
+function outsideMesh(addresses: string[], { machine }: Offer): string[] {
+  const onMesh = machine.meshAddresses
+  return addresses.filter((address) => !onMesh.includes(address.split('/')[2] ?? ''))
 }

@@ -84,8 +84,9 @@ export class MachineAddresses extends Chore {
     return this.#all.map(({ address }) => address)
   }
 
-  /** The addresses that the machine has on the mesh. */
+  /** The addresses that the machine has on the mesh. The tunnel may have come since the last look. */
   get meshAddresses(): string[] {
+    this.#read()
     return this.#all.filter(isOfMesh).map(({ address }) => address)
   }
 
@@ -116,17 +117,22 @@ export class MachineAddresses extends Chore {
 
   /** Reads the interfaces now. */
   refresh(): void {
-    try {
-      this.#all = readInterfaces()
-    } catch {
-      // The agent has no file descriptor left, so the last reading stays.
-      return
-    }
+    if (!this.#read()) return
     if (isWildcard(this.#listen)) this.#choose()
     const before = this.#bind
     this.#bind = this.#findBind()
     this.#isGone = isIP(this.#bind) !== 0 && !this.has(this.#bind)
     if (this.#bind !== before) for (const listener of this.#listeners) listener(before)
+  }
+
+  #read(): boolean {
+    try {
+      this.#all = readInterfaces()
+      return true
+    } catch {
+      // The agent has no file descriptor left, so the last reading stays.
+      return false
+    }
   }
 
   #findBind(): string {

@@ -55,8 +55,9 @@ function toElement({ protocol, port }: HostPort): string {
 /**
  * Linux answers for the mesh address on every interface, so `arrive` drops what comes from outside. It runs before any
  * NAT, which is how published ports stay open. A peer accepts only sources in our block, so `leave` translates others.
+ * Agents must not depend on the tunnel, so `deliver` refuses their port at the mesh address.
  */
-function emptyTable(table: string, { block, cidr, kind, mtu }: Setup): string {
+function emptyTable(table: string, { block, cidr, kind, mtu, port }: Setup): string {
   const address = nodeAddressIn(block)
   const fromInside = insideInterfaces.map((name) => `iifname "${name}" accept`)
   if (kind === 'none') fromInside.push(`ip saddr ${cidr} fib saddr . iif oif exists accept`)
@@ -78,6 +79,7 @@ table ${table} {
   }
   chain deliver {
     type filter hook input priority -10; policy accept;
+    ip daddr ${address} tcp dport ${port} reject with tcp reset
     meta l4proto . th dport @closed ct direction original jump members_only
   }
   chain publish {
