@@ -1,9 +1,11 @@
 /** Reads from the view of the cluster what the names process serves. */
-import type { JobId, MemberId, Millis } from '../../../protocol/base/id.ts'
+
+import type { AllocationId, JobId, MemberId, Millis } from '../../../protocol/base/id.ts'
 import { isPresent } from '../../../protocol/base/member-state.ts'
 import type { EndpointView, ServiceView, SlotView } from '../../../protocol/contract/service.ts'
 import type { ClusterView, NodeView } from '../../../protocol/contract/view.ts'
 import type { AddressRange } from '../../../protocol/discovery/address-range.ts'
+import { instanceOf } from '../../../protocol/network-policy/read-workload.ts'
 import { nodeAddressIn } from '../../../protocol/records/mesh-range.ts'
 import { siteOf } from '../../../protocol/records/node.ts'
 import { ownAllocations } from '../../api/whole-cluster.ts'
@@ -100,9 +102,7 @@ function membersOf(
   const members = slots.flatMap(({ job, slot, address, endpoints: ports }) => {
     if (address === undefined) return []
     const [first] = ports
-    // A port that has a second number has that only at the address of the slot.
-    const isPlain = new Set(ports.map(({ portName }) => portName)).size === ports.length
-    const own = first && isPlain ? view.allocation(first.allocation)?.body.address : undefined
+    const own = first && ownAddressOf(view, first.allocation, endpoints)
     return [
       [
         `${slotNames[job]}-${slot}`,
@@ -111,6 +111,21 @@ function membersOf(
     ]
   })
   return { members: Object.fromEntries(members) }
+}
+
+/** A service that gives a port another number needs the address of the slot, where the proxy translates it. */
+function ownAddressOf(
+  view: ClusterView,
+  allocation: AllocationId,
+  endpoints: readonly EndpointView[],
+): string | undefined {
+  const placed = view.allocation(allocation)
+  if (placed?.body.address === undefined) return undefined
+  const { ports } = instanceOf(view, placed, view.specs(placed.body.job)?.activeSpec)
+  const isTranslated = ({ allocation: id, port, listen }: EndpointView): boolean =>
+    id === allocation &&
+    ports.some(({ host, inside }) => host === port && inside !== (listen ?? inside))
+  return endpoints.some(isTranslated) ? undefined : placed.body.address
 }
 
 /** The variable `shop/db.cname` makes `db` of the folder `shop` another name for its value. */

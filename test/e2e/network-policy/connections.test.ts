@@ -65,6 +65,7 @@ policies('instances have their own addresses, and servers see them', async () =>
         { name: 'db', port: 'http' },
         { name: 'db', port: 'dns' },
         { name: 'dbs', port: 'http', slotNames: 'db' },
+        { name: 'other-number', port: 'http', listen: 8000 },
       ],
     }),
     job('shop/web', 1, container([], 'group'), { services: [web] }),
