@@ -34,7 +34,12 @@ export function judge(run: Run): Verdict {
   const isFull = run.waiting.wasFull
   const [text] = run.violations
   const finding = text === undefined ? undefined : { name: promiseOf(text), text }
-  return { finding, strikes: strikesOf(run), isFull, claims: run.tunnels?.counts }
+  return {
+    finding,
+    strikes: strikesOf(run),
+    isFull,
+    ...(run.tunnels && { claims: run.tunnels.counts }),
+  }
 }
 
 /** The promise at the beginning of a violation: `S4: web runs …`, `S1 at 12 µs: …`, `boot: members: …`. */
