@@ -3217,7 +3217,7 @@ export interface Schemas {
     cidr: string
     mtu: number
     tunnel: "wireguard" | "none"
-    instances: { mesh: number; plain: number; outdated: number }
+    instances: { mesh: number; plain: number; outdated: number; starting: number }
     outdatedJobs: ReadonlyArray<string>
     nodes: ReadonlyArray<{
       id: string

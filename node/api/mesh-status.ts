@@ -34,7 +34,13 @@ export const statusSchema = object({
   mtu: whole,
   tunnel: literal(...tunnelKinds),
   /** How many have a mesh address, how many have a plain one, and how many of both are still to be replaced. */
-  instances: object({ mesh: whole, plain: whole, outdated: whole }),
+  instances: object({
+    mesh: whole,
+    plain: whole,
+    outdated: whole,
+    /** Instances of services that are not healthy yet, and still have time for that. */
+    starting: whole,
+  }),
   outdatedJobs: list(anyText, jobsMax),
   nodes: list(nodeSchema, nodesMax),
 })
@@ -65,7 +71,7 @@ export function meshStatus(view: ClusterView): MeshStatus {
     cidr,
     mtu,
     tunnel,
-    instances: { mesh, plain, outdated: outdated.length },
+    instances: { mesh, plain, outdated: outdated.length, starting: view.meshStarting() },
     outdatedJobs: [...new Set(outdated.map(({ job }) => job))].sort().slice(0, jobsMax),
     nodes: view
       .nodeBriefs()

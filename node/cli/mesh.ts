@@ -38,14 +38,16 @@ export function addMesh(program: Command): void {
         tunnelKinds,
       ),
     )
-    .option('--force', 'switch it on although some nodes cannot run it')
+    .option('--force', 'do it although some nodes cannot run it, or are cut off behind NAT')
   addWaiting(mesh, 'wait until all instances have their new addresses')
     .addHelpText('after', examples)
     .action(async (action: string, options: MeshOptions, command: Command) => {
       const client = clientOf(options, command)
       const { cidr, mtu, tunnel, force } = options
-      if (action !== 'on' && (cidr ?? mtu ?? tunnel ?? force) !== undefined)
-        throw new CommandFailure('--cidr, --mtu, --tunnel and --force go with `starling mesh on`')
+      if (action !== 'on' && (cidr ?? mtu ?? tunnel) !== undefined)
+        throw new CommandFailure('--cidr, --mtu and --tunnel go with `starling mesh on`')
+      if (force && action !== 'on' && action !== 'off')
+        throw new CommandFailure('--force goes with `starling mesh on` or `off`')
       if (action === 'paths') return await showPaths(client, options)
       if (action !== 'status') return await switchTo(action === 'on', client, options)
       if (options.wait) await waitUntilSettled(client, options)
@@ -74,7 +76,7 @@ async function waitUntilSettled(client: Client, { timeout }: WaitOptions): Promi
   const look = async () => {
     const status = await client.get<MeshStatus>('/v1/mesh')
     job = status.outdatedJobs[0]
-    return { text: describeMesh(status), isDone: isSettled(status) }
+    return { text: describeMesh(status), isDone: isSettled(status) && !status.instances.starting }
   }
   await waitFor(look, timeout ?? defaultTimeoutMs, (passed) => {
     const hint =

@@ -37,7 +37,9 @@ function setMesh(command: CommandOf<'set-mesh'>, facts: Facts): Outcome {
   const body = setting as unknown as Value
   if (held !== undefined && isSameContent(held as unknown as Value, body))
     return { accepted, confirm: [meshKey] }
-  const problem = setting.isOn ? problemOfOn(setting, held, facts) : problemOfOff(facts)
+  const problem =
+    (setting.isOn ? problemOfOn(setting, held, facts) : problemOfOff(facts)) ??
+    (command.isForced ? undefined : problemBehindNat(setting, held, facts))
   if (problem !== undefined) return { problem }
   return { writes: [{ key: meshKey, body }], accepted: () => accepted }
 }
@@ -93,6 +95,24 @@ function problemOfOff(facts: Facts): Problem | undefined {
   ]
   if (restrictions.length === 0) return undefined
   return refusal('exists', `network policies need the mesh: first remove ${some(restrictions)}`)
+}
+
+/** Only WireGuard carries the traffic of tasks to nodes that others cannot dial. */
+function problemBehindNat(
+  setting: MeshBody,
+  held: MeshBody | undefined,
+  facts: Facts,
+): Problem | undefined {
+  const wasCarried = held?.isOn === true && held.tunnel === 'wireguard'
+  const wasFlat = held?.isOn === true && held.tunnel === 'none'
+  const cutsOff = setting.isOn ? setting.tunnel === 'none' && !wasFlat : wasCarried
+  const names = cutsOff ? liveNodes(facts).flatMap(({ name, relays }) => (relays ? name : [])) : []
+  if (names.length === 0) return undefined
+  return refusal(
+    'invalid',
+    `without WireGuard nobody would reach the services on the nodes behind NAT: ${some(names.sort())}. ` +
+      'Drain them and use --force, or keep the tunnel',
+  )
 }
 
 function liveNodes(facts: Facts): NodeBody[] {

@@ -27,6 +27,8 @@ export interface MeshViews {
   meshAwaits(): MemberId[]
   /** The allocations that are still to be replaced for their addresses. This visits all allocations. */
   meshOutdated(): AllocationBody[]
+  /** How many instances, other than batches, are not healthy yet and still have time. It visits them all too. */
+  meshStarting(): number
 }
 
 /** How many allocations that have not ended and are not lost have a mesh address, and how many have a plain one. */

@@ -1,4 +1,5 @@
 /** The mesh as this member knows it. */
+
 import type { Millis } from '../base/id.ts'
 import type { MeshViews } from '../contract/mesh.ts'
 import type { Membership } from '../membership/membership.ts'
@@ -6,7 +7,8 @@ import { isAwaited } from '../mesh/start.ts'
 import { meshUse } from '../mesh/use.ts'
 import type { Placement } from '../placement/placement.ts'
 import type { Placed } from '../placement/state/placed.ts'
-import { isEnded } from '../records/allocation.ts'
+import { isComingUp, isEnded } from '../records/allocation.ts'
+import { durationMs } from '../records/job/duration.ts'
 
 interface Sources {
   readonly membership: Membership
@@ -21,6 +23,15 @@ export function viewMesh({ membership, placement, time }: Sources): MeshViews {
     const job = isEnded(placed.body.state) ? undefined : inventory.job(placed.body.job)
     return job !== undefined && inventory.networking.isOutdated(job, placed)
   }
+  const isStarting = ({ body }: Placed): boolean => {
+    const spec = body.healthy ? undefined : inventory.job(body.job)?.spec
+    if (spec === undefined || spec.type === 'batch') return false
+    return isComingUp(body, durationMs(spec.update.healthyDeadline), time())
+  }
+  const present = (): Placed[] =>
+    (mesh.setting === undefined ? [] : membership.census.present()).flatMap((member) =>
+      inventory.allocationsOn(member),
+    )
   return {
     meshSetting: () => mesh.setting,
     isMeshReady: () => mesh.isReady,
@@ -36,8 +47,9 @@ export function viewMesh({ membership, placement, time }: Sources): MeshViews {
         ? membership.census.present().filter((member) => isAwaited(member, inventory))
         : [],
     meshOutdated: () =>
-      (mesh.setting === undefined ? [] : membership.census.present())
-        .flatMap((member) => inventory.allocationsOn(member).filter(isOutdated))
+      present()
+        .filter(isOutdated)
         .map(({ body }) => body),
+    meshStarting: () => present().filter(isStarting).length,
   }
 }

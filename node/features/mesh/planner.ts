@@ -43,6 +43,7 @@ export class Planner {
   #nextState = Promise.withResolvers<void>()
   /** After `mesh off` the tunnel stays until the last instance has left it. */
   #isInUse = false
+  #held: Pick<Setup, 'cidr' | 'block'> | undefined
   #lastNumber = 0
   #updating: Promise<void> | undefined
   #timer: NodeJS.Timeout | undefined
@@ -136,6 +137,7 @@ export class Planner {
       this.#isInUse = view.meshSetting()!.isOn || view.meshUse().meshed > 0
     const setup = this.#isWanted(view) ? this.#setup(view) : undefined
     if (setup === undefined) return this.#remove()
+    this.#noteBlock(setup)
     const told = this.#told
     const ports = told && changes?.jobs.size === 0 ? told.ports : readPorts(view)
     const reach = this.#reach()
@@ -150,6 +152,16 @@ export class Planner {
   #isWanted(view: ClusterView): boolean {
     const { tunnel } = view.meshSetting()!
     return this.#isInUse && lacksFor({ lacks: this.#init.lacks() }, tunnel).length === 0
+  }
+
+  #noteBlock({ cidr, block }: Setup): void {
+    const before = this.#held
+    this.#held = { cidr, block }
+    if (before?.cidr !== cidr || before.block === block) return
+    const lost = `another node has an older claim to the mesh block ${before.block}`
+    this.#init.context.logger.warn(
+      `${lost}, so this node takes ${block}, and replaces its instances`,
+    )
   }
 
   #remove(): void {

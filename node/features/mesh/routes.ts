@@ -27,7 +27,10 @@ const switchSchema = object({
     '`none` uses plain routes, which encrypt nothing.',
     optional(literal(...tunnelKinds)),
   ),
-  force: described('Switch it on although some nodes cannot run it.', optional(boolean())),
+  force: described(
+    'Do it although some nodes cannot run it, or are cut off behind NAT.',
+    optional(boolean()),
+  ),
 })
 
 const problem = { shape: problemShape }
@@ -72,7 +75,7 @@ function readSwitch(body: unknown) {
   if (!checked.ok)
     throw new RequestProblem('invalid', 'the mesh is not valid', { issues: checked.issues })
   const { on: isOn, force: isForced, ...values } = checked.value
-  if (!isOn && (isForced || Object.values(values).some((value) => value !== undefined)))
-    throw new RequestProblem('invalid', 'cidr, mtu, tunnel and force only go with "on": true')
+  if (!isOn && Object.values(values).some((value) => value !== undefined))
+    throw new RequestProblem('invalid', 'cidr, mtu and tunnel only go with "on": true')
   return { isOn, isForced, ...values }
 }

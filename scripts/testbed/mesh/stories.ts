@@ -26,6 +26,12 @@ export async function switchOn(bed: MeshBed): Promise<void> {
   await said(bed.agent('a1'), 'mesh on')
   for (const host of bed.hosts) await bed.instance(host, isOnMesh)
   await bed.allReach()
+  for (const host of bed.hosts)
+    assert.doesNotMatch(
+      await bed.on(host, 'ss', '-Htn', 'dport = 4601'),
+      / 10\./,
+      'an agent uses the tunnel',
+    )
 }
 
 export async function ingressServes(bed: MeshBed): Promise<void> {
@@ -111,7 +117,7 @@ export async function revokes(bed: MeshBed, host: NatHost): Promise<void> {
 }
 
 export async function switchOff(bed: MeshBed): Promise<void> {
-  await said(bed.agent('p1'), 'mesh off')
+  await said(bed.agent('p1'), 'mesh off --force')
   for (const host of bed.hosts) await bed.instance(host, (instance) => !isOnMesh(instance))
   const show = 'ip address; ip route show table all; nft list tables'
   for (const host of bed.hosts) {

@@ -1,8 +1,10 @@
 /** What people see of the mesh, on a public node with `--mesh` and two nodes behind different NATs. In order. */
+
 import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { said, says, starling } from '../../../scripts/testbed/client/command-line.ts'
+import { runningOf } from '../../../scripts/testbed/client/shapes.ts'
 import { MeshBed, whyNoMeshBed } from '../../../scripts/testbed/mesh/mesh-bed.ts'
 import { skipIf } from '../../skip.ts'
 
@@ -46,7 +48,15 @@ commands('`mesh paths`, `nodes` and the doctor show the paths', async () => {
 commands('a restart with --mesh does not undo `mesh off`, and neither does a restore', async () => {
   const [first, file] = [bed.agent('p1'), join(bed.net.directory, 'backup')]
   await said(first, `backup ${file}`)
-  assert.match(await said(first, 'mesh off --wait'), /^the mesh is off\n$/)
+  for (const words of ['mesh off', 'mesh on --tunnel none']) {
+    const { code, err } = await starling(first, words)
+    assert.equal([code, /behind NAT: a1; b1/.test(err)], [1, true])
+  }
+  assert.match(await said(first, 'mesh off --force --wait'), /^the mesh is off\n$/)
+  assert.equal(
+    (await runningOf(first, 'p1')).map(({ healthy }) => healthy),
+    [true],
+  )
   await first.kill()
   first.start()
   await bed.net.whole()
