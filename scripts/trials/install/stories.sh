@@ -16,7 +16,7 @@ await() {
   local end=$((SECONDS + patience))
   until "${@:2}" >/dev/null 2>&1; do
     [ $SECONDS -lt $end ] || "${@:2}" || fail "$1"
-    sleep 1
+    sleep "${poll:-1}"
   done
   echo "ok   $1"
 }
@@ -178,7 +178,8 @@ has_logged() { prints "$1" journalctl --unit starling --output cat --since "@${2
 
 # The installed agent and one in a network namespace use the kernel's WireGuard, directly and through the packet relay.
 story_mesh() {
-  patience=900
+  # Each look takes time from the agents, which share one emulated core.
+  patience=900 poll=15
   systemctl is-system-running --wait
   inventory >before
   ip netns add other
@@ -192,7 +193,7 @@ story_mesh() {
   check 'the unit has loaded br_netfilter' test -d /sys/module/br_netfilter
   local token other address blocked
   token=$(starling join-command | grep -oP -- '--join-token \K\S+')
-  nsenter --net=/run/netns/other starling agent --name other --data /trial/other --labels site=far \
+  nsenter --net=/run/netns/other starling agent --name other --data /trial/other --labels site=far --runtime process \
     --listen 0.0.0.0:4601 --join 198.51.100.1:4601 --join-token "$token" >other.log 2>&1 &
   other=$!
   await 'the path is direct' has_logged 'the tunnel to other is direct'
