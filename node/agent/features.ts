@@ -72,7 +72,11 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
     autoscale,
     pools: poolsFeature(context, settings.pools),
     mesh,
-    meshFlag: meshFlagFeature(context, settings.mesh),
+    meshFlag: meshFlagFeature(
+      context,
+      settings.mesh,
+      settings.join.some((entry) => entry !== 'lan'),
+    ),
     networkPolicy,
     discovery,
     exporters: exportersFeature(context, settings.outlets),

@@ -75,7 +75,7 @@ function problemOfOn(
   }
   const detail =
     (isInUse ? undefined : (rangeProblem(setting.cidr) ?? clashOf(setting.cidr, nodes))) ??
-    (setting.isForced ? undefined : unableNodes(setting, nodes))
+    (setting.isForced ? undefined : (unableNodes(setting, nodes) ?? sharedMachine(nodes)))
   return detail === undefined ? undefined : refusal('invalid', detail)
 }
 
@@ -153,6 +153,16 @@ function unableNodes({ tunnel }: MeshBody, nodes: readonly NodeBody[]): string |
     `some nodes cannot run the mesh: ${some(unable.sort())}. ` +
     'With --force they take no job that has ports, and their tasks cannot reach other instances'
   )
+}
+
+/** Nodes behind different NATs may have the same private address. */
+function sharedMachine(nodes: readonly NodeBody[]): string | undefined {
+  const dialable = nodes.filter(({ relays }) => relays === undefined)
+  const machines = Map.groupBy(dialable, ({ host, bindHost }) => `${host} ${bindHost}`)
+  const shared = [...machines.values()].find((group) => group.length > 1)
+  if (shared === undefined) return undefined
+  const names = some(shared.map(({ name }) => name).sort())
+  return `a machine runs the mesh for only one agent, and these have the address ${shared[0]!.host}: ${names}`
 }
 
 function some(all: readonly string[]): string {

@@ -1,8 +1,10 @@
 /** The mesh on machines that lack something, or on which something is in the way. In order, on one cluster. */
+
 import { mkdirSync, readdirSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { program } from '../../../scripts/cluster/checkout.ts'
 import { until } from '../../../scripts/cluster/cluster.ts'
 import { MeshBed, patienceMs, whyNoMeshBed } from '../../../scripts/testbed/mesh/mesh-bed.ts'
 import type { NatHost } from '../../../scripts/testbed/natbed.ts'
@@ -26,6 +28,18 @@ const awaitReadiness = (host: NatHost, meets: (text: string) => boolean, what: s
     what,
     patienceMs,
   )
+
+/** Returns a directory for the PATH. */
+function programsWithoutWg(name: string) {
+  const programs = join(bed.net.directory, name)
+  mkdirSync(programs)
+  const found = ['/usr/sbin', '/usr/bin'].flatMap((each) =>
+    readdirSync(each).map((file) => [file, join(each, file)] as const),
+  )
+  for (const [file, path] of new Map(found))
+    if (file !== 'wg') symlinkSync(path, join(programs, file))
+  return programs
+}
 
 async function reachesP1(from: NatHost) {
   const { host, ports } = await bed.instance('p1', (each) => each.host.startsWith('10.'))
@@ -61,22 +75,25 @@ machines('an agent that stops with its tasks leaves nothing', async () => {
 })
 
 machines('a node says what it lacks, and what is in its way, until that is fixed', async () => {
-  const programs = join(bed.net.directory, 'programs')
-  mkdirSync(programs)
-  const found = ['/usr/sbin', '/usr/bin'].flatMap((each) =>
-    readdirSync(each).map((name) => [name, join(each, name)] as const),
-  )
-  const all = new Map(found)
-  for (const [name, path] of all) if (name !== 'wg') symlinkSync(path, join(programs, name))
+  const programs = programsWithoutWg('programs')
   await bed.on('p2', 'ip', 'route', 'add', '10.113.0.0/16', 'dev', 'eth0')
   await bed.add('p2', [], { PATH: programs })
   await bed.net.whole()
   await awaitReadiness('p2', (text) => text.includes('wireguard-tools'), 'p2 lacks wg')
-  symlinkSync(all.get('wg')!, join(programs, 'wg'))
+  symlinkSync((await bed.on('p1', 'which', 'wg')).trim(), join(programs, 'wg'))
   await awaitReadiness('p2', (text) => text.includes('10.113.0.0/16'), 'p2 names the route')
   await bed.on('p2', 'ip', 'route', 'delete', '10.113.0.0/16')
   await reachesP1('p2')
   await awaitReadiness('p2', (text) => !text.includes('mesh'), 'p2 is well')
+})
+
+machines('a first agent that lacks something refuses --mesh', async () => {
+  const data = join(bed.net.directory, 'first')
+  const path = `PATH=${programsWithoutWg('first-programs')}`
+  const words = ['env', path, program, 'agent', '--mesh', '--data', data, '--runtime', 'process']
+  const failure = await bed.on('p3', ...words).catch((error) => error)
+  assert.is(failure.code, 2)
+  assert.match(failure.stdout + failure.stderr, '--mesh needs the wg program')
 })
 
 machines('a path that drops large packets is found', async () => {

@@ -303,6 +303,13 @@ addresses('a range that cannot work is refused', () => {
   assert.is(cluster.view().meshSetting(), undefined)
 })
 
+addresses('agents on one machine are refused, because only one of them could run it', () => {
+  const cluster = new MeshCluster(['a', 'b'], { isOneMachine: true })
+  const reply = cluster.set()
+  assert.match(reply.ok ? 'accepted' : reply.problem.detail, 'only one agent')
+  assert.is(cluster.view().meshSetting(), undefined)
+})
+
 addresses('the range can be changed once it is not in use, and other values stay', () => {
   const cluster = meshOn()
   assert.ok(cluster.set({ mtu: 1400 }).ok && cluster.view().isMeshReady())

@@ -35,7 +35,9 @@ function lateStart({ mesh, nodes }: Facts): Finding[] {
     problem(
       'mesh-starting',
       `The mesh waits for the tunnels of ${names}, and new jobs with ports do not start until then.`,
-      'Repair or stop those nodes. Or run `starling mesh on --force`, or `starling mesh off`.',
+      mesh.isForced
+        ? 'It stops waiting 30 s after --force. Repair those nodes, or they take no job that has ports.'
+        : 'Repair or stop those nodes. Or run `starling mesh on --force`, or `starling mesh off`.',
     ),
   ]
 }
