@@ -157,6 +157,13 @@ async function answerAt(address: string): Promise<void> {
   await bed.answers(1, `http://${at}:30002`, 'up')
 }
 
+/** A broadcast during the change of the address may be lost, so the first agent can hear of a restart late. */
+async function onlyBoundHasRestarted(times: number): Promise<void> {
+  const hasHeard = async () => ((await restartsOf('bound')) ?? 0) >= times
+  await until(hasHeard, 'the first agent knows of the restart', boundMs)
+  assert.equal([await restartsOf('bound'), await restartsOf('wildcard')], [times, 0])
+}
+
 async function certifiedAt(address: string): Promise<string | undefined> {
   const port = Number(new URL(bed.agent(2).api).port)
   const socket = connect({ host: '127.0.0.1', port, rejectUnauthorized: false })
@@ -184,7 +191,7 @@ machine('tasks follow a new address of their node, at no restart attempt', async
   await bed.sh(2, 'ip addr add 10.66.0.22/24 dev eth0; ip addr del 10.66.0.2/24 dev eth0')
   await answerAt('10.66.0.22')
   assert.equal(await ids(), before)
-  assert.equal([await restartsOf('bound'), await restartsOf('wildcard')], [1, 0])
+  await onlyBoundHasRestarted(1)
   assert.is(await certifiedAt('10.66.0.22'), '10.66.0.22')
 })
 
@@ -193,7 +200,7 @@ machine('also if it has changed while the agent was down', async () => {
   await bed.sh(2, 'ip addr add 10.66.0.23/24 dev eth0; ip addr del 10.66.0.22/24 dev eth0')
   bed.agent(2).start()
   await answerAt('10.66.0.23')
-  assert.equal([await restartsOf('bound'), await restartsOf('wildcard')], [2, 0])
+  await onlyBoundHasRestarted(2)
 })
 
 async function isDiagnosed(...causes: string[]): Promise<boolean> {
