@@ -16,13 +16,14 @@ import { drawScenario, type SeededScenario } from '../sim/scenario/run.ts'
 import { commandLine, wholeNumber } from './command-line.ts'
 
 const usage = `usage: scripts/fuzz [--seconds N] [--seeds N] [--seed FIRST] [--members A..B] [--out DIR]
-                    [--plain | --mesh] [--all]
+                    [--plain | --mesh] [--nat] [--all]
   --seconds N      begin no new seed after N seconds (60, unless --seeds is given)
   --seeds N        run N seeds
   --seed FIRST     the first seed; without it a random one
   --members A..B   the number of members of a scenario (3..7, or 5..30 with --plain)
   --plain          draw only plain services under short faults, instead of a mix of all features
   --mesh           give each scenario the mesh and make it short, and count the claims of blocks that collide
+  --nat            put some members behind NAT in each mixed scenario that has at least four
   --all            go on after a seed that breaks a promise, and make no scenario smaller
   --out DIR        the directory for the scenario that broke a promise (the system's directory for temporary files)
 exit codes: 0 nothing broke, 1 a promise or an invariant broke, 2 wrong usage
@@ -40,6 +41,7 @@ interface Plan {
   readonly out: string
   readonly isPlain: boolean
   readonly isAboutMesh: boolean
+  readonly hasNat: boolean
   readonly goesOn: boolean
 }
 
@@ -48,7 +50,7 @@ function planOf(): Plan {
   const options = { seconds: option, seeds: option, seed: option, members: option, out: option }
   const flag = { type: 'boolean', default: false } as const
   const { values } = commandLine(usage, {
-    options: { ...options, plain: flag, mesh: flag, all: flag },
+    options: { ...options, plain: flag, mesh: flag, nat: flag, all: flag },
   })
   const [least, most] = (values.members ?? (values.plain ? '5..30' : '3..7')).split('..')
   const membersMin = whole('members', least ?? '', 1, 10_000)
@@ -63,6 +65,7 @@ function planOf(): Plan {
     out: resolve(values.out ?? tmpdir()),
     isPlain: values.plain,
     isAboutMesh: values.mesh,
+    hasNat: values.nat,
     goesOn: values.all,
   }
 }

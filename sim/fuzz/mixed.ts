@@ -17,6 +17,8 @@ export interface MixedLimits {
   readonly membersMax: number
   /** Each scenario has the mesh and one other feature, and is short. Otherwise one in four has it. */
   readonly isAboutMesh?: boolean
+  /** Each scenario with at least four members has regions behind NAT. */
+  readonly hasNat?: boolean
 }
 
 export const usualMembers: MixedLimits = { membersMin: 3, membersMax: 7 }
@@ -80,7 +82,7 @@ export function drawMixedScenario(seed: number, limits = usualMembers): SeededSc
     members: {
       count: members,
       classes: [{ name: 'usual', cpu: machineCpu, memory: 16_384 }],
-      ...drawRegions(seed, members),
+      ...drawRegions(seed, members, limits.hasNat),
     },
     links: { sameRack: { latency: `200us..${1 + random.below(20)}ms` } },
     clocks: { skew: `${random.below(300)}ms`, driftPpm: random.below(200) },
@@ -129,15 +131,15 @@ function drawFullState(seed: number): object[] {
  * One run in four has regions behind NAT, sites, or both. It needs two public machines, because one may be destroyed.
  * This has its own random numbers, too.
  */
-function drawRegions(seed: number, members: number): object {
+function drawRegions(seed: number, members: number, hasNat = false): object {
   const random = new Random(seed ^ 0x6e6174)
-  if (members < 4 || !random.chance(1, 4)) return {}
+  if (members < 4 || !(random.chance(1, 4) || hasNat)) return {}
   const { nat, site } = random.pick([
     { nat: true, site: false },
     { nat: true, site: true },
     { nat: false, site: true },
   ])!
-  const inside = ['office', 'shop'].map((name) => ({ name, nat, site }))
+  const inside = ['office', 'shop'].map((name) => ({ name, nat: nat || hasNat, site }))
   return { regions: [{ name: 'cloud', weight: 2, site }, ...inside] }
 }
 
