@@ -4,7 +4,7 @@ import { isSameContent, type Value } from '../base/value.ts'
 import type { Problem } from '../contract/request.ts'
 import { rangeOf } from '../discovery/address-range.ts'
 import { rangeProblem } from '../mesh/range.ts'
-import { byTerms } from '../placement/state/job-index.ts'
+import { ownRulesTerm, withOwnRules } from '../network-policy/own-rules.ts'
 import { meshKey } from '../placement/state/mesh.ts'
 import { kinds } from '../records/kinds.ts'
 import {
@@ -23,8 +23,6 @@ export const meshRules: Rules<'set-mesh'> = {
 }
 
 const namedMax = 5
-
-const withNetworkRules = byTerms(({ spec }) => (spec.network === undefined ? [] : ['network']))
 
 function setMesh(command: CommandOf<'set-mesh'>, facts: Facts): Outcome {
   const held = kinds.mesh.read(facts.record(meshKey)?.body ?? null)
@@ -89,8 +87,8 @@ function problemOfOff(facts: Facts): Problem | undefined {
       .keys(kinds.networkPolicy.prefix)
       .map((key) => `the network policy ${kinds.networkPolicy.idsOf(key).join('/')}`),
     ...facts
-      .index(withNetworkRules)
-      .jobsWith('network')
+      .index(withOwnRules)
+      .jobsWith(ownRulesTerm)
       .map((job) => `the \`network\` of the job ${job}`),
   ]
   if (restrictions.length === 0) return undefined

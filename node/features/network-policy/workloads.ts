@@ -7,9 +7,9 @@ import { isSameContent, type Value } from '../../../protocol/base/value.ts'
 import type { Changes, Follower } from '../../../protocol/contract/changes.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import type { Labels } from '../../../protocol/network-policy/labels.ts'
+import { ownRulesTerm, withOwnRules } from '../../../protocol/network-policy/own-rules.ts'
 import { readWorkload } from '../../../protocol/network-policy/read-workload.ts'
 import type { Folder, Workload } from '../../../protocol/network-policy/workload.ts'
-import { byTerms } from '../../../protocol/placement/state/job-index.ts'
 import { folderOf } from '../../../protocol/records/job/job-id.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
 import { topFolder } from '../../../protocol/records/network-policy.ts'
@@ -17,8 +17,6 @@ import { forEachInSlices } from '../../base/slices.ts'
 
 /** Returns the labels of a folder, which come from its Kubernetes namespace. */
 export type FolderLabels = (folder: string) => Labels
-
-const withOwnRules = byTerms(({ spec }) => (spec.network === undefined ? [] : ['']))
 
 interface HeldFolder {
   labels: Labels
@@ -151,6 +149,6 @@ function hasRestrictions(view: ClusterView): boolean {
   return (
     view.keys(kinds.isolation.prefix).length > 0 ||
     view.keys(kinds.networkPolicy.prefix).length > 0 ||
-    view.index(withOwnRules).countWith('') > 0
+    view.index(withOwnRules).countWith(ownRulesTerm) > 0
   )
 }
