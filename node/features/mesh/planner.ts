@@ -1,5 +1,4 @@
 /** Follows the cluster's state, and tells this node's tunnel what has changed. */
-import { createHash } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
 import type { MemberId } from '../../../protocol/base/id.ts'
 import type { Follower } from '../../../protocol/contract/changes.ts'
@@ -12,6 +11,7 @@ import { forEachInSlices } from '../../base/slices.ts'
 import { within } from '../../base/within.ts'
 import { formatHostPort } from '../../cluster/network/wire/address.ts'
 import type { Names } from '../discovery/names.ts'
+import { digestOf } from '../network-policy/names.ts'
 import { type Credentials, credentialsOf } from './credentials.ts'
 import { readPeer, readPorts } from './read-plan.ts'
 import { isEndpoint } from './tunnel/endpoint.ts'
@@ -52,7 +52,7 @@ export class Planner {
   constructor(init: PlannerInit) {
     const { self, directory, view } = init.context
     this.#init = init
-    this.#suffix = createHash('sha256').update(self).digest('hex').slice(0, 6)
+    this.#suffix = digestOf(self, 6)
     this.#credentials = credentialsOf(directory.identity.privateKey.raw)
     this.#channel = new TunnelChannel(init.names, (message) => this.#onMessage(message))
     this.#follower = view().follow()

@@ -18,14 +18,6 @@ export class Peers {
     this.self = self
   }
 
-  get size(): number {
-    return this.#peers.size
-  }
-
-  members(): MemberId[] {
-    return [...this.#peers.keys()]
-  }
-
   get(member: MemberId): Peer | undefined {
     return this.#peers.get(member)
   }
