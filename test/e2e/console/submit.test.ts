@@ -75,7 +75,9 @@ test('the editor opens what runs, and the version that has failed if one asks fo
   const runs = async () => (await agent!.get<Job>('/v1/jobs/site')).deployment
   await agent!.request('POST', '/v1/jobs', job(['sleep', '1000']))
   await until(async () => (await runs())?.state === 'successful', 'the first is good', 30_000)
-  await agent!.request('POST', '/v1/jobs?upsert=true', job(['false']))
+  // On a busy machine even `false` can run for 100 ms, and would count as healthy.
+  const failing = { ...job(['false']), update: { minHealthyTime: '30s' } }
+  await agent!.request('POST', '/v1/jobs?upsert=true', failing)
   await until(async () => (await runs())?.state === 'reverted', 'the second has failed', 60_000)
   await open('submit/site')
   await page.getByText('Nothing would change').waitFor()
