@@ -199,39 +199,41 @@ driving('what is due already waits for no timer', async () => {
   driver.stop()
 })
 
-driving('a loop that was blocked says so before it steps what has come meanwhile', async () => {
-  const seen: string[] = []
-  const { driver } = rig({ now: () => performance.now() })
-  const core = coreOf((event) => {
-    seen.push(event.type)
+/**
+ * Starts a driver whose timer is due in 10 ms, and blocks the process as soon as that timer is set. The core's clock
+ * stands still, so a slow machine cannot make the deadline pass before the block begins.
+ */
+function blockedDriver(meanwhile: (driver: Driver) => void): { driver: Driver; events: Event[] } {
+  const { driver } = rig()
+  const events: Event[] = []
+  const block = () => {
+    const blockedUntil = performance.now() + 120
+    while (performance.now() < blockedUntil);
+    meanwhile(driver)
+  }
+  const core = coreOf((event, now) => {
+    const isFirst = events.push(event) === 1
+    core.deadlineAt = isFirst ? now + 10 : undefined
+    if (isFirst) queueMicrotask(block)
     return undefined
   })
-  core.deadlineAt = performance.now() + 50
   driver.start(core)
-  await until(() => seen.length > 0)
-  const blockedUntil = performance.now() + 200
-  while (performance.now() < blockedUntil);
-  driver.receive(probe('m1'), 10)
-  core.deadlineAt = undefined
-  await until(() => seen.includes('message-received'))
-  assert.equal(seen.slice(0, 3), ['tick', 'loop-delayed', 'message-received'])
+  return { driver, events }
+}
+
+driving('a loop that was blocked says so before it steps what has come meanwhile', async () => {
+  const { driver, events } = blockedDriver((blocked) => blocked.receive(probe('m1'), 10))
+  await until(() => events.some((event) => event.type === 'message-received'))
+  assert.is(events[1].type, 'loop-delayed')
   driver.stop()
 })
 
 driving('a timer that fires late says how slow the process is', async () => {
-  const { driver } = rig({ now: () => Date.now() })
-  const delays: number[] = []
-  const core = coreOf((event) => {
-    if (event.type === 'loop-delayed') delays.push(event.delayMs)
-    core.deadlineAt = delays.length === 0 ? Date.now() + 10 : undefined
-    return undefined
-  })
-  driver.start(core)
-  await until(() => driver.counters.steps > 0)
-  const busyUntil = performance.now() + 120
-  while (performance.now() < busyUntil);
-  await until(() => delays.length > 0)
-  assert.ok(delays[0]! > 50, `${delays[0]}`)
+  const { driver, events } = blockedDriver(() => undefined)
+  await until(() => events.length > 1)
+  assert.is(events[1].type, 'loop-delayed')
+  assert.ok(events[1].delayMs >= 100, `${events[1].delayMs}`)
+  driver.stop()
 })
 
 driving('other work gets its turn while events come without end', async () => {
