@@ -100,6 +100,7 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
     hasRoster: true,
     hasQuotas: true,
     canRebalance: true,
+    hasInstanceControls: true,
     hasFrameworks: true,
     hasReasonCodes: true,
     coordinates: true,

@@ -1,5 +1,6 @@
 /** What can be read of a service: its address, and where its instances are reached. */
 import type { AllocationId, JobId, MemberId, Millis } from '../base/id.ts'
+import type { PortMapping } from '../records/service-documents.ts'
 
 export interface ServiceView {
   /** With the folder of its jobs, such as `shop/db`. */
@@ -21,6 +22,33 @@ export interface ServiceView {
    * which is 0 unless the job may sleep. Left out if there are none.
    */
   scaled?: { readonly [job: JobId]: Millis }
+  /** Addresses outside the cluster that it routes to, too. Left out if it has none. */
+  external?: ExternalEndpoint[]
+  /** By the names below its own: what its name resolves to, besides its slots. Left out unless it is headless. */
+  hosts?: { readonly [name: string]: ServiceHost }
+}
+
+export interface ExternalEndpoint {
+  host: string
+  port: number
+  listen: number
+  isUdp: boolean
+  healthy: boolean
+}
+
+export interface ServiceHost {
+  readonly address: string
+  readonly isHealthy: boolean
+}
+
+/** The tag of an endpoint that is a target in the document of its service. */
+export const writtenTag = 'written-endpoint'
+
+/** A port by which a service routes to an instance whose job does not say so. */
+export interface WrittenPort extends PortMapping {
+  readonly service: string
+  /** Undefined if the job does not declare the port. */
+  readonly portName: string | undefined
 }
 
 /** A slot with an address of its own. `healthy` says that it takes connections, which it does as soon as it runs. */

@@ -16,6 +16,7 @@ import type { JoinTokenBody } from '../records/join-token.ts'
 import type { NodeBody } from '../records/node.ts'
 import type { Reason } from '../records/reasons.ts'
 import type { Sealed, SecretBody } from '../records/secret.ts'
+import type { ServiceDocument } from '../records/service-documents.ts'
 import type { ReplicaRecord } from '../replication/store/record.ts'
 import type { Used } from '../replication/store/room.ts'
 import type { Claim } from '../routing/claims.ts'
@@ -28,7 +29,7 @@ import type { PlanView } from './plan.ts'
 import type { QuotaViews } from './quota.ts'
 import type { RebalanceViews } from './rebalance.ts'
 import type { Command, Problem } from './request.ts'
-import type { ServiceView, SlotView } from './service.ts'
+import type { ServiceView, SlotView, WrittenPort } from './service.ts'
 import type { VolumeView } from './volume-view.ts'
 import type { WatchView } from './watch.ts'
 
@@ -142,6 +143,12 @@ export interface ClusterView
   serviceNames(prefix?: string): readonly string[]
   services(prefix?: string): ServiceView[]
   service(name: string): ServiceView | undefined
+  /** The document of a service, if it has one. See records/service-documents.ts. */
+  serviceDocument(name: string): ServiceDocument | undefined
+  /** The services whose documents name an instance of the job. Without a job: those that name an external address. */
+  writtenServices(job?: JobId): readonly string[]
+  /** How those services route to the job. */
+  writtenPorts(job: JobId): WrittenPort[]
   /** The slots that have addresses of their own. */
   slots(job?: JobId): SlotView[]
   /** The slot's own address, if it has one. */

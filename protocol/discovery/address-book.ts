@@ -3,11 +3,13 @@ import { compareText, type JobId } from '../base/id.ts'
 import { lowerBound } from '../base/list.ts'
 import type { JobSpec } from '../records/job/job.ts'
 import { slotsWithAddress } from '../records/job/service.ts'
+import { type ServiceDocument, servicePrefix } from '../records/service-documents.ts'
 import { type AddressRange, toText, usualRange } from './address-range.ts'
 import {
   type AddressedJob,
   blockOf,
   type Claim,
+  claimOfService,
   claimsOf,
   freeFrom,
   type MovedAddress,
@@ -34,8 +36,16 @@ export class AddressBook {
   #moved: Moved | undefined
 
   note(id: JobId, job: AddressedJob | undefined): void {
+    this.#replace(id, job === undefined ? [] : claimsOf(job))
+  }
+
+  noteService(name: string, document: ServiceDocument | undefined): void {
+    this.#replace(`${servicePrefix}${name}`, document ? [claimOfService(name, document)] : [])
+  }
+
+  /** `id` is that of a job, or the name of a document. */
+  #replace(id: string, after: readonly Claim[]): void {
     const before = this.#byJob.get(id) ?? []
-    const after = job === undefined ? [] : claimsOf(job)
     if (before.length === after.length && before.every((each, i) => isSame(each, after[i]!))) return
     for (const claim of before) this.#change(claim, remove)
     for (const claim of after) this.#change(claim, insert)
@@ -58,7 +68,8 @@ export class AddressBook {
 
   /** A name stays among these until somebody submits its job again, as the record then names the new address. */
   moved(range: AddressRange): MovedAddress[] {
-    return [...this.#findMoved().byName.values()].map(({ claim, address }) => {
+    const ofJobs = [...this.#findMoved().byName.values()].filter(({ claim }) => claim.job !== '')
+    return ofJobs.map(({ claim, address }) => {
       const [now, previous] = [textOf(address, range), textOf(claim.address, range)]
       const holder = describe(this.#byAddress.get(claim.address)![0]!.name)
       const reason = `${describe(claim.name)} has the address ${now} now, as ${holder} had ${previous} first`
@@ -82,6 +93,21 @@ export class AddressBook {
       if (address !== hash) kept.push([name, toText(address)])
     }
     return kept.length === 0 ? undefined : Object.fromEntries(kept)
+  }
+
+  /** Returns the address that the document of a service has to name, or undefined if that is the hash of its name. */
+  toKeepFor(name: string): string | undefined {
+    const { address: hash } = claimOfService(name, { born: 0 })
+    const isTaken = (address: number): boolean =>
+      this.#byAddress.has(address) || this.#findMoved().addresses.has(address)
+    const address = this.#numberOf(name) ?? freeFrom(hash, isTaken) ?? hash
+    return address === hash ? undefined : toText(address)
+  }
+
+  /** Returns the services whose documents name an address that something older has. */
+  movedServices(): string[] {
+    const moved = [...this.#findMoved().byName.values()]
+    return moved.flatMap(({ claim }) => (claim.job === '' ? [claim.name] : []))
   }
 
   #numberOf(name: string): number | undefined {

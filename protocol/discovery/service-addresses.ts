@@ -13,6 +13,7 @@ import { remembered } from '../base/remembered.ts'
 import type { JobSpec } from '../records/job/job.ts'
 import { folderOf } from '../records/job/job-id.ts'
 import { listenPortOf, serviceIn, slotsWithAddress } from '../records/job/service.ts'
+import type { ServiceDocument } from '../records/service-documents.ts'
 import { type AddressRange, rangeSize, toNumber, usualRange } from './address-range.ts'
 
 /** What a job says about its addresses. */
@@ -71,6 +72,15 @@ export function claimsOf({ spec, born, addresses }: AddressedJob): Claim[] {
     const given = addresses?.[name]
     return { name, job: spec.id, born, address: given === undefined ? hash : toNumber(given) }
   })
+}
+
+/** The claim of a service that has a document. It belongs to no job. */
+export function claimOfService(
+  name: string,
+  { born, address }: Pick<ServiceDocument, 'born' | 'address'>,
+): Claim {
+  const wanted = address === undefined ? singleAt(hashText(name)) : toNumber(address)
+  return { name, job: '', born, address: Math.max(wanted, first + reserved) }
 }
 
 interface HashedName {

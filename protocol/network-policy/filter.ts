@@ -9,7 +9,7 @@ import { folderOf } from '../records/job/job-id.ts'
 import type { Peer, PortRange, Rule } from '../records/job/network.ts'
 import { selectsAddress, selectsFolder, selectsLabels, selectsPort } from './matching.ts'
 import type { Restrictions } from './restrictions.ts'
-import type { Folder, Instance, Protocol, TaskPort, Workload } from './workload.ts'
+import type { Entrance, Folder, Instance, Protocol, TaskPort, Workload } from './workload.ts'
 
 export interface Ports {
   readonly protocol: Protocol
@@ -92,6 +92,7 @@ class Compiler {
   *steps(): Iterable<void> {
     const { cluster } = this.#folders
     for (const { workloads } of cluster) for (const workload of workloads) yield this.#add(workload)
+    for (const folder of cluster) yield this.#closeUnused(folder)
     for (const { found, rule, own } of this.#unfilled)
       for (const folder of cluster) {
         for (const target of targetsIn(folder, rule, own)) found.push(target)
@@ -123,6 +124,24 @@ class Compiler {
       if (address === undefined)
         narrow(hostPorts, portOf(target.protocol, port), gateOf(target, 'cluster'))
       else narrow(services, destinationOf(address, target.protocol, port), gateOf(target, 'local'))
+  }
+
+  /**
+   * The proxy may hear of a new instance before the filter does. So a service that routes to nothing is closed, or it
+   * would be open to everybody for a moment after each failover.
+   */
+  #closeUnused({ workloads, openEnded = [] }: Folder): void {
+    if (openEnded.length === 0) return
+    const keyOf = ({ address, port }: Pick<Entrance, 'address' | 'port'>, protocol: Protocol) =>
+      address === undefined ? portOf(protocol, port) : destinationOf(address, protocol, port)
+    const used = new Set(
+      workloads.flatMap(({ entrances }) => entrances.map((it) => keyOf(it, it.target.protocol))),
+    )
+    for (const each of openEnded) {
+      const key = keyOf(each, each.protocol)
+      const gates = each.address === undefined ? this.filter.hostPorts : this.filter.services
+      if (!used.has(key) && !gates.has(key)) gates.set(key, [[]])
+    }
   }
 
   /** Jobs of a folder that have the same rules get the same object, so that it is written out once. */
@@ -226,9 +245,10 @@ function targetsIn(folder: Folder, { peers, ports }: Rule, own: string): string[
       }
     }
     const areAll = isSelected || (instances.length > 0 && instances.every(isInRange))
-    for (const { address, port, target } of entrances)
-      if (address !== undefined)
-        note(destinationOf(address, target.protocol, port), areAll && selectsPort(ports, target))
+    for (const { address, port, target, leadsOutside } of entrances) {
+      const isAllowed = areAll && !leadsOutside && selectsPort(ports, target)
+      if (address !== undefined) note(destinationOf(address, target.protocol, port), isAllowed)
+    }
   }
   return [...allowed].flatMap(([destination, isAllowed]) => (isAllowed ? [destination] : []))
 }

@@ -4,14 +4,21 @@ import type { AllocationView, ClusterView } from '../contract/view.ts'
 import { hashesOf, isHashOf } from '../placement/job/spec-hash.ts'
 import { type AllocationBody, isEnded } from '../records/allocation.ts'
 import type { JobSpec } from '../records/job/job.ts'
-import { jobOfRun } from '../records/job/job-id.ts'
+import { folderOf, jobOfRun } from '../records/job/job-id.ts'
 import { listenPortOf, portInside, portsOfSlot, serviceIn } from '../records/job/service.ts'
 import { isPublished } from '../records/job/task.ts'
 import { kinds } from '../records/kinds.ts'
 import { parseAddress } from '../records/mesh-range.ts'
 import { policyLabelsOf } from './labels.ts'
 import { restrictionsOf } from './restrictions.ts'
-import type { Entrance, Instance, InstancePort, TaskPort, Workload } from './workload.ts'
+import type {
+  Entrance,
+  Instance,
+  InstancePort,
+  ServicePort,
+  TaskPort,
+  Workload,
+} from './workload.ts'
 
 /** `before` is what was read last. The instances of a deleted job keep those rules until they have ended. */
 export function readWorkload(
@@ -28,7 +35,11 @@ export function readWorkload(
       labels: policyLabelsOf(spec),
       restrictions: restrictionsOf(spec, view),
       instances,
-      entrances: [...serviceEntrances(view, spec), ...slotEntrances(view, spec, running)],
+      entrances: [
+        ...serviceEntrances(view, spec),
+        ...writtenEntrances(view, id),
+        ...slotEntrances(view, spec, running),
+      ],
     }
   if (running.length === 0) return undefined
   if (before === undefined) return unknownWorkload(view, id, instances)
@@ -98,12 +109,47 @@ function serviceEntrances(view: ClusterView, { id, tasks, services }: JobSpec): 
     const target = portNamed(tasks, service.port)
     const port = listenPortOf(tasks, service)
     if (target === undefined || port === undefined) return []
-    const address = view.address(serviceIn(id, service.name))
-    const { nodePort } = service
-    return [
-      ...(address === undefined ? [] : [{ address, port, target }]),
-      ...(nodePort === undefined ? [] : [{ address: undefined, port: nodePort, target }]),
-    ]
+    return entrancesAt(view, serviceIn(id, service.name), { port, target }, service.nodePort)
+  })
+}
+
+/** The ways to instances that have joined a service, or that somebody has listed as its endpoints. */
+function writtenEntrances(view: ClusterView, id: JobId): Entrance[] {
+  return view.writtenPorts(id).flatMap(({ service, listen, port, isUdp = false, portName }) => {
+    const target: TaskPort = { name: portName ?? '', protocol: isUdp ? 'udp' : 'tcp', inside: port }
+    const nodePort = view
+      .serviceDocument(service)
+      ?.ports.find((each) => each.listen === listen && !each.isUdp && !isUdp)?.nodePort
+    return entrancesAt(view, service, { port: listen, target }, nodePort)
+  })
+}
+
+function entrancesAt(
+  view: ClusterView,
+  service: string,
+  { port, target }: Pick<Entrance, 'port' | 'target'>,
+  nodePort: number | undefined,
+): Entrance[] {
+  const address = view.address(service)
+  const leadsOutside = view.serviceDocument(service)?.targets.some(({ host }) => host !== undefined)
+  return [
+    ...(address === undefined
+      ? []
+      : [{ address, port, target, ...(leadsOutside && { leadsOutside }) }]),
+    ...(nodePort === undefined ? [] : [{ address: undefined, port: nodePort, target }]),
+  ]
+}
+
+/** Returns the ports of the folder's services that have a document, and no endpoint outside the cluster. */
+export function openEndedPorts(view: ClusterView, folder: string): ServicePort[] {
+  return view.serviceNames(folder && `${folder}/`).flatMap((name) => {
+    const document = folderOf(name) === folder ? view.serviceDocument(name) : undefined
+    const address = document && view.address(name)
+    if (address === undefined || document!.targets.some(({ host }) => host !== undefined)) return []
+    return document!.ports.flatMap(({ listen, isUdp, nodePort }): ServicePort[] => [
+      { address, port: listen, protocol: isUdp ? 'udp' : 'tcp' },
+      ...(nodePort ? [{ address: undefined, port: nodePort, protocol: 'tcp' } as const] : []),
+    ])
   })
 }
 

@@ -36,6 +36,8 @@ export interface Entrance {
   readonly address: string | undefined
   readonly port: number
   readonly target: TaskPort
+  /** The service also routes to addresses outside the cluster, which a rule about the job does not allow. */
+  readonly leadsOutside?: boolean
 }
 
 export interface Workload {
@@ -46,9 +48,15 @@ export interface Workload {
   readonly entrances: readonly Entrance[]
 }
 
+export interface ServicePort extends Pick<Entrance, 'address' | 'port'> {
+  readonly protocol: Protocol
+}
+
 /** The jobs of one folder, without those of its subfolders. */
 export interface Folder {
   readonly name: string
   readonly labels: Labels
   readonly workloads: readonly Workload[]
+  /** The ports of its services that may get an instance at any moment, without a change of a job. */
+  readonly openEnded?: readonly ServicePort[]
 }

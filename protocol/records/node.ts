@@ -66,6 +66,11 @@ export interface NodeBody {
   readonly trims?: boolean | undefined
   /** Its agent aggregates the batches of others, and reads such broadcasts. Older agents reject them. */
   readonly aggregates?: boolean | undefined
+  /**
+   * Its agent reads the documents of services and instances, and knows `update.manual`, `update.partition` and
+   * `docker.sharesProcesses`. Older agents do not.
+   */
+  readonly hasInstanceControls?: boolean | undefined
   /** Its agent was told to join other machines, so it is no cluster by itself. Left out otherwise. */
   readonly joins?: boolean | undefined
   /** The address at which the services of the node are reached. */
@@ -133,6 +138,7 @@ export const nodeSchema: Schema<NodeBody> = object(
     coordinates: optional(boolean()),
     trims: optional(boolean()),
     aggregates: optional(boolean()),
+    hasInstanceControls: optional(boolean()),
     joins: optional(boolean()),
     host: text({ max: 256 }),
     bindHost: optional(text({ max: 256 })),

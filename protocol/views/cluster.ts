@@ -62,6 +62,7 @@ import { stoppedJobIds, viewStoppedJob } from './stopped-jobs.ts'
 import { explainStrict, unknownVoters } from './strict.ts'
 import { viewVolumes } from './volume.ts'
 import { viewWatch } from './watch.ts'
+import { writtenPortsOf } from './written-service.ts'
 
 interface Sources {
   readonly self: MemberId
@@ -150,14 +151,31 @@ function serviceViews(
   sources: ServiceSources,
 ): Pick<
   ClusterView,
-  'serviceNames' | 'services' | 'service' | 'slots' | 'slotAddress' | 'address' | 'movedAddresses'
+  | 'serviceNames'
+  | 'services'
+  | 'service'
+  | 'serviceDocument'
+  | 'writtenServices'
+  | 'writtenPorts'
+  | 'slots'
+  | 'slotAddress'
+  | 'address'
+  | 'movedAddresses'
 > {
   const { inventory, range } = sources
-  const serviceNames = (prefix?: string) => inventory.index(byService).terms(prefix)
+  const { written } = inventory
+  const serviceNames = (prefix?: string): readonly string[] => {
+    const [offered, others] = [inventory.index(byService).terms(prefix), written.names(prefix)]
+    return others.length === 0 ? offered : [...new Set([...offered, ...others])].sort(compareText)
+  }
   return {
     serviceNames,
     services: (prefix) => serviceNames(prefix).map((name) => viewService(name, sources)!),
     service: (name) => viewService(name, sources),
+    serviceDocument: (name) => written.service(name),
+    writtenServices: (job) =>
+      job === undefined ? written.withExternalTargets() : written.servicesOf(job),
+    writtenPorts: (job) => writtenPortsOf(job, sources),
     slots: (job) => viewSlots(sources, job),
     slotAddress: (job, slot) =>
       inventory.job(job)?.spec.slotAddresses

@@ -1,7 +1,7 @@
 /** The services as this member knows them: their addresses, and where their instances are reached. */
 
 import type { JobId } from '../base/id.ts'
-import { nodePortOwner } from '../commands/node-ports.ts'
+import { byPort, nodePortOwner } from '../commands/node-ports.ts'
 import type { EndpointView, ServiceView } from '../contract/service.ts'
 import { addressBook } from '../discovery/address-book.ts'
 import type { AddressRange } from '../discovery/address-range.ts'
@@ -20,6 +20,9 @@ import {
   type ServiceSpec,
   serviceIn,
 } from '../records/job/service.ts'
+import { kinds } from '../records/kinds.ts'
+import { type ServiceDocument, servicePrefix, subjectOf } from '../records/service-documents.ts'
+import { externalEndpoints, hostsOf, writtenEndpoints } from './written-service.ts'
 
 export interface ServiceSources {
   readonly inventory: Inventory
@@ -32,27 +35,74 @@ export const byService = byTerms(({ id, spec }) =>
   spec.services.map(({ name }) => serviceIn(id, name)),
 )
 
+/** Returns the name of the service whose document has this key, or undefined for any other key. */
+export function serviceOfKey(key: string): string | undefined {
+  if (!kinds.document.isKindOf(key)) return undefined
+  return subjectOf(kinds.document.idsOf(key)[0], servicePrefix)
+}
+
 const nothingOffered: OfferedService = { ports: [], udpPorts: [], isSticky: false }
 
-export function viewService(
-  name: string,
-  { inventory, isLost, range }: ServiceSources,
-): ServiceView | undefined {
+export function viewService(name: string, sources: ServiceSources): ServiceView | undefined {
+  const { inventory, isLost, range } = sources
   const ids = inventory.index(byService).jobsWith(name)
-  if (ids.length === 0) return undefined
+  const document = inventory.written.service(name)
+  if (ids.length === 0 && document === undefined) return undefined
   let offered = nothingOffered
   const endpoints: EndpointView[] = []
+  const hasLeft = ({ body }: Placed): boolean =>
+    inventory.written.instance(body.id)?.leaves.includes(name) === true
   for (const id of ids) {
     const job = inventory.job(id)!
     const services = job.spec.services.filter((each) => serviceIn(id, each.name) === name)
     for (const service of services) offered = withOffer(offered, job, service, inventory)
     for (const placed of inventory.allocationsOf(id))
-      if (placed.body.state === 'running' && !isLost(placed))
+      if (placed.body.state === 'running' && !isLost(placed) && !hasLeft(placed))
         endpoints.push(
           ...services.flatMap((each) => endpointOf(job, each, placed, inventory) ?? []),
         )
   }
-  return serviceView(name, inventory.index(addressBook).addressOf(name, range), offered, endpoints)
+  const address = inventory.index(addressBook).addressOf(name, range)
+  if (document === undefined) return serviceView(name, address, offered, endpoints)
+  const all = distinct([...endpoints, ...writtenEndpoints(name, sources)])
+  const external = externalEndpoints(document, sources)
+  // Jobs without slot names, such as system jobs, are reached at the address of the service.
+  const hasHosts = document.isHeadless && (ids.length === 0 || offered.slotNames !== undefined)
+  return {
+    ...serviceView(name, address, withDocument(offered, document, inventory), all),
+    ...(external.length > 0 && { external }),
+    ...(hasHosts && { hosts: hostsOf(name, sources) }),
+  }
+}
+
+function distinct(endpoints: readonly EndpointView[]): EndpointView[] {
+  const alike = Map.groupBy(
+    endpoints,
+    (it) => `${it.allocation} ${it.listen} ${it.port} ${it.isUdp}`,
+  )
+  return [...alike.values()].map(([first]) => first!)
+}
+
+/** A job that has a node port keeps it. */
+function withDocument(
+  offered: OfferedService,
+  { ports, isSticky = false }: ServiceDocument,
+  inventory: Inventory,
+): OfferedService {
+  const listening = (isWanted: boolean): number[] =>
+    ports.flatMap(({ listen, isUdp = false }) => (isUdp === isWanted ? [listen] : []))
+  const free = ports.flatMap(({ listen, nodePort }) =>
+    nodePort === undefined || inventory.index(byPort).countWith(String(nodePort)) > 0
+      ? []
+      : [[nodePort, listen]],
+  )
+  return {
+    ...offered,
+    ...(free.length > 0 && { nodePorts: { ...offered.nodePorts, ...Object.fromEntries(free) } }),
+    ports: [...offered.ports, ...listening(false)],
+    udpPorts: [...offered.udpPorts, ...listening(true)],
+    isSticky: offered.isSticky || isSticky,
+  }
 }
 
 function withOffer(

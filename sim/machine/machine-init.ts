@@ -38,6 +38,7 @@ export function simulatedNode({
 }: Pick<NodeBody, 'name' | 'labels' | 'capacity'>): NodeBody {
   const knows = {
     canRebalance: true,
+    hasInstanceControls: true,
     hasQuotas: true,
     hasFrameworks: true,
     hasReasonCodes: true,

@@ -5,8 +5,10 @@
  */
 import type { ServiceView } from '../../../protocol/contract/service.ts'
 import type { ClusterView, NodeBrief } from '../../../protocol/contract/view.ts'
+import { withoutOwnPorts } from './own-ports.ts'
 
-export function localView(view: ClusterView): ClusterView {
+export function localView(whole: ClusterView): ClusterView {
+  const view = withoutOwnPorts(whole)
   const { bindHost: host, host: advertised } = view.node(view.self)?.body ?? {}
   if (host === undefined) return view
   const ofNode = <T extends NodeBrief>(node: T): T =>

@@ -25,7 +25,7 @@ export function rulesFor(names: Pick<NameTable, 'self' | 'services' | 'nodes'>):
       const isEasy = nearest > 0 && others.every((each) => each === nearest)
       // If a node does not answer, the proxy tries the next one.
       const isSure = instances.every(
-        ({ host, node }) => isIPv4(host) && !names.nodes[node]?.isSuspect,
+        ({ host, node }) => node !== '' && isIPv4(host) && !names.nodes[node]?.isSuspect,
       )
       if (!isEasy || isSticky || !isSure || metered) continue
       rules.set(`${address} . ${port}`, destination(instances))

@@ -84,19 +84,26 @@ function apiAt({ hostname, port }: URL, node: string, address: string): NamedSer
 
 /** Undefined if it has no address. */
 export function toNamed(service: ServiceView): NamedService | undefined {
-  const { name, address, ports, udpPorts, isSticky, nodePorts, endpoints } = service
+  const { name, address, ports, udpPorts, isSticky, nodePorts } = service
   if (address === undefined) return undefined
+  const endpoints = allEndpointsOf(service)
   const [udp, tcp] = [true, false].map((type) => endpoints.filter(({ isUdp }) => isUdp === type))
   const byProtocol = { ports: instancesAt(ports, tcp!), udpPorts: instancesAt(udpPorts, udp!) }
   const more = { ...(nodePorts && { nodePorts }), ...meteredOf([[service, 1]]) }
   return { name, address, ...byProtocol, isSticky, ...more }
 }
 
+/** Returns the endpoints in the cluster and the external ones, which have no allocation, job or node. */
+export function allEndpointsOf({ endpoints, external = [] }: ServiceView): EndpointView[] {
+  const nobody = { allocation: '', job: '', member: '', weight: 1, tags: [] }
+  return [...endpoints, ...external.map((each) => ({ ...nobody, ...each }))]
+}
+
 function membersOf(
-  { slotNames, endpoints }: ServiceView,
+  { slotNames, endpoints, hosts }: ServiceView,
   view: ClusterView,
 ): Pick<NamedService, 'members'> {
-  if (slotNames === undefined) return {}
+  if (slotNames === undefined) return hosts === undefined ? {} : { members: hosts }
   const slots = Object.keys(slotNames).flatMap((job) => view.slots(job))
   const healthy = new Set(endpoints.flatMap((each) => (each.healthy ? [each.allocation] : [])))
   const members = slots.flatMap(({ job, slot, address, endpoints: ports }) => {
@@ -110,7 +117,7 @@ function membersOf(
       ],
     ]
   })
-  return { members: Object.fromEntries(members) }
+  return { members: { ...Object.fromEntries(members), ...hosts } }
 }
 
 /** A service that gives a port another number needs the address of the slot, where the proxy translates it. */

@@ -9,6 +9,8 @@ import { resolverOf } from '../../../protocol/discovery/service-addresses.ts'
 import { folderOf } from '../../../protocol/records/job/job-id.ts'
 import { serviceIn } from '../../../protocol/records/job/service.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
+import { servicePrefix } from '../../../protocol/records/service-documents.ts'
+import { serviceOfKey } from '../../../protocol/views/service.ts'
 import { forEachInSlices } from '../../base/slices.ts'
 import { aliasNameOf, readAlias, readJob, readNode, readService, toNamed } from './read-table.ts'
 import type { NamedNode, NamedService, NameTable } from './table.ts'
@@ -97,7 +99,10 @@ export class TableReader {
     await forEachInSlices([...changes.members, ...this.#away], (member) => {
       for (const job of this.#readNode(view, member)) jobs.add(job)
     })
-    const services = new Set<string>()
+    const services = new Set([...changes.keys].flatMap((key) => serviceOfKey(key) ?? []))
+    // Whether an address is external depends on the mesh, and on the ports of this node's tasks.
+    if (changes.jobs.size + changes.members.size > 0)
+      for (const name of view.writtenServices()) services.add(name)
     this.#resolvers.set('', view.address(resolverOf('')))
     await forEachInSlices(jobs, (job) => {
       for (const name of this.#readJob(view, job)) services.add(name)
@@ -116,6 +121,10 @@ export class TableReader {
     return {
       keys: new Set([
         ...view.keys(kinds.variable.prefix),
+        ...view.keys(kinds.document.key(servicePrefix)),
+        ...[...this.#services.entries.keys()].map((name) =>
+          kinds.document.key(servicePrefix + name),
+        ),
         ...aliases.map((name) => kinds.variable.key(name)),
       ]),
       jobs: new Set([...view.jobIds(), ...view.placedJobIds(), ...held]),
@@ -141,7 +150,7 @@ export class TableReader {
     const slots = view.slots(id)
     const offered = view.specs(id)?.activeSpec.services ?? []
     const after: Names = {
-      services: offered.map(({ name }) => serviceIn(id, name)),
+      services: [...offered.map(({ name }) => serviceIn(id, name)), ...view.writtenServices(id)],
       slots: slots.map(({ name }) => name),
       nodePorts: offered.flatMap(({ nodePort }) => nodePort ?? []),
     }

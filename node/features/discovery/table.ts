@@ -5,7 +5,7 @@ import type { Metered } from '../autoscale/traffic/metered.ts'
 
 /** Where one instance is reached. */
 export interface Instance {
-  /** The id of its node. */
+  /** The id of its node. It is empty for an address outside the cluster. */
   readonly node: string
   readonly host: string
   readonly port: number

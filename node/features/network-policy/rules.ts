@@ -26,7 +26,7 @@ export interface RulesInput {
   /** Whether anything in the cluster is under a policy. */
   readonly isRestricting: boolean
   readonly filter: Filter
-  /** The DNS resolvers of the local instances. */
+  /** The DNS resolvers of the local instances, and that of the top folder, which `kube-dns` names. */
   readonly resolvers: readonly string[]
   /** The local processes with their own address. Docker forwards the host ports of containers itself. */
   readonly processes: readonly Instance[]

@@ -267,7 +267,9 @@ export class TaskNetworks {
       probePort,
       isRestricting: this.#workloads.isRestricting,
       filter,
-      resolvers: withLocal.flatMap(({ name }) => view().address(resolverOf(name)) ?? []),
+      resolvers: [...new Set(['', ...withLocal.map(({ name }) => name)])].flatMap(
+        (name) => view().address(resolverOf(name)) ?? [],
+      ),
       processes: addressed.filter(({ isProcess }) => isProcess),
     })
   }

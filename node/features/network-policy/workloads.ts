@@ -8,11 +8,12 @@ import type { Changes, Follower } from '../../../protocol/contract/changes.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import type { Labels } from '../../../protocol/network-policy/labels.ts'
 import { ownRulesTerm, withOwnRules } from '../../../protocol/network-policy/own-rules.ts'
-import { readWorkload } from '../../../protocol/network-policy/read-workload.ts'
+import { openEndedPorts, readWorkload } from '../../../protocol/network-policy/read-workload.ts'
 import type { Folder, Workload } from '../../../protocol/network-policy/workload.ts'
 import { folderOf } from '../../../protocol/records/job/job-id.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
 import { topFolder } from '../../../protocol/records/network-policy.ts'
+import { byService, serviceOfKey } from '../../../protocol/views/service.ts'
 import { forEachInSlices } from '../../base/slices.ts'
 
 /** Returns the labels of a folder, which come from its Kubernetes namespace. */
@@ -50,11 +51,12 @@ export class Workloads {
   }
 
   folders(): Folder[] {
-    return [...this.#folders].map(([name, { labels, workloads }]) => ({
-      name,
-      labels,
-      workloads: [...workloads.values()],
-    }))
+    return [...this.#folders].map(([name, { labels, workloads }]) => {
+      const all = [...workloads.values()]
+      const isGuarded = all.some(({ restrictions }) => restrictions.ingress.length > 0)
+      const openEnded = isGuarded ? openEndedPorts(this.#view, name) : []
+      return { name, labels, workloads: all, openEnded }
+    })
   }
 
   /** Resolves with whether anything has changed. Two updates must not overlap. */
@@ -66,7 +68,8 @@ export class Workloads {
     this.#isComplete = false
     this.#isRestricting = hasRestrictions(this.#view)
     const changes = wasComplete && wasRestricting === this.#isRestricting ? taken : undefined
-    let hasChanged = changes === undefined
+    let hasChanged =
+      changes === undefined || (this.#isRestricting && [...changes.keys].some(serviceOfKey))
     await forEachInSlices(changes ? this.#concernedBy(changes) : this.#everything(), (id) => {
       if (this.#read(id)) hasChanged = true
     })
@@ -99,7 +102,14 @@ export class Workloads {
     this.#moved = this.#view.movedAddresses().map(({ job }) => job)
     const ofMembers = [...members].flatMap((member) => this.#jobsOn(member))
     const ofPolicies = [...keys].flatMap((key) => this.#restrictedBy(key))
-    return new Set([...jobs, ...before, ...this.#moved, ...ofMembers, ...ofPolicies])
+    const ofServices = [...keys].flatMap((key) => this.#offering(key))
+    return new Set([...jobs, ...before, ...this.#moved, ...ofMembers, ...ofPolicies, ...ofServices])
+  }
+
+  /** The document of a service may change its address, or give it endpoints outside the cluster. */
+  #offering(key: string): JobId[] {
+    const name = serviceOfKey(key)
+    return name === undefined ? [] : this.#view.index(byService).jobsWith(name)
   }
 
   #restrictedBy(key: string): JobId[] {

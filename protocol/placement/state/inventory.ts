@@ -37,6 +37,7 @@ import { type Placed, readPlaced, takenBy } from './placed.ts'
 import { compareByJob, comparePlaced, indexOfPlaced, replaced } from './placed-list.ts'
 import { RebalanceRecords } from './rebalance.ts'
 import { Volumes } from './volumes.ts'
+import { WrittenServices } from './written-services.ts'
 
 export type { InventoryChange }
 
@@ -45,6 +46,7 @@ export class Inventory {
   readonly rebalance: RebalanceRecords
   readonly mesh: MeshRecords
   readonly networking: Networking
+  readonly written: WrittenServices
   readonly #context: PlacementContext
   readonly #maps: BigMaps
   #jobs: BigMap<Job>
@@ -75,6 +77,7 @@ export class Inventory {
     this.volumes = new Volumes(context, this.rebalance)
     this.mesh = new MeshRecords(context, this, maps)
     this.networking = new Networking(context, this)
+    this.written = new WrittenServices(context)
     this.#maps = maps
     this.#jobIndexes = new JobIndexes(context)
     this.#runIndexes = new JobIndexes(context)
@@ -110,6 +113,7 @@ export class Inventory {
     this.rebalance.adopt(other.rebalance)
     this.mesh.adopt(other.mesh)
     this.networking.adopt(other.networking)
+    this.written.adopt(other.written)
   }
 
   refresh(keys: readonly string[]): InventoryChange {
@@ -166,7 +170,9 @@ export class Inventory {
 
   /** Returns an index over the jobs, without the runs of scheduled jobs. */
   index<T extends JobIndex>(kind: IndexKind<T>): T {
-    return this.#jobIndexes.get(kind, () => this.#jobs.values())
+    const index = this.#jobIndexes.get(kind, () => this.#jobs.values())
+    if (index.noteService !== undefined) this.written.feed(index)
+    return index
   }
 
   indexSteps(kind: IndexKind<TermIndex>): Iterable<void> {
@@ -239,6 +245,7 @@ export class Inventory {
     if (kind === kinds.node) this.#refreshNode(id, touched)
     else if (kind === kinds.drain) this.#refreshDrain(id, touched)
     else if (kind === kinds.secret || kind === kinds.variable) this.#refreshUsers(key, touched)
+    else if (kind === kinds.document) this.#refreshDocument(id, touched)
     else if (Volumes.has(kind)) this.#touchJob(this.volumes.refresh(key), touched)
     else if (RebalanceRecords.has(kind))
       for (const job of this.rebalance.refresh()) this.#touchJob(job, touched)
@@ -256,6 +263,10 @@ export class Inventory {
     const runs = this.#runIndexes.get(byDocument, () => this.#runs.values())
     for (const id of runs.jobsWith(key)) this.#touchJob(id, touched)
     for (const id of this.index(byDocument).jobsWith(key)) this.#refreshJob(id, touched)
+  }
+
+  #refreshDocument(name: string, touched: Touched): void {
+    for (const job of this.written.refresh(name)) touched.placedJobs.add(job)
   }
 
   /** The jobs within the folder may need other nodes or addresses now. */

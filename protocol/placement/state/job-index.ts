@@ -6,12 +6,15 @@ import { compareText, type JobId } from '../../base/id.ts'
 import { isSameList } from '../../base/list.ts'
 import { SortedKeys } from '../../base/sorted-keys.ts'
 import { SparseMap } from '../../base/sparse.ts'
+import type { ServiceDocument } from '../../records/service-documents.ts'
 import type { Job } from '../job/job.ts'
 import type { PlacementContext } from './context.ts'
 
 export interface JobIndex {
   /** `job` is undefined if it is gone. */
   note(id: JobId, job: Job | undefined): void
+  /** An index with this also hears of the documents of services, before each use. */
+  noteService?(name: string, document: ServiceDocument | undefined): void
 }
 
 type Records = Pick<PlacementContext, 'read'>

@@ -180,6 +180,7 @@ function nodeNamed(name: string): NodeBody {
     version: '0.1.0',
     awayUntil: null,
     canRebalance: true,
+    hasInstanceControls: true,
     hasQuotas: true,
     hasFrameworks: true,
     hasReasonCodes: true,

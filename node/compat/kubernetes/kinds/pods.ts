@@ -8,15 +8,16 @@ import {
   type Fields,
   type KubeObject,
   keyOf,
+  type Labels,
   type Named,
   ownedBy,
-  templateIn,
   timeAt,
   timeOf,
   withMetadata,
   without,
 } from '../objects/object.ts'
 import { invalid } from '../objects/refusals.ts'
+import { selects } from '../objects/selectors.ts'
 import { documentOf } from '../store/documents.ts'
 import {
   allocationsOf,
@@ -28,10 +29,12 @@ import {
   waitingPlace,
 } from '../store/instances.ts'
 import { hashOf } from '../store/marks.ts'
+import { initialLabels, templateOfPod } from '../store/pod-labels.ts'
+import { routePod } from '../store/pod-routing.ts'
 import type { State } from '../store/state.ts'
 import { possibleStems } from '../store/stems.ts'
 import { type Plan, planWorkload } from '../store/submit.ts'
-import { templateOfVersion, workloadsAt } from '../store/workloads.ts'
+import { workloadsAt } from '../store/workloads.ts'
 import { age, since } from './columns.ts'
 import { podStatus } from './pod-status.ts'
 import { podsGone } from './pods-gone.ts'
@@ -127,11 +130,10 @@ function podOf(state: State, instance: Instance): KubeObject {
 
 function fromTemplate(state: State, instance: Instance): KubeObject {
   const { name, namespace, uid, owner, job, note } = instance
-  const template =
-    job.run && owner ? templateIn(owner.object) : templateOfVersion(state, owner, job)
+  const template = templateOfPod(state, instance)
   const { labels, annotations } = note?.object.metadata.labels
     ? note.object.metadata
-    : { ...template.metadata, labels: { ...template.metadata.labels, ...labelsOf(instance) } }
+    : { ...template.metadata, labels: initialLabels(state, instance) }
   const controller =
     owner?.object.kind === 'Deployment' ? replicaSetOf(owner.object, hashOf(job)) : owner?.object
   const metadata = {
@@ -140,19 +142,6 @@ function fromTemplate(state: State, instance: Instance): KubeObject {
     ...(controller && { ownerReferences: ownedBy(controller) }),
   }
   return { apiVersion: 'v1', kind: 'Pod', metadata, spec: template.spec }
-}
-
-/** What the controllers of Kubernetes add to the labels of the template. */
-function labelsOf({ owner, job, name, slot }: Instance): Fields {
-  const kind = owner?.object.kind
-  if (kind === 'Deployment') return { 'pod-template-hash': hashOf(job) }
-  if (kind === 'DaemonSet') return { 'controller-revision-hash': hashOf(job) }
-  if (kind !== 'StatefulSet') return {}
-  return {
-    'controller-revision-hash': `${owner!.object.metadata.name}-${hashOf(job)}`,
-    'statefulset.kubernetes.io/pod-name': name,
-    'apps.kubernetes.io/pod-index': String(slot),
-  }
 }
 
 /** Returns the ReplicaSet that stands for one revision of a Deployment, with nothing in it but its names. */
@@ -175,13 +164,25 @@ function write(state: State, object: KubeObject, held: HeldPod | undefined): Pla
   const message = 'Forbidden: this pod is an instance of a job. Change its workload instead'
   if (!isEqual(object.spec.containers, held.object.spec.containers))
     throw invalid(pods, object.metadata.name, [{ path: 'spec', message }])
-  const isRelabelled = !isEqual(object.metadata.labels, held.object.metadata.labels)
-  const warning =
-    'metadata.labels of this pod do not change which workload owns it, or which Services route to it'
+  const note = noteOn(state, held, object.metadata)
+  const { labels = {} } = object.metadata
+  if (isEqual(labels, held.object.metadata.labels)) return { documents: note }
+  const { documents, warnings } = routePod(state, held.instance, labels)
   return {
-    documents: noteOn(state, held, object.metadata),
-    warnings: isRelabelled ? [warning] : [],
+    documents: [...note, ...documents],
+    warnings: [...warnings, ...ownerWarning(held.instance, labels)],
   }
+}
+
+/** Kubernetes would release the pod, and start another one in its place. */
+function ownerWarning({ owner }: Instance, labels: Labels): string[] {
+  const { kind, spec }: Fields = owner?.object ?? {}
+  const selector =
+    kind === 'ReplicationController' ? { matchLabels: spec.selector } : spec?.selector
+  if (selector === undefined || selects(selector, labels)) return []
+  return [
+    `the pod still belongs to its ${kind}, although the selector no longer matches its labels`,
+  ]
 }
 
 function noteOn(state: State, { instance, object }: HeldPod, changed: Fields, isHidden = false) {

@@ -1,5 +1,6 @@
 /** Services. Each has the address that its name has in the cluster. */
 
+import { randomUUID } from 'node:crypto'
 import type { Issue } from '../../../../protocol/base/schema.ts'
 import { byPort } from '../../../../protocol/commands/node-ports.ts'
 import { rangeOf } from '../../../../protocol/discovery/address-range.ts'
@@ -7,6 +8,7 @@ import { usualAddressOf } from '../../../../protocol/discovery/service-addresses
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import { folderOf as folderOfName } from '../../../../protocol/records/job/job-id.ts'
 import { isUdp, listenPortOf, serviceIn } from '../../../../protocol/records/job/service.ts'
+import { isEqual } from '../../shared/json.ts'
 import { uidOf } from '../../shared/uid.ts'
 import { withDefaults } from '../objects/defaults.ts'
 import {
@@ -15,19 +17,24 @@ import {
   keyOf,
   type Named,
   namedBy,
+  timeAt,
+  withMetadata,
   without,
 } from '../objects/object.ts'
 import { forbidden, invalid } from '../objects/refusals.ts'
+import { documentOf } from '../store/documents.ts'
 import { selectedTag } from '../store/marks.ts'
 import type { Recent } from '../store/recent.ts'
 import { byOwnService } from '../store/relations.ts'
+import { builtInServices, isBuiltIn, routeService } from '../store/service-routing.ts'
 import { namespaceOf, type State } from '../store/state.ts'
-import { prefixOfScope } from '../store/stems.ts'
-import { sentenceOf } from '../store/submit.ts'
+import { parseKey, prefixOfScope, sortedStems } from '../store/stems.ts'
+import { type Plan, sentenceOf } from '../store/submit.ts'
 import { terms } from '../store/terms.ts'
 import { type Workload, workloadById } from '../store/workloads.ts'
 import { folderOf, nativeNameOf } from '../translate/names.ts'
 import { checkService, freeNodePort } from '../translate/services.ts'
+import { builtInService } from './built-in-services.ts'
 import { age, labelsText, listed } from './columns.ts'
 import { type Held, type Resource, storedKind } from './resource.ts'
 import { withSettings } from './settings.ts'
@@ -53,10 +60,12 @@ export const services: Resource = {
   stems: (state, scope) => [
     ...stored.stems(state, scope),
     state.view.index(byOwnService).terms(prefixOfScope(scope)),
+    sortedStems(Object.values(builtInServices).map(parseKey), scope),
   ],
   objectsAt: servicesAt,
   write(state, object, held) {
     if (held && 'offeredBy' in held) throw isPartOfJob(held)
+    if (isBuiltIn(namedBy(object), object)) return writeBuiltIn(state, object, held)
     const { clusterIP } = object.spec
     const written = withNodePorts(state, object, held?.object)
     const spec = clusterIP === 'None' ? written : without(written, 'clusterIP', 'clusterIPs')
@@ -71,17 +80,53 @@ export const services: Resource = {
     const added = portsOf({ ...object, spec }).filter(
       ({ nodePort }) => nodePort && !had.has(nodePort),
     )
+    const plan = withRouting(
+      state,
+      stored.write(state, { ...object, spec }, held),
+      namedBy(object),
+      {
+        ...object,
+        spec,
+      },
+    )
+    // Clients list the addresses of a Service without a selector.
+    const remarks = warnings.filter(({ path }) => path !== 'spec.selector')
     return {
-      ...stored.write(state, { ...object, spec }, held),
+      ...plan,
       contested: added.map(({ nodePort }) => `node-port ${nodePort}`),
-      warnings: [...warnings.map(sentenceOf), ...other],
+      warnings: [...remarks.map(sentenceOf), ...other, ...plan.warnings!],
     }
   },
   remove(state, held) {
     if ('offeredBy' in held) throw isPartOfJob(held)
-    return stored.remove(state, held)
+    if ('isBuiltIn' in held) return renewBuiltIn(state, held)
+    const named = namedBy(held.object)
+    const plan = withRouting(state, stored.remove(state, held), named, null)
+    const ofEndpoints = state.put(documentOf('endpoints', named), null)
+    return { ...plan, documents: [...plan.documents!, ...ofEndpoints] }
   },
   gone: servicesGone,
+}
+
+function withRouting(state: State, plan: Plan, named: Named, next: KubeObject | null): Plan {
+  const pending = new Map([[documentOf('services', named), next]])
+  const { documents, warnings } = routeService(state, named, pending)
+  return { ...plan, documents: [...plan.documents!, ...documents], warnings }
+}
+
+function writeBuiltIn(state: State, object: KubeObject, held: Held | undefined): Plan {
+  const named = namedBy(object)
+  const plan = withRouting(state, stored.write(state, object, held), named, object)
+  const isSame = isEqual(object.spec.ports, builtInService(state, named).object.spec.ports)
+  const warning = 'spec is ignored: each agent serves this Service itself, unless it has a selector'
+  return { ...plan, warnings: isSame && object.spec.type === 'ClusterIP' ? [] : [warning] }
+}
+
+/** Kubernetes makes it again at once, and kubectl waits for the new uid. */
+function renewBuiltIn(state: State, held: Held): Plan {
+  const renewed = { uid: randomUUID(), creationTimestamp: timeAt(state.now) }
+  const { object } = builtInService(state, namedBy(held.object))
+  return stored.write(state, withMetadata(object, renewed), held)
 }
 
 /** Jobs that have not come through this door have such ports, too. */
@@ -169,7 +214,10 @@ function addressOf(state: State, named: Named): string {
 function ownServiceAt(state: State, named: Named): Held[] {
   const written = stored.objectsAt(state, named)
   const [job] = written.length > 0 ? [] : state.view.index(byOwnService).jobsWith(keyOf(named))
-  if (job === undefined) return written
+  if (job === undefined)
+    return isBuiltIn(named, written[0]?.object)
+      ? [builtInService(state, named, written[0])]
+      : written
   const offered = servicesOfJob(workloadById(state, job)!)
   return offered.filter(({ object }) => object.metadata.name === named.name)
 }

@@ -63,6 +63,12 @@ const ofKinds: { readonly [kind: string]: (object: KubeObject) => void } = {
     fillTemplate(specOf(specOf(cronJob, defaults).jobTemplate))
   },
   Service: fillService,
+  Endpoints({ subsets = [] }) {
+    for (const { ports = [] } of subsets) for (const port of ports) fill(port, { protocol: 'TCP' })
+  },
+  EndpointSlice({ ports }) {
+    for (const port of ports ?? []) fill(port, { name: '', protocol: 'TCP' })
+  },
   Secret(secret) {
     const texts = Object.entries<string>(secret.stringData ?? {})
     const encoded = texts.map(([key, text]) => [key, Buffer.from(text).toString('base64')])

@@ -4,6 +4,7 @@
  */
 import { isEqual } from '../../shared/json.ts'
 import type { Remark } from '../translate/fields.ts'
+import { checkEndpoints, checkSlice } from './endpoints.ts'
 import { type Fields, type KubeObject, type Labels, templateIn, without } from './object.ts'
 import { selects } from './selectors.ts'
 
@@ -58,7 +59,7 @@ export function validate(object: KubeObject, live: KubeObject | undefined): Rema
     ...Object.keys(metadata.annotations ?? {}).flatMap((key) =>
       follows(labelKey, 'metadata.annotations', key.toLowerCase()),
     ),
-    ...(ofKinds[kind]?.(object) ?? []),
+    ...(ofKinds[kind]?.(object, live) ?? []),
     ...(live === undefined ? [] : checkChange(object, live)),
   ]
 }
@@ -70,13 +71,15 @@ function checkLabels(labels: Labels | undefined, path: string): Remark[] {
   ])
 }
 
-const ofKinds: { readonly [kind: string]: (object: KubeObject) => Remark[] } = {
+type Check = (object: KubeObject, live: KubeObject | undefined) => Remark[]
+
+const ofKinds: { readonly [kind: string]: Check } = {
   Pod: ({ spec }) => checkPod(spec, 'spec', ['Always', 'OnFailure', 'Never']),
   Deployment: checkController,
   StatefulSet: checkController,
   DaemonSet: checkController,
   ReplicaSet: checkController,
-  ReplicationController: (object) => checkController(object, { matchLabels: object.spec.selector }),
+  ReplicationController: checkController,
   Job: ({ spec }) => checkPod(spec.template.spec, 'spec.template.spec', ['OnFailure', 'Never']),
   CronJob: (object) => [
     ...unless(object.spec.schedule, 'spec.schedule', 'Required value'),
@@ -86,14 +89,14 @@ const ofKinds: { readonly [kind: string]: (object: KubeObject) => Remark[] } = {
     ]),
   ],
   Service: checkPorts,
+  Endpoints: checkEndpoints,
+  EndpointSlice: checkSlice,
   ConfigMap: checkKeys,
   Secret: checkKeys,
 }
 
-function checkController(
-  { spec }: KubeObject,
-  selector: Fields | undefined = spec.selector,
-): Remark[] {
+function checkController({ kind, spec }: KubeObject): Remark[] {
+  const selector = kind === 'ReplicationController' ? { matchLabels: spec.selector } : spec.selector
   const { labels } = spec.template.metadata
   const isGiven = selector?.matchLabels ?? selector?.matchExpressions
   const mismatch = `Invalid value: ${JSON.stringify(labels ?? {})}: \`selector\` does not match template \`labels\``
@@ -153,6 +156,7 @@ const immutableFields: { readonly [kind: string]: readonly string[] } = {
   StatefulSet: ['spec.selector', 'spec.serviceName', 'spec.volumeClaimTemplates'],
   Job: ['spec.selector', 'spec.template', 'spec.completionMode'],
   Secret: ['type'],
+  EndpointSlice: ['addressType'],
   RoleBinding: ['roleRef'],
   ClusterRoleBinding: ['roleRef'],
 }

@@ -24,6 +24,7 @@ import { namespaceOf, type State } from '../store/state.ts'
 import { parseKey, possibleStems } from '../store/stems.ts'
 import type { Store } from '../store/store.ts'
 import { terms } from '../store/terms.ts'
+import { RoutingChores, strayRouting } from './routing-chores.ts'
 
 /** Agents of two releases may not agree on what is right. Then each gives up, until somebody writes again. */
 const correctionsMax = 5
@@ -41,16 +42,19 @@ export class Chores {
   readonly #dependents = new TermIndex((documents: readonly string[]) => documents)
   /** How often each job was corrected since a document that concerns it was written. */
   readonly #corrections = new Map<JobId, number>()
+  readonly #routing: RoutingChores
   #sweptAt = 0
 
   constructor(store: Store) {
     this.#store = store
+    this.#routing = new RoutingChores(store)
   }
 
   close(): void {
     this.#followed?.follower.close()
     this.#dueJobs.clear()
     this.#dueClaims.clear()
+    this.#routing.close()
   }
 
   async run(): Promise<void> {
@@ -61,6 +65,7 @@ export class Chores {
     const changes = this.#followed.follower.take()
     if (changes === undefined) this.#noteEverything()
     else await this.#note(changes, reading)
+    await this.#routing.run(reading)
     for (const key of [...this.#dueClaims]) {
       if (this.#dueClaims.delete(key)) await this.#tendClaim(key)
       await reading.pauseIfDue()
@@ -81,6 +86,7 @@ export class Chores {
   #noteEverything(): void {
     const state = this.#store.state()
     this.#corrections.clear()
+    this.#routing.noteEverything(state)
     for (const id of state.view.jobIds()) this.#dueJobs.add(id)
     for (const key of claims.stems(state, undefined).flat()) this.#dueClaims.add(key)
   }
@@ -94,7 +100,10 @@ export class Chores {
       if (id !== undefined)
         for (const job of [id, ...this.#dependents.jobsWith(id)]) this.#dueJobs.add(job)
     })
-    await reading.forEach(jobs, (id, state) => this.#noteClaimsOf(state, id))
+    await reading.forEach(jobs, (id, state) => {
+      this.#noteClaimsOf(state, id)
+      this.#routing.noteJob(state, id)
+    })
     for (const { name } of this.#store.state().storedWith(terms.deletedClaim))
       this.#dueClaims.add(keyOf(parseDocumentName(name)!))
   }
@@ -107,6 +116,7 @@ export class Chores {
       this.#dueJobs.add(id)
       this.#corrections.delete(id)
     }
+    this.#routing.noteDocument(state, document)
     const named = parseDocumentName(document)
     if (named?.plural === claims.plural) this.#dueClaims.add(keyOf(named))
     if (belongsToJob(document)) this.#noteClaimsOf(state, document)
@@ -149,7 +159,11 @@ async function litterOf(store: Store, reading: Reading<State>): Promise<Litter[]
   const isOld = ({ stamp }: Litter): boolean => stamp < stampAt(now - litterAgeMs)
   const podNotes = documents.storedAs('pods').filter(isOld)
   const runNotes = documents.storedAs('runs').filter(isOld)
-  const others = [...documents.strayParts(view), ...view.documents(intentsPrefix)].filter(isOld)
+  const others = [
+    ...documents.strayParts(view),
+    ...view.documents(intentsPrefix),
+    ...strayRouting(store.state()),
+  ].filter(isOld)
   const pods = new Set(
     await reading.flatMap(podNotes.length > 0 ? view.placedJobIds() : [], (job, state) =>
       allocationsOf(state, job).map(({ body }) => uidOf(body.id)),

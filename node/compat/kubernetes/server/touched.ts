@@ -1,21 +1,24 @@
 /** Tells watches which stems may have other objects since the last look. */
-import type { JobId } from '../../../../protocol/base/id.ts'
+import type { AllocationId, JobId } from '../../../../protocol/base/id.ts'
 import type { Changes, Follower } from '../../../../protocol/contract/changes.ts'
 import { belongsToJob } from '../../../../protocol/records/document.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import { jobOfRun } from '../../../../protocol/records/job/job-id.ts'
 import { kindOf, kinds } from '../../../../protocol/records/kinds.ts'
+import { instancePrefix, subjectOf } from '../../../../protocol/records/service-documents.ts'
 import type { Reading } from '../../shared/reading.ts'
 import type { Resource } from '../kinds/resource.ts'
 import type { Named } from '../objects/object.ts'
 import { isPart, parseDocumentName } from '../store/documents.ts'
-import { namespaceOf, type State } from '../store/state.ts'
-import { possibleStems, stemOfJob } from '../store/stems.ts'
+import { lastPartOf, namespaceOf, type State } from '../store/state.ts'
+import { parseKey, possibleStems, stemOfJob } from '../store/stems.ts'
 import type { Store } from '../store/store.ts'
 
 export interface Touched {
   readonly jobs: ReadonlySet<JobId>
   readonly documents: readonly (Named & { readonly plural: string })[]
+  /** The allocations that have joined or left a Service. */
+  readonly rerouted: readonly AllocationId[]
 }
 
 /** A slot gets a pod when it has waited for 2 s, and no record tells that. So a job is due at this many refreshes. */
@@ -51,7 +54,8 @@ export class TouchedFeed {
     const names = await reading.flatMap(changes?.keys ?? [], documentIn)
     // The name of a part does not tell which object it completes.
     if (changes === undefined || names.some(isPart)) return undefined
-    return { jobs, documents: names.flatMap((name) => parseDocumentName(name) ?? []) }
+    const rerouted = names.flatMap((name) => subjectOf(name, instancePrefix) ?? [])
+    return { jobs, documents: names.flatMap((name) => parseDocumentName(name) ?? []), rerouted }
   }
 }
 
@@ -77,13 +81,18 @@ const notes = ['pods', 'runs']
 /** The kind must have a `source`. */
 export async function stemsTouched(
   { plural, source }: Resource,
-  { jobs, documents }: Touched,
+  { jobs, documents, rerouted }: Touched,
   reading: Reading<State>,
 ): Promise<Named[]> {
-  const stored = source === 'services' ? 'services' : plural
-  const own = documents.filter((each) => each.plural === stored)
+  const stored = source === 'services' ? [plural, 'services', 'endpoints'] : [plural]
+  const own = documents.filter((each) => stored.includes(each.plural))
   if (source === 'documents') return own
-  if (source === 'services') return [...own, ...(await reading.flatMap(jobs, servicesOf))]
+  if (source === 'services')
+    return [
+      ...own,
+      ...(await reading.flatMap(jobs, servicesOf)),
+      ...(await reading.flatMap(rerouted, servicesAround)),
+    ]
   const noted = documents.filter((each) => notes.includes(each.plural)).flatMap(possibleStems)
   return [...own, ...noted, ...(await reading.map(jobs, stemOfJob))]
 }
@@ -92,7 +101,13 @@ export async function stemsTouched(
 function servicesOf(id: JobId, { view }: State): Named[] {
   const written = view.history(id).filter(({ field }) => field === 'spec')
   const specs = [view.specs(id)?.activeSpec, ...written.map(({ value }) => value as JobSpec | null)]
-  return specs
-    .flatMap((spec) => spec?.services ?? [])
-    .map(({ name }) => ({ namespace: namespaceOf(id), name }))
+  const offered = specs.flatMap((spec) => spec?.services ?? []).map(({ name }) => name)
+  const joined = view.writtenServices(id).map(lastPartOf)
+  return [...offered, ...joined].map((name) => ({ namespace: namespaceOf(id), name }))
+}
+
+/** No record tells which Service a pod has been in before, so this returns all of its namespace. */
+function servicesAround(allocation: AllocationId, { view, documents }: State): Named[] {
+  const job = view.allocation(allocation)?.body.job
+  return job === undefined ? [] : documents.keysOf('services', namespaceOf(job)).map(parseKey)
 }

@@ -3,6 +3,7 @@ import type { EndpointView } from '../../../../protocol/contract/service.ts'
 import { folderOf } from '../../../../protocol/records/job/job-id.ts'
 import { placeOf, stampIn } from '../../../../protocol/routing/claims.ts'
 import type { Backend } from '../../../api/backend.ts'
+import { allEndpointsOf } from '../../../features/discovery/read-table.ts'
 import { isOffer, type Offer, type Refused } from '../../../features/ingress/table/offer.ts'
 import type { OtherOffers, RouteSource, Services } from '../../../features/ingress/table/read.ts'
 import { type Fields, namedBy } from '../objects/object.ts'
@@ -97,7 +98,9 @@ function offersOf(
   }))
   const offers = routes.map(({ field, route: own, service: name, port }) => {
     const service = nativeNameOf({ namespace, name })
-    const { endpoints = [], isSticky = false, scaled } = services.get(service) ?? {}
+    const found = services.get(service)
+    const { isSticky = false, scaled } = found ?? {}
+    const endpoints = found === undefined ? [] : allEndpointsOf(found)
     const written = documents.get(documentOf('services', { namespace, name }))?.content().object
     const place = placeOf(own)
     const inherits = own.tls === undefined && !allowsHttp && secure.has(`${namespace} ${place}`)

@@ -4,7 +4,7 @@
  */
 
 import { hex32 } from '../../../../protocol/base/hash.ts'
-import { type JobId, type Stamp, stampAt } from '../../../../protocol/base/id.ts'
+import { type AllocationId, type JobId, type Stamp, stampAt } from '../../../../protocol/base/id.ts'
 import type { AllocationView } from '../../../../protocol/contract/view.ts'
 import { isEnded, isProven } from '../../../../protocol/records/allocation.ts'
 import { hasOnlyRuns, type JobSpec } from '../../../../protocol/records/job/job.ts'
@@ -50,6 +50,16 @@ export function instancesAt(state: State, stem: Named): Instance[] {
   const runs = runsAt(state, stem).filter(({ isHidden }) => !isHidden)
   const owners = [...workloadsAt(state, stem, (spec) => mayHavePods(state, spec)), ...runs]
   return [...owners.flatMap((owner) => instancesOf(state, owner)), ...orphansAt(state, stem)]
+}
+
+/** Returns undefined if the allocation is not shown as a pod. */
+export function podOfAllocation(state: State, id: AllocationId): Instance | undefined {
+  const job = state.view.allocation(id)?.body.job
+  if (job === undefined) return undefined
+  const pods = state.once(`pods by allocation ${job}`, () =>
+    Map.groupBy(instancesAt(state, stemOfJob(job)), (each) => each.allocation?.body.id),
+  )
+  return pods.get(id)?.[0]
 }
 
 function mayHavePods(state: State, { id }: JobSpec): boolean {

@@ -9,8 +9,9 @@ import {
   type Stamp,
   stampAt,
 } from '../../../../protocol/base/id.ts'
+import { isPresent } from '../../../../protocol/base/member-state.ts'
 import type { DocumentChange } from '../../../../protocol/contract/request.ts'
-import type { ClusterView } from '../../../../protocol/contract/view.ts'
+import type { ClusterView, NodeBrief } from '../../../../protocol/contract/view.ts'
 import { folderOf } from '../../../../protocol/records/job/job-id.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import type { NodeBody } from '../../../../protocol/records/node.ts'
@@ -69,6 +70,13 @@ export class State {
 
   node(member: MemberId): NodeBody | undefined {
     return this.once(`node ${member}`, () => this.view.node(member)?.body)
+  }
+
+  /** Returns the name of a node that is there, and whose agent lacks `hasInstanceControls`. */
+  olderNode(): string | undefined {
+    const isOlder = ({ state, body }: NodeBrief) =>
+      isPresent(state) && body !== undefined && !body.hasInstanceControls
+    return this.once('older node', () => this.view.nodeBriefs().find(isOlder)?.body?.name)
   }
 
   /** When the key was last written or deleted, or 0. */

@@ -1,4 +1,5 @@
 /** The terms by which documents are indexed, so that no request has to look at all objects of a kind. */
+import { listedAddresses, serviceListedBy } from '../objects/endpoints.ts'
 import { type Fields, type KubeObject, type Labels, templateIn } from '../objects/object.ts'
 import { scaledBy } from '../translate/autoscaler.ts'
 import { workloadKinds } from '../translate/names.ts'
@@ -16,6 +17,8 @@ export const terms = {
     `selector ${namespace} ${JSON.stringify(pairs)}`,
   /** This is followed by the JSON of a selector's keys. A namespace has few different sets of them. */
   selectorKeys: (namespace: string): string => `keys ${namespace} `,
+  /** Endpoints or a slice that list addresses for this Service. */
+  listedFor: (namespace: string, service: string): string => `listed ${namespace} ${service}`,
   nodePort: (port: number): string => `port ${port}`,
   autoscalerOf: (job: string): string => `scales ${job}`,
   /** A claim that has this PersistentVolume. */
@@ -80,6 +83,10 @@ function termsOf(content: Content, namespace: string): string[] {
         .map((pair) => terms.label(namespace, pair)),
       ...claimsNamedBy(object).map((name) => terms.claim(namespace, name)),
     ]
+  if (kind === 'Endpoints' || kind === 'EndpointSlice') {
+    const service = listedAddresses(object).length > 0 ? serviceListedBy(object) : undefined
+    return service === undefined ? [] : [terms.listedFor(namespace, service)]
+  }
   if (kind === 'HorizontalPodAutoscaler') return [terms.autoscalerOf(scaledBy(object) ?? '')]
   if (kind === 'PersistentVolumeClaim')
     return [

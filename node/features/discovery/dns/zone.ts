@@ -8,6 +8,7 @@
  * - `n1.node.starling`: a node; `n1.mesh.starling`: its mesh address
  * - `api.starling`: the API, at an address that each node has for it; `_http._tcp.api.starling`: where agents have it
  * - `kubernetes.service.starling`, and so `kubernetes.default.svc`: the same address, for clients in pods
+ * - `kube-dns.kube-system.service.starling`: the resolver of the top folder, for programs that name their resolver
  * - `cart-shop.marathon.starling`, `_cart-shop._tcp.marathon.starling`: the job `shop/cart` as Mesos-DNS calls it
  * - `shopdb.marathon.l4lb.thisdcos.directory`: the service `shop/db` as DC/OS calls a virtual address
  *
@@ -128,6 +129,8 @@ export class Zone {
     const service = this.#services().get(labels.join('.'))
     if (service === undefined && path.join('.') === 'kubernetes')
       return addressRecords([rangeIn(this.#table).api])
+    if (service === undefined && path.join('.') === 'kube-dns.kube-system')
+      return addressRecords([rangeIn(this.#table).resolver])
     if (service === undefined) return this.#findMember(path) ?? this.#above(path)
     if (port === undefined) return serviceRecords(service, this.#table)
     const ports = (protocol === '_udp' ? service.udpPorts : service.ports) ?? {}

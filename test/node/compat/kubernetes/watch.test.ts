@@ -75,7 +75,8 @@ test('a service that its job no longer offers is deleted at the next look', () =
     for (const name of ['one', 'two', 'three']) {
       world.submit('shop/web', { services: [{ name, port: 'http' }] })
       await looks.look()
-      assert.equal([...looks.watches[0]!.known.objects.keys()], [`shop/${name}`])
+      const known = [...looks.watches[0]!.known.objects.keys()]
+      assert.equal(known, ['default/kubernetes', 'kube-system/kube-dns', `shop/${name}`])
     }
   }))
 
