@@ -4,6 +4,9 @@
  *
  * A bundle that is too long for one value goes on in `NAME.part-1`, `NAME.part-2` and so on. `NAME` then says how many
  * parts there are and has their fingerprint, because they may arrive one by one.
+ *
+ * A long bundle does not fit into one message, so it cannot be replaced at once. Its parts are `NAME.part-ID-1` and so
+ * on, with an id that is new for each version. They are written first, and `NAME` has the id too.
  */
 import { fingerprint } from '../base/hash.ts'
 import { limits } from '../base/limits.ts'
@@ -15,11 +18,22 @@ export interface Bundle {
 }
 
 /** 16 parts of 16 KiB are 352 KiB when they are sealed, which fits into one message. */
-const partsMax = 16
+const shortPartsMax = 16
+/** 1 MiB in base64 takes 86 parts. */
+const partsMax = 99
 export const bundleLengthMax = partsMax * limits.variableLength
 
-/** Returns the values to set, by their names, or undefined if the bundle is too long. */
-export function writeBundle(name: string, bundle: Bundle): { [name: string]: string } | undefined {
+const head = /^parts (\d{1,2}) (\w+)(?: ([0-9a-f]{8}))?$/
+
+/**
+ * Returns the values to set, by their names, or undefined if the bundle is too long. `id` has eight hexadecimal digits,
+ * and only a long bundle uses it.
+ */
+export function writeBundle(
+  name: string,
+  bundle: Bundle,
+  id: string,
+): { [name: string]: string } | undefined {
   const size = limits.variableLength
   const plain = JSON.stringify(bundle)
   // The limit of a secret is in bytes, and a character takes up to three.
@@ -27,11 +41,25 @@ export function writeBundle(name: string, bundle: Bundle): { [name: string]: str
   if (text.length <= size) return { [name]: text }
   if (text.length > bundleLengthMax) return undefined
   const count = Math.ceil(text.length / size)
-  const parts = partNames(name, count).map((part, i) => [
+  const isLong = count > shortPartsMax
+  const parts = partNames(name, count, isLong ? id : undefined).map((part, i) => [
     part,
     text.slice(i * size, (i + 1) * size),
   ])
-  return { ...Object.fromEntries(parts), [name]: `parts ${count} ${fingerprint(text)}` }
+  const first = `parts ${count} ${fingerprint(text)}`
+  return { ...Object.fromEntries(parts), [name]: isLong ? `${first} ${id}` : first }
+}
+
+/** Returns the names of the parts if `value`, which is that of `name`, begins a long bundle. */
+export function longPartsOf(name: string, value: string | undefined): string[] {
+  const [, count, , id] = head.exec(value ?? '') ?? []
+  return id === undefined ? [] : partNames(name, Number(count), id)
+}
+
+/** Returns the name of the long bundle that `name` is a part of, if it is one. */
+export function bundleOfLongPart(name: string): string | undefined {
+  const at = name.search(/\.part-[0-9a-f]{8}-\d{1,2}$/)
+  return at < 0 ? undefined : name.slice(0, at)
 }
 
 /** `incomplete`: one of its parts is missing, or belongs to another version. */
@@ -44,15 +72,16 @@ export function readBundle(
 ): Bundle | BundleTrouble {
   const first = read(name)
   if (first === undefined) return 'not set'
-  const [, count, print] = /^parts (\d{1,2}) (\w+)$/.exec(first) ?? []
+  const [, count, print, id] = head.exec(first) ?? []
   if (count === undefined) return parse(first)
-  const parts = partNames(name, Number(count)).map(read)
+  const parts = partNames(name, Number(count), id).map(read)
   const text = parts.join('')
   return fingerprint(text) === print ? parse(text) : 'incomplete'
 }
 
-function partNames(name: string, count: number): string[] {
-  return Array.from({ length: count }, (_, i) => `${name}.part-${i + 1}`)
+function partNames(name: string, count: number, id: string | undefined): string[] {
+  const prefix = id === undefined ? `${name}.part` : `${name}.part-${id}`
+  return Array.from({ length: count }, (_, i) => `${prefix}-${i + 1}`)
 }
 
 function inAscii(json: string): string {

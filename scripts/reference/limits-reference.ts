@@ -1,4 +1,5 @@
 /** Generates the page of the limits that users can reach. The values come from the code that enforces them. */
+
 import {
   accessLimits,
   artifactLimits,
@@ -7,6 +8,8 @@ import {
   networkLimits,
   whatIfLimits,
 } from '../../node/base/limits.ts'
+import { dataBytesMax } from '../../node/compat/kubernetes/objects/validation.ts'
+import { largeBytes, largeBytesMax } from '../../node/compat/kubernetes/store/large-objects.ts'
 import { historyLimits } from '../../node/features/history/limits.ts'
 import { ingressLimits } from '../../node/features/ingress/table/limits.ts'
 import { limits } from '../../protocol/base/limits.ts'
@@ -54,7 +57,8 @@ const sections: { readonly [title: string]: { readonly [what: string]: string } 
     'Characters in a variable': count(limits.variableLength),
     'Variables in one request': count(limits.variablesPerChange),
     'Size of a secret': bytes(httpLimits.secretBytes),
-    'Size of a stored Kubernetes object': bytes(limits.documentLength),
+    'Data of a Kubernetes ConfigMap or Secret': bytes(dataBytesMax),
+    [`All Kubernetes objects above ${bytes(largeBytes)}`]: bytes(largeBytesMax),
   },
   'HTTP API, on each agent': {
     'Request body': bytes(httpLimits.bodyBytes),

@@ -68,6 +68,7 @@ const long = [
   'node/cli/top',
   'node/cli/volumes',
   'node/compat/kubernetes/growth',
+  'node/compat/kubernetes/large-objects',
   'node/features/doctor/snapshot',
   'node/http/yaml',
   'node/features/join/exchange',

@@ -2,7 +2,7 @@
  * The documents in which compatibility APIs keep what a client must get back verbatim. The text of one is compressed
  * JSON. Any node can write a document, so its text is checked before it is used.
  */
-import { deflateRawSync, inflateRawSync } from 'node:zlib'
+import { constants, deflateRawSync, inflateRawSync } from 'node:zlib'
 import { check, type Schema } from '../../../protocol/base/schema.ts'
 
 /** A request of Kubernetes has up to 3 MiB, and its object may be in a document twice. */
@@ -13,22 +13,38 @@ const unpackedBytesMax = 7 * 1024 * 1024
  */
 const valuesMax = 300_000
 
+/** Larger JSON is compressed faster and less well, so that the event loop does not stall. */
+const thoroughBytesMax = 256 * 1024
+
 /** Returns undefined if the content is too large to be unpacked again, or its text is longer than `lengthMax`. */
 export function pack(content: object, lengthMax = Infinity): string | undefined {
-  const json = Buffer.from(JSON.stringify(content))
+  const text = packJson(Buffer.from(JSON.stringify(content)))
+  return text !== undefined && text.length <= lengthMax ? text : undefined
+}
+
+/** Returns undefined if the JSON is too large to be unpacked again. */
+export function packJson(json: Buffer): string | undefined {
   if (json.length > unpackedBytesMax || hasTooManyValues(json)) return undefined
-  const text = deflateRawSync(json).toString('base64')
-  return text.length <= lengthMax ? text : undefined
+  const level = json.length > thoroughBytesMax ? constants.Z_BEST_SPEED : undefined
+  return deflateRawSync(json, { level }).toString('base64')
 }
 
 /** Returns undefined if the text is damaged, expands too far, or has content of another form. */
 export function unpack(text: string, schema: Schema<unknown>): unknown {
+  return unpackSized(text, schema)?.content
+}
+
+/** Like `unpack`, but also returns the size of the JSON. */
+export function unpackSized(
+  text: string,
+  schema: Schema<unknown>,
+): { content: unknown; bytes: number } | undefined {
   try {
     const json = inflateRawSync(Buffer.from(text, 'base64'), { maxOutputLength: unpackedBytesMax })
     if (hasTooManyValues(json)) return undefined
     // The check's own copy would have the fields in another order.
     const content: unknown = JSON.parse(json.toString())
-    return check(schema, content).ok ? content : undefined
+    return check(schema, content).ok ? { content, bytes: json.length } : undefined
   } catch {
     return undefined
   }

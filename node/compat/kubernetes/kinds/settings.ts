@@ -1,7 +1,10 @@
-/** ConfigMaps and Secrets. Tasks read them as variables and secrets, which are written in the same batch. */
+/** ConfigMaps and Secrets. Tasks read them as variables and secrets, which are written with them. */
+import { randomBytes } from 'node:crypto'
 import type { Step } from '../../../../protocol/contract/request.ts'
-import type { KubeObject } from '../objects/object.ts'
+import { longPartsOf } from '../../../../protocol/records/bundle.ts'
+import type { KubeObject, Labels } from '../objects/object.ts'
 import { invalid } from '../objects/refusals.ts'
+import { deleteSecret, deleteVariable, secretValue } from '../store/parts.ts'
 import type { State } from '../store/state.ts'
 import type { Plan } from '../store/submit.ts'
 import { settingsOf } from '../translate/settings.ts'
@@ -50,24 +53,36 @@ function stepsFor(
   before: KubeObject | undefined,
 ): Step[] {
   const nothing = { variables: {}, secrets: {}, refusals: [] }
-  const [next, old] = [object ? settingsOf(object) : nothing, before ? settingsOf(before) : nothing]
+  const next = object ? settingsOf(object, randomBytes(4).toString('hex')) : nothing
   if (next.refusals.length > 0) throw invalid(object!, object!.metadata.name, next.refusals)
-  const dropped = Object.keys(old.variables).filter((name) => state.view.variable(name))
-  const changes = { ...Object.fromEntries(dropped.map((name) => [name, null])), ...next.variables }
-  const unused = Object.keys(old.secrets).filter(
-    (name) => !Object.hasOwn(next.secrets, name) && state.view.secret(name),
-  )
+  const old = before ? settingsOf(before) : nothing
+  const variable = (name: string) => state.view.variable(name)?.value
+  const secret = (name: string) => secretValue(state, name)
   return [
-    ...(Object.keys(changes).length > 0
-      ? [{ type: 'set-variables', changes, copies: null } as const]
-      : []),
+    ...Object.entries(next.variables).map(
+      ([name, value]): Step => ({
+        type: 'set-variables',
+        changes: { [name]: value },
+        copies: null,
+      }),
+    ),
     ...Object.entries<string>(next.secrets).flatMap(([name, value]) =>
       setSecret(state, name, value),
     ),
-    ...unused.map(
-      (name) => ({ type: 'delete-secret', name, ifMatch: null, copies: null }) as const,
-    ),
+    ...dropped(old.variables, next.variables, variable).map(deleteVariable),
+    ...dropped(old.secrets, next.secrets, secret).map(deleteSecret),
   ]
+}
+
+/** Only the stored head of a long bundle knows the names of its parts. `read` returns undefined for what is not set. */
+function dropped(
+  old: Labels,
+  next: Labels,
+  read: (name: string) => string | null | undefined,
+): string[] {
+  return Object.keys(old)
+    .flatMap((name) => [name, ...longPartsOf(name, read(name) ?? undefined)])
+    .filter((name) => !Object.hasOwn(next, name) && read(name) !== undefined)
 }
 
 function setSecret({ backend: { sealer }, view }: State, name: string, value: string): Step[] {

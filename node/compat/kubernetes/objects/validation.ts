@@ -91,8 +91,8 @@ const ofKinds: { readonly [kind: string]: Check } = {
   Service: checkPorts,
   Endpoints: checkEndpoints,
   EndpointSlice: checkSlice,
-  ConfigMap: checkKeys,
-  Secret: checkKeys,
+  ConfigMap: checkData,
+  Secret: checkData,
 }
 
 function checkController({ kind, spec }: KubeObject): Remark[] {
@@ -144,9 +144,21 @@ function checkPorts({ spec: { ports = [], type, clusterIP } }: KubeObject): Rema
   ]
 }
 
-function checkKeys({ data, binaryData }: KubeObject): Remark[] {
+export const dataBytesMax = 1024 * 1024
+
+function checkData({ kind, data = {}, binaryData = {} }: KubeObject): Remark[] {
   const keys = Object.keys({ ...data, ...binaryData })
-  return keys.flatMap((key) => follows(dataKey, `data[${key}]`, key))
+  const bytesIn = (values: Labels, encoding: BufferEncoding) =>
+    Object.values(values).reduce((sum, value) => sum + Buffer.byteLength(value, encoding), 0)
+  const bytes = bytesIn(data, kind === 'Secret' ? 'base64' : 'utf8') + bytesIn(binaryData, 'base64')
+  return [
+    ...keys.flatMap((key) => follows(dataKey, `data[${key}]`, key)),
+    ...unless(
+      bytes <= dataBytesMax,
+      'data',
+      `Too long: may not be more than ${dataBytesMax} bytes`,
+    ),
+  ]
 }
 
 const immutableFields: { readonly [kind: string]: readonly string[] } = {

@@ -18,6 +18,7 @@ import { alignmentOf } from '../store/align.ts'
 import { parseDocumentName, type Stored } from '../store/documents.ts'
 import { allocationsOf } from '../store/instances.ts'
 import { intentsPrefix } from '../store/intents.ts'
+import { strayParts } from '../store/parts.ts'
 import { dependenciesOf, jobsConcernedBy } from '../store/relations.ts'
 import { runsAt } from '../store/runs.ts'
 import { namespaceOf, type State } from '../store/state.ts'
@@ -81,6 +82,8 @@ export class Chores {
       await this.#store.commit({ documents, isRewording: true })
       await reading.pauseIfDue()
     }
+    for (const deletion of await strayParts(this.#store, stampAt(now - litterAgeMs)))
+      await this.#store.commit(deletion)
   }
 
   #noteEverything(): void {
@@ -159,11 +162,7 @@ async function litterOf(store: Store, reading: Reading<State>): Promise<Litter[]
   const isOld = ({ stamp }: Litter): boolean => stamp < stampAt(now - litterAgeMs)
   const podNotes = documents.storedAs('pods').filter(isOld)
   const runNotes = documents.storedAs('runs').filter(isOld)
-  const others = [
-    ...documents.strayParts(view),
-    ...view.documents(intentsPrefix),
-    ...strayRouting(store.state()),
-  ].filter(isOld)
+  const others = [...view.documents(intentsPrefix), ...strayRouting(store.state())].filter(isOld)
   const pods = new Set(
     await reading.flatMap(podNotes.length > 0 ? view.placedJobIds() : [], (job, state) =>
       allocationsOf(state, job).map(({ body }) => uidOf(body.id)),

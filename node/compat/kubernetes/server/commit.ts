@@ -28,7 +28,9 @@ export async function commit(
   const problem = await (isDryRun ? write() : withIntent(call.backend, plan, write))
   if (problem?.code === 'version-mismatch') throw new Overtaken()
   if (problem !== undefined) throw refusedByCore(resource, name, problem)
-  const doubts = isDryRun ? [] : minorityWarnings(call.backend.view())
+  const doubts = isDryRun
+    ? []
+    : [...minorityWarnings(call.backend.view()), ...roomWarnings(call, plan)]
   if (isDryRun || around.length === 0) return doubts
   const reading = store.reading()
   const jobs = [...new Set([...before, ...concerned()])].sort()
@@ -53,4 +55,10 @@ function documentsAround({ documents = [], gifts = [] }: Plan): string[] {
   const isAround = (name: string) =>
     surroundingPlurals.includes(parseDocumentName(name)?.plural ?? '')
   return [...names.filter(isAround), ...gifts.flatMap(({ job, volume }) => [job, volume.job])]
+}
+
+function roomWarnings({ store }: Call, plan: Plan): string[] {
+  const { documents } = store.state()
+  const written = (plan.documents ?? []).flatMap(({ name }) => documents.get(name) ?? [])
+  return written.flatMap(({ bytes }) => documents.large.warningsFor(bytes))
 }

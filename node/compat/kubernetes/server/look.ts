@@ -91,8 +91,10 @@ export class Look {
     const { resource, namespace } = call
     if (news === undefined || resource.source === undefined || selection.onlyName !== undefined)
       return { before: known.objects, after: (await this.at(call, selection)).present }
-    const due = await once(this.#due, [resource, namespace], () => this.#dueStems(call, news))
-    const stems = new Set([...due, ...swept(known.byStem.terms(), sweptKnownMax, news)])
+    // Time does not change a document, and a sweep would unpack the large ones every second.
+    const recent = resource.source === 'documents' ? { ...news, refresh: undefined } : news
+    const due = await once(this.#due, [resource, namespace], () => this.#dueStems(call, recent))
+    const stems = new Set([...due, ...swept(known.byStem.terms(), sweptKnownMax, recent)])
     const keys = await this.reading.flatMap(stems, (stem, state) => [
       ...known.byStem.jobsWith(stem),
       ...this.#atStem(state, resource, stem).keys(),

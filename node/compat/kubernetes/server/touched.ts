@@ -9,7 +9,7 @@ import { instancePrefix, subjectOf } from '../../../../protocol/records/service-
 import type { Reading } from '../../shared/reading.ts'
 import type { Resource } from '../kinds/resource.ts'
 import type { Named } from '../objects/object.ts'
-import { isPart, parseDocumentName } from '../store/documents.ts'
+import { parseDocumentName } from '../store/documents.ts'
 import { lastPartOf, namespaceOf, type State } from '../store/state.ts'
 import { parseKey, possibleStems, stemOfJob } from '../store/stems.ts'
 import type { Store } from '../store/store.ts'
@@ -32,8 +32,12 @@ export class TouchedFeed {
   /** The jobs that changed between two refreshes, the newest first. */
   #recent = [new Set<JobId>()]
 
+  /** The name of a part does not tell which document it completes, so these are due again. */
+  #incomplete: readonly string[]
+
   constructor(store: Store) {
     this.#store = store
+    this.#incomplete = store.state().documents.incomplete()
     this.#follower = store.state().view.follow()
   }
 
@@ -45,15 +49,17 @@ export class TouchedFeed {
   async take(isRefresh: boolean): Promise<Touched | undefined> {
     const changes = this.#follower.take()
     const reading = this.#store.reading()
+    const awaited = this.#incomplete
+    this.#incomplete = this.#store.state().documents.incomplete()
     const jobs = new Set(changes ? await jobsIn(changes, reading) : [])
+    for (const name of awaited.filter(belongsToJob)) jobs.add(name)
     for (const id of jobs) if (this.#recent[0]!.size < recentMax) this.#recent[0]!.add(id)
     if (isRefresh) {
       for (const earlier of this.#recent) for (const id of earlier) jobs.add(id)
       this.#recent = [new Set<JobId>(), ...this.#recent].slice(0, refreshesPerChange)
     }
-    const names = await reading.flatMap(changes?.keys ?? [], documentIn)
-    // The name of a part does not tell which object it completes.
-    if (changes === undefined || names.some(isPart)) return undefined
+    if (changes === undefined) return undefined
+    const names = [...awaited, ...(await reading.flatMap(changes.keys, documentIn))]
     const rerouted = names.flatMap((name) => subjectOf(name, instancePrefix) ?? [])
     return { jobs, documents: names.flatMap((name) => parseDocumentName(name) ?? []), rerouted }
   }

@@ -17,10 +17,12 @@ import { anyNumber, having, many, mapOf, maybe, unlimitedText } from '../../../b
 import { forEachInSlices } from '../../../base/slices.ts'
 import { sealedAs } from '../../../tasks/secrets/sealer.ts'
 import { DocumentFeed } from '../../shared/document-feed.ts'
-import { pack, unpack } from '../../shared/documents.ts'
+import { pack, packJson, unpack, unpackSized } from '../../shared/documents.ts'
 import { type Fields, type KubeObject, keyOf, type Named } from '../objects/object.ts'
 import { withCode } from '../objects/refusals.ts'
+import { LargeObjects } from './large-objects.ts'
 import { termsOfContent } from './terms.ts'
+import { Unpacked } from './unpacked.ts'
 
 /** One template that a workload has had. */
 export interface Revision {
@@ -61,6 +63,8 @@ export interface Stored {
   readonly name: string
   readonly stamp: Stamp
   readonly author: MemberId
+  /** The size of its JSON. It is 0 if no key of this agent opens it. */
+  readonly bytes: number
   /** The names of its parts. */
   readonly parts: readonly string[]
   /** Throws 500 if no key of this agent opens it. */
@@ -69,6 +73,7 @@ export interface Stored {
 
 /** Sealing makes 4 characters of 3, so a part stays below the 61,440 of a document. */
 const partLength = 45_000
+const partsMax = 99
 const partPrefix = 'k8s-part:'
 const inParts = /^parts (\w+) (\d{1,2})$/
 
@@ -89,10 +94,6 @@ export function fitsOneRecord(content: Content): boolean {
 
 export function isPart(name: string): boolean {
   return name.startsWith(partPrefix)
-}
-
-export function isNewPart({ name, body }: DocumentChange): boolean {
-  return body !== null && isPart(name)
 }
 
 function partNames(id: string, count: number): string[] {
@@ -120,12 +121,14 @@ export class Documents {
   readonly #feed = new DocumentFeed()
   /** The names of the documents that have changed and are not read yet. */
   readonly #due = new Set<string>()
-  /** These wait for their new parts, and are as they were before. */
-  readonly #incomplete = new Set<string>()
+  /** These wait for their new parts, whose names are the values. Until then they are as they were before. */
+  readonly #incomplete = new Map<string, readonly string[]>()
   readonly #all = new Map<string, Stored>()
   /** These cannot be unpacked. They count as missing, and the next write takes their place. */
   readonly #damaged = new WeakSet<Stored>()
   readonly #shelves = new Map<string, Shelf>()
+  readonly #unpacked = new Unpacked()
+  readonly large = new LargeObjects()
   /** Finds the names of documents by the terms of terms.ts. */
   readonly index = new TermIndex((terms: readonly string[]) => terms)
 
@@ -177,9 +180,15 @@ export class Documents {
     return this.keysOf(plural, namespace).map((key) => shelf!.stored.get(key)!)
   }
 
-  /** Returns the parts that belong to no object, as those of a write that has lost to another. */
-  strayParts(view: ClusterView): DocumentView[] {
-    const used = new Set([...this.read(view).#all.values()].flatMap(({ parts }) => parts))
+  /** Returns the names of the documents that have been written, and whose parts have not all arrived. */
+  incomplete(): string[] {
+    return [...this.#incomplete.keys()]
+  }
+
+  /** Returns the parts that no document on this agent names. */
+  unusedParts(view: ClusterView): DocumentView[] {
+    const complete = [...this.read(view).#all.values()].flatMap(({ parts }) => parts)
+    const used = new Set([...complete, ...[...this.#incomplete.values()].flat()])
     return view.documents(partPrefix).filter(({ name }) => !used.has(name))
   }
 
@@ -191,8 +200,11 @@ export class Documents {
     if (content === null) return held ? [{ name, body: null, ifStamp }, ...dropped] : []
     const bodyOf = (of: string, text: string) =>
       content.object.kind === 'Secret' ? this.#sealer.seal(sealedAs(of), text) : { text }
-    const packed = pack(content)
-    if (packed === undefined) throw withCode(413, `${name} is too large: make it smaller`)
+    const json = Buffer.from(JSON.stringify(content))
+    this.large.requireRoom(json.length, known?.bytes ?? 0)
+    const packed = packJson(json)
+    if (packed === undefined || packed.length > partsMax * partLength)
+      throw withCode(413, `${name} is too large: make it smaller`)
     if (packed.length <= partLength)
       return [{ name, body: bodyOf(name, packed), ifStamp }, ...dropped]
     const [id, count] = [randomBytes(8).toString('hex'), Math.ceil(packed.length / partLength)]
@@ -209,7 +221,7 @@ export class Documents {
       if (belongsToJob(name) || name.startsWith('k8s:')) this.#due.add(name)
       hasNewPart ||= isPart(name)
     }
-    if (hasNewPart) for (const name of this.#incomplete) this.#due.add(name)
+    if (hasNewPart) for (const name of this.#incomplete.keys()) this.#due.add(name)
   }
 
   #refresh(view: ClusterView, name: string): void {
@@ -223,17 +235,21 @@ export class Documents {
     const [, id, count] = inParts.exec(body.text) ?? []
     const parts = id === undefined ? [] : partNames(id, Number(count))
     const pieces = id === undefined ? [record] : parts.flatMap((part) => recordOf(view, part) ?? [])
-    if (pieces.length < parts.length) return void this.#incomplete.add(name)
-    const stored = { name, stamp, author, parts, content: this.#lazyContent(name, pieces) }
+    if (pieces.length < parts.length) return void this.#incomplete.set(name, parts)
     // Most documents are never asked for, so what is unpacked here is not kept.
     const text = this.#textOf(pieces)
-    const content = text === undefined ? undefined : (unpack(text, contentSchema) as Content)
+    const unpacked = text === undefined ? undefined : unpackSized(text, contentSchema)
+    const content = unpacked?.content as Content | undefined
+    const bytes = unpacked?.bytes ?? 0
+    const lazy = this.#lazyContent(name, pieces, bytes)
+    const stored = { name, stamp, author, bytes, parts, content: lazy }
     if (text !== undefined && content === undefined) this.#damaged.add(stored)
     const namespace = parseDocumentName(name)?.namespace ?? content?.object.metadata.namespace
     this.#keep(name, stored, content ? termsOfContent(content, namespace ?? '') : [])
   }
 
   #keep(name: string, stored: Stored | undefined, terms: readonly string[]): void {
+    this.large.replace(this.#all.get(name)?.bytes ?? 0, stored?.bytes ?? 0)
     if (stored === undefined) this.#all.delete(name)
     else this.#all.set(name, stored)
     this.index.note(name, terms)
@@ -248,9 +264,8 @@ export class Documents {
     else this.#shelves.delete(named.plural)
   }
 
-  #lazyContent(name: string, pieces: readonly DocumentView[]): () => Content {
-    let content: Content | undefined
-    return () => (content ??= this.#unpack(name, pieces))
+  #lazyContent(name: string, pieces: readonly DocumentView[], bytes: number): () => Content {
+    return this.#unpacked.lazily(bytes, () => this.#unpack(name, pieces))
   }
 
   /** Returns undefined if no key of this agent opens it. */

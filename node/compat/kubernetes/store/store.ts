@@ -5,11 +5,12 @@ import { byService } from '../../../../protocol/views/service.ts'
 import type { Backend } from '../../../api/backend.ts'
 import { giveVolume } from '../../../api/volumes.ts'
 import { buildIndexes } from '../../../api/whole-cluster.ts'
-import { commandOf, foresee, writeInOrder } from '../../shared/commit.ts'
+import { type Changes, commandOf, foresee, writeInOrder } from '../../shared/commit.ts'
 import { Reading } from '../../shared/reading.ts'
 import type { Wish } from '../rbac/rules.ts'
 import type { Correction } from './align.ts'
-import { documentsOf, isNewPart } from './documents.ts'
+import { documentsOf } from './documents.ts'
+import { phasesOf } from './parts.ts'
 import { byOwnService, byPodTerm } from './relations.ts'
 import { State } from './state.ts'
 import { byStem } from './stems.ts'
@@ -63,26 +64,33 @@ export class Store {
     isDryRun = false,
     quorum?: Command['quorum'],
   ): Promise<Problem | undefined> {
-    const { documents = [], steps = [], after = [], gifts = [] } = plan
+    const { after = [], gifts = [] } = plan
     const isRewording = 'isRewording' in plan && plan.isRewording
-    const batch = commandOf([plan], isRewording)
+    const phases = phasesOf(plan)
+    const batch = commandOf([phases.main], isRewording)
     const foreseen =
-      isDryRun || gifts.length > 0 ? foresee(this.#backend.view(), [batch]) : undefined
+      isDryRun || gifts.length + phases.before.length > 0
+        ? foresee(this.#backend.view(), [batch, ...phases.before.slice(-1)])
+        : undefined
     if (isDryRun || foreseen !== undefined) return foreseen
     for (const { volume, job } of gifts) {
       const reply = await giveVolume(this.#backend, volume, job)
       if (!reply.ok) return reply.problem
     }
-    const own = quorum === undefined ? [batch] : byQuorum(plan, quorum)
-    const commands = documents.length + steps.length > 0 ? [...own, ...after] : after
+    const own = isEmpty(phases.main) ? [] : [quorum === undefined ? batch : { ...batch, quorum }]
+    const problem = await this.#write([...phases.before, ...own])
+    // The chores delete the parts that remain after any other problem.
+    if (problem?.code === 'version-mismatch') await this.#write(phases.undo)
+    if (problem !== undefined) return problem
+    await this.#write(phases.after)
+    return this.#write(after)
+  }
+
+  async #write(commands: readonly Command[]): Promise<Problem | undefined> {
     return (await writeInOrder(this.#backend, commands))?.problem
   }
 }
 
-/** The parts of a large object may not fit into one message. They have new names, so they can be written first. */
-function byQuorum({ documents = [], steps }: Plan, quorum: Command['quorum']): Command[] {
-  const parts = documents.filter(isNewPart)
-  const others = documents.filter((each) => !isNewPart(each))
-  const command = { ...commandOf([{ documents: others, steps }]), quorum }
-  return parts.length === 0 ? [command] : [commandOf([{ documents: parts }]), command]
+function isEmpty({ documents = [], steps = [] }: Changes): boolean {
+  return documents.length + steps.length === 0
 }

@@ -28,8 +28,8 @@ function isRelease(object: Fields): boolean {
   )
 }
 
-/** An object of another kind becomes nothing. */
-export function settingsOf(written: JsonObject): Settings {
+/** An object of another kind becomes nothing. `id` names the parts of a long bundle. */
+export function settingsOf(written: JsonObject, id = '00000000'): Settings {
   const remarks = noRemarks()
   const object = new Fields(written, remarks)
   const metadata = object.child('metadata')
@@ -47,15 +47,25 @@ export function settingsOf(written: JsonObject): Settings {
   const bundle = { ...Object.fromEntries(decoded), ...object.labels(plain) }
   const sorted = Object.keys(bundle)
     .sort()
-    .map((key) => [key, bundle[key]!])
-  const values = writeBundle(nameFor(kind), Object.fromEntries(sorted))
+    .map((key): Entry => [key, bundle[key]!])
+  // Escapes can make a text six times as long, and base64 adds only a third.
+  const values =
+    writeBundle(nameFor(kind), Object.fromEntries(sorted), id) ??
+    writeBundle(nameFor(kind), Object.fromEntries(sorted.map(inBase64)), id)
   if (values !== undefined)
     return { ...nothing, [kind === 'Secret' ? 'secrets' : 'variables']: values }
   object.refuse(
     'data',
-    `must have at most ${bundleLengthMax / 1024} KiB: split the ${kind}, or put the files into the image`,
+    `must take at most ${bundleLengthMax / 1024} KiB with its keys, in base64: split the ${kind}, or put the files into the image`,
   )
   return nothing
+}
+
+type Entry = readonly [key: string, value: BundleValue]
+
+function inBase64([key, value]: Entry): Entry {
+  if (typeof value !== 'string') return [key, value]
+  return [key, { base64: Buffer.from(value).toString('base64') }]
 }
 
 function decode(base64: string): BundleValue {

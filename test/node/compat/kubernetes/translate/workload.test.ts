@@ -290,7 +290,7 @@ workloads('any bytes of a Secret come back, in as many parts as they need', () =
     readBundle('a.configmap', (name) => (name.endsWith('-2') ? 'old' : variables[name])),
     'incomplete',
   )
-  assert.is(large(300_000).refusals[0]!.path, 'data')
+  assert.is(large(2_000_000).refusals[0]!.path, 'data')
 })
 
 workloads('whatever stands in a field, there is a job or a refusal', () => {

@@ -1,0 +1,150 @@
+/** Objects that do not fit into one message. */
+import { createHash } from 'node:crypto'
+import { setFlagsFromString } from 'node:v8'
+import { runInNewContext } from 'node:vm'
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { secrets } from '../../../../node/compat/kubernetes/kinds/settings.ts'
+import { Chores } from '../../../../node/compat/kubernetes/server/chores.ts'
+import { TouchedFeed } from '../../../../node/compat/kubernetes/server/touched.ts'
+import { phasesOf, secretValue } from '../../../../node/compat/kubernetes/store/parts.ts'
+import { Store } from '../../../../node/compat/kubernetes/store/store.ts'
+import { Unpacked } from '../../../../node/compat/kubernetes/store/unpacked.ts'
+import { commandOf } from '../../../../node/compat/shared/commit.ts'
+import { toText } from '../../../../node/features/variables/bundles.ts'
+import { readBundle } from '../../../../protocol/records/bundle.ts'
+import { TestBackend } from '../../api/backend.ts'
+import { World } from './world.ts'
+
+const test = suite('large Kubernetes objects')
+
+const mib = 2 ** 20
+const path = '/api/v1/namespaces/default'
+
+function noise(seed: string, outputLength: number): string {
+  return createHash('shake128', { outputLength }).update(seed).digest('base64')
+}
+
+function secret(seed: string, bytes = 300_000) {
+  const metadata = { name: 'big', namespace: 'default' }
+  return { apiVersion: 'v1', kind: 'Secret', metadata, data: { a: noise(seed, bytes) } }
+}
+
+function mounted(world: World) {
+  return readBundle('big.secret', (name) => secretValue(world.store.state(), name) ?? undefined)
+}
+
+function recordCount(world: World): number {
+  const view = world.cluster.view()
+  return view.documents('k8s-part:').length + view.secrets().length + view.variables().length
+}
+
+test('a Secret of 1 MiB is stored, replaced and deleted without leftovers', () =>
+  World.run(async (world) => {
+    const first = secret('first', mib)
+    assert.is((await world.ask('POST', `${path}/secrets`, first)).status, 201)
+    assert.ok((await world.ask('GET', `${path}/secrets/big`)).json.data.a === first.data.a)
+    assert.ok(mounted(world).a.base64 === first.data.a)
+
+    const second = secret('second')
+    assert.is((await world.ask('PUT', `${path}/secrets/big`, second)).status, 200)
+    assert.ok(mounted(world).a.base64 === second.data.a)
+
+    assert.is((await world.ask('DELETE', `${path}/secrets/big`)).status, 200)
+    assert.is(recordCount(world), 0)
+
+    const refused = await world.ask('POST', `${path}/secrets`, secret('third', mib + 1))
+    assert.equal([refused.status, refused.json.details.causes[0].field], [422, 'data'])
+  }))
+
+test('a ConfigMap whose text grows in JSON reaches its pods too', () =>
+  World.run(async (world) => {
+    const map = { metadata: { name: 'text' }, data: { a: 'é'.repeat(mib / 2) } }
+    assert.is((await world.ask('POST', `${path}/configmaps`, map)).status, 201)
+    const bundle = readBundle(
+      'text.configmap',
+      (name) => world.cluster.view().variable(name)?.value,
+    )
+    assert.ok(toText(bundle.a) === map.data.a)
+  }))
+
+test('a write that breaks off leaves the old object, and only its author deletes the parts', () =>
+  World.run(async (world) => {
+    const { cluster, store } = world
+    const old = secret('old')
+    await world.ask('POST', `${path}/secrets`, old)
+    const own = { 'mine.part-0123abcd-1': 'x' }
+    cluster.apply({ type: 'set-variables', changes: own, copies: null })
+    const whole = recordCount(world)
+    const plan = secrets.write(store.state(), secret('new'), { object: old, written: 0 })
+    for (const command of phasesOf(plan).before) cluster.apply(command)
+    const withStrays = recordCount(world)
+    assert.ok(withStrays > whole)
+
+    cluster.start('n2')
+    cluster.agents.network.advance(11 * 60_000)
+    await new Chores(new Store(new TestBackend(cluster, 'n2'), [])).run()
+    cluster.settle()
+    assert.is(recordCount(world), withStrays)
+
+    await world.tend()
+    assert.is(recordCount(world), whole)
+    assert.ok(mounted(world).a.base64 === old.data.a)
+    assert.ok((await world.ask('GET', `${path}/secrets/big`)).json.data.a === old.data.a)
+  }))
+
+test('a write that loses to another deletes its parts at once', () =>
+  World.run(async (world) => {
+    const plan = secrets.write(world.store.state(), secret('late'), undefined)
+    const foreseen = world.store.commit(plan)
+    const small = secrets.write(world.store.state(), secret('early', 10), undefined)
+    world.cluster.request(commandOf([small]))
+    assert.is((await foreseen)?.code, 'version-mismatch')
+    assert.is(recordCount(world), 1)
+  }))
+
+test('watches hear of an object when its last part arrives, and of no other', () =>
+  World.run(async (world) => {
+    const feed = new TouchedFeed(world.store)
+    const { before, main } = phasesOf(secrets.write(world.store.state(), secret('a'), undefined))
+    world.cluster.apply(commandOf([main]))
+    await feed.take(false)
+    for (const command of before) world.cluster.apply(command)
+    const touched = await feed.take(false)
+    assert.equal(touched?.documents, [{ plural: 'secrets', namespace: 'default', name: 'big' }])
+  }))
+
+test('the sum of large objects has a limit, with a warning before it', () =>
+  World.run(async (world) => {
+    const large = (name: string) => ({
+      metadata: { name },
+      template: { metadata: { annotations: { a: 'x'.repeat(2.8 * mib) } } },
+    })
+    const create = (name: string) => world.ask('POST', `${path}/podtemplates`, large(name))
+    const warned = []
+    for (let i = 0; i < 22; i++) warned.push((await create(`t${i}`)).headers.has('warning'))
+    assert.is(warned.indexOf(true), 18)
+    assert.is((await create('last')).status, 403)
+    const small = { metadata: { name: 'small' } }
+    assert.is((await world.ask('POST', `${path}/configmaps`, small)).status, 201)
+    await world.ask('DELETE', `${path}/podtemplates/t0`)
+    assert.is((await create('last')).status, 201)
+  }))
+
+test('large contents leave the memory unless they are recent or in use', async () => {
+  setFlagsFromString('--expose-gc')
+  const unpacked = new Unpacked()
+  const counts = [0, 0, 0, 0]
+  const readers = counts.map((_, i) =>
+    unpacked.lazily(3 * mib, () => ({ object: { metadata: { name: `${counts[i]++}` } } })),
+  )
+  const watched = readers[0]().object
+  readers.slice(1).forEach((read) => void read())
+  await new Promise(setImmediate)
+  runInNewContext('gc')()
+  readers.toReversed().forEach((read) => void read())
+  assert.equal(counts, [1, 2, 1, 1])
+  assert.is(readers[0]().object, watched)
+})
+
+test.run()
