@@ -15,8 +15,9 @@ const kinds = {
   v1: `ConfigMap Endpoints Event LimitRange Namespace Node PersistentVolume PersistentVolumeClaim Pod PodTemplate
     ReplicationController ResourceQuota Secret Service ServiceAccount DeleteOptions`,
   'apps/v1': 'ControllerRevision DaemonSet Deployment ReplicaSet StatefulSet',
-  'authentication.k8s.io/v1': 'SelfSubjectReview TokenRequest',
-  'authorization.k8s.io/v1': 'SelfSubjectAccessReview SelfSubjectRulesReview',
+  'authentication.k8s.io/v1': 'SelfSubjectReview TokenRequest TokenReview',
+  'authorization.k8s.io/v1':
+    'LocalSubjectAccessReview SelfSubjectAccessReview SelfSubjectRulesReview SubjectAccessReview',
   'autoscaling/v1': 'HorizontalPodAutoscaler Scale',
   'autoscaling/v2': 'HorizontalPodAutoscaler',
   'batch/v1': 'CronJob Job',
@@ -103,7 +104,7 @@ function typeOf(schema: Schema): string {
   const reference = (schema.allOf?.[0] ?? schema).$ref
   if (reference !== undefined) return scalars[reference.split('.').at(-1)!] ?? shortName(reference)
   if (schema.type === 'integer') return schema.format!
-  if (schema.type === 'array') return 'any'
+  if (schema.type === 'array') return 'strings'
   return schema.format === 'byte' ? 'bytes' : schema.type!
 }
 

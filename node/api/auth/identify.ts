@@ -6,6 +6,7 @@ import { folderOf } from '../../../protocol/records/job/job-id.ts'
 import {
   type AccountClaims,
   type AccountTokens,
+  accountAudience,
   isMeantAsAccountToken,
   userOfAccount,
 } from '../../cluster/identity/account-token.ts'
@@ -35,6 +36,17 @@ export function identify(token: string, sources: TokenSources): Caller | undefin
     return { kind: 'owner', name: 'cluster token', mark: markOf(token), ...everything }
   if (isMeantAsAccountToken(token)) return accountOf(token, sources)
   return isMeantAsAccessToken(token) ? holderOf(token, sources) : taskOf(token, sources)
+}
+
+/** Like `identify`, for a token that another server has received. It knows no token of the cluster or of a task. */
+export function identifyFor(
+  token: string,
+  audiences: readonly string[],
+  sources: TokenSources,
+): Caller | undefined {
+  if (isMeantAsAccountToken(token)) return accountOf(token, sources, audiences)
+  const isTaken = isMeantAsAccessToken(token) && audiences.includes(accountAudience)
+  return isTaken ? holderOf(token, sources) : undefined
 }
 
 /**
@@ -69,8 +81,12 @@ function startedView(sources: TokenSources): ReturnType<TokenSources['view']> {
 }
 
 /** An account has no role, and never reaches a node. */
-function accountOf(token: string, sources: TokenSources): Caller | undefined {
-  const claims = sources.accounts?.claimsIn(token)
+function accountOf(
+  token: string,
+  sources: TokenSources,
+  audiences?: readonly string[],
+): Caller | undefined {
+  const claims = sources.accounts?.claimsIn(token, audiences)
   if (claims === undefined) return undefined
   const user = userOfAccount(claims)
   const ending = endingOf(claims, startedView(sources), sources)

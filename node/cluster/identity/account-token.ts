@@ -22,6 +22,8 @@ export interface AccountClaims extends Account {
   readonly expiresAt?: Millis | undefined
   /** The folders of whoever has made it. No binding leads beyond them. */
   readonly folders?: string[] | undefined
+  /** The servers that may accept it. If it is left out, that is only this cluster's API. */
+  readonly audiences?: readonly string[] | undefined
 }
 
 export const accountAudience = 'https://kubernetes.default.svc.cluster.local'
@@ -55,25 +57,35 @@ export class AccountTokens {
   }
 
   sign(claims: AccountClaims): string {
-    const { namespace, name, uid, expiresAt } = claims
+    const { namespace, name, uid, expiresAt, audiences = [accountAudience] } = claims
+    // Earlier releases check no audience. They must not find the claims of a token that is only for other servers.
+    const field = audiences.includes(accountAudience) ? 'starling' : 'foreign'
     const signed = `${head}${encoded({
-      ...{ iss: accountAudience, aud: [accountAudience], sub: userOfAccount(claims) },
+      iss: accountAudience,
+      aud: audiences,
+      sub: userOfAccount(claims),
       ...(expiresAt !== undefined && { exp: Math.floor(expiresAt / 1000) }),
       'kubernetes.io': { namespace, serviceaccount: { name, uid } },
       signer: this.#init.self,
-      starling: claims,
+      [field]: claims,
     })}`
     const signature = this.#init.seal.sign(Buffer.from(signed))
     return `${signed}.${Buffer.from(signature).toString('base64url')}`
   }
 
-  /** Returns undefined unless a trusted node has signed the token. It may have ended since. */
-  claimsIn(token: string): AccountClaims | undefined {
+  /** Returns undefined unless a trusted node has signed the token for one of the audiences. It may have ended since. */
+  claimsIn(
+    token: string,
+    audiences: readonly string[] = [accountAudience],
+  ): AccountClaims | undefined {
     const [, signed = '', payload = '', signature = ''] = form.exec(token) ?? []
-    const { signer, starling } = isMeantAsAccountToken(token) ? decoded(payload) : {}
+    const { signer, starling, foreign } = isMeantAsAccountToken(token) ? decoded(payload) : {}
     if (typeof signer !== 'string' || !this.#init.isTrusted(signer)) return undefined
+    const claims = starling ?? foreign
+    const own = claims?.audiences ?? [accountAudience]
+    if (!Array.isArray(own) || !audiences.some((each) => own.includes(each))) return undefined
     const proof = Buffer.from(signature, 'base64url')
-    return this.#init.seal.verify(signer, Buffer.from(signed), proof) ? starling : undefined
+    return this.#init.seal.verify(signer, Buffer.from(signed), proof) ? claims : undefined
   }
 }
 
@@ -81,7 +93,13 @@ export function isMeantAsAccountToken(token: string): boolean {
   return token.startsWith(head)
 }
 
-function decoded(payload: string): { signer?: unknown; starling?: AccountClaims } {
+interface Payload {
+  readonly signer?: unknown
+  readonly starling?: AccountClaims
+  readonly foreign?: AccountClaims
+}
+
+function decoded(payload: string): Payload {
   try {
     return JSON.parse(Buffer.from(payload, 'base64url').toString()) ?? {}
   } catch {

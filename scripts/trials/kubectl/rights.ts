@@ -95,8 +95,9 @@ const pods: Step[] = [
     k exec by-hand -- kubectl auth whoami`, /No such file.*serviceaccount:shop:robot/s],
   [`t=$(k exec by-hand -- cat ${place}/token); as alice --token $t get cm two; k delete pod by-hand without
     soon 'expired when its pod ended' as alice --token $t get cm two`, /two +0.*logged in/s],
-  [`t=$(as dev create token robot); as alice --token $t get cm two; not as dev create token robot --audience vault`,
-    /two +0.*spec.audiences/s],
+  [`t=$(as dev create token robot); as alice --token $t get cm two; t=$(as dev create token robot --audience vault)
+    not as alice --token $t get cm two`,
+    /two +0.*must be logged in/s],
   [`t=$(as dev create token robot); k create clusterrolebinding robot --clusterrole edit --serviceaccount shop:robot
     soon vault inside -n bank get secrets; not as alice --token $t -n bank get secrets`,
     /Warning: subjects\[0\] reaches beyond.*vault +Opaque.*is for shop\//s],

@@ -84,9 +84,9 @@ const refused: [string, object, number, RegExp][] = [
   [policy, named('closed'), 403, /cannot restrict/],
   [
     `${core}/secrets`,
-    named('x', { data: { a: randomBytes(600_000).toString('base64') } }),
+    named('x', { data: { a: randomBytes(2 ** 20 + 1).toString('base64') } }),
     422,
-    /split it|at most/,
+    /may not be more than 1048576 bytes/,
   ],
 ]
 

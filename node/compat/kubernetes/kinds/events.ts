@@ -1,18 +1,41 @@
-/** Events. Nobody records them: they are what the records of allocations tell now, so they go with their pods. */
+/**
+ * Events. Those of pods are computed from the records of allocations, so they go with their pods. Those that clients
+ * write are stored for an hour.
+ */
+
 import { stampAt } from '../../../../protocol/base/id.ts'
 import type { TaskStatus } from '../../../../protocol/records/allocation.ts'
 import { uidOf } from '../../shared/uid.ts'
-import { referenceTo, timeOf } from '../objects/object.ts'
+import { type KubeObject, referenceTo, timeOf } from '../objects/object.ts'
+import { withCode } from '../objects/refusals.ts'
 import type { State } from '../store/state.ts'
+import type { Plan } from '../store/submit.ts'
 import { since } from './columns.ts'
 import { waitingReason, whyItWaits } from './pod-status.ts'
 import { type HeldPod, isTerminating, pods, podsAt } from './pods.ts'
 import { type Held, type Resource, storedKind } from './resource.ts'
 
-const { stems, objectsAt, write, remove } = storedKind('v1', 'Event', 'events')
+const stored = storedKind('v1', 'Event', 'events')
+const { stems, objectsAt, remove } = stored
+
+/** As in Kubernetes. */
+export const eventsKeptMs = 3_600_000
+/** Every agent holds them, and their deletions for a day: 24 × 2,000 of the cluster's 300,000 records. */
+export const storedEventsMax = 2000
+
+function write(state: State, event: KubeObject, held: Held | undefined): Plan {
+  if (held === undefined && state.documents.keysOf('events').length >= storedEventsMax)
+    throw withCode(429, `the cluster already keeps ${storedEventsMax} events of the last hour`)
+  return stored.write(state, event)
+}
 
 export const events: Resource = {
-  ...{ apiVersion: 'v1', kind: 'Event', plural: 'events', shortNames: ['ev'], write, remove },
+  apiVersion: 'v1',
+  kind: 'Event',
+  plural: 'events',
+  shortNames: ['ev'],
+  write,
+  remove,
   fields: [
     ...['kind', 'name', 'namespace', 'uid', 'apiVersion', 'fieldPath'].map(
       (field) => `involvedObject.${field}`,
@@ -20,7 +43,7 @@ export const events: Resource = {
     ...['reason', 'type', 'reportingComponent'],
   ],
   columns: [
-    ['Last Seen', ({ lastTimestamp }, now) => since(lastTimestamp, now)],
+    ['Last Seen', (event, now) => since(lastSeen(event), now)],
     ['Type', ({ type }) => type],
     ['Reason', ({ reason }) => reason],
     ['Object', ({ involvedObject: it }) => `${it?.kind?.toLowerCase()}/${it?.name}`],
@@ -35,6 +58,10 @@ export const events: Resource = {
       happeningsOf(state, pod).map((each) => eventOf(pod, each)),
     ),
   ],
+}
+
+function lastSeen({ series, lastTimestamp, eventTime, metadata }: KubeObject): string {
+  return series?.lastObservedTime ?? lastTimestamp ?? eventTime ?? metadata.creationTimestamp
 }
 
 interface Happening {

@@ -1,4 +1,5 @@
 /** All kinds that are served. Of two versions of a group the first is the preferred one. */
+
 import type { KubeObject } from '../objects/object.ts'
 import { autoscalers, fromFirstAutoscaler, toFirstAutoscaler } from './autoscalers.ts'
 import { cronJobs, jobs } from './batches.ts'
@@ -10,6 +11,7 @@ import { events } from './events.ts'
 import { ingresses, toFirstIngress } from './ingresses.ts'
 import { namespaces } from './namespaces.ts'
 import { networkPolicies } from './network-policies.ts'
+import { fromNewEvent, newEventField, toNewEvent } from './new-events.ts'
 import { nodes } from './nodes.ts'
 import { pods } from './pods.ts'
 import { priorityClasses, resourceQuotas } from './quotas.ts'
@@ -55,6 +57,15 @@ export const currentResources: readonly Resource[] = [
 export const resources: readonly Resource[] = [
   ...currentResources,
   olderVersion(autoscalers, 'autoscaling/v1', toFirstAutoscaler, fromFirstAutoscaler),
+  {
+    ...olderVersion(events, 'events.k8s.io/v1', toNewEvent, fromNewEvent),
+    fields: events.fields!.map(newEventField),
+    columns: events.columns.map(([name, cell, ...wide]) => [
+      name,
+      (event, now) => cell(fromNewEvent(event), now),
+      ...wide,
+    ]),
+  },
   // kubectl 1.20 knows no other version of these.
   olderVersion(cronJobs, 'batch/v1beta1'),
   olderVersion(budgets, 'policy/v1beta1'),

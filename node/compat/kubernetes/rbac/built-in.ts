@@ -24,6 +24,7 @@ const view = rules(readVerbs, {
   autoscaling: 'horizontalpodautoscalers',
   batch: 'cronjobs cronjobs/status jobs jobs/status',
   'discovery.k8s.io': 'endpointslices',
+  'events.k8s.io': 'events',
   extensions: 'ingresses',
   'metrics.k8s.io': 'pods',
   'networking.k8s.io': 'ingresses networkpolicies',
@@ -43,13 +44,22 @@ const edit = [
     apps: 'daemonsets deployments deployments/scale replicasets replicasets/scale statefulsets statefulsets/scale',
     autoscaling: 'horizontalpodautoscalers',
     batch: 'cronjobs jobs',
+    'events.k8s.io': 'events',
     extensions: 'ingresses',
     'networking.k8s.io': 'ingresses networkpolicies',
     policy: 'poddisruptionbudgets',
   }),
 ]
 
-const admin = rules([...readVerbs, ...writeVerbs], { [rbacGroup]: 'rolebindings roles' })
+const admin = [
+  ...rules([...readVerbs, ...writeVerbs], { [rbacGroup]: 'rolebindings roles' }),
+  ...rules(['create'], { 'authorization.k8s.io': 'localsubjectaccessreviews' }),
+]
+
+const authDelegator = rules(['create'], {
+  'authentication.k8s.io': 'tokenreviews',
+  'authorization.k8s.io': 'subjectaccessreviews',
+})
 
 function builtIn(kind: string, name: string, labels: Fields, rest: Fields): KubeObject {
   const metadata = {
@@ -77,6 +87,7 @@ export const builtInRoles: readonly KubeObject[] = [
   ...aggregate('edit', edit, partOf('admin')),
   ...aggregate('admin', admin, {}),
   builtIn('ClusterRole', 'cluster-admin', {}, { rules: everything }),
+  builtIn('ClusterRole', 'system:auth-delegator', {}, { rules: authDelegator }),
 ]
 
 /** No token is in this group. It is there for `kubectl --as-group`. */

@@ -45,6 +45,17 @@ export function allowsSome({ verbs, apiGroups, resources = [] }: Rule, wish: Wis
   )
 }
 
+/** A URL of the rule that ends with `*` stands for all that begin with it. */
+export function allowsUrl(
+  { verbs, nonResourceURLs = [] }: Rule,
+  verb: string,
+  path: string,
+): boolean {
+  const covers = (url: string) =>
+    url === path || (url.endsWith('*') && path.startsWith(url.slice(0, -1)))
+  return has(verbs, verb) && nonResourceURLs.some(covers)
+}
+
 function has(all: readonly string[] = [], one: string): boolean {
   return all.includes('*') || all.includes(one)
 }

@@ -117,6 +117,7 @@ function isLeftOut(value: Json, { shape, zero }: Field): boolean {
 /** Go reads a null in a list or a map as the zero of its type. */
 function zeroOf(type: string): Json {
   if (type === 'string' || type === 'bytes') return ''
+  if (type === 'strings') return []
   return type.includes('.') || type === 'any' ? {} : 0
 }
 
@@ -137,6 +138,10 @@ const isTime = (value: Json): value is string =>
 const scalars: { readonly [type: string]: Scalar } = {
   any: { wanted: 'a value', read: (value) => value },
   string: { wanted: 'a string: put quotes around it', read: when(isText) },
+  strings: {
+    wanted: 'a list of strings',
+    read: when((value) => Array.isArray(value) && value.every(isText)),
+  },
   boolean: { wanted: 'true or false', read: when((value) => typeof value === 'boolean') },
   int32: { wanted: 'a whole number of at most 32 bits, without quotes', read: when(isInt32) },
   int64: { wanted: 'a whole number, without quotes', read: when(Number.isInteger) },

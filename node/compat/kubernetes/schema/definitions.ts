@@ -15,6 +15,7 @@ const plainScalars: { readonly [type: string]: JsonObject } = {
   bytes: { type: 'string', format: 'byte' },
   time: { type: 'string', format: 'date-time' },
   microtime: { type: 'string', format: 'date-time' },
+  strings: { type: 'array', items: { type: 'string' } },
   any: { type: 'object' },
 }
 

@@ -109,6 +109,8 @@ function decodeValue(value: Value | undefined, type: string): Json {
     case 'time':
     case 'microtime':
       return decodeTime(split(value), type)
+    case 'strings':
+      return (split(value).get(1) ?? []).map(textOf)
     case 'any':
       return JSON.parse(textOf(last(split(value), 1)) || 'null')
     default:

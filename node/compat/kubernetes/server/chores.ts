@@ -13,6 +13,7 @@ import { kinds } from '../../../../protocol/records/kinds.ts'
 import type { Reading } from '../../shared/reading.ts'
 import { uidOf } from '../../shared/uid.ts'
 import { claimChores, claims, claimsAround } from '../kinds/claims.ts'
+import { eventsKeptMs } from '../kinds/events.ts'
 import { keyOf } from '../objects/object.ts'
 import { alignmentOf } from '../store/align.ts'
 import { parseDocumentName, type Stored } from '../store/documents.ts'
@@ -163,6 +164,9 @@ async function litterOf(store: Store, reading: Reading<State>): Promise<Litter[]
   const podNotes = documents.storedAs('pods').filter(isOld)
   const runNotes = documents.storedAs('runs').filter(isOld)
   const others = [...view.documents(intentsPrefix), ...strayRouting(store.state())].filter(isOld)
+  const events = documents
+    .storedAs('events')
+    .filter(({ stamp }) => stamp < stampAt(now - eventsKeptMs))
   const pods = new Set(
     await reading.flatMap(podNotes.length > 0 ? view.placedJobIds() : [], (job, state) =>
       allocationsOf(state, job).map(({ body }) => uidOf(body.id)),
@@ -178,6 +182,7 @@ async function litterOf(store: Store, reading: Reading<State>): Promise<Litter[]
     ...(await reading.filter(podNotes, (note) => !pods.has(note.content().object.metadata.uid))),
     ...(await reading.filter(runNotes, (note, state) => !hasRun(state, note))),
     ...ofStopped,
+    ...events,
     ...others,
   ]
 }

@@ -74,6 +74,7 @@ function inTurn<T>(
 
 /** Controllers elect their leaders with Leases, or with conditional writes of other objects. */
 export function quorumOf(call: Call): Command['quorum'] {
+  if (call.resource.kind === 'Event') return undefined
   const isLock =
     call.resource.kind === 'Lease' ||
     (callerOf(call.request).kind === 'account' && isConditional(call))

@@ -9,6 +9,7 @@ import { forbidden, notFound } from '../objects/refusals.ts'
 import { checkFields } from '../schema/check.ts'
 import type { State } from '../store/state.ts'
 import { type Asked, bodyOf, objectIn } from './call.ts'
+import { localReview, subjectReview, tokenReview } from './delegated-reviews.ts'
 import { metrics } from './metrics.ts'
 import { accessReview, rulesReview, selfReview } from './reviews.ts'
 
@@ -26,7 +27,7 @@ export interface Extension {
 function review(
   apiVersion: string,
   kind: string,
-  statusOf: (state: State, caller: Caller, spec: Fields) => Fields,
+  statusOf: (state: State, caller: Caller, spec: Fields, asked: Asked) => Fields,
 ): Extension {
   const POST = (asked: Asked) => {
     const { object } = checkFields({ apiVersion, kind }, bodyOf(asked), 'Ignore')
@@ -35,7 +36,12 @@ function review(
       ...object,
       apiVersion,
       kind,
-      status: statusOf(asked.store.state(), callerOf(asked.request), (object as Fields).spec ?? {}),
+      status: statusOf(
+        asked.store.state(),
+        callerOf(asked.request),
+        (object as Fields).spec ?? {},
+        asked,
+      ),
     }
   }
   return {
@@ -77,6 +83,12 @@ export const extensions: readonly Extension[] = [
   review('authorization.k8s.io/v1', 'SelfSubjectAccessReview', accessReview),
   review('authorization.k8s.io/v1', 'SelfSubjectRulesReview', rulesReview),
   review('authentication.k8s.io/v1', 'SelfSubjectReview', selfReview),
+  review('authentication.k8s.io/v1', 'TokenReview', tokenReview),
+  review('authorization.k8s.io/v1', 'SubjectAccessReview', subjectReview),
+  {
+    ...review('authorization.k8s.io/v1', 'LocalSubjectAccessReview', localReview),
+    isGlobal: false,
+  },
   {
     ...refused('apiextensions.k8s.io/v1', 'CustomResourceDefinition', noCustomKinds),
     shortNames: ['crd', 'crds'],

@@ -54,6 +54,9 @@ const tokenRequest = { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenReque
 /** The shortest is that of Kubernetes, and the longest that of access tokens. */
 const seconds = { least: 600, usual: 3600, most: 365 * 86_400 }
 
+/** A token has them twice, and must fit into a header. */
+const audiencesLengthMax = 2048
+
 /** The new token has the folders of its maker, and ends with the token or the pod with which it was made. */
 export function createToken(call: Call): Fields {
   const [caller, state] = [callerOf(call.request), call.store.state()]
@@ -70,11 +73,12 @@ export function createToken(call: Call): Fields {
     mark = caller.mark,
   } = caller.claims ?? {}
   const bounds = { expiresAt, parent, allocation, mark, folders: caller.folders ?? undefined }
-  const token = call.backend.accounts!.sign({ namespace, name, uid, ...bounds })
+  const audiences: string[] | undefined = spec.audiences?.length ? spec.audiences : undefined
+  const token = call.backend.accounts!.sign({ namespace, name, uid, audiences, ...bounds })
   call.reply.code(201)
   return {
     ...{ ...tokenRequest, metadata: { name, namespace } },
-    spec: { audiences: [accountAudience], expirationSeconds },
+    spec: { audiences: audiences ?? [accountAudience], expirationSeconds },
     status: { token: isDryRun(call) ? '' : token, expirationTimestamp: timeAt(expiresAt) },
   }
 }
@@ -82,8 +86,8 @@ export function createToken(call: Call): Fields {
 function refusalsOf({ audiences, boundObjectRef, expirationSeconds }: Fields) {
   const messages = {
     audiences:
-      audiences?.some((each: string) => each !== accountAudience) &&
-      'Invalid value: nobody but this API can check a token, so leave out --audience',
+      JSON.stringify(audiences ?? []).length > audiencesLengthMax &&
+      `Too long: all audiences together may have ${audiencesLengthMax} characters`,
     boundObjectRef:
       boundObjectRef &&
       'Invalid value: a token is valid until it expires or its account is deleted, so leave this out',

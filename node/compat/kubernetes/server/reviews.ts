@@ -72,7 +72,14 @@ function rulesOfRole(state: State, grant: Grant, namespace: string): Rule[] {
   }))
 }
 
+export const roleKey = 'starling/role'
+export const foldersKey = 'starling/folders'
+
 export function selfReview(_: State, grant: Grant): Fields {
-  const extra = { 'starling/role': [grant.role], 'starling/folders': grant.folders ?? ['*'] }
-  return { userInfo: { username: userNameOf(grant), groups: groupsOf(grant), extra } }
+  return { userInfo: userInfoOf(grant) }
+}
+
+export function userInfoOf(grant: Grant): Fields {
+  const extra = { [roleKey]: [grant.role], [foldersKey]: grant.folders ?? ['*'] }
+  return { username: userNameOf(grant), groups: groupsOf(grant), extra }
 }

@@ -56,7 +56,7 @@ export function settingsOf(written: JsonObject, id = '00000000'): Settings {
     return { ...nothing, [kind === 'Secret' ? 'secrets' : 'variables']: values }
   object.refuse(
     'data',
-    `must take at most ${bundleLengthMax / 1024} KiB with its keys, in base64: split the ${kind}, or put the files into the image`,
+    `must take at most ${bundleLengthMax / 1024} KiB with its keys, in base64: split the ${kind}`,
   )
   return nothing
 }

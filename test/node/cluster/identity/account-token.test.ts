@@ -28,6 +28,12 @@ tokens(
     assert.is(checker.accounts.claimsIn(token), undefined)
     trusted.add(signer.self)
     assert.equal(checker.accounts.claimsIn(token), claims)
+    const foreign = signer.accounts.sign({ ...claims, audiences: ['vault'] })
+    assert.is(checker.accounts.claimsIn(foreign), undefined)
+    assert.is(checker.accounts.claimsIn(token, ['vault']), undefined)
+    assert.is(checker.accounts.claimsIn(foreign, ['other', 'vault'])?.name, 'robot')
+    const payload = JSON.parse(Buffer.from(foreign.split('.')[1], 'base64url').toString())
+    assert.is(payload.starling, undefined, 'earlier releases would accept it')
     const forged = (await node(signer.self)).accounts.sign(claims)
     for (const wrong of [
       forged,
