@@ -14,6 +14,10 @@ const release = '35.0'
 const kinds = {
   v1: `ConfigMap Endpoints Event LimitRange Namespace Node PersistentVolume PersistentVolumeClaim Pod PodTemplate
     ReplicationController ResourceQuota Secret Service ServiceAccount DeleteOptions`,
+  'admissionregistration.k8s.io/v1': `MutatingWebhookConfiguration ValidatingAdmissionPolicy
+    ValidatingAdmissionPolicyBinding ValidatingWebhookConfiguration`,
+  'apiextensions.k8s.io/v1': 'CustomResourceDefinition',
+  'apiregistration.k8s.io/v1': 'APIService',
   'apps/v1': 'ControllerRevision DaemonSet Deployment ReplicaSet StatefulSet',
   'authentication.k8s.io/v1': 'SelfSubjectReview TokenRequest TokenReview',
   'authorization.k8s.io/v1':
@@ -39,6 +43,9 @@ const scalars: { [name: string]: string } = {
   IntOrString: 'int-or-string',
   RawExtension: 'any',
   FieldsV1: 'any',
+  JSON: 'json',
+  // Kubernetes refuses the fields that have this type.
+  JSONSchemaPropsOrStringArray: 'json',
 }
 
 /** A description keeps as many whole sentences as fit into this, and at least one. Clients parse them at each apply. */
@@ -65,6 +72,11 @@ function download(module: string): string {
 
 const api = download(`k8s.io/api@v0.${release}`)
 const machinery = download(`k8s.io/apimachinery@v0.${release}`)
+const directories: { readonly [group: string]: string } = {
+  meta: `${machinery}/pkg/apis`,
+  apiextensions: `${download(`k8s.io/apiextensions-apiserver@v0.${release}`)}/pkg/apis`,
+  apiregistration: `${download(`k8s.io/kube-aggregator@v0.${release}`)}/pkg/apis`,
+}
 const documents = `${download(`k8s.io/kubernetes@v1.${release}`)}/api/openapi-spec/v3/*.json`
 
 /** `io.k8s.api.core.v1.Pod` is `core.v1.Pod`. */
@@ -86,9 +98,10 @@ interface GoField {
 
 function goFieldsOf(type: string): GoField[] {
   const [group, version, name] = type.split('.')
-  const directory = group === 'meta' ? `${machinery}/pkg/apis` : api
+  const directory = directories[group!] ?? api
   const files = globSync(`${directory}/${group}/${version}/types*.go`)
   const source = files.map((path) => readFileSync(path, 'utf8')).join('\n')
+  if (source.includes(`\ntype ${name} struct{}\n`)) return []
   const body = new RegExp(`^type ${name} struct \\{$([^]*?)^\\}`, 'm').exec(source)?.[1]
   if (body === undefined) throw new Error(`${type} has no struct`)
   return [...body.matchAll(/^\t(?:\w+ +)?([^\s/]+) +`(.*)`/gm)].flatMap(([, goType, tags]) => {
@@ -104,6 +117,7 @@ function typeOf(schema: Schema): string {
   const reference = (schema.allOf?.[0] ?? schema).$ref
   if (reference !== undefined) return scalars[reference.split('.').at(-1)!] ?? shortName(reference)
   if (schema.type === 'integer') return schema.format!
+  if (schema.type === 'number') return 'double'
   if (schema.type === 'array') return 'strings'
   return schema.format === 'byte' ? 'bytes' : schema.type!
 }
@@ -112,6 +126,14 @@ function fieldOf({ goType, name, number, omitsEmpty }: GoField, owner: Schema): 
   const schema = owner.properties![name]!
   const extension = (key: string) => schema[`x-kubernetes-${key}`]
   const isPointer = goType.startsWith('*')
+  // These two are unions in JSON, and messages around a schema in protobuf. Kubernetes refuses a list of schemas.
+  const inner = {
+    type: 'apiextensions.v1.JSONSchemaProps',
+    within: [number],
+    zero: 'pointer',
+  } as const
+  if (goType === '*JSONSchemaPropsOrArray') return { ...inner, number: 1 }
+  if (goType === '*JSONSchemaPropsOrBool') return { ...inner, number: 2, orBoolean: true }
   return {
     number,
     type: typeOf(schema.items ?? schema.additionalProperties ?? schema),
@@ -144,10 +166,10 @@ function add(type: string): void {
   const schema = schemas.get(type)!
   const fields = fieldsOf(type, schema)
   const typeMeta = ['apiVersion', 'kind'].filter(
-    (name) => schema.properties![name] && !fields.some(([other]) => other === name),
+    (name) => schema.properties?.[name] && !fields.some(([other]) => other === name),
   )
   for (const name of typeMeta) fields.unshift([name, { number: 0, type: 'string' }])
-  if (fields.length !== Object.keys(schema.properties!).length)
+  if (fields.length !== Object.keys(schema.properties ?? {}).length)
     throw new Error(`the struct and the schema of ${type} differ`)
   const isAtomic = schema['x-kubernetes-map-type'] === 'atomic'
   types.set(type, { ...(isAtomic && { atomic: true }), fields: Object.fromEntries(fields) })

@@ -49,6 +49,7 @@ const identifiers = {
   authorityKey: identifier('551d23'),
   extendedKeyUsage: identifier('551d25'),
   serverAuthentication: identifier('2b06010505070301'),
+  clientAuthentication: identifier('2b06010505070302'),
 }
 
 /** Clocks may be wrong by years. A certificate ends when its authority is no longer trusted, and not by a date. */
@@ -60,7 +61,7 @@ const always = sequence(
 /**
  * Returns the certificate in PEM. The same arguments give the same bytes (RFC 6979).
  *
- * @param hosts are the names and addresses of a server. Without them the subject is an authority.
+ * @param hosts are the names and addresses of a server. An empty list makes it a client, and none an authority.
  */
 export function certify(subject: Holder, issuer: Holder, hosts?: readonly string[]): string {
   const algorithm = sequence(identifiers.ecdsaWithSha256)
@@ -68,7 +69,7 @@ export function certify(subject: Holder, issuer: Holder, hosts?: readonly string
   const extensions = sequence(
     extension(identifiers.subjectKey, der(tags.octets, keyId(subject))),
     extension(identifiers.authorityKey, sequence(der(0x80, keyId(issuer)))),
-    ...(hosts === undefined ? authorityExtensions() : serverExtensions(hosts)),
+    ...(hosts === undefined ? authorityExtensions() : leafExtensions(hosts)),
   )
   const signed = sequence(
     der(0xa0, der(tags.integer, Buffer.of(2))),
@@ -119,13 +120,19 @@ function authorityExtensions(): Buffer[] {
   ]
 }
 
-function serverExtensions(hosts: readonly string[]): Buffer[] {
+function leafExtensions(hosts: readonly string[]): Buffer[] {
   const signsHandshakes = der(tags.bits, Buffer.of(7, 0x80))
+  const usage = extension(identifiers.keyUsage, signsHandshakes, true)
+  if (hosts.length === 0)
+    return [
+      usage,
+      extension(identifiers.extendedKeyUsage, sequence(identifiers.clientAuthentication)),
+    ]
   const names = hosts.map((host) =>
     isIP(host) ? der(0x87, addressBytes(host)) : der(0x82, Buffer.from(host)),
   )
   return [
-    extension(identifiers.keyUsage, signsHandshakes, true),
+    usage,
     extension(identifiers.extendedKeyUsage, sequence(identifiers.serverAuthentication)),
     extension(identifiers.alternativeNames, sequence(...names)),
   ]

@@ -116,6 +116,10 @@ export class TermIndex<T = Job> {
     return [...(this.#byTerm.get(term) ?? none)].sort(compareText)
   }
 
+  termsOf(id: JobId): readonly string[] {
+    return this.#byJob.get(id) ?? none
+  }
+
   countWith(term: string): number {
     return this.#byTerm.get(term)?.size ?? 0
   }

@@ -80,7 +80,7 @@ const refused: [string, object, number, RegExp][] = [
     /namespaces "absent"/,
   ],
   [`${core}/services`, service('web'), 409, /already exists/],
-  ['/apis/apiextensions.k8s.io/v1/customresourcedefinitions', named('a.b'), 403, /--skip-crds/],
+  ['/apis/apiextensions.k8s.io/v1/customresourcedefinitions', named('a.b'), 422, /spec.group/],
   [policy, named('closed'), 403, /cannot restrict/],
   [
     `${core}/secrets`,

@@ -3,12 +3,14 @@
 import type { Millis, Stamp } from '../../../../protocol/base/id.ts'
 import { type KubeObject, type Named, namedBy } from '../objects/object.ts'
 import type { Naming } from '../objects/refusals.ts'
+import type { KindName } from '../schema/types.ts'
 import { documentOf, type Stored } from '../store/documents.ts'
 import type { Recent } from '../store/recent.ts'
 import type { Scope, State } from '../store/state.ts'
 import type { Stems } from '../store/stems.ts'
 import type { Store } from '../store/store.ts'
 import type { Plan } from '../store/submit.ts'
+import type { Remark } from '../translate/fields.ts'
 
 export interface Held {
   /** It has its status, and no `resourceVersion` yet. */
@@ -27,12 +29,41 @@ export interface Deletion {
   readonly isForced: boolean
   /** What the object owns is to stay. */
   readonly isOrphaning?: boolean
+  /** The object is to stay until what it owns is gone. */
+  readonly isForeground?: boolean
 }
 
 /** The heading, and what is printed under it. With `wide` it is printed only for `-o wide`. */
-export type Column = readonly [string, (object: KubeObject, now: Millis) => unknown, 'wide'?]
+export type Column = readonly [
+  string,
+  (object: KubeObject, now: Millis) => unknown,
+  ('wide' | undefined)?,
+  ColumnType?,
+]
 
-export interface Resource extends Naming {
+/** The cells of a column without this are turned into strings. */
+export interface ColumnType {
+  readonly type: string
+  readonly format: string
+  readonly description: string
+}
+
+/** Where the subresource `scale` finds its fields, such as `.spec.replicas`. */
+export interface ScalePaths {
+  readonly specReplicasPath: string
+  readonly statusReplicasPath: string
+  readonly labelSelectorPath?: string
+}
+
+export interface Resource extends Naming, KindName {
+  /** The plural in the names of its documents, if that is another. */
+  readonly storedAs?: string
+  readonly singular?: string
+  readonly listKind?: string
+  readonly categories?: readonly string[]
+  readonly scale?: ScalePaths
+  /** Every request gets this warning. */
+  readonly warning?: string | undefined
   /** Its objects belong to the whole cluster, and to no namespace. */
   readonly isGlobal?: boolean
   /** Only clients that ask for discovery in its plain form are told of it, so that no chart chooses it. */
@@ -60,6 +91,12 @@ export interface Resource extends Naming {
    * different stems, the one with the longer stem counts.
    */
   objectsAt(state: State, stem: Named): readonly Held[]
+  /** It takes the place of objects/defaults.ts. */
+  withDefaults?(object: KubeObject): KubeObject
+  /** A validation that may take long. Other writes go on meanwhile. */
+  check?(object: KubeObject, live: KubeObject | undefined): Promise<Remark[]>
+  /** Returns a finalizer that the object gets when it is deleted. The garbage collector takes it away. */
+  finalizerOf?(state: State, held: Held): string | undefined
   /** It is left out if clients cannot write the kind. The object is valid and complete. Throws a StatusError. */
   write?(state: State, object: KubeObject, held: Held | undefined): Plan
   /** Whether a write that changes nothing has something to do all the same. */

@@ -1,9 +1,9 @@
 /** Roles and bindings as objects. `rbac/` decides by them. */
 
-import { type KubeObject, namedBy } from '../objects/object.ts'
+import { type KubeObject, keyOf, namedBy } from '../objects/object.ts'
 import { forbidden, invalid } from '../objects/refusals.ts'
 import { rulesOfRole } from '../rbac/bindings.ts'
-import { builtInBindings, builtInRoles } from '../rbac/built-in.ts'
+import { builtInBindings, builtInNamespacedRoles, builtInRoles } from '../rbac/built-in.ts'
 import { refusalsOf, warningsOf } from '../rbac/remarks.ts'
 import { rbacGroup } from '../rbac/rules.ts'
 import type { State } from '../store/state.ts'
@@ -15,8 +15,9 @@ const role: Column = ['Role', ({ roleRef }) => `${roleRef?.kind}/${roleRef?.name
 
 function rbacKind(kind: string, builtIn: readonly KubeObject[] = []): Resource {
   const stored = storedKind(`${rbacGroup}/v1`, kind, `${kind.toLowerCase()}s`)
-  const requireOwn = ({ metadata: { name } }: KubeObject) => {
-    if (builtIn.some(({ metadata }) => metadata.name === name))
+  const requireOwn = (object: KubeObject) => {
+    const { name } = object.metadata
+    if (builtIn.some((each) => keyOf(namedBy(each)) === keyOf(namedBy(object))))
       throw forbidden(
         stored,
         name,
@@ -33,7 +34,7 @@ function rbacKind(kind: string, builtIn: readonly KubeObject[] = []): Resource {
     objectsAt: (state, stem) =>
       [
         ...builtIn.flatMap((object) =>
-          object.metadata.name === stem.name ? { object, written: 1 } : [],
+          keyOf(namedBy(object)) === keyOf(stem) ? { object, written: 1 } : [],
         ),
         ...stored.objectsAt(state, stem),
       ].map((held) => withAggregate(state, held)),
@@ -56,7 +57,7 @@ function withAggregate(state: State, held: Held): Held {
 }
 
 export const rolesAndBindings: readonly Resource[] = [
-  rbacKind('Role'),
+  rbacKind('Role', builtInNamespacedRoles),
   rbacKind('RoleBinding'),
   rbacKind('ClusterRole', builtInRoles),
   rbacKind('ClusterRoleBinding', builtInBindings),

@@ -101,7 +101,7 @@ function checkAddress({ path, ip, about }: ListedAddress, family?: number): Rema
     : specialUseOf(ip)
   if (use !== undefined) return [wrong(path, ip, `may not be ${use}`)]
   if (!about.hostname || /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(about.hostname)) return []
-  const at = path.replace(/[^.]+$/, 'hostname')
+  const at = `${path.slice(0, path.lastIndexOf('.') + 1)}hostname`
   return [wrong(at, about.hostname, 'must be a lowercase RFC 1123 label')]
 }
 

@@ -50,6 +50,16 @@ export function conflict(of: Naming, name: string, why = modified): StatusError 
   return about(of, name, 409, 'Conflict', (it) => `Operation cannot be fulfilled on ${it}: ${why}`)
 }
 
+/** Kubernetes begins the message of each kind of cause with the same words. */
+const causeReasons = new Map([
+  ['Required value', 'FieldValueRequired'],
+  ['Unsupported value', 'FieldValueNotSupported'],
+  ['Duplicate value', 'FieldValueDuplicate'],
+  ['Forbidden', 'FieldValueForbidden'],
+  ['Too long', 'FieldValueTooLong'],
+  ['Too many', 'FieldValueTooMany'],
+])
+
 export function invalid(
   { apiVersion, kind }: Omit<Naming, 'plural'>,
   name: string,
@@ -57,7 +67,7 @@ export function invalid(
 ): StatusError {
   const causes = remarks.map(({ path: field, message }) => ({
     ...{ field, message },
-    reason: message.startsWith('Required') ? 'FieldValueRequired' : 'FieldValueInvalid',
+    reason: causeReasons.get(message.match(/^[A-Za-z ]+/)?.[0] ?? '') ?? 'FieldValueInvalid',
   }))
   const told = causes.map(({ field, message }) => `${field}: ${message}`)
   const all = told.length === 1 ? told[0] : `[${told.join(', ')}]`

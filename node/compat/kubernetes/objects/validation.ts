@@ -5,6 +5,7 @@
 import { isEqual } from '../../shared/json.ts'
 import type { Remark } from '../translate/fields.ts'
 import { checkEndpoints, checkSlice } from './endpoints.ts'
+import { builtInKind } from './groups.ts'
 import { type Fields, type KubeObject, type Labels, templateIn, without } from './object.ts'
 import { selects } from './selectors.ts'
 
@@ -51,7 +52,7 @@ function unless(holds: unknown, path: string, message: string): Remark[] {
 
 /** `object` has its defaults. `live` is what it replaces. */
 export function validate(object: KubeObject, live: KubeObject | undefined): Remark[] {
-  const { kind, metadata } = object
+  const [kind, { metadata }] = [builtInKind(object), object]
   const rule = /^(Namespace|Service)$/.test(kind) ? label : /Role/.test(kind) ? segment : subdomain
   return [
     ...(live === undefined ? follows(rule, 'metadata.name', metadata.name) : []),
@@ -59,9 +60,39 @@ export function validate(object: KubeObject, live: KubeObject | undefined): Rema
     ...Object.keys(metadata.annotations ?? {}).flatMap((key) =>
       follows(labelKey, 'metadata.annotations', key.toLowerCase()),
     ),
+    ...checkOwners(metadata.ownerReferences ?? []),
+    ...(live?.metadata.deletionTimestamp ? checkFinalizers(object, live) : []),
     ...(ofKinds[kind]?.(object, live) ?? []),
-    ...(live === undefined ? [] : checkChange(object, live)),
+    ...(live === undefined || kind === '' ? [] : checkChange(object, live)),
   ]
+}
+
+function checkOwners(owners: readonly Fields[]): Remark[] {
+  const path = 'metadata.ownerReferences'
+  const controllers = owners.filter(({ controller }) => controller)
+  return [
+    ...['apiVersion', 'kind', 'name', 'uid'].flatMap((field) =>
+      unless(
+        owners.every((owner) => owner[field]),
+        `${path}.${field}`,
+        'Invalid value: "": must not be empty',
+      ),
+    ),
+    ...unless(
+      controllers.length <= 1,
+      path,
+      'Invalid value: Only one reference can have Controller set to true',
+    ),
+  ]
+}
+
+function checkFinalizers({ metadata }: KubeObject, live: KubeObject): Remark[] {
+  const known = new Set(live.metadata.finalizers)
+  return unless(
+    (metadata.finalizers ?? []).every((each: string) => known.has(each)),
+    'metadata.finalizers',
+    'Forbidden: no new finalizers can be added if the object is being deleted',
+  )
 }
 
 function checkLabels(labels: Labels | undefined, path: string): Remark[] {

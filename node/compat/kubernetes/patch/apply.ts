@@ -19,6 +19,7 @@ import {
   readOwners,
   type Writer,
   withOwners,
+  writesStatus,
 } from './owners.ts'
 import { afterUpdate, emptyObject } from './update.ts'
 
@@ -40,10 +41,15 @@ export function applyObject(
   body: Json,
   { force, ...writer }: Writer & { readonly force: boolean },
 ): JsonObject {
-  const [shape, applied] = [shapeOf(kind), readApplied(kind, body)]
+  const [shape, applied] = [shapeOf(kind), readApplied(kind, body, writer)]
   const claims = claimsOf(applied, shape)
   const { apiVersion } = kind
-  const self: Owner = { ...writer, operation: 'Apply', apiVersion, fields: ownable(claims) }
+  const self: Owner = {
+    ...writer,
+    operation: 'Apply',
+    apiVersion,
+    fields: ownable(claims, kind, writer),
+  }
   const owners = ownersOf(kind, live, writer.time)
   const previous = owners.find((owner) => isSameOwner(owner, self))
   const others = owners.filter((owner) => owner !== previous)
@@ -51,7 +57,10 @@ export function applyObject(
   const owned = new Set([...claims, ...others.flatMap(({ fields }) => [...fields])])
   const merged = prune(merge(before, applied, shape), shape, previous?.fields ?? new Set(), owned)
   const { written, removed } = compare(before, merged, shape)
-  const isKubectl = writer.manager === 'kubectl' && Boolean(annotationsOf(before)[lastApplied])
+  const isKubectl =
+    writer.manager === 'kubectl' &&
+    !writer.subresource &&
+    Boolean(annotationsOf(before)[lastApplied])
   if (!force)
     refuseConflicts(others, isKubectl ? less(written, appliedByClient(kind, before)) : written)
   const after = checkFields(
@@ -65,12 +74,20 @@ export function applyObject(
   ])
 }
 
-function readApplied(kind: KindName, body: Json): JsonObject {
-  const { status: _, ...applied } = checkApplied(kind, body)
+function readApplied(kind: KindName, body: Json, writer: Writer): JsonObject {
+  const { status, ...applied } = checkApplied(kind, body)
   if (applied.apiVersion !== kind.apiVersion || applied.kind !== kind.kind)
     throw badRequest(`the object must have apiVersion ${kind.apiVersion} and kind ${kind.kind}`)
   if (managedFieldsOf(applied)) throw badRequest('metadata.managedFields must be nil: leave it out')
-  return { ...applied, metadata: applied.metadata ?? {} }
+  const rest = { ...applied, metadata: applied.metadata ?? {} }
+  if (!writesStatus(kind, writer)) return rest
+  const others = kind.status === 'inline' ? rest : { metadata: identityIn(rest.metadata) }
+  return { ...others, ...(status !== undefined && { status }) }
+}
+
+function identityIn(metadata: Json): JsonObject {
+  const isIdentity = ([name]: [string, Json]) => /^(name|namespace|uid|resourceVersion)$/.test(name)
+  return Object.fromEntries(Object.entries(metadata as JsonObject).filter(isIdentity))
 }
 
 /** The fields of an object without owners, such as a native job, belong to whoever has made it. */

@@ -8,7 +8,7 @@
 
 import { isEqual, isObject, type Json, type JsonObject, own } from '../../shared/json.ts'
 import { tooLarge } from '../schema/body.ts'
-import { childOf, elementOf, type Shape, structOf } from '../schema/types.ts'
+import { childOf, defaultOf, elementOf, isAtomic, type Shape } from '../schema/types.ts'
 
 export type Path = string
 export type FieldSet = ReadonlySet<Path>
@@ -37,9 +37,7 @@ export interface Part {
 /** The parts of a value by their steps, in order. Undefined if it is one value, which is replaced as a whole. */
 export function partsOf({ value, shape }: Part): Map<string, Part> | undefined {
   if (Array.isArray(value)) return shape.listType && elementsOf(value, shape)
-  const struct = structOf(shape.type)
-  const isAtomic = shape.atomic || (shape.shape !== 'map' && (struct?.atomic ?? true))
-  if (!isObject(value) || isAtomic) return undefined
+  if (!isObject(value) || isAtomic(shape)) return undefined
   const entries = Object.entries(value)
   return new Map(
     entries.map(([key, part]) => [`f:${key}`, { value: part, shape: childOf(shape, key) }]),
@@ -56,9 +54,10 @@ function elementsOf(list: Json[], shape: Shape): Map<string, Part> {
 }
 
 /** A key that is left out counts with its default, as the protocol of a port does. */
-function stepTo(element: Json, { keys, type }: Shape): string {
+function stepTo(element: Json, shape: Shape): string {
+  const { keys } = shape
   if (keys === undefined) return `v:${JSON.stringify(element)}`
-  const valueAt = (key: string) => own(element, key) ?? structOf(type)!.fields.get(key)!.default
+  const valueAt = (key: string) => own(element, key) ?? defaultOf(elementOf(shape), key)
   return `k:${JSON.stringify(Object.fromEntries(keys.toSorted().map((key) => [key, valueAt(key)])))}`
 }
 

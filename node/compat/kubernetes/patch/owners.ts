@@ -1,5 +1,6 @@
 /** Who owns which fields of an object: `metadata.managedFields`, read and written. */
 import { isEqual, isObject, type Json, type JsonObject, own } from '../../shared/json.ts'
+import type { KindName } from '../schema/types.ts'
 import { type FieldSet, type Path, pathTo, stepsOf } from './fields.ts'
 
 /** Who makes a request. */
@@ -71,12 +72,19 @@ function treeOf(fields: FieldSet): JsonObject {
   return root
 }
 
-/** The server writes these, so nobody owns them. It also computes all of `status`. */
+/** The server writes these, so nobody owns them. */
 const unowned =
-  /^\n"f:(apiVersion"|kind"|status"|metadata"($|\n"f:(name|namespace|uid|generation|resourceVersion|creationTimestamp|selfLink|managedFields)"))/
+  /^\n"f:(apiVersion"|kind"|metadata"($|\n"f:(name|namespace|uid|generation|resourceVersion|creationTimestamp|selfLink|managedFields)"))/
 
-export function ownable(fields: FieldSet): Set<Path> {
-  return new Set([...fields].filter((path) => !unowned.test(path)))
+/** Whether this write may change the status. It then changes nothing else, unless the status is inline. */
+export function writesStatus({ status }: KindName, { subresource }: Writer): boolean {
+  return status === 'inline' || (status === 'subresource' && subresource === 'status')
+}
+
+export function ownable(fields: FieldSet, kind: KindName, writer: Writer): Set<Path> {
+  const isWritable = (path: Path): boolean =>
+    kind.status === 'inline' || path.startsWith('\n"f:status"') === writesStatus(kind, writer)
+  return new Set([...fields].filter((path) => !unowned.test(path) && isWritable(path)))
 }
 
 export function less(fields: FieldSet, ...others: FieldSet[]): Set<Path> {
@@ -86,7 +94,8 @@ export function less(fields: FieldSet, ...others: FieldSet[]): Set<Path> {
 /** Returns the object with these owners, in the order of Kubernetes. One that owns nothing is left out. */
 export function withOwners(object: JsonObject, owners: readonly Owner[]): JsonObject {
   const { managedFields: _, ...metadata } = isObject(object.metadata) ? object.metadata : {}
-  const rank = (of: Owner) => [of.operation, of.time, of.manager, of.apiVersion].join('\0')
+  const rank = (of: Owner) =>
+    [of.operation, of.time, of.manager, of.apiVersion, of.subresource].join('\0')
   const managedFields = owners
     .filter(({ fields }) => fields.size > 0)
     .sort((a, b) => Number(rank(a) > rank(b)) - Number(rank(a) < rank(b)))

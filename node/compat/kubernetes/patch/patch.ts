@@ -2,7 +2,7 @@
 
 import { isObject, type Json, type JsonObject } from '../../shared/json.ts'
 import { mediaTypeOf, requireBounded } from '../schema/body.ts'
-import { patchTypes } from '../schema/openapi.ts'
+import { patchTypes, patchTypesOf } from '../schema/openapi.ts'
 import { badRequest, StatusError } from '../schema/status-error.ts'
 import { type KindName, shapeOf } from '../schema/types.ts'
 import { jsonPatch } from './json-patch.ts'
@@ -28,8 +28,9 @@ export function patchObject(
 function patchBy(type: string, kind: KindName, live: JsonObject, patch: Json): Json | undefined {
   if (type === patchTypes.json) return jsonPatch(live, patch)
   if (type === patchTypes.merge) return mergePatch(live, patch)
-  if (type === patchTypes.strategic) return strategicMerge(live, patch, shapeOf(kind))
-  const accepted = Object.values(patchTypes).join(', ')
+  if (type === patchTypes.strategic && kind.schema === undefined)
+    return strategicMerge(live, patch, shapeOf(kind))
+  const accepted = patchTypesOf(kind).join(', ')
   throw new StatusError(415, 'UnsupportedMediaType', `send a patch as one of ${accepted}`)
 }
 

@@ -59,7 +59,7 @@ export function afterUpdate(
   const [before, after] = [withOwners(live ?? emptyObject(kind), []), withOwners(next, [])]
   const { written, removed } = compare(before, after, shapeOf(kind))
   const left = owners.map((owner) => ({ ...owner, fields: less(owner.fields, written, removed) }))
-  const fields = ownable(written)
+  const fields = ownable(written, kind, writer)
   if (fields.size === 0) return left
   const self: Owner = { ...writer, operation: 'Update', apiVersion: kind.apiVersion, fields }
   for (const path of left.find((owner) => isSameOwner(owner, self))?.fields ?? []) fields.add(path)

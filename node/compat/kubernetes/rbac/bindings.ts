@@ -9,7 +9,7 @@ import type { Fields, KubeObject } from '../objects/object.ts'
 import { selects } from '../objects/selectors.ts'
 import { documentOf } from '../store/documents.ts'
 import type { Scope, State } from '../store/state.ts'
-import { builtInBindings, builtInRoles } from './built-in.ts'
+import { builtInBindings, builtInNamespacedRoles, builtInRoles } from './built-in.ts'
 import type { Rule } from './rules.ts'
 
 export type Identity = Pick<Grant, 'user' | 'groups'>
@@ -55,7 +55,9 @@ export function rulesOfBinding(state: State, binding: KubeObject): Rule[] | unde
   const role =
     kind === 'ClusterRole'
       ? clusterRoles(state).get(name)
-      : state.documents.get(documentOf('roles', { namespace, name }))?.content().object
+      : (builtInNamespacedRoles.find(
+          ({ metadata }) => metadata.name === name && metadata.namespace === namespace,
+        ) ?? state.documents.get(documentOf('roles', { namespace, name }))?.content().object)
   return role && rulesOfRole(state, role)
 }
 

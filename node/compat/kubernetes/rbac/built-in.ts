@@ -4,7 +4,7 @@
  */
 
 import { uidOf } from '../../shared/uid.ts'
-import { type Fields, type KubeObject, timeAt } from '../objects/object.ts'
+import { type Fields, type KubeObject, timeAt, withMetadata } from '../objects/object.ts'
 import { type Rule, rbacGroup, readVerbs, writeVerbs } from './rules.ts'
 
 function rules(verbs: readonly string[], byGroup: { readonly [group: string]: string }): Rule[] {
@@ -88,6 +88,25 @@ export const builtInRoles: readonly KubeObject[] = [
   ...aggregate('admin', admin, {}),
   builtIn('ClusterRole', 'cluster-admin', {}, { rules: everything }),
   builtIn('ClusterRole', 'system:auth-delegator', {}, { rules: authDelegator }),
+]
+
+/** Charts of extension APIs bind it, to read how agents prove who they are. */
+const authenticationReader = builtIn(
+  'Role',
+  'extension-apiserver-authentication-reader',
+  {},
+  {
+    rules: [
+      {
+        ...rules(readVerbs, { '': 'configmaps' })[0],
+        resourceNames: ['extension-apiserver-authentication'],
+      },
+    ],
+  },
+)
+
+export const builtInNamespacedRoles = [
+  withMetadata(authenticationReader, { namespace: 'kube-system' }),
 ]
 
 /** No token is in this group. It is there for `kubectl --as-group`. */

@@ -5,6 +5,7 @@
 import type { AccessRole, Grant } from '../../../../protocol/records/access-token.ts'
 import { covers, foldersText, hasRole } from '../../../api/auth/caller.ts'
 import { accountOfUser } from '../../../cluster/identity/account-token.ts'
+import { isCustomGroup } from '../objects/groups.ts'
 import { documentOf } from '../store/documents.ts'
 import type { State } from '../store/state.ts'
 import { folderOf } from '../translate/names.ts'
@@ -15,12 +16,22 @@ export const entries = ['exec', 'attach', 'portforward']
 
 /** These kinds are in no namespace and tell nothing of any, so a token with folders may read them. */
 const shared = [
-  ...['nodes', 'storageclasses', 'priorityclasses', 'ingressclasses', 'customresourcedefinitions'],
-  ...['mutatingwebhookconfigurations', 'validatingwebhookconfigurations'],
+  'nodes',
+  'storageclasses',
+  'priorityclasses',
+  'ingressclasses',
+  'customresourcedefinitions',
 ]
 
+/** A custom kind may have the plural of a built-in one, and must not get the rules of that. */
+export function builtInPlural({ group, plural }: Pick<Wish, 'group' | 'plural'>): string {
+  return isCustomGroup(group) ? '' : plural
+}
+
 /** Whoever may submit can have a job print a Secret anyway, and helm keeps its releases in them. */
-function roleFor({ verb, plural, isGlobal, namespace, subresource = '' }: Wish): AccessRole {
+function roleFor(wish: Wish): AccessRole {
+  const { verb, isGlobal, namespace, subresource = '' } = wish
+  const plural = builtInPlural(wish)
   if (entries.includes(subresource)) return 'operate'
   if (readVerbs.includes(verb)) return ['secrets', '*'].includes(plural) ? 'submit' : 'read'
   // Each of these stands for all that can be done in a namespace, or in the cluster.
@@ -45,12 +56,12 @@ export function seesNamespace(grant: Grant, namespace: string): boolean {
  */
 function isServedInPart({ folders }: Grant, wish: Wish): boolean {
   if (folders === null || wish.namespace !== undefined) return false
-  return wish.plural === 'namespaces' || (readVerbs.includes(wish.verb) && !wish.isGlobal)
+  return builtInPlural(wish) === 'namespaces' || (readVerbs.includes(wish.verb) && !wish.isGlobal)
 }
 
 function beyondFolders(grant: Grant, wish: Wish): string | undefined {
   if (grant.folders === null || isServedInPart(grant, wish)) return undefined
-  const { namespace, verb, plural } = wish
+  const [{ namespace, verb }, plural] = [wish, builtInPlural(wish)]
   const only = `the token is for ${foldersText(grant)}`
   if (plural === 'resourcequotas' && !readVerbs.includes(verb))
     return `${only}, and only a token for the whole cluster changes quotas`
@@ -74,7 +85,7 @@ export function boundRules(state: State, grant: Grant, namespace: string | undef
 
 /** Returns why the grant does not allow it, or undefined if it does. */
 export function objectionTo(state: State, grant: Grant, wish: Wish): string | undefined {
-  if (wish.plural.startsWith('selfsubject')) return undefined
+  if (builtInPlural(wish).startsWith('selfsubject')) return undefined
   const beyond = beyondFolders(grant, wish)
   if (beyond !== undefined || isByRole(grant, wish)) return beyond
   if (boundRules(state, grant, wish.namespace).some((rule) => allows(rule, wish))) return undefined

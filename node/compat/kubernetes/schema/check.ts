@@ -5,10 +5,12 @@
 import { isObject, type Json, type JsonObject } from '../../shared/json.ts'
 import { canonicalQuantity } from './quantity.ts'
 import { badRequest } from './status-error.ts'
+import { pruned, type Schema } from './structural.ts'
 import {
   elementOf,
   type Field,
   type KindName,
+  metadataShape,
   type Shape,
   type Struct,
   shapeOf,
@@ -70,6 +72,8 @@ function walkOf(kind: KindName, asWritten: boolean): Walk {
 }
 
 function check(value: Json, shape: Shape, path: string, walk: Walk): Json {
+  if (shape.schema !== undefined) return checkCustom(value, shape.schema, walk)
+  if (shape.type === 'json' && shape.shape === undefined) return value
   const element = (item: Json, at: string) =>
     check(item ?? zeroOf(shape.type), elementOf(shape), at, walk)
   if (shape.shape === 'list') {
@@ -87,11 +91,24 @@ function check(value: Json, shape: Shape, path: string, walk: Walk): Json {
   return Object.fromEntries(entries.map(([key, item]) => [key, element(item, `${path}.${key}`)]))
 }
 
+/** Only the metadata has types that are checked here. Other values are validated later, and refused with a 422. */
+function checkCustom(object: Json, schema: Schema, walk: Walk): Json {
+  if (!isObject(object)) walk.refuse('', 'an object')
+  return pruned({ metadata: {}, ...object }, schema, '', {
+    asWritten: walk.asWritten,
+    onUnknown: (path) => noteUnknown(walk, path),
+    metadataOf: (value, path) => check(value, metadataShape, path, walk),
+  })
+}
+
+function noteUnknown({ unknown }: Walk, path: string): void {
+  if (unknown.length < unknownFieldsTold) unknown.push(path.slice(0, pathLength))
+}
+
 function checkStruct(value: JsonObject, struct: Struct, path: string, walk: Walk): JsonObject {
   const pathOf = (name: string) => (path === '' ? name : `${path}.${name}`)
   for (const name of Object.keys(value))
-    if (!struct.fields.has(name) && walk.unknown.length < unknownFieldsTold)
-      walk.unknown.push(pathOf(name).slice(0, pathLength))
+    if (!struct.fields.has(name)) noteUnknown(walk, pathOf(name))
   const checked: JsonObject = {}
   for (const [name, field] of struct.fields) {
     const given = value[name] ?? (isAlwaysThere(field) && !walk.asWritten ? {} : undefined)
@@ -99,7 +116,8 @@ function checkStruct(value: JsonObject, struct: Struct, path: string, walk: Walk
       if (walk.asWritten && value[name] === null) checked[name] = null
       continue
     }
-    const result = check(given, field, pathOf(name), walk)
+    const isFlag = field.orBoolean && typeof given === 'boolean'
+    const result = isFlag ? given : check(given, field, pathOf(name), walk)
     if (walk.asWritten || !isLeftOut(result, field)) checked[name] = result
   }
   return checked
@@ -116,6 +134,7 @@ function isLeftOut(value: Json, { shape, zero }: Field): boolean {
 
 /** Go reads a null in a list or a map as the zero of its type. */
 function zeroOf(type: string): Json {
+  if (type === 'json') return null
   if (type === 'string' || type === 'bytes') return ''
   if (type === 'strings') return []
   return type.includes('.') || type === 'any' ? {} : 0
@@ -145,6 +164,7 @@ const scalars: { readonly [type: string]: Scalar } = {
   boolean: { wanted: 'true or false', read: when((value) => typeof value === 'boolean') },
   int32: { wanted: 'a whole number of at most 32 bits, without quotes', read: when(isInt32) },
   int64: { wanted: 'a whole number, without quotes', read: when(Number.isInteger) },
+  double: { wanted: 'a number, without quotes', read: when(Number.isFinite) },
   'int-or-string': {
     wanted: 'a whole number or a string',
     read: when((value) => isText(value) || isInt32(value)),

@@ -16,7 +16,9 @@ const plainScalars: { readonly [type: string]: JsonObject } = {
   time: { type: 'string', format: 'date-time' },
   microtime: { type: 'string', format: 'date-time' },
   strings: { type: 'array', items: { type: 'string' } },
+  double: { type: 'number', format: 'double' },
   any: { type: 'object' },
+  json: {},
 }
 
 /** These take numbers as well as strings. Version 2 cannot say so, and clients let any scalar pass for a string. */
@@ -25,14 +27,19 @@ const namedScalars: { readonly [type: string]: string } = {
   'int-or-string': 'io.k8s.apimachinery.pkg.util.intstr.IntOrString',
 }
 
+const packages: { readonly [group: string]: string } = {
+  meta: 'io.k8s.apimachinery.pkg.apis',
+  apiextensions: 'io.k8s.apiextensions-apiserver.pkg.apis',
+  apiregistration: 'io.k8s.kube-aggregator.pkg.apis',
+}
+
 export function groupVersionKind({ apiVersion, kind }: KindName): JsonObject {
   const [version, group = ''] = apiVersion.split('/').reverse()
   return { group, kind, version: version! }
 }
 
 function fullName(type: string): string {
-  const prefix = type.startsWith('meta.') ? 'io.k8s.apimachinery.pkg.apis' : 'io.k8s.api'
-  return namedScalars[type] ?? `${prefix}.${type}`
+  return namedScalars[type] ?? `${packages[type.split('.')[0]!] ?? 'io.k8s.api'}.${type}`
 }
 
 export function referenceTo(type: string, dialect: Dialect): JsonObject {
@@ -41,9 +48,21 @@ export function referenceTo(type: string, dialect: Dialect): JsonObject {
 
 /** The schemas of these kinds and of all that they use, by their full names. */
 export function definitionsOf(kinds: readonly KindName[], dialect: Dialect): JsonObject {
+  return definitionsFrom(
+    kinds.map((kind) => findType(kind)!),
+    kinds,
+    dialect,
+  )
+}
+
+export function definitionsFrom(
+  roots: readonly string[],
+  kinds: readonly KindName[],
+  dialect: Dialect,
+): JsonObject {
   const path = new URL('descriptions.json', import.meta.url)
   const descriptions: Descriptions = JSON.parse(readFileSync(path, 'utf8')).types
-  const types = new Set(kinds.map((kind) => findType(kind)!))
+  const types = new Set(roots)
   const definitions: JsonObject = {}
   // The loop also visits what is added to the set on the way.
   for (const type of types) {
@@ -82,6 +101,7 @@ function structSchema(type: string, told: Descriptions[string], dialect: Dialect
 }
 
 function fieldSchema(field: Field, dialect: Dialect): JsonObject {
+  if (field.orBoolean) return {}
   const reference = referenceTo(field.type, dialect)
   // In version 3, a reference hides what stands beside it.
   const one = plainScalars[field.type] ?? (dialect === 'v2' ? reference : { allOf: [reference] })

@@ -26,7 +26,12 @@ export const patchTypes = {
   apply: 'application/apply-patch+yaml',
 } as const
 
-const info = { title: 'Starling', version: 'v1' }
+/** Custom kinds have no strategic merge patch. */
+export function patchTypesOf({ schema }: KindName): string[] {
+  return Object.values(patchTypes).filter((type) => !schema || type !== patchTypes.strategic)
+}
+
+export const info = { title: 'Starling', version: 'v1' }
 const protobufType = 'application/com.github.proto-openapi.spec.v2.v1.0+protobuf'
 const yearMs = 365 * 24 * 3600 * 1000
 
@@ -41,20 +46,27 @@ export function createOpenApi(served: readonly Served[]) {
     kept.get(key) ?? kept.set(key, make()).get(key)!
   const v3 = (prefix: string) => keep(prefix, () => asJson(documentV3(groups.get(prefix)!)))
   const v2 = () => documentV2([...groups.values()].flat())
-  const link = (prefix: string) => [
-    prefix,
-    { serverRelativeURL: `/openapi/v3/${prefix}?hash=${hashOf(v3(prefix))}` },
-  ]
-  return (path: string, { hash }: { hash?: string }, accept: string | undefined) => {
+  const ownHashes = () => [...groups.keys()].map((prefix) => [prefix, hashOf(v3(prefix))] as const)
+  /** `hashes` has those of the documents of custom kinds, by their prefixes. */
+  return (path: string, { hash, hashes = new Map() }: Hashes, accept: string | undefined) => {
     if (path === '/openapi/v2' && accept?.includes('protobuf'))
       return keep('protobuf', () => answerOf(protobufType, encodeOpenApi(v2())))
     if (path === '/openapi/v2') return keep('json', () => asJson(v2()))
     if (path === '/openapi/v3')
-      return asJson({ paths: Object.fromEntries([...groups.keys()].map(link)) })
+      return asJson({ paths: Object.fromEntries([...ownHashes(), ...hashes].map(linkTo)) })
     const prefix = path.replace('/openapi/v3/', '')
     if (!groups.has(prefix)) return undefined
     return hash === hashOf(v3(prefix)) ? immutable(v3(prefix)) : v3(prefix)
   }
+}
+
+interface Hashes {
+  readonly hash?: string | undefined
+  readonly hashes?: ReadonlyMap<string, string>
+}
+
+function linkTo([prefix, hash]: readonly [string, string]): [string, JsonObject] {
+  return [prefix, { serverRelativeURL: `/openapi/v3/${prefix}?hash=${hash}` }]
 }
 
 export function prefixOf({ apiVersion }: Pick<KindName, 'apiVersion'>): string {
@@ -75,7 +87,7 @@ function hashOf({ headers }: OpenApiAnswer): string {
 }
 
 /** With both headers kubectl keeps the document on its disk. */
-function immutable({ headers, body }: OpenApiAnswer): OpenApiAnswer {
+export function immutable({ headers, body }: OpenApiAnswer): OpenApiAnswer {
   const expires = new Date(Date.now() + yearMs).toUTCString()
   return { headers: { ...headers, 'cache-control': 'public, immutable', expires }, body }
 }
@@ -90,7 +102,7 @@ function documentV3(kinds: readonly Served[]): JsonObject {
   return { openapi: '3.0.0', info, paths: pathsOf(kinds, 'v3'), components: { schemas } }
 }
 
-function pathsOf(kinds: readonly Served[], dialect: Dialect): JsonObject {
+export function pathsOf(kinds: readonly Served[], dialect: Dialect): JsonObject {
   const pathOf = (kind: Served) =>
     `/${prefixOf(kind)}${kind.namespaced ? '/namespaces/{namespace}' : ''}/${kind.plural}/{name}`
   return Object.fromEntries(kinds.map((kind) => [pathOf(kind), { patch: patchOf(kind, dialect) }]))
@@ -99,7 +111,7 @@ function pathsOf(kinds: readonly Served[], dialect: Dialect): JsonObject {
 function patchOf(kind: Served, dialect: Dialect): JsonObject {
   const string = dialect === 'v2' ? { type: 'string' } : { schema: { type: 'string' } }
   const parameters = ['dryRun', 'fieldManager', 'fieldValidation']
-  const types = Object.values(patchTypes)
+  const types = patchTypesOf(kind)
   const content = Object.fromEntries(types.map((type) => [type, { schema: { type: 'object' } }]))
   return {
     parameters: parameters.map((name) => ({ name, in: 'query', ...string })),

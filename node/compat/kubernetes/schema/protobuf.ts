@@ -13,7 +13,7 @@ type Message = ReadonlyMap<number, readonly Value[]>
 
 const magic = Buffer.from('k8s\0')
 const nothing = Buffer.alloc(0)
-const wireTypes = { varint: 0, bytes: 2 } as const
+const wireTypes = { varint: 0, double: 1, bytes: 2 } as const
 
 /** The body is the magic and a `runtime.Unknown`: `{1: {1: apiVersion, 2: kind}, 2: the object}`. Throws a 400. */
 export function decodeProtobuf(body: Buffer): JsonObject {
@@ -22,7 +22,7 @@ export function decodeProtobuf(body: Buffer): JsonObject {
     const envelope = split(body.subarray(magic.length))
     const typeMeta = split(last(envelope, 1))
     const name = { apiVersion: textOf(last(typeMeta, 1)), kind: textOf(last(typeMeta, 2)) }
-    return { ...name, ...decodeStruct(last(envelope, 2), shapeOf(name).type) }
+    return { ...name, ...decodeStruct(last(envelope, 2), shapeOf(name).type, 0) }
   } catch (error) {
     if (error instanceof StatusError) throw error
     throw badRequest(`the body is not valid protobuf: ${(error as Error).message}`)
@@ -37,6 +37,7 @@ function split(message: Value | undefined): Message {
     const values = fields.get(tag >>> 3) ?? []
     if ((tag & 7) === wireTypes.varint)
       values.push(protobuf.util.LongBits.from(input.int64()).toNumber())
+    else if ((tag & 7) === wireTypes.double) values.push(input.double())
     else if ((tag & 7) === wireTypes.bytes) values.push(asBuffer(input.bytes()))
     else throw new Error(`Kubernetes has no field of wire type ${tag & 7}`)
     fields.set(tag >>> 3, values)
@@ -66,32 +67,45 @@ function textOf(value: Value | undefined): string {
   return bytesOf(value).toString()
 }
 
-/** No type contains itself, so the table bounds the depth. Fields of later releases are skipped, as Go does. */
-function decodeStruct(bytes: Value | undefined, type: string): JsonObject {
+/** The schema of a custom resource contains schemas. A body is refused at this depth in any case. */
+const depthLimit = 64
+
+/** Fields of later releases are skipped, as Go does. */
+function decodeStruct(bytes: Value | undefined, type: string, depth: number): JsonObject {
+  if (depth > depthLimit) throw new Error(`it is nested more than ${depthLimit} levels deep`)
   const outer = split(bytes)
   const object: JsonObject = {}
   for (const [name, field] of structOf(type)!.fields) {
+    if (!outer.has(field.within?.[0] ?? field.number)) continue
     const message = (field.within ?? []).reduce((each, number) => split(last(each, number)), outer)
     const values = field.number === 0 ? undefined : message.get(field.number)
-    const value = values && decodeField(values, field)
+    const value = values && decodeField(values, field, depth + 1)
     if (value !== undefined && value !== null) object[name] = value
+    else if (field.orBoolean) object[name] = numberOf(last(message, 1)) !== 0
   }
   return object
 }
 
-function decodeField(values: readonly Value[], { type, shape, zero }: Field): Json | undefined {
-  if (shape === 'list') return values.map((value) => decodeValue(value, type))
+function decodeField(
+  values: readonly Value[],
+  { type, shape, zero }: Field,
+  depth: number,
+): Json | undefined {
+  if (shape === 'list') return values.map((value) => decodeValue(value, type, depth))
   if (shape === 'map') {
-    const entryOf = (entry: Message) => [textOf(last(entry, 1)), decodeValue(last(entry, 2), type)]
+    const entryOf = (entry: Message) => [
+      textOf(last(entry, 1)),
+      decodeValue(last(entry, 2), type, depth),
+    ]
     return Object.fromEntries(values.map(split).map(entryOf))
   }
-  const value = decodeValue(values.at(-1), type)
+  const value = decodeValue(values.at(-1), type, depth)
   // Go writes every field that is no pointer, also one that nobody has set.
   const isZero = !value || (type === 'quantity' && value === '0')
   return isZero && zero === undefined ? undefined : value
 }
 
-function decodeValue(value: Value | undefined, type: string): Json {
+function decodeValue(value: Value | undefined, type: string, depth: number): Json {
   switch (type) {
     case 'string':
       return textOf(value)
@@ -101,6 +115,7 @@ function decodeValue(value: Value | undefined, type: string): Json {
       return numberOf(value) !== 0
     case 'int32':
     case 'int64':
+    case 'double':
       return numberOf(value)
     case 'quantity':
       return textOf(last(split(value), 1))
@@ -112,9 +127,10 @@ function decodeValue(value: Value | undefined, type: string): Json {
     case 'strings':
       return (split(value).get(1) ?? []).map(textOf)
     case 'any':
+    case 'json':
       return JSON.parse(textOf(last(split(value), 1)) || 'null')
     default:
-      return decodeStruct(value, type)
+      return decodeStruct(value, type, depth)
   }
 }
 

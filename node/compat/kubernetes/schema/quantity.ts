@@ -12,18 +12,31 @@ const nanosPerUnit = 10n ** 9n
  * the suffix, and rounds up to a billionth. Undefined if the text is no quantity.
  */
 export function canonicalQuantity(text: string): string | undefined {
-  const [, sign, whole = '', fraction = '', binary, exponent, decimal = ''] =
-    pattern.exec(text.trim()) ?? []
-  if (whole + fraction === '') return undefined
-  const power = exponent ? Number(exponent) + 9 : 3 * decimalSuffixes.indexOf(decimal)
-  const factor = 1024n ** BigInt(binarySuffixes.indexOf(binary ?? ''))
-  const nanos = scaled(BigInt(whole + fraction) * factor, power - fraction.length)
+  const parsed = parse(text)
+  if (parsed === undefined) return undefined
+  const { sign, nanos, binary, exponent } = parsed
   if (nanos === 0n) return '0'
   const isBinary = binary && nanos % nanosPerUnit === 0n && nanos >= 1024n * nanosPerUnit
   const amount = isBinary
     ? inBinary(nanos / nanosPerUnit)
     : inDecimal(nanos, exponent !== undefined)
   return sign === '-' ? `-${amount}` : amount
+}
+
+/** Returns the amount in billionths, or undefined if the text is no quantity. */
+export function nanosOf(text: string): bigint | undefined {
+  const parsed = parse(text)
+  return parsed?.sign === '-' ? -parsed.nanos : parsed?.nanos
+}
+
+function parse(text: string) {
+  const [, sign, whole = '', fraction = '', binary, exponent, decimal = ''] =
+    pattern.exec(text.trim()) ?? []
+  if (whole + fraction === '') return undefined
+  const power = exponent ? Number(exponent) + 9 : 3 * decimalSuffixes.indexOf(decimal)
+  const factor = 1024n ** BigInt(binarySuffixes.indexOf(binary ?? ''))
+  const nanos = scaled(BigInt(whole + fraction) * factor, power - fraction.length)
+  return { sign, nanos, binary, exponent }
 }
 
 function scaled(digits: bigint, power: number): bigint {

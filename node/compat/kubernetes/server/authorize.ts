@@ -7,14 +7,16 @@ import { callerOf, isAlmighty, requireCovered } from '../../../api/auth/caller.t
 import { noteSubjects } from '../../../api/auth/gate.ts'
 import { requireJobAllowed, requireOwnFolder } from '../../../api/auth/job-reach.ts'
 import { accountsOf } from '../../../cluster/identity/account-bundle.ts'
+import { builtInKind } from '../objects/groups.ts'
 import type { KubeObject } from '../objects/object.ts'
 import { groupOf, withCode } from '../objects/refusals.ts'
-import { entries, isByRole, objectionTo } from '../rbac/decide.ts'
+import { builtInPlural, entries, isByRole, objectionTo } from '../rbac/decide.ts'
 import { type Wish, wishText } from '../rbac/rules.ts'
 import type { State } from '../store/state.ts'
 import type { Plan } from '../store/submit.ts'
 import { translate } from '../store/workloads.ts'
 import { folderOf, workloadKinds } from '../translate/names.ts'
+import { requireAdmissionHeld } from './admission-rights.ts'
 import { type Asked, type Call, isSet, objectIn } from './call.ts'
 import { requireAccountHeld, requireHeld } from './escalation.ts'
 
@@ -33,8 +35,8 @@ function wishOf(asked: Asked, isGlobal: boolean): Wish {
   // A client that may see one object only lists and watches it by its name.
   const selector = request.method === 'GET' ? (query.get('fieldSelector') ?? '') : ''
   const name = asked.name ?? /^metadata\.name==?([^,=\\]+)$/.exec(selector)?.[1]
-  const namespace = plural === 'namespaces' ? name : asked.namespace
   const group = groupOf(apiVersion)
+  const namespace = builtInPlural({ group, plural }) === 'namespaces' ? name : asked.namespace
   return { verb: verbOf(asked), group, plural, subresource, isGlobal, namespace, name }
 }
 
@@ -60,6 +62,12 @@ export function authorize(asked: Asked, isGlobal: boolean, state = asked.store.s
     noteSubject(asked, String(objectIn(asked).metadata?.name ?? ''))
 }
 
+/** The answer of an extension API cannot be cut down to a token's folders, so a list of all namespaces is global. */
+export function authorizeProxied(asked: Asked, state: State): void {
+  noteSubject(asked, asked.name ?? '')
+  requireAllowed(state, callerOf(asked.request), wishOf(asked, asked.namespace === undefined))
+}
+
 /** The name of a new object may not have been in the path, and a patch can create one, too. Throws 403. */
 export function authorizeCreation(call: Call, state: State): void {
   const [caller, wish] = [callerOf(call.request), wishOf(call, call.resource.isGlobal ?? false)]
@@ -70,7 +78,7 @@ export function authorizeCreation(call: Call, state: State): void {
     name: undefined,
     namespace: call.namespace,
   })
-  if (wish.plural === 'namespaces') requireCovered(caller, `${folderOf(call.name!)}/`)
+  if (builtInPlural(wish) === 'namespaces') requireCovered(caller, `${folderOf(call.name!)}/`)
 }
 
 function noteSubject({ request, plural, namespace = 'default' }: Asked, name: string): void {
@@ -87,8 +95,9 @@ export function authorizeWrite(call: Call, state: State, object: KubeObject, pla
   const caller = callerOf(call.request)
   if (isAlmighty(caller)) return
   requireHeld(state, caller, object)
+  requireAdmissionHeld(state, caller, object)
   if (!caller.hostAccess) requireNoPath(object, plan)
-  const isWorkload = workloadKinds.includes(object.kind) && call.subresource !== 'scale'
+  const isWorkload = workloadKinds.includes(builtInKind(object)) && call.subresource !== 'scale'
   const whole = isWorkload ? translate(state, object, undefined, true).job : undefined
   const submitted = (plan.steps ?? []).flatMap((step) => ('spec' in step ? [step.spec] : []))
   const isByBinding = !isByRole(caller, wishOf(call, call.resource.isGlobal ?? false))
@@ -112,7 +121,8 @@ function validJob(spec: unknown): JobSpec {
   throw withCode(422, `its job is not valid: ${issues.join('; ')}`)
 }
 
-function requireNoPath({ kind, metadata }: KubeObject, { boundVolume }: Plan): void {
+function requireNoPath(object: KubeObject, { boundVolume }: Plan): void {
+  const [kind, { metadata }] = [builtInKind(object), object]
   const needs = 'a token created with --host-access'
   if (kind === 'PersistentVolume')
     throw withCode(403, `the PersistentVolume ${metadata.name} is a host path: use ${needs}`)

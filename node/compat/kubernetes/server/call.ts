@@ -1,10 +1,10 @@
 /** A request for objects, taken apart. */
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Backend } from '../../../api/backend.ts'
-import { isObject } from '../../shared/json.ts'
+import { isObject, type Json } from '../../shared/json.ts'
 import type { Resource } from '../kinds/resource.ts'
 import type { Fields } from '../objects/object.ts'
-import { decodeBody } from '../schema/body.ts'
+import { decodeBody, mediaTypeOf } from '../schema/body.ts'
 import { badRequest } from '../schema/status-error.ts'
 import type { Store } from '../store/store.ts'
 
@@ -53,8 +53,21 @@ export function numberOf({ query }: Asked, parameter: string): number | undefine
   throw badRequest(`${parameter} must be a whole number, not ${JSON.stringify(text)}`)
 }
 
-export function bodyOf({ request: { body, headers } }: Asked) {
-  return decodeBody((body as Buffer | undefined) ?? Buffer.alloc(0), headers['content-type'])
+const bodies = new WeakMap<FastifyRequest, Json>()
+
+/** A body is decoded once, so nobody may change the result. */
+export function bodyOf({ request }: Asked): Json {
+  const { body = Buffer.alloc(0), headers } = request
+  if (!bodies.has(request)) bodies.set(request, decodeBody(body as Buffer, headers['content-type']))
+  return bodies.get(request)!
+}
+
+export function typeOf({ request }: Call): string {
+  return mediaTypeOf(request.headers['content-type'])
+}
+
+export function isApply(call: Call): boolean {
+  return typeOf(call) === 'application/apply-patch+yaml'
 }
 
 export function objectIn(asked: Asked): Fields {
@@ -74,9 +87,13 @@ export function isDryRun({ query }: Asked, inBody: readonly string[] = []): bool
 const warningBytes = 8192
 const warningLength = 1024
 
-/** kubectl and helm print each of them. */
+const given = new WeakMap<FastifyReply, readonly string[]>()
+
+/** kubectl and helm print each of them. They add to those of earlier calls. */
 export function warn({ reply }: Asked, warnings: readonly string[]): void {
-  const all = [...new Set(warnings)].map((text) =>
+  const earlier = given.get(reply) ?? []
+  given.set(reply, [...earlier, ...warnings])
+  const all = [...new Set(given.get(reply))].map((text) =>
     text.slice(0, warningLength).replace(/[^ -~]/g, '?'),
   )
   let bytes = 0

@@ -4,13 +4,17 @@ import type { Command } from '../../../../protocol/contract/request.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import { callerOf } from '../../../api/auth/caller.ts'
 import { isObject } from '../../shared/json.ts'
-import { retryOvertaken } from '../../shared/overtaken.ts'
+import { Overtaken, retryOvertaken } from '../../shared/overtaken.ts'
+import type { Held } from '../kinds/resource.ts'
+import { builtInKind } from '../objects/groups.ts'
 import type { Fields } from '../objects/object.ts'
 import { conflict, refusedByCore } from '../objects/refusals.ts'
 import { documentOf } from '../store/documents.ts'
+import type { State } from '../store/state.ts'
 import type { Plan } from '../store/submit.ts'
 import { jobIdOf } from '../translate/names.ts'
 import { bodyOf, type Call, isDryRun } from './call.ts'
+import { find } from './read.ts'
 
 const kindsWithJobs = /^(Deployment|StatefulSet|DaemonSet|ReplicaSet|Job|CronJob|Pod)$/
 
@@ -54,6 +58,34 @@ export function writeOnLatest<Decision extends { readonly plan: Plan }, T>(
   })
 }
 
+/**
+ * For a change that first needs a review which takes long, such as that of a webhook. Other writes of the namespace go
+ * on meanwhile, also those of the webhook. Both steps run again if the object has changed between them.
+ */
+export function afterReview<Reviewed, T>(
+  call: Call,
+  review: (held: Held | undefined) => Promise<Reviewed>,
+  change: (reviewed: Reviewed, held: Held | undefined, state: State) => Promise<T>,
+  refusal = (): Error => conflict(call.resource, call.name!),
+): Promise<T> {
+  const { store } = call
+  const attempt = async (): Promise<T> => {
+    await readLatest(call, call.name!)
+    const before = find(store.state(), call)
+    const reviewed = await review(before)
+    return inTurn(call, () => {
+      const state = store.state()
+      const held = find(state, call)
+      if (held?.written !== before?.written) throw new Overtaken()
+      return change(reviewed, held, state)
+    })
+  }
+  // Changes of one object at this agent wait for each other, so that they need no second review.
+  return store.inTurn(`review ${documentIn(call, call.name!)}`, () =>
+    retryOvertaken(attempt, refusal),
+  )
+}
+
 /** Whether the plan's first write has a condition on every record that `readLatest` would fetch. */
 function rejectsStale(call: Call, { documents = [], steps = [], gifts, contested }: Plan): boolean {
   const [first] = documents
@@ -61,7 +93,7 @@ function rejectsStale(call: Call, { documents = [], steps = [], gifts, contested
   if (first?.name !== documentIn(call, call.name!) || first.ifStamp === undefined) return false
   // An existing job can be scaled or paused without a change of its document.
   const createsJob = steps.some((step) => step.type === 'submit-job' && step.ifMatch === '0')
-  return createsJob || !kindsWithJobs.test(call.resource.kind)
+  return createsJob || !kindsWithJobs.test(builtInKind(call.resource))
 }
 
 function inTurn<T>(
@@ -69,22 +101,28 @@ function inTurn<T>(
   change: () => Promise<T>,
 ): Promise<T> {
   // A Lease may wait for a quorum, and no other object depends on it.
-  return store.inTurn(resource.kind === 'Lease' ? `${namespace}/${name}` : namespace, change)
+  return store.inTurn(
+    builtInKind(resource) === 'Lease' ? `${namespace}/${name}` : namespace,
+    change,
+  )
 }
 
 /** Controllers elect their leaders with Leases, or with conditional writes of other objects. */
 export function quorumOf(call: Call): Command['quorum'] {
-  if (call.resource.kind === 'Event') return undefined
+  if (builtInKind(call.resource) === 'Event') return undefined
   const isLock =
-    call.resource.kind === 'Lease' ||
+    builtInKind(call.resource) === 'Lease' ||
     (callerOf(call.request).kind === 'account' && isConditional(call))
   return isLock ? 'if-supported' : undefined
 }
 
-function documentIn({ resource, namespace = '' }: Call, name: string): string {
-  return kindsWithJobs.test(resource.kind)
+export function documentIn(
+  { resource, namespace = '' }: Pick<Call, 'resource' | 'namespace'>,
+  name: string,
+): string {
+  return kindsWithJobs.test(builtInKind(resource))
     ? jobIdOf(resource.kind, namespace, name)
-    : documentOf(resource.plural, { namespace, name })
+    : documentOf(resource.storedAs ?? resource.plural, { namespace, name })
 }
 
 async function readLatest(call: Call, name: string): Promise<void> {

@@ -3,28 +3,31 @@
 import { stampAt } from '../../../../protocol/base/id.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import type { Json } from '../../shared/json.ts'
+import { hasRulesFor } from '../admission/rules.ts'
 import { requireBudget } from '../kinds/budgets.ts'
-import { permanentNamespaces } from '../kinds/namespaces.ts'
-import type { Deletion, Held } from '../kinds/resource.ts'
-import { currentResources } from '../kinds/resources.ts'
-import { type Fields, timeAt, withMetadata, without } from '../objects/object.ts'
-import { forbidden, groupOf, notAllowed, refusedByCore } from '../objects/refusals.ts'
+import { planDeletion } from '../kinds/deletion.ts'
+import type { Held } from '../kinds/resource.ts'
+import { builtInKind } from '../objects/groups.ts'
+import type { Fields } from '../objects/object.ts'
+import { groupOf, invalid, notAllowed } from '../objects/refusals.ts'
 import { checkFields } from '../schema/check.ts'
 import { StatusError } from '../schema/status-error.ts'
 import { documentOf } from '../store/documents.ts'
 import type { State } from '../store/state.ts'
-import { jobIdsIn } from '../store/stems.ts'
-import type { Plan } from '../store/submit.ts'
 import { bodyOf, type Call, isDryRun, numberOf, objectIn, success, warn } from './call.ts'
 import { commit } from './commit.ts'
-import { onLatest } from './consistency.ts'
+import { afterReview, onLatest } from './consistency.ts'
+import { requireVersion } from './draft.ts'
+import { empty, requireDeletable } from './empty.ts'
 import { find, findOrRefuse, selectionOf, shown } from './read.ts'
-import { everything, scanAll } from './scan.ts'
-import { requireVersion } from './write.ts'
+import { requesterOf, reviewDeletion } from './review.ts'
+import { scanAll } from './scan.ts'
+
+const policies = ['Foreground', 'Background', 'Orphan']
 
 export function deleteOne(call: Call): Promise<Fields> {
   const options = optionsOf(call)
-  return onLatest(call, async () => {
+  return onReviewed(call, options, async () => {
     const state = call.store.state()
     if (hasJustGone(state, call.namespace) && find(state, call) === undefined)
       return success({ name: call.name })
@@ -33,7 +36,7 @@ export function deleteOne(call: Call): Promise<Fields> {
     const left = isDryRun(call, options.dryRun) ? undefined : find(call.store.state(), call)
     const { name, uid } = held.object.metadata
     // Typed clients expect a Pod or a Service back, and a Status for other kinds.
-    if (left !== undefined || /^(Pod|Service|ServiceAccount)$/.test(call.resource.kind))
+    if (left !== undefined || /^(Pod|Service|ServiceAccount)$/.test(builtInKind(call.resource)))
       return shown(left?.object.metadata.uid === uid ? left! : held)
     return success({
       name,
@@ -42,6 +45,20 @@ export function deleteOne(call: Call): Promise<Fields> {
       kind: call.resource.plural,
     })
   })
+}
+
+/** Runs `change` on the newest version of the object, once no webhook or policy objects to its deletion. */
+function onReviewed<T>(call: Call, options: Fields, change: () => Promise<T>): Promise<T> {
+  const { store, resource } = call
+  const isNamespace = builtInKind(resource) === 'Namespace'
+  if (!isNamespace && !hasRulesFor(store.state(), resource)) return onLatest(call, change)
+  const requester = requesterOf(call, isDryRun(call, options.dryRun))
+  const review = async (held: Held | undefined): Promise<void> => {
+    if (held === undefined) return
+    warn(call, await reviewDeletion(store, requester, { resource, held, options }))
+    if (isNamespace) await requireDeletable(store, requester, call.name!)
+  }
+  return afterReview(call, review, change)
 }
 
 const emptyingMs = 30_000
@@ -54,21 +71,22 @@ function hasJustGone(state: State, namespace: string | undefined): boolean {
   return record?.body === null && record.stamp > stampAt(state.now - emptyingMs)
 }
 
-export function deleteSelected(call: Call): Promise<Fields> {
-  const { resource, namespace } = call
-  if (resource.isGlobal ? resource.kind === 'Namespace' : namespace === undefined)
+export async function deleteSelected(call: Call): Promise<Fields> {
+  const { resource, namespace, store } = call
+  if (resource.isGlobal ? builtInKind(resource) === 'Namespace' : namespace === undefined)
     throw notAllowed('name one namespace: they are not all emptied by one request')
   const [options, selection] = [optionsOf(call), selectionOf(call)]
-  return onLatest(call, async () => {
-    const reading = call.store.reading()
-    for (const { object } of (await scanAll(call, selection, reading)).values()) {
-      await reading.pauseIfDue()
-      const state = call.store.state()
-      const held = find(state, { ...call, name: object.metadata.name })
-      if (held !== undefined) await remove(call, state, held, options)
-    }
-    return success()
-  })
+  const reading = store.reading()
+  for (const { object } of (await scanAll(call, selection, reading)).values()) {
+    await reading.pauseIfDue()
+    const one = { ...call, name: object.metadata.name }
+    await onReviewed(one, options, async () => {
+      const state = store.state()
+      const held = find(state, one)
+      if (held !== undefined && selection.has(held)) await remove(one, state, held, options)
+    })
+  }
+  return success()
 }
 
 /** Deletes a pod, unless that would leave fewer healthy ones than a disruption budget asks for. */
@@ -99,10 +117,16 @@ function optionsOf(call: Call): Fields {
     orphanDependents: call.query.get('orphanDependents') === 'true',
     gracePeriodSeconds: numberOf(call, 'gracePeriodSeconds'),
   }
-  return {
+  const options: Fields = {
     ...inQuery,
     ...((call.request.body as Buffer | undefined)?.length ? checked(bodyOf(call)) : {}),
   }
+  const { propagationPolicy: policy } = options
+  if (!policy || policies.includes(policy)) return options
+  const message = `Unsupported value: ${JSON.stringify(policy)}: supported values: "${policies.join('", "')}"`
+  throw invalid({ apiVersion: 'meta.k8s.io/v1', kind: 'DeleteOptions' }, '', [
+    { path: 'propagationPolicy', message },
+  ])
 }
 
 async function remove(
@@ -119,57 +143,17 @@ async function remove(
   requireVersion(call, state, held, options.preconditions ?? {})
   const isDry = isDryRun(call, options.dryRun)
   const isOrphaning = options.propagationPolicy === 'Orphan' || options.orphanDependents
-  const plan = planOf(call, state, held, {
+  const plan = planDeletion(state, resource, held, {
     isForced: options.gracePeriodSeconds === 0,
     isOrphaning,
+    isForeground: options.propagationPolicy === 'Foreground',
   })
-  if (resource.kind === 'Namespace') await empty(call, name, isDry)
-  const own = resource.kind === 'Pod' ? held.object.spec.terminationGracePeriodSeconds : undefined
+  const kind = builtInKind(resource)
+  if (kind === 'Namespace' && !isDry) await empty(call.store, name)
+  const own = kind === 'Pod' ? held.object.spec.terminationGracePeriodSeconds : undefined
   const isOther = own !== undefined && (options.gracePeriodSeconds || own) !== own
   const grace = isOther
     ? [`gracePeriodSeconds is ignored: the containers get ${own} s to exit, as their pod says`]
     : []
   warn(call, [...grace, ...(await commit(call, name, { contested, ...plan }, isDry))])
-}
-
-/** An object with finalizers is only marked. The write that takes the last one away deletes it. */
-function planOf({ resource }: Call, state: State, held: Held, how: Deletion): Plan {
-  const { finalizers, deletionTimestamp } = held.object.metadata
-  if (finalizers === undefined) return resource.remove!(state, held, how)
-  if (deletionTimestamp !== undefined) return {}
-  const marked = withMetadata(without(held.object, 'status'), {
-    deletionTimestamp: timeAt(state.now),
-  })
-  return resource.write!(state, marked, held)
-}
-
-/** The jobs go first, and with them all that is computed from them. */
-async function empty(
-  { store, resource: namespaces }: Call,
-  namespace: string,
-  isDry: boolean,
-): Promise<void> {
-  if (permanentNamespaces.includes(namespace))
-    throw forbidden(namespaces, namespace, 'this namespace may not be deleted')
-  if (isDry) return
-  const reading = store.reading()
-  const carryOut = async (plan: Plan): Promise<void> => {
-    const problem = await store.commit(plan)
-    if (problem !== undefined && problem.code !== 'not-found')
-      throw refusedByCore(namespaces, namespace, problem)
-    await reading.pauseIfDue()
-  }
-  await store.inTurn(namespace, async () => {
-    for (const job of jobIdsIn(store.state(), namespace))
-      await carryOut({ steps: [{ type: 'delete-job', job, ifMatch: null, copies: null }] })
-    for (const resource of currentResources.filter((each) => !each.isGlobal && each.remove)) {
-      const all = await scanAll({ store, resource, namespace }, everything, reading)
-      for (const { object } of all.values()) {
-        const state = store.state()
-        const held = find(state, { resource, namespace, name: object.metadata.name })
-        const how = { isForced: false, isWithNamespace: true }
-        await carryOut(held === undefined ? {} : resource.remove!(state, held, how))
-      }
-    }
-  })
 }

@@ -3,29 +3,35 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Grant } from '../../../../protocol/records/access-token.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
+import { kinds } from '../../../../protocol/records/kinds.ts'
 import type { Backend } from '../../../api/backend.ts'
 import { forEachInSlices } from '../../../base/slices.ts'
 import { RequestProblem } from '../../../http/problem.ts'
 import { wantsUpgrade } from '../../../http/upgrade.ts'
 import { declineForwardedWrite } from '../../shared/forwarded-write.ts'
-import { mesosVersion } from '../../shared/mesos/version.ts'
-import { release } from '../kinds/nodes.ts'
-import { resources } from '../kinds/resources.ts'
+import { apiVersionOf, proxiedApis } from '../aggregation/api-services.ts'
+import { definitionIn, definitionsPlural } from '../custom/catalog.ts'
 import { takenNodePorts } from '../kinds/services.ts'
 import type { OnError } from '../mount.ts'
-import { noSuchPath, notAllowed, withCode } from '../objects/refusals.ts'
-import { createOpenApi, prefixOf } from '../schema/openapi.ts'
+import { isCustom } from '../objects/groups.ts'
+import { groupOf, noSuchPath, notAllowed, withCode } from '../objects/refusals.ts'
 import { StatusError } from '../schema/status-error.ts'
+import { documentOf } from '../store/documents.ts'
+import type { State } from '../store/state.ts'
 import { Store } from '../store/store.ts'
 import { authorize, requireAccountsHeld } from './authorize.ts'
-import { type Asked, type Call, isSet, type Place, placeOf } from './call.ts'
+import { type Asked, type Call, isSet, type Place, placeOf, warn } from './call.ts'
 import { Chores } from './chores.ts'
+import { Collector } from './collector.ts'
 import { deleteOne, deleteSelected } from './delete.ts'
-import { groupList, resourceList } from './discovery.ts'
+import { Descriptions, versionFor } from './describe.ts'
 import { extensions } from './extensions.ts'
 import { impersonate, requireSameAccount } from './impersonation.ts'
+import { resourceAt } from './kinds.ts'
 import { list } from './list.ts'
 import { Listings } from './listings.ts'
+import { proxy } from './proxied.ts'
+import { reviewAction } from './review.ts'
 import { servedWishes } from './served.ts'
 import { get, type Handler, subresourcesOf } from './subresources.ts'
 import { Watches } from './watch.ts'
@@ -34,47 +40,45 @@ import { create, patch, replace } from './write.ts'
 /** Long enough for a write at another agent to arrive. Chance keeps two agents from correcting the same at once. */
 const choresMs = () => 500 + 1000 * Math.random()
 
-/** Clients refuse an answer that lacks one of these, and compare two answers. */
-const unknownBuild = {
-  gitCommit: '',
-  gitTreeState: '',
-  buildDate: '1970-01-01T00:00:00Z',
-  goVersion: '',
-  compiler: '',
-}
-
 export class Door {
   readonly #backend: Backend
   readonly #store: Store
   readonly #listings = new Listings()
   readonly #watches: Watches
   readonly #chores: Chores
-  readonly #openApi = createOpenApi(
-    resources.map((each) => ({ ...each, namespaced: !each.isGlobal })),
-  )
-  #timer: NodeJS.Timeout | undefined
+  readonly #collector: Collector
+  readonly #descriptions: Descriptions
+  readonly #timers = new Map<string, NodeJS.Timeout>()
 
   constructor(backend: Backend, onError: OnError) {
     this.#backend = backend
-    this.#store = new Store(backend, servedWishes())
+    this.#store = new Store(backend, servedWishes)
     this.#watches = new Watches(this.#listings, onError)
     this.#chores = new Chores(this.#store)
-    const tend = async () => {
-      this.#listings.forgetOld()
-      if (backend.ready())
-        await this.#chores
-          .run()
-          .catch((error) => onError(error, 'the background work of the Kubernetes API'))
-      if (this.#timer !== undefined) this.#timer = setTimeout(tend, choresMs()).unref()
-    }
-    this.#timer = setTimeout(tend, choresMs()).unref()
+    this.#collector = new Collector(this.#store)
+    this.#descriptions = new Descriptions(this.#store)
+    this.#repeat('the background work of the Kubernetes API', onError, () => this.#chores.run())
+    // It may wait for a webhook, which must not delay the other work.
+    this.#repeat('the garbage collector of the Kubernetes API', onError, () =>
+      this.#collector.run(),
+    )
   }
 
   close(): void {
-    clearTimeout(this.#timer)
-    this.#timer = undefined
+    for (const timer of this.#timers.values()) clearTimeout(timer)
+    this.#timers.clear()
     this.#watches.close()
     this.#chores.close()
+    this.#collector.close()
+  }
+
+  #repeat(what: string, onError: OnError, work: () => Promise<void>): void {
+    const tend = async (): Promise<void> => {
+      this.#listings.forgetOld()
+      if (this.#backend.ready()) await work().catch((error) => onError(error, what))
+      if (this.#timers.has(what)) this.#timers.set(what, setTimeout(tend, choresMs()).unref())
+    }
+    this.#timers.set(what, setTimeout(tend, choresMs()).unref())
   }
 
   /** This is for the agent's own API, where a job can name a service account or a `nodePort`. Throws a problem. */
@@ -95,13 +99,20 @@ export class Door {
     const [path = '', ...rest] = request.url.split('?')
     const query = new URLSearchParams(rest.join('?'))
     const place = placeOf(path)
-    if (path === '/openapi/v3') await this.#prepareSchemas()
-    if (place?.plural === undefined) return this.#describe(request, reply, path, query, place)
+    if (path.startsWith('/version')) return byMethod(request, { GET: versionFor })(request)
     // An agent that has not read its journal would say that everything is gone.
     if (!this.#backend.ready())
       throw withCode(503, 'this agent is starting or leaving: try again, or ask another one')
     await this.#store.catchUp()
+    const isOfCustomKinds = place === undefined || isCustom(place)
+    if (isOfCustomKinds) await this.#readDefinitions(place)
     const state = this.#store.state()
+    const api =
+      isOfCustomKinds && proxiedApis(state).find((each) => apiVersionOf(each) === place?.apiVersion)
+    if (place === undefined || (place.plural === undefined && !api)) {
+      byMethod(request, { GET: true })
+      return this.#descriptions.answer(request, reply, path, query)
+    }
     requireSameAccount(state, request)
     impersonate(state, request)
     const asked: Asked = {
@@ -112,23 +123,39 @@ export class Door {
       backend: this.#backend,
       store: this.#store,
     }
+    return api ? proxy(asked, api, state) : this.#serve(asked, state)
+  }
+
+  #serve(asked: Asked, state: State): unknown {
+    const { request, apiVersion, plural, namespace, name, subresource } = asked
     const isThere = (each: { apiVersion: string; plural: string; isGlobal?: boolean }) =>
-      each.apiVersion === place.apiVersion &&
-      each.plural === place.plural &&
-      !(each.isGlobal && place.namespace !== undefined)
+      each.apiVersion === apiVersion &&
+      each.plural === plural &&
+      !(each.isGlobal && namespace !== undefined)
     const extension = extensions.find(isThere)
-    const resource = resources.find(isThere)
+    const resource = [resourceAt(state, apiVersion, plural!) ?? []].flat().find(isThere)
     const kind = extension ?? resource
     if (kind !== undefined) authorize(asked, kind.isGlobal ?? false, state)
     if (extension !== undefined) return byMethod(request, extension.handlers)(asked)
     if (resource === undefined) throw noSuchPath()
     const call = { ...asked, resource }
     const handle = () => byMethod(request, this.#handlersOf(call))(call)
+    if (resource.warning !== undefined) warn(call, [resource.warning])
     declineForwardedWrite(request)
-    const isWrite =
-      request.method !== 'GET' && !wantsUpgrade(request) && place.subresource !== 'token'
+    const isWrite = request.method !== 'GET' && !wantsUpgrade(request) && subresource !== 'token'
     if (isWrite) return handle()
-    return resource.prepare?.(this.#store, place.namespace, place.name).then(handle) ?? handle()
+    return resource.prepare?.(this.#store, namespace, name).then(handle) ?? handle()
+  }
+
+  /** Reads new definitions in slices. One that a client asks for may have just been written at another agent. */
+  async #readDefinitions(place: Place | undefined): Promise<void> {
+    const state = this.#store.state()
+    const name = `${place?.plural}.${groupOf(place?.apiVersion ?? '')}`
+    const document = documentOf(definitionsPlural, { namespace: '', name })
+    const isProxied = proxiedApis(state).some((each) => apiVersionOf(each) === place?.apiVersion)
+    if (place?.plural !== undefined && !isProxied && !state.documents.has(document))
+      await this.#backend.request({ type: 'read-latest', key: kinds.document.key(document) })
+    await forEachInSlices(this.#store.state().stored(definitionsPlural, undefined), definitionIn)
   }
 
   #handlersOf(call: Call): { readonly [method: string]: Handler } {
@@ -146,54 +173,16 @@ export class Door {
       return { GET: get, ...watch, PUT: replace, PATCH: patch, DELETE: deleteOne }
     const below = subresourcesOf(resource).find((each) => each.name === subresource)
     if (below === undefined) throw noSuchPath()
-    return below.handlers
+    const reviewed = Object.entries(below.handlers).map(([method, handler]) => [
+      method,
+      () => reviewAction(call, below.kind).then(() => handler(call)),
+    ])
+    return Object.fromEntries(reviewed)
   }
 
   async #watch(call: Call): Promise<unknown> {
     await this.#watches.add(call)
     return call.reply
-  }
-
-  /** The list of the schemas has the hash of each. */
-  #prepareSchemas(): Promise<void> {
-    const versions = new Set(resources.map(({ apiVersion }) => apiVersion))
-    return forEachInSlices(versions, (apiVersion) =>
-      this.#openApi(`/openapi/v3/${prefixOf({ apiVersion })}`, {}, undefined),
-    )
-  }
-
-  #describe(
-    request: FastifyRequest,
-    reply: FastifyReply,
-    path: string,
-    query: URLSearchParams,
-    place: Place | undefined,
-  ) {
-    byMethod(request, { GET: true })
-    if (path.startsWith('/version'))
-      return {
-        ...release,
-        ...unknownBuild,
-        // Mesos has this path, too. Clients of Kubernetes name themselves, and some refuse unknown fields.
-        ...(request.headers['user-agent'] === undefined && { version: mesosVersion }),
-        platform: `${process.platform}/${process.arch === 'x64' ? 'amd64' : process.arch}`,
-      }
-    const { accept } = request.headers
-    const hash = query.get('hash')
-    const schemas = path.startsWith('/openapi/')
-      ? this.#openApi(path, hash ? { hash } : {}, accept)
-      : undefined
-    if (schemas !== undefined) return reply.headers(schemas.headers).send(Buffer.from(schemas.body))
-    const groups = groupList(path, accept)
-    // Fastify would add a charset to a text, and kubectl compares the type letter by letter.
-    if (groups !== undefined)
-      return reply
-        .header('content-type', groups.type)
-        .header('vary', 'accept')
-        .send(Buffer.from(JSON.stringify(groups.body)))
-    const found = place && resourceList(place.apiVersion)
-    if (found === undefined) throw noSuchPath()
-    return found
   }
 }
 

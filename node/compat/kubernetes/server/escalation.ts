@@ -1,29 +1,57 @@
 /**
  * Nobody gets or gives more than he has: not by a role, not by a binding, and not by acting as a service account. Rules
- * are compared by what they allow here, so one about a kind that is not served needs no rights.
+ * are compared by what they allow here, so one about a built-in kind that is not served needs no rights. A custom
+ * kind may be defined later, so all that a rule names in such a group counts.
  */
 import type { Grant } from '../../../../protocol/records/access-token.ts'
 import { isAlmighty } from '../../../api/auth/caller.ts'
 import type { Account } from '../../../cluster/identity/account-token.ts'
+import { isCustomGroup } from '../objects/groups.ts'
 import type { Fields, KubeObject } from '../objects/object.ts'
 import { groupOf, withCode } from '../objects/refusals.ts'
 import { accountsNamedBy, outerBindings, rulesOfBinding } from '../rbac/bindings.ts'
-import { holds } from '../rbac/decide.ts'
+import { builtInPlural, holds } from '../rbac/decide.ts'
 import { allowsSome, type Rule, rbacGroup, type Wish, wishText } from '../rbac/rules.ts'
 import type { Scope, State } from '../store/state.ts'
 
 /** Returns what a binding in this namespace can allow, or without one what a ClusterRoleBinding can. */
 export function wishesIn({ served }: State, namespace: Scope): readonly Wish[] {
   if (namespace === undefined) return served
-  const isOwnNamespace = ({ plural, verb }: Wish) =>
-    plural === 'namespaces' && !['create', 'deletecollection'].includes(verb)
+  const isOwnNamespace = (wish: Wish) =>
+    builtInPlural(wish) === 'namespaces' && !['create', 'deletecollection'].includes(wish.verb)
   const within = served.filter((wish) => !wish.isGlobal || isOwnNamespace(wish))
   return within.map((wish) => ({ ...wish, namespace }))
 }
 
+/** Each is compared with all rules. */
+const futureWishesMax = 5000
+/** It stands for any group that may be defined later. */
+const anyCustomGroup = '*.*'
+
+/** Returns what the rules would allow on custom kinds that are not defined yet. */
+function futureWishes({ served }: State, rules: readonly Rule[], namespace: Scope): Wish[] {
+  const defined = new Set(served.map(({ group, plural }) => `${plural}.${group}`))
+  const isGlobal = namespace === undefined
+  const wishes: Wish[] = []
+  for (const { apiGroups = [], resources = [], verbs = [] } of rules) {
+    const groups = apiGroups
+      .map((each) => (each === '*' ? anyCustomGroup : each))
+      .filter(isCustomGroup)
+    if (wishes.length + groups.length * resources.length * verbs.length > futureWishesMax)
+      throw withCode(403, 'the rules name too many custom resources to be compared: ask an admin')
+    for (const group of groups)
+      for (const [plural = '', subresource] of resources.map((each) => each.split('/')))
+        if (!defined.has(`${plural}.${group}`))
+          wishes.push(
+            ...verbs.map((verb) => ({ verb, group, plural, subresource, isGlobal, namespace })),
+          )
+  }
+  return wishes
+}
+
 /** Returns something that the rules allow and the grant does not. */
 function lacking(state: State, grant: Grant, rules: readonly Rule[], namespace: Scope) {
-  for (const wish of wishesIn(state, namespace)) {
+  for (const wish of [...wishesIn(state, namespace), ...futureWishes(state, rules, namespace)]) {
     const giving = rules.filter((rule) => allowsSome(rule, wish))
     if (giving.length === 0 || holds(state, grant, wish)) continue
     for (const { resourceNames = [] } of giving) {

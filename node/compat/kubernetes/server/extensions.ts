@@ -1,14 +1,10 @@
-/**
- * What is served beside the objects: questions that are answered and not stored, and kinds that are refused.
- * Discovery lists this table.
- */
+/** What is served beside the objects: questions that are answered and not stored. Discovery lists this table. */
 
 import { type Caller, callerOf } from '../../../api/auth/caller.ts'
 import type { Fields } from '../objects/object.ts'
-import { forbidden, notFound } from '../objects/refusals.ts'
 import { checkFields } from '../schema/check.ts'
 import type { State } from '../store/state.ts'
-import { type Asked, bodyOf, objectIn } from './call.ts'
+import { type Asked, bodyOf } from './call.ts'
 import { localReview, subjectReview, tokenReview } from './delegated-reviews.ts'
 import { metrics } from './metrics.ts'
 import { accessReview, rulesReview, selfReview } from './reviews.ts'
@@ -54,30 +50,6 @@ function review(
   }
 }
 
-/** A client that does not find a kind says only that. So these are listed, and a write is told what to do instead. */
-function refused(apiVersion: string, kind: string, why: string): Extension {
-  const naming = { apiVersion, kind, plural: `${kind.toLowerCase()}s` }
-  const GET = ({ name }: Asked) => {
-    if (name !== undefined) throw notFound(naming, name)
-    return { apiVersion, kind: `${kind}List`, metadata: {}, items: [] }
-  }
-  const POST = (asked: Asked) => {
-    throw forbidden(naming, asked.name ?? objectIn(asked).metadata?.name ?? '', why)
-  }
-  const handlers = { GET, POST, PATCH: POST, DELETE: GET }
-  return {
-    ...naming,
-    isGlobal: true,
-    verbs: ['create', 'delete', 'get', 'list', 'patch'],
-    handlers,
-  }
-}
-
-const noCustomKinds =
-  'Starling has no custom resources, so operators do not run. Leave it out, with its objects; helm has --skip-crds'
-const noWebhooks =
-  'Starling calls no webhooks before a write. Leave it out if the workloads may run without it'
-
 export const extensions: readonly Extension[] = [
   ...metrics,
   review('authorization.k8s.io/v1', 'SelfSubjectAccessReview', accessReview),
@@ -89,10 +61,4 @@ export const extensions: readonly Extension[] = [
     ...review('authorization.k8s.io/v1', 'LocalSubjectAccessReview', localReview),
     isGlobal: false,
   },
-  {
-    ...refused('apiextensions.k8s.io/v1', 'CustomResourceDefinition', noCustomKinds),
-    shortNames: ['crd', 'crds'],
-  },
-  refused('admissionregistration.k8s.io/v1', 'MutatingWebhookConfiguration', noWebhooks),
-  refused('admissionregistration.k8s.io/v1', 'ValidatingWebhookConfiguration', noWebhooks),
 ]

@@ -1,4 +1,5 @@
 /** The forms in which clients ask for objects: as they are, as a table, or only their metadata. */
+import type { Column } from '../kinds/resource.ts'
 import type { Fields, KubeObject } from '../objects/object.ts'
 import type { Call } from './call.ts'
 
@@ -26,10 +27,14 @@ export interface ListForm {
 export function listFormOf(call: Call, now: number): ListForm {
   const form = formOf(call)
   if (form === 'Table') return tableOf(call, now)
-  const { apiVersion, kind } = form === undefined ? call.resource : { apiVersion: meta, kind: form }
+  const {
+    apiVersion,
+    kind,
+    listKind = `${kind}List`,
+  }: Fields = form === undefined ? call.resource : { apiVersion: meta, kind: form }
   return {
     itemOf: (object) => (form === undefined ? object : metadataOf(object)),
-    listOf: (items, metadata) => ({ kind: `${kind}List`, apiVersion, metadata, items }),
+    listOf: (items, metadata) => ({ kind: listKind, apiVersion, metadata, items }),
   }
 }
 
@@ -38,20 +43,22 @@ function metadataOf({ metadata }: KubeObject): Fields {
 }
 
 function tableOf({ resource, query }: Call, now: number): ListForm {
-  const hasOwnName = resource.columns.some(([name]) => name === 'Name')
-  const columns = hasOwnName
+  const hasOwnName = resource.columns.some(([name, , , type]) => name === 'Name' && !type)
+  const columns: readonly Column[] = hasOwnName
     ? resource.columns
     : [['Name', (of: KubeObject) => of.metadata.name] as const, ...resource.columns]
-  const columnDefinitions = columns.map(([name, , wide]) => ({
-    ...{ name, type: 'string', format: name === 'Name' ? 'name' : '' },
-    ...{ description: name, priority: wide ? 1 : 0 },
+  const columnDefinitions = columns.map(([name, , wide, type]) => ({
+    name,
+    ...(type ?? { type: 'string', format: name === 'Name' ? 'name' : '', description: name }),
+    priority: wide ? 1 : 0,
   }))
   const itemOf = (object: KubeObject): Fields => {
     // Of an object that was deleted before a watch came here only the name is known.
     const isWhole = object.metadata.uid !== undefined
-    const cells = columns.map(([name, cell]) =>
-      isWhole || name === 'Name' ? String(cell(object, now) ?? '') : '',
-    )
+    const cells = columns.map(([name, cell, , type]) => {
+      if (type !== undefined) return cell(object, now)
+      return isWhole || name === 'Name' ? String(cell(object, now) ?? '') : ''
+    })
     const included = query.get('includeObject')
     if (included === 'None') return { cells }
     return { cells, object: included === 'Object' ? object : metadataOf(object) }

@@ -3,6 +3,7 @@
 import type { Stamp } from '../../../../protocol/base/id.ts'
 import { callerOf } from '../../../api/auth/caller.ts'
 import type { Held } from '../kinds/resource.ts'
+import { builtInKind } from '../objects/groups.ts'
 import { type KubeObject, type Named, namedBy, withMetadata } from '../objects/object.ts'
 import { notFound } from '../objects/refusals.ts'
 import { parseFieldSelector, parseLabelSelector } from '../objects/selectors.ts'
@@ -66,7 +67,7 @@ export interface Selection {
 export function selectionOf({ resource, namespace, name, query, request }: Call): Selection {
   const caller = callerOf(request)
   const isVisible = (each: Named) =>
-    resource.kind === 'Namespace'
+    builtInKind(resource) === 'Namespace'
       ? seesNamespace(caller, each.name)
       : resource.isGlobal || seesNamespace(caller, each.namespace)
   const byLabels = parseLabelSelector(query.get('labelSelector') ?? '')

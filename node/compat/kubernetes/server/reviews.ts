@@ -36,7 +36,9 @@ function wishIn(
   { verb = '*', group = '', resource: plural = '*', ...rest }: Fields,
 ): Wish {
   const [name, subresource] = [rest.name || undefined, rest.subresource || undefined]
-  const isGlobal = state.served.find((each) => each.plural === plural)?.isGlobal ?? !rest.namespace
+  const isGlobal =
+    state.served.find((each) => each.plural === plural && each.group === group)?.isGlobal ??
+    !rest.namespace
   const within = isGlobal ? undefined : rest.namespace || undefined
   const namespace = plural === 'namespaces' ? name : within
   return { verb, group, plural, subresource, isGlobal, namespace, name }

@@ -1,22 +1,20 @@
 /** What is served below an object, such as `deployments/web/scale`. Discovery lists what stands in this table. */
 import { callerOf } from '../../../api/auth/caller.ts'
-import type { Json } from '../../shared/json.ts'
 import { type HeldPod, justEnded } from '../kinds/pods.ts'
 import type { Resource } from '../kinds/resource.ts'
-import type { Fields, KubeObject } from '../objects/object.ts'
-import { selectorText } from '../objects/selectors.ts'
-import { patchObject } from '../patch/patch.ts'
-import { checkFields } from '../schema/check.ts'
+import { builtInKind } from '../objects/groups.ts'
+import type { Fields } from '../objects/object.ts'
 import { badRequest } from '../schema/status-error.ts'
 import { answerStream, type StreamName } from '../streams/streams.ts'
 import { scalableKinds } from '../translate/autoscaler.ts'
 import { requireAccountsHeld } from './authorize.ts'
-import { bodyOf, type Call } from './call.ts'
+import type { Call } from './call.ts'
 import { evict } from './delete.ts'
 import { createToken } from './impersonation.ts'
 import { presentOne } from './present.ts'
 import { find, findOrRefuse, shown } from './read.ts'
-import { change, isApply, typeOf } from './write.ts'
+import { scaleHandlers, scaleKind } from './scale.ts'
+import { patch, replace } from './write.ts'
 
 /** Returns the body of the answer, or `call.reply` if it answers by itself. */
 export type Handler = (call: Call) => unknown
@@ -31,7 +29,18 @@ export interface Subresource {
   readonly handlers: { readonly [method: string]: Handler }
 }
 
-const scale = { apiVersion: 'autoscaling/v1', kind: 'Scale' }
+const scale: Subresource = {
+  name: 'scale',
+  of: scalableKinds,
+  kind: scaleKind,
+  handlers: scaleHandlers,
+}
+
+const storedStatus: Subresource = {
+  name: 'status',
+  of: [],
+  handlers: { GET: get, PUT: replace, PATCH: patch },
+}
 
 const subresources: readonly Subresource[] = [
   {
@@ -39,22 +48,7 @@ const subresources: readonly Subresource[] = [
     of: [...scalableKinds, 'Pod', 'DaemonSet', 'Job', 'CronJob', 'Service', 'Node', 'Namespace'],
     handlers: { GET: get },
   },
-  {
-    ...{ name: 'scale', of: scalableKinds, kind: scale },
-    handlers: {
-      GET: (call) => scaleOf(shown(findOrRefuse(call.store.state(), call))),
-      PUT: (call) => rescale(call, () => bodyOf(call)),
-      PATCH: (call) =>
-        rescale(call, (live) =>
-          patchObject(
-            scale,
-            live,
-            bodyOf(call),
-            isApply(call) ? 'application/merge-patch+json' : typeOf(call),
-          ),
-        ),
-    },
-  },
+  scale,
   {
     name: 'eviction',
     of: ['Pod'],
@@ -75,8 +69,14 @@ const subresources: readonly Subresource[] = [
   })),
 ]
 
-export function subresourcesOf({ kind }: Resource): Subresource[] {
-  return subresources.filter(({ of }) => of.includes(kind))
+export function subresourcesOf(resource: Resource): Subresource[] {
+  const own = [
+    ...(resource.status === 'subresource' ? [storedStatus] : []),
+    ...(resource.scale === undefined ? [] : [scale]),
+  ]
+  const isOwn = ({ name }: Subresource): boolean => own.some((each) => each.name === name)
+  const ofKind = subresources.filter(({ of }) => of.includes(builtInKind(resource)))
+  return [...own, ...ofKind.filter((each) => !isOwn(each))]
 }
 
 export function get(call: Call): Fields {
@@ -97,33 +97,6 @@ async function stream(call: Call): Promise<unknown> {
   if (subresource !== 'log') requireAccountsHeld(state, callerOf(request), found.instance.job)
   await answerStream(subresource as StreamName, { backend, request, reply, pod, ref })
   return reply
-}
-
-function scaleOf({ kind, metadata, spec, status }: KubeObject): KubeObject {
-  const { name, namespace, uid, resourceVersion, creationTimestamp } = metadata
-  const selector = selectorText(
-    kind === 'ReplicationController' ? { matchLabels: spec.selector } : spec.selector,
-  )
-  return {
-    ...{
-      ...scale,
-      metadata: { name, namespace: namespace!, uid, resourceVersion, creationTimestamp },
-    },
-    ...{ spec: { replicas: spec.replicas }, status: { replicas: status.replicas, selector } },
-  }
-}
-
-async function rescale(call: Call, wanted: (live: KubeObject) => Json): Promise<KubeObject> {
-  const changed = await change(call, (live) => {
-    const { metadata, spec }: Fields = checkFields(scale, wanted(scaleOf(live)), 'Ignore').object
-    const seen = metadata.resourceVersion && { resourceVersion: metadata.resourceVersion }
-    return {
-      ...live,
-      metadata: { ...live.metadata, ...seen },
-      spec: { ...live.spec, replicas: spec.replicas ?? 0 },
-    }
-  })
-  return scaleOf(changed)
 }
 
 /**

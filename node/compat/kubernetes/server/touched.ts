@@ -86,11 +86,11 @@ const notes = ['pods', 'runs']
 
 /** The kind must have a `source`. */
 export async function stemsTouched(
-  { plural, source }: Resource,
+  { plural, storedAs = plural, source }: Resource,
   { jobs, documents, rerouted }: Touched,
   reading: Reading<State>,
 ): Promise<Named[]> {
-  const stored = source === 'services' ? [plural, 'services', 'endpoints'] : [plural]
+  const stored = source === 'services' ? [plural, 'services', 'endpoints'] : [storedAs]
   const own = documents.filter((each) => stored.includes(each.plural))
   if (source === 'documents') return own
   if (source === 'services')

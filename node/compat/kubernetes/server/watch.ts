@@ -13,6 +13,7 @@ import type { Fields } from '../objects/object.ts'
 import { StatusError } from '../schema/status-error.ts'
 import { authorize } from './authorize.ts'
 import { type Call, isSet, numberOf } from './call.ts'
+import { isServed } from './kinds.ts'
 import type { Listings } from './listings.ts'
 import { type Compared, Known, Look, type News } from './look.ts'
 import { presentOne } from './present.ts'
@@ -156,7 +157,8 @@ export class Watches {
 
   async #update(watcher: Watcher, look: Look, news: News | undefined): Promise<void> {
     const { call, selection, response, known, isInStep } = watcher
-    const isOver = look.now >= watcher.endsAt
+    // After a change of its definition, the client of a custom kind has to watch again.
+    const isOver = look.now >= watcher.endsAt || !isServed(call.store.state(), call.resource)
     if (!this.#watchers.has(watcher)) return
     watcher.isInStep = !response.writableNeedDrain
     if (response.writableNeedDrain) return void (isOver && response.destroy())

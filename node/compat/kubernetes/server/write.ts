@@ -1,30 +1,24 @@
 /** Creates, replaces and patches objects. All of that ends in `save`, which decides by one state what is written. */
 
-import { randomInt, randomUUID } from 'node:crypto'
-import { stampAt } from '../../../../protocol/base/id.ts'
-import { isEqual, type Json } from '../../shared/json.ts'
-import { hasNamespace, namespaces } from '../kinds/namespaces.ts'
+import { randomInt } from 'node:crypto'
+import type { Json } from '../../shared/json.ts'
+import { planWrite, writtenPartOf } from '../kinds/deletion.ts'
 import type { Held } from '../kinds/resource.ts'
-import { withDefaults } from '../objects/defaults.ts'
-import { type Fields, type KubeObject, timeAt, withMetadata, without } from '../objects/object.ts'
-import { alreadyExists, conflict, invalid, notAllowed, notFound } from '../objects/refusals.ts'
-import { validate } from '../objects/validation.ts'
+import { type KubeObject, withMetadata } from '../objects/object.ts'
+import { alreadyExists, invalid, notAllowed, notFound } from '../objects/refusals.ts'
 import { applyObject } from '../patch/apply.ts'
 import { isSameButForTimes } from '../patch/owners.ts'
 import { patchObject } from '../patch/patch.ts'
-import { managerOf, recordUpdate } from '../patch/update.ts'
-import { mediaTypeOf } from '../schema/body.ts'
-import { checkFields } from '../schema/check.ts'
 import { badRequest } from '../schema/status-error.ts'
 import type { State } from '../store/state.ts'
-import { authorizeCreation, authorizeWrite } from './authorize.ts'
-import { bodyOf, type Call, isDryRun, isSet, objectIn, warn } from './call.ts'
+import type { Plan } from '../store/submit.ts'
+import { authorizeWrite } from './authorize.ts'
+import { bodyOf, type Call, isApply, isDryRun, isSet, objectIn, typeOf, warn } from './call.ts'
 import { commit } from './commit.ts'
-import { writeOnLatest } from './consistency.ts'
-import { find, shown, versionOf } from './read.ts'
-
-/** Returns what the client wants in the place of `live`, which is undefined if there is no such object. */
-type Change = (live: KubeObject | undefined, state: State) => Json
+import { afterReview, writeOnLatest } from './consistency.ts'
+import { type Change, type Draft, draftOf, requireNamespace, validated, writerOf } from './draft.ts'
+import { find, shown } from './read.ts'
+import { isReviewed, type Projection, reviewWrite } from './review.ts'
 
 export function create(call: Call): Promise<KubeObject> {
   const body = objectIn(call)
@@ -63,172 +57,70 @@ export function patch(call: Call): Promise<KubeObject> {
   )
 }
 
-export function typeOf({ request }: Call): string {
-  return mediaTypeOf(request.headers['content-type'])
-}
-
-export function isApply(call: Call): boolean {
-  return typeOf(call) === 'application/apply-patch+yaml'
-}
-
 /** Changes an object that has to be there. */
-export function change(call: Call, changed: (live: KubeObject) => Json): Promise<KubeObject> {
-  return save(call, (live) => {
+export function change(
+  call: Call,
+  changed: (live: KubeObject) => Json,
+  projection?: Projection,
+): Promise<KubeObject> {
+  const wanted: Change = (live) => {
     if (live === undefined) throw notFound(call.resource, call.name!)
     return changed(live)
-  })
+  }
+  return save(call, wanted, projection)
 }
 
-function writerOf({ query, request, subresource }: Call, state: State) {
-  const manager = managerOf(query.get('fieldManager') ?? undefined, request.headers['user-agent'])
-  return { manager, time: timeAt(state.now), ...(subresource && { subresource }) }
-}
-
-function save(call: Call, wanted: Change): Promise<KubeObject> {
-  const { resource, store, namespace } = call
+function save(call: Call, wanted: Change, projection?: Projection): Promise<KubeObject> {
+  const { resource, store } = call
   if (resource.write === undefined)
     throw notAllowed(`${resource.plural} are computed from the jobs, and cannot be written`)
-  const decide = () => {
+  if (resource.check !== undefined || isReviewed(store.state(), call))
+    return afterReview(
+      call,
+      (held) => reviewWrite(call, draftOf(call, store.state(), wanted, held), held, projection),
+      (draft, held, state) => {
+        if (held === undefined) requireNamespace(call, state)
+        return carryOut(call, decide(call, state, draft, held))
+      },
+    )
+  const decideNow = (): Decision => {
     const state = store.state()
     const held = find(state, call)
-    if (call.request.method === 'POST' || (held === undefined && isApply(call)))
-      authorizeCreation(call, state)
-    if (held === undefined && namespace !== undefined && !hasNamespace(state, namespace))
-      throw notFound(namespaces, namespace)
-    const { object, warnings } = admit(call, state, wanted(held && shown(held), state), held)
-    const isSame =
-      held !== undefined &&
-      !resource.isOutOfForce?.(held.object) &&
-      isSameButForTimes(object, without(held.object, 'status'))
-    const plan = isSame
-      ? {}
-      : isFinalized(object, held)
-        ? resource.remove!(state, held!, { isForced: false })
-        : resource.write!(state, object, held)
-    if (!isSame) authorizeWrite(call, state, object, plan)
-    return { held, object, warnings, plan }
+    return decide(call, state, validated(call, draftOf(call, state, wanted, held)), held)
   }
-  return writeOnLatest(call, decide, async ({ held, object, warnings, plan }) => {
-    const later = await commit(call, object.metadata.name, plan, isDryRun(call))
-    warn(call, [...warnings, ...(plan.warnings ?? []), ...later])
-    if (held === undefined) call.reply.code(201)
-    const written = isDryRun(call) ? undefined : find(store.state(), call)
-    if (written !== undefined) return shown(written)
-    return held === undefined ? object : shown({ ...held, object: { ...held.object, ...object } })
-  })
+  return writeOnLatest(call, decideNow, (decision) => carryOut(call, decision))
 }
 
-/** Whether the write takes away the last finalizer of an object that somebody has deleted. */
-function isFinalized({ metadata }: KubeObject, held: Held | undefined): boolean {
-  return !!metadata.deletionTimestamp && !metadata.finalizers && !!held?.object.metadata.finalizers
+interface Decision extends Draft {
+  readonly held: Held | undefined
+  readonly plan: Plan
 }
 
-/** Returns the object as it is to be stored, or throws why it cannot be. */
-function admit(call: Call, state: State, given: Json, held: Held | undefined) {
-  const { resource, query } = call
-  const validation = resource.isStrict ? 'Strict' : (query.get('fieldValidation') ?? undefined)
-  const checked = checkFields(resource, given, validation)
-  const wanted = checked.object as KubeObject
-  requireIdentity(call, wanted)
-  if (held !== undefined) requireVersion(call, state, held, wanted.metadata)
-  const live = held && without(held.object, 'status')
-  const complete = withDefaults(withOwnFields(call, state, wanted, live))
-  const remarks = validate(complete, live)
-  if (remarks.length > 0) throw invalid(resource, call.name!, remarks)
-  const counted = withGeneration(complete, live)
-  const isOwned = isApply(call) && call.subresource === undefined
-  const object = isOwned
-    ? counted
-    : (recordUpdate(resource, live, counted, writerOf(call, state)) as KubeObject)
-  const isNewlyOwned = object.metadata.ownerReferences && !live?.metadata.ownerReferences
-  const owners = isNewlyOwned
-    ? ['metadata.ownerReferences are stored, but the object is not deleted with its owner']
-    : []
-  return { object, warnings: [...checked.warnings, ...owners] }
+function decide(call: Call, state: State, draft: Draft, held: Held | undefined): Decision {
+  const { resource } = call
+  const { object } = draft
+  const isSame =
+    held !== undefined &&
+    !resource.isOutOfForce?.(held.object) &&
+    isSameButForTimes(object, writtenPartOf(resource, held))
+  if (isSame) return { ...draft, held, plan: {} }
+  const plan = planWrite(state, resource, object, held)
+  authorizeWrite(call, state, object, plan)
+  return { ...draft, held, plan }
 }
 
-function requireIdentity(
-  { resource, name, namespace }: Call,
-  { apiVersion, kind, metadata }: KubeObject,
-): void {
-  if (
-    (apiVersion ?? resource.apiVersion) !== resource.apiVersion ||
-    (kind ?? resource.kind) !== resource.kind
-  )
-    throw badRequest(
-      `the body is a ${kind} of ${apiVersion}, and the path asks for a ${resource.kind} of ${resource.apiVersion}`,
-    )
-  if (metadata.name !== name)
-    throw badRequest(
-      `the name of the object (${metadata.name}) does not match the name on the URL (${name})`,
-    )
-  if (namespace !== undefined && (metadata.namespace ?? namespace) !== namespace)
-    throw badRequest(
-      'the namespace of the provided object does not match the namespace sent on the request',
-    )
-}
-
-/**
- * Throws 409 if a person has changed the object since the client read it. A status that has changed is no conflict,
- * since no client writes one. Nor is a later version, which the client may have from an agent with newer records.
- */
-export function requireVersion(
+async function carryOut(
   call: Call,
-  state: State,
-  held: Held,
-  { uid, resourceVersion }: Fields,
-): void {
-  const { name, uid: present } = held.object.metadata
-  if (uid && uid !== present)
-    throw conflict(
-      call.resource,
-      name,
-      `Precondition failed: UID in precondition: ${uid}, UID in object meta: ${present}`,
-    )
-  const latest = Math.max(
-    versionOf(held),
-    stampAt(state.now + state.backend.config.maxClockDriftMs),
-  )
-  const seen = Number(resourceVersion)
-  if (resourceVersion && !(seen >= held.written && seen <= latest))
-    throw conflict(call.resource, name)
+  { held, object, warnings, plan }: Decision,
+): Promise<KubeObject> {
+  const later = await commit(call, object.metadata.name, plan, isDryRun(call))
+  warn(call, [...warnings, ...(plan.warnings ?? []), ...later])
+  if (held === undefined) call.reply.code(201)
+  const written = isDryRun(call) ? undefined : find(call.store.state(), call)
+  if (written !== undefined) return shown(written)
+  return held === undefined ? object : shown({ ...held, object: { ...statusOf(held), ...object } })
 }
 
-const ofServer = [
-  'uid',
-  'creationTimestamp',
-  'generation',
-  'deletionTimestamp',
-  'deletionGracePeriodSeconds',
-]
-
-function withOwnFields(
-  { resource, namespace }: Call,
-  state: State,
-  object: KubeObject,
-  live: KubeObject | undefined,
-): KubeObject {
-  const own = live?.metadata ?? { uid: randomUUID(), creationTimestamp: timeAt(state.now) }
-  const metadata = {
-    ...without(object.metadata, ...ofServer, 'namespace', 'resourceVersion', 'selfLink'),
-    ...(namespace !== undefined && { namespace }),
-    ...Object.fromEntries(Object.entries(own).filter(([field]) => ofServer.includes(field))),
-  }
-  return {
-    ...without(object, 'status'),
-    apiVersion: resource.apiVersion,
-    kind: resource.kind,
-    metadata,
-  }
-}
-
-/** The generation counts the changes of the spec. */
-function withGeneration(object: KubeObject, live: KubeObject | undefined): KubeObject {
-  if (
-    object.spec === undefined ||
-    /^(Node|Namespace|Service|Pod|PersistentVolume.*)$/.test(object.kind)
-  )
-    return object
-  if (live !== undefined && isEqual(object.spec, live.spec)) return object
-  return withMetadata(object, { generation: (live?.metadata.generation ?? 0) + 1 })
+function statusOf({ object: { status } }: Held): object {
+  return status === undefined ? {} : { status }
 }

@@ -49,6 +49,12 @@ export interface Content {
   readonly claims?: { readonly [host: string]: Stamp }
   /** Somebody has deleted a pod or a run whose records stay for a while. */
   readonly isHidden?: boolean
+  /** A CustomResourceDefinition has the packed schema of each version, and the time of its creation. */
+  readonly schemas?: { readonly [version: string]: string }
+  readonly definedAt?: Stamp
+  /** A custom object has the uid of its definition, and the digest of the schema by which it was checked. */
+  readonly definition?: string
+  readonly schema?: string
 }
 
 /** The fields of the object were checked when it was written. These are those by which all objects are told apart. */
@@ -83,7 +89,7 @@ export function documentOf(plural: string, { namespace, name }: Named): string {
 }
 
 export function parseDocumentName(document: string): (Named & { plural: string }) | undefined {
-  const [, plural, namespace = '', name = ''] = /^k8s:(\w+):([^:]*):(.+)$/.exec(document) ?? []
+  const [, plural, namespace = '', name = ''] = /^k8s:([\w.-]+):([^:]*):(.+)$/.exec(document) ?? []
   return plural === undefined ? undefined : { plural, namespace, name }
 }
 

@@ -23,21 +23,28 @@ import type { Content, Documents, Stored } from './documents.ts'
 /** A namespace, or undefined for all of them. */
 export type Scope = string | undefined
 
+/** The served kinds depend on the state, unless there are no custom ones. */
+export type Served = readonly Wish[] | ((state: State) => readonly Wish[])
+
 export class State {
   readonly backend: Backend
   readonly view: ClusterView
   readonly now: Millis
   readonly documents: Documents
-  /** Every verb on every resource that this API serves. */
-  readonly served: readonly Wish[]
+  readonly #served: Served
   readonly #computed = new Map<string, unknown>()
 
-  constructor(backend: Backend, documents: Documents, served: readonly Wish[]) {
+  constructor(backend: Backend, documents: Documents, served: Served) {
     this.backend = backend
-    this.served = served
+    this.#served = served
     this.view = backend.view()
     this.now = Math.floor(this.view.time())
     this.documents = documents.read(this.view)
+  }
+
+  /** Every verb on every resource that this API serves. */
+  get served(): readonly Wish[] {
+    return typeof this.#served === 'function' ? this.#served(this) : this.#served
   }
 
   /** Computes what has this name only once. */

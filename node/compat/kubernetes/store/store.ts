@@ -7,23 +7,22 @@ import { giveVolume } from '../../../api/volumes.ts'
 import { buildIndexes } from '../../../api/whole-cluster.ts'
 import { type Changes, commandOf, foresee, writeInOrder } from '../../shared/commit.ts'
 import { Reading } from '../../shared/reading.ts'
-import type { Wish } from '../rbac/rules.ts'
 import type { Correction } from './align.ts'
 import { documentsOf } from './documents.ts'
 import { phasesOf } from './parts.ts'
 import { byOwnService, byPodTerm } from './relations.ts'
-import { State } from './state.ts'
+import { type Served, State } from './state.ts'
 import { byStem } from './stems.ts'
 import type { Plan } from './submit.ts'
 
 export class Store {
   readonly #backend: Backend
-  readonly #served: readonly Wish[]
+  readonly #served: Served
   /** The last change of each namespace that is under way. */
   readonly #turns = new Map<string, Promise<unknown>>()
   #indexed: Promise<void> | undefined
 
-  constructor(backend: Backend, served: readonly Wish[]) {
+  constructor(backend: Backend, served: Served) {
     this.#served = served
     this.#backend = backend
   }

@@ -4,6 +4,7 @@ import { type Fields, type KubeObject, type Labels, templateIn } from '../object
 import { scaledBy } from '../translate/autoscaler.ts'
 import { workloadKinds } from '../translate/names.ts'
 import type { Content } from './documents.ts'
+import { termsOfOwners } from './owners.ts'
 
 type Pair = readonly [key: string, value: string]
 
@@ -67,7 +68,7 @@ export function templateLabels({ object, revisions = [] }: Content): Labels[] {
 /** Another member may have stored fields of any type. Such a document has no terms. */
 export function termsOfContent(content: Content, namespace: string): string[] {
   try {
-    return [...new Set(termsOf(content, namespace))]
+    return [...new Set([...termsOf(content, namespace), ...termsOfOwners(content, namespace)])]
   } catch {
     return []
   }

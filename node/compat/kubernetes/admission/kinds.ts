@@ -1,0 +1,98 @@
+/** Webhook configurations, admission policies and their bindings as objects. admission.ts enforces them. */
+import { age } from '../kinds/columns.ts'
+import { pods } from '../kinds/pods.ts'
+import { type Column, type Resource, storedKind } from '../kinds/resource.ts'
+import type { Fields, KubeObject } from '../objects/object.ts'
+import { admissionVersion, has, namesResource, plurals, rulesIn } from './rules.ts'
+
+const selectors = { matchPolicy: 'Equivalent', namespaceSelector: {}, objectSelector: {} }
+
+function withScopes(rules: Fields[] | undefined, field: string): Fields {
+  return rules === undefined ? {} : { [field]: rules.map((rule) => ({ scope: '*', ...rule })) }
+}
+
+function completeWebhook(webhook: Fields, more: Fields): Fields {
+  const { clientConfig, rules } = webhook
+  const service = clientConfig.service && { service: { port: 443, ...clientConfig.service } }
+  return {
+    ...selectors,
+    failurePolicy: 'Fail',
+    timeoutSeconds: 10,
+    ...more,
+    ...webhook,
+    ...withScopes(rules, 'rules'),
+    clientConfig: { ...clientConfig, ...service },
+  }
+}
+
+function completeMatch(spec: Fields, field: string): Fields {
+  const match = spec[field]
+  if (match === undefined) return spec
+  const rules = withScopes(match.resourceRules, 'resourceRules')
+  const excluded = withScopes(match.excludeResourceRules, 'excludeResourceRules')
+  return { ...spec, [field]: { ...selectors, ...match, ...rules, ...excluded } }
+}
+
+function warningsOf(object: KubeObject): string[] {
+  const isOnPods = rulesIn(object).some(
+    (rule) => has(rule.operations, 'CREATE') && namesResource(rule, pods),
+  )
+  const text =
+    'reviews the pods of a workload when its template is written through the Kubernetes API. ' +
+    'It does not see existing workloads until `kubectl rollout restart`, nor jobs of `starling run` and other APIs'
+  return isOnPods ? [`${object.kind} ${object.metadata.name} ${text}`] : []
+}
+
+function admissionKind(
+  kind: string,
+  plural: string,
+  columns: readonly Column[],
+  withDefaults: (object: KubeObject) => KubeObject,
+): Resource {
+  const stored = storedKind(admissionVersion, kind, plural)
+  return {
+    ...stored,
+    isGlobal: true,
+    isStrict: true,
+    source: 'documents',
+    categories: ['api-extensions'],
+    columns: [...columns, age],
+    withDefaults,
+    check: async (object) => (await import('./check.ts')).checkAdmissionObject(object),
+    write: (state, object) => ({ ...stored.write(state, object), warnings: warningsOf(object) }),
+  }
+}
+
+function configurations(kind: string, plural: string, defaults: Fields): Resource {
+  const count: Column = ['Webhooks', ({ webhooks = [] }) => webhooks.length]
+  return admissionKind(kind, plural, [count], (object) => {
+    const webhooks = object.webhooks?.map((each: Fields) => completeWebhook(each, defaults))
+    return webhooks === undefined ? object : { ...object, webhooks }
+  })
+}
+
+export const admissionKinds: readonly Resource[] = [
+  configurations('MutatingWebhookConfiguration', plurals.mutating, { reinvocationPolicy: 'Never' }),
+  configurations('ValidatingWebhookConfiguration', plurals.validating, {}),
+  admissionKind(
+    'ValidatingAdmissionPolicy',
+    plurals.policies,
+    [
+      ['Validations', ({ spec }) => spec.validations?.length ?? 0],
+      ['ParamKind', ({ spec }) => spec.paramKind?.kind ?? '<unset>'],
+    ],
+    (object) => ({
+      ...object,
+      spec: { failurePolicy: 'Fail', ...completeMatch(object.spec, 'matchConstraints') },
+    }),
+  ),
+  admissionKind(
+    'ValidatingAdmissionPolicyBinding',
+    plurals.bindings,
+    [
+      ['PolicyName', ({ spec }) => spec.policyName],
+      ['ParamRef', ({ spec }) => spec.paramRef?.name ?? '<unset>'],
+    ],
+    (object) => ({ ...object, spec: completeMatch(object.spec, 'matchResources') }),
+  ),
+]

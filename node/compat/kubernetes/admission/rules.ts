@@ -1,0 +1,77 @@
+/** Which requests the rules of a webhook or a policy name. This is all that other requests pay for admission. */
+import type { Resource } from '../kinds/resource.ts'
+import { storedObjects } from '../kinds/resource.ts'
+import type { Fields, KubeObject } from '../objects/object.ts'
+import { groupOf } from '../objects/refusals.ts'
+import type { State } from '../store/state.ts'
+
+export const admissionVersion = 'admissionregistration.k8s.io/v1'
+
+export const plurals = {
+  mutating: 'mutatingwebhookconfigurations',
+  validating: 'validatingwebhookconfigurations',
+  policies: 'validatingadmissionpolicies',
+  bindings: 'validatingadmissionpolicybindings',
+}
+
+export interface Requester {
+  readonly user: { readonly username: string; readonly groups: readonly string[] }
+  readonly isDryRun: boolean
+}
+
+/** A request, as admission sees it. */
+export interface Attempt extends Requester {
+  readonly operation: 'CREATE' | 'UPDATE' | 'DELETE' | 'CONNECT'
+  readonly resource: Resource
+  readonly subresource?: string | undefined
+  readonly namespace: string | undefined
+  readonly name: string
+  readonly options?: Fields
+  readonly object: KubeObject | null
+  readonly oldObject: KubeObject | null
+}
+
+export interface Rule {
+  readonly operations?: readonly string[]
+  readonly apiGroups?: readonly string[]
+  readonly apiVersions?: readonly string[]
+  readonly resources?: readonly string[]
+  readonly resourceNames?: readonly string[]
+  readonly scope?: string
+}
+
+export function has(all: readonly string[] = [], one: string): boolean {
+  return all.includes('*') || all.includes(one)
+}
+
+/** Whether the rule names the resource, in any version and for any operation. */
+export function namesResource(rule: Rule, resource: Resource, subresource = ''): boolean {
+  const { scope = '*', resources = [], apiGroups } = rule
+  const isNamed = (text: string): boolean => {
+    const [plural, below = ''] = text.split('/')
+    return has([plural!], resource.plural) && has([below], subresource)
+  }
+  return (
+    has([scope], resource.isGlobal ? 'Cluster' : 'Namespaced') &&
+    has(apiGroups, groupOf(resource.apiVersion)) &&
+    resources.some(isNamed)
+  )
+}
+
+export function rulesIn({ webhooks = [], spec }: KubeObject): Rule[] {
+  const ofPolicy = spec?.matchConstraints?.resourceRules ?? []
+  return [...webhooks.flatMap(({ rules = [] }: Fields) => rules), ...ofPolicy]
+}
+
+/** The objects of admission are never reviewed, so that a broken webhook can be removed. */
+export function hasRulesFor(state: State, resource: Resource, subresource?: string): boolean {
+  const rules = state.once('admission rules', () =>
+    [plurals.mutating, plurals.validating, plurals.policies]
+      .flatMap((plural) => storedObjects(state, plural, undefined))
+      .flatMap(rulesIn),
+  )
+  return (
+    resource.apiVersion !== admissionVersion &&
+    rules.some((rule) => namesResource(rule, resource, subresource))
+  )
+}

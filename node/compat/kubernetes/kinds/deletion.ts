@@ -1,0 +1,84 @@
+/** Plans the deletion of an object of any kind: finalizers, and what becomes of its dependents. */
+import { builtInKind } from '../objects/groups.ts'
+import { type KubeObject, timeAt, withMetadata, without } from '../objects/object.ts'
+import { parseDocumentName, type Stored } from '../store/documents.ts'
+import { foregroundFinalizer, noteFate, orphanFinalizer, ownerTerms } from '../store/owners.ts'
+import type { State } from '../store/state.ts'
+import type { Plan } from '../store/submit.ts'
+import { workloadKinds } from '../translate/names.ts'
+import type { Deletion, Held, Resource } from './resource.ts'
+
+/** The finalizer `orphan` goes before the object does. This stays, for dependents that arrive later. */
+const orphaningAnnotation = 'starling/orphans-dependents'
+/** These documents only add to objects that are computed from jobs, and go with those. */
+const notes = ['pods', 'runs']
+
+/** Returns the object as clients write it: without a status that is computed. */
+export function writtenPartOf(resource: Resource, { object }: Held): KubeObject {
+  return resource.status === undefined ? without(object, 'status') : object
+}
+
+export function isNote({ name }: Stored): boolean {
+  return notes.includes(parseDocumentName(name)?.plural ?? '')
+}
+
+/** Returns the dependents that this agent knows of. An object in a namespace owns nothing outside of it. */
+export function dependentsOf(state: State, { metadata: { uid, namespace } }: KubeObject): Stored[] {
+  const isInScope = (each: Stored): boolean =>
+    namespace === undefined ||
+    (parseDocumentName(each.name) ?? each.content().object.metadata).namespace === namespace
+  return state
+    .storedWith(ownerTerms.ownedBy + uid)
+    .filter((each) => !isNote(each) && isInScope(each))
+}
+
+/** An object with finalizers is only marked. The write that takes the last one away deletes it. */
+export function planDeletion(state: State, resource: Resource, held: Held, how: Deletion): Plan {
+  const live = writtenPartOf(resource, held)
+  const { finalizers: before = [], deletionTimestamp, generation, annotations } = live.metadata
+  if (deletionTimestamp !== undefined && before.length > 0) return {}
+  const finalizers = [...new Set([...before, ...addedFinalizers(state, resource, held, how)])]
+  if (finalizers.length === 0) return planRemoval(state, resource, held, how)
+  const isOrphaning = how.isOrphaning || finalizers.includes(orphanFinalizer)
+  // A workload refuses to leave its pods behind.
+  if (isOrphaning && workloadKinds.includes(builtInKind(resource)))
+    resource.remove!(state, held, { ...how, isOrphaning })
+  const marked = withMetadata(live, {
+    finalizers,
+    deletionTimestamp: timeAt(state.now),
+    deletionGracePeriodSeconds: 0,
+    ...(generation && { generation: generation + 1 }),
+    ...(isOrphaning && { annotations: { ...annotations, [orphaningAnnotation]: 'true' } }),
+  })
+  return resource.write!(state, marked, held)
+}
+
+function addedFinalizers(state: State, resource: Resource, held: Held, how: Deletion): string[] {
+  const ofPolicy = how.isOrphaning ? orphanFinalizer : how.isForeground && foregroundFinalizer
+  const canWait = resource.write !== undefined && builtInKind(resource) !== 'Namespace'
+  const waits = ofPolicy && canWait && dependentsOf(state, held.object).length > 0
+  return [...(waits ? [ofPolicy] : []), resource.finalizerOf?.(state, held) ?? []].flat()
+}
+
+/** Removes the object whatever its finalizers are, and notes that for its dependents. */
+export function planRemoval(state: State, resource: Resource, held: Held, how: Deletion): Plan {
+  const plan = resource.remove!(state, held, how)
+  if (builtInKind(resource) === 'Event') return plan
+  const { uid, annotations } = held.object.metadata
+  const isOrphaning = how.isOrphaning || annotations?.[orphaningAnnotation] !== undefined
+  const note = noteFate(uid, isOrphaning ? 'orphaned' : 'deleted')
+  return { ...plan, documents: [...(plan.documents ?? []), note] }
+}
+
+/** Plans a write. One that takes away the last finalizer of a deleted object removes it. */
+export function planWrite(
+  state: State,
+  resource: Resource,
+  object: KubeObject,
+  held: Held | undefined,
+): Plan {
+  const { deletionTimestamp, finalizers } = object.metadata
+  if (deletionTimestamp && !finalizers && held?.object.metadata.finalizers)
+    return planRemoval(state, resource, held, { isForced: false })
+  return resource.write!(state, object, held)
+}

@@ -1,0 +1,71 @@
+/**
+ * What the records say about the owners of objects. An owner that is missing may only not have arrived yet. So each
+ * deletion leaves a tombstone that is named after the uid, and only that lets the garbage collector act.
+ */
+import type { DocumentChange } from '../../../../protocol/contract/request.ts'
+import type { ClusterView } from '../../../../protocol/contract/view.ts'
+import { kinds } from '../../../../protocol/records/kinds.ts'
+import { builtInKind } from '../objects/groups.ts'
+import type { Fields, KubeObject } from '../objects/object.ts'
+import { jobIdOf, workloadKinds } from '../translate/names.ts'
+
+export interface OwnerReference {
+  readonly apiVersion: string
+  readonly kind: string
+  readonly name: string
+  readonly uid: string
+  readonly blockOwnerDeletion?: boolean
+}
+
+/** What has become of the dependents of a deleted object. */
+export type Fate = 'deleted' | 'orphaned'
+
+export const orphanFinalizer = 'orphan'
+export const foregroundFinalizer = 'foregroundDeletion'
+
+export const ownerTerms = {
+  /** It is followed by the uid of an owner. */
+  ownedBy: 'owned by ',
+  /** It is followed by the id of an owner's job. */
+  ownedByJob: 'owned by job ',
+  /** It is followed by the uid of the CustomResourceDefinition under which the object was written. */
+  definedBy: 'defined by ',
+  /** It is followed by the uid of an object that is deleted and has finalizers. */
+  finalizing: 'finalizing ',
+}
+
+export function ownersOf({ metadata }: KubeObject): OwnerReference[] {
+  return metadata.ownerReferences ?? []
+}
+
+/** Returns undefined unless the owner is a workload. */
+export function jobOfOwner(owner: OwnerReference, namespace: string): string | undefined {
+  const isWorkload = workloadKinds.includes(builtInKind(owner))
+  return isWorkload ? jobIdOf(owner.kind, namespace, owner.name) : undefined
+}
+
+export function termsOfOwners({ object, definition }: Fields, namespace: string): string[] {
+  const { uid, deletionTimestamp, finalizers } = object.metadata
+  const jobs = ownersOf(object).flatMap((owner) => jobOfOwner(owner, namespace) ?? [])
+  return [
+    ...ownersOf(object).map((owner) => ownerTerms.ownedBy + owner.uid),
+    ...jobs.map((id) => ownerTerms.ownedByJob + id),
+    ...(definition ? [ownerTerms.definedBy + definition] : []),
+    ...(deletionTimestamp && finalizers ? [ownerTerms.finalizing + uid] : []),
+  ]
+}
+
+/** The document never exists, so its tombstone expires like any other and leaves nothing behind. */
+export function noteFate(uid: string, fate: Fate): DocumentChange {
+  return { name: `k8s-${fate}:${uid}`, body: null }
+}
+
+export function fateOf(view: ClusterView, uid: string): Fate | undefined {
+  const isNoted = (fate: Fate) => view.record(kinds.document.key(noteFate(uid, fate).name))
+  return (['orphaned', 'deleted'] as const).find(isNoted)
+}
+
+/** Returns the uid whose fate this document notes, if it is such a one. */
+export function uidInNote(document: string): string | undefined {
+  return /^k8s-(?:deleted|orphaned):(.+)$/.exec(document)?.[1]
+}

@@ -1,0 +1,187 @@
+/** Garbage collection by owner references. */
+import { randomUUID } from 'node:crypto'
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import type { Fields } from '../../../../../node/compat/kubernetes/objects/object.ts'
+import { memberNamed, type TestCluster } from '../../../api/cluster.ts'
+import {
+  type Agent,
+  configMaps,
+  crds,
+  definition,
+  deployment,
+  deployments,
+  widget,
+  widgets,
+  withAgents,
+} from './bed.ts'
+
+const test = suite('garbage collection')
+
+function ownedBy(...owners: Fields[]): Fields {
+  const ownerReferences = owners.map(({ apiVersion, kind, metadata: { name, uid } }) => ({
+    apiVersion,
+    kind,
+    name,
+    uid,
+    blockOwnerDeletion: true,
+  }))
+  return { ownerReferences }
+}
+
+function configMap(api: Agent, name: string, metadata: object = {}): Promise<Fields> {
+  return api.ok('POST', configMaps, { metadata: { name, ...metadata } })
+}
+
+function cutOff(cluster: TestCluster, name: string): void {
+  const others = ['n1', 'n2', 'n3'].filter((each) => each !== name)
+  cluster.agents.network.partition([memberNamed(name)], others.map(memberNamed))
+  const isDown = (at: string, of: string) =>
+    cluster.view(at).memberState(memberNamed(of)) === 'down'
+  cluster.until(
+    () => others.every((each) => isDown(each, name) && isDown(name, each)),
+    'the partition is noticed',
+  )
+}
+
+function heal(cluster: TestCluster): void {
+  cluster.agents.network.healAll()
+  const isWhole = (name: string) => cluster.view(name).counts().members.alive === 3
+  cluster.until(
+    () => ['n1', 'n2', 'n3'].every(isWhole) && cluster.agents.areEqual(),
+    'the partition has healed',
+  )
+}
+
+test(
+  'a custom resource takes its workload along, and that its own dependents',
+  withAgents(2, async ([one, two], cluster) => {
+    await one.ok('POST', crds, definition())
+    const owner = await one.ok('POST', widgets, widget('a'))
+    const workload = await one.ok('POST', deployments, deployment('web', ownedBy(owner)))
+    await configMap(one, 'of-web', ownedBy(workload))
+    await configMap(one, 'shared', ownedBy(owner, await configMap(one, 'other')))
+    await one.ok('DELETE', `${widgets}/a`)
+    // The name is taken again, and a slow operator still writes for the old owner.
+    await configMap(one, 'new', ownedBy(await one.ok('POST', widgets, widget('a'))))
+    await configMap(one, 'late', ownedBy(owner))
+    await two.collect()
+    assert.equal(await one.names(configMaps), ['new', 'other', 'shared'])
+    assert.is((await one.ok('GET', `${configMaps}/shared`)).metadata.ownerReferences.length, 1)
+    assert.equal(cluster.view().jobIds(), [])
+  }),
+)
+
+test(
+  'a job that is stopped without this API is a deleted owner',
+  withAgents(1, async ([api], cluster) => {
+    await configMap(api, 'a', ownedBy(await api.ok('POST', deployments, deployment('web'))))
+    cluster.apply({ type: 'delete-job', job: 'web', ifMatch: null, copies: null })
+    // This one may be of a new Deployment that has not arrived.
+    await configMap(api, 'b', ownedBy(deployment('web', { uid: randomUUID() })))
+    await api.collect()
+    assert.equal(await api.names(configMaps), ['b'])
+  }),
+)
+
+test(
+  'orphans lose their reference, also those that come later',
+  withAgents(1, async ([api]) => {
+    const owner = await configMap(api, 'owner')
+    await configMap(api, 'early', ownedBy(owner))
+    await api.ok('DELETE', `${configMaps}/owner`, { propagationPolicy: 'Orphan' })
+    await api.collect()
+    await configMap(api, 'late', ownedBy(owner))
+    await api.collect()
+    const { items } = await api.ok('GET', configMaps)
+    assert.equal(
+      items.map(({ metadata }: Fields) => [metadata.name, metadata.ownerReferences]),
+      [
+        ['early', undefined],
+        ['late', undefined],
+      ],
+    )
+  }),
+)
+
+test(
+  'in the foreground an owner waits for the finalizers of its dependents, but not for itself',
+  withAgents(1, async ([api]) => {
+    const top = await configMap(api, 'top')
+    const middle = await configMap(api, 'middle', ownedBy(top))
+    await configMap(api, 'bottom', { ...ownedBy(middle), finalizers: ['example.com/hold'] })
+    await api.ok('DELETE', `${configMaps}/top?propagationPolicy=Foreground`)
+    await api.collect()
+    assert.equal(await api.names(configMaps), ['bottom', 'middle', 'top'])
+    await api.patch(`${configMaps}/bottom`, { metadata: { finalizers: null } })
+    await api.collect()
+    assert.equal(await api.names(configMaps), [])
+    const a = await configMap(api, 'a')
+    await api.patch(`${configMaps}/a`, { metadata: ownedBy(await configMap(api, 'b', ownedBy(a))) })
+    await api.ok('DELETE', `${configMaps}/a?propagationPolicy=Foreground`)
+    await api.collect()
+    assert.equal(await api.names(configMaps), [])
+  }),
+)
+
+test(
+  'an owner that has not arrived, or has lost its name in a partition, deletes nothing',
+  withAgents(3, async ([one, , three], cluster) => {
+    await configMap(one, 'owner')
+    await one.ok('DELETE', `${configMaps}/owner`)
+    cluster.settle()
+    cutOff(cluster, 'n3')
+    await configMap(one, 'a', ownedBy(await configMap(three, 'owner')))
+    await one.collect()
+    await configMap(one, 'owner')
+    heal(cluster)
+    for (const api of [one, three]) await api.collect()
+    assert.equal(await three.names(configMaps), ['a', 'owner'])
+  }),
+)
+
+test(
+  'the minority side collects nothing, so a new owner on the other side counts',
+  withAgents(3, async ([one, , three], cluster) => {
+    const owner = await configMap(one, 'owner')
+    await one.ok('POST', deployments, deployment('adopted', ownedBy(owner)))
+    await configMap(one, 'left', ownedBy(owner))
+    cluster.settle()
+    cutOff(cluster, 'n3')
+    await one.patch(`${deployments}/adopted`, { metadata: ownedBy(await configMap(one, 'next')) })
+    await three.ok('DELETE', `${configMaps}/owner`)
+    await three.collect()
+    assert.equal(await three.names(configMaps), ['left'])
+    heal(cluster)
+    await three.collect()
+    assert.equal(
+      [await one.names(configMaps), await one.names(deployments)],
+      [['next'], ['adopted']],
+    )
+  }),
+)
+
+test(
+  'an object whose definition was deleted on the other side goes, and a namespace waits for finalizers',
+  withAgents(3, async ([one, , three], cluster) => {
+    await one.ok('POST', crds, definition())
+    cluster.settle()
+    cutOff(cluster, 'n3')
+    await three.ok('POST', widgets, widget('a'))
+    await one.ok('DELETE', `${crds}/widgets.example.com`)
+    heal(cluster)
+    await one.ok('POST', crds, definition())
+    await one.collect()
+    assert.equal(await one.names(widgets), [])
+    const inShop = widgets.replace('default', 'shop')
+    await one.ok('POST', '/api/v1/namespaces', { metadata: { name: 'shop' } })
+    await one.ok('POST', inShop, widget('held', {}, { finalizers: ['example.com/hold'] }))
+    await one.ok('POST', inShop, widget('plain'))
+    await one.ok('DELETE', '/api/v1/namespaces/shop')
+    assert.equal(await one.names(inShop), ['held'])
+    await one.patch(`${inShop}/held`, { metadata: { finalizers: null } })
+    assert.is((await one.ask('GET', '/api/v1/namespaces/shop')).status, 404)
+  }),
+)
+
+test.run()
