@@ -67,7 +67,7 @@ export function invalid(
 ): StatusError {
   const causes = remarks.map(({ path: field, message }) => ({
     ...{ field, message },
-    reason: causeReasons.get(message.match(/^[A-Za-z ]+/)?.[0] ?? '') ?? 'FieldValueInvalid',
+    reason: causeReasons.get(/^[A-Za-z ]+/.exec(message)?.[0] ?? '') ?? 'FieldValueInvalid',
   }))
   const told = causes.map(({ field, message }) => `${field}: ${message}`)
   const all = told.length === 1 ? told[0] : `[${told.join(', ')}]`
