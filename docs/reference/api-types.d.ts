@@ -761,6 +761,8 @@ export interface Schemas {
       autoPromote?: boolean
       autoRevert?: boolean
       rebalance?: boolean
+      manual?: boolean
+      partition?: number
       keepsTrying?: boolean
     }
     onHeal?: "keep-original" | "keep-replacement" | "longest-running" | "best-score"
@@ -1239,6 +1241,8 @@ export interface Schemas {
           autoPromote?: boolean
           autoRevert?: boolean
           rebalance?: boolean
+          manual?: boolean
+          partition?: number
           keepsTrying?: boolean
         }
         onHeal?: "keep-original" | "keep-replacement" | "longest-running" | "best-score"
@@ -1694,6 +1698,8 @@ export interface Schemas {
         autoPromote?: boolean
         autoRevert?: boolean
         rebalance?: boolean
+        manual?: boolean
+        partition?: number
         keepsTrying?: boolean
       }
       onHeal?: "keep-original" | "keep-replacement" | "longest-running" | "best-score"
@@ -2273,6 +2279,8 @@ export interface Schemas {
         autoPromote?: boolean
         autoRevert?: boolean
         rebalance?: boolean
+        manual?: boolean
+        partition?: number
         keepsTrying?: boolean
       }
       onHeal?: "keep-original" | "keep-replacement" | "longest-running" | "best-score"
@@ -4144,6 +4152,8 @@ export interface Schemas {
           autoPromote?: boolean
           autoRevert?: boolean
           rebalance?: boolean
+          manual?: boolean
+          partition?: number
           keepsTrying?: boolean
         }
         onHeal?: "keep-original" | "keep-replacement" | "longest-running" | "best-score"

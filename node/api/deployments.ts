@@ -24,7 +24,7 @@ export const deploymentSchema = object({
     ...(['running', 'paused', 'awaiting-promotion', 'successful'] as const),
     ...(['failed', 'reverted', 'replaced', 'lost'] as const),
   ),
-  /** Why the version has failed. */
+  /** Why the version has failed, or why it is paused although nobody has paused it. */
   reason: optional(anyText),
   cause: optional(reasonSchema),
   /** The version that runs again, where this one was reverted. */

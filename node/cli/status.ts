@@ -275,7 +275,8 @@ function adviceOn({ job, deployments, outputs, why }: Status): string[] {
     return [
       `\`starling promote ${id}\` continues the rollout, \`starling rollback ${id}\` reverts it`,
     ]
-  if (newest?.state === 'paused') return [`\`starling resume ${id}\` resumes the rollout`]
+  if (newest?.state === 'paused')
+    return [newest.reason ?? `\`starling resume ${id}\` resumes the rollout`]
   if (newest?.state === 'reverted' && newest.runs === undefined)
     return [`\`starling rollback ${id}\` says how the earlier value is set again`]
   const waits = why.slots.some(({ state }) => state === 'waiting')

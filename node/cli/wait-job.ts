@@ -173,7 +173,8 @@ async function batchFailure(
 export function countProven(job: Job, all: readonly Allocation[], anyVersion: boolean): number {
   const { state = 'successful' } = job.deployment ?? {}
   const stands = anyVersion && ['paused', 'failed'].includes(state)
-  if (!stands && state !== 'awaiting-promotion') return job.proven
+  const isHeld = job.deployment?.cause?.code === 'rollout-waiting'
+  if (!stands && !isHeld && state !== 'awaiting-promotion') return job.proven
   const proven = all.filter((each) => each.state === 'running' && each.proven)
   return new Set(proven.map(({ slot }) => slot)).size
 }
@@ -203,6 +204,7 @@ function progress(job: Job, proven: number): string {
   const time = spec.update.minHealthyTime ?? minHealthyDefault
   const counts = `${proven} of ${count} healthy for ${time}, ${running} running, ${waiting} waiting`
   const isTried = deployment?.state === 'awaiting-promotion'
+  if (deployment?.cause?.code === 'rollout-waiting') return `${id}: ${counts}; ${deployment.reason}`
   return `${id}: ${counts}${isTried ? `; \`starling promote ${id}\` lets the canaries replace the others` : ''}`
 }
 

@@ -1,15 +1,18 @@
 /** What a member can tell of the deployments of a service: the newest one, and the last ones before it. */
+
 import { type MemberId, type Millis, millisOf, type Stamp } from '../base/id.ts'
 import type { DeploymentView } from '../contract/view.ts'
 import { areCanariesHealthy, newestVersionOf, outcomesOf } from '../placement/job/deployment.ts'
+import { holdOf, isHeld } from '../placement/job/held-instances.ts'
 import { isCurrent, type Job, jobVersion } from '../placement/job/job.ts'
 import { isNotedAsProven, versionOfRelease } from '../placement/job/proven-version.ts'
 import { changedSettings, newValuesOf } from '../placement/job/settings.ts'
 import type { Placed } from '../placement/state/placed.ts'
-import { isComingUp, isProven, troubleOf } from '../records/allocation.ts'
+import { isComingUp, isLive, isProven, troubleOf } from '../records/allocation.ts'
 import { readReason } from '../records/cause.ts'
 import { durationMs } from '../records/job/duration.ts'
 import { kinds } from '../records/kinds.ts'
+import type { Reason } from '../records/reasons.ts'
 import type { Replica } from '../replication/replica.ts'
 import { lostVersions } from './history.ts'
 
@@ -111,7 +114,21 @@ function stateOfNewest(
   if (reason !== undefined) return { state: 'failed', reason, cause }
   if (isNotedAsProven(job) && !job.proven?.isPartial) return { state: 'successful' }
   if (deployment?.isPaused) return { state: 'paused' }
+  const hold = holdIn(job, present)
+  if (hold !== undefined) return { state: 'paused', reason: hold.message, cause: hold }
   return { state: areCanariesHealthy(job, present) ? 'awaiting-promotion' : 'running' }
+}
+
+/** Returns why the rollout stands, if it has done all that `update.manual` or `update.partition` lets it do. */
+function holdIn(job: Job, present: readonly Placed[]): Reason | undefined {
+  if (!job.spec.update.manual && !job.spec.update.partition) return undefined
+  const slotsWith = (holds: (body: Placed['body']) => boolean): Set<number> =>
+    new Set(present.flatMap(({ body }) => (body.slot < job.count && holds(body) ? body.slot : [])))
+  const held = slotsWith((body) => isLive(body.state) && isHeld(job, body))
+  const updated = slotsWith((body) => isCurrent(job, body) && isProven(body))
+  return held.size > 0 && new Set([...held, ...updated]).size === job.count
+    ? holdOf(job, held.size)
+    : undefined
 }
 
 interface Submission {

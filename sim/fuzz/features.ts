@@ -124,6 +124,16 @@ function hastyRecoveries(dice: Dice): Required<Pick<Part, 'workload' | 'faults'>
     : { workload: [], faults: [] }
 }
 
+/** The first jobs and their edits each draw an `update`, so a hold also begins and ends. */
+export function heldUpdates(dice: Dice): object[] {
+  const jobs = [0, 1].map((i) => {
+    const hold = oneOf<object>(dice, { manual: true }, { partition: 1 }, { partition: 2 }, {})
+    return changing(dice, 'held', { count: '2..4', fields: { update: update(dice, hold) } })[i]!
+  })
+  const acts = ['stop-instance', 'restart', 'rollback', 'pause']
+  return [...jobs, { load: 'commands', at: '15s', mean: '15s', acts }]
+}
+
 export const features = {
   services: (dice) => ({
     workload: [

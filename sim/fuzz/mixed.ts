@@ -8,7 +8,14 @@ import { check } from '../../protocol/base/schema.ts'
 import type { SeededScenario } from '../scenario/draw.ts'
 import type { FaultName } from '../scenario/fault-shape.ts'
 import { promises, scenarioSchema } from '../scenario/shape.ts'
-import { type Dice, type FeatureName, features, machineCpu, type Part } from './features.ts'
+import {
+  type Dice,
+  type FeatureName,
+  features,
+  heldUpdates,
+  machineCpu,
+  type Part,
+} from './features.ts'
 import { drawFocus } from './focus.ts'
 import { drawMesh, hasMesh } from './mesh.ts'
 
@@ -90,7 +97,7 @@ export function drawMixedScenario(seed: number, limits = usualMembers): SeededSc
     workload: [
       ...parts.flatMap(({ workload }) => workload),
       { load: 'commands', at: '10s', mean: '12s', acts },
-      ...(limits.isAboutMesh ? [] : drawFullState(seed)),
+      ...(limits.isAboutMesh ? [] : [...drawFullState(seed), ...drawHolds(seed, members)]),
     ],
     faults: [
       ...drawFaults(random, isLong),
@@ -125,6 +132,12 @@ export function drawMixedScenario(seed: number, limits = usualMembers): SeededSc
 function drawFullState(seed: number): object[] {
   const random = new Random(~seed)
   return random.chance(1, 8) ? [{ load: 'fill-state', at: `${random.below(50)}s` }] : []
+}
+
+/** One run in six also has services with `update.manual` or `update.partition`, by its own random numbers. */
+function drawHolds(seed: number, members: number): object[] {
+  const random = new Random(seed ^ 0x686f6c64)
+  return random.chance(1, 6) ? heldUpdates({ random, members, folder: () => ({}) }) : []
 }
 
 /**

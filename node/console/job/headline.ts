@@ -62,9 +62,9 @@ function ofFailedVersion(job: Job): Headline {
 }
 
 function ofRollout({ job, why }: Facts, instances: readonly Instance[]): Headline {
-  const { state, version } = job.deployment!
+  const { state, version, reason } = job.deployment!
   const number = versionNumber(version)
-  const more = [serving(job)]
+  const more = [...(reason ? [sentence(reason)] : []), serving(job)]
   if (state === 'paused')
     return { state: 'waiting', say: `The rollout of version ${number} is paused.`, more }
   if (state === 'awaiting-promotion')

@@ -6,6 +6,7 @@
 import type { PlannedSlot } from '../../contract/plan.ts'
 import { isLive } from '../../records/allocation.ts'
 import type { Reason } from '../../records/reasons.ts'
+import { isHeld } from '../job/held-instances.ts'
 import type { Job } from '../job/job.ts'
 import { reasonOf } from '../job/stop-reasons.ts'
 import { canariesOf } from '../job/update-policy.ts'
@@ -53,7 +54,9 @@ export function dryRun(job: Job, facts: WhyFacts): PlannedSlot[] {
   return [
     ...known,
     ...stuck.map(({ member, body }) =>
-      slotOf(body.slot, { action: 'replace', from: member, ...waitsFor(because) }),
+      isHeld(job, body)
+        ? slotOf(body.slot, { action: 'keep', from: member })
+        : slotOf(body.slot, { action: 'replace', from: member, ...waitsFor(because) }),
     ),
   ].sort((a, b) => a.slot - b.slot)
 }

@@ -4,6 +4,7 @@ import type { PlannedSlot } from '../../contract/plan.ts'
 import { isLive } from '../../records/allocation.ts'
 import { describeRefusal } from '../fit/feasibility.ts'
 import { isMeantFor } from '../host/admission.ts'
+import { isHeld } from '../job/held-instances.ts'
 import { isCurrent } from '../job/job.ts'
 import { reasonOf } from '../job/stop-reasons.ts'
 import type { Inventory } from '../state/inventory.ts'
@@ -26,7 +27,10 @@ function fateOn(
   if (node === undefined) return undefined
   const isDraining = inventory.isDraining(member)
   // A policy stops nothing that runs.
-  const judged = held && isCurrent(job, held.body) ? { ...node, policy: undefined } : node
+  const judged =
+    held && (isCurrent(job, held.body) || isHeld(job, held.body))
+      ? { ...node, policy: undefined }
+      : node
   const isMeant = job.count > 0 && !isDraining && isMeantFor(job.spec, member, judged, now)
   if (held !== undefined) {
     const from = member
@@ -35,7 +39,8 @@ function fateOn(
         job.count > 0 ? reasonOf(isDraining ? 'drain' : 'constraints').message : undefined
       return { ...nothing, action: 'stop', from, because }
     }
-    if (isCurrent(job, held.body)) return { ...nothing, action: 'keep', from }
+    if (isCurrent(job, held.body) || isHeld(job, held.body))
+      return { ...nothing, action: 'keep', from }
     return { ...nothing, action: 'replace', from, to: member }
   }
   if (!isMeant) return undefined

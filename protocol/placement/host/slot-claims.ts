@@ -9,6 +9,7 @@ import type { AllocationBody } from '../../records/allocation.ts'
 import type { JobSpec } from '../../records/job/job.ts'
 import type { Reason } from '../../records/reasons.ts'
 import { deadlineOf, endOfBatch } from '../job/batch-end.ts'
+import { isHeld } from '../job/held-instances.ts'
 import { isCurrent, type Job } from '../job/job.ts'
 import { refusalToRestart, reviewMs } from '../quarantine/gate.ts'
 import type { Quarantines } from '../quarantine/quarantines.ts'
@@ -96,7 +97,7 @@ export class SlotClaims {
       hasOldAddresses,
       isTurn:
         isSystem &&
-        (hasOldAddresses || !isCurrent(job, body)) &&
+        (hasOldAddresses || !(isCurrent(job, body) || isHeld(job, body))) &&
         this.#isTurn(job, body, judgement),
       noRestart: job && !mayRun ? refusalToRestart(job, body, quarantines, now) : undefined,
       begunElsewhere: job && begunElsewhere(job, body, this.#init),

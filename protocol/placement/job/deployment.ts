@@ -129,6 +129,7 @@ export function hasCanaries(job: Job): boolean {
 /** Whether the roll-out may bring the newest version to this slot now, if nothing has failed. */
 export function mayTry(job: Job, slot: number): boolean {
   if (job.deployment?.isPaused) return false
+  if (slot < (job.spec.update.partition ?? 0) && fallbackOf(job) !== undefined) return false
   return !hasCanaries(job) || slot < canariesOf(job.spec, job.count)
 }
 

@@ -81,7 +81,8 @@ export function provenBody(job: Job, proof: 'full' | 'partial'): Value {
 export const fallbackOf = remembered((job: Job): Job | undefined => {
   const { proven, spec } = job
   if (proven === undefined || runsSame(job, proven)) return undefined
-  if (spec.update.keepsTrying && !spec.update.canary) return undefined
+  const { keepsTrying, canary, partition, manual } = spec.update
+  if (manual || (keepsTrying && !canary && !partition)) return undefined
   if (spec.type !== 'service' || proven.spec.type !== 'service') return undefined
   const { isPartial: _, ...version } = proven
   return { ...job, ...version, images: proven.images }

@@ -7,6 +7,7 @@ import { compareText, type MemberId } from '../../base/id.ts'
 import { remembered } from '../../base/remembered.ts'
 import { isLive, isProven } from '../../records/allocation.ts'
 import type { Placed } from '../state/placed.ts'
+import { isHeld } from './held-instances.ts'
 import { isCurrent, type Job } from './job.ts'
 import { stopCodeOf } from './stop-reasons.ts'
 
@@ -29,7 +30,7 @@ const nodesOf = remembered(
     for (const placed of allocations) latest.set(placed.member, placed)
     const all = [...latest.values()]
     const isNew = (placed: Placed): boolean =>
-      isCurrent(job, placed.body) && !isReaddressed?.(placed)
+      (isCurrent(job, placed.body) || isHeld(job, placed.body)) && !isReaddressed?.(placed)
     const isChanging = (placed: Placed): boolean =>
       isNew(placed) ? !isProven(placed.body) : changeCodes.includes(stopCodeOf(placed.body))
     const outdated = all.filter((each) => !isNew(each) && isLive(each.body.state))

@@ -65,7 +65,7 @@ function describeFailure({ slot, failures, failure }: SlotView): Reason {
 
 /** Until when one more slot has to get a healthy instance. Undefined while nobody waits for that. */
 export function progressDeadline(job: Job, allocations: readonly Placed[]): Millis | undefined {
-  if (!isUnderWay(job) || job.deployment?.isPaused) return undefined
+  if (!isUnderWay(job) || job.deployment?.isPaused || job.spec.update.partition) return undefined
   const proven = allocations.filter(({ body }) => isCurrent(job, body) && isProven(body))
   const provenAt = proven.map(({ body }) => millisOf(body.createdStamp) + minHealthyMs(job.spec))
   const changedAt = job.deployment?.changedAt ?? 0

@@ -8,14 +8,15 @@
  * A roll-out stands still while the new version fails. Then only the slot in which it has failed is tried again, after
  * a back-off, and only next to a healthy allocation, which is not stopped for it. (A member fails an allocation that
  * has not proved itself within `healthyDeadline`.) It also stands still while it is paused, and while its canaries wait
- * to be promoted. A slot that has to leave its node goes on, because that brings no
- * new version.
+ * to be promoted. A slot that has to leave its node goes on, because that brings no new version. `update.manual` and
+ * `update.partition` keep single slots out of it (job/held-instances.ts).
  */
 import { earliest } from '../../base/deadline.ts'
 import type { Millis } from '../../base/id.ts'
 import { isSameContent } from '../../base/value.ts'
 import { hasKeptVolumes } from '../../records/job/volume.ts'
 import { hasCanaries, mayTry, nameOfNewest } from '../job/deployment.ts'
+import { holdOf, isHeld } from '../job/held-instances.ts'
 import { isCurrent, type Job } from '../job/job.ts'
 import { fallbackOf } from '../job/proven-version.ts'
 import { canariesOf, minHealthyOf, stopsFirst } from '../job/update-policy.ts'
@@ -53,13 +54,17 @@ export function planRollout(
   const standstill = whyItStands(job, isTried)
   const mayUpdate = ({ slot, isFailing }: SlotView): boolean =>
     standstill === undefined && mayTry(job, slot) && (failing === undefined || isFailing)
-  const allowed = outdated.flatMap((each) =>
+  const due = outdated.filter(
+    ({ verdict }) => verdict.cause !== 'update' || !isHeld(job, verdict.old.body),
+  )
+  const allowed = due.flatMap((each) =>
     each.verdict.cause !== 'update' || mayUpdate(each) ? [each] : wayBack(job, each),
   )
+  const hold = due.length === 0 && outdated.length > 0 ? holdOf(job, outdated.length) : undefined
   const unserved = slots.filter((each) => isUnserved(each, isWaiting)).length
   return {
     replace: choose(job, slots, { allowed: allowed.sort(compareUrgency), unserved }),
-    explain: standstill ?? (failing && waitingToRetry(job, failing)),
+    explain: standstill ?? (failing && waitingToRetry(job, failing)) ?? hold?.message,
     wakeAt: earliest(...slots.map((each) => each.unprovenUntil)),
   }
 }

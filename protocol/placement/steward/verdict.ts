@@ -10,6 +10,7 @@ import { minHealthyMs } from '../../records/job/update.ts'
 import type { Reason } from '../../records/reasons.ts'
 import { failedForGood, lastTry, mayRepeat, triesOf } from '../job/batch.ts'
 import { hasCanaries, mayTry } from '../job/deployment.ts'
+import { isHeld } from '../job/held-instances.ts'
 import { isCurrent, type Job } from '../job/job.ts'
 import { fallbackOf } from '../job/proven-version.ts'
 import { backoffMs, failuresAfter } from '../job/reschedule.ts'
@@ -239,12 +240,30 @@ function judgeOutdated(facts: SlotAllocations, old: Placed, input: JobFacts): Ve
       cause: causeToLeave(fallbackOf(job)!, old, records),
       isFallback: true,
     }
+  if (isHeld(job, old.body) && isPushedOut(job, old, records)) {
+    const fallback = fallbackOf(job)
+    const cause = causeToLeave(fallback ?? job, old, records)
+    return {
+      type: 'outdated',
+      slot,
+      failures: 0,
+      old,
+      cause,
+      ...(fallback && { isFallback: true }),
+    }
+  }
   const failure = failureOf(job, placed)
   if (failure !== undefined && now < failure.retryAt)
     return waiting(slot, 'backing-off', failure.retryAt)
   const cause = isUpToDate ? causeToLeave(job, old, records) : 'update'
   const tries = triesBefore(job, placed)
   return { type: 'outdated', slot, failures: failure?.failures ?? 0, ...tries, old, cause }
+}
+
+/** The constraints of a new version do not move an instance that keeps its own. */
+function isPushedOut(job: Job, old: Placed, records: JobFacts['records']): boolean {
+  if (records.isDraining(old.member) || isWantedElsewhere(old, records)) return true
+  return records.networking.isOutdated(job, old)
 }
 
 /**
@@ -350,6 +369,8 @@ function versionForEmpty(slot: number, placed: readonly Placed[], input: JobFact
   const fallback = fallbackOf(job)
   if (fallback === undefined) return job
   if (input.missing !== undefined || job.deployment?.failure !== undefined) return fallback
+  // A partition may stay for long, and a slot must not change its version back and forth meanwhile.
+  if (job.spec.update.partition) return trialSlot === slot && mayTry(job, slot) ? job : fallback
   // If the current version has failed here, it does not matter why an older allocation has ended since.
   const latest = failureOf(job, placed) === undefined ? lastHolder(placed) : placed.at(-1)
   // Canaries are never all that runs, as they would be when a job wakes up.
@@ -377,6 +398,9 @@ function giveBackBeside(
   if (remaining.some((each) => each !== trial)) return
   const old = placed.findLast(({ body }) => isCurrent(fallback, body))
   if (old === undefined || wasRetired(old.body)) return
+  // Above a partition, the slot may have left the old version long ago.
+  const isEarlierNew = (each: Placed): boolean => each !== trial && isCurrent(job, each.body)
+  if (job.spec.update.partition && placed.some(isEarlierNew)) return
   const failure = failureOf(fallback, placed)
   if (failure !== undefined && now < failure.retryAt) return
   return { type: 'place', slot, failures: failure?.failures ?? 0, isFallback: true, trial }

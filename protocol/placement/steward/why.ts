@@ -16,6 +16,7 @@ import type { Move } from '../../records/rebalance.ts'
 import type { Contest } from '../contention/contest.ts'
 import { describeRefusal } from '../fit/feasibility.ts'
 import { nameOfNewest } from '../job/deployment.ts'
+import { holdOf, isHeld } from '../job/held-instances.ts'
 import type { Job } from '../job/job.ts'
 import { nodeLost } from '../job/run-end.ts'
 import { changedSettings, newValuesOf, type Setting } from '../job/settings.ts'
@@ -259,6 +260,8 @@ export function explainSystemJob(facts: WhyFacts): WhyView {
 function systemNote(facts: WhyFacts): Reason | undefined {
   const { job, allocations, slotSearch, plan } = facts
   if (plan.missing !== undefined) return plan.missing
+  const held = allocations.filter((each) => isLiveOne(each) && isHeld(job, each.body))
+  if (held.length > 0) return holdOf(job, held.length)
   const awaited = waitsFor(job, allocations)
   const values = newValuesFor(facts)
   if (awaited === undefined)

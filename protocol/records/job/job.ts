@@ -39,7 +39,7 @@ import { isBeside, roleOf } from './role.ts'
 import { scheduleSchema } from './schedule.ts'
 import { serviceSchema, slotsWithAddress } from './service.ts'
 import { checkDevices, gpuShareOf, taskSchema } from './task.ts'
-import { updateSchema } from './update.ts'
+import { checkUpdate, updateSchema } from './update.ts'
 import { checkVolumes, hasKeptVolumes, volumeSchema } from './volume.ts'
 
 /** How many slots a job has. */
@@ -211,6 +211,7 @@ export const jobSchema = refine(
     const names = new Set(job.tasks.map((task) => task.name))
     if (names.size < job.tasks.length) complain(join(path, 'tasks'), 'must have different names')
     checkRoles(job, path, complain)
+    checkUpdate(job, join(path, 'update'), complain)
     if (
       job.tasks.some(({ process }) => process?.ownAddress) &&
       job.tasks.some(({ docker }) => docker)

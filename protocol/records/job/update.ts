@@ -91,11 +91,35 @@ export const updateSchema = object({
     optional(boolean()),
     false,
   ),
+  manual: described(
+    'A new version replaces no running instance. An instance gets it when you stop that instance, or when it has to ' +
+      'move or is lost. Nothing is rolled back. Default: false.',
+    optional(boolean()),
+    true,
+  ),
+  partition: described(
+    'Only the instances from this index on get a new version. The others keep the last healthy one, also when they ' +
+      'are replaced. Lower it to continue. Default: 0.',
+    optional(slots),
+    2,
+  ),
   keepsTrying: described(
     'Retries a new version indefinitely, instead of failing it or rolling back. It is ignored with `canary`.',
     optional(boolean()),
   ),
 })
+
+export function checkUpdate(
+  { type, update: { manual, partition, canary } }: Pick<JobSpec, 'type' | 'update'>,
+  path: string,
+  complain: (path: string, message: string) => void,
+): void {
+  if (manual && type === 'batch') complain(`${path}.manual`, 'is not for a batch job')
+  if (partition && type !== 'service')
+    complain(`${path}.partition`, 'is only for a job with type: service')
+  if ([manual, partition, canary].filter(Boolean).length > 1)
+    complain(path, 'may have only one of manual, partition and canary')
+}
 
 export const minHealthyDefault = '10s'
 

@@ -6,6 +6,7 @@ import { instancesOf } from '../store/instances.ts'
 import { hashOf } from '../store/marks.ts'
 import type { State } from '../store/state.ts'
 import { revisionAnnotation } from '../store/submit.ts'
+import { unservedNodes } from '../store/system-nodes.ts'
 import { revisionsOf, type Workload } from '../store/workloads.ts'
 import { age, containers, labelsText, replicaColumns, selector } from './columns.ts'
 import type { Column, Resource } from './resource.ts'
@@ -120,12 +121,19 @@ export const statefulSets: Resource = {
 
 export const daemonSets: Resource = {
   ...workloadKind('apps/v1', 'DaemonSet', 'daemonsets', (workload, state) => {
+    const { job } = workload
     const { replicas, readyReplicas, availableReplicas } = countPods(state, workload)
+    const pending = instancesOf(state, workload).filter(({ allocation }) => !allocation).length
+    const desired = Math.max(job.count, job.live + unservedNodes(state, job).length)
     return {
       ...observedBy(workload),
-      ...{ desiredNumberScheduled: workload.job.count, currentNumberScheduled: replicas },
-      ...{ numberReady: readyReplicas, numberAvailable: availableReplicas, numberMisscheduled: 0 },
-      updatedNumberScheduled: countUpdated(state, workload),
+      desiredNumberScheduled: desired,
+      currentNumberScheduled: replicas - pending,
+      numberReady: readyReplicas,
+      numberAvailable: availableReplicas,
+      ...(desired > availableReplicas && { numberUnavailable: desired - availableReplicas }),
+      numberMisscheduled: 0,
+      updatedNumberScheduled: Math.max(0, countUpdated(state, workload) - pending),
     }
   }),
   shortNames: ['ds'],

@@ -77,7 +77,8 @@ function qosOf({ containers }: Fields): string {
 }
 
 /** That takes a search, and mostly all slots of a job wait for the same. So only the first is asked about. */
-export function whyItWaits(state: State, { owner, slot, namespace }: Instance): string {
+export function whyItWaits(state: State, { owner, slot, namespace, reason }: Instance): string {
+  if (reason !== undefined) return reason
   return state.once(`why ${owner!.job.id}`, () => {
     const why = state.view.why(owner!.job.id, slot)
     const { cause, candidates = [] } = why?.slots.find((each) => each.slot === slot) ?? {}

@@ -17,6 +17,7 @@ import {
 } from '../store/instances.ts'
 import type { Recent } from '../store/recent.ts'
 import type { State } from '../store/state.ts'
+import { slotOfNode } from '../store/system-nodes.ts'
 
 /** A member that has written the list of what it keeps may have forgotten an allocation that a client still knows. */
 export async function podsGone(recent: Recent): Promise<Named[] | undefined> {
@@ -61,8 +62,11 @@ function podsEverOf(state: State, job: string, since: Stamp): Named[] {
   const waited = [...Array(most).keys()].filter((slot) =>
     mayHaveWaited(bySlot.get(slot) ?? [], from),
   )
+  const ofNodes = () => state.view.nodeBriefs().map(({ id }) => slotOfNode(id))
   const waiting = versions.flatMap((each) =>
-    waited.map((slot) => nameOf(each, waitingPlace(job, slot))),
+    (each.type === 'system' ? ofNodes() : waited).map((slot) =>
+      nameOf(each, waitingPlace(job, slot)),
+    ),
   )
   return [...all.filter((each) => !isOld(each)), ...waiting]
 }

@@ -18,6 +18,7 @@ import { originOf } from './marks.ts'
 import { runsAt } from './runs.ts'
 import { lastPartOf, namespaceOf, type Scope, type State } from './state.ts'
 import { jobStems, type Stems, sortedStems, stemOfJob } from './stems.ts'
+import { unservedNodes } from './system-nodes.ts'
 import { bornOf, type Workload, workloadsAt } from './workloads.ts'
 
 export interface Instance extends Named {
@@ -29,6 +30,8 @@ export interface Instance extends Named {
   readonly slot: number
   /** It is undefined while the slot waits. */
   readonly allocation: AllocationView | undefined
+  /** Why the pod of a DaemonSet waits for its node. */
+  readonly reason?: string
   readonly note: Content | undefined
   readonly created: Stamp
   /** When a client last wrote it, and when anything about it last changed. */
@@ -188,7 +191,12 @@ function waitingOf(
 ): Instance[] {
   const { job, object } = owner
   if (object.kind === 'Pod') return shown.length > 0 ? [] : waitingIn(state, owner, 0, [])
-  if (job.spec.type === 'system') return []
+  if (job.spec.type === 'system')
+    return unservedNodes(state, job)
+      .slice(0, waitingShown)
+      .flatMap(({ slot, reason }) =>
+        waitingIn(state, owner, slot, []).map((pod) => ({ ...pod, reason })),
+      )
   if (job.waiting === 0) return successorOf(state, owner, shown)
   const isBatch = job.spec.type === 'batch'
   const holding = shown.filter(

@@ -99,6 +99,7 @@ export function translate(
     revisions,
     mayTake,
     hasMesh: state.view.meshSetting()?.isOn === true,
+    olderNode: () => state.olderNode(),
     isIdle: (id) => isIdle(state.view.job(id)),
   })
 }

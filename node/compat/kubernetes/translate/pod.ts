@@ -17,6 +17,8 @@ export interface Surroundings {
   readonly mayTake?: boolean
   /** The mesh is on, so each pod has its own address. */
   readonly hasMesh?: boolean
+  /** Returns the name of a node whose agent could not read a job with a newer field. */
+  readonly olderNode?: () => string | undefined
   /** What the workload was last translated to. */
   readonly previous?: JobSpec | undefined
   /** The templates that it has had. Their pods may still run, and Services may select them by other labels. */
@@ -62,6 +64,16 @@ export interface Pod {
 export function objectsOf({ around }: Pick<Pod, 'around'>, kind: string): Fields[] {
   const all = around.objects.filter((each) => each.kind === kind).map((each) => new Fields(each))
   return all.sort((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1))
+}
+
+/** Refuses a field that becomes one of the job which an agent of the cluster does not know. */
+export function requireNewAgents({ around }: Pod, fields: Fields, name: string): void {
+  const older = around.olderNode?.()
+  if (older !== undefined)
+    fields.refuse(
+      name,
+      `needs a newer agent than that of the node ${older}: upgrade all nodes first`,
+    )
 }
 
 export function nameOf(object: Fields): string {

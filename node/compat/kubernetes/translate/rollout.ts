@@ -1,7 +1,8 @@
 /** How the pods of a workload are replaced: its strategy, and the disruption budgets that select it. */
+import { limits } from '../../../../protocol/base/limits.ts'
 import { forEver, type JobDraft, seconds } from './draft.ts'
 import type { Fields } from './fields.ts'
-import { nameOf, objectsOf, type Pod, selects } from './pod.ts'
+import { nameOf, objectsOf, type Pod, requireNewAgents, selects } from './pod.ts'
 
 type Update = NonNullable<JobDraft['update']>
 /** A number of pods, or a share of them such as `25%`. */
@@ -33,10 +34,11 @@ function staysPut({ annotations }: Pod): boolean {
   return Object.hasOwn(annotations, 'descheduler.alpha.kubernetes.io/prefer-no-eviction')
 }
 
-function strategyOf({ kind, owner, count }: Pod, isExclusive: boolean): Update {
+function strategyOf(pod: Pod, isExclusive: boolean): Update {
+  const { kind, owner, count } = pod
   if (kind === 'Pod') return { order: 'stop-first' }
   if (kind === 'StatefulSet' || kind === 'DaemonSet')
-    return oneByOne(owner.child('updateStrategy'), count)
+    return oneByOne(owner.child('updateStrategy'), pod)
   const strategy = owner.child('strategy')
   if (strategy.oneOf('type', 'RollingUpdate', 'Recreate') === 'Recreate')
     return { order: 'stop-all-first', parallel: parallelMax }
@@ -50,17 +52,19 @@ function strategyOf({ kind, owner, count }: Pod, isExclusive: boolean): Update {
   return { parallel: bounded(more), minHealthy: allBut(unavailable, count) }
 }
 
-function oneByOne(strategy: Fields, count: number): Update {
-  strategy.ignore(
-    'type',
-    'a change of the template replaces the pods one after the other',
-    'RollingUpdate',
-  )
+function oneByOne(strategy: Fields, pod: Pod): Update {
+  const { kind, count } = pod
+  const manual = strategy.oneOf('type', 'RollingUpdate', 'OnDelete') === 'OnDelete'
   const rolling = strategy.child('rollingUpdate')
-  rolling.forbid('partition', 'a change of the template reaches all pods; remove it', 0)
+  const partition = kind === 'StatefulSet' ? (rolling.integer('partition') ?? 0) : 0
+  if (manual) requireNewAgents(pod, strategy, 'type')
+  else if (partition > 0) requireNewAgents(pod, rolling, 'partition')
   rolling.ignore('maxSurge', 'the old pod of a node stops first', 0, '0%')
   return {
     order: 'stop-first',
+    ...(manual
+      ? { manual }
+      : partition > 0 && { partition: Math.min(partition, limits.slotsPerJob) }),
     parallel: bounded(podsOf(amountIn(rolling, 'maxUnavailable') ?? 1, count, Math.ceil)),
   }
 }
