@@ -290,7 +290,9 @@ function notesOn(volume: Volume, all: readonly Volume[]): string {
     moveFailure === null ? '' : `${id} was not moved: ${moveFailure}\n`,
     copyFailure === null || !isCopied ? '' : `the snapshot of ${id} failed: ${copyFailure}\n`,
     lossText(volume, all),
-    used > size ? `${id} exceeds its size, and uses disk space that is reserved for others\n` : '',
+    size > 0 && used > size
+      ? `${id} exceeds its size, and uses disk space that is reserved for others\n`
+      : '',
   ].join('')
 }
 

@@ -1,6 +1,6 @@
 /**
  * The documents of doors: what a client of a foreign API has to get back word for word, such as the manifest of a
- * Deployment. The core reads only those of service-documents.ts.
+ * Deployment. The core reads only those of service-documents.ts, and the security level of a folder.
  *
  * A document whose name is the id of a job belongs to that job, and goes and comes back with it. Every other name
  * has a `:`, which no id of a job has.

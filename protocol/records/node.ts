@@ -67,8 +67,8 @@ export interface NodeBody {
   /** Its agent aggregates the batches of others, and reads such broadcasts. Older agents reject them. */
   readonly aggregates?: boolean | undefined
   /**
-   * Its agent reads the documents of services and instances, and knows `update.manual`, `update.partition` and
-   * `docker.sharesProcesses`. Older agents do not.
+   * Its agent reads the documents of services, instances and security levels. It also knows `update.manual`,
+   * `update.partition`, `docker.sharesProcesses`, `docker.logMounts` and a volume's `sharedAs`. Older agents do not.
    */
   readonly hasInstanceControls?: boolean | undefined
   /** Its agent was told to join other machines, so it is no cluster by itself. Left out otherwise. */

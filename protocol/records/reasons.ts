@@ -144,6 +144,7 @@ export const waitCodes = {
   'no-node-fits': code('Every node refuses the instance.', 'preemptionFailed'),
   'config-missing': code('A secret or variable is not set.', 'secrets', 'variables', 'more'),
   'config-unknown': code('The earlier value of a secret or variable is not known on the node.'),
+  'security-level': code('The job violates the Pod Security level of its namespace.'),
   'waiting-for-job': code('Another job or run has to be healthy or to end first.', 'job'),
   'waiting-for-first': code('Instance 0 has to be healthy first.'),
   'waiting-for-volume': code('The node with the volume cannot run the instance.', 'node', 'error'),

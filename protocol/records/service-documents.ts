@@ -1,6 +1,6 @@
 /**
- * The two kinds of documents that the core reads. With them a compatibility API defines a service that no job has to
- * offer, and puts single instances into a service or takes them out. Neither changes a job, so nothing restarts.
+ * The two kinds of documents by which the core routes. With them a compatibility API defines a service that no job
+ * offers, and puts single instances into a service or takes them out. Neither changes a job, so nothing restarts.
  *
  * They are documents and no records of their own, so that they are written in one batch with the objects that they come
  * from. Older agents replicate them and route by the jobs alone.

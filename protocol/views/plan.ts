@@ -12,6 +12,7 @@ import type { Problem } from '../contract/request.ts'
 import { deployed, newestVersionOf } from '../placement/job/deployment.ts'
 import { missingDocument } from '../placement/job/documents.ts'
 import { countOf, type Job, jobRevision, readJob } from '../placement/job/job.ts'
+import { securityViolation } from '../placement/job/security-level.ts'
 import type { Placement } from '../placement/placement.ts'
 import type { Written } from '../placement/state/context.ts'
 import { nextTimes } from '../placement/timetable/timetable.ts'
@@ -55,7 +56,10 @@ export function viewPlan(
     versions: (key: string) => replica.versions(key),
   }
   const isAwaiting = placement.steward.evaluator.awaitedJob(job, now()) !== undefined
-  const missing = missingDocument(job, records) ?? (isAwaiting ? comeFirst(job) : undefined)
+  const missing =
+    securityViolation(job, records) ??
+    missingDocument(job, records) ??
+    (isAwaiting ? comeFirst(job) : undefined)
   const slots = placement.dryRun(job, now())
   return {
     effect: held === undefined ? 'create' : writes.length === 0 ? 'none' : 'change',

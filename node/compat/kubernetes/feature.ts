@@ -4,6 +4,7 @@ import type { Caller } from '../../api/auth/caller.ts'
 import type { Context, Feature } from '../../api/feature.ts'
 import type { LoadRouteSource } from '../../features/ingress/table/read.ts'
 import type { FolderLabels } from '../../features/network-policy/workloads.ts'
+import { PodLogsWatcher } from './logs/watcher.ts'
 import { kubernetesDoor } from './mount.ts'
 
 export interface KubernetesFeature extends Feature {
@@ -15,11 +16,16 @@ export interface KubernetesFeature extends Feature {
   loadFolderLabels(): Promise<FolderLabels>
 }
 
-export function kubernetesFeature({ backend, onError }: Context): KubernetesFeature {
+export function kubernetesFeature(context: Context): KubernetesFeature {
+  const { backend, onError } = context
+  const logs = new PodLogsWatcher(context)
   const { serve, admitJob } = kubernetesDoor(backend, onError)
   return {
     plugins: [serve],
     admitJob,
+    start: () => logs.follow(),
+    onEvent: () => logs.follow(),
+    stop: () => logs.stop(),
     async loadRouteSource(source) {
       const { loadIngressObjects } = await import('./store/ingresses.ts')
       return loadIngressObjects(source)

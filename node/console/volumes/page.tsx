@@ -68,7 +68,7 @@ function conditionOf({ state, isNodeHere, movesTo, copyFailure, used, size }: Vo
   if (!isNodeHere) return { state: 'failing', text: 'its node is gone' }
   if (state === 'moving') return { state: 'working', text: `on its way to ${movesTo}` }
   if (copyFailure !== null) return { state: 'failing', text: `snapshot failed: ${copyFailure}` }
-  if (used > size) return { state: 'failing', text: 'exceeds its size' }
+  if (size > 0 && used > size) return { state: 'failing', text: 'exceeds its size' }
   if (state === 'in-use') return { state: 'healthy', text: 'in use' }
   return { state: 'gone', text: 'not in use' }
 }

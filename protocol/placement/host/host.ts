@@ -19,6 +19,7 @@ import { type Resources, subtract } from '../../records/job/resources.ts'
 import { kinds } from '../../records/kinds.ts'
 import type { NodeBody } from '../../records/node.ts'
 import { missingDocument } from '../job/documents.ts'
+import { securityViolation } from '../job/security-level.ts'
 import type { Availability } from '../state/availability.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Inventory, InventoryChange } from '../state/inventory.ts'
@@ -305,7 +306,8 @@ export class Host {
         isPresent(this.#context.stateOf(member)) &&
         this.#inventory.node(member)?.host === this.#node.host,
       allocationsOf: (job) => this.#inventory.allocationsOf(job),
-      missingDocument: (version) => missingDocument(version, this.#context),
+      missingDocument: (version) =>
+        securityViolation(version, this.#context) ?? missingDocument(version, this.#context),
       quarantineOf: (id, { specHash }, now) => {
         const job = this.#inventory.job(id)
         return job?.specHash === specHash ? this.#quarantines.refusalOfHost(job, now) : undefined

@@ -133,6 +133,9 @@ function checkGroupPorts({ tasks }: JobSpec, path: string, complain: Complain): 
 }
 
 function checkNamedParts(task: TaskSpec, job: JobSpec, path: string, complain: Complain): void {
+  const isShared = ({ docker }: TaskSpec) => docker?.network === 'group' && docker.sharesProcesses
+  if (task.docker?.sharesProcesses && !job.tasks.every(isShared))
+    complain(join(path, 'docker.sharesProcesses'), 'needs itself and network: group in all tasks')
   if (task.docker?.hasAddress && !(job.slotAddresses && task.docker.network === 'group'))
     complain(join(path, 'docker.hasAddress'), 'needs network: group, and slotAddresses in the job')
   task.docker?.volumes?.forEach(({ name }, i) => {

@@ -21,11 +21,13 @@ import {
 import { firstIdOf, kindOf, kinds } from '../../records/kinds.ts'
 import { topFolder } from '../../records/network-policy.ts'
 import type { DrainBody, NodeBody } from '../../records/node.ts'
+import { subjectOf } from '../../records/service-documents.ts'
 import type { GpuKind } from '../fit/fragmentation.ts'
 import { deployed } from '../job/deployment.ts'
 import { GpuDemand } from '../job/gpu-demand.ts'
 import { type Job, readJob } from '../job/job.ts'
 import { changedRuns, idOfRun, scheduleOfRun } from '../job/scheduled-run.ts'
+import { securityPrefix } from '../job/security-level.ts'
 import type { PlacementContext } from './context.ts'
 import { Dependents } from './dependents.ts'
 import { byDocument } from './document-index.ts'
@@ -267,6 +269,10 @@ export class Inventory {
 
   #refreshDocument(name: string, touched: Touched): void {
     for (const job of this.written.refresh(name)) touched.placedJobs.add(job)
+    const folder = subjectOf(name, securityPrefix)
+    if (folder === undefined) return
+    for (const id of this.jobIds(folder && `${folder}/`))
+      for (const job of [id, ...this.runsOf(id).map((run) => run.id)]) this.#touchJob(job, touched)
   }
 
   /** The jobs within the folder may need other nodes or addresses now. */

@@ -23,6 +23,7 @@ import { isExclusive, isUnderWay } from '../job/earlier-run.ts'
 import { awaitedRuns, followedBy } from '../job/followed-runs.ts'
 import type { Job } from '../job/job.ts'
 import { fallbackOf, provenBody, releaseOf } from '../job/proven-version.ts'
+import { securityViolation } from '../job/security-level.ts'
 import { settingsSetSince } from '../job/settings.ts'
 import { limitPlan, reviewMs } from '../quarantine/gate.ts'
 import { blockingOf, clear, reasonOf } from '../quarantine/rules.ts'
@@ -362,7 +363,9 @@ export class Evaluator {
     const { inventory, reconnected, context, quarantines } = this.#init.steward
     const allocations = this.#allocationsOf(job)
     const missingOf = (version: Job | undefined) =>
-      isDryRun || version === undefined ? undefined : missingDocument(version, context)
+      isDryRun || version === undefined
+        ? undefined
+        : (securityViolation(version, context) ?? missingDocument(version, context))
     const awaited = isDryRun ? undefined : this.awaitedJob(job, now)
     const standing = isDryRun ? clear : quarantines.standingOf(job.id, now)
     const quarantine = blockingOf(standing, now)

@@ -5,6 +5,7 @@ import type { BatchEnd } from '../job/batch-end.ts'
 import type { AwaitedJob } from '../job/dependencies.ts'
 import type { MissingDocument } from '../job/documents.ts'
 import type { Job } from '../job/job.ts'
+import type { SecurityViolation } from '../job/security-level.ts'
 import type { QuarantineReason } from '../quarantine/rules.ts'
 import type { MemberRecords } from '../state/duplicate.ts'
 import type { MemberStatus } from '../state/member-status.ts'
@@ -13,7 +14,7 @@ import type { OpenMove } from '../state/rebalance.ts'
 import type { Finding } from './outcome.ts'
 
 /** What a job has to wait for before it can begin anywhere. */
-export type Missing = MissingDocument | AwaitedJob | QuarantineReason
+export type Missing = MissingDocument | SecurityViolation | AwaitedJob | QuarantineReason
 
 export interface ReconcileInput {
   readonly job: Job
@@ -30,7 +31,7 @@ export interface ReconcileInput {
   /** Set if the current version cannot begin anywhere, because of a missing secret, another job, or a quarantine. */
   readonly missing?: Missing | undefined
   /** The same of the version that the job falls back to. */
-  readonly fallbackMissing?: MissingDocument | undefined
+  readonly fallbackMissing?: MissingDocument | SecurityViolation | undefined
   /** Set if the job is a batch that goes no further. */
   readonly end?: BatchEnd | undefined
   /** True if an instance of the job was healthy with a volume that is still there. */

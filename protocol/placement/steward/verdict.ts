@@ -379,7 +379,10 @@ function versionForEmpty(slot: number, placed: readonly Placed[], input: JobFact
     return trialSlot === slot && mayTry(job, slot) && !isAlone ? job : fallback
   const hasFailedToo = latest.body.state === 'failed' && isCurrent(fallback, latest.body)
   if (trialSlot !== slot) return fallback
-  return hasFailedToo || isFallbackHopeless || input.isFallbackBeyondLimit?.(slot) ? job : fallback
+  const isForbidden = input.fallbackMissing?.code === 'security-level'
+  return hasFailedToo || isForbidden || isFallbackHopeless || input.isFallbackBeyondLimit?.(slot)
+    ? job
+    : fallback
 }
 
 /**

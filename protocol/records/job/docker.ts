@@ -155,6 +155,23 @@ const hostSchema = object({
   address: described('The IP address.', text({ min: 1, max: 45 }), '10.0.0.7'),
 })
 
+export const logDirectories = ['pods', 'containers'] as const
+
+/** The path that a node's policy has to allow for `logMounts`. */
+export const podLogsPath = '/var/log/pods'
+
+const logMountSchema = object({
+  source: described(
+    'The directory.',
+    choice({
+      pods: 'the files `NAMESPACE_POD_UID/CONTAINER/RESTARTS.log`, in CRI format',
+      containers: 'a link to each of those. It needs `pods` mounted beside it',
+    }),
+    'pods',
+  ),
+  target: described('The mount path.', absolutePath, '/var/log/pods'),
+})
+
 export const dockerSchema = part({
   image: described(
     'The container image. The tag (default `latest`) is pinned to a digest at submission. Resubmit the job to roll ' +
@@ -291,6 +308,16 @@ export const dockerSchema = part({
       "start sets it. It needs a root agent and `nft`. With the mesh on, `{starling.address}` is the instance's own " +
       'address instead.',
     optional(boolean()),
+  ),
+  sharesProcesses: described(
+    "With `network: group`, the instance's tasks see and can signal each other's processes. All of them need it.",
+    optional(boolean()),
+  ),
+  logMounts: described(
+    "Read-only directories with the logs of all tasks on the node, laid out as a kubelet's are, for a log collector. " +
+      "The node's `--host-paths` must cover `/var/log/pods`, although the machine's own `/var/log` is not touched.",
+    optional(list(logMountSchema, 8, 1)),
+    [{ source: 'pods', target: '/var/log/pods' }],
   ),
   hosts: described(
     'Extra `/etc/hosts` entries. In a network group, the first task to start sets them.',

@@ -29,7 +29,8 @@ export const volumeSchema = part({
     'data',
   ),
   size: described(
-    'The reserved disk space in MiB. Tasks may exceed it, but are then stopped when the disk is nearly full.',
+    'The reserved disk space in MiB. Tasks may exceed it, but are then stopped when the disk is nearly full. With 0 ' +
+      'nothing is reserved.',
     mebibytes(0, 1_073_741_824),
     10_240,
   ),

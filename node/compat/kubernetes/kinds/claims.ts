@@ -85,15 +85,10 @@ function write(state: State, object: KubeObject, held: HeldClaim | undefined): P
     spec.volumeName ??
     (held ? held.stored?.content().object.spec.volumeName : freeVolumeFor(state, spec))
   const remarks = noRemarks()
-  const size = readClaim(
+  readClaim(
     new ReadFields(bound ? without(spec, 'volumeName', 'storageClassName') : spec, remarks, 'spec'),
   )
   if (remarks.refusals.length > 0) throw invalid(claims, object.metadata.name, remarks.refusals)
-  if (volume !== undefined && volume.name !== object.metadata.name && size > volume.size)
-    remarks.warnings.push({
-      path: 'spec.resources',
-      message: `reserves at most ${volume.size} MiB, but a volume may always grow while its disk has space`,
-    })
   const jobs = stored?.content().jobs ?? usersOf(state, object)
   const content = {
     ...stored?.content(),
@@ -170,7 +165,7 @@ function ofStatefulSet(state: State, volume: VolumeView): HeldClaim[] {
   }
   const spec = template?.spec ?? {
     accessModes: ['ReadWriteOnce'],
-    resources: { requests: { storage: `${volume.size}Mi` } },
+    resources: { requests: { storage: `${Math.max(volume.size, volume.used, 1)}Mi` } },
   }
   const object = withDefaults({ apiVersion: 'v1', kind: plain.kind, metadata, spec })
   return [{ written, volumes: [volume], object }]

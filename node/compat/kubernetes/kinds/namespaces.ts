@@ -6,6 +6,7 @@ import { uidOf } from '../../shared/uid.ts'
 import { withDefaults } from '../objects/defaults.ts'
 import { timeOf } from '../objects/object.ts'
 import { documentOf } from '../store/documents.ts'
+import { admitLevels, enforcing } from '../store/pod-security.ts'
 import { namespaceOf, type Scope, type State } from '../store/state.ts'
 import { jobIdsIn, jobStems, namespacesIn, type Stems, sortedStems } from '../store/stems.ts'
 import { bornOf } from '../store/workloads.ts'
@@ -32,6 +33,16 @@ export const namespaces: Resource = {
     const found =
       created.length > 0 || !hasNamespace(state, stem.name) ? created : [folderOf(state, stem.name)]
     return found.map((held) => withStatus(held, { phase: 'Active' }))
+  },
+  write(state, object) {
+    const { name, labels } = object.metadata
+    const warnings = admitLevels(state, object)
+    const { documents = [] } = stored.write(state, object)
+    return { documents: [...documents, ...enforcing(state, name, labels)], warnings }
+  },
+  remove(state, held) {
+    const { documents = [] } = stored.remove(state, held)
+    return { documents: [...documents, ...enforcing(state, held.object.metadata.name, undefined)] }
   },
   gone: async (recent) => [
     ...(await stored.gone(recent)),

@@ -7,6 +7,7 @@ import type { Remark } from '../translate/fields.ts'
 import { checkEndpoints, checkSlice } from './endpoints.ts'
 import { builtInKind } from './groups.ts'
 import { type Fields, type KubeObject, type Labels, templateIn, without } from './object.ts'
+import { checkSecurityLabels } from './pod-security.ts'
 import { selects } from './selectors.ts'
 
 interface Rule {
@@ -120,6 +121,7 @@ const ofKinds: { readonly [kind: string]: Check } = {
     ]),
   ],
   Service: checkPorts,
+  Namespace: ({ metadata }) => checkSecurityLabels(metadata.labels),
   Endpoints: checkEndpoints,
   EndpointSlice: checkSlice,
   ConfigMap: checkData,

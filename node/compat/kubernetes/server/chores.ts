@@ -20,6 +20,7 @@ import { parseDocumentName, type Stored } from '../store/documents.ts'
 import { allocationsOf } from '../store/instances.ts'
 import { intentsPrefix } from '../store/intents.ts'
 import { strayParts } from '../store/parts.ts'
+import { enforcing, labelsOfNamespace } from '../store/pod-security.ts'
 import { dependenciesOf, jobsConcernedBy } from '../store/relations.ts'
 import { runsAt } from '../store/runs.ts'
 import { namespaceOf, type State } from '../store/state.ts'
@@ -40,6 +41,8 @@ export class Chores {
   readonly #dueJobs = new Set<JobId>()
   /** The keys of claims. */
   readonly #dueClaims = new Set<string>()
+  /** The names of namespaces whose security level the core may not know. */
+  readonly #dueNamespaces = new Set<string>()
   /** Finds jobs by the documents on which they depended at the last look. A changed document may no longer tell. */
   readonly #dependents = new TermIndex((documents: readonly string[]) => documents)
   /** How often each job was corrected since a document that concerns it was written. */
@@ -56,6 +59,7 @@ export class Chores {
     this.#followed?.follower.close()
     this.#dueJobs.clear()
     this.#dueClaims.clear()
+    this.#dueNamespaces.clear()
     this.#routing.close()
   }
 
@@ -68,6 +72,10 @@ export class Chores {
     if (changes === undefined) this.#noteEverything()
     else await this.#note(changes, reading)
     await this.#routing.run(reading)
+    for (const name of [...this.#dueNamespaces]) {
+      if (this.#dueNamespaces.delete(name)) await this.#tendNamespace(name)
+      await reading.pauseIfDue()
+    }
     for (const key of [...this.#dueClaims]) {
       if (this.#dueClaims.delete(key)) await this.#tendClaim(key)
       await reading.pauseIfDue()
@@ -91,6 +99,8 @@ export class Chores {
     const state = this.#store.state()
     this.#corrections.clear()
     this.#routing.noteEverything(state)
+    for (const key of state.documents.keysOf('namespaces'))
+      this.#dueNamespaces.add(parseKey(key).name)
     for (const id of state.view.jobIds()) this.#dueJobs.add(id)
     for (const key of claims.stems(state, undefined).flat()) this.#dueClaims.add(key)
   }
@@ -122,12 +132,22 @@ export class Chores {
     }
     this.#routing.noteDocument(state, document)
     const named = parseDocumentName(document)
+    if (named?.plural === 'namespaces') this.#dueNamespaces.add(named.name)
     if (named?.plural === claims.plural) this.#dueClaims.add(keyOf(named))
     if (belongsToJob(document)) this.#noteClaimsOf(state, document)
   }
 
   #noteClaimsOf(state: State, job: JobId): void {
     for (const claim of claimsAround(state, job)) this.#dueClaims.add(keyOf(claim))
+  }
+
+  /** An older agent may have written the labels, or two writes have crossed. */
+  async #tendNamespace(name: string): Promise<void> {
+    const state = this.#store.state()
+    const documents = enforcing(state, name, labelsOfNamespace(state, name))
+    if (documents.length === 0) return
+    const problem = await this.#store.commit({ documents, isRewording: true })
+    if (problem !== undefined) this.#dueNamespaces.add(name)
   }
 
   async #tendClaim(key: string): Promise<void> {

@@ -22,6 +22,7 @@ import { withAutoscaler } from './autoscalers.ts'
 import { noteUsers, storedClaim, volumesOf } from './claims.ts'
 import { type Content, fitsOneRecord } from './documents.ts'
 import { hashOf, isTranslation, printOfValue, withMarks } from './marks.ts'
+import { admitTemplate } from './pod-security.ts'
 import type { State } from './state.ts'
 import { claimsNamedBy } from './terms.ts'
 import { revisionsOf, translate, type Workload, withRevision, workloadById } from './workloads.ts'
@@ -49,6 +50,9 @@ export function sentenceOf({ path, message }: Remark): string {
 
 /** `held` is what the object replaces. Throws 422 if it cannot run here. */
 export function planWorkload(state: State, object: KubeObject, held: Workload | undefined): Plan {
+  const isNewTemplate =
+    held === undefined || !isEqual(templateIn(held.object).spec, templateIn(object).spec)
+  const violations = isNewTemplate ? admitTemplate(state, object) : []
   const running = asItRuns(state, object, held)
   const translated =
     held === undefined || (held.content !== undefined && isTranslation(held.job.spec))
@@ -75,7 +79,7 @@ export function planWorkload(state: State, object: KubeObject, held: Workload | 
     ],
     steps,
     after: pauses(job.id, object, held?.object),
-    warnings: warnings.map(sentenceOf),
+    warnings: [...violations, ...warnings.map(sentenceOf)],
   }
 }
 

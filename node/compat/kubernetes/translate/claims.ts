@@ -6,7 +6,7 @@ import type { VolumeSpec } from '../../../../protocol/records/job/volume.ts'
 import type { Draft } from './draft.ts'
 import type { Fields } from './fields.ts'
 import { jobIdOf, workloadKinds } from './names.ts'
-import { nameOf, objectsOf, type Pod } from './pod.ts'
+import { hasNewAgents, nameOf, objectsOf, type Pod } from './pod.ts'
 import { amountOf, inUnits, mib } from './resources.ts'
 
 /** Returns the size in MiB that the spec of a claim asks for. */
@@ -26,6 +26,17 @@ export function readClaim(spec: Fields): number {
   return (
     inUnits(amountOf(requests, 'storage'), mib) ?? requests.refuse('storage', 'is required') ?? 0
   )
+}
+
+/**
+ * Returns the MiB that the volume of a claim reserves on its node. Charts ask for 8 GiB without a thought, so that is
+ * nothing. A volume of an earlier release keeps its size, because another one would replace its pod. Older agents
+ * would write the size back, and a converted file shows it for a person to decide.
+ */
+export function reservedFor(volume: string, claim: Fields, pod: Pod): number {
+  const asked = readClaim(claim)
+  const had = pod.around.previous?.volumes?.find(({ name }) => name === volume)?.size
+  return hasNewAgents(pod) ? (had ?? 0) : asked
 }
 
 /**
@@ -65,7 +76,8 @@ export function claimedVolume(source: Fields, pod: Pod): Draft<VolumeSpec> | und
   const claim = objectsOf(pod, 'PersistentVolumeClaim').find((each) => nameOf(each) === name)
   const isTaken = holder !== undefined && !isOwn && !(mayTake && pod.count > 0)
   // A claim that is deleted stays for the pods that use it.
-  const volume = claim === undefined ? had : { name, size: readClaim(claim.child('spec')) }
+  const volume =
+    claim === undefined ? had : { name, size: reservedFor(name, claim.child('spec'), pod) }
   if (volume !== undefined && rival === undefined && !isTaken) return volume
   pod.needs.awaited.push(jobIdOf('PersistentVolumeClaim', pod.namespace, name))
   if (claim === undefined)

@@ -1,4 +1,5 @@
 /** What the parts of a pod have to know of the whole, and the fields that are about all of its containers. */
+import type { DockerSpec } from '../../../../protocol/records/job/docker.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import type { JsonObject } from '../../shared/json.ts'
 import { selects as matches } from '../objects/selectors.ts'
@@ -66,6 +67,17 @@ export function objectsOf({ around }: Pick<Pod, 'around'>, kind: string): Fields
   return all.sort((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1))
 }
 
+/** False outside a cluster, as for `starling convert`. */
+export function hasNewAgents({ around: { olderNode } }: Pod): boolean {
+  return olderNode !== undefined && olderNode() === undefined
+}
+
+/** Whether an earlier release has translated this template without the field. Its pods are not replaced for that. */
+export function runsWithout({ around, hash }: Pod, field: keyof DockerSpec): boolean {
+  const tasks = around.previous?.tasks.filter(({ revision }) => revision === hash) ?? []
+  return tasks.length > 0 && tasks.every(({ docker }) => docker?.[field] === undefined)
+}
+
 /** Refuses a field that becomes one of the job which an agent of the cluster does not know. */
 export function requireNewAgents({ around }: Pod, fields: Fields, name: string): void {
   const older = around.olderNode?.()
@@ -109,7 +121,12 @@ export function readNetwork(pod: Pod): DockerDraft {
   const hostname = hostnameOf(pod)
   if (spec.flag('hostNetwork')) return { network: 'host', hosts: unlessEmpty(hosts) }
   const network = containersOf(spec).length > 1 ? 'group' : undefined
-  return { network, hostname, hosts: unlessEmpty(hosts) }
+  const sharesProcesses = (network && wantsSharedProcesses(pod)) || undefined
+  return { network, sharesProcesses, hostname, hosts: unlessEmpty(hosts) }
+}
+
+function wantsSharedProcesses(pod: Pod): boolean {
+  return pod.spec.flag('shareProcessNamespace') === true && !runsWithout(pod, 'sharesProcesses')
 }
 
 function hostnameOf({ kind, namespace, podName, spec, owner }: Pod): string {
@@ -120,16 +137,24 @@ function hostnameOf({ kind, namespace, podName, spec, owner }: Pod): string {
 }
 
 const dns = 'each pod finds the services of the cluster first, and then what its node finds'
-const namespaces = 'each container sees only its own processes and shared memory'
+const namespaces = 'no container sees the processes or the shared memory of its node'
 
 /** Tells of the fields of a pod that ask for something that Starling does not have. */
-export function checkPod({ spec }: Pod): void {
+export function checkPod(pod: Pod): void {
+  const { spec } = pod
   spec.ignore('dnsPolicy', dns, 'ClusterFirst', 'ClusterFirstWithHostNet')
   spec.ignore('dnsConfig', dns)
   spec.ignore('subdomain', 'only the pods of a StatefulSet have their own DNS names')
   spec.ignore('setHostnameAsFQDN', '`hostname -f` prints the whole name', false)
-  for (const name of ['hostPID', 'hostIPC', 'shareProcessNamespace'])
-    spec.ignore(name, namespaces, false)
+  for (const name of ['hostPID', 'hostIPC']) spec.ignore(name, namespaces, false)
+  if (wantsSharedProcesses(pod) && containersOf(spec).length > 1) {
+    if (spec.flag('hostNetwork'))
+      spec.refuse(
+        'shareProcessNamespace',
+        'is not possible with hostNetwork: remove one of the two',
+      )
+    else requireNewAgents(pod, spec, 'shareProcessNamespace')
+  }
   spec.ignore('schedulerName', 'Starling places all pods itself', 'default-scheduler')
   spec.ignore('readinessGates', 'a pod is ready when its containers are')
   spec.ignore('tolerations', 'taints do not affect scheduling')

@@ -1,22 +1,25 @@
 /** The volumes of a pod, and where its containers mount them. */
 import { posix } from 'node:path'
+import { logDirectories } from '../../../../protocol/records/job/docker.ts'
 import type { FileSource } from '../../../../protocol/records/job/mount.ts'
 import { expand } from '../../../../protocol/records/job/placeholder.ts'
 import type { VolumeSpec } from '../../../../protocol/records/job/volume.ts'
 import { tokenDirectories } from './account.ts'
-import { boundPath, claimedVolume, readClaim } from './claims.ts'
+import { boundPath, claimedVolume, reservedFor } from './claims.ts'
 import { type DockerDraft, type Draft, unlessEmpty } from './draft.ts'
 import type { Fields, Labels } from './fields.ts'
-import { nameOf, type Pod } from './pod.ts'
+import { nameOf, type Pod, requireNewAgents, runsWithout } from './pod.ts'
 import { projectedFiles } from './projections.ts'
 import { amountOf, inUnits, mib } from './resources.ts'
 import { fileGroupOf } from './security.ts'
 
-/** It has one of the first three, or none if the volume is refused or waited for. */
+/** It has one of the first three, or none if the volume is refused or waited for. `/var/log` has `own` and `logs`. */
 interface PodVolume {
   readonly own?: Draft<VolumeSpec> | undefined
   readonly files?: Draft<FileSource>[]
   readonly host?: { readonly path: string; readonly create: true | undefined }
+  /** The path below `/var/log` that it stands for, which is empty for all of that. */
+  readonly logs?: string
   readonly readOnly?: boolean | undefined
 }
 
@@ -35,7 +38,7 @@ export function readVolumes(pod: Pod): PodVolumes {
     const name = nameOf(template)
     template.accept('apiVersion', 'kind', 'status')
     template.child('metadata').accept('labels', 'annotations', 'namespace', 'creationTimestamp')
-    return [name, { own: { name, size: readClaim(template.child('spec')) } }] as const
+    return [name, { own: { name, size: reservedFor(name, template.child('spec'), pod) } }] as const
   })
   return new Map<string, PodVolume>([...volumes, ...claimed])
 }
@@ -55,13 +58,13 @@ function readVolume(volume: Fields, pod: Pod): PodVolume {
   )
   const source = volume.child(kind)
   if (kind === 'emptyDir') return { own: emptyDirectory(name, source) }
-  if (kind === 'hostPath') return { host: hostPath(source) }
+  if (kind === 'hostPath') return logVolume(name, source, pod) ?? { host: hostPath(source) }
   if (kind === 'persistentVolumeClaim')
     return { readOnly: source.flag('readOnly'), ...claimed(source, pod) }
   if (kind === 'ephemeral') {
     const template = source.child('volumeClaimTemplate')
     template.accept('metadata')
-    return { own: { name, keep: 'none', size: readClaim(template.child('spec')) } }
+    return { own: { name, keep: 'none', size: reservedFor(name, template.child('spec'), pod) } }
   }
   volume.refuse(
     kind,
@@ -85,6 +88,33 @@ function emptyDirectory(name: string, source: Fields): Draft<VolumeSpec> {
   return { name, keep: 'none', size: 0 }
 }
 
+/** The logs of pods are not in the machine's `/var/log`. A collector gets a directory of its own there, with them in it. */
+function logVolume(name: string, source: Fields, pod: Pod): PodVolume | undefined {
+  const path = posix.resolve('/', source.text('path') ?? '/')
+  const [isOfLogs, logs = ''] = /^\/var\/log(?:\/(pods|containers))?$/.exec(path) ?? []
+  const hasOwn = pod.around.previous?.volumes?.some((each) => each.name === name)
+  if (isOfLogs === undefined || (runsWithout(pod, 'logMounts') && !hasOwn)) return undefined
+  source.accept('type')
+  requireNewAgents(pod, source, 'path')
+  if (logs !== '') return { logs }
+  source.warn(
+    'path',
+    "has only pods/ and containers/ in it: mount the machine's own logs by their paths",
+  )
+  return { logs, own: { name, keep: 'none', size: 0 } }
+}
+
+/** Returns undefined if the mount is of another part of `/var/log`, which is the machine's. */
+function logMountsAt(
+  path: string,
+  target: string,
+): NonNullable<DockerDraft['logMounts']> | undefined {
+  if (path === '.')
+    return logDirectories.map((source) => ({ source, target: posix.join(target, source) }))
+  const source = logDirectories.find((each) => each === path)
+  return source && [{ source, target }]
+}
+
 function hostPath(source: Fields): NonNullable<PodVolume['host']> {
   const type = source.text('type') ?? 'DirectoryOrCreate'
   if (type === 'FileOrCreate')
@@ -103,9 +133,12 @@ export function readMounts(
   { pod, env }: { pod: Pod; env: Labels },
 ): DockerDraft {
   const found: Required<{
-    [name in 'volumes' | 'directories' | 'mounts']: NonNullable<DockerDraft[name]>
-  }> = { volumes: [], directories: [], mounts: [] }
+    [name in 'volumes' | 'directories' | 'mounts' | 'logMounts']: NonNullable<DockerDraft[name]>
+  }> = { volumes: [], directories: [], mounts: [], logMounts: [] }
   container.forbid('volumeDevices', 'a volume is a directory; use volumeMounts')
+  const mountPaths = container
+    .list('volumeMounts')
+    .map((each) => posix.resolve('/', each.required('mountPath')))
   for (const mount of container.list('volumeMounts')) {
     const volume =
       volumes.get(mount.required('name')) ??
@@ -114,18 +147,19 @@ export function readMounts(
     const target = posix.resolve('/', mount.required('mountPath'))
     const subPath = subPathOf(mount, env)
     const readOnly = mount.flag('readOnly') || volume.readOnly || undefined
-    mount.forbid(
-      'recursiveReadOnly',
-      'older engines let a container write to mounts within it; write IfPossible',
-      'Disabled',
-      'IfPossible',
-    )
-    mount.ignore(
-      'mountPropagation',
-      'the container sees what was mounted when it started, and nobody sees its mounts',
-      'None',
-    )
-    const { own, files, host } = volume
+    checkMount(mount)
+    const { own, files, host, logs } = volume
+    if (logs !== undefined) {
+      const path = posix.join(logs, subPath ?? '').replace(/\/$/, '')
+      const ofLogs = logMountsAt(path, target)
+      if (ofLogs === undefined) found.mounts.push({ source: `/var/log/${path}`, target, readOnly })
+      // The engine has to make the two mount points in it, so it cannot be read-only.
+      else if (path === '.') found.volumes.push({ name: own!.name, target })
+      const isNew = ({ target: at }: { target?: string | undefined }) =>
+        !mountPaths.includes(at!) || at === target
+      found.logMounts.push(...(ofLogs ?? []).filter(isNew))
+      continue
+    }
     if (own) found.volumes.push({ name: own.name, target, subPath, readOnly })
     if (files) found.directories.push({ target, files, subPath, group: fileGroupOf(pod.spec) })
     if (host)
@@ -142,7 +176,22 @@ export function readMounts(
     volumes: own,
     directories: unlessEmpty([...found.directories, ...tokenDirectories(container, pod)]),
     mounts: unlessEmpty(found.mounts),
+    logMounts: unlessEmpty(found.logMounts),
   }
+}
+
+function checkMount(mount: Fields): void {
+  mount.forbid(
+    'recursiveReadOnly',
+    'older engines let a container write to mounts within it; write IfPossible',
+    'Disabled',
+    'IfPossible',
+  )
+  mount.ignore(
+    'mountPropagation',
+    'the container sees what was mounted when it started, and nobody sees its mounts',
+    'None',
+  )
 }
 
 function subPathOf(mount: Fields, env: Labels): string | undefined {

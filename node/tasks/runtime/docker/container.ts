@@ -95,6 +95,7 @@ export function containerOptions(
       ...own,
       ...network,
       ...(!group && hostsOf(spec)),
+      ...(group && spec.sharesProcesses && { PidMode: group, Init: false }),
       ...mountsOf([...spec.mounts, ...volumes], hasSelinux ? volumes : []),
       ...tmpfsOf(spec, engine),
       ...(lent && loansOf(lent, own)),
@@ -128,6 +129,8 @@ export function holderOptions(
     HostConfig: {
       ...network,
       ...hostsOf(task.spec.docker!),
+      // It is the first process of all tasks then, and has to reap their zombies.
+      ...(task.spec.docker!.sharesProcesses && { Init: true }),
       CapDrop: ['ALL'],
       LogConfig: { Type: 'none', Config: {} },
     },

@@ -22,6 +22,7 @@ import { healthCommandOf } from './health-command.ts'
 import type { Images } from './images/images.ts'
 import { repositoryOf, withTag } from './images/name.ts'
 import { Signatures } from './images/signatures.ts'
+import { logMountsOf } from './log-mounts.ts'
 import { putNodeFiles } from './node-files.ts'
 import { requirePermission, requireUser, wishesOfFound } from './permission.ts'
 import { resolverFor } from './resolver.ts'
@@ -120,7 +121,11 @@ export class ContainerCreator {
     const loaded = file && (await unlessCancelled(this.#images.load(file), signal))
     const [link] = (await task.links) ?? []
     const linked = link && { source: dirname(link.source), target: linkedPath, readOnly: true }
-    const mounts = [...(volumes ?? []), ...(linked ? [linked] : [])]
+    const mounts = [
+      ...(volumes ?? []),
+      ...(linked ? [linked] : []),
+      ...(await logMountsOf(this.#directory, task.spec.docker!)),
+    ]
     if (attached.bridge && resolver) {
       const file = await resolverMount(this.#directory, resolver)
       const taken = [...mounts, ...task.spec.docker!.mounts].map(({ target }) => target)
@@ -186,7 +191,10 @@ export class ContainerCreator {
       options.Entrypoint ?? Config?.Entrypoint ?? [],
       options.Cmd ?? Config?.Cmd ?? [],
     ].flat()
-    const HostConfig = { ...options.HostConfig, Init: !ownInit.test(program) }
+    const HostConfig = {
+      ...options.HostConfig,
+      Init: options.HostConfig?.Init === true && !ownInit.test(program),
+    }
     return await this.#docker.createContainer({ ...options, HostConfig })
   }
 

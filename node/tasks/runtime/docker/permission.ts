@@ -19,6 +19,7 @@ import { infoOf, inspect } from './engine/engine.ts'
 import { folderLabel } from './engine/labels.ts'
 import { provideVolume } from './engine/volumes.ts'
 import { isNameOfFile } from './images/name.ts'
+import { podLogsIn } from './log-mounts.ts'
 
 /** Rejects if the container may not be made. */
 export async function requirePermission(
@@ -94,7 +95,10 @@ export function wishesOfFound(
     isInside(`${dataDir}/volumes`, path) ||
     isInside(resolversIn(dataDir), path) ||
     path.startsWith('/dev/shm/starling-')
-  const binds = Mounts.filter(({ Type, Source }) => Type === 'bind' && !isOurs(Source))
+  const isOfLogs = (path: string) => isInside(podLogsIn(dataDir), path)
+  const binds = Mounts.filter(
+    ({ Type, Source }) => Type === 'bind' && !isOurs(Source) && !isOfLogs(Source),
+  )
   const mapped: Docker.DeviceMapping[] = HostConfig.Devices ?? []
   const devices = mapped.filter((each) => each.CgroupPermissions !== lentPermissions)
   const added: string[] = HostConfig.CapAdd ?? []
@@ -104,6 +108,7 @@ export function wishesOfFound(
     network: HostConfig.NetworkMode === 'host' ? 'host' : 'bridge',
     user: Config.User || '0',
     mounts: binds.map(({ Source, RW }) => ({ source: Source, readOnly: !RW })),
+    logMounts: Mounts.filter(({ Source }) => isOfLogs(Source)),
     devices: devices.map((each) => ({
       source: each.PathOnHost,
       readOnly: each.CgroupPermissions === 'r',

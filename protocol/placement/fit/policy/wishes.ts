@@ -1,6 +1,6 @@
 /** What a task asks of its node, in the terms of the rules of a policy. */
 import { remembered } from '../../../base/remembered.ts'
-import type { DockerSpec } from '../../../records/job/docker.ts'
+import { type DockerSpec, podLogsPath } from '../../../records/job/docker.ts'
 import type { JobSpec } from '../../../records/job/job.ts'
 import type { TaskSpec } from '../../../records/job/task.ts'
 import { isPinned, pushed } from './images.ts'
@@ -14,6 +14,7 @@ export type Reach = Pick<
 > & {
   readonly mounts: readonly PathAsked[]
   readonly devices?: readonly PathAsked[] | undefined
+  readonly logMounts?: readonly unknown[] | undefined
 }
 
 interface PathAsked {
@@ -56,6 +57,9 @@ export function wishesOfContainer(docker: Reach): Wish[] {
   })
   return [
     ...docker.mounts.filter(({ source }) => source.startsWith('/')).map(path('host-path')),
+    ...(docker.logMounts?.length
+      ? [path('host-path')({ source: podLogsPath, readOnly: true })]
+      : []),
     ...(docker.devices ?? []).map(path('device')),
     ...each('host-network', isOnHost ? [''] : []),
     ...capabilities,

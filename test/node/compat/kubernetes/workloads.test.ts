@@ -78,4 +78,107 @@ workloads(
     }),
 )
 
+function enforce(world: World, level: string) {
+  const metadata = { name: 'shop', labels: { 'pod-security.kubernetes.io/enforce': level } }
+  return world.ask('PUT', shop, { metadata })
+}
+
+const hardened = {
+  runAsNonRoot: true,
+  allowPrivilegeEscalation: false,
+  capabilities: { drop: ['ALL'] },
+  seccompProfile: { type: 'RuntimeDefault' },
+}
+
+workloads(
+  'a pod that violates the level of its namespace is refused, or waits with the reason',
+  () =>
+    World.run(async (world) => {
+      assert.is((await enforce(world, 'strict')).status, 422)
+      await enforce(world, 'restricted')
+      const podWith = (name: string, securityContext: object, more = {}) => ({
+        metadata: { name },
+        spec: { containers: [{ name: 'main', image: 'app', securityContext }], ...more },
+      })
+      const refused = await world.ask('POST', `${shop}/pods`, podWith('plain', {}))
+      assert.is(refused.status, 403)
+      assert.match(
+        refused.json.message,
+        /violates PodSecurity "restricted:latest".*runAsNonRoot != true/,
+      )
+      for (const field of Object.keys(hardened)) {
+        const lacking = podWith('lacking', { ...hardened, [field]: undefined })
+        assert.is((await world.ask('POST', `${shop}/pods`, lacking)).status, 403, field)
+      }
+      assert.is((await world.ask('POST', `${shop}/pods`, podWith('good', hardened))).status, 201)
+      for (const kind of ['Deployment', 'DaemonSet']) {
+        const made = await world.put(
+          'shop',
+          changed(workload(kind, kind.toLowerCase(), {}, 1), (spec) => {
+            if (kind === 'DaemonSet') delete spec.replicas
+          }),
+        )
+        assert.match(made.headers.get('warning')!, /would violate PodSecurity/)
+      }
+      world.submit('shop/native', { count: 1 })
+      const pods = await podsIn(world)
+      const waiting = pods.filter(({ status }) => status.phase === 'Pending')
+      assert.equal([pods.length, waiting.length], [4, 3])
+      for (const { status } of waiting)
+        assert.match(status.conditions[0].message, /Pod Security level restricted/)
+      await enforce(world, 'baseline')
+      world.cluster.until(
+        () => world.cluster.running('shop/daemonset.daemonset').length > 0,
+        'it runs',
+      )
+      const left = (await podsIn(world)).filter(({ status }) => status.phase === 'Pending')
+      assert.equal(
+        left.map(({ metadata }) => metadata.labels['starling/job']),
+        ['native'],
+      )
+    }),
+)
+
+workloads('a level that comes after a workload leaves its pods, and lets no new one start', () =>
+  World.run(async (world) => {
+    const web = workload('Deployment', 'web', {}, 2)
+    await world.put('shop', web)
+    const [first] = await podsIn(world)
+    assert.match((await enforce(world, 'restricted')).headers.get('warning')!, /existing pods/)
+    await world.ask('DELETE', `${shop}/pods/${first!.metadata.name}`)
+    const phases = async () => (await podsIn(world)).map(({ status }) => status.phase).sort()
+    assert.equal(await phases(), ['Pending', 'Running'])
+    const fixed = changed(web, (spec) => {
+      spec.template.spec.containers[0].securityContext = hardened
+    })
+    await world.put('shop', fixed)
+    await world.tend()
+    const pods = await podsIn(world)
+    assert.equal(
+      pods.map(({ spec, status }) => [status.phase, spec.containers[0].securityContext]),
+      [
+        ['Running', hardened],
+        ['Running', hardened],
+      ],
+    )
+    world.cluster.changeNode('n1', { hasInstanceControls: false })
+    assert.is((await enforce(world, 'baseline')).status, 422)
+  }),
+)
+
+workloads('claims that ask for more than the disk reserve nothing', () =>
+  World.run(async (world) => {
+    const large = changed(workload('StatefulSet', 'db', {}, 3), (spec) => {
+      spec.volumeClaimTemplates[0].spec.resources.requests.storage = '80Gi'
+    })
+    await world.put('shop', large)
+    assert.equal(
+      (await podsIn(world)).map(({ status }) => status.phase),
+      ['Running', 'Running', 'Running'],
+    )
+    const { json: claim } = await world.ask('GET', `${shop}/persistentvolumeclaims/data-db-2`)
+    assert.equal(claim.status.capacity, { storage: '80Gi' })
+  }),
+)
+
 workloads.run()
