@@ -565,6 +565,8 @@ export interface Schemas {
         limits?: { cpu?: number; memory?: number }
         hostname?: string
         hasAddress?: boolean
+        sharesProcesses?: boolean
+        logMounts?: ReadonlyArray<{ source: "pods" | "containers"; target: string }>
         hosts?: ReadonlyArray<{ name: string; address: string }>
         sysctls?: Record<string, string>
         groups?: ReadonlyArray<string>
@@ -643,6 +645,7 @@ export interface Schemas {
       snapshot?: ReadonlyArray<string>
       isReserved?: boolean
       from?: string
+      sharedAs?: string
     }>
     reservation?: {
       cpu?: number
@@ -1045,6 +1048,8 @@ export interface Schemas {
             limits?: { cpu?: number; memory?: number }
             hostname?: string
             hasAddress?: boolean
+            sharesProcesses?: boolean
+            logMounts?: ReadonlyArray<{ source: "pods" | "containers"; target: string }>
             hosts?: ReadonlyArray<{ name: string; address: string }>
             sysctls?: Record<string, string>
             groups?: ReadonlyArray<string>
@@ -1123,6 +1128,7 @@ export interface Schemas {
           snapshot?: ReadonlyArray<string>
           isReserved?: boolean
           from?: string
+          sharedAs?: string
         }>
         reservation?: {
           cpu?: number
@@ -1502,6 +1508,8 @@ export interface Schemas {
           limits?: { cpu?: number; memory?: number }
           hostname?: string
           hasAddress?: boolean
+          sharesProcesses?: boolean
+          logMounts?: ReadonlyArray<{ source: "pods" | "containers"; target: string }>
           hosts?: ReadonlyArray<{ name: string; address: string }>
           sysctls?: Record<string, string>
           groups?: ReadonlyArray<string>
@@ -1580,6 +1588,7 @@ export interface Schemas {
         snapshot?: ReadonlyArray<string>
         isReserved?: boolean
         from?: string
+        sharedAs?: string
       }>
       reservation?: {
         cpu?: number
@@ -2083,6 +2092,8 @@ export interface Schemas {
           limits?: { cpu?: number; memory?: number }
           hostname?: string
           hasAddress?: boolean
+          sharesProcesses?: boolean
+          logMounts?: ReadonlyArray<{ source: "pods" | "containers"; target: string }>
           hosts?: ReadonlyArray<{ name: string; address: string }>
           sysctls?: Record<string, string>
           groups?: ReadonlyArray<string>
@@ -2161,6 +2172,7 @@ export interface Schemas {
         snapshot?: ReadonlyArray<string>
         isReserved?: boolean
         from?: string
+        sharedAs?: string
       }>
       reservation?: {
         cpu?: number
@@ -3956,6 +3968,8 @@ export interface Schemas {
             limits?: { cpu?: number; memory?: number }
             hostname?: string
             hasAddress?: boolean
+            sharesProcesses?: boolean
+            logMounts?: ReadonlyArray<{ source: "pods" | "containers"; target: string }>
             hosts?: ReadonlyArray<{ name: string; address: string }>
             sysctls?: Record<string, string>
             groups?: ReadonlyArray<string>
@@ -4034,6 +4048,7 @@ export interface Schemas {
           snapshot?: ReadonlyArray<string>
           isReserved?: boolean
           from?: string
+          sharedAs?: string
         }>
         reservation?: {
           cpu?: number

@@ -158,6 +158,7 @@ function whyNotMoved(
   if (held.isOfNode || facts.job(held.job)?.spec.type === 'system')
     return 'belongs to its node: instances on other nodes have their own'
   if (held.isReserved) return 'belongs to a reservation on its node'
+  if (held.isShared && held.allocation !== null) return 'is shared: stop all jobs that use it first'
   if (isHandedOver(held)) return 'is stale: its instance now uses another volume'
   if (member === to) return 'is already on that node'
   if (!facts.isPresent(member)) return 'cannot be copied, since its node is gone'

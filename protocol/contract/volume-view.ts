@@ -9,6 +9,8 @@ export interface VolumeView {
   slot: number
   /** Any slot of the job may use it that runs on the node. `slot` has used it last. */
   isOfNode: boolean
+  /** Several instances may use it at once, and `allocation` is one of them. */
+  isShared?: boolean
   name: string
   /** MiB. */
   size: number

@@ -4,7 +4,7 @@ import { fallbackOf } from '../placement/job/proven-version.ts'
 import { minHealthyOf, stopsFirst } from '../placement/job/update-policy.ts'
 import type { Placed } from '../placement/state/placed.ts'
 import { isEnded, isLive, isProven } from '../records/allocation.ts'
-import { hasVolumesOf } from '../records/job/volume.ts'
+import { hasVolumesOf, sharedVolumes } from '../records/job/volume.ts'
 import type { RebalanceOptions } from '../records/rebalance.ts'
 import type { JobFacts, Sources } from './sources.ts'
 
@@ -15,6 +15,7 @@ export function whyItStays(job: Job, { stopFirst, moveVolumes }: Consent): strin
   const { spec, count } = job
   if (spec.type !== 'service') return 'a batch job would lose its work'
   if (spec.update.rebalance === false) return 'the job sets `update.rebalance: false`'
+  if (sharedVolumes(spec).length > 0) return 'the job shares a volume'
   if (hasVolumesOf('node', spec)) return 'the job has volumes that belong to their nodes'
   if (spec.reservation ?? spec.reserved) return 'a reservation belongs to its node'
   if (!stopsFirst(job)) return undefined

@@ -72,6 +72,8 @@ export const volumeSchema = object(
     size: natural,
     /** Its size is part of a reservation, for as long as its allocation lives. */
     isReserved: optional(boolean()),
+    /** An instance has used it by `sharedAs`. Several may use it at once, and `allocation` is one of them. */
+    isShared: optional(boolean()),
     /** How much is in it, in MiB, to within 2 %. */
     used: optional(natural),
     /** It has more in it than its size, and its disk is full. So no instance may use it before one of these changes. */

@@ -41,6 +41,7 @@ export function viewVolumes(
       state,
       allocation,
       movesTo,
+      ...(body.isShared && { isShared: true }),
       ports: body.ports ?? {},
       // A failure in the record is older than the wish, as that ends with the move.
       moveFailure: wish === undefined ? moveFailure : null,

@@ -15,7 +15,7 @@ import {
   type Resources,
   subtract,
 } from '../../records/job/resources.ts'
-import { hasKeptVolumes } from '../../records/job/volume.ts'
+import { hasKeptVolumes, sharedVolumes } from '../../records/job/volume.ts'
 import type { Reason } from '../../records/reasons.ts'
 import { causeOf } from '../contention/victims.ts'
 import { type Candidate, describeRefusal, portIsTaken, type Refusal } from '../fit/feasibility.ts'
@@ -80,7 +80,7 @@ export class Room {
     const { job, ring, slotSearch, config } = this.#facts
     if (old !== undefined) slotSearch.occupancy.remove(old.member)
     const missing = new Missing()
-    let dependsOnSlot = hasKeptVolumes(job.spec)
+    let dependsOnSlot = hasKeptVolumes(job.spec) || sharedVolumes(job.spec).length > 0
     const score = (member: MemberId): number | undefined => {
       this.#budget -= 1
       const known = slotSearch.candidate(member)

@@ -56,6 +56,11 @@ export const volumeIsElsewhere = {
   message: 'volume: the volume of the instance is on another node',
 } as const
 
+export const volumeIsNotCreated = {
+  code: 'volume-unknown',
+  message: 'volume: instance 0 of the job that owns the shared volume has to create it first',
+} as const
+
 /** That of the slot is here, with more in it than its size, and the disk is full. */
 export const volumeIsTooFull = {
   code: 'volume-full',

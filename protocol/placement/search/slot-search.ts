@@ -7,7 +7,7 @@ import type { Config } from '../../base/config.ts'
 import type { MemberId, Millis } from '../../base/id.ts'
 import { isEnded } from '../../records/allocation.ts'
 import { add, type Resources } from '../../records/job/resources.ts'
-import { hasVolumesOf, spaceOf } from '../../records/job/volume.ts'
+import { hasVolumesOf, sharedVolumes, spaceOf } from '../../records/job/volume.ts'
 import type { Reason } from '../../records/reasons.ts'
 import {
   type Candidate,
@@ -20,6 +20,7 @@ import {
   requirementsOf,
   type SlotRequirements,
   volumeIsElsewhere,
+  volumeIsNotCreated,
   volumeIsTaken,
   volumeIsTooFull,
 } from '../fit/feasibility.ts'
@@ -33,6 +34,7 @@ import type { MemberStatus } from '../state/member-status.ts'
 import { numberedPorts } from '../state/numbered-ports.ts'
 import type { Placed } from '../state/placed.ts'
 import { keyOfSlot, type PlacementRing } from '../state/placement-ring.ts'
+import { mayCreate } from '../volumes/shared-volumes.ts'
 import { CandidateSearch } from './candidate-search.ts'
 import type { CapacityIndex } from './capacity-index.ts'
 import { type FailureCounts, failureCountsOf } from './failed-nodes.ts'
@@ -208,6 +210,7 @@ export class SlotSearch {
   refusal(candidate: Candidate, slot?: number): Refusal | undefined {
     const { now, job, inventory } = this.#init
     const { member } = candidate
+    if (slot !== undefined && this.#awaitsSharedVolume(slot)) return volumeIsNotCreated
     const holder = slot === undefined ? undefined : this.#holderOf(slot)
     if (holder !== undefined && holder !== member) return volumeIsElsewhere
     if (holder !== undefined && inventory.volumes.excessOf(job.spec, slot!, holder))
@@ -226,6 +229,7 @@ export class SlotSearch {
 
   /** Returns why the slot cannot run now where its volume is. Undefined if it can, or if it has none. */
   volumeProblem(slot: number): Reason | undefined {
+    if (this.#awaitsSharedVolume(slot)) return volumeIsNotCreated
     const holder = this.#holderOf(slot)
     if (holder === undefined) return undefined
     const { job, inventory } = this.#init
@@ -260,10 +264,22 @@ export class SlotSearch {
 
   #holderOf(slot: number): MemberId | undefined {
     const { job, inventory } = this.#init
-    if (!hasVolumesOf('slot', job.spec)) return undefined
+    if (job.spec.volumes === undefined) return undefined
+    const [shared] = sharedVolumes(job.spec).flatMap(
+      (each) => inventory.volumes.sharedHolderOf(each) ?? [],
+    )
+    if (shared !== undefined || !hasVolumesOf('slot', job.spec)) return shared
     const holder = inventory.volumes.holderOf(job.id, slot, job.spec)
     const isLost = holder !== undefined && this.#isLost(holder)
     return isLost && inventory.volumes.canLeave(job.spec, slot) ? undefined : holder
+  }
+
+  #awaitsSharedVolume(slot: number): boolean {
+    const { job, inventory } = this.#init
+    if (job.spec.volumes === undefined) return false
+    return sharedVolumes(job.spec).some(
+      (each) => !mayCreate(each, job.spec, slot) && !inventory.volumes.sharedHolderOf(each),
+    )
   }
 
   #isLost(member: MemberId): boolean {

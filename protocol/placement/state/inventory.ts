@@ -28,6 +28,7 @@ import { GpuDemand } from '../job/gpu-demand.ts'
 import { type Job, readJob } from '../job/job.ts'
 import { changedRuns, idOfRun, scheduleOfRun } from '../job/scheduled-run.ts'
 import { securityPrefix } from '../job/security-level.ts'
+import { bySharedOwner } from '../volumes/shared-volumes.ts'
 import type { PlacementContext } from './context.ts'
 import { Dependents } from './dependents.ts'
 import { byDocument } from './document-index.ts'
@@ -248,7 +249,7 @@ export class Inventory {
     else if (kind === kinds.drain) this.#refreshDrain(id, touched)
     else if (kind === kinds.secret || kind === kinds.variable) this.#refreshUsers(key, touched)
     else if (kind === kinds.document) this.#refreshDocument(id, touched)
-    else if (Volumes.has(kind)) this.#touchJob(this.volumes.refresh(key), touched)
+    else if (Volumes.has(kind)) this.#refreshVolume(key, touched)
     else if (RebalanceRecords.has(kind))
       for (const job of this.rebalance.refresh()) this.#touchJob(job, touched)
     else if (MeshRecords.has(kind))
@@ -265,6 +266,14 @@ export class Inventory {
     const runs = this.#runIndexes.get(byDocument, () => this.#runs.values())
     for (const id of runs.jobsWith(key)) this.#touchJob(id, touched)
     for (const id of this.index(byDocument).jobsWith(key)) this.#refreshJob(id, touched)
+  }
+
+  /** Other jobs may wait for the volume, to share it. */
+  #refreshVolume(key: string, touched: Touched): void {
+    const owner = this.volumes.refresh(key)
+    if (owner === undefined) return
+    for (const id of [owner, ...this.index(bySharedOwner).jobsWith(owner)])
+      this.#touchJob(id, touched)
   }
 
   #refreshDocument(name: string, touched: Touched): void {

@@ -7,7 +7,13 @@ import { compareText, type JobId, type MemberId, type Stamp } from '../../base/i
 import { isPresent } from '../../base/member-state.ts'
 import { SparseMap, SparseSet } from '../../base/sparse.ts'
 import type { JobSpec } from '../../records/job/job.ts'
-import { hasVolumesOf, keptVolumes, spaceOf, type VolumeSpec } from '../../records/job/volume.ts'
+import {
+  hasVolumesOf,
+  keptVolumes,
+  type SharedVolume,
+  spaceOf,
+  type VolumeSpec,
+} from '../../records/job/volume.ts'
 import type { RecordKind } from '../../records/kind.ts'
 import { kindOf, kinds } from '../../records/kinds.ts'
 import type { Reason } from '../../records/reasons.ts'
@@ -212,6 +218,12 @@ export class Volumes {
   holderOf(job: JobId, slot: number, spec?: JobSpec): MemberId | undefined {
     const names = spec && keptVolumes(spec).map(({ name }) => name)
     const held = (names && this.#heldFor(job, slot, names)) ?? this.#heldFor(job, slot)
+    return held && isHandedOver(held.body) ? held.body.move!.to : held?.member
+  }
+
+  /** Returns the member that has the shared volume, or undefined if it has yet to be created. */
+  sharedHolderOf({ sharedAs, name }: SharedVolume): MemberId | undefined {
+    const held = this.#heldFor(sharedAs, 0, [name])
     return held && isHandedOver(held.body) ? held.body.move!.to : held?.member
   }
 

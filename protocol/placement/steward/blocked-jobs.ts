@@ -10,7 +10,7 @@ import { invariant } from '../../base/invariant.ts'
 import { lowerBound } from '../../base/list.ts'
 import { SparseMap } from '../../base/sparse.ts'
 import { folderOf } from '../../records/job/job-id.ts'
-import { hasKeptVolumes } from '../../records/job/volume.ts'
+import { hasKeptVolumes, sharedVolumes } from '../../records/job/volume.ts'
 import type { Reason } from '../../records/reasons.ts'
 import { requirementsOf, type SlotRequirements } from '../fit/feasibility.ts'
 import { countsSlots } from '../fit/occupancy.ts'
@@ -138,7 +138,8 @@ export function shapeOf(
   { need, runtimes, wishes, network }: SlotRequirements,
 ): string {
   // Such constraints depend on the job's other slots, and volumes on the slot, so no other job has that shape.
-  const isOwn = spec.constraints.some(countsSlots) || hasKeptVolumes(spec)
+  const isOwn =
+    spec.constraints.some(countsSlots) || hasKeptVolumes(spec) || sharedVolumes(spec).length > 0
   const rules = spec.constraints.map((each) => [each.attribute, each.operator, each.value ?? ''])
   return JSON.stringify([
     [need.cpu, need.memory, need.disk, need.gpu, need.devices],

@@ -22,6 +22,8 @@ import {
   hasKeptVolumes,
   hasVolumesOf,
   keptVolumes,
+  type SharedVolume,
+  sharedVolumes,
   spaceOf,
   type VolumeSpec,
 } from '../../records/job/volume.ts'
@@ -37,10 +39,11 @@ import {
   type VolumeCopy,
   volumeIdOf,
 } from '../../records/volume.ts'
-import { volumeIsElsewhere } from '../fit/feasibility.ts'
+import { volumeIsElsewhere, volumeIsNotCreated } from '../fit/feasibility.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Volumes } from '../state/volumes.ts'
 import { Removals } from './removals.ts'
+import { mayCreate } from './shared-volumes.ts'
 
 /** A missing record may also be one whose tombstone has expired. This wait is much shorter than a tombstone's life. */
 const successorWaitMs = 3_600_000
@@ -59,19 +62,21 @@ export interface TakenVolumes {
   readonly arePrepared: boolean
 }
 
+/** The allocations of this member that have not ended. */
+interface Users {
+  readonly committed: Resources
+  runners(): Iterable<{ readonly body: AllocationBody; readonly spec: JobSpec | undefined }>
+}
+
 export class OwnVolumes {
   readonly removals: Removals
   readonly #context: PlacementContext
   readonly #known: Volumes
-  readonly #roster: { readonly committed: Resources }
+  readonly #roster: Users
   /** As this member has written them, since an admission has to count what was admitted a moment ago. */
   readonly #volumes = new SparseMap<string, VolumeBody>()
 
-  constructor(
-    context: PlacementContext,
-    known: Volumes,
-    roster: { readonly committed: Resources },
-  ) {
+  constructor(context: PlacementContext, known: Volumes, roster: Users) {
     this.#context = context
     this.#roster = roster
     this.#known = known
@@ -113,10 +118,14 @@ export class OwnVolumes {
 
   /** Returns why an allocation of the slot cannot use its volumes here now, or undefined if it can. */
   refusal(spec: JobSpec, slot: Slot, now: Millis): Reason | undefined {
-    if (!hasKeptVolumes(spec)) return undefined
+    if (spec.volumes === undefined) return undefined
+    const [ofShared] = sharedVolumes(spec).flatMap(
+      (each) => this.#refusalToShare(each, spec, slot) ?? [],
+    )
+    if (ofShared !== undefined || !hasKeptVolumes(spec)) return ofShared
     for (const [, body] of this.#heldFor(spec, slot)) {
       const { allocation, name, move } = body
-      if (allocation !== null)
+      if (allocation !== null && !this.#isOnlyShared(body))
         return { code: 'volume-in-use', message: `volume: ${allocation} still uses ${name}` }
       if (move !== undefined)
         return { code: 'volume-moving', message: `volume: ${name} is being copied to another node` }
@@ -144,6 +153,28 @@ export class OwnVolumes {
     // For how long it has to be gone is up to the steward.
     const isLost = !isPresent(this.#context.stateOf(holder))
     return isLost && this.#known.canLeave(spec, slot.slot) ? undefined : volumeIsElsewhere
+  }
+
+  #refusalToShare(volume: SharedVolume, spec: JobSpec, { slot }: Slot): Reason | undefined {
+    const { name, size, sharedAs } = volume
+    const holder = this.#known.sharedHolderOf(volume)
+    if (holder !== undefined && holder !== this.#context.self) return volumeIsElsewhere
+    const [, body] = this.#sharedHere(volume, spec) ?? []
+    if (body?.move !== undefined || this.#known.areMoving(sharedAs, 0))
+      return { code: 'volume-moving', message: `volume: ${name} is being copied to another node` }
+    if (body !== undefined) return excessOf(body, Math.max(size, body.size))
+    return holder === undefined && mayCreate(volume, spec, slot) ? undefined : volumeIsNotCreated
+  }
+
+  #sharedHere({ name, sharedAs }: SharedVolume, spec: JobSpec): [string, VolumeBody] | undefined {
+    const ofOwner = [...this.#heldFor({ ...spec, volumes: [] }, { job: sharedAs, slot: 0 })]
+    return ofOwner.find(([, body]) => body.name === name)
+  }
+
+  /** Whether no instance has the volume to itself. Such an instance is always the one that the record names. */
+  #isOnlyShared({ isShared, allocation, name }: VolumeBody): boolean {
+    const user = isShared && [...this.#roster.runners()].find(({ body }) => body.id === allocation)
+    return user ? sharedVolumes(user.spec ?? {}).some((each) => each.name === name) : false
   }
 
   /** The id of a volume that has the data of the slot, if only the record of one that was left behind tells of it. */
@@ -216,7 +247,7 @@ export class OwnVolumes {
     { job, slot }: Slot,
     now: Millis,
   ): TakenVolumes | undefined {
-    if (!hasKeptVolumes(spec)) return undefined
+    if (!hasKeptVolumes(spec) && sharedVolumes(spec).length === 0) return undefined
     const all = [...this.#heldFor(spec, { job, slot })]
     const ids: { [name: string]: string } = {}
     let arePrepared = false
@@ -226,7 +257,8 @@ export class OwnVolumes {
       const [id, body] = all.find(
         ([, each]) => each.name === name && (each.isOfNode ?? false) === isOfNode,
       ) ?? [volumeIdOf(allocation, name), undefined]
-      invariant(!body?.allocation && !body?.move, 'two allocations were to use one volume')
+      const isFree = !body?.allocation || this.#isOnlyShared(body)
+      invariant(isFree && !body?.move, 'two allocations were to use one volume')
       const isNew = body === undefined && !isOfNode && spec.type !== 'system'
       const before = body ?? (isNew ? this.#beginningOf(volume, { job, slot }, now) : undefined)
       const isUsed = before?.isUsed ?? false
@@ -236,7 +268,36 @@ export class OwnVolumes {
       arePrepared ||= isUsed || before?.isPrepared === true
       ids[name] = id
     }
+    for (const volume of sharedVolumes(spec)) {
+      const [id, body] = this.#share(volume, spec, allocation, now)
+      arePrepared ||= mayHaveData(body)
+      ids[volume.name] = id
+    }
     return { ids, arePrepared }
+  }
+
+  #share(
+    volume: SharedVolume,
+    spec: JobSpec,
+    user: AllocationId,
+    now: Millis,
+  ): [string, VolumeBody] {
+    const { name, size, sharedAs: job } = volume
+    const [id, before] = this.#sharedHere(volume, spec) ?? [
+      volumeIdOf(user, name),
+      {
+        job,
+        slot: 0,
+        name,
+        size,
+        isUsed: false,
+        allocation: null,
+        ...this.#beginningOf(volume, { job, slot: 0 }, now),
+      },
+    ]
+    const body = { ...before, isShared: true, allocation: before.allocation ?? user }
+    if (!before.isShared || before.allocation === null) this.write(id, body)
+    return [id, body]
   }
 
   /** What a new volume has of the one that the slot has lost, if there was one. */
@@ -264,7 +325,7 @@ export class OwnVolumes {
     const isPrepared = arePrepared(tasks)
     for (const volume of Object.values(volumes)) {
       const body = this.#volumes.get(volume)
-      if (body?.allocation !== id) continue
+      if (body === undefined || (body.allocation !== id && !body.isShared)) continue
       if ((healthy && !body.isUsed) || (isPrepared && !body.isPrepared))
         this.write(volume, { ...body, isUsed: body.isUsed || healthy, isPrepared: true })
     }
@@ -328,13 +389,22 @@ export class OwnVolumes {
       const body = this.#volumes.get(volume)
       if (body?.allocation !== id) continue
       const { isReserved: _, ...counted } = body
-      this.write(volume, { ...counted, allocation: null, ...kept })
-      this.#removeUnwanted(volume, out, isStillEmpty(volume, body, { id, tasks }))
+      const allocation = body.isShared ? this.#nextUserOf(volume, id) : null
+      this.write(volume, { ...counted, allocation, ...kept })
+      // Another instance may have written to it meanwhile.
+      const mayBeEmpty = !(body.isShared && mayHaveData(body))
+      this.#removeUnwanted(volume, out, mayBeEmpty && isStillEmpty(volume, body, { id, tasks }))
     }
     // Their room is given to others from now on, so they cannot stay as long as the logs do.
     for (const { name, keep } of spec?.volumes ?? [])
       if (keep === 'memory' || keep === 'none')
         out.push({ type: 'remove-volume', volume: `${id}.${name}` })
+  }
+
+  #nextUserOf(volume: string, leaving: AllocationId): AllocationId | null {
+    for (const { body } of this.#roster.runners())
+      if (body.id !== leaving && Object.values(body.volumes ?? {}).includes(volume)) return body.id
+    return null
   }
 
   /** Removes the volumes of the job that nobody wants, and passes on those that are given away, unless they are in use. */

@@ -13,7 +13,7 @@ import {
 } from '../../base/schema.ts'
 import { duration, durationMs } from './duration.ts'
 import type { JobSpec } from './job.ts'
-import { jobIdSchema, shortName } from './job-id.ts'
+import { folderOf, jobIdSchema, shortName } from './job-id.ts'
 import { part } from './part.ts'
 import { noResources, type Resources } from './resources.ts'
 
@@ -91,6 +91,12 @@ export const volumeSchema = part({
     optional(jobIdSchema),
     'shop/room',
   ),
+  sharedAs: described(
+    'Shares the volume of the same name that instance 0 of this job has. That may be the job itself, or another one in ' +
+      'its folder. All instances then run on the node of the volume, and wait until that instance has created it.',
+    optional(jobIdSchema),
+    'shop/web',
+  ),
 })
 
 export type VolumeSpec = Infer<typeof volumeSchema>
@@ -104,14 +110,23 @@ interface WithVolumes {
   readonly volumes?: readonly VolumeSpec[] | undefined
 }
 
-/** The volumes that stay when an instance ends. */
+/** The volumes that stay when an instance ends, and that it has to itself. */
 export function keptVolumes({ volumes = [] }: WithVolumes): readonly VolumeSpec[] {
-  return volumes.filter(({ keep = 'slot', from }) => !from && (keep === 'slot' || keep === 'node'))
+  return volumes.filter(
+    ({ keep = 'slot', from, sharedAs }) =>
+      !from && !sharedAs && (keep === 'slot' || keep === 'node'),
+  )
+}
+
+export type SharedVolume = VolumeSpec & { readonly sharedAs: string }
+
+export function sharedVolumes({ volumes = [] }: WithVolumes): SharedVolume[] {
+  return volumes.filter((each): each is SharedVolume => each.sharedAs !== undefined)
 }
 
 /** Whether the job has volumes that its slots, or its nodes, keep. */
 export function hasVolumesOf(keeper: 'slot' | 'node', { volumes = [] }: WithVolumes): boolean {
-  return volumes.some(({ keep = 'slot', from }) => !from && keep === keeper)
+  return volumes.some(({ keep = 'slot', from, sharedAs }) => !from && !sharedAs && keep === keeper)
 }
 
 /** Only one instance of a slot may use a volume at a time, so the old one has to stop before the new one starts. */
@@ -127,7 +142,7 @@ export function spaceOf(volumes: readonly Pick<VolumeSpec, 'size' | 'isReserved'
 }
 
 export function checkVolumes(
-  { type, volumes = [] }: Pick<JobSpec, 'type' | 'volumes'>,
+  { id, type, volumes = [] }: Pick<JobSpec, 'id' | 'type' | 'volumes'>,
   path: string,
   complain: (path: string, message: string) => void,
 ): void {
@@ -139,6 +154,17 @@ export function checkVolumes(
       complain(`${path}[${i}].copies`, 'is missing: without it no snapshot is taken')
     if (isCopied && (keep !== 'slot' || type === 'system'))
       complain(`${path}[${i}].${copied}`, 'is only for volumes with keep: slot')
+    const { sharedAs, onLost, from, isReserved } = volume
+    if (sharedAs !== undefined && (type === 'system' || folderOf(sharedAs) !== folderOf(id)))
+      complain(
+        `${path}[${i}].sharedAs`,
+        'must name a job of the same folder, and is not for a system job',
+      )
+    if (sharedAs !== undefined && (keep !== 'slot' || isCopied || onLost || from || isReserved))
+      complain(
+        `${path}[${i}]`,
+        'must have no keep, copies, onLost, from or isReserved with sharedAs',
+      )
     if (keep === 'memory' && size === 0)
       complain(`${path}[${i}].size`, 'must be at least 1 for a volume in memory')
     if (every !== undefined && durationMs(every) < 60_000)

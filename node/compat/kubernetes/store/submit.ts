@@ -68,7 +68,7 @@ export function planWorkload(state: State, object: KubeObject, held: Workload | 
   const isNeeded = (volume: VolumeView) =>
     steps.length > 0 &&
     volume.job !== job.id &&
-    job.volumes?.some(({ name }) => name === volume.name)
+    job.volumes?.some(({ name, sharedAs }) => name === volume.name && sharedAs === undefined)
   return {
     gifts: claims
       .flatMap((claim) => volumesOf(state, claim).filter(isNeeded))

@@ -100,6 +100,7 @@ export function translate(
     mayTake,
     hasMesh: state.view.meshSetting()?.isOn === true,
     olderNode: () => state.olderNode(),
+    volumesOf: (id) => state.view.specs(id)?.spec.volumes,
     isIdle: (id) => isIdle(state.view.job(id)),
   })
 }
@@ -108,9 +109,14 @@ export function translate(
 function holdersOfClaims(state: State, workload: KubeObject): Map<string, Holder> {
   const held = claimsNamedBy(workload).flatMap((name) => {
     const claim = storedClaim(state, workload.metadata.namespace!, name)
-    return (claim ? volumesOf(state, claim) : []).map(({ job, name: inJob, allocation }) => {
-      return [name, { job, isInUse: allocation !== null, isOfSet: inJob !== name }] as const
-    })
+    return (claim ? volumesOf(state, claim) : []).map(
+      ({ job, name: inJob, allocation, isShared = false }) => {
+        return [
+          name,
+          { job, isInUse: allocation !== null, isOfSet: inJob !== name, isShared },
+        ] as const
+      },
+    )
   })
   return new Map(held)
 }

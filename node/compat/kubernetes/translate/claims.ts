@@ -1,7 +1,8 @@
 /**
- * Claims become volumes of the job: directories on the node of a slot, which stay with that slot. Nothing is shared
- * between pods, so workloads can use a claim only one after the other.
+ * Claims become volumes of the job: directories on the node of a slot, which stay with that slot. A workload with one
+ * pod has its claim to itself, and hands it to the next one. Several pods at once share it, on the node that has it.
  */
+import { compareText } from '../../../../protocol/base/id.ts'
 import type { VolumeSpec } from '../../../../protocol/records/job/volume.ts'
 import type { Draft } from './draft.ts'
 import type { Fields } from './fields.ts'
@@ -11,7 +12,7 @@ import { amountOf, inUnits, mib } from './resources.ts'
 
 /** Returns the size in MiB that the spec of a claim asks for. */
 export function readClaim(spec: Fields): number {
-  // Each volume is a directory on the disk of a node, which one pod uses.
+  // Each volume is a directory on the disk of a node.
   spec.accept('accessModes')
   spec.ignore('storageClassName', 'each volume is a directory on the disk of its node')
   spec.accept('volumeName')
@@ -71,13 +72,25 @@ export function claimedVolume(source: Fields, pod: Pod): Draft<VolumeSpec> | und
   const holder = holders?.get(name)
   const isOwn = holder === undefined ? had !== undefined && pod.count > 0 : holder.job === id
   const rival = isOwn ? undefined : rivalFor(name, pod)
-  const hindrance = whyNever(name, pod) ?? (pod.count > 0 ? rival : undefined)
-  if (hindrance !== undefined) return source.refuse('claimName', `is not possible: ${hindrance}`)
   const claim = objectsOf(pod, 'PersistentVolumeClaim').find((each) => nameOf(each) === name)
+  const modes = claim?.child('spec').texts('accessModes') ?? []
+  const conflict = whyNotAlone(pod) ?? (pod.count > 0 ? rival : undefined)
+  const hasToShare = conflict !== undefined || had?.sharedAs !== undefined
+  const isMeantForMany = holder?.isShared || modes.some((mode) => mode.endsWith('Many'))
+  const whyNot = whyNotShared(modes, pod)
+  const isShared = whyNot === undefined && (hasToShare || (isMeantForMany && !(isOwn && had)))
+  const hindrance =
+    whyNever(name, pod) ?? (isShared || !conflict ? undefined : `${conflict}: ${whyNot}`)
+  if (hindrance !== undefined) return source.refuse('claimName', `is not possible: ${hindrance}`)
   const isTaken = holder !== undefined && !isOwn && !(mayTake && pod.count > 0)
   // A claim that is deleted stays for the pods that use it.
   const volume =
     claim === undefined ? had : { name, size: reservedFor(name, claim.child('spec'), pod) }
+  if (volume !== undefined && isShared) {
+    if (had !== undefined && had.sharedAs === undefined && holder?.isInUse)
+      source.warn('claimName', 'is shared from now on, so the running pod is replaced once')
+    return { ...volume, sharedAs: holder?.job ?? creatorOf(name, pod) }
+  }
   if (volume !== undefined && rival === undefined && !isTaken) return volume
   pod.needs.awaited.push(jobIdOf('PersistentVolumeClaim', pod.namespace, name))
   if (claim === undefined)
@@ -88,41 +101,71 @@ export function claimedVolume(source: Fields, pod: Pod): Draft<VolumeSpec> | und
   return undefined
 }
 
-function whyNever(claim: string, { kind, count, type, around }: Pod): string | undefined {
+function whyNever(claim: string, { type, around }: Pod): string | undefined {
   const holder = around.holders?.get(claim)
   if (holder?.isOfSet)
     return `only ${holder.job} can mount the claims of its templates; \`starling volume archive\` gets their files`
+  return type === 'system'
+    ? 'each node would have a volume of its own; mount a hostPath'
+    : undefined
+}
+
+function whyNotAlone({ kind, count }: Pod): string | undefined {
   if (kind === 'CronJob')
-    return 'each run is a job of its own, and cannot have the volume of another; send the results to a service'
-  if (type === 'system') return 'each node would have a volume of its own; mount a hostPath'
-  if (count <= 1) return undefined
-  return `${count} pods cannot share a volume; run one pod, or a StatefulSet with volumeClaimTemplates`
+    return 'each run is a job of its own, and cannot have the volume of another'
+  return count > 1 ? `${count} pods cannot share a volume` : undefined
+}
+
+function whyNotShared(modes: readonly string[], pod: Pod): string | undefined {
+  if (modes.includes('ReadWriteOncePod')) return 'the claim is ReadWriteOncePod'
+  if (hasNewAgents(pod)) return undefined
+  const older = pod.around.olderNode?.()
+  return older === undefined
+    ? 'give each user of the volume the same `sharedAs` in its job, or apply the manifests with kubectl'
+    : `upgrade the agent of the node ${older}, which cannot share volumes`
 }
 
 /** Returns why the claim is not free now. */
 function rivalFor(claim: string, pod: Pod): string | undefined {
-  const other = otherUserOf(claim, pod)
+  const [other] = otherUsersOf(claim, pod)
   if (other !== undefined)
-    return (
-      `${other} uses the claim ${claim}, and two pods cannot share a volume; scale that to 0, let it end or ` +
-      'delete it first, or put the containers into one pod'
-    )
+    return `the ${other.kind} ${other.name} uses the claim ${claim}, and two pods cannot share a volume`
   const holder = pod.around.holders?.get(claim)
-  return holder?.isInUse
-    ? `a pod of ${holder.job} still uses the claim ${claim}; try again when it is gone`
-    : undefined
+  return holder?.isInUse ? `a pod of ${holder.job} still uses the claim ${claim}` : undefined
 }
 
-function otherUserOf(claim: string, pod: Pod): string | undefined {
-  for (const kind of workloadKinds)
-    for (const other of objectsOf(pod, kind)) {
-      if (kind === pod.kind && nameOf(other) === pod.name) continue
-      if (pod.around.isIdle?.(jobIdOf(kind, pod.namespace, nameOf(other)))) continue
-      const spec = (kind === 'Pod' ? other : other.child('spec').child('template')).child('spec')
+/** All users have to name the same job. One that has the volume to itself creates it anyway, and a CronJob does so late. */
+function creatorOf(claim: string, pod: Pod): string {
+  const own = { kind: pod.kind, id: jobIdOf(pod.kind, pod.namespace, pod.name) }
+  const rankOf = ({ kind, id }: { kind: string; id: string }): number => {
+    const volume =
+      id === own.id ? undefined : pod.around.volumesOf?.(id)?.find((it) => it.name === claim)
+    if (volume !== undefined && volume.sharedAs === undefined) return 0
+    return kind === 'CronJob' ? 2 : 1
+  }
+  const users = [...otherUsersOf(claim, pod), ...(pod.count > 0 ? [own] : [])]
+  return users.sort((a, b) => rankOf(a) - rankOf(b) || compareText(a.id, b.id))[0]?.id ?? own.id
+}
+
+interface User {
+  readonly kind: string
+  readonly name: string
+  readonly id: string
+}
+
+/** Returns the other workloads that name the claim, and have or want pods. */
+function otherUsersOf(claim: string, pod: Pod): User[] {
+  return workloadKinds.flatMap((kind) =>
+    objectsOf(pod, kind).flatMap((other) => {
+      const name = nameOf(other)
+      const id = jobIdOf(kind, pod.namespace, name)
+      if ((kind === pod.kind && name === pod.name) || pod.around.isIdle?.(id)) return []
+      const owner = kind === 'CronJob' ? other.child('spec').child('jobTemplate') : other
+      const spec = (kind === 'Pod' ? other : owner.child('spec').child('template')).child('spec')
       const names = spec
         .list('volumes')
         .map((each) => each.child('persistentVolumeClaim').text('claimName'))
-      if (names.includes(claim)) return `the ${kind} ${nameOf(other)}`
-    }
-  return undefined
+      return names.includes(claim) ? [{ kind, name, id }] : []
+    }),
+  )
 }

@@ -14,6 +14,8 @@ export interface Surroundings {
   readonly holders?: ReadonlyMap<string, Holder>
   /** Whether a job has no pods and wants none. */
   readonly isIdle?: (job: string) => boolean
+  /** The volumes of another job. */
+  readonly volumesOf?: (job: string) => JobSpec['volumes']
   /** The caller sees to it that the job gets the volumes of its claims from the jobs that had them. */
   readonly mayTake?: boolean
   /** The mesh is on, so each pod has its own address. */
@@ -31,6 +33,7 @@ export interface Holder {
   readonly isInUse: boolean
   /** The claim comes from the `volumeClaimTemplates` of that job. */
   readonly isOfSet: boolean
+  readonly isShared?: boolean
 }
 
 export interface LabelledRevision {

@@ -119,7 +119,7 @@ function readPod(pod: Pod): JobDraft {
     ports: unlessEmpty(ports.of(task.name!)),
   }))
   const volumes = volumesOfJob(podVolumes)
-  const isKept = volumes.some(({ keep }) => keep === undefined)
+  const isKept = volumes.some(({ keep, sharedAs }) => keep === undefined && sharedAs === undefined)
   const isExclusive =
     isKept || tasks.some((task) => task.ports?.some(({ host }) => host !== undefined))
   const isStateful = kind === 'StatefulSet'

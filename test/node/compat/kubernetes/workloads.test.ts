@@ -121,6 +121,7 @@ workloads(
         assert.match(made.headers.get('warning')!, /would violate PodSecurity/)
       }
       world.submit('shop/native', { count: 1 })
+      world.cluster.settle()
       const pods = await podsIn(world)
       const waiting = pods.filter(({ status }) => status.phase === 'Pending')
       assert.equal([pods.length, waiting.length], [4, 3])
@@ -178,6 +179,44 @@ workloads('claims that ask for more than the disk reserve nothing', () =>
     )
     const { json: claim } = await world.ask('GET', `${shop}/persistentvolumeclaims/data-db-2`)
     assert.equal(claim.status.capacity, { storage: '80Gi' })
+  }),
+)
+
+workloads('replicas and other workloads share a claim, unless it is ReadWriteOncePod', () =>
+  World.run(async (world) => {
+    const claimOf = (name: string, mode: string) => ({
+      apiVersion: 'v1',
+      kind: 'PersistentVolumeClaim',
+      metadata: { name },
+      spec: { accessModes: [mode], resources: { requests: { storage: '1Gi' } } },
+    })
+    await world.put('shop', claimOf('uploads', 'ReadWriteOnce'))
+    await world.put('shop', workload('Deployment', 'web', {}, 1, 'uploads'))
+    await world.tend()
+    const [first] = world.cluster.running('shop/web')
+    assert.is(
+      (await world.put('shop', workload('Deployment', 'api', {}, 2, 'uploads'))).status,
+      201,
+    )
+    await world.tend()
+    const volumesInUse = () =>
+      ['shop/web', 'shop/api'].flatMap((job) =>
+        world.cluster.running(job).map(({ body }) => body.volumes),
+      )
+    assert.equal(volumesInUse(), Array(3).fill(first!.body.volumes))
+    assert.is(world.cluster.running('shop/web')[0]!.body.id, first!.body.id)
+    await world.put('shop', workload('Deployment', 'web', {}, 2, 'uploads'))
+    await world.tend()
+    assert.equal(volumesInUse(), Array(4).fill(first!.body.volumes))
+    await world.ask('DELETE', `${apps}/deployments/web`)
+    await world.ask('DELETE', `${shop}/persistentvolumeclaims/uploads`)
+    await world.tend()
+    assert.equal(volumesInUse(), Array(2).fill(first!.body.volumes))
+    await world.ask('DELETE', `${apps}/deployments/api`)
+    await world.tend()
+    assert.equal(world.cluster.view().volumes(), [])
+    await world.put('shop', claimOf('single', 'ReadWriteOncePod'))
+    assert.is((await world.put('shop', workload('Deployment', 'two', {}, 2, 'single'))).status, 422)
   }),
 )
 
