@@ -115,7 +115,9 @@ function decisionsOn({ job, deployments }: Facts, state: State): Decision[] {
     return [...goBack, { word, verb: 'promote', isLikely: true }]
   }
   if (deployment?.state === 'paused')
-    return deployment.cause ? goBack : [...goBack, { word: 'Resume', verb: 'resume', isLikely: true }]
+    return deployment.cause
+      ? goBack
+      : [...goBack, { word: 'Resume', verb: 'resume', isLikely: true }]
   if (deployment?.state === 'running' && deployments.length > 1)
     return [{ word: 'Pause', verb: 'pause' }, ...goBack]
   return [{ word: 'Restart', verb: 'restart' }]

@@ -5,13 +5,7 @@
  */
 import type { JobSpec } from '../../records/job/job.ts'
 import { jobOfRun } from '../../records/job/job-id.ts'
-import { type SharedVolume, sharedVolumes } from '../../records/job/volume.ts'
-import { byTerms } from '../state/job-index.ts'
-
-/** Finds jobs by the owners of the volumes that they share. */
-export const bySharedOwner = byTerms(({ spec }) => [
-  ...new Set(sharedVolumes(spec).map(({ sharedAs }) => sharedAs)),
-])
+import type { SharedVolume } from '../../records/job/volume.ts'
 
 export function mayCreate({ sharedAs }: SharedVolume, { id }: JobSpec, slot: number): boolean {
   return slot === 0 && jobOfRun(id) === sharedAs

@@ -92,8 +92,8 @@ export const volumeSchema = part({
     'shop/room',
   ),
   sharedAs: described(
-    'Shares the volume of the same name that instance 0 of this job has. That may be the job itself, or another one in ' +
-      'its folder. All instances then run on the node of the volume, and wait until that instance has created it.',
+    'Shares the volume of the same name that instance 0 of this job has. That may be the job itself, or another ' +
+      'one in its folder. All instances then run on the node of the volume, and wait until it has been created.',
     optional(jobIdSchema),
     'shop/web',
   ),

@@ -1,6 +1,6 @@
 /**
- * Checks a pod against the Pod Security Standards, with the names that Kubernetes gives to the checks. The core enforces
- * a level on jobs (protocol/placement/job/security-level.ts), and this tells a client at once.
+ * Checks a pod against the Pod Security Standards, with the names that Kubernetes gives to the checks. The core
+ * enforces a level on jobs (protocol/placement/job/security-level.ts), and this tells a client at once.
  */
 import {
   baselineCapabilities,

@@ -134,7 +134,7 @@ function rivalFor(claim: string, pod: Pod): string | undefined {
   return holder?.isInUse ? `a pod of ${holder.job} still uses the claim ${claim}` : undefined
 }
 
-/** All users have to name the same job. One that has the volume to itself creates it anyway, and a CronJob does so late. */
+/** All users have to name the same job. One that has the volume to itself creates it anyway, and a CronJob is late. */
 function creatorOf(claim: string, pod: Pod): string {
   const own = { kind: pod.kind, id: jobIdOf(pod.kind, pod.namespace, pod.name) }
   const rankOf = ({ kind, id }: { kind: string; id: string }): number => {

@@ -88,7 +88,7 @@ function emptyDirectory(name: string, source: Fields): Draft<VolumeSpec> {
   return { name, keep: 'none', size: 0 }
 }
 
-/** The logs of pods are not in the machine's `/var/log`. A collector gets a directory of its own there, with them in it. */
+/** The logs of pods are not in the machine's `/var/log`. A collector gets a directory that has them. */
 function logVolume(name: string, source: Fields, pod: Pod): PodVolume | undefined {
   const path = posix.resolve('/', source.text('path') ?? '/')
   const [isOfLogs, logs = ''] = /^\/var\/log(?:\/(pods|containers))?$/.exec(path) ?? []

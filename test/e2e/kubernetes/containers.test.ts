@@ -1,0 +1,73 @@
+/** What only real containers can show of a pod: shared processes, and the logs that a collector finds. */
+import * as assert from 'uvu/assert'
+import { LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
+import { suiteInsideEngine } from '../beds/engine.ts'
+
+const [containers, bed] = await suiteInsideEngine('e2e/kubernetes/containers')
+const boundMs = 90_000
+const pods = '/api/v1/namespaces/default/pods'
+let cluster: LocalCluster
+
+containers.before(async () => {
+  const flags = ['--host-paths', '/var/log/pods:ro']
+  cluster = await LocalCluster.start({ agents: 1, runtime: 'docker', flags })
+})
+
+containers.after(async () => {
+  await cluster?.stop()
+})
+
+function container(name: string, script: string, more: object = {}) {
+  return { name, image: bed!.image, command: ['sh', '-c', script], ...more }
+}
+
+async function create(name: string, spec: object): Promise<void> {
+  const pod = { metadata: { name }, spec: { terminationGracePeriodSeconds: 1, ...spec } }
+  const answer = await cluster.agents[0]!.request('POST', pods, pod)
+  assert.ok(answer.ok, await answer.text())
+}
+
+async function logMatches(pod: string, name: string, wanted: RegExp): Promise<void> {
+  let log = ''
+  const matches = async () => {
+    const answer = await cluster.agents[0]!.request('GET', `${pods}/${pod}/log?container=${name}`)
+    log = await answer.text()
+    return wanted.test(log)
+  }
+  await until(matches, `the log of ${pod} matches ${wanted}`, boundMs, 200).catch((error) => {
+    throw new Error(`${error.message}: ${log.slice(-1000)}`)
+  })
+}
+
+containers('a container signals another one of its pod, as the reloader of NATS does', async () => {
+  // Kubernetes turns `$$` into `$`.
+  const server = 'trap "echo reloaded >&2" HUP; echo $$$$ >/shared/pid; while :; do sleep 0.1; done'
+  const reloader =
+    'until [ -s /shared/pid ]; do sleep 0.1; done; kill -HUP $(cat /shared/pid); sleep 600'
+  const mounts = { volumeMounts: [{ name: 'shared', mountPath: '/shared' }] }
+  await create('nats', {
+    shareProcessNamespace: true,
+    volumes: [{ name: 'shared', emptyDir: {} }],
+    containers: [container('server', server, mounts), container('reloader', reloader, mounts)],
+  })
+  await logMatches('nats', 'server', /^reloaded\n$/)
+})
+
+containers(
+  'a collector that is not root reads the logs of other pods, and cannot change them',
+  async () => {
+    const script = `until grep reloaded /var/log/containers/nats_default_server-*.log; do sleep 0.2; done 2>/dev/null
+touch /var/log/positions && ! touch /var/log/pods/x 2>/dev/null && ls /var/log/pods/default_nats_*/server; sleep 600`
+    const more = {
+      volumeMounts: [{ name: 'logs', mountPath: '/var/log' }],
+      securityContext: { runAsUser: 1000 },
+    }
+    await create('collector', {
+      volumes: [{ name: 'logs', hostPath: { path: '/var/log' } }],
+      containers: [container('main', script, more)],
+    })
+    await logMatches('collector', 'main', /^\d{4}-\S+\.\d{9}Z stderr F reloaded\n0\.log\n$/)
+  },
+)
+
+containers.run()
