@@ -89,6 +89,7 @@ export class NodeReporter {
     const { driver, runtimes, logger } = this.#init.context
     try {
       driver.compareClocks()
+      await runtimes.policy?.refresh()
       const { cpu, memory } = this.#init.usage.total()
       const disk = await runtimes.usedDisk()
       const used = { cpu: Math.round(cpu), memory: Math.round(memory), disk, gpu: 0 }

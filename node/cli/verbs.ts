@@ -60,6 +60,7 @@ export const verbFiles: readonly VerbFile[] = [
     verbs: ['context'],
     load: async () => (await import('./access/context.ts')).addContext,
   },
+  { verbs: ['allow'], load: async () => (await import('./access/allow.ts')).addAllow },
   { verbs: ['keyring'], load: async () => (await import('./access/keyring.ts')).addKeyring },
   {
     verbs: ['token', 'tokens', 'login', 'whoami'],

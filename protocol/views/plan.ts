@@ -80,8 +80,12 @@ export function viewPlan(
   }
 }
 
-/** No instance is started or replaced before the secrets of the job are set, and the others before it have ended. */
+/**
+ * No instance is started or replaced before the secrets of the job are set, and the others before it have ended. If no
+ * node can take it, that is shown instead, because it would still wait afterwards.
+ */
 function awaiting(slot: PlannedSlot, missing: Reason): PlannedSlot {
+  if (slot.fitsNowhere && slot.waitsFor !== undefined) return slot
   const { fitsNowhere: _, ...rest } = slot
   const isStarted = slot.action === 'start' || slot.action === 'replace'
   return isStarted ? { ...rest, to: undefined, waitsFor: missing.message, cause: missing } : slot

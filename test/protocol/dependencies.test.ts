@@ -163,4 +163,11 @@ dependencies('a plan says which jobs come first, until they have', () => {
   assert.is(waitsFor({ jobs: ['one'] }), undefined)
 })
 
+dependencies('a plan does not hide behind another job that no node fits', () => {
+  const constraints = [{ attribute: 'node.name', operator: '=', value: 'nowhere' }]
+  const job = { ...batch('next', { jobs: ['one'] }), constraints }
+  const plan = started().core('b').view().plan(job, null)
+  assert.match('problem' in plan ? plan.problem.detail : plan.slots[0]!.waitsFor!, /nowhere/)
+})
+
 dependencies.run()

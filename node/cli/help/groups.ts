@@ -146,6 +146,7 @@ export const commandGroups: readonly CommandGroup[] = [
     title: 'Security',
     examples: {
       init: 'init cluster.key',
+      allow: 'allow /srv/shop /etc/ssl/certs:ro',
       keyring: 'keyring rotate',
       token: 'token --role submit --folder shop --name ci',
       tokens: 'tokens ls',

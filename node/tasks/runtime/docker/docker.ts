@@ -13,6 +13,7 @@ import { resolve } from 'node:path'
 import type Docker from 'dockerode'
 import type { AllocationId } from '../../../../protocol/base/id.ts'
 import type { ObservedTask } from '../../../../protocol/contract/event.ts'
+import { wishesOfTask } from '../../../../protocol/placement/fit/policy/wishes.ts'
 import type { FilesReport } from '../../../base/archive/task.ts'
 import { killedCode, wasNotRunning } from '../exit.ts'
 import { archiveOfTexts, type CopyFrom, type CopyTo } from '../files.ts'
@@ -217,6 +218,7 @@ class DockerRuntime implements Runtime {
   async #addStarted(task: TaskStart, found: Docker.ContainerInspectInfo): Promise<TaskStarted> {
     this.#signsOfLife++
     this.#known.addStarted({ allocation: task.allocation, task: task.task }, task.ports, found)
+    if (found.State.Running) this.#policy.follow(task, wishesOfTask(task.spec))
     const image = await imageOfContainer(this.#docker, found)
     return { pid: found.State.Pid || null, containerId: found.Id, image }
   }

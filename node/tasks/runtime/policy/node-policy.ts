@@ -1,6 +1,7 @@
 /**
- * The policy of this node, as its own settings have it. The runtimes ask it just before each start, so no record that
- * others write can widen it. It never stops a task: one that an earlier agent has started goes on, with a warning.
+ * The policy of this node, as its own settings and `starling allow` have it. The runtimes ask it just before each
+ * start, so no record that others write can widen it. It never stops a task: one that has started under an earlier
+ * policy goes on, with a warning.
  */
 
 import { stat } from 'node:fs/promises'
@@ -10,6 +11,7 @@ import {
   describeForbidden,
   forbiddenBy,
   isIsolating,
+  isOfPath,
   type Wish,
 } from '../../../../protocol/placement/fit/policy/rules.ts'
 import { type Condition, raise } from '../../../../protocol/records/condition.ts'
@@ -17,6 +19,7 @@ import { nodeConditions } from '../../../../protocol/records/node-conditions.ts'
 import { entriesOf, type Policy, usual } from '../../../../protocol/records/policy.ts'
 import { Isolation } from '../isolation/isolation.ts'
 import { RuntimeFailure, type TaskRef, taskKey } from '../runtime.ts'
+import { hostPathsWith, readAllowedPaths } from './allowed-paths.ts'
 import { guardedPaths, realPathOf } from './guarded-paths.ts'
 import { describePolicy } from './settings.ts'
 
@@ -55,7 +58,15 @@ export class NodePolicy {
   readonly #node: string
   readonly #log: NodePolicyInit['log']
   readonly #own: readonly string[]
+  readonly #data: string | undefined
+  /** The policy without the paths of `starling allow`. */
+  #settings: Policy
   #policy: Policy
+  /** The paths of `starling allow` that were read last. */
+  #allowed: readonly string[] = []
+  #refreshed: Promise<void> = Promise.resolve()
+  /** What the running tasks with host paths have asked for, by `taskKey`. */
+  readonly #withPaths = new Map<string, readonly Wish[]>()
   #trouble: string | undefined
   /** The running tasks that could not start here now, by `taskKey`, each with the reason. */
   readonly #tolerated = new Map<string, string>()
@@ -72,6 +83,8 @@ export class NodePolicy {
   }: NodePolicyInit = {}) {
     this.#node = node
     this.#log = log
+    this.#data = own?.data
+    this.#settings = policy
     this.#policy = policy
     this.#own = Object.values(own ?? {}).filter((path) => path !== undefined)
     this.#isAuto = api !== undefined && (policy.processes ?? [usual]).includes(usual)
@@ -91,7 +104,34 @@ export class NodePolicy {
       this.#policy = { ...this.#policy, guarded: await guardedPaths(this.#own) }
     if (this.#isolation !== undefined)
       this.#policy = { ...this.#policy, ...(await this.#tryIsolation(this.#isolation)) }
+    this.#settings = this.#policy
     this.#log?.('info', `the policy of this node: ${describePolicy(this.#policy)}`)
+    await this.refresh()
+  }
+
+  /** Applies what `starling allow` has changed. Must not be called before `open`. */
+  refresh(): Promise<void> {
+    this.#refreshed = this.#refreshed.then(() => this.#applyAllowed())
+    return this.#refreshed
+  }
+
+  async #applyAllowed(): Promise<void> {
+    const allowed = this.#data === undefined ? [] : readAllowedPaths(this.#data)
+    if (allowed.join('\0') === this.#allowed.join('\0')) return
+    this.#allowed = allowed
+    const entries = hostPathsWith(this.#settings, allowed)
+    this.#policy =
+      allowed.length === 0 || entries === undefined
+        ? this.#settings
+        : { ...this.#settings, 'host-paths': entries, guarded: await guardedPaths(this.#own) }
+    if (entries === undefined)
+      this.#log?.('warn', 'the paths of `starling allow` do not apply: there are too many')
+    else this.#log?.('info', `the paths of \`starling allow\`: ${allowed.join(', ') || 'none'}`)
+    for (const [key, wishes] of this.#withPaths) {
+      const refusal = await this.#refusalOf(wishes, [])
+      if (refusal === undefined) this.#tolerated.delete(key)
+      else if (this.#withPaths.has(key) && !this.#tolerated.has(key)) this.#tolerate(key, refusal)
+    }
   }
 
   async #tryIsolation(isolation: Isolation): Promise<Policy> {
@@ -118,6 +158,7 @@ export class NodePolicy {
 
   /** Rejects with the code `policy-refused`. `guarded` are more paths that give away the machine. */
   async require(wishes: readonly Wish[], guarded: readonly string[] = []): Promise<void> {
+    if (wishes.some(isOfPath)) await this.refresh()
     const refusal = await this.#refusalOf(wishes, guarded)
     if (refusal !== undefined) throw new RuntimeFailure('policy-refused', refusal, true)
   }
@@ -136,7 +177,7 @@ export class NodePolicy {
     const forbidden = forbiddenBy(this.#policy, wishes)
     if (forbidden !== undefined)
       return describeForbidden(forbidden, this.#node, this.#policy).message
-    const paths = wishes.filter(({ rule }) => rule === 'host-path' || rule === 'device')
+    const paths = wishes.filter(isOfPath)
     if (paths.length === 0) return undefined
     // Links can change at any time, so they are followed anew for each start.
     const real = await this.#withoutLinks(guarded)
@@ -160,8 +201,14 @@ export class NodePolicy {
     }
   }
 
+  /** Must be called for a task that has started. It is judged again if one of its paths is revoked. */
+  follow(ref: TaskRef, wishes: readonly Wish[]): void {
+    if (wishes.some(isOfPath)) this.#withPaths.set(taskKey(ref), wishes)
+  }
+
   /** Judges a task that an earlier agent has started. `willBeIsolated` says that its job names no user. */
   async adopt(ref: TaskRef, wishes: readonly Wish[], willBeIsolated = false): Promise<void> {
+    this.follow(ref, wishes)
     const [key, refusal] = [taskKey(ref), await this.#refusalOf(wishes, [])]
     if (refusal === undefined) return
     // An upgrade alone must not lock people out of their databases, so these may still be entered.
@@ -172,6 +219,10 @@ export class NodePolicy {
         `the task ${key} keeps running without isolation until its next start`,
       )
     }
+    this.#tolerate(key, refusal)
+  }
+
+  #tolerate(key: string, refusal: string): void {
     this.#tolerated.set(key, refusal)
     this.#log?.('warn', `the task ${key} keeps running, but could not start here again: ${refusal}`)
   }
@@ -180,6 +231,7 @@ export class NodePolicy {
   forget(ref: TaskRef): void {
     this.#tolerated.delete(taskKey(ref))
     this.#stillPlain.delete(taskKey(ref))
+    this.#withPaths.delete(taskKey(ref))
   }
 
   /** Throws if the task is only tolerated. Whoever entered it would have what the policy forbids. */

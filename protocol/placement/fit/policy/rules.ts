@@ -72,10 +72,8 @@ const rules: { readonly [name in RuleName]: Rule } = {
       return `the host path ${wish.value}${reach}`
     },
     remedy: (wish, policy) => {
-      const reachesMore =
-        exposed(wish, policy) !== undefined && !policy.guarded?.includes(wish.value)
-      if (reachesMore || wish.value.includes('..') || wish.value === '/') return all
-      return listWith(policy, 'host-paths', wish.value + (wish.isReadOnly ? readOnlyMark : ''))
+      const entry = entryFor(wish, policy)
+      return entry === undefined ? all : listWith(policy, 'host-paths', entry)
     },
   },
   device: {
@@ -185,6 +183,26 @@ const rules: { readonly [name in RuleName]: Rule } = {
   },
 }
 
+export function isOfPath({ rule }: Wish): boolean {
+  return rule === 'host-path' || rule === 'device'
+}
+
+/** Returns the entry of `host-paths` that allows the wish, or undefined if no single entry does. */
+export function entryFor(wish: Wish, policy: Policy): string | undefined {
+  const { rule, value, isReadOnly } = wish
+  if (!isOfPath(wish) || value.includes('..') || value === '/') return undefined
+  const reachesMore =
+    rule === 'device'
+      ? value.endsWith('*')
+      : exposed(wish, policy) !== undefined && !policy.guarded?.includes(value)
+  return reachesMore ? undefined : value + (isReadOnly ? readOnlyMark : '')
+}
+
+/** Quotes a path for a command that somebody will paste into a shell. */
+export function toWord(text: string): string {
+  return /^[\w/.:@+=,-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`
+}
+
 export function isIsolating(policy: Policy): boolean {
   return entriesOf(policy, 'processes').includes('isolated')
 }
@@ -237,6 +255,9 @@ export function nameOfRule({ rule }: Wish): string {
 export function describeForbidden(wish: Wish, node: string, policy: Policy): Reason {
   const { setting, say, remedy } = rules[wish.rule]
   const value = remedy?.(wish, policy) ?? listWith(policy, setting, wish.value)
-  const detail = `${node} does not allow ${say(wish, policy)}; its agent would need --${setting} ${value}`
+  const entry = entryFor(wish, policy)
+  const command =
+    entry === undefined ? '' : `, or \`starling allow ${toWord(entry)}\` on that machine`
+  const detail = `${node} does not allow ${say(wish, policy)}; its agent would need --${setting} ${value}${command}`
   return { code: 'policy-refused', setting, detail, message: `${nameOfRule(wish)}: ${detail}` }
 }

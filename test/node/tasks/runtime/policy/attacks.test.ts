@@ -68,7 +68,7 @@ const allowed = /^allowed$/
 // biome-ignore format: a table
 const table: [what: string, job: Conversion, settings: Flags, outcome: RegExp][] = [
   ['the Docker socket', mount(socket), {},
-    /^policy host-paths: n1 does not allow the host path \S+sock; its agent would need --host-paths default,\S+sock$/],
+    /n1 does not allow the host path \S+sock; its agent would need --host-paths default,\S+sock, or `starling allow/],
   ['the socket, only to read', mount(socket, true), {}, /^policy host-paths/],
   ['the socket, where all of /var is allowed', mount(socket), paths('/var'), /^policy host-paths/],
   ['the socket by its directory', mount('/run'), paths('/run'), /\/run, which reaches \/run\/.*--host-paths all$/],
