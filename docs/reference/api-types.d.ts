@@ -523,7 +523,7 @@ export interface Schemas {
         capabilities?: { add?: ReadonlyArray<string>; drop?: ReadonlyArray<string> }
         devices?: ReadonlyArray<{ source: string; target?: string; readOnly?: boolean }>
         ulimits?: Record<string, number | { soft: number; hard: number }>
-        tmpfs?: ReadonlyArray<{ target: string; size?: number }>
+        tmpfs?: ReadonlyArray<{ target: string; size?: number; noExec?: boolean }>
         shmSize?: number
         logs?: {
           size?: number
@@ -551,6 +551,7 @@ export interface Schemas {
           }>
           subPath?: string
           group?: number
+          user?: number
         }>
         envFrom?: ReadonlyArray<{
           variable?: string
@@ -593,6 +594,9 @@ export interface Schemas {
         text: string
         onChange?: "restart" | "signal" | "nothing"
         signal?: "SIGTERM" | "SIGINT" | "SIGQUIT" | "SIGHUP" | "SIGUSR1" | "SIGUSR2"
+        template?: boolean
+        env?: boolean
+        executable?: boolean
       }>
       ports?: ReadonlyArray<{
         name: string
@@ -601,6 +605,7 @@ export interface Schemas {
         container?: number
         protocol?: "tcp" | "udp"
         public?: boolean
+        bind?: string
       }>
       checks?: ReadonlyArray<{
         type: "http" | "tcp" | "command" | "grpc" | "image"
@@ -624,7 +629,13 @@ export interface Schemas {
       stopGrace?: string
       stopSignal?: "SIGTERM" | "SIGINT" | "SIGQUIT" | "SIGHUP" | "SIGUSR1" | "SIGUSR2"
       role?: "main" | "prepare" | "init" | "sidecar" | "last"
-      artifacts?: ReadonlyArray<{ source?: string; sha256: string; unpack?: boolean; destination?: string }>
+      artifacts?: ReadonlyArray<{
+        source?: string
+        sha256: string
+        unpack?: boolean
+        destination?: string
+        mount?: { subPath?: string; owner?: string }
+      }>
       stopSignalTo?: "main" | "all"
       stopDelay?: string
       afterStart?: ReadonlyArray<string>
@@ -638,6 +649,7 @@ export interface Schemas {
       name: string
       size: number
       path?: string
+      directories?: ReadonlyArray<string>
       keep?: "slot" | "node" | "none" | "memory"
       onLost?: "wait" | "copy" | "new"
       copies?: number
@@ -680,6 +692,7 @@ export interface Schemas {
       evenUnhealthy?: boolean
       slotNames?: string
       tags?: ReadonlyArray<string>
+      aliases?: ReadonlyArray<string>
     }>
     slotAddresses?: boolean
     network?: {
@@ -1006,7 +1019,7 @@ export interface Schemas {
             capabilities?: { add?: ReadonlyArray<string>; drop?: ReadonlyArray<string> }
             devices?: ReadonlyArray<{ source: string; target?: string; readOnly?: boolean }>
             ulimits?: Record<string, number | { soft: number; hard: number }>
-            tmpfs?: ReadonlyArray<{ target: string; size?: number }>
+            tmpfs?: ReadonlyArray<{ target: string; size?: number; noExec?: boolean }>
             shmSize?: number
             logs?: {
               size?: number
@@ -1034,6 +1047,7 @@ export interface Schemas {
               }>
               subPath?: string
               group?: number
+              user?: number
             }>
             envFrom?: ReadonlyArray<{
               variable?: string
@@ -1076,6 +1090,9 @@ export interface Schemas {
             text: string
             onChange?: "restart" | "signal" | "nothing"
             signal?: "SIGTERM" | "SIGINT" | "SIGQUIT" | "SIGHUP" | "SIGUSR1" | "SIGUSR2"
+            template?: boolean
+            env?: boolean
+            executable?: boolean
           }>
           ports?: ReadonlyArray<{
             name: string
@@ -1084,6 +1101,7 @@ export interface Schemas {
             container?: number
             protocol?: "tcp" | "udp"
             public?: boolean
+            bind?: string
           }>
           checks?: ReadonlyArray<{
             type: "http" | "tcp" | "command" | "grpc" | "image"
@@ -1107,7 +1125,13 @@ export interface Schemas {
           stopGrace?: string
           stopSignal?: "SIGTERM" | "SIGINT" | "SIGQUIT" | "SIGHUP" | "SIGUSR1" | "SIGUSR2"
           role?: "main" | "prepare" | "init" | "sidecar" | "last"
-          artifacts?: ReadonlyArray<{ source?: string; sha256: string; unpack?: boolean; destination?: string }>
+          artifacts?: ReadonlyArray<{
+            source?: string
+            sha256: string
+            unpack?: boolean
+            destination?: string
+            mount?: { subPath?: string; owner?: string }
+          }>
           stopSignalTo?: "main" | "all"
           stopDelay?: string
           afterStart?: ReadonlyArray<string>
@@ -1121,6 +1145,7 @@ export interface Schemas {
           name: string
           size: number
           path?: string
+          directories?: ReadonlyArray<string>
           keep?: "slot" | "node" | "none" | "memory"
           onLost?: "wait" | "copy" | "new"
           copies?: number
@@ -1163,6 +1188,7 @@ export interface Schemas {
           evenUnhealthy?: boolean
           slotNames?: string
           tags?: ReadonlyArray<string>
+          aliases?: ReadonlyArray<string>
         }>
         slotAddresses?: boolean
         network?: {
@@ -1466,7 +1492,7 @@ export interface Schemas {
           capabilities?: { add?: ReadonlyArray<string>; drop?: ReadonlyArray<string> }
           devices?: ReadonlyArray<{ source: string; target?: string; readOnly?: boolean }>
           ulimits?: Record<string, number | { soft: number; hard: number }>
-          tmpfs?: ReadonlyArray<{ target: string; size?: number }>
+          tmpfs?: ReadonlyArray<{ target: string; size?: number; noExec?: boolean }>
           shmSize?: number
           logs?: {
             size?: number
@@ -1494,6 +1520,7 @@ export interface Schemas {
             }>
             subPath?: string
             group?: number
+            user?: number
           }>
           envFrom?: ReadonlyArray<{
             variable?: string
@@ -1536,6 +1563,9 @@ export interface Schemas {
           text: string
           onChange?: "restart" | "signal" | "nothing"
           signal?: "SIGTERM" | "SIGINT" | "SIGQUIT" | "SIGHUP" | "SIGUSR1" | "SIGUSR2"
+          template?: boolean
+          env?: boolean
+          executable?: boolean
         }>
         ports?: ReadonlyArray<{
           name: string
@@ -1544,6 +1574,7 @@ export interface Schemas {
           container?: number
           protocol?: "tcp" | "udp"
           public?: boolean
+          bind?: string
         }>
         checks?: ReadonlyArray<{
           type: "http" | "tcp" | "command" | "grpc" | "image"
@@ -1567,7 +1598,13 @@ export interface Schemas {
         stopGrace?: string
         stopSignal?: "SIGTERM" | "SIGINT" | "SIGQUIT" | "SIGHUP" | "SIGUSR1" | "SIGUSR2"
         role?: "main" | "prepare" | "init" | "sidecar" | "last"
-        artifacts?: ReadonlyArray<{ source?: string; sha256: string; unpack?: boolean; destination?: string }>
+        artifacts?: ReadonlyArray<{
+          source?: string
+          sha256: string
+          unpack?: boolean
+          destination?: string
+          mount?: { subPath?: string; owner?: string }
+        }>
         stopSignalTo?: "main" | "all"
         stopDelay?: string
         afterStart?: ReadonlyArray<string>
@@ -1581,6 +1618,7 @@ export interface Schemas {
         name: string
         size: number
         path?: string
+        directories?: ReadonlyArray<string>
         keep?: "slot" | "node" | "none" | "memory"
         onLost?: "wait" | "copy" | "new"
         copies?: number
@@ -1623,6 +1661,7 @@ export interface Schemas {
         evenUnhealthy?: boolean
         slotNames?: string
         tags?: ReadonlyArray<string>
+        aliases?: ReadonlyArray<string>
       }>
       slotAddresses?: boolean
       network?: {
@@ -2050,7 +2089,7 @@ export interface Schemas {
           capabilities?: { add?: ReadonlyArray<string>; drop?: ReadonlyArray<string> }
           devices?: ReadonlyArray<{ source: string; target?: string; readOnly?: boolean }>
           ulimits?: Record<string, number | { soft: number; hard: number }>
-          tmpfs?: ReadonlyArray<{ target: string; size?: number }>
+          tmpfs?: ReadonlyArray<{ target: string; size?: number; noExec?: boolean }>
           shmSize?: number
           logs?: {
             size?: number
@@ -2078,6 +2117,7 @@ export interface Schemas {
             }>
             subPath?: string
             group?: number
+            user?: number
           }>
           envFrom?: ReadonlyArray<{
             variable?: string
@@ -2120,6 +2160,9 @@ export interface Schemas {
           text: string
           onChange?: "restart" | "signal" | "nothing"
           signal?: "SIGTERM" | "SIGINT" | "SIGQUIT" | "SIGHUP" | "SIGUSR1" | "SIGUSR2"
+          template?: boolean
+          env?: boolean
+          executable?: boolean
         }>
         ports?: ReadonlyArray<{
           name: string
@@ -2128,6 +2171,7 @@ export interface Schemas {
           container?: number
           protocol?: "tcp" | "udp"
           public?: boolean
+          bind?: string
         }>
         checks?: ReadonlyArray<{
           type: "http" | "tcp" | "command" | "grpc" | "image"
@@ -2151,7 +2195,13 @@ export interface Schemas {
         stopGrace?: string
         stopSignal?: "SIGTERM" | "SIGINT" | "SIGQUIT" | "SIGHUP" | "SIGUSR1" | "SIGUSR2"
         role?: "main" | "prepare" | "init" | "sidecar" | "last"
-        artifacts?: ReadonlyArray<{ source?: string; sha256: string; unpack?: boolean; destination?: string }>
+        artifacts?: ReadonlyArray<{
+          source?: string
+          sha256: string
+          unpack?: boolean
+          destination?: string
+          mount?: { subPath?: string; owner?: string }
+        }>
         stopSignalTo?: "main" | "all"
         stopDelay?: string
         afterStart?: ReadonlyArray<string>
@@ -2165,6 +2215,7 @@ export interface Schemas {
         name: string
         size: number
         path?: string
+        directories?: ReadonlyArray<string>
         keep?: "slot" | "node" | "none" | "memory"
         onLost?: "wait" | "copy" | "new"
         copies?: number
@@ -2207,6 +2258,7 @@ export interface Schemas {
         evenUnhealthy?: boolean
         slotNames?: string
         tags?: ReadonlyArray<string>
+        aliases?: ReadonlyArray<string>
       }>
       slotAddresses?: boolean
       network?: {
@@ -3154,7 +3206,13 @@ export interface Schemas {
     missing: ReadonlyArray<{ node: string; reason: string }>
   }
   NeededFiles: {
-    artifacts: ReadonlyArray<{ source?: string; sha256: string; unpack?: boolean; destination?: string }>
+    artifacts: ReadonlyArray<{
+      source?: string
+      sha256: string
+      unpack?: boolean
+      destination?: string
+      mount?: { subPath?: string; owner?: string }
+    }>
   }
   FetchedFiles: object
   VolumeCopy: { sha256: string }
@@ -3926,7 +3984,7 @@ export interface Schemas {
             capabilities?: { add?: ReadonlyArray<string>; drop?: ReadonlyArray<string> }
             devices?: ReadonlyArray<{ source: string; target?: string; readOnly?: boolean }>
             ulimits?: Record<string, number | { soft: number; hard: number }>
-            tmpfs?: ReadonlyArray<{ target: string; size?: number }>
+            tmpfs?: ReadonlyArray<{ target: string; size?: number; noExec?: boolean }>
             shmSize?: number
             logs?: {
               size?: number
@@ -3954,6 +4012,7 @@ export interface Schemas {
               }>
               subPath?: string
               group?: number
+              user?: number
             }>
             envFrom?: ReadonlyArray<{
               variable?: string
@@ -3996,6 +4055,9 @@ export interface Schemas {
             text: string
             onChange?: "restart" | "signal" | "nothing"
             signal?: "SIGTERM" | "SIGINT" | "SIGQUIT" | "SIGHUP" | "SIGUSR1" | "SIGUSR2"
+            template?: boolean
+            env?: boolean
+            executable?: boolean
           }>
           ports?: ReadonlyArray<{
             name: string
@@ -4004,6 +4066,7 @@ export interface Schemas {
             container?: number
             protocol?: "tcp" | "udp"
             public?: boolean
+            bind?: string
           }>
           checks?: ReadonlyArray<{
             type: "http" | "tcp" | "command" | "grpc" | "image"
@@ -4027,7 +4090,13 @@ export interface Schemas {
           stopGrace?: string
           stopSignal?: "SIGTERM" | "SIGINT" | "SIGQUIT" | "SIGHUP" | "SIGUSR1" | "SIGUSR2"
           role?: "main" | "prepare" | "init" | "sidecar" | "last"
-          artifacts?: ReadonlyArray<{ source?: string; sha256: string; unpack?: boolean; destination?: string }>
+          artifacts?: ReadonlyArray<{
+            source?: string
+            sha256: string
+            unpack?: boolean
+            destination?: string
+            mount?: { subPath?: string; owner?: string }
+          }>
           stopSignalTo?: "main" | "all"
           stopDelay?: string
           afterStart?: ReadonlyArray<string>
@@ -4041,6 +4110,7 @@ export interface Schemas {
           name: string
           size: number
           path?: string
+          directories?: ReadonlyArray<string>
           keep?: "slot" | "node" | "none" | "memory"
           onLost?: "wait" | "copy" | "new"
           copies?: number
@@ -4083,6 +4153,7 @@ export interface Schemas {
           evenUnhealthy?: boolean
           slotNames?: string
           tags?: ReadonlyArray<string>
+          aliases?: ReadonlyArray<string>
         }>
         slotAddresses?: boolean
         network?: {

@@ -11,6 +11,7 @@ import type { ObservedTask } from '../../protocol/contract/event.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import { type Core, createCore } from '../../protocol/core.ts'
 import { saltWrite } from '../../protocol/epoch.ts'
+import { serviceIn } from '../../protocol/records/job/service.ts'
 import type { TaskSpec } from '../../protocol/records/job/task.ts'
 import { setAsideWrite } from '../../protocol/replication/set-aside.ts'
 import type { TaskAccess } from '../api/auth/task-access.ts'
@@ -42,6 +43,7 @@ import { WorkCare } from '../tasks/runtime/process/work-care.ts'
 import type { Runtimes } from '../tasks/runtime/runtimes.ts'
 import type { Secrets } from '../tasks/secrets/secrets.ts'
 import { AddressNews } from '../tasks/services/address-news.ts'
+import { findService } from '../tasks/services/find-service.ts'
 import { endpointsFor, peersOf } from '../tasks/services/peers.ts'
 import { servicePlaces, servicesNear } from '../tasks/services/service-variables.ts'
 import { awaitClients } from '../tasks/stopping/await-clients.ts'
@@ -481,6 +483,9 @@ export class Agent {
       awaitClients: (stop) => awaitClients(this.view(), this.#checks, stop),
       peersOf: (job, task) => peersOf(viewFor(task), job),
       endpointsFor: (job, task) => endpointsFor(viewFor(task), job, task),
+      findService: (job, task, name) =>
+        findService(viewFor(task), serviceIn(job, name), discovery.names.isServing),
+      labels: () => this.view().nodeBody(this.view().self)?.labels ?? settings.labels,
       secrets: this.#secrets,
       guards: createGuards(settings.data, this.#clock, logger),
       taskFiles: variables.taskFiles,

@@ -26,7 +26,13 @@ import {
 } from '../../protocol/contract/effect.ts'
 import type { Event } from '../../protocol/contract/event.ts'
 import type { Reply } from '../../protocol/contract/request.ts'
-import { namedServices } from '../../protocol/records/job/placeholder.ts'
+import {
+  fillIn,
+  fillInPorts,
+  namedLabels,
+  namedServices,
+  type OwnValues,
+} from '../../protocol/records/job/placeholder.ts'
 import type { TaskSpec } from '../../protocol/records/job/task.ts'
 import type { TaskAccess } from '../api/auth/task-access.ts'
 import { after } from '../base/timer.ts'
@@ -46,6 +52,7 @@ import {
   type PlacedTask,
   runnableTask,
   taskStart,
+  variablesInFiles,
   withVariables,
 } from '../tasks/runtime/environment.ts'
 import type { Guards } from '../tasks/runtime/guard/guards.ts'
@@ -62,6 +69,7 @@ import type { Runtimes } from '../tasks/runtime/runtimes.ts'
 import type { Secrets } from '../tasks/secrets/secrets.ts'
 import { asksForPeers } from '../tasks/services/peers.ts'
 import { type ServicePlaces, serviceVariables } from '../tasks/services/service-variables.ts'
+import type { FoundService } from '../tasks/templates/functions.ts'
 
 /** Everything that the effects act on. */
 export interface World {
@@ -90,6 +98,8 @@ export interface World {
   awaitClients(stop: StopTask): Promise<void>
   peersOf(job: JobId, task: TaskSpec): NonNullable<PlacedTask['peers']>
   /** Returns where the instances of the services are reached that the task asks for. */
+  findService(job: JobId, task: TaskSpec, name: string): FoundService | undefined
+  labels(): OwnValues
   endpointsFor(job: JobId, task: TaskSpec): NonNullable<PlacedTask['endpoints']>
   readonly artifacts: Pick<TaskArtifacts, 'prepare' | 'cancel' | 'fetchFor'>
   readonly volumes: VolumeDirectories
@@ -285,7 +295,8 @@ export class Performer {
   }
 
   async #launch(effect: StartTask, mayBegin?: Promise<void>): Promise<Event> {
-    const { id, allocation, groupPorts, sharedGpu } = effect
+    const { id, allocation, sharedGpu } = effect
+    const groupPorts = effect.groupPorts && this.#withAddresses(effect.groupPorts)
     const placed = this.#world.taskFiles.complete(this.#placed(effect))
     const start = taskStart(placed)
     const access = this.#world.taskAccess.variablesOf(start)
@@ -294,13 +305,20 @@ export class Performer {
     const login = this.#world.secrets.loginOf(effect.task)
     const services = serviceVariables(this.#world.servicesNear(start.job))
     const bundles = variablesFrom(effect.task.docker?.envFrom ?? [], placed.bundles ?? {})
-    const whole = withVariables(start, { services, access, cluster, bundles, secrets })
+    const given = { services, access, cluster, bundles, secrets, files: variablesInFiles(placed) }
+    const whole = withVariables(start, given)
     const directories = this.#world.taskFiles.mountsOf(placed)
     const logins = this.#world.taskFiles.loginsOf(placed)
     // The runtime has to hear of the start at once, because a stop may follow.
     const resolver = this.#world.resolverFor(start.job)
     const files = this.#world.artifacts.prepare(start)
-    const volumes = this.#world.volumes.prepare(effect).then((own) => [...own, ...directories])
+    const volumes = this.#world.volumes
+      .prepare(effect)
+      .then(async (own) => [
+        ...own,
+        ...(await this.#world.volumes.mountsOfArtifacts(effect, files.files)),
+        ...directories,
+      ])
     const links = this.#world.taskFiles.prepare(placed)
     const network = start.mesh && this.#world.networkFor(start)
     for (const each of [volumes, links, network]) each?.catch(() => undefined)
@@ -369,7 +387,21 @@ export class Performer {
       peers,
       endpoints,
       services,
+      labels: this.#labelsIn(task),
+      findService: (name) => this.#world.findService(effect.job, task, name),
     }
+  }
+
+  #labelsIn(task: Partial<TaskSpec>): OwnValues {
+    const named = namedLabels(task)
+    const all = named.length === 0 ? [] : Object.entries(this.#world.labels())
+    return Object.fromEntries(all.filter(([name]) => named.includes(name)))
+  }
+
+  #withAddresses(ports: TaskSpec['ports']): TaskSpec['ports'] {
+    const labels = Object.entries(this.#labelsIn({ ports }))
+    const values = Object.fromEntries(labels.map(([name, value]) => [`label.${name}`, value]))
+    return fillInPorts(ports, (text) => fillIn(text, values))
   }
 
   async #stopTask(stop: StopTask): Promise<Event> {

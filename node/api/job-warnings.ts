@@ -18,7 +18,25 @@ const reasons = {
 
 /** There is no view when a file is validated offline. */
 export function jobWarnings(view: ClusterView | undefined, submitted: unknown): string[] {
-  return [...argumentWarnings(view, submitted), ...cpuWarnings(submitted)].slice(0, warningsMax)
+  return [
+    ...argumentWarnings(view, submitted),
+    ...cpuWarnings(submitted),
+    ...bindWarnings(view, submitted),
+  ].slice(0, warningsMax)
+}
+
+function bindWarnings(view: ClusterView | undefined, submitted: unknown): string[] {
+  if (!view || view.meshSetting()?.isOn || !JSON.stringify(submitted)?.includes('"bind"')) return []
+  const checked = check(submittedJobSchema, submitted)
+  if (!checked.ok) return []
+  const { tasks, services } = checked.value
+  const bound = tasks.flatMap(({ ports }) => ports).filter(({ bind }) => bind !== undefined)
+  return services
+    .filter(({ port }) => bound.some(({ name }) => name === port))
+    .map(
+      ({ name, port }) =>
+        `the service ${name} does not reach its port ${port}, which has \`bind\`, until \`starling mesh on\`.`,
+    )
 }
 
 /** The first release filled more variables into arguments, so a file of that time may count on that. */

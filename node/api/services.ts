@@ -4,6 +4,7 @@ import type { MemberId } from '../../protocol/base/id.ts'
 import { boolean, type Infer, list, literal, object, optional } from '../../protocol/base/schema.ts'
 import type { ServiceView } from '../../protocol/contract/service.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
+import { tagsMax } from '../../protocol/records/job/service.ts'
 import { byService } from '../../protocol/views/service.ts'
 import { flatMapInSlices } from '../base/slices.ts'
 import { readBytes } from '../http/body.ts'
@@ -59,7 +60,7 @@ const serviceSchema = object({
       standby: optional(boolean()),
       /** Its share of the connections beside those of the others. Agents of older releases do not tell it. */
       weight: optional(whole),
-      tags: list(anyText, 16),
+      tags: list(anyText, tagsMax),
     }),
     100_000,
   ),

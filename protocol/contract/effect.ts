@@ -175,6 +175,8 @@ export interface TaskVolume {
   readonly isUsed: boolean
   /** It is in the memory of the node, and has room for so many MiB. */
   readonly inMemory?: number
+  /** They are created in it if they are missing. */
+  readonly directories?: readonly string[]
   /** The SHA-256 of the archives with which it begins, in their order. */
   readonly beginsWith?: readonly string[] | undefined
 }

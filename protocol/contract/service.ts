@@ -15,6 +15,8 @@ export interface ServiceView {
   endpoints: EndpointView[]
   /** By the ports that each node has for it: the ports at its address. Left out if it has none. */
   nodePorts?: { readonly [nodePort: string]: number }
+  /** More names for the tasks of its folder. Left out if it has none. */
+  aliases?: readonly string[]
   /** By job: how its slots are called below the name of the service. Left out if no job says so. */
   slotNames?: { readonly [job: JobId]: string }
   /**

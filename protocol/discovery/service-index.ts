@@ -8,14 +8,14 @@ import type { EndpointView, ServiceView } from '../contract/service.ts'
 /** What the jobs say about a service. Ports may be there twice. */
 export type OfferedService = Pick<
   ServiceView,
-  'ports' | 'udpPorts' | 'isSticky' | 'slotNames' | 'nodePorts' | 'scaled'
+  'ports' | 'udpPorts' | 'isSticky' | 'slotNames' | 'nodePorts' | 'scaled' | 'aliases'
 >
 
 /** Healthy endpoints come first, then they are sorted by allocation. */
 export function serviceView(
   name: string,
   address: string | undefined,
-  { ports, udpPorts, isSticky, slotNames, nodePorts, scaled }: OfferedService,
+  { ports, udpPorts, isSticky, slotNames, nodePorts, scaled, aliases }: OfferedService,
   endpoints: readonly EndpointView[],
 ): ServiceView {
   return {
@@ -27,6 +27,7 @@ export function serviceView(
     ...(nodePorts && { nodePorts }),
     ...(slotNames && { slotNames }),
     ...(scaled && { scaled }),
+    ...(aliases && { aliases: [...new Set(aliases)].sort(compareText) }),
     endpoints: endpoints.toSorted(compareEndpoints),
   }
 }

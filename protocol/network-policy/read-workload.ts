@@ -94,12 +94,13 @@ function versionOf(view: ClusterView, body: AllocationBody, active?: JobSpec): J
 function portNamed(
   tasks: JobSpec['tasks'],
   name: string,
-): (TaskPort & { readonly isPublished: boolean }) | undefined {
+): (TaskPort & Pick<InstancePort, 'isPublished' | 'isBound'>) | undefined {
   for (const task of tasks) {
     const port = task.ports.find((each) => each.name === name)
     if (port === undefined) continue
     const inside = portInside(task, port) ?? port.host
-    return { name, protocol: port.protocol ?? 'tcp', inside, isPublished: isPublished(port) }
+    const reach = { isPublished: isPublished(port), ...(port.bind && { isBound: true as const }) }
+    return { name, protocol: port.protocol ?? 'tcp', inside, ...reach }
   }
   return undefined
 }

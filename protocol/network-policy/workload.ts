@@ -17,6 +17,8 @@ export interface InstancePort extends TaskPort {
   readonly inside: number
   readonly host: number
   readonly isPublished: boolean
+  /** The engine opens it at one address of the node, besides the mesh address. */
+  readonly isBound?: true
 }
 
 export interface Instance {

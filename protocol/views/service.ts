@@ -123,6 +123,7 @@ function withOffer(
         nodePorts: { ...before.nodePorts, [service.nodePort]: listen },
       }),
     ...(service.slotNames && { slotNames: { ...before.slotNames, [id]: service.slotNames } }),
+    ...(service.aliases && { aliases: [...(before.aliases ?? []), ...service.aliases] }),
     ...(scaling &&
       countsTraffic(scaling.policy) && {
         scaled: { ...before.scaled, [id]: wakeTimeoutMs(scaling.policy) },

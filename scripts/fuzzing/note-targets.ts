@@ -22,6 +22,7 @@ import { RequestProblem } from '../../node/http/problem.ts'
 import { imageSchema } from '../../node/tasks/runtime/docker/images/brought.ts'
 import { verifiedSchema } from '../../node/tasks/runtime/docker/images/signatures.ts'
 import { noteSchema as folderUsers } from '../../node/tasks/runtime/isolation/folder-users.ts'
+import { allowedPathsSchema } from '../../node/tasks/runtime/policy/allowed-paths.ts'
 import { decodeMoments } from '../../node/tasks/runtime/process/log/moments.ts'
 import { holderSchema } from '../../node/tasks/runtime/resources/table.ts'
 import { hideSecrets } from '../../node/tasks/runtime/secret-variables.ts'
@@ -42,6 +43,7 @@ const notes = new Map<unknown, Schema<unknown>>(
       loan: holderSchema,
       folderUsers,
       logCursors,
+      allowedPaths: allowedPathsSchema,
       contexts: contextsSchema,
       agentCache: cacheSchema,
     },

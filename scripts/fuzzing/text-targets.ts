@@ -13,9 +13,12 @@ import { jobFrom, parseJsonInput } from '../../node/http/job-file/text.ts'
 import { parseJson } from '../../node/http/json.ts'
 import { RequestProblem } from '../../node/http/problem.ts'
 import { isoTime, readDuration } from '../../node/http/time-parameter.ts'
+import { readEnvLines } from '../../node/tasks/runtime/env-lines.ts'
 import { parseMounts } from '../../node/tasks/runtime/limits/cgroups.ts'
 import { parseStat } from '../../node/tasks/runtime/process-identity.ts'
 import { parseCores } from '../../node/tasks/runtime/resources/offer.ts'
+import { RuntimeFailure } from '../../node/tasks/runtime/runtime.ts'
+import { render as renderFile } from '../../node/tasks/templates/render.ts'
 import { normalizeDuration, parseAmount } from '../../protocol/base/quantity.ts'
 import { check } from '../../protocol/base/schema.ts'
 import { parseChange, WrongWords } from '../../protocol/contract/change-words.ts'
@@ -23,8 +26,27 @@ import { decodeText, EncodingError } from '../../protocol/input/text.ts'
 import { cronTimes } from '../../protocol/placement/timetable/cron.ts'
 import { intervalTimes } from '../../protocol/placement/timetable/interval.ts'
 import { jobSchema } from '../../protocol/records/job/job.ts'
+import { fillIn } from '../../protocol/records/job/placeholder.ts'
 import { readRule } from '../../protocol/routing/traefik-rule.ts'
 import { asJson, files, json, ofJson, ofText, oneOf, type Target } from './target.ts'
+
+const templateSamples = [
+  '{{ range $i, $s := service "a" "b" -}} {{ if $i }},{{ else if not .Meta.c }}{{ $s.Port | add 1 }}{{ end }}{{ end }}',
+  '{{/* a */}}{{ with parseJSON {starling.var.a} }}{{ $b := index .b 0 }}{{ printf "%q" (toJSON $b) }}{{ end }}',
+  '{{ split "," `a,b` | join "" | replaceAll "a" "aa" | base64Encode }}{{ (index (virtualService "a") 0).Address }}',
+]
+
+function renderTemplate(text: string): unknown {
+  const place = { host: '10.0.0.1', port: 80 }
+  const result = renderFile(text, {
+    fill: (each) => fillIn(each, {}, { 'var.a': '{"b":[{"c":1}]}' }),
+    findService: () => ({
+      place,
+      instances: [{ ...place, id: 'a', node: 'n', tags: ['b', 'c=d'] }],
+    }),
+  })
+  return typeof result === 'string' ? result : undefined
+}
 
 export const jobFiles = () =>
   files('node/http/job-file/examples/*.yaml').flatMap((file) =>
@@ -158,6 +180,15 @@ export const textTargets: readonly Target[] = [
     ],
     parseXml,
     { isRefusal: oneOf(InvalidXml) },
+  ),
+  ofText('file-template', templateSamples, renderTemplate),
+  ofText(
+    'env-lines',
+    ['# a\nexport A = "b\\n" # c\nD=\'e\'f\n'],
+    (text) => readEnvLines({ path: 'a', text }),
+    {
+      isRefusal: oneOf(RuntimeFailure),
+    },
   ),
   ofText('cores', ['0-3,8,10-11'], parseCores),
   ofText('proc-stat', [`7 (a) b) S 1 7 7 0 -1 4194560${' 10'.repeat(43)}`], parseStat),

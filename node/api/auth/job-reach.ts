@@ -40,10 +40,14 @@ const hostFields: { readonly [field: string]: (docker: DockerSpec) => boolean } 
 
 /** Returns the paths of the fields by which the job reaches its nodes. */
 export function hostFieldsOf({ tasks }: Pick<JobSpec, 'tasks'>): string[] {
-  return tasks.flatMap(({ docker }, i) => {
+  return tasks.flatMap(({ docker, ports }, i) => {
     if (docker === undefined) return [`tasks[${i}].process`]
     const used = Object.keys(hostFields).filter((field) => hostFields[field]!(docker))
-    return used.map((field) => `tasks[${i}].docker.${field}`)
+    // The engine would take over the traffic to any address, such as that of a service.
+    const bound = ports.flatMap(({ bind = '127.0.0.1' }, k) =>
+      bind === '127.0.0.1' || bind === '::1' ? [] : `ports[${k}].bind`,
+    )
+    return [...used.map((field) => `docker.${field}`), ...bound].map((it) => `tasks[${i}].${it}`)
   })
 }
 

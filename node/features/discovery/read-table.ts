@@ -64,7 +64,8 @@ export function readNode(
 export function readService(view: ClusterView, name: string): NamedService | undefined {
   const service = view.service(name)
   const named = service && toNamed(service)
-  return named && { ...named, ...membersOf(service, view) }
+  const aliases = service?.aliases && { aliases: service.aliases }
+  return named && { ...named, ...membersOf(service, view), ...aliases }
 }
 
 /** Libraries for Mesos add 5050 to a master without a port. */

@@ -31,6 +31,8 @@ export interface NamedService {
   readonly metered?: Metered | undefined
   /** By the ports that each node has for it: the ports at its address. */
   readonly nodePorts?: { readonly [nodePort: string]: number }
+  /** More names with a dot, for the tasks of its folder. */
+  readonly aliases?: readonly string[]
   /** If it has these, its name leads to them in place of its address. They are by names such as `pg-0`. */
   readonly members?: { readonly [name: string]: NamedMember }
 }

@@ -15,7 +15,12 @@ export function meshFacts(
   for (const { member, state, body } of allocations) {
     if (state !== 'running' || Object.keys(body.ports).length === 0) continue
     const ports = view.specs(body.job)?.activeSpec.tasks.flatMap((task) => task.ports) ?? []
-    if (!ports.some((port) => !isPublished(port) && Object.hasOwn(body.ports, port.name))) continue
+    if (
+      !ports.some(
+        (port) => !isPublished(port) && !port.bind && Object.hasOwn(body.ports, port.name),
+      )
+    )
+      continue
     if (!unpublished.has(member)) unpublished.set(member, [])
     unpublished.get(member)!.push(body.job)
   }

@@ -37,7 +37,7 @@ export function readPorts(view: ClusterView): Ports {
     const { host, address, state, job } = placed.body
     if (host === undefined || isEnded(state)) continue
     const { ports } = instanceOf(view, placed, view.specs(job)?.activeSpec)
-    for (const { protocol, host: port, isPublished } of ports)
+    for (const { protocol, host: port, isPublished } of ports.filter(({ isBound }) => !isBound))
       if (!isPublished) closed.push({ protocol, port })
       // The rules for an instance with its own address forward its ports already.
       else if (address === undefined) forwarded.push({ protocol, port })

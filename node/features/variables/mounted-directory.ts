@@ -19,6 +19,8 @@ export interface DirectoryContent {
   readonly files: ReadonlyMap<string, MountedFile>
   /** It may read all files. */
   readonly group?: number | undefined
+  /** It owns all files. */
+  readonly user?: number | undefined
   /** Where other mounts go. The engine cannot make these places in a directory that is read-only. */
   readonly mountPoints: readonly { readonly path: string; readonly isFile: boolean }[]
 }
@@ -46,7 +48,7 @@ function digestOf({ files }: DirectoryContent): string {
   return hash.digest('hex').slice(0, 16)
 }
 
-function writeVersion(directory: string, { files, group }: DirectoryContent): void {
+function writeVersion(directory: string, { files, group, user }: DirectoryContent): void {
   fs.rmSync(directory, { recursive: true, force: true })
   makeDirectory(directory)
   // An agent that is not root cannot give its files away. The container then reads them as anybody.
@@ -56,7 +58,7 @@ function writeVersion(directory: string, { files, group }: DirectoryContent): vo
     const file = join(directory, path)
     makeDirectory(dirname(file))
     fs.writeFileSync(file, content, { mode: 0o600 })
-    if (isRoot && group !== undefined) fs.chownSync(file, 0, group)
+    if (isRoot && (group ?? user) !== undefined) fs.chownSync(file, user ?? 0, group ?? 0)
     fs.chmodSync(file, mode | readers)
   }
 }

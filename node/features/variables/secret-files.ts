@@ -65,7 +65,7 @@ export class SecretFiles {
     await chmod(own, task.docker === undefined ? 0o711 : 0o700)
     await chmod(files, 0o711)
     const links: FileLink[] = []
-    for (const [i, { path, text }] of texts.entries()) {
+    for (const [i, { path, text, executable }] of texts.entries()) {
       const source = join(files, `${i}-${basename(path)}`)
       const draft = `${source}.new`
       await rm(draft, { force: true })
@@ -73,7 +73,8 @@ export class SecretFiles {
       // The runtime gives the files of an isolated task to its user, who has to read the next ones, too.
       const owner = (await stat(source).catch(() => undefined)) ?? user
       if (owner !== undefined) await chown(draft, owner.uid, owner.gid)
-      await chmod(draft, task.docker === undefined || user !== undefined ? 0o400 : 0o444)
+      const users = task.docker === undefined || user !== undefined ? 0o700 : 0o777
+      await chmod(draft, users & (executable ? 0o555 : 0o444))
       await rename(draft, source)
       links.push({ path, source })
     }

@@ -32,6 +32,7 @@ function contentOf(directory: DirectorySpec, placed: PlacedTask): DirectoryConte
   return {
     files: filesOf(directory, placed.bundles ?? {}, textFiller(placed)),
     group: directory.group,
+    user: directory.user,
     mountPoints: mountsWithin(directory, placed.task.docker!),
   }
 }

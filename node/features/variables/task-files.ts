@@ -275,9 +275,26 @@ function digestsOf(texts: readonly FileSpec[]): { readonly [path: string]: strin
   return Object.fromEntries(texts.map(({ path, text }) => [path, digest(text)]))
 }
 
+function valuesInJson(text: string): string[] {
+  const values: string[] = []
+  try {
+    JSON.parse(text, (_, value) => void (typeof value === 'string' && values.push(value)))
+  } catch {
+    // It is no JSON.
+  }
+  return values
+}
+
 /** Those of the values that nobody else may see. */
 export function secretsIn({ documents = {}, bundles = {}, task }: PlacedTask): OwnValues {
-  const whole = Object.entries(documents).filter(([name]) => name.startsWith('secret.'))
+  const hasTemplate = task.files?.some(({ template }) => template)
+  const whole = Object.entries(documents)
+    .filter(([name]) => name.startsWith('secret.'))
+    // A template may take single values out of a secret in JSON.
+    .map(([name, value]) => [
+      name,
+      hasTemplate ? [value, ...valuesInJson(value)].join('\n') : value,
+    ])
   // An optional bundle that is not set has nothing to hide.
   const named = bundlesOf(task.docker).flatMap(({ kind, name }) =>
     kind === 'secret' ? [[`secret.${name}`, '']] : [],

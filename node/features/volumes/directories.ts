@@ -23,10 +23,11 @@ import type { DockerSpec } from '../../../protocol/records/job/docker.ts'
 import type { TaskSpec } from '../../../protocol/records/job/task.ts'
 import { requireUser } from '../../tasks/runtime/command.ts'
 import { removeIfIsolated } from '../../tasks/runtime/isolation/own-files.ts'
-import { RuntimeFailure, type VolumeMount } from '../../tasks/runtime/runtime.ts'
+import { type NodeFile, RuntimeFailure, type VolumeMount } from '../../tasks/runtime/runtime.ts'
 import { unpackInto } from './archive.ts'
+import { copyIn, copyToMount } from './artifact-copy.ts'
 import { mountMemory, unmountMemory } from './memory.ts'
-import { prepareSubPath } from './sub-path.ts'
+import { makeOpenDirectory, prepareSubPath } from './sub-path.ts'
 
 interface Wanted {
   readonly allocation: string
@@ -124,7 +125,7 @@ export class VolumeDirectories {
   /** Makes the directories that are not there yet, and returns what a container mounts. */
   async prepare({ allocation, task, volumes = [] }: Wanted): Promise<VolumeMount[]> {
     for (const volume of volumes)
-      await this.#make(this.pathOf(volume, allocation), volume, task).catch((error: Error) => {
+      await this.#provide(this.pathOf(volume, allocation), volume, task).catch((error: Error) => {
         if (error instanceof RuntimeFailure) throw error
         const message = `volume ${volume.name} could not be created: ${error.message}`
         throw new RuntimeFailure('volume-failed', message, true, error)
@@ -136,6 +137,25 @@ export class VolumeDirectories {
       const volume = volumes.find((each) => each.name === name)
       const whole = this.pathOf(volume ?? { id: null, name }, allocation)
       mounts.push({ ...mount, source: subPath ? await prepareSubPath(whole, subPath) : whole })
+    }
+    return mounts
+  }
+
+  /** Returns the mounts for the artifacts of a container. Each is a copy that is deleted with the allocation. */
+  async mountsOfArtifacts(
+    { allocation, task }: Wanted,
+    files?: Promise<readonly NodeFile[]>,
+  ): Promise<VolumeMount[]> {
+    const { artifacts = [] } = task
+    const mounts: VolumeMount[] = []
+    for (const [i, { sha256, mount }] of artifacts.entries()) {
+      if (mount === undefined) continue
+      const { path, place } = (await files)![i]!
+      const name = `${allocation}.${task.name}.${i}.${sha256.slice(0, 12)}`
+      const source = copyIn(contentOf(this.directoryOf(name)))
+      if (!(await isThere(source)))
+        await this.replace(name, (incoming) => copyToMount(path, mount, contentOf(incoming)))
+      mounts.push({ source, target: place, readOnly: true })
     }
     return mounts
   }
@@ -186,6 +206,11 @@ export class VolumeDirectories {
         if (read !== sha256) throw unusable(name, sha256, 'is damaged on this node')
       }
     })
+  }
+
+  async #provide(directory: string, volume: TaskVolume, task: TaskSpec): Promise<void> {
+    await this.#make(directory, volume, task)
+    for (const name of volume.directories ?? []) await makeOpenDirectory(directory, name)
   }
 
   async #make(

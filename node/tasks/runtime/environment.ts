@@ -24,6 +24,9 @@ import {
 import { portInside } from '../../../protocol/records/job/service.ts'
 import type { TaskSpec } from '../../../protocol/records/job/task.ts'
 import type { MeshAddresses } from '../../../protocol/records/mesh.ts'
+import type { FindService } from '../templates/functions.ts'
+import { render, type Sources } from '../templates/render.ts'
+import { readEnvLines } from './env-lines.ts'
 import { fillInAsFormat1 } from './format-1-arguments.ts'
 import { RuntimeFailure, type TaskRef, type TaskStart, type TextFile } from './runtime.ts'
 
@@ -57,6 +60,10 @@ export interface PlacedTask extends Omit<TaskRef, 'task'> {
   readonly endpoints?: { readonly [name: string]: string }
   /** Where the services are reached that the task names, if they have a healthy instance. */
   readonly services?: { readonly [name: string]: string }
+  /** The labels of the node that the task names. */
+  readonly labels?: OwnValues
+  /** Finds a service of the task's folder, for its templates. */
+  readonly findService?: FindService
   /** The values of the variables and secrets that the task names, such as `var.shop/limit`. */
   readonly documents?: OwnValues
   /** The same for its bundles. */
@@ -109,11 +116,25 @@ export function runnableTask(placed: PlacedTask, limit = (fill: Fill): Fill => f
 /** The files of the task that come from texts in its job, as they have to be now. */
 export function textsOf(placed: PlacedTask): (TextFile & FileSpec & { isSecret: boolean })[] {
   const fill = textFiller(placed)
+  const findService = placed.findService ?? (() => undefined)
   return (placed.task.files ?? []).map((file) => ({
     ...file,
-    text: fill(file.text),
+    text: file.template ? rendered(file, { fill, findService }) : fill(file.text),
     isSecret: isSecret(file),
   }))
+}
+
+function rendered({ path, text }: FileSpec, sources: Sources): string {
+  const result = render(text, sources)
+  if (typeof result === 'string') return result
+  const message = `the template of ${path} fails in ${result.problem}`
+  throw new RuntimeFailure('text-refused', message, true)
+}
+
+/** The environment variables that the task gets from its files. */
+export function variablesInFiles(placed: PlacedTask): Variables {
+  if (!placed.task.files?.some(({ env }) => env)) return {}
+  return Object.fromEntries(textsOf(placed).flatMap((file) => (file.env ? readEnvLines(file) : [])))
 }
 
 /** Returns a function that fills in the text of a file. */
@@ -162,6 +183,7 @@ function ownValues(placed: PlacedTask): OwnValues {
   for (const [name, addresses] of Object.entries(peers)) values[`peers.${name}`] = addresses
   for (const [name, addresses] of Object.entries(endpoints)) values[`endpoints.${name}`] = addresses
   for (const [name, place] of Object.entries(services)) values[`service.${name}`] = place
+  for (const [name, value] of Object.entries(placed.labels ?? {})) values[`label.${name}`] = value
   return values
 }
 
@@ -194,6 +216,7 @@ export interface MoreVariables {
   readonly cluster?: Variables
   readonly bundles: Variables
   readonly secrets: Variables
+  readonly files?: Variables
 }
 
 /** Returns the start with all of its variables, and with `$(NAME)` replaced if the task asks for that. */
@@ -216,12 +239,15 @@ export function withVariables(start: TaskStart, more: MoreVariables): TaskStart 
   const env = {
     ...others,
     ...Object.fromEntries(texts.map(([name, text]) => [name, byOthers(text)])),
+    ...more.files,
   }
-  if (docker === undefined) return { ...start, env }
+  const fromFiles = Object.keys(more.files ?? {})
+  if (docker === undefined)
+    return { ...start, env, ...(fromFiles.length > 0 && { fromBundles: fromFiles }) }
   const entrypoint = docker.entrypoint && { entrypoint: docker.entrypoint.map(by(env)) }
   const spec = {
     ...start.spec,
     docker: { ...docker, args: docker.args.map(by(env)), ...entrypoint },
   }
-  return { ...start, env, spec, fromBundles: Object.keys(more.bundles) }
+  return { ...start, env, spec, fromBundles: [...Object.keys(more.bundles), ...fromFiles] }
 }

@@ -30,8 +30,8 @@ export interface CopyTo {
 
 export function archiveOfTexts(texts: readonly TextFile[]): Readable {
   const archive = pack()
-  for (const { path, text } of texts)
-    archive.entry({ name: path.replace(/^\//, ''), mode: 0o644 }, text)
+  for (const { path, text, executable } of texts)
+    archive.entry({ name: path.replace(/^\//, ''), mode: executable ? 0o755 : 0o644 }, text)
   archive.finalize()
   return archive.pipe(new PassThrough())
 }

@@ -81,7 +81,7 @@ interface Watched {
   readonly index: number
   readonly spec: CheckSpec
   readonly port: number
-  /** The mesh address at which the port is. Undefined if the task is not on the mesh. */
+  /** The mesh address at which the port is, or else the one to which its job binds it. */
   readonly host: string | undefined
   readonly secretVariables: readonly string[]
   startedAtMs: number
@@ -137,7 +137,9 @@ export class CheckMonitor {
         index,
         spec,
         port: ports[spec.port ?? ''] ?? 0,
-        host: mesh && meshHostOf(task, spec, mesh),
+        host: mesh
+          ? meshHostOf(task, spec, mesh)
+          : task.ports.find(({ name }) => name === spec.port)?.bind,
         secretVariables,
         startedAtMs: now,
         state: isUp && spec.for === 'startup' ? passed : initialState,

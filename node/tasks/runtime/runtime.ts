@@ -68,7 +68,7 @@ export interface TaskStart extends TaskRef {
   readonly registryPassword?: string
   /** The values of the secrets that `docker.logins` names: files such as `config.json` of Docker. */
   readonly logins?: readonly string[]
-  /** The names of the variables that come from bundles. */
+  /** The names of the variables that come from bundles or from files, which may be secret. */
   readonly fromBundles?: readonly string[]
   /** The ports of all tasks in its network, if it shares one. */
   readonly groupPorts?: TaskSpec['ports'] | undefined
@@ -124,6 +124,7 @@ export interface NodeFile {
 export interface TextFile {
   readonly path: string
   readonly text: string
+  readonly executable?: boolean | undefined
 }
 
 /** `source` is on this node. A container sees the directory that it is in. */

@@ -14,6 +14,7 @@ import { documentsIn, placeholderNames, variableOf } from '../../records/job/pla
 import { isBeside } from '../../records/job/role.ts'
 import { isUdp, listenPortOf } from '../../records/job/service.ts'
 import type { TaskSpec } from '../../records/job/task.ts'
+import { parseTemplate } from '../../records/template/parse.ts'
 import {
   canBeFilledIn,
   isProgram,
@@ -42,14 +43,17 @@ export const submittedJobSchema = refine(jobSchema, (job, path, complain) => {
       complain(join(path, `tasks[${i}].stopSignalTo`), onlyToMain)
     checkPlaces(task, join(path, `tasks[${i}]`), complain)
     checkNamedParts(task, job, join(path, `tasks[${i}]`), complain)
+    checkTemplates(task, join(path, `tasks[${i}]`), complain)
     checkTmpfs(task, join(path, `tasks[${i}]`), complain)
     const hindrance = task.artifacts && hindranceOfArtifacts(task)
     if (hindrance !== undefined) complain(join(path, `tasks[${i}].artifacts`), hindrance)
   })
 })
 
-function hindranceOfArtifacts({ docker, process: program }: TaskSpec): string | undefined {
-  if (docker?.readOnly) return 'cannot be put into a container with readOnly: mount the files'
+function hindranceOfArtifacts(task: TaskSpec): string | undefined {
+  const { docker, process: program, artifacts = [] } = task
+  if (docker?.readOnly && artifacts.some(({ mount }) => !mount))
+    return 'cannot be put into a container with readOnly: write mount: {}'
   if (program?.user === undefined || !program.directory?.startsWith('/')) return undefined
   return 'cannot be accessed by another user from another directory: leave out process.directory'
 }
@@ -150,6 +154,20 @@ function checkNamedParts(task: TaskSpec, job: JobSpec, path: string, complain: C
   })
 }
 
+function checkTemplates({ files = [] }: TaskSpec, path: string, complain: Complain): void {
+  files.forEach(({ text, template, onChange }, i) => {
+    const parsed = template ? parseTemplate(text) : undefined
+    if (parsed === undefined) return
+    if ('problem' in parsed) complain(join(path, `files[${i}].text`), parsed.problem)
+    // New instances have new ports, for which the others would be started anew, without an end.
+    else if (onChange === 'restart' && parsed.functions.has('service'))
+      complain(
+        join(path, `files[${i}].onChange`),
+        'must be signal or nothing, since the file lists instances; virtualService has an address that stays',
+      )
+  })
+}
+
 /** Files are written before the container starts, and a tmpfs is mounted over them when it does. */
 function checkTmpfs({ docker, files = [] }: TaskSpec, path: string, complain: Complain): void {
   for (const { target } of docker?.tmpfs ?? []) {
@@ -196,7 +214,7 @@ export function placeholderIssues(task: TaskSpec, names: readonly string[]): Iss
   const problemOf = ({ path, text }: Text): string | undefined => {
     if (text.includes('\0')) return 'must not contain a null byte'
     if (ofCommands.has(path)) return ofCommands.get(path)
-    if (path === 'docker.hostname') return wrongName(text, names)
+    if (/^(docker\.hostname|ports\[\d+\]\.bind)$/.test(path)) return wrongName(text, names)
     const [part] = /^env\.|files\[\d+\]\.text$/.exec(path) ?? []
     if (part === undefined) return placeholderElsewhere(text)
     return wrongDocument(text, part === 'env.') ?? wrongName(text, names)
@@ -260,6 +278,8 @@ function wrongName(text: string, names: readonly string[]): string | undefined {
     // A job that names it is accepted, and then it may be missing when the task starts.
     if (name.startsWith('service.')) return `${found} is not available: no instance is healthy`
     if (name.startsWith('endpoints.')) return `${found} is not available: there is no instance yet`
+    if (/^label\.[\w./-]+$/.test(name))
+      return `${found} is not available: the node needs this label, with one word as its value`
     const meant = nearest(name.replaceAll('_', '.'), names)
     return `there is no ${found}; did you mean {starling.${meant}}? There are ${names.join(', ')}`
   }

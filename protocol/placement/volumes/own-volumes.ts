@@ -333,11 +333,12 @@ export class OwnVolumes {
 
   /** Returns the volumes as the tasks of the allocation get them, those that go with it, too. */
   forTasks(spec: JobSpec | undefined, body: AllocationBody): readonly TaskVolume[] | undefined {
-    return spec?.volumes?.map(({ name, size, keep, path = `/volumes/${name}` }) => {
+    return spec?.volumes?.map(({ name, size, keep, directories, path = `/volumes/${name}` }) => {
       const id = body.volumes?.[name] ?? null
       const { isUsed = false, beginsWith } = (id !== null && this.#volumes.get(id)) || {}
       const inMemory = keep === 'memory' && { inMemory: size }
-      return { name, id, path, isUsed, ...(beginsWith && { beginsWith }), ...inMemory }
+      const content = { ...(beginsWith && { beginsWith }), ...(directories && { directories }) }
+      return { name, id, path, isUsed, ...content, ...inMemory }
     })
   }
 

@@ -13,6 +13,7 @@ import {
   text,
 } from '../../base/schema.ts'
 import { leadsOutside } from './file.ts'
+import { innerPath } from './mount.ts'
 
 export const digestSchema = text({
   min: 64,
@@ -44,6 +45,15 @@ export const sourceSchema = text({
 export const outsideOfTask =
   "must be within the task's directory: no `..`, and no `/` first unless the task is a container"
 
+const artifactMountSchema = object({
+  subPath: described('Mounts only this path of the archive.', optional(innerPath), 'conf'),
+  owner: described(
+    'The owner of the files. Default: root.',
+    optional(text({ max: 21, pattern: /^\d{1,9}:\d{1,9}$/, hint: 'must be UID:GID' })),
+    '1000:1000',
+  ),
+})
+
 export const artifactSchema = refine(
   object({
     source: described(
@@ -71,8 +81,16 @@ export const artifactSchema = refine(
       optional(text({ min: 1, max: 1024 })),
       'lib/',
     ),
+    mount: described(
+      'Mounts it read-only at an absolute `destination` of a container, instead of copying it. The files keep ' +
+        'their modes, and hide those of the image.',
+      optional(artifactMountSchema),
+      { subPath: 'conf' },
+    ),
   }),
-  ({ source, unpack, destination }, path, complain) => {
+  ({ source, unpack, destination, mount }, path, complain) => {
+    if (mount !== undefined && !destination?.startsWith('/'))
+      complain(join(path, 'destination'), 'must be an absolute path of a container for a mount')
     if (destination !== undefined && leadsOutside(destination.replace(/^\/+(?=[^/])/, '')))
       complain(join(path, 'destination'), outsideOfTask)
     const isNamed = source !== undefined || unpack === true

@@ -128,6 +128,7 @@ const mib = mebibytes(1, 16_777_216)
 const tmpfsSchema = object({
   target: described('The mount path.', absolutePath, '/tmp'),
   size: described('The size limit in MiB.', withDefault(mib, 64)),
+  noExec: described('Prevents running programs from it.', optional(boolean())),
 })
 
 const logsSchema = object({

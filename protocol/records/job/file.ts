@@ -1,5 +1,6 @@
 /** Files that Starling writes for a task before each of its starts, from a text with placeholders. */
 import {
+  boolean,
   choice,
   described,
   type Infer,
@@ -47,9 +48,20 @@ const file = object({
     optional(literal(...signals)),
     'SIGUSR1',
   ),
+  template: described(
+    'Evaluates `{{ … }}` in the text, as in Go templates. `{{ range service "db" }}` lists healthy instances.',
+    optional(boolean()),
+  ),
+  env: described(
+    "Also sets the file's `NAME=value` lines as environment variables at each start. They override `env`.",
+    optional(boolean()),
+  ),
+  executable: described('Lets the task run the file as a program.', optional(boolean())),
 })
 
-export const fileSchema = refine(file, ({ text, onChange, signal }, path, complain) => {
+export const fileSchema = refine(file, ({ text, onChange, signal, env }, path, complain) => {
+  if (env && onChange === 'signal')
+    complain(`${path}.onChange`, 'must not be signal, since environment variables need a restart')
   if (signal !== undefined && onChange !== 'signal')
     complain(`${path}.signal`, 'is only for a file with onChange: signal')
   // New instances have new ports, for which the others would be started anew, without an end.

@@ -22,7 +22,7 @@ export const absolutePath = text({
   hint: 'must be an absolute path',
 })
 
-const innerPath = refine(text({ min: 1, max: 1024 }), (value, path, complain) => {
+export const innerPath = refine(text({ min: 1, max: 1024 }), (value, path, complain) => {
   if (leadsOutside(value)) complain(path, 'must be a path without `..`, and without a `/` first')
 })
 
@@ -132,7 +132,12 @@ export const directorySchema = object({
     'server.conf',
   ),
   group: described(
-    'A GID that can read all files, regardless of `mode`. The owner is root.',
+    'A GID that can read all files, regardless of `mode`.',
+    optional(integer(0, 2 ** 31 - 1)),
+    1000,
+  ),
+  user: described(
+    'The UID that owns the files. Default: 0.',
     optional(integer(0, 2 ** 31 - 1)),
     1000,
   ),

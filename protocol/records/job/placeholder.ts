@@ -39,7 +39,14 @@ export function placeholderNames(
   const services = (['service', 'endpoints'] as const).flatMap((kind) =>
     namedServices(task, kind).map((name) => `${kind}.${name}`),
   )
-  return [...own, ...reached, ...inside, ...paths, ...services]
+  const labels = namedLabels(task).map((name) => `label.${name}`)
+  return [...own, ...reached, ...inside, ...paths, ...services, ...labels]
+}
+
+/** Returns the node labels that the task names, as in `{starling.label.zone}`. */
+export function namedLabels(task: Partial<TaskSpec>): string[] {
+  const found = JSON.stringify(task).matchAll(/\{starling\.label\.([\w./-]+)\}/g)
+  return [...found].map(([, name]) => name!)
 }
 
 /**
@@ -58,6 +65,7 @@ export function variableOf(name: string): string {
   // The port is in a variable of its own.
   const [, service] = /^service\.(.+)$/.exec(name) ?? []
   if (service !== undefined) return `${service.toUpperCase().replaceAll('-', '_')}_SERVICE_HOST`
+  if (name.startsWith('label.')) return `STARLING_${name.toUpperCase().replace(/\W/g, '_')}`
   const [, kind = '', thing] =
     /^(port|peers|endpoints|containerPort|volume)\.(.+)$/.exec(name) ?? []
   if (thing === undefined) return name === 'host' ? 'HOST' : `STARLING_${name.toUpperCase()}`
@@ -150,12 +158,20 @@ export function fillInTask(task: TaskSpec, fillText: (text: string) => string): 
         ...(docker.entrypoint && { entrypoint: fill(docker.entrypoint) }),
       },
     }),
+    ports: fillInPorts(task.ports, fillText),
     ...(files && { files: files.map((file) => ({ ...file, text: fillText(file.text) })) }),
     checks: checks.map((check) => ({
       ...check,
       ...(check.command && { command: fill(check.command) }),
     })),
   }
+}
+
+export function fillInPorts(
+  ports: TaskSpec['ports'],
+  fillText: (text: string) => string,
+): TaskSpec['ports'] {
+  return ports.map((port) => (port.bind ? { ...port, bind: fillText(port.bind) } : port))
 }
 
 /**

@@ -126,6 +126,14 @@ export const routeSchema = refine(routeFields, (route, path, complain) => {
 
 export type RouteSpec = Infer<typeof routeSchema>
 
+export const tagsMax = 64
+
+export const aliasSchema = text({
+  max: 253,
+  pattern: /^[a-z0-9_-]{1,63}(\.[a-z0-9_-]{1,63})+$/,
+  hint: 'must be a DNS name in lower case with a dot',
+})
+
 export const serviceSchema = object({
   name: described(
     'The service name. Several jobs in a folder may offer the same service.',
@@ -193,8 +201,13 @@ export const serviceSchema = object({
   ),
   tags: described(
     'Tags for service discovery clients. The ingress reads those that start with `traefik.`.',
-    withDefault(list(text({ min: 1, max: 63 }), 16), []),
+    withDefault(list(text({ min: 1, max: 512 }), tagsMax), []),
     ['v2'],
+  ),
+  aliases: described(
+    "More DNS names with a dot, for the tasks of the job's folder. There they hide outside hosts of that name.",
+    optional(list(aliasSchema, 16)),
+    ['db.example.com'],
   ),
 })
 

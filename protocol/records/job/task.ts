@@ -62,6 +62,12 @@ const processSchema = part({
   ),
 })
 
+const bindSchema = text({
+  max: 128,
+  pattern: /^(\d{1,3}(\.\d{1,3}){3}|[0-9a-f]*:[0-9a-f:]+|\{starling\.label\.[\w./-]+\})$/,
+  hint: 'must be an IP address, or {starling.label.NAME}',
+})
+
 const portSchema = object({
   name: described(
     'The port name, unique in the job. The port `http` is available as `{starling.port.http}` and `$PORT_HTTP`.',
@@ -94,13 +100,19 @@ const portSchema = object({
     optional(boolean()),
     true,
   ),
+  bind: described(
+    "Opens a container's host port only at this IP address of the node, such as `127.0.0.1` or " +
+      '`{starling.label.lan}`. Services reach such a port only with the mesh on.',
+    optional(bindSchema),
+    '127.0.0.1',
+  ),
 })
 
 export type PortSpec = Infer<typeof portSchema>
 
 /** With the mesh on, only members can reach the other ports. */
-export function isPublished(port: Pick<PortSpec, 'host' | 'public'>): boolean {
-  return port.public ?? port.host !== undefined
+export function isPublished(port: Pick<PortSpec, 'host' | 'public' | 'bind'>): boolean {
+  return port.bind === undefined && (port.public ?? port.host !== undefined)
 }
 
 export const taskSchema = refine(
@@ -240,6 +252,14 @@ export const taskSchema = refine(
     value.artifacts?.forEach(({ destination }, i) => {
       if (value.process && destination?.startsWith('/'))
         complain(`${path}.artifacts[${i}].destination`, outsideOfTask)
+    })
+    const hasOwnNetwork = value.docker?.network === 'bridge' || value.docker?.network === 'group'
+    value.ports.forEach((port, i) => {
+      if (port.bind !== undefined && (!hasOwnNetwork || port.public))
+        complain(
+          `${path}.ports[${i}].bind`,
+          'is only for a container with a network of its own, and a port that is not public',
+        )
     })
     value.files?.forEach((file, i) => {
       const problem = pathProblem(file, value.docker !== undefined)

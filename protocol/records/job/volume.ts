@@ -39,6 +39,11 @@ export const volumeSchema = part({
     optional(text({ min: 1, max: 4096, pattern: /^\//, hint: 'must be an absolute path' })),
     '/var/lib/data',
   ),
+  directories: described(
+    'Directories that are created in the volume before each start, which all users may write to.',
+    optional(list(shortName, 16)),
+    ['tmp'],
+  ),
   keep: described(
     "The volume's lifetime. Default: `slot`.",
     optional(

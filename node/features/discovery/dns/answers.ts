@@ -74,6 +74,8 @@ export class Answers {
       this.#zone.findIn(of, path) ?? (mayBeAlias ? this.#follow(of, path) : undefined)
     // A Compose file may call a service `my_db`, which is `my-db` here.
     if (labels.length === 1) return findIn(folder, [labels[0]!.replaceAll('_', '-')]) ?? 'elsewhere'
+    const aliased = this.#zone.findAliased(folder, labels)
+    if (aliased !== undefined) return aliased
     if (publicDomains.includes(labels.at(-1)!)) return 'elsewhere'
     const short = withoutKubernetes(labels)
     const of = short.at(-1) === 'default' ? '' : short.at(-1)!

@@ -61,6 +61,17 @@ export class Zone {
     () =>
       new Map(Object.entries(this.#table.aliases ?? {}).map(([name, to]) => [labelsOf(name), to])),
   )
+  /** By the label of a folder and one of the `aliases` of its services, as in `shop/db.example.com`. */
+  readonly #byAlias = lazily(
+    () =>
+      new Map(
+        this.#table.services.flatMap((service) =>
+          (service.aliases ?? []).map(
+            (alias) => [`${folderLabel(folderOf(service.name))}/${alias}`, service] as const,
+          ),
+        ),
+      ),
+  )
   readonly #nodes = lazily(
     () => new Map(Object.values(this.#table.nodes).map((node) => [toLabel(node.name), node])),
   )
@@ -113,6 +124,12 @@ export class Zone {
   /** `folder` is a label, and empty for services that are in none. */
   findIn(folder: string, path: readonly string[]): Records {
     return this.#findService(folder === '' ? path : [...path, folder])
+  }
+
+  /** Finds the service of the folder that has this name among its `aliases`. */
+  findAliased(folder: string, labels: readonly string[]): Records {
+    const service = this.#byAlias().get(`${folder}/${labels.join('.')}`)
+    return service && serviceRecords(service, this.#table)
   }
 
   /** Such a name has lost its slashes. If two services have it, neither gets the requests that are meant for one. */

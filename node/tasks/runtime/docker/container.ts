@@ -3,9 +3,11 @@
  * as the core decides when to start it again. Its limits are those of processes, for the reasons in cgroups.ts.
  */
 
+import { isIP } from 'node:net'
 import type { ContainerCreateOptions, HostConfig } from 'dockerode'
 import type { DockerSpec } from '../../../../protocol/records/job/docker.ts'
-import { isPublished, type TaskSpec } from '../../../../protocol/records/job/task.ts'
+import { isPublished, type PortSpec, type TaskSpec } from '../../../../protocol/records/job/task.ts'
+import { isWildcard } from '../../../cluster/machine/interfaces.ts'
 import { boundsOf, cpuPeriodUs } from '../limits/bounds.ts'
 import { processesMax } from '../limits/cgroups.ts'
 import {
@@ -18,7 +20,7 @@ import {
 } from '../runtime.ts'
 import { payloadPath } from './archive.ts'
 import type { EngineInfo } from './engine/answers.ts'
-import { containerName, holderName, labelsOf } from './engine/labels.ts'
+import { boundLabel, containerName, holderName, labelsOf } from './engine/labels.ts'
 import { idleCommand } from './images/images.ts'
 import { withTag } from './images/name.ts'
 
@@ -87,7 +89,7 @@ export function containerOptions(
       ...lent?.env,
       ...(task.payload && { STARLING_PAYLOAD: payloadPath }),
     }).map(([name, value]) => `${name}=${value}`),
-    Labels: labelsOf({ ...task, ...settings }),
+    Labels: { ...labelsOf({ ...task, ...settings }), ...boundLabelOf(task.spec.ports, task) },
     ExposedPorts,
     ...addressOn(bridge),
     ...(!group && hostnameOf(spec)),
@@ -122,7 +124,7 @@ export function holderOptions(
     Cmd: [idleCommand],
     User: '65534:65534',
     StopSignal: 'SIGKILL',
-    Labels,
+    Labels: { ...Labels, ...boundLabelOf(task.groupPorts ?? [], task) },
     ExposedPorts,
     ...addressOn(bridge),
     ...hostnameOf(task.spec.docker!),
@@ -226,7 +228,10 @@ function tmpfsOf({ tmpfs, user = '' }: DockerSpec, engine: EngineInfo | undefine
   // Podman refuses `uid`. Its `U` stands for the container's user, and by default it copies the covered files.
   const owner = engine?.BuildahVersion ? 'U,notmpcopyup' : `uid=${uid}`
   // The engine's default is `noexec`, with which Java cannot load the libraries that it unpacks into /tmp.
-  const mounts = tmpfs.map(({ target, size }) => [target, `exec,mode=1777,size=${size}m,${owner}`])
+  const mounts = tmpfs.map(({ target, size, noExec }) => [
+    target,
+    `${noExec ? 'noexec' : 'exec'},mode=1777,size=${size}m,${owner}`,
+  ])
   return { Tmpfs: Object.fromEntries(mounts) }
 }
 
@@ -297,9 +302,23 @@ function bindings(
     const host = task.ports[name]
     if (host === undefined) continue
     const key = `${container ?? host}/${protocol}`
-    const onMesh = task.mesh && (isPublished(port) ? '0.0.0.0' : task.mesh.host)
-    const HostIp = onMesh ?? settings.hostIp
-    bindings[key] = [...(bindings[key] ?? []), { HostIp, HostPort: String(host) }]
+    const own = addressesOf(port, task, settings).map((HostIp) => ({ HostIp, HostPort: `${host}` }))
+    bindings[key] = [...(bindings[key] ?? []), ...own]
   }
   return bindings
+}
+
+function addressesOf(port: PortSpec, { mesh }: TaskStart, { hostIp }: ContainerSettings): string[] {
+  const { name, bind } = port
+  if (bind === undefined) return [mesh ? (isPublished(port) ? '0.0.0.0' : mesh.host) : hostIp]
+  // The engine takes what is no address for all addresses.
+  if (isIP(bind) !== 0 && !isWildcard(bind)) return [...new Set([bind, mesh?.host ?? bind])]
+  const message = `the port ${name} cannot be bound to ${bind}, which is not one IP address`
+  throw new RuntimeFailure('text-refused', message, true)
+}
+
+/** These host ports stay at their own address when that of the node changes. */
+function boundLabelOf(ports: TaskSpec['ports'], task: TaskStart): { [label: string]: string } {
+  const bound = ports.flatMap(({ name, bind }) => (bind ? `${task.ports[name]}` : []))
+  return bound.length === 0 ? {} : { [boundLabel]: bound.join(',') }
 }

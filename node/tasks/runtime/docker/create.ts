@@ -161,7 +161,7 @@ export class ContainerCreator {
       return await ask('create-failed', create())
     })
     await this.#fillVolumes(task, options.Image!, volumes ?? [])
-    const files = (await task.files) ?? []
+    const files = ((await task.files) ?? []).filter((_, i) => !task.spec.artifacts?.[i]?.mount)
     await putNodeFiles(this.#docker, created.id, files, this.#directory)
     if (task.payload !== undefined) await this.#addPayload(created.id, task.payload)
     return created.id

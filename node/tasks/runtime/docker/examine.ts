@@ -1,4 +1,5 @@
 /** What the engine and the kernel know of a running container, and of the engine's default bridge. */
+
 import { readFile } from 'node:fs/promises'
 import type Docker from 'dockerode'
 import { Cgroup } from '../cgroup.ts'
@@ -6,6 +7,7 @@ import type { EngineBridge, TaskFacts } from '../runtime.ts'
 import { variablesOf } from '../secret-variables.ts'
 import { ask, inspect, isLocal } from './engine/engine.ts'
 import { statusOf } from './engine/failure.ts'
+import { boundLabel } from './engine/labels.ts'
 import type { KnownContainer } from './known-containers.ts'
 import { groupsIn, groupsOf } from './usage.ts'
 
@@ -48,11 +50,14 @@ async function freezerOf({ Id, State }: Docker.ContainerInspectInfo): Promise<st
   ])
 }
 
-/** The addresses of the machine at which the container publishes ports. */
-export function publishedAt({ HostConfig }: Docker.ContainerInspectInfo): string[] {
-  const bindings: { [port: string]: { HostIp: string }[] | null } = HostConfig.PortBindings ?? {}
+/** The addresses of the machine at which the container publishes ports, except those that its job names. */
+export function publishedAt({ HostConfig, Config }: Docker.ContainerInspectInfo): string[] {
+  const bindings: { [port: string]: { HostIp: string; HostPort: string }[] | null } =
+    HostConfig.PortBindings ?? {}
+  const bound = Config.Labels?.[boundLabel]?.split(',') ?? []
+  const all = Object.values(bindings).flatMap((each) => each ?? [])
   return [
-    ...new Set(Object.values(bindings).flatMap((each) => (each ?? []).map(({ HostIp }) => HostIp))),
+    ...new Set(all.flatMap(({ HostIp, HostPort }) => (bound.includes(HostPort) ? [] : HostIp))),
   ]
 }
 

@@ -266,7 +266,12 @@ function recordOf(
     cgroups: cgroup.directories,
     ports: task.ports,
     env,
-    secretVariables: [...secretVariablesOf(task.spec), tokenVariable, executorTokenVariable],
+    secretVariables: [
+      ...secretVariablesOf(task.spec),
+      ...(task.fromBundles ?? []),
+      tokenVariable,
+      executorTokenVariable,
+    ],
     directory,
     user: user ?? null,
     ...(task.spec.process?.user !== undefined && { userName: task.spec.process.user }),

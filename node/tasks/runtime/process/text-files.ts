@@ -23,7 +23,8 @@ export async function writeTexts(
     const file = join(at, parts.at(-1)!)
     const draft = `${file}.new`
     await rm(draft, { force: true })
-    if ('text' in each) await writeFile(draft, each.text, { flag: 'wx', mode: 0o644 })
+    if ('text' in each)
+      await writeFile(draft, each.text, { flag: 'wx', mode: each.executable ? 0o755 : 0o644 })
     else await symlink(each.source, draft)
     if (user !== undefined) await lchown(draft, user.uid, user.gid)
     await rename(draft, file)

@@ -1,5 +1,5 @@
 /** The directories of volumes, as tasks get them. */
-import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises'
+import { lstat, mkdir, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { suite } from 'uvu'
@@ -61,6 +61,27 @@ directories('what is in a volume is measured', () =>
     await writeFile(join(mount!.source, 'file'), Buffer.alloc(3 * 2 ** 20, 1))
     assert.is(await sizeOf(mount!.source), 4, 'the directory takes a few KiB')
     assert.is(await sizeOf(join(mount!.source, 'none')), undefined)
+  }),
+)
+
+directories('a mounted artifact is a copy with its modes, and never a link', () =>
+  withDirectories(async (made) => {
+    const tree = made.directoryOf('a.0.1.tree')
+    await mkdir(join(tree, 'deep/er'), { recursive: true })
+    await writeFile(join(tree, 'run'), 'text', { mode: 0o500 })
+    await symlink('../../run', join(tree, 'deep/er/link'))
+    const mountOf = async (name: string, subPath: string) => {
+      const artifacts = [{ sha256: 'a'.repeat(64), mount: { subPath } }]
+      const wanted = { allocation: 'a.0.1', task: { name, artifacts } as never }
+      const files = Promise.resolve([{ path: tree, place: '/there' }])
+      return (await made.mountsOfArtifacts(wanted, files))[0]!
+    }
+    const { source, ...mount } = await mountOf('first', 'deep/er/link')
+    assert.equal(mount, { target: '/there', readOnly: true })
+    assert.is((await lstat(source)).mode, 0o100500)
+    assert.match((await mountOf('second', 'none').catch(String)) as string, /has no subPath none/)
+    await made.removeOf('a.0.1')
+    assert.equal(await made.list(), [])
   }),
 )
 

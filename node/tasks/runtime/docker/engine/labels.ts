@@ -98,3 +98,6 @@ export function tasksAmong<C extends Listed>(
     return { ...container, ref: { allocation: labels.allocation, task: labels.task } }
   })
 }
+
+/** Lists the host ports that the job binds to one address, separated by commas. */
+export const boundLabel = 'starling.bound'

@@ -16,7 +16,7 @@ export const table: NameTable = {
       address: '10.96.1.2',
       ports: { 80: [instance, { node: 'b', host: 'fd00::2', port: 2001, weight: 3 }] },
     },
-    { name: 'shop/db', address: '10.96.1.3', ports: { 5432: [] } },
+    { name: 'shop/db', address: '10.96.1.3', ports: { 5432: [] }, aliases: ['db.example.com'] },
     {
       name: 'log',
       address: '10.96.1.5',

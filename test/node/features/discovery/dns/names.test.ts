@@ -50,6 +50,10 @@ names('of a service that leads to its slots, and of aliases', () => {
     ['pg-0.pg', 'A', 'elsewhere'],
   ])
   assert.is(ask('pg-0.pg', 'A', 'shop'), '10.104.1.0')
+  assert.equal(
+    ['shop', 'shop/eu', ''].map((folder) => ask('DB.example.com', 'A', folder)),
+    ['10.96.1.3', 'elsewhere', 'elsewhere'],
+  )
 })
 
 names('of jobs, slots and nodes', () => {
