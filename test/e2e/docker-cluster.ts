@@ -2,11 +2,11 @@
  * Three agents that share a Docker engine, and what the end-to-end tests with containers ask of them. The test file
  * starts itself again inside of the engine's network, and only there it has something to run.
  */
-import { readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import * as assert from 'uvu/assert'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
-import { said, says } from '../../scripts/testbed/client/command-line.ts'
+import { said, says, starling } from '../../scripts/testbed/client/command-line.ts'
 import { agree, type ClusterShape, type NodeShape } from '../../scripts/testbed/client/shapes.ts'
 import { hasEnded } from '../../scripts/testbed/inside-engine.ts'
 import { suiteInsideEngine } from './beds/engine.ts'
@@ -104,6 +104,36 @@ e2e('tasks of a group meet at localhost, and an image is checked by its own comm
     (await agent(0).get<{ healthy: number }>('/v1/jobs/group')).healthy === 1
   await until(isHealthy, 'both checks pass', boundMs)
   await remove('group')
+})
+
+e2e('a stack gets its files as copies, and a path that it writes after consent', async () => {
+  const directory = join(cluster.directory, 'stack')
+  mkdirSync(join(directory, 'site'), { recursive: true })
+  writeFileSync(join(directory, 'site/run'), '#!/bin/sh\ncat /site/key >/out/seen\n', {
+    mode: 0o755,
+  })
+  writeFileSync(join(directory, 'site/key'), 'private', { mode: 0o600 })
+  const service = {
+    image: engine().image,
+    command: '/site/run',
+    volumes: ['./site:/site:ro', './out:/out'],
+  }
+  writeFileSync(join(directory, 'compose.yaml'), JSON.stringify({ services: { once: service } }))
+  const up = `up --file ${directory}/compose.yaml`
+  const refused = await starling(agent(0), up)
+  const [, command] = /run this on \S+: starling (allow \S+\/out)$/m.exec(refused.err) ?? []
+  assert.equal([refused.code, command], [1, `allow ${directory}/out`], refused.err)
+  assert.match(await said(agent(0), command!), /stack\/out +write +allow/)
+  await said(agent(0), up)
+  const seen = join(directory, 'out/seen')
+  await until(
+    () => existsSync(seen) && readFileSync(seen, 'utf8') === 'private',
+    'it has run',
+    boundMs,
+  )
+  await said(agent(0), 'down -p stack')
+  await remove('stack/once')
+  assert.match(await said(agent(0), `allow --revoke ${directory}/out`), /no host paths/)
 })
 
 /** Another agent than the one that runs it. */

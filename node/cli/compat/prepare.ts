@@ -14,6 +14,8 @@ import {
 import { allNotes } from '../../compat/shared/conversion.ts'
 import type { NetworkPolicies } from '../../features/network-policy/routes.ts'
 import type { WrittenJob } from '../job-file.ts'
+import { describeObstacles, obstaclesOf } from './consent.ts'
+import { type Copies, packCopies } from './copies.ts'
 import { enginesAmong, findHome, type Home, isLoopback, type Remembered, recall } from './home.ts'
 import { localImages, prepareImages } from './images.ts'
 import { linesOf, tell } from './project.ts'
@@ -35,6 +37,9 @@ export interface PreparedStack {
   readonly failed: readonly string[]
   /** The volumes of services that have another name now. */
   readonly gifts: readonly Gift[]
+  readonly copies: Copies
+  /** What the node policies forbid, and how to allow it. Only a dry run goes on if there is any. */
+  readonly obstacles: readonly string[]
   readonly home: Home
   readonly remembered: Remembered
   readonly nodes: readonly Node[]
@@ -72,8 +77,13 @@ export async function prepareStack(
   const isForeign = (id: string) => inFolder.some((job) => job.id === id && !present.includes(job))
   const held = (await heldVolumes(client, project)).filter(({ job }) => !isForeign(job))
   const adopted = home.isHere ? await leftByCompose(project, held) : []
+  const copies = await packCopies(
+    project,
+    nodes.find(({ name }) => home.isChosen && name === home.node),
+  )
   const around = {
     home: home.node,
+    copies,
     engineVolumes: [...remembered.volumes, ...adopted],
     isLoopback: nodes.every(({ address }) => isLoopback(address)),
     hasMesh,
@@ -83,11 +93,13 @@ export async function prepareStack(
   const { jobs: first } = accepted(translateStack(project, around))
   requireHome(home, first)
   requireOwnIds(inFolder, project, first)
+  const engines = enginesAmong(nodes, cluster)
+  const obstacles = describeObstacles(obstaclesOf(first, engines), project.directory)
+  if (!flags.dryRun) requireAllowed(obstacles, copies)
   const work = { client, present, rebuilds: flags.build ?? false, isDryRun: flags.dryRun ?? false }
-  const node = enginesAmong(nodes, cluster)[0]?.name
   const images = new Map([
     ...(await imagesOfOthers(project)),
-    ...(await prepareImages(first, { ...work, node })),
+    ...(await prepareImages(first, { ...work, node: engines[0]?.name })),
   ])
   const stack = accepted(translateStack(project, { ...around, images }))
   const warnings = [
@@ -99,15 +111,7 @@ export async function prepareStack(
   const services = project.document.get('services')!.entries()
   const isOrphan = ({ id, spec }: Job) =>
     !services.has(spec.labels[serviceLabel] ?? '') && stack.jobs.every(({ job }) => job.id !== id)
-  const jobs = stack.jobs.map((each) => {
-    const { file, line, path } = services.get(each.service)!.origin
-    // `up` starts what somebody has scaled to 0, as it starts what was stopped in Compose.
-    const isOff = present.some(
-      ({ id, count, type }) => id === each.job.id && count === 0 && type === 'service',
-    )
-    const job = isOff ? { count: 1, ...each.job } : each.job
-    return { ...each, job, source: { document: path, placeOf: () => `${file}:${line}` } }
-  })
+  const jobs = stack.jobs.map((each) => toSubmit(each, project, present))
   const staying = present.filter((job) => !isOrphan(job))
   return {
     project,
@@ -117,10 +121,26 @@ export async function prepareStack(
     failed: present.flatMap(({ id, type, state }) =>
       type === 'batch' && state === 'failed' ? id : [],
     ),
+    copies,
+    obstacles,
     home,
     remembered,
     nodes,
   }
+}
+
+function toSubmit(
+  each: StackJob,
+  project: Project,
+  present: readonly Job[],
+): StackJob & WrittenJob {
+  const { file, line, path } = project.document.get('services')!.entries().get(each.service)!.origin
+  // `up` starts what somebody has scaled to 0, as it starts what was stopped in Compose.
+  const isOff = present.some(
+    ({ id, count, type }) => id === each.job.id && count === 0 && type === 'service',
+  )
+  const job = isOff ? { count: 1, ...each.job } : each.job
+  return { ...each, job, source: { document: path, placeOf: () => `${file}:${line}` } }
 }
 
 /** Agents of earlier releases do not have this route. */
@@ -146,6 +166,19 @@ function accepted(stack: TranslatedStack): TranslatedStack {
     'the stack cannot run as it is written, and nothing was changed',
     linesOf(refusals),
   )
+}
+
+function requireAllowed(obstacles: readonly string[], copies: Copies): void {
+  if (obstacles.length === 0) return
+  const staying = [...copies].flatMap(([path, copy]) =>
+    'staysBecause' in copy
+      ? `${path} does not travel with its job, because ${copy.staysBecause}`
+      : [],
+  )
+  throw new CommandFailure('a node policy forbids the stack, and nothing was changed', [
+    ...staying,
+    ...obstacles,
+  ])
 }
 
 /** The folder of a stack may also be a namespace of Kubernetes, or have native jobs. */

@@ -19,9 +19,10 @@ import { showPlan } from '../text/plan.ts'
 import { rowsOf } from '../text/table.ts'
 import { addWaiting, defaultTimeoutMs, waitFor } from '../wait.ts'
 import { waitForJob } from '../wait-job.ts'
+import { sendCopies } from './copies.ts'
 import { makeHostPaths, remember } from './home.ts'
 import { type PreparedStack, prepareStack, type StackFlags } from './prepare.ts'
-import { type ProjectFlags, projectOf, withProjectFlags } from './project.ts'
+import { type ProjectFlags, projectOf, tell, withProjectFlags } from './project.ts'
 import { giveVolumes } from './volumes.ts'
 
 export type UpOptions = ProjectFlags &
@@ -58,7 +59,10 @@ export function addUp(program: Command): void {
 export async function up(client: Client, options: UpOptions, services: readonly string[] = []) {
   const stack = await prepareStack(client, await projectOf(options, services), options)
   const plans = (await askPlans(client, stack.jobs)).map((plan, i) => inStack(plan, stack.jobs[i]!))
-  if (options.dryRun && options.json) return plans.forEach(printJson)
+  if (options.dryRun && options.json) {
+    for (const line of stack.obstacles) tell(`warning: ${line}`)
+    return plans.forEach(printJson)
+  }
   if (options.dryRun) return print(planOf(plans, stack))
   const changed = plans.filter(({ effect }) => effect === 'change')
   // As with Compose, a script that says `up` means the changes, and has to ask for the end of orphans.
@@ -80,6 +84,7 @@ async function apply(
   options: UpOptions,
 ) {
   const say = (line: string) => options.json || print(`${line}\n`)
+  await sendCopies(client, stack.jobs, stack.copies)
   await settleIn(client, stack)
   const outdated = await setSecrets(client, stack)
   // An orphan may hold a port that a service with a new name needs.
@@ -113,18 +118,21 @@ async function planAnew(client: Client, given: PreparedStack['jobs'][number]): P
   return inStack((await askPlans(client, [given]))[0]!, given)
 }
 
-function planOf(plans: readonly Plan[], { orphans, gifts }: PreparedStack): string {
+function planOf(plans: readonly Plan[], { orphans, gifts, obstacles }: PreparedStack): string {
   const stopped = orphans.map(
     (id) => `${id} is stopped, since the file no longer has its service\n`,
   )
   const given = gifts.map(
     ({ volume, job }) => `${job} gets the volume ${volume.name} of ${volume.job}\n`,
   )
-  return [...plans.map(showPlan), ...stopped, ...given].join('\n')
+  const forbidden = obstacles.map((line) => `  ${line}\n`).join('')
+  const refusal =
+    forbidden && `\`starling up\` would change nothing, because of a node policy:\n${forbidden}`
+  return [...plans.map(showPlan), ...stopped, ...given, ...(refusal ? [refusal] : [])].join('\n')
 }
 
 /** Adds what only the stack knows. A plan is made before `up` sets the secrets, so it would name them as missing. */
-function inStack(plan: Plan, { whereabouts }: StackJob): Plan {
+function inStack(plan: Plan, { whereabouts, copies, service }: StackJob): Plan {
   const isOwn = (name: string) => name.includes(`${folderOf(plan.job)}/compose/`)
   const slots = plan.slots.map((slot) => {
     const { waitsFor, cause, ...withoutWait } = slot
@@ -134,7 +142,8 @@ function inStack(plan: Plan, { whereabouts }: StackJob): Plan {
     return [...secrets, ...variables].some(isOwn) ? withoutWait : slot
   })
   const waiting = slots.filter((slot) => 'waitsFor' in slot).length
-  const notes = whereabouts === undefined ? plan.notes : [whereabouts, ...plan.notes]
+  const copied = `${service} gets a copy of ${copies.join(', ')}. Run \`starling up\` again after an edit.`
+  const notes = [whereabouts ?? [], copies.length > 0 ? copied : [], plan.notes].flat()
   return { ...plan, slots, notes, allocations: { ...plan.allocations, waiting } }
 }
 
@@ -219,10 +228,10 @@ async function showPublished(client: Client, { jobs, nodes }: PreparedStack): Pr
         published.length === 0 ? [] : await client.list<Allocation>(path, { state: 'running' })
       return running.flatMap(({ node, ports }) => {
         const host = nodes.find(({ name }) => name === node)?.address ?? node
-        return published.map((port) => [
+        return published.map(({ name, bind }) => [
           service,
-          port,
-          `is at ${host}:${ports[port]}`,
+          name,
+          `is at ${bind ?? host}:${ports[name]}`,
           `on ${node}`,
         ])
       })

@@ -2,10 +2,13 @@
  * The names and networks of a stack. All services of a cluster can reach each other and the world. So networks need
  * nothing as long as they only connect. Those that keep something apart become network policies, which need the mesh.
  */
+import { check } from '../../../protocol/base/schema.ts'
 import { jobNameLabel } from '../../../protocol/network-policy/labels.ts'
 import type { NetworkRules, Peer } from '../../../protocol/records/job/network.ts'
+import { aliasSchema } from '../../../protocol/records/job/service.ts'
 import { childrenOf, type Entries, type Field, warnOf } from '../shared/field.ts'
 import { toName } from '../shared/values.ts'
+import { isLoopbackAddress } from './ports.ts'
 import { type Service, type Stack, stackLabel, unenforced } from './stack.ts'
 
 export function networkModeOf({ field }: Service): 'bridge' | 'host' | 'none' {
@@ -36,11 +39,9 @@ export function namesOf({ name, field, stack }: Service): string[] {
     return target === name ? [[link, alias] as const] : []
   })
   const isUsable = ([source, text]: readonly [Field, string | undefined]) => {
-    if (text?.includes('.'))
-      source.remark(
-        `Other services do not find ${text}, since it has a dot. They find ${toName(name)}.`,
-      )
-    return text !== undefined && text !== '' && !text.includes('.')
+    if (!text?.includes('.') || check(aliasSchema, text.toLowerCase()).ok) return Boolean(text)
+    source.remark(`Other services do not find ${text}, since it is no DNS name.`)
+    return false
   }
   const usable = [[field, name] as const, ...given, ...linked].filter(isUsable)
   return [...new Set([name, ...usable.map(([, text]) => text!)])]
@@ -83,16 +84,22 @@ function shareNetwork(a: Field, b: Field): boolean {
   return [...joinedBy(a).keys()].some((network) => joinedBy(b).has(network))
 }
 
+interface PublishedPort {
+  readonly name: string
+  readonly protocol?: string
+  readonly bind?: string
+}
+
 /** A condition on a label has at most this many values. */
 const valuesMax = 64
 
 /**
  * Returns the policy of a service, or undefined if the networks of its stack keep nothing apart. `published` are the
- * ports that everybody may reach.
+ * ports that everybody may reach, or only the programs of the node if they are bound to its loopback.
  */
 export function networkRulesOf(
   { field, stack }: Service,
-  published: readonly { readonly name: string; readonly protocol?: string }[],
+  published: readonly PublishedPort[],
 ): NetworkRules | undefined {
   if (!stack.hasMesh || field.get('network_mode')) return undefined
   const members = membersOf(stack)
@@ -115,11 +122,24 @@ export function networkRulesOf(
       folder: '*',
       match: [{ key: stackLabel, operator: 'not-in', values: [stack.project.name] }],
     })
-  const ports = published.map(({ name, protocol }) => ({
-    name,
-    ...(protocol === 'udp' && { protocol: 'udp' as const }),
-  }))
-  return { ingress: [{ peers }, ...(ports.length > 0 ? [{ ports }] : [])] }
+  const isLocal = ({ bind = '' }: PublishedPort): boolean => isLoopbackAddress(bind)
+  const rulesFor = (some: readonly PublishedPort[], from: { peers?: Peer[] }) => {
+    const ports = some.map(({ name, protocol }) => ({
+      name,
+      ...(protocol === 'udp' && { protocol: 'udp' as const }),
+    }))
+    return ports.length > 0 ? [{ ...from, ports }] : []
+  }
+  return {
+    ingress: [
+      { peers },
+      ...rulesFor(
+        published.filter((port) => !isLocal(port)),
+        {},
+      ),
+      ...rulesFor(published.filter(isLocal), { peers: [{ cidr: '127.0.0.0/8' }] }),
+    ],
+  }
 }
 
 function isExternal(network: Field): boolean {

@@ -1,4 +1,5 @@
 /** The ports that a service declares: those that it publishes on its node, and those that it only exposes. */
+import { isIP } from 'node:net'
 import { limits } from '../../../protocol/base/limits.ts'
 import type { Field } from '../shared/field.ts'
 import { type Service, unenforced } from './stack.ts'
@@ -10,6 +11,8 @@ export interface Port {
   readonly host?: number | undefined
   /** It is in `ports`, and so meant for clients outside of the stack. */
   readonly isPublished?: boolean
+  /** The only address of the node at which it is open, and the field that says so. */
+  readonly bound?: { readonly address: string; readonly field: Field } | undefined
 }
 
 interface Written {
@@ -21,20 +24,29 @@ interface Written {
 
 /** `[[ADDRESS:]PUBLISHED:]TARGET[/PROTOCOL]` */
 const shortForm =
-  /^(?:(?:(?<address>.+):)?(?<published>[\d-]*):)?(?<target>[\d-]+)(?:\/(?<protocol>\w+))?$/
+  /^(?:(?:(?<address>.*):)?(?<published>[\d-]*):)?(?<target>[\d-]+)(?:\/(?<protocol>\w+))?$/
 const allAddresses = ['', '0.0.0.0', '::', '[::]']
 
 export function declaredPorts(service: Service): Port[] {
   const [published = [], exposed = []] = ['ports', 'expose'].map((it) =>
     service.field.get(it)?.items(),
   )
-  return [...published, ...exposed].flatMap((item) => {
+  const ports = [...published, ...exposed].flatMap((item) => {
     const written = item.isMap ? longForm(item) : item.as('a port such as 8080:80', readShortForm)
     if (written === undefined) return []
-    checkAddress(service, item, written)
+    const address = addressOf(service, item, written)
+    const bound = address === undefined ? undefined : { address, field: item }
     const isPublished = published.includes(item)
-    return portsOf(item, written)?.map((port) => ({ ...port, isPublished })) ?? []
+    return portsOf(item, written)?.map((port) => ({ ...port, isPublished, bound })) ?? []
   })
+  const kept = distinctPorts(ports)
+  for (const port of ports.filter((each) => each.isPublished && !kept.includes(each))) {
+    const other = kept.find((each) => isSameInside(each, port))!
+    const [lost, taken] = [port, other].map(({ bound }) => bound?.address ?? 'all addresses')
+    const field = (port.bound ?? other.bound)?.field
+    if (lost !== taken) field!.remark(`This port opens at ${taken}, and is left out for ${lost}.`)
+  }
+  return ports
 }
 
 function readShortForm(text: string): Written | undefined {
@@ -52,13 +64,29 @@ function longForm(item: Field): Written {
   return { address, published, target, protocol }
 }
 
-function checkAddress({ stack }: Service, item: Field, { address = '' }: Written): void {
-  const isLoopback = /^(127\.|\[?::1\]?$)/.test(address)
-  if (allAddresses.includes(address) || (isLoopback && stack.isLoopback)) return
-  const what =
-    `The port cannot be restricted to ${address}, ` +
-    'since a node opens all ports at its address in the cluster.'
-  unenforced(stack, item, what, `Leave out ${address}`)
+/** Returns undefined if the port needs no restriction. */
+function addressOf({ stack }: Service, item: Field, written: Written): string | undefined {
+  if (allAddresses.includes(written.address ?? '')) return undefined
+  const address = written.address!.replace(/^\[(.*)\]$/, '$1').toLowerCase()
+  if (isIP(address) === 0) return item.refuse(`${address} must be an IP address.`)
+  return isLoopbackAddress(address) && stack.isLoopback && !stack.hasMesh ? undefined : address
+}
+
+export function isLoopbackAddress(address: string): boolean {
+  return address.startsWith('127.') || address === '::1'
+}
+
+/** Without the mesh, other services reach a port only at the address of its node. */
+export function forOtherServices({ name, stack }: Service, port: Port): Port {
+  const { bound, ...open } = port
+  if (bound === undefined || stack.hasMesh) return port
+  if (stack.isByHand) {
+    bound.field.remark('Other services reach this port only with the mesh on.')
+    return port
+  }
+  const what = `Without the mesh, the port cannot be restricted to ${bound.address}, since other services use ${name}.`
+  unenforced(stack, bound.field, what, `Run \`starling mesh on\`, leave out ${bound.address}`)
+  return open
 }
 
 function portsOf(item: Field, { published = '', target = '', protocol = 'tcp' }: Written) {
@@ -85,12 +113,16 @@ function rangeOf(text: string): number[] | undefined {
   return Array.from({ length: last - first + 1 }, (_, i) => first + i)
 }
 
+function isSameInside(a: Port, b: Port): boolean {
+  return a.container === b.container && a.protocol === b.protocol
+}
+
 /** Keeps each port of the container once for each number on the node, or once if it has no such number. */
 export function distinctPorts(ports: readonly Port[]): Port[] {
   return ports.filter(
     (port, i) =>
       !ports.some((other, k) => {
-        if (other.container !== port.container || other.protocol !== port.protocol) return false
+        if (!isSameInside(other, port)) return false
         return other.host === port.host ? k < i : port.host === undefined
       }),
   )
@@ -105,6 +137,7 @@ export function offered(ports: readonly Port[], names: readonly string[]) {
     container: port.container,
     ...(port.host !== undefined && { host: port.host }),
     ...(port.protocol === 'udp' && { protocol: 'udp' }),
+    ...(port.bound && { bind: port.bound.address }),
   }))
   const reached = named.filter((_, i) => isFirst(ports[i]!, i))
   return {

@@ -8,7 +8,7 @@ import { filesOf } from './files.ts'
 import { imageOf } from './image.ts'
 import { awaitedAs, restartPolicyOf } from './lifetime.ts'
 import { namesOf, networkModeOf } from './networks.ts'
-import { declaredPorts, distinctPorts, offered, type Port } from './ports.ts'
+import { declaredPorts, distinctPorts, forOtherServices, offered, type Port } from './ports.ts'
 import { dependenciesOf } from './project/project.ts'
 import { builtSettings, mountedSettings } from './setting-files.ts'
 import type { Service } from './stack.ts'
@@ -32,7 +32,9 @@ export function readService(service: Service) {
     commands: [...commands.map((each) => textsIn(each).join(' ')), facts?.command.join(' ') ?? ''],
     environment: new Map([...Object.entries(facts?.env ?? {}), ...environment]),
     files: [...files.map(({ text }) => text), ...builtSettings(image.build?.context)],
-    mounted: storage.mounts.flatMap(({ source }) => mountedSettings(source)),
+    mounted: [...storage.mounts, ...storage.copies].flatMap(({ source }) =>
+      mountedSettings(source),
+    ),
   }
   const network = networkModeOf(service)
   if (network !== 'bridge')
@@ -69,6 +71,10 @@ export function kindOf(service: ReadService, others: readonly ReadService[]) {
   return isNeeded || field.get('deploy') !== undefined || count !== undefined ? 'service' : 'batch'
 }
 
+function aliasesOf({ names }: ReadService): string[] {
+  return [...new Set(names.filter((each) => each.includes('.')).map((it) => it.toLowerCase()))]
+}
+
 /** A job has so many entries in `services`: one for each name and port. */
 const servicesMax = 32
 
@@ -80,16 +86,19 @@ export function reachOf(service: ReadService, others: readonly ReadService[], is
   const found: Port[] = isAlone
     ? []
     : [...called, ...exposedBy(image.name, facts), ...listenedOn(settings)]
-  const all = distinctPorts([...declared, ...found])
+  const isUsed = others.some(
+    (it) => isNamedIn(it.settings, names) || dependenciesOf(it.field).has(name),
+  )
+  const own = declared.map((port) => (isUsed ? forOtherServices(service, port) : port))
+  const all = distinctPorts([...own, ...found])
   const ports = all.slice(0, Math.max(limits.portsPerTask, distinctPorts(declared).length))
-  const { services, ...rest } = offered(ports, [...new Set(names.map(toName))])
+  const labels = names.filter((each) => each === name || !each.includes('.'))
+  const { services, ...rest } = offered(ports, [...new Set(labels.map(toName))])
+  const aliases = aliasesOf(service)
   if (services.length > servicesMax || ports.length < all.length)
     field.remark(
       `A job has ${servicesMax} pairs of a name and a port, so some of ${name} lead nowhere.`,
     )
-  const isUsed = others.some(
-    (it) => isNamedIn(it.settings, names) || dependenciesOf(it.field).has(name),
-  )
   if (!isAlone && !isBatch && ports.length === 0 && isUsed)
     field.remark(
       `No port of ${name} is known, so others cannot call it. If they do, add \`expose: [PORT]\`.`,
@@ -100,7 +109,10 @@ export function reachOf(service: ReadService, others: readonly ReadService[], is
       .remark('Each replica needs a node of its own, since it takes this port there.')
   return {
     ...rest,
-    services: services.slice(0, servicesMax),
+    services: services
+      .slice(0, servicesMax)
+      .map((each, i) => (i === 0 && aliases.length > 0 ? { ...each, aliases } : each)),
+    bound: ports.flatMap(({ bound }) => bound ?? []),
     isPublished: ports.map((it) => it.isPublished),
   }
 }

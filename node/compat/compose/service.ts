@@ -3,9 +3,11 @@ import { basename } from 'node:path'
 import { withoutPlaceholders } from '../../../protocol/records/job/placeholder.ts'
 import { pruned, toName } from '../shared/values.ts'
 import { containerOf, devicesOf, mapOf, stoppingOf } from './container.ts'
+import { artifactsOf, directoriesOf } from './copy-mounts.ts'
 import { extensionsOf, placementOf, resourcesOf, updateOf } from './deploy.ts'
 import { awaitedAs, dependenciesFor, healthOf, type Kinds } from './lifetime.ts'
 import { networkRulesOf } from './networks.ts'
+import { isLoopbackAddress } from './ports.ts'
 import { type ReadService, reachOf } from './read-service.ts'
 import { imageLabel, jobOfService, serviceLabel, stackLabel } from './stack.ts'
 
@@ -14,30 +16,34 @@ export function jobOf(service: ReadService, others: readonly ReadService[], kind
   const { name, stack, count, storage, facts } = service
   const kind = kinds.get(name)!
   const type = kind === 'batch' || kind === 'system' ? kind : undefined
-  const { ports: declared, services, isPublished } = reachOf(service, others, kind === 'batch')
+  const {
+    ports: declared,
+    services,
+    isPublished,
+    bound,
+  } = reachOf(service, others, kind === 'batch')
   // A port with a fixed number is published anyway.
   const ports = declared.map((port, i) =>
-    stack.hasMesh && isPublished[i] && port.host === undefined ? { ...port, public: true } : port,
+    stack.hasMesh && isPublished[i] && (port.host ?? port.bind) === undefined
+      ? { ...port, public: true }
+      : port,
   )
   const open = ports.filter((_, i) => isPublished[i])
   const { checks, deadlines } = healthOf(service)
   const isOnlyOne = checks.length > 0 && type !== 'system' && (count ?? 1) === 1
   const { resources, limits: most } = resourcesOf(service)
-  const devices = devicesOf(service)
-  const local = [
-    ...storage.local,
-    ...devices.map(({ field, device }) => ({ field, what: device.source })),
-  ]
+  const local = localOf(service, bound)
   const { constraints, spread } = placementOf(service)
   const task = pruned({
     name: toName(name),
-    docker: { ...dockerOf(service), devices: devices.map(({ device }) => device), limits: most },
+    docker: { ...dockerOf(service), limits: most },
     env: Object.fromEntries(
       [...service.environment].map(([key, value]) => [key, withoutPlaceholders(value)]),
     ),
     // Programs take variables such as HOST for their own settings.
     withoutEnv: ['own', 'services', 'token'],
     ...{ resources, ports, checks, ...stoppingOf(service) },
+    artifacts: storage.copies.flatMap(artifactsOf),
   })
   const own = {
     [stackLabel]: stack.project.name,
@@ -48,13 +54,13 @@ export function jobOf(service: ReadService, others: readonly ReadService[], kind
   // People look for a published port on the machine where they have said `up`.
   const isOneServer = type === undefined && (count ?? 1) === 1 && local.length === 0
   const preferred =
-    isOneServer && ports.some(({ host }) => host !== undefined) ? stack.home : undefined
+    isOneServer && ports.some(({ host, bind }) => (host ?? bind) !== undefined)
+      ? stack.home
+      : undefined
   const job = pruned({
-    ...{
-      id: jobOfService(stack.project, name),
-      type,
-      count: type === 'system' ? undefined : count,
-    },
+    id: jobOfService(stack.project, name),
+    type,
+    count: type === 'system' ? undefined : count,
     labels: { ...labelsOf(service), ...(!stack.isByHand && own) },
     ...{ tasks: [task], volumes: storage.volumes },
     // Compose leads to a container whatever its check says. Among several, the healthy ones are better.
@@ -67,13 +73,12 @@ export function jobOf(service: ReadService, others: readonly ReadService[], kind
     ...dependenciesFor(service, kinds),
     update: type === 'batch' ? undefined : { ...updateOf(service, count ?? 1), ...deadlines },
   })
-  const published = open.map((port) => port.name)
   return {
     job,
     isAtHome: home.isAtHome ?? preferred !== undefined,
     whereabouts: home.whereabouts,
-    published,
-    hasInnerPorts: published.length < ports.length,
+    published: open.map(({ name, bind }) => ({ name, bind })),
+    hasInnerPorts: open.length < ports.length,
   }
 }
 
@@ -85,16 +90,29 @@ function dockerOf(service: ReadService) {
     pull: facts?.archive === undefined ? image.pull : undefined,
     network: network === 'bridge' ? undefined : network,
     ...containerOf(service),
+    devices: devicesOf(service).map(({ device }) => device),
     volumes: storage.seen,
     ...{ mounts: storage.mounts, tmpfs: storage.tmpfs },
-    directories: files.map(({ target, text, mode }) => {
-      const name = basename(target)
-      return { target, subPath: name, files: [pruned({ as: name, text, mode })] }
-    }),
+    directories: [
+      ...files.map(({ target, text, mode }) => {
+        const name = basename(target)
+        return { target, subPath: name, files: [pruned({ as: name, text, mode })] }
+      }),
+      ...storage.copies.flatMap((each) => directoriesOf(each, service.stack.project)),
+    ],
   }
 }
 
 type Local = ReadService['storage']['local']
+
+function localOf(service: ReadService, bound: ReturnType<typeof reachOf>['bound']): Local {
+  const addresses = bound.filter(({ address }) => !isLoopbackAddress(address))
+  return [
+    ...service.storage.local,
+    ...devicesOf(service).map(({ field, device }) => ({ field, what: device.source })),
+    ...addresses.map(({ field, address }) => ({ field, what: `the address ${address}` })),
+  ]
+}
 
 /**
  * Returns the constraint that keeps the service where its data is, and a sentence about it for the plan. A node that

@@ -2,6 +2,7 @@
 import type { ImageFacts } from '../../tasks/runtime/runtime.ts'
 import type { Entries, Field } from '../shared/field.ts'
 import { toName } from '../shared/values.ts'
+import type { Copy, Staying } from './copy-archive.ts'
 import type { Project } from './project/project.ts'
 
 /** What somebody has found out about the cluster. `convert` has none, and leaves all of it out. */
@@ -10,6 +11,8 @@ export interface Surroundings {
   readonly images?: ReadonlyMap<string, KnownImage>
   /** The node that has the host paths of the stack, and the volumes that its services share. */
   readonly home?: string | undefined
+  /** By absolute path: what travels with the jobs that mount it, or why it does not. */
+  readonly copies?: ReadonlyMap<string, Copy | Staying>
   /** The volumes of the engine that the stack has there already. */
   readonly engineVolumes?: readonly string[]
   /** All nodes are on the loopback of one machine, so no port is open to others. */

@@ -3,6 +3,7 @@ import { misspelt } from '../../../protocol/base/nearest.ts'
 import type { Conversion, ConvertedJob, Note } from '../shared/conversion.ts'
 import { childrenOf, type Field, notesIn } from '../shared/field.ts'
 import { requireValid, toName } from '../shared/values.ts'
+import { secretsOf } from './copy-mounts.ts'
 import type { WantedImage } from './image.ts'
 import { checkNetworks } from './networks.ts'
 import { dependenciesOf, type Project } from './project/project.ts'
@@ -21,8 +22,10 @@ export interface StackJob extends ConvertedJob {
   readonly isAtHome: boolean
   /** Where its host paths and shared volumes are, for a person. Undefined if it has none. */
   readonly whereabouts: string | undefined
-  /** The names of the ports that are meant for clients outside of the stack. */
-  readonly published: readonly string[]
+  /** The paths of the project that travel with it. */
+  readonly copies: readonly string[]
+  /** The ports that are meant for clients outside of the stack. */
+  readonly published: readonly { readonly name: string; readonly bind: string | undefined }[]
   readonly hasInnerPorts: boolean
   /** The volumes that it has in the engine of its node, and that belong to the stack. */
   readonly engineVolumes: readonly string[]
@@ -51,7 +54,7 @@ export function translateStack(project: Project, around: Surroundings = {}): Tra
 }
 
 function toStackJob(
-  { name, field, image, files, storage }: ReadService,
+  { name, field, image, files, storage, stack }: ReadService,
   made: ReturnType<typeof jobOf>,
 ): StackJob {
   acceptExtensions(field)
@@ -65,7 +68,11 @@ function toStackJob(
       image,
       engineVolumes: storage.engineVolumes,
     },
-    secrets: new Map(files.flatMap(({ secret }) => (secret ? [[secret.name, secret.value]] : []))),
+    secrets: new Map([
+      ...files.flatMap(({ secret }) => (secret ? [[secret.name, secret.value] as const] : [])),
+      ...storage.copies.flatMap((each) => secretsOf(each, stack.project)),
+    ]),
+    copies: [...new Set(storage.copies.map(({ source }) => source))],
     hostPaths: storage.mounts.filter(({ source }) => source.startsWith('/')),
   }
 }

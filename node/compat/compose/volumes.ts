@@ -6,7 +6,9 @@
 import { posix } from 'node:path'
 import { childrenOf, type Field } from '../shared/field.ts'
 import { mibOf, pruned, toMib, toName } from '../shared/values.ts'
+import type { MountedCopy } from './copy-mounts.ts'
 import { pathIn } from './project/documents.ts'
+import type { Project } from './project/project.ts'
 import { type Service, type Stack, unenforced } from './stack.ts'
 
 /** A Compose file names no size. So much is kept free for a volume, which may grow as long as its disk has room. */
@@ -29,6 +31,7 @@ interface Mount {
   /** A new volume does not get the files of the image. */
   readonly isLeftEmpty?: boolean | undefined
   readonly size?: number | undefined
+  readonly noExec?: boolean
 }
 
 export interface Storage {
@@ -38,6 +41,8 @@ export interface Storage {
   readonly seen: object[]
   readonly mounts: { source: string; target: string; create?: boolean }[]
   readonly tmpfs: object[]
+  /** The paths of the project that travel with the job. */
+  readonly copies: MountedCopy[]
   /** What is only on one node, each with the field that names it. */
   readonly local: { field: Field; what: string }[]
   /** The volumes of the engine that belong to the stack. */
@@ -46,7 +51,13 @@ export interface Storage {
 
 export function storageOf(service: Service, isReplicated: boolean): Storage {
   const storage: Storage = {
-    ...{ volumes: [], seen: [], mounts: [], tmpfs: [], local: [], engineVolumes: [] },
+    volumes: [],
+    seen: [],
+    mounts: [],
+    tmpfs: [],
+    copies: [],
+    local: [],
+    engineVolumes: [],
   }
   service.field
     .get('volumes_from')
@@ -58,9 +69,9 @@ export function storageOf(service: Service, isReplicated: boolean): Storage {
       .map((each) => readTmpfs(service.stack, each)) ?? []
   const written = [...mountsOf(service.field), ...inMemory]
   for (const mount of [...written, ...ofImage(service, written)]) {
-    const { type, source, target, size = tmpfsMib } = mount
-    if (type === 'tmpfs') storage.tmpfs.push({ target, size })
-    else if (type === 'bind') addHostPath(storage, mount)
+    const { type, source, target, size = tmpfsMib, noExec } = mount
+    if (type === 'tmpfs') storage.tmpfs.push({ target, size, ...(noExec && { noExec }) })
+    else if (type === 'bind') addBind(storage, mount, service.stack)
     else if (source === '') addOwnVolume(storage, mount, toName(`at${target}`))
     else addNamedVolume(storage, mount, service, isReplicated)
   }
@@ -118,16 +129,54 @@ function readTmpfs(stack: Stack, field: Field): Mount {
   const [target = '', options = ''] = field.text()?.split(':') ?? []
   const size = toMib(/(?:^|,)size=([^,]*)/.exec(options)?.[1] ?? '')
   for (const option of options.split(','))
-    if (option === 'noexec' || option === 'ro')
+    if (option === 'ro')
       unenforced(
         stack,
         field,
         `A tmpfs cannot be mounted with ${option} here.`,
         'Leave out that option',
       )
-    else if (!/^(size=.*|rw|exec|nosuid|nodev|)$/.test(option))
+    else if (!/^(size=.*|rw|exec|noexec|nosuid|nodev|)$/.test(option))
       field.remark(`The option ${option} is left out.`)
-  return { field, type: 'tmpfs', source: '', target, size }
+  return {
+    field,
+    type: 'tmpfs',
+    source: '',
+    target,
+    size,
+    noExec: options.split(',').includes('noexec'),
+  }
+}
+
+function addBind(storage: Storage, mount: Mount, { copies }: Stack): void {
+  const { field, source, target, readOnly } = mount
+  const copy = readOnly ? copies?.get(source) : undefined
+  if (copy === undefined || 'staysBecause' in copy) {
+    if (copy) field.remark(`This path does not travel with the job, because ${copy.staysBecause}.`)
+    addHostPath(storage, mount)
+    return
+  }
+  if (copy.hasRepository) field.remark('The copy that travels with the job has no .git.')
+  storage.copies.push({ source, target, copy })
+}
+
+export interface HostPath {
+  readonly source: string
+  readonly readOnly: boolean
+}
+
+/** Returns the host paths of all services, also of other profiles, with those that are behind a named volume. */
+export function hostPathsOf({ document }: Project): (HostPath & { readonly service: string })[] {
+  const whole = document.copy()
+  return [...whole.get('services')!.entries()].flatMap(([service, field]) =>
+    mountsOf(field).flatMap(({ type, source, readOnly = false }) => {
+      if (type === 'bind') return [{ service, source, readOnly }]
+      const declared = whole.get('volumes')?.entries().get(source)
+      const device = declared && readVolume(declared).device
+      // Others may write to a volume, so it never becomes a copy.
+      return device ? [{ service, source: pathIn(declared, device), readOnly: false }] : []
+    }),
+  )
 }
 
 function addHostPath(storage: Storage, { field, source, target, readOnly, create }: Mount): void {

@@ -24,6 +24,8 @@ export interface ProjectOptions {
 export interface Project {
   /** The name that Docker Compose would give the project. */
   readonly name: string
+  /** The directory of its first file. */
+  readonly directory: string
   readonly document: Field
   readonly variables: Variables
   /** The services that the profiles allow. */
@@ -68,7 +70,8 @@ export function projectIn(
   const variables = new Map(given).set('COMPOSE_PROJECT_NAME', name)
   const document = readDocuments({ ...sources, variables })
   const profiles = options.profiles ?? variables.get('COMPOSE_PROFILES')?.match(/[^\s,]+/g) ?? []
-  return { name, document, variables, ...choose(document, profiles, options.services ?? []) }
+  const chosen = choose(document, profiles, options.services ?? [])
+  return { name, directory, document, variables, ...chosen }
 }
 
 export function projectName(text: string): string {

@@ -108,7 +108,7 @@ const refusals: [fields: string, path: string, text: RegExp][] = [
   ['depends_on: [a]', 'depends_on[0]', /a → a/],
   ['read_only: maybe', 'read_only', /true or false/],
   ['security_opt: ["seccomp=strict.json"]', 'security_opt[0]', /--unrestricted/],
-  ['tmpfs: ["/tmp:noexec"]', 'tmpfs[0]', /--unrestricted/],
+  ['tmpfs: ["/tmp:ro"]', 'tmpfs[0]', /--unrestricted/],
   ['extends: a', 'extends', /in a cycle/],
   ['cap_add: [FLY]', '', /not translate to a valid job.*capabilities.add/],
 ]
@@ -287,7 +287,10 @@ stacks('networks and addresses are refused only where they keep something apart'
     ['networks: [n, closed]', 'networks: [m, closed]', {}, false],
     ['networks: [n, closed]', 'networks: [closed]', {}, true],
     ['networks: [closed]', 'networks: [m]', { isUnrestricted: true }, false],
-    ['ports: ["[::1]:80:80"]', '', {}, true],
+    ['ports: ["[::1]:80:80"]', '', {}, false],
+    ['ports: ["[::1]:80:80"]', 'depends_on: [a]', {}, true],
+    ['ports: ["[::1]:80:80"]', 'depends_on: [a]', { hasMesh: true }, false],
+    ['ports: ["localhost:80:80"]', '', { hasMesh: true }, true],
     ['ports: ["127.0.0.1:80:80"]', '', { isLoopback: true }, false],
     ['ports: ["0.0.0.0:80:80"]', '', {}, false],
   ]
@@ -320,6 +323,31 @@ stacks('with the mesh, networks that keep something apart become policies', () =
   )
   const { network } = jobOf('networks: [closed]', 'networks: [m, closed]')
   assert.equal(network, { ingress: [only('a', 'b')], egress: [only('a', 'b')] })
+})
+
+stacks('ports keep their addresses, and names their dots', () => {
+  const { jobs, notes } = translated(
+    `services:
+      a.b:
+        image: a
+        hostname: Mail.Example.com
+        tmpfs: ['/tmp:noexec']
+        ports: ['\${BIND:-}:80:80', '127.0.0.1::81', '192.0.2.1:82:82', '[::1]:82:82']`,
+    { hasMesh: true },
+  )
+  const { job } = jobs[0]!
+  assert.equal(at(job, 'tasks.0.ports'), [
+    { name: 'tcp-80', container: 80, host: 80 },
+    { name: 'tcp-81', container: 81, bind: '127.0.0.1' },
+    { name: 'tcp-82', container: 82, host: 82, bind: '192.0.2.1' },
+  ])
+  assert.equal(at(job, 'services.0.aliases'), ['a.b', 'mail.example.com'])
+  assert.is(at(job, 'constraints.0.value'), 'n1')
+  assert.is(at(job, 'tasks.0.docker.tmpfs.0.noExec'), true)
+  assert.equal(
+    notes.map(({ text }) => text),
+    ['This port opens at 192.0.2.1, and is left out for ::1.'],
+  )
 })
 
 stacks.run()
