@@ -28,3 +28,7 @@ export function inherited(
 export function pairsIn(within: Field | undefined, type: string): [string, Field][] {
   return blocks(within, type).flatMap((each) => [...each.entries()])
 }
+
+export function isContainer(task: Field): boolean {
+  return ['docker', 'podman'].includes(task.get('driver')?.text() ?? '')
+}

@@ -1,6 +1,11 @@
 /** Turns a Nomad job, in HCL or in the JSON of its API, into jobs: one for each of its groups. */
 import { resolve } from 'node:path'
+import { check } from '../../../protocol/base/schema.ts'
+import { normalizeJob } from '../../../protocol/input/job.ts'
+import type { Input } from '../../../protocol/input/normalize.ts'
 import { EncodingError } from '../../../protocol/input/text.ts'
+import { scheduleIssues } from '../../../protocol/placement/timetable/timetable.ts'
+import { jobSchema } from '../../../protocol/records/job/job.ts'
 import { readTextFile, TooLarge } from '../../base/decode-text.ts'
 import { type Conversion, UnreadableFile } from '../shared/conversion.ts'
 import { Field, notesIn } from '../shared/field.ts'
@@ -31,11 +36,34 @@ export function convertNomad(source: NomadSource): Conversion {
     const id = groups.length === 1 ? name : `${name}-${toName(labelOf(group))}`
     labelOf(group)
     const made = jobOfGroup(job, group, id)
-    if (!notesIn(group).some(({ isRefusal }) => isRefusal)) requireValid(made, group)
+    requireSubmittable(withChecksums(made), group)
     return { job: made, notes: notesIn(group) }
   })
   const ofGroups = new Set(jobs.flatMap(({ notes }) => notes))
   return { jobs, notes: notesIn(job).filter((note) => !ofGroups.has(note)) }
+}
+
+/** `starling run` checks more than the schema does. */
+function requireSubmittable(job: object, group: Field): void {
+  requireValid(job, group)
+  const [read, normalized] = [check(jobSchema, job), normalizeJob(job as Input)]
+  const { schedule, parameters } = read.ok ? read.value : {}
+  const ofSchedule = schedule ? scheduleIssues(schedule, Date.now(), parameters !== undefined) : []
+  const issues = [
+    ...(normalized.ok ? [] : normalized.issues),
+    ...ofSchedule.map(({ path, message }) => ({ path: `schedule.${path}`, message })),
+  ]
+  for (const { path, message } of issues)
+    group.remark(`This does not translate to a valid job: its ${path} ${message}.`, true)
+}
+
+/** An artifact without a checksum has its own note, which must not hide other faults. */
+function withChecksums(job: object): object {
+  return JSON.parse(JSON.stringify(job), (name, value) =>
+    name === 'artifacts' && Array.isArray(value)
+      ? value.map((each) => ({ sha256: '0'.repeat(64), ...each }))
+      : value,
+  )
 }
 
 function fromJson(source: NomadSource): Field {

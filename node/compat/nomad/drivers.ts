@@ -1,19 +1,37 @@
 /** The `config` of a task, by its driver: a container or a process. */
-import { withoutPlaceholders } from '../../../protocol/records/job/placeholder.ts'
 import type { Field } from '../shared/field.ts'
-import { blocks } from './blocks.ts'
-import { filledIn, type TaskPlace } from './runtime-values.ts'
+import { block, blocks, pairsIn } from './blocks.ts'
+import { filledIn, fixedText, scriptOf, type TaskPlace } from './runtime-values.ts'
 
-/** Starling fills nothing into a script, so the script keeps its variables and finds them in its environment. */
-function commandOf(fields: readonly (Field | undefined)[], place: TaskPlace): string[] {
+/** The task's variables, to which a script adds those that it needs. */
+type Environment = Map<string, string>
+
+/** `before` are the words that come earlier on the command line. */
+export function commandOf(
+  fields: readonly (Field | undefined)[],
+  place: TaskPlace,
+  env: Environment,
+  before: readonly string[] = [],
+): string[] {
   const words = fields.flatMap((each) => each?.items() ?? [])
-  const isScript = (i: number) => /^-[a-z]*c$/.test(words[i - 1]?.text() ?? '')
+  const line = [...before, ...words.map((word) => word.text() ?? '')]
+  // If the line begins with an option, the program is that of the image.
+  const hasShell = (at: number): boolean =>
+    line[0]!.startsWith('-')
+      ? at === 1
+      : line.slice(0, at).some((word) => /(^|\/)(ba|da|a|z)?sh$/.test(word))
+  const isScript = (at: number): boolean => /^-[a-z]*c$/.test(line[at - 1] ?? '') && hasShell(at)
   return words.map((word, i) =>
-    isScript(i) ? withoutPlaceholders(word.text() ?? '') : filledIn(word, place),
+    isScript(before.length + i) ? scriptOf(word, place, env) : filledIn(word, place),
   )
 }
 
-export function processOf(driver: Field, config: Field | undefined, place: TaskPlace) {
+export function processOf(
+  driver: Field,
+  config: Field | undefined,
+  place: TaskPlace,
+  env: Environment,
+) {
   const get = (name: string) => config?.get(name)
   const name = driver.text()
   if (name === 'exec' || name === 'java')
@@ -24,19 +42,17 @@ export function processOf(driver: Field, config: Field | undefined, place: TaskP
     driver.refuse(
       'Starling runs only containers and processes. Write the command that starts this task.',
     )
-  const directory = get('work_dir')?.text()
-  if (name !== 'java')
-    return { command: commandOf([get('command'), get('args')], place), directory }
+  const directory = get('work_dir') && fixedText(get('work_dir')!, place)
+  const words = (...fields: (Field | undefined)[]): string[] => commandOf(fields, place, env)
+  if (name !== 'java') return { command: words(get('command'), get('args')), directory }
   const main = get('jar_path') ? ['-jar'] : get('class_path') ? ['-cp'] : []
-  const rest = commandOf([get('jar_path') ?? get('class_path'), get('class'), get('args')], place)
-  return {
-    command: ['java', ...commandOf([get('jvm_options')], place), ...main, ...rest],
-    directory,
-  }
+  const rest = words(get('jar_path') ?? get('class_path'), get('class'), get('args'))
+  return { command: ['java', ...words(get('jvm_options')), ...main, ...rest], directory }
 }
 
-export function containerOf(config: Field | undefined, place: TaskPlace) {
+export function containerOf(config: Field | undefined, place: TaskPlace, env: Environment) {
   const get = (name: string) => config?.get(name)
+  const fixed = (name: string) => get(name) && fixedText(get(name)!, place)
   const capabilities = (name: string) =>
     get(name)
       ?.texts()
@@ -48,51 +64,98 @@ export function containerOf(config: Field | undefined, place: TaskPlace) {
   get('auth')?.warn(
     'The login is left out. Write `credentials` with a secret, or run `docker login` on the nodes.',
   )
-  get('security_opt')?.refuse('These options are left out. A job has only `noNewPrivileges`.')
-  const mode = get('network_mode')?.text() ?? 'bridge'
-  const network = ['host', 'none'].includes(mode) ? mode : undefined
-  if (network === undefined && mode !== 'bridge')
-    get('network_mode')!.warn('The container is in the default network.')
+  const entrypoint = commandOf([get('entrypoint')], place, env)
+  const shmBytes = get('shm_size')?.number()
   return {
-    image: get('image') && filledIn(get('image')!, place),
-    entrypoint: commandOf([get('entrypoint')], place),
-    args: commandOf([get('command'), get('args')], place),
-    directory: get('work_dir')?.text(),
+    image: fixed('image')?.replace(/^(docker|https?):\/\//, ''),
+    entrypoint,
+    args: commandOf([get('command'), get('args')], place, env, entrypoint),
+    directory: fixed('work_dir') ?? fixed('working_dir'),
     hostname: get('hostname') && filledIn(get('hostname')!, place),
-    network,
+    network: networkOf(get('network_mode')),
     readOnly: get('readonly_rootfs')?.flag(),
     pull: get('force_pull')?.flag() ? 'always' : undefined,
     capabilities: { add: capabilities('cap_add'), drop: capabilities('cap_drop') },
+    noNewPrivileges: forbidsPrivileges(blocks(config, 'security_opt')) || undefined,
+    sysctls: Object.fromEntries(pairsIn(config, 'sysctl').map(([name, it]) => [name, it.text()])),
+    ulimits: Object.fromEntries(
+      pairsIn(config, 'ulimit').map(([name, it]) => [name, ulimitOf(it)]),
+    ),
+    shmSize: shmBytes ? Math.ceil(shmBytes / 2 ** 20) : undefined,
+    devices: blocks(config, 'devices').map(deviceOf),
+  }
+}
+
+/** ports.ts reads the modes by which a container joins another one. */
+function networkOf(field: Field | undefined): string | undefined {
+  const mode = field?.text() ?? 'bridge'
+  if (mode === 'host') field!.remark('Nodes need `--host-network allow` for this.')
+  if (mode === 'host' || mode === 'none') return mode
+  if (!/^(bridge$|default$|container:|task:)/.test(mode))
+    field!.warn('The container does not join this Docker network. It finds services by name.')
+  return undefined
+}
+
+function forbidsPrivileges(options: readonly Field[]): boolean {
+  const forbids = (option: Field): boolean =>
+    /^no-new-privileges([:=]true)?$/.test(option.text() ?? '')
+  for (const option of options.filter((each) => !forbids(each)))
+    if (/[:=](unconfined|disable)$/.test(option.text() ?? ''))
+      option.warn('The container stays confined, as all others are.')
+    else option.refuse('This option is left out. A job has only `noNewPrivileges`.')
+  return options.some(forbids)
+}
+
+function ulimitOf(field: Field) {
+  return field.as('a number, or SOFT:HARD', (text) => {
+    const [, soft, hard] = /^(-?\d+)(?::(-?\d+))?$/.exec(text) ?? []
+    if (soft === undefined) return undefined
+    return hard === undefined ? Number(soft) : { soft: Number(soft), hard: Number(hard) }
+  })
+}
+
+function deviceOf(field: Field) {
+  const [source, target, permissions = 'rw'] = field.isMap
+    ? ['host_path', 'container_path', 'cgroup_permissions'].map((name) => field.get(name)?.text())
+    : (field.text()?.split(':') ?? [])
+  return {
+    source,
+    ...(target && { target }),
+    ...(!permissions.includes('w') && { readOnly: true }),
   }
 }
 
 export interface Bind {
   readonly field: Field
+  /** `inner` is in the directory of the task, and `outer` is a host path or a volume of the engine. */
+  readonly kind: 'inner' | 'outer' | 'tmpfs'
+  /** As they are written. */
   readonly source: string
   readonly target: string
   readonly readOnly: boolean
 }
 
-/** A source that does not begin with a slash is in the directory of the task, or a volume of the engine. */
-export function bindsOf(config: Field | undefined): (Bind & { isVolume: boolean })[] {
-  const short = blocks(config, 'volumes').map((field) => {
+export function bindsOf(config: Field | undefined): Bind[] {
+  const kindOf = (source: string) => (source.startsWith('/') ? 'outer' : 'inner')
+  const driver = config?.get('volume_driver')
+  if (driver && driver.text() !== 'local')
+    driver.refuse('Starling creates only plain volumes. Create these with `docker volume create`.')
+  const short = blocks(config, 'volumes').map((field): Bind => {
     const [source = '', target = '', options = ''] = field.text()?.split(':') ?? []
-    return { field, source, target, readOnly: options.split(',').includes('ro'), isVolume: false }
+    const kind = driver && !source.includes('/') ? 'outer' : kindOf(source)
+    return { field, kind, source, target, readOnly: options.split(',').includes('ro') }
   })
-  const long = [...blocks(config, 'mount'), ...blocks(config, 'mounts')].flatMap((field) => {
+  const long = [...blocks(config, 'mount'), ...blocks(config, 'mounts')].map((field): Bind => {
     const [type, source = '', target = ''] = ['type', 'source', 'target'].map((it) =>
       field.get(it)?.text(),
     )
-    if (type === 'tmpfs') return field.warn('Write this as `docker.tmpfs`.') ?? []
-    return [
-      {
-        field,
-        source,
-        target,
-        readOnly: field.get('readonly')?.flag() ?? false,
-        isVolume: type !== 'bind',
-      },
-    ]
+    const kind = type === 'tmpfs' ? type : type === 'bind' ? kindOf(source) : 'outer'
+    return { field, kind, source, target, readOnly: field.get('readonly')?.flag() ?? false }
   })
   return [...short, ...long]
+}
+
+export function tmpfsOf({ field, target }: Bind) {
+  const bytes = block(field, 'tmpfs_options')?.get('size')?.number()
+  return { target, ...(bytes && { size: Math.ceil(bytes / 2 ** 20) }) }
 }

@@ -1,10 +1,15 @@
 /** A group of a Nomad job as a job of Starling: its tasks run together, and it has a count of its own. */
-import type { Field } from '../shared/field.ts'
+import { namedLabels } from '../../../protocol/records/job/placeholder.ts'
+import { type Field, textsIn } from '../shared/field.ts'
 import { durationOf, pruned, toName } from '../shared/values.ts'
 import { block, blocks, inherited, labelOf, pairsIn } from './blocks.ts'
 import { placementOf } from './placement.ts'
-import { serviceOf } from './services.ts'
-import { isContainer, roleOf, taskOf } from './task.ts'
+import { portsOfGroup, sharedNetworkOf } from './ports.ts'
+import type { TaskPlace } from './runtime-values.ts'
+import { serviceOf, withListenPorts } from './services.ts'
+import { metaOf, placeOfTask, taskOf } from './task.ts'
+import { allocVolume } from './task-directory.ts'
+import { readsVault } from './templates.ts'
 
 /** Nomad keeps the size of a volume elsewhere. */
 const volumeMib = 1024
@@ -16,6 +21,14 @@ export function jobOfGroup(job: Field, group: Field, id: string) {
   const meta = new Map(pairs.map(([name, each]) => [name, each.text() ?? '']))
   const parameters = parametersOf(block(job, 'parameterized'))
   const count = group.get('count')?.number()
+  const made = tasksOf(job, group, id)
+  const placement = placementOf([job, group, ...tasks])
+  checkVault(
+    job,
+    [job, ...blocks(job, 'group')].flatMap((each) => blocks(each, 'task')),
+  )
+  checkVault(group, tasks)
+  for (const task of tasks) checkVault(task, [task])
   return pruned({
     ...{
       id,
@@ -25,9 +38,9 @@ export function jobOfGroup(job: Field, group: Field, id: string) {
     },
     autoscale: autoscaleOf(block(group, 'scaling'), count),
     labels: Object.fromEntries(meta),
-    ...tasksOf(group, id, { meta, parameters: parameters?.required ?? [] }),
-    volumes: blocks(group, 'volume').map(volumeOf),
-    ...placementOf([job, group, ...tasks]),
+    ...made,
+    ...placement,
+    constraints: [...placement.constraints, ...labelConstraintsOf(made.tasks)],
     restart: restartOf([...tasks, group].map((each) => block(each, 'restart'))),
     update: type === 'batch' ? undefined : updateOf([block(group, 'update'), block(job, 'update')]),
     lostAfter: durationOf(
@@ -49,49 +62,92 @@ function typeOf(job: Field) {
   return 'batch'
 }
 
-/** A port belongs to one task here: the one whose `config` names it, or else the first main task. */
-function tasksOf(
-  group: Field,
-  id: string,
-  known: { meta: Map<string, string>; parameters: string[] },
-) {
-  const tasks = blocks(group, 'task')
-  const network = block(group, 'network')
-  const mode = network?.get('mode')?.text() ?? 'host'
-  if (mode !== 'host' && mode !== 'bridge')
-    network!.get('mode')!.refuse('Write `docker.network` for this mode.')
-  // Before Nomad 0.12 each task had its ports among its resources.
-  const ofTasks = tasks.map((task) => blocks(block(block(task, 'resources'), 'network'), 'port'))
-  const ports = [...blocks(network, 'port'), ...ofTasks.flat()]
-  const main = tasks.find((task) => roleOf(task) === undefined)
-  const claims = tasks.map((task, i) => [
-    ...(block(task, 'config')?.get('ports')?.texts() ?? []),
-    ...ofTasks[i]!.map(labelOf),
+function placeOfGroup(job: Field, group: Field, id: string, main: Field | undefined): TaskPlace {
+  const { required = [], optional = [] } = parametersOf(block(job, 'parameterized')) ?? {}
+  const known = new Map([
+    ...metaOf(job),
+    ...metaOf(group),
+    ['NOMAD_JOB_ID', labelOf(job)],
+    ['NOMAD_JOB_NAME', job.get('name')?.text() ?? labelOf(job)],
+    ['NOMAD_GROUP_NAME', labelOf(group)],
+    ['NOMAD_ALLOC_NAME', `${labelOf(job)}.${labelOf(group)}[{starling.slot}]`],
+    ['NOMAD_NAMESPACE', job.get('namespace')?.text() ?? 'default'],
+    ['NOMAD_REGION', job.get('region')?.text() ?? 'global'],
   ])
-  const ownerOf = (port: string) => tasks.find((_, i) => claims[i]!.includes(port)) ?? main
-  const services = [group, ...tasks]
-    .flatMap((each) => blocks(each, 'service'))
-    .flatMap((each) => serviceOf(each, ports.map(labelOf), id.split('/').at(-1)!) ?? [])
-  const checksOf = (task: Field) =>
-    services
-      .flatMap(({ checks }) => checks)
-      .filter((it) =>
-        'command' in it.check && it.task ? it.task === labelOf(task) : ownerOf(it.port) === task,
-      )
-  const shared = {
-    ...known,
-    isGroupNetwork: mode === 'bridge' && tasks.filter(isContainer).length > 1,
-    stopDelay: durationOf(group.get('shutdown_delay')),
+  return {
+    task: undefined,
+    isContainer: false,
+    ports: portsOfGroup(group, main),
+    known,
+    parameters: { required, optional },
+    folder: id.slice(0, id.lastIndexOf('/') + 1),
+    env: new Map(),
+    fromTemplates: [],
   }
+}
+
+function tasksOf(job: Field, group: Field, id: string) {
+  const tasks = blocks(group, 'task')
+  const main = tasks.find((task) => block(task, 'lifecycle') === undefined) ?? tasks.at(-1)
+  const outer = placeOfGroup(job, group, id, main)
+  const places = tasks.map((task) => placeOfTask(task, group, outer))
+  const offered = [outer, ...places].flatMap((place) =>
+    blocks(place.task ?? group, 'service').flatMap((each) => serviceOf(each, place, tasks) ?? []),
+  )
+  const checks = offered.flatMap((each) => each.checks)
+  const sharing = sharedNetworkOf(group)
+  const stopDelay = durationOf(group.get('shutdown_delay'))
   const disk = block(group, 'ephemeral_disk')?.get('size')?.number()
-  const made = tasks.map((task) =>
-    taskOf(task, {
-      ...{ ...shared, disk: task === main ? disk : undefined },
-      ports: ports.filter((port) => ownerOf(labelOf(port)) === task),
-      checks: checksOf(task).map(({ check }) => check),
+  const made = tasks.map((task, i) =>
+    taskOf(task, places[i]!, {
+      group,
+      main,
+      checks: checks.filter((each) => each.task === task).map(({ check }) => check),
+      isGroupNetwork: sharing.has(task),
+      stopDelay,
+      disk: task === main ? disk : undefined,
     }),
   )
-  return { tasks: made, services: services.map(({ service }) => service) }
+  const hasAlloc = made.some(
+    ({ task }) =>
+      task.docker?.volumes?.some(({ name }) => name === allocVolume.name) ||
+      JSON.stringify(task).includes(`{starling.volume.${allocVolume.name}}`),
+  )
+  const volumes = [
+    ...blocks(group, 'volume').map(volumeOf),
+    ...(hasAlloc ? [allocVolume] : []),
+    ...made.flatMap((each) => each.volumes),
+  ]
+  // A container that lists no volumes would mount all of them.
+  const closed = made.map(({ task }) =>
+    task.docker && volumes.length > 0
+      ? { ...task, docker: { ...task.docker, volumes: task.docker.volumes ?? [] } }
+      : task,
+  )
+  return { tasks: closed, services: withListenPorts(offered), volumes }
+}
+
+/** A template gets its secrets from Starling. A program that asks Vault itself has no token. */
+function checkVault(level: Field, tasks: readonly Field[]): void {
+  const asksItself = tasks.some((task) =>
+    textsIn(task).some((it) => /VAULT_TOKEN|vault_token/.test(it)),
+  )
+  if (tasks.some(readsVault) && !asksItself)
+    level
+      .get('vault')
+      ?.warn('Templates get secrets of Starling instead, and the task gets no Vault token.')
+  else
+    level
+      .get('vault')
+      ?.refuse(
+        'Starling has no Vault. Set secrets with `starling secret set`, and name them in `env`.',
+      )
+}
+
+/** A node without one of the labels that the tasks name could not start them. */
+function labelConstraintsOf(tasks: readonly object[]) {
+  const labels = new Set(tasks.flatMap(namedLabels))
+  return [...labels].map((name) => ({ attribute: `label.${name}`, operator: 'like', value: '*' }))
 }
 
 /** Other checks than these stay unread, and so get a note. */
@@ -150,18 +206,24 @@ function updateOf(levels: readonly (Field | undefined)[]) {
 function scheduleOf(periodic: Field | undefined) {
   const [first, ...others] = ['cron', 'crons'].flatMap((name) => blocks(periodic, name))
   for (const each of others) each.refuse('A job has one `cron`. Make another job for this one.')
+  if (/^(\S+\s+){5,6}(?!\*$)\S+$/.test(first?.text()?.trim() ?? ''))
+    first!.refuse('A schedule has no field for the year. Leave it out.')
   const enabled = periodic?.get('enabled')
   if (enabled?.flag() === false) enabled.warn('The schedule runs until you run `starling pause`.')
   return {
-    // Nomad takes a sixth field for the year. With seven, the first is the second.
-    cron: first
-      ?.text()
-      ?.replace(/^((?:\S+ +){4,5}?\S+) +\*$/, (all, rest) =>
-        all.split(/ +/).length > 5 ? rest : all,
-      ),
+    cron: cronOf(first?.text()),
     timezone: periodic?.get('time_zone')?.text(),
     concurrency: periodic?.get('prohibit_overlap')?.flag() ? 'forbid' : undefined,
   }
+}
+
+/** Nomad takes a sixth field for the year. With seven, the first is the second. `5/10` counts up from 5. */
+function cronOf(written: string | undefined): string | undefined {
+  const all = written?.trim().split(/\s+/) ?? []
+  if (all.length < 5) return written
+  const fields = all.length > 5 && all.at(-1) === '*' ? all.slice(0, -1) : all
+  const lasts = [59, 59, 23, 31, 12, 6].slice(-fields.length)
+  return fields.map((field, i) => field.replace(/(?<=^|,)(\d+)\//g, `$1-${lasts[i]}/`)).join(' ')
 }
 
 function parametersOf(parameterized: Field | undefined) {

@@ -25,6 +25,8 @@ const quoted =
 const hereDocument = /<<(-?)([\w-]+)\r?\n((?:[^\n]*\n)*?)[ \t]*\2[ \t]*(?=\r?\n|$)/y
 const literal = /-?\d+(\.\d+)?(?![\w.])|(true|false|null)(?![\w.-])/y
 const reference = /(?:var|local)\.[\w.-]+|file\("[^"\n]*"\)/y
+/** Nomad reads these without quotes, too. */
+const runtimeName = /(?:attr|node|meta)\.[\w.-]+|NOMAD_[\w-]+/y
 const escapes: { readonly [letter: string]: string } = { n: '\n', r: '\r', t: '\t' }
 
 /** Throws an UnreadableFile if the text is no HCL. */
@@ -107,6 +109,8 @@ class HclReader {
     if (lines !== undefined) return this.#template(origin, dash ? dedented(lines) : lines, false)
     const word = this.#take(literal)
     if (word !== undefined) return new Field(origin, word === 'null' ? null : word)
+    const name = this.#take(runtimeName)
+    if (name !== undefined) return new Field(origin, `\${${name}}`)
     const found = this.#source.lookUp(this.#take(reference) ?? '')?.copy()
     return found && new Field(origin, found.value, found.notes)
   }

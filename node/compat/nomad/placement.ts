@@ -38,12 +38,15 @@ function constraintOf(field: Field) {
     return (field.get(operator)?.text() ?? value) === 'false'
       ? undefined
       : { attribute: 'node.id', operator: 'unique' }
-  if (field.get('attribute')?.text()?.includes('attr.kernel.name') && value === 'linux')
-    return field.accept()
+  const written = field.get('attribute')?.text() ?? ''
+  const isEqual = ['=', '==', 'is'].includes(operator)
+  if (written.includes('attr.kernel.name') && isEqual && value === 'linux') return field.accept()
+  if (/attr\.(nomad|consul|vault)\.version/.test(written))
+    return field.warn('This constraint is left out, since no node runs that program.')
   const attribute = attributeOf(field.get(short ?? 'attribute'))
   if (operator === 'distinct_property')
     return { attribute, operator: 'max-per', value: value ?? '1' }
-  if (['=', '==', 'is'].includes(operator)) return { attribute, operator: '=', value }
+  if (isEqual) return { attribute, operator: '=', value }
   if (['!=', 'not'].includes(operator)) return { attribute, operator: '!=', value }
   if (operator === 'is_set') return { attribute, operator: 'like', value: '*' }
   if (operator === 'set_contains_any')

@@ -1,152 +1,180 @@
 /** A task of Nomad as one of Starling. */
-import { posix } from 'node:path'
-import { type Field, textsIn } from '../shared/field.ts'
+import { withoutPlaceholders } from '../../../protocol/records/job/placeholder.ts'
+import type { Field } from '../shared/field.ts'
 import { durationOf, pruned, toName } from '../shared/values.ts'
-import { block, blocks, labelOf, pairsIn } from './blocks.ts'
-import { type Bind, bindsOf, containerOf, processOf } from './drivers.ts'
-import { filledIn, renderedTemplate, runtimeValue, type TaskPlace } from './runtime-values.ts'
+import { artifactAt, artifactsOf } from './artifacts.ts'
+import { block, blocks, isContainer, labelOf, pairsIn } from './blocks.ts'
+import { dockerOf, type TaskContent } from './container.ts'
+import { processOf } from './drivers.ts'
+import { portOf } from './ports.ts'
+import { filledIn, runtimeValue, type TaskPlace } from './runtime-values.ts'
+import { allocVolume, innerPathOf, mentions, programTextsOf } from './task-directory.ts'
+import { filesOf, variablesOfTemplates } from './templates.ts'
 
 /** What a task gets from its group. */
-export interface FromGroup extends Omit<TaskPlace, 'isContainer' | 'ports'> {
-  readonly ports: readonly Field[]
+export interface FromGroup {
+  readonly group: Field
+  readonly main: Field | undefined
   readonly checks: readonly object[]
-  /** Its containers share one network. */
+  /** It shares its network with other containers. */
   readonly isGroupNetwork: boolean
   readonly stopDelay: string | undefined
   readonly disk: number | undefined
 }
 
-export function isContainer(task: Field): boolean {
-  return ['docker', 'podman'].includes(task.get('driver')?.text() ?? '')
-}
-
-export function roleOf(task: Field): string | undefined {
+/** Returns fields of the task. */
+function roleOf(
+  task: Field,
+  isMain: boolean,
+): { role?: string; startsFirst?: true; mayFinish?: true } {
   const lifecycle = block(task, 'lifecycle')
+  if (isMain) return lifecycle?.warn('This is the main task, since its group has no other.') ?? {}
   const hook = lifecycle?.get('hook')?.oneOf('prestart', 'poststart', 'poststop')
-  if (lifecycle?.get('sidecar')?.flag()) return 'sidecar'
-  if (hook !== 'poststart') return hook && { prestart: 'init', poststop: 'last' }[hook]
-  lifecycle!.refuse(
-    'Starling would restart this task when it exits. Write its command as `afterStart` of the main task.',
-  )
-  return 'sidecar'
+  if (hook === 'poststart') lifecycle!.remark('This task starts together with the main tasks.')
+  if (lifecycle?.get('sidecar')?.flag())
+    return { role: 'sidecar', ...(hook === 'prestart' && { startsFirst: true }) }
+  if (hook === 'poststart') return { mayFinish: true }
+  return hook === undefined ? {} : { role: hook === 'prestart' ? 'init' : 'last' }
 }
 
-export function taskOf(task: Field, group: FromGroup) {
-  const own = pairsIn(task, 'meta').map(([name, each]) => [name, each.text() ?? ''] as const)
-  const meta = new Map([...group.meta, ...own])
-  const place = { ...group, meta, isContainer: isContainer(task), ports: group.ports.map(labelOf) }
+export function metaOf(level: Field): [string, string][] {
+  return pairsIn(level, 'meta').flatMap(([name, field]) => {
+    const value = withoutPlaceholders(field.text() ?? '')
+    const plain = name.replace(/\W/g, '_')
+    return [name, plain, plain.toUpperCase()].map((each): [string, string] => [
+      `NOMAD_META_${each}`,
+      value,
+    ])
+  })
+}
+
+/** `outer` is the place of its group. */
+export function placeOfTask(task: Field, group: Field, outer: TaskPlace): TaskPlace {
+  const resources = block(task, 'resources')
+  const root = isContainer(task) ? '/' : ''
+  const hasOwnAlloc = isContainer(task) || keepsAllocInside(task, group, outer)
+  const known = new Map([
+    ...outer.known,
+    ...metaOf(task),
+    ['NOMAD_TASK_NAME', labelOf(task)],
+    ['NOMAD_TASK_DIR', `${root}local`],
+    ['NOMAD_SECRETS_DIR', `${root}secrets`],
+    ['NOMAD_ALLOC_DIR', hasOwnAlloc ? `${root}alloc` : `{starling.volume.${allocVolume.name}}`],
+    ['NOMAD_CPU_LIMIT', resources?.get('cpu')?.text() ?? '100'],
+    ['NOMAD_MEMORY_LIMIT', resources?.get('memory')?.text() ?? '300'],
+  ])
+  const place = { ...outer, task, isContainer: isContainer(task), known }
+  const env = new Map(
+    pairsIn(task, 'env').map(([name, it]) => [name, filledIn(it, place)] as const),
+  )
+  return { ...place, env, fromTemplates: variablesOfTemplates(task) }
+}
+
+/** The files of a process have to be in its own directory. So is `alloc`, if it has some there and is alone. */
+function keepsAllocInside(task: Field, group: Field, place: TaskPlace): boolean {
+  const paths = [...blocks(task, 'template'), ...blocks(task, 'artifact')].flatMap((each) => {
+    const destination = each.get('destination')
+    return destination ? innerPathOf(destination.copy(), place) : []
+  })
+  return blocks(group, 'task').length === 1 && paths.some((path) => /^alloc(\/|$)/.test(path))
+}
+
+/** Returns the task, and the volumes that the job needs for it. */
+export function taskOf(task: Field, place: TaskPlace, from: FromGroup) {
   const env = environmentOf(task, place)
-  const templates = templatesOf(task, place, env)
-  const [config, resources] = [block(task, 'config'), block(task, 'resources')]
-  const user = task.get('user')?.text()
-  task
-    .get('vault')
-    ?.refuse(
-      'Starling has no Vault. Set secrets with `starling secret set`, and name them in `env`.',
+  const content = {
+    group: from.group,
+    files: filesOf(task, place),
+    artifacts: artifactsOf(task, place),
+    env,
+  }
+  if (mentions(task, 'alloc', '/logs\\b'))
+    task.remark(
+      'The logs of tasks are not in alloc/logs. Use `starling logs` or an exporter.',
+      true,
     )
-  const driver = task.get('driver') ?? task
-  return pruned({
+  const {
+    docker,
+    volumes = [],
+    ...program
+  } = place.isContainer
+    ? dockerOf(task, place, content)
+    : { ...processTaskOf(task, place, content), docker: undefined, volumes: undefined }
+  const made = pruned({
     name: toName(labelOf(task)),
-    role: roleOf(task),
-    ...(place.isContainer
-      ? dockerOf(task, place, group, templates)
-      : {
-          process: { ...processOf(driver, config, place), user },
-          files: templates,
-          limits: limitsOf(task),
-        }),
+    ...roleOf(task, task === from.main),
+    docker: docker && {
+      ...docker,
+      network: docker.network ?? (from.isGroupNetwork ? 'group' : undefined),
+      limits: limitsOf(task),
+    },
+    ...program,
     env: Object.fromEntries(env),
-    resources: { ...resourcesOf(resources), disk: group.disk },
-    ports: group.ports.map((port) => portOf(port, place, block(config, 'port_map'))),
-    checks: group.checks,
-    artifacts: blocks(task, 'artifact').map((each) => artifactOf(each, place)),
+    resources: { ...resourcesOf(block(task, 'resources')), disk: from.disk },
+    ports: place.ports.filter(({ owner }) => owner === task).map(portOf),
+    checks: from.checks,
     stopGrace: durationOf(task.get('kill_timeout')),
     stopSignal: task.get('kill_signal')?.text(),
-    stopDelay: durationOf(task.get('shutdown_delay')) ?? group.stopDelay,
+    stopDelay: durationOf(task.get('shutdown_delay')) ?? from.stopDelay,
   })
+  return { task: made, volumes }
 }
 
-/** Nomad gives each task its variables. Here it gets those of its ports, and those that its command names. */
+/** Nomad gives each task all of its variables. Here it gets those of its ports, and those that it names. */
 function environmentOf(task: Field, place: TaskPlace): Map<string, string> {
-  const command = task.get('config') ? textsIn(task.get('config')!).join(' ') : ''
+  const own = place.ports.filter(({ owner }) => owner === task)
+  // What stands in `${…}` or in an action of a template is filled in.
+  const read = programTextsOf(task).map((text) => text.replace(/\{\{.*?\}\}/g, ''))
   const names = [
-    ...place.ports.map((label) => `NOMAD_PORT_${label.replace(/\W/g, '_')}`),
-    ...place.parameters.map((name) => `NOMAD_META_${name}`),
-    ...(command.match(/NOMAD_\w+/g) ?? []),
+    ...own.map(({ label }) => `NOMAD_PORT_${label.replace(/\W/g, '_')}`),
+    ...place.parameters.required.map((name) => `NOMAD_META_${name.replace(/\W/g, '_')}`),
+    ...read.flatMap((text) => text.match(/NOMAD_\w+/g) ?? []),
   ]
   const known = names.flatMap((name) => {
-    const value = runtimeValue(name, place)
+    const value = runtimeValue(name, place, task)
     return value === undefined ? [] : [[name, value] as const]
   })
-  return new Map([
-    ...known,
-    ...pairsIn(task, 'env').map(([name, it]) => [name, filledIn(it, place)] as const),
-  ])
+  return new Map([...known, ...place.env])
 }
 
-type Template = {
-  path: string
-  text: string
-  onChange: string | undefined
-  signal: string | undefined
-}
+/** With a chroot, Nomad has the directories of a task at the root. */
+const inChroot = /(?<![\w.}/-])\/(local|secrets|alloc)\//
 
-/** Templates with `env = true` add to `env`. */
-function templatesOf(task: Field, place: TaskPlace, env: Map<string, string>): Template[] {
-  return blocks(task, 'template').flatMap((template) => {
-    const data = template.get('data')
-    if (data === undefined)
-      return template.refuse('Write the text of this template into `files`.') ?? []
-    const text = renderedTemplate(data, place, env)
-    const path = posix.normalize(
-      filledIn(template.get('destination') ?? template, { ...place, isContainer: false }),
+function processTaskOf(task: Field, place: TaskPlace, { files, artifacts, env }: TaskContent) {
+  const { command, directory } = processOf(
+    task.get('driver') ?? task,
+    block(task, 'config'),
+    place,
+    env,
+  )
+  const alloc = place.known.get('NOMAD_ALLOC_DIR')!
+  const moved = (text: string): string =>
+    text
+      .replace(/(?<=^|^[\w.-]+=)\/(?=(local|secrets)\/)/, '')
+      .replace(/(?<=^|^[\w.-]+=)(\/|\.\.\/)?alloc(?=\/)/, alloc)
+  for (const [name, value] of env) env.set(name, moved(value))
+  // Nomad looks for a program in the directory of the task first.
+  const paths = [...files, ...artifacts].map(({ path }) => path)
+  const own = paths.find((path) => path === `local/${command[0]}` || path === command[0])
+  const words = command.map((word, i) => (i === 0 && own ? `./${own}` : moved(word)))
+  const texts = [...words, ...env.values(), ...files.map(({ text }) => text)]
+  if (texts.some((text) => inChroot.test(text) || text.includes('../alloc/')))
+    task.remark(
+      'A process has local/ and secrets/ in its working directory, and alloc at $NOMAD_ALLOC_DIR. Write these paths.',
+      true,
     )
-    const mode = template.get('change_mode')?.oneOf('restart', 'signal', 'noop', 'script')
-    const signal = mode === 'signal' ? template.get('change_signal')?.text() : undefined
-    if (!template.get('env')?.flag()) return [{ path, text, onChange: signal && 'signal', signal }]
-    for (const [, name, value] of text.matchAll(/^[ \t]*([\w.-]+)[ \t]*=(.*)/gm))
-      env.set(name!, value!.trim().replace(/^"(.*)"$/, '$1'))
-    return []
-  })
-}
-
-function dockerOf(task: Field, place: TaskPlace, group: FromGroup, templates: readonly Template[]) {
-  const config = block(task, 'config')
-  const container = containerOf(config, place)
-  const binds = bindsOf(config)
-  const inner = binds.filter(({ source, isVolume }) => !isVolume && !source.startsWith('/'))
-  for (const bind of inner.filter((each) =>
-    templates.every(({ path }) => pathBy(each, path) === undefined),
-  ))
-    bind.field.refuse(
-      'The container does not see the directory of its task. Write `files` or a volume for this.',
-    )
-  const volumes = blocks(task, 'volume_mount').map((each) => ({
-    name: toName(each.get('volume')?.text() ?? ''),
-    target: each.get('destination')?.text(),
-    readOnly: each.get('read_only')?.flag(),
-  }))
-  const logs = block(task, 'logs')
-  const docker = {
-    ...container,
-    network: container.network ?? (group.isGroupNetwork ? 'group' : undefined),
-    user: task.get('user')?.text(),
-    mounts: binds
-      .filter((it) => !inner.includes(it))
-      .map(({ source, target, readOnly }) => ({ source, target, readOnly })),
-    volumes,
+  for (const { field, path } of [...files, ...artifacts])
+    if (/^alloc(\/|$)/.test(path) && alloc !== 'alloc')
+      field.remark(
+        'A process gets its files in its own directory. Write to local/, and copy them from there.',
+        true,
+      )
+  return {
+    process: { command: words, directory, user: task.get('user')?.text() },
+    files: files.map(({ field: _, ...file }) => file),
+    artifacts: artifacts.map((artifact) => artifactAt(artifact, artifact.path)),
     limits: limitsOf(task),
-    logs: { files: logs?.get('max_files')?.number(), size: logs?.get('max_file_size')?.number() },
   }
-  const placeOf = (path: string) =>
-    inner.map((each) => pathBy(each, path)).find(Boolean) ?? `/${path}`
-  return { docker, files: templates.map((each) => ({ ...each, path: placeOf(each.path) })) }
-}
-
-/** Where a container finds a file of its task's directory, if this mount has it. */
-function pathBy({ source, target }: Bind, path: string): string | undefined {
-  const within = posix.relative(source.replace(/^\$\{NOMAD_TASK_DIR\}/, 'local'), path)
-  return within.startsWith('..') ? undefined : posix.join(target, within)
 }
 
 /** A `memory_max` of -1 means that the task has no hard limit. */
@@ -170,38 +198,4 @@ function resourcesOf(resources: Field | undefined) {
   const { gpu = 0, ...devices } = Object.fromEntries(counts)
   const memory = resources?.get('memory')?.number() ?? 300
   return { cpu: cpu?.number(), cores, memory, gpu, devices }
-}
-
-function portOf(port: Field, { isContainer }: TaskPlace, map: Field | undefined) {
-  const to = isContainer ? (port.get('to') ?? map?.get(labelOf(port)))?.number() : undefined
-  checkHostNetwork(port.get('host_network'))
-  return pruned({
-    name: toName(labelOf(port)),
-    host: port.get('static')?.number(),
-    container: to === -1 ? undefined : to,
-  })
-}
-
-function checkHostNetwork(field: Field | undefined): void {
-  if (field && field.text() !== 'default')
-    field.refuse(
-      'The port cannot be restricted to this network: it is open at the address of its node.',
-    )
-}
-
-function artifactOf(artifact: Field, place: TaskPlace) {
-  const source = artifact.get('source') && filledIn(artifact.get('source')!, place)
-  const [, sha256] =
-    /^sha256:(.*)/.exec(block(artifact, 'options')?.get('checksum')?.text() ?? '') ?? []
-  if (sha256 === undefined)
-    artifact.remark('`starling lock FILE` adds the SHA-256 that this artifact needs.', true)
-  if (place.isContainer)
-    artifact.remark('A container finds this file in its working directory, and not in /local.')
-  const destination = artifact.get('destination')?.text() ?? 'local'
-  const isFile = artifact.get('mode')?.text() === 'file'
-  return pruned({
-    source,
-    sha256,
-    destination: isFile ? destination : destination.replace(/(?<!\/)\/*$/, '/'),
-  })
 }

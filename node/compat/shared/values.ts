@@ -1,5 +1,9 @@
 /** Values as other formats write them, in the form that a job has them. */
+
+import { canonicalLength } from '../../../protocol/base/bytes.ts'
+import { limits } from '../../../protocol/base/limits.ts'
 import { check } from '../../../protocol/base/schema.ts'
+import type { Value } from '../../../protocol/base/value.ts'
 import type { Field } from './field.ts'
 import { translatedJobSchema } from './translated-job.ts'
 
@@ -58,9 +62,18 @@ export function pruned<T extends object>(fields: T): Partial<T> {
   return Object.fromEntries(entries) as Partial<T>
 }
 
+/** What the record of a job has besides it, such as its generation. */
+const besideSpecBytes = 256
+
 /** Refuses the field that a job was made from, if an agent would not take that job. */
 export function requireValid(job: object, source: Field): void {
   const checked = check(translatedJobSchema, job)
+  const bytes = checked.ok ? canonicalLength(checked.value as unknown as Value) : 0
+  if (bytes > limits.recordBodyBytes - besideSpecBytes)
+    source.remark(
+      `A job has at most 64 KiB, and this has ${bytes} bytes. Make its large files artifacts.`,
+      true,
+    )
   for (const { path, message } of checked.ok ? [] : checked.issues)
     source.remark(`This does not translate to a valid job: its ${path} ${message}.`, true)
 }

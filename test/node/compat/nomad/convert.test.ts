@@ -36,10 +36,16 @@ nomad('each group becomes a job, with what it has from the whole', () => {
       { attribute: 'node.id', operator: 'unique' },
     ],
     '0.update': { parallel: 2, order: 'stop-first', minHealthyTime: '90s', autoRevert: true },
-    '0.services': [{ name: 'web', port: 'http', tags: ['public'] }],
+    '0.services': [
+      { name: 'web', port: 'http', tags: ['public'], aliases: ['web.service.consul'] },
+    ],
     '0.tasks.0.role': 'init',
     '0.tasks.0.env': { NOMAD_ALLOC_INDEX: '{starling.slot}' },
-    '0.tasks.1.docker': { image: 'nginx:1.27', limits: { memory: 256 } },
+    '0.tasks.1.docker': {
+      image: 'nginx:1.27',
+      limits: { memory: 256 },
+      volumes: [{ name: 'alloc', target: '/alloc' }],
+    },
     '0.tasks.1.env.SELF': '{starling.host}:{starling.port.http}',
     '0.tasks.1.env.quoted': 'a\tb',
     '0.tasks.1.ports': [
@@ -49,7 +55,7 @@ nomad('each group becomes a job, with what it has from the whole', () => {
     '0.tasks.1.files': [
       {
         path: '/etc/nginx/conf.d/site.conf',
-        text: 'server {\n  listen {starling.containerPort.http};\n}\n',
+        text: 'server {\n  listen 80;\n}\n',
       },
     ],
     '0.tasks.1.checks': [
@@ -128,8 +134,8 @@ const meanings: [Parameters<typeof jobWith>[0], string, unknown][] = [
   ],
   [
     { task: `${container} template { env = true; destination = "e"; data = "A=\\"b c\\"\\nD=e" }` },
-    'tasks.0.env',
-    { A: 'b c', D: 'e' },
+    'tasks.0.files',
+    [{ path: '/local/e', text: 'A="b c"\nD=e', env: true }],
   ],
   [
     { task: 'driver = "java"; config { jar_path = "a.jar"; jvm_options = ["-Xmx1g"] }' },
@@ -158,14 +164,19 @@ const refusals: [Parameters<typeof jobWith>[0], RegExp][] = [
   [{ task: `${container} vault {}` }, /no Vault/],
   [{ task: `${container} artifact { source = "https://example.com/a.tgz" }` }, /starling lock/],
   [
-    { task: `${container} template { destination = "a"; data = "{{ key \\"a\\" }}" }` },
-    /does not evaluate templates/,
+    { task: `${container} template { destination = "a"; data = "{{ nodes }}" }` },
+    /no function nodes/,
   ],
 ]
 
 nomad('what cannot be done without a person says so', () => {
   for (const [parts, text] of refusals)
-    assert.match(jobWith(parts).notes.find(({ isRefusal }) => isRefusal)?.text ?? 'nothing', text)
+    assert.match(
+      jobWith(parts)
+        .notes.flatMap((it) => (it.isRefusal ? it.text : []))
+        .join('\n'),
+      text,
+    )
 })
 
 nomad('the JSON of the API gives the same job as HCL', () => {

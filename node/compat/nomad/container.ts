@@ -1,0 +1,125 @@
+/** A task of the drivers `docker` and `podman`, with all that it mounts. */
+import { isInside } from '../../../protocol/placement/fit/policy/paths.ts'
+import type { Field } from '../shared/field.ts'
+import { pruned, toName } from '../shared/values.ts'
+import { artifactAt, type TaskArtifact } from './artifacts.ts'
+import { block, blocks, labelOf } from './blocks.ts'
+import { type Bind, bindsOf, containerOf, tmpfsOf } from './drivers.ts'
+import { fixedText, type TaskPlace } from './runtime-values.ts'
+import { innerPathOf, layoutOf } from './task-directory.ts'
+import type { TaskFile } from './templates.ts'
+
+export interface TaskContent {
+  readonly group: Field
+  readonly files: readonly (TaskFile & { readonly field: Field })[]
+  readonly artifacts: readonly TaskArtifact[]
+  /** A script adds the variables that it needs. */
+  readonly env: Map<string, string>
+}
+
+export function dockerOf(
+  task: Field,
+  place: TaskPlace,
+  { group, files, artifacts, env }: TaskContent,
+) {
+  const config = block(task, 'config')
+  const container = containerOf(config, place, env)
+  const binds = bindsOf(config).map((bind) => withValues(bind, place))
+  const ofKind = (kind: Bind['kind']): Bind[] => binds.filter((bind) => bind.kind === kind)
+  const isReadOnly = container.readOnly ?? false
+  const pathsOf = (isUnpacked: boolean): string[] =>
+    artifacts.filter((each) => each.isUnpacked === isUnpacked).map(({ path }) => path)
+  const layout = layoutOf(task, {
+    binds: ofKind('inner'),
+    files: [...files.map(({ path }) => path), ...pathsOf(false)],
+    unpacked: pathsOf(true),
+    isReadOnly,
+    isShared: blocks(group, 'task').length > 1,
+  })
+  const kept = blocks(task, 'volume_mount').map((each) => volumeMountOf(each, group, place))
+  const foreign = [...ofKind('outer'), ...ofKind('tmpfs'), ...kept]
+  // Writing a file there would fail, or would replace one in the user's data.
+  const needsMount = (path: string): boolean =>
+    foreign.some(({ target }) => isInside(target, path)) ||
+    (isReadOnly && !layout.mounts.some(({ target }) => isInside(target, path)))
+  const placed = files.flatMap((file) =>
+    layout
+      .placesOf(file.path)
+      .map((path, i) => ({ ...file, path, env: (i === 0 && file.env) || undefined })),
+  )
+  const logs = block(task, 'logs')
+  const docker = {
+    ...container,
+    user: task.get('user')?.text(),
+    mounts: ofKind('outer').map(hostMountOf),
+    volumes: [...kept, ...layout.mounts],
+    tmpfs: [...ofKind('tmpfs').map(tmpfsOf), ...layout.tmpfs],
+    directories: placed.filter(({ path }) => needsMount(path)).map(mountedFileOf),
+    logs: { files: logs?.get('max_files')?.number(), size: logs?.get('max_file_size')?.number() },
+  }
+  return {
+    docker,
+    files: placed
+      .filter(({ path }) => !needsMount(path))
+      .map(({ field: _, ...file }) => pruned(file)),
+    artifacts: artifacts.flatMap((artifact) =>
+      layout.placesOf(artifact.path).map((path) => {
+        if (!isReadOnly && !needsMount(path)) return artifactAt(artifact, path)
+        artifact.field.remark(`The container can only read ${path}.`)
+        return { ...artifactAt(artifact, path), mount: {} }
+      }),
+    ),
+    volumes: layout.volumes,
+  }
+}
+
+function withValues(bind: Bind, place: TaskPlace): Bind {
+  const { field, kind } = bind
+  const fixed = (text: string): string => {
+    const part = field.with(text)
+    const filled = fixedText(part, place)
+    for (const note of part.notes) field.remark(note.text, note.isRefusal)
+    return filled
+  }
+  const isInner =
+    kind === 'inner' &&
+    (/^\$\{NOMAD_\w+_DIR\}/.test(bind.source) || !fixed(bind.source).startsWith('/'))
+  return {
+    ...bind,
+    kind: kind === 'inner' && !isInner ? 'outer' : kind,
+    source: isInner ? innerPathOf(field, place, bind.source) : fixed(bind.source),
+    target: fixed(bind.target),
+  }
+}
+
+function hostMountOf({ field, source, target, readOnly }: Bind) {
+  const isPath = source.startsWith('/')
+  if (isPath) field.remark('Nodes have to allow this path: see `starling allow`.')
+  // Docker creates a missing directory only for the short form.
+  return { source, target, readOnly, ...(isPath && !field.isMap && { create: true }) }
+}
+
+function volumeMountOf(mount: Field, group: Field, place: TaskPlace) {
+  const name = mount.get('volume')?.text() ?? ''
+  const volume = blocks(group, 'volume').find((each) => labelOf(each) === name)
+  return {
+    name: toName(name),
+    target: fixedText(mount.get('destination') ?? mount, place),
+    readOnly: mount.get('read_only')?.flag() || volume?.get('read_only')?.flag() || undefined,
+  }
+}
+
+function mountedFileOf(file: TaskFile & { readonly field: Field }) {
+  const { field, path, text, template, env, executable, onChange } = file
+  if (template || env)
+    field.remark(
+      `This template cannot be written to ${path}, which is in a mount or read-only. Choose another path.`,
+      true,
+    )
+  else
+    field.remark(
+      `The container can only read ${path}${onChange ? ', which changes only at a restart' : ''}.`,
+    )
+  const files = [pruned({ as: 'file', text, mode: executable ? 0o755 : undefined })]
+  return { target: path, subPath: 'file', files }
+}

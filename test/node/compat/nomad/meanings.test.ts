@@ -1,0 +1,211 @@
+/** What a Nomad job has at run time: directories, templates, variables and networks. It carries over, or is named. */
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are texts of HCL
+import { readFileSync } from 'node:fs'
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { convertNomad } from '../../../../node/compat/nomad/convert.ts'
+import { allNotes } from '../../../../node/compat/shared/conversion.ts'
+import { at } from '../compose/project.ts'
+
+const meanings = suite('doors/nomad/meanings')
+
+function converted(text: string) {
+  const conversion = convertNomad({ file: 'job.hcl', directory: '/', text })
+  const jobs: unknown[] = JSON.parse(JSON.stringify(conversion.jobs.map(({ job }) => job)))
+  const refusals = allNotes(conversion).flatMap((note) => (note.isRefusal ? note.text : []))
+  return { jobs, refusals }
+}
+
+interface Parts {
+  readonly job?: string
+  readonly group?: string
+  readonly driver?: string
+  readonly config?: string
+  readonly task?: string
+}
+
+/** Semicolons stand for line breaks. */
+function jobWith({ job = '', group = '', driver = 'docker', config = '', task = '' }: Parts) {
+  const image = driver === 'docker' ? 'image = "a"' : ''
+  const own = `driver = "${driver}"; config { ${image}; ${config}; }; ${task}`
+  return converted(
+    `job "j" { ${job}; group "g" { ${group}; task "t" { ${own}; }; }; }`.replaceAll(';', '\n'),
+  )
+}
+
+const template = (data: string, more = '', to = 'local/f'): string =>
+  `template { destination = "${to}"; data = ${JSON.stringify(data)}; ${more}; };`
+const sha256 = 'a'.repeat(64)
+const artifact = (name: string, more = ''): string =>
+  `artifact { source = "https://example.com/${name}?checksum=sha256:${sha256}"; ${more}; };`
+const port = 'network { port "web-ui" { to = 80 }; port "any" {} };'
+
+meanings('a job with shared directories, templates and networks converts cleanly', () => {
+  const file = new URL('../../../../scripts/testbed/samples/relay.nomad.hcl', import.meta.url)
+  const { jobs, refusals } = converted(readFileSync(file, 'utf8'))
+  assert.equal(refusals, [])
+  const alloc = { name: 'alloc', target: '/alloc' }
+  const expected = {
+    '0.volumes.0.directories': ['data', 'logs', 'tmp'],
+    '0.tasks.0.docker.volumes': [alloc],
+    '0.tasks.0.docker.args.2': `echo 'origin on '"\${node_unique_name}"'' > /alloc/data/index.html`,
+    '0.tasks.0.env.node_unique_name': '{starling.node}',
+    '0.tasks.1.docker.volumes': [alloc],
+    '0.tasks.1.docker.args.3': '/alloc/data',
+    '0.services.0.tags': [
+      'traefik.http.routers.relay.rule=Host(`origin.example.test`) && PathPrefix(`/api`)',
+    ],
+    '1.constraints': [{ attribute: 'label.network.lan', operator: 'like', value: '*' }],
+    '1.tasks.0.ports.0.bind': '{starling.label.network.lan}',
+    '1.tasks.0.startsFirst': true,
+    '1.tasks.0.docker.network': 'group',
+    '1.tasks.0.docker.volumes.2': { name: 'tunnel-local-site', target: '/www', readOnly: true },
+    '1.tasks.0.files.0.path': '/local/site/upstreams.txt',
+    '1.tasks.0.files.0.onChange': 'nothing',
+    '1.tasks.1.docker.network': 'group',
+    '1.tasks.1.files.0.executable': true,
+    '1.tasks.1.files.1.onChange': 'restart',
+  }
+  for (const [path, value] of Object.entries(expected)) assert.equal(at(jobs, path), value, path)
+})
+
+meanings('the calls of a template are rewritten', () => {
+  const rows: [data: string, more: string, text: string][] = [
+    [
+      '{{ env "NOMAD_ADDR_any" }} {{- key "a/B" }}',
+      '',
+      '{starling.host}:{starling.port.any}{starling.var.a-b}',
+    ],
+    ['{{ range nomadService "a_b" }}{{ end }}', '', '{{ range virtualService "a-b" }}{{ end }}'],
+    [
+      '{{ range service "v1.a" }}{{ .ServiceMeta.x }}{{ end }}',
+      'change_mode = "signal"; change_signal = "SIGHUP"',
+      '{{ range service "a" "v1" }}{{ .Meta.x }}{{ end }}',
+    ],
+    [
+      '{{ with secret "kv/a" }}{{ .Data.data.b }}{{ index .Data.data "c" }}{{ end }}',
+      '',
+      '{{ with (parseJSON {starling.secret.kv-a}) }}{{ .b }}{{ index . "c" }}{{ end }}',
+    ],
+    [
+      '{{ a }}[[ with nomadVar "a" ]][[ .b.Value ]][[ end ]]',
+      'left_delimiter = "[["; right_delimiter = "]]"',
+      '{{ "{{" }} a }}{{ with (parseJSON {starling.secret.a}) }}{{ .b }}{{ end }}',
+    ],
+    ['{starling.host}', '', '\\{starling.host}'],
+  ]
+  for (const [data, more, text] of rows) {
+    const { jobs, refusals } = jobWith({ group: port, task: template(data, more) })
+    assert.equal([at(jobs, '0.tasks.0.files.0.text'), refusals], [text, []], data)
+  }
+})
+
+const carried: [Parts, path: string, value: unknown][] = [
+  [
+    { config: 'args = ["${A}", "${B}"]', task: 'env { A = "${NOMAD_TASK_NAME}" }' },
+    'tasks.0.docker.args',
+    ['t', '${B}'],
+  ],
+  [
+    { config: 'command = "nginx"; args = ["-c", "${meta.conf}"]' },
+    'tasks.0.docker.args',
+    ['nginx', '-c', '{starling.label.conf}'],
+  ],
+  [
+    {
+      group: `${port} service { port = "any"; provider = "nomad"; tags = ["\${NOMAD_PORT_web_ui}"] }`,
+    },
+    'services',
+    [{ name: 'j-g', port: 'any', tags: ['80'], listen: 80 }],
+  ],
+  [
+    { job: 'type = "batch"; periodic { cron = "0/3 * 2/6 * * * *" }' },
+    'schedule.cron',
+    '0-59/3 * 2-23/6 * * *',
+  ],
+  [{ group: 'volume "v" {}' }, 'tasks.0.docker.volumes', []],
+  [
+    {
+      group: 'volume "v" { read_only = true }',
+      task: 'volume_mount { volume = "v"; destination = "/v" }',
+    },
+    'tasks.0.docker.volumes.0.readOnly',
+    true,
+  ],
+  [
+    { config: 'volumes = ["../alloc/data:/d"]' },
+    'tasks.0.docker.volumes',
+    [{ name: 'alloc', target: '/d', subPath: 'data' }],
+  ],
+  // Writing the file would replace the one in the directory of the host.
+  [
+    { config: 'volumes = ["/srv:/data", "local/f:/data/f"]', task: template('a') },
+    'tasks.0.docker.directories',
+    [{ target: '/data/f', subPath: 'file', files: [{ as: 'file', text: 'a' }] }],
+  ],
+  [
+    { config: 'volumes = ["local/a.war:/apps/b.war"]', task: artifact('a.war') },
+    'tasks.0.artifacts',
+    [{ source: 'https://example.com/a.war', sha256, destination: '/apps/b.war' }],
+  ],
+  [{ task: artifact('a.zip') }, 'tasks.0.artifacts.0.destination', '/local/'],
+  [{ task: artifact('a.zip', 'options { archive = false }') }, 'tasks.0.artifacts.0.unpack', false],
+  [
+    {
+      driver: 'exec',
+      config: 'command = "app"; args = ["-c=/local/f", "/alloc/data"]',
+      task: artifact('app'),
+    },
+    'tasks.0.process.command',
+    ['./local/app', '-c=local/f', '{starling.volume.alloc}/data'],
+  ],
+]
+
+meanings('paths and variables keep their meaning', () => {
+  for (const [parts, path, value] of carried) {
+    const { jobs, refusals } = jobWith(parts)
+    assert.equal([at(jobs[0], path), refusals], [value, []], JSON.stringify(parts))
+  }
+})
+
+const refused: [Parts, RegExp][] = [
+  [{ config: 'network_mode = "container:vpn"' }, /only a private network in its own job/],
+  [
+    { group: `${port} service { port = "any"; tags = ["\${NOMAD_ALLOC_ID}"] }` },
+    /differs between instances/,
+  ],
+  [{ config: 'args = ["${A}"]', task: template('A=1', 'env = true') }, /comes from a template/],
+  [{ config: 'args = ["sh", "-c", "cat /alloc/logs/t.stdout.0"]' }, /not in alloc\/logs/],
+  [{ config: 'volumes = ["local/none.conf:/a"]' }, /No template or artifact/],
+  [
+    { driver: 'exec', config: 'command = "sh"; args = ["-c", "cat /local/f"]' },
+    /working directory/,
+  ],
+  [{ task: template('{{ with secret "db/creds/app" }}{{ end }}') }, /Vault generates/],
+  [{ task: template('{{ range service "a@dc2" }}{{ end }}') }, /cannot answer a@dc2/],
+  [{ task: template('{{ range service "v1.a" }}{{ end }}') }, /also without the tag v1/],
+  [{ task: template('{{ range service "a" }}{{ .Node }}{{ end }}') }, /no field Node/],
+  [{ task: template('{{ key "a" }}', 'change_mode = "script"') }, /instead of a script/],
+  [{ job: 'type = "batch"; periodic { cron = "61 * * * *" }' }, /schedule.cron/],
+  [{ job: 'type = "batch"; periodic { cron = "1 2 3 4 5 2030" }' }, /no field for the year/],
+  [{ job: 'vault {}' }, /no Vault/],
+  [
+    {
+      job: 'type = "batch"; parameterized { meta_optional = ["a"] }',
+      task: 'env { A = "${NOMAD_META_a}" }',
+    },
+    /Make the parameter required/,
+  ],
+  // The missing checksum does not hide this.
+  [{ task: 'artifact { source = "https://example.com/a" }; kill_signal = "SIGFLY"' }, /stopSignal/],
+  [
+    { task: [1, 2, 3, 4, 5].map((i) => template('a'.repeat(15_000), '', `local/${i}`)).join('') },
+    /at most 64 KiB/,
+  ],
+]
+
+meanings('what would change its meaning has to be edited', () => {
+  for (const [parts, text] of refused) assert.match(jobWith(parts).refusals.join('\n'), text)
+})
+
+meanings.run()
