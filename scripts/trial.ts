@@ -11,6 +11,8 @@ import { tryDcos } from './trials/dcos/trial.ts'
 import { tryDisasters } from './trials/disasters/trial.ts'
 import { tryDoctor } from './trials/doctor/trial.ts'
 import { tryImage } from './trials/image.ts'
+import { countImports } from './trials/imports/count.ts'
+import { tryImports } from './trials/imports/trial.ts'
 import { tryIngress } from './trials/ingress/trial.ts'
 import { tryInstall } from './trials/install/trial.ts'
 import { tryJoin } from './trials/join/trial.ts'
@@ -54,6 +56,8 @@ const trials = {
   mesos: tryMesos,
   compose: tryCompose,
   together: tryTogether,
+  imports: tryImports,
+  'import-count': () => countImports(process.env.FILES, process.env.LIST),
   pods: tryPods,
   kubectl: tryKubectl,
   rbac: tryRbac,
@@ -116,6 +120,11 @@ mesos: frameworks in Python, JavaScript and Java run tasks on three machines, an
   needs, and curl, micromamba, pip, mvn and Java 17. It keeps the clients in .starling/clients/. $ONLY selects among
   failover and mixed by a pattern.
 compose: a Compose stack is built, runs on two machines, is changed and is taken down. It needs root and docker.
+imports: a Compose stack and converted Nomad jobs use project files, consent, bound ports, networks, shared directories
+  and templates on two machines with the mesh on. It needs root, docker, nft and curl. $ONLY selects compose or nomad.
+  With FIREWALL=on the engines publish ports by iptables, and not only by their proxy.
+import-count: plans each Compose file and Nomad job below the directory $FILES at an agent with the mesh on, and counts
+  those without an obstacle. $LIST may name a file with their paths, one on each line. It needs root, docker and nft.
 together: a deployment of Kubernetes, a Compose stack and native jobs fill one cluster. It also needs kubectl,
   Chromium and a console that is built.
 pods: kubectl runs the guestbook, a shop, and pods with each kind of volume, probe and security context, in containers

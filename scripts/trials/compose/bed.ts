@@ -25,17 +25,17 @@ export class StackBed {
   }
 
   /** The engines of the first `stocked` machines have the stand-in image, and the others have none. */
-  static async start(options: ClusterOptions, stocked = 1): Promise<StackBed> {
+  static async start(options: ClusterOptions, stocked = 1, hasFirewall = false): Promise<StackBed> {
     const missing = whyNoNetBed() ?? whyNoEngine()
     if (missing !== undefined) throw new Error(missing)
     const network = new NetBed(options.agents)
     const engines = Array.from({ length: options.agents }, (_, i) =>
-      startEngine({ within: network.namespaceOf(i), isEmpty: i >= stocked }),
+      startEngine({ within: network.namespaceOf(i), isEmpty: i >= stocked, hasFirewall }),
     )
     // An engine with a firewall would switch forwarding on by itself.
     const forwarding = ['sh', '-c', 'echo 1 >/proc/sys/net/ipv4/ip_forward && exec "$@"', 'sh']
     // The stacks mount directories of their own, which are among the temporary ones.
-    const flags = ['--names', 'auto', '--host-paths', tmpdir()]
+    const flags = ['--names', 'auto', ...(options.flags ?? ['--host-paths', tmpdir()])]
     const cluster = await LocalCluster.start({
       ...{ ...options, ...network.options, runtime: 'auto', flags },
       wrap: (i) => [
@@ -64,7 +64,7 @@ export class StackBed {
   }
 
   /** Runs a program on a machine, with the agent and the engine that are there. */
-  run(command: readonly string[], { on = 0, env = {} } = {}): Promise<Ended> {
+  run(command: readonly string[], { on = 0, env = {}, cwd = this.directory } = {}): Promise<Ended> {
     const DOCKER_HOST = this.engineOf(on)
     const given = {
       PATH: process.env.PATH,
@@ -74,7 +74,7 @@ export class StackBed {
     }
     const [first, ...rest] = [...this.network.options.wrap(on), ...command]
     return new Promise((resolve) => {
-      const child = execFile(first!, rest, { cwd: this.directory, env: given }, (_, out, err) =>
+      const child = execFile(first!, rest, { cwd, env: given, maxBuffer: 2 ** 26 }, (_, out, err) =>
         resolve({ code: child.exitCode, out, err }),
       )
       child.stdin!.end()
