@@ -124,7 +124,7 @@ export function taskOf(task: Field, place: TaskPlace, from: FromGroup) {
 function environmentOf(task: Field, place: TaskPlace): Map<string, string> {
   const own = place.ports.filter(({ owner }) => owner === task)
   // What stands in `${…}` or in an action of a template is filled in.
-  const read = programTextsOf(task).map((text) => text.replace(/\{\{.*?\}\}/g, ''))
+  const read = programTextsOf(task).map((text) => text.replace(/\{\{[^{}]*\}\}/g, ''))
   const names = [
     ...own.map(({ label }) => `NOMAD_PORT_${label.replace(/\W/g, '_')}`),
     ...place.parameters.required.map((name) => `NOMAD_META_${name.replace(/\W/g, '_')}`),

@@ -167,7 +167,7 @@ class Rewriter {
       case 'secret':
         if (second !== undefined || /\/(static-)?(creds|sts|issue)\//.test(first))
           this.#refuse(`Vault generates ${first}, and Starling only stores secrets.`)
-        this.#wrappers.add(/(?<=^[^.]*)\.Data(\.data)?(?=\.|$)/)
+        this.#wrappers.add(/\.Data(\.data)?(?=\.|$)/)
         return `(parseJSON ${this.#document('secret', first, ', as a JSON object of its data')})`
       default:
         return undefined

@@ -99,6 +99,7 @@ const lines: readonly (string | CommandLine)[] = [
   'join-command --json',
   'join-tokens --json',
   'keyring --json',
+  'allow --json',
   'audit --json',
   'packages --json',
   'describe zookeeper --json',
