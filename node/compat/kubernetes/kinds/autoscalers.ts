@@ -9,7 +9,8 @@ import { noResources } from '../../../../protocol/records/job/resources.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import type { Backend } from '../../../api/backend.ts'
 import { type Autoscale, knownHere, readAutoscale } from '../../../features/autoscale/routes.ts'
-import { type Fields, type KubeObject, timeAt } from '../objects/object.ts'
+import { withDefaults } from '../objects/defaults.ts'
+import { type Fields, type KubeObject, timeAt, without } from '../objects/object.ts'
 import { invalid } from '../objects/refusals.ts'
 import { canonicalQuantity } from '../schema/quantity.ts'
 import { autoscalerPlural, hasOtherReleases } from '../store/autoscalers.ts'
@@ -265,5 +266,10 @@ export function fromFirstAutoscaler(object: KubeObject, live: KubeObject | undef
     resource: { name: 'cpu', target: { type: 'Utilization', averageUtilization } },
   }
   const metrics = averageUtilization === undefined ? others : [cpu, ...others]
-  return { ...object, spec: { ...live?.spec, ...spec, metrics } }
+  const own = {
+    ...without(live?.spec ?? {}, 'metrics'),
+    ...spec,
+    ...(metrics.length > 0 && { metrics }),
+  }
+  return withDefaults({ ...object, apiVersion: autoscalers.apiVersion, spec: own })
 }

@@ -1,11 +1,11 @@
 /** The workloads that keep pods running: Deployments, StatefulSets, DaemonSets and ReplicationControllers. */
 
 import { millisOf } from '../../../../protocol/base/id.ts'
+import { revisionAnnotation } from '../objects/generation.ts'
 import { condition, type Fields, timeOf, withMetadata } from '../objects/object.ts'
 import { instancesOf } from '../store/instances.ts'
 import { hashOf } from '../store/marks.ts'
 import type { State } from '../store/state.ts'
-import { revisionAnnotation } from '../store/submit.ts'
 import { unservedNodes } from '../store/system-nodes.ts'
 import { revisionsOf, type Workload } from '../store/workloads.ts'
 import { age, containers, labelsText, replicaColumns, selector } from './columns.ts'

@@ -3,18 +3,26 @@
  */
 
 import { kinds } from '../../../../protocol/records/kinds.ts'
-import { type KubeObject, type Named, ownedBy, withMetadata, without } from '../objects/object.ts'
-import { forbidden } from '../objects/refusals.ts'
+import { revisionAnnotation } from '../objects/generation.ts'
+import {
+  type Fields,
+  type KubeObject,
+  type Named,
+  ownedBy,
+  withMetadata,
+  without,
+} from '../objects/object.ts'
+import { forbidden, groupOf, notAllowed } from '../objects/refusals.ts'
 import type { Revision } from '../store/documents.ts'
 import { asNative } from '../store/marks.ts'
 import type { Recent } from '../store/recent.ts'
 import type { State } from '../store/state.ts'
 import { jobStems, parseKey } from '../store/stems.ts'
-import { type Plan, revisionAnnotation, stepsTo } from '../store/submit.ts'
+import { type Plan, stepsTo } from '../store/submit.ts'
 import { revisionsOf, type Workload, workloadsAt, workloadsOfKind } from '../store/workloads.ts'
 import { age, replicaColumns, selector } from './columns.ts'
 import { replicaSetOf } from './pods.ts'
-import type { Held, Resource } from './resource.ts'
+import { type Held, type Resource, storedKind } from './resource.ts'
 import {
   countPods,
   type HeldWorkload,
@@ -50,25 +58,46 @@ export const replicaSets: Resource = {
   gone: revisionsGone,
 }
 
+/** Operators keep the history of their own kinds in these. */
+const storedRevisions = storedKind('apps/v1', 'ControllerRevision', 'controllerrevisions')
+
 export const controllerRevisions: Resource = {
-  ...{ apiVersion: 'apps/v1', kind: 'ControllerRevision', plural: 'controllerrevisions' },
+  ...storedRevisions,
   columns: [
-    [
-      'Controller',
-      ({
-        metadata: {
-          ownerReferences: [by],
-        },
-      }) => `${by.kind.toLowerCase()}.apps/${by.name}`,
-    ],
+    ['Controller', ({ metadata }) => controllerText(metadata.ownerReferences?.[0])],
     ['Revision', ({ revision }) => revision],
     age,
   ],
   source: 'jobs',
-  stems: ownSets.stems,
-  objectsAt: (state, stem) =>
-    revisionsAt(state, stem, ['StatefulSet', 'DaemonSet'], asControllerRevision),
-  gone: revisionsGone,
+  stems: (state, scope) => [...storedRevisions.stems(state, scope), ...ownSets.stems(state, scope)],
+  objectsAt: (state, stem) => [
+    ...storedRevisions.objectsAt(state, stem),
+    ...revisionsAt(state, stem, ['StatefulSet', 'DaemonSet'], asControllerRevision),
+  ],
+  write(state, object, held) {
+    requireStored(held)
+    return storedRevisions.write(state, object)
+  },
+  remove(state, held, { isWithNamespace }) {
+    if (!isWithNamespace) requireStored(held)
+    return storedRevisions.remove(state, held)
+  },
+  async gone(recent) {
+    const computed = await revisionsGone(recent)
+    return computed && [...computed, ...(await storedRevisions.gone(recent))]
+  },
+}
+
+function controllerText(by: Fields | undefined): string {
+  if (by === undefined) return '<none>'
+  return `${[by.kind.toLowerCase(), groupOf(by.apiVersion)].filter(Boolean).join('.')}/${by.name}`
+}
+
+function requireStored(held: Held | undefined): void {
+  if (held !== undefined && 'workload' in held)
+    throw notAllowed(
+      `${held.object.metadata.name} is computed from its workload, so change that one`,
+    )
 }
 
 type Present = (state: State, workload: Workload, revision: Revision) => KubeObject

@@ -1,4 +1,7 @@
 /** The kinds that are kept so that charts install, and that do nothing. Each write is told so. */
+import { volumeProtection } from '../objects/protection.ts'
+import type { State } from '../store/state.ts'
+import { terms } from '../store/terms.ts'
 import { age } from './columns.ts'
 import { type Resource, storedKind } from './resource.ts'
 
@@ -22,9 +25,19 @@ function kept(
   }
 }
 
+/** Whether a claim has the PersistentVolume with this name. */
+export function isBound(state: State, volume: string): boolean {
+  return state.documents.index.countWith(terms.boundTo(volume)) > 0
+}
+
 export const storedOnly: readonly Resource[] = [
   kept(networking, 'IngressClass', noClasses, { isGlobal: true }),
-  kept('v1', 'PersistentVolume', onlyPaths, { isGlobal: true, shortNames: ['pv'] }),
+  kept('v1', 'PersistentVolume', onlyPaths, {
+    isGlobal: true,
+    shortNames: ['pv'],
+    finalizerOf: (state, { object }) =>
+      isBound(state, object.metadata.name) ? volumeProtection : undefined,
+  }),
   kept('storage.k8s.io/v1', 'StorageClass', noVolumes, { isGlobal: true, shortNames: ['sc'] }),
   kept('v1', 'LimitRange', 'it gives neither defaults nor limits', { shortNames: ['limits'] }),
   kept('v1', 'PodTemplate', undefined),

@@ -3,6 +3,7 @@
 import { isProven } from '../../../../protocol/records/allocation.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
+import { revisionAnnotation } from '../objects/generation.ts'
 import {
   type Fields,
   type KubeObject,
@@ -16,7 +17,7 @@ import { hashOf } from '../store/marks.ts'
 import type { Recent } from '../store/recent.ts'
 import { namespaceOf, type Scope, type State } from '../store/state.ts'
 import { jobStems, type Stems } from '../store/stems.ts'
-import { type Plan, planWorkload, revisionAnnotation } from '../store/submit.ts'
+import { type Plan, planWorkload } from '../store/submit.ts'
 import { identityOf, type Workload, workloadsOfKind } from '../store/workloads.ts'
 import { isTerminating } from './pods.ts'
 import type { Deletion, Held } from './resource.ts'

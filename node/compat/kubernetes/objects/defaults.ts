@@ -2,13 +2,41 @@
  * The values that Kubernetes gives to fields that are left out. Clients count on them: `kubectl describe` crashes on a
  * Deployment without `replicas`. The source is `pkg/apis/<group>/v1/defaults.go` of Kubernetes 1.32.
  */
+import { templateGeneration } from './generation.ts'
+import { builtInKind } from './groups.ts'
 import { type Fields, type KubeObject, without } from './object.ts'
 
 /** Returns a copy of the object that has all defaults. */
 export function withDefaults(object: KubeObject): KubeObject {
+  return withChoices(withOwnedDefaults(object))
+}
+
+/** Returns a copy with the defaults that `managedFields` attributes to the client. */
+export function withOwnedDefaults(object: KubeObject, isNew = false): KubeObject {
   const copy = structuredClone(object)
-  ofKinds[copy.kind]?.(copy)
+  ofKinds[builtInKind(copy)]?.(copy, isNew)
   return copy
+}
+
+/** Adds what the server chooses after it has noted the owners of the fields. */
+export function withChoices(object: KubeObject): KubeObject {
+  const choose = choicesOfKinds[builtInKind(object)]
+  if (choose === undefined) return object
+  const copy = structuredClone(object)
+  choose(copy)
+  return copy
+}
+
+const choicesOfKinds: { readonly [kind: string]: (object: KubeObject) => void } = {
+  Event(event) {
+    if (event.apiVersion === 'v1') fill(event, { reportingComponent: '', reportingInstance: '' })
+  },
+  Job: chooseSelector,
+  Namespace: (namespace) => specOf(namespace, { finalizers: ['kubernetes'] }),
+  Service({ spec }) {
+    if (spec.type !== 'ExternalName')
+      fill(spec, { ipFamilies: ['IPv4'], ipFamilyPolicy: 'SingleStack' })
+  },
 }
 
 /** Changes `fields`, and returns them. */
@@ -26,7 +54,7 @@ function fillBinding({ roleRef = {}, subjects = [] }: KubeObject): void {
   for (const each of [roleRef, ...others]) each.apiGroup ||= 'rbac.authorization.k8s.io'
 }
 
-const ofKinds: { readonly [kind: string]: (object: KubeObject) => void } = {
+const ofKinds: { readonly [kind: string]: (object: KubeObject, isNew: boolean) => void } = {
   RoleBinding: fillBinding,
   ClusterRoleBinding: fillBinding,
   Pod: (pod) => fillPod(specOf(pod)),
@@ -49,11 +77,17 @@ const ofKinds: { readonly [kind: string]: (object: KubeObject) => void } = {
       persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Retain', whenScaled: 'Retain' },
     })
     fillStrategy(spec.updateStrategy, { partition: 0 })
+    for (const claim of spec.volumeClaimTemplates ?? []) {
+      fill(claim, { apiVersion: 'v1', kind: 'PersistentVolumeClaim', status: {} })
+      fill(claim.status, { phase: 'Pending' })
+      specOf(claim, { volumeMode: 'Filesystem' })
+    }
     fillTemplate(spec)
   },
   DaemonSet(set) {
     const spec = specOf(set, { revisionHistoryLimit: 10, updateStrategy: {} })
     fillStrategy(spec.updateStrategy, { maxSurge: 0, maxUnavailable: 1 })
+    fill(fill(set.metadata, { annotations: {} }).annotations, { [templateGeneration]: '1' })
     fillTemplate(spec)
   },
   Job: fillJob,
@@ -79,13 +113,25 @@ const ofKinds: { readonly [kind: string]: (object: KubeObject) => void } = {
   Namespace(namespace) {
     const { metadata } = namespace
     metadata.labels = { ...metadata.labels, 'kubernetes.io/metadata.name': metadata.name }
-    specOf(namespace, { finalizers: ['kubernetes'] })
   },
   PersistentVolumeClaim: (claim) => specOf(claim, { volumeMode: 'Filesystem' }),
-  HorizontalPodAutoscaler: (autoscaler) => specOf(autoscaler, { minReplicas: 1 }),
+  PersistentVolume(volume) {
+    const spec = specOf(volume, {
+      volumeMode: 'Filesystem',
+      persistentVolumeReclaimPolicy: 'Retain',
+    })
+    if (spec.hostPath) fill(spec.hostPath, { type: '' })
+  },
+  StorageClass: (it) => fill(it, { reclaimPolicy: 'Delete', volumeBindingMode: 'Immediate' }),
+  PriorityClass: (it) => fill(it, { preemptionPolicy: 'PreemptLowerPriority' }),
+  PodTemplate: fillTemplate,
+  LimitRange: fillLimits,
+  HorizontalPodAutoscaler: fillAutoscaler,
   NetworkPolicy(policy) {
     const policyTypes = policy.spec?.egress?.length > 0 ? ['Ingress', 'Egress'] : ['Ingress']
-    specOf(policy, { podSelector: {}, policyTypes })
+    const { ingress = [], egress = [] } = specOf(policy, { podSelector: {}, policyTypes })
+    for (const { ports = [] } of [...ingress, ...egress])
+      for (const port of ports) fill(port, { protocol: 'TCP' })
   },
   PodDisruptionBudget: (budget) => specOf(budget),
 }
@@ -95,12 +141,38 @@ function fillStrategy(strategy: Fields, rollingUpdate: Fields): void {
   fill(fill(strategy, { rollingUpdate: {} }).rollingUpdate, rollingUpdate)
 }
 
+function fillLimits(range: KubeObject): void {
+  for (const limit of specOf(range).limits ?? []) {
+    if (limit.type !== 'Container') continue
+    if (limit.max) limit.default = { ...limit.max, ...limit.default }
+    if (limit.default ?? limit.min)
+      limit.defaultRequest = { ...limit.min, ...limit.default, ...limit.defaultRequest }
+  }
+}
+
+function fillAutoscaler(autoscaler: KubeObject, isNew: boolean): void {
+  const spec = specOf(autoscaler, { minReplicas: 1 })
+  const resource = { name: 'cpu', target: { type: 'Utilization', averageUtilization: 80 } }
+  if (autoscaler.apiVersion === 'autoscaling/v2')
+    fill(spec, { metrics: [{ type: 'Resource', resource }] })
+  // The first version cannot show the other metrics that an existing one may have.
+  else if (isNew) fill(spec, { targetCPUUtilizationPercentage: 80 })
+}
+
 function fillJob(job: KubeObject): void {
-  const { name, uid } = job.metadata
   if (job.spec?.parallelism === undefined) specOf(job, { completions: 1 })
   const defaults = { parallelism: 1, backoffLimit: 6, completionMode: 'NonIndexed', suspend: false }
   const spec = specOf(job, defaults)
+  const podReplacementPolicy = spec.podFailurePolicy ? 'Failed' : 'TerminatingOrFailed'
+  fill(spec, { manualSelector: false, podReplacementPolicy })
   fillTemplate(spec)
+}
+
+function chooseSelector(job: KubeObject): void {
+  const {
+    metadata: { name, uid },
+    spec,
+  } = job
   if (spec.manualSelector) return
   const matchLabels = { 'batch.kubernetes.io/controller-uid': uid }
   if (spec.selector === undefined) {
@@ -119,8 +191,11 @@ function fillService(service: KubeObject): void {
     port.targetPort ||= port.port
   }
   if (spec.type === 'ExternalName') return
-  const families = { ipFamilies: ['IPv4'], ipFamilyPolicy: 'SingleStack' }
-  fill(spec, { internalTrafficPolicy: 'Cluster', ...families })
+  fill(spec, { internalTrafficPolicy: 'Cluster' })
+  if (spec.type !== 'ClusterIP') fill(spec, { externalTrafficPolicy: 'Cluster' })
+  else if (spec.externalTrafficPolicy === 'Cluster') delete spec.externalTrafficPolicy
+  if (spec.type === 'LoadBalancer') fill(spec, { allocateLoadBalancerNodePorts: true })
+  else delete spec.allocateLoadBalancerNodePorts
 }
 
 function fillTemplate(spec: Fields): void {

@@ -1,9 +1,9 @@
 /** Notes the owners after a write that is no apply. Such a write never conflicts: it takes what it changes. */
 
-import { isEqual, type JsonObject } from '../../shared/json.ts'
+import { isEqual, isObject, type Json, type JsonObject } from '../../shared/json.ts'
 import { checkFields } from '../schema/check.ts'
 import { badRequest } from '../schema/status-error.ts'
-import { type KindName, shapeOf } from '../schema/types.ts'
+import { type KindName, shapeOf, structOf } from '../schema/types.ts'
 import { compare } from './fields.ts'
 import {
   isSameOwner,
@@ -46,7 +46,18 @@ export function recordUpdate(
 
 /** What Go has before anything is written into it. */
 export function emptyObject(kind: KindName): JsonObject {
-  return checkFields(kind, {}, 'Ignore').object
+  const empty = checkFields(kind, {}, 'Ignore').object
+  return kind.schema === undefined ? withKeptLists(empty, shapeOf(kind).type) : empty
+}
+
+/** Go always writes some lists, such as `containers`. So nobody owns such a list itself, only its elements. */
+function withKeptLists(empty: JsonObject, type: string): JsonObject {
+  const entries = [...(structOf(type)?.fields ?? [])].flatMap(([name, field]): [string, Json][] => {
+    if (field.listType !== undefined && field.zero === 'kept') return [[name, []]]
+    const inner = empty[name]
+    return isObject(inner) ? [[name, withKeptLists(inner, field.type)]] : []
+  })
+  return Object.fromEntries(entries)
 }
 
 export function afterUpdate(

@@ -25,6 +25,10 @@ import { scanAll } from './scan.ts'
 
 const policies = ['Foreground', 'Background', 'Orphan']
 
+/** Typed clients expect the deleted object back for these kinds, and a Status for the others. */
+const returnedKinds =
+  /^(Pod(Template)?|Service(Account)?|PersistentVolume.*|ResourceQuota|StorageClass)$/
+
 export function deleteOne(call: Call): Promise<Fields> {
   const options = optionsOf(call)
   return onReviewed(call, options, async () => {
@@ -35,8 +39,7 @@ export function deleteOne(call: Call): Promise<Fields> {
     await remove(call, state, held, options)
     const left = isDryRun(call, options.dryRun) ? undefined : find(call.store.state(), call)
     const { name, uid } = held.object.metadata
-    // Typed clients expect a Pod or a Service back, and a Status for other kinds.
-    if (left !== undefined || /^(Pod|Service|ServiceAccount)$/.test(builtInKind(call.resource)))
+    if (left !== undefined || returnedKinds.test(builtInKind(call.resource)))
       return shown(left?.object.metadata.uid === uid ? left! : held)
     return success({
       name,
@@ -77,16 +80,19 @@ export async function deleteSelected(call: Call): Promise<Fields> {
     throw notAllowed('name one namespace: they are not all emptied by one request')
   const [options, selection] = [optionsOf(call), selectionOf(call)]
   const reading = store.reading()
+  const items: Fields[] = []
   for (const { object } of (await scanAll(call, selection, reading)).values()) {
     await reading.pauseIfDue()
     const one = { ...call, name: object.metadata.name }
     await onReviewed(one, options, async () => {
       const state = store.state()
       const held = find(state, one)
-      if (held !== undefined && selection.has(held)) await remove(one, state, held, options)
+      if (held === undefined || !selection.has(held)) return
+      await remove(one, state, held, options)
+      items.push(shown(held))
     })
   }
-  return success()
+  return { kind: `${resource.kind}List`, apiVersion: resource.apiVersion, metadata: {}, items }
 }
 
 /** Deletes a pod, unless that would leave fewer healthy ones than a disruption budget asks for. */

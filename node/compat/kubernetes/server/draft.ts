@@ -2,14 +2,16 @@
 
 import { randomUUID } from 'node:crypto'
 import { stampAt } from '../../../../protocol/base/id.ts'
-import { isEqual, type Json } from '../../shared/json.ts'
+import type { Json } from '../../shared/json.ts'
 import { withoutReviewNote } from '../admission/templates.ts'
 import { writtenPartOf } from '../kinds/deletion.ts'
 import { hasNamespace, namespaces } from '../kinds/namespaces.ts'
-import type { Held, Resource } from '../kinds/resource.ts'
-import { withDefaults } from '../objects/defaults.ts'
+import type { Held } from '../kinds/resource.ts'
+import { withChoices, withDefaults, withOwnedDefaults } from '../objects/defaults.ts'
+import { withGeneration } from '../objects/generation.ts'
 import { isCustom } from '../objects/groups.ts'
 import { type Fields, type KubeObject, timeAt, withMetadata, without } from '../objects/object.ts'
+import { withoutProtection } from '../objects/protection.ts'
 import { conflict, invalid, notFound } from '../objects/refusals.ts'
 import { validate } from '../objects/validation.ts'
 import type { Writer } from '../patch/owners.ts'
@@ -54,27 +56,41 @@ export function draftOf(call: Call, state: State, change: Change, held: Held | u
   const wanted = checked.object as KubeObject
   requireIdentity(call, wanted)
   if (held !== undefined) requireVersion(call, state, held, wanted.metadata)
+  if (
+    call.request.method === 'PUT' &&
+    isCustom(resource) &&
+    subresource !== 'scale' &&
+    !wanted.metadata.resourceVersion
+  )
+    throw invalid(resource, call.name!, [
+      {
+        path: 'metadata.resourceVersion',
+        message: 'Invalid value: 0: must be specified for an update',
+      },
+    ])
   const live = held && writtenPartOf(resource, held)
   const own = live?.metadata ?? { uid: randomUUID(), creationTimestamp: timeAt(state.now) }
   const complete = completed(call, wanted, live, own)
   const isOwned = isApply(call) && subresource !== 'scale'
   const object = isOwned ? complete : recordUpdate(resource, live, complete, writerOf(call, state))
-  return { object: object as KubeObject, live, warnings: checked.warnings }
+  return { object: withChoices(object as KubeObject), live, warnings: checked.warnings }
 }
 
 /** Returns what a webhook has made of the draft, in the same form as that. */
 export function redrafted(call: Call, { object, live }: Draft, patched: Json): KubeObject {
   const wanted = checkFields(call.resource, patched, 'Ignore').object as KubeObject
   requireIdentity(call, wanted)
-  return completed(call, wanted, live, object.metadata)
+  return withChoices(completed(call, wanted, live, object.metadata))
 }
 
 /** Returns the draft with its generation. `more` is what `check` of the kind has found. Throws 422. */
 export function validated(call: Call, draft: Draft, more: readonly Remark[] = []): Draft {
   const { object, live } = draft
-  const remarks = [...validate(object, live), ...more]
+  // An earlier release may have stored it with fewer defaults.
+  const before = live && call.resource.withDefaults === undefined ? withDefaults(live) : live
+  const remarks = [...validate(object, before), ...more]
   if (remarks.length > 0) throw invalid(call.resource, call.name!, remarks)
-  return { ...draft, object: withGeneration(call.resource, object, live) }
+  return { ...draft, object: withGeneration(call.resource, object, before) }
 }
 
 function requireIdentity(
@@ -150,26 +166,13 @@ function completed(
     ...(namespace !== undefined && { namespace }),
     ...Object.fromEntries(Object.entries(own).filter(([field]) => ofServer.includes(field))),
   }
-  return (resource.withDefaults ?? withDefaults)({
+  const bare = {
     ...without(base, 'status'),
     apiVersion: resource.apiVersion,
     kind: resource.kind,
     metadata,
     ...(status !== undefined && { status }),
-  })
-}
-
-/** Returns the part of the object whose changes the generation counts, if it has a generation. */
-function countedPartOf(resource: Resource, object: KubeObject): Json | undefined {
-  if (isCustom(resource))
-    return without(object, 'metadata', ...(resource.status === 'inline' ? [] : ['status']))
-  const hasNone = /^(Node|Namespace|Service|Pod|PersistentVolume.*|APIService)$/.test(object.kind)
-  return hasNone ? undefined : (object.spec ?? object.webhooks)
-}
-
-function withGeneration(resource: Resource, object: KubeObject, live?: KubeObject): KubeObject {
-  const counted = countedPartOf(resource, object)
-  if (counted === undefined || isEqual(counted, live && countedPartOf(resource, live)))
-    return object
-  return withMetadata(object, { generation: (live?.metadata.generation ?? 0) + 1 })
+  }
+  const complete = resource.withDefaults?.(bare) ?? withOwnedDefaults(bare, live === undefined)
+  return withoutProtection(complete, live)
 }

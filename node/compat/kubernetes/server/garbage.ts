@@ -1,12 +1,15 @@
 /** Decides what the garbage collector has to do with one stored object. It writes nothing. */
+
 import type { Stamp } from '../../../../protocol/base/id.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import { definitionsPlural } from '../custom/catalog.ts'
 import { cleanupFinalizer } from '../custom/definitions.ts'
 import { dependentsOf, isNote, planDeletion, planWrite, writtenPartOf } from '../kinds/deletion.ts'
 import type { Held, Resource } from '../kinds/resource.ts'
+import { isBound } from '../kinds/stored-only.ts'
 import { builtInKind } from '../objects/groups.ts'
 import { type KubeObject, namedBy, withMetadata, without } from '../objects/object.ts'
+import { volumeProtection } from '../objects/protection.ts'
 import { documentOf, parseDocumentName, type Stored } from '../store/documents.ts'
 import {
   fateOf,
@@ -219,6 +222,7 @@ function verdictByFinalizers(subject: Subject): Verdict {
     [orphanFinalizer, () => dependentsOf(state, held.object).length === 0],
     [foregroundFinalizer, () => !dependentsOf(state, held.object).some(isBlocking)],
     [cleanupFinalizer, () => state.documents.keysOf(name).length === 0],
+    [volumeProtection, () => !isBound(state, name)],
   ])
   if (!deletionTimestamp || !finalizers.some((each: string) => conditions.has(each))) return nothing
   const kept = finalizers.filter((each: string) => conditions.get(each)?.() !== true)

@@ -42,6 +42,10 @@ function metadataOf({ metadata }: KubeObject): Fields {
   return { kind: 'PartialObjectMetadata', apiVersion: meta, metadata }
 }
 
+function cellOf(value: unknown): string | number {
+  return Number.isInteger(value) ? (value as number) : String(value ?? '')
+}
+
 function tableOf({ resource, query }: Call, now: number): ListForm {
   const hasOwnName = resource.columns.some(([name, , , type]) => name === 'Name' && !type)
   const columns: readonly Column[] = hasOwnName
@@ -57,7 +61,7 @@ function tableOf({ resource, query }: Call, now: number): ListForm {
     const isWhole = object.metadata.uid !== undefined
     const cells = columns.map(([name, cell, , type]) => {
       if (type !== undefined) return cell(object, now)
-      return isWhole || name === 'Name' ? String(cell(object, now) ?? '') : ''
+      return isWhole || name === 'Name' ? cellOf(cell(object, now)) : ''
     })
     const included = query.get('includeObject')
     if (included === 'None') return { cells }

@@ -5,6 +5,7 @@ import { callerOf } from '../../../api/auth/caller.ts'
 import type { Held } from '../kinds/resource.ts'
 import { builtInKind } from '../objects/groups.ts'
 import { type KubeObject, type Named, namedBy, withMetadata } from '../objects/object.ts'
+import { withProtection } from '../objects/protection.ts'
 import { notFound } from '../objects/refusals.ts'
 import { parseFieldSelector, parseLabelSelector } from '../objects/selectors.ts'
 import { seesNamespace } from '../rbac/decide.ts'
@@ -50,7 +51,7 @@ export function versionOf({ written, changed = 0 }: Held): Stamp {
 }
 
 export function shown(held: Held, version: Stamp = versionOf(held)): KubeObject {
-  return withMetadata(held.object, { resourceVersion: String(version) })
+  return withMetadata(withProtection(held.object), { resourceVersion: String(version) })
 }
 
 export interface Selection {

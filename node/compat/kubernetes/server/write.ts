@@ -9,7 +9,6 @@ import { alreadyExists, invalid, notAllowed, notFound } from '../objects/refusal
 import { applyObject } from '../patch/apply.ts'
 import { isSameButForTimes } from '../patch/owners.ts'
 import { patchObject } from '../patch/patch.ts'
-import { badRequest } from '../schema/status-error.ts'
 import type { State } from '../store/state.ts'
 import type { Plan } from '../store/submit.ts'
 import { authorizeWrite } from './authorize.ts'
@@ -50,7 +49,9 @@ export function patch(call: Call): Promise<KubeObject> {
   if (!isApply(call))
     return change(call, (live) => patchObject(call.resource, live, body, typeOf(call)))
   if (!call.query.get('fieldManager'))
-    throw badRequest('fieldManager is required for apply requests')
+    throw invalid({ apiVersion: 'meta.k8s.io/v1', kind: 'PatchOptions' }, '', [
+      { path: 'fieldManager', message: 'Required value: is required for apply patch' },
+    ])
   const force = isSet(call, 'force')
   return save(call, (live, state) =>
     applyObject(call.resource, live, objectIn(call), { ...writerOf(call, state), force }),

@@ -42,8 +42,6 @@ export interface Plan {
   readonly gifts?: readonly { readonly volume: VolumeView; readonly job: string }[]
 }
 
-export const revisionAnnotation = 'deployment.kubernetes.io/revision'
-
 export function sentenceOf({ path, message }: Remark): string {
   return `${path} ${message}`
 }
