@@ -24,6 +24,7 @@ import { trySimulatedHistories } from './trials/linearizable/simulated.ts'
 import { tryLinearizable } from './trials/linearizable/trial.ts'
 import { tryMesh } from './trials/mesh/trial.ts'
 import { tryMesos } from './trials/mesos/trial.ts'
+import { tryOperators } from './trials/operators/trial.ts'
 import { tryOutlets } from './trials/outlets/trial.ts'
 import { tryPackage } from './trials/packages.ts'
 import { tryPeers } from './trials/peers/trial.ts'
@@ -71,6 +72,7 @@ const trials = {
   'linearizable-sim': () =>
     trySimulatedHistories(Number(process.env.SEED ?? 1), Number(process.env.SEEDS ?? 1000)),
   leaders: tryLeaders,
+  operators: tryOperators,
 }
 
 const usage = `node scripts/trial.ts ${Object.keys(trials).join('|')}
@@ -133,6 +135,9 @@ kubectl: a real kubectl works with five agents and a Docker engine, and goes on 
   root, and takes the program that $KUBECTL names, or the one on the PATH. $ONLY selects stories by a pattern.
 rbac: kubectl and helm try roles, bindings and service accounts, also from within a pod. It needs root, docker, a
   kubectl of 1.28 or later that is linked statically ($KUBECTL), and helm ($HELM).
+operators: the operator of dask-kubernetes and a kopf operator with webhooks run as pods on three machines. Their agent
+  is killed, and then their node is lost. It needs root, docker, openssl, micromamba and Debian's python3 with pip, and
+  keeps the programs in .starling/clients/.
 outlets: three machines send events, logs and traces to real receivers while agents die, and starling forward follows
   a container. It needs root, docker, curl, openssl, pip, rsyslog with rsyslog-gnutls, and Go, with which it builds
   VictoriaLogs and the OpenTelemetry Collector into .starling/clients/. $ONLY selects parts by a pattern.
