@@ -1,5 +1,6 @@
 /** Mounts the Kubernetes API. It is loaded with the first request. */
 
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { Grant } from '../../../protocol/records/access-token.ts'
 import type { JobSpec } from '../../../protocol/records/job/job.ts'
@@ -31,8 +32,21 @@ const format: Format = {
   },
 }
 
+/** To load all of the code at once would block the event loop for more than 100 ms. */
+async function loadDoor() {
+  const layers = [
+    () => import('./translate/workload.ts'),
+    () => import('./store/store.ts'),
+    () => import('./kinds/resources.ts'),
+  ]
+  for (const load of layers) await load().then(() => nextTurn())
+  const { Door } = await import('./server/door.ts')
+  await nextTurn()
+  return Door
+}
+
 export function kubernetesDoor(backend: Backend, onError: OnError) {
-  const api = new Lazy(async () => new (await import('./server/door.ts')).Door(backend, onError))
+  const api = new Lazy(async () => new (await loadDoor())(backend, onError))
   const handler = async (request: FastifyRequest, reply: FastifyReply) =>
     inSlices(reply, (await api.get()).answer(request, reply))
   const admitJob = async (caller: Grant, job: JobSpec) => (await api.get()).admitJob(caller, job)

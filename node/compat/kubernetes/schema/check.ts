@@ -110,7 +110,7 @@ function checkStruct(value: JsonObject, struct: Struct, path: string, walk: Walk
   for (const name of Object.keys(value))
     if (!struct.fields.has(name)) noteUnknown(walk, pathOf(name))
   const checked: JsonObject = {}
-  for (const [name, field] of struct.fields) {
+  for (const [name, field] of fieldsToCheck(value, struct)) {
     const given = value[name] ?? (isAlwaysThere(field) && !walk.asWritten ? {} : undefined)
     if (given === undefined) {
       if (walk.asWritten && value[name] === null) checked[name] = null
@@ -121,6 +121,23 @@ function checkStruct(value: JsonObject, struct: Struct, path: string, walk: Walk
     if (walk.asWritten || !isLeftOut(result, field)) checked[name] = result
   }
   return checked
+}
+
+type Entry = readonly [name: string, field: Field, place: number]
+
+const layouts = new WeakMap<Struct, { byName: Map<string, Entry>; alwaysThere: Entry[] }>()
+
+/** Returns them in the order of the struct. A node of a large schema has 2 of its 44 fields, so only those count. */
+function fieldsToCheck(value: JsonObject, struct: Struct): Entry[] {
+  if (!layouts.has(struct)) {
+    const all = [...struct.fields].map(([name, field], place): Entry => [name, field, place])
+    const byName = new Map(all.map((entry) => [entry[0], entry]))
+    layouts.set(struct, { byName, alwaysThere: all.filter(([, field]) => isAlwaysThere(field)) })
+  }
+  const { byName, alwaysThere } = layouts.get(struct)!
+  const entries = alwaysThere.filter(([name]) => !Object.hasOwn(value, name))
+  for (const name of Object.keys(value)) if (byName.has(name)) entries.push(byName.get(name)!)
+  return entries.sort((a, b) => a[2] - b[2])
 }
 
 function isAlwaysThere({ shape, zero, type }: Field): boolean {

@@ -44,15 +44,21 @@ export function requireNamespace({ namespace }: Call, state: State): void {
     throw notFound(namespaces, namespace)
 }
 
-/** Returns the object with its defaults and the owners of its fields. It is not validated yet. */
-export function draftOf(call: Call, state: State, change: Change, held: Held | undefined): Draft {
-  const { resource, query, subresource } = call
-  if (held === undefined && subresource !== undefined) throw notFound(resource, call.name!)
+/** Returns what the client wants, which is not checked yet. */
+export function wantedBy(call: Call, state: State, change: Change, held: Held | undefined): Json {
+  if (held === undefined && call.subresource !== undefined)
+    throw notFound(call.resource, call.name!)
   if (call.request.method === 'POST' || (held === undefined && isApply(call)))
     authorizeCreation(call, state)
   if (held === undefined) requireNamespace(call, state)
+  return change(held && shown(held), state)
+}
+
+/** Returns the object with its defaults and the owners of its fields. It is not validated yet. */
+export function draftOf(call: Call, state: State, given: Json, held: Held | undefined): Draft {
+  const { resource, query, subresource } = call
   const validation = resource.isStrict ? 'Strict' : (query.get('fieldValidation') ?? undefined)
-  const checked = checkFields(resource, change(held && shown(held), state), validation)
+  const checked = checkFields(resource, given, validation)
   const wanted = checked.object as KubeObject
   requireIdentity(call, wanted)
   if (held !== undefined) requireVersion(call, state, held, wanted.metadata)

@@ -1,6 +1,7 @@
 /** Creates, replaces and patches objects. All of that ends in `save`, which decides by one state what is written. */
 
 import { randomInt } from 'node:crypto'
+import { Slices } from '../../../base/slices.ts'
 import type { Json } from '../../shared/json.ts'
 import { planWrite, writtenPartOf } from '../kinds/deletion.ts'
 import type { Held } from '../kinds/resource.ts'
@@ -15,7 +16,15 @@ import { authorizeWrite } from './authorize.ts'
 import { bodyOf, type Call, isApply, isDryRun, isSet, objectIn, typeOf, warn } from './call.ts'
 import { commit } from './commit.ts'
 import { afterReview, writeOnLatest } from './consistency.ts'
-import { type Change, type Draft, draftOf, requireNamespace, validated, writerOf } from './draft.ts'
+import {
+  type Change,
+  type Draft,
+  draftOf,
+  requireNamespace,
+  validated,
+  wantedBy,
+  writerOf,
+} from './draft.ts'
 import { find, shown } from './read.ts'
 import { isReviewed, type Projection, reviewWrite } from './review.ts'
 
@@ -78,7 +87,7 @@ function save(call: Call, wanted: Change, projection?: Projection): Promise<Kube
   if (resource.check !== undefined || isReviewed(store.state(), call))
     return afterReview(
       call,
-      (held) => reviewWrite(call, draftOf(call, store.state(), wanted, held), held, projection),
+      (held) => reviewInSteps(call, wanted, held, projection),
       (draft, held, state) => {
         if (held === undefined) requireNamespace(call, state)
         return carryOut(call, decide(call, state, draft, held))
@@ -87,9 +96,28 @@ function save(call: Call, wanted: Change, projection?: Projection): Promise<Kube
   const decideNow = (): Decision => {
     const state = store.state()
     const held = find(state, call)
-    return decide(call, state, validated(call, draftOf(call, state, wanted, held)), held)
+    const draft = draftOf(call, state, wantedBy(call, state, wanted, held), held)
+    return decide(call, state, validated(call, draft), held)
   }
   return writeOnLatest(call, decideNow, (decision) => carryOut(call, decision))
+}
+
+/** Each step may take 30 ms for a large CustomResourceDefinition, and helm writes many of those at once. */
+async function reviewInSteps(
+  call: Call,
+  wanted: Change,
+  held: Held | undefined,
+  projection: Projection | undefined,
+): Promise<Draft> {
+  const slices = new Slices()
+  await slices.pause()
+  const given = wantedBy(call, call.store.state(), wanted, held)
+  await slices.pauseIfDue()
+  const first = draftOf(call, call.store.state(), given, held)
+  await slices.pauseIfDue()
+  const draft = await reviewWrite(call, first, held, projection)
+  await slices.pauseIfDue()
+  return draft
 }
 
 interface Decision extends Draft {
