@@ -66,8 +66,8 @@ function isIn(wanted: unknown, all: unknown): boolean {
 }
 
 /** The library's own literals would drop a key such as `constructor`, and turn numbers into strings. */
-function mapOf(parts: unknown[]): Map<unknown, unknown> {
-  return new Map(parts.flatMap((key, i) => (i % 2 === 0 ? [[sized(key), parts[i + 1]]] : [])))
+function mapOf(pairs: [unknown, unknown][]): Map<unknown, unknown> {
+  return new Map(pairs.map(([key, value]) => [sized(key), value]))
 }
 
 function callIn(table: typeof methods): (name: string, args: unknown[]) => unknown {

@@ -1,6 +1,7 @@
 /** The functions that Kubernetes adds to CEL, and those of CEL whose cost the library would not bound. */
 import { Optional } from '@marcbachmann/cel-js'
 import type { Budget } from './budget.ts'
+import { formatFunctions, formatMethods } from './formats.ts'
 import { networkFunctions, networkMethods } from './network.ts'
 import { isMatch, matchesOf } from './pattern.ts'
 import { quantityFunctions, quantityMethods } from './quantities.ts'
@@ -20,6 +21,7 @@ function hasAll([all, some]: unknown[], budget: Budget): boolean {
 }
 
 export const functions: Table = {
+  ...formatFunctions,
   ...networkFunctions,
   ...quantityFunctions,
   'sets.contains': hasAll,
@@ -100,6 +102,7 @@ function format([template, values]: unknown[], budget: Budget): string {
 }
 
 export const methods: Table = {
+  ...formatMethods,
   ...networkMethods,
   ...quantityMethods,
   toString: ([value]: unknown[], budget: Budget) => textOf(value, budget),

@@ -12,10 +12,14 @@ export interface Rewritten {
 }
 
 const loops = ['all', 'exists', 'exists_one', 'map', 'filter']
-const quantifiers: { readonly [name: string]: string } = {
+/** The loops over a key and a value, each with the loop over pairs that it becomes. */
+const pairLoops: { readonly [name: string]: string } = {
   all: 'all',
   exists: 'exists',
   existsOne: 'exists_one',
+  exists_one: 'exists_one',
+  transformList: 'map',
+  transformMap: 'map',
 }
 const escapes: { readonly [word: string]: string } = {
   underscores: '__',
@@ -68,7 +72,7 @@ class Writer {
       case 'list':
         return `[${this.#all(node.args)}]`
       case 'map':
-        return `__map([${this.#all(node.args.flat())}])`
+        return `__map([${node.args.map((pair) => `[${this.#all(pair)}]`).join(', ')}])`
       case '?:': {
         const [condition, yes, no] = node.args.map((each) => this.write(each))
         return `(${condition} ? dyn(${yes}) : dyn(${no}))`
@@ -133,15 +137,19 @@ class Writer {
       const mapped = name === 'optMap' ? `optional.of(${value})` : value
       return `cel.bind(__optional, ${target}, __optional.hasValue() ? dyn(${mapped}) : dyn(optional.none()))`
     }
-    const hasTwoVariables = lookUp(quantifiers, name) && args.length === 3
+    const hasTwoVariables = lookUp(pairLoops, name) && args.length >= 3
     if (!hasTwoVariables && !loops.includes(name))
       return `__sized(${target}).${name}(${this.#arguments(args)})`
     const before = this.#nodes
     const parts = args.map((each) => this.write(each))
     const range = `__range(${target}, ${this.#nodes - before}, ${hasTwoVariables})`
     if (!hasTwoVariables) return `${range}.${name}(${parts.join(', ')})`
-    const [key, value, body] = parts
-    const bound = `cel.bind(${key}, __pair[0], cel.bind(${value}, __pair[1], ${body}))`
-    return `${range}.${quantifiers[name]}(__pair, ${bound})`
+    const [key, value, ...bodies] = parts
+    if (name === 'transformMap') bodies.push(`[${key}, ${bodies.pop()}]`)
+    const bound = bodies.map(
+      (body) => `cel.bind(${key}, __pair[0], cel.bind(${value}, __pair[1], ${body}))`,
+    )
+    const loop = `${range}.${pairLoops[name]}(__pair, ${bound.join(', ')})`
+    return name === 'transformMap' ? `__map(${loop})` : loop
   }
 }

@@ -3,11 +3,11 @@ import { isEqual } from '../../shared/json.ts'
 import { Budget } from '../cel/budget.ts'
 import { isCustomGroup } from '../objects/groups.ts'
 import type { Fields, KubeObject } from '../objects/object.ts'
+import { hasFormat } from '../schema/formats.ts'
 import { declaredField, type Schema } from '../schema/structural.ts'
 import type { Remark } from '../translate/fields.ts'
 import { rootFindings } from './check-schema.ts'
 import { collect, type Findings, oneOf, quoted, tooMany, when } from './findings.ts'
-import { hasFormat } from './formats.ts'
 import { parseJsonPath } from './json-path.ts'
 
 const versionsMax = 32

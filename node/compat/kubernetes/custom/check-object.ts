@@ -4,11 +4,11 @@ import { Budget, OverBudget } from '../cel/budget.ts'
 import { isMatch } from '../cel/pattern.ts'
 import type { Resource } from '../kinds/resource.ts'
 import type { KubeObject } from '../objects/object.ts'
+import { hasFormat } from '../schema/formats.ts'
 import { declaredField, type Schema } from '../schema/structural.ts'
 import type { Remark } from '../translate/fields.ts'
 import { type Place, Rules } from './check-rules.ts'
 import { collect, type Findings, fieldPath, quoted, unsupported, when } from './findings.ts'
-import { hasFormat } from './formats.ts'
 import { parseJsonPath } from './json-path.ts'
 
 const unitsPerValue = 20
@@ -40,7 +40,7 @@ export function* valueFindings(
 ): Findings {
   const walk = new Walk(budget)
   yield* walk.visit({ path, value, old, schema, isUnchanged: isEqual(value, old) })
-  // Rules count on the types and the required fields of the schema.
+  // Rules count on the types, the enums and the required fields of the schema.
   if (walk.isMalformed) return
   const rules = new Rules(budget)
   for (const place of walk.withRules) yield* rules.findings(place)
@@ -97,8 +97,10 @@ class Walk {
   *#ownFindings(place: Place): Findings {
     const { path, value, schema } = place
     this.#spend((schema.enum?.length ?? 0) + (schema.required?.length ?? 0))
-    if (schema.enum?.some((each) => isEqual(each, value)) === false)
+    if (schema.enum?.some((each) => isEqual(each, value)) === false) {
+      this.isMalformed = true
       yield { path, message: unsupported(value, schema.enum) }
+    }
     if (typeof value === 'string') yield* this.#textFindings(place, value)
     else if (typeof value === 'number') yield* numberFindings(place, value)
     else if (Array.isArray(value)) yield* listFindings(place, value)

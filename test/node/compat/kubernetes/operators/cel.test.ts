@@ -64,6 +64,8 @@ const truths = String.raw`
   'abc'.contains('b') && 'abc'.startsWith('a') && 'abc'.substring(1).upperAscii() == 'BC' && size('é😀') == 2
   '%s has %d'.format([self.ab, self.n]) == '[a, b] has 2' && string(self.n) == '2' && int('7') == 7
   [1, 2].isSorted() && [1, 2].sum() == 3 && [2, 1].min() == 1 && self.ab.indexOf('b') == 1 && [1] + [2] == [1, 2]
+  self.ab.transformList(i, e, i > 0, e + 'x') == ['bx'] && {'a': 1}.transformMap(k, v, v + 1) == {'a': 2}
+  !format.dns1123Label().validate('a-b').hasValue() && format.named('uuid').value().validate('a').hasValue()
   sets.contains([1, 2], [2]) && !sets.intersects([1], [2]) && sets.equivalent([1, 1], [1])
   quantity('1Gi').isGreaterThan(quantity('1G')) && quantity('500m').add(quantity('0.5')).asInteger() == 1
   isQuantity('1Mi') && !isQuantity('x') && quantity('1k') == quantity('1000')

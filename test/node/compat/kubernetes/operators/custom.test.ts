@@ -127,6 +127,7 @@ test(
       [{ count: 1 }, { count: 1 }, 1],
     )
     refused(await api.ask('PUT', `${widgets}/a`, made), 409)
+    refused(await api.ask('PUT', `${widgets}/a`, widget('a')), 422, 'metadata.resourceVersion')
     const scaled = await api.patch(`${widgets}/a/scale`, { spec: { replicas: 4 } })
     assert.equal([scaled.json.spec, scaled.json.status], [{ replicas: 4 }, { replicas: 1 }])
     const last = (
