@@ -8,6 +8,7 @@ import { doorTargets } from './door-targets.ts'
 import { fileTargets } from './file-targets.ts'
 import { memberTargets } from './member-targets.ts'
 import { noteTargets } from './note-targets.ts'
+import { operatorTargets } from './operator-targets.ts'
 import { simTargets } from './sim-targets.ts'
 import type { Target } from './target.ts'
 import { textTargets } from './text-targets.ts'
@@ -19,6 +20,7 @@ export const targets: readonly Target[] = [
   ...[agentTargets, simTargets, doorTargets, dcosTargets],
   ...[answerTargets, noteTargets, memberTargets, yamlTargets],
   backupTargets,
+  operatorTargets,
 ].flat()
 
 /** A pattern that needs the square of its input's length shows at this size, and YAML stays below 100 ms. */
