@@ -10,7 +10,7 @@ spec:
       containers:
         - name: worker
           image: local/operators:1
-          args: [dask, worker, --name, $(DASK_WORKER_NAME), --nthreads, '1', --no-nanny]
+          args: [dask, worker, --name, $(DASK_WORKER_NAME), --nthreads, "1", --no-nanny]
   scheduler:
     spec:
       terminationGracePeriodSeconds: 1
@@ -18,7 +18,8 @@ spec:
         - name: scheduler
           image: local/operators:1
           args: [dask, scheduler]
-          ports: [{ name: tcp-comm, containerPort: 8786 }, { name: http-dashboard, containerPort: 8787 }]
+          ports:
+            [{ name: tcp-comm, containerPort: 8786 }, { name: http-dashboard, containerPort: 8787 }]
           readinessProbe: { httpGet: { port: http-dashboard, path: /health }, periodSeconds: 2 }
     service:
       type: ClusterIP

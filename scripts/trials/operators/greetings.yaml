@@ -35,10 +35,22 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata: { name: greetings }
 rules:
-  - { apiGroups: [apiextensions.k8s.io], resources: [customresourcedefinitions], verbs: [list, watch] }
-  - { apiGroups: [admissionregistration.k8s.io], resources: ['*'], verbs: [create, patch] }
-  - { apiGroups: [example.com], resources: [greetings, greetings/status], verbs: [list, watch, patch] }
-  - { apiGroups: [''], resources: [configmaps, events, namespaces], verbs: [get, list, watch, create, patch] }
+  - {
+      apiGroups: [apiextensions.k8s.io],
+      resources: [customresourcedefinitions],
+      verbs: [list, watch],
+    }
+  - { apiGroups: [admissionregistration.k8s.io], resources: ["*"], verbs: [create, patch] }
+  - {
+      apiGroups: [example.com],
+      resources: [greetings, greetings/status],
+      verbs: [list, watch, patch],
+    }
+  - {
+      apiGroups: [""],
+      resources: [configmaps, events, namespaces],
+      verbs: [get, list, watch, create, patch],
+    }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -1,4 +1,4 @@
-/** The operator of dask-kubernetes and a kopf operator with webhooks run as pods, and lose their agent and their node. */
+/** The Dask operator and a kopf operator with webhooks run as pods, and lose their agent and then their node. */
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { until } from '../../cluster/cluster.ts'
