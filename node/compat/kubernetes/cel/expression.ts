@@ -4,7 +4,7 @@ import { BoundedCache } from '../../shared/bounded-cache.ts'
 import { type Budget, OverBudget } from './budget.ts'
 import { functions, methods } from './library.ts'
 import { rewrite } from './rewrite.ts'
-import { areEqual, asList, includes, Opaque } from './values.ts'
+import { areEqual, asList, CelMap, includes, Opaque } from './values.ts'
 
 export type Variables = { readonly [name: string]: unknown }
 
@@ -67,7 +67,7 @@ function isIn(wanted: unknown, all: unknown): boolean {
 
 /** The library's own literals would drop a key such as `constructor`, and turn numbers into strings. */
 function mapOf(pairs: [unknown, unknown][]): Map<unknown, unknown> {
-  return new Map(pairs.map(([key, value]) => [sized(key), value]))
+  return new CelMap(pairs.map(([key, value]) => [sized(key), value]))
 }
 
 function callIn(table: typeof methods): (name: string, args: unknown[]) => unknown {

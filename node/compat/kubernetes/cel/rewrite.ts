@@ -140,6 +140,10 @@ class Writer {
     const hasTwoVariables = lookUp(pairLoops, name) && args.length >= 3
     if (!hasTwoVariables && !loops.includes(name))
       return `__sized(${target}).${name}(${this.#arguments(args)})`
+    // A variable is written once for each part of the loop, so it must be only a name.
+    const variables = args.slice(0, hasTwoVariables ? 2 : 1)
+    if (args.length > 4 || variables.some(({ op }) => op !== 'id'))
+      throw new Error(`${name} has the wrong arguments`)
     const before = this.#nodes
     const parts = args.map((each) => this.write(each))
     const range = `__range(${target}, ${this.#nodes - before}, ${hasTwoVariables})`

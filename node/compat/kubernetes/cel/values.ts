@@ -15,6 +15,18 @@ export class Opaque {
   }
 }
 
+/**
+ * The library looks at the first entry of a map to find its type, and keeps each type for ever. Nested maps could make
+ * any number of types, and one that is twice as long at each level. So this map shows it none.
+ */
+export class CelMap<K, V> extends Map<K, V> {
+  override entries(): MapIterator<[K, V]> {
+    return new Map<K, V>().entries()
+  }
+}
+// The library knows a map by its constructor.
+CelMap.prototype.constructor = Map
+
 /** The order of these lists does not count when they are compared. */
 const unordered = new WeakSet<unknown[]>()
 
@@ -37,7 +49,7 @@ export class Converter {
       const present = Object.entries(value).filter(
         ([key, inner]) => inner !== null || !Object.hasOwn(schema.properties ?? {}, key),
       )
-      return new Map(
+      return new CelMap(
         present.map(([key, inner]) => [key, this.convert(inner, declaredField(schema, key))]),
       )
     }

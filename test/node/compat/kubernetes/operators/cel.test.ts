@@ -139,4 +139,13 @@ test('costly rules and patterns are stopped, and no operator hides that', async 
   assert.match((await faults({ pattern: '(a|b){200}c' }, large.text)).join(), 'cost budget')
 })
 
+test('an expression cannot double itself or its types', async () => {
+  const nested = (wrap: (inner: string) => string, times = 40): string =>
+    times === 0 ? 'x' : wrap(nested(wrap, times - 1))
+  const loops = nested((inner) => `x.transformMap(${inner}, v, true, v)`)
+  assert.match(compileFault(loops, 'rule')!, 'wrong arguments')
+  const maps = nested((inner) => `cel.bind(x, {x: x}, ${inner})`)
+  assert.equal(await faults(withRule({ rule: `cel.bind(x, 1, size(${maps}) == 1)` }), 1), [])
+})
+
 test.run()
