@@ -9,6 +9,7 @@ import { parseJsonPath } from '../../node/compat/kubernetes/custom/json-path.ts'
 import { customKind } from '../../node/compat/kubernetes/custom/kind.ts'
 import { PackedSchema, packSchema } from '../../node/compat/kubernetes/custom/schemas.ts'
 import type { KubeObject } from '../../node/compat/kubernetes/objects/object.ts'
+import { jsonIn } from '../../node/compat/kubernetes/outbound/request.ts'
 import { applyObject } from '../../node/compat/kubernetes/patch/apply.ts'
 import { decodeBody } from '../../node/compat/kubernetes/schema/body.ts'
 import { checkFields } from '../../node/compat/kubernetes/schema/check.ts'
@@ -132,7 +133,7 @@ export const operatorTargets: readonly Target[] = [
   ofAnswer(
     'kubernetes-webhook-answer',
     [{ response: answer }],
-    (text) => readAnswer('a', Buffer.from(text), 'a'),
+    (text) => readAnswer('a', jsonIn(Buffer.from(text), 'it'), 'a'),
     Error,
   ),
 ]

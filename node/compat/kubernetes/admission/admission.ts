@@ -156,7 +156,15 @@ export class Admission {
       ) as KubeObject
       const isConverted =
         (called.sent as KubeObject).apiVersion !== object!.apiVersion && carriesResource(attempt)
-      const result = isConverted ? converted(patched, object!.apiVersion, object!) : patched
+      const result = isConverted
+        ? await converted(
+            this.#store.state().view,
+            attempt.resource,
+            patched,
+            object!.apiVersion,
+            object!,
+          )
+        : patched
       if (!isPod) return normalize(result)
       return normalize(
         withoutAccount(checkFields(pods, result, 'Ignore').object as KubeObject, object!),
@@ -175,7 +183,7 @@ export class Admission {
     const context = this.#context()
     const apiVersion = wantedVersion(context, webhook.rules, webhook.matchPolicy, attempt)
     if (apiVersion === undefined || !isSelected(context.state, webhook, attempt)) return undefined
-    const request = requestOf(attempt, apiVersion)
+    const request = await requestOf(context.state.view, attempt, apiVersion)
     let answer: Answer
     try {
       if (webhook.matchConditions) {

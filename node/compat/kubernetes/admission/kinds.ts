@@ -3,6 +3,8 @@ import { age } from '../kinds/columns.ts'
 import { pods } from '../kinds/pods.ts'
 import { type Column, type Resource, storedKind } from '../kinds/resource.ts'
 import type { Fields, KubeObject } from '../objects/object.ts'
+import { forbidden } from '../objects/refusals.ts'
+import { withDefaultPort } from '../outbound/destination.ts'
 import { admissionVersion, has, namesResource, plurals, rulesIn } from './rules.ts'
 
 const selectors = { matchPolicy: 'Equivalent', namespaceSelector: {}, objectSelector: {} }
@@ -13,7 +15,6 @@ function withScopes(rules: Fields[] | undefined, field: string): Fields {
 
 function completeWebhook(webhook: Fields, more: Fields): Fields {
   const { clientConfig, rules } = webhook
-  const service = clientConfig.service && { service: { port: 443, ...clientConfig.service } }
   return {
     ...selectors,
     failurePolicy: 'Fail',
@@ -21,7 +22,7 @@ function completeWebhook(webhook: Fields, more: Fields): Fields {
     ...more,
     ...webhook,
     ...withScopes(rules, 'rules'),
-    clientConfig: { ...clientConfig, ...service },
+    clientConfig: withDefaultPort(clientConfig),
   }
 }
 
@@ -59,7 +60,16 @@ function admissionKind(
     columns: [...columns, age],
     withDefaults,
     check: async (object) => (await import('./check.ts')).checkAdmissionObject(object),
-    write: (state, object) => ({ ...stored.write(state, object), warnings: warningsOf(object) }),
+    write(state, object, held) {
+      const older = held === undefined ? state.olderNode() : undefined
+      if (older !== undefined)
+        throw forbidden(
+          stored,
+          object.metadata.name,
+          `the older agent of the node ${older} would not enforce it: upgrade all nodes first`,
+        )
+      return { ...stored.write(state, object), warnings: warningsOf(object) }
+    },
   }
 }
 

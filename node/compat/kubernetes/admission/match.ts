@@ -1,6 +1,8 @@
 /** Decides whether a webhook or a policy wants a request, and in which version. */
-import type { Json } from '../../shared/json.ts'
+import type { ClusterView } from '../../../../protocol/contract/view.ts'
+import type { JsonObject } from '../../shared/json.ts'
 import { fromFirstAutoscaler, toFirstAutoscaler } from '../kinds/autoscalers.ts'
+import { fromNewEvent, toNewEvent } from '../kinds/new-events.ts'
 import type { Resource } from '../kinds/resource.ts'
 import { withDefaults } from '../objects/defaults.ts'
 import { builtInKind } from '../objects/groups.ts'
@@ -11,7 +13,7 @@ import { groupVersionKind } from '../schema/definitions.ts'
 import type { KindName } from '../schema/types.ts'
 import { documentOf } from '../store/documents.ts'
 import type { State } from '../store/state.ts'
-import { type Attempt, has, namesResource, type Rule } from './rules.ts'
+import { type Attempt, groupsServing, has, namesResource, type Rule } from './rules.ts'
 
 /** Returns the kind in this version if that is served, and else in another one. */
 export type FindKind = (state: State, kind: KindName) => Resource | undefined
@@ -53,23 +55,35 @@ export function wantedVersion(
   matchPolicy: string | undefined,
   { resource, subresource, operation, name }: Attempt,
 ): string | undefined {
-  const versions = rules
+  const naming = rules
     .filter((rule) => has(rule.operations, operation) && namesResource(rule, resource, subresource))
     .filter(({ resourceNames = [name] }) => resourceNames.includes(name))
-    .flatMap(({ apiVersions = [] }) => apiVersions)
-  if (has(versions, versionOf(resource.apiVersion))) return resource.apiVersion
+  const names = (rule: Rule, apiVersion: string): boolean =>
+    has(rule.apiGroups, groupOf(apiVersion)) && has(rule.apiVersions, versionOf(apiVersion))
+  if (naming.some((rule) => names(rule, resource.apiVersion))) return resource.apiVersion
   if (matchPolicy === 'Exact') return undefined
-  return versions
-    .map((version) => `${groupOf(resource.apiVersion)}/${version}`)
-    .find(
-      (apiVersion) =>
-        findKind(state, { apiVersion, kind: resource.kind })?.apiVersion === apiVersion,
-    )
+  for (const rule of naming)
+    for (const group of groupsServing(resource))
+      for (const version of rule.apiVersions ?? []) {
+        const apiVersion = group === '' ? version : `${group}/${version}`
+        const served = findKind(state, { apiVersion, kind: resource.kind })
+        if (served && !served.isOutdated && names(rule, served.apiVersion)) return served.apiVersion
+      }
+  return undefined
 }
 
-/** Returns the object in another version of its group. `before` is what it was converted from, if anything. */
-export function converted(object: KubeObject, apiVersion: string, before?: KubeObject): KubeObject {
+/** Resolves with the object in another version of its group. `before` is what it was converted from, if anything. */
+export async function converted(
+  view: ClusterView,
+  resource: Resource,
+  object: KubeObject,
+  apiVersion: string,
+  before?: KubeObject,
+): Promise<KubeObject> {
   if (object.apiVersion === apiVersion) return object
+  if (resource.convert !== undefined) return resource.convert(view, object, apiVersion)
+  if (builtInKind(object) === 'Event')
+    return { ...(apiVersion === 'v1' ? fromNewEvent(object) : toNewEvent(object)), apiVersion }
   if (builtInKind(object) !== 'HorizontalPodAutoscaler') return { ...object, apiVersion }
   const isToFirst = apiVersion === 'autoscaling/v1'
   return {
@@ -83,12 +97,16 @@ export function carriesResource({ resource, object, oldObject }: Attempt): boole
   return (object ?? oldObject)!.kind === resource.kind
 }
 
-/** Returns the `request` of an AdmissionReview, without its `uid`. */
-export function requestOf(attempt: Attempt, apiVersion: string): { [field: string]: Json } {
+/** Resolves with the `request` of an AdmissionReview, without its `uid`. */
+export async function requestOf(
+  view: ClusterView,
+  attempt: Attempt,
+  apiVersion: string,
+): Promise<JsonObject> {
   const { resource, subresource, operation, name, namespace, options } = attempt
   const inVersion = (each: KubeObject | null) =>
-    each && carriesResource(attempt) ? converted(each, apiVersion) : each
-  const [object, oldObject] = [inVersion(attempt.object), inVersion(attempt.oldObject)]
+    each && carriesResource(attempt) ? converted(view, resource, each, apiVersion) : each
+  const [object, oldObject] = [await inVersion(attempt.object), await inVersion(attempt.oldObject)]
   const resourceIn = (of: string) => ({
     group: groupOf(of),
     version: versionOf(of),

@@ -44,14 +44,15 @@ export async function enforcePolicies(
     const apiVersion = policy && matchedVersion(context, policy.matchConstraints, attempt)
     if (!apiVersion || !matchedVersion(context, binding.spec.matchResources ?? {}, attempt))
       continue
+    const request = await requestOf(context.state.view, attempt, apiVersion)
     const { namespace } = attempt
     const variables = {
-      ...variablesOf(requestOf(attempt, apiVersion), converter),
+      ...variablesOf(request, converter),
       namespaceObject: converter.convert(
-        namespace ? namespaceObject(context.state, namespace) : null,
+        namespace ? namespaceObject(contextNow().state, namespace) : null,
       ),
     }
-    const params = paramsOf(context, policy.paramKind, binding.spec.paramRef, attempt)
+    const params = paramsOf(contextNow(), policy.paramKind, binding.spec.paramRef, attempt)
     const violations = typeof params === 'string' ? failed(policy, params) : []
     const evaluation = new Evaluation(policy, slices)
     for (const each of typeof params === 'string' ? [] : params)

@@ -1,6 +1,7 @@
 /** Which requests the rules of a webhook or a policy name. This is all that other requests pay for admission. */
 import type { Resource } from '../kinds/resource.ts'
 import { storedObjects } from '../kinds/resource.ts'
+import { builtInKind } from '../objects/groups.ts'
 import type { Fields, KubeObject } from '../objects/object.ts'
 import { groupOf } from '../objects/refusals.ts'
 import type { State } from '../store/state.ts'
@@ -44,7 +45,17 @@ export function has(all: readonly string[] = [], one: string): boolean {
   return all.includes('*') || all.includes(one)
 }
 
-/** Whether the rule names the resource, in any version and for any operation. */
+/** These objects are served in two groups. */
+const twins: { readonly [kind: string]: readonly string[] } = {
+  Event: ['', 'events.k8s.io'],
+  Ingress: ['networking.k8s.io', 'extensions'],
+}
+
+export function groupsServing(resource: Resource): readonly string[] {
+  return twins[builtInKind(resource)] ?? [groupOf(resource.apiVersion)]
+}
+
+/** Whether the rule names the resource, in any group and version and for any operation. */
 export function namesResource(rule: Rule, resource: Resource, subresource = ''): boolean {
   const { scope = '*', resources = [], apiGroups } = rule
   const isNamed = (text: string): boolean => {
@@ -53,7 +64,7 @@ export function namesResource(rule: Rule, resource: Resource, subresource = ''):
   }
   return (
     has([scope], resource.isGlobal ? 'Cluster' : 'Namespaced') &&
-    has(apiGroups, groupOf(resource.apiVersion)) &&
+    groupsServing(resource).some((group) => has(apiGroups, group)) &&
     resources.some(isNamed)
   )
 }

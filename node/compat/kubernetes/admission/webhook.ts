@@ -4,8 +4,7 @@ import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { isObject, type Json, type JsonObject } from '../../shared/json.ts'
 import type { Fields } from '../objects/object.ts'
 import { withCode } from '../objects/refusals.ts'
-import { bodyOf, send } from '../outbound/request.ts'
-import { decodeBody } from '../schema/body.ts'
+import { jsonIn, postJson } from '../outbound/request.ts'
 import { StatusError } from '../schema/status-error.ts'
 
 export interface Answer {
@@ -15,8 +14,6 @@ export interface Answer {
   readonly warnings: readonly string[]
 }
 
-/** A patch may replace a whole object, and is in base64. */
-const answerBytesMax = 3 * 1024 * 1024
 const warningsMax = 32
 const messageLength = 8192
 
@@ -35,37 +32,12 @@ export async function callWebhook(
     apiVersion: `admission.k8s.io/${version}`,
     request: { uid, ...request },
   }
-  const timeout = AbortSignal.timeout(1000 * timeoutSeconds)
-  try {
-    const response = await send(view, clientConfig, {
-      method: 'POST',
-      query: `?timeout=${timeoutSeconds}s`,
-      headers: { 'content-type': 'application/json', accept: 'application/json' },
-      body: Buffer.from(JSON.stringify(review)),
-      signal: AbortSignal.any([timeout, deadline]),
-    })
-    const body = await bodyOf(response, answerBytesMax)
-    // The body is not shown, because the URL may be that of a server which the client has no access to.
-    if (response.statusCode! >= 300)
-      throw new Error(`it answered with status ${response.statusCode}`)
-    return readAnswer(webhook.name, body, version === 'v1' ? uid : undefined)
-  } catch (error) {
-    if (timeout.aborted || deadline.aborted) throw new Error('context deadline exceeded')
-    throw error
-  }
-}
-
-function jsonIn(bytes: Buffer, what: string): Json {
-  try {
-    return decodeBody(bytes, 'application/json')
-  } catch {
-    throw new Error(`${what} is not JSON, or is too large`)
-  }
+  const answer = await postJson(view, clientConfig, review, timeoutSeconds, deadline)
+  return readAnswer(webhook.name, answer, version === 'v1' ? uid : undefined)
 }
 
 /** Version `v1beta1` need not repeat the uid. */
-export function readAnswer(name: string, body: Buffer, uid: string | undefined): Answer {
-  const review = jsonIn(body, 'its response')
+export function readAnswer(name: string, review: Json, uid: string | undefined): Answer {
   const response = isObject(review) ? review.response : undefined
   if (!isObject(response)) throw new Error('webhook response was absent')
   if (uid !== undefined && response.uid !== uid) throw new Error(`expected response.uid="${uid}"`)

@@ -4,7 +4,7 @@ import { type Resource, storedKind, storedObjects, withStatus } from '../kinds/r
 import { isCustom } from '../objects/groups.ts'
 import { condition, type Fields, type KubeObject } from '../objects/object.ts'
 import { invalid } from '../objects/refusals.ts'
-import { checkDestination } from '../outbound/destination.ts'
+import { checkDestination, withDefaultPort } from '../outbound/destination.ts'
 import { endpointsOf } from '../outbound/endpoints.ts'
 import type { State } from '../store/state.ts'
 import type { Remark } from '../translate/fields.ts'
@@ -36,12 +36,7 @@ export const apiServices: Resource = {
     stored
       .objectsAt(state, stem)
       .map((held) => withStatus(held, { conditions: [availabilityOf(state, held.object)] })),
-  withDefaults(object) {
-    const { service } = object.spec
-    return service
-      ? { ...object, spec: { ...object.spec, service: { port: 443, ...service } } }
-      : object
-  },
+  withDefaults: (object) => ({ ...object, spec: withDefaultPort(object.spec) }),
   write(state, object, held) {
     const refusals = refusalsOf(object)
     if (held === undefined && state.documents.keysOf(stored.plural).length >= apiServicesMax)

@@ -5,6 +5,7 @@ import { heldIn } from '../kinds/resource.ts'
 import { condition, type Fields, type KubeObject } from '../objects/object.ts'
 import type { Documents, Stored } from '../store/documents.ts'
 import type { State } from '../store/state.ts'
+import { inOwnVersion, withConverter } from './conversion.ts'
 import { customKind } from './kind.ts'
 import { PackedSchema } from './schemas.ts'
 
@@ -20,7 +21,7 @@ export interface Definition {
   readonly held: Held
   readonly definedAt: Stamp
   readonly served: readonly Version[]
-  /** The version in which objects are stored, whether it is served or not. */
+  /** The version in which objects are stored, served or not. It reads and writes them without a webhook. */
   readonly storage: Resource
 }
 
@@ -35,11 +36,6 @@ export function definitionIn(stored: Stored): Definition | undefined {
       definitions.set(stored, undefined)
     }
   return definitions.get(stored)
-}
-
-/** Conversion webhooks are not called, so such a definition has only its storage version. */
-export function isServedVersion({ conversion }: Fields, { served, storage }: Fields): boolean {
-  return served === true && (storage === true || conversion?.strategy !== 'Webhook')
 }
 
 function readDefinition(stored: Stored): Definition {
@@ -59,8 +55,28 @@ function readDefinition(stored: Stored): Definition {
   return {
     held: { ...heldIn(stored), object: { ...object, spec: { ...object.spec, versions } } },
     definedAt,
-    served: all.filter(({ version }) => isServedVersion(object.spec, version)),
-    storage: all.find(({ version }) => version.storage)!.resource,
+    ...kindsOf(object.spec.conversion, all),
+  }
+}
+
+function kindsOf(
+  { strategy, webhook }: Fields,
+  plain: readonly (Version & { readonly version: Fields })[],
+): Pick<Definition, 'served' | 'storage'> {
+  const hasWebhook = strategy === 'Webhook'
+  const resources = plain.map(({ resource }) => resource)
+  const all = hasWebhook
+    ? plain.map((each) => ({ ...each, resource: withConverter(each.resource, resources, webhook) }))
+    : plain
+  const storage = all.find(({ version }) => version.storage)!.resource
+  const served = all.filter(({ version }) => version.served)
+  if (!hasWebhook) return { served, storage }
+  return {
+    served: served.map((each) => ({
+      ...each,
+      resource: inOwnVersion(each.resource, storage, webhook),
+    })),
+    storage,
   }
 }
 

@@ -3,6 +3,7 @@ import { isEqual } from '../../shared/json.ts'
 import { Budget } from '../cel/budget.ts'
 import { isCustomGroup } from '../objects/groups.ts'
 import type { Fields, KubeObject } from '../objects/object.ts'
+import { checkDestination } from '../outbound/destination.ts'
 import { hasFormat } from '../schema/formats.ts'
 import { declaredField, type Schema } from '../schema/structural.ts'
 import type { Remark } from '../translate/fields.ts'
@@ -37,9 +38,7 @@ function* findings(object: KubeObject, live: KubeObject | undefined): Findings {
   yield* groupFindings(object)
   yield* nameFindings(spec.names)
   yield oneOf('spec.scope', spec.scope, ['Cluster', 'Namespaced'])
-  yield oneOf('spec.conversion.strategy', spec.conversion.strategy, ['None', 'Webhook'])
-  const lacksWebhook = spec.conversion.strategy === 'Webhook' && !spec.conversion.webhook
-  yield when(lacksWebhook, 'spec.conversion.webhook', 'Required value')
+  yield* conversionFindings(spec.conversion, 'spec.conversion')
   yield when(
     spec.preserveUnknownFields,
     'spec.preserveUnknownFields',
@@ -59,6 +58,20 @@ function label(path: string, value: string | undefined, text = value): Remark | 
     'must be a DNS-1035 label: up to 63 lowercase letters, digits and dashes, and a letter first'
   const isLabel = /^[a-z]/.test(text) && hasFormat(text, 'k8s-short-name')
   return when(!isLabel, path, `Invalid value: ${quoted(value)}: ${hint}`)
+}
+
+function* conversionFindings({ strategy, webhook }: Fields, path: string): Findings {
+  yield oneOf(`${path}.strategy`, strategy, ['None', 'Webhook'])
+  const at = `${path}.webhook`
+  if (strategy !== 'Webhook')
+    return yield when(webhook, at, 'Forbidden: should not be set when strategy is not Webhook')
+  if (webhook === undefined) return yield { path: at, message: 'Required value' }
+  yield* checkDestination(webhook.clientConfig, `${at}.clientConfig`)
+  yield when(
+    !webhook.conversionReviewVersions?.some((version: string) => /^v1(beta1)?$/.test(version)),
+    `${at}.conversionReviewVersions`,
+    'Required value: must specify one of v1, v1beta1',
+  )
 }
 
 function* groupFindings({ metadata, spec: { group = '', names } }: KubeObject): Findings {

@@ -2,11 +2,12 @@
 import { type Held, type Resource, storedKind } from '../kinds/resource.ts'
 import { type Fields, type KubeObject, namedBy, without } from '../objects/object.ts'
 import { invalid, withCode } from '../objects/refusals.ts'
+import { withDefaultPort } from '../outbound/destination.ts'
 import { documentOf } from '../store/documents.ts'
 import type { State } from '../store/state.ts'
 import type { Plan } from '../store/submit.ts'
 import type { Remark } from '../translate/fields.ts'
-import { catalogOf, claimedNames, definitionsPlural, isServedVersion } from './catalog.ts'
+import { catalogOf, claimedNames, definitionsPlural } from './catalog.ts'
 import { packSchema } from './schemas.ts'
 
 /** A deleted definition has this until its objects are gone. */
@@ -39,8 +40,16 @@ function withDefaults(object: KubeObject): KubeObject {
   const { names, conversion = {} } = object.spec
   const { kind = '' } = names
   const complete = { singular: kind.toLowerCase(), listKind: `${kind}List`, ...names }
-  const spec = { ...object.spec, names: complete, conversion: { strategy: 'None', ...conversion } }
+  const spec = { ...object.spec, names: complete, conversion: completeConversion(conversion) }
   return { ...object, spec }
+}
+
+function completeConversion({ strategy = 'None', webhook }: Fields): Fields {
+  if (webhook === undefined) return { strategy }
+  return {
+    strategy,
+    webhook: { ...webhook, clientConfig: withDefaultPort(webhook.clientConfig ?? {}) },
+  }
 }
 
 function storageOf({ spec }: KubeObject): string {
@@ -66,15 +75,7 @@ function write(state: State, object: KubeObject, held: Held | undefined): Plan {
     schemas: Object.fromEntries(schemas),
     definedAt: known.get(name)?.definedAt ?? state.stamp,
   }
-  const unserved = versions.filter((each) => each.served && !isServedVersion(spec, each))
-  return {
-    documents: state.put(documentOf(definitionsPlural, namedBy(object)), content),
-    warnings: unserved.map(
-      (each) =>
-        `version ${each.name} of ${name} is not served, because Starling calls no conversion webhooks: ` +
-        `use ${storageOf(object)}`,
-    ),
-  }
+  return { documents: state.put(documentOf(definitionsPlural, namedBy(object)), content) }
 }
 
 function refusalsOfChange(state: State, object: KubeObject, live: KubeObject): Remark[] {
@@ -83,15 +84,8 @@ function refusalsOfChange(state: State, object: KubeObject, live: KubeObject): R
   const taken = [...claimedNames(object).keys()].filter(
     (claim) => !before.has(claim) && holders.has(claim),
   )
-  const refusals = taken.map((claim) => ({
+  return taken.map((claim) => ({
     path: 'spec.names',
     message: `Invalid value: "${claim.split(' ').at(-1)}": is already in use by ${holders.get(claim)}`,
   }))
-  const needsConversion =
-    object.spec.conversion.strategy === 'Webhook' && storageOf(object) !== storageOf(live)
-  if (!needsConversion || !hasObjects(state, object)) return refusals
-  const message =
-    `Forbidden: the stored objects have version ${storageOf(live)}, and Starling calls no conversion webhooks: ` +
-    'keep that as the storage version, or delete the objects first'
-  return [...refusals, { path: 'spec.versions', message }]
 }

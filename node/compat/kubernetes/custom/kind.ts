@@ -1,4 +1,4 @@
-/** One version of a custom kind. All versions are the same documents, which differ only in their `apiVersion`. */
+/** One version of a custom kind. All versions are the same documents. conversion.ts adds a conversion webhook. */
 import type { Json } from '../../shared/json.ts'
 import { age, since } from '../kinds/columns.ts'
 import { type Column, type Held, heldIn, type Resource, storedKind } from '../kinds/resource.ts'
@@ -19,7 +19,7 @@ export function customKind(
   version: Fields,
   packed: PackedSchema,
 ): Resource {
-  const { group, names, scope } = definition.spec
+  const { group, names, scope, conversion } = definition.spec
   const storedAs = definition.metadata.name
   const apiVersion = `${group}/${version.name}`
   const schema = (): Schema => asResource(packed.unpack())
@@ -30,8 +30,11 @@ export function customKind(
     const content = document.content()
     const known = read.get(content)
     if (known !== undefined) return known
-    const named = { ...content.object, apiVersion, kind: names.kind }
-    const object = content.schema === packed.digest ? named : converted(resource, named)
+    const asStored = { ...content.object, kind: names.kind }
+    const needsWebhook = conversion.strategy === 'Webhook' && asStored.apiVersion !== apiVersion
+    const named = needsWebhook ? asStored : { ...asStored, apiVersion }
+    const object =
+      needsWebhook || content.schema === packed.digest ? named : converted(resource, named)
     return read.set(content, { ...heldIn(document), object }).get(content)!
   }
   const resource: Resource = {
@@ -66,7 +69,7 @@ export function customKind(
       const content = {
         object: { ...object, kind: `${names.kind}.${group}` },
         definition: definition.metadata.uid,
-        schema: packed.digest,
+        ...(object.apiVersion === apiVersion && { schema: packed.digest }),
       }
       return { documents: state.put(documentOf(storedAs, namedBy(object)), content) }
     },

@@ -1,6 +1,7 @@
 /** What the server has to know of a kind of object. `resources.ts` lists them all. */
 
 import type { Millis, Stamp } from '../../../../protocol/base/id.ts'
+import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { type KubeObject, type Named, namedBy } from '../objects/object.ts'
 import type { Naming } from '../objects/refusals.ts'
 import type { KindName } from '../schema/types.ts'
@@ -95,6 +96,10 @@ export interface Resource extends Naming, KindName {
   withDefaults?(object: KubeObject): KubeObject
   /** A validation that may take long. Other writes go on meanwhile. */
   check?(object: KubeObject, live: KubeObject | undefined): Promise<Remark[]>
+  /** A kind with a conversion webhook has this. Rejects with a StatusError. */
+  convert?(view: ClusterView, object: KubeObject, apiVersion: string): Promise<KubeObject>
+  /** Does what `write` needs for this object, and what takes time. Only a kind with `check` may have it. */
+  prepareWrite?(view: ClusterView, object: KubeObject): Promise<void>
   /** Returns a finalizer that the object gets when it is deleted. The garbage collector takes it away. */
   finalizerOf?(state: State, held: Held): string | undefined
   /** It is left out if clients cannot write the kind. The object is valid and complete. Throws a StatusError. */

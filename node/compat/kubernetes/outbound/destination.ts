@@ -62,6 +62,11 @@ function faultOfUrl(text: string): string | undefined {
     : undefined
 }
 
+export function withDefaultPort<T extends Fields>(destination: T): T {
+  const { service } = destination
+  return service ? { ...destination, service: { port: 443, ...service } } : destination
+}
+
 export function checkDestination({ url, service }: Fields, path: string): Remark[] {
   if ((url === undefined) === (service === undefined))
     return [{ path, message: 'Required value: exactly one of url or service is required' }]

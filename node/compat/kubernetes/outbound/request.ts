@@ -6,6 +6,8 @@ import { isIP } from 'node:net'
 import { checkServerIdentity, connect, type TLSSocket } from 'node:tls'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { http } from '../../../base/http.ts'
+import type { Json } from '../../shared/json.ts'
+import { decodeBody } from '../schema/body.ts'
 import { type Destination, hostOf, isForbiddenAddress, serviceOf } from './destination.ts'
 import { type Endpoint, endpointsOf } from './endpoints.ts'
 
@@ -108,4 +110,43 @@ export async function bodyOf(response: IncomingMessage, bytesMax: number): Promi
     chunks.push(chunk)
   }
   return Buffer.concat(chunks)
+}
+
+/** An answer may have a whole object, in base64. */
+const answerBytesMax = 3 * 1024 * 1024
+
+/** Posts a review to a webhook, and resolves with its answer. */
+export async function postJson(
+  view: ClusterView,
+  destination: Destination,
+  review: object,
+  timeoutSeconds: number,
+  deadline?: AbortSignal,
+): Promise<Json> {
+  const timeout = AbortSignal.timeout(1000 * timeoutSeconds)
+  try {
+    const response = await send(view, destination, {
+      method: 'POST',
+      query: `?timeout=${timeoutSeconds}s`,
+      headers: { 'content-type': 'application/json', accept: 'application/json' },
+      body: Buffer.from(JSON.stringify(review)),
+      signal: deadline ? AbortSignal.any([timeout, deadline]) : timeout,
+    })
+    const body = await bodyOf(response, answerBytesMax)
+    // The body is not shown, because the URL may be that of a server which the client has no access to.
+    if (response.statusCode! >= 300)
+      throw new Error(`it answered with status ${response.statusCode}`)
+    return jsonIn(body, 'its response')
+  } catch (error) {
+    if (timeout.aborted || deadline?.aborted) throw new Error('context deadline exceeded')
+    throw error
+  }
+}
+
+export function jsonIn(bytes: Buffer, what: string): Json {
+  try {
+    return decodeBody(bytes, 'application/json')
+  } catch {
+    throw new Error(`${what} is not JSON, or is too large`)
+  }
 }

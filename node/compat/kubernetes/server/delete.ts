@@ -7,6 +7,7 @@ import { hasRulesFor } from '../admission/rules.ts'
 import { requireBudget } from '../kinds/budgets.ts'
 import { planDeletion } from '../kinds/deletion.ts'
 import type { Held } from '../kinds/resource.ts'
+import { currentResources } from '../kinds/resources.ts'
 import { builtInKind } from '../objects/groups.ts'
 import type { Fields } from '../objects/object.ts'
 import { groupOf, invalid, notAllowed } from '../objects/refusals.ts'
@@ -19,15 +20,15 @@ import { commit } from './commit.ts'
 import { afterReview, onLatest } from './consistency.ts'
 import { requireVersion } from './draft.ts'
 import { empty, requireDeletable } from './empty.ts'
-import { find, findOrRefuse, selectionOf, shown } from './read.ts'
-import { requesterOf, reviewDeletion } from './review.ts'
+import { find, findOrRefuse, findWritten, selectionOf, shown } from './read.ts'
+import { type Removal, requesterOf, reviewDeletion } from './review.ts'
 import { scanAll } from './scan.ts'
 
 const policies = ['Foreground', 'Background', 'Orphan']
 
 /** Typed clients expect the deleted object back for these kinds, and a Status for the others. */
 const returnedKinds =
-  /^(Pod(Template)?|Service(Account)?|PersistentVolume.*|ResourceQuota|StorageClass)$/
+  /^(Pod(Template)?|Service(Account)?|PersistentVolume.*|ResourceQuota|StorageClass|CustomResourceDefinition)$/
 
 export function deleteOne(call: Call): Promise<Fields> {
   const options = optionsOf(call)
@@ -37,7 +38,7 @@ export function deleteOne(call: Call): Promise<Fields> {
       return success({ name: call.name })
     const held = findOrRefuse(state, call)
     await remove(call, state, held, options)
-    const left = isDryRun(call, options.dryRun) ? undefined : find(call.store.state(), call)
+    const left = isDryRun(call, options.dryRun) ? undefined : await findWritten(call)
     const { name, uid } = held.object.metadata
     if (left !== undefined || returnedKinds.test(builtInKind(call.resource)))
       return shown(left?.object.metadata.uid === uid ? left! : held)
@@ -58,10 +59,17 @@ function onReviewed<T>(call: Call, options: Fields, change: () => Promise<T>): P
   const requester = requesterOf(call, isDryRun(call, options.dryRun))
   const review = async (held: Held | undefined): Promise<void> => {
     if (held === undefined) return
-    warn(call, await reviewDeletion(store, requester, { resource, held, options }))
+    warn(call, await reviewDeletion(store, requester, { ...inCurrentVersion(call, held), options }))
     if (isNamespace) await requireDeletable(store, requester, call.name!)
   }
   return afterReview(call, review, change)
+}
+
+/** An outdated version can only be read and deleted, and nothing converts its objects back. */
+function inCurrentVersion(call: Call, held: Held): Removal {
+  if (!call.resource.isOutdated) return { resource: call.resource, held }
+  const resource = currentResources.find(({ kind }) => kind === call.resource.kind)!
+  return { resource, held: findOrRefuse(call.store.state(), { ...call, resource }) }
 }
 
 const emptyingMs = 30_000

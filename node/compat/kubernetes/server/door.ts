@@ -11,6 +11,7 @@ import { wantsUpgrade } from '../../../http/upgrade.ts'
 import { declineForwardedWrite } from '../../shared/forwarded-write.ts'
 import { apiVersionOf, proxiedApis } from '../aggregation/api-services.ts'
 import { definitionIn, definitionsPlural } from '../custom/catalog.ts'
+import { whenConverted } from '../custom/conversion.ts'
 import { takenNodePorts } from '../kinds/services.ts'
 import type { OnError } from '../mount.ts'
 import { isCustom } from '../objects/groups.ts'
@@ -139,7 +140,7 @@ export class Door {
     if (extension !== undefined) return byMethod(request, extension.handlers)(asked)
     if (resource === undefined) throw noSuchPath()
     const call = { ...asked, resource }
-    const handle = () => byMethod(request, this.#handlersOf(call))(call)
+    const handle = () => whenConverted(call, () => byMethod(request, this.#handlersOf(call))(call))
     if (resource.warning !== undefined) warn(call, [resource.warning])
     declineForwardedWrite(request)
     const isWrite = request.method !== 'GET' && !wantsUpgrade(request) && subresource !== 'token'

@@ -23,7 +23,7 @@ import {
 import type { State } from '../store/state.ts'
 import type { Plan } from '../store/submit.ts'
 import { documentIn } from './consistency.ts'
-import { resourceOfDocument, resourceOfKind } from './kinds.ts'
+import { resourceOfDocument, storedResourceOfKind } from './kinds.ts'
 import { find } from './read.ts'
 import type { Removal } from './review.ts'
 
@@ -166,7 +166,7 @@ function verdictByOwners(subject: Subject): Verdict {
   )
   if (held.object.metadata.deletionTimestamp) return nothing
   const keys = owners.flatMap((owner) => {
-    const resource = resourceOfKind(state, owner)
+    const resource = storedResourceOfKind(state, owner)
     const namespace = resource?.isGlobal ? undefined : held.object.metadata.namespace
     return resource ? kinds.document.key(documentIn({ resource, namespace }, owner.name)) : []
   })
@@ -187,7 +187,7 @@ function standingOf({ state, stored, held }: Subject, owner: OwnerReference): St
     state.documents.index.countWith(ownerTerms.finalizing + owner.uid) === 0
   )
     return 'alive'
-  const resource = resourceOfKind(state, owner)
+  const resource = storedResourceOfKind(state, owner)
   // An object of the whole cluster cannot be owned by one in a namespace.
   if (namespace === undefined && resource !== undefined && !resource.isGlobal) return 'alive'
   const scope = resource?.isGlobal ? undefined : namespace

@@ -43,6 +43,14 @@ export function resourceOfKind(state: State, { apiVersion, kind }: KindName): Re
   return all.find((each) => each.apiVersion === apiVersion) ?? all[0]
 }
 
+/** Returns a version of the kind whose objects can be read without a conversion webhook. */
+export function storedResourceOfKind(state: State, kind: KindName): Resource | undefined {
+  const resource = resourceOfKind(state, kind)
+  return resource?.convert
+    ? catalogOf(state).definitions.get(resource.storedAs!)!.storage
+    : resource
+}
+
 export function resourceOfDocument(state: State, stored: Stored): Resource | undefined {
   const { object } = stored.content()
   if (!isCustom(object)) return resourceOfKind(state, object)

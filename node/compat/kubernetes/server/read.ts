@@ -2,6 +2,7 @@
 
 import type { Stamp } from '../../../../protocol/base/id.ts'
 import { callerOf } from '../../../api/auth/caller.ts'
+import { whenConverted } from '../custom/conversion.ts'
 import type { Held } from '../kinds/resource.ts'
 import { builtInKind } from '../objects/groups.ts'
 import { type KubeObject, type Named, namedBy, withMetadata } from '../objects/object.ts'
@@ -37,6 +38,11 @@ export function find(
     if (held !== undefined) return held
   }
   return undefined
+}
+
+/** After its write a request must not be repeated, so this waits for a conversion webhook by itself. */
+export function findWritten(call: Call): Promise<Held | undefined> {
+  return whenConverted(call, () => find(call.store.state(), call))
 }
 
 /** Throws 404 if it is not there. */

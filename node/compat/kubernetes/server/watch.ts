@@ -7,6 +7,7 @@
 import type { ServerResponse } from 'node:http'
 import type { Stamp } from '../../../../protocol/base/id.ts'
 import { isEqual } from '../../shared/json.ts'
+import { Unconverted } from '../custom/conversion.ts'
 import type { Held } from '../kinds/resource.ts'
 import type { OnError } from '../mount.ts'
 import type { Fields } from '../objects/object.ts'
@@ -40,6 +41,8 @@ interface Watcher {
   known: Known | undefined
   /** The last look has updated it, so it needs only the changes since then. */
   isInStep: boolean
+  /** It waits for a conversion webhook. */
+  isConverting?: boolean
   bookmarkedAt: number
 }
 
@@ -160,9 +163,13 @@ export class Watches {
     // After a change of its definition, the client of a custom kind has to watch again.
     const isOver = look.now >= watcher.endsAt || !isServed(call.store.state(), call.resource)
     if (!this.#watchers.has(watcher)) return
-    watcher.isInStep = !response.writableNeedDrain
+    watcher.isInStep = !response.writableNeedDrain && !watcher.isConverting
     if (response.writableNeedDrain) return void (isOver && response.destroy())
-    const compared = await look.compare(call, selection, known!, isInStep ? news : undefined)
+    if (watcher.isConverting) return
+    const compared = await look
+      .compare(call, selection, known!, isInStep ? news : undefined)
+      .catch((error) => this.#convertFor(watcher, error))
+    if (compared === undefined) return
     // The binding by which it has begun may be gone.
     authorize(call, call.resource.isGlobal ?? false)
     await send(watcher, look, await differences(compared, look))
@@ -170,6 +177,18 @@ export class Watches {
     if (isOver || look.now >= watcher.bookmarkedAt + bookmarkMs) this.#bookmark(watcher, look)
     if (isOver) this.#end(watcher)
     await look.reading.pauseIfDue()
+  }
+
+  /** Other watches go on while this one waits for a conversion webhook. Throws any other error. */
+  #convertFor(watcher: Watcher, error: unknown): undefined {
+    if (!(error instanceof Unconverted)) throw error
+    watcher.isInStep = false
+    watcher.isConverting = true
+    void this.#guarded(watcher, async () => {
+      await error.convert(watcher.call)
+      watcher.isConverting = false
+      this.#digest = ''
+    })
   }
 
   /** Keeps the version of a client young while nothing happens, so that another agent can go on from there. */

@@ -25,7 +25,7 @@ import {
   wantedBy,
   writerOf,
 } from './draft.ts'
-import { find, shown } from './read.ts'
+import { find, findWritten, shown } from './read.ts'
 import { isReviewed, type Projection, reviewWrite } from './review.ts'
 
 export function create(call: Call): Promise<KubeObject> {
@@ -116,6 +116,7 @@ async function reviewInSteps(
   const first = draftOf(call, call.store.state(), given, held)
   await slices.pauseIfDue()
   const draft = await reviewWrite(call, first, held, projection)
+  await call.resource.prepareWrite?.(call.backend.view(), draft.object)
   await slices.pauseIfDue()
   return draft
 }
@@ -145,7 +146,7 @@ async function carryOut(
   const later = await commit(call, object.metadata.name, plan, isDryRun(call))
   warn(call, [...warnings, ...(plan.warnings ?? []), ...later])
   if (held === undefined) call.reply.code(201)
-  const written = isDryRun(call) ? undefined : find(call.store.state(), call)
+  const written = isDryRun(call) ? undefined : await findWritten(call)
   if (written !== undefined) return shown(written)
   return held === undefined ? object : shown({ ...held, object: { ...statusOf(held), ...object } })
 }

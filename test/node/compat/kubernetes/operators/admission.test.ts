@@ -339,4 +339,36 @@ test(
   }),
 )
 
+test(
+  'another group of the same objects is no way around a webhook, nor is an older agent',
+  withHooks(async (api, hooks, cluster) => {
+    const ingress = '/apis/networking.k8s.io/v1/namespaces/default/ingresses'
+    const defaultBackend = { service: { name: 'web', port: { number: 80 } } }
+    await api.ok('POST', ingress, { metadata: { name: 'a' }, spec: { defaultBackend } })
+    const rule = { ...on('*', 'CREATE', 'DELETE'), apiGroups: ['', 'networking.k8s.io'] }
+    await hooks.add('validating', 'a', rule, () => denied)
+    refused(
+      await api.ask('DELETE', `${ingress.replace('networking.k8s.io/v1', 'extensions/v1beta1')}/a`),
+      403,
+    )
+    assert.equal(hooks.seen[0]!.oldObject.spec, { defaultBackend })
+    const event = {
+      metadata: { name: 'a' },
+      eventTime: '2026-01-31T12:00:00.000000Z',
+      reportingController: 'example.com/test',
+      reportingInstance: 'a',
+      regarding: { namespace: 'default' },
+      type: 'Normal',
+      action: 'Test',
+      reason: 'Test',
+      note: 'hello',
+    }
+    refused(await api.ask('POST', '/apis/events.k8s.io/v1/namespaces/default/events', event), 403)
+    assert.is(hooks.seen[1]!.object.message, 'hello')
+    cluster.changeNode('n1', { hasInstanceControls: false })
+    const path = `${admission}/validatingwebhookconfigurations`
+    refused(await api.ask('POST', path, hooks.configuration('b', rule)), 403, 'upgrade all nodes')
+  }),
+)
+
 test.run()

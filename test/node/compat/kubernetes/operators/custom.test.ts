@@ -224,7 +224,12 @@ test(
       ],
     )
     assert.equal(await api.names(`${widgets}?fieldSelector=spec.color=blue`), ['b'])
-    refused(await api.ask('GET', widgets.replace('v1', 'v2')), 404)
+    for (const path of [
+      widgets.replace('v1', 'v2'),
+      '/apis/a.b/v1/%25%20%C3%A9',
+      `/apis/a.b/v1/${'a'.repeat(999)}`,
+    ])
+      refused(await api.ask('GET', path), 404)
   }),
 )
 
@@ -254,30 +259,6 @@ test(
     refused(await api.ask('GET', '/apis/example.com/v1/wheels'), 404)
     await api.ok('DELETE', `${crds}/widgets.example.com`)
     assert.equal(await api.names('/apis/example.com/v1/wheels'), [])
-  }),
-)
-
-test(
-  'with a conversion webhook only the storage version is served',
-  withAgents(1, async ([api]) => {
-    const conversion = { strategy: 'Webhook', webhook: { conversionReviewVersions: ['v1'] } }
-    const made = await api.ask(
-      'POST',
-      crds,
-      definition([version('v1'), version('v2')], 'Widget', { conversion }),
-    )
-    assert.match(made.headers.get('warning')!, 'version v2 of widgets.example.com is not served')
-    await api.ok('POST', widgets, widget('a'))
-    refused(await api.ask('GET', widgets.replace('v1', 'v2')), 404)
-    const versions = [
-      version('v1', open, { storage: false }),
-      version('v2', open, { storage: true }),
-    ]
-    refused(
-      await api.patch(`${crds}/widgets.example.com`, { spec: { versions } }),
-      422,
-      'conversion webhooks',
-    )
   }),
 )
 

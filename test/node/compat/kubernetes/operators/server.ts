@@ -1,5 +1,5 @@
 /** A TLS server that stands for a webhook or an extension API. */
-import { randomBytes, randomInt } from 'node:crypto'
+import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { createServer, type Server } from 'node:https'
@@ -33,16 +33,17 @@ export class TlsServer {
   }
 
   /** Resolves with its URL. */
-  async listen(host = '127.0.0.1', port = 0): Promise<string> {
-    await once(this.#server.listen(port, host), 'listening')
-    return `https://${host}:${(this.#server.address() as AddressInfo).port}`
+  async listen(): Promise<string> {
+    await once(this.#server.listen(0, '127.0.0.1'), 'listening')
+    return `https://127.0.0.1:${(this.#server.address() as AddressInfo).port}`
   }
 
-  /** Creates the Service `hook` with a pod, and listens where the cluster has placed that. */
+  /** Creates the Service `hook` with a pod whose port on the node is that of this server. */
   async listenAsPod(api: Agent, cluster: TestCluster): Promise<void> {
-    const host = `127.${randomInt(1, 255)}.${randomInt(1, 255)}.${randomInt(1, 255)}`
-    cluster.changeNode('n1', { host })
-    const containers = [{ name: 'main', image: 'hook:1', ports: [{ containerPort: 8443 }] }]
+    const hostPort = Number(new URL(await this.listen()).port)
+    const containers = [
+      { name: 'main', image: 'hook:1', ports: [{ containerPort: 8443, hostPort }] },
+    ]
     await api.ok('POST', deployments, deployment('hook', {}, { containers }))
     const spec = { selector: { app: 'hook' }, ports: [{ port: 443, targetPort: 8443 }] }
     await api.ok('POST', '/api/v1/namespaces/default/services', {
@@ -56,7 +57,6 @@ export class TlsServer {
         ?.endpoints.find(({ healthy }) => healthy)
     cluster.until(() => endpoint() !== undefined, 'the pod is ready')
     cluster.settle()
-    await this.listen(host, endpoint()!.port)
   }
 
   close(): void {
