@@ -118,6 +118,7 @@ export class Agent {
   #api: Api | undefined
   #apiUrl = ''
   #hasBegun = false
+  #routingRevision = 0
   #isReady = false
   #isLeaving = false
   #closing: Promise<void> | undefined
@@ -372,9 +373,19 @@ export class Agent {
         this.#begun.resolve()
         void this.#begun.promise.then(() => this.#catchUp())
       },
-      onEffects: (effects) => this.#recorder.onStepped(effects),
+      onEffects: (effects) => {
+        this.#recorder.onStepped(effects)
+        if (this.#hasBegun) this.#followRouting()
+      },
       onBug: (error) => this.crash(error),
     })
+  }
+
+  #followRouting(): void {
+    const revision = this.view().routingRevision()
+    if (revision === this.#routingRevision) return
+    this.#routingRevision = revision
+    queueMicrotask(() => this.#featureSet.onRerouted())
   }
 
   #createContext(): Context {

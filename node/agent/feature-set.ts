@@ -76,6 +76,10 @@ export class FeatureSet {
       if (feature.onEvent) this.#guard(name, () => feature.onEvent?.(event))
   }
 
+  onRerouted(): void {
+    for (const [name, feature] of this.#all) this.#guard(name, () => feature.onRerouted?.())
+  }
+
   async #stopAll(): Promise<void> {
     const stops = this.#all.toReversed().map(async ([name, feature]) => {
       try {

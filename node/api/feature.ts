@@ -39,6 +39,8 @@ export interface Feature {
   /** Is called every five seconds and for each `/readyz`, also before `open`, so it must be cheap. */
   conditions?(): readonly Condition[]
   onEvent?(event: AgentEvent): void
+  /** Is called when a label or a listed endpoint has changed where services lead. There is no event for that. */
+  onRerouted?(): void
 }
 
 /** Another system's API. It shares the access control of routes, but has its own bodies and errors. */

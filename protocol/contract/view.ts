@@ -147,6 +147,8 @@ export interface ClusterView
   serviceDocument(name: string): ServiceDocument | undefined
   /** The services whose documents name an instance of the job. Without a job: those that name an external address. */
   writtenServices(job?: JobId): readonly string[]
+  /** It changes with any document of a service or an instance. Those changes come without a notification. */
+  routingRevision(): number
   /** How those services route to the job. */
   writtenPorts(job: JobId): WrittenPort[]
   /** The slots that have addresses of their own. */

@@ -156,6 +156,7 @@ function serviceViews(
   | 'service'
   | 'serviceDocument'
   | 'writtenServices'
+  | 'routingRevision'
   | 'writtenPorts'
   | 'slots'
   | 'slotAddress'
@@ -175,6 +176,7 @@ function serviceViews(
     serviceDocument: (name) => written.service(name),
     writtenServices: (job) =>
       job === undefined ? written.withExternalTargets() : written.servicesOf(job),
+    routingRevision: () => written.revision,
     writtenPorts: (job) => writtenPortsOf(job, sources),
     slots: (job) => viewSlots(sources, job),
     slotAddress: (job, slot) =>

@@ -22,6 +22,10 @@ import { portsIn } from '../../node/features/join/lan.ts'
 import { RequestProblem } from '../../node/http/problem.ts'
 import type { Schema } from '../../protocol/base/schema.ts'
 import { contentOf } from '../../protocol/frameworks/shapes.ts'
+import {
+  readInstanceDocument,
+  readServiceDocument,
+} from '../../protocol/records/service-documents.ts'
 import { samplesOf } from './schema-samples.ts'
 import { asJson, json, ofAnswer, ofJson, ofText, type Target } from './target.ts'
 
@@ -43,6 +47,14 @@ const services = [
   { endpoints: [{ ...endpoint, protocol: 'udp', standby: true, weight: 2 }] },
 ]
 
+const mappings = [{ listen: 80, port: 8080, isUdp: true }]
+const routedService = {
+  born: 1,
+  address: '10.96.1.2',
+  ports: [{ listen: 80, nodePort: 30_080 }],
+  targets: [{ job: 'a', allocation: 'b', host: '192.0.2.1', isReady: true, ports: mappings }],
+}
+const routedInstance = { job: 'a', joins: [{ service: 'b', ports: mappings }], leaves: ['c'] }
 const progress = { node: 'a', received: 1, bytesPerSecond: 1 }
 const holding = { sha256: 'a', bytes: 1, usedAt: 1, nodes: [], jobs: [], arriving: [] }
 const holdings = [
@@ -82,6 +94,8 @@ export const memberTargets: readonly Target[] = [
     visibleMetrics(grant, text),
   ),
   ofAnswer('document-kubernetes', [stored], (text) => readJson(text, contentSchema)),
+  ofAnswer('document-service', [routedService], readServiceDocument),
+  ofAnswer('document-instance', [routedInstance], readInstanceDocument),
   ofJson('document-mesos', mesosDocuments, (value) => {
     const [name, content] = Object.entries(value ?? {})[0] ?? ['', null]
     return contentOf(`mesos:${name}`, JSON.stringify(content))

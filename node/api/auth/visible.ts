@@ -55,6 +55,7 @@ function within(view: ClusterView, sees: (name: string) => boolean): ClusterView
     service: one(view.service),
     serviceDocument: one(view.serviceDocument),
     writtenServices: (job) => view.writtenServices(job).filter(sees),
+    routingRevision: view.routingRevision,
     writtenPorts: (job) => (sees(job) ? view.writtenPorts(job) : []),
     volumes: (job) => ofJobs(view.volumes(job)),
     slots: (job) => ofJobs(view.slots(job)),

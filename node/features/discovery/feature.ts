@@ -39,6 +39,7 @@ export function discoveryFeature(
     names,
     start: () => names.start(),
     onEvent: () => names.follow(),
+    onRerouted: () => names.follow(),
     conditions: () => names.conditions(),
   }
 }

@@ -259,6 +259,27 @@ function deployment(name: string) {
   }
 }
 
+/** Creates a Service without a selector that leads to one address, and resolves with its own address and port. */
+async function listing(name: string, ip: string, port: number): Promise<string> {
+  const [path, metadata] = ['/api/v1/namespaces/kube', { name }]
+  await bed.send('POST', `${path}/services`, { metadata, spec: { ports: [{ port: 8000 }] } })
+  const subsets = [{ addresses: [{ ip }], ports: [{ port }] }]
+  await bed.send('POST', `${path}/endpoints`, { metadata, subsets })
+  return `${await bed.addressOf(`kube/${name}`)}:8000`
+}
+
+async function listedRows(api: string, client: Row[1], other: Row[1]): Promise<Row[]> {
+  const [pod, otherPort] = [await listing('pod', api, 80), await listing('other-port', api, 81)]
+  const outside = await listing('outside', outsider, 81)
+  return [
+    ['listed pod', client, pod, true],
+    ['listed pod, no rule', other, pod, false],
+    ['listed pod, other port', client, otherPort, false],
+    ['listed outsider', other, outside, true],
+    ['listed outsider, no egress', client, outside, false],
+  ]
+}
+
 policies('Kubernetes shows the address of a pod, and its NetworkPolicies hold', async () => {
   const create = (path: string, kind: string, metadata: object, spec?: object) =>
     bed.send('POST', `/api/v1/${path}`, { apiVersion: 'v1', kind, metadata, spec })
@@ -307,6 +328,7 @@ policies('Kubernetes shows the address of a pod, and its NetworkPolicies hold', 
     ['egress to its service address', client!.from, dbs, false],
     ['egress to an ipBlock', client!.from, outsider, true],
     ['egress to another port of it', client!.from, `${outsider}:81`, false],
+    ...(await listedRows(api!.ip, client!.from, db!.from)),
   ]
   await bed.expect(rows, true)
   const pods = (matchLabels: object) => ({ podSelector: { matchLabels } })
@@ -347,6 +369,23 @@ policies('Kubernetes shows the address of a pod, and its NetworkPolicies hold', 
   assert.match(lookup, service.split(':')[0]!)
   await bed.send('DELETE', `${path}/api`)
   await bed.expect(rows.slice(0, 11), true)
+})
+
+policies('the traffic of a Service follows a label, although nothing else happens', async () => {
+  const core = '/api/v1/namespaces/kube'
+  const spec = { selector: { role: 'primary' }, ports: [{ port: 8000, targetPort: 'http' }] }
+  await bed.send('POST', `${core}/services`, { metadata: { name: 'primary' }, spec })
+  const [{ from }, address] = [await bed.running('shop/db'), await bed.addressOf('kube/primary')]
+  for (const role of ['primary', 'replica', 'primary']) {
+    type Pods = { items: { metadata: { name: string; labels: object } }[] }
+    const [pod] = (await bed.agent(1).get<Pods>(`${core}/pods?labelSelector=app=api`)).items
+    const { name, labels } = pod!.metadata
+    await bed.send('PUT', `${core}/pods/${name}`, {
+      ...pod,
+      metadata: { name, labels: { ...labels, role } },
+    })
+    await bed.expect([[role, from, `${address}:8000`, role === 'primary']])
+  }
 })
 
 policies('the networks of a Compose stack keep its services apart', async () => {
