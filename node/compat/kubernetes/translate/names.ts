@@ -1,5 +1,7 @@
 /** What the objects of Kubernetes are called in Starling, and what its instances are called as pods. */
+import { createHash } from 'node:crypto'
 import { fingerprint } from '../../../../protocol/base/hash.ts'
+import { limits } from '../../../../protocol/base/limits.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import { instanceOf, jobOfRun } from '../../../../protocol/records/job/job-id.ts'
 import { isObject, type Json } from '../../shared/json.ts'
@@ -24,7 +26,11 @@ export function nativeNameOf({ namespace, name }: Named): string {
 export function jobIdOf(kind: string, namespace: string, name: string): string {
   const folder = folderOf(namespace)
   const last = kind === 'Deployment' ? name : `${name}.${kind.toLowerCase()}`
-  return folder === '' ? last : `${folder}/${last}`
+  const id = folder === '' ? last : `${folder}/${last}`
+  if (id.length <= limits.jobIdLength || (kind !== 'ConfigMap' && kind !== 'Secret')) return id
+  // No object has two dots in a row, so none can take this name. There is room for what the parts of a bundle add.
+  const digest = createHash('sha256').update(name).digest('hex').slice(0, 24)
+  return nativeNameOf({ namespace, name: `${name.slice(0, 10)}..${digest}.${kind.toLowerCase()}` })
 }
 
 /** Ten hexadecimal digits, which change with anything in the template but the order of its keys. */

@@ -57,6 +57,26 @@ test('a Secret of 1 MiB is stored, replaced and deleted without leftovers', () =
     assert.equal([refused.status, refused.json.details.causes[0].field], [422, 'data'])
   }))
 
+test('a pod reads Secrets whose names are too long for a record, and differ only at the end', () =>
+  World.run(async (world) => {
+    const objects = ['a', 'b'].map((last) => ({
+      ...secret(last),
+      metadata: { name: `${'long'.repeat(56)}-${last}` },
+    }))
+    for (const each of objects)
+      assert.is((await world.ask('POST', `${path}/secrets`, each)).status, 201)
+    const envFrom = objects.map(({ metadata }) => ({ secretRef: metadata }))
+    const spec = { containers: [{ name: 'main', image: 'main', envFrom }] }
+    await world.ask('POST', `${path}/pods`, { metadata: { name: 'reader' }, spec })
+    const names = JSON.stringify(world.cluster.view().job('reader.pod')).match(/long[^"]*secret/g)!
+    const read = (name: string) => secretValue(world.store.state(), name) ?? undefined
+    const values = [...new Set(names)].map((name) => readBundle(name, read).a.base64)
+    assert.ok(values.join() === objects.map(({ data }) => data.a).join())
+    for (const { metadata } of objects)
+      await world.ask('DELETE', `${path}/secrets/${metadata.name}`)
+    assert.is(recordCount(world), 0)
+  }))
+
 test('a ConfigMap whose text grows in JSON reaches its pods too', () =>
   World.run(async (world) => {
     const map = { metadata: { name: 'text' }, data: { a: 'é'.repeat(mib / 2) } }
