@@ -35,6 +35,7 @@ export function createAgentApi(
     onError,
     audit: access.audit,
     admitJob: kubernetes.admitJob,
+    mayReadMetrics: kubernetes.mayReadMetrics,
     tls: settings.tls,
     certificate: settings.certificate && new GivenCertificate(settings.certificate, keepOld),
     credentials: () => credentialsOf(backend, keyring, machine),

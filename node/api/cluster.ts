@@ -240,7 +240,7 @@ function monitoringRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/metrics',
-      need: { role: 'read', subject: 'own' },
+      need: { role: 'read', subject: 'own', isOfMetrics: true },
       summary: 'Prometheus metrics',
       answers: { 200: { mediaType: 'text/plain' } },
       async handle({ request, reply }) {

@@ -28,6 +28,8 @@ export type Subject =
 export interface Need {
   readonly role: AccessRole
   readonly subject: Subject
+  /** A Kubernetes binding for `/metrics` may stand in for the role. */
+  readonly isOfMetrics?: boolean
 }
 
 export const allRights: Need = { role: 'admin', subject: 'cluster' }

@@ -26,6 +26,7 @@ import {
   callerOf,
   everything,
   grantHeader,
+  hasRole,
   isAlmighty,
   requireRole,
   requireWholeCluster,
@@ -61,6 +62,8 @@ export interface GateOptions {
   readonly audit?: Pick<AuditLog, 'add'> | undefined
   /** Rejects unless the caller may act as the service accounts of this job, and may have its `nodePort`. */
   readonly admitJob?: ((caller: Caller, job: JobSpec) => Promise<void>) | undefined
+  /** Whether a Kubernetes binding lets a caller without a role read `/metrics`. */
+  readonly mayReadMetrics?: ((caller: Caller) => Promise<boolean>) | undefined
   /** From another machine, `auto` demands TLS of all but owners and tasks, and `required` also of owners. */
   readonly tls?: 'auto' | 'required' | 'optional' | undefined
 }
@@ -133,8 +136,9 @@ export class Gate {
     this.#requireTls(caller, request.raw.socket)
     if (caller.kind === 'task') admitTask(request, reply, access)
     if (request.is404) return
-    const { role, subject } = access.need ?? allRights
-    requireRole(caller, role)
+    const { role, subject, isOfMetrics } = access.need ?? allRights
+    // Bindings are read with the subject, because that may take a moment.
+    if (!isOfMetrics) requireRole(caller, role)
     if (subject === 'cluster') requireWholeCluster(caller)
   }
 
@@ -145,6 +149,8 @@ export class Gate {
     const [asked, view] = [request as Asked, this.#sources.view()]
     if (isAudited) noteSubjects(request, namesOf(need.subject, asked, view))
     const caller = callerOf(request)
+    const lacksRole = need.isOfMetrics && !hasRole(caller, need.role)
+    if (lacksRole && !(await this.#options.mayReadMetrics?.(caller))) requireRole(caller, need.role)
     try {
       requireSubject(caller, need.subject, asked, view)
     } catch (error) {

@@ -10,6 +10,8 @@ import { kubernetesDoor } from './mount.ts'
 export interface KubernetesFeature extends Feature {
   /** Rejects unless the caller may use the service accounts and the node ports of the job. */
   admitJob(caller: Caller, job: JobSpec): Promise<void>
+  /** Whether a ClusterRoleBinding lets the caller read the metrics of agents. */
+  mayReadMetrics(caller: Caller): Promise<boolean>
   /** Reads the routes of Ingress objects. */
   readonly loadRouteSource: LoadRouteSource
   /** Reads the labels of namespaces. */
@@ -19,10 +21,11 @@ export interface KubernetesFeature extends Feature {
 export function kubernetesFeature(context: Context): KubernetesFeature {
   const { backend, onError } = context
   const logs = new PodLogsWatcher(context)
-  const { serve, admitJob } = kubernetesDoor(backend, onError)
+  const { serve, admitJob, mayReadMetrics } = kubernetesDoor(backend, onError)
   return {
     plugins: [serve],
     admitJob,
+    mayReadMetrics,
     start: () => logs.follow(),
     onEvent: () => logs.follow(),
     stop: () => logs.stop(),

@@ -12,7 +12,16 @@ import { type Format, Lazy, pollUntil, useFormat } from '../shared/mount.ts'
 import { withCode } from './objects/refusals.ts'
 import { StatusError } from './schema/status-error.ts'
 
-const paths = ['/version', '/version/', '/api', '/api/*', '/apis', '/apis/*', '/openapi/*']
+const paths = [
+  '/version',
+  '/version/',
+  '/api',
+  '/api/*',
+  '/apis',
+  '/apis/*',
+  '/openapi/*',
+  '/metrics/cadvisor',
+]
 /** Kubernetes has the same limit: an object of 1 MiB, with base64 and its last applied configuration. */
 const bodyLimit = 3 * 1024 * 1024
 /** Every token gets this far. What it may do with which object is decided in server/authorize.ts. */
@@ -50,6 +59,7 @@ export function kubernetesDoor(backend: Backend, onError: OnError) {
   const handler = async (request: FastifyRequest, reply: FastifyReply) =>
     inSlices(reply, (await api.get()).answer(request, reply))
   const admitJob = async (caller: Grant, job: JobSpec) => (await api.get()).admitJob(caller, job)
+  const mayReadMetrics = async (caller: Grant) => (await api.get()).mayReadMetrics(caller)
   const serve = async (app: FastifyInstance): Promise<void> => {
     useFormat(app, format, onError)
     api.closeWith(app)
@@ -80,5 +90,5 @@ export function kubernetesDoor(backend: Backend, onError: OnError) {
       if (hasWritten()) api.get().catch((error) => onError(error, 'opening the Kubernetes API'))
     })
   }
-  return { serve, admitJob }
+  return { serve, admitJob, mayReadMetrics }
 }

@@ -21,7 +21,13 @@ export const ingresses: Resource = {
   columns: [
     ['Class', ({ spec }) => spec?.ingressClassName ?? '<none>'],
     ['Hosts', ({ spec }) => spec?.rules?.map(({ host = '*' }: Fields) => host).join(',') ?? '*'],
-    ['Address', () => ''],
+    [
+      'Address',
+      ({ status }) =>
+        status?.loadBalancer?.ingress
+          ?.map(({ ip, hostname }: Fields) => ip ?? hostname)
+          .join(',') ?? '',
+    ],
     ['Ports', ({ spec }) => listed(spec?.tls ? [80, 443] : [80])],
     age,
   ],

@@ -5,7 +5,7 @@ import { kinds } from '../../../../protocol/records/kinds.ts'
 import { uidOf } from '../../shared/uid.ts'
 import { withDefaults } from '../objects/defaults.ts'
 import { timeOf } from '../objects/object.ts'
-import { documentOf } from '../store/documents.ts'
+import { documentOf, statusSuffix } from '../store/documents.ts'
 import { admitLevels, enforcing } from '../store/pod-security.ts'
 import { namespaceOf, type Scope, type State } from '../store/state.ts'
 import { jobIdsIn, jobStems, namespacesIn, type Stems, sortedStems } from '../store/stems.ts'
@@ -54,7 +54,9 @@ export const namespaces: Resource = {
 const notes = ['pods', 'runs']
 
 function pluralsOf({ documents }: State): string[] {
-  return documents.plurals().filter((plural) => !notes.includes(plural))
+  return documents
+    .plurals()
+    .filter((plural) => !notes.includes(plural) && !plural.endsWith(statusSuffix))
 }
 
 function contentsOf(state: State, scope: Scope): Stems[] {

@@ -156,6 +156,8 @@ function statusOf({ id, state, body }: NodeView, since: string): Fields {
       { type: 'InternalIP', address: host },
       { type: 'Hostname', address: name },
     ],
+    // The agent is its own kubelet. One whose API only its machine reaches has the port 0.
+    daemonEndpoints: { kubeletEndpoint: { Port: body!.apiPort ?? 0 } },
     // The Python client refuses a node that lacks one of these.
     nodeInfo: {
       ...{

@@ -104,6 +104,8 @@ export interface Resource extends Naming, KindName {
   finalizerOf?(state: State, held: Held): string | undefined
   /** It is left out if clients cannot write the kind. The object is valid and complete. Throws a StatusError. */
   write?(state: State, object: KubeObject, held: Held | undefined): Plan
+  /** Takes the place of `write` for the subresource `status`. Only the status and its owners differ from `held`. */
+  writeStatus?(state: State, object: KubeObject, held: Held): Plan
   /** Whether a write that changes nothing has something to do all the same. */
   isOutOfForce?(object: KubeObject): boolean
   remove?(state: State, held: Held, how: Deletion): Plan

@@ -22,6 +22,7 @@ import { serviceAccounts } from './service-accounts.ts'
 import { services } from './services.ts'
 import { configMaps, secrets } from './settings.ts'
 import { storedOnly } from './stored-only.ts'
+import { withWrittenStatus } from './written-status.ts'
 
 /** The order is that in which `kubectl get all` prints them. Each object is in exactly one of these. */
 export const currentResources: readonly Resource[] = [
@@ -52,7 +53,7 @@ export const currentResources: readonly Resource[] = [
     resourceQuotas,
     ...storedOnly,
   ],
-]
+].map(withWrittenStatus)
 
 export const resources: readonly Resource[] = [
   ...currentResources,

@@ -50,7 +50,9 @@ export const services: Resource = {
     ['Cluster-IP', ({ spec }) => spec.clusterIP ?? '<none>'],
     [
       'External-IP',
-      ({ spec, status }) => spec.externalName ?? status.loadBalancer.ingress?.[0].ip ?? '<none>',
+      ({ spec, status }) =>
+        spec.externalName ??
+        listed(status.loadBalancer.ingress?.map(({ ip, hostname }: Fields) => ip ?? hostname)),
     ],
     ['Port(s)', ({ spec }) => listed(spec.ports?.map(portText))],
     age,

@@ -16,19 +16,20 @@ function rules(verbs: readonly string[], byGroup: { readonly [group: string]: st
 }
 
 const view = rules(readVerbs, {
-  '': `configmaps endpoints events limitranges namespaces namespaces/status persistentvolumeclaims pods pods/log
+  '': `configmaps endpoints events limitranges namespaces namespaces/status persistentvolumeclaims
+    persistentvolumeclaims/status resourcequotas/status pods pods/log
     pods/status replicationcontrollers replicationcontrollers/scale replicationcontrollers/status resourcequotas
     serviceaccounts services services/status`,
   apps: `controllerrevisions daemonsets daemonsets/status deployments deployments/scale deployments/status replicasets
     replicasets/scale replicasets/status statefulsets statefulsets/scale statefulsets/status`,
-  autoscaling: 'horizontalpodautoscalers',
+  autoscaling: 'horizontalpodautoscalers horizontalpodautoscalers/status',
   batch: 'cronjobs cronjobs/status jobs jobs/status',
   'discovery.k8s.io': 'endpointslices',
   'events.k8s.io': 'events',
   extensions: 'ingresses',
   'metrics.k8s.io': 'pods',
-  'networking.k8s.io': 'ingresses networkpolicies',
-  policy: 'poddisruptionbudgets',
+  'networking.k8s.io': 'ingresses ingresses/status networkpolicies',
+  policy: 'poddisruptionbudgets poddisruptionbudgets/status',
 })
 
 const edit = [

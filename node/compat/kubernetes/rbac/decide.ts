@@ -10,7 +10,7 @@ import { documentOf } from '../store/documents.ts'
 import type { State } from '../store/state.ts'
 import { folderOf } from '../translate/names.ts'
 import { rulesFor } from './bindings.ts'
-import { allows, type Rule, readVerbs, type Wish } from './rules.ts'
+import { allows, allowsUrl, type Rule, readVerbs, type Wish } from './rules.ts'
 
 export const entries = ['exec', 'attach', 'portforward']
 
@@ -96,4 +96,21 @@ export function objectionTo(state: State, grant: Grant, wish: Wish): string | un
 /** Whether the grant allows the whole of the wish, so that its holder may give that to others. */
 export function holds(state: State, grant: Grant, wish: Wish): boolean {
   return !isServedInPart(grant, wish) && objectionTo(state, grant, wish) === undefined
+}
+
+export const metricsWish: Wish = {
+  verb: 'get',
+  group: '',
+  plural: 'nodes',
+  subresource: 'metrics',
+  isGlobal: true,
+}
+
+/** An agent is both the API server and the kubelet of its node, so a rule for the metrics of either one will do. */
+export function givesMetrics(rule: Rule): boolean {
+  return allowsUrl(rule, 'get', '/metrics') || allows(rule, metricsWish)
+}
+
+export function mayReadMetrics(state: State, grant: Grant): boolean {
+  return hasRole(grant, 'read') || boundRules(state, grant, undefined).some(givesMetrics)
 }

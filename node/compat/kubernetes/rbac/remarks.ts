@@ -77,13 +77,8 @@ function oneOf(path: string, value: string, supported: readonly string[]): Remar
 
 /** Each is a sentence. */
 export function warningsOf(state: State, object: KubeObject): string[] {
-  const { kind, roleRef, subjects = [], rules = [] } = object
-  if (!kind.endsWith('Binding'))
-    return (rules as Rule[]).flatMap(({ nonResourceURLs = [] }, i) =>
-      nonResourceURLs.some((url) => url.startsWith('/metrics'))
-        ? `rules[${i}].nonResourceURLs grants nothing: /metrics needs a token from \`starling token --role read\``
-        : [],
-    )
+  const { kind, roleRef, subjects = [] } = object
+  if (!kind.endsWith('Binding')) return []
   if (rulesOfBinding(state, object) === undefined)
     return [
       `roleRef names the ${roleRef.kind} ${roleRef.name}, and grants nothing until that exists`,

@@ -31,7 +31,8 @@ function verbOf(asked: Asked): string {
 }
 
 function wishOf(asked: Asked, isGlobal: boolean): Wish {
-  const { apiVersion, plural = '', subresource, query, request } = asked
+  const { apiVersion, plural = '', query, request } = asked
+  const subresource = asked.subresource?.startsWith('proxy/') ? 'proxy' : asked.subresource
   // A client that may see one object only lists and watches it by its name.
   const selector = request.method === 'GET' ? (query.get('fieldSelector') ?? '') : ''
   const name = asked.name ?? /^metadata\.name==?([^,=\\]+)$/.exec(selector)?.[1]

@@ -14,9 +14,10 @@ import type { Reading } from '../../shared/reading.ts'
 import { uidOf } from '../../shared/uid.ts'
 import { claimChores, claims, claimsAround } from '../kinds/claims.ts'
 import { eventsKeptMs } from '../kinds/events.ts'
+import { currentResources } from '../kinds/resources.ts'
 import { keyOf } from '../objects/object.ts'
 import { alignmentOf } from '../store/align.ts'
-import { parseDocumentName, type Stored } from '../store/documents.ts'
+import { parseDocumentName, type Stored, statusPluralOf } from '../store/documents.ts'
 import { allocationsOf } from '../store/instances.ts'
 import { intentsPrefix } from '../store/intents.ts'
 import { strayParts } from '../store/parts.ts'
@@ -27,6 +28,7 @@ import { namespaceOf, type State } from '../store/state.ts'
 import { parseKey, possibleStems } from '../store/stems.ts'
 import type { Store } from '../store/store.ts'
 import { terms } from '../store/terms.ts'
+import { find } from './read.ts'
 import { RoutingChores, strayRouting } from './routing-chores.ts'
 
 /** Agents of two releases may not agree on what is right. Then each gives up, until somebody writes again. */
@@ -201,10 +203,23 @@ async function litterOf(store: Store, reading: Reading<State>): Promise<Litter[]
   return [
     ...(await reading.filter(podNotes, (note) => !pods.has(note.content().object.metadata.uid))),
     ...(await reading.filter(runNotes, (note, state) => !hasRun(state, note))),
+    ...(await strayStatuses(store, reading)).filter(isOld),
     ...ofStopped,
     ...events,
     ...others,
   ]
+}
+
+/** A pod that is replaced, or a job that is stopped from another side, leaves its written status behind. */
+async function strayStatuses(store: Store, reading: Reading<State>): Promise<Stored[]> {
+  const { documents } = store.state()
+  const all = currentResources.flatMap((resource) =>
+    documents.storedAs(statusPluralOf(resource.plural)).map((stored) => ({ resource, stored })),
+  )
+  return reading.flatMap(all, ({ resource, stored }, state) => {
+    const held = find(state, { resource, ...parseDocumentName(stored.name)! })
+    return held?.object.metadata.uid === stored.content().object.metadata.uid ? [] : [stored]
+  })
 }
 
 function hasRun(state: State, note: Stored): boolean {

@@ -16,6 +16,7 @@ import { takenNodePorts } from '../kinds/services.ts'
 import type { OnError } from '../mount.ts'
 import { isCustom } from '../objects/groups.ts'
 import { groupOf, noSuchPath, notAllowed, withCode } from '../objects/refusals.ts'
+import { mayReadMetrics } from '../rbac/decide.ts'
 import { StatusError } from '../schema/status-error.ts'
 import { documentOf } from '../store/documents.ts'
 import type { State } from '../store/state.ts'
@@ -31,6 +32,7 @@ import { impersonate, requireSameAccount } from './impersonation.ts'
 import { resourceAt } from './kinds.ts'
 import { list } from './list.ts'
 import { Listings } from './listings.ts'
+import { answerCadvisor, cadvisorPath } from './node-metrics.ts'
 import { proxy } from './proxied.ts'
 import { reviewAction } from './review.ts'
 import { servedWishes } from './served.ts'
@@ -95,6 +97,12 @@ export class Door {
     }
   }
 
+  /** This is for the agent's own `/metrics`. */
+  async mayReadMetrics(grant: Grant): Promise<boolean> {
+    await this.#store.catchUp()
+    return mayReadMetrics(this.#store.state(), grant)
+  }
+
   /** Returns the body of the answer, or `reply` if it has answered by itself. Throws a StatusError. */
   async answer(request: FastifyRequest, reply: FastifyReply): Promise<unknown> {
     const [path = '', ...rest] = request.url.split('?')
@@ -105,6 +113,8 @@ export class Door {
     if (!this.#backend.ready())
       throw withCode(503, 'this agent is starting or leaving: try again, or ask another one')
     await this.#store.catchUp()
+    if (path === cadvisorPath)
+      return byMethod(request, { GET: answerCadvisor })(this.#store.state(), request, reply)
     const isOfCustomKinds = place === undefined || isCustom(place)
     if (isOfCustomKinds) await this.#readDefinitions(place)
     const state = this.#store.state()
@@ -172,7 +182,9 @@ export class Door {
     if (isEverywhere) throw noSuchPath()
     if (subresource === undefined)
       return { GET: get, ...watch, PUT: replace, PATCH: patch, DELETE: deleteOne }
-    const below = subresourcesOf(resource).find((each) => each.name === subresource)
+    const below = subresourcesOf(resource).find(
+      ({ name, hasPath }) => name === (hasPath ? subresource.split('/')[0] : subresource),
+    )
     if (below === undefined) throw noSuchPath()
     const reviewed = Object.entries(below.handlers).map(([method, handler]) => [
       method,

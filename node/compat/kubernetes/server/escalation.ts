@@ -10,7 +10,7 @@ import { isCustomGroup } from '../objects/groups.ts'
 import type { Fields, KubeObject } from '../objects/object.ts'
 import { groupOf, withCode } from '../objects/refusals.ts'
 import { accountsNamedBy, outerBindings, rulesOfBinding } from '../rbac/bindings.ts'
-import { builtInPlural, holds } from '../rbac/decide.ts'
+import { builtInPlural, givesMetrics, holds, mayReadMetrics, metricsWish } from '../rbac/decide.ts'
 import { allowsSome, type Rule, rbacGroup, type Wish, wishText } from '../rbac/rules.ts'
 import type { Scope, State } from '../store/state.ts'
 
@@ -59,7 +59,8 @@ function lacking(state: State, grant: Grant, rules: readonly Rule[], namespace: 
       if (resourceNames.length === 0 || !resourceNames.every(isHeld)) return wish
     }
   }
-  return undefined
+  const isGiven = namespace === undefined && rules.some(givesMetrics)
+  return isGiven && !mayReadMetrics(state, grant) ? metricsWish : undefined
 }
 
 /** Throws 403 if the object is a role or a binding that gives what the grant does not have. */

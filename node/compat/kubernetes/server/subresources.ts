@@ -11,6 +11,7 @@ import { requireAccountsHeld } from './authorize.ts'
 import type { Call } from './call.ts'
 import { evict } from './delete.ts'
 import { createToken } from './impersonation.ts'
+import { proxyToNode } from './node-metrics.ts'
 import { presentOne } from './present.ts'
 import { find, findOrRefuse, shown } from './read.ts'
 import { scaleHandlers, scaleKind } from './scale.ts'
@@ -25,6 +26,8 @@ export interface Subresource {
   readonly of: readonly string[]
   /** What is sent and answered, if that is not the object itself. */
   readonly kind?: { readonly apiVersion: string; readonly kind: string }
+  /** A path may follow its name. */
+  readonly hasPath?: boolean
   /** The key is the HTTP method. */
   readonly handlers: { readonly [method: string]: Handler }
 }
@@ -43,11 +46,6 @@ const storedStatus: Subresource = {
 }
 
 const subresources: readonly Subresource[] = [
-  {
-    name: 'status',
-    of: [...scalableKinds, 'Pod', 'DaemonSet', 'Job', 'CronJob', 'Service', 'Node', 'Namespace'],
-    handlers: { GET: get },
-  },
   scale,
   {
     name: 'eviction',
@@ -61,6 +59,7 @@ const subresources: readonly Subresource[] = [
     kind: { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenRequest' },
     handlers: { POST: (call) => createToken(call) },
   },
+  { name: 'proxy', of: ['Node'], hasPath: true, handlers: { GET: proxyToNode } },
   { name: 'log', of: ['Pod'], handlers: { GET: stream } },
   ...['exec', 'attach', 'portforward'].map((name) => ({
     name,

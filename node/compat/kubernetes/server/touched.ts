@@ -9,7 +9,7 @@ import { instancePrefix, subjectOf } from '../../../../protocol/records/service-
 import type { Reading } from '../../shared/reading.ts'
 import type { Resource } from '../kinds/resource.ts'
 import type { Named } from '../objects/object.ts'
-import { parseDocumentName } from '../store/documents.ts'
+import { parseDocumentName, statusPluralOf } from '../store/documents.ts'
 import { lastPartOf, namespaceOf, type State } from '../store/state.ts'
 import { parseKey, possibleStems, stemOfJob } from '../store/stems.ts'
 import type { Store } from '../store/store.ts'
@@ -91,7 +91,11 @@ export async function stemsTouched(
   reading: Reading<State>,
 ): Promise<Named[]> {
   const stored = source === 'services' ? [plural, 'services', 'endpoints'] : [storedAs]
-  const own = documents.filter((each) => stored.includes(each.plural))
+  const ofStatus = documents.filter((each) => each.plural === statusPluralOf(plural))
+  const own = [
+    ...documents.filter((each) => stored.includes(each.plural)),
+    ...ofStatus.flatMap(possibleStems),
+  ]
   if (source === 'documents') return own
   if (source === 'services')
     return [

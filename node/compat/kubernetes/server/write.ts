@@ -134,6 +134,8 @@ function decide(call: Call, state: State, draft: Draft, held: Held | undefined):
     !resource.isOutOfForce?.(held.object) &&
     isSameButForTimes(object, writtenPartOf(resource, held))
   if (isSame) return { ...draft, held, plan: {} }
+  if (call.subresource === 'status' && resource.writeStatus !== undefined)
+    return { ...draft, held, plan: resource.writeStatus(state, object, held!) }
   const plan = planWrite(state, resource, object, held)
   authorizeWrite(call, state, object, plan)
   return { ...draft, held, plan }

@@ -88,6 +88,13 @@ export function documentOf(plural: string, { namespace, name }: Named): string {
   return `k8s:${plural}:${namespace}:${name}`
 }
 
+/** The plural in the names of the documents that have what clients wrote into the status of a built-in kind. */
+export function statusPluralOf(plural: string): string {
+  return `${plural}${statusSuffix}`
+}
+
+export const statusSuffix = '_status'
+
 export function parseDocumentName(document: string): (Named & { plural: string }) | undefined {
   const [, plural, namespace = '', name = ''] = /^k8s:([\w.-]+):([^:]*):(.+)$/.exec(document) ?? []
   return plural === undefined ? undefined : { plural, namespace, name }
