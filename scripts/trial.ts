@@ -32,6 +32,7 @@ import { tryPods } from './trials/pods/trial.ts'
 import { trySimulatedRebalance } from './trials/rebalance/simulated.ts'
 import { tryRebalance } from './trials/rebalance/trial.ts'
 import { tryResources } from './trials/resources/trial.ts'
+import { tryServices } from './trials/services/trial.ts'
 import { trySignatures } from './trials/signatures/trial.ts'
 import { tryUpgrade } from './trials/upgrade/trial.ts'
 
@@ -73,6 +74,7 @@ const trials = {
     trySimulatedHistories(Number(process.env.SEED ?? 1), Number(process.env.SEEDS ?? 1000)),
   leaders: tryLeaders,
   operators: tryOperators,
+  services: tryServices,
 }
 
 const usage = `node scripts/trial.ts ${Object.keys(trials).join('|')}
@@ -161,6 +163,10 @@ linearizable [--minutes N]: clients read, write and compare-and-set variables wi
   reject that of a release without quorum requests. It needs root and Go, and keeps the histories in
   .starling/linearizable/. $ONLY selects among current and earlier by a pattern.
 linearizable-sim: the same with whole cores in virtual time, for $SEEDS seeds (1000) from $SEED (1). It needs Go.
+services: Traefik, Prometheus and three Patronis run as pods on three machines with the mesh on, and their agents are
+  killed. It fails unless requests are spread, all targets are up, and the Services follow each failover. It needs root,
+  docker, nft, WireGuard, curl and micromamba, and keeps the programs in .starling/clients/. $ONLY selects among traefik
+  and patroni by a pattern.
 leaders: two Patronis and two kube-controller-managers, each at its own agent, go through ten partitions. It fails if
   two lead at once, or if the majority gets no leader. It needs root and micromamba, and keeps the programs in
   .starling/clients/, which the user nobody must be able to read.

@@ -1,6 +1,6 @@
 /**
- * What Prometheus scrapes of a kubelet: `/metrics`, which are the agent's own, and `/metrics/cadvisor` with the usage of
- * containers. Each agent serves both for itself, and for any node below `nodes/NAME/proxy`.
+ * What Prometheus scrapes of a kubelet: `/metrics`, which are the agent's own, and `/metrics/cadvisor` with the usage
+ * of containers. Each agent serves both for itself, and for any node below `nodes/NAME/proxy`.
  */
 import { text as readText } from 'node:stream/consumers'
 import type { FastifyReply, FastifyRequest } from 'fastify'
