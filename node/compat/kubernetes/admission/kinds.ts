@@ -1,4 +1,5 @@
 /** Webhook configurations, admission policies and their bindings as objects. admission.ts enforces them. */
+import { loadCel } from '../cel/load.ts'
 import { age } from '../kinds/columns.ts'
 import { pods } from '../kinds/pods.ts'
 import { type Column, type Resource, storedKind } from '../kinds/resource.ts'
@@ -59,7 +60,10 @@ function admissionKind(
     categories: ['api-extensions'],
     columns: [...columns, age],
     withDefaults,
-    check: async (object) => (await import('./check.ts')).checkAdmissionObject(object),
+    async check(object) {
+      await loadCel()
+      return (await import('./check.ts')).checkAdmissionObject(object)
+    },
     write(state, object, held) {
       const older = held === undefined ? state.olderNode() : undefined
       if (older !== undefined)

@@ -1,5 +1,6 @@
 /** The custom kinds that the stored CustomResourceDefinitions define. Every agent computes the same from them. */
 import type { Stamp } from '../../../../protocol/base/id.ts'
+import { forEachInSlices } from '../../../base/slices.ts'
 import type { Held, Resource } from '../kinds/resource.ts'
 import { heldIn } from '../kinds/resource.ts'
 import { condition, type Fields, type KubeObject } from '../objects/object.ts'
@@ -28,7 +29,7 @@ export interface Definition {
 const definitions = new WeakMap<Stored, Definition | undefined>()
 
 /** Returns undefined for a document that is no definition. Any member can write one. */
-export function definitionIn(stored: Stored): Definition | undefined {
+function definitionIn(stored: Stored): Definition | undefined {
   if (!definitions.has(stored))
     try {
       definitions.set(stored, readDefinition(stored))
@@ -152,6 +153,11 @@ function statusOf({ metadata, spec, status }: KubeObject, conflict?: [string, st
 }
 
 const catalogs = new WeakMap<Documents, { readonly from: Stored[]; readonly catalog: Catalog }>()
+
+/** Does in slices what the next `catalogOf` would do at once. That is much after a start or a chart's installation. */
+export function readDefinitions(state: State): Promise<void> {
+  return forEachInSlices(state.stored(definitionsPlural, undefined), definitionIn)
+}
 
 /** It is the same object until a definition changes. */
 export function catalogOf(state: State): Catalog {

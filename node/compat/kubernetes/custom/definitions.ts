@@ -1,4 +1,5 @@
 /** CustomResourceDefinitions as objects. catalog.ts serves the kinds that they define. */
+import { loadCel } from '../cel/load.ts'
 import { type Held, type Resource, storedKind } from '../kinds/resource.ts'
 import { type Fields, type KubeObject, namedBy, without } from '../objects/object.ts'
 import { invalid, withCode } from '../objects/refusals.ts'
@@ -26,8 +27,10 @@ export const definitions: Resource = {
   columns: [['Created At', ({ metadata }) => metadata.creationTimestamp]],
   objectsAt: (state, { name }) => [catalogOf(state).definitions.get(name)?.held ?? []].flat(),
   withDefaults,
-  check: async (object, live) =>
-    (await import('./check-definition.ts')).checkDefinition(object, live),
+  async check(object, live) {
+    await loadCel()
+    return (await import('./check-definition.ts')).checkDefinition(object, live)
+  },
   write,
   finalizerOf: (state, { object }) => (hasObjects(state, object) ? cleanupFinalizer : undefined),
 }

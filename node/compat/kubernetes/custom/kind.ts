@@ -1,5 +1,6 @@
 /** One version of a custom kind. All versions are the same documents. conversion.ts adds a conversion webhook. */
 import type { Json } from '../../shared/json.ts'
+import { loadCel } from '../cel/load.ts'
 import { age, since } from '../kinds/columns.ts'
 import { type Column, type Held, heldIn, type Resource, storedKind } from '../kinds/resource.ts'
 import { type Fields, type KubeObject, namedBy } from '../objects/object.ts'
@@ -54,8 +55,10 @@ export function customKind(
     columns: version.additionalPrinterColumns?.map(columnOf) ?? [age],
     schema,
     withDefaults: (object) => withDefaults(object, schema()),
-    check: async (object, live) =>
-      (await import('./check-object.ts')).checkObject(resource, object, live),
+    async check(object, live) {
+      await loadCel()
+      return (await import('./check-object.ts')).checkObject(resource, object, live)
+    },
     objectsAt: (state, stem) =>
       [state.documents.get(documentOf(storedAs, stem)) ?? []].flat().map(heldOf),
     write(state, object, held) {

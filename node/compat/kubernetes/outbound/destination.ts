@@ -1,5 +1,6 @@
 /** Where a webhook or an extension API is reached, and where an agent never sends a request. */
-import { BlockList, isIP } from 'node:net'
+import { isIP, SocketAddress } from 'node:net'
+import { specialUseOf } from '../../../../protocol/discovery/external-address.ts'
 import type { Fields } from '../objects/object.ts'
 import type { Remark } from '../translate/fields.ts'
 
@@ -18,24 +19,19 @@ export interface Destination {
   readonly insecureSkipTLSVerify?: boolean
 }
 
-/** Link-local addresses, the metadata services of clouds, and what is no single host. */
-const forbiddenRanges = [
-  '0.0.0.0/8',
-  '169.254.0.0/16',
-  '100.100.100.200/32',
-  '224.0.0.0/3',
-  '::/128',
-  'fe80::/10',
-  'fd00:ec2::/32',
-  'ff00::/8',
-]
+/** Unspecified, link-local, the metadata service of a cloud, and multicast. */
+const forbiddenInIpv6 = /^(::$|fe[89ab].:|fd00:ec2:|ff..:)/
 
-export function isForbiddenAddress(address: string): boolean {
-  const list = new BlockList()
-  const familyOf = (text: string) => (text.includes(':') ? 'ipv6' : 'ipv4')
-  for (const [network = '', bits] of forbiddenRanges.map((range) => range.split('/')))
-    list.addSubnet(network, Number(bits), familyOf(network))
-  return isIP(address) !== 0 && list.check(address, familyOf(address))
+/** Loopback is allowed, since only an admin names a URL, and a webhook may run beside each agent. */
+export function isForbiddenAddress(text: string): boolean {
+  if (isIP(text) === 0) return false
+  const { address } = new SocketAddress({
+    address: text,
+    family: isIP(text) === 4 ? 'ipv4' : 'ipv6',
+  })
+  const plain = address.replace(/^::ffff:(?=\d+\.)/, '')
+  if (isIP(plain) === 6) return forbiddenInIpv6.test(plain)
+  return !plain.startsWith('127.') && specialUseOf(plain) !== undefined
 }
 
 export function hostOf({ hostname }: URL): string {

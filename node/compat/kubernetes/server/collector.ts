@@ -9,6 +9,7 @@ import type { Step } from '../../../../protocol/contract/request.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import type { Requester } from '../admission/rules.ts'
+import { readDefinitions } from '../custom/catalog.ts'
 import { builtInKind } from '../objects/groups.ts'
 import { StatusError } from '../schema/status-error.ts'
 import { ownerTerms, uidInNote } from '../store/owners.ts'
@@ -58,6 +59,7 @@ export class Collector {
     const { view } = this.#store.state()
     if (this.#followed?.view !== view) this.#followed = { view, follower: view.follow() }
     await this.#note(this.#followed.follower.take())
+    if (this.#due.size > 0) await readDefinitions(this.#store.state())
     for (const [name, notBefore] of [...this.#due]) {
       // The other side of a network partition may have given the object another owner.
       if (view.minority() !== undefined) return

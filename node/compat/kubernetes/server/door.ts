@@ -5,12 +5,11 @@ import type { Grant } from '../../../../protocol/records/access-token.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import type { Backend } from '../../../api/backend.ts'
-import { forEachInSlices } from '../../../base/slices.ts'
 import { RequestProblem } from '../../../http/problem.ts'
 import { wantsUpgrade } from '../../../http/upgrade.ts'
 import { declineForwardedWrite } from '../../shared/forwarded-write.ts'
 import { apiVersionOf, proxiedApis } from '../aggregation/api-services.ts'
-import { definitionIn, definitionsPlural } from '../custom/catalog.ts'
+import { definitionsPlural, readDefinitions } from '../custom/catalog.ts'
 import { whenConverted } from '../custom/conversion.ts'
 import { takenNodePorts } from '../kinds/services.ts'
 import type { OnError } from '../mount.ts'
@@ -116,7 +115,9 @@ export class Door {
     if (path === cadvisorPath)
       return byMethod(request, { GET: answerCadvisor })(this.#store.state(), request, reply)
     const isOfCustomKinds = place === undefined || isCustom(place)
-    if (isOfCustomKinds) await this.#readDefinitions(place)
+    if (place !== undefined && isOfCustomKinds) await this.#fetchDefinition(place)
+    if (isOfCustomKinds || place?.plural === definitionsPlural)
+      await readDefinitions(this.#store.state())
     const state = this.#store.state()
     const api =
       isOfCustomKinds && proxiedApis(state).find((each) => apiVersionOf(each) === place?.apiVersion)
@@ -158,15 +159,14 @@ export class Door {
     return resource.prepare?.(this.#store, namespace, name).then(handle) ?? handle()
   }
 
-  /** Reads new definitions in slices. One that a client asks for may have just been written at another agent. */
-  async #readDefinitions(place: Place | undefined): Promise<void> {
+  /** A definition that a client asks for may have just been written at another agent. */
+  async #fetchDefinition(place: Place): Promise<void> {
     const state = this.#store.state()
-    const name = `${place?.plural}.${groupOf(place?.apiVersion ?? '')}`
+    const name = `${place.plural}.${groupOf(place.apiVersion)}`
     const document = documentOf(definitionsPlural, { namespace: '', name })
-    const isProxied = proxiedApis(state).some((each) => apiVersionOf(each) === place?.apiVersion)
-    if (place?.plural !== undefined && !isProxied && !state.documents.has(document))
+    const isProxied = proxiedApis(state).some((each) => apiVersionOf(each) === place.apiVersion)
+    if (place.plural !== undefined && !isProxied && !state.documents.has(document))
       await this.#backend.request({ type: 'read-latest', key: kinds.document.key(document) })
-    await forEachInSlices(this.#store.state().stored(definitionsPlural, undefined), definitionIn)
   }
 
   #handlersOf(call: Call): { readonly [method: string]: Handler } {

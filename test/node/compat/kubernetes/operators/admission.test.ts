@@ -179,6 +179,7 @@ test(
       'http://127.0.0.1/',
       'https://169.254.0.9/',
       'https://[::ffff:169.254.0.9]/',
+      'https://[FE80:0::9]/',
     ])
       refused(await api.ask('POST', `${path}?dryRun=All`, to({ url })), 422, 'clientConfig.url')
     const user = await userWith(api, 'ann', [
