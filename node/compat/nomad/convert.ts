@@ -77,9 +77,13 @@ const readings = 5
 function fromHcl(source: NomadSource): Field | undefined {
   let known = new Map<string, Field>()
   let usesNames = false
-  const lookUp = (expression: string) => {
-    const [, path] = /^file\("(.*)"\)$/.exec(expression) ?? []
+  const lookUp = (expression: string): Field | undefined => {
+    const [, path, named] = /^file\((?:"(.*)"|(.*))\)$/.exec(expression) ?? []
     if (path !== undefined) return fileAt(source, path)
+    if (named !== undefined) {
+      const { value } = (/^(var|local)\./.test(named) && lookUp(named)) || {}
+      return typeof value === 'string' ? fileAt(source, value) : undefined
+    }
     const [kind, name, ...deeper] = expression.split('.')
     usesNames ||= kind === 'var' || kind === 'local'
     const found = known.get(`${kind}.${name}`)?.copy()

@@ -24,7 +24,7 @@ const quoted =
   /"(?:\\.|\$\$\{|%%\{|[$%]\{(?:"(?:\\.|[^"\\\n])*"|[^"}])*\}|[^"\\\n$%]|\$(?!\$?\{)|%(?!%?\{))*"/y
 const hereDocument = /<<(-?)([\w-]+)\r?\n((?:[^\n]*\n)*?)[ \t]*\2[ \t]*(?=\r?\n|$)/y
 const literal = /-?\d+(\.\d+)?(?![\w.])|(true|false|null)(?![\w.-])/y
-const reference = /(?:var|local)\.[\w.-]+|file\("[^"\n]*"\)/y
+const reference = /(?:var|local)\.[\w.-]+|file\((?:"[^"\n]*"|[\w.-]+)\)/y
 /** Nomad reads these without quotes, too. */
 const runtimeName = /(?:attr|node|meta)\.[\w.-]+|NOMAD_[\w-]+/y
 const escapes: { readonly [letter: string]: string } = { n: '\n', r: '\r', t: '\t' }

@@ -39,6 +39,8 @@ export function portsOfGroup(group: Field, main: Field | undefined): GroupPort[]
     const to = isInContainer
       ? (field.get('to') ?? block(config, 'port_map')?.get(label))
       : undefined
+    if (canBind && field.get('static') === undefined)
+      field.remark('This port carries only TCP. Write `protocol: udp` if it is for UDP.')
     return {
       label,
       name: isTaken ? toName(`${labelOf(task)}-${label}`) : names[i]!,
@@ -78,8 +80,11 @@ function addressOf(field: Field | undefined, canBind: boolean): string | undefin
   return `{starling.label.${label}}`
 }
 
-export function portOf({ name, host, inside, address, canBind }: GroupPort) {
-  return pruned({ name, host, container: inside, bind: canBind ? address : undefined })
+/** Nomad opens each port of a container for TCP and UDP. Here those are two ports, which needs a fixed number. */
+export function portsOf({ name, host, inside, address, canBind }: GroupPort): object[] {
+  const port = pruned({ name, host, container: inside, bind: canBind ? address : undefined })
+  const udp = { ...port, name: toName(`${name}-udp`), protocol: 'udp' }
+  return canBind && host !== undefined ? [port, udp] : [port]
 }
 
 /** Returns the port that a task, or the group, means by a label. */
@@ -136,7 +141,13 @@ function joinedBy(task: Field, containers: readonly Field[]): Field | undefined 
   const other = containers.find((each) =>
     [`container:${labelOf(each)}-\${NOMAD_ALLOC_ID}`, `task:${labelOf(each)}`].includes(mode),
   )
-  if (other !== undefined && modeOf(other) === undefined) return other
+  if (other !== undefined && modeOf(other) === undefined) {
+    field!.remark(
+      `Both tasks share one network, which also works while ${labelOf(other)} does not run. If that is a VPN, ` +
+        'make it a sidecar with `startsFirst` and a `startup` check.',
+    )
+    return other
+  }
   return field!.refuse(
     'A container can join only a private network in its own job. Make both tasks of one job, with `network: group`.',
   )

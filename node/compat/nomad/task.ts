@@ -6,7 +6,7 @@ import { artifactAt, artifactsOf } from './artifacts.ts'
 import { block, blocks, isContainer, labelOf, pairsIn } from './blocks.ts'
 import { dockerOf, type TaskContent } from './container.ts'
 import { processOf } from './drivers.ts'
-import { portOf } from './ports.ts'
+import { portsOf } from './ports.ts'
 import { filledIn, runtimeValue, type TaskPlace } from './runtime-values.ts'
 import { allocVolume, innerPathOf, mentions, programTextsOf } from './task-directory.ts'
 import { filesOf, variablesOfTemplates } from './templates.ts'
@@ -111,7 +111,7 @@ export function taskOf(task: Field, place: TaskPlace, from: FromGroup) {
     ...program,
     env: Object.fromEntries(env),
     resources: { ...resourcesOf(block(task, 'resources')), disk: from.disk },
-    ports: place.ports.filter(({ owner }) => owner === task).map(portOf),
+    ports: place.ports.filter(({ owner }) => owner === task).flatMap(portsOf),
     checks: from.checks,
     stopGrace: durationOf(task.get('kill_timeout')),
     stopSignal: task.get('kill_signal')?.text(),
@@ -148,17 +148,19 @@ function processTaskOf(task: Field, place: TaskPlace, { files, artifacts, env }:
     env,
   )
   const alloc = place.known.get('NOMAD_ALLOC_DIR')!
-  const moved = (text: string): string =>
-    text
-      .replace(/(?<=^|^[\w.-]+=)\/(?=(local|secrets)\/)/, '')
-      .replace(/(?<=^|^[\w.-]+=)(\/|\.\.\/)?alloc(?=\/)/, alloc)
+  const hasChroot = task.get('driver')?.text() !== 'raw_exec'
+  const moved = (text: string): string => {
+    const [, start = '', path = ''] = /^([\w.-]+=)?(.*)$/s.exec(text)!
+    const inner = hasChroot ? path.replace(/^\/(?=(local|secrets|alloc)\/)/, '') : path
+    return start + inner.replace(/^(\.\.\/)?alloc(?=\/)/, alloc)
+  }
   for (const [name, value] of env) env.set(name, moved(value))
   // Nomad looks for a program in the directory of the task first.
   const paths = [...files, ...artifacts].map(({ path }) => path)
   const own = paths.find((path) => path === `local/${command[0]}` || path === command[0])
   const words = command.map((word, i) => (i === 0 && own ? `./${own}` : moved(word)))
   const texts = [...words, ...env.values(), ...files.map(({ text }) => text)]
-  if (texts.some((text) => inChroot.test(text) || text.includes('../alloc/')))
+  if (texts.some((text) => (hasChroot && inChroot.test(text)) || text.includes('../alloc/')))
     task.remark(
       'A process has local/ and secrets/ in its working directory, and alloc at $NOMAD_ALLOC_DIR. Write these paths.',
       true,

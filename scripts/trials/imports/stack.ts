@@ -51,6 +51,35 @@ export function fetching(host: string, port: number | string, path: string): str
   return `printf 'GET /${path} HTTP/1.0\\n\\n' | nc -w 3 ${host} ${port} | tail -n 1`
 }
 
+/** Must run while the mesh is off. */
+export async function tryWithoutMesh(bed: StackBed): Promise<void> {
+  const task = {
+    name: 'web',
+    docker: { image, args: ['httpd', '-f', '-h', '/www'] },
+    ports: [{ name: 'http', host: 8082, container: 80, bind: '127.0.0.1' }],
+    checks: [{ type: 'http', port: 'http' }],
+  }
+  const job = { id: 'local', tasks: [task], services: [{ name: 'local', port: 'http' }] }
+  bed.write({
+    'local.json': JSON.stringify({
+      ...job,
+      constraints: [{ attribute: 'node.name', operator: '=', value: 'n1' }],
+    }),
+  })
+  await step(
+    'without the mesh a bound port is checked at its address, and closed at others',
+    async () => {
+      assert.match(await bed.starling('plan local.json'), /does not reach its port http/)
+      await bed.starling('run local.json --wait')
+      const get = async (host: string): Promise<string> =>
+        (await bed.run(['curl', '-sm5', '--noproxy', '*', `http://${host}:8082/`])).out
+      assert.match(await get('127.0.0.1'), /hello/)
+      assert.equal(await get('10.66.0.1'), '')
+      await bed.starling('stop local --yes --wait')
+    },
+  )
+}
+
 export async function tryStack(bed: StackBed): Promise<void> {
   bed.write(files)
   chmodSync(join(bed.directory, 'tools/hello.sh'), 0o755)
@@ -65,7 +94,9 @@ export async function tryStack(bed: StackBed): Promise<void> {
   await step('a port at 127.0.0.1 is open only there', () => isBound(bed))
   await step('an alias with dots resolves, and networks keep services apart', () => connects(bed))
   await step('an edit is a new version, and a rollback has the old files', () => changes(bed))
-  await step('a revoked path closes exec, and keeps the task running', () => revokes(bed))
+  await step('a revoked path closes exec, and a job that waits starts once it is allowed', () =>
+    revokes(bed),
+  )
   await bed.starling('down --volumes')
 }
 
@@ -131,4 +162,14 @@ async function revokes(bed: StackBed): Promise<void> {
   const { err } = await bed.run([program, 'exec', 'my-shop/db', '--', 'true'])
   assert.match(err, /does not allow the host path/)
   assert.deepEqual(await ofDb(), before)
+  const asNobody = ['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups']
+  const other = await bed.run([...asNobody, program, 'allow', '/srv'], { cwd: '/' })
+  assert.match(other.err, /no data directory of an agent that you may write to/)
+  const waiting = { image, args: ['true'], mounts: [{ source: bed.directory, target: '/a' }] }
+  const job = { id: 'waits', type: 'batch', tasks: [{ name: 'a', docker: waiting }] }
+  bed.write({ 'waits.json': JSON.stringify(job) })
+  await bed.starling('run waits.json')
+  assert.match(await bed.starling('why waits'), /`starling allow \S+My_Shop` on that machine/)
+  await bed.starling('allow .')
+  await bed.starling('run waits.json --wait --timeout 60s')
 }

@@ -1,7 +1,7 @@
 /** Runs a Compose stack and converted Nomad jobs on two machines with the mesh on and the default node policy. */
 import { StackBed } from '../compose/bed.ts'
 import { tryJobs } from './jobs.ts'
-import { tryStack } from './stack.ts'
+import { tryStack, tryWithoutMesh } from './stack.ts'
 
 export async function tryImports(): Promise<boolean> {
   const only = new RegExp(process.env.ONLY ?? '')
@@ -11,6 +11,7 @@ export async function tryImports(): Promise<boolean> {
     process.env.FIREWALL === 'on',
   )
   try {
+    if (only.test('compose')) await tryWithoutMesh(bed)
     await bed.starling('mesh on --tunnel none --wait')
     if (only.test('compose')) await tryStack(bed)
     if (only.test('nomad')) await tryJobs(bed)

@@ -51,6 +51,7 @@ nomad('each group becomes a job, with what it has from the whole', () => {
     '0.tasks.1.ports': [
       { name: 'http', container: 80 },
       { name: 'admin', host: 9000 },
+      { name: 'admin-udp', host: 9000, protocol: 'udp' },
     ],
     '0.tasks.1.files': [
       {
@@ -77,6 +78,7 @@ nomad('each group becomes a job, with what it has from the whole', () => {
     notes.map(({ place, path }) => `${place} ${path}`),
     [
       'job.hcl:12 job.Shop.datacenters',
+      'job.hcl:33 job.Shop.group.web.network.port.http',
       'job.hcl:78 job.Shop.group.web.task.server.resources.cpu',
       'job.hcl:94 job.Shop.group.worker.migrate',
     ],
@@ -219,7 +221,11 @@ nomad('the JSON of the API gives the same job as HCL', () => {
   assert.equal(fromJson.jobs, fromHcl.jobs)
   assert.equal(
     fromJson.notes.map(({ path }) => path),
-    ['Job.Multiregion', 'Job.TaskGroups[0].Volumes.v'],
+    [
+      'Job.Multiregion',
+      'Job.TaskGroups[0].Volumes.v',
+      'Job.TaskGroups[0].Networks[0].DynamicPorts[0]',
+    ],
   )
 })
 

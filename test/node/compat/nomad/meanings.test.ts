@@ -123,6 +123,11 @@ const carried: [Parts, path: string, value: unknown][] = [
     'schedule.cron',
     '0-59/3 * 2-23/6 * * *',
   ],
+  [
+    { driver: 'raw_exec', config: 'command = "/local/app"' },
+    'tasks.0.process.command',
+    ['/local/app'],
+  ],
   [{ group: 'volume "v" {}' }, 'tasks.0.docker.volumes', []],
   [
     {
@@ -203,6 +208,12 @@ const refused: [Parts, RegExp][] = [
     /at most 64 KiB/,
   ],
 ]
+
+meanings('a variable can name the file of a template', () => {
+  const { jobs } = converted(`variable "path" { default = "${import.meta.filename}" }
+    job "j" { task "t" { template { data = file(var.path) } } }`)
+  assert.match(String(at(jobs, '0.tasks.0.files.0.text')), /^\/\*\* What a Nomad job has/)
+})
 
 meanings('what would change its meaning has to be edited', () => {
   for (const [parts, text] of refused) assert.match(jobWith(parts).refusals.join('\n'), text)
