@@ -20,6 +20,7 @@ import {
   type ServiceSpec,
   serviceIn,
 } from '../records/job/service.ts'
+import { tagsOf } from '../records/job/tags.ts'
 import { kinds } from '../records/kinds.ts'
 import { type ServiceDocument, servicePrefix, subjectOf } from '../records/service-documents.ts'
 import { externalEndpoints, hostsOf, writtenEndpoints } from './written-service.ts'
@@ -155,6 +156,6 @@ function endpointOf(
     listen: listenPortOf(spec.tasks, service),
     isUdp: isUdp(spec.tasks, service),
     weight: service.weight ?? 1,
-    tags: service.tags,
+    tags: tagsOf(service, body, inventory.node(member)),
   }
 }

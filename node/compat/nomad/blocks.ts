@@ -30,5 +30,5 @@ export function pairsIn(within: Field | undefined, type: string): [string, Field
 }
 
 export function isContainer(task: Field): boolean {
-  return ['docker', 'podman'].includes(task.get('driver')?.text() ?? '')
+  return ['docker', 'podman', 'containerd-driver'].includes(task.get('driver')?.text() ?? '')
 }

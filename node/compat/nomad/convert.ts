@@ -78,11 +78,11 @@ function fromHcl(source: NomadSource): Field | undefined {
   let known = new Map<string, Field>()
   let usesNames = false
   const lookUp = (expression: string): Field | undefined => {
-    const [, path, named] = /^file\((?:"(.*)"|(.*))\)$/.exec(expression) ?? []
-    if (path !== undefined) return fileAt(source, path)
-    if (named !== undefined) {
-      const { value } = (/^(var|local)\./.test(named) && lookUp(named)) || {}
-      return typeof value === 'string' ? fileAt(source, value) : undefined
+    const [, called, argument = ''] = /^(\w+)\((.*)\)$/.exec(expression) ?? []
+    if (called !== undefined) {
+      if (argument.length > callLengthMax) return undefined
+      const text = /^"([^"$\\]*)"$/.exec(argument)?.[1] ?? lookUp(argument.trim())?.value
+      return typeof text === 'string' ? resultOf(called, text, source) : undefined
     }
     const [kind, name, ...deeper] = expression.split('.')
     usesNames ||= kind === 'var' || kind === 'local'
@@ -95,6 +95,28 @@ function fromHcl(source: NomadSource): Field | undefined {
     document = readHcl({ ...source, lookUp })
   }
   return block(document, 'job')
+}
+
+/** This bounds how deeply calls are nested. */
+const callLengthMax = 256
+
+/** The functions of HCL that take one string. */
+const textFunctions = new Map<string, (text: string) => string>([
+  ['base64encode', (text) => Buffer.from(text).toString('base64')],
+  ['jsonencode', (text) => JSON.stringify(text)],
+  ['trimspace', (text) => text.trim()],
+  ['lower', (text) => text.toLowerCase()],
+  ['upper', (text) => text.toUpperCase()],
+])
+
+function resultOf(name: string, argument: string, source: NomadSource): Field | undefined {
+  if (name === 'file') return fileAt(source, argument)
+  const result =
+    argument.length > includedBytesMax ? undefined : textFunctions.get(name)?.(argument)
+  const { file, directory } = source
+  return result === undefined
+    ? undefined
+    : new Field({ file, directory, path: name, line: 1 }, result)
 }
 
 function namesIn(document: Field, { variables = new Map() }: NomadSource): Map<string, Field> {

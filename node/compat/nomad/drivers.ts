@@ -1,7 +1,7 @@
 /** The `config` of a task, by its driver: a container or a process. */
 import type { Field } from '../shared/field.ts'
 import { block, blocks, pairsIn } from './blocks.ts'
-import { filledIn, fixedText, scriptOf, type TaskPlace } from './runtime-values.ts'
+import { filledIn, fixedText, lateMark, scriptOf, type TaskPlace } from './runtime-values.ts'
 
 /** The task's variables, to which a script adds those that it needs. */
 type Environment = Map<string, string>
@@ -64,15 +64,16 @@ export function containerOf(config: Field | undefined, place: TaskPlace, env: En
   get('auth')?.warn(
     'The login is left out. Write `credentials` with a secret, or run `docker login` on the nodes.',
   )
-  const entrypoint = commandOf([get('entrypoint')], place, env)
+  const marking = { ...place, marksLate: true }
+  const entrypoint = commandOf([get('entrypoint')], marking, env)
+  const args = commandOf([get('command'), get('args')], marking, env, entrypoint)
   const shmBytes = get('shm_size')?.number()
   return {
     image: fixed('image')?.replace(/^(docker|https?):\/\//, ''),
-    entrypoint,
-    args: commandOf([get('command'), get('args')], place, env, entrypoint),
-    directory: fixed('work_dir') ?? fixed('working_dir'),
+    ...withLateVariables({ entrypoint, args }, env),
+    directory: fixed('work_dir') ?? fixed('working_dir') ?? fixed('cwd'),
     hostname: get('hostname') && filledIn(get('hostname')!, place),
-    network: networkOf(get('network_mode')),
+    network: get('host_network')?.flag() ? 'host' : networkOf(get('network_mode')),
     readOnly: get('readonly_rootfs')?.flag(),
     pull: get('force_pull')?.flag() ? 'always' : undefined,
     capabilities: { add: capabilities('cap_add'), drop: capabilities('cap_drop') },
@@ -83,6 +84,23 @@ export function containerOf(config: Field | undefined, place: TaskPlace, env: En
     ),
     shmSize: shmBytes ? Math.ceil(shmBytes / 2 ** 20) : undefined,
     devices: blocks(config, 'devices').map(deviceOf),
+  }
+}
+
+/** With `expand`, a container gets the variables of its templates as `$(NAME)`. Other such forms are escaped then. */
+function withLateVariables(words: { entrypoint: string[]; args: string[] }, env: Environment) {
+  if (![...words.entrypoint, ...words.args].some((word) => word.includes(lateMark))) return words
+  const escaped = (text: string): string => text.replace(/\$(?=[$(])|(?<=\$)\$|\$$/g, '$$$$')
+  const expandable = (word: string): string =>
+    word
+      .split(lateMark)
+      .map((part, i) => (i % 2 === 0 ? escaped(part) : `$(${part})`))
+      .join('')
+  for (const [name, value] of env) env.set(name, escaped(value))
+  return {
+    entrypoint: words.entrypoint.map(expandable),
+    args: words.args.map(expandable),
+    expand: true,
   }
 }
 

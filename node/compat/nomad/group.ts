@@ -40,7 +40,7 @@ export function jobOfGroup(job: Field, group: Field, id: string) {
     labels: Object.fromEntries(meta),
     ...made,
     ...placement,
-    constraints: [...placement.constraints, ...labelConstraintsOf(made.tasks)],
+    constraints: [...placement.constraints, ...labelConstraintsOf(made)],
     restart: restartOf([...tasks, group].map((each) => block(each, 'restart'))),
     update: type === 'batch' ? undefined : updateOf([block(group, 'update'), block(job, 'update')]),
     lostAfter: durationOf(
@@ -64,7 +64,10 @@ function typeOf(job: Field) {
 
 function placeOfGroup(job: Field, group: Field, id: string, main: Field | undefined): TaskPlace {
   const { required = [], optional = [] } = parametersOf(block(job, 'parameterized')) ?? {}
+  const [datacenter = '*', ...others] = job.get('datacenters')?.texts() ?? []
+  const isFixed = others.length === 0 && !datacenter.includes('*')
   const known = new Map([
+    ...(isFixed ? ['NOMAD_DC', 'node.datacenter'] : []).map((name) => [name, datacenter] as const),
     ...metaOf(job),
     ...metaOf(group),
     ['NOMAD_JOB_ID', labelOf(job)],
@@ -144,9 +147,9 @@ function checkVault(level: Field, tasks: readonly Field[]): void {
       )
 }
 
-/** A node without one of the labels that the tasks name could not start them. */
-function labelConstraintsOf(tasks: readonly object[]) {
-  const labels = new Set(tasks.flatMap(namedLabels))
+/** A node without one of the labels that the job names could not fill it in. */
+function labelConstraintsOf(job: object) {
+  const labels = new Set(namedLabels(job))
   return [...labels].map((name) => ({ attribute: `label.${name}`, operator: 'like', value: '*' }))
 }
 

@@ -1,7 +1,8 @@
 /**
  * Reads the part of HCL2 that job files use: blocks, attributes, lists, objects, texts, here-documents, `var.NAME`,
- * `local.NAME` and `file("…")`. Other expressions are skipped, and their fields get a note. Blocks of one type become a
- * list of maps, each with its label under the key `label`. The syntax is that of github.com/hashicorp/hcl, hclsyntax.
+ * `local.NAME` and calls with one argument. Other expressions are skipped, and their fields get a note. Blocks of one
+ * type become a list of maps, each with its label under the key `label`. The syntax is that of
+ * github.com/hashicorp/hcl, hclsyntax.
  */
 import { UnreadableFile } from '../shared/conversion.ts'
 import { childrenOf, Field, type Origin, type Value } from '../shared/field.ts'
@@ -24,7 +25,7 @@ const quoted =
   /"(?:\\.|\$\$\{|%%\{|[$%]\{(?:"(?:\\.|[^"\\\n])*"|[^"}])*\}|[^"\\\n$%]|\$(?!\$?\{)|%(?!%?\{))*"/y
 const hereDocument = /<<(-?)([\w-]+)\r?\n((?:[^\n]*\n)*?)[ \t]*\2[ \t]*(?=\r?\n|$)/y
 const literal = /-?\d+(\.\d+)?(?![\w.])|(true|false|null)(?![\w.-])/y
-const reference = /(?:var|local)\.[\w.-]+|file\((?:"[^"\n]*"|[\w.-]+)\)/y
+const reference = /(?:var|local)\.[\w.-]+|(?:\w{1,16}\(){1,4}(?:"[^"\n]*"|[\w.-]+)\){1,4}/y
 /** Nomad reads these without quotes, too. */
 const runtimeName = /(?:attr|node|meta)\.[\w.-]+|NOMAD_[\w-]+/y
 const escapes: { readonly [letter: string]: string } = { n: '\n', r: '\r', t: '\t' }

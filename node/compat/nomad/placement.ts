@@ -30,10 +30,14 @@ function attributeOf(field: Field | undefined): string | undefined {
   return `label.${label}`
 }
 
+/** Each of these may stand in the place of `operator` and `value`. */
+const operatorFields = ['set_contains', 'set_contains_any', 'regexp', 'version', 'semver']
+
 function constraintOf(field: Field) {
   const short = ['distinct_hosts', 'distinct_property'].find((name) => field.get(name))
-  const operator = short ?? field.get('operator')?.text() ?? '='
-  const value = field.get('value')?.text()
+  const named = operatorFields.find((name) => field.get(name))
+  const operator = short ?? named ?? field.get('operator')?.text() ?? '='
+  const value = field.get(named ?? 'value')?.text()
   if (operator === 'distinct_hosts')
     return (field.get(operator)?.text() ?? value) === 'false'
       ? undefined
@@ -49,6 +53,13 @@ function constraintOf(field: Field) {
   if (isEqual) return { attribute, operator: '=', value }
   if (['!=', 'not'].includes(operator)) return { attribute, operator: '!=', value }
   if (operator === 'is_set') return { attribute, operator: 'like', value: '*' }
+  if (operator === 'is_not_set') return { attribute, operator: 'unlike', value: '*' }
+  if (operator === 'set_contains' || operator === 'set_contains_all') {
+    field.remark('A label matches if it has this text anywhere in it.')
+    return (value ?? '')
+      .split(',')
+      .map((each) => ({ attribute, operator: 'like', value: `*${each.trim()}*` }))
+  }
   if (operator === 'set_contains_any')
     return { attribute, operator: 'like', value: value?.replaceAll(',', '|') }
   return field.refuse(

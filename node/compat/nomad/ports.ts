@@ -35,7 +35,9 @@ export function portsOfGroup(group: Field, main: Field | undefined): GroupPort[]
     const isInContainer = owner !== undefined && isContainer(owner)
     const config = block(owner, 'config')
     const canBind =
-      isInContainer && !['host', 'none'].includes(config?.get('network_mode')?.text() ?? '')
+      isInContainer &&
+      !config?.get('host_network')?.flag() &&
+      !['host', 'none'].includes(config?.get('network_mode')?.text() ?? '')
     const to = isInContainer
       ? (field.get('to') ?? block(config, 'port_map')?.get(label))
       : undefined

@@ -21,7 +21,12 @@ export interface TaskPlace {
   readonly env: ReadonlyMap<string, string>
   /** The names of those that only a template sets. */
   readonly fromTemplates: readonly string[]
+  /** `filledIn` writes each of those names between two `lateMark`s. */
+  readonly marksLate?: boolean
 }
+
+/** It is a noncharacter of Unicode, so no text has it. */
+export const lateMark = '\uFDD0'
 
 const placeholders = new Map([
   ['NOMAD_ALLOC_INDEX', 'slot'],
@@ -85,6 +90,7 @@ export function filledIn(
     const isLate = place.fromTemplates.includes(name)
     const value = isLate ? undefined : (place.env.get(name) ?? runtimeValue(name, place, field))
     const used = use(value, name, at)
+    if (used === undefined && isLate && place.marksLate) return lateMark + name + lateMark
     if (used === undefined && isLate)
       field.remark(`${all} comes from a template, so only a script of \`sh -c\` can use it.`, true)
     else if (used === undefined && isOfNomad(name))
@@ -97,7 +103,7 @@ export function hasPlaceholder(text: string): boolean {
   return /(?<!\\)\{starling\./.test(text)
 }
 
-/** For a field that is the same for all instances, such as a tag or an image. */
+/** For a field that is the same for all instances, such as an image. */
 export function fixedText(field: Field, place: TaskPlace): string {
   return filledIn(field, place, (value, name) => {
     if (value === undefined || !hasPlaceholder(value)) return value

@@ -6,7 +6,7 @@ import { durationOf, pruned, toName } from '../shared/values.ts'
 import { block, blocks, inherited, labelOf, pairsIn } from './blocks.ts'
 import { commandOf } from './drivers.ts'
 import { type GroupPort, portCalled } from './ports.ts'
-import { fixedText, type TaskPlace } from './runtime-values.ts'
+import { filledIn, fixedText, type TaskPlace } from './runtime-values.ts'
 
 export interface GroupCheck {
   /** The task in which it runs. */
@@ -34,7 +34,7 @@ export function serviceOf(service: Field, place: TaskPlace, tasks: readonly Fiel
   const written = nameOf(service, place)
   const name = toName(written)
   if (name !== written) (service.get('name') ?? service).remark(`The service is called ${name}.`)
-  const meta = pairsIn(service, 'meta').map(([key, value]) => `${key}=${fixedText(value, place)}`)
+  const meta = pairsIn(service, 'meta').map(([key, value]) => `${key}=${filledIn(value, place)}`)
   if (meta.length > 0) service.get('meta')!.remark('These become tags of the form KEY=VALUE.')
   const alias = `${written.toLowerCase()}.service.consul`
   return {
@@ -42,7 +42,7 @@ export function serviceOf(service: Field, place: TaskPlace, tasks: readonly Fiel
     service: {
       name,
       port: port.name,
-      tags: [...blocks(service, 'tags').map((tag) => fixedText(tag, place)), ...meta],
+      tags: [...blocks(service, 'tags').map((tag) => filledIn(tag, place)), ...meta],
       aliases: provider === 'consul' && check(aliasSchema, alias).ok ? [alias] : [],
     },
     checks: blocks(service, 'check').flatMap((each) => checkOf(each, service, place, tasks) ?? []),

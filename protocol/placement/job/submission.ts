@@ -13,6 +13,7 @@ import { jobIdSchema, newIdProblem } from '../../records/job/job-id.ts'
 import { documentsIn, placeholderNames, variableOf } from '../../records/job/placeholder.ts'
 import { isBeside } from '../../records/job/role.ts'
 import { isUdp, listenPortOf } from '../../records/job/service.ts'
+import { tagPlaceholderNames } from '../../records/job/tags.ts'
 import type { TaskSpec } from '../../records/job/task.ts'
 import { parseTemplate } from '../../records/template/parse.ts'
 import {
@@ -33,6 +34,7 @@ export const submittedJobSchema = refine(jobSchema, (job, path, complain) => {
   if (hasOnlyRuns(job)) checkId(job.id, path, complain)
   if (job.parameters !== undefined) checkPayload(job, path, complain)
   checkServices(job, path, complain)
+  checkTags(job, path, complain)
   checkGroupPorts(job, path, complain)
   checkAutoscale(job, join(path, 'autoscale'), complain)
   const parameters = (job.parameters?.required ?? []).map((name) => `parameter.${name}`)
@@ -115,6 +117,19 @@ function checkServices(job: JobSpec, path: string, complain: Complain): void {
         join(path, `services[${i}].listen`),
         `must differ from that of the port ${other.port}, which ${name} has as well`,
       )
+  })
+}
+
+function checkTags(job: JobSpec, path: string, complain: Complain): void {
+  job.services.forEach(({ tags }, i) => {
+    tags.forEach((tag, k) => {
+      if (!tag.includes('{starling.')) return
+      const problem =
+        documentsIn(tag).length > 0
+          ? 'cannot have a variable or a secret'
+          : wrongName(tag, tagPlaceholderNames(job, tags))
+      if (problem !== undefined) complain(join(path, `services[${i}].tags[${k}]`), problem)
+    })
   })
 }
 

@@ -43,9 +43,9 @@ export function placeholderNames(
   return [...own, ...reached, ...inside, ...paths, ...services, ...labels]
 }
 
-/** Returns the node labels that the task names, as in `{starling.label.zone}`. */
-export function namedLabels(task: Partial<TaskSpec>): string[] {
-  const found = JSON.stringify(task).matchAll(/\{starling\.label\.([\w./-]+)\}/g)
+/** Returns the node labels that a part of a job names, as in `{starling.label.zone}`. */
+export function namedLabels(part: object): string[] {
+  const found = JSON.stringify(part).matchAll(/\{starling\.label\.([\w./-]+)\}/g)
   return [...found].map(([, name]) => name!)
 }
 

@@ -200,7 +200,8 @@ export const serviceSchema = object({
     'pg',
   ),
   tags: described(
-    'Tags for service discovery clients. The ingress reads those that start with `traefik.`.',
+    'Tags for service discovery clients. The ingress reads those that start with `traefik.`. They can have the ' +
+      'placeholders `slot`, `allocation`, `instance`, `node`, `port.NAME` and `label.NAME`.',
     withDefault(list(text({ min: 1, max: 512 }), tagsMax), []),
     ['v2'],
   ),

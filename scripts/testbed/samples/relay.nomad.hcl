@@ -11,7 +11,7 @@ job "relay" {
     service {
       name = "origin"
       port = "http"
-      tags = ["traefik.http.routers.${NOMAD_JOB_NAME}.rule=Host(`origin.example.test`) && PathPrefix(`/api`)"]
+      tags = ["traefik.http.routers.${NOMAD_JOB_NAME}.rule=Host(`origin.example.test`) && PathPrefix(`/api`)", "index=${NOMAD_ALLOC_INDEX}"]
       check {
         type     = "tcp"
         interval = "1s"
@@ -62,7 +62,7 @@ job "relay" {
         change_mode = "noop"
         data        = <<-EOT
           {{ range service "origin" -}}
-          server {{ .Address }}:{{ .Port }};
+          server {{ .Address }}:{{ .Port }}; # {{ .ServiceMeta.index }}
           {{ end -}}
         EOT
       }
@@ -72,12 +72,13 @@ job "relay" {
       config {
         image        = var.image
         command      = "/local/run.sh"
+        args         = ["${ORIGIN}"]
         network_mode = "container:tunnel-${NOMAD_ALLOC_ID}"
       }
       template {
         destination = "local/run.sh"
         perms       = "755"
-        data        = "#!/bin/sh\nexec sleep 3600\n"
+        data        = "#!/bin/sh\necho \"$1\" >/local/origin\nexec sleep 3600\n"
       }
       template {
         destination = "secrets/env"

@@ -29,7 +29,7 @@ export async function tryJobs(bed: StackBed): Promise<void> {
       async () => {
         const url = 'http://192.0.2.2:8090/upstreams.txt'
         const { out } = await bed.run(['curl', '-sm5', '--noproxy', '*', url])
-        return out.match(/^server [\d.]+:\d+;$/gm)?.length === count
+        return out.match(/^server [\d.]+:\d+; # \d$/gm)?.length === count
       },
       `the file lists ${count} instances`,
       boundMs,
@@ -52,7 +52,7 @@ export async function tryJobs(bed: StackBed): Promise<void> {
     )
   })
   await step('tasks share /alloc and a network, and find services', async () => {
-    assert.match(await inClient(fetching('$ORIGIN', '', '')), /^origin on n\d$/)
+    assert.match(await inClient(fetching('$(cat /local/origin)', '', '')), /^origin on n\d$/)
     assert.match(await inClient(fetching('origin.service.consul', 80, '')), /^origin on n\d$/)
     assert.match(await inClient(fetching('127.0.0.1', 80, 'upstreams.txt')), /^server /)
   })

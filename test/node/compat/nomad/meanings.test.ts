@@ -54,6 +54,7 @@ meanings('a job with shared directories, templates and networks converts cleanly
     '0.tasks.1.docker.args.3': '/alloc/data',
     '0.services.0.tags': [
       'traefik.http.routers.relay.rule=Host(`origin.example.test`) && PathPrefix(`/api`)',
+      'index={starling.slot}',
     ],
     '1.constraints': [{ attribute: 'label.network.lan', operator: 'like', value: '*' }],
     '1.tasks.0.ports.0.bind': '{starling.label.network.lan}',
@@ -128,6 +129,29 @@ const carried: [Parts, path: string, value: unknown][] = [
     'tasks.0.process.command',
     ['/local/app'],
   ],
+  [
+    { config: 'args = ["$${A}$(b)$$c", "-${A}"]', task: template('A=1', 'env = true') },
+    'tasks.0.docker.args',
+    ['$(A)$$(b)$$$$c', '-$(A)'],
+  ],
+  [
+    {
+      job: 'datacenters = ["eu"]',
+      group: `${port} service { port = "any"; tags = ["\${NOMAD_DC}:\${NOMAD_PORT_any}"] }`,
+    },
+    'services.0.tags',
+    ['eu:{starling.port.any}'],
+  ],
+  [
+    { group: 'constraint { attribute = "meta.a"; set_contains = "b,c" }' },
+    'constraints.1',
+    { attribute: 'label.a', operator: 'like', value: '*c*' },
+  ],
+  [
+    { task: 'env { A = base64encode(upper("a")); B = "-${lower("B")}" }' },
+    'tasks.0.env',
+    { A: 'QQ==', B: '-b' },
+  ],
   [{ group: 'volume "v" {}' }, 'tasks.0.docker.volumes', []],
   [
     {
@@ -176,10 +200,13 @@ meanings('paths and variables keep their meaning', () => {
 const refused: [Parts, RegExp][] = [
   [{ config: 'network_mode = "container:vpn"' }, /only a private network in its own job/],
   [
-    { group: `${port} service { port = "any"; tags = ["\${NOMAD_ALLOC_ID}"] }` },
+    { group: `${port} service { port = "any"; name = "\${NOMAD_ALLOC_ID}" }` },
     /differs between instances/,
   ],
-  [{ config: 'args = ["${A}"]', task: template('A=1', 'env = true') }, /comes from a template/],
+  [
+    { driver: 'exec', config: 'command = "${A}"', task: template('A=1', 'env = true') },
+    /comes from a template/,
+  ],
   [{ config: 'args = ["sh", "-c", "cat /alloc/logs/t.stdout.0"]' }, /not in alloc\/logs/],
   [{ config: 'volumes = ["local/none.conf:/a"]' }, /No template or artifact/],
   [
