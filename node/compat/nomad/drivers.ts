@@ -1,7 +1,15 @@
 /** The `config` of a task, by its driver: a container or a process. */
+import { isProgram } from '../../../protocol/placement/job/arguments.ts'
 import type { Field } from '../shared/field.ts'
 import { block, blocks, pairsIn } from './blocks.ts'
-import { filledIn, fixedText, lateMark, scriptOf, type TaskPlace } from './runtime-values.ts'
+import {
+  filledIn,
+  fixedText,
+  hasPlaceholder,
+  lateMark,
+  scriptOf,
+  type TaskPlace,
+} from './runtime-values.ts'
 
 /** The task's variables, to which a script adds those that it needs. */
 type Environment = Map<string, string>
@@ -22,8 +30,20 @@ export function commandOf(
       : line.slice(0, at).some((word) => /(^|\/)(ba|da|a|z)?sh$/.test(word))
   const isScript = (at: number): boolean => /^-[a-z]*c$/.test(line[at - 1] ?? '') && hasShell(at)
   return words.map((word, i) =>
-    isScript(before.length + i) ? scriptOf(word, place, env) : filledIn(word, place),
+    isScript(before.length + i) ? scriptOf(word, place, env) : argumentOf(word, place, env),
   )
+}
+
+/** Starling fills no placeholder into an argument with blanks or quotes. A container gets it as a variable. */
+function argumentOf(word: Field, place: TaskPlace, env: Environment): string {
+  const text = filledIn(word, place)
+  if (!place.marksLate || !hasPlaceholder(text) || !isProgram([{ path: '', text }], 0)) return text
+  return filledIn(word, place, (value, name) => {
+    if (value === undefined || !hasPlaceholder(value)) return value
+    const variable = name.replace(/\W/g, '_')
+    env.set(variable, value)
+    return lateMark + variable + lateMark
+  })
 }
 
 export function processOf(
@@ -87,7 +107,7 @@ export function containerOf(config: Field | undefined, place: TaskPlace, env: En
   }
 }
 
-/** With `expand`, a container gets the variables of its templates as `$(NAME)`. Other such forms are escaped then. */
+/** With `expand`, a container gets the marked variables as `$(NAME)`. Other such forms are escaped then. */
 function withLateVariables(words: { entrypoint: string[]; args: string[] }, env: Environment) {
   if (![...words.entrypoint, ...words.args].some((word) => word.includes(lateMark))) return words
   const escaped = (text: string): string => text.replace(/\$(?=[$(])|(?<=\$)\$|\$$/g, '$$$$')

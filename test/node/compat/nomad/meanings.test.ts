@@ -152,6 +152,11 @@ const carried: [Parts, path: string, value: unknown][] = [
     'tasks.0.env',
     { A: 'QQ==', B: '-b' },
   ],
+  [
+    { config: 'args = ["on ${node.unique.name}"]' },
+    'tasks.0.docker.args',
+    ['on $(node_unique_name)'],
+  ],
   [{ group: 'volume "v" {}' }, 'tasks.0.docker.volumes', []],
   [
     {
