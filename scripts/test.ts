@@ -3,10 +3,11 @@
  * with another argument all whose path contains it. A file with real agents that fails runs once more at the end,
  * alone. Ends with the line `N passed, N failed`. As root, all runs in a network namespace without a default route.
  */
+import { spawnSync } from 'node:child_process'
 import { globSync, mkdtempSync, rmSync } from 'node:fs'
 import { availableParallelism, tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { enterSealedNetwork } from './testbed/sealed.ts'
+import { enterSealedNetwork, isSealed } from './testbed/sealed.ts'
 import { inOrder, isReal, isShared, nextFile } from './testing/plan.ts'
 import { endSharedProcesses, runInSharedProcess } from './testing/shared-process.ts'
 import { cpuSecondsOfEnded, type Result, runTestFile } from './testing/test-file.ts'
@@ -61,6 +62,11 @@ function isChosen(file: string, filter: string | undefined): boolean {
   return filter === '--all' || file.includes(filter)
 }
 
+const filter = process.argv[2]
+const files = globSync('test/**/*.test.ts').filter((file) => isChosen(file, filter))
+// These programs are large, so only a run that needs them gets them. It must do that before it leaves the network.
+if (!isSealed() && files.some((file) => isLong(file) && file.includes('e2e/kubernetes/')))
+  spawnSync('scripts/testbed/install-kubernetes.sh', { stdio: ['ignore', 'ignore', 'inherit'] })
 enterSealedNetwork()
 // Commands in tests must not use the developer's contexts, or fill the cache in the home directory.
 const config = mkdtempSync(join(tmpdir(), 'starling-config-'))
@@ -68,9 +74,7 @@ process.once('exit', () => rmSync(config, { recursive: true, force: true }))
 process.env.XDG_CONFIG_HOME = config
 process.env.STARLING_DISCOVER = 'off'
 delete process.env.STARLING_CONTEXT
-const filter = process.argv[2]
 if (filter === undefined || filter === '--long') process.env.PROPERTY_SEED ??= '1'
-const files = globSync('test/**/*.test.ts').filter((file) => isChosen(file, filter))
 const results: Result[] = []
 const toRepeat: Result[] = []
 await runAll(files, (result) => {

@@ -3,6 +3,7 @@
 import { commandLine, wrongUsage } from './command-line.ts'
 import { tryAutoscale } from './trials/autoscale/trial.ts'
 import { tryBackups } from './trials/backups.ts'
+import { tryCharts } from './trials/charts.ts'
 import { tryClients } from './trials/clients/trial.ts'
 import { tryTogether } from './trials/compose/together.ts'
 import { tryCompose } from './trials/compose/trial.ts'
@@ -53,6 +54,7 @@ const trials = {
   upgrade: tryUpgrade,
   disasters: tryDisasters,
   doctor: tryDoctor,
+  charts: tryCharts,
   clients: tryClients,
   dcos: tryDcos,
   mesos: tryMesos,
@@ -113,6 +115,9 @@ disasters: a node, a rack, the majority and at last all machines are lost, and t
   are run as they stand there. It needs root, systemd-nspawn and mmdebstrap. With $REUSE set it takes its last release.
 doctor: a cluster of three machines is broken and mended in many ways, and starling doctor has to name the cause and
   the cure of each. It needs root and nft. $ONLY selects causes by a pattern.
+charts: helm installs each chart in the directory $CHARTS with its default values. With kube-prometheus-stack and
+  argo-cd among them, memory and stalls are measured. It needs root and scripts/testbed/install-kubernetes.sh.
+  $ONLY selects charts, or cost, by a pattern. With $WARNINGS set it prints those too.
 clients: kubectl's streams, helm 3 and 4, and the libraries for Python and JavaScript use three machines over TLS. Then
   their agent is killed. It needs root, docker, micromamba and pip, and keeps the clients in .starling/clients/.
 dcos: the command line of DC/OS, Prometheus, and libraries for Python and JavaScript use two agents. One app is changed

@@ -30,6 +30,8 @@ const long = [
   'e2e/jobs/strict-slots',
   'e2e/joins',
   'e2e/mesh/',
+  'e2e/kubernetes/differential/',
+  'e2e/kubernetes/helm',
   'e2e/kubernetes/races',
   'e2e/logs',
   'e2e/machine/init-process',
