@@ -28,3 +28,15 @@ export function accountsOf(job: JobId, tasks: readonly Pick<TaskSpec, 'docker'>[
   const secrets = new Set(bundles.flatMap(({ kind, name }) => (kind === 'secret' ? name : [])))
   return [...secrets].flatMap((secret) => accountIn(secret, job) ?? [])
 }
+
+/** The bundle has a token for another audience under this prefix and the audience, if a container mounts that key. */
+export const audiencePrefix = 'token for '
+
+/** Returns the audiences of the tokens that the container mounts from this secret. */
+export function audiencesOf({ docker }: Pick<TaskSpec, 'docker'>, secret: string): string[] {
+  const files = (docker?.directories ?? []).flatMap((each) => each.files)
+  const keys = files.flatMap((file) => (file.secret === secret ? (file.key ?? []) : []))
+  return keys.flatMap((key) =>
+    key.startsWith(audiencePrefix) ? key.slice(audiencePrefix.length) : [],
+  )
+}

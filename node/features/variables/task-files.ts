@@ -20,7 +20,7 @@ import {
   mountedTexts,
 } from '../../../protocol/records/job/mount.ts'
 import { documentsIn, type OwnValues } from '../../../protocol/records/job/placeholder.ts'
-import { accountIn } from '../../cluster/identity/account-bundle.ts'
+import { accountIn, audiencesOf } from '../../cluster/identity/account-bundle.ts'
 import { type PlacedTask, textsOf } from '../../tasks/runtime/environment.ts'
 import {
   type FileLink,
@@ -96,7 +96,11 @@ export class TaskFiles {
     const read: ReadDocument = (document) => {
       const account = document.kind === 'secret' && accountIn(document.name, placed.job)
       return account
-        ? this.#init.secrets.accountOf(account, placed.allocation)
+        ? this.#init.secrets.accountOf(
+            account,
+            placed.allocation,
+            audiencesOf(placed.task, document.name),
+          )
         : this.#read(document)
     }
     return { ...placed, documents, bundles: readBundles(docker, read) }

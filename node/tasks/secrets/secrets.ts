@@ -13,6 +13,7 @@ import type { OwnValues } from '../../../protocol/records/job/placeholder.ts'
 import type { TaskSpec } from '../../../protocol/records/job/task.ts'
 import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
 import type { Sealed } from '../../../protocol/records/secret.ts'
+import { audiencePrefix } from '../../cluster/identity/account-bundle.ts'
 import type { Account, AccountTokens } from '../../cluster/identity/account-token.ts'
 import { authorityCertificate } from '../../cluster/identity/authority.ts'
 import type { Keyring } from '../../cluster/identity/keyring.ts'
@@ -67,10 +68,15 @@ export class Secrets {
   }
 
   /** Returns the value of the secret that stands for a service account (../identity/account-bundle.ts). */
-  accountOf(account: Account, allocation: AllocationId): string {
+  accountOf(account: Account, allocation: AllocationId, audiences: readonly string[]): string {
     const [key] = this.#init.keyring.keys
     const token = this.accounts!.sign({ ...account, allocation })
-    return JSON.stringify({ token, 'ca.crt': authorityOf(key), namespace: account.namespace })
+    const others = audiences.map((audience) => [
+      audiencePrefix + audience,
+      this.accounts!.sign({ ...account, allocation, audiences: [audience] }),
+    ])
+    const usual = { token, 'ca.crt': authorityOf(key), namespace: account.namespace }
+    return JSON.stringify({ ...usual, ...Object.fromEntries(others) })
   }
 
   /** The password with which the image of the task is pulled. Throws a RuntimeFailure if it cannot be opened. */

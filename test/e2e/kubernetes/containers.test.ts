@@ -70,4 +70,23 @@ touch /var/log/positions && ! touch /var/log/pods/x 2>/dev/null && ls /var/log/p
   },
 )
 
+containers('a projected token for another audience is valid only for that', async () => {
+  const sources = [{ serviceAccountToken: { path: 'token', audience: 'vault' } }]
+  const mounts = { volumeMounts: [{ name: 'own', mountPath: '/own' }] }
+  await create('client', {
+    volumes: [{ name: 'own', projected: { sources } }],
+    containers: [container('main', 'cat /own/token; echo; sleep 600', mounts)],
+  })
+  await logMatches('client', 'main', /^ey/)
+  const [agent] = cluster.agents
+  const token = (await (await agent!.request('GET', `${pods}/client/log`)).text()).trim()
+  const userFor = async (audiences?: string[]) => {
+    const path = '/apis/authentication.k8s.io/v1/tokenreviews'
+    const answer = await agent!.request('POST', path, { spec: { token, audiences } })
+    return (await answer.json()).status.user.username
+  }
+  assert.is(await userFor(['vault']), 'system:serviceaccount:default:default')
+  assert.is(await userFor(), undefined)
+})
+
 containers.run()

@@ -9,7 +9,7 @@ import type { Held } from '../kinds/resource.ts'
 import { builtInKind } from '../objects/groups.ts'
 import type { Fields } from '../objects/object.ts'
 import { conflict, refusedByCore } from '../objects/refusals.ts'
-import { documentOf } from '../store/documents.ts'
+import { documentOf, isPart } from '../store/documents.ts'
 import type { State } from '../store/state.ts'
 import type { Plan } from '../store/submit.ts'
 import { jobIdOf } from '../translate/names.ts'
@@ -88,7 +88,7 @@ export function afterReview<Reviewed, T>(
 
 /** Whether the plan's first write has a condition on every record that `readLatest` would fetch. */
 function rejectsStale(call: Call, { documents = [], steps = [], gifts, contested }: Plan): boolean {
-  const [first] = documents
+  const first = documents.find(({ name }) => !isPart(name))
   if (gifts?.length || contested?.length) return false
   if (first?.name !== documentIn(call, call.name!) || first.ifStamp === undefined) return false
   // An existing job can be scaled or paused without a change of its document.

@@ -1,5 +1,7 @@
 /** The volumes whose files come from config maps, secrets and the pod itself. */
+
 import type { FileSource } from '../../../../protocol/records/job/mount.ts'
+import { audiencePrefix } from '../../../cluster/identity/account-bundle.ts'
 import { accountAudience } from '../../../cluster/identity/account-token.ts'
 import { accountBundle } from './account.ts'
 import { downwardValue } from './downward.ts'
@@ -62,16 +64,11 @@ function filesOf(source: Fields, secretField: string, pod: Pod): File[] {
   return items.length > 0 ? items : [bundle]
 }
 
-/** A token for another audience would be handed to that party, and ours opens the API to whoever has it. */
 function tokenFile(source: Fields, pod: Pod): File[] {
   const as = source.required('path')
   // The token ends with its pod.
   source.accept('expirationSeconds')
-  if ((source.text('audience') || accountAudience) === accountAudience)
-    return [{ ...accountBundle(pod), key: 'token', as }]
-  source.warn(
-    'audience',
-    'is not possible: only this API can check a token, so the file is missing',
-  )
-  return []
+  const audience = source.text('audience') || accountAudience
+  const key = audience === accountAudience ? 'token' : audiencePrefix + audience
+  return [{ ...accountBundle(pod), key, as }]
 }
