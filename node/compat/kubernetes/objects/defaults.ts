@@ -32,6 +32,7 @@ const choicesOfKinds: { readonly [kind: string]: (object: KubeObject) => void } 
     if (event.apiVersion === 'v1') fill(event, { reportingComponent: '', reportingInstance: '' })
   },
   Job: chooseSelector,
+  StatefulSet: (set) => specOf(set, { serviceName: '' }),
   Namespace: (namespace) => specOf(namespace, { finalizers: ['kubernetes'] }),
   Service({ spec }) {
     if (spec.type !== 'ExternalName')
@@ -72,8 +73,10 @@ const ofKinds: { readonly [kind: string]: (object: KubeObject, isNew: boolean) =
   },
   StatefulSet(set) {
     const spec = specOf(set, {
-      ...{ replicas: 1, revisionHistoryLimit: 10, serviceName: '' },
-      ...{ podManagementPolicy: 'OrderedReady', updateStrategy: {} },
+      replicas: 1,
+      revisionHistoryLimit: 10,
+      podManagementPolicy: 'OrderedReady',
+      updateStrategy: {},
       persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Retain', whenScaled: 'Retain' },
     })
     fillStrategy(spec.updateStrategy, { partition: 0 })

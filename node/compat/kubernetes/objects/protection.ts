@@ -2,7 +2,6 @@
  * A claim or a PersistentVolume outlives its deletion while it is in use. Kubernetes shows that as a finalizer on each
  * of them. Here it is added to the answers, and is stored only while a deleted PersistentVolume waits.
  */
-import { builtInKind } from './groups.ts'
 import { type KubeObject, withMetadata, without } from './object.ts'
 
 export const volumeProtection = 'kubernetes.io/pv-protection'
@@ -12,8 +11,12 @@ const finalizerOfKind = new Map([
   ['PersistentVolumeClaim', 'kubernetes.io/pvc-protection'],
 ])
 
+function finalizerOf({ apiVersion, kind }: KubeObject): string | undefined {
+  return apiVersion === 'v1' ? finalizerOfKind.get(kind) : undefined
+}
+
 export function withProtection(object: KubeObject): KubeObject {
-  const finalizer = finalizerOfKind.get(builtInKind(object))
+  const finalizer = finalizerOf(object)
   const { finalizers = [] } = object.metadata
   if (finalizer === undefined || finalizers.includes(finalizer)) return object
   return withMetadata(object, { finalizers: [...finalizers, finalizer] })
@@ -21,7 +24,7 @@ export function withProtection(object: KubeObject): KubeObject {
 
 /** Takes it out of what a client sends back, unless `live` has it stored. */
 export function withoutProtection(object: KubeObject, live: KubeObject | undefined): KubeObject {
-  const finalizer = finalizerOfKind.get(builtInKind(object))
+  const finalizer = finalizerOf(object)
   if (finalizer === undefined || live?.metadata.finalizers?.includes(finalizer)) return object
   const finalizers = (object.metadata.finalizers ?? []).filter((each: string) => each !== finalizer)
   const metadata = without(object.metadata, 'finalizers')
