@@ -55,13 +55,22 @@ export function definitionsOf(kinds: readonly KindName[], dialect: Dialect): Jso
   )
 }
 
+let lastRead: WeakRef<Descriptions> | undefined
+
+/** A client asks for all groups at once, and then for none. */
+function readDescriptions(): Descriptions {
+  const path = new URL('descriptions.json', import.meta.url)
+  const descriptions = lastRead?.deref() ?? JSON.parse(readFileSync(path, 'utf8')).types
+  lastRead = new WeakRef(descriptions)
+  return descriptions
+}
+
 export function definitionsFrom(
   roots: readonly string[],
   kinds: readonly KindName[],
   dialect: Dialect,
 ): JsonObject {
-  const path = new URL('descriptions.json', import.meta.url)
-  const descriptions: Descriptions = JSON.parse(readFileSync(path, 'utf8')).types
+  const descriptions = readDescriptions()
   const types = new Set(roots)
   const definitions: JsonObject = {}
   // The loop also visits what is added to the set on the way.
