@@ -18,6 +18,7 @@ export class Budget {
   /** Runs work that has no pause in it. Throws OverBudget, also if the work has caught that. */
   step<T>(work: () => T): T {
     this.#leftOfStep = stepUnits
+    this.#exceeded = undefined
     const result = work()
     this.charge(0)
     return result
@@ -26,7 +27,7 @@ export class Budget {
   charge(units: number): void {
     this.#left -= units
     this.#leftOfStep -= units
-    if (this.#left >= 0 && this.#leftOfStep >= 0) return
+    if (this.#exceeded === undefined && this.#left >= 0 && this.#leftOfStep >= 0) return
     this.#exceeded ??= new OverBudget(
       'the checks exceed their cost budget: simplify the rule or pattern, or make the object smaller',
     )

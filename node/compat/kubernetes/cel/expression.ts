@@ -31,9 +31,20 @@ const environments = new Map<Scope, Environment>()
 /** What a step of a loop costs for each node of its body, and what a call of library.ts costs. */
 const unitsPerNode = 4
 const unitsPerCall = 40
+/** A function that parses an address or a URL costs this much more. */
+const unitsPerParse = 500
+const unitsPerError = 1000
 
 /** This is the budget of the expression that runs. Evaluation has no pause in it. */
 let current: Budget
+/** An error quotes the expression, so it costs more in a long one. */
+let errorUnits: number
+
+/** Returns the value. */
+function paid<T>(value: T, units: number): T {
+  current.charge(units)
+  return value
+}
 
 function lengthOf(value: unknown): number {
   if (typeof value === 'string' || value instanceof Uint8Array) return value.length / 8
@@ -42,8 +53,7 @@ function lengthOf(value: unknown): number {
 }
 
 function sized<T>(value: T): T {
-  current.charge(lengthOf(value))
-  return value
+  return paid(value, lengthOf(value))
 }
 
 function sizeOf(value: unknown): bigint {
@@ -72,7 +82,8 @@ function mapOf(pairs: [unknown, unknown][]): Map<unknown, unknown> {
 
 function callIn(table: typeof methods): (name: string, args: unknown[]) => unknown {
   return (name, args) => {
-    current.charge(unitsPerCall)
+    const parses = table === functions || args[0] instanceof Opaque
+    current.charge(unitsPerCall + (parses ? unitsPerParse : 0))
     return table[name]!(args, current)
   }
 }
@@ -86,6 +97,10 @@ function environmentOf(scope: Scope): Environment {
   })
     .registerType('Opaque', Opaque)
     .registerFunction('__sized(dyn): dyn', sized)
+    .registerFunction('__paid(dyn, int): dyn', (value, units) => paid(value, Number(units)))
+    // The library evaluates the last argument first.
+    .registerFunction('__trying(): bool', () => paid(true, errorUnits))
+    .registerFunction('__succeeded(dyn, bool): dyn', (value) => paid(value, -errorUnits))
     .registerFunction('__size(dyn): int', sizeOf)
     .registerFunction('__range(dyn, int, bool): list', rangeOf)
     .registerFunction('__equal(dyn, dyn): bool', (a, b) => areEqual(a, b, current))
@@ -108,11 +123,15 @@ export function compile(source: string, scope: Scope): Expression {
     const { error } = program.check()
     if (error !== undefined) throw error
     const run = (variables: Variables, budget: Budget): unknown => {
+      const outer = errorUnits
       current = budget
       budget.charge(source.length)
+      errorUnits = unitsPerError + text.length
       try {
         return program(variables)
       } finally {
+        // A policy's variable runs within another expression.
+        errorUnits = outer
         // The library may have turned OverBudget into another error, or into a result.
         budget.charge(0)
       }

@@ -6,6 +6,7 @@ import type { Budget } from './budget.ts'
 /** A pattern of this weight compiles in about 30 ms. */
 const weightMax = 10_000
 const unitsPerWeight = 60
+const unitsPerPattern = 2000
 /** These stand for as much work as so many instructions. */
 const unicodeClassWeight = 30
 const foldedRangeWeight = 2500
@@ -20,7 +21,7 @@ export function compilePattern(pattern: string, budget: Budget): RE2JS {
   if (!known.has(pattern)) {
     const weight = weightOf(pattern)
     if (weight > weightMax) throw new Error('the pattern is too large: use fewer repetitions')
-    budget.charge(weight * unitsPerWeight)
+    budget.charge(unitsPerPattern + weight * unitsPerWeight)
     known.add(pattern)
   }
   return compiled.get(pattern, () => ({
@@ -34,7 +35,7 @@ export function* matchesOf(pattern: string, text: string, budget: Budget): Gener
   const program = compilePattern(pattern, budget)
   const matcher = program.matcher(text)
   for (let from = 0; ; from = matcher.end()) {
-    budget.charge(20 + ((text.length - from) * program.programSize()) / 4)
+    budget.charge(20 + ((text.length - from) * program.programSize()) / 2)
     if (!matcher.find()) return
     yield matcher.group() ?? ''
   }

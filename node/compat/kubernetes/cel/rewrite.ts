@@ -11,6 +11,9 @@ export interface Rewritten {
   readonly names: ReadonlySet<string>
 }
 
+const unitsPerParse = 200
+const unitsPerTimeZone = 8000
+
 const loops = ['all', 'exists', 'exists_one', 'map', 'filter']
 /** The loops over a key and a value, each with the loop over pairs that it becomes. */
 const pairLoops: { readonly [name: string]: string } = {
@@ -41,6 +44,11 @@ function fieldOf(name: string): string {
 
 function lookUp(table: object, name: string): boolean {
   return Object.hasOwn(table, name)
+}
+
+/** CEL goes on after an error here, and making one takes long. So it is paid in advance, and refunded if none comes. */
+function tried(text: string): string {
+  return `__succeeded(${text}, __trying())`
 }
 
 class Writer {
@@ -82,7 +90,7 @@ class Writer {
         return `(${node.op[0]}${this.write(node.args)})`
       case '&&':
       case '||':
-        return `(${this.write(node.args[0])} ${node.op} ${this.write(node.args[1])})`
+        return `(${tried(this.write(node.args[0]))} ${node.op} ${this.write(node.args[1])})`
       case '==':
         return `__equal(${this.#all(node.args)})`
       case '!=':
@@ -121,7 +129,8 @@ class Writer {
     if (name === 'size' && args.length === 1) return `__size(${this.#all(args)})`
     if (name === 'string' && args.length === 1) return this.#method('toString', first!, [])
     if (name.startsWith('__')) throw new Error(`undeclared reference to '${name}'`)
-    return `${name}(${this.#arguments(args)})`
+    const call = `${name}(${this.#arguments(args)})`
+    return name === 'timestamp' || name === 'duration' ? `__paid(${call}, ${unitsPerParse})` : call
   }
 
   #method(name: string, receiver: ASTNode, args: readonly ASTNode[]): string {
@@ -138,6 +147,8 @@ class Writer {
       return `cel.bind(__optional, ${target}, __optional.hasValue() ? dyn(${mapped}) : dyn(optional.none()))`
     }
     const hasTwoVariables = lookUp(pairLoops, name) && args.length >= 3
+    if (/^get[A-Z]/.test(name) && args.length === 1)
+      return `__paid(${target}, ${unitsPerTimeZone}).${name}(${this.#arguments(args)})`
     if (!hasTwoVariables && !loops.includes(name))
       return `__sized(${target}).${name}(${this.#arguments(args)})`
     // A variable is written once for each part of the loop, so it must be only a name.
@@ -145,7 +156,9 @@ class Writer {
     if (args.length > 4 || variables.some(({ op }) => op !== 'id'))
       throw new Error(`${name} has the wrong arguments`)
     const before = this.#nodes
-    const parts = args.map((each) => this.write(each))
+    const parts = args.map((each, i) =>
+      i < variables.length ? this.write(each) : tried(this.write(each)),
+    )
     const range = `__range(${target}, ${this.#nodes - before}, ${hasTwoVariables})`
     if (!hasTwoVariables) return `${range}.${name}(${parts.join(', ')})`
     const [key, value, ...bodies] = parts

@@ -75,6 +75,7 @@ function stringIn(format: string | undefined, text: string): unknown {
 export function areEqual(a: unknown, b: unknown, budget: Budget): boolean {
   budget.charge(typeof a === 'string' ? 1 + a.length / 256 : 1)
   if (a === b) return true
+  if (typeof a === typeof b && typeof a !== 'object') return false
   if (Array.isArray(a)) {
     if (!Array.isArray(b) || a.length !== b.length) return false
     const isAnyOrder = unordered.has(a) || unordered.has(b)

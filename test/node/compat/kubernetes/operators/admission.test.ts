@@ -243,6 +243,16 @@ test(
     await setImage('app:2')
     assert.equal(tasks(), ['app:2', 'side:1'])
     const spec = { containers: [{ name: 'main', image: 'app:1' }] }
+    const once = { template: { spec: { ...spec, restartPolicy: 'Never' } } }
+    const batch = '/apis/batch/v1/namespaces/default'
+    await api.ok('POST', `${batch}/jobs`, { metadata: { name: 'a' }, spec: once })
+    await api.ok('PUT', `${batch}/jobs/a`, await api.ok('GET', `${batch}/jobs/a`))
+    await api.ok('POST', `${batch}/cronjobs`, {
+      metadata: { name: 'a' },
+      spec: { schedule: '@yearly', jobTemplate: { spec: once } },
+    })
+    for (const id of ['a.job', 'a.cronjob'])
+      assert.is(cluster.view().job(id)!.spec.tasks.length, 2, id)
     const pod = await api.ok('POST', '/api/v1/namespaces/default/pods', {
       metadata: { name: 'alone' },
       spec,

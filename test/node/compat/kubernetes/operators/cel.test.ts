@@ -124,6 +124,8 @@ test('costly rules and patterns are stopped, and no operator hides that', async 
   const rules = [
     'self.list.all(a, self.list.all(b, self.list.all(c, true))) || true',
     'self.list.all(a, a in self.list)',
+    'self.list.all(a, self.missing == 1 || true)',
+    'self.list.all(a, timestamp(a).getHours("UTC") >= 0)',
     'self.list.map(a, self.text).join(self.text) != ""',
     'self.text.replace("a", self.text) != ""',
     'self.text.lastIndexOf(self.text.substring(250000) + "b") < 0',
