@@ -2,11 +2,13 @@
  * Decides whether a slot that does not run is right to wait, so that it is no violation of S4. It goes by what runs on
  * the machines, and not by the reason that an agent gives.
  */
+
 import type { JobView } from '../../protocol/contract/view.ts'
 import { isUnderPolicy } from '../../protocol/network-policy/restrictions.ts'
 import { slotResources } from '../../protocol/records/job/job.ts'
 import { isWithin } from '../../protocol/records/job/job-id.ts'
 import { shortage, subtract } from '../../protocol/records/job/resources.ts'
+import { sharedVolumes } from '../../protocol/records/job/volume.ts'
 import { mayBorrow } from '../../protocol/records/quota.ts'
 import { harmOf } from '../machine/harm.ts'
 import type { Machine } from '../machine/machine.ts'
@@ -85,7 +87,8 @@ export class Waiting {
   }
 
   /** The machines that have the slot's volumes. */
-  #holdersOf({ id }: JobView, slot: number, witness: Machine): Machine[] {
+  #holdersOf({ id, activeSpec }: JobView, wanted: number, witness: Machine): Machine[] {
+    const slot = sharedVolumes(activeSpec).length > 0 ? 0 : wanted
     const volumes = witness.core.view().volumes()
     return volumes
       .filter((each) => each.job === id && each.slot === slot && each.state !== 'left-behind')

@@ -134,6 +134,14 @@ export function heldUpdates(dice: Dice): object[] {
   return [...jobs, { load: 'commands', at: '15s', mean: '15s', acts }]
 }
 
+/** Most edits keep the volume shared, and some give each instance its own. */
+export function sharedVolumes(dice: Dice): object[] {
+  const sharesVolume = oneOf(dice, '100%', '70%')
+  const job = { count: '1..3', cpu: '50..200', onLost: 'wait', sharesVolume }
+  const operator = { mean: seconds(dice, 4, 10), pauses: '3s..30s', acts: volumeActs(dice) }
+  return [...changing(dice, 'sharing', job), { load: 'volume-commands', at: '20s', ...operator }]
+}
+
 export const features = {
   services: (dice) => ({
     workload: [

@@ -15,6 +15,7 @@ import {
   heldUpdates,
   machineCpu,
   type Part,
+  sharedVolumes,
 } from './features.ts'
 import { drawFocus } from './focus.ts'
 import { drawMesh, hasMesh } from './mesh.ts'
@@ -97,7 +98,9 @@ export function drawMixedScenario(seed: number, limits = usualMembers): SeededSc
     workload: [
       ...parts.flatMap(({ workload }) => workload),
       { load: 'commands', at: '10s', mean: '12s', acts },
-      ...(limits.isAboutMesh ? [] : [...drawFullState(seed), ...drawHolds(seed, members)]),
+      ...(limits.isAboutMesh
+        ? []
+        : [...drawFullState(seed), ...drawHolds(seed, members), ...drawSharing(seed, members)]),
     ],
     faults: [
       ...drawFaults(random, isLong),
@@ -138,6 +141,12 @@ function drawFullState(seed: number): object[] {
 function drawHolds(seed: number, members: number): object[] {
   const random = new Random(seed ^ 0x686f6c64)
   return random.chance(1, 6) ? heldUpdates({ random, members, folder: () => ({}) }) : []
+}
+
+/** One run in six also has services whose instances share a volume, by its own random numbers. */
+function drawSharing(seed: number, members: number): object[] {
+  const random = new Random(seed ^ 0x73686172)
+  return random.chance(1, 6) ? sharedVolumes({ random, members, folder: () => ({}) }) : []
 }
 
 /**

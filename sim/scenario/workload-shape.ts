@@ -82,6 +82,8 @@ const sizeFields = {
   onLost: optional(literal('wait', 'copy', 'new')),
   /** With `onLost`: each version of a job has some of the volumes with these names. */
   volumeNames: optional(list(shortName, 4)),
+  /** In this share of a job's versions, all its instances share the volume `data`. */
+  sharesVolume: optional(share),
   takesMachineDown,
   /** The tasks have a health check, which passes so long after their agent has begun to run it. */
   healthyAfter: optional(durationRange),

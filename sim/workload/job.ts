@@ -27,6 +27,7 @@ export type Sizes = Pick<
   | 'reserves'
   | 'onLost'
   | 'volumeNames'
+  | 'sharesVolume'
   | 'healthyAfter'
   | 'priority'
   | 'minHealthy'
@@ -101,9 +102,14 @@ export function drawJob(id: string, sizes: Sizes, random: Random): DrawnJob {
     ...(sizes.singleton && { singleton: true }),
     ...(sizes.reserves && { reservation: { cpu, memory } }),
     ...(sizes.onLost && { volumes: drawVolumes(sizes, random) }),
+    ...(drawsSharing(sizes, random) && { volumes: [{ name: 'data', size: 100, sharedAs: id }] }),
     ...sizes.fields,
   }
   return { spec, count, cpu: count * cpu, memory: count * memory, runsUs }
+}
+
+function drawsSharing({ sharesVolume }: Sizes, random: Random): boolean {
+  return sharesVolume !== undefined && random.chance(sharePpm(sharesVolume), 1_000_000)
 }
 
 function drawVolumes({ onLost, volumeNames = [] }: Sizes, random: Random): object[] {
