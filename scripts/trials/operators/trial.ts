@@ -78,7 +78,13 @@ async function useKopf(bed: ClientBed): Promise<void> {
 
 async function useDask(bed: ClientBed): Promise<void> {
   await bed.shell(`kubectl apply -f ${file('dask.yaml')}`)
-  await eventually(bed, 'kubectl get daskcluster simple', /simple +1 +Running/)
+  // One handler sets the phase Pending when it ends, and another sets Running when it sees the first one's Service.
+  // The operator does not order the two writes, so either phase may stay.
+  const handlers = `kubectl logs ${operators[1]} | grep -o "Handler '.*\\(components\\|service_status\\).*succeeded"`
+  await eventually(bed, `${handlers} | sort`, /components.*\n.*service_status/)
+  const phase = await bed.shell(`${handlers}; kubectl get daskcluster simple --no-headers`)
+  assert.match(phase, /simple +1 +(Running|Pending)/)
+  process.stdout.write(phase.replace(/^(?=.)/gm, '     '))
   await daskComputes(bed, 1)
 }
 
@@ -156,7 +162,9 @@ export async function tryOperators(): Promise<boolean> {
     }
     return true
   } catch (error) {
-    const logs = operators.map((each) => `kubectl logs ${each} --tail 40 || true`)
+    const logs = operators.map(
+      (each) => `kubectl logs ${each} | grep -v 'Timer\\|healthz\\|Activity' | tail -n 60`,
+    )
     const state = await bed.shell(['kubectl get pods -o wide', ...logs].join('\n'))
     process.stdout.write(`FAIL ${(error as Error).message}\n${state}`)
     return false
