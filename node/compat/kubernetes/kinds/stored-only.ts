@@ -1,5 +1,5 @@
 /** The kinds that are kept so that charts install, and that do nothing. Each write is told so. */
-import { volumeProtection } from '../objects/protection.ts'
+import { volumeProtection } from '../objects/shown-only.ts'
 import type { State } from '../store/state.ts'
 import { terms } from '../store/terms.ts'
 import { age } from './columns.ts'

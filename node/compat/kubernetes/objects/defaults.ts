@@ -80,11 +80,6 @@ const ofKinds: { readonly [kind: string]: (object: KubeObject, isNew: boolean) =
       persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Retain', whenScaled: 'Retain' },
     })
     fillStrategy(spec.updateStrategy, { partition: 0 })
-    for (const claim of spec.volumeClaimTemplates ?? []) {
-      fill(claim, { apiVersion: 'v1', kind: 'PersistentVolumeClaim', status: {} })
-      fill(claim.status, { phase: 'Pending' })
-      specOf(claim, { volumeMode: 'Filesystem' })
-    }
     fillTemplate(spec)
   },
   DaemonSet(set) {

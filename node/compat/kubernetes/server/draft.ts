@@ -11,8 +11,8 @@ import { withChoices, withDefaults, withOwnedDefaults } from '../objects/default
 import { withGeneration } from '../objects/generation.ts'
 import { isCustom } from '../objects/groups.ts'
 import { type Fields, type KubeObject, timeAt, withMetadata, without } from '../objects/object.ts'
-import { withoutProtection } from '../objects/protection.ts'
 import { conflict, invalid, notFound } from '../objects/refusals.ts'
+import { asStored } from '../objects/shown-only.ts'
 import { validate } from '../objects/validation.ts'
 import type { Writer } from '../patch/owners.ts'
 import { managerOf, recordUpdate } from '../patch/update.ts'
@@ -51,7 +51,9 @@ export function wantedBy(call: Call, state: State, change: Change, held: Held | 
   if (call.request.method === 'POST' || (held === undefined && isApply(call)))
     authorizeCreation(call, state)
   if (held === undefined) requireNamespace(call, state)
-  return change(held && shown(held), state)
+  const live = held && shown(held)
+  // What is only shown would count as a change by the applier, and conflict with the owner.
+  return change(live && isApply(call) ? asStored(live, held!.object) : live, state)
 }
 
 /** Returns the object with its defaults and the owners of its fields. It is not validated yet. */
@@ -180,5 +182,5 @@ function completed(
     ...(status !== undefined && { status }),
   }
   const complete = resource.withDefaults?.(bare) ?? withOwnedDefaults(bare, live === undefined)
-  return withoutProtection(complete, live)
+  return asStored(complete, live)
 }

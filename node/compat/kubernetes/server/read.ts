@@ -6,9 +6,9 @@ import { whenConverted } from '../custom/conversion.ts'
 import type { Held } from '../kinds/resource.ts'
 import { builtInKind } from '../objects/groups.ts'
 import { type KubeObject, type Named, namedBy, withMetadata } from '../objects/object.ts'
-import { withProtection } from '../objects/protection.ts'
 import { notFound } from '../objects/refusals.ts'
 import { parseFieldSelector, parseLabelSelector } from '../objects/selectors.ts'
+import { asShown } from '../objects/shown-only.ts'
 import { seesNamespace } from '../rbac/decide.ts'
 import type { State } from '../store/state.ts'
 import { possibleStems } from '../store/stems.ts'
@@ -57,7 +57,7 @@ export function versionOf({ written, changed = 0 }: Held): Stamp {
 }
 
 export function shown(held: Held, version: Stamp = versionOf(held)): KubeObject {
-  return withMetadata(withProtection(held.object), { resourceVersion: String(version) })
+  return withMetadata(asShown(held.object), { resourceVersion: String(version) })
 }
 
 export interface Selection {

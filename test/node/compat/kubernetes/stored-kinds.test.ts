@@ -53,18 +53,17 @@ test('a PersistentVolume outlives its deletion while a claim has it', () =>
     assert.is(await collect(), 404)
   }))
 
-test('a StatefulSet that was stored with fewer defaults can be written again', () =>
+test('claim templates are shown with defaults, and stay stored as they were written', () =>
   World.run(async (world) => {
     const set = workload('StatefulSet', 'db', {})
-    await world.put('shop', set)
-    const state = world.store.state()
-    const content = structuredClone(state.documents.get('shop/db.statefulset').content())
-    content.object.spec.volumeClaimTemplates = set.spec.volumeClaimTemplates
-    world.cluster.apply(commandOf([{ documents: state.put('shop/db.statefulset', content) }]))
-    const { version } = world.cluster.view().job('shop/db.statefulset')
-    const { status, json } = await world.put('shop', set)
-    assert.equal([status, json.metadata.generation], [200, 1])
-    assert.is(world.cluster.view().job('shop/db.statefulset').version, version)
+    const { json: shown } = await world.put('shop', set)
+    assert.is(shown.spec.volumeClaimTemplates[0].spec.volumeMode, 'Filesystem')
+    for (const object of [set, { ...set, spec: shown.spec }]) {
+      const { status, json } = await world.put('shop', object)
+      assert.equal([status, json.metadata.generation], [200, 1])
+    }
+    const { spec } = world.store.state().documents.get('shop/db.statefulset').content().object
+    assert.is(spec.volumeClaimTemplates[0].spec.volumeMode, undefined)
   }))
 
 test('the revisions of a workload cannot be changed', () =>
