@@ -17,7 +17,7 @@ import { pathCells } from './paths.ts'
 import { stateCell } from './text/colour.ts'
 import { showKeys } from './text/keys.ts'
 import { clockTime, table } from './text/table.ts'
-import { addWaiting, type WaitOptions, waitUntilDrained } from './wait.ts'
+import { addWaiting, type WaitOptions, waitUntilDrained, whySharedStays } from './wait.ts'
 
 const actions = ['certificates', 'lock', 'unlock', 'revoke', 'forget'] as const
 
@@ -73,7 +73,7 @@ export function addNodes(program: Command): void {
       for (const node of nodes) {
         await client.ask({ method: 'POST', path: `${pathOf('nodes', node)}/drain`, body })
         print(`${node} ${options.off ? 'is schedulable again' : 'drains'}\n`)
-        if (draining && !moveVolumes) print(await whatStaysOn(client, node))
+        if (draining) print(await whatStaysOn(client, node, Boolean(moveVolumes)))
       }
       if (!options.wait || options.off) return
       for (const node of nodes) await waitUntilDrained(client, node, options.timeout)
@@ -151,15 +151,19 @@ interface ForgetOptions extends CommonOptions {
 }
 
 /** Instances do not leave their volumes. */
-async function whatStaysOn(client: Client, node: string): Promise<string> {
+async function whatStaysOn(client: Client, node: string, moveVolumes: boolean): Promise<string> {
   const { id } = await client.get<Node>(pathOf('nodes', node))
   const volumes = await client.list<Volume>('/v1/volumes')
   const isHeld = (each: Volume) => each.nodeId === id && each.state === 'in-use' && !each.isOfNode
-  const slots = [...new Set(volumes.filter(isHeld).map(({ job, slot }) => `${job}/${slot}`))]
-  if (slots.length === 0) return ''
+  const held = volumes.filter(isHeld)
+  const shared = held.filter(({ isShared }) => isShared).map(whySharedStays)
+  const own = moveVolumes ? [] : held.filter(({ isShared }) => !isShared)
+  const slots = [...new Set(own.map(({ job, slot }) => `${job}/${slot}`))]
   const stays = slots.length === 1 ? 'stays there with its' : 'stay there with their'
   const advice = `\`starling drain ${node} --move-volumes\` takes them along`
-  return `${named(slots)} ${stays} volumes; ${advice}\n`
+  const lines =
+    slots.length === 0 ? shared : [`${named(slots)} ${stays} volumes; ${advice}`, ...shared]
+  return lines.map((line) => `${line}\n`).join('')
 }
 
 interface DrainOptions extends CommonOptions, WaitOptions {

@@ -73,6 +73,7 @@ export async function waitUntilDrained(
   timeoutMs = defaultTimeoutMs,
 ): Promise<void> {
   let jobs: string[] = []
+  let shared: Volume[] = []
   const { name } = await client.get<Node>(pathOf('nodes', node))
   const look = async () => {
     const all = await client.list<Allocation>('/v1/allocations', { node })
@@ -80,6 +81,9 @@ export async function waitUntilDrained(
     jobs = [...new Set(left.map(({ job }) => job))]
     const of = jobs.length === 0 ? '' : `, of ${named(jobs)}`
     const volumes = await client.list<Volume>('/v1/volumes')
+    shared = volumes.filter(
+      (each) => each.node === name && each.isShared && each.state === 'in-use',
+    )
     const moving = volumes.filter((each) => each.node === name && each.state === 'moving')
     const kept = volumes.filter((each) => each.node === name && each.state === 'free').length
     const data = kept === 0 ? '' : `, except for ${kept} of \`starling volumes\`, with their data`
@@ -90,11 +94,16 @@ export async function waitUntilDrained(
   await waitFor(look, timeoutMs, (passed) => {
     const failure = `${node} is not empty after ${passed}: it still runs ${named(jobs)}`
     return new CommandFailure(failure, [
+      ...shared.map(whySharedStays),
       `\`starling why ${jobs[0]}\` says what it waits for`,
       `\`starling drain ${node} --move-volumes\` also moves what has volumes there`,
       `\`starling drain ${node} --deadline 1m\` stops it after a minute`,
     ])
   })
+}
+
+export function whySharedStays({ job, name }: Volume): string {
+  return `the shared volume ${name} of ${job} moves only while nothing uses it: scale its jobs to 0 until it has moved`
 }
 
 interface Look {

@@ -56,6 +56,12 @@ export function longPartsOf(name: string, value: string | undefined): string[] {
   return id === undefined ? [] : partNames(name, Number(count), id)
 }
 
+export function isPartOf(bundle: string, name: string): boolean {
+  return (
+    name.startsWith(bundle) && /^\.part-([0-9a-f]{8}-)?\d{1,2}$/.test(name.slice(bundle.length))
+  )
+}
+
 /** Returns the name of the long bundle that `name` is a part of, if it is one. */
 export function bundleOfLongPart(name: string): string | undefined {
   const at = name.search(/\.part-[0-9a-f]{8}-\d{1,2}$/)

@@ -1,4 +1,5 @@
 /** Chooses items of a backup, and restores them one by one. */
+import { isPartOf } from '../../../protocol/records/bundle.ts'
 import { folderOf, foldersOf } from '../../../protocol/records/job/job-id.ts'
 import { printable } from '../../base/printable.ts'
 import type { Client } from '../../client/client.ts'
@@ -52,7 +53,9 @@ export function choose(
   jobsOfVolumes: readonly string[] = [],
 ): Restorable[] {
   const covers = (given: string, { kind, name }: Restorable) =>
-    given.endsWith('/') ? `${name}${kind === 'quota' ? '/' : ''}`.startsWith(given) : name === given
+    given.endsWith('/')
+      ? `${name}${kind === 'quota' ? '/' : ''}`.startsWith(given)
+      : name === given || (kind !== 'job' && isPartOf(given, name))
   const unknown = names.filter(
     (given) =>
       !items.some((item) => covers(given, item)) &&

@@ -94,4 +94,27 @@ for (const seed of seedsOf(1, 4))
     },
   )
 
+shared('a drain moves a shared volume once its users have stopped', () => {
+  const agents = start()
+  agents.submit('a', sharing('db', 1, 2))
+  agents.advance(20 * second)
+  const [{ member }] = volumesIn(agents)
+  agents.ask('a', {
+    type: 'drain-node',
+    member,
+    draining: true,
+    withVolumes: true,
+    copies: null,
+  })
+  agents.advance(60 * second)
+  assert.equal([volumesIn(agents)[0].member, usedVolumes(agents).length], [member, 2])
+  agents.submit('a', sharing('db', 1, 0))
+  agents.advance(60 * second)
+  agents.submit('a', sharing('db', 1, 2))
+  agents.advance(20 * second)
+  const [moved, ...others] = volumesIn(agents).filter(({ state }) => state !== 'left-behind')
+  assert.is.not(moved.member, member)
+  assert.equal([others, usedVolumes(agents)], [[], Array(2).fill(`${moved.id}@${moved.member}`)])
+})
+
 shared.run()

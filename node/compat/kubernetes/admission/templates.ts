@@ -2,8 +2,10 @@
  * Pods of a workload are not written as objects, so webhooks on pods review its template. The workload is stored with
  * the template that they have made, and an annotation keeps the one that the client wrote. Clients see only that one.
  */
+
 import { isEqual } from '../../shared/json.ts'
 import type { Held, Resource } from '../kinds/resource.ts'
+import type { HeldWorkload } from '../kinds/workload-kind.ts'
 import { builtInKind } from '../objects/groups.ts'
 import {
   type Fields,
@@ -13,9 +15,8 @@ import {
   without,
   withTemplate,
 } from '../objects/object.ts'
+import { reviewNote, writtenTemplate } from '../store/review-note.ts'
 import { templateHash, workloadKinds } from '../translate/names.ts'
-
-const note = 'starling/template-before-webhooks'
 
 type Restored = Held & { readonly asStored?: KubeObject }
 
@@ -25,8 +26,8 @@ export function hasTemplate(resource: Pick<Resource, 'apiVersion' | 'kind'>): bo
 
 /** No client may write the annotation, or it could hide what runs. */
 export function withoutReviewNote(object: KubeObject): KubeObject {
-  if (object.metadata.annotations?.[note] === undefined) return object
-  const annotations = without(object.metadata.annotations, note)
+  if (object.metadata.annotations?.[reviewNote] === undefined) return object
+  const annotations = without(object.metadata.annotations, reviewNote)
   if (Object.keys(annotations).length > 0) return withMetadata(object, { annotations })
   return { ...object, metadata: without(object.metadata, 'annotations') }
 }
@@ -35,23 +36,18 @@ export function withReviewedTemplate(object: KubeObject, reviewed: Fields): Kube
   const written = templateIn(object)
   if (isEqual(written, reviewed)) return object
   const text = JSON.stringify({ reviewed: templateHash(reviewed), written })
-  const annotations = { ...object.metadata.annotations, [note]: text }
+  const annotations = { ...object.metadata.annotations, [reviewNote]: text }
   return withMetadata(withTemplate(object, reviewed), { annotations })
 }
 
-/** If the job has been changed from another side since, clients see what runs. */
-function restored(held: Held): Restored {
-  const text = held.object.metadata.annotations?.[note]
-  if (text === undefined) return held
+/** After `starling rollback` the note is that of a revision. After any other change, clients see what runs. */
+function restored(held: Held & Partial<HeldWorkload>): Restored {
+  const revisions = held.workload?.content?.revisions ?? []
+  const notes = [held.object.metadata, ...revisions].map(({ annotations }) => annotations)
   const object = withoutReviewNote(held.object)
-  try {
-    const { reviewed, written } = JSON.parse(text)
-    if (reviewed === templateHash(templateIn(object)))
-      return { ...held, object: withTemplate(object, written), asStored: held.object }
-  } catch {
-    // An agent of an earlier release stores any annotation.
-  }
-  return { ...held, object }
+  const written = writtenTemplate(templateIn(object), notes)
+  if (written === undefined) return object === held.object ? held : { ...held, object }
+  return { ...held, object: withTemplate(object, written), asStored: held.object }
 }
 
 /** A write that leaves the template as it is keeps what the webhooks have made of it. */

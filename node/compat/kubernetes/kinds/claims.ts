@@ -25,6 +25,7 @@ import {
   volumesNear,
   volumesOf,
   volumesOfJob,
+  whySplit,
 } from '../store/claims.ts'
 import { documentOf, type Stored } from '../store/documents.ts'
 import { jobsNaming } from '../store/relations.ts'
@@ -57,7 +58,8 @@ export const claims: Resource = {
   columns: [
     [
       'Status',
-      ({ metadata, status }) => (metadata.deletionTimestamp ? 'Terminating' : status.phase),
+      ({ metadata, status }) =>
+        metadata.deletionTimestamp ? 'Terminating' : (status.conditions?.[0].type ?? status.phase),
     ],
     ['Volume', ({ spec }) => spec.volumeName ?? ''],
     ['Capacity', ({ status }) => status.capacity?.storage ?? ''],
@@ -183,10 +185,12 @@ function withVolume(state: State, held: HeldClaim): HeldClaim {
   if (volume === undefined && object.spec.volumeName === undefined)
     return { ...held, object: { ...object, status: { phase: 'Pending' } } }
   const { accessModes, resources } = object.spec
+  const split = whySplit(held.volumes)
   const status = {
     phase: 'Bound',
     accessModes,
     capacity: { storage: resources?.requests?.storage },
+    ...(split !== undefined && { conditions: [{ type: 'Split', status: 'True', message: split }] }),
   }
   if (volume === undefined) return { ...held, object: { ...object, status } }
   const spec = { volumeName: volume.id, ...object.spec }
@@ -216,7 +220,12 @@ function remove(state: State, { stored, volumes, object }: HeldClaim, isForced: 
   const isInUse = volumes.some(({ allocation, isNodeHere }) => allocation !== null && isNodeHere)
   if (!isInUse) return { documents: state.put(document, null), steps }
   if (stored?.content().volumes !== undefined) return { steps }
-  const marked = withMetadata(without(object, 'status'), { deletionTimestamp: timeAt(state.now) })
+  const isOwnVolume = volumes.some(({ id }) => id === object.spec.volumeName)
+  const spec = isOwnVolume ? without(object.spec, 'volumeName') : object.spec
+  const marked = withMetadata(
+    { ...without(object, 'status'), spec },
+    { deletionTimestamp: timeAt(state.now) },
+  )
   const content = { ...stored?.content(), object: marked, volumes: volumes.map(({ id }) => id) }
   return { documents: state.put(document, content), steps }
 }

@@ -16,6 +16,7 @@ import { forbidden, groupOf, notAllowed } from '../objects/refusals.ts'
 import type { Revision } from '../store/documents.ts'
 import { asNative } from '../store/marks.ts'
 import type { Recent } from '../store/recent.ts'
+import { asWritten } from '../store/review-note.ts'
 import type { State } from '../store/state.ts'
 import { jobStems, parseKey } from '../store/stems.ts'
 import { type Plan, stepsTo } from '../store/submit.ts'
@@ -110,7 +111,11 @@ function revisionsAt(state: State, stem: Named, of: readonly string[], present: 
         creationTimestamp: revision.createdAt,
         ownerReferences: ownedBy(workload.object),
       }
-      return { ...held, revision, object: withMetadata(present(state, workload, revision), origin) }
+      return {
+        ...held,
+        revision,
+        object: withMetadata(present(state, workload, asWritten(revision)), origin),
+      }
     })
   })
 }
@@ -121,7 +126,7 @@ function asReplicaSet(state: State, workload: Workload, revision: Revision): Kub
   const marked = (labels: object) => ({ ...labels, 'pod-template-hash': hash })
   const labels = marked(template.metadata.labels)
   const counts = countPods(state, workload, hash)
-  const isNewest = revision === revisionsOf(state, workload).at(-1)
+  const isNewest = hash === revisionsOf(state, workload).at(-1)!.hash
   const annotations = { ...revision.annotations, [revisionAnnotation]: String(number) }
   return {
     ...withMetadata(replicaSetOf(workload.object, hash), { labels, annotations, generation: 1 }),

@@ -1,13 +1,13 @@
 /** ConfigMaps and Secrets. Tasks read them as variables and secrets, which are written with them. */
 import { randomBytes } from 'node:crypto'
 import type { Step } from '../../../../protocol/contract/request.ts'
-import { longPartsOf } from '../../../../protocol/records/bundle.ts'
+import { bundleOfLongPart, longPartsOf } from '../../../../protocol/records/bundle.ts'
 import type { KubeObject, Labels } from '../objects/object.ts'
 import { invalid } from '../objects/refusals.ts'
 import { deleteSecret, deleteVariable, secretValue } from '../store/parts.ts'
 import type { State } from '../store/state.ts'
 import type { Plan } from '../store/submit.ts'
-import { settingsOf } from '../translate/settings.ts'
+import { type Settings, settingsOf } from '../translate/settings.ts'
 import { age } from './columns.ts'
 import { type Column, type Held, type Resource, storedKind } from './resource.ts'
 
@@ -55,6 +55,7 @@ function stepsFor(
   const nothing = { variables: {}, secrets: {}, refusals: [] }
   const next = object ? settingsOf(object, randomBytes(4).toString('hex')) : nothing
   if (next.refusals.length > 0) throw invalid(object!, object!.metadata.name, next.refusals)
+  if (object !== undefined) requireReadable(state, object, next)
   const old = before ? settingsOf(before) : nothing
   const variable = (name: string) => state.view.variable(name)?.value
   const secret = (name: string) => secretValue(state, name)
@@ -72,6 +73,15 @@ function stepsFor(
     ...dropped(old.variables, next.variables, variable).map(deleteVariable),
     ...dropped(old.secrets, next.secrets, secret).map(deleteSecret),
   ]
+}
+
+/** The pods on an agent of an earlier release would keep the old files. */
+function requireReadable(state: State, object: KubeObject, { variables, secrets }: Settings): void {
+  const isLong = Object.keys({ ...variables, ...secrets }).some(bundleOfLongPart)
+  const older = isLong ? state.olderNode() : undefined
+  if (older === undefined) return
+  const message = `Too long: the older agent of the node ${older} can mount only 256 KiB: upgrade all nodes first`
+  throw invalid(object, object.metadata.name, [{ path: 'data', message }])
 }
 
 /** Only the stored head of a long bundle knows the names of its parts. `read` returns undefined for what is not set. */

@@ -1,8 +1,8 @@
 /**
  * What Kubernetes stores in an object, and Starling only adds to its answers.
  *
- * - A claim or a PersistentVolume outlives its deletion while it is in use. Kubernetes shows that as a finalizer on each
- *   of them. Here it is stored only while a deleted PersistentVolume waits.
+ * - A claim or a PersistentVolume outlives its deletion while it is in use. Kubernetes shows that as a finalizer on
+ *   each of them. Here it is stored only while a deleted PersistentVolume waits.
  * - The claim templates of a StatefulSet cannot change. With defaults in them, agents of earlier releases would reject
  *   the manifest that has created them.
  */

@@ -116,7 +116,7 @@ export class Collector {
     // Objects that arrive later are due by their own change.
     if (!isKnown) for (const awaited of awaitedBy(state, name)) this.#due.set(awaited, 0)
     const { action } = first
-    if (action === undefined) return true
+    if (action === undefined) return !first.isPostponed
     for (const key of action.keys) {
       const reply = await state.backend.request({ type: 'read-latest', key })
       if (!reply.ok) return false

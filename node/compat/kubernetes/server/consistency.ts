@@ -69,8 +69,14 @@ export function afterReview<Reviewed, T>(
   refusal = (): Error => conflict(call.resource, call.name!),
 ): Promise<T> {
   const { store } = call
-  const attempt = async (): Promise<T> => {
-    await readLatest(call, call.name!)
+  // The commit rejects the creation of an object that exists elsewhere, and the next round fetches that.
+  const isNew = (): boolean =>
+    call.request.method === 'POST' &&
+    !isDryRun(call) &&
+    !kindsWithJobs.test(builtInKind(call.resource)) &&
+    find(store.state(), call) === undefined
+  const attempt = async (round: number): Promise<T> => {
+    if (round > 0 || !isNew()) await readLatest(call, call.name!)
     const before = find(store.state(), call)
     const reviewed = await review(before)
     return inTurn(call, () => {

@@ -9,9 +9,10 @@ import type { Held, Resource } from '../kinds/resource.ts'
 import { isBound } from '../kinds/stored-only.ts'
 import { builtInKind } from '../objects/groups.ts'
 import { type KubeObject, namedBy, withMetadata, without } from '../objects/object.ts'
-import { volumeProtection } from '../objects/protection.ts'
+import { volumeProtection } from '../objects/shown-only.ts'
 import { documentOf, parseDocumentName, type Stored } from '../store/documents.ts'
 import {
+  awaitsRestore,
   fateOf,
   foregroundFinalizer,
   jobOfOwner,
@@ -30,6 +31,8 @@ import type { Removal } from './review.ts'
 export interface Verdict {
   /** A change of another object may give it something to do. */
   readonly isWaiting: boolean
+  /** Time alone may give it something to do. */
+  readonly isPostponed?: boolean
   readonly action?: {
     readonly namespace: string | undefined
     /** The stamp of the document. */
@@ -61,6 +64,12 @@ export function verdictOn(state: State, name: string): Verdict {
   const stored = state.documents.get(name)
   if (stored === undefined || isNote(stored) || !isConcerned(state, name)) return nothing
   const { object, definition } = stored.content()
+  const owners = [...ownersOf(object).map(({ uid }) => uid), ...(definition ? [definition] : [])]
+  if (
+    !object.metadata.deletionTimestamp &&
+    owners.some((uid) => awaitsRestore(state.view, stored, uid))
+  )
+    return { isWaiting: false, isPostponed: true }
   const ofDefinition = definition === undefined ? undefined : verdictByDefinition(state, stored)
   if (ofDefinition !== undefined) return ofDefinition
   const resource = resourceOfDocument(state, stored)

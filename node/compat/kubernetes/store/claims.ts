@@ -66,3 +66,14 @@ export function noteUsers(state: State, claim: Stored, users: readonly JobId[]):
   const kept = jobs.filter((job) => holders.includes(job) || state.documents.has(job))
   return state.put(claim.name, { ...claim.content(), jobs: [...new Set([...kept, ...users])] })
 }
+
+/** Workloads that first used a claim on two sides of a network partition have each created a volume for it. */
+export function whySplit(volumes: readonly VolumeView[]): string | undefined {
+  const kept = volumes.filter(({ state }) => state !== 'deleted')
+  if (new Set(kept.map(({ job }) => job)).size < 2) return undefined
+  const all = kept.map(({ id, job }) => `${id} of ${job}`).join(' and ')
+  return (
+    `the claim has the volumes ${all}, and each workload keeps the one that it has. ` +
+    'Save what you need with `starling volume archive`, and `starling volume delete` all but one'
+  )
+}

@@ -39,6 +39,8 @@ export interface Content {
   readonly revisions?: readonly Revision[]
   /** When the labels of the object last changed, or 0. */
   readonly relabelled?: Stamp | undefined
+  /** When the API last wrote an object that the garbage collector may delete. A restore does not change it. */
+  readonly writtenAt?: Stamp
   /** When a revision was last dropped. */
   readonly droppedAt?: Stamp
   /** The jobs that have used a claim. */
@@ -100,9 +102,9 @@ export function parseDocumentName(document: string): (Named & { plural: string }
   return plural === undefined ? undefined : { plural, namespace, name }
 }
 
-/** The answer leaves room for `relabelled`, which is added when the content is written. */
+/** The answer leaves room for the stamps that are added when the content is written. */
 export function fitsOneRecord(content: Content): boolean {
-  return pack({ ...content, relabelled: Number.MAX_SAFE_INTEGER }, partLength - 64) !== undefined
+  return pack({ ...content, relabelled: Number.MAX_SAFE_INTEGER }, partLength - 128) !== undefined
 }
 
 export function isPart(name: string): boolean {

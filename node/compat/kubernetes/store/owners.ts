@@ -2,12 +2,14 @@
  * What the records say about the owners of objects. An owner that is missing may only not have arrived yet. So each
  * deletion leaves a tombstone that is named after the uid, and only that lets the garbage collector act.
  */
+import { stampAt } from '../../../../protocol/base/id.ts'
 import type { DocumentChange } from '../../../../protocol/contract/request.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import { builtInKind } from '../objects/groups.ts'
 import type { Fields, KubeObject } from '../objects/object.ts'
 import { jobIdOf, workloadKinds } from '../translate/names.ts'
+import type { Stored } from './documents.ts'
 
 export interface OwnerReference {
   readonly apiVersion: string
@@ -63,6 +65,16 @@ export function noteFate(uid: string, fate: Fate): DocumentChange {
 export function fateOf(view: ClusterView, uid: string): Fate | undefined {
   const isNoted = (fate: Fate) => view.record(kinds.document.key(noteFate(uid, fate).name))
   return (['orphaned', 'deleted'] as const).find(isNoted)
+}
+
+/** A restore brings back owners and dependents one by one, and ends within this time. */
+const restoreMs = 10 * 60_000
+
+/** Whether the dependent was just restored from before the deletion of this owner, which may follow. */
+export function awaitsRestore(view: ClusterView, dependent: Stored, owner: string): boolean {
+  const deletedAt = view.record(kinds.document.key(noteFate(owner, 'deleted').name))?.stamp ?? 0
+  const isRestored = (dependent.content().writtenAt ?? 0) < deletedAt && deletedAt < dependent.stamp
+  return isRestored && dependent.stamp > stampAt(Math.floor(view.time()) - restoreMs)
 }
 
 /** Returns the uid whose fate this document notes, if it is such a one. */

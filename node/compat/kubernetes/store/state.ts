@@ -68,11 +68,12 @@ export class State {
     if (content === null) return this.documents.changes(document, null, held)
     const { object = content.object, relabelled: before = 0 } = held?.content() ?? {}
     const isSame = isEqual(object.metadata.labels, content.object.metadata.labels)
-    return this.documents.changes(
-      document,
-      { ...content, relabelled: isSame ? before : this.stamp },
-      held,
-    )
+    const isDependent = content.definition ?? content.object.metadata.ownerReferences
+    const stamps = {
+      relabelled: isSame ? before : this.stamp,
+      ...(isDependent && { writtenAt: this.stamp }),
+    }
+    return this.documents.changes(document, { ...content, ...stamps }, held)
   }
 
   node(member: MemberId): NodeBody | undefined {

@@ -24,7 +24,7 @@ import {
 import { scalableKinds } from '../translate/autoscaler.ts'
 import type { Holder } from '../translate/pod.ts'
 import { translateWorkload } from '../translate/workload.ts'
-import { storedClaim, volumesOf } from './claims.ts'
+import { storedClaim, volumesOf, whySplit } from './claims.ts'
 import type { Content, Revision } from './documents.ts'
 import { hashOf, isTranslation, originOf } from './marks.ts'
 import { objectOfJob, templateOfJob } from './native.ts'
@@ -91,7 +91,7 @@ export function translate(
     object,
     revisions?.map(({ labels }) => labels) ?? [],
   ).filter((other) => other.kind !== kind || other.metadata.name !== metadata.name)
-  const holders = holdersOfClaims(state, object)
+  const holders = holdersOfClaims(state, object, previous)
   return translateWorkload(object, {
     objects,
     holders,
@@ -106,17 +106,24 @@ export function translate(
 }
 
 /** A volume outlives its job, so the next workload that names its claim would otherwise get an empty one. */
-function holdersOfClaims(state: State, workload: KubeObject): Map<string, Holder> {
-  const held = claimsNamedBy(workload).flatMap((name) => {
+function holdersOfClaims(
+  state: State,
+  workload: KubeObject,
+  previous: JobSpec | undefined,
+): Map<string, Holder> {
+  const held = claimsNamedBy(workload).flatMap((name): [string, Holder][] => {
     const claim = storedClaim(state, workload.metadata.namespace!, name)
-    return (claim ? volumesOf(state, claim) : []).map(
-      ({ job, name: inJob, allocation, isShared = false }) => {
-        return [
-          name,
-          { job, isInUse: allocation !== null, isOfSet: inJob !== name, isShared },
-        ] as const
-      },
-    )
+    const volumes = claim ? volumesOf(state, claim) : []
+    const had = previous?.volumes?.find((each) => each.name === name)
+    // If the claim has several, no workload changes to other data.
+    const volume =
+      volumes.find(({ job }) => had && job === (had.sharedAs ?? previous!.id)) ?? volumes[0]
+    if (volume === undefined) return []
+    const { job, allocation, isShared = false } = volume
+    const split = whySplit(volumes)
+    return [
+      [name, { job, isInUse: allocation !== null, isOfSet: volume.name !== name, isShared, split }],
+    ]
   })
   return new Map(held)
 }
@@ -229,8 +236,9 @@ export function withRevision(
 ): Revision[] {
   const last = known.at(-1)
   const number = last?.hash === next.hash ? last.number : (last?.number ?? 0) + 1
-  const createdAt = known.find(({ hash }) => hash === next.hash)?.createdAt ?? next.createdAt
-  return [...known.filter(({ hash }) => hash !== next.hash), { ...next, number, createdAt }]
+  const earlier = known.find(({ hash }) => hash === next.hash)
+  const createdAt = earlier?.createdAt ?? next.createdAt
+  return [...known.filter((each) => each !== earlier), { ...earlier, ...next, number, createdAt }]
 }
 
 /** The number of a revision is that of the job's first version with it. */

@@ -72,7 +72,10 @@ export function claimedVolume(source: Fields, pod: Pod): Draft<VolumeSpec> | und
   const holder = holders?.get(name)
   const isOwn = holder === undefined ? had !== undefined && pod.count > 0 : holder.job === id
   const rival = isOwn ? undefined : rivalFor(name, pod)
-  const claim = objectsOf(pod, 'PersistentVolumeClaim').find((each) => nameOf(each) === name)
+  if (holder?.split !== undefined) source.warn('claimName', `is split: ${holder.split}`)
+  const claim = objectsOf(pod, 'PersistentVolumeClaim').find(
+    (each) => nameOf(each) === name && !each.child('metadata').has('deletionTimestamp'),
+  )
   const modes = claim?.child('spec').texts('accessModes') ?? []
   const conflict = whyNotAlone(pod) ?? (pod.count > 0 ? rival : undefined)
   const hasToShare = conflict !== undefined || had?.sharedAs !== undefined

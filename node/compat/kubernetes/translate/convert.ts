@@ -94,7 +94,7 @@ function remarksOn(written: JsonObject, jobs: readonly ConvertedJob[]): Remarks 
   else if (restricting.includes(kind))
     object.refuse(
       '',
-      'restricts access, and Starling cannot enforce that: remove it if the jobs may run without it',
+      'restricts access, and no job can do that: apply it with kubectl, or remove it if the jobs may run without it',
     )
   else if (!absorbed.includes(kind)) object.warn('', 'is left out, since a job has no equivalent')
   return remarks

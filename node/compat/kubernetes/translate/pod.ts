@@ -31,6 +31,8 @@ export interface Surroundings {
 export interface Holder {
   readonly job: string
   readonly isInUse: boolean
+  /** Says which volumes the claim has, if it has several. */
+  readonly split?: string | undefined
   /** The claim comes from the `volumeClaimTemplates` of that job. */
   readonly isOfSet: boolean
   readonly isShared?: boolean

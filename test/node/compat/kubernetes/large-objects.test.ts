@@ -1,9 +1,11 @@
 /** Objects that do not fit into one message. */
+
 import { createHash } from 'node:crypto'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { choose } from '../../../../node/cli/backup/restore-items.ts'
 import { secrets } from '../../../../node/compat/kubernetes/kinds/settings.ts'
 import { Chores } from '../../../../node/compat/kubernetes/server/chores.ts'
 import { TouchedFeed } from '../../../../node/compat/kubernetes/server/touched.ts'
@@ -87,6 +89,26 @@ test('a ConfigMap whose text grows in JSON reaches its pods too', () =>
     )
     assert.ok(toText(bundle.a) === map.data.a)
   }))
+
+test('what an older agent cannot mount is rejected', () =>
+  World.run(async (world) => {
+    world.cluster.changeNode('n1', { hasInstanceControls: false })
+    const { status, json } = await world.ask('POST', `${path}/secrets`, secret('a'))
+    assert.equal([status, recordCount(world)], [422, 0])
+    assert.match(json.message, 'upgrade all nodes')
+  }))
+
+test('a restore by name takes the parts along', () => {
+  const names = [
+    'a.secret',
+    'a.secret.part-0123abcd-1',
+    'a.secret.part-1',
+    'a.secret2',
+    'a.secret.part-x',
+  ]
+  const items = names.map((name) => ({ kind: 'variable', name, value: '' }))
+  assert.equal(choose(items, { names: ['a.secret'] }, ''), items.slice(0, 3))
+})
 
 test('a write that breaks off leaves the old object, and only its author deletes the parts', () =>
   World.run(async (world) => {

@@ -1,7 +1,12 @@
 /** What a workload asks for is done, or its pods say why not. */
+
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { Fields } from '../../../../node/compat/kubernetes/objects/object.ts'
+import { Chores } from '../../../../node/compat/kubernetes/server/chores.ts'
+import { Store } from '../../../../node/compat/kubernetes/store/store.ts'
+import { memberNamed } from '../../api/cluster.ts'
+import { deployments, withAgents } from './operators/bed.ts'
 import { type Manifest, World, workload } from './world.ts'
 
 const workloads = suite('kubernetes/workloads')
@@ -209,14 +214,48 @@ workloads('replicas and other workloads share a claim, unless it is ReadWriteOnc
     await world.tend()
     assert.equal(volumesInUse(), Array(4).fill(first!.body.volumes))
     await world.ask('DELETE', `${apps}/deployments/web`)
-    await world.ask('DELETE', `${shop}/persistentvolumeclaims/uploads`)
+    const deleted = await world.ask('DELETE', `${shop}/persistentvolumeclaims/uploads`)
+    assert.not.match(deleted.headers.get('warning') ?? '', 'PersistentVolume')
+    await world.put('shop', workload('Deployment', 'late', {}, 1, 'uploads'))
     await world.tend()
+    assert.equal(world.cluster.running('shop/late'), [])
+    await world.ask('DELETE', `${apps}/deployments/late`)
     assert.equal(volumesInUse(), Array(2).fill(first!.body.volumes))
     await world.ask('DELETE', `${apps}/deployments/api`)
     await world.tend()
     assert.equal(world.cluster.view().volumes(), [])
     await world.put('shop', claimOf('single', 'ReadWriteOncePod'))
     assert.is((await world.put('shop', workload('Deployment', 'two', {}, 2, 'single'))).status, 422)
+  }),
+)
+
+workloads(
+  'a claim that has got a volume on each side of a partition says so, and no pod changes its data',
+  withAgents(3, async ([one, , three], cluster) => {
+    const claims = '/api/v1/namespaces/default/persistentvolumeclaims'
+    const spec = { accessModes: ['ReadWriteMany'], resources: { requests: { storage: '1Gi' } } }
+    for (const name of ['n1', 'n2', 'n3']) cluster.changeNode(name, { runtimes: ['docker'] })
+    await one.ok('POST', claims, { metadata: { name: 'data' }, spec })
+    cluster.settle()
+    cluster.agents.network.partition([memberNamed('n3')], ['n1', 'n2'].map(memberNamed))
+    const alive = (name: string) => cluster.view(name).counts().members.alive
+    cluster.agents.network.advance(60_000)
+    await one.ok('POST', deployments, workload('Deployment', 'l', {}, 1, 'data'))
+    await three.ok('POST', deployments, workload('Deployment', 'r', {}, 1, 'data'))
+    cluster.settle()
+    cluster.agents.network.healAll()
+    cluster.until(
+      () => alive('n1') + alive('n3') === 6 && cluster.agents.areEqual(),
+      'it has healed',
+    )
+    const running = () =>
+      ['l', 'r'].map((job) => cluster.running(job).map(({ body }) => body.volumes))
+    const before = running()
+    const chores = new Chores(new Store(one.backend, []))
+    for (let round = 0; round < 4; round++) await chores.run().then(() => cluster.settle())
+    assert.equal(running(), before)
+    assert.is(new Set(before.flat().map(({ data }) => data)).size, 2)
+    assert.is((await one.ok('GET', `${claims}/data`)).status.conditions[0].type, 'Split')
   }),
 )
 

@@ -242,6 +242,20 @@ test(
     refused(await setImage('bad'), 403)
     await setImage('app:2')
     assert.equal(tasks(), ['app:2', 'side:1'])
+    const earlier = cluster
+      .view()
+      .history('web')
+      .map(({ value }) => value)
+    cluster.submit(earlier.find((each) => each?.tasks?.[0].docker.image === 'app:1'))
+    const sets = (await api.ok('GET', deployments.replace('deployments', 'replicasets'))).items
+    for (const { spec, metadata } of [await api.ok('GET', `${deployments}/web`), ...sets]) {
+      assert.is(spec.template.spec.containers.length, 1, metadata.name)
+      assert.not.match(JSON.stringify(metadata), 'before-webhooks')
+    }
+    await api.patch(`${deployments}/web`, { metadata: { labels: { a: 'c' } } })
+    assert.equal(tasks(), ['app:1', 'side:1'])
+    await setImage('app:3')
+    assert.equal(tasks(), ['app:3', 'side:1'])
     const spec = { containers: [{ name: 'main', image: 'app:1' }] }
     const once = { template: { spec: { ...spec, restartPolicy: 'Never' } } }
     const batch = '/apis/batch/v1/namespaces/default'

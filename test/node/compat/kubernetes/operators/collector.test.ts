@@ -1,8 +1,11 @@
 /** Garbage collection by owner references. */
+
 import { randomUUID } from 'node:crypto'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { Fields } from '../../../../../node/compat/kubernetes/objects/object.ts'
+import { itemsOf } from '../../../../../node/features/backup/state/items.ts'
+import { restore } from '../../../../../node/features/backup/state/restore.ts'
 import { memberNamed, type TestCluster } from '../../../api/cluster.ts'
 import {
   type Agent,
@@ -69,6 +72,29 @@ test(
     assert.equal(await one.names(configMaps), ['new', 'other', 'shared'])
     assert.is((await one.ok('GET', `${configMaps}/shared`)).metadata.ownerReferences.length, 1)
     assert.equal(cluster.view().jobIds(), [])
+  }),
+)
+
+test(
+  'a restored object waits for its owner or its definition, but not for ever',
+  withAgents(1, async ([api], cluster) => {
+    await api.ok('POST', crds, definition())
+    await api.ok('POST', widgets, widget('a'))
+    await configMap(api, 'child', ownedBy(await api.ok('POST', deployments, deployment('web'))))
+    await configMap(api, 'orphan', ownedBy(await configMap(api, 'gone')))
+    const backup = itemsOf(cluster.view()).filter(({ name }) => !name.includes('gone'))
+    for (const path of [`${deployments}/web`, `${configMaps}/gone`, `${crds}/widgets.example.com`])
+      await api.ok('DELETE', path)
+    await api.collect()
+    assert.equal(await api.names(configMaps), [])
+    const isOwner = ({ kind, name }) => kind === 'job' || name.includes('customresourcedefinitions')
+    for (const items of [backup.filter((each) => !isOwner(each)), backup.filter(isOwner)]) {
+      for (const item of items) await restore(item, api.backend)
+      await api.collect()
+    }
+    cluster.agents.network.advance(11 * 60_000)
+    await api.collect()
+    assert.equal([await api.names(configMaps), await api.names(widgets)], [['child'], ['a']])
   }),
 )
 
