@@ -16,6 +16,7 @@ import type { Settings } from '../../records/deployment.ts'
 import type { Images } from '../../records/job/images.ts'
 import type { JobSpec } from '../../records/job/job.ts'
 import type { ServiceSpec } from '../../records/job/service.ts'
+import { sharedVolumes } from '../../records/job/volume.ts'
 import { kinds } from '../../records/kinds.ts'
 import type { Written } from '../state/context.ts'
 import type { Placed } from '../state/placed.ts'
@@ -84,9 +85,19 @@ export const fallbackOf = remembered((job: Job): Job | undefined => {
   const { keepsTrying, canary, partition, manual } = spec.update
   if (manual || (keepsTrying && !canary && !partition)) return undefined
   if (spec.type !== 'service' || proven.spec.type !== 'service') return undefined
+  if (sharesOtherVolume(proven.spec, spec)) return undefined
   const { isPartial: _, ...version } = proven
   return { ...job, ...version, images: proven.images }
 })
+
+/** The earlier volume has other data, or is gone. A slot might wait for ever for its owner to create it. */
+function sharesOtherVolume(earlier: JobSpec, current: JobSpec): boolean {
+  return sharedVolumes(earlier).some(({ name, sharedAs }) =>
+    current.volumes?.some(
+      (each) => each.name === name && (each.sharedAs ?? current.id) !== sharedAs,
+    ),
+  )
+}
 
 function runsSame({ specHash }: Job, proven: ProvenVersion): boolean {
   return isHashOf({ specHash }, proven.specHash)

@@ -259,4 +259,43 @@ workloads(
   }),
 )
 
+workloads('a claim that a Job has filled can be deleted and created again', () =>
+  World.run(async (world) => {
+    const spec = { accessModes: ['ReadWriteMany'], resources: { requests: { storage: '1Gi' } } }
+    const claim = {
+      apiVersion: 'v1',
+      kind: 'PersistentVolumeClaim',
+      metadata: { name: 'data' },
+      spec,
+    }
+    const web = workload('Deployment', 'web', {}, 1, 'data')
+    const template = { spec: { ...web.spec.template.spec, restartPolicy: 'Never' } }
+    await world.put('shop', claim)
+    await world.put('shop', {
+      apiVersion: 'batch/v1',
+      kind: 'Job',
+      metadata: { name: 'seed' },
+      spec: { template },
+    })
+    await world.tend()
+    const [seed] = world.cluster.running('shop/seed.job')
+    world.cluster.agents.exit(seed.member, seed.body.id, 0)
+    world.cluster.settle()
+    await world.put('shop', web)
+    await world.tend()
+    assert.equal(world.cluster.running('shop/web')[0].body.volumes, seed.body.volumes)
+    await world.ask('DELETE', `${shop}/persistentvolumeclaims/data`)
+    const edited = changed(web, (each) => Object.assign(each.template.metadata.labels, { a: 'b' }))
+    assert.is((await world.put('shop', edited)).status, 200)
+    await world.tend()
+    await world.ask('DELETE', `${shop}/pods`)
+    await world.tend()
+    assert.is((await world.put('shop', claim)).status, 201)
+    await world.tend()
+    const [next] = world.cluster.running('shop/web')
+    assert.ok(next, JSON.stringify(world.cluster.view().job('shop/web').spec.volumes))
+    assert.not.equal(next.body.volumes, seed.body.volumes)
+  }),
+)
+
 workloads.run()
