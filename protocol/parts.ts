@@ -94,6 +94,7 @@ export function createParts(
   const replica = createReplica(init, { ...made, membership })
   const placement: Placement = createPlacement(init, { ...made, membership, replica })
   placement.strictSlots.restore(journal)
+  placement.host.allocations.pinned.restore(journal)
   const requests = new Requests({
     replica,
     placement,

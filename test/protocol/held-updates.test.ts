@@ -92,4 +92,28 @@ held('a system job with `manual` changes only where its instance is stopped', ()
   assert.equal([...versionsOf(service, 'logs')].sort(), ['1', '1', '1', '2'])
 })
 
+held('a restarted agent still knows a version that has left the history', () => {
+  const manual = { manual: true }
+  const service = new Service(manual, 1)
+  service.submit(good('2'), manual, 1)
+  stop(service, runningOf(service)[0]!.body.id)
+  const [{ member, body }] = runningOf(service)
+  for (let version = 3; version < 15; version++) {
+    service.submit(good(String(version)), manual, 1)
+    service.advance(1000)
+  }
+  service.agents.kill(member)
+  service.agents.start(member)
+  service.advance(minute)
+  const started = service.agents.starts.length
+  service.agents.exit(member, body.id, 1)
+  service.advance(minute)
+  const restarts = service.agents.starts.slice(started).map(({ allocation }) => allocation)
+  assert.equal([restarts, versionsOf(service)], [[body.id], '2'])
+  const pinned = () => service.agents.journalKeys(member).filter((key) => key.startsWith('pinned'))
+  assert.is(pinned().length, 1)
+  stop(service, body.id)
+  assert.equal(pinned(), [])
+})
+
 held.run()

@@ -3,6 +3,7 @@
  * concerns. Each step then processes a bounded number of those that are marked: whether the allocation still has to run
  * is decided anew, its runner asks for what it lacks, and its record is written once if it has changed.
  */
+
 import type { Config } from '../../base/config.ts'
 import { Deadlines, earliest } from '../../base/deadline.ts'
 import {
@@ -46,6 +47,7 @@ import { renewLease, reviewLease } from './leased-tasks.ts'
 import { OwnAddresses } from './mesh-addresses.ts'
 import { OwnRecords } from './own-records.ts'
 import { servicesOf } from './own-services.ts'
+import { PinnedSpecs } from './pinned-specs.ts'
 import { needsConfirming } from './rivals.ts'
 import { Roster } from './roster.ts'
 import { SlotClaims, type SlotClaimsInit } from './slot-claims.ts'
@@ -66,6 +68,7 @@ export interface OwnAllocationsInit
 
 export class OwnAllocations {
   readonly roster = new Roster()
+  readonly pinned = new PinnedSpecs()
   readonly records: OwnRecords
   readonly volumes: OwnVolumes
   readonly addresses: OwnAddresses
@@ -94,7 +97,8 @@ export class OwnAllocations {
   /** Takes up an allocation that the journal has. Which of its tasks run is not known yet. */
   restore({ body, stamp }: Placed, now: Millis): void {
     const { context, config } = this.#init
-    const known = versionOfAllocation(body, this.#init)
+    const found = versionOfAllocation(body, this.#init)
+    const known = { ...found, spec: found.spec ?? this.pinned.of(body.id) }
     const before = scheduleOfRun(body.job) === undefined ? undefined : bodyBefore(body)
     if (before !== undefined) this.#beginRequests.add(body.id, now + config.unknownMemberMs)
     const runner = new AllocationRunner(before ?? body, known, now, context.toNow(millisOf(stamp)))
@@ -315,6 +319,7 @@ export class OwnAllocations {
     if (this.records.isHealthNews(runner.body)) this.#onHealthChanged(runner)
     this.records.write(this.#beginRequests.toldOf(runner.body), out, runner.hasService)
     this.volumes.noteUse(runner.body)
+    this.pinned.review(runner, this.#init.inventory.job(runner.body.job)?.version)
     if (runner.spec && !runner.isStopping)
       this.volumes.supersedeRivals(runner.body, runner.spec, now)
     if (needsConfirming(runner, this.records.isOld(id), this.#init))
@@ -381,6 +386,7 @@ export class OwnAllocations {
     this.#beginRequests.forget(body.id)
     this.#init.leases.forget(body.id)
     this.#claims.forget(body.id)
+    this.pinned.drop(body.id)
     for (const other of this.roster.remove(runner)) this.touch(other.body.id)
     this.#init.hooks.ended(body, now)
   }

@@ -131,6 +131,10 @@ export class Agents {
     return [...this.#agents.keys()].sort()
   }
 
+  journalKeys(member: MemberId): string[] {
+    return [...this.#agent(member).disk.keys()]
+  }
+
   core(member: MemberId): Core {
     return this.#agent(member).core
   }
