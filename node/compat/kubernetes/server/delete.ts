@@ -100,7 +100,12 @@ export async function deleteSelected(call: Call): Promise<Fields> {
       items.push(shown(held))
     })
   }
-  return { kind: `${resource.kind}List`, apiVersion: resource.apiVersion, metadata: {}, items }
+  return {
+    kind: resource.listKind ?? `${resource.kind}List`,
+    apiVersion: resource.apiVersion,
+    metadata: {},
+    items,
+  }
 }
 
 /** Deletes a pod, unless that would leave fewer healthy ones than a disruption budget asks for. */

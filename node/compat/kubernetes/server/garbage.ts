@@ -15,6 +15,7 @@ import {
   awaitsRestore,
   fateOf,
   foregroundFinalizer,
+  isRestored,
   jobOfOwner,
   type OwnerReference,
   orphanFinalizer,
@@ -143,6 +144,9 @@ function verdictByDefinition(state: State, stored: Stored): Verdict | undefined 
     .some((term) => term.startsWith(ownerTerms.finalizing))
   if (!isFinalizing && fateOf(state.view, uid!) === undefined) return undefined
   const metadata = document?.content().object.metadata
+  // Somebody has installed the definition again, and has then restored its objects.
+  if (document !== undefined && !isFinalizing && isRestored(state.view, stored, uid!))
+    return undefined
   // The object was written at an agent that had not heard of the deletion. No API serves it any more.
   if (metadata?.uid !== uid && fateOf(state.view, uid!) !== undefined) {
     const plan = () => ({ documents: state.put(stored.name, null) })

@@ -70,11 +70,16 @@ export function fateOf(view: ClusterView, uid: string): Fate | undefined {
 /** A restore brings back owners and dependents one by one, and ends within this time. */
 const restoreMs = 10 * 60_000
 
-/** Whether the dependent was just restored from before the deletion of this owner, which may follow. */
-export function awaitsRestore(view: ClusterView, dependent: Stored, owner: string): boolean {
+/** Whether the dependent was restored from before the deletion of this owner. */
+export function isRestored(view: ClusterView, dependent: Stored, owner: string): boolean {
   const deletedAt = view.record(kinds.document.key(noteFate(owner, 'deleted').name))?.stamp ?? 0
-  const isRestored = (dependent.content().writtenAt ?? 0) < deletedAt && deletedAt < dependent.stamp
-  return isRestored && dependent.stamp > stampAt(Math.floor(view.time()) - restoreMs)
+  return (dependent.content().writtenAt ?? 0) < deletedAt && deletedAt < dependent.stamp
+}
+
+/** Whether the owner may be about to be restored, too. */
+export function awaitsRestore(view: ClusterView, dependent: Stored, owner: string): boolean {
+  const isRecent = dependent.stamp > stampAt(Math.floor(view.time()) - restoreMs)
+  return isRecent && isRestored(view, dependent, owner)
 }
 
 /** Returns the uid whose fate this document notes, if it is such a one. */

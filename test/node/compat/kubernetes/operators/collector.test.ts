@@ -99,6 +99,22 @@ test(
 )
 
 test(
+  'restored objects stay under a definition that was installed again',
+  withAgents(1, async ([api], cluster) => {
+    await api.ok('POST', crds, definition())
+    await api.ok('POST', widgets, widget('a'))
+    const backup = itemsOf(cluster.view())
+    await api.ok('DELETE', `${crds}/widgets.example.com`)
+    await api.collect()
+    await api.ok('POST', crds, definition())
+    for (const item of backup) await restore(item, api.backend)
+    cluster.agents.network.advance(11 * 60_000)
+    await api.collect()
+    assert.equal(await api.names(widgets), ['a'])
+  }),
+)
+
+test(
   'a job that is stopped without this API is a deleted owner',
   withAgents(1, async ([api], cluster) => {
     await configMap(api, 'a', ownedBy(await api.ok('POST', deployments, deployment('web'))))
