@@ -1,9 +1,11 @@
 /** Chooses items of a backup, and restores them one by one. */
+
 import { isPartOf } from '../../../protocol/records/bundle.ts'
 import { folderOf, foldersOf } from '../../../protocol/records/job/job-id.ts'
 import { printable } from '../../base/printable.ts'
 import type { Client } from '../../client/client.ts'
 import { CommandFailure, Refusal } from '../../client/failure.ts'
+import { documentsFor } from '../../compat/kubernetes/store/restored.ts'
 import { format1Prefix } from '../../data/formats/format-1-tasks.ts'
 import { isNamedBy, type Restorable } from '../../features/backup/state/items.ts'
 import { print } from '../command.ts'
@@ -65,9 +67,11 @@ export function choose(
     throw new CommandFailure(
       `the backup has no ${unknown.join(' and no ')}; ${lister} shows what it has`,
     )
-  const chosen = items.filter(
+  const named = items.filter(
     (item) => names.length === 0 || names.some((given) => covers(given, item)),
   )
+  const objects = documentsFor(items, (place) => names.some((given) => isNamedBy(given, place)))
+  const chosen = [...new Set([...objects, ...named])]
   if (!chosen.some(({ kind }) => kind === 'job')) return chosen
   // Without these documents, a job of format 1 would get other arguments.
   const isOfFormat1 = ({ kind, name }: Restorable): boolean =>

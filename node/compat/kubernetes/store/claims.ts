@@ -74,6 +74,7 @@ export function whySplit(volumes: readonly VolumeView[]): string | undefined {
   const all = kept.map(({ id, job }) => `${id} of ${job}`).join(' and ')
   return (
     `the claim has the volumes ${all}, and each workload keeps the one that it has. ` +
-    'Save what you need with `starling volume archive`, and `starling volume delete` all but one'
+    'To give one up, save it with `starling volume archive`, scale its workloads to 0 with kubectl, ' +
+    'run `starling volume delete`, and scale them up again'
   )
 }

@@ -115,6 +115,12 @@ function partNames(id: string, count: number): string[] {
   return Array.from({ length: count }, (_, i) => `${partPrefix}${id}:${i}`)
 }
 
+/** `text` is that of a document's record. It names no parts if it has the content itself. */
+export function partsNamedBy(text: string): string[] {
+  const [, id, count] = inParts.exec(text) ?? []
+  return id === undefined ? [] : partNames(id, Number(count))
+}
+
 const shared = new WeakMap<ClusterView, Documents>()
 
 /** The API and the ingress of an agent share their documents. */
@@ -247,9 +253,9 @@ export class Documents {
     const { stamp, author, body } = record
     const known = this.#all.get(name)
     if (known?.stamp === stamp && known.author === author) return
-    const [, id, count] = inParts.exec(body.text) ?? []
-    const parts = id === undefined ? [] : partNames(id, Number(count))
-    const pieces = id === undefined ? [record] : parts.flatMap((part) => recordOf(view, part) ?? [])
+    const parts = partsNamedBy(body.text)
+    const pieces =
+      parts.length === 0 ? [record] : parts.flatMap((part) => recordOf(view, part) ?? [])
     if (pieces.length < parts.length) return void this.#incomplete.set(name, parts)
     // Most documents are never asked for, so what is unpacked here is not kept.
     const text = this.#textOf(pieces)

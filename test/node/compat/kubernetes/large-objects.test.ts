@@ -13,6 +13,8 @@ import { phasesOf, secretValue } from '../../../../node/compat/kubernetes/store/
 import { Store } from '../../../../node/compat/kubernetes/store/store.ts'
 import { Unpacked } from '../../../../node/compat/kubernetes/store/unpacked.ts'
 import { commandOf } from '../../../../node/compat/shared/commit.ts'
+import { itemsOf } from '../../../../node/features/backup/state/items.ts'
+import { restore } from '../../../../node/features/backup/state/restore.ts'
 import { toText } from '../../../../node/features/variables/bundles.ts'
 import { readBundle } from '../../../../protocol/records/bundle.ts'
 import { TestBackend } from '../../api/backend.ts'
@@ -98,17 +100,24 @@ test('what an older agent cannot mount is rejected', () =>
     assert.match(json.message, 'upgrade all nodes')
   }))
 
-test('a restore by name takes the parts along', () => {
-  const names = [
-    'a.secret',
-    'a.secret.part-0123abcd-1',
-    'a.secret.part-1',
-    'a.secret2',
-    'a.secret.part-x',
-  ]
-  const items = names.map((name) => ({ kind: 'variable', name, value: '' }))
-  assert.equal(choose(items, { names: ['a.secret'] }, ''), items.slice(0, 3))
-})
+test('a restore by name or by folder brings back whole objects, and no others', () =>
+  World.run(async (world) => {
+    const shop = '/api/v1/namespaces/shop'
+    const paths = [`${path}/secrets/big`, `${path}/configmaps/a`, `${shop}/serviceaccounts/a`]
+    await world.ask('POST', `${path}/secrets`, secret('a'))
+    for (const each of paths.slice(1))
+      await world.ask('POST', each.slice(0, -2), { metadata: { name: 'a' } })
+    const backup = itemsOf(world.cluster.view())
+    for (const each of paths) await world.ask('DELETE', each)
+    for (const item of choose(backup, { names: ['big.secret', 'shop/'] }, '', ['shop/a']))
+      await restore(item, world.backend)
+    const answers = await Promise.all(paths.map((each) => world.ask('GET', each)))
+    assert.equal(
+      answers.map(({ status }) => status),
+      [200, 404, 200],
+    )
+    assert.ok(mounted(world).a.base64 === answers[0].json.data.a)
+  }))
 
 test('a write that breaks off leaves the old object, and only its author deletes the parts', () =>
   World.run(async (world) => {
