@@ -61,6 +61,7 @@ export function choose(
   const unknown = names.filter(
     (given) =>
       !items.some((item) => covers(given, item)) &&
+      documentsFor(items, (place) => isNamedBy(given, place)).length === 0 &&
       !jobsOfVolumes.some((job) => isNamedBy(given, job)),
   )
   if (unknown.length > 0)

@@ -109,7 +109,7 @@ test('a restore by name or by folder brings back whole objects, and no others', 
       await world.ask('POST', each.slice(0, -2), { metadata: { name: 'a' } })
     const backup = itemsOf(world.cluster.view())
     for (const each of paths) await world.ask('DELETE', each)
-    for (const item of choose(backup, { names: ['big.secret', 'shop/'] }, '', ['shop/a']))
+    for (const item of choose(backup, { names: ['big.secret', 'shop/'] }, ''))
       await restore(item, world.backend)
     const answers = await Promise.all(paths.map((each) => world.ask('GET', each)))
     assert.equal(
