@@ -110,14 +110,14 @@ disk('what cannot be kept is refused, everything else goes on', async () => {
   await settles(cluster.agents, wanted, 20_000)
   const mine = (await runningOf(other(), 'steady')).filter(({ node }) => node === 'n1')
   assert.ok(mine.length > 0)
-  fill()
   // The last page of the journal has some room still: for jobs of which nothing is to be started there.
   let tries = 0
-  await until(
-    async () => (await submit(small(), `last-${tries++}`, 0)).status === 507,
-    'writes are refused',
-    20_000,
-  )
+  const isFull = async () => {
+    // The agent may have deleted a file since the last time.
+    fill()
+    return (await submit(small(), `last-${tries++}`, 0)).status === 507
+  }
+  await until(isFull, 'writes are refused', 20_000)
   assert.ok(await storageFailed())
   await isRefused(await submit(small(), 'refused', 1))
   await isRefused(await small().request('POST', '/v1/jobs/steady/scale', { count: 1 }))
