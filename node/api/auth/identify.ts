@@ -89,8 +89,12 @@ function accountOf(
   const claims = sources.accounts?.claimsIn(token, audiences)
   if (claims === undefined) return undefined
   const user = userOfAccount(claims)
-  const ending = endingOf(claims, startedView(sources), sources)
+  const view = startedView(sources)
+  const ending = endingOf(claims, view, sources)
   if (ending !== undefined) throw unauthorized(`this token of ${user} ${ending}`)
+  // The pod may still run, and its node may return. Clients retry after a 503, but many give up after a 401.
+  if (isPodLost(claims, view))
+    throw new RequestProblem('not-ready', `this token of ${user} is from a node that is down`)
   const grant = { name: user.slice(0, 128), role: 'none', hostAccess: false, user } as const
   const id = claims.parent ?? claims.allocation ?? user
   return { ...grant, kind: 'account', id, folders: claims.folders ?? null, claims }
@@ -107,16 +111,22 @@ function endingOf(
     return `is no longer valid, because it was created with the token ${parent}, which has expired or was revoked`
   if (mark !== undefined && !isOfSoundToken(mark, sources))
     return 'is no longer valid, because the cluster token that created it has changed'
-  const state =
-    allocation === undefined ? 'running' : (view.allocation(allocation)?.state ?? 'lost')
-  return state === 'lost' || isEnded(state) ? 'expired when its pod ended' : undefined
+  const state = allocation === undefined ? 'running' : view.allocation(allocation)?.state
+  const hasEnded = state === undefined || (state !== 'lost' && isEnded(state))
+  return hasEnded ? 'expired when its pod ended' : undefined
+}
+
+function isPodLost({ allocation }: AccountClaims, view: ReturnType<TokenSources['view']>): boolean {
+  return allocation !== undefined && view.allocation(allocation)?.state === 'lost'
 }
 
 /** Whether the token with which the caller has got in has not ended since. */
 export function isStillValid({ id, claims, mark }: Caller, sources: TokenSources): boolean {
-  if (claims !== undefined) return endingOf(claims, sources.view(), sources) === undefined
+  const view = sources.view()
+  if (claims !== undefined)
+    return endingOf(claims, view, sources) === undefined && !isPodLost(claims, view)
   if (mark !== undefined) return isOfSoundToken(mark, sources)
-  return findAccessToken(sources.view(), id!)?.state === 'valid'
+  return findAccessToken(view, id!)?.state === 'valid'
 }
 
 /** It tells one token of the cluster from the next, and gives neither away. */

@@ -1,6 +1,6 @@
 /**
  * Traefik and Prometheus find pods through the Kubernetes API. Both run on the first node, whose agent is then killed.
- * A pod's own token ends when its node is declared down, so they get one from a TokenRequest, and the same two
+ * A pod's own token is refused while its node is down, so they get one from a TokenRequest, and the same two
  * processes have to go on at another agent.
  */
 import assert from 'node:assert/strict'

@@ -1,0 +1,40 @@
+/** The token of a pod, while its node is down and after the pod has ended. */
+import { peerIdFromPrivateKey } from '@libp2p/peer-id'
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { identify, isStillValid } from '../../../../node/api/auth/identify.ts'
+import { AccountTokens } from '../../../../node/cluster/identity/account-token.ts'
+import { createSeal } from '../../../../node/cluster/identity/identity.ts'
+import { keyOf } from '../../../../scripts/testbed/network-members.ts'
+import { memberNamed, TestCluster } from '../cluster.ts'
+
+const podTokens = suite('tokens of pods')
+
+podTokens('a pod on a node that is down gets 503, and a pod that has ended gets 401', async () => {
+  const key = await keyOf(1)
+  const self = peerIdFromPrivateKey(key).toString()
+  const accounts = new AccountTokens({ self, seal: createSeal(self, key), isTrusted: () => true })
+  const cluster = new TestCluster(['n1', 'n2', 'n3'])
+  cluster.cordon('n1', 'n3')
+  cluster.submit({ id: 'web', tasks: [{ name: 'main', process: { command: ['serve'] } }] })
+  const [pod] = cluster.running('web')
+  assert.is(pod.member, memberNamed('n2'))
+  const sources = { tokens: [], accounts, jobOfTask: () => undefined, view: () => cluster.view() }
+  const tokenOf = (allocation) => accounts.sign({ namespace: 'shop', name: 'robot', allocation })
+  const refusedWith = (code) => (problem) => problem.code === code
+  const token = tokenOf(pod.body.id)
+  const caller = identify(token, sources)
+  assert.ok(isStillValid(caller, sources))
+  assert.throws(() => identify(tokenOf('web.9.00000009'), sources), refusedWith('unauthorized'))
+
+  cluster.powerOff('n2')
+  assert.throws(() => identify(token, sources), refusedWith('not-ready'))
+  assert.not(isStillValid(caller, sources), 'its watches end')
+
+  cluster.start('n2')
+  cluster.until(() => cluster.view().memberState(pod.member) === 'alive', 'n2 is back')
+  cluster.apply({ type: 'delete-job', job: 'web', ifMatch: null, copies: null })
+  assert.throws(() => identify(token, sources), refusedWith('unauthorized'))
+})
+
+podTokens.run()
