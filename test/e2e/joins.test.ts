@@ -43,6 +43,13 @@ joins.after.each(async () => {
   await Promise.all(clusters.splice(0).map((cluster) => cluster.stop()))
 })
 
+/** An agent that has found its peers is ready only when it has caught up with them. */
+async function becomesReady(agent: LocalAgent): Promise<void> {
+  const isReady = async () => (await agent.request('GET', '/readyz')).ok
+  await until(isReady, `${agent.name} is ready`, patienceMs)
+  assert.equal(await agent.get('/readyz'), { status: 'ok' })
+}
+
 joins('each address that cannot be joined is named, with the reason and what to do', async () => {
   const other = await start()
   const [port] = await freePorts(1)
@@ -106,7 +113,7 @@ joins(
     await cluster.add(['--listen', later, '--api', `127.0.0.1:${api}`, '--join', ''])
     await says(first, `joined ${later} after retrying`)
     await until(async () => (await first.aliveCount()) === 2, 'both are there', patienceMs)
-    assert.equal(await first.get('/readyz'), { status: 'ok' })
+    await becomesReady(first)
     const isCleared = async () => !(await said(first, 'nodes')).includes(later)
     await until(isCleared, '`nodes` says no more of it', patienceMs)
   },
@@ -122,7 +129,7 @@ joins('a token gets the key, and then addresses that fail are named quietly', as
   const withoutKey = ['--key', `${cluster.keyFile}.fetched`, '--join-token', token]
   const second = await cluster.add([...withoutKey, '--join', `${first.peer},${wrong}`])
   await cluster.whole()
-  assert.equal(await second.get('/readyz'), { status: 'ok' })
+  await becomesReady(second)
   const lines = () => linesOf(second, `cannot join ${wrong}: connection refused`)
   await until(() => lines().length > 0, 'it is said', patienceMs)
   // It is said once. On a busy machine that can be before the first link is open.
