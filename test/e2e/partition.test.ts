@@ -8,6 +8,7 @@ import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/clus
 import {
   agree,
   type ClusterShape,
+  isRolledOut,
   isRunning,
   nodes,
   settles,
@@ -87,6 +88,9 @@ partition('halves go on by themselves for 30 s, and are one again within 15 s', 
   const before = { grows: 3, shrinks: 5, 'left-stops': 3, 'right-stops': 3, stays: 5, edited: 2 }
   for (const [id, count] of Object.entries(before)) await submit(agent(1), id, count)
   await settles(cluster.agents, before, 20_000)
+  // An unproven version that loses two nodes is quarantined, unless other instances of it survive.
+  for (const id of Object.keys(before))
+    await until(() => isRolledOut(agent(4), id), `${id} has proved itself`, 60_000)
 
   bed.part(1, 2)
   const cutAt = performance.now()
