@@ -1,4 +1,5 @@
 /** Webhook configurations, admission policies and their bindings as objects. admission.ts enforces them. */
+
 import { loadCel } from '../cel/load.ts'
 import { age } from '../kinds/columns.ts'
 import { pods } from '../kinds/pods.ts'
@@ -6,7 +7,8 @@ import { type Column, type Resource, storedKind } from '../kinds/resource.ts'
 import type { Fields, KubeObject } from '../objects/object.ts'
 import { forbidden } from '../objects/refusals.ts'
 import { withDefaultPort } from '../outbound/destination.ts'
-import { admissionVersion, has, namesResource, plurals, rulesIn } from './rules.ts'
+import { has } from '../rbac/rules.ts'
+import { admissionVersion, namesResource, plurals, rulesIn } from './rules.ts'
 
 const selectors = { matchPolicy: 'Equivalent', namespaceSelector: {}, objectSelector: {} }
 

@@ -1,4 +1,5 @@
 /** Decides whether a webhook or a policy wants a request, and in which version. */
+
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import type { JsonObject } from '../../shared/json.ts'
 import { fromFirstAutoscaler, toFirstAutoscaler } from '../kinds/autoscalers.ts'
@@ -9,11 +10,12 @@ import { builtInKind } from '../objects/groups.ts'
 import type { Fields, KubeObject } from '../objects/object.ts'
 import { groupOf } from '../objects/refusals.ts'
 import { selects } from '../objects/selectors.ts'
+import { has } from '../rbac/rules.ts'
 import { groupVersionKind } from '../schema/definitions.ts'
 import type { KindName } from '../schema/types.ts'
 import { documentOf } from '../store/documents.ts'
 import type { State } from '../store/state.ts'
-import { type Attempt, groupsServing, has, namesResource, type Rule } from './rules.ts'
+import { type Attempt, groupsServing, namesResource, type Rule } from './rules.ts'
 
 /** Returns the kind in this version if that is served, and else in another one. */
 export type FindKind = (state: State, kind: KindName) => Resource | undefined

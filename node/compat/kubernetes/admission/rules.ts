@@ -1,9 +1,11 @@
 /** Which requests the rules of a webhook or a policy name. This is all that other requests pay for admission. */
+
 import type { Resource } from '../kinds/resource.ts'
 import { storedObjects } from '../kinds/resource.ts'
 import { builtInKind } from '../objects/groups.ts'
 import type { Fields, KubeObject } from '../objects/object.ts'
 import { groupOf } from '../objects/refusals.ts'
+import { has } from '../rbac/rules.ts'
 import type { State } from '../store/state.ts'
 
 export const admissionVersion = 'admissionregistration.k8s.io/v1'
@@ -39,10 +41,6 @@ export interface Rule {
   readonly resources?: readonly string[]
   readonly resourceNames?: readonly string[]
   readonly scope?: string
-}
-
-export function has(all: readonly string[] = [], one: string): boolean {
-  return all.includes('*') || all.includes(one)
 }
 
 /** These objects are served in two groups. */

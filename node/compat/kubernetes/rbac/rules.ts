@@ -56,7 +56,7 @@ export function allowsUrl(
   return has(verbs, verb) && nonResourceURLs.some(covers)
 }
 
-function has(all: readonly string[] = [], one: string): boolean {
+export function has(all: readonly string[] = [], one: string): boolean {
   return all.includes('*') || all.includes(one)
 }
 
