@@ -380,7 +380,7 @@ export class MemberCore implements Core {
     const isLazy = persist === undefined ? votes.length === writes.length : persist.canWait
     const canWait = isLazy && !hasVote && this.#out.every(promisesNothing)
     const id = persist?.id ?? this.#nextEffectId()
-    if (votes.length > 0) coordinator.acceptor.onWriting(id)
+    if (votes.length > 0) coordinator.acceptor.onWriting(id, this.#out)
     sink.push({ type: 'persist', id, writes, ...(canWait && { canWait }) })
   }
 
@@ -392,10 +392,11 @@ export class MemberCore implements Core {
 
 /**
  * True if it tells nobody that what this step writes is on the disk. The requests of a steward bring all that their
- * receivers need, and a vote on a quorum write is sent in a later step than its write.
+ * receivers need. A vote on a quorum write is not among these effects yet.
  */
 function promisesNothing(effect: Effect): boolean {
-  if (effect.type !== 'send') return effect.type === 'notify'
+  if (effect.type !== 'send')
+    return effect.type === 'notify' || effect.type === 'reply' || effect.type === 'publish'
   const { type } = effect.message
   return (
     type === 'place-request' || type === 'stop-request' || Object.hasOwn(coordinationMessages, type)

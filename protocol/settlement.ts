@@ -82,7 +82,7 @@ export class Settlement {
 
   #performOthers(now: Millis, out: Effect[]): void {
     const { timekeeper, replica, placement, rebalancer, coordinator } = this.#parts
-    if (isDue(coordinator.deadline(), now)) coordinator.onDeadlines(now, out)
+    if (isDue(coordinator.deadline(), now)) coordinator.onDeadlines(now)
     if (isDue(timekeeper.deadline(), now)) timekeeper.onDeadlines(now)
     if (isDue(replica.deadline(), now)) replica.onDeadlines(now, out)
     if (isDue(rebalancer.deadline, now)) rebalancer.onDeadline(now, out)

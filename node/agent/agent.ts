@@ -362,6 +362,7 @@ export class Agent {
       clock: this.#clock,
       perform: (effects) => this.#performer.performAll(effects),
       onEvent: (event, now, bytes) => {
+        this.#performer.finishStep()
         this.#recorder.onEvent(event, now, bytes)
         if (event.type === 'task-exited' || event.type === 'task-stopped')
           this.#features.history.onTaskEnded(event)

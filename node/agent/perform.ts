@@ -2,6 +2,8 @@
  * Performs the effects that the core asks for. The effects of one step are performed in order up to its `persist`.
  * The rest of that list waits until the writes are durable, while the lists of later steps go on. Every effect with
  * an id is answered by exactly one event, whatever happens. The contract is in protocol/contract/effect.ts.
+ *
+ * Notifications and writes that can wait are performed after the step's answers and messages have left.
  */
 import type {
   AllocationId,
@@ -35,6 +37,7 @@ import {
 } from '../../protocol/records/job/placeholder.ts'
 import type { TaskSpec } from '../../protocol/records/job/task.ts'
 import type { TaskAccess } from '../api/auth/task-access.ts'
+import { Afterwards } from '../base/afterwards.ts'
 import { after } from '../base/timer.ts'
 import type { MachineAddresses } from '../cluster/machine/addresses.ts'
 import type { Network } from '../cluster/network/network.ts'
@@ -121,15 +124,22 @@ export interface World {
 
 export class Performer {
   readonly #world: World
+  readonly #afterwards: Afterwards
 
   constructor(world: World) {
     this.#world = world
+    this.#afterwards = new Afterwards((error) => world.onBug(error))
+  }
+
+  /** Must be called before each step, so that notifications are seen with the state that they describe. */
+  finishStep(): void {
+    this.#afterwards.finish()
   }
 
   performAll(effects: readonly Effect[]): void {
     for (const [i, effect] of effects.entries()) {
       if (effect.type !== 'persist') this.#perform(effect)
-      else if (effect.canWait) void this.#persist(effect, [])
+      else if (effect.canWait) this.#afterwards.add(() => void this.#persist(effect, []))
       else return void this.#persist(effect, effects.slice(i + 1))
     }
   }
@@ -236,7 +246,7 @@ export class Performer {
       case 'reply':
         return this.#world.reply(effect.request, effect.reply)
       case 'notify':
-        return this.#world.notify(effect.notification)
+        return this.#afterwards.add(() => this.#world.notify(effect.notification))
       case 'stop-agent':
         return this.#world.stopAgent(effect.afterMs)
       default:

@@ -180,13 +180,26 @@ export class Driver {
         this.#step(core, queued)
       } while (!this.#isStopped && performance.now() - startedAt < sliceMs)
       this.counters.busySeconds += (performance.now() - startedAt) / 1000
-      if (this.#isStopped) return
+    } catch (error) {
+      return this.#fail(error)
+    }
+    process.nextTick(() => this.#endSlice(core))
+  }
+
+  /** Runs after the messages of the slice have left. */
+  #endSlice(core: Core): void {
+    if (this.#isStopped) return
+    try {
       this.#arm(core)
     } catch (error) {
-      this.stop()
-      return this.#init.onBug(error)
+      return this.#fail(error)
     }
     if (this.#queue.length > 0) this.#schedule()
+  }
+
+  #fail(error: unknown): void {
+    this.stop()
+    this.#init.onBug(error)
   }
 
   /**

@@ -20,7 +20,7 @@ import {
   type QuorumRequest,
   type QuorumResponse,
 } from '../contract/coordination.ts'
-import type { StoreWrite } from '../contract/effect.ts'
+import type { EffectSink, StoreWrite } from '../contract/effect.ts'
 import type { Voters } from '../placement/strict/voters.ts'
 import type { Replica } from '../replication/replica.ts'
 import { isSameDot, type ReplicaRecord } from '../replication/store/record.ts'
@@ -43,6 +43,13 @@ interface Slot {
 type Floor = Pick<Ballot, 'round' | 'generation'>
 
 type Vote = readonly [to: MemberId, response: QuorumResponse]
+
+/** What follows when a write is on the disk. */
+interface Writing {
+  /** The votes for this node's own proposers. */
+  readonly own: readonly QuorumResponse[]
+  readonly floor: Floor | undefined
+}
 
 export interface AcceptorInit {
   readonly replica: Replica
@@ -67,7 +74,7 @@ export class Acceptor {
   /** The generation of the vote for which this step raises the round. */
   #raisesFor: number | undefined
   #votes: Vote[] = []
-  readonly #writing = new SparseMap<EffectId, { votes: Vote[]; floor: Floor | undefined }>()
+  readonly #writing = new SparseMap<EffectId, Writing>()
   #pausedUntil = 0
   #sweepAt: Millis = 0
 
@@ -179,24 +186,29 @@ export class Acceptor {
     return writes
   }
 
-  onWriting(id: EffectId): void {
+  /** The votes for other nodes join the effects of this step, which wait for its write. */
+  onWriting(id: EffectId, out: EffectSink): void {
     const generation = this.#raisesFor
     const round = this.#highestRound + roundsAhead
     const floor = generation === undefined ? undefined : { round, generation }
-    if (this.#votes.length > 0) this.#writing.set(id, { votes: this.#votes, floor })
+    const own: QuorumResponse[] = []
+    for (const [to, message] of this.#votes)
+      if (to === this.#init.replica.self) own.push(message)
+      else out.push({ type: 'send', to, message })
+    if (own.length > 0 || floor !== undefined) this.#writing.set(id, { own, floor })
     this.#votes = []
     this.#raisesFor = undefined
   }
 
-  /** Sends the votes that have waited for the write, unless it has failed. Returns true if there were any. */
+  /** Delivers the own votes that have waited for the write, unless it has failed. Returns true if there were any. */
   onWritten(id: EffectId, isDurable: boolean): boolean {
     const written = this.#writing.get(id)
     if (written === undefined) return false
     this.#writing.delete(id)
     if (!isDurable) return false
     this.#durable = written.floor ?? this.#durable
-    for (const [to, response] of written.votes) this.#init.post(to, response)
-    return true
+    for (const response of written.own) this.#init.post(this.#init.replica.self, response)
+    return written.own.length > 0
   }
 
   /** A base names only records that were chosen. The request need not carry those that were accepted here. */

@@ -20,7 +20,7 @@ import { isPresent } from '../base/member-state.ts'
 import { SparseMap } from '../base/sparse.ts'
 import type { Value } from '../base/value.ts'
 import type { Write } from '../commands/command.ts'
-import type { Chosen, Requests, Writing } from '../commands/requests.ts'
+import type { Requests, Writing } from '../commands/requests.ts'
 import { keysOf } from '../commands/rules.ts'
 import type { Ballot, CoordinationMessage, LockResponse } from '../contract/coordination.ts'
 import type { Effect, EffectSink, StoreWrite } from '../contract/effect.ts'
@@ -82,8 +82,6 @@ export class Coordinator {
   #outbox: Effect[] = []
   /** This node's own vote waits for the next step. Otherwise the requests to others would wait for its disk. */
   #ownRequests: CoordinationMessage[] = []
-  /** These answers wait for the next step for the same reason. The voters' disks have the writes already. */
-  #chosen: Chosen[] = []
   #lastId: number
   #lastRound = 0
   /** An operation may be able to continue, because this node has answered itself. */
@@ -118,7 +116,7 @@ export class Coordinator {
   }
 
   deadline(): Millis | undefined {
-    if (this.#ownRequests.length + this.#chosen.length > 0) return this.#init.now()
+    if (this.#ownRequests.length > 0) return this.#init.now()
     let at = earlier(
       earlier(this.#arbiter.deadline, this.acceptor.deadline),
       this.#tenures.deadline,
@@ -162,8 +160,7 @@ export class Coordinator {
     return this.acceptor.onWritten(id, isDurable)
   }
 
-  onDeadlines(now: Millis, out: EffectSink): void {
-    for (const chosen of this.#chosen.splice(0)) this.#init.requests.acknowledge(chosen, now, out)
+  onDeadlines(now: Millis): void {
     this.#tenures.endExpired(now)
     const own = this.#ownRequests
     this.#ownRequests = []
@@ -277,7 +274,7 @@ export class Coordinator {
       const { writing, records } = operation.proposed!
       const { request, command } = operation.client!
       const holders = majorityOf(list!.members.length)
-      this.#chosen.push({ request, command, writing, records, holders })
+      this.#init.requests.acknowledge({ request, command, writing, records, holders }, now, out)
       const { id, scope, lock } = operation
       const { mandate } = proposer
       if (mandate === undefined || !lock?.isUncontended(now)) return this.#end(operation)

@@ -168,14 +168,16 @@ export class ClientWrites {
   onPersisted(proposal: Proposal, now: Millis): void {
     const { map, storage, tombstones, applier, gossip } = this.#init
     this.#end(proposal)
+    const applied: ReplicaRecord[] = []
     for (const record of proposal.records) {
       this.#init.recent.onDurable(record, now)
       if (map.covers(record, tombstones.expiredUpTo(now))) storage.delete(record)
       else {
         applier.apply(record, now, rewordings.has(record))
-        gossip.add(record, now)
+        applied.push(record)
       }
     }
+    gossip.addWrite(applied, now)
     this.#concern.gatherCopies(proposal, now)
   }
 

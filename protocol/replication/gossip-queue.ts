@@ -15,6 +15,7 @@ import { largeClusterMembers } from '../base/config.ts'
 import type { Millis } from '../base/id.ts'
 import { limits } from '../base/limits.ts'
 import { SparseMap } from '../base/sparse.ts'
+import { WindowCount } from '../base/window-count.ts'
 import { versionsKept } from '../records/kinds.ts'
 import { BroadcastRate } from './broadcast-rate.ts'
 import { firstThatFit } from './store/message-room.ts'
@@ -26,6 +27,10 @@ const manyMembers = 30
 /** Whoever writes more than this at once saves more by large batches than anybody gains by hearing of it sooner. */
 const fewRecords = 8
 
+/** More writes of clients than this in a window are a stream, whose broadcasts would slow down the writes. */
+const streamWrites = 10
+const streamWindowMs = 200
+
 export class GossipQueue {
   readonly #intervalMs: Millis
   readonly #members: () => number
@@ -33,6 +38,7 @@ export class GossipQueue {
   readonly #waiting = new SparseMap<string, readonly ReplicaRecord[]>()
   #records = 0
   readonly #rate = new BroadcastRate()
+  readonly #writes = new WindowCount(streamWindowMs)
   /** The interval since the last batch ends then. */
   #nextAt: Millis = 0
   /** The first record that waits is due then. */
@@ -55,6 +61,17 @@ export class GossipQueue {
 
   /** The record may wait for others for `gatherMs`, and longer while much is broadcast. */
   add(record: ReplicaRecord, now: Millis, gatherMs: Millis = 0): void {
+    this.#add(record, now + (gatherMs === 0 ? 0 : this.#rate.stretch(gatherMs, now)))
+  }
+
+  /** Adds the records of one write of a client. In a stream of writes they wait for the whole interval. */
+  addWrite(records: readonly ReplicaRecord[], now: Millis): void {
+    this.#writes.add(1, now)
+    const waitMs = this.#writes.at(now) > streamWrites ? this.#intervalMs : 0
+    for (const record of records) this.#add(record, now + waitMs)
+  }
+
+  #add(record: ReplicaRecord, dueAt: Millis): void {
     const held = this.#waiting.get(record.key) ?? []
     const room = this.#records < limits.gossipQueueRecords ? versionsKept(record.key) : held.length
     if (room === 0) return
@@ -62,8 +79,7 @@ export class GossipQueue {
     const versions = [...others, record].sort(compareRecords).slice(-room)
     if (!versions.includes(record)) return
     this.#set(record.key, versions)
-    const waitMs = gatherMs === 0 ? 0 : this.#rate.stretch(gatherMs, now)
-    this.#dueAt = Math.min(this.#dueAt, now + waitMs)
+    this.#dueAt = Math.min(this.#dueAt, dueAt)
   }
 
   /** The batch that is to be sent now; empty while none is due. */

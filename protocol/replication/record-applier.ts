@@ -159,12 +159,14 @@ export class RecordApplier {
     const news = records.filter(
       (record) => !map.covers(record, expiredUpTo) && this.#isBelieved(self, record, self, now),
     )
-    for (const record of news.map(inReadForm)) {
+    if (news.length === 0) return false
+    const taken = news.map(inReadForm)
+    for (const record of taken) {
       this.apply(record, now)
       storage.put(record, true)
-      gossip.add(record, now)
     }
-    return news.length > 0
+    gossip.addWrite(taken, now)
+    return true
   }
 
   /**

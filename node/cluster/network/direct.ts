@@ -159,7 +159,7 @@ export class DirectStream {
     this.usedAt = performance.now()
     if (this.#flushing || this.#blocked) return
     this.#flushing = true
-    setImmediate(() => this.#flush())
+    process.nextTick(() => this.#flush())
   }
 
   /**

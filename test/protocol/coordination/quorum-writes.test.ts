@@ -192,6 +192,9 @@ function violationsOf(operations: readonly Operation[]): string[] {
 
 quorum('histories with faults and voter changes have no stale read and no lost update', () => {
   const histories = [1, 2, 3, 4].map(drawHistory)
+  // About every third history has no voter change.
+  for (let seed = 5; seed < 20 && histories.every(({ generations }) => generations < 2); seed++)
+    histories.push(drawHistory(seed))
   for (const { operations, hasRecovered, conflicts, faults } of histories) {
     assert.equal(violationsOf(operations), [], faults.join())
     assert.equal([hasRecovered, conflicts], [true, 0], faults.join())

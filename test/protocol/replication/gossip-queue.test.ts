@@ -37,6 +37,24 @@ test('members of a small cluster wait less', () => {
   assert.is(queue.deadline(), 1110, 'after many records at once, all wait as in a large one')
 })
 
+test('a stream of writes is sent once in an interval, and a single write at once', () => {
+  const queue = new GossipQueue(100, () => 3)
+  const batches: number[] = []
+  let sent = 0
+  for (let now = 1000; now < 3200; now++) {
+    if (now < 3000 && now % 4 === 0) queue.addWrite([write(now)], now)
+    const { length } = queue.take(now)
+    if (length > 0) batches.push(now)
+    sent += length
+  }
+  assert.is(batches[0], 1000)
+  assert.ok(batches.filter((at) => at >= 1200 && at < 1400).length <= 2)
+  assert.ok(queue.deadline() === undefined || queue.deadline()! <= 3400)
+  assert.is(sent + queue.take(3400).length, 500)
+  queue.addWrite([write(1)], 5000)
+  assert.equal(queue.take(5000), [write(1)])
+})
+
 test('what may wait goes when it is due, or with what may not', () => {
   const queue = new GossipQueue(100, () => 30)
   queue.add(write(1), 1000, 30)
