@@ -71,10 +71,17 @@ const patches = [
     to: 'while (this.buffer.byteLength > 0)',
   },
   {
-    // From this size on, Noise uses the cipher of Node.js. Its own is nearly three times as fast at 1,200 bytes.
+    // Noise makes a cipher of Node.js for each large message. That takes 10 us with a key object, and 35 with bytes.
     file: '@libp2p/noise/dist/src/crypto/index.js',
-    from: '.byteLength < 1200',
-    to: '.byteLength < 4096',
+    from: 'ipheriv(CHACHA_POLY1305, k,',
+    to: 'ipheriv(CHACHA_POLY1305, keyObjectOf(k),',
+  },
+  {
+    file: '@libp2p/noise/dist/src/crypto/index.js',
+    from: 'export const nodeCrypto',
+    to: `const keyObjects = new WeakMap();
+      const keyObjectOf = (k) => keyObjects.get(k) ?? keyObjects.set(k, crypto.createSecretKey(k)).get(k);
+      export const nodeCrypto`,
   },
   {
     // Commander loads `node:child_process` for subcommands that are programs of their own. We have none.
