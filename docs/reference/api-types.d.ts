@@ -3824,6 +3824,10 @@ export interface Schemas {
       winnerAt: number
       value?: unknown
       restorable: boolean
+      obstacle?: {
+        code: "not-kept" | "key-missing" | "parts-missing" | "other-conflict" | "refused"
+        message: string
+      }
     }>
   }
   Rebalance: {

@@ -90,7 +90,7 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
     doctor: doctorFeature(context, settings, kubernetes.loadRouteSource, paths),
     packages: packagesFeature(context),
     quotas: quotasFeature(context),
-    conflicts: conflictsFeature(context),
+    conflicts: conflictsFeature(context, kubernetes.lostObjects),
     rebalance: rebalanceFeature(context),
     whatIf: whatIfFeature(context),
     kubernetes,

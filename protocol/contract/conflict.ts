@@ -1,5 +1,6 @@
 /** What the view and the events say about writes that lost to concurrent ones. */
 import type { JobId, MemberId, Millis } from '../base/id.ts'
+import type { DocumentBody } from '../records/document.ts'
 import type { Step } from './request.ts'
 
 export const conflictKinds = [
@@ -39,9 +40,14 @@ export interface ConflictView extends ConflictSubject {
   readonly winner: ConflictSide
   /** The value that lost. It is never set for a secret or a document. */
   readonly value?: unknown
+  /** The document that lost, if it is kept. Only its API can restore it. */
+  readonly document?: DocumentBody | undefined
   /** The command that removes the conflict. */
   readonly dismissal: Step
-  /** The command that makes the lost change again. Undefined if the change is not kept, or its job is deleted. */
+  /**
+   * The command that makes the lost change again. Undefined if the change is not kept, or its job is deleted. A secret
+   * is sealed with the key of that time.
+   */
   readonly restoration: Step | undefined
 }
 

@@ -62,6 +62,17 @@ export function isPartOf(bundle: string, name: string): boolean {
   )
 }
 
+/** Whether a Kubernetes ConfigMap or Secret becomes a bundle of this name. Users may give any name to others. */
+export function isOfObject(name: string): boolean {
+  return /\.(configmap|secret)$/.test(name)
+}
+
+/** Returns the name of the bundle of a ConfigMap or Secret that `name` is a part of, if it is one. */
+export function objectOfPart(name: string): string | undefined {
+  const bundle = name.slice(0, Math.max(0, name.lastIndexOf('.part-')))
+  return isOfObject(bundle) && isPartOf(bundle, name) ? bundle : undefined
+}
+
 /** Returns the name of the long bundle that `name` is a part of, if it is one. */
 export function bundleOfLongPart(name: string): string | undefined {
   const at = name.search(/\.part-[0-9a-f]{8}-\d{1,2}$/)

@@ -16,6 +16,14 @@ export function belongsToJob(name: string): boolean {
   return !name.includes(':')
 }
 
+/**
+ * Whether a conflict keeps the lost version of this document. Others may hold passwords in clear. That of a Kubernetes
+ * Secret is sealed, and the data of a ConfigMap is no secret.
+ */
+export function isKeptInConflict(name: string): boolean {
+  return /^k8s:(secrets|configmaps):/.test(name)
+}
+
 export const documentName = text({
   min: 1,
   max: limits.documentNameLength,

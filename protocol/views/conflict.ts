@@ -7,7 +7,6 @@ import type { ConflictBody, ConflictWrite } from '../records/conflict.ts'
 import { kinds } from '../records/kinds.ts'
 import type { DrainBody } from '../records/node.ts'
 import { valueIdOf } from '../records/secret.ts'
-import { wholeCluster } from '../records/trust.ts'
 import { changeOf, conflictId, parentOf, subjectOf } from '../replication/conflicts/subject.ts'
 import type { Replica } from '../replication/replica.ts'
 
@@ -25,6 +24,7 @@ export function viewConflicts(replica: Replica, now: Millis): ConflictView[] {
       loser: sideOf(body.loser),
       winner: sideOf(body.winner),
       value: shownValue(subject, lostBody(body)),
+      document: subject.kind === 'document' ? kinds.document.read(lostBody(body)) : undefined,
       dismissal: { type: 'dismiss-conflict', keys, id, ...write },
       restoration: body.loser.isDeletion ? deletion(subject) : setting(subject, body, replica),
     }
@@ -61,7 +61,7 @@ function deletion({ kind, name }: ConflictSubject): Step | undefined {
 
 function setting(subject: ConflictSubject, body: ConflictBody, replica: Replica): Step | undefined {
   const { kind, name } = subject
-  if (kind === 'secret') return settingSecret(name, body, replica)
+  if (kind === 'secret') return settingSecret(name, body)
   const value = shownValue(subject, lostBody(body))
   if (value === undefined) return undefined
   const parent = parentOf(body.key)
@@ -84,12 +84,9 @@ function settingDrain(member: MemberId, drain: DrainBody): Step {
   return { type: 'drain-node', member, draining, deadlineMs, withVolumes, ...write }
 }
 
-/** After a key rotation, agents may no longer be able to decrypt the value. */
-function settingSecret(name: string, body: ConflictBody, replica: Replica): Step | undefined {
+function settingSecret(name: string, body: ConflictBody): Step | undefined {
   const secret = kinds.secret.read(lostBody(body))
-  const rotation = kinds.rotation.read(replica.value(kinds.rotation.key(wholeCluster)) ?? null)
   if (secret === undefined) return undefined
-  if (rotation !== undefined && rotation.key !== secret.sealed.key) return undefined
   const valueId = valueIdOf(secret)
   return { type: 'set-secret', name, sealed: secret.sealed, valueId, mode: 'upsert', ...guarded }
 }

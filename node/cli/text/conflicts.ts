@@ -33,7 +33,7 @@ export function showConflicts(items: readonly Conflict[]): string {
     each.id,
     clockTime(each.at),
     each.restorable ? 'yes' : 'no',
-    `${each.name} ${describeLoss(each)}`,
+    `${each.name} ${describeLoss(each)}${each.obstacle ? `; ${each.obstacle.message}` : ''}`,
   ])
   return table(['CONFLICT', 'WRITTEN', 'RESTORABLE', 'WHAT HAPPENED'], rows)
 }

@@ -2,6 +2,7 @@
 import type { JobSpec } from '../../../protocol/records/job/job.ts'
 import type { Caller } from '../../api/auth/caller.ts'
 import type { Context, Feature } from '../../api/feature.ts'
+import type { FindLostObjects } from '../../features/conflicts/restoration.ts'
 import type { LoadRouteSource } from '../../features/ingress/table/read.ts'
 import type { FolderLabels } from '../../features/network-policy/workloads.ts'
 import { PodLogsWatcher } from './logs/watcher.ts'
@@ -12,6 +13,8 @@ export interface KubernetesFeature extends Feature {
   admitJob(caller: Caller, job: JobSpec): Promise<void>
   /** Whether a ClusterRoleBinding lets the caller read the metrics of agents. */
   mayReadMetrics(caller: Caller): Promise<boolean>
+  /** Finds the ConfigMaps and Secrets that have lost a merge. */
+  readonly lostObjects: FindLostObjects
   /** Reads the routes of Ingress objects. */
   readonly loadRouteSource: LoadRouteSource
   /** Reads the labels of namespaces. */
@@ -21,11 +24,12 @@ export interface KubernetesFeature extends Feature {
 export function kubernetesFeature(context: Context): KubernetesFeature {
   const { backend, onError } = context
   const logs = new PodLogsWatcher(context)
-  const { serve, admitJob, mayReadMetrics } = kubernetesDoor(backend, onError)
+  const { serve, admitJob, mayReadMetrics, lostObjects } = kubernetesDoor(backend, onError)
   return {
     plugins: [serve],
     admitJob,
     mayReadMetrics,
+    lostObjects,
     start: () => logs.follow(),
     onEvent: () => logs.follow(),
     stop: () => logs.stop(),

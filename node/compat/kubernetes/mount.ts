@@ -3,8 +3,10 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { Grant } from '../../../protocol/records/access-token.ts'
+import { isKeptInConflict } from '../../../protocol/records/document.ts'
 import type { JobSpec } from '../../../protocol/records/job/job.ts'
 import type { Backend } from '../../api/backend.ts'
+import type { FindLostObjects } from '../../features/conflicts/restoration.ts'
 import type { Need } from '../../http/need.ts'
 import type { Agent } from '../shared/agent.ts'
 import { inSlices } from '../shared/long-json.ts'
@@ -60,6 +62,10 @@ export function kubernetesDoor(backend: Backend, onError: OnError) {
     inSlices(reply, (await api.get()).answer(request, reply))
   const admitJob = async (caller: Grant, job: JobSpec) => (await api.get()).admitJob(caller, job)
   const mayReadMetrics = async (caller: Grant) => (await api.get()).mayReadMetrics(caller)
+  const lostObjects: FindLostObjects = async (conflicts) =>
+    conflicts.some(({ kind, name }) => kind === 'document' && isKeptInConflict(name))
+      ? (await api.get()).lostObjects(conflicts)
+      : new Map()
   const serve = async (app: FastifyInstance): Promise<void> => {
     useFormat(app, format, onError)
     api.closeWith(app)
@@ -90,5 +96,5 @@ export function kubernetesDoor(backend: Backend, onError: OnError) {
       if (hasWritten()) api.get().catch((error) => onError(error, 'opening the Kubernetes API'))
     })
   }
-  return { serve, admitJob, mayReadMetrics }
+  return { serve, admitJob, mayReadMetrics, lostObjects }
 }

@@ -48,6 +48,9 @@ export function ConflictList({ job }: { job?: string }) {
             <tr key={each.id}>
               <td class="wide">
                 <b>{each.name}</b> {describeLoss(each)}. <LostValue conflict={each} />
+                {each.obstacle && (
+                  <span class="quiet"> It cannot be restored: {each.obstacle.message}.</span>
+                )}
               </td>
               <td class="r">
                 {each.restorable && (

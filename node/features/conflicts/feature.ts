@@ -1,10 +1,14 @@
 /** The routes and the metric of conflicts. The core finds the conflicts. */
 import type { Context, Feature } from '../../api/feature.ts'
+import type { FindLostObjects } from './restoration.ts'
 import { conflictRoutes } from './routes.ts'
 
-export function conflictsFeature({ backend, view }: Context): Feature {
+export function conflictsFeature(
+  { backend, view }: Context,
+  findObjects: FindLostObjects,
+): Feature {
   return {
-    routes: conflictRoutes(backend),
+    routes: conflictRoutes(backend, findObjects),
     metrics: [
       {
         name: 'conflicts',

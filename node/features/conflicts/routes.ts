@@ -15,20 +15,28 @@ import {
   conflictKinds,
   isAboutNode,
 } from '../../../protocol/contract/conflict.ts'
+import type { Step } from '../../../protocol/contract/request.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { submittedJobSchema } from '../../../protocol/placement/job/submission.ts'
 import { callerOf, forbidden, type Received, requireRole } from '../../api/auth/caller.ts'
-import { needsAdmission } from '../../api/auth/gate.ts'
 import { requireJobAllowed } from '../../api/auth/job-reach.ts'
 import { viewFor } from '../../api/auth/visible.ts'
 import type { Backend } from '../../api/backend.ts'
 import { nodeName } from '../../api/find.ts'
 import { anyText, memberId, toWritten, whole, writtenShape } from '../../api/shapes.ts'
-import { copies, name } from '../../http/parameter.ts'
+import { flatMapInSlices } from '../../base/slices.ts'
+import { copies, name, parameterProblem } from '../../http/parameter.ts'
 import { problemShape, RequestProblem } from '../../http/problem.ts'
 import { type Route, route } from '../../http/route.ts'
+import {
+  type FindLostObjects,
+  type LostObject,
+  type Obstacle,
+  obstacleCodes,
+  restorationOf,
+} from './restoration.ts'
 
-type Source = Pick<Backend, 'view' | 'request'>
+type Source = Pick<Backend, 'view' | 'request' | 'sealer'>
 
 /** A list has at most this many conflicts, the newest first. */
 const listedMax = 1024
@@ -52,6 +60,8 @@ const conflictSchema = object({
   /** The value that lost. A secret or a document is never shown. */
   value: optional(anything()),
   restorable: boolean(),
+  /** Why the agent that answers cannot restore it. */
+  obstacle: optional(object({ code: literal(...obstacleCodes), message: anyText })),
 })
 
 export type Conflict = Infer<typeof conflictSchema>
@@ -67,7 +77,14 @@ const conflictsShape = {
 const problem = { shape: problemShape }
 const written = { 200: { shape: writtenShape }, 404: problem, 503: problem, 507: problem }
 
-export function conflictRoutes(backend: Source): Route[] {
+/** Without `findObjects`, no object of a compatibility API can be restored. */
+export function conflictRoutes(backend: Source, findObjects?: FindLostObjects): Route[] {
+  const lostObjects = async (): Promise<ReadonlyMap<string, LostObject>> =>
+    (await findObjects?.(backend.view().conflicts())) ?? new Map()
+  const write = async (id: string, steps: Step[], copies: number | null = null) => {
+    const reply = await backend.request({ type: 'write-together', documents: [], steps, copies })
+    return { ...toWritten(reply), id }
+  }
   return [
     route({
       method: 'GET',
@@ -76,10 +93,14 @@ export function conflictRoutes(backend: Source): Route[] {
       summary: 'List the acknowledged changes of the last day that lost to concurrent ones',
       query: { job: name('Only conflicts of this job.') },
       answers: { 200: { shape: conflictsShape } },
-      handle({ request, query }): Conflicts {
+      async handle({ request, query }): Promise<Conflicts> {
         const view = viewFor(backend, request)
         const all = view.conflicts().filter(({ job }) => (query.job ?? job) === job)
-        return { items: all.slice(0, listedMax).map((each) => shown(each, view)) }
+        const objects = await lostObjects()
+        const items = await flatMapInSlices(all.slice(0, listedMax), (each) => [
+          shown(each, view, obstacleTo(backend, each, objects.get(each.id))),
+        ])
+        return { items }
       },
     }),
     route({
@@ -89,12 +110,19 @@ export function conflictRoutes(backend: Source): Route[] {
       summary: 'Make the lost change again, and remove the conflict',
       query: copies,
       answers: { ...written, 409: problem, 422: problem },
-      async handle({ request, params, query }) {
+      async handle({ request, reply, params, query }) {
+        const object = (await lostObjects()).get(params.id!)
         const conflict = findChangeable(backend, request, params.id!)
-        const steps = [allowedRestoration(conflict, request), conflict.dismissal]
-        const together = { type: 'write-together', documents: [], steps } as const
-        const reply = await backend.request({ ...together, copies: query.w ?? null })
-        return { ...toWritten(reply), id: conflict.id }
+        const { id, dismissal } = conflict
+        if (object === undefined)
+          return write(id, [allowedRestoration(backend, conflict, request), dismissal], query.w)
+        if (query.w !== undefined)
+          throw parameterProblem([{ path: '?w', message: 'must be left out for this object' }])
+        const obstacle = object.obstacle()
+        if (obstacle !== undefined) throw notRestorable(id, obstacle)
+        await object.restore(request, reply)
+        reply.code(200)
+        return write(id, dismissalsOf(object.conflicts))
       },
     }),
     route({
@@ -105,15 +133,34 @@ export function conflictRoutes(backend: Source): Route[] {
       query: copies,
       answers: written,
       async handle({ request, params, query }) {
-        const { dismissal } = findChangeable(backend, request, params.id!)
-        return toWritten(await backend.request({ ...dismissal, copies: query.w ?? null }))
+        const object = (await lostObjects()).get(params.id!)
+        const conflict = findChangeable(backend, request, params.id!)
+        return write(conflict.id, dismissalsOf(object?.conflicts ?? [conflict]), query.w)
       },
     }),
   ]
 }
 
-function shown(conflict: ConflictView, view: ClusterView): Conflict {
-  const { id, kind, name, job, loser, winner, value, restoration } = conflict
+function dismissalsOf(conflicts: readonly ConflictView[]): Step[] {
+  return conflicts.map(({ dismissal }) => dismissal)
+}
+
+function obstacleTo(
+  backend: Source,
+  conflict: ConflictView,
+  object: LostObject | undefined,
+): Obstacle | undefined {
+  if (object !== undefined) return object.obstacle()
+  const step = restorationOf(conflict, backend)
+  return 'code' in step ? step : undefined
+}
+
+function shown(
+  conflict: ConflictView,
+  view: ClusterView,
+  obstacle: Obstacle | undefined,
+): Conflict {
+  const { id, kind, name, job, loser, winner, value } = conflict
   return {
     id,
     kind,
@@ -128,7 +175,8 @@ function shown(conflict: ConflictView, view: ClusterView): Conflict {
     winnerNodeId: winner.member,
     winnerAt: winner.at,
     value,
-    restorable: restoration !== undefined,
+    restorable: obstacle === undefined,
+    ...(obstacle && { obstacle }),
   }
 }
 
@@ -145,24 +193,17 @@ function findChangeable(backend: Source, request: Received, id: string): Conflic
   return conflict
 }
 
-function allowedRestoration(
-  { id, restoration }: ConflictView,
-  request: Received,
-): NonNullable<ConflictView['restoration']> {
-  if (restoration === undefined)
-    throw new RequestProblem(
-      'invalid',
-      `the change of conflict ${id} cannot be restored: make it again`,
-    )
-  if (restoration.type !== 'submit-job') return restoration
-  const checked = check(submittedJobSchema, restoration.spec)
+function notRestorable(id: string, { message }: Obstacle): RequestProblem {
+  return new RequestProblem('invalid', `conflict ${id} cannot be restored: ${message}`)
+}
+
+function allowedRestoration(backend: Source, conflict: ConflictView, request: Received): Step {
+  const step = restorationOf(conflict, backend)
+  if ('code' in step) throw notRestorable(conflict.id, step)
+  if (step.type !== 'submit-job') return step
+  const checked = check(submittedJobSchema, step.spec)
   if (!checked.ok)
     throw new RequestProblem('invalid', 'the job is not valid', { issues: checked.issues })
   requireJobAllowed(callerOf(request), checked.value)
-  if (needsAdmission(checked.value))
-    throw new RequestProblem(
-      'invalid',
-      'the job names a service account or a nodePort: submit it again',
-    )
-  return restoration
+  return step
 }

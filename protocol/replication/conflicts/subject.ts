@@ -2,6 +2,7 @@
 import { fingerprint } from '../../base/hash.ts'
 import { isSameContent, type Value } from '../../base/value.ts'
 import type { ConflictSide, ConflictSubject } from '../../contract/conflict.ts'
+import { objectOfPart } from '../../records/bundle.ts'
 import type { ConflictBody, ConflictWrite } from '../../records/conflict.ts'
 import { belongsToJob } from '../../records/document.ts'
 import { kindOf, kinds } from '../../records/kinds.ts'
@@ -15,6 +16,7 @@ export function subjectOf(key: string): ConflictSubject | undefined {
   const kind = kindOf(key)
   if (kind?.writer !== 'people' || ofAgents.test(key)) return undefined
   const name = kind.idsOf(key)[0]!
+  if (isPart(key, name)) return undefined
   if (kinds.spec.isKindOf(key)) return { kind: 'job', name, job: name }
   if (kinds.count.isKindOf(key)) return { kind: 'count', name, job: name }
   if (kinds.pause.isKindOf(key)) return { kind: 'pause', name, job: name }
@@ -25,6 +27,13 @@ export function subjectOf(key: string): ConflictSubject | undefined {
   if (kinds.quota.isKindOf(key)) return { kind: 'quota', name }
   if (!kinds.document.isKindOf(key)) return undefined
   return { kind: 'document', name, ...(belongsToJob(name) && { job: name }) }
+}
+
+/** A part of a large Kubernetes object means nothing alone. The record that names it is watched. */
+function isPart(key: string, name: string): boolean {
+  if (kinds.document.isKindOf(key)) return name.startsWith('k8s-part:')
+  const isValue = kinds.variable.isKindOf(key) || kinds.secret.isKindOf(key)
+  return isValue && objectOfPart(name) !== undefined
 }
 
 /** These have no effect without the spec of their job. */

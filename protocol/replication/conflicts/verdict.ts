@@ -2,6 +2,7 @@
 import type { Stamp } from '../../base/id.ts'
 import type { Value } from '../../base/value.ts'
 import type { ConflictBody } from '../../records/conflict.ts'
+import { isKeptInConflict } from '../../records/document.ts'
 import { kinds } from '../../records/kinds.ts'
 import type { ReplicaRecord } from '../store/record.ts'
 import type { RecordMap } from '../store/record-map.ts'
@@ -33,8 +34,8 @@ export function verdictOf(
   if (winner === undefined || withinKey === 'replaced') return { fate: withinKey }
   const fate = withinKey === 'unknown' ? 'unknown' : 'lost'
   if (body !== undefined && isSameChange(key, body, winner.body)) return { fate }
-  // A document may hold passwords in clear, and its API derives other records from it.
-  const isKept = body !== undefined && body !== null && !kinds.document.isKindOf(key)
+  const mayBeKept = !kinds.document.isKindOf(key) || isKeptInConflict(kinds.document.idsOf(key)[0])
+  const isKept = body !== undefined && body !== null && mayBeKept
   const conflict = {
     key,
     loser: state.write,

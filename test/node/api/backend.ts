@@ -5,7 +5,7 @@ import type { Duplex } from 'node:stream'
 import type { AgentEvent, Backend } from '../../../node/api/backend.ts'
 import { type Api, type ApiOptions, createApi } from '../../../node/api/server.ts'
 import type { FilesReport } from '../../../node/base/archive/task.ts'
-import { newKeyring } from '../../../node/cluster/identity/keyring.ts'
+import { type Keyring, newKeyring } from '../../../node/cluster/identity/keyring.ts'
 import { Cgroup } from '../../../node/tasks/runtime/cgroup.ts'
 import type { CopyFrom, CopyTo } from '../../../node/tasks/runtime/files.ts'
 import { copyFrom, copyTo } from '../../../node/tasks/runtime/process/files.ts'
@@ -51,7 +51,7 @@ export class TestBackend implements Backend {
   readonly config: Config
   readonly version = '0.1.0'
   readonly directory = tmpdir()
-  readonly sealer = new Sealer(newKeyring())
+  readonly sealer: Sealer
   tokens: readonly string[] | undefined
   /** The only token of a task. */
   readonly taskToken = `task:web.0.00000000:a:${'t'.repeat(32)}`
@@ -61,7 +61,8 @@ export class TestBackend implements Backend {
   readonly #cluster: TestCluster
   readonly #name: string
 
-  constructor(cluster: TestCluster, name: string) {
+  constructor(cluster: TestCluster, name: string, keyring: Keyring = newKeyring()) {
+    this.sealer = new Sealer(keyring)
     this.#cluster = cluster
     this.#name = name
     this.self = memberNamed(name)

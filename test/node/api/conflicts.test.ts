@@ -3,7 +3,10 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { newAccessToken } from '../../../node/api/auth/access-tokens.ts'
 import { seesEvent } from '../../../node/api/auth/visible.ts'
+import { newClusterKey } from '../../../node/cluster/identity/cluster-key.ts'
+import { newKeyring } from '../../../node/cluster/identity/keyring.ts'
 import { conflictRoutes } from '../../../node/features/conflicts/routes.ts'
+import { Sealer } from '../../../node/tasks/secrets/sealer.ts'
 import { limits } from '../../../protocol/base/limits.ts'
 import type { WriteLost } from '../../../protocol/contract/conflict.ts'
 import type { Command } from '../../../protocol/contract/request.ts'
@@ -17,6 +20,9 @@ const conflicts = suite('conflicts')
 const names = ['n1', 'n2', 'n3']
 const write = { copies: null } as const
 const guarded = { copies: null, ifMatch: null } as const
+
+const keyring = newKeyring()
+const sealer = new Sealer(keyring)
 
 type Change = (value: number) => Command
 
@@ -34,7 +40,7 @@ const variable: Change = (value) => ({
 const secret: Change = (value) => ({
   type: 'set-secret',
   name: 'shop/db',
-  sealed: { key: 'k', text: `sealed-${value}` },
+  sealed: sealer.seal('shop/db', `clear-${value}`),
   valueId: String(value),
   mode: 'upsert',
   ...guarded,
@@ -438,21 +444,52 @@ conflicts('a conflict expires after a day', () => {
 })
 
 conflicts('the API lists, restores and dismisses, and never shows a secret', async () => {
-  const scene = race(race(sceneWith(), variable(1), variable(2)), secret(1), secret(2))
-  const routes = conflictRoutes(new TestBackend(scene.cluster, 'n1'))
+  const lost = secret(1)
+  const scene = race(race(sceneWith(), variable(1), variable(2)), lost, secret(2))
+  const routes = conflictRoutes(new TestBackend(scene.cluster, 'n1', keyring))
   const api = await serve(scene.cluster, 'n1', { routes })
   const listed = await api.ask('GET', '/v1/conflicts')
   const [ofSecret, ofVariable] = listed.json.items
-  assert.not.match(listed.text, 'sealed')
+  assert.not.match(listed.text, 'clear-1')
+  assert.not.match(listed.text, lost.sealed.text)
   assert.equal([ofVariable.value, ofVariable.node, ofVariable.winnerNode], ['1', 'n3', 'n1'])
   assert.equal((await api.ask('GET', '/v1/conflicts?job=web')).json.items, [])
   assert.is((await api.ask('POST', `/v1/conflicts/${ofSecret.id}/restore`)).status, 200)
-  assert.is(scene.cluster.view().secret('shop/db')!.sealed.text, 'sealed-1')
+  assert.is(sealer.open('shop/db', scene.cluster.view().secret('shop/db')!.sealed), 'clear-1')
   assert.is((await api.ask('DELETE', `/v1/conflicts/${ofVariable.id}`)).status, 200)
   assert.is((await api.ask('DELETE', `/v1/conflicts/${ofVariable.id}`)).status, 404)
   assert.is(scene.cluster.view().variable('shop/limit')!.value, '2')
   await api.close()
   assert.equal(api.failures, [])
+})
+
+conflicts('a secret is restored under the current key, if a former one opens it', async () => {
+  const { cluster } = race(sceneWith(), secret(1), secret(2))
+  const rotated = { ...keyring, keys: [newClusterKey()] as const }
+  const current = new Sealer(rotated)
+  const rotation = { number: 1, key: current.key, graceUntil: 0, revoked: [] }
+  cluster.apply({ type: 'rotate-key', rotation, isLocking: false, ...write })
+  const restoreWith = async (former: readonly Uint8Array[]) => {
+    const routes = conflictRoutes(new TestBackend(cluster, 'n1', { ...rotated, former }))
+    const api = await serve(cluster, 'n1', { routes })
+    const [{ id, obstacle }] = (await api.ask('GET', '/v1/conflicts')).json.items
+    const { status } = await api.ask('POST', `/v1/conflicts/${id}/restore`)
+    await api.close()
+    return [obstacle?.code, status]
+  }
+  assert.equal(await restoreWith([]), ['key-missing', 422])
+  assert.equal(await restoreWith(keyring.keys), [undefined, 200])
+  assert.is(current.open('shop/db', cluster.view().secret('shop/db')!.sealed), 'clear-1')
+})
+
+conflicts('a restore that the core would refuse is not offered', async () => {
+  const deletion: Command = { type: 'delete-secret', name: 'shop/db', ...guarded }
+  const scene = race(sceneWith(secret(1)), deletion, secret(2))
+  scene.cluster.apply(deletion)
+  const { api, as } = await serveWithTokens(scene)
+  const [{ restorable, obstacle }] = (await as('read')('GET', '/v1/conflicts')).json.items
+  await api.close()
+  assert.equal([restorable, obstacle.code], [false, 'refused'])
 })
 
 conflicts('a token with folders sees only the conflicts in them', () => {
@@ -469,7 +506,7 @@ conflicts('a token with folders sees only the conflicts in them', () => {
 })
 
 async function serveWithTokens({ cluster }: Scene) {
-  const routes = conflictRoutes(new TestBackend(cluster, 'n1'))
+  const routes = conflictRoutes(new TestBackend(cluster, 'n1', keyring))
   const api = await serve(cluster, 'n1', { routes }, 'owner')
   const as = (role: AccessRole, folders: string[] | null = null, hostAccess = false) => {
     const { id, token, digest } = newAccessToken()

@@ -51,6 +51,8 @@ export class Chores {
   readonly #corrections = new Map<JobId, number>()
   readonly #routing: RoutingChores
   #sweptAt = 0
+  /** The keys of the last sweep. A part goes at the second, because a conflict names it only some time after a merge. */
+  #strayParts: ReadonlySet<string> = new Set()
 
   constructor(store: Store) {
     this.#store = store
@@ -93,8 +95,10 @@ export class Chores {
       await this.#store.commit({ documents, isRewording: true })
       await reading.pauseIfDue()
     }
-    for (const deletion of await strayParts(this.#store, stampAt(now - litterAgeMs)))
-      await this.#store.commit(deletion)
+    const strays = await strayParts(this.#store, stampAt(now - litterAgeMs))
+    for (const [key, deletion] of strays)
+      if (this.#strayParts.has(key)) await this.#store.commit(deletion)
+    this.#strayParts = new Set(strays.keys())
   }
 
   #noteEverything(): void {

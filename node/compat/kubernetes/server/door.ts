@@ -1,10 +1,12 @@
 /** The Kubernetes API of one agent: finds who answers a request. */
 
 import type { FastifyReply, FastifyRequest } from 'fastify'
+import type { ConflictView } from '../../../../protocol/contract/conflict.ts'
 import type { Grant } from '../../../../protocol/records/access-token.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import type { Backend } from '../../../api/backend.ts'
+import type { LostObject } from '../../../features/conflicts/restoration.ts'
 import { RequestProblem } from '../../../http/problem.ts'
 import { wantsUpgrade } from '../../../http/upgrade.ts'
 import { declineForwardedWrite } from '../../shared/forwarded-write.ts'
@@ -31,6 +33,7 @@ import { impersonate, requireSameAccount } from './impersonation.ts'
 import { resourceAt } from './kinds.ts'
 import { list } from './list.ts'
 import { Listings } from './listings.ts'
+import { findLostObjects } from './lost-objects.ts'
 import { answerCadvisor, cadvisorPath } from './node-metrics.ts'
 import { proxy } from './proxied.ts'
 import { reviewAction } from './review.ts'
@@ -94,6 +97,12 @@ export class Door {
     } catch (error) {
       throw error instanceof StatusError ? new RequestProblem('forbidden', error.message) : error
     }
+  }
+
+  /** This is for the agent's own routes of conflicts. */
+  async lostObjects(conflicts: readonly ConflictView[]): Promise<Map<string, LostObject>> {
+    await this.#store.catchUp()
+    return findLostObjects(this.#store, conflicts)
   }
 
   /** This is for the agent's own `/metrics`. */

@@ -80,7 +80,8 @@ export function change(
   return save(call, wanted, projection)
 }
 
-function save(call: Call, wanted: Change, projection?: Projection): Promise<KubeObject> {
+/** Creates or changes an object. */
+export function save(call: Call, wanted: Change, projection?: Projection): Promise<KubeObject> {
   const { resource, store } = call
   if (resource.write === undefined)
     throw notAllowed(`${resource.plural} are computed from the jobs, and cannot be written`)

@@ -10,7 +10,7 @@ import { SortedKeys } from '../../../../protocol/base/sorted-keys.ts'
 import type { DocumentChange } from '../../../../protocol/contract/request.ts'
 import type { ClusterView, DocumentView } from '../../../../protocol/contract/view.ts'
 import { TermIndex } from '../../../../protocol/placement/state/job-index.ts'
-import { belongsToJob } from '../../../../protocol/records/document.ts'
+import { belongsToJob, type DocumentBody } from '../../../../protocol/records/document.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import type { Backend } from '../../../api/backend.ts'
 import { anyNumber, having, many, mapOf, maybe, unlimitedText } from '../../../base/json/shapes.ts'
@@ -78,6 +78,8 @@ export interface Stored {
   /** Throws 500 if no key of this agent opens it. */
   content(): Content
 }
+
+export type Unreadable = 'incomplete' | 'damaged' | { readonly missingKey: string }
 
 /** Sealing makes 4 characters of 3, so a part stays below the 61,440 of a document. */
 const partLength = 45_000
@@ -213,6 +215,18 @@ export class Documents {
     return view.documents(partPrefix).filter(({ name }) => !used.has(name))
   }
 
+  /** Returns the content of a version that is no longer stored, such as one that has lost a merge. */
+  open(view: ClusterView, name: string, body: DocumentBody): Content | Unreadable {
+    const parts = partsNamedBy(body.text)
+    const pieces =
+      parts.length === 0 ? [{ name, body }] : parts.flatMap((part) => recordOf(view, part) ?? [])
+    if (pieces.length < parts.length) return 'incomplete'
+    const text = this.#textOf(pieces)
+    if (text === undefined)
+      return { missingKey: pieces.find((each) => this.#textOf([each]) === undefined)!.body.key! }
+    return (unpack(text, contentSchema) as Content | undefined) ?? 'damaged'
+  }
+
   /** Returns the changes that put `content` in the place of `held`. With null they delete it. */
   changes(name: string, content: Content | null, held: Stored | undefined): DocumentChange[] {
     const known = this.#all.get(name)
@@ -290,7 +304,7 @@ export class Documents {
   }
 
   /** Returns undefined if no key of this agent opens it. */
-  #textOf(pieces: readonly DocumentView[]): string | undefined {
+  #textOf(pieces: readonly Pick<DocumentView, 'name' | 'body'>[]): string | undefined {
     const texts = pieces.map(({ name, body: { key, text } }) =>
       key === undefined ? text : this.#sealer.open(sealedAs(name), { key, text }),
     )

@@ -6,10 +6,10 @@
 
 import type { Stamp } from '../../../../protocol/base/id.ts'
 import type { Command, DocumentChange, Step } from '../../../../protocol/contract/request.ts'
-import { bundleOfLongPart, longPartsOf } from '../../../../protocol/records/bundle.ts'
+import { bundleOfLongPart, isOfObject, longPartsOf } from '../../../../protocol/records/bundle.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import { type Changes, commandOf } from '../../shared/commit.ts'
-import { isPart } from './documents.ts'
+import { isPart, partsNamedBy } from './documents.ts'
 import type { State } from './state.ts'
 import type { Store } from './store.ts'
 import type { Plan } from './submit.ts'
@@ -18,8 +18,8 @@ import type { Plan } from './submit.ts'
 const documentsPerCommand = 4
 const stepsPerCommand = 10
 
-/** A user may give any name to a native variable or secret. */
-const ofObject = /\.(configmap|secret)$/
+/** The newest conflicts keep this many parts of the objects that lost, which is up to 64 MiB. */
+const lostPartsMax = 1100
 
 export interface Phases {
   /** These write the new parts. */
@@ -98,15 +98,15 @@ export function secretValue({ view, backend }: State, name: string): string | nu
 }
 
 /**
- * Returns the deletions of the parts that were written before `until` and belong to no object.
+ * Returns by their keys the deletions of the parts from before `until` that belong to no object or conflict.
  *
  * Another agent may have a part without the record that names it, so only the author can tell. An author on the
  * minority side cannot tell either, because the others may have completed its quorum write.
  */
-export async function strayParts(store: Store, until: Stamp): Promise<Plan[]> {
+export async function strayParts(store: Store, until: Stamp): Promise<Map<string, Plan>> {
   const { view, backend, documents } = store.state()
   const reading = store.reading()
-  if (view.minority() !== undefined) return []
+  if (view.minority() !== undefined) return new Map()
   const isOurs = (key: string): boolean => {
     const record = view.record(key)
     if (record === undefined || record.stamp >= until) return false
@@ -114,7 +114,7 @@ export async function strayParts(store: Store, until: Stamp): Promise<Plan[]> {
   }
   const isStray = (name: string, key: string, read: (of: string) => string | null | undefined) => {
     const bundle = bundleOfLongPart(name)
-    if (bundle === undefined || !ofObject.test(bundle) || !isOurs(key)) return false
+    if (bundle === undefined || !isOfObject(bundle) || !isOurs(key)) return false
     const head = read(bundle)
     return head !== null && !longPartsOf(bundle, head).includes(name)
   }
@@ -124,10 +124,15 @@ export async function strayParts(store: Store, until: Stamp): Promise<Plan[]> {
   const secrets = await reading.filter(view.secrets(), ({ name }, state) =>
     isStray(name, kinds.secret.key(name), (of) => secretValue(state, of)),
   )
-  const parts = documents.unusedParts(view).filter(({ name }) => isOurs(kinds.document.key(name)))
-  return [
-    ...parts.map(({ name }) => ({ documents: [{ name, body: null }] })),
-    ...variables.map(({ name }) => ({ steps: [deleteVariable(name)] })),
-    ...secrets.map(({ name }) => ({ steps: [deleteSecret(name)] })),
-  ]
+  const ofConflicts = view.conflicts().flatMap(({ document }) => partsNamedBy(document?.text ?? ''))
+  const kept = new Set(ofConflicts.slice(0, lostPartsMax))
+  const deletions = new Map<string, Plan>()
+  for (const { name } of documents.unusedParts(view))
+    if (!kept.has(name) && isOurs(kinds.document.key(name)))
+      deletions.set(kinds.document.key(name), { documents: [{ name, body: null }] })
+  for (const { name } of variables)
+    deletions.set(kinds.variable.key(name), { steps: [deleteVariable(name)] })
+  for (const { name } of secrets)
+    deletions.set(kinds.secret.key(name), { steps: [deleteSecret(name)] })
+  return deletions
 }

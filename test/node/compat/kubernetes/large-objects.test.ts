@@ -134,7 +134,11 @@ test('a write that breaks off leaves the old object, and only its author deletes
 
     cluster.start('n2')
     cluster.agents.network.advance(11 * 60_000)
-    await new Chores(new Store(new TestBackend(cluster, 'n2'), [])).run()
+    const other = new Chores(new Store(new TestBackend(cluster, 'n2'), []))
+    await other.run()
+    await world.tend()
+    cluster.agents.network.advance(11 * 60_000)
+    await other.run()
     cluster.settle()
     assert.is(recordCount(world), withStrays)
 
