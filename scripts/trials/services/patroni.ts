@@ -106,6 +106,10 @@ function service(name: string, selector?: object): object {
   return { apiVersion: 'v1', kind: 'Service', metadata: { name, labels }, spec }
 }
 
+function isReady({ status }: Shown): boolean {
+  return status.conditions.some((each: Shown) => each.type === 'Ready' && each.status === 'True')
+}
+
 class Patronis {
   readonly #bed: ServicesBed
   readonly #postgres = fromConda('postgresql', '17.6')
@@ -137,7 +141,8 @@ class Patronis {
     let primary: Shown
     const sql = "select current_setting('cluster_name'), pg_is_in_recovery(), inet_server_addr()"
     const isFollowed = async (): Promise<unknown> => {
-      const [pod, ...others] = await this.#bed.pods('role=primary')
+      // The old primary keeps its label while its node is unreachable.
+      const [pod, ...others] = (await this.#bed.pods('role=primary')).filter(isReady)
       if (pod === undefined || others.length > 0 || !isWanted(pod)) return 'no new primary'
       primary = pod
       const asked = machines.flatMap((i) => services.map((name) => this.query(i, name, sql)))

@@ -14,6 +14,8 @@ import { storedClaim } from '../store/claims.ts'
 import { type Instance, patienceMs } from '../store/instances.ts'
 import type { State } from '../store/state.ts'
 
+const nodeNotReady = { reason: 'NodeNotReady', message: 'the node of the pod is unreachable' }
+
 export function podStatus(state: State, instance: Instance, spec: Fields): Fields {
   const { allocation, job, slot } = instance
   const [created, qosClass] = [timeOf(instance.created), qosOf(spec)]
@@ -34,6 +36,7 @@ export function podStatus(state: State, instance: Instance, spec: Fields): Field
   const [initial, main] = [statusesOf(spec.initContainers), statusesOf(spec.containers)]
   const since = body.runningSince === null ? created : timeAt(body.runningSince)
   const isReady = body.healthy && allocation.state === 'running'
+  const whyNot = allocation.state === 'lost' ? nodeNotReady : {}
   return {
     ...{ phase: phaseOf(instance, allocation), qosClass, startTime: created },
     ...{ hostIP, hostIPs: [{ ip: hostIP }], podIP, podIPs: [{ ip: podIP }] },
@@ -44,7 +47,7 @@ export function podStatus(state: State, instance: Instance, spec: Fields): Field
         initial.every(({ ready, started }) => ready || started),
         created,
       ),
-      ...['Ready', 'ContainersReady'].map((type) => condition(type, isReady, since)),
+      ...['Ready', 'ContainersReady'].map((type) => condition(type, isReady, since, whyNot)),
       condition('PodScheduled', true, created),
     ],
     ...(initial.length > 0 && { initContainerStatuses: initial }),

@@ -97,12 +97,13 @@ export function nodeNameOf(state: State, member: string): string {
   return state.node(member)?.name ?? member
 }
 
-export function isTerminating({ allocation, owner, note }: Instance): boolean {
+export function isTerminating({ allocation, owner, note, isGivenUp }: Instance): boolean {
   if (owner?.object.kind === 'Pod') return false
   const isDeleted = note?.object.metadata.deletionTimestamp !== undefined
   return (
     owner === undefined ||
     isDeleted ||
+    isGivenUp === true ||
     (allocation?.state === 'stopping' && !endsByItself(allocation.body))
   )
 }
@@ -164,7 +165,9 @@ function write(state: State, object: KubeObject, held: HeldPod | undefined): Pla
   const message = 'Forbidden: this pod is an instance of a job. Change its workload instead'
   if (!isEqual(object.spec.containers, held.object.spec.containers))
     throw invalid(pods, object.metadata.name, [{ path: 'spec', message }])
-  const note = noteOn(state, held, object.metadata)
+  // A pod that was given up goes on if its node returns, so only a client's deletion is stored.
+  const deletionTimestamp = held.instance.note?.object.metadata.deletionTimestamp
+  const note = noteOn(state, held, { ...object.metadata, deletionTimestamp })
   const { labels = {} } = object.metadata
   if (isEqual(labels, held.object.metadata.labels)) return { documents: note }
   const { documents, warnings } = routePod(state, held.instance, labels)
@@ -217,7 +220,9 @@ function remove(state: State, held: HeldPod, { isForced }: Deletion): Plan {
     allocation !== undefined &&
     (isForced || isOver(held.instance) || owner.job.spec.type === 'batch')
   const metadata = { ...held.object.metadata, deletionTimestamp: timeAt(state.now) }
-  return { documents: noteOn(state, held, metadata, isHidden), after }
+  // It runs until its node has returned and is told to stop it (server/returned-pods.ts).
+  const unrouted = allocation?.state === 'lost' ? routePod(state, held.instance, {}).documents : []
+  return { documents: [...noteOn(state, held, metadata, isHidden), ...unrouted], after }
 }
 
 function statusesIn({ containerStatuses = [] }: Fields): Fields[] {

@@ -29,6 +29,7 @@ import { parseKey, possibleStems } from '../store/stems.ts'
 import type { Store } from '../store/store.ts'
 import { terms } from '../store/terms.ts'
 import { find } from './read.ts'
+import { ReturnedPods } from './returned-pods.ts'
 import { RoutingChores, strayRouting } from './routing-chores.ts'
 
 /** Agents of two releases may not agree on what is right. Then each gives up, until somebody writes again. */
@@ -50,6 +51,7 @@ export class Chores {
   /** How often each job was corrected since a document that concerns it was written. */
   readonly #corrections = new Map<JobId, number>()
   readonly #routing: RoutingChores
+  readonly #returned: ReturnedPods
   #sweptAt = 0
   /** The keys of the last sweep. A part goes at the second, because a conflict names it only some time after a merge. */
   #strayParts: ReadonlySet<string> = new Set()
@@ -57,6 +59,7 @@ export class Chores {
   constructor(store: Store) {
     this.#store = store
     this.#routing = new RoutingChores(store)
+    this.#returned = new ReturnedPods(store)
   }
 
   close(): void {
@@ -76,6 +79,7 @@ export class Chores {
     if (changes === undefined) this.#noteEverything()
     else await this.#note(changes, reading)
     await this.#routing.run(reading)
+    await this.#returned.run(reading)
     for (const name of [...this.#dueNamespaces]) {
       if (this.#dueNamespaces.delete(name)) await this.#tendNamespace(name)
       await reading.pauseIfDue()
@@ -105,6 +109,7 @@ export class Chores {
     const state = this.#store.state()
     this.#corrections.clear()
     this.#routing.noteEverything(state)
+    for (const { id } of state.view.nodeBriefs()) this.#returned.noteMember(id)
     for (const key of state.documents.keysOf('namespaces'))
       this.#dueNamespaces.add(parseKey(key).name)
     for (const id of state.view.jobIds()) this.#dueJobs.add(id)
@@ -113,6 +118,7 @@ export class Chores {
 
   async #note({ keys, jobs, members }: Changes, reading: Reading<State>): Promise<void> {
     if (keys.size + members.size === 0) return
+    for (const member of members) this.#returned.noteMember(member)
     await reading.forEach(keys, (key, state) => {
       if (kinds.document.isKindOf(key)) this.#noteDocument(state, kinds.document.idsOf(key)[0])
       const [id] = [kinds.spec, kinds.count].find((kind) => kind.isKindOf(key))?.idsOf(key) ?? []

@@ -4,7 +4,13 @@
  */
 
 import { hex32 } from '../../../../protocol/base/hash.ts'
-import { type AllocationId, type JobId, type Stamp, stampAt } from '../../../../protocol/base/id.ts'
+import {
+  type AllocationId,
+  type JobId,
+  type MemberId,
+  type Stamp,
+  stampAt,
+} from '../../../../protocol/base/id.ts'
 import type { AllocationView } from '../../../../protocol/contract/view.ts'
 import { isEnded, isProven } from '../../../../protocol/records/allocation.ts'
 import { hasOnlyRuns, type JobSpec } from '../../../../protocol/records/job/job.ts'
@@ -32,6 +38,8 @@ export interface Instance extends Named {
   readonly allocation: AllocationView | undefined
   /** Why the pod of a DaemonSet waits for its node. */
   readonly reason?: string
+  /** Its node is unreachable, and the job no longer counts on it. */
+  readonly isGivenUp?: boolean
   readonly note: Content | undefined
   readonly created: Stamp
   /** When a client last wrote it, and when anything about it last changed. */
@@ -52,7 +60,7 @@ export function podStems(state: State, scope: Scope): Stems[] {
 export function instancesAt(state: State, stem: Named): Instance[] {
   const runs = runsAt(state, stem).filter(({ isHidden }) => !isHidden)
   const owners = [...workloadsAt(state, stem, (spec) => mayHavePods(state, spec)), ...runs]
-  return [...owners.flatMap((owner) => instancesOf(state, owner)), ...orphansAt(state, stem)]
+  return [...owners.flatMap((owner) => podsOf(state, owner)), ...orphansAt(state, stem)]
 }
 
 /** Returns undefined if the allocation is not shown as a pod. */
@@ -70,6 +78,44 @@ function mayHavePods(state: State, { id }: JobSpec): boolean {
   return isWanted || allocationsOf(state, id).length > 0
 }
 
+/**
+ * Adds the pods on unreachable nodes. They may still run, so clients must be able to relabel or delete them. Such a pod
+ * keeps its name from a slot that waits, but not from its replacement.
+ */
+function podsOf(state: State, owner: Workload): Instance[] {
+  const counted = instancesOf(state, owner)
+  const unreachable = unreachableOf(state, owner)
+  if (unreachable.length === 0) return counted
+  const placed = counted.filter(({ allocation }) => allocation !== undefined)
+  return distinct([...placed, ...unreachable, ...counted])
+}
+
+function unreachableOf(state: State, owner: Workload): Instance[] {
+  const { id, spec, count } = owner.job
+  const all = allocationsOf(state, id)
+  const lost = all.filter((each) => each.state === 'lost' && mayReturn(state, each.member))
+  if (lost.length === 0) return []
+  const born = bornOf(state, id)
+  const bySlot = Map.groupBy(all, ({ body }) => body.slot)
+  return lost.flatMap((allocation) => {
+    const { slot, createdStamp, state: lastState } = allocation.body
+    const pod = createdStamp > born ? instanceOf(state, owner, allocation) : undefined
+    if (pod === undefined || pod.note?.isHidden) return []
+    const next = bySlot.get(slot)!.find(({ body }) => body.createdStamp > createdStamp)
+    if (next !== undefined && nameOf(pod.job, next.body).name === pod.name) return []
+    const isSurplus = spec.type !== 'system' && slot >= count
+    return [{ ...pod, isGivenUp: next !== undefined || isSurplus || lastState === 'stopping' }]
+  })
+}
+
+function mayReturn(state: State, member: MemberId): boolean {
+  return state.once(`may return ${member}`, () => {
+    const node = state.view.node(member)
+    return node?.state === 'down' && !node.isRevoked
+  })
+}
+
+/** Returns the pods that count for the status of the workload. Those on unreachable nodes do not. */
 export function instancesOf(state: State, owner: Workload): Instance[] {
   return state.once(`instances of ${owner.job.id}`, () => {
     if (hasOnlyRuns(owner.job.spec)) return []

@@ -1,0 +1,119 @@
+/** A pod on an unreachable node stays listed, so that clients can relabel or delete it before the node returns. */
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import type { Fields } from '../../../../node/compat/kubernetes/objects/object.ts'
+import { memberNamed } from '../../api/cluster.ts'
+import { askOf } from '../../api/fixture.ts'
+import { service, World, workload } from './world.ts'
+
+const test = suite('pods on unreachable nodes')
+const shop = '/api/v1/namespaces/shop'
+
+async function podsOf(world: World): Promise<Fields[]> {
+  return (await world.ask('GET', `${shop}/pods`)).json.items
+}
+
+async function relabel(world: World, name: string, labels: object): Promise<number> {
+  const type = { 'content-type': 'application/merge-patch+json' }
+  const body = { metadata: { labels } }
+  return (await askOf(world.url, 'PATCH', `${shop}/pods/${name}`, body, type)).status
+}
+
+function routedAt(world: World, node: string, name: string): string[] {
+  const { endpoints } = world.cluster.view(node).service(`shop/${name}`)!
+  return endpoints.map(({ member }) => member.slice(-2))
+}
+
+/** The workload has a pod on n1 and one on n2, which has the label `role=primary`. Then n2 is cut off. */
+function withLostPrimary(kind: string, run: (world: World, pod: Fields) => Promise<void>) {
+  return World.run(async (world) => {
+    const { cluster } = world
+    cluster.start('n2')
+    cluster.changeNode('n2', { runtimes: ['process', 'docker'] })
+    await world.put('shop', workload(kind, 'db', { app: 'db' }, 2))
+    await world.put('shop', service('primary', { role: 'primary' }))
+    await world.put('shop', service('all', { app: 'db' }))
+    await world.tend()
+    const pod = (await podsOf(world)).find(({ spec }) => spec.nodeName === 'n2')!
+    await relabel(world, pod.metadata.name, { role: 'primary' })
+    await world.tend()
+    assert.equal(routedAt(world, 'n1', 'primary'), ['n2'])
+    cluster.agents.network.partition([memberNamed('n1')], [memberNamed('n2')])
+    cluster.until(() => cluster.view().memberState(memberNamed('n2')) === 'down', 'n2 is down')
+    await run(world, pod)
+  })
+}
+
+async function heal(world: World): Promise<void> {
+  const { cluster } = world
+  cluster.agents.network.healAll()
+  const isBack = () => cluster.view().memberState(memberNamed('n2')) === 'alive'
+  cluster.until(() => isBack() && cluster.agents.areEqual(), 'n2 is back')
+  await world.tend()
+}
+
+test('a pod of a StatefulSet is not ready, and keeps the labels that it gets meanwhile', () =>
+  withLostPrimary('StatefulSet', async (world, { metadata: { name, uid } }) => {
+    world.cluster.agents.advance(60_000)
+    const { json: lost } = await world.ask('GET', `${shop}/pods/${name}`)
+    const { status, reason } = lost.status.conditions.find(({ type }: Fields) => type === 'Ready')
+    assert.equal(
+      [lost.metadata.uid, lost.metadata.deletionTimestamp, lost.status.phase, status, reason],
+      [uid, undefined, 'Running', 'False', 'NodeNotReady'],
+    )
+    const other = (await podsOf(world)).find(({ metadata }) => metadata.name !== name)!
+    assert.is(await relabel(world, name, { role: 'replica' }), 200)
+    assert.is(await relabel(world, other.metadata.name, { role: 'primary' }), 200)
+    await heal(world)
+    for (const node of ['n1', 'n2']) assert.equal(routedAt(world, node, 'primary'), ['n1'])
+    assert.equal(routedAt(world, 'n1', 'all').sort(), ['n1', 'n2'])
+    const { metadata } = (await world.ask('GET', `${shop}/pods/${name}`)).json
+    assert.equal([metadata.uid, metadata.labels.role], [uid, 'replica'])
+  }))
+
+test('a replaced pod is terminating, and can leave a Service that selects its template', () =>
+  withLostPrimary('Deployment', async (world, { metadata: { name } }) => {
+    const { cluster } = world
+    cluster.until(() => cluster.running('shop/db').length === 2, 'the pod is replaced', 1000)
+    const ending = (await podsOf(world)).filter(({ metadata }) => metadata.deletionTimestamp)
+    assert.equal(
+      ending.map(({ metadata }) => metadata.name),
+      [name],
+    )
+    const path = '/apis/apps/v1/namespaces/shop/deployments/db'
+    assert.is((await world.ask('GET', path)).json.status.replicas, 2)
+    assert.is(await relabel(world, name, { role: null, app: 'debug' }), 200)
+    await heal(world)
+    const { metadata } = (await world.ask('GET', `${shop}/pods/${name}`)).json
+    assert.equal([metadata.labels.app, metadata.deletionTimestamp], ['debug', undefined])
+    assert.equal(routedAt(world, 'n1', 'primary'), [])
+    assert.equal(routedAt(world, 'n1', 'all'), ['n1'])
+  }))
+
+test('a watch sees the pod change, and not go', () =>
+  withLostPrimary('StatefulSet', async (world, { metadata: { name } }) => {
+    const { json: listed } = await world.ask('GET', `${shop}/pods?labelSelector=role%3Dprimary`)
+    const query = `labelSelector=role%3Dprimary&resourceVersion=${listed.metadata.resourceVersion}`
+    const events = world.watch(`${shop}/pods?${query}`, 1)
+    await heal(world)
+    assert.equal(await events, [`MODIFIED ${name}`])
+  }))
+
+test('a deleted pod gets no traffic when its node returns, and is stopped', () =>
+  withLostPrimary('StatefulSet', async (world, { metadata: { name, uid } }) => {
+    const { cluster } = world
+    const [lost] = cluster.view().allocations({ member: memberNamed('n2') })
+    assert.is((await world.ask('DELETE', `${shop}/pods/${name}`)).status, 200)
+    assert.not((await podsOf(world)).some(({ metadata }) => metadata.uid === uid))
+    await world.tend()
+    cluster.agents.network.healAll()
+    const stateOf = () => cluster.view().allocation(lost!.body.id)?.state
+    cluster.until(() => stateOf() === 'running', 'n2 is back')
+    assert.equal([routedAt(world, 'n1', 'primary'), routedAt(world, 'n1', 'all')], [[], ['n1']])
+    await heal(world)
+    assert.is.not(stateOf(), 'running')
+    const { metadata, status } = (await world.ask('GET', `${shop}/pods/${name}`)).json
+    assert.equal([metadata.uid === uid, status.phase], [false, 'Running'])
+  }))
+
+test.run()
