@@ -2,6 +2,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs'
 import { program } from './checkout.ts'
+import { markedPath } from './names-processes.ts'
 import { killGroup, processesWithin, taskProcesses } from './task-processes.ts'
 
 export interface AgentInit {
@@ -19,6 +20,8 @@ export interface AgentInit {
   /** `scripts/starling` of another checkout. @default that of this one */
   readonly program?: string | undefined
 }
+
+const namesFlag = /^--(names|service-discovery)\b/
 
 export class LocalAgent {
   readonly name: string
@@ -64,7 +67,9 @@ export class LocalAgent {
       ...flags,
     ]
     // An agent of root would change the network of this machine.
-    const env = { STARLING_NAMES: 'off', ...process.env, ...this.#init.env }
+    const env: NodeJS.ProcessEnv = { STARLING_NAMES: 'off', ...process.env, ...this.#init.env }
+    const mayServeNames = env.STARLING_NAMES !== 'off' || args.some((each) => namesFlag.test(each))
+    if (mayServeNames || env.STARLING_SERVICE_DISCOVERY) env.PATH = markedPath(env.PATH ?? '', data)
     this.child = spawn(first!, args, { stdio: ['ignore', log, log], env })
     closeSync(log)
   }

@@ -9,7 +9,9 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { LocalAgent } from './agent.ts'
 import { program } from './checkout.ts'
+import { endNamesProcesses, namesProcesses } from './names-processes.ts'
 import { freePorts } from './ports.ts'
+import { killGroup } from './task-processes.ts'
 
 export type { LocalAgent } from './agent.ts'
 
@@ -127,6 +129,11 @@ export class LocalCluster {
   async stop(): Promise<void> {
     await Promise.all(this.agents.map((agent) => agent.terminate()))
     for (const agent of this.agents) agent.killTasks()
+    const left = () => this.agents.flatMap(({ data }) => namesProcesses(data))
+    for (const { data } of this.agents) endNamesProcesses(data)
+    await until(() => left().length === 0, 'the names processes end', 10_000).catch(() => {
+      for (const pid of left()) killGroup(pid)
+    })
     this.#remove()
   }
 
@@ -134,6 +141,7 @@ export class LocalCluster {
   endAtOnce(): void {
     for (const agent of this.agents) agent.child?.kill('SIGKILL')
     for (const agent of this.agents) agent.killTasks()
+    for (const { data } of this.agents) endNamesProcesses(data)
     this.#remove()
   }
 

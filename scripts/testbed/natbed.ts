@@ -40,7 +40,8 @@ export class NatBed {
     process.env.STARLING_DISCOVER ??= 'off'
     this.#run('up')
     process.once('exit', this.down)
-    for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1))
+    for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
+      process.once(signal, () => process.exit(1))
   }
 
   /** The words that run a command on the host. */

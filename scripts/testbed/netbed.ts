@@ -15,7 +15,8 @@ export class NetBed {
   constructor(hosts: number) {
     netbed('up', String(hosts), this.#name)
     process.once('exit', this.down)
-    for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1))
+    for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
+      process.once(signal, () => process.exit(1))
   }
 
   /** For a cluster with agent i on host i + 1. */
