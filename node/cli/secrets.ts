@@ -9,6 +9,7 @@ import { readInputUpTo, TooLarge } from '../base/decode-text.ts'
 import { httpLimits } from '../base/limits.ts'
 import type { Client } from '../client/client.ts'
 import { CommandFailure } from '../client/failure.ts'
+import { withoutParts } from '../client/object-parts.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from './command.ts'
 import { readFolder, secretPath } from './names.ts'
 import { type QuorumOptions, quorumOption, quorumQuery, refuseQuorum } from './quorum.ts'
@@ -62,7 +63,7 @@ async function show(client: Client, folder: string | undefined, options: SecretO
   const query = { folder: folder === undefined ? undefined : readFolder(folder) }
   const items = await client.list<Secret>('/v1/secrets', query)
   if (options.json) printJson({ items })
-  else print(showSecrets(items, folder))
+  else print(showSecrets(withoutParts(items), folder))
 }
 
 async function set(client: Client, name: string, options: SecretOptions): Promise<void> {

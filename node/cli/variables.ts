@@ -3,6 +3,7 @@ import { Argument, type Command } from 'commander'
 import type { Written } from '../api/shapes.ts'
 import type { Ask, Client } from '../client/client.ts'
 import { CommandFailure } from '../client/failure.ts'
+import { shownValue, withoutParts } from '../client/object-parts.ts'
 import type { Variable } from '../features/variables/routes.ts'
 import { type CommonOptions, clientOf, print, printJson, reading } from './command.ts'
 import { readFolder, variablePath } from './names.ts'
@@ -46,8 +47,9 @@ async function show(client: Client, [folder, ...others]: readonly string[], opti
   const query = { folder: folder === undefined ? undefined : readFolder(folder) }
   const items = await client.list<Variable>('/v1/variables', query)
   if (options.json) return printJson({ items })
-  if (items.length === 0) return print(`no variables${folder ? ` in ${folder}` : ''}\n`)
-  const rows = items.map(({ name, value, at, node }) => [
+  const shown = withoutParts(items).map((each) => ({ ...each, value: shownValue(each) }))
+  if (shown.length === 0) return print(`no variables${folder ? ` in ${folder}` : ''}\n`)
+  const rows = shown.map(({ name, value, at, node }) => [
     name,
     value.length > 60 || value.includes('\n') ? `${value.split('\n')[0]!.slice(0, 60)}…` : value,
     clockTime(at),

@@ -7,6 +7,7 @@ import type { StoppedJob } from '../../api/past-jobs.ts'
 import type { Secret } from '../../api/secrets.ts'
 import type { Service } from '../../api/services.ts'
 import type { Volume } from '../../api/volumes.ts'
+import { withoutParts } from '../../client/object-parts.ts'
 import { pathOf } from '../../client/requests.ts'
 import type { ShownRoute } from '../../features/ingress/routes.ts'
 import type { Variable } from '../../features/variables/routes.ts'
@@ -54,8 +55,12 @@ export async function readMore(): Promise<Thing[]> {
       link: linkTo('services', name),
     })),
     ...routesAndCertificates(routes),
-    ...secrets.map(({ name }) => ({ kind: 'Secret', name, link: linkTo('secrets') })),
-    ...variables.map(({ name }) => ({ kind: 'Variable', name, link: linkTo('secrets') })),
+    ...withoutParts(secrets).map(({ name }) => ({ kind: 'Secret', name, link: linkTo('secrets') })),
+    ...withoutParts(variables).map(({ name }) => ({
+      kind: 'Variable',
+      name,
+      link: linkTo('secrets'),
+    })),
     ...volumes.map(({ id, job, slot, name, node }) => ({
       kind: 'Volume',
       name: id,

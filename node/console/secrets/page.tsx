@@ -2,6 +2,7 @@
 
 import { useState } from 'preact/hooks'
 import type { DeletedSecret, Secret } from '../../api/secrets.ts'
+import { withoutParts } from '../../client/object-parts.ts'
 import { pathOf } from '../../client/requests.ts'
 import { counted } from '../../client/units.ts'
 import { linkTo } from '../data/address.ts'
@@ -17,7 +18,9 @@ import { SecretForm } from './secret-form.tsx'
 import { Variables } from './variables.tsx'
 import './secrets.css'
 
-const secrets = live(() => list<Secret>('/v1/secrets'), { on: ['secret-changed', 'job-changed'] })
+const secrets = live(() => list<Secret>('/v1/secrets').then(withoutParts), {
+  on: ['secret-changed', 'job-changed'],
+})
 
 export function SecretsPage() {
   const known = useLive(secrets)

@@ -1,6 +1,7 @@
 /** The variables: texts that jobs name and everybody may read. A new value replaces the old one. */
 
 import { useState } from 'preact/hooks'
+import { shownValue, withoutParts } from '../../client/object-parts.ts'
 import { counted } from '../../client/units.ts'
 import type { Variable } from '../../features/variables/routes.ts'
 import { may } from '../data/caller.ts'
@@ -10,7 +11,7 @@ import { Action } from '../parts/action.tsx'
 import { Section } from '../parts/section.tsx'
 import { TextField } from '../parts/text-field.tsx'
 
-const variables = live(() => list<Variable>('/v1/variables'), {
+const variables = live(() => list<Variable>('/v1/variables').then(withoutParts), {
   on: ['variable-changed', 'job-changed'],
 })
 
@@ -34,7 +35,7 @@ export function Variables() {
                     {jobs.length === 0 ? 'no job uses it' : counted(jobs.length, 'user')}
                   </small>
                 </td>
-                <td class="wide">{value}</td>
+                <td class="wide">{shownValue({ name, value })}</td>
                 <td class="r">
                   <Action
                     look="btn small"
