@@ -43,6 +43,9 @@ export function parseProblem(text: string): ProblemBody | undefined {
   try {
     const body: unknown = JSON.parse(text)
     const isProblem = typeof body === 'object' && body !== null && 'status' in body
+    // The Kubernetes API refuses with a Status.
+    if (isProblem && body.status === 'Failure' && 'message' in body)
+      return { detail: String(body.message) }
     return isProblem ? (body as ProblemBody) : undefined
   } catch {
     return undefined

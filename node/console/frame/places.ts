@@ -82,6 +82,11 @@ export const places: readonly Place[] = [
     load: async () => (await import('./small-pages.ts')).FrameworksPage,
   },
   {
+    page: 'resources',
+    word: 'Custom resources',
+    load: async () => (await import('./small-pages.ts')).ResourcesPage,
+  },
+  {
     page: 'volumes',
     word: 'Volumes',
     load: async () => (await import('./small-pages.ts')).VolumesPage,

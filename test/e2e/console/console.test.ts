@@ -6,6 +6,7 @@ import './job.ts'
 import './packages.ts'
 import './simulations.ts'
 import './access.ts'
+import './resources.ts'
 // One of its tests ends an agent.
 import './nodes.ts'
 import './silence.ts'

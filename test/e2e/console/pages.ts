@@ -36,6 +36,7 @@ const openings: readonly [string, RegExp][] = [
   ['network', /The mesh is off/],
   ['schedules', /Nothing runs by itself/],
   ['frameworks', /No Mesos framework/],
+  ['resources', /There is no custom resource/],
   ['volumes', /There is no volume/],
   ['artifacts', /No node stores any artifact/],
   ['secrets', /There is no secret/],
