@@ -19,6 +19,7 @@ import {
 } from './features.ts'
 import { drawFocus } from './focus.ts'
 import { drawMesh, hasMesh } from './mesh.ts'
+import { drawRouting } from './routing.ts'
 
 export interface MixedLimits {
   readonly membersMin: number
@@ -101,6 +102,7 @@ export function drawMixedScenario(seed: number, limits = usualMembers): SeededSc
       ...(limits.isAboutMesh
         ? []
         : [...drawFullState(seed), ...drawHolds(seed, members), ...drawSharing(seed, members)]),
+      ...drawRouting(seed),
     ],
     faults: [
       ...drawFaults(random, isLong),

@@ -85,6 +85,7 @@ const promised: { readonly [name: string]: string } = {
   S6: 'invalid messages change nothing',
   S9: 'a change never takes a job below its minHealthy',
   quotas: 'no instance takes a folder beyond its limit',
+  routing: 'each service leads to exactly its instances',
   blast: 'a bad release is stopped after two machines',
   S11: 'no volume loses data silently',
   Mesos: 'no update of a task is lost or invented, and no task starts twice',

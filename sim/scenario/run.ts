@@ -16,6 +16,7 @@ import { lostWrites } from '../checker/durability.ts'
 import { MeshChecker } from '../checker/mesh.ts'
 import { MinHealthyChecker } from '../checker/min-healthy.ts'
 import { QuotaChecker } from '../checker/quotas.ts'
+import { RoutingChecker } from '../checker/routing.ts'
 import { watchStarts } from '../checker/starts.ts'
 import { VolumeChecker } from '../checker/volumes.ts'
 import { Waiting } from '../checker/waiting.ts'
@@ -88,6 +89,8 @@ export class Run {
   /** Both are undefined unless the scenario has the mesh. */
   readonly tunnels: Tunnels | undefined
   readonly mesh: MeshChecker | undefined
+  /** Undefined unless an operator writes services or labels of instances. */
+  readonly routing: RoutingChecker | undefined
   phase: Phase = 'boot'
   bootUs: number | undefined
   healedUs: number | undefined
@@ -118,6 +121,9 @@ export class Run {
     this.tunnels = mesh && new Tunnels(simulator, new Random(seed + 4), sharePpm(mesh.unable))
     this.waiting = new Waiting(simulator, mayBeFull, this.tunnels)
     this.mesh = this.tunnels && new MeshChecker(simulator, this.tunnels, this.waiting.isRight)
+    const acts = workload.flatMap((entry) => (entry.load === 'commands' ? entry.acts : []))
+    const isRouted = acts.includes('write-service') || acts.includes('relabel')
+    this.routing = isRouted ? new RoutingChecker(simulator, this.tunnels) : undefined
     this.minHealthy = new MinHealthyChecker(calm, ledger, violations)
     this.quotas = new QuotaChecker(simulator, calm, ledger, violations)
     if (promises.includes('S9')) simulator.taskWatchers.push(this.minHealthy)
@@ -192,7 +198,7 @@ export class Run {
       // A task may have taken a machine down, which can have the only copy of a write until it is back.
       const areAllUp = () => this.simulator.machines.every((each) => each.isUp || each.isDestroyed)
       const isQuiet = mayRest && areAllUp() && isConverged(this.simulator, this.waiting.isRight)
-      if (isQuiet && !this.mesh?.findings().length) return true
+      if (isQuiet && this.#findingsAtRest().length === 0) return true
       if (this.simulator.nowUs >= endUs) return false
       yield* this.#advance(Math.min(everyUs, endUs - this.simulator.nowUs))
     }
@@ -205,7 +211,11 @@ export class Run {
     while (simulator.nowUs < endUs && !doMembersAgree(simulator, agreePairs))
       yield* this.#advance(sampleUs / 10)
     this.violations.push(...divergences(simulator, findingsMax, this.waiting.isRight))
-    this.violations.push(...(this.mesh?.findings().slice(0, findingsMax) ?? []))
+    this.violations.push(...this.#findingsAtRest().slice(0, findingsMax))
+  }
+
+  #findingsAtRest(): string[] {
+    return [this.mesh, this.routing].flatMap((checker) => checker?.findings() ?? [])
   }
 
   /** Lets simulated time pass in steps, and takes the samples that are due. */

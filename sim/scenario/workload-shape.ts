@@ -229,6 +229,8 @@ const operatorActs = literal(
   'conflict',
   'mesh',
   'revoke',
+  'write-service',
+  'relabel',
 )
 
 /** An operator gives commands about the jobs and nodes that there are, at random moments (workload/operator.ts). */

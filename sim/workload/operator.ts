@@ -14,6 +14,7 @@ import { wholeCluster } from '../../protocol/records/trust.ts'
 import type { OperatorAct } from '../scenario/workload-shape.ts'
 import type { Simulator } from '../simulator/simulator.ts'
 import { settingName } from './job.ts'
+import { relabelling, writingService } from './routing.ts'
 
 const write = { copies: null } as const
 const guarded = { copies: null, ifMatch: null } as const
@@ -124,6 +125,8 @@ const commands: Commands = {
     const policy = isSet ? null : { match: [], ingress: [{ peers: [{}] }] }
     return { type: 'set-network-policy', folder, name: 'own-folder', policy, ...write }
   },
+  'write-service': ({ view, random }) => writingService(view, random),
+  relabel: ({ view, random }) => relabelling(view, random),
   preemption: ({ view }) => ({
     type: 'set-preemption',
     isOn: !view.quotas().isPreempting,

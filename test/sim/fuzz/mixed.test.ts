@@ -23,7 +23,7 @@ const regressions = readFileSync(new URL('regressions.jsonl', import.meta.url), 
   .map(({ seed, ...stored }) => ({ ...parseScenario(JSON.stringify(stored), stored.name), seed }))
 const drawn = seedsOf(1, 40).map((seed) => drawMixedScenario(seed))
 const accepted = new Set()
-const checked = { S9: 0, quotas: 0, reserve: 0 }
+const checked = { S9: 0, quotas: 0, reserve: 0, routing: 0 }
 
 for (const scenario of [...drawn, ...regressions])
   mixed(`seed ${scenario.seed}: ${scenario.about}`, () => {
@@ -32,6 +32,7 @@ for (const scenario of [...drawn, ...regressions])
     for (const type of run.simulator.acceptedCommands) accepted.add(type)
     checked.S9 += run.minHealthy.checked
     checked.quotas += run.quotas.checked
+    checked.routing += run.routing?.counts.joined ?? 0
     checked.reserve += run.workload.room.accepted.reserve
   })
 
@@ -49,10 +50,13 @@ mixed('each command of the core was accepted, or is listed with a reason', () =>
   )
 })
 
-mixed('each feature was drawn, and the checkers of S9, quotas and room had work', () => {
+mixed('each feature was drawn, and the checkers of S9, quotas, room and routing had work', () => {
   const names = drawn.flatMap(({ about }) => about.split(', '))
   assert.equal([...new Set(names)].sort(), Object.keys(features).sort())
-  assert.ok(checked.S9 > 0 && checked.quotas > 0 && checked.reserve > 0, JSON.stringify(checked))
+  assert.ok(
+    Object.values(checked).every((count) => count > 0),
+    JSON.stringify(checked),
+  )
 })
 
 mixed('a drawn scenario can be written as a file and read again', () => {
