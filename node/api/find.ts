@@ -32,7 +32,7 @@ export function noJob(view: ClusterView, id: string): RequestProblem {
   if (jobs.length === 0) {
     // The job of a StatefulSet `db` is `db.statefulset`, and that of a service of Compose is `shop/db`.
     // Whoever asks within a folder may have no right to know of the others.
-    const elsewhere = id.includes('/') ? [] : view.index(byLastPart).jobsWith(id)
+    const elsewhere = id.includes('/') ? [] : view.index(byLastPart).idsWith(id)
     const alike = [...view.jobIds(`${id}.`).slice(0, 1), ...elsewhere]
       .sort()
       .find((other) => view.specs(other) !== undefined)

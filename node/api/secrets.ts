@@ -103,7 +103,7 @@ const byReceivedSecret = byTerms((job) => {
 /** Lists, for each secret, the jobs that name it. */
 function usersIn(view: ClusterView): (secret: string) => string[] {
   const isVisible = (id: string): boolean => view.specs(id) !== undefined
-  return (secret) => view.index(bySecret).jobsWith(secret).filter(isVisible)
+  return (secret) => view.index(bySecret).idsWith(secret).filter(isVisible)
 }
 
 const setShape: Shape = {
@@ -228,7 +228,7 @@ function setRoute(backend: Backend): Route {
 }
 
 async function liveUsers(view: ClusterView, secret: string): Promise<JobView[]> {
-  return flatMapInSlices(view.index(byReceivedSecret).jobsWith(secret), (id) =>
+  return flatMapInSlices(view.index(byReceivedSecret).idsWith(secret), (id) =>
     jobAsList(view, id).filter(({ live }) => live > 0),
   )
 }

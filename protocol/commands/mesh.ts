@@ -88,7 +88,7 @@ function problemOfOff(facts: Facts): Problem | undefined {
       .map((key) => `the network policy ${kinds.networkPolicy.idsOf(key).join('/')}`),
     ...facts
       .index(withOwnRules)
-      .jobsWith(ownRulesTerm)
+      .idsWith(ownRulesTerm)
       .map((job) => `the \`network\` of the job ${job}`),
   ]
   if (restrictions.length === 0) return undefined

@@ -26,7 +26,7 @@ export function nodePortIssues(spec: JobSpec, job: Job | undefined, { index }: J
   const had = job === undefined ? [] : nodePortsOf(job)
   return spec.services.flatMap(({ nodePort }, i) => {
     if (nodePort === undefined || had.includes(nodePort)) return []
-    const users = index(byPort).jobsWith(String(nodePort))
+    const users = index(byPort).idsWith(String(nodePort))
     if (users.every((other) => folderOf(other) === folderOf(spec.id))) return []
     const message = 'is used by a service or a task in another folder: choose another one'
     return [{ path: `services[${i}].nodePort`, message }]
@@ -37,7 +37,7 @@ export function nodePortIssues(spec: JobSpec, job: Job | undefined, { index }: J
 export function nodePortOwner(port: number, jobs: Jobs): string | undefined {
   const users = jobs
     .index(byPort)
-    .jobsWith(String(port))
+    .idsWith(String(port))
     .map((id) => jobs.job(id)!)
   for (const { id, spec } of users.sort((a, b) => a.born - b.born || compareText(a.id, b.id))) {
     const service = spec.services.find(({ nodePort }) => nodePort === port)

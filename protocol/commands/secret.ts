@@ -55,7 +55,7 @@ function valueInUse(
   facts: Facts,
 ): SecretBody['before'] {
   const key = kinds.secret.key(name)
-  const users = facts.index(byDocument).jobsWith(key)
+  const users = facts.index(byDocument).idsWith(key)
   const inUse = new Set(users.map((id) => facts.job(id)!.proven?.settings?.values[key]))
   const { sealed, before } = held
   const kept = [{ sealed, valueId: valueIdOf(held) }, ...(before ? [before] : [])]

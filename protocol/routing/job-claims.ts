@@ -69,7 +69,7 @@ export function reservationsIn(replica: Replica): Claim[] {
 function ownersOf(places: readonly string[], facts: Claimed): Owners {
   const index = facts.index(byPlace)
   const asked = [...places, ...places.map(wildcardOver)]
-  const jobs = new Set(asked.flatMap((place) => index.jobsWith(place)))
+  const jobs = new Set(asked.flatMap((place) => index.idsWith(place)))
   return new Owners([...[...jobs].flatMap((id) => claimsOfJob(id, facts)), ...facts.reservations()])
 }
 

@@ -17,7 +17,7 @@ export function viewAutoscale(
     scaledJobs: () =>
       inventory
         .index(scaledJobs)
-        .jobsWith('')
+        .idsWith('')
         .map((id) => ({ id, policy: inventory.job(id)!.scaling!.policy })),
     autoscale(id) {
       const job = inventory.job(id)

@@ -46,7 +46,7 @@ const nothingOffered: OfferedService = { ports: [], udpPorts: [], isSticky: fals
 
 export function viewService(name: string, sources: ServiceSources): ServiceView | undefined {
   const { inventory, isLost, range } = sources
-  const ids = inventory.index(byService).jobsWith(name)
+  const ids = inventory.index(byService).idsWith(name)
   const document = inventory.written.service(name)
   if (ids.length === 0 && document === undefined) return undefined
   let offered = nothingOffered

@@ -18,7 +18,7 @@ const withAddresses = byTerms(({ spec }) => (spec.slotAddresses ? [''] : []))
 
 /** Returns those of all jobs, or of one. */
 export function viewSlots({ inventory, isLost, range }: ServiceSources, only?: JobId): SlotView[] {
-  const ids = only === undefined ? inventory.index(withAddresses).jobsWith('') : [only]
+  const ids = only === undefined ? inventory.index(withAddresses).idsWith('') : [only]
   const addressed = ids
     .flatMap((id) => inventory.job(id) ?? [])
     .filter(({ spec, scheduled }) => spec.slotAddresses && scheduled === undefined)

@@ -105,7 +105,7 @@ const withFiles = byTerms((job) =>
 export function jobsWithFiles(view: ClusterView): JobSpecs[] {
   return view
     .index(withFiles)
-    .jobsWith('')
+    .idsWith('')
     .flatMap((id) => view.specs(id) ?? [])
 }
 

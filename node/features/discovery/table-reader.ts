@@ -165,7 +165,7 @@ export class TableReader {
     this.#resolvers.set(folderOf(id), view.address(resolverOf(folderOf(id))))
     // A node port may have passed to a service of another job.
     const rivals = [...before.nodePorts, ...after.nodePorts]
-      .flatMap((port) => view.index(byPort).jobsWith(String(port)))
+      .flatMap((port) => view.index(byPort).idsWith(String(port)))
       .flatMap((other) => this.#names.get(other)?.services ?? [])
     return [...before.services, ...after.services, ...rivals]
   }

@@ -109,7 +109,7 @@ export class Workloads {
   /** The document of a service may change its address, or give it endpoints outside the cluster. */
   #offering(key: string): JobId[] {
     const name = serviceOfKey(key)
-    return name === undefined ? [] : this.#view.index(byService).jobsWith(name)
+    return name === undefined ? [] : this.#view.index(byService).idsWith(name)
   }
 
   #restrictedBy(key: string): JobId[] {

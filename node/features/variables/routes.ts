@@ -52,7 +52,7 @@ function presentIn(view: ClusterView) {
       node: nameOf(setBy),
       nodeId: setBy,
       at: setAt,
-      jobs: view.index(byVariable).jobsWith(name).filter(isVisible),
+      jobs: view.index(byVariable).idsWith(name).filter(isVisible),
     }
   }
 }

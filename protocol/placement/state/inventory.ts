@@ -264,15 +264,15 @@ export class Inventory {
   /** The jobs that name the secret or variable may have waited for it, or have to start anew. */
   #refreshUsers(key: string, touched: Touched): void {
     const runs = this.#runIndexes.get(byDocument, () => this.#runs.values())
-    for (const id of runs.jobsWith(key)) this.#touchJob(id, touched)
-    for (const id of this.index(byDocument).jobsWith(key)) this.#refreshJob(id, touched)
+    for (const id of runs.idsWith(key)) this.#touchJob(id, touched)
+    for (const id of this.index(byDocument).idsWith(key)) this.#refreshJob(id, touched)
   }
 
   /** Other jobs may wait for the volume, to share it. */
   #refreshVolume(key: string, touched: Touched): void {
     const owner = this.volumes.refresh(key)
     if (owner === undefined) return
-    for (const id of [owner, ...this.index(bySharedOwner).jobsWith(owner)])
+    for (const id of [owner, ...this.index(bySharedOwner).idsWith(owner)])
       this.#touchJob(id, touched)
   }
 

@@ -90,55 +90,55 @@ export function byTerms(
 
 const none: readonly string[] = []
 
-/** It can also index other things that have ids, such as documents. */
+/** Finds the ids of jobs, documents or other items by terms. */
 export class TermIndex<T = Job> {
-  readonly #termsOf: (job: T) => readonly string[]
-  readonly #byJob = new Map<JobId, readonly string[]>()
-  readonly #byTerm = new Map<string, Set<JobId>>()
+  readonly #termsOf: (item: T) => readonly string[]
+  readonly #byId = new Map<string, readonly string[]>()
+  readonly #byTerm = new Map<string, Set<string>>()
   readonly #sorted = new SortedKeys(this.#byTerm)
 
-  constructor(termsOf: (job: T) => readonly string[]) {
+  constructor(termsOf: (item: T) => readonly string[]) {
     this.#termsOf = termsOf
   }
 
-  note(id: JobId, job: T | undefined): void {
-    const before = this.#byJob.get(id) ?? none
-    const after = job === undefined ? none : this.#termsOf(job)
+  note(id: string, item: T | undefined): void {
+    const before = this.#byId.get(id) ?? none
+    const after = item === undefined ? none : this.#termsOf(item)
     if (before.length === after.length && isSameList(before, after)) return
     for (const term of before) this.#remove(term, id)
     for (const term of after) this.#add(term, id)
-    if (after.length === 0) this.#byJob.delete(id)
-    else this.#byJob.set(id, after)
+    if (after.length === 0) this.#byId.delete(id)
+    else this.#byId.set(id, after)
   }
 
   /** Sorted. */
-  jobsWith(term: string): JobId[] {
+  idsWith(term: string): string[] {
     return [...(this.#byTerm.get(term) ?? none)].sort(compareText)
   }
 
-  termsOf(id: JobId): readonly string[] {
-    return this.#byJob.get(id) ?? none
+  termsOf(id: string): readonly string[] {
+    return this.#byId.get(id) ?? none
   }
 
   countWith(term: string): number {
     return this.#byTerm.get(term)?.size ?? 0
   }
 
-  /** Returns the terms of all jobs, sorted. */
+  /** Returns the terms of all items, sorted. */
   terms(prefix = ''): readonly string[] {
     return this.#sorted.list(prefix)
   }
 
-  #add(term: string, id: JobId): void {
-    const jobs = this.#byTerm.get(term)
-    if (jobs !== undefined) return void jobs.add(id)
+  #add(term: string, id: string): void {
+    const ids = this.#byTerm.get(term)
+    if (ids !== undefined) return void ids.add(id)
     this.#byTerm.set(term, new Set([id]))
     this.#sorted.touch(term)
   }
 
-  #remove(term: string, id: JobId): void {
-    const jobs = this.#byTerm.get(term)
-    if (!jobs?.delete(id) || jobs.size > 0) return
+  #remove(term: string, id: string): void {
+    const ids = this.#byTerm.get(term)
+    if (!ids?.delete(id) || ids.size > 0) return
     this.#byTerm.delete(term)
     this.#sorted.touch(term)
   }

@@ -82,21 +82,21 @@ export class WrittenServices {
 
   /** Returns the services that have a target outside the cluster. */
   withExternalTargets(): string[] {
-    return this.#held?.ofServices.jobsWith(external) ?? []
+    return this.#held?.ofServices.idsWith(external) ?? []
   }
 
   /** Returns the allocations that have joined the service. */
   joinersOf(name: string): AllocationId[] {
-    return this.#held?.ofInstances.jobsWith(`joins ${name}`) ?? []
+    return this.#held?.ofInstances.idsWith(`joins ${name}`) ?? []
   }
 
   /** Returns the services that an instance of the job has joined, or is a target of. */
   servicesOf(job: JobId): string[] {
     if (this.#held === undefined) return []
     const joined = this.#held.ofInstances
-      .jobsWith(`job ${job}`)
+      .idsWith(`job ${job}`)
       .flatMap((id) => this.instance(id)!.joins.map(({ service }) => service))
-    return [...new Set([...this.#held.ofServices.jobsWith(`job ${job}`), ...joined])]
+    return [...new Set([...this.#held.ofServices.idsWith(`job ${job}`), ...joined])]
   }
 
   /** Tells the address book what it does not know yet. */

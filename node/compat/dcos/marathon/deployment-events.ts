@@ -82,7 +82,7 @@ export class DeploymentEvents {
     const written = changed.flatMap((id) => writesOf(site, id, known.has(id)))
     const due = new Set([
       ...[...this.#open.keys()].slice(0, lookedInTurn),
-      ...[...touched].flatMap((id) => this.#byJob.jobsWith(id)),
+      ...[...touched].flatMap((id) => this.#byJob.idsWith(id)),
       ...parts.map(({ deployment }) => deployment),
     ])
     return [...written, ...begun, ...this.#ends(site, due)]

@@ -35,7 +35,7 @@ class PortIndex {
   /** Of several apps it returns the last. The app may have been stopped. */
   ownerOf(port: number): string | undefined {
     for (const name of this.#collect()) this.#refresh(name)
-    return this.#apps.jobsWith(String(port)).at(-1)
+    return this.#apps.idsWith(String(port)).at(-1)
   }
 
   #collect(): ReadonlySet<string> {

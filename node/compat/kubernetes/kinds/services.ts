@@ -135,7 +135,7 @@ function renewBuiltIn(state: State, held: Held): Plan {
 function isOfferedBeyond({ view }: State, namespace: string, port: number): boolean {
   return view
     .index(byPort)
-    .jobsWith(String(port))
+    .idsWith(String(port))
     .filter((id) => folderOfName(id) !== folderOf(namespace))
     .flatMap((id) => view.specs(id)!.activeSpec.services.map(({ name }) => serviceIn(id, name)))
     .some((name) => view.service(name)?.nodePorts?.[port] !== undefined)
@@ -215,7 +215,7 @@ function addressOf(state: State, named: Named): string {
 /** A stored Service hides those of jobs, and the first job hides the others. */
 function ownServiceAt(state: State, named: Named): Held[] {
   const written = stored.objectsAt(state, named)
-  const [job] = written.length > 0 ? [] : state.view.index(byOwnService).jobsWith(keyOf(named))
+  const [job] = written.length > 0 ? [] : state.view.index(byOwnService).idsWith(keyOf(named))
   if (job === undefined)
     return isBuiltIn(named, written[0]?.object)
       ? [builtInService(state, named, written[0])]

@@ -124,7 +124,7 @@ export class Chores {
       const [id] = [kinds.spec, kinds.count].find((kind) => kind.isKindOf(key))?.idsOf(key) ?? []
       // A job that has stopped or was scaled to 0 leaves its claims to others.
       if (id !== undefined)
-        for (const job of [id, ...this.#dependents.jobsWith(id)]) this.#dueJobs.add(job)
+        for (const job of [id, ...this.#dependents.idsWith(id)]) this.#dueJobs.add(job)
     })
     await reading.forEach(jobs, (id, state) => {
       this.#noteClaimsOf(state, id)
@@ -135,10 +135,7 @@ export class Chores {
   }
 
   #noteDocument(state: State, document: string): void {
-    for (const id of [
-      ...jobsConcernedBy(state, document),
-      ...this.#dependents.jobsWith(document),
-    ]) {
+    for (const id of [...jobsConcernedBy(state, document), ...this.#dependents.idsWith(document)]) {
       this.#dueJobs.add(id)
       this.#corrections.delete(id)
     }

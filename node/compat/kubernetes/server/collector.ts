@@ -79,7 +79,7 @@ export class Collector {
     const reading = this.#store.reading()
     const { documents } = this.#store.state()
     const noteAll = (term: string): void => {
-      for (const name of documents.index.jobsWith(term)) this.#due.set(name, 0)
+      for (const name of documents.index.idsWith(term)) this.#due.set(name, 0)
     }
     if (changes === undefined) {
       const prefixes = [ownerTerms.ownedBy, ownerTerms.definedBy, ownerTerms.finalizing]

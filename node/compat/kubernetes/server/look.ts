@@ -96,7 +96,7 @@ export class Look {
     const due = await once(this.#due, [resource, namespace], () => this.#dueStems(call, recent))
     const stems = new Set([...due, ...swept(known.byStem.terms(), sweptKnownMax, recent)])
     const keys = await this.reading.flatMap(stems, (stem, state) => [
-      ...known.byStem.jobsWith(stem),
+      ...known.byStem.idsWith(stem),
       ...this.#atStem(state, resource, stem).keys(),
     ])
     const [before, after] = [new Map<string, Found>(), new Map<string, Found>()]

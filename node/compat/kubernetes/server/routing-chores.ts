@@ -133,7 +133,7 @@ function correctionOf(state: State, document: string): Correction | undefined {
 }
 
 function correctionOfService(state: State, named: Named): Correction {
-  const listing = state.documents.index.jobsWith(terms.listedFor(named.namespace, named.name))
+  const listing = state.documents.index.idsWith(terms.listedFor(named.namespace, named.name))
   const own = ['services', 'endpoints'].map((plural) => documentOf(plural, named))
   return { routing: routeService(state, named), sources: [...own, ...listing] }
 }

@@ -44,7 +44,7 @@ export const byOwnService = byTerms((job) => {
 
 /** Returns the ids of jobs and the names of documents that have the term. */
 function namesWith({ view, documents }: State, term: string): string[] {
-  const all = [...view.index(byPodTerm).jobsWith(term), ...documents.index.jobsWith(term)]
+  const all = [...view.index(byPodTerm).idsWith(term), ...documents.index.idsWith(term)]
   return [...new Set(all)].sort()
 }
 
@@ -80,7 +80,7 @@ export function selectorsOf(state: State, namespace: string, sets: readonly Labe
     const pairsIn = (labels: Labels) => keys.map((key) => [key, labels[key]!] as const)
     return sets
       .filter((labels) => keys.every((key) => Object.hasOwn(labels, key)))
-      .flatMap((labels) => index.jobsWith(terms.selector(namespace, pairsIn(labels))))
+      .flatMap((labels) => index.idsWith(terms.selector(namespace, pairsIn(labels))))
   })
   return [...new Set(found)].sort()
 }
@@ -138,7 +138,7 @@ export function dependenciesOf(state: State, id: JobId): string[] {
     ...selectorsOf(state, namespace, labels),
     ...offered.map(({ name }) => documentOf('services', { namespace, name })),
     ...aroundClaims(state, namespace, content ? claimsNamedBy(content.object) : []),
-    ...state.documents.index.jobsWith(terms.autoscalerOf(id)),
+    ...state.documents.index.idsWith(terms.autoscalerOf(id)),
     ...(autoscaler ? [documentOf(autoscalerPlural, { namespace, name: autoscaler })] : []),
   ])
   return [...all].filter((name) => name !== id)

@@ -70,7 +70,7 @@ export function routeService(state: State, named: Named, pending: Pending = new 
   if (service === undefined || service.spec.type === 'ExternalName' || isBuiltIn(named, service))
     return { documents: changeTo(state, servicePrefix + name, null), warnings: [] }
   const sources = new Set([
-    ...state.documents.index.jobsWith(terms.listedFor(named.namespace, named.name)),
+    ...state.documents.index.idsWith(terms.listedFor(named.namespace, named.name)),
     ...pending.keys(),
   ])
   const kinds = hasSelector(service) ? ['EndpointSlice'] : ['EndpointSlice', 'Endpoints']

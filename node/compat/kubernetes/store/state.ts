@@ -59,7 +59,7 @@ export class State {
 
   /** Returns the documents that have a term of terms.ts, sorted by name. */
   storedWith(term: string): Stored[] {
-    return this.documents.index.jobsWith(term).map((name) => this.documents.get(name)!)
+    return this.documents.index.idsWith(term).map((name) => this.documents.get(name)!)
   }
 
   /** Returns the changes that store this content. With null they delete the document. */

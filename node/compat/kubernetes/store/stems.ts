@@ -34,12 +34,12 @@ export function jobStems(state: State, scope: Scope): Stems {
 }
 
 export function jobIdsAt(state: State, stem: Named): JobId[] {
-  return state.view.index(byStem).jobsWith(keyOf(stem))
+  return state.view.index(byStem).idsWith(keyOf(stem))
 }
 
 export function jobIdsIn(state: State, namespace: string): JobId[] {
   const index = state.view.index(byStem)
-  return jobStems(state, namespace).flatMap((key) => index.jobsWith(key))
+  return jobStems(state, namespace).flatMap((key) => index.idsWith(key))
 }
 
 /** Returns the stems that an object with this name can have, the longest first. */

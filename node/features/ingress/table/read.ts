@@ -32,7 +32,7 @@ export function readOffers(view: View, otherOffers: OtherOffers): (Offer | Refus
   const services: Services = {
     get: (name) => (read.has(name) ? read : read.set(name, view.service(name))).get(name),
   }
-  const asking = view.index(withRoutes).jobsWith('')
+  const asking = view.index(withRoutes).idsWith('')
   const ofJobs = asking.flatMap((id) => offersOfJob(view, id, services))
   return [...ofJobs, ...otherOffers(services)]
 }

@@ -44,7 +44,7 @@ function assertIndexed(world: World): void {
   const fresh = new Documents(world.backend.sealer).read(state.view)
   const contentsOf = (documents: Documents) => [
     documents.names().sort(),
-    documents.index.terms().map((term) => [term, documents.index.jobsWith(term)]),
+    documents.index.terms().map((term) => [term, documents.index.idsWith(term)]),
     documents
       .plurals()
       .sort()
