@@ -1,6 +1,6 @@
 /** Finds out whose token a request has. */
 import type { JobId } from '../../../protocol/base/id.ts'
-import type { ClusterView } from '../../../protocol/contract/view.ts'
+import type { AllocationView, ClusterView } from '../../../protocol/contract/view.ts'
 import { isEnded } from '../../../protocol/records/allocation.ts'
 import { folderOf } from '../../../protocol/records/job/job-id.ts'
 import {
@@ -27,6 +27,8 @@ export interface TokenSources {
   jobOfTask(token: string): JobId | undefined
   view(): Pick<ClusterView, 'record' | 'time' | 'allocation'>
 }
+
+type PodState = AllocationView['state'] | undefined
 
 /** Returns undefined for a token that nobody has. Throws a problem for one that was right and has ended. */
 export function identify(token: string, sources: TokenSources): Caller | undefined {
@@ -90,41 +92,44 @@ function accountOf(
   if (claims === undefined) return undefined
   const user = userOfAccount(claims)
   const view = startedView(sources)
-  const ending = endingOf(claims, view, sources)
+  const pod = podStateOf(claims, view)
+  const ending = endingOf(claims, pod, sources)
   if (ending !== undefined) throw unauthorized(`this token of ${user} ${ending}`)
   // The pod may still run, and its node may return. Clients retry after a 503, but many give up after a 401.
-  if (isPodLost(claims, view))
+  if (pod === 'lost')
     throw new RequestProblem('not-ready', `this token of ${user} is from a node that is down`)
   const grant = { name: user.slice(0, 128), role: 'none', hostAccess: false, user } as const
   const id = claims.parent ?? claims.allocation ?? user
   return { ...grant, kind: 'account', id, folders: claims.folders ?? null, claims }
 }
 
-function endingOf(
-  claims: AccountClaims,
+/** It is undefined if the pod is forgotten. A token without a pod counts as that of a running one. */
+function podStateOf(
+  { allocation }: AccountClaims,
   view: ReturnType<TokenSources['view']>,
-  sources: TokenSources,
-): string | undefined {
-  const { expiresAt = Infinity, parent, allocation, mark } = claims
+): PodState {
+  return allocation === undefined ? 'running' : view.allocation(allocation)?.state
+}
+
+function endingOf(claims: AccountClaims, pod: PodState, sources: TokenSources): string | undefined {
+  const { expiresAt = Infinity, parent, mark } = claims
+  const view = sources.view()
   if (view.time() >= expiresAt) return 'has expired; `kubectl create token` creates another'
   if (parent !== undefined && findAccessToken(view, parent)?.state !== 'valid')
     return `is no longer valid, because it was created with the token ${parent}, which has expired or was revoked`
   if (mark !== undefined && !isOfSoundToken(mark, sources))
     return 'is no longer valid, because the cluster token that created it has changed'
-  const state = allocation === undefined ? 'running' : view.allocation(allocation)?.state
-  const hasEnded = state === undefined || (state !== 'lost' && isEnded(state))
+  const hasEnded = pod === undefined || (pod !== 'lost' && isEnded(pod))
   return hasEnded ? 'expired when its pod ended' : undefined
-}
-
-function isPodLost({ allocation }: AccountClaims, view: ReturnType<TokenSources['view']>): boolean {
-  return allocation !== undefined && view.allocation(allocation)?.state === 'lost'
 }
 
 /** Whether the token with which the caller has got in has not ended since. */
 export function isStillValid({ id, claims, mark }: Caller, sources: TokenSources): boolean {
   const view = sources.view()
-  if (claims !== undefined)
-    return endingOf(claims, view, sources) === undefined && !isPodLost(claims, view)
+  if (claims !== undefined) {
+    const pod = podStateOf(claims, view)
+    return pod !== 'lost' && endingOf(claims, pod, sources) === undefined
+  }
   if (mark !== undefined) return isOfSoundToken(mark, sources)
   return findAccessToken(view, id!)?.state === 'valid'
 }
