@@ -1,6 +1,6 @@
 /** Keeps what is costly to make, up to a total size. What was not used for the longest time goes first. */
-export class BoundedCache<T> {
-  readonly #entries = new Map<string, { readonly value: T; readonly size: number }>()
+export class BoundedCache<T, Key = string> {
+  readonly #entries = new Map<Key, { readonly value: T; readonly size: number }>()
   readonly #sizeMax: number
   #size = 0
 
@@ -9,7 +9,7 @@ export class BoundedCache<T> {
   }
 
   /** The newest entry stays, however large it is. */
-  get(key: string, make: () => { readonly value: T; readonly size: number }): T {
+  get(key: Key, make: () => { readonly value: T; readonly size: number }): T {
     const known = this.#entries.get(key)
     const entry = known ?? make()
     if (known === undefined) this.#size += entry.size

@@ -1,4 +1,5 @@
 /** Keeps the contents of large documents unpacked only while they are in use. */
+import { BoundedCache } from '../../shared/bounded-cache.ts'
 import type { Content } from './documents.ts'
 
 /** Smaller documents stay unpacked once they have been read. */
@@ -10,9 +11,7 @@ const keptBytes = 8 * 1024 * 1024
 const contents = new WeakMap<object, Content>()
 
 export class Unpacked {
-  /** The sizes of the recently used contents, the oldest first. */
-  readonly #recent = new Map<Content, number>()
-  #bytes = 0
+  readonly #recent = new BoundedCache<Content, Content>(keptBytes)
 
   /** Returns a function that calls `unpack` only if the content is not in memory. */
   lazily(bytes: number, unpack: () => Content): () => Content {
@@ -26,18 +25,7 @@ export class Unpacked {
         last = new WeakRef(content.object)
         contents.set(content.object, content)
       }
-      this.#noteUse(content, bytes)
-      return content
-    }
-  }
-
-  #noteUse(content: Content, bytes: number): void {
-    if (!this.#recent.delete(content)) this.#bytes += bytes
-    this.#recent.set(content, bytes)
-    for (const [oldest, size] of this.#recent) {
-      if (this.#bytes <= keptBytes) return
-      this.#recent.delete(oldest)
-      this.#bytes -= size
+      return this.#recent.get(content, () => ({ value: content, size: bytes }))
     }
   }
 }
