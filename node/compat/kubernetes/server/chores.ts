@@ -28,6 +28,7 @@ import { namespaceOf, type State } from '../store/state.ts'
 import { parseKey, possibleStems } from '../store/stems.ts'
 import type { Store } from '../store/store.ts'
 import { terms } from '../store/terms.ts'
+import { MergedSettings } from './merged-settings.ts'
 import { find } from './read.ts'
 import { ReturnedPods } from './returned-pods.ts'
 import { RoutingChores, strayRouting } from './routing-chores.ts'
@@ -52,6 +53,7 @@ export class Chores {
   readonly #corrections = new Map<JobId, number>()
   readonly #routing: RoutingChores
   readonly #returned: ReturnedPods
+  readonly #merged: MergedSettings
   #sweptAt = 0
   /** The keys of the last sweep. A part goes at the second, because a conflict names it only some time after a merge. */
   #strayParts: ReadonlySet<string> = new Set()
@@ -60,6 +62,7 @@ export class Chores {
     this.#store = store
     this.#routing = new RoutingChores(store)
     this.#returned = new ReturnedPods(store)
+    this.#merged = new MergedSettings(store)
   }
 
   close(): void {
@@ -80,6 +83,7 @@ export class Chores {
     else await this.#note(changes, reading)
     await this.#routing.run(reading)
     await this.#returned.run(reading)
+    await this.#merged.run(reading)
     for (const name of [...this.#dueNamespaces]) {
       if (this.#dueNamespaces.delete(name)) await this.#tendNamespace(name)
       await reading.pauseIfDue()
@@ -109,6 +113,7 @@ export class Chores {
     const state = this.#store.state()
     this.#corrections.clear()
     this.#routing.noteEverything(state)
+    this.#merged.noteConflicts(state)
     for (const { id } of state.view.nodeBriefs()) this.#returned.noteMember(id)
     for (const key of state.documents.keysOf('namespaces'))
       this.#dueNamespaces.add(parseKey(key).name)
@@ -119,6 +124,8 @@ export class Chores {
   async #note({ keys, jobs, members }: Changes, reading: Reading<State>): Promise<void> {
     if (keys.size + members.size === 0) return
     for (const member of members) this.#returned.noteMember(member)
+    if ([...keys].some((key) => kinds.conflict.isKindOf(key)))
+      this.#merged.noteConflicts(this.#store.state())
     await reading.forEach(keys, (key, state) => {
       if (kinds.document.isKindOf(key)) this.#noteDocument(state, kinds.document.idsOf(key)[0])
       const [id] = [kinds.spec, kinds.count].find((kind) => kind.isKindOf(key))?.idsOf(key) ?? []

@@ -124,18 +124,22 @@ class Sides {
     return answer
   }
 
-  /** Both kubectl and the pods get the data of this seed. */
-  async expect(plural: string, seed: string, bytes: number): Promise<void> {
+  expect(plural: string, seed: string, bytes: number): Promise<void> {
+    return this.expectData(plural, seed, noise(seed, bytes))
+  }
+
+  /** Both kubectl and the pods get this data. */
+  async expectData(plural: string, seed: string, data: string): Promise<void> {
     const { json } = await this.n1.ask('GET', `${path}/${plural}/big`)
     assert.equal(json.metadata.labels, { seed })
-    assert.ok(json.data.a === noise(seed, bytes), 'kubectl shows the data')
+    assert.ok(json.data.a === data, 'kubectl shows the data')
     const state = this.n1.store.state()
     const bundle =
       plural === 'secrets'
         ? readBundle('shop/big.secret', (name) => secretValue(state, name) ?? undefined)
         : readBundle('shop/big.configmap', (name) => state.view.variable(name)?.value)
     assert.type(bundle, 'object', `the bundle is ${bundle}`)
-    assert.ok((bundle.a.base64 ?? bundle.a) === noise(seed, bytes), 'pods read the data')
+    assert.ok((bundle.a.base64 ?? bundle.a) === data, 'pods read the data')
   }
 }
 
@@ -207,6 +211,33 @@ test('a lost change brings a deleted object back, and a lost deletion removes al
     assert.equal(sides.cluster.view().secrets(), [])
   })
 })
+
+/** The data has three parts, and only the one at this offset differs from that of `object('first', …)`. */
+function edited(seed: string, at: number): { metadata: object; data: { a: string } } {
+  const a = noise('first', 30_000)
+  const data = { a: `${a.slice(0, at)}AAAA${a.slice(at + 4)}` }
+  return { metadata: { name: 'big', labels: { seed } }, data }
+}
+
+const relabelled = { ...edited('won', 0), data: { a: noise('first', 30_000) } }
+
+for (const [what, lost, won] of [
+  ['edits of different parts', edited('lost', 0), edited('won', 30_000)],
+  ['an edit and a label', edited('lost', 0), relabelled],
+  ['a deletion and a label', null, relabelled],
+] as const)
+  for (const plural of ['secrets', 'configmaps'])
+    test(`after ${what} of ${plural}, pods read the object that won`, () =>
+      Sides.run(async (sides) => {
+        await sides.race(plural, object('first', 30_000), lost, won)
+        sides.heal()
+        const before = (await sides.conflicts()).length
+        await sides.sweep()
+        await sides.sweep()
+        await sides.expectData(plural, 'won', won.data.a)
+        sides.cluster.agents.advance(10_000)
+        assert.is((await sides.conflicts()).length, before)
+      }))
 
 const hindrances: { readonly [code: string]: (sides: Sides) => Promise<void> } = {
   async 'key-missing'(sides) {
