@@ -28,7 +28,9 @@ import { namespaceOf, type State } from '../store/state.ts'
 import { parseKey, possibleStems } from '../store/stems.ts'
 import type { Store } from '../store/store.ts'
 import { terms } from '../store/terms.ts'
+import { MergedSettings } from './merged-settings.ts'
 import { find } from './read.ts'
+import { ReturnedPods } from './returned-pods.ts'
 import { RoutingChores, strayRouting } from './routing-chores.ts'
 
 /** Agents of two releases may not agree on what is right. Then each gives up, until somebody writes again. */
@@ -50,11 +52,17 @@ export class Chores {
   /** How often each job was corrected since a document that concerns it was written. */
   readonly #corrections = new Map<JobId, number>()
   readonly #routing: RoutingChores
+  readonly #returned: ReturnedPods
+  readonly #merged: MergedSettings
   #sweptAt = 0
+  /** The keys of the last sweep. A part goes at the second, because a conflict names it only some time after a merge. */
+  #strayParts: ReadonlySet<string> = new Set()
 
   constructor(store: Store) {
     this.#store = store
     this.#routing = new RoutingChores(store)
+    this.#returned = new ReturnedPods(store)
+    this.#merged = new MergedSettings(store)
   }
 
   close(): void {
@@ -74,6 +82,8 @@ export class Chores {
     if (changes === undefined) this.#noteEverything()
     else await this.#note(changes, reading)
     await this.#routing.run(reading)
+    await this.#returned.run(reading)
+    await this.#merged.run(reading)
     for (const name of [...this.#dueNamespaces]) {
       if (this.#dueNamespaces.delete(name)) await this.#tendNamespace(name)
       await reading.pauseIfDue()
@@ -93,14 +103,18 @@ export class Chores {
       await this.#store.commit({ documents, isRewording: true })
       await reading.pauseIfDue()
     }
-    for (const deletion of await strayParts(this.#store, stampAt(now - litterAgeMs)))
-      await this.#store.commit(deletion)
+    const strays = await strayParts(this.#store, stampAt(now - litterAgeMs))
+    for (const [key, deletion] of strays)
+      if (this.#strayParts.has(key)) await this.#store.commit(deletion)
+    this.#strayParts = new Set(strays.keys())
   }
 
   #noteEverything(): void {
     const state = this.#store.state()
     this.#corrections.clear()
     this.#routing.noteEverything(state)
+    this.#merged.noteConflicts(state)
+    for (const { id } of state.view.nodeBriefs()) this.#returned.noteMember(id)
     for (const key of state.documents.keysOf('namespaces'))
       this.#dueNamespaces.add(parseKey(key).name)
     for (const id of state.view.jobIds()) this.#dueJobs.add(id)
@@ -109,12 +123,15 @@ export class Chores {
 
   async #note({ keys, jobs, members }: Changes, reading: Reading<State>): Promise<void> {
     if (keys.size + members.size === 0) return
+    for (const member of members) this.#returned.noteMember(member)
+    if ([...keys].some((key) => kinds.conflict.isKindOf(key)))
+      this.#merged.noteConflicts(this.#store.state())
     await reading.forEach(keys, (key, state) => {
       if (kinds.document.isKindOf(key)) this.#noteDocument(state, kinds.document.idsOf(key)[0])
       const [id] = [kinds.spec, kinds.count].find((kind) => kind.isKindOf(key))?.idsOf(key) ?? []
       // A job that has stopped or was scaled to 0 leaves its claims to others.
       if (id !== undefined)
-        for (const job of [id, ...this.#dependents.jobsWith(id)]) this.#dueJobs.add(job)
+        for (const job of [id, ...this.#dependents.idsWith(id)]) this.#dueJobs.add(job)
     })
     await reading.forEach(jobs, (id, state) => {
       this.#noteClaimsOf(state, id)
@@ -125,10 +142,7 @@ export class Chores {
   }
 
   #noteDocument(state: State, document: string): void {
-    for (const id of [
-      ...jobsConcernedBy(state, document),
-      ...this.#dependents.jobsWith(document),
-    ]) {
+    for (const id of [...jobsConcernedBy(state, document), ...this.#dependents.idsWith(document)]) {
       this.#dueJobs.add(id)
       this.#corrections.delete(id)
     }
