@@ -567,6 +567,10 @@ export interface Schemas {
         hostname?: string
         hasAddress?: boolean
         sharesProcesses?: boolean
+        loopback?: {
+          upstreams?: ReadonlyArray<{ port: number; to: string }>
+          ports?: ReadonlyArray<number>
+        }
         logMounts?: ReadonlyArray<{ source: "pods" | "containers"; target: string }>
         hosts?: ReadonlyArray<{ name: string; address: string }>
         sysctls?: Record<string, string>
@@ -1063,6 +1067,10 @@ export interface Schemas {
             hostname?: string
             hasAddress?: boolean
             sharesProcesses?: boolean
+            loopback?: {
+              upstreams?: ReadonlyArray<{ port: number; to: string }>
+              ports?: ReadonlyArray<number>
+            }
             logMounts?: ReadonlyArray<{ source: "pods" | "containers"; target: string }>
             hosts?: ReadonlyArray<{ name: string; address: string }>
             sysctls?: Record<string, string>
@@ -1536,6 +1544,10 @@ export interface Schemas {
           hostname?: string
           hasAddress?: boolean
           sharesProcesses?: boolean
+          loopback?: {
+            upstreams?: ReadonlyArray<{ port: number; to: string }>
+            ports?: ReadonlyArray<number>
+          }
           logMounts?: ReadonlyArray<{ source: "pods" | "containers"; target: string }>
           hosts?: ReadonlyArray<{ name: string; address: string }>
           sysctls?: Record<string, string>
@@ -2133,6 +2145,10 @@ export interface Schemas {
           hostname?: string
           hasAddress?: boolean
           sharesProcesses?: boolean
+          loopback?: {
+            upstreams?: ReadonlyArray<{ port: number; to: string }>
+            ports?: ReadonlyArray<number>
+          }
           logMounts?: ReadonlyArray<{ source: "pods" | "containers"; target: string }>
           hosts?: ReadonlyArray<{ name: string; address: string }>
           sysctls?: Record<string, string>
@@ -4028,6 +4044,10 @@ export interface Schemas {
             hostname?: string
             hasAddress?: boolean
             sharesProcesses?: boolean
+            loopback?: {
+              upstreams?: ReadonlyArray<{ port: number; to: string }>
+              ports?: ReadonlyArray<number>
+            }
             logMounts?: ReadonlyArray<{ source: "pods" | "containers"; target: string }>
             hosts?: ReadonlyArray<{ name: string; address: string }>
             sysctls?: Record<string, string>

@@ -47,6 +47,7 @@ export const submittedJobSchema = refine(jobSchema, (job, path, complain) => {
     checkNamedParts(task, job, join(path, `tasks[${i}]`), complain)
     checkTemplates(task, join(path, `tasks[${i}]`), complain)
     checkTmpfs(task, join(path, `tasks[${i}]`), complain)
+    checkLoopback(task, join(path, `tasks[${i}].docker.loopback`), complain)
     const hindrance = task.artifacts && hindranceOfArtifacts(task)
     if (hindrance !== undefined) complain(join(path, `tasks[${i}].artifacts`), hindrance)
   })
@@ -169,6 +170,18 @@ function checkNamedParts(task: TaskSpec, job: JobSpec, path: string, complain: C
   })
 }
 
+function checkLoopback({ docker }: TaskSpec, path: string, complain: Complain): void {
+  if (docker?.loopback === undefined) return
+  if (docker.network !== 'group') complain(path, 'needs network: group')
+  const { upstreams = [], ports = [] } = docker.loopback
+  upstreams.forEach(({ port, to }, i) => {
+    if (!/^\{starling\.service\.[a-z0-9-]+\}$/.test(to))
+      complain(join(path, `upstreams[${i}].to`), 'must be a service, such as {starling.service.db}')
+    if (ports.includes(port) || upstreams.findIndex((each) => each.port === port) < i)
+      complain(join(path, `upstreams[${i}].port`), `must be different: ${port} is already used`)
+  })
+}
+
 function checkTemplates({ files = [] }: TaskSpec, path: string, complain: Complain): void {
   files.forEach(({ text, template, onChange }, i) => {
     const parsed = template ? parseTemplate(text) : undefined
@@ -229,7 +242,8 @@ export function placeholderIssues(task: TaskSpec, names: readonly string[]): Iss
   const problemOf = ({ path, text }: Text): string | undefined => {
     if (text.includes('\0')) return 'must not contain a null byte'
     if (ofCommands.has(path)) return ofCommands.get(path)
-    if (/^(docker\.hostname|ports\[\d+\]\.bind)$/.test(path)) return wrongName(text, names)
+    if (/^(docker\.(hostname|loopback\..*)|ports\[\d+\]\.bind)$/.test(path))
+      return wrongName(text, names)
     const [part] = /^env\.|files\[\d+\]\.text$/.exec(path) ?? []
     if (part === undefined) return placeholderElsewhere(text)
     return wrongDocument(text, part === 'env.') ?? wrongName(text, names)

@@ -173,6 +173,28 @@ const logMountSchema = object({
   target: described('The mount path.', absolutePath, '/var/log/pods'),
 })
 
+const upstreamSchema = object({
+  port: described('The TCP port at 127.0.0.1.', integer(1, 65_535), 5432),
+  to: described(
+    'The service, as a placeholder. The start fails while the service does not exist.',
+    fillableText(128),
+    '{starling.service.db}',
+  ),
+})
+
+const loopbackSchema = object({
+  upstreams: described(
+    "Ports of 127.0.0.1 that lead to services of the job's folder.",
+    optional(list(upstreamSchema, 64)),
+    [{ port: 5432, to: '{starling.service.db}' }],
+  ),
+  ports: described(
+    'TCP ports of the container whose incoming connections go to 127.0.0.1, for a program that listens only there.',
+    optional(list(integer(1, 65_535), 32)),
+    [8080],
+  ),
+})
+
 export const dockerSchema = part({
   image: described(
     'The container image. The tag (default `latest`) is pinned to a digest at submission. Resubmit the job to roll ' +
@@ -313,6 +335,12 @@ export const dockerSchema = part({
   sharesProcesses: described(
     "With `network: group`, the instance's tasks see and can signal each other's processes. All of them need it.",
     optional(boolean()),
+  ),
+  loopback: described(
+    "With `network: group`, connects the group's 127.0.0.1 with the cluster, as a sidecar proxy would. It needs a " +
+      'root agent and `nft`.',
+    optional(loopbackSchema),
+    { upstreams: [{ port: 5432, to: '{starling.service.db}' }] },
   ),
   logMounts: described(
     "Read-only directories with the logs of all tasks on the node, laid out as a kubelet's are, for a log collector. " +

@@ -156,6 +156,12 @@ export function fillInTask(task: TaskSpec, fillText: (text: string) => string): 
         args: fill(docker.args),
         ...(docker.hostname && { hostname: fillText(docker.hostname) }),
         ...(docker.entrypoint && { entrypoint: fill(docker.entrypoint) }),
+        ...(docker.loopback?.upstreams && {
+          loopback: {
+            ...docker.loopback,
+            upstreams: docker.loopback.upstreams.map((it) => ({ ...it, to: fillText(it.to) })),
+          },
+        }),
       },
     }),
     ports: fillInPorts(task.ports, fillText),

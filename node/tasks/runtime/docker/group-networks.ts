@@ -22,6 +22,7 @@ import { allocationOf, holderName, isHolder } from './engine/labels.ts'
 import { hasAddresses } from './examine.ts'
 import type { Images } from './images/images.ts'
 import type { KnownContainers } from './known-containers.ts'
+import { connectLoopback } from './loopback.ts'
 import { resolverFor } from './resolver.ts'
 import { addSlotAddress } from './slot-address.ts'
 
@@ -71,6 +72,8 @@ export class GroupNetworks {
         await ask('network-failed', this.#docker.getContainer(id).start())
         if (bridge === undefined) await this.#addAddress(task, id)
       }
+      const { loopback } = task.spec.docker!
+      if (loopback) await connectLoopback(await inspect(this.#docker, id), task.task, loopback)
       return `container:${id}`
     })
   }
