@@ -3,8 +3,15 @@ import { namedLabels } from '../../../protocol/records/job/placeholder.ts'
 import { type Field, textsIn } from '../shared/field.ts'
 import { durationOf, pruned, toName } from '../shared/values.ts'
 import { block, blocks, inherited, labelOf, pairsIn } from './blocks.ts'
+import {
+  connectionsOf,
+  connectLabels,
+  upstreamsOf,
+  usesConnect,
+  variablesOfUpstreams,
+} from './connect.ts'
 import { placementOf } from './placement.ts'
-import { portsOfGroup, sharedNetworkOf } from './ports.ts'
+import { isOnCni, portsOfGroup, sharedNetworkOf } from './ports.ts'
 import type { TaskPlace } from './runtime-values.ts'
 import { serviceOf, withListenPorts } from './services.ts'
 import { metaOf, placeOfTask, taskOf } from './task.ts'
@@ -21,7 +28,7 @@ export function jobOfGroup(job: Field, group: Field, id: string) {
   const meta = new Map(pairs.map(([name, each]) => [name, each.text() ?? '']))
   const parameters = parametersOf(block(job, 'parameterized'))
   const count = group.get('count')?.number()
-  const made = tasksOf(job, group, id)
+  const { network, ...made } = tasksOf(job, group, id)
   const placement = placementOf([job, group, ...tasks])
   checkVault(
     job,
@@ -29,7 +36,7 @@ export function jobOfGroup(job: Field, group: Field, id: string) {
   )
   checkVault(group, tasks)
   for (const task of tasks) checkVault(task, [task])
-  return pruned({
+  const fields = pruned({
     ...{
       id,
       type,
@@ -37,7 +44,7 @@ export function jobOfGroup(job: Field, group: Field, id: string) {
       priority: job.get('priority')?.number(),
     },
     autoscale: autoscaleOf(block(group, 'scaling'), count),
-    labels: Object.fromEntries(meta),
+    labels: { ...Object.fromEntries(meta), ...(usesConnect(group) && connectLabels) },
     ...made,
     ...placement,
     constraints: [...placement.constraints, ...labelConstraintsOf(made)],
@@ -49,6 +56,8 @@ export function jobOfGroup(job: Field, group: Field, id: string) {
     schedule: scheduleOf(block(job, 'periodic')),
     parameters,
   })
+  // An empty list of rules allows nothing, so it must not be pruned.
+  return { ...fields, ...(network && { network }) }
 }
 
 function typeOf(job: Field) {
@@ -70,6 +79,7 @@ function placeOfGroup(job: Field, group: Field, id: string, main: Field | undefi
     ...(isFixed ? ['NOMAD_DC', 'node.datacenter'] : []).map((name) => [name, datacenter] as const),
     ...metaOf(job),
     ...metaOf(group),
+    ...variablesOfUpstreams(upstreamsOf(group)),
     ['NOMAD_JOB_ID', labelOf(job)],
     ['NOMAD_JOB_NAME', job.get('name')?.text() ?? labelOf(job)],
     ['NOMAD_GROUP_NAME', labelOf(group)],
@@ -95,10 +105,14 @@ function tasksOf(job: Field, group: Field, id: string) {
   const outer = placeOfGroup(job, group, id, main)
   const places = tasks.map((task) => placeOfTask(task, group, outer))
   const offered = [outer, ...places].flatMap((place) =>
-    blocks(place.task ?? group, 'service').flatMap((each) => serviceOf(each, place, tasks) ?? []),
+    blocks(place.task ?? group, 'service').flatMap((each) => serviceOf(each, place, group) ?? []),
   )
   const checks = offered.flatMap((each) => each.checks)
   const sharing = sharedNetworkOf(group)
+  const served = offered.flatMap(({ port, isConnect }) => (isConnect ? port : []))
+  const connections = usesConnect(group) ? connectionsOf(group, outer.ports, served) : undefined
+  // This policy allows everything, but keeps the job from running without an address of its own.
+  const network = connections?.network ?? (isOnCni(group) ? { ingress: [{}] } : undefined)
   const stopDelay = durationOf(group.get('shutdown_delay'))
   const disk = block(group, 'ephemeral_disk')?.get('size')?.number()
   const made = tasks.map((task, i) =>
@@ -107,6 +121,7 @@ function tasksOf(job: Field, group: Field, id: string) {
       main,
       checks: checks.filter((each) => each.task === task).map(({ check }) => check),
       isGroupNetwork: sharing.has(task),
+      loopback: sharing.has(task) ? connections?.loopback : undefined,
       stopDelay,
       disk: task === main ? disk : undefined,
     }),
@@ -127,7 +142,7 @@ function tasksOf(job: Field, group: Field, id: string) {
       ? { ...task, docker: { ...task.docker, volumes: task.docker.volumes ?? [] } }
       : task,
   )
-  return { tasks: closed, services: withListenPorts(offered), volumes }
+  return { tasks: closed, services: withListenPorts(offered), volumes, network }
 }
 
 /** A template gets its secrets from Starling. A program that asks Vault itself has no token. */

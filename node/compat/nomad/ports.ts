@@ -2,6 +2,7 @@
 import { type Field, textsIn } from '../shared/field.ts'
 import { pruned, toName } from '../shared/values.ts'
 import { block, blocks, isContainer, labelOf } from './blocks.ts'
+import { proxyOf, sidecarOf, usesConnect } from './connect.ts'
 
 export interface GroupPort {
   readonly label: string
@@ -17,9 +18,50 @@ export interface GroupPort {
   readonly address: string | undefined
   /** Whether it can be opened at only that address. */
   readonly canBind: boolean
+  /** It has a `port` block. Otherwise only a service names its number, and Nomad opens no host port for it. */
+  readonly isDeclared: boolean
 }
 
 export function portsOfGroup(group: Field, main: Field | undefined): GroupPort[] {
+  const declared = declaredPorts(group, main)
+  return [...declared, ...innerPorts(group, main, declared)]
+}
+
+/** Returns the label or number of the port to which a service leads. */
+export function portLabelOf(service: Field): string {
+  const own = service.get('port')?.text() ?? ''
+  return proxyOf(service)?.get('local_service_port')?.text() ?? own
+}
+
+export function isOnCni(group: Field): boolean {
+  return block(group, 'network')?.get('mode')?.text()?.startsWith('cni/') ?? false
+}
+
+/** Each is a host port here. These groups run only with the mesh on, so it is closed to other machines. */
+function innerPorts(
+  group: Field,
+  main: Field | undefined,
+  declared: readonly GroupPort[],
+): GroupPort[] {
+  const tasks = blocks(group, 'task')
+  const found = new Map<number, GroupPort>()
+  for (const level of [group, ...tasks])
+    for (const service of blocks(level, 'service')) {
+      if (!isOnCni(group) && sidecarOf(service) === undefined) continue
+      const label = portLabelOf(service)
+      const inside = Number(label)
+      if (!/^\d+$/.test(label) || declared.some((it) => (it.inside ?? it.host) === inside)) continue
+      const named = tasks.find((task) => labelOf(task) === service.get('task')?.text())
+      found.set(inside, {
+        ...{ label, name: `port-${inside}`, inside, host: undefined, address: undefined },
+        owner: level === group ? (named ?? main) : level,
+        ...{ isOfTask: false, canBind: true, isDeclared: false },
+      })
+    }
+  return [...found.values()]
+}
+
+function declaredPorts(group: Field, main: Field | undefined): GroupPort[] {
   const tasks = blocks(group, 'task')
   const declared = [
     ...blocks(block(group, 'network'), 'port').map((field) => ({ field, task: undefined })),
@@ -52,6 +94,7 @@ export function portsOfGroup(group: Field, main: Field | undefined): GroupPort[]
       inside: to?.number() === -1 ? undefined : to?.number(),
       address: addressOf(field.get('host_network'), canBind),
       canBind,
+      isDeclared: true,
     }
   })
 }
@@ -113,7 +156,9 @@ export function sharedNetworkOf(group: Field): Set<Field> {
   const containers = tasks.filter(isContainer)
   const field = block(group, 'network')?.get('mode')
   const mode = field?.text() ?? 'host'
-  if (mode !== 'host' && mode !== 'bridge') field!.refuse('Write `docker.network` for this mode.')
+  const isShared = mode === 'bridge' || isOnCni(group)
+  if (isOnCni(group)) checkCni(group, field!)
+  else if (mode !== 'host' && !isShared) field!.refuse('Write `docker.network` for this mode.')
   if (mode === 'bridge' && containers.length < tasks.length)
     field!.remark("Processes use the node's network, and share no localhost with containers.")
   const joined = containers.flatMap((task) => {
@@ -121,13 +166,28 @@ export function sharedNetworkOf(group: Field): Set<Field> {
     return other === undefined ? [] : [task, other]
   })
   const owners = new Set(joined.filter((task) => modeOf(task) === undefined))
-  if (mode !== 'bridge' && owners.size > 1)
+  if (!isShared && owners.size > 1)
     group.remark(
       'A job has one shared network. Make a job for each container that others join.',
       true,
     )
-  const all = mode === 'bridge' && containers.length > 1 ? containers : []
+  const all = isShared && (containers.length > 1 || usesConnect(group)) ? containers : []
   return new Set([...joined, ...all.filter((task) => modeOf(task) === undefined)])
+}
+
+/** The mesh does what most CNI networks are for: each instance has an address that the whole cluster reaches. */
+function checkCni(group: Field, mode: Field): void {
+  const isInside = (task: Field): boolean => isContainer(task) && modeOf(task) === undefined
+  if (!blocks(group, 'task').every(isInside))
+    mode.refuse('A CNI network carries over only for a group of containers that all use it.')
+  else
+    mode.remark(
+      'No CNI plugin runs. The job needs `starling mesh on`, and gets its address there. Other machines reach only ' +
+        "its static ports. If the plugin filters traffic, write those rules into the job's `network`.",
+    )
+  block(group, 'network')
+    ?.get('cni')
+    ?.refuse('No CNI plugin gets these arguments, and an instance cannot choose its address.')
 }
 
 function modeOf(task: Field): Field | undefined {

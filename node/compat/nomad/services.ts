@@ -4,8 +4,9 @@ import { aliasSchema } from '../../../protocol/records/job/service.ts'
 import type { Field } from '../shared/field.ts'
 import { durationOf, pruned, toName } from '../shared/values.ts'
 import { block, blocks, inherited, labelOf, pairsIn } from './blocks.ts'
+import { checkConnect, sidecarOf } from './connect.ts'
 import { commandOf } from './drivers.ts'
-import { type GroupPort, portCalled } from './ports.ts'
+import { type GroupPort, isOnCni, portCalled, portLabelOf } from './ports.ts'
 import { filledIn, fixedText, type TaskPlace } from './runtime-values.ts'
 
 export interface GroupCheck {
@@ -14,14 +15,12 @@ export interface GroupCheck {
   readonly check: object
 }
 
-/** `place` is that of the task or group in which the service stands. `tasks` are all of the group. */
-export function serviceOf(service: Field, place: TaskPlace, tasks: readonly Field[]) {
+/** `place` is that of the task or group in which the service stands. */
+export function serviceOf(service: Field, place: TaskPlace, group: Field) {
+  const tasks = blocks(group, 'task')
   const provider = service.get('provider')?.text() ?? 'consul'
-  service
-    .get('connect')
-    ?.refuse(
-      'Starling has no service mesh, so whoever reaches the node reaches this port. Call other services by name.',
-    )
+  checkConnect(service, place.task ? undefined : group)
+  const isConnect = sidecarOf(service) !== undefined
   const port = portIn(service, place)
   if (port === undefined)
     return service.warn(
@@ -36,14 +35,19 @@ export function serviceOf(service: Field, place: TaskPlace, tasks: readonly Fiel
   if (name !== written) (service.get('name') ?? service).remark(`The service is called ${name}.`)
   const meta = pairsIn(service, 'meta').map(([key, value]) => `${key}=${filledIn(value, place)}`)
   if (meta.length > 0) service.get('meta')!.remark('These become tags of the form KEY=VALUE.')
-  const alias = `${written.toLowerCase()}.service.consul`
+  const aliases = (isConnect ? ['service', 'virtual'] : ['service'])
+    .map((kind) => `${written.toLowerCase()}.${kind}.consul`)
+    .filter((alias) => provider === 'consul' && check(aliasSchema, alias).ok)
+  // With the mesh on, the service leads to the instance's own address.
+  if (isOnCni(group) || isConnect) service.get('address_mode')?.accept()
   return {
     port,
+    isConnect,
     service: {
       name,
       port: port.name,
       tags: [...blocks(service, 'tags').map((tag) => filledIn(tag, place)), ...meta],
-      aliases: provider === 'consul' && check(aliasSchema, alias).ok ? [alias] : [],
+      aliases,
     },
     checks: blocks(service, 'check').flatMap((each) => checkOf(each, service, place, tasks) ?? []),
   }
@@ -51,7 +55,7 @@ export function serviceOf(service: Field, place: TaskPlace, tasks: readonly Fiel
 
 /** With `address_mode`, a port may be named by its number in the container. */
 function portIn(field: Field, { ports, task }: TaskPlace): GroupPort | undefined {
-  const label = field.get('port')?.text() ?? ''
+  const label = portLabelOf(field)
   return (
     portCalled(label, ports, task) ??
     ports.find(({ inside, host }) => String(inside ?? host) === label)
@@ -80,13 +84,20 @@ type Offered = NonNullable<ReturnType<typeof serviceOf>>
  */
 export function withListenPorts(offered: readonly Offered[]): object[] {
   const taken = new Map<string, string>()
-  return offered.map(({ port, service }) => {
+  const own = offered.map(({ port, service }) => {
     const usual = port.inside ?? { http: 80, https: 443 }[port.name] ?? port.host
     let listen = port.host ?? usual ?? 80
     while ((taken.get(`${service.name} ${listen}`) ?? port.name) !== port.name) listen++
     taken.set(`${service.name} ${listen}`, port.name)
     return pruned({ ...service, listen: listen === usual ? undefined : listen })
   })
+  // Through a transparent proxy, every port of a virtual address leads to the service. Most clients name none.
+  const virtual = offered.flatMap(({ service: { name, port }, isConnect }) => {
+    if (!isConnect || taken.has(`${name} 80`)) return []
+    taken.set(`${name} 80`, port)
+    return [{ name, port, listen: 80 }]
+  })
+  return [...own, ...virtual]
 }
 
 /** Nomad restarts a task for a check only if `check_restart` says so. */
@@ -102,7 +113,8 @@ function checkOf(
     return field.warn('This check is left out, since it names no port of the group.')
   const restart = [block(field, 'check_restart'), block(service, 'check_restart')]
   const failures = inherited(restart, 'limit')?.number() || undefined
-  field.get('name')?.accept()
+  // A check reaches the port without a proxy.
+  for (const name of ['name', 'expose']) field.get(name)?.accept()
   const needed = new Map<string, string>()
   const command = commandOf([field.get('command'), field.get('args')], place, needed)
   for (const name of needed.keys())

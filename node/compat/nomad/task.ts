@@ -18,6 +18,7 @@ export interface FromGroup {
   readonly checks: readonly object[]
   /** It shares its network with other containers. */
   readonly isGroupNetwork: boolean
+  readonly loopback: object | undefined
   readonly stopDelay: string | undefined
   readonly disk: number | undefined
 }
@@ -106,6 +107,7 @@ export function taskOf(task: Field, place: TaskPlace, from: FromGroup) {
     docker: docker && {
       ...docker,
       network: docker.network ?? (from.isGroupNetwork ? 'group' : undefined),
+      loopback: from.loopback,
       limits: limitsOf(task),
     },
     ...program,
@@ -128,6 +130,7 @@ function environmentOf(task: Field, place: TaskPlace): Map<string, string> {
   const names = [
     ...own.map(({ label }) => `NOMAD_PORT_${label.replace(/\W/g, '_')}`),
     ...place.parameters.required.map((name) => `NOMAD_META_${name.replace(/\W/g, '_')}`),
+    ...[...place.known.keys()].filter((name) => /^NOMAD_UPSTREAM_\w+$/.test(name)),
     ...read.flatMap((text) => text.match(/NOMAD_\w+/g) ?? []),
   ]
   const known = names.flatMap((name) => {

@@ -39,7 +39,7 @@ export async function tryJobs(bed: StackBed): Promise<void> {
     await bed.output(['ip', 'address', 'add', '192.0.2.2/32', 'dev', 'lo'], { on: 1 })
     await bed.output(['ip', 'route', 'add', '192.0.2.2/32', 'via', '10.66.0.2'])
     await setPassword('a "first" {{ one }}')
-    await run(bed, readFileSync(relay, 'utf8'))
+    await runNomadJob(bed, readFileSync(relay, 'utf8'))
     await hasPassword('a "first" {{ one }}')
   })
   await step('a file in a host network follows the instances of a service', async () => {
@@ -63,7 +63,7 @@ export async function tryJobs(bed: StackBed): Promise<void> {
   await step('a container and a process get artifacts and templates', () => getFiles(bed))
 }
 
-async function run(bed: StackBed, text: string): Promise<void> {
+export async function runNomadJob(bed: StackBed, text: string): Promise<void> {
   bed.write({ 'job.nomad.hcl': text })
   const converted = await bed.starling(`convert job.nomad.hcl --var image=${image}`)
   assert.doesNotMatch(converted, /CHANGE THIS/)
@@ -83,7 +83,7 @@ async function getFiles(bed: StackBed): Promise<void> {
     source = "http://127.0.0.1:1/kit.tgz?checksum=sha256:${sha256}"
     destination = "local/kit"
   }`
-  await run(
+  await runNomadJob(
     bed,
     `job "files" {
       type = "batch"

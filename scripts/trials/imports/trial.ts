@@ -1,5 +1,6 @@
 /** Runs a Compose stack and converted Nomad jobs on two machines with the mesh on and the default node policy. */
 import { StackBed } from '../compose/bed.ts'
+import { tryConnect } from './connect.ts'
 import { tryJobs } from './jobs.ts'
 import { tryStack, tryWithoutMesh } from './stack.ts'
 
@@ -15,6 +16,7 @@ export async function tryImports(): Promise<boolean> {
     await bed.starling('mesh on --tunnel none --wait')
     if (only.test('compose')) await tryStack(bed)
     if (only.test('nomad')) await tryJobs(bed)
+    if (only.test('connect')) await tryConnect(bed)
     return true
   } catch (error) {
     process.stdout.write(await bed.starling('ps --all').catch(() => ''))

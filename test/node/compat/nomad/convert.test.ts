@@ -161,7 +161,7 @@ const refusals: [Parameters<typeof jobWith>[0], RegExp][] = [
     { group: 'constraint { attribute = "meta.a"; operator = "regexp"; value = "a+" }' },
     /no regexp/,
   ],
-  [{ group: 'service { connect { sidecar_service {} } }' }, /no service mesh/],
+  [{ group: 'service { connect { sidecar_service {} } }' }, /containers that share one network/],
   [{ task: 'driver = "qemu"' }, /only containers and processes/],
   [{ task: `${container} vault {}` }, /no Vault/],
   [{ task: `${container} artifact { source = "https://example.com/a.tgz" }` }, /starling lock/],

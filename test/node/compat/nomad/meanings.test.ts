@@ -3,35 +3,10 @@
 import { readFileSync } from 'node:fs'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { convertNomad } from '../../../../node/compat/nomad/convert.ts'
-import { allNotes } from '../../../../node/compat/shared/conversion.ts'
 import { at } from '../compose/project.ts'
+import { converted, jobWith, type Parts } from './job.ts'
 
 const meanings = suite('doors/nomad/meanings')
-
-function converted(text: string) {
-  const conversion = convertNomad({ file: 'job.hcl', directory: '/', text })
-  const jobs: unknown[] = JSON.parse(JSON.stringify(conversion.jobs.map(({ job }) => job)))
-  const refusals = allNotes(conversion).flatMap((note) => (note.isRefusal ? note.text : []))
-  return { jobs, refusals }
-}
-
-interface Parts {
-  readonly job?: string
-  readonly group?: string
-  readonly driver?: string
-  readonly config?: string
-  readonly task?: string
-}
-
-/** Semicolons stand for line breaks. */
-function jobWith({ job = '', group = '', driver = 'docker', config = '', task = '' }: Parts) {
-  const image = driver === 'docker' ? 'image = "a"' : ''
-  const own = `driver = "${driver}"; config { ${image}; ${config}; }; ${task}`
-  return converted(
-    `job "j" { ${job}; group "g" { ${group}; task "t" { ${own}; }; }; }`.replaceAll(';', '\n'),
-  )
-}
 
 const template = (data: string, more = '', to = 'local/f'): string =>
   `template { destination = "${to}"; data = ${JSON.stringify(data)}; ${more}; };`
