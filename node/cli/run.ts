@@ -17,6 +17,7 @@ import { exampleNamed, exampleNames } from '../http/job-file/examples.ts'
 import { formatOfText } from '../http/job-file/other-formats.ts'
 import { type QuickOptions, quickJob, quickOptions } from '../http/job-file/quick-job.ts'
 import { readAmount } from './amounts.ts'
+import { withCurrentChecksums, withKnownChecksums } from './auto-checksums.ts'
 import {
   type CommonOptions,
   clientOf,
@@ -109,7 +110,8 @@ export function addRun(program: Command): void {
       const files = await readJobFiles(pathsOf(words, options, command), options)
       if (!isCompose(files, options, command)) {
         const jobs = withCount(await jobsOfFiles(files, options), options, command)
-        return submitAll(client, await resolveSiblings(jobs, client), options)
+        const resolved = await resolveSiblings(jobs, client)
+        return submitAll(client, await withCurrentChecksums(resolved, client), options)
       }
       const { name: file, text: input } = files[0]!
       if ((options.count ?? options.checkVersion) !== undefined)
@@ -137,7 +139,7 @@ function addPlan(program: Command): void {
         dryRun: true,
       })
     const jobs = await resolveSiblings(await jobsOfFiles(files, options), client)
-    for (const plan of await askPlans(client, jobs))
+    for (const plan of await askPlans(client, await withKnownChecksums(jobs, client)))
       if (options.json) printJson(plan)
       else print(showPlan(plan))
   })

@@ -8,6 +8,7 @@ import type { Value } from '../../protocol/base/value.ts'
 import { submittedJobSchema } from '../../protocol/placement/job/submission.ts'
 import { jobWarnings } from '../api/job-warnings.ts'
 import { CommandFailure, Refusal } from '../client/failure.ts'
+import { withStandInChecksums } from './auto-checksums.ts'
 import { print, printJson } from './command.ts'
 import { placed } from './job-file.ts'
 import { addValues, jobsOfFiles, readJobFiles, type ValueOptions } from './job-files.ts'
@@ -27,7 +28,7 @@ export function addValidate(program: Command): void {
 async function validate(paths: readonly string[], options: ValidateOptions): Promise<void> {
   const jobs = await resolveSiblings(await jobsOfFiles(await readJobFiles(paths, options), options))
   const failures = jobs.flatMap(({ job, source }) => {
-    const checked = check(submittedJobSchema, job)
+    const checked = check(submittedJobSchema, withStandInChecksums(job))
     const issues = checked.ok ? sizeIssues(checked.value) : checked.issues
     return issues.length === 0 ? [] : placed(source, new Refusal('the job is not valid', issues))
   })
@@ -39,7 +40,7 @@ async function validate(paths: readonly string[], options: ValidateOptions): Pro
     )
   checkRelations(jobs, [])
   for (const { job } of jobs) {
-    for (const warning of jobWarnings(undefined, job))
+    for (const warning of jobWarnings(undefined, withStandInChecksums(job)))
       process.stderr.write(`warning: ${job.id}: ${warning}\n`)
     if (!options.json) print(`${job.id} is valid\n`)
   }

@@ -8,6 +8,7 @@ import { printable } from '../base/printable.ts'
 import type { Client } from '../client/client.ts'
 import { CommandFailure, Refusal } from '../client/failure.ts'
 import type { Prediction, PredictionLine } from '../features/what-if/shapes.ts'
+import { withKnownChecksums } from './auto-checksums.ts'
 import { type CommonOptions, clientOf, print, printJson, reading } from './command.ts'
 import { addValues, jobsOfFiles, readJobFiles, type ValueOptions } from './job-files.ts'
 import { resolveSiblings } from './job-relations.ts'
@@ -61,7 +62,8 @@ async function read(given: Given, options: ValueOptions, client: Client): Promis
   if (!('file' in given)) return [given]
   const files = await readJobFiles([given.file], options)
   const jobs = await resolveSiblings(await jobsOfFiles(files, options), client)
-  return jobs.map(({ job }) => ({ type: 'deploy', spec: job }))
+  const pinned = await withKnownChecksums(jobs, client)
+  return pinned.map(({ job }) => ({ type: 'deploy', spec: job }))
 }
 
 async function ask(client: Client, changes: readonly unknown[]): Promise<Prediction> {

@@ -2,17 +2,14 @@
 
 import type { Command } from 'commander'
 import { check } from '../../../protocol/base/schema.ts'
-import { sourceSchema } from '../../../protocol/records/job/artifact.ts'
-import type { Service } from '../../api/services.ts'
+import { autoChecksum, sourceSchema } from '../../../protocol/records/job/artifact.ts'
 import { writeWholeFile } from '../../base/whole-file.ts'
 import { CommandFailure } from '../../client/failure.ts'
 import { dependenciesOf } from '../../features/artifacts/maven/dependencies.ts'
-import { digestOfSource } from '../../features/artifacts/sources/digest.ts'
-import { type Machine, thisMachine } from '../../features/artifacts/sources/sources.ts'
 import { packageFileOf } from '../../features/packages/sources.ts'
 import { type CommonOptions, clientOf, print, talking } from '../command.ts'
 import { readInput } from '../job-file.ts'
-import { pathOf } from '../names.ts'
+import { digestsOf, type Found } from '../source-digests.ts'
 import { table } from '../text/table.ts'
 import {
   entriesIn,
@@ -27,8 +24,6 @@ interface LockOptions extends CommonOptions {
   readonly dependencies?: boolean
 }
 
-const atOnce = 8
-
 export function addLock(program: Command): void {
   talking(program, 'lock <file>', 'Add the missing artifact checksums to a job file or package')
     .option('--update', 'download all sources again, including those with a checksum')
@@ -38,18 +33,15 @@ export function addLock(program: Command): void {
 
 export async function lock(path: string, options: LockOptions, command: Command): Promise<void> {
   const { update = false, dependencies = false } = options
-  // An agent is asked only for sources in HDFS.
-  const findService = (name: string) =>
-    clientOf(options, command).get<Service>(pathOf('services', name))
-  const machine = { ...thisMachine, findService }
   const file = await packageFileOf(path)
   const given = await readInput(file)
   const read = <T>(from: () => T): T => readOr(file, from)
   const text = dependencies ? await withDependencies(given, read) : given
   const entries = read(() => entriesIn(text))
   for (const { source } of entries) requireExact(file, source)
-  const open = entries.filter(({ sha256 }) => update || sha256 === undefined)
-  const found = await digestsOf([...new Set(open.map(({ source }) => source))], machine)
+  const open = entries.filter(({ sha256 }) => update || (sha256 ?? autoChecksum) === autoChecksum)
+  const sources = [...new Set(open.map(({ source }) => source))]
+  const found = await digestsOf(sources, () => clientOf(options, command))
   const checksums = new Map(found.map(({ source, sha256 }) => [source, sha256]))
   await writeWholeFile(file, withChecksums(text, open, checksums))
   print(
@@ -83,28 +75,6 @@ function readOr<T>(file: string, from: () => T): T {
   } catch (error) {
     throw new CommandFailure(`${file}: ${(error as Error).message.split('\n')[0]}`)
   }
-}
-
-interface Found {
-  readonly source: string
-  readonly sha256: string
-  readonly bytes: number
-}
-
-async function digestsOf(sources: readonly string[], machine: Machine): Promise<Found[]> {
-  const found: Found[] = []
-  const waiting = [...sources.entries()]
-  const work = async () => {
-    for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
-      const [i, source] = next
-      const digest = await digestOfSource(source, machine).catch((error: Error) => {
-        throw new CommandFailure(`${source}: ${error.message}`)
-      })
-      found[i] = { source, ...digest }
-    }
-  }
-  await Promise.all(Array.from({ length: atOnce }, work))
-  return found
 }
 
 function show(found: readonly Found[]): string {

@@ -1,6 +1,6 @@
 /** The `artifact` blocks of a task. */
 import { posix } from 'node:path'
-import { isArchiveName } from '../../../protocol/records/job/artifact.ts'
+import { autoChecksum, isArchiveName } from '../../../protocol/records/job/artifact.ts'
 import type { Field } from '../shared/field.ts'
 import { block, blocks } from './blocks.ts'
 import { fixedText, type TaskPlace } from './runtime-values.ts'
@@ -26,15 +26,29 @@ export function artifactsOf(task: Field, place: TaskPlace): TaskArtifact[] {
       new URLSearchParams(query).get(name) ??
       undefined
     const rest = pairs.filter((pair) => !/^(checksum|archive|filename)=/.test(pair)).join('&')
-    const [, sha256] =
-      /^(?:sha256:)?([0-9a-f]{64})$/.exec(option('checksum')?.toLowerCase() ?? '') ?? []
+    const checksum = option('checksum')?.toLowerCase()
+    const sha256 =
+      checksum === undefined ? autoChecksum : /^(?:sha256:)?([0-9a-f]{64})$/.exec(checksum)?.[1]
     if (!/^https?:\/\//.test(address) || /\.git$|[^:]\/\//.test(address))
       field.remark(
         'Starling downloads whole files by HTTP. Write the URL of an archive, or use `starling push`.',
         true,
       )
     else if (sha256 === undefined)
-      field.remark('`starling lock FILE` adds the SHA-256 that this artifact needs.', true)
+      field.remark(
+        'Starling verifies only a SHA-256. Check the file, and let `starling lock FILE` add that.',
+        true,
+      )
+    else if (sha256 === autoChecksum)
+      field.remark(
+        'Each `starling run` downloads this file and pins its checksum, so restarts get the same contents. ' +
+          '`starling lock FILE` pins it for good.',
+      )
+    for (const name of ['headers', 'insecure'])
+      if (field.get(name) && field.get(name)!.value !== 'false')
+        field
+          .get(name)!
+          .refuse('A download cannot have this. Upload the file with `starling push`.')
     const name = option('filename') ?? posix.basename(address)
     const archive = option('archive')
     const isUnpacked = archive === undefined ? isPacked(address) : archive !== 'false'

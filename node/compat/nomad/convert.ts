@@ -57,11 +57,11 @@ function requireSubmittable(job: object, group: Field): void {
     group.remark(`This does not translate to a valid job: its ${path} ${message}.`, true)
 }
 
-/** An artifact without a checksum has its own note, which must not hide other faults. */
+/** A checksum that is missing or `auto` must not hide other faults. */
 function withChecksums(job: object): object {
   return JSON.parse(JSON.stringify(job), (name, value) =>
     name === 'artifacts' && Array.isArray(value)
-      ? value.map((each) => ({ sha256: '0'.repeat(64), ...each }))
+      ? value.map((each) => ({ ...each, sha256: '0'.repeat(64) }))
       : value,
   )
 }

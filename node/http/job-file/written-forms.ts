@@ -3,6 +3,7 @@ import { type Unit, unitPatterns } from '../../../protocol/base/quantity.ts'
 import { isPlainObject, type JsonSchema } from '../../../protocol/base/schema.ts'
 import { optionPlaceholder } from '../../../protocol/input/job-options.ts'
 import { allows, isText, isTextMap } from '../../../protocol/input/normalize.ts'
+import { autoChecksum } from '../../../protocol/records/job/artifact.ts'
 
 const matching = (pattern: string): JsonSchema => ({ type: 'string', pattern })
 const reference = (name: string): JsonSchema => ({ $ref: `#/definitions/${name}` })
@@ -41,7 +42,7 @@ export function withWrittenForms(schema: JsonSchema, isItem = false): JsonSchema
     const fields = Object.entries(properties as { [name: string]: JsonSchema })
     return {
       ...schema,
-      properties: Object.fromEntries(fields.map(([name, each]) => [name, withWrittenForms(each)])),
+      properties: Object.fromEntries(fields.map(([name, each]) => [name, ofField(name, each)])),
       patternProperties: { [isItem ? '^(x-|if$)' : '^x-']: {} },
     }
   }
@@ -50,6 +51,13 @@ export function withWrittenForms(schema: JsonSchema, isItem = false): JsonSchema
     return isTextMap(schema) ? either(map, ['pairs']) : map
   }
   return either(schema, [...formsOf(schema), 'option', ...(isItem ? ['conditional'] : [])])
+}
+
+/** The CLI replaces `auto` before it submits the job. */
+function ofField(name: string, schema: JsonSchema): JsonSchema {
+  const written = withWrittenForms(schema)
+  if (name !== 'sha256') return written
+  return { ...written, anyOf: [...(written.anyOf as JsonSchema[]), { const: autoChecksum }] }
 }
 
 function formsOf(schema: JsonSchema): string[] {

@@ -22,6 +22,9 @@ export const digestSchema = text({
   hint: 'must be the SHA-256 of the file, 64 digits as `sha256sum` prints them',
 })
 
+/** In a job file, this stands for the checksum that the source has when the CLI submits the job. */
+export const autoChecksum = 'auto'
+
 const coordinate = '[A-Za-z0-9_][A-Za-z0-9._+-]*'
 /** `maven:` also takes a packaging and a classifier, in the order that Maven itself prints. */
 const forms = [
@@ -64,7 +67,8 @@ export const artifactSchema = refine(
       'https://example.com/tool-1.2.tar.gz',
     ),
     sha256: described(
-      'The checksum that the file must match. `starling lock FILE` fills it in.',
+      'The checksum that the file must match. `starling lock FILE` fills it in. With `auto` in a job file, ' +
+        '`starling run` downloads the source and submits its current checksum.',
       digestSchema,
       '5891b5b522d5df086d0ff0b110fbd9d21bb4fc7163af34d08286a2e846f6be03',
     ),

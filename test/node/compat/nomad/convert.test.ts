@@ -164,7 +164,10 @@ const refusals: [Parameters<typeof jobWith>[0], RegExp][] = [
   [{ group: 'service { connect { sidecar_service {} } }' }, /containers that share one network/],
   [{ task: 'driver = "qemu"' }, /only containers and processes/],
   [{ task: `${container} vault {}` }, /no Vault/],
-  [{ task: `${container} artifact { source = "https://example.com/a.tgz" }` }, /starling lock/],
+  [
+    { task: `${container} artifact { source = "https://example.com/a.tgz?checksum=md5:0" }` },
+    /starling lock/,
+  ],
   [
     { task: `${container} template { destination = "a"; data = "{{ nodes }}" }` },
     /no function nodes/,

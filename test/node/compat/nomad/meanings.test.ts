@@ -157,6 +157,7 @@ const carried: [Parts, path: string, value: unknown][] = [
     'tasks.0.artifacts',
     [{ source: 'https://example.com/a.war', sha256, destination: '/apps/b.war' }],
   ],
+  [{ task: 'artifact { source = "https://example.com/a" }' }, 'tasks.0.artifacts.0.sha256', 'auto'],
   [{ task: artifact('a.zip') }, 'tasks.0.artifacts.0.destination', '/local/'],
   [{ task: artifact('a.zip', 'options { archive = false }') }, 'tasks.0.artifacts.0.unpack', false],
   [
@@ -208,6 +209,7 @@ const refused: [Parts, RegExp][] = [
     },
     /Make the parameter required/,
   ],
+  [{ task: artifact('a', 'headers { Authorization = "a" }') }, /starling push/],
   // The missing checksum does not hide this.
   [{ task: 'artifact { source = "https://example.com/a" }; kill_signal = "SIGFLY"' }, /stopSignal/],
   [

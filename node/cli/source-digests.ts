@@ -1,0 +1,40 @@
+/** Downloads sources to learn their checksums, a few at a time. */
+import type { Service } from '../api/services.ts'
+import type { Client } from '../client/client.ts'
+import { CommandFailure } from '../client/failure.ts'
+import { digestOfSource } from '../features/artifacts/sources/digest.ts'
+import { thisMachine } from '../features/artifacts/sources/sources.ts'
+import { pathOf } from './names.ts'
+
+export interface Found {
+  readonly source: string
+  readonly sha256: string
+  readonly bytes: number
+}
+
+const atOnce = 8
+/** A source that never ends would keep the command busy for ever. */
+const bytesMax = 2 ** 40
+
+/** An agent is asked only for sources in HDFS. */
+export async function digestsOf(
+  sources: readonly string[],
+  client: () => Client,
+): Promise<Found[]> {
+  const findService = (name: string): Promise<Service> =>
+    client().get<Service>(pathOf('services', name))
+  const machine = { ...thisMachine, findService }
+  const found: Found[] = []
+  const waiting = [...sources.entries()]
+  const work = async (): Promise<void> => {
+    for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
+      const [i, source] = next
+      const digest = await digestOfSource(source, machine, { bytesMax }).catch((error: Error) => {
+        throw new CommandFailure(`${source}: ${error.message}`)
+      })
+      found[i] = { source, ...digest }
+    }
+  }
+  await Promise.all(Array.from({ length: atOnce }, work))
+  return found
+}
