@@ -577,6 +577,7 @@ export interface Schemas {
         groups?: ReadonlyArray<string>
         nonRoot?: boolean
         fresh?: boolean
+        privileged?: boolean
         noNewPrivileges?: boolean
         stdin?: "open" | "once"
         tty?: boolean
@@ -1077,6 +1078,7 @@ export interface Schemas {
             groups?: ReadonlyArray<string>
             nonRoot?: boolean
             fresh?: boolean
+            privileged?: boolean
             noNewPrivileges?: boolean
             stdin?: "open" | "once"
             tty?: boolean
@@ -1554,6 +1556,7 @@ export interface Schemas {
           groups?: ReadonlyArray<string>
           nonRoot?: boolean
           fresh?: boolean
+          privileged?: boolean
           noNewPrivileges?: boolean
           stdin?: "open" | "once"
           tty?: boolean
@@ -2155,6 +2158,7 @@ export interface Schemas {
           groups?: ReadonlyArray<string>
           nonRoot?: boolean
           fresh?: boolean
+          privileged?: boolean
           noNewPrivileges?: boolean
           stdin?: "open" | "once"
           tty?: boolean
@@ -4054,6 +4058,7 @@ export interface Schemas {
             groups?: ReadonlyArray<string>
             nonRoot?: boolean
             fresh?: boolean
+            privileged?: boolean
             noNewPrivileges?: boolean
             stdin?: "open" | "once"
             tty?: boolean

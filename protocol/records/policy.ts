@@ -22,6 +22,7 @@ export const usualPolicy = {
   'unsafe-sub-paths': [],
   'host-network': [],
   capabilities: confinedCapabilities,
+  'privileged-images': [],
   'new-privileges': [all],
   sysctls: [all],
   // Other drivers log in with the machine's account at a cloud, or send requests of HTTP from its loopback.

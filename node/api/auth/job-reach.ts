@@ -33,6 +33,7 @@ const hostFields: { readonly [field: string]: (docker: DockerSpec) => boolean } 
   // An older agent lets the engine take over the names in such a file, which could replace the image of another job.
   archive: ({ archive }) => archive !== undefined,
   devices: ({ devices = [] }) => devices.length > 0,
+  privileged: ({ privileged = false }) => privileged,
   'capabilities.add': ({ capabilities }) =>
     (capabilities?.add ?? []).some((name) => !usualCapabilities.includes(name)),
   'logs.driver': ({ logs }) => !localLogDrivers.includes(logs?.driver ?? 'json-file'),

@@ -22,7 +22,7 @@ const leftOut = {
 export function containerOf(service: Service) {
   const { field } = service
   warnOf(field, leftOut)
-  checkPrivileges(service)
+  checkRuntime(service)
   const [entrypoint, args] = [commandOf(field.get('entrypoint')), commandOf(field.get('command'))]
   const capabilities = (name: string) =>
     field
@@ -41,6 +41,7 @@ export function containerOf(service: Service) {
     readOnly: field.get('read_only')?.flag() || undefined,
     stdin: field.get('stdin_open')?.flag() ? 'open' : undefined,
     tty: field.get('tty')?.flag() || undefined,
+    privileged: field.get('privileged')?.flag() || undefined,
     noNewPrivileges: securityOf(service) || undefined,
     capabilities: { add: capabilities('cap_add'), drop: capabilities('cap_drop') },
     sysctls: mapOf(field.get('sysctls'), (each) => each.text()),
@@ -80,12 +81,8 @@ export function mapOf<T>(field: Field | undefined, read: (each: Field) => T) {
   return Object.fromEntries([...(field?.entries() ?? [])].map(([name, each]) => [name, read(each)]))
 }
 
-function checkPrivileges({ field, stack }: Service): void {
-  const [privileged, init, runtime] = ['privileged', 'init', 'runtime'].map((it) => field.get(it))
-  if (privileged?.flag())
-    privileged.refuse(
-      'Privileged containers are not supported. List what it needs in `cap_add` and `devices` instead.',
-    )
+function checkRuntime({ field, stack }: Service): void {
+  const [init, runtime] = ['init', 'runtime'].map((it) => field.get(it))
   if (init?.flag() === false) init.warn('Each container has an init process here.')
   if (runtime?.text() === 'nvidia') runtime.warn('The container gets a GPU only by `gpus: 1`.')
   else if (runtime && runtime.text() !== 'runc')

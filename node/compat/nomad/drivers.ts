@@ -77,9 +77,10 @@ export function containerOf(config: Field | undefined, place: TaskPlace, env: En
     get(name)
       ?.texts()
       .map((it) => it.toUpperCase().replace(/^CAP_/, ''))
-  if (get('privileged')?.flag())
-    get('privileged')!.refuse(
-      'Privileged containers are not supported. List what it needs in `capabilities` and `devices`.',
+  const privileged = get('privileged')?.flag() || undefined
+  if (privileged)
+    get('privileged')!.remark(
+      'Nodes need this image in `--privileged-images`. Prefer `capabilities` and `devices` if they are enough.',
     )
   get('auth')?.warn(
     'The login is left out. Write `credentials` with a secret, or run `docker login` on the nodes.',
@@ -97,6 +98,7 @@ export function containerOf(config: Field | undefined, place: TaskPlace, env: En
     readOnly: get('readonly_rootfs')?.flag(),
     pull: get('force_pull')?.flag() ? 'always' : undefined,
     capabilities: { add: capabilities('cap_add'), drop: capabilities('cap_drop') },
+    privileged,
     noNewPrivileges: forbidsPrivileges(blocks(config, 'security_opt')) || undefined,
     sysctls: Object.fromEntries(pairsIn(config, 'sysctl').map(([name, it]) => [name, it.text()])),
     ulimits: Object.fromEntries(

@@ -371,6 +371,11 @@ export const dockerSchema = part({
     "Recreates the container on each restart, discarding its files. Only the last two containers' logs are kept.",
     optional(boolean()),
   ),
+  privileged: described(
+    "Gives the container all capabilities and devices, and so control of its node. The image must be in the node's " +
+      '`--privileged-images`.',
+    optional(boolean()),
+  ),
   noNewPrivileges: described(
     'Prevents privilege escalation through setuid programs such as `sudo`.',
     optional(boolean()),

@@ -43,7 +43,7 @@ const advice: readonly (readonly [fields: string, instead: string])[] = [
     'capabilities cap_add cap_drop capAdd capDrop securityContext',
     'write capabilities: { add: [NET_ADMIN], drop: [MKNOD] } in docker',
   ],
-  ['privileged', 'name the capabilities and devices that the container needs in docker'],
+  ['privileged', 'write the capabilities and devices that it needs, or privileged, in docker'],
   ['ulimits tmpfs shmSize shm_size', 'write ulimits, tmpfs and shmSize in docker'],
   ['devices device', 'write resources: { devices: { fpga: 1 } } in a task, or devices in docker'],
   ['logs logging log_driver log_opt', 'write logs: { size: 50, files: 5 } in docker'],

@@ -158,7 +158,7 @@ function containerOf(program: Program, image: Image, mounted: Mounted, notes: No
   if (image.privileged)
     notes.refuse(
       `${paths.image}.privileged`,
-      'Starling runs no privileged containers. List what it needs with the parameter cap-add.',
+      'This API runs no privileged containers. List what it needs with the parameter cap-add.',
     )
   if (image.credential !== undefined)
     notes.refuse(

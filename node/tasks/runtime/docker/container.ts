@@ -1,6 +1,6 @@
 /**
- * The settings with which the engine makes the container of a task. It is never privileged, and has no restart policy,
- * as the core decides when to start it again. Its limits are those of processes, for the reasons in cgroups.ts.
+ * The settings with which the engine makes the container of a task. It has no restart policy, as the core decides
+ * when to start it again. Its limits are those of processes, for the reasons in cgroups.ts.
  */
 
 import { isIP } from 'node:net'
@@ -151,6 +151,7 @@ function hostConfig(task: TaskStart, spec: DockerSpec, settings: ContainerSettin
     ...(spec.groups && { GroupAdd: spec.groups }),
     ...(spec.sysctls && { Sysctls: spec.sysctls }),
     ...(spec.noNewPrivileges && { SecurityOpt: ['no-new-privileges'] }),
+    ...(spec.privileged && { Privileged: true }),
     PidsLimit: processesMax,
     ReadonlyRootfs: spec.readOnly,
     RestartPolicy: { Name: 'no' },

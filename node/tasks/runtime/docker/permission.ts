@@ -114,6 +114,7 @@ export function wishesOfFound(
       readOnly: each.CgroupPermissions === 'r',
     })),
     capabilities: { add: added.map((name) => name.replace(/^CAP_/, '')) },
+    privileged: HostConfig.Privileged,
     noNewPrivileges: HostConfig.SecurityOpt?.includes('no-new-privileges') ?? false,
     sysctls: HostConfig.Sysctls ?? {},
     logs: {

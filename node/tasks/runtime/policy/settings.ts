@@ -56,6 +56,12 @@ export const policySettings = {
     fallback: 'those that stay inside of the container',
     entry: [/^(?!CAP_)[A-Z_]+$/, 'names such as SYS_ADMIN'],
   },
+  'privileged-images': {
+    value: 'PATTERN,…',
+    help: 'images that may run privileged, which gives them control of the machine',
+    fallback: 'none',
+    entry: images,
+  },
   'new-privileges': {
     ...allowOrDeny,
     help: 'containers without noNewPrivileges',

@@ -24,6 +24,7 @@ export type RuleName =
   | 'host-network'
   | 'capability'
   | 'host-capability'
+  | 'privileged'
   | 'new-privileges'
   | 'sysctl'
   | 'log-driver'
@@ -108,6 +109,12 @@ const rules: { readonly [name in RuleName]: Rule } = {
     setting: 'capabilities',
     allows: (_, { value }, { capabilities = [] }) => capabilities.includes(value),
     say: ({ value }) => `the capability ${value} in the network of the machine`,
+  },
+  privileged: {
+    setting: 'privileged-images',
+    allows: isListedImage,
+    say: ({ value }) =>
+      `a privileged container of ${value === pushed ? 'an image that was pushed' : value}`,
   },
   'new-privileges': {
     setting: 'new-privileges',

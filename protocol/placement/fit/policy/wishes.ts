@@ -12,6 +12,7 @@ export type Reach = Pick<
   DockerSpec,
   'image' | 'archive' | 'network' | 'user' | 'capabilities' | 'noNewPrivileges' | 'sysctls' | 'logs'
 > & {
+  readonly privileged?: boolean | undefined
   readonly mounts: readonly PathAsked[]
   readonly devices?: readonly PathAsked[] | undefined
   readonly logMounts?: readonly unknown[] | undefined
@@ -63,6 +64,7 @@ export function wishesOfContainer(docker: Reach): Wish[] {
     ...(docker.devices ?? []).map(path('device')),
     ...each('host-network', isOnHost ? [''] : []),
     ...capabilities,
+    ...each('privileged', docker.privileged ? [image] : []),
     ...each('new-privileges', docker.noNewPrivileges ? [] : ['']),
     ...each('sysctl', Object.keys(docker.sysctls ?? {})),
     ...each('log-driver', [docker.logs?.driver ?? 'json-file']),

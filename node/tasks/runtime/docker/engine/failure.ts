@@ -30,7 +30,10 @@ const explanations: readonly (readonly [RegExp, string])[] = [
     /error setting rlimit/,
     'the engine cannot apply these docker.ulimits: lower them, or raise its own',
   ],
-  [/unable to apply caps/, 'the engine lacks one of docker.capabilities itself: leave that out'],
+  [
+    /unable to apply caps/,
+    'the engine lacks one of docker.capabilities itself: leave that out, or docker.privileged, which asks for all',
+  ],
   [
     /adding custom device/,
     'this node lacks one of docker.devices: correct it, or choose nodes by constraints',
