@@ -1,6 +1,9 @@
 /** Sends the files of a project that travel with its jobs to the cluster. */
 import { Readable } from 'node:stream'
+import { isPresent } from '../../../protocol/base/member-state.ts'
 import { forbiddenBy } from '../../../protocol/placement/fit/policy/rules.ts'
+import type { TaskSpec } from '../../../protocol/records/job/task.ts'
+import type { Node } from '../../api/nodes.ts'
 import type { Client } from '../../client/client.ts'
 import { copiesOf } from '../../compat/compose/copies.ts'
 import type { Copy, Staying } from '../../compat/compose/copy-archive.ts'
@@ -11,6 +14,8 @@ import type { PolicyNode } from './consent.ts'
 
 export type Copies = ReadonlyMap<string, Copy | Staying>
 
+type CopyNode = Pick<Node, 'name' | 'state' | 'version' | 'platform'>
+
 /** A path that the home node allows is mounted from there, so that services see each edit at once. */
 export function packCopies(project: Project, home: PolicyNode | undefined): Promise<Copies> {
   return copiesOf(
@@ -18,6 +23,27 @@ export function packCopies(project: Project, home: PolicyNode | undefined): Prom
     (value) =>
       home !== undefined &&
       forbiddenBy(home.policy, [{ rule: 'host-path', value, isReadOnly: true }]) === undefined,
+  )
+}
+
+/** Agents that report no platform are of a release that cannot read a job with a mounted artifact. */
+export function warningsOfCopies(jobs: readonly StackJob[], nodes: readonly CopyNode[]): string[] {
+  const older = nodes.filter(
+    ({ state, version, platform }) => isPresent(state) && version !== '' && platform === undefined,
+  )
+  const services = jobs.flatMap(({ service, job }) => (hasMountedArtifact(job) ? service : []))
+  if (older.length === 0 || services.length === 0) return []
+  const names = older.slice(0, 3).map(({ name }) => name)
+  const where = names.join(', ') + (older.length > names.length ? ' and others' : '')
+  return [
+    `The :ro files of ${services.join(', ')} travel with the job, and the older agent on ${where} cannot read ` +
+      'such a job, so it may not start. Upgrade all nodes, or let the home node allow those paths.',
+  ]
+}
+
+function hasMountedArtifact({ tasks }: StackJob['job']): boolean {
+  return (tasks as readonly Partial<TaskSpec>[]).some(({ artifacts = [] }) =>
+    artifacts.some(({ mount }) => mount !== undefined),
   )
 }
 

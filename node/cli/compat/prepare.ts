@@ -15,7 +15,7 @@ import { allNotes } from '../../compat/shared/conversion.ts'
 import type { NetworkPolicies } from '../../features/network-policy/routes.ts'
 import type { WrittenJob } from '../job-file.ts'
 import { describeObstacles, obstaclesOf } from './consent.ts'
-import { type Copies, packCopies } from './copies.ts'
+import { type Copies, packCopies, warningsOfCopies } from './copies.ts'
 import { enginesAmong, findHome, type Home, isLoopback, type Remembered, recall } from './home.ts'
 import { localImages, prepareImages } from './images.ts'
 import { linesOf, tell } from './project.ts'
@@ -106,6 +106,7 @@ export async function prepareStack(
     ...linesOf(allNotes(stack)),
     ...warningsOfCluster(stack, cluster, around.isLoopback || hasMesh),
     ...warningsOfHome(stack, home, remembered),
+    ...warningsOfCopies(stack.jobs, nodes),
   ]
   for (const line of warnings) tell(`warning: ${line}`)
   const services = project.document.get('services')!.entries()

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { describeObstacles, obstaclesOf } from '../../../../node/cli/compat/consent.ts'
+import { warningsOfCopies } from '../../../../node/cli/compat/copies.ts'
 import { copiesOf } from '../../../../node/compat/compose/copies.ts'
 import { type Copy, packCopy } from '../../../../node/compat/compose/copy-archive.ts'
 import { loadProject } from '../../../../node/compat/compose/project/project.ts'
@@ -42,6 +43,19 @@ copies('a path that is only read becomes a mounted artifact, and pins nothing', 
   assert.is(at(job, 'tasks.0.artifacts.0.destination'), '/www')
   assert.equal([at(job, 'tasks.0.docker.mounts'), job.constraints], [undefined, undefined])
   assert.equal([notes, obstacles], ['', []])
+})
+
+copies('a node of an earlier release gets a warning, but only if a copy travels', async () => {
+  const { jobs } = await stackOf(`web: ${mounting('./site:/www:ro')}, db: ${mounting('/data')}`)
+  const older = { name: 'old', state: 'alive', version: '0.1.0' } as const
+  const current = { ...older, name: 'new', version: '0.2.0', platform: 'linux/amd64' }
+  assert.match(
+    warningsOfCopies(jobs, [current, older]).join(),
+    /files of web travel .* on old cannot/,
+  )
+  assert.equal(warningsOfCopies(jobs.slice(1), [older]), [])
+  const unknown = { ...older, version: '' }
+  assert.equal(warningsOfCopies(jobs, [current, unknown, { ...older, state: 'left' }]), [])
 })
 
 copies('the digest follows contents and modes, but not times or the place', async () => {
