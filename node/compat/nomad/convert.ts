@@ -1,4 +1,5 @@
 /** Turns a Nomad job, in HCL or in the JSON of its API, into jobs: one for each of its groups. */
+import { randomUUID } from 'node:crypto'
 import { resolve } from 'node:path'
 import { check } from '../../../protocol/base/schema.ts'
 import { normalizeJob } from '../../../protocol/input/job.ts'
@@ -77,7 +78,10 @@ const readings = 5
 function fromHcl(source: NomadSource): Field | undefined {
   let known = new Map<string, Field>()
   let usesNames = false
+  let hasRandom = false
   const lookUp = (expression: string): Field | undefined => {
+    hasRandom ||= expression === 'uuidv4()'
+    if (expression === 'uuidv4()') return constantOf(source, 'uuidv4', randomUUID())
     const [, called, argument = ''] = /^(\w+)\((.*)\)$/.exec(expression) ?? []
     if (called !== undefined) {
       if (argument.length > callLengthMax) return undefined
@@ -94,7 +98,10 @@ function fromHcl(source: NomadSource): Field | undefined {
     known = namesIn(document, source)
     document = readHcl({ ...source, lookUp })
   }
-  return block(document, 'job')
+  const job = block(document, 'job')
+  if (hasRandom)
+    job?.remark('uuidv4() is computed once. Use `starling restart` to replace the instances.')
+  return job
 }
 
 /** This bounds how deeply calls are nested. */
@@ -113,10 +120,11 @@ function resultOf(name: string, argument: string, source: NomadSource): Field | 
   if (name === 'file') return fileAt(source, argument)
   const result =
     argument.length > includedBytesMax ? undefined : textFunctions.get(name)?.(argument)
-  const { file, directory } = source
-  return result === undefined
-    ? undefined
-    : new Field({ file, directory, path: name, line: 1 }, result)
+  return result === undefined ? undefined : constantOf(source, name, result)
+}
+
+function constantOf({ file, directory }: NomadSource, path: string, text: string): Field {
+  return new Field({ file, directory, path, line: 1 }, text)
 }
 
 function namesIn(document: Field, { variables = new Map() }: NomadSource): Map<string, Field> {

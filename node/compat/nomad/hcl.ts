@@ -23,9 +23,10 @@ const identifier = /[A-Za-z_][\w.-]*/y
  */
 const quoted =
   /"(?:\\.|\$\$\{|%%\{|[$%]\{(?:"(?:\\.|[^"\\\n])*"|[^"}])*\}|[^"\\\n$%]|\$(?!\$?\{)|%(?!%?\{))*"/y
-const hereDocument = /<<(-?)([\w-]+)\r?\n((?:[^\n]*\n)*?)[ \t]*\2[ \t]*(?=\r?\n|$)/y
+const hereDocument = /<<(-?)([\w-]+)[ \t]*\r?\n((?:[^\n]*\n)*?)[ \t]*\2[ \t]*(?=\r?\n|$)/y
 const literal = /-?\d+(\.\d+)?(?![\w.])|(true|false|null)(?![\w.-])/y
-const reference = /(?:var|local)\.[\w.-]+|(?:\w{1,16}\(){1,4}(?:"[^"\n]*"|[\w.-]+)\){1,4}/y
+const reference =
+  /(?:var|local)\.[\w.-]+|uuidv4\(\)|(?:\w{1,16}\(){1,4}(?:"[^"\n]*"|[\w.-]+)\){1,4}/y
 /** Nomad reads these without quotes, too. */
 const runtimeName = /(?:attr|node|meta)\.[\w.-]+|NOMAD_[\w-]+/y
 const escapes: { readonly [letter: string]: string } = { n: '\n', r: '\r', t: '\t' }
@@ -163,8 +164,11 @@ class HclReader {
   /** One that has no end is refused at once, because each further one would search the rest of the file again. */
   #hereDocument(): RegExpExecArray | undefined {
     const found = this.#match(hereDocument)
-    const name = found ? undefined : this.#match(/<<-?([\w-]+)(?=\r?\n)/y)?.[1]
-    return name === undefined ? found : this.#fail(`no line with ${name} ends this heredoc`)
+    const name = found ? undefined : this.#match(/<<-?([\w-]+)(?=[ \t]*\r?\n)/y)?.[1]
+    if (name !== undefined) this.#fail(`no line with ${name} ends this heredoc`)
+    if (found === undefined && this.#source.text.startsWith('<<', this.#at))
+      this.#fail('a heredoc begins with <<NAME at the end of its line')
+    return found
   }
 
   /** Skips blanks and comments, and returns the next character, or an empty text at the end. */

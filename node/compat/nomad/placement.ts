@@ -62,9 +62,29 @@ function constraintOf(field: Field) {
   }
   if (operator === 'set_contains_any')
     return { attribute, operator: 'like', value: value?.replaceAll(',', '|') }
+  const glob = operator === 'regexp' ? globOf(value ?? '') : undefined
+  if (glob !== undefined) return { attribute, operator: 'like', value: glob }
   return field.refuse(
     `This constraint is left out, since Starling has no ${operator}. Write one with =, != or like.`,
   )
+}
+
+/** Returns the glob that matches the same. It knows text, `.`, `.*`, `.+`, anchors, `|`, and one group. */
+function globOf(pattern: string): string | undefined {
+  const [, before = '', choices, after = ''] =
+    /^([^()|]*)\(([^()]*)\)([^()|]*)$/.exec(pattern) ?? []
+  const branches = choices?.split('|').map((each) => before + each + after) ?? pattern.split('|')
+  const form = /^(\^?)((?:[\w /:=,@-]|\\[./-]|\.[*+]?)*)(\$?)$/
+  const parts = branches.map((each) => form.exec(each))
+  // Joined with its neighbour, such a quantifier would get another meaning.
+  if (parts.includes(null) || /[(|)][*+]/.test(pattern)) return undefined
+  const wildcards: { readonly [written: string]: string } = { '.': '?', '.*': '*', '.+': '?*' }
+  const globs = parts.map((part) => {
+    const [, start, text, end] = part!
+    const inner = text!.replace(/\\.|\.[*+]?/g, (found) => wildcards[found] ?? found.slice(1))
+    return `${start ? '' : '*'}${inner}${end ? '' : '*'}`.replace(/\*+/g, '*')
+  })
+  return globs.join('|')
 }
 
 function affinityOf(field: Field) {

@@ -98,6 +98,7 @@ class Rewriter {
   /** Whether the task reads the file again when it changes. */
   readonly #isLive: boolean
   #isVirtual = false
+  #hasPairs = false
   /** What is cut out of the fields of its secrets, which are plain maps here. */
   readonly #wrappers = new Set<RegExp>()
 
@@ -161,6 +162,15 @@ class Rewriter {
           first,
           second === undefined ? '' : `, such as ${JSON.stringify(second)}`,
         )
+      case 'ls':
+      case 'safeLs':
+      case 'tree':
+      case 'safeTree': {
+        this.#hasPairs = true
+        const kind = /ls$/i.test(name) ? 'ls' : 'tree'
+        const form = ', as a JSON object of the keys below it'
+        return `(keyPairs (parseJSON ${this.#document('var', first, form, kind)}))`
+      }
       case 'nomadVar':
         this.#wrappers.add(/(?<=.)\.Value$/)
         return `(parseJSON ${this.#document('secret', first, ', as a JSON object of its items')})`
@@ -207,8 +217,8 @@ class Rewriter {
     return `virtualService ${name}`
   }
 
-  #document(kind: 'var' | 'secret', path: string, form: string): string {
-    const parts = path
+  #document(kind: 'var' | 'secret', path: string, form: string, suffix = ''): string {
+    const parts = `${path}/${suffix}`
       .split('/')
       .filter(Boolean)
       .map((part) => toName(part).replace(/-+/g, '-'))
@@ -232,6 +242,7 @@ class Rewriter {
       /\.(Tuples|Keys|Values|Metadata|Parent|NodeAddress|NodeMeta|Datacenter|AllocID|JobID)\b/
     const [, name] =
       unknown.exec(field) ??
+      (this.#hasPairs ? /\.(Path|Flags|Session|\w+Index)\b/.exec(field) : null) ??
       (this.#isVirtual ? /\.(ID|Node|Tags|ServiceMeta)\b/.exec(field) : null) ??
       []
     if (name !== undefined) this.#refuse(`The template has no field ${name} here.`)

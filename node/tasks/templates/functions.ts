@@ -78,10 +78,48 @@ export const functions: { readonly [name in Exclude<FunctionName, 'and' | 'or'>]
     toText(text).trim() === '' ? [] : toText(text).trim().split(toText(separator)),
   join: ([separator, list]) => joined(itemsOf(list), toText(separator)),
   replaceAll: ([from, to, text]) => joined(toText(text).split(toText(from)), toText(to)),
-  contains: ([wanted, within]) =>
-    typeof within === 'string'
-      ? within.includes(toText(wanted))
-      : itemsOf(within).some((each) => isSame(each, wanted)),
+  contains: ([wanted, within]) => isIn(within, wanted),
+  in: ([within, wanted]) => isIn(within, wanted),
+  trimPrefix: ([prefix, text]) => withoutPrefix(toText(text), toText(prefix)),
+  trimSuffix: ([suffix, text]) => withoutSuffix(toText(text), toText(suffix)),
+  indent: ([width, text]) => indented(toText(text), toNumber(width)),
+  parseBool: ([text]) => toBoolean(toText(text)),
+  urlquery: ([text]) => queryEscaped(toText(text)),
+  keyPairs: ([map]) => entriesOf(map).map(([Key, Value]) => ({ Key, Value })),
+}
+
+function isIn(within: Value, wanted: Value): boolean {
+  return typeof within === 'string'
+    ? within.includes(toText(wanted))
+    : itemsOf(within).some((each) => isSame(each, wanted))
+}
+
+function withoutPrefix(text: string, prefix: string): string {
+  return text.startsWith(prefix) ? text.slice(prefix.length) : text
+}
+
+function withoutSuffix(text: string, suffix: string): string {
+  return text.endsWith(suffix) ? text.slice(0, text.length - suffix.length) : text
+}
+
+/** Empty lines stay empty. */
+function indented(text: string, width: number): string {
+  if (!Number.isInteger(width) || width < 0) throw new WrongValue('indent needs a whole number')
+  const lines = text.split('\n')
+  requireLength(text.length + width * lines.length)
+  return lines.map((line) => line && ' '.repeat(width) + line).join('\n')
+}
+
+function toBoolean(text: string): boolean {
+  if (/^(1|t|T|true|TRUE|True)$/.test(text)) return true
+  if (/^(0|f|F|false|FALSE|False|)$/.test(text)) return false
+  throw new WrongValue('true or false is expected')
+}
+
+/** Go keeps `~` and escapes `*`. URLSearchParams does the opposite. */
+function queryEscaped(text: string): string {
+  const escaped = new URLSearchParams({ '': text }).toString().slice(1)
+  return joined([escaped.replaceAll('*', '%2A').replaceAll('%7E', '~')], '')
 }
 
 /** With a slash it would name a service of another folder. */

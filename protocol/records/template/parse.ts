@@ -34,6 +34,13 @@ export const templateFunctions = {
   join: [2, 2],
   replaceAll: [3, 3],
   contains: [2, 2],
+  in: [2, 2],
+  trimPrefix: [2, 2],
+  trimSuffix: [2, 2],
+  indent: [2, 2],
+  parseBool: [1, 1],
+  urlquery: [1, 1],
+  keyPairs: [1, 1],
 } as const
 
 export type FunctionName = keyof typeof templateFunctions

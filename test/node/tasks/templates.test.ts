@@ -50,6 +50,11 @@ templates('actions have the meaning that they have in Go', () => {
     ['{{ $n := 1 }}{{ if true }}{{ $n := 2 }}{{ end }}{{ $n }}', '1'],
     ['{{ if eq {starling.slot} 0 }}a{{ else if gt {starling.slot} 1 }}b{{ else }}c{{ end }}', 'b'],
     ['{{ {starling.port.http} | subtract 80 }} {starling.label.zone}', '8000 eu'],
+    ['{{ "a b&c/é~*" | urlquery }}', 'a+b%26c%2F%C3%A9~%2A'],
+    ['{{ "a\\n\\nb" | indent 2 }}', '  a\n\n  b'],
+    ['{{ "aaba" | trimPrefix "a" | trimSuffix "a" | trimSuffix "" | trimPrefix "x" }}', 'ab'],
+    ['{{ parseBool "True" }} {{ parseBool "" }} {{ in "abc" "b" }}', 'true false true'],
+    ['{{ range keyPairs (parseJSON `{"b":2,"a":1}`) }}{{ .Key }}{{ .Value }}{{ end }}', 'a1b2'],
     ['{{ split "," {starling.var.list} | join "+" | toUpper | printf "%q\\n" }}', '"B+A"\n'],
     [
       '{{ range $k, $v := parseJSON `{"b":1,"a":true}` }}{{ print $k $v 1 }};{{ end }}',

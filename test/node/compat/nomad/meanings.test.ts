@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { matchesGlob } from '../../../../protocol/placement/fit/policy/glob.ts'
 import { at } from '../compose/project.ts'
 import { converted, jobWith, type Parts } from './job.ts'
 
@@ -67,6 +68,11 @@ meanings('the calls of a template are rewritten', () => {
       '{{ a }}[[ with nomadVar "a" ]][[ .b.Value ]][[ end ]]',
       'left_delimiter = "[["; right_delimiter = "]]"',
       '{{ "{{" }} a }}{{ with (parseJSON {starling.secret.a}) }}{{ .b }}{{ end }}',
+    ],
+    [
+      '{{ range tree "a/b/" }}{{ .Key }}={{ .Value | urlquery }}{{ end }}',
+      '',
+      '{{ range (keyPairs (parseJSON {starling.var.a-b-tree})) }}{{ .Key }}={{ .Value | urlquery }}{{ end }}',
     ],
     ['{starling.host}', '', '\\{starling.host}'],
   ]
@@ -201,6 +207,7 @@ const refused: [Parts, RegExp][] = [
   [{ task: template('{{ key "a" }}', 'change_mode = "script"') }, /instead of a script/],
   [{ job: 'type = "batch"; periodic { cron = "61 * * * *" }' }, /schedule.cron/],
   [{ job: 'type = "batch"; periodic { cron = "1 2 3 4 5 2030" }' }, /no field for the year/],
+  [{ task: template('{{ range ls "a" }}{{ .Path }}{{ end }}') }, /no field Path/],
   [{ job: 'vault {}' }, /no Vault/],
   [
     {
@@ -217,6 +224,40 @@ const refused: [Parts, RegExp][] = [
     /at most 64 KiB/,
   ],
 ]
+
+meanings('a regular expression carries over if a glob matches the same', () => {
+  const values = ['web', 'web1', 'a-web', 'web.eu', 'webxeu', 'db', 'db-2', 'pi-3', 'pi-', '']
+  const convertible = ['web', '^web$', '^web|db$', '^(web|db)$', 'web\\.eu', 'web.eu', '^pi-.+']
+  const of = (pattern: string) =>
+    jobWith({ group: `constraint { attribute = "meta.a"; regexp = ${JSON.stringify(pattern)} }` })
+  for (const pattern of [...convertible, '^(pi|db)-.*$']) {
+    const glob = at(of(pattern).jobs, '0.constraints.0.value') as string
+    const expected = values.filter((value) => new RegExp(pattern).test(value))
+    assert.equal(
+      values.filter((value) => matchesGlob(glob, value)),
+      expected,
+      pattern,
+    )
+  }
+  for (const pattern of ['a+', '[ab]', '(a|.)*', 'a.(*)', '\\d', '(?i)a', 'a|(b)', 'a\\|b'])
+    assert.match(of(pattern).refusals.join(), /no regexp/, pattern)
+})
+
+meanings('blanks may follow the marker of a heredoc, and nothing else', () => {
+  const after = (rest: string) => jobWith({ task: `env { A = <<EOF${rest};b;EOF ;}` })
+  for (const rest of ['', '  ', '\t\r']) assert.is(at(after(rest).jobs, '0.tasks.0.env.A'), 'b\n')
+  assert.throws(
+    () => after(' a'),
+    /job.hcl:\d+: a heredoc begins with <<NAME at the end of its line/,
+  )
+})
+
+meanings('uuidv4 gives each conversion a value of its own', () => {
+  const labels = (): unknown =>
+    at(jobWith({ job: 'meta { a = "${uuidv4()}"; b = uuidv4() }' }).jobs, '0.labels')
+  assert.match(JSON.stringify(labels()), /^{"a":"[\da-f-]{36}","b":"[\da-f-]{36}"}$/)
+  assert.not.equal(labels(), labels())
+})
 
 meanings('a variable can name the file of a template', () => {
   const { jobs } = converted(`variable "path" { default = "${import.meta.filename}" }
