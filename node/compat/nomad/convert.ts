@@ -175,6 +175,8 @@ function folderOf(job: Field): string {
 }
 
 function checkWholeJob(job: Field): void {
+  if (!/[a-z0-9]/i.test(labelOf(job)))
+    job.remark('The job needs a name with ASCII letters or digits. Write its `id`.', true)
   const usual = { datacenters: '*', region: 'global', node_pool: 'default' }
   for (const [name, all] of Object.entries(usual))
     if (

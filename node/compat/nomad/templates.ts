@@ -49,6 +49,8 @@ export function filesOf(task: Field, place: TaskPlace): (TaskFile & { field: Fie
     const data = field.get('data')
     if (data === undefined)
       return field.refuse('Write the text of this template into `files`.') ?? []
+    if (data.text()?.includes('\r\n'))
+      data.remark('The lines end in CRLF, as in Nomad. A shell cannot run such a script.')
     const mode = field.get('change_mode')?.oneOf('restart', 'signal', 'noop', 'script') ?? 'restart'
     const env = field.get('env')?.flag() || undefined
     const rewriter = new Rewriter(data, place, mode !== 'restart' && !env)

@@ -252,6 +252,14 @@ meanings('blanks may follow the marker of a heredoc, and nothing else', () => {
   )
 })
 
+meanings('a job without a usable name has to get one', () => {
+  const task = { Name: 't', Driver: 'docker', Config: { image: 'a' } }
+  for (const ID of [undefined, '', 'сайт']) {
+    const text = JSON.stringify({ Job: { ID, TaskGroups: [{ Name: 'g', Tasks: [task] }] } })
+    assert.match(converted(text).refusals.join(), /needs a name/)
+  }
+})
+
 meanings('uuidv4 gives each conversion a value of its own', () => {
   const labels = (): unknown =>
     at(jobWith({ job: 'meta { a = "${uuidv4()}"; b = uuidv4() }' }).jobs, '0.labels')
