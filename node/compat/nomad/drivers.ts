@@ -82,6 +82,7 @@ export function containerOf(config: Field | undefined, place: TaskPlace, env: En
     get('privileged')!.remark(
       'Nodes need this image in `--privileged-images`. Prefer `capabilities` and `devices` if they are enough.',
     )
+  checkRuntime(get('runtime'))
   get('auth')?.warn(
     'The login is left out. Write `credentials` with a secret, or run `docker login` on the nodes.',
   )
@@ -107,6 +108,13 @@ export function containerOf(config: Field | undefined, place: TaskPlace, env: En
     shmSize: shmBytes ? Math.ceil(shmBytes / 2 ** 20) : undefined,
     devices: blocks(config, 'devices').map(deviceOf),
   }
+}
+
+/** Another runtime is often a sandbox, without which the task must not run. */
+function checkRuntime(runtime: Field | undefined): void {
+  const name = runtime?.text() ?? 'runc'
+  if (name === 'nvidia') runtime!.warn('The container gets a GPU only by `resources.gpu`.')
+  else if (name !== 'runc') runtime!.refuse("A container runs in the engine's default runtime.")
 }
 
 /** With `expand`, a container gets the marked variables as `$(NAME)`. Other such forms are escaped then. */

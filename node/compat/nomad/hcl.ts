@@ -60,6 +60,10 @@ class HclReader {
       const isAttribute = this.#next() === '=' || this.#next() === ':'
       if (isAttribute) this.#take(/./y)
       const field = isAttribute ? this.#expression(path, depth + 1) : this.#block(path, depth + 1)
+      if (name === 'dynamic' && !isAttribute)
+        field.refuse(
+          'Starling does not expand dynamic blocks. Write the blocks, or convert what `nomad job run -output` prints.',
+        )
       const earlier = entries.get(name)?.isList ? childrenOf(entries.get(name)!) : []
       entries.set(
         name,

@@ -89,6 +89,9 @@ export function taskOf(task: Field, place: TaskPlace, from: FromGroup) {
     artifacts: artifactsOf(task, place),
     env,
   }
+  task
+    .get('csi_plugin')
+    ?.refuse('Starling has no CSI, so nothing would call this plugin. Use volumes of jobs.')
   if (mentions(task, 'alloc', '/logs\\b'))
     task.remark(
       'The logs of tasks are not in alloc/logs. Use `starling logs` or an exporter.',

@@ -208,6 +208,9 @@ const refused: [Parts, RegExp][] = [
   [{ job: 'type = "batch"; periodic { cron = "61 * * * *" }' }, /schedule.cron/],
   [{ job: 'type = "batch"; periodic { cron = "1 2 3 4 5 2030" }' }, /no field for the year/],
   [{ task: template('{{ range ls "a" }}{{ .Path }}{{ end }}') }, /no field Path/],
+  [{ config: 'privileged = true', task: 'csi_plugin { id = "a" }' }, /no CSI/],
+  [{ config: 'runtime = "runsc"' }, /default runtime/],
+  [{ task: 'dynamic "env" { for_each = ["a"]; content { A = "b" } }' }, /dynamic blocks/],
   [{ job: 'vault {}' }, /no Vault/],
   [
     {
