@@ -11,10 +11,15 @@ export function findService(
 ): FoundService | undefined {
   const service = view.service(name)
   if (service === undefined) return undefined
-  const instances = service.endpoints
-    .filter(({ healthy }) => healthy)
-    .map(({ allocation, member, host, port, tags }) => {
-      return { id: allocation, node: view.nodeBody(member)?.name ?? member, host, port, tags }
-    })
+  // A job may offer one port at several ports of the virtual IP. That is still one instance.
+  const distinct = Map.groupBy(
+    service.endpoints.filter(({ healthy }) => healthy),
+    ({ allocation, port }) => `${allocation} ${port}`,
+  )
+  const instances = [...distinct.values()].map((same) => {
+    const { allocation, member, host, port } = same[0]!
+    const tags = [...new Set(same.flatMap((each) => each.tags))]
+    return { id: allocation, node: view.nodeBody(member)?.name ?? member, host, port, tags }
+  })
   return { instances, place: Object.values(servicePlaces([service], hasAddresses))[0] }
 }

@@ -76,6 +76,11 @@ job "counter" {
     }
     task "plain" {
       driver = "docker"
+      template {
+        destination = "local/apis"
+        change_mode = "noop"
+        data        = "{{ len (service \"count-api\") }}"
+      }
       config {
         image = var.image
         args  = ["sh", "-c", "echo plain >/tmp/index.html && exec httpd -f -p 3100 -h /tmp"]

@@ -36,6 +36,10 @@ export async function tryConnect(bed: StackBed): Promise<void> {
   await step('a job on a CNI network is reached at a port that it does not declare', async () => {
     await reaches('dashboard', 'plain.service.consul', 3100, 'plain')
   })
+  await step('a template lists each instance of a Connect service once', async () => {
+    const count = (): Promise<string> => bed.inside('counter-plain', 'cat /local/apis')
+    await until(async () => (await count()) === '1', 'it lists one instance', boundMs)
+  })
   await step('a job without Connect reaches only the declared ports', async () => {
     await reaches('plain', 'dashboard.service.consul', 9002, 'dashboard')
     const address = (await api()).meshAddress!
