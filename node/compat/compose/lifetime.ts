@@ -61,6 +61,8 @@ export function restartPolicyOf({ field: service }: Service): RestartPolicy {
 
 /** A new instance has five minutes unless its job says otherwise, and its image may still have to be pulled. */
 const pullMs = 4 * 60_000
+/** People write a huge `retries` for a wait without an end, and a duration has only nine digits. */
+const deadlineMaxMs = 365 * 24 * 3_600_000
 
 /**
  * Returns the checks of the task, and the deadlines that a slow start needs. Compose never restarts a container that is
@@ -97,7 +99,7 @@ export function healthOf(service: Service) {
     failures: Math.min(failures, 100),
     ...(startMs > 0 && { grace: toDuration(startMs) }),
   }
-  const deadlineMs = startMs + failures * interval! + pullMs
+  const deadlineMs = Math.min(startMs + failures * interval! + pullMs, deadlineMaxMs)
   if (deadlineMs <= 6 * 60_000) return { checks: [check] }
   const deadlines = {
     healthyDeadline: toDuration(deadlineMs),

@@ -74,6 +74,7 @@ const meanings: [fields: string, path: string, value: unknown][] = [
   ['healthcheck: { test: "a | b" }', 'tasks.0.checks.0.command', ['/bin/sh', '-c', 'a | b']],
   ['healthcheck: { test: [CMD, a] }', 'tasks.0.checks.0.for', 'readiness'],
   ['healthcheck: { test: [CMD, a], start_period: 10m }', 'update.healthyDeadline', '930s'],
+  ['healthcheck: { test: [CMD, a], retries: 99999999 }', 'update.healthyDeadline', '8760h'],
   ['healthcheck: { interval: 1s }', 'tasks.0.checks.0.type', 'image'],
   ['healthcheck: { test: [NONE] }', 'tasks.0.checks', undefined],
   ['restart: "no"', 'type', 'batch'],
