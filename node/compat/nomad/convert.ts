@@ -3,7 +3,6 @@ import { randomUUID } from 'node:crypto'
 import { resolve } from 'node:path'
 import { check } from '../../../protocol/base/schema.ts'
 import { normalizeJob } from '../../../protocol/input/job.ts'
-import type { Input } from '../../../protocol/input/normalize.ts'
 import { EncodingError } from '../../../protocol/input/text.ts'
 import { scheduleIssues } from '../../../protocol/placement/timetable/timetable.ts'
 import { jobSchema } from '../../../protocol/records/job/job.ts'
@@ -47,7 +46,8 @@ export function convertNomad(source: NomadSource): Conversion {
 /** `starling run` checks more than the schema does. */
 function requireSubmittable(job: object, group: Field): void {
   requireValid(job, group)
-  const [read, normalized] = [check(jobSchema, job), normalizeJob(job as Input)]
+  const input = { value: job, asTexts: () => job }
+  const [read, normalized] = [check(jobSchema, job), normalizeJob(input)]
   const { schedule, parameters } = read.ok ? read.value : {}
   const ofSchedule = schedule ? scheduleIssues(schedule, Date.now(), parameters !== undefined) : []
   const issues = [

@@ -32,14 +32,21 @@ export function refuseOtherFormats(content: unknown): void {
 
 /** The same for a text that may be HCL. */
 export function refuseHcl(text: string): void {
-  if (hclJob.test(text)) throw new RequestProblem('invalid', sentences.nomad)
+  if (isHcl(text)) throw new RequestProblem('invalid', sentences.nomad)
 }
 
-const hclJob = /^job[ \t]+("[^"\n]*"|[\w-]+)[ \t]*\{/m
+const hclJob = /^([ \t]{0,64})job[ \t]+("[^"\n]*"|[\w-]+)[ \t]*\{/m
+
+/** An indented job after a key of YAML is the text of that key. */
+function isHcl(text: string): boolean {
+  const found = hclJob.exec(text)
+  if (found === null) return false
+  return found[1] === '' || !/^[ \t]{0,64}[\w"-]{1,64}:/m.test(text.slice(0, found.index))
+}
 
 /** Looks only at the top of the first document, so it also knows a file that has mistakes in it. */
 export function formatOfText(text: string): OtherFormat | undefined {
-  if (hclJob.test(text)) return 'nomad'
+  if (isHcl(text)) return 'nomad'
   const first = splitDocuments(text)[0]?.text ?? ''
   // A job that is too large is refused without being parsed.
   if (

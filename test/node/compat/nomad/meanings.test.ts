@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { formatOfText } from '../../../../node/http/job-file/other-formats.ts'
 import { matchesGlob } from '../../../../protocol/placement/fit/policy/glob.ts'
 import { at } from '../compose/project.ts'
 import { converted, jobWith, type Parts } from './job.ts'
@@ -211,6 +212,7 @@ const refused: [Parts, RegExp][] = [
   [{ config: 'privileged = true', task: 'csi_plugin { id = "a" }' }, /no CSI/],
   [{ config: 'runtime = "runsc"' }, /default runtime/],
   [{ task: 'dynamic "env" { for_each = ["a"]; content { A = "b" } }' }, /dynamic blocks/],
+  [{ config: 'image = "${artifact.image}"' }, /docker.image has a variable/],
   [{ job: 'vault {}' }, /no Vault/],
   [
     {
@@ -261,6 +263,12 @@ meanings('a job without a usable name has to get one', () => {
     const text = JSON.stringify({ Job: { ID, TaskGroups: [{ Name: 'g', Tasks: [task] }] } })
     assert.match(converted(text).refusals.join(), /needs a name/)
   }
+})
+
+meanings('an indented job is recognised, unless it is a text in YAML', () => {
+  const job = '  job "a" {\n  }\n'
+  assert.is(formatOfText(`# Note: a comment\n${job}`), 'nomad')
+  assert.is(formatOfText(`id: a\ntasks: []\nx-note: |\n${job}`), undefined)
 })
 
 meanings('uuidv4 gives each conversion a value of its own', () => {
