@@ -130,7 +130,8 @@ mesos: frameworks in Python, JavaScript and Java run tasks on three machines, an
   failover and mixed by a pattern.
 compose: a Compose stack is built, runs on two machines, is changed and is taken down. It needs root and docker.
 imports: a Compose stack and converted Nomad jobs use project files, consent, bound ports, networks, shared directories
-  and templates on two machines with the mesh on. It needs root, docker, nft and curl. $ONLY selects compose or nomad.
+  and templates on two machines with the mesh on. It needs root, docker, nft and curl. $ONLY selects compose, nomad
+  or connect.
   With FIREWALL=on the engines publish ports by iptables, and not only by their proxy.
 import-count: plans each Compose file and Nomad job below the directory $FILES at an agent with the mesh on, and counts
   those without an obstacle. $LIST may name a file with their paths, one on each line. It needs root, docker and nft.
