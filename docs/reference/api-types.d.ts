@@ -567,12 +567,17 @@ export interface Schemas {
         hostname?: string
         hasAddress?: boolean
         sharesProcesses?: boolean
+        loopback?: {
+          upstreams?: ReadonlyArray<{ port: number; to: string }>
+          ports?: ReadonlyArray<number>
+        }
         logMounts?: ReadonlyArray<{ source: "pods" | "containers"; target: string }>
         hosts?: ReadonlyArray<{ name: string; address: string }>
         sysctls?: Record<string, string>
         groups?: ReadonlyArray<string>
         nonRoot?: boolean
         fresh?: boolean
+        privileged?: boolean
         noNewPrivileges?: boolean
         stdin?: "open" | "once"
         tty?: boolean
@@ -1063,12 +1068,17 @@ export interface Schemas {
             hostname?: string
             hasAddress?: boolean
             sharesProcesses?: boolean
+            loopback?: {
+              upstreams?: ReadonlyArray<{ port: number; to: string }>
+              ports?: ReadonlyArray<number>
+            }
             logMounts?: ReadonlyArray<{ source: "pods" | "containers"; target: string }>
             hosts?: ReadonlyArray<{ name: string; address: string }>
             sysctls?: Record<string, string>
             groups?: ReadonlyArray<string>
             nonRoot?: boolean
             fresh?: boolean
+            privileged?: boolean
             noNewPrivileges?: boolean
             stdin?: "open" | "once"
             tty?: boolean
@@ -1536,12 +1546,17 @@ export interface Schemas {
           hostname?: string
           hasAddress?: boolean
           sharesProcesses?: boolean
+          loopback?: {
+            upstreams?: ReadonlyArray<{ port: number; to: string }>
+            ports?: ReadonlyArray<number>
+          }
           logMounts?: ReadonlyArray<{ source: "pods" | "containers"; target: string }>
           hosts?: ReadonlyArray<{ name: string; address: string }>
           sysctls?: Record<string, string>
           groups?: ReadonlyArray<string>
           nonRoot?: boolean
           fresh?: boolean
+          privileged?: boolean
           noNewPrivileges?: boolean
           stdin?: "open" | "once"
           tty?: boolean
@@ -2133,12 +2148,17 @@ export interface Schemas {
           hostname?: string
           hasAddress?: boolean
           sharesProcesses?: boolean
+          loopback?: {
+            upstreams?: ReadonlyArray<{ port: number; to: string }>
+            ports?: ReadonlyArray<number>
+          }
           logMounts?: ReadonlyArray<{ source: "pods" | "containers"; target: string }>
           hosts?: ReadonlyArray<{ name: string; address: string }>
           sysctls?: Record<string, string>
           groups?: ReadonlyArray<string>
           nonRoot?: boolean
           fresh?: boolean
+          privileged?: boolean
           noNewPrivileges?: boolean
           stdin?: "open" | "once"
           tty?: boolean
@@ -4032,12 +4052,17 @@ export interface Schemas {
             hostname?: string
             hasAddress?: boolean
             sharesProcesses?: boolean
+            loopback?: {
+              upstreams?: ReadonlyArray<{ port: number; to: string }>
+              ports?: ReadonlyArray<number>
+            }
             logMounts?: ReadonlyArray<{ source: "pods" | "containers"; target: string }>
             hosts?: ReadonlyArray<{ name: string; address: string }>
             sysctls?: Record<string, string>
             groups?: ReadonlyArray<string>
             nonRoot?: boolean
             fresh?: boolean
+            privileged?: boolean
             noNewPrivileges?: boolean
             stdin?: "open" | "once"
             tty?: boolean

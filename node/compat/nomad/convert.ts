@@ -1,8 +1,8 @@
 /** Turns a Nomad job, in HCL or in the JSON of its API, into jobs: one for each of its groups. */
+import { randomUUID } from 'node:crypto'
 import { resolve } from 'node:path'
 import { check } from '../../../protocol/base/schema.ts'
 import { normalizeJob } from '../../../protocol/input/job.ts'
-import type { Input } from '../../../protocol/input/normalize.ts'
 import { EncodingError } from '../../../protocol/input/text.ts'
 import { scheduleIssues } from '../../../protocol/placement/timetable/timetable.ts'
 import { jobSchema } from '../../../protocol/records/job/job.ts'
@@ -46,7 +46,8 @@ export function convertNomad(source: NomadSource): Conversion {
 /** `starling run` checks more than the schema does. */
 function requireSubmittable(job: object, group: Field): void {
   requireValid(job, group)
-  const [read, normalized] = [check(jobSchema, job), normalizeJob(job as Input)]
+  const input = { value: job, asTexts: () => job }
+  const [read, normalized] = [check(jobSchema, job), normalizeJob(input)]
   const { schedule, parameters } = read.ok ? read.value : {}
   const ofSchedule = schedule ? scheduleIssues(schedule, Date.now(), parameters !== undefined) : []
   const issues = [
@@ -57,11 +58,11 @@ function requireSubmittable(job: object, group: Field): void {
     group.remark(`This does not translate to a valid job: its ${path} ${message}.`, true)
 }
 
-/** An artifact without a checksum has its own note, which must not hide other faults. */
+/** A checksum that is missing or `auto` must not hide other faults. */
 function withChecksums(job: object): object {
   return JSON.parse(JSON.stringify(job), (name, value) =>
     name === 'artifacts' && Array.isArray(value)
-      ? value.map((each) => ({ sha256: '0'.repeat(64), ...each }))
+      ? value.map((each) => ({ ...each, sha256: '0'.repeat(64) }))
       : value,
   )
 }
@@ -77,7 +78,10 @@ const readings = 5
 function fromHcl(source: NomadSource): Field | undefined {
   let known = new Map<string, Field>()
   let usesNames = false
+  let hasRandom = false
   const lookUp = (expression: string): Field | undefined => {
+    hasRandom ||= expression === 'uuidv4()'
+    if (expression === 'uuidv4()') return constantOf(source, 'uuidv4', randomUUID())
     const [, called, argument = ''] = /^(\w+)\((.*)\)$/.exec(expression) ?? []
     if (called !== undefined) {
       if (argument.length > callLengthMax) return undefined
@@ -94,7 +98,10 @@ function fromHcl(source: NomadSource): Field | undefined {
     known = namesIn(document, source)
     document = readHcl({ ...source, lookUp })
   }
-  return block(document, 'job')
+  const job = block(document, 'job')
+  if (hasRandom)
+    job?.remark('uuidv4() is computed once. Use `starling restart` to replace the instances.')
+  return job
 }
 
 /** This bounds how deeply calls are nested. */
@@ -113,10 +120,11 @@ function resultOf(name: string, argument: string, source: NomadSource): Field | 
   if (name === 'file') return fileAt(source, argument)
   const result =
     argument.length > includedBytesMax ? undefined : textFunctions.get(name)?.(argument)
-  const { file, directory } = source
-  return result === undefined
-    ? undefined
-    : new Field({ file, directory, path: name, line: 1 }, result)
+  return result === undefined ? undefined : constantOf(source, name, result)
+}
+
+function constantOf({ file, directory }: NomadSource, path: string, text: string): Field {
+  return new Field({ file, directory, path, line: 1 }, text)
 }
 
 function namesIn(document: Field, { variables = new Map() }: NomadSource): Map<string, Field> {
@@ -167,6 +175,8 @@ function folderOf(job: Field): string {
 }
 
 function checkWholeJob(job: Field): void {
+  if (!/[a-z0-9]/i.test(labelOf(job)))
+    job.remark('The job needs a name with ASCII letters or digits. Write its `id`.', true)
   const usual = { datacenters: '*', region: 'global', node_pool: 'default' }
   for (const [name, all] of Object.entries(usual))
     if (

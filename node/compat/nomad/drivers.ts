@@ -77,10 +77,12 @@ export function containerOf(config: Field | undefined, place: TaskPlace, env: En
     get(name)
       ?.texts()
       .map((it) => it.toUpperCase().replace(/^CAP_/, ''))
-  if (get('privileged')?.flag())
-    get('privileged')!.refuse(
-      'Privileged containers are not supported. List what it needs in `capabilities` and `devices`.',
+  const privileged = get('privileged')?.flag() || undefined
+  if (privileged)
+    get('privileged')!.remark(
+      'Nodes need this image in `--privileged-images`. Prefer `capabilities` and `devices` if they are enough.',
     )
+  checkRuntime(get('runtime'))
   get('auth')?.warn(
     'The login is left out. Write `credentials` with a secret, or run `docker login` on the nodes.',
   )
@@ -97,6 +99,7 @@ export function containerOf(config: Field | undefined, place: TaskPlace, env: En
     readOnly: get('readonly_rootfs')?.flag(),
     pull: get('force_pull')?.flag() ? 'always' : undefined,
     capabilities: { add: capabilities('cap_add'), drop: capabilities('cap_drop') },
+    privileged,
     noNewPrivileges: forbidsPrivileges(blocks(config, 'security_opt')) || undefined,
     sysctls: Object.fromEntries(pairsIn(config, 'sysctl').map(([name, it]) => [name, it.text()])),
     ulimits: Object.fromEntries(
@@ -105,6 +108,13 @@ export function containerOf(config: Field | undefined, place: TaskPlace, env: En
     shmSize: shmBytes ? Math.ceil(shmBytes / 2 ** 20) : undefined,
     devices: blocks(config, 'devices').map(deviceOf),
   }
+}
+
+/** Another runtime is often a sandbox, without which the task must not run. */
+function checkRuntime(runtime: Field | undefined): void {
+  const name = runtime?.text() ?? 'runc'
+  if (name === 'nvidia') runtime!.warn('The container gets a GPU only by `resources.gpu`.')
+  else if (name !== 'runc') runtime!.refuse("A container runs in the engine's default runtime.")
 }
 
 /** With `expand`, a container gets the marked variables as `$(NAME)`. Other such forms are escaped then. */

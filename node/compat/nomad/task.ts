@@ -18,6 +18,7 @@ export interface FromGroup {
   readonly checks: readonly object[]
   /** It shares its network with other containers. */
   readonly isGroupNetwork: boolean
+  readonly loopback: object | undefined
   readonly stopDelay: string | undefined
   readonly disk: number | undefined
 }
@@ -88,6 +89,9 @@ export function taskOf(task: Field, place: TaskPlace, from: FromGroup) {
     artifacts: artifactsOf(task, place),
     env,
   }
+  task
+    .get('csi_plugin')
+    ?.refuse('Starling has no CSI, so nothing would call this plugin. Use volumes of jobs.')
   if (mentions(task, 'alloc', '/logs\\b'))
     task.remark(
       'The logs of tasks are not in alloc/logs. Use `starling logs` or an exporter.',
@@ -106,6 +110,7 @@ export function taskOf(task: Field, place: TaskPlace, from: FromGroup) {
     docker: docker && {
       ...docker,
       network: docker.network ?? (from.isGroupNetwork ? 'group' : undefined),
+      loopback: from.loopback,
       limits: limitsOf(task),
     },
     ...program,
@@ -128,6 +133,7 @@ function environmentOf(task: Field, place: TaskPlace): Map<string, string> {
   const names = [
     ...own.map(({ label }) => `NOMAD_PORT_${label.replace(/\W/g, '_')}`),
     ...place.parameters.required.map((name) => `NOMAD_META_${name.replace(/\W/g, '_')}`),
+    ...[...place.known.keys()].filter((name) => /^NOMAD_UPSTREAM_\w+$/.test(name)),
     ...read.flatMap((text) => text.match(/NOMAD_\w+/g) ?? []),
   ]
   const known = names.flatMap((name) => {

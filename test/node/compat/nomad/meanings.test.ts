@@ -3,35 +3,12 @@
 import { readFileSync } from 'node:fs'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { convertNomad } from '../../../../node/compat/nomad/convert.ts'
-import { allNotes } from '../../../../node/compat/shared/conversion.ts'
+import { formatOfText } from '../../../../node/http/job-file/other-formats.ts'
+import { matchesGlob } from '../../../../protocol/placement/fit/policy/glob.ts'
 import { at } from '../compose/project.ts'
+import { converted, jobWith, type Parts } from './job.ts'
 
 const meanings = suite('doors/nomad/meanings')
-
-function converted(text: string) {
-  const conversion = convertNomad({ file: 'job.hcl', directory: '/', text })
-  const jobs: unknown[] = JSON.parse(JSON.stringify(conversion.jobs.map(({ job }) => job)))
-  const refusals = allNotes(conversion).flatMap((note) => (note.isRefusal ? note.text : []))
-  return { jobs, refusals }
-}
-
-interface Parts {
-  readonly job?: string
-  readonly group?: string
-  readonly driver?: string
-  readonly config?: string
-  readonly task?: string
-}
-
-/** Semicolons stand for line breaks. */
-function jobWith({ job = '', group = '', driver = 'docker', config = '', task = '' }: Parts) {
-  const image = driver === 'docker' ? 'image = "a"' : ''
-  const own = `driver = "${driver}"; config { ${image}; ${config}; }; ${task}`
-  return converted(
-    `job "j" { ${job}; group "g" { ${group}; task "t" { ${own}; }; }; }`.replaceAll(';', '\n'),
-  )
-}
 
 const template = (data: string, more = '', to = 'local/f'): string =>
   `template { destination = "${to}"; data = ${JSON.stringify(data)}; ${more}; };`
@@ -92,6 +69,11 @@ meanings('the calls of a template are rewritten', () => {
       '{{ a }}[[ with nomadVar "a" ]][[ .b.Value ]][[ end ]]',
       'left_delimiter = "[["; right_delimiter = "]]"',
       '{{ "{{" }} a }}{{ with (parseJSON {starling.secret.a}) }}{{ .b }}{{ end }}',
+    ],
+    [
+      '{{ range tree "a/b/" }}{{ .Key }}={{ .Value | urlquery }}{{ end }}',
+      '',
+      '{{ range (keyPairs (parseJSON {starling.var.a-b-tree})) }}{{ .Key }}={{ .Value | urlquery }}{{ end }}',
     ],
     ['{starling.host}', '', '\\{starling.host}'],
   ]
@@ -182,6 +164,7 @@ const carried: [Parts, path: string, value: unknown][] = [
     'tasks.0.artifacts',
     [{ source: 'https://example.com/a.war', sha256, destination: '/apps/b.war' }],
   ],
+  [{ task: 'artifact { source = "https://example.com/a" }' }, 'tasks.0.artifacts.0.sha256', 'auto'],
   [{ task: artifact('a.zip') }, 'tasks.0.artifacts.0.destination', '/local/'],
   [{ task: artifact('a.zip', 'options { archive = false }') }, 'tasks.0.artifacts.0.unpack', false],
   [
@@ -225,6 +208,11 @@ const refused: [Parts, RegExp][] = [
   [{ task: template('{{ key "a" }}', 'change_mode = "script"') }, /instead of a script/],
   [{ job: 'type = "batch"; periodic { cron = "61 * * * *" }' }, /schedule.cron/],
   [{ job: 'type = "batch"; periodic { cron = "1 2 3 4 5 2030" }' }, /no field for the year/],
+  [{ task: template('{{ range ls "a" }}{{ .Path }}{{ end }}') }, /no field Path/],
+  [{ config: 'privileged = true', task: 'csi_plugin { id = "a" }' }, /no CSI/],
+  [{ config: 'runtime = "runsc"' }, /default runtime/],
+  [{ task: 'dynamic "env" { for_each = ["a"]; content { A = "b" } }' }, /dynamic blocks/],
+  [{ config: 'image = "${artifact.image}"' }, /docker.image has a variable/],
   [{ job: 'vault {}' }, /no Vault/],
   [
     {
@@ -233,6 +221,7 @@ const refused: [Parts, RegExp][] = [
     },
     /Make the parameter required/,
   ],
+  [{ task: artifact('a', 'headers { Authorization = "a" }') }, /starling push/],
   // The missing checksum does not hide this.
   [{ task: 'artifact { source = "https://example.com/a" }; kill_signal = "SIGFLY"' }, /stopSignal/],
   [
@@ -240,6 +229,54 @@ const refused: [Parts, RegExp][] = [
     /at most 64 KiB/,
   ],
 ]
+
+meanings('a regular expression carries over if a glob matches the same', () => {
+  const values = ['web', 'web1', 'a-web', 'web.eu', 'webxeu', 'db', 'db-2', 'pi-3', 'pi-', '']
+  const convertible = ['web', '^web$', '^web|db$', '^(web|db)$', 'web\\.eu', 'web.eu', '^pi-.+']
+  const of = (pattern: string) =>
+    jobWith({ group: `constraint { attribute = "meta.a"; regexp = ${JSON.stringify(pattern)} }` })
+  for (const pattern of [...convertible, '^(pi|db)-.*$']) {
+    const glob = at(of(pattern).jobs, '0.constraints.0.value') as string
+    const expected = values.filter((value) => new RegExp(pattern).test(value))
+    assert.equal(
+      values.filter((value) => matchesGlob(glob, value)),
+      expected,
+      pattern,
+    )
+  }
+  for (const pattern of ['a+', '[ab]', '(a|.)*', 'a.(*)', '\\d', '(?i)a', 'a|(b)', 'a\\|b'])
+    assert.match(of(pattern).refusals.join(), /no regexp/, pattern)
+})
+
+meanings('blanks may follow the marker of a heredoc, and nothing else', () => {
+  const after = (rest: string) => jobWith({ task: `env { A = <<EOF${rest};b;EOF ;}` })
+  for (const rest of ['', '  ', '\t\r']) assert.is(at(after(rest).jobs, '0.tasks.0.env.A'), 'b\n')
+  assert.throws(
+    () => after(' a'),
+    /job.hcl:\d+: a heredoc begins with <<NAME at the end of its line/,
+  )
+})
+
+meanings('a job without a usable name has to get one', () => {
+  const task = { Name: 't', Driver: 'docker', Config: { image: 'a' } }
+  for (const ID of [undefined, '', 'сайт']) {
+    const text = JSON.stringify({ Job: { ID, TaskGroups: [{ Name: 'g', Tasks: [task] }] } })
+    assert.match(converted(text).refusals.join(), /needs a name/)
+  }
+})
+
+meanings('an indented job is recognised, unless it is a text in YAML', () => {
+  const job = '  job "a" {\n  }\n'
+  assert.is(formatOfText(`# Note: a comment\n${job}`), 'nomad')
+  assert.is(formatOfText(`id: a\ntasks: []\nx-note: |\n${job}`), undefined)
+})
+
+meanings('uuidv4 gives each conversion a value of its own', () => {
+  const labels = (): unknown =>
+    at(jobWith({ job: 'meta { a = "${uuidv4()}"; b = uuidv4() }' }).jobs, '0.labels')
+  assert.match(JSON.stringify(labels()), /^{"a":"[\da-f-]{36}","b":"[\da-f-]{36}"}$/)
+  assert.not.equal(labels(), labels())
+})
 
 meanings('a variable can name the file of a template', () => {
   const { jobs } = converted(`variable "path" { default = "${import.meta.filename}" }
