@@ -118,7 +118,8 @@ export class Agent {
   #api: Api | undefined
   #apiUrl = ''
   #hasBegun = false
-  #routingRevision = 0
+  #revision = 0
+  #isTellingOfRecords = false
   #isReady = false
   #isLeaving = false
   #closing: Promise<void> | undefined
@@ -376,17 +377,20 @@ export class Agent {
       },
       onEffects: (effects) => {
         this.#recorder.onStepped(effects)
-        if (this.#hasBegun) this.#followRouting()
+        if (this.#hasBegun) this.#followRecords()
       },
       onBug: (error) => this.crash(error),
     })
   }
 
-  #followRouting(): void {
-    const revision = this.view().routingRevision()
-    if (revision === this.#routingRevision) return
-    this.#routingRevision = revision
-    queueMicrotask(() => this.#featureSet.onRerouted())
+  #followRecords(): void {
+    if (this.#isTellingOfRecords || this.view().revision() === this.#revision) return
+    this.#isTellingOfRecords = true
+    setImmediate(() => {
+      this.#isTellingOfRecords = false
+      this.#revision = this.view().revision()
+      this.#featureSet.onRecordsChanged()
+    })
   }
 
   #createContext(): Context {

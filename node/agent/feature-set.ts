@@ -76,8 +76,8 @@ export class FeatureSet {
       if (feature.onEvent) this.#guard(name, () => feature.onEvent?.(event))
   }
 
-  onRerouted(): void {
-    for (const [name, feature] of this.#all) this.#guard(name, () => feature.onRerouted?.())
+  onRecordsChanged(): void {
+    for (const [name, feature] of this.#all) this.#guard(name, () => feature.onRecordsChanged?.())
   }
 
   async #stopAll(): Promise<void> {

@@ -39,8 +39,11 @@ export interface Feature {
   /** Is called every five seconds and for each `/readyz`, also before `open`, so it must be cheap. */
   conditions?(): readonly Condition[]
   onEvent?(event: AgentEvent): void
-  /** Is called when a label or a listed endpoint has changed where services lead. There is no event for that. */
-  onRerouted?(): void
+  /**
+   * Is called after any records have changed. Many changes have no event, such as those from before the agent's start.
+   * So whatever is derived from the view has to follow this, too.
+   */
+  onRecordsChanged?(): void
 }
 
 /** Another system's API. It shares the access control of routes, but has its own bodies and errors. */

@@ -46,6 +46,8 @@ export interface ClusterView
   isTimeKnown(): boolean
   /** The root hash of the replicated state. Members that hold the same have the same one. */
   digest(): string
+  /** It grows with each record that this member takes in, and costs less than the digest. */
+  revision(): number
   /**
    * For how long a neighbour has not been seen with the same records: 0 for a member that is alone, and Infinity if one
    * never was.
@@ -147,8 +149,6 @@ export interface ClusterView
   serviceDocument(name: string): ServiceDocument | undefined
   /** The services whose documents name an instance of the job. Without a job: those that name an external address. */
   writtenServices(job?: JobId): readonly string[]
-  /** It changes with any document of a service or an instance. Those changes come without a notification. */
-  routingRevision(): number
   /** How those services route to the job. */
   writtenPorts(job: JobId): WrittenPort[]
   /** The slots that have addresses of their own. */

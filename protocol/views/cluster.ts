@@ -91,6 +91,7 @@ export function createView(sources: Sources): ClusterView {
     time: () => sources.time(),
     isTimeKnown: () => sources.timekeeper.isKnown,
     digest: () => replica.root(),
+    revision: () => replica.position,
     apartMs: () => replica.antiEntropy.apartMs(sources.now()),
     travelTimes: () => replica.travelTimes(),
     records: () => replica.records(),
@@ -156,7 +157,6 @@ function serviceViews(
   | 'service'
   | 'serviceDocument'
   | 'writtenServices'
-  | 'routingRevision'
   | 'writtenPorts'
   | 'slots'
   | 'slotAddress'
@@ -176,7 +176,6 @@ function serviceViews(
     serviceDocument: (name) => written.service(name),
     writtenServices: (job) =>
       job === undefined ? written.withExternalTargets() : written.servicesOf(job),
-    routingRevision: () => written.revision,
     writtenPorts: (job) => writtenPortsOf(job, sources),
     slots: (job) => viewSlots(sources, job),
     slotAddress: (job, slot) =>

@@ -13,6 +13,7 @@ const long = [
   'e2e/cluster',
   'e2e/consistency',
   'e2e/event-expiry',
+  'e2e/late-changes',
   'e2e/event-history',
   'e2e/console/conflicts',
   'e2e/console/console',

@@ -55,7 +55,7 @@ function within(view: ClusterView, sees: (name: string) => boolean): ClusterView
     service: one(view.service),
     serviceDocument: one(view.serviceDocument),
     writtenServices: (job) => view.writtenServices(job).filter(sees),
-    routingRevision: view.routingRevision,
+    revision: view.revision,
     writtenPorts: (job) => (sees(job) ? view.writtenPorts(job) : []),
     volumes: (job) => ofJobs(view.volumes(job)),
     slots: (job) => ofJobs(view.slots(job)),

@@ -32,6 +32,7 @@ export function kubernetesFeature(context: Context): KubernetesFeature {
     lostObjects,
     start: () => logs.follow(),
     onEvent: () => logs.follow(),
+    onRecordsChanged: () => logs.follow(),
     stop: () => logs.stop(),
     async loadRouteSource(source) {
       const { loadIngressObjects } = await import('./store/ingresses.ts')

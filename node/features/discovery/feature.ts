@@ -39,7 +39,7 @@ export function discoveryFeature(
     names,
     start: () => names.start(),
     onEvent: () => names.follow(),
-    onRerouted: () => names.follow(),
+    onRecordsChanged: () => names.follow(),
     conditions: () => names.conditions(),
   }
 }

@@ -28,6 +28,7 @@ export function meshFeature(
     routes: [...meshRoutes(context.backend), ...pathRoutes((measures) => node.paths(measures))],
     start: () => node.load(),
     onEvent: () => node.load(),
+    onRecordsChanged: () => node.load(),
     conditions: () => node.conditions(),
     stop: () => node.stop(),
     paths: (measures) => node.paths(measures),

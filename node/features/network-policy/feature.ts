@@ -46,7 +46,7 @@ export function networkPolicyFeature(
       await (await loading)?.close(context.keepsTasks)
     },
     onEvent: follow,
-    onRerouted: follow,
+    onRecordsChanged: follow,
     conditions() {
       if (networks === undefined) follow()
       return networks?.conditions() ?? []

@@ -16,5 +16,6 @@ export function variablesFeature(context: Context): VariablesFeature {
     routes: variableRoutes(backend),
     stop: () => taskFiles.stop(),
     onEvent: () => taskFiles.look(),
+    onRecordsChanged: () => taskFiles.look(),
   }
 }

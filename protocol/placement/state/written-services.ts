@@ -34,8 +34,6 @@ class Indexes {
 export class WrittenServices {
   readonly #context: Pick<PlacementContext, 'read'>
   #held: Indexes | undefined
-  /** It grows with each change. */
-  revision = 0
 
   constructor(context: Pick<PlacementContext, 'read'>) {
     this.#context = context
@@ -43,7 +41,6 @@ export class WrittenServices {
 
   adopt(other: WrittenServices): void {
     this.#held = undefined
-    this.revision++
     for (const [name, service] of other.#held?.services ?? []) this.#setService(name, service)
     for (const [id, instance] of other.#held?.instances ?? []) this.#setInstance(id, instance)
   }
@@ -53,7 +50,6 @@ export class WrittenServices {
     const name = subjectOf(document, servicePrefix)
     const id = subjectOf(document, instancePrefix)
     if (name === undefined && id === undefined) return []
-    this.revision++
     const record = this.#context.read(kinds.document.key(document))
     const json = kinds.document.read(record?.body ?? null)?.text
     if (name !== undefined) {
