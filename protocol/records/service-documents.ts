@@ -99,6 +99,8 @@ const instanceDocument = object(
     ),
     /** The services of its job that do not route to it. */
     leaves: list(id, servicesPerInstanceMax),
+    /** A client has deleted it while its node was unreachable. It loses against its replacement. */
+    isDeleted: optional(boolean()),
   },
   open,
 )

@@ -8,7 +8,7 @@
  * 3. An allocation of the job's current version wins, and then one of the last version that was good.
  * 4. For a batch, one that has begun its work wins.
  * 5. One whose volumes have been used wins.
- * 6. One that does not have to leave its node wins. See `hasToLeave`.
+ * 6. One that no client has deleted wins, and then one that does not have to leave its node. See `hasToLeave`.
  * 7. One whose mesh addresses are not outdated wins.
  * 8. One whose tasks have not been lost wins.
  * 9. One that a rebalance has begun wins against the one that it succeeds.
@@ -33,6 +33,7 @@ import type { Networking } from './networking.ts'
 import type { Placed } from './placed.ts'
 import { clockwiseDistance, keyOfSlot, pointsOf } from './placement-ring.ts'
 import { givenUpRank, type Volumes } from './volumes.ts'
+import type { WrittenServices } from './written-services.ts'
 
 /** What the records say about members. An `Inventory` has it. */
 export interface MemberRecords {
@@ -42,6 +43,7 @@ export interface MemberRecords {
   readonly volumes: Pick<Volumes, 'rankOf' | 'wishFor' | 'areMoving'>
   readonly mesh: Pick<MeshRecords, 'hasLostBlock'>
   readonly networking: Pick<Networking, 'isOutdated'>
+  readonly written: Pick<WrittenServices, 'instance'>
 }
 
 type Ranked = Pick<Job, 'id' | 'spec' | 'specHash' | 'plainHash' | 'born' | 'proven'>
@@ -150,6 +152,7 @@ function rankOf(
     rankOfVersion(job, body),
     job.spec.type === 'batch' && !hasBegun(body) ? 1 : 0,
     volumeRank,
+    records.written.instance(body.id)?.isDeleted ? 1 : 0,
     hasToLeave(job, member, records) ? 1 : 0,
     records.networking.isOutdated(job, placed) ? 1 : 0,
     hasLostTasks(body) ? 1 : 0,

@@ -30,7 +30,7 @@ import {
 } from '../store/instances.ts'
 import { hashOf } from '../store/marks.ts'
 import { initialLabels, templateOfPod } from '../store/pod-labels.ts'
-import { routePod } from '../store/pod-routing.ts'
+import { routeDeletedPod, routePod } from '../store/pod-routing.ts'
 import type { State } from '../store/state.ts'
 import { possibleStems } from '../store/stems.ts'
 import { type Plan, planWorkload } from '../store/submit.ts'
@@ -221,7 +221,8 @@ function remove(state: State, held: HeldPod, { isForced }: Deletion): Plan {
     (isForced || isOver(held.instance) || owner.job.spec.type === 'batch')
   const metadata = { ...held.object.metadata, deletionTimestamp: timeAt(state.now) }
   // It runs until its node has returned and is told to stop it (server/returned-pods.ts).
-  const unrouted = allocation?.state === 'lost' ? routePod(state, held.instance, {}).documents : []
+  const unrouted =
+    allocation?.state === 'lost' ? routeDeletedPod(state, held.instance).documents : []
   return { documents: [...noteOn(state, held, metadata, isHidden), ...unrouted], after }
 }
 

@@ -27,6 +27,20 @@ import type { State } from './state.ts'
 
 /** `labels` is undefined if no client has written any. */
 export function routePod(state: State, pod: Instance, labels: Labels | undefined): Routing {
+  return route(state, pod, labels, false)
+}
+
+/** Takes a pod on an unreachable node out of all Services, and makes it lose against its replacement. */
+export function routeDeletedPod(state: State, pod: Instance): Routing {
+  return route(state, pod, {}, true)
+}
+
+function route(
+  state: State,
+  pod: Instance,
+  labels: Labels | undefined,
+  isDeleted: boolean,
+): Routing {
   if (pod.allocation === undefined) return { documents: [], warnings: [] }
   const initial = initialLabels(state, pod)
   const services = selectorsOf(state, pod.namespace, [initial, labels ?? initial])
@@ -42,9 +56,10 @@ export function routePod(state: State, pod: Instance, labels: Labels | undefined
     job: pod.allocation.body.job,
     joins: joined.slice(0, servicesPerInstanceMax).map((each) => joinOf(state, pod, each)),
     leaves: left.slice(0, servicesPerInstanceMax).map((each) => nativeNameOf(namedBy(each))),
+    ...(isDeleted && { isDeleted }),
   }
   while (JSON.stringify(content).length > limits.documentLength) content.joins.pop()
-  const isPlain = joined.length + left.length === 0
+  const isPlain = joined.length + left.length === 0 && !isDeleted
   const isComplete = content.joins.length + content.leaves.length === joined.length + left.length
   return {
     documents: changeTo(state, instancePrefix + pod.allocation.body.id, isPlain ? null : content),

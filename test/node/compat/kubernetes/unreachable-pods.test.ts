@@ -116,4 +116,20 @@ test('a deleted pod gets no traffic when its node returns, and is stopped', () =
     assert.equal([metadata.uid === uid, status.phase], [false, 'Running'])
   }))
 
+test('the replacement of a deleted pod goes on when the node returns', () =>
+  withLostPrimary('Deployment', async (world, { metadata: { name } }) => {
+    const { cluster } = world
+    cluster.until(() => cluster.running('shop/db').length === 2, 'the pod is replaced', 1000)
+    const namesNow = async () => (await podsOf(world)).map(({ metadata }) => metadata.name).sort()
+    assert.is((await world.ask('DELETE', `${shop}/pods/${name}`)).status, 200)
+    const kept = await namesNow()
+    assert.is(kept.length, 2)
+    await world.tend()
+    await heal(world)
+    cluster.agents.advance(30_000)
+    await world.tend()
+    assert.equal(await namesNow(), kept)
+    assert.equal(routedAt(world, 'n1', 'all'), ['n1', 'n1'])
+  }))
+
 test.run()

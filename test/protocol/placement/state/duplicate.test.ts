@@ -22,6 +22,7 @@ const records: MemberRecords = {
   volumes: { rankOf: () => 0, wishFor: () => undefined, areMoving: () => false },
   mesh: { hasLostBlock: () => false },
   networking: { isOutdated: () => false },
+  written: { instance: () => undefined },
   committed: (member) => ({
     ...capacity,
     cpu: member === 'full' ? 1000 : 0,

@@ -28,6 +28,7 @@ const records = {
   isDraining: (member: string) => /^(drained|leaving)/.test(member),
   mesh: { hasLostBlock: () => false },
   networking: { isOutdated: () => false },
+  written: { instance: () => undefined },
   committed: () => noResources,
   volumes: { rankOf: () => 0, wishFor: () => undefined, areMoving: () => false },
 }
