@@ -31,7 +31,10 @@ export function addServices(program: Command): void {
 
 function showServices(services: readonly Service[], folder: string | undefined): string {
   if (services.length === 0) return folder ? `no services in ${folder}\n` : 'no services\n'
-  const rows = services.map(({ name, address, ports = [], udpPorts = [], endpoints }) => {
+  const rows = services.map(({ name, address, ports = [], udpPorts = [], endpoints: offered }) => {
+    // A job may offer one port at several ports of the service's address.
+    const places = new Map(offered.map((each) => [`${each.allocation} ${each.port}`, each]))
+    const endpoints = [...places.values()]
     const healthy = endpoints.filter((each) => each.healthy)
     const where = healthy.slice(0, 3).map(({ host, port }) => `${host}:${port}`)
     const more = healthy.length > where.length ? `, ${healthy.length - where.length} more` : ''

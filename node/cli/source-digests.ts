@@ -3,6 +3,7 @@ import type { Service } from '../api/services.ts'
 import type { Client } from '../client/client.ts'
 import { CommandFailure } from '../client/failure.ts'
 import { digestOfSource } from '../features/artifacts/sources/digest.ts'
+import { shown } from '../features/artifacts/sources/download.ts'
 import { thisMachine } from '../features/artifacts/sources/sources.ts'
 import { pathOf } from './names.ts'
 
@@ -30,7 +31,8 @@ export async function digestsOf(
     for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
       const [i, source] = next
       const digest = await digestOfSource(source, machine, { bytesMax }).catch((error: Error) => {
-        throw new CommandFailure(`${source}: ${error.message}`)
+        const name = /^https?:/.test(source) && URL.canParse(source) ? shown(source) : source
+        throw new CommandFailure(`${name}: ${error.message}`)
       })
       found[i] = { source, ...digest }
     }

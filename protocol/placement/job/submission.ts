@@ -305,7 +305,8 @@ function wrongName(text: string, names: readonly string[]): string | undefined {
     if (found === `{starling.${name}}` && (names.includes(name) || documentName.test(name)))
       continue
     // A job that names it is accepted, and then it may be missing when the task starts.
-    if (name.startsWith('service.')) return `${found} is not available: no instance is healthy`
+    if (name.startsWith('service.'))
+      return `${found} is not available: the service does not exist, or no instance is healthy`
     if (name.startsWith('endpoints.')) return `${found} is not available: there is no instance yet`
     if (/^label\.[\w./-]+$/.test(name))
       return `${found} is not available: the node needs this label, with one word as its value`

@@ -76,6 +76,15 @@ auto('a failed download changes nothing', async () => {
   assert.is(await pinned(), sha256Of('second'))
 })
 
+auto('the error of a download has no password and no query', async () => {
+  const text = await readFile(join(folder, 'a.yaml'), 'utf8')
+  const withLogin = text.replace('//127', '//me:hunter2@127').replace('/tool', '/tool?key=hunter2')
+  await writeFile(join(folder, 'login.yaml'), withLogin)
+  const { err } = await say('run login.yaml --yes', 1)
+  assert.match(err, /\/tool.*404/)
+  assert.not.match(err, 'hunter2')
+})
+
 auto('lock writes the checksum into the file', async () => {
   content = 'third'
   await say('lock a.yaml')
