@@ -70,6 +70,7 @@ const long = [
   'node/cli/program',
   'node/cli/top',
   'node/cli/volumes',
+  'node/compat/kubernetes/conflicts',
   'node/compat/kubernetes/growth',
   'node/compat/kubernetes/large-objects',
   'node/features/doctor/snapshot',

@@ -46,7 +46,7 @@ export function relabelling(view: ClusterView, random: Random): Command | undefi
     .sample(routedNames, random.below(3))
     .map((name) => ({ service: serviceIn(ofService, name), ports: portsOf(instance) }))
   const leaves = random.chance(1, 2) ? [serviceIn(job, routedNames[0])] : []
-  const isDeleted = leaves.length > 0 && joins.length === 0
+  const isDeleted = leaves.length + joins.length === 0
   return writing(instancePrefix + id, { job, joins, leaves, isDeleted })
 }
 
