@@ -26,8 +26,10 @@ export function writingService(view: ClusterView, random: Random): Command | und
   const name = servicePrefix + serviceIn(near.body.job, random.pick(routedNames)!)
   if (random.chance(1, 6)) return writing(name, null)
   const listed = random.sample(instances, random.below(3)).map((each) => ({
-    ...{ job: each.body.job, allocation: each.body.id },
-    ...{ isReady: random.chance(3, 4), ports: portsOf(each) },
+    job: each.body.job,
+    allocation: each.body.id,
+    isReady: random.chance(3, 4),
+    ports: portsOf(each),
   }))
   const outside = { host: '192.0.2.1', isReady: true, ports: [{ listen, port: listen }] }
   const targets = random.chance(1, 4) ? [...listed, outside] : listed

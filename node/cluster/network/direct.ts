@@ -6,7 +6,7 @@
  * The first frame of each side proves that it knows the cluster key. Until then nothing else is read, and no longer
  * frame is accepted. After any malformed frame the whole connection is closed.
  *
- * All messages that are queued in one turn of the event loop leave in one write, because each write takes about 0.1
+ * All messages that one callback queues, such as a slice of the core, leave in one write. Each write takes about 0.1
  * ms of CPU at either end, however little it contains.
  */
 import type { Connection, Stream, StreamMessageEvent } from '@libp2p/interface'

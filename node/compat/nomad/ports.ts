@@ -53,9 +53,15 @@ function innerPorts(
       if (!/^\d+$/.test(label) || declared.some((it) => (it.inside ?? it.host) === inside)) continue
       const named = tasks.find((task) => labelOf(task) === service.get('task')?.text())
       found.set(inside, {
-        ...{ label, name: `port-${inside}`, inside, host: undefined, address: undefined },
+        label,
+        name: `port-${inside}`,
+        inside,
+        host: undefined,
+        address: undefined,
         owner: level === group ? (named ?? main) : level,
-        ...{ isOfTask: false, canBind: true, isDeclared: false },
+        isOfTask: false,
+        canBind: true,
+        isDeclared: false,
       })
     }
   return [...found.values()]

@@ -16,7 +16,9 @@ async function create(path: string, body: object): Promise<{ token?: string }> {
 function definition(kind: string, scope: string): object {
   const plural = `${kind.toLowerCase()}s`
   const version = {
-    ...{ name: 'v1', served: true, storage: true },
+    name: 'v1',
+    served: true,
+    storage: true,
     schema: { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } },
     additionalPrinterColumns: [
       { name: 'Size', type: 'integer', jsonPath: '.spec.size' },
@@ -33,8 +35,10 @@ const test = consoleSuite('resources', async () => {
   await create(definitions, definition('Widget', 'Namespaced'))
   await create(definitions, definition('Gadget', 'Cluster'))
   const object = (kind: string) => ({
-    ...{ apiVersion: 'example.com/v1', kind },
-    ...{ metadata: { name: 'first' }, spec },
+    apiVersion: 'example.com/v1',
+    kind,
+    metadata: { name: 'first' },
+    spec,
   })
   await create('/apis/example.com/v1/gadgets', object('Gadget'))
   for (const name of ['toys', 'tools']) {

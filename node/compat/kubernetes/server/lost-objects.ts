@@ -133,8 +133,16 @@ async function restore(
   const wish = { verb, group: '', plural, isGlobal: false, namespace, name }
   requireAllowed(state, callerOf(request), wish)
   const call: Call = {
-    ...{ apiVersion, plural, namespace, name, subresource: undefined, resource },
-    ...{ request, reply, store, backend: state.backend },
+    apiVersion,
+    plural,
+    namespace,
+    name,
+    subresource: undefined,
+    resource,
+    request,
+    reply,
+    store,
+    backend: state.backend,
     query: new URLSearchParams({ fieldManager: 'starling-conflicts' }),
   }
   if (wanted.object !== null) await save(call, () => wanted.object)
