@@ -10,6 +10,7 @@ import { type BigMap, type BigMaps, plainMaps } from '../../base/big-map.ts'
 import { type AllocationId, compareText, type JobId, type MemberId } from '../../base/id.ts'
 import { blame, invariant } from '../../base/invariant.ts'
 import { SortedKeys } from '../../base/sorted-keys.ts'
+import { SortedLists } from '../../base/sorted-lists.ts'
 import { SparseMap, type SparseSet } from '../../base/sparse.ts'
 import {
   exchanged,
@@ -36,7 +37,7 @@ import { type IndexKind, type JobIndex, JobIndexes, type TermIndex } from './job
 import { MeshRecords } from './mesh.ts'
 import { Networking } from './networking.ts'
 import { type Placed, readPlaced, takenBy } from './placed.ts'
-import { compareByJob, comparePlaced, indexOfPlaced, replaced } from './placed-list.ts'
+import { compareByJob, comparePlaced } from './placed-list.ts'
 import { RebalanceRecords } from './rebalance.ts'
 import { bySharedOwner } from './shared-volume-index.ts'
 import { Volumes } from './volumes.ts'
@@ -63,9 +64,8 @@ export class Inventory {
   #notAggregating: BigMap<true>
   /** This has the members that are draining or cordoned. */
   readonly #drains = new SparseMap<MemberId, DrainBody>()
-  /** These lists are replaced instead of changed, because in a simulator other members may hold the same ones. */
-  #byMember: BigMap<readonly Placed[]>
-  #byJob: BigMap<readonly Placed[]>
+  readonly #byMember: SortedLists<Placed>
+  readonly #byJob: SortedLists<Placed>
   #placedJobIds: SortedKeys | undefined
   #byId: BigMap<Placed>
   /** Two members have used the same id, so `#byId` may lack an allocation. */
@@ -88,8 +88,8 @@ export class Inventory {
     this.#runs = maps.create('jobs')
     this.#nodes = maps.create('members')
     this.#notAggregating = maps.create('members')
-    this.#byMember = maps.create('members')
-    this.#byJob = maps.create('jobs')
+    this.#byMember = new SortedLists(maps, 'members', compareByJob)
+    this.#byJob = new SortedLists(maps, 'jobs', comparePlaced)
     this.#byId = maps.create('allocations')
     this.#committed = maps.create('members')
   }
@@ -100,8 +100,8 @@ export class Inventory {
     this.#runs = this.#maps.copy(other.#runs)
     this.#nodes = this.#maps.copy(other.#nodes)
     this.#notAggregating = this.#maps.copy(other.#notAggregating)
-    this.#byMember = this.#maps.copy(other.#byMember)
-    this.#byJob = this.#maps.copy(other.#byJob)
+    this.#byMember.adopt(other.#byMember)
+    this.#byJob.adopt(other.#byJob)
     this.#byId = this.#maps.copy(other.#byId)
     this.#hasSharedIds = other.#hasSharedIds
     this.#committed = this.#maps.copy(other.#committed)
@@ -223,12 +223,12 @@ export class Inventory {
 
   /** By slot, and then by age. Includes those that have ended. */
   allocationsOf(job: JobId): readonly Placed[] {
-    return this.#byJob.get(job) ?? none
+    return this.#byJob.get(job)
   }
 
   /** By job, slot and age. Includes those that have ended. */
   allocationsOn(member: MemberId): readonly Placed[] {
-    return this.#byMember.get(member) ?? none
+    return this.#byMember.get(member)
   }
 
   allocation(id: AllocationId): Placed | undefined {
@@ -373,7 +373,14 @@ export class Inventory {
     const held = this.#heldOn(member, id)
     if (held === undefined && placed === undefined) return
     this.#recount(member, held, placed, touched)
-    this.#index(member, id, { held, placed })
+    const keepsPlace = held && placed && compareByJob(held, placed) === 0
+    if (held !== undefined && !keepsPlace) this.#unlist(held)
+    if (placed !== undefined) this.#list(placed)
+    else
+      invariant(
+        this.#byMember.has(member) || isNothing(this.committed(member)),
+        'a member without allocations has resources in use',
+      )
     if (!touched.allocations.has(id)) touched.allocations.set(id, held)
     if (held !== undefined) touched.placedJobs.add(held.body.job)
     if (placed !== undefined) touched.placedJobs.add(placed.body.job)
@@ -381,11 +388,10 @@ export class Inventory {
 
   #heldOn(member: MemberId, id: AllocationId): Placed | undefined {
     const held = this.#byId.get(id)
-    const on = this.allocationsOn(member)
-    // A simulator's maps may hold an equal object in the place of the listed one.
-    if (held?.member === member) return on[indexOfPlaced(on, held, compareByJob)]
+    if (held?.member === member) return held
     if (held !== undefined) this.#hasSharedIds = true
-    return this.#hasSharedIds ? on.find((each) => each.body.id === id) : undefined
+    if (!this.#hasSharedIds) return undefined
+    return this.allocationsOn(member).find((each) => each.body.id === id)
   }
 
   #recount(
@@ -402,40 +408,24 @@ export class Inventory {
     if (hasLess(after, before)) t.freed.add(member)
   }
 
-  #index(
-    member: MemberId,
-    id: AllocationId,
-    change: { held: Placed | undefined; placed: Placed | undefined },
-  ): void {
-    const { held, placed } = change
-    const on = replaced(this.allocationsOn(member), held, placed, compareByJob)
-    if (on.length > 0) this.#byMember.set(member, on)
-    else {
-      invariant(
-        isNothing(this.committed(member)),
-        'a member without allocations has resources in use',
-      )
-      this.#byMember.delete(member)
-    }
-    if (placed !== undefined) this.#byId.set(id, placed)
-    else if (this.#byId.get(id)?.member === member) this.#byId.delete(id)
-    if (held?.body.job === placed?.body.job) return this.#indexOfJob(change)
-    this.#indexOfJob({ held, placed: undefined })
-    this.#indexOfJob({ held: undefined, placed })
+  #list(placed: Placed): void {
+    const { id, job } = placed.body
+    const isFirst = this.#placedJobIds !== undefined && !this.#byJob.has(job)
+    this.#byId.set(id, placed)
+    this.#byMember.put(placed.member, placed)
+    this.#byJob.put(job, placed)
+    if (isFirst) this.#placedJobIds?.touch(job)
   }
 
-  #indexOfJob(change: { held: Placed | undefined; placed: Placed | undefined }): void {
-    const job = (change.held ?? change.placed)?.body.job
-    if (job === undefined) return
-    const of = this.allocationsOf(job)
-    const after = replaced(of, change.held, change.placed, comparePlaced)
-    if (after.length > 0) this.#byJob.set(job, after)
-    else this.#byJob.delete(job)
-    if (of.length === 0 || after.length === 0) this.#placedJobIds?.touch(job)
+  #unlist(placed: Placed): void {
+    const { id, job } = placed.body
+    if (this.#byId.get(id)?.member === placed.member) this.#byId.delete(id)
+    this.#byMember.remove(placed.member, placed)
+    this.#byJob.remove(job, placed)
+    if (!this.#byJob.has(job)) this.#placedJobIds?.touch(job)
   }
 }
 
-const none: readonly Placed[] = []
 const nothing: readonly string[] = []
 
 function idsOf(touched: SparseMap<string, unknown> | SparseSet<string>): readonly string[] {
