@@ -9,7 +9,7 @@ import { withoutOwnPorts } from './own-ports.ts'
 
 export function localView(whole: ClusterView): ClusterView {
   const view = withoutOwnPorts(whole)
-  const { bindHost: host, host: advertised } = view.node(view.self)?.body ?? {}
+  const { bindHost: host, host: advertised } = view.nodeBody(view.self) ?? {}
   if (host === undefined) return view
   const ofNode = <T extends NodeBrief>(node: T): T =>
     node.id === view.self && node.body ? { ...node, body: { ...node.body, host } } : node

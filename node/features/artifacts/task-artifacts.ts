@@ -129,7 +129,7 @@ export class TaskArtifacts {
 
   /** A last task has only its `stopGrace`, so its files come while the others run. Its own start tells what fails. */
   #fetchForLast({ job }: TaskStart): void {
-    const all = this.#view().job(job)?.activeSpec.tasks ?? []
+    const all = this.#view().specs(job)?.activeSpec.tasks ?? []
     const tasks = all.filter(({ role }) => role === 'last')
     this.fetchAll(filesNeededBy({ tasks })).catch(() => undefined)
   }

@@ -99,7 +99,7 @@ export class TaskWatch extends Chore {
     // Placement replaces an allocation whose mesh address is out of date.
     if (allocation.host !== undefined) return undefined
     const { view, machine } = this.#init
-    const jobOf = (): JobSpec | undefined => view().job(allocation.job)?.activeSpec
+    const jobOf = (): JobSpec | undefined => view().specs(allocation.job)?.activeSpec
     const specOf = (): TaskSpec | undefined => jobOf()?.tasks.find(({ name }) => name === task.name)
     const stale = await staleAddressOf(specOf, allocation.ports, facts, machine)
     if (stale === undefined) return undefined

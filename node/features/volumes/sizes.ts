@@ -91,7 +91,7 @@ export class VolumeSizes extends Chore {
 
   async #askContainer({ job, name, allocation }: VolumeView): Promise<number | undefined> {
     const { view, runtimes } = this.#init
-    const spec = view().job(job)?.activeSpec
+    const spec = view().specs(job)?.activeSpec
     const task = spec?.tasks.find((each) => each.docker && roleOf(each) === 'main')
     if (allocation === null || task === undefined) return undefined
     const mounts = task.docker!.volumes

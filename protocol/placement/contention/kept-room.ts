@@ -68,6 +68,7 @@ export class KeptRoom {
     const rivals = all
       .slice(0, limits.rivalsCompared)
       .filter((each) => each.job.id !== job.id && comesFirst(each))
+    if (rivals.length === 0) return false
     const first = this.#displaced(rivals, candidate)
     if (first === undefined) return false
     const node = candidate.node?.name ?? member

@@ -167,7 +167,6 @@ export class OwnAllocations {
   }
 
   touchSlot(job: JobId, slot: number): void {
-    if (!this.roster.hasJob(job)) return
     for (const runner of this.roster.ofSlot(job, slot)) this.touch(runner.body.id)
   }
 
@@ -396,7 +395,7 @@ export class OwnAllocations {
     const { body } = runner
     const job = this.#init.inventory.job(body.job)
     if (job !== undefined) runner.useSpec(job.spec, isCurrent(job, body))
-    const ours = [...this.roster.ofSlot(body.job, body.slot)].map((other) => other.body)
+    const ours = this.roster.ofSlot(body.job, body.slot).map((other) => other.body)
     const judgeAgainAt = (at: Millis): void => this.#deadlines.setEarliest(body.id, at)
     const lost = this.roster.review(runner) ?? this.volumes.stopReason(body)
     const reason = this.#claims.stopReason(runner, ours, { now, judgeAgainAt }) ?? lost

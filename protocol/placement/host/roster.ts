@@ -18,10 +18,17 @@ import type { Reason } from '../../records/reasons.ts'
 import type { AllocationRunner } from './allocation-runner.ts'
 import { Reservations } from './reservations.ts'
 
+interface OfJob {
+  readonly all: Set<AllocationRunner>
+  readonly bySlot: Map<number, readonly AllocationRunner[]>
+}
+
+const none: readonly AllocationRunner[] = []
+
 export class Roster {
   readonly reservations = new Reservations()
   readonly #runners = new SparseMap<AllocationId, AllocationRunner>()
-  readonly #byJob = new SparseMap<JobId, Map<AllocationId, AllocationRunner>>()
+  readonly #byJob = new SparseMap<JobId, OfJob>()
   #committed: Resources = noResources
 
   get size(): number {
@@ -34,23 +41,28 @@ export class Roster {
   }
 
   add(runner: AllocationRunner): void {
-    const { id, job, resources } = runner.body
+    const { id, job, slot, resources } = runner.body
     invariant(!this.#runners.has(id), 'this node has taken the same allocation twice')
     this.#runners.set(id, runner)
-    const ofJob = this.#byJob.get(job) ?? new Map<AllocationId, AllocationRunner>()
-    this.#byJob.set(job, ofJob.set(id, runner))
+    const ofJob: OfJob = this.#byJob.get(job) ?? { all: new Set(), bySlot: new Map() }
+    ofJob.all.add(runner)
+    ofJob.bySlot.set(slot, [...this.ofSlot(job, slot), runner])
+    this.#byJob.set(job, ofJob)
     this.#committed = add(this.#committed, resources)
     this.reservations.add(runner)
   }
 
   /** Returns the allocations with which it has shared a reservation. */
   remove(runner: AllocationRunner): AllocationRunner[] {
-    const { id, job, resources } = runner.body
+    const { id, job, slot, resources } = runner.body
     const wasHere = this.#runners.delete(id)
     invariant(wasHere, 'the resources of an allocation were given back twice')
-    const ofJob = this.#byJob.get(job)
-    ofJob?.delete(id)
-    if (ofJob?.size === 0) this.#byJob.delete(job)
+    const { all, bySlot } = this.#byJob.get(job)!
+    const others = this.ofSlot(job, slot).filter((each) => each !== runner)
+    if (others.length > 0) bySlot.set(slot, others)
+    else bySlot.delete(slot)
+    all.delete(runner)
+    if (all.size === 0) this.#byJob.delete(job)
     this.#committed = subtract(this.#committed, resources)
     const isRight = this.size === 0 ? isNothing(this.#committed) : !isNegative(this.#committed)
     invariant(isRight, 'what this node has promised is not the sum of what its allocations take')
@@ -85,11 +97,11 @@ export class Roster {
 
   /** In order of admission. */
   ofJob(job: JobId): Iterable<AllocationRunner> {
-    return this.#byJob.get(job)?.values() ?? []
+    return this.#byJob.get(job)?.all ?? none
   }
 
-  *ofSlot(job: JobId, slot: number): Iterable<AllocationRunner> {
-    for (const runner of this.ofJob(job)) if (runner.body.slot === slot) yield runner
+  ofSlot(job: JobId, slot: number): readonly AllocationRunner[] {
+    return this.#byJob.get(job)?.bySlot.get(slot) ?? none
   }
 
   /** The host ports that the allocations have, and the fixed ones that they are going to reserve. */

@@ -106,7 +106,7 @@ export function fieldsOfExecutor(info: ExecutorInfo, tasks: readonly TaskInfo[])
 
 /** An executor runs what it is told, so the token has to allow all that its job has. Throws 403. */
 export function requireMayCommand({ agent, request }: Call, { job }: Executor): void {
-  const spec = agent.backend.view().job(job)?.spec
+  const spec = agent.backend.view().specs(job)?.spec
   if (spec !== undefined) requireJobAllowed(callerOf(request), spec)
 }
 
