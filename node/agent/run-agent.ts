@@ -27,7 +27,8 @@ import { type Flags, isApiOpen, readSettings, type Settings } from './settings.t
 const leaveMarginMs = 30_000
 const forcedExitCode = 1
 
-export async function runAgent(flags: Flags): Promise<void> {
+/** Only the calibration of the simulator passes other `runtimes`. */
+export async function runAgent(flags: Flags, runtimes = loadRuntimes): Promise<void> {
   becomeChildOfInit()
   const warnings: SettingWarning[] = []
   const settings = readSettings(flags, process.env, (warning) => warnings.push(warning))
@@ -56,7 +57,8 @@ export async function runAgent(flags: Flags): Promise<void> {
   const signals = waitForSignals(logger, () => agent)
   const machine = new MachineAddresses(settings)
   await machine.look()
-  agent = await startAgent({ settings, logger, machine, onBug }, signals.asked).catch((error) => {
+  const init: AgentInit = { settings, logger, machine, onBug }
+  agent = await startAgent(init, signals.asked, runtimes).catch((error) => {
     if (error instanceof AgentError) noteEnd(settings.data, error)
     throw error
   })
@@ -76,7 +78,11 @@ export async function runAgent(flags: Flags): Promise<void> {
   process.exit(0)
 }
 
-async function startAgent(init: AgentInit, askedToEnd: Promise<void>): Promise<Agent> {
+async function startAgent(
+  init: AgentInit,
+  askedToEnd: Promise<void>,
+  runtimes: typeof loadRuntimes,
+): Promise<Agent> {
   const { logger } = init
   const cloud = await askCloud(init.settings)
   const settings = { ...init.settings, labels: { ...cloud.labels, ...init.settings.labels } }
@@ -96,7 +102,7 @@ async function startAgent(init: AgentInit, askedToEnd: Promise<void>): Promise<A
   const agent = new Agent(
     { ...init, settings: allowing },
     directory,
-    await loadRuntimes(settings),
+    await runtimes(settings),
     cloud,
   )
   try {

@@ -65,11 +65,12 @@ export const dialRoundTrips = 6
 
 /**
  * The CPU time of an agent's main thread. A broadcast includes its duplicates and its forwarding, and a record is a new
- * one of a job. Both are recorded. The others are those of a direct message at each end, and of checking a signature.
+ * one of a job or of an allocation. These are recorded. The others are those of a direct message at each end, and of checking a signature.
  */
 export const cpuCost = {
-  broadcastUs: 3173,
-  recordUs: 524,
+  broadcastUs: 3099,
+  recordUs: 300,
+  allocationUs: 197,
   messageUs: 200,
   signatureUs: 100,
 } as const

@@ -5,9 +5,11 @@
  *
  * Not modelled: the work of starting tasks and of opening links, garbage collection, and a steward's search for nodes.
  */
-import type { Effect } from '../../protocol/contract/effect.ts'
+import type { Effect, StoreWrite } from '../../protocol/contract/effect.ts'
 import type { Event } from '../../protocol/contract/event.ts'
 import { membershipMessages } from '../../protocol/membership/message.ts'
+import { kinds } from '../../protocol/records/kinds.ts'
+import type { ReplicaRecord } from '../../protocol/replication/store/record.ts'
 import { cpuCost } from '../base/measured.ts'
 import type { Metrics } from '../metrics/metrics.ts'
 
@@ -107,7 +109,12 @@ function costUs(event: Event, effects: readonly Effect[]): number {
   for (const effect of effects)
     if (effect.type === 'send') us += cpuCost.messageUs
     else if (effect.type === 'publish') us += cpuCost.broadcastUs
-    else if (effect.type === 'persist')
-      for (const { value } of effect.writes) if (value !== null) us += cpuCost.recordUs
+    else if (effect.type === 'persist') for (const write of effect.writes) us += writeUs(write)
   return us
+}
+
+function writeUs({ value }: StoreWrite): number {
+  if (value === null) return 0
+  const { key } = value as Partial<ReplicaRecord>
+  return key?.startsWith(kinds.allocation.prefix) ? cpuCost.allocationUs : cpuCost.recordUs
 }

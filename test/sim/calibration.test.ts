@@ -224,8 +224,9 @@ calibration('delays of disks, runtimes and hops are drawn as they were recorded'
 })
 
 calibration('a broadcast and a record cost the CPU time that was recorded', () => {
-  const { broadcastUs, recordUs } = recorded<{ broadcastUs: number; recordUs: number }>('cpu')
-  assert.equal([measured.cpuCost.broadcastUs, measured.cpuCost.recordUs], [broadcastUs, recordUs])
+  const cpu = recorded<{ [cost: string]: number }>('cpu')
+  for (const cost of ['broadcastUs', 'recordUs', 'allocationUs'] as const)
+    assert.is(measured.cpuCost[cost], cpu[cost], cost)
 })
 
 calibration.run()
