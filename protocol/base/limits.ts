@@ -213,6 +213,8 @@ export const limits = {
   pendingPlacements: 256,
   pendingPlacementsAtFirst: 16,
   pendingPlacementsAtLeast: 4,
+  /** Placements of the whole cluster in 2 s. Each node applies 1,800 × 2 records × 0.2 ms a second, on 72 % of a core. */
+  startWindow: 3600,
   /** Requests that were given up and may still be answered. Their answers tell how long to wait. */
   lateAnswersRemembered: 256,
   /** Jobs that one step works on. The next step follows at once. */

@@ -86,6 +86,10 @@ export class PendingPlacements {
   readonly #sentAt = new SparseMap<AllocationId, Millis>()
   #window: number = limits.pendingPlacementsAtFirst
   #nextCutAt: Millis = 0
+  /** How many of the pending requests wait for other instances to stop. That can take minutes. */
+  #makingRoom = 0
+  /** How many others may be pending, answered or not. See start-window.ts. */
+  unrecordedMax: number = limits.startWindow
 
   constructor(config: Config, random: Random) {
     this.#config = config
@@ -93,7 +97,10 @@ export class PendingPlacements {
   }
 
   get isFull(): boolean {
-    return this.#pending.size - this.#accepted.size >= this.#window
+    const { size } = this.#pending
+    return (
+      size - this.#accepted.size >= this.#window || size - this.#makingRoom >= this.unrecordedMax
+    )
   }
 
   get(id: AllocationId): PendingPlacement | undefined {
@@ -109,6 +116,7 @@ export class PendingPlacements {
     invariant(!slots.has(placement.slot), 'a slot was asked for twice at the same time')
     this.#pending.set(placement.id, placement)
     slots.set(placement.slot, placement)
+    if (placement.victims !== undefined) this.#makingRoom += 1
     this.#reserve(placement.member, add(this.reserved(placement.member), placement.need))
     this.#noteSent(placement.id, now)
     this.#deadlines.set(placement.id, now + this.#timeoutMs())
@@ -165,6 +173,7 @@ export class PendingPlacements {
   close(placement: PendingPlacement): void {
     const wasPending = this.#pending.delete(placement.id)
     invariant(wasPending, 'a request for a slot was closed twice')
+    if (placement.victims !== undefined) this.#makingRoom -= 1
     if (this.#accepted.delete(placement.id)) this.#releaseAccepted(placement)
     else this.#release(placement)
     this.#deadlines.clear(placement.id)

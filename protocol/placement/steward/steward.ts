@@ -41,10 +41,14 @@ import { FollowedMembers } from './followed-members.ts'
 import { bornAt, HoldOff } from './hold-off.ts'
 import { type AvoidReason, type PendingPlacement, PendingPlacements } from './pending-placements.ts'
 import { SlotPlacer } from './slot-placer.ts'
+import { StartWindow } from './start-window.ts'
 import type { StewardInit } from './steward-init.ts'
 import { Stewardship } from './stewardship.ts'
 
 const noReason: Reason = { code: 'unknown', message: 'no reason given' }
+
+/** A steward whose start window is full looks again after this time. */
+const pacedRetryMs = 100
 
 export class Steward {
   readonly #init: StewardInit
@@ -58,6 +62,7 @@ export class Steward {
   readonly #absences = new Absences()
   readonly #queue = new EvaluationQueue()
   readonly #endedBatches = new EndedBatches()
+  readonly #startWindow = new StartWindow()
   readonly #deadlines = new Deadlines()
   /** Members that may have more room than when slots were last refused. */
   readonly #freed = new SparseSet<MemberId>()
@@ -135,7 +140,8 @@ export class Steward {
     this.#onNodesChanged(change.members, now)
     for (const id of change.jobs) this.#onJobChanged(id, now)
     for (const id of this.#endedBatches.crowdOut()) this.#enqueue(id)
-    for (const id of change.allocations) this.#onAllocationChanged(id, now)
+    for (const id of change.allocations)
+      this.#onAllocationChanged(id, change.before.allocations.get(id) === undefined, now)
     for (const id of change.placedJobs) this.#enqueue(id)
     for (const id of [...change.jobs, ...change.placedJobs])
       for (const dependent of dependentsOf(id, this.#init.inventory)) this.#enqueue(dependent)
@@ -260,12 +266,13 @@ export class Steward {
     if (this.stewardship.addJob(id)) this.#queue.add(id)
   }
 
-  #onAllocationChanged(id: AllocationId, now: Millis): void {
+  #onAllocationChanged(id: AllocationId, isNew: boolean, now: Millis): void {
     const placed = this.#init.inventory.allocation(id)
     if (placed === undefined) return this.evaluator.stops.close(id)
     this.evaluator.stops.onChanged(placed.body)
     const placement = this.pending.get(id)
     if (placement !== undefined) this.pending.close(placement)
+    if (isNew) this.#startWindow.note(placement !== undefined, now)
     this.#noteNews(placed.body.job, millisOf(placed.stamp), now)
   }
 
@@ -309,17 +316,27 @@ export class Steward {
   /** Sets a deadline for now if there is something to do, so the work is done in the next step. */
   #scheduleWork(now: Millis): void {
     if (this.#blocked.isEmpty) this.#freed.clear()
+    if (!this.#queue.isEmpty) this.#sizeWindow(now)
     const canAct = !this.#queue.isEmpty && !this.pending.isFull
     if (canAct || this.#freed.size > 0) this.#deadlines.set('work', now)
+    else if (!this.#queue.isEmpty && this.#startWindow.isDraining)
+      this.#deadlines.setEarliest('work', now + pacedRetryMs)
     if (this.#blocked.isEmpty) this.#deadlines.clear('sweep')
     else if (!this.#deadlines.has('sweep'))
       this.#deadlines.set('sweep', now + this.#init.config.waitingRetryMs)
+  }
+
+  #sizeWindow(now: Millis): void {
+    // Any node may be a busy steward, because jobs that were just submitted are not known here yet.
+    const stewards = Math.max(1, this.#init.inventory.nodeCount)
+    this.pending.unrecordedMax = this.#startWindow.placesAt(stewards, now)
   }
 
   #work(now: Millis, out: EffectSink): void {
     const { inventory } = this.#init
     const inOrder = (ids: JobId[]) => byUrgency(ids.flatMap((id) => inventory.job(id) ?? []))
     let budget = limits.candidatesPerStep - this.#tryFreed(now)
+    this.#sizeWindow(now)
     for (let jobs = 0; jobs < limits.jobsPerStep && budget > 0 && !this.pending.isFull; jobs++) {
       const id = this.#queue.take(inOrder)
       if (id === undefined) return

@@ -183,6 +183,11 @@ export class Stage {
     this.#respond({ to, request }, request.allocation, null)
   }
 
+  /** The member takes the slot, and its record is still on the way. */
+  acceptWithoutRecord(asked: Asked): void {
+    this.#respond(asked, asked.request.allocation, null)
+  }
+
   decline({ to, request }: Asked, reason = 'cpu: needs 100, 0 free'): void {
     this.#respond({ to, request }, null, reason)
   }
