@@ -516,7 +516,13 @@ export interface Schemas {
         directory?: string
         network?: "bridge" | "group" | "host" | "none"
         user?: string
-        mounts?: ReadonlyArray<{ source: string; target: string; readOnly?: boolean; create?: boolean }>
+        mounts?: ReadonlyArray<{
+          source: string
+          target: string
+          readOnly?: boolean
+          create?: boolean
+          volume?: { driver?: string; options?: Record<string, string> }
+        }>
         readOnly?: boolean
         pull?: "missing" | "always" | "possible" | "never"
         credentials?: { user: string; password: { secret: string } }
@@ -1017,7 +1023,13 @@ export interface Schemas {
             directory?: string
             network?: "bridge" | "group" | "host" | "none"
             user?: string
-            mounts?: ReadonlyArray<{ source: string; target: string; readOnly?: boolean; create?: boolean }>
+            mounts?: ReadonlyArray<{
+              source: string
+              target: string
+              readOnly?: boolean
+              create?: boolean
+              volume?: { driver?: string; options?: Record<string, string> }
+            }>
             readOnly?: boolean
             pull?: "missing" | "always" | "possible" | "never"
             credentials?: { user: string; password: { secret: string } }
@@ -1495,7 +1507,13 @@ export interface Schemas {
           directory?: string
           network?: "bridge" | "group" | "host" | "none"
           user?: string
-          mounts?: ReadonlyArray<{ source: string; target: string; readOnly?: boolean; create?: boolean }>
+          mounts?: ReadonlyArray<{
+            source: string
+            target: string
+            readOnly?: boolean
+            create?: boolean
+            volume?: { driver?: string; options?: Record<string, string> }
+          }>
           readOnly?: boolean
           pull?: "missing" | "always" | "possible" | "never"
           credentials?: { user: string; password: { secret: string } }
@@ -2097,7 +2115,13 @@ export interface Schemas {
           directory?: string
           network?: "bridge" | "group" | "host" | "none"
           user?: string
-          mounts?: ReadonlyArray<{ source: string; target: string; readOnly?: boolean; create?: boolean }>
+          mounts?: ReadonlyArray<{
+            source: string
+            target: string
+            readOnly?: boolean
+            create?: boolean
+            volume?: { driver?: string; options?: Record<string, string> }
+          }>
           readOnly?: boolean
           pull?: "missing" | "always" | "possible" | "never"
           credentials?: { user: string; password: { secret: string } }
@@ -4001,7 +4025,13 @@ export interface Schemas {
             directory?: string
             network?: "bridge" | "group" | "host" | "none"
             user?: string
-            mounts?: ReadonlyArray<{ source: string; target: string; readOnly?: boolean; create?: boolean }>
+            mounts?: ReadonlyArray<{
+              source: string
+              target: string
+              readOnly?: boolean
+              create?: boolean
+              volume?: { driver?: string; options?: Record<string, string> }
+            }>
             readOnly?: boolean
             pull?: "missing" | "always" | "possible" | "never"
             credentials?: { user: string; password: { secret: string } }

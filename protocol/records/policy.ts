@@ -19,6 +19,7 @@ const confinedCapabilities = (
 export const usualPolicy = {
   'host-paths': ['/etc/localtime:ro', '/etc/timezone:ro'],
   'shared-volumes': [],
+  'volume-drivers': [],
   'unsafe-sub-paths': [],
   'host-network': [],
   capabilities: confinedCapabilities,

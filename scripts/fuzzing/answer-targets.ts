@@ -166,6 +166,11 @@ const infos = [
   { RegistryConfig: { IndexConfigs: { a: { Official: true, Secure: false } } } },
 ]
 const volumes = [
+  {
+    Driver: 'local',
+    Labels: { 'starling.folder': '/' },
+    Options: { type: 'nfs', device: ':/a', o: 'ro' },
+  },
   { Labels: { 'starling.folder': '/a' }, Options: null },
   { Labels: null, Options: { o: 'bind', device: '/a' } },
 ]

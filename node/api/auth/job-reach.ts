@@ -29,7 +29,8 @@ const localLogDrivers = ['json-file', 'local', 'none']
 /** The fields of a container by which it reaches its node. */
 const hostFields: { readonly [field: string]: (docker: DockerSpec) => boolean } = {
   network: ({ network }) => network === 'host',
-  mounts: ({ mounts }) => mounts.some(({ source }) => source.includes('/')),
+  mounts: ({ mounts }) =>
+    mounts.some(({ source, volume }) => source.includes('/') || volume !== undefined),
   // An older agent lets the engine take over the names in such a file, which could replace the image of another job.
   archive: ({ archive }) => archive !== undefined,
   devices: ({ devices = [] }) => devices.length > 0,

@@ -4,9 +4,11 @@
  * does.
  */
 import { posix } from 'node:path'
-import { childrenOf, type Field } from '../shared/field.ts'
+import type { VolumeDriver } from '../../../protocol/records/job/volume-driver.ts'
+import type { Field } from '../shared/field.ts'
 import { mibOf, pruned, toMib, toName } from '../shared/values.ts'
 import type { MountedCopy } from './copy-mounts.ts'
+import { readVolume } from './declared-volume.ts'
 import { pathIn } from './project/documents.ts'
 import type { Project } from './project/project.ts'
 import { type Service, type Stack, unenforced } from './stack.ts'
@@ -39,7 +41,7 @@ export interface Storage {
   readonly volumes: { name: string; size: number }[]
   /** These three are fields of `docker`. */
   readonly seen: object[]
-  readonly mounts: { source: string; target: string; create?: boolean }[]
+  readonly mounts: { source: string; target: string; create?: boolean; volume?: VolumeDriver }[]
   readonly tmpfs: object[]
   /** The paths of the project that travel with the job. */
   readonly copies: MountedCopy[]
@@ -172,9 +174,9 @@ export function hostPathsOf({ document }: Project): (HostPath & { readonly servi
     mountsOf(field).flatMap(({ type, source, readOnly = false }) => {
       if (type === 'bind') return [{ service, source, readOnly }]
       const declared = whole.get('volumes')?.entries().get(source)
-      const device = declared && readVolume(declared).device
+      const bind = declared && readVolume(declared).bind
       // Others may write to a volume, so it never becomes a copy.
-      return device ? [{ service, source: pathIn(declared, device), readOnly: false }] : []
+      return bind ? [{ service, source: bind.source, readOnly: false }] : []
     }),
   )
 }
@@ -204,19 +206,29 @@ function addNamedVolume(storage: Storage, mount: Mount, service: Service, isRepl
   const declared = stack.document.get('volumes')?.entries().get(source)
   if (declared === undefined)
     return field.refuse(`The file has no volume ${source}. Add it to the volumes at the top.`)
-  const { givenName, isExternal, device } = readVolume(declared)
-  if (device !== undefined) return addHostPath(storage, { ...mount, source: device })
+  const { givenName, isExternal, bind, volume } = readVolume(declared)
+  if (bind !== undefined)
+    return addHostPath(storage, {
+      ...mount,
+      source: posix.resolve(bind.source, posix.join('.', subPath ?? '')),
+      readOnly: readOnly || bind.isReadOnly,
+    })
   const name = givenName ?? (isExternal ? source : `${stack.project.name}_${source}`)
   const isShared = isReplicated || isUsedByOthers(stack, service.name, source)
   // A volume stays in the engine once it is there, also if only one service is left that uses it.
-  if (!isShared && !isExternal && !givenName && !stack.engineVolumes?.includes(name))
+  if (!isShared && !isExternal && !givenName && !volume && !stack.engineVolumes?.includes(name))
     return addOwnVolume(storage, mount, toName(source))
   if (mount.isLeftEmpty) field.remark("A new volume still gets the image's files.")
   if (subPath !== undefined)
     field.refuse(
-      'A volume that is shared or external can only be mounted as a whole. Leave out `subpath`.',
+      'A volume that is shared, external or of a driver can only be mounted as a whole. Leave out `subpath`.',
     )
-  storage.mounts.push({ source: name, target, ...(readOnly && { readOnly }) })
+  storage.mounts.push({
+    source: name,
+    target,
+    ...(readOnly && { readOnly }),
+    ...(volume && { volume }),
+  })
   storage.local.push({ field, what: `the Docker volume ${name}` })
   if (!isExternal) storage.engineVolumes.push(name)
 }
@@ -227,21 +239,4 @@ function isUsedByOthers({ project }: Stack, service: string, volume: string): bo
     const mounts = name === service ? [] : mountsOf(other.copy())
     return mounts.some(({ type, source }) => type === 'volume' && source === volume)
   })
-}
-
-function readVolume(declared: Field) {
-  declared.get('labels')?.accept()
-  const external = declared.get('external')
-  const givenName = (external?.isMap ? external : declared).get('name')?.text()
-  const [driver, options] = [declared.get('driver'), declared.get('driver_opts')]
-  const isBind = options?.get('o')?.text()?.split(',').includes('bind')
-  const device = isBind ? options!.get('device')?.text() : undefined
-  const isOther = (driver?.text() ?? 'local') !== 'local'
-  if (isOther || (options && childrenOf(options).length > 0 && device === undefined))
-    declared.refuse(
-      'Starling creates only plain volumes. Create this one with `docker volume create` on the node, ' +
-        'and write `external: true` instead of its driver and options.',
-    )
-  options?.accept()
-  return { givenName, isExternal: external?.isMap || external?.flag(), device }
 }

@@ -1,5 +1,6 @@
 /** A task of the drivers `docker` and `podman`, with all that it mounts. */
 import { isInside } from '../../../protocol/placement/fit/policy/paths.ts'
+import type { DriverOptions } from '../../../protocol/records/job/volume-driver.ts'
 import type { Field } from '../shared/field.ts'
 import { pruned, toName } from '../shared/values.ts'
 import { artifactAt, type TaskArtifact } from './artifacts.ts'
@@ -74,13 +75,15 @@ export function dockerOf(
 }
 
 function withValues(bind: Bind, place: TaskPlace): Bind {
-  const { field, kind } = bind
+  const { field, kind, volume } = bind
   const fixed = (text: string): string => {
     const part = field.with(text)
     const filled = fixedText(part, place)
     for (const note of part.notes) field.remark(note.text, note.isRefusal)
     return filled
   }
+  const fixedValues = (options: DriverOptions): DriverOptions =>
+    Object.fromEntries(Object.entries(options).map(([name, value]) => [name, fixed(value)]))
   const isInner =
     kind === 'inner' &&
     (/^\$\{NOMAD_\w+_DIR\}/.test(bind.source) || !fixed(bind.source).startsWith('/'))
@@ -89,14 +92,21 @@ function withValues(bind: Bind, place: TaskPlace): Bind {
     kind: kind === 'inner' && !isInner ? 'outer' : kind,
     source: isInner ? innerPathOf(field, place, bind.source) : fixed(bind.source),
     target: fixed(bind.target),
+    volume: volume?.options ? { ...volume, options: fixedValues(volume.options) } : volume,
   }
 }
 
-function hostMountOf({ field, source, target, readOnly }: Bind) {
+function hostMountOf({ field, source, target, readOnly, volume }: Bind) {
   const isPath = source.startsWith('/')
   if (isPath) field.remark('Nodes have to allow this path: see `starling allow`.')
   // Docker creates a missing directory only for the short form.
-  return { source, target, readOnly, ...(isPath && !field.isMap && { create: true }) }
+  return {
+    source,
+    target,
+    readOnly,
+    ...(volume && { volume }),
+    ...(isPath && !field.isMap && { create: true }),
+  }
 }
 
 function volumeMountOf(mount: Field, group: Field, place: TaskPlace) {

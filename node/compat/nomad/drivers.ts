@@ -1,6 +1,8 @@
 /** The `config` of a task, by its driver: a container or a process. */
 import { isProgram } from '../../../protocol/placement/job/arguments.ts'
+import { isPlainVolume, type VolumeDriver } from '../../../protocol/records/job/volume-driver.ts'
 import type { Field } from '../shared/field.ts'
+import { volumeDriverOf } from '../shared/volume-driver.ts'
 import { block, blocks, pairsIn } from './blocks.ts'
 import {
   filledIn,
@@ -181,26 +183,41 @@ export interface Bind {
   readonly source: string
   readonly target: string
   readonly readOnly: boolean
+  readonly volume?: VolumeDriver | undefined
 }
 
 export function bindsOf(config: Field | undefined): Bind[] {
   const kindOf = (source: string) => (source.startsWith('/') ? 'outer' : 'inner')
   const driver = config?.get('volume_driver')
-  if (driver && driver.text() !== 'local')
-    driver.refuse('Starling creates only plain volumes. Create these with `docker volume create`.')
   const short = blocks(config, 'volumes').map((field): Bind => {
     const [source = '', target = '', options = ''] = field.text()?.split(':') ?? []
-    const kind = driver && !source.includes('/') ? 'outer' : kindOf(source)
-    return { field, kind, source, target, readOnly: options.split(',').includes('ro') }
+    const readOnly = options.split(',').includes('ro')
+    if (driver?.text() && driver.text() !== 'local' && /^[^/].*\//.test(source))
+      field.refuse(
+        'The name of a volume cannot have a slash or options here. Write a `mount` block.',
+      )
+    if (!driver?.text() || source.includes('/'))
+      return { field, kind: kindOf(source), source, target, readOnly }
+    const volume = unlessPlain(volumeDriverOf(field, driver, []), field)
+    return { field, kind: 'outer', source, target, readOnly, volume }
   })
   const long = [...blocks(config, 'mount'), ...blocks(config, 'mounts')].map((field): Bind => {
     const [type, source = '', target = ''] = ['type', 'source', 'target'].map((it) =>
       field.get(it)?.text(),
     )
     const kind = type === 'tmpfs' ? type : type === 'bind' ? kindOf(source) : 'outer'
-    return { field, kind, source, target, readOnly: field.get('readonly')?.flag() ?? false }
+    const readOnly = field.get('readonly')?.flag() ?? false
+    const given = block(block(field, 'volume_options'), 'driver_config')
+    const volume = given && volumeDriverOf(given, given.get('name'), pairsIn(given, 'options'))
+    return { field, kind, source, target, readOnly, volume: volume && unlessPlain(volume, field) }
   })
   return [...short, ...long]
+}
+
+function unlessPlain(volume: VolumeDriver, mount: Field): VolumeDriver | undefined {
+  if (isPlainVolume(volume)) return undefined
+  mount.remark('Nodes have to allow the driver of this volume with `--volume-drivers`.')
+  return volume
 }
 
 export function tmpfsOf({ field, target }: Bind) {

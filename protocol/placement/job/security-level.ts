@@ -56,6 +56,7 @@ function beyondBaseline(task: TaskSpec): string[] {
   const ofWishes = wishesOfTask(task).flatMap(({ rule, value }) => {
     if (rule === 'host-path' || rule === 'device') return [`mounts the host path ${value}`]
     if (rule === 'host-network') return ['uses the host network']
+    if (rule === 'volume-driver') return [`uses the volume driver ${value}`]
     if (rule === 'privileged') return ['is privileged']
     if (rule === 'sysctl' && !baselineSysctls.includes(value)) return [`sets the sysctl ${value}`]
     const isCapability = rule === 'capability' || rule === 'host-capability'

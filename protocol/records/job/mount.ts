@@ -14,6 +14,7 @@ import {
 import { leadsOutside } from './file.ts'
 import { jobIdSchema, shortName } from './job-id.ts'
 import { argument, type NamedDocument } from './placeholder.ts'
+import { volumeDriverSchema } from './volume-driver.ts'
 
 export const absolutePath = text({
   min: 1,
@@ -26,17 +27,29 @@ export const innerPath = refine(text({ min: 1, max: 1024 }), (value, path, compl
   if (leadsOutside(value)) complain(path, 'must be a path without `..`, and without a `/` first')
 })
 
-export const mountSchema = object({
-  source: described(
-    "An existing host path within the node's `--host-paths`, or the name of a Docker volume. A volume is created " +
-      "on demand and belongs to the job's folder.",
-    text({ min: 1, max: 4096 }),
-    'web-data',
-  ),
-  target: described('The mount path.', absolutePath, '/var/lib/data'),
-  readOnly: described('Mounts it read-only.', withDefault(boolean(), false)),
-  create: described('Creates a missing host path as a directory.', optional(boolean()), true),
-})
+export const mountSchema = refine(
+  object({
+    source: described(
+      "An existing host path within the node's `--host-paths`, or the name of a Docker volume. A volume is created " +
+        "on demand and belongs to the job's folder.",
+      text({ min: 1, max: 4096 }),
+      'web-data',
+    ),
+    target: described('The mount path.', absolutePath, '/var/lib/data'),
+    readOnly: described('Mounts it read-only.', withDefault(boolean(), false)),
+    create: described('Creates a missing host path as a directory.', optional(boolean()), true),
+    volume: described(
+      "Creates the Docker volume with a driver or options, such as an NFS share. The node's `--volume-drivers` must " +
+        'allow it. The start fails if the volume exists with other settings.',
+      optional(volumeDriverSchema),
+      { options: { type: 'nfs', device: ':/media', o: 'addr=nas.example' } },
+    ),
+  }),
+  ({ source, volume }, path, complain) => {
+    if (volume !== undefined && source.includes('/'))
+      complain(`${path}.volume`, 'is only for a Docker volume, and not for a host path')
+  },
+)
 
 export const volumeMountSchema = object({
   name: described('The name of a job volume.', shortName, 'data'),

@@ -6,9 +6,11 @@ import type Docker from 'dockerode'
 import { pushed } from '../../../../protocol/placement/fit/policy/images.ts'
 import { isInside } from '../../../../protocol/placement/fit/policy/paths.ts'
 import type { Wish } from '../../../../protocol/placement/fit/policy/rules.ts'
+import { wishesOfDriver } from '../../../../protocol/placement/fit/policy/volume-drivers.ts'
 import { wishesOfContainer } from '../../../../protocol/placement/fit/policy/wishes.ts'
 import type { DockerSpec } from '../../../../protocol/records/job/docker.ts'
 import { folderOf } from '../../../../protocol/records/job/job-id.ts'
+import { localDriver } from '../../../../protocol/records/job/volume-driver.ts'
 import { realPathOf } from '../policy/guarded-paths.ts'
 import type { NodePolicy } from '../policy/node-policy.ts'
 import { type Lent, RuntimeFailure, type TaskStart } from '../runtime.ts'
@@ -17,7 +19,7 @@ import { lentPermissions } from './container.ts'
 import type { EngineVolume } from './engine/answers.ts'
 import { infoOf, inspect } from './engine/engine.ts'
 import { folderLabel } from './engine/labels.ts'
-import { provideVolume } from './engine/volumes.ts'
+import { provideVolume, requireSameDriver } from './engine/volumes.ts'
 import { isNameOfFile } from './images/name.ts'
 import { podLogsIn } from './log-mounts.ts'
 
@@ -45,18 +47,25 @@ async function wishesOfVolume(
   job: string,
 ): Promise<Wish[]> {
   const folder = `/${folderOf(job)}`
-  const volume = await provideVolume(docker, mount.source, { [folderLabel]: folder })
+  const volume = await provideVolume(docker, mount.source, { [folderLabel]: folder }, mount.volume)
+  if (mount.volume !== undefined) requireSameDriver(mount.source, volume, mount.volume)
   return wishesBehind(volume, mount, folder)
 }
 
 export function wishesBehind(
-  { Labels, Options }: EngineVolume,
+  { Driver, Labels, Options }: EngineVolume,
   { source, readOnly }: Pick<DockerSpec['mounts'][number], 'source' | 'readOnly'>,
   folder: string,
 ): Wish[] {
   const isOfOthers = (Labels?.[folderLabel] ?? folder) !== folder
   const device = /\br?bind\b/.test(Options?.o ?? '') ? Options?.device : undefined
+  // A job could otherwise go on with the volume of a driver that is no longer allowed, by its name alone.
+  const ofJob =
+    Labels?.[folderLabel] === undefined
+      ? {}
+      : { driver: Driver ?? localDriver, options: Options ?? {} }
   return [
+    ...wishesOfDriver(ofJob, readOnly),
     ...(isOfOthers ? [{ rule: 'shared-volume', value: source } as const] : []),
     ...(device ? [{ rule: 'host-path', value: device, isReadOnly: readOnly } as const] : []),
   ]

@@ -40,6 +40,12 @@ export const policySettings = {
     fallback: 'none',
     entry: names,
   },
+  'volume-drivers': {
+    value: 'NAME,…',
+    help: 'volume plugins, and types such as local:nfs, with which jobs may create Docker volumes',
+    fallback: 'none',
+    entry: names,
+  },
   'unsafe-sub-paths': {
     ...allowOrDeny,
     help: 'a subPath that a task could replace with a symlink to the host',

@@ -20,6 +20,7 @@ export type RuleName =
   | 'host-path'
   | 'device'
   | 'shared-volume'
+  | 'volume-driver'
   | 'sub-path'
   | 'host-network'
   | 'capability'
@@ -87,6 +88,11 @@ const rules: { readonly [name in RuleName]: Rule } = {
     setting: 'shared-volumes',
     allows: isListed,
     say: ({ value }) => `the Docker volume ${value}, which another folder has made`,
+  },
+  'volume-driver': {
+    setting: 'volume-drivers',
+    allows: isListed,
+    say: ({ value }) => `the volume driver ${value}`,
   },
   'sub-path': {
     setting: 'unsafe-sub-paths',

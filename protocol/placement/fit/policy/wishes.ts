@@ -3,9 +3,11 @@ import { remembered } from '../../../base/remembered.ts'
 import { type DockerSpec, podLogsPath } from '../../../records/job/docker.ts'
 import type { JobSpec } from '../../../records/job/job.ts'
 import type { TaskSpec } from '../../../records/job/task.ts'
+import type { VolumeDriver } from '../../../records/job/volume-driver.ts'
 import { isPinned, pushed } from './images.ts'
 import { agentUser, type RuleName, type Wish } from './rules.ts'
 import { swappableSubPaths } from './sub-paths.ts'
+import { wishesOfDriver } from './volume-drivers.ts'
 
 /** The fields of a container that a policy looks at. A node also reads them from containers that run already. */
 export type Reach = Pick<
@@ -13,7 +15,7 @@ export type Reach = Pick<
   'image' | 'archive' | 'network' | 'user' | 'capabilities' | 'noNewPrivileges' | 'sysctls' | 'logs'
 > & {
   readonly privileged?: boolean | undefined
-  readonly mounts: readonly PathAsked[]
+  readonly mounts: readonly (PathAsked & { readonly volume?: VolumeDriver | undefined })[]
   readonly devices?: readonly PathAsked[] | undefined
   readonly logMounts?: readonly unknown[] | undefined
 }
@@ -58,6 +60,7 @@ export function wishesOfContainer(docker: Reach): Wish[] {
   })
   return [
     ...docker.mounts.filter(({ source }) => source.startsWith('/')).map(path('host-path')),
+    ...docker.mounts.flatMap(({ volume = {}, readOnly }) => wishesOfDriver(volume, readOnly)),
     ...(docker.logMounts?.length
       ? [path('host-path')({ source: podLogsPath, readOnly: true })]
       : []),

@@ -80,7 +80,7 @@ const infoSchema = having({
 
 const versionSchema = having({ Arch: unlimitedText })
 
-const volumeSchema = having({ Labels: textMap, Options: textMap })
+const volumeSchema = having({ Driver: text, Labels: textMap, Options: textMap })
 
 /** A command has no exit code while it runs. */
 const execSchema = having({

@@ -2,6 +2,11 @@
 import { hash } from 'node:crypto'
 import { readdir } from 'node:fs/promises'
 import type Docker from 'dockerode'
+import {
+  localDriver,
+  localOptions,
+  type VolumeDriver,
+} from '../../../../../protocol/records/job/volume-driver.ts'
 import { RuntimeFailure, type VolumeMount } from '../../runtime.ts'
 import { type EngineVolume, readVolume } from './answers.ts'
 import { ask, infoOf, isRunningState, listOurs, removeContainer } from './engine.ts'
@@ -17,21 +22,40 @@ function requireName(name: string): void {
     throw new RuntimeFailure('name-refused', `${name} is not a valid volume name`, true)
 }
 
-/** Resolves with the volume of this name. It is made with these labels if it is missing. */
+/** Resolves with the volume of this name. It is made with these labels and this driver if it is missing. */
 export async function provideVolume(
   docker: Docker,
   Name: string,
   Labels: { readonly [label: string]: string },
+  { driver: Driver, options: DriverOpts }: VolumeDriver = {},
 ): Promise<EngineVolume> {
   requireName(Name)
   const look = () => docker.getVolume(Name).inspect()
   const make = async (error: unknown) => {
     if (statusOf(error) !== 404) throw error
-    await docker.createVolume({ Name, Labels })
+    await docker.createVolume({ Name, Labels, Driver, DriverOpts })
     // Another task may have made it meanwhile, and then it has the labels of that one.
     return await look()
   }
   return readVolume(await ask('create-failed', look().catch(make)))
+}
+
+/** The engine would mount a volume as it was first made, whatever is asked for later. */
+export function requireSameDriver(name: string, found: EngineVolume, wanted: VolumeDriver): void {
+  const describe = (driver: string, options: object): string => {
+    // An engine may add options of its own to a local volume.
+    const pairs = Object.entries(options).filter(
+      ([key]) => driver !== localDriver || localOptions.includes(key),
+    )
+    return JSON.stringify([driver.replace(/:latest$/, ''), pairs.sort()])
+  }
+  const has = describe(found.Driver ?? localDriver, found.Options ?? {})
+  if (has === describe(wanted.driver ?? localDriver, wanted.options ?? {})) return
+  // The options may have a password, so the message shows none.
+  const message =
+    `the Docker volume ${name} exists with another driver or other options: ` +
+    'choose another name, or remove it with `docker volume rm` on its node'
+  throw new RuntimeFailure('create-failed', message, true)
 }
 
 /**
