@@ -9,7 +9,7 @@ import type { Job } from '../../api/jobs.ts'
 import type { Client } from '../../client/client.ts'
 import { CommandFailure } from '../../client/failure.ts'
 import type { Build, WantedImage } from '../../compat/compose/image.ts'
-import { imageLabel, type KnownImage } from '../../compat/compose/stack.ts'
+import { imageLabelOf, type KnownImage } from '../../compat/compose/stack.ts'
 import type { StackJob } from '../../compat/compose/translate.ts'
 import { engineHost, whyUnsupported } from '../../tasks/runtime/docker/engine/host.ts'
 import { canBePulled, lookAtLocalImage } from '../../tasks/runtime/docker/images/facts.ts'
@@ -34,7 +34,8 @@ export interface ImageWork {
 export async function prepareImages(jobs: readonly StackJob[], work: ImageWork) {
   const unsupported = whyUnsupported(engineHost())
   if (unsupported) tell(`warning: local images are not used: ${unsupported}`)
-  const byName = Map.groupBy(jobs, ({ image }) => image.name)
+  const members = jobs.flatMap((each) => each.members)
+  const byName = Map.groupBy(members, ({ image }) => image.name)
   const wanted = [...byName.values()].map(
     (same) => (same.find((it) => it.image.build) ?? same[0]!).image,
   )
@@ -44,7 +45,7 @@ export async function prepareImages(jobs: readonly StackJob[], work: ImageWork) 
   const others = wanted.filter(({ name, build }) => known.get(name) === undefined && !build)
   await Promise.all(others.map(async (image) => known.set(image.name, await fromNode(image, work))))
   return new Map(
-    jobs.flatMap(({ service, image }) => {
+    members.flatMap(({ service, image }) => {
       const facts = known.get(image.name)
       return facts === undefined ? [] : [[service, facts] as const]
     }),
@@ -53,10 +54,12 @@ export async function prepareImages(jobs: readonly StackJob[], work: ImageWork) 
 
 /** Resolves with what the engine of this machine knows of the images, by service. Nothing is pulled or built. */
 export async function localImages(jobs: readonly StackJob[]): Promise<Map<string, KnownImage>> {
-  const looks = jobs.map(async ({ service, image }) => {
-    const facts = await lookAtLocalImage(image.name, engineHost())
-    return facts === undefined ? [] : [[service, facts] as const]
-  })
+  const looks = jobs
+    .flatMap((each) => each.members)
+    .map(async ({ service, image }) => {
+      const facts = await lookAtLocalImage(image.name, engineHost())
+      return facts === undefined ? [] : [[service, facts] as const]
+    })
   return new Map((await Promise.all(looks)).flat())
 }
 
@@ -97,8 +100,10 @@ async function buildImage(name: string, build: Build): Promise<ImageFacts> {
 }
 
 async function archiveOf(name: string, { id }: ImageFacts, work: ImageWork): Promise<string> {
-  const same = work.present.find(({ spec }) => spec.labels[imageLabel] === id)
-  const archive = same?.spec.tasks[0]?.docker?.archive
+  const [same] = work.present.flatMap(({ spec }) =>
+    spec.tasks.filter((_, i) => spec.labels[imageLabelOf(i)] === id),
+  )
+  const archive = same?.docker?.archive
   if (archive !== undefined) return archive
   // A plan only has to show that it is another image.
   if (work.isDryRun) return id.slice(-64)
@@ -116,7 +121,12 @@ async function fromNode({ name, pull }: WantedImage, { client, node, present }: 
   } catch (error) {
     if (!(error instanceof CommandFailure)) throw error
     // The jobs that run would lose the ports and the volumes that they have from the image.
-    if (present.some(({ spec, running }) => running > 0 && spec.tasks[0]?.docker?.image === name))
+    if (
+      present.some(
+        ({ spec, running }) =>
+          running > 0 && spec.tasks.some(({ docker }) => docker?.image === name),
+      )
+    )
       throw new CommandFailure(
         `${node} cannot inspect the image ${name}, so nothing was changed: ${error.message}`,
         ['try again when it can pull the image, or on a machine that has it'],

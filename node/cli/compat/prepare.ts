@@ -110,8 +110,11 @@ export async function prepareStack(
   ]
   for (const line of warnings) tell(`warning: ${line}`)
   const services = project.document.get('services')!.entries()
+  // A service that has joined the network of another one no longer has a job of its own.
+  const joined = stack.jobs.flatMap(({ members }) => members.slice(1).map(({ service }) => service))
+  const hasJob = (service = ''): boolean => services.has(service) && !joined.includes(service)
   const isOrphan = ({ id, spec }: Job) =>
-    !services.has(spec.labels[serviceLabel] ?? '') && stack.jobs.every(({ job }) => job.id !== id)
+    !hasJob(spec.labels[serviceLabel]) && stack.jobs.every(({ job }) => job.id !== id)
   const jobs = stack.jobs.map((each) => toSubmit(each, project, present))
   const staying = present.filter((job) => !isOrphan(job))
   return {

@@ -3,11 +3,11 @@ import { withoutPlaceholders } from '../../../protocol/records/job/placeholder.t
 import type { Field } from '../shared/field.ts'
 import { durationOf, millisOf, toDuration } from '../shared/values.ts'
 import { dependenciesOf } from './project/project.ts'
-import { jobOfService, type Service, type Stack } from './stack.ts'
+import { jobOfService, ownerOf, type Service, type Stack } from './stack.ts'
 
 type Condition = 'service_started' | 'service_healthy' | 'service_completed_successfully'
 
-function conditionOf(dependency: Field): Condition {
+export function conditionOf(dependency: Field): Condition {
   const condition = dependency.isMap ? dependency.get('condition') : undefined
   const known = ['service_started', 'service_healthy', 'service_completed_successfully'] as const
   return condition?.oneOf(...known) ?? 'service_started'
@@ -62,7 +62,7 @@ export function restartPolicyOf({ field: service }: Service): RestartPolicy {
 /** A new instance has five minutes unless its job says otherwise, and its image may still have to be pulled. */
 const pullMs = 4 * 60_000
 /** People write a huge `retries` for a wait without an end, and a duration has only nine digits. */
-const deadlineMaxMs = 365 * 24 * 3_600_000
+export const deadlineMaxMs = 365 * 24 * 3_600_000
 
 /**
  * Returns the checks of the task, and the deadlines that a slow start needs. Compose never restarts a container that is
@@ -130,18 +130,22 @@ export function dependenciesFor({ name, field, stack }: Service, kinds: Kinds) {
     const [condition, kind] = [conditionOf(dependency), kinds.get(other)]
     const isRequired = (dependency.isMap ? dependency.get('required')?.flag() : undefined) ?? true
     const restart = dependency.isMap ? dependency.get('restart') : undefined
-    if (restart?.flag()) restart.warn(`${name} keeps running when ${other} gets a new version.`)
+    const isRestarted = restart?.flag()
+    const owner = ownerOf(stack, other)
+    // The order within a job is made in shared-network.ts.
+    if (other !== name && owner === ownerOf(stack, name)) continue
+    if (isRestarted) restart!.warn(`${name} keeps running when ${other} gets a new version.`)
     if (kind === undefined) refuseMissing(stack, other, dependency, isRequired)
     else if (kinds.get(name) === 'system')
       dependency.warn('A global service does not wait for other services.')
     else if (kind === 'idle')
       dependency.warn(`${other} has no replicas, so ${name} does not wait for it.`)
     else if (condition === 'service_completed_successfully')
-      jobs.push(jobOfService(stack.project, other))
+      jobs.push(jobOfService(stack.project, owner))
     // A batch may have ended before anybody sees that it runs. It is submitted first, which is all that Compose does.
-    else if (kind !== 'batch') needs.push(jobOfService(stack.project, other))
+    else if (kind !== 'batch') needs.push(jobOfService(stack.project, owner))
   }
-  return { needs, after: { jobs } }
+  return { needs: [...new Set(needs)], after: { jobs } }
 }
 
 function refuseMissing({ project }: Stack, name: string, dependency: Field, isRequired: boolean) {

@@ -8,20 +8,17 @@ import type { NetworkRules, Peer } from '../../../protocol/records/job/network.t
 import { aliasSchema } from '../../../protocol/records/job/service.ts'
 import { childrenOf, type Entries, type Field, warnOf } from '../shared/field.ts'
 import { toName } from '../shared/values.ts'
+import { joinsAnother } from './network-owners.ts'
 import { isLoopbackAddress } from './ports.ts'
 import { type Service, type Stack, stackLabel, unenforced } from './stack.ts'
 
-export function networkModeOf({ field }: Service): 'bridge' | 'host' | 'none' {
+export function networkModeOf({ field }: Service): 'bridge' | 'host' | 'none' | 'group' {
   const mode = field.get('network_mode')
   const text = mode?.text() ?? 'bridge'
   if (text === 'host' || text === 'none') return text
-  if (/^(service|container):/.test(text))
-    mode!.refuse(
-      'Two jobs cannot share a network. Let them call each other by name, or run `starling convert` and make them ' +
-        'tasks of one job with `docker.network: group`.',
-    )
-  else if (text !== 'bridge' && text !== 'default')
-    mode!.refuse('This must be bridge, host or none.')
+  if (joinsAnother(field)) return 'group'
+  if (text !== 'bridge' && text !== 'default')
+    mode!.refuse('This must be bridge, host, none or service:NAME.')
   return 'bridge'
 }
 

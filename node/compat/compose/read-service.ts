@@ -39,7 +39,7 @@ export function readService(service: Service) {
   const network = networkModeOf(service)
   if (network !== 'bridge')
     for (const each of [field.get('ports'), field.get('expose')])
-      each?.warn(`Ports have no effect with network_mode: ${network}.`)
+      each?.warn(`Ports have no effect with network_mode: ${field.get('network_mode')!.text()}.`)
   const declared = network === 'bridge' ? declaredPorts(service) : []
   const read = { mode, count, storage, environment, files, facts, settings, network, declared }
   return {
@@ -80,13 +80,17 @@ const servicesMax = 32
 
 /** Returns `ports` of the task and `services` of the job, and which of the ports are published. */
 export function reachOf(service: ReadService, others: readonly ReadService[], isBatch: boolean) {
-  const { name, field, network, declared, names, settings, image, facts, count = 1 } = service
-  const isAlone = others.length === 0 || network !== 'bridge'
-  const called = others.flatMap((other) => calledBy(other.settings, names))
-  const found: Port[] = isAlone
-    ? []
-    : [...called, ...exposedBy(image.name, facts), ...listenedOn(settings)]
-  const isUsed = others.some(
+  const { name, field, network, declared, names, stack, count = 1 } = service
+  const outside = others.filter((other) => stack.owners.get(other.name) !== name)
+  const isAlone = outside.length === 0 || network !== 'bridge'
+  const called = outside.flatMap((other) => calledBy(other.settings, names))
+  const inNetwork = [service, ...others.filter((other) => !outside.includes(other))]
+  const listening = inNetwork.flatMap(({ image, facts, settings }) => [
+    ...exposedBy(image.name, facts),
+    ...listenedOn(settings),
+  ])
+  const found: Port[] = isAlone ? [] : [...called, ...listening]
+  const isUsed = outside.some(
     (it) => isNamedIn(it.settings, names) || dependenciesOf(it.field).has(name),
   )
   const own = declared.map((port) => (isUsed ? forOtherServices(service, port) : port))

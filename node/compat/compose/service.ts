@@ -11,6 +11,8 @@ import { isLoopbackAddress } from './ports.ts'
 import { type ReadService, reachOf } from './read-service.ts'
 import { imageLabel, jobOfService, serviceLabel, stackLabel } from './stack.ts'
 
+export type ServiceJob = ReturnType<typeof jobOf>
+
 /** Returns the job, and what `up` has to know of it. */
 export function jobOf(service: ReadService, others: readonly ReadService[], kinds: Kinds) {
   const { name, stack, count, storage, facts } = service
@@ -155,7 +157,7 @@ function restartOf(service: ReadService, type: string | undefined) {
   if (type === 'batch' && policy.field === undefined && !isAwaited)
     field.remark(`${name} runs once, as a batch job. Write \`restart: always\` to keep it running.`)
   if (type === 'batch') return { ...policy.restart, attempts: policy.restart.attempts ?? 0 }
-  if (policy.mayEnd)
+  if (policy.mayEnd && !service.stack.owners.has(name))
     policy.field!.remark(`${name} is a server, so it is restarted whenever it exits.`)
   return { ...policy.restart, attempts: policy.mayEnd ? undefined : policy.restart.attempts }
 }

@@ -36,6 +36,8 @@ export interface Stack extends Surroundings {
   readonly document: Field
   /** The services that the profiles allow. */
   readonly services: Entries
+  /** For each service that uses the network of another one: the service whose job it is a task of. */
+  readonly owners: ReadonlyMap<string, string>
 }
 
 export interface Service {
@@ -50,6 +52,16 @@ export const stackLabel = 'compose.project'
 export const serviceLabel = 'compose.service'
 /** The id of the image in `docker.archive`. As long as that stays, the image need not be sent again. */
 export const imageLabel = 'compose.image'
+
+/** Returns the label with the image id of the task at this index. */
+export function imageLabelOf(task: number): string {
+  return task === 0 ? imageLabel : `${imageLabel}.${task}`
+}
+
+/** Returns the service after which the job of this one is named. */
+export function ownerOf({ owners }: Stack, service: string): string {
+  return owners.get(service) ?? service
+}
 
 /** No folder may be called `default` or have `--` in its name. */
 export function folderOfProject(name: string): string {

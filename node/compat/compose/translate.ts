@@ -5,15 +5,20 @@ import { childrenOf, type Field, notesIn } from '../shared/field.ts'
 import { requireValid, toName } from '../shared/values.ts'
 import { secretsOf } from './copy-mounts.ts'
 import type { WantedImage } from './image.ts'
+import type { Kinds } from './lifetime.ts'
+import { networkOwnersOf } from './network-owners.ts'
 import { checkNetworks } from './networks.ts'
-import { dependenciesOf, type Project } from './project/project.ts'
+import type { Project } from './project/project.ts'
 import { kindOf, type ReadService, readService } from './read-service.ts'
-import { jobOf } from './service.ts'
+import { jobOf, type ServiceJob } from './service.ts'
+import { joinedJob } from './shared-network.ts'
 import type { Stack, Surroundings } from './stack.ts'
+import { wantedJobs } from './start-order.ts'
 
 export interface StackJob extends ConvertedJob {
   readonly service: string
-  readonly image: WantedImage
+  /** The services that are its tasks. There are several if they share a network. */
+  readonly members: readonly { readonly service: string; readonly image: WantedImage }[]
   /** The values of the secrets that the service needs, by their names. */
   readonly secrets: ReadonlyMap<string, string>
   /** The absolute paths of its node that it mounts. */
@@ -40,40 +45,53 @@ export function translateStack(project: Project, around: Surroundings = {}): Tra
   const document = project.document.copy()
   const all = document.get('services')!.entries()
   const services = new Map([...all].filter(([name]) => project.enabled.includes(name)))
-  const stack: Stack = { ...around, project, document, services }
+  const stack: Stack = { ...around, project, document, services, owners: networkOwnersOf(services) }
   const read = [...services].map(([name, field]) => readService({ name, field, stack }))
   const othersOf = (service: ReadService) => read.filter((each) => each !== service)
-  const kinds = new Map(read.map((each) => [each.name, kindOf(each, othersOf(each))] as const))
+  const alone = new Map(read.map((each) => [each.name, kindOf(each, othersOf(each))] as const))
+  const sharing = new Set([...stack.owners].flat())
+  const kinds: Kinds = new Map(
+    [...alone].map(([name, kind]) => [name, sharing.has(name) ? 'service' : kind]),
+  )
   const made = new Map(read.map((each) => [each, jobOf(each, othersOf(each), kinds)]))
   checkNetworks(stack)
   checkNames(read)
-  const jobs = inOrder(read)
-    .filter(({ name }) => project.wanted.includes(name))
-    .map((service) => toStackJob(service, made.get(service)!))
+  const jobs = wantedJobs(stack, read).map((own) => {
+    const members = own.map((service, i) => ({
+      service,
+      made: made.get(service)!,
+      mayFinish: i > 0 && alone.get(service.name) === 'batch',
+    }))
+    return toStackJob(own, joinedJob(members))
+  })
   return { jobs, notes: notesOfStack(document) }
 }
 
-function toStackJob(
-  { name, field, image, files, storage, stack }: ReadService,
-  made: ReturnType<typeof jobOf>,
-): StackJob {
-  acceptExtensions(field)
-  refuseMisspelt(field)
-  if (!notesIn(field).some(({ isRefusal }) => isRefusal)) requireValid(made.job, field)
+function toStackJob(members: readonly ReadService[], made: ServiceJob): StackJob {
+  const [{ name, field, stack }] = members as [ReadService]
+  const notes = (): Note[] => members.flatMap((each) => notesIn(each.field))
+  for (const each of members) {
+    acceptExtensions(each.field)
+    refuseMisspelt(each.field)
+  }
+  if (!notes().some(({ isRefusal }) => isRefusal)) requireValid(made.job, field)
+  const files = members.flatMap((each) => each.files)
+  const storages = members.map((each) => each.storage)
+  const copies = storages.flatMap((each) => each.copies)
   return {
-    ...{
-      ...made,
-      notes: notesIn(field),
-      service: name,
-      image,
-      engineVolumes: storage.engineVolumes,
-    },
+    ...made,
+    notes: notes(),
+    service: name,
+    members: members.map((each) => ({ service: each.name, image: each.image })),
+    engineVolumes: storages.flatMap((each) => each.engineVolumes),
     secrets: new Map([
       ...files.flatMap(({ secret }) => (secret ? [[secret.name, secret.value] as const] : [])),
-      ...storage.copies.flatMap((each) => secretsOf(each, stack.project)),
+      ...copies.flatMap((each) => secretsOf(each, stack.project)),
     ]),
-    copies: [...new Set(storage.copies.map(({ source }) => source))],
-    hostPaths: storage.mounts.filter(({ source }) => source.startsWith('/')),
+    copies: [...new Set(copies.map(({ source }) => source))],
+    hostPaths: storages
+      .flatMap(({ mounts }) => mounts)
+      .filter(({ source }) => source.startsWith('/')),
   }
 }
 
@@ -116,20 +134,4 @@ function checkNames(services: readonly ReadService[]): void {
         true,
       )
   }
-}
-
-function inOrder(services: readonly ReadService[]): ReadService[] {
-  const ordered = new Set<ReadService>()
-  const visit = (service: ReadService, way: readonly string[]) => {
-    if (ordered.has(service)) return
-    for (const [name, dependency] of dependenciesOf(service.field)) {
-      const other = services.find((each) => each.name === name)
-      if (way.includes(name))
-        dependency.refuse(`These services wait for each other: ${[...way, name].join(' → ')}.`)
-      else if (other !== undefined) visit(other, [...way, name])
-    }
-    ordered.add(service)
-  }
-  for (const service of services) visit(service, [service.name])
-  return [...ordered]
 }

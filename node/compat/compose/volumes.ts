@@ -70,11 +70,13 @@ export function storageOf(service: Service, isReplicated: boolean): Storage {
       ?.items()
       .map((each) => readTmpfs(service.stack, each)) ?? []
   const written = [...mountsOf(service.field), ...inMemory]
+  // Two tasks of a job may have an anonymous volume at the same path.
+  const prefix = service.stack.owners.has(service.name) ? `${service.name}-` : ''
   for (const mount of [...written, ...ofImage(service, written)]) {
     const { type, source, target, size = tmpfsMib, noExec } = mount
     if (type === 'tmpfs') storage.tmpfs.push({ target, size, ...(noExec && { noExec }) })
     else if (type === 'bind') addBind(storage, mount, service.stack)
-    else if (source === '') addOwnVolume(storage, mount, toName(`at${target}`))
+    else if (source === '') addOwnVolume(storage, mount, toName(`${prefix}at${target}`))
     else addNamedVolume(storage, mount, service, isReplicated)
   }
   return storage

@@ -119,4 +119,39 @@ names(
   },
 )
 
+names(
+  'a Compose service that joins the network of another one is reached by the name of that',
+  async () => {
+    const [agent] = cluster.agents
+    const own = { image: image(), restart: 'always', stop_grace_period: '1s' }
+    const gate = {
+      ...own,
+      command: 'httpd -f -p 81 -h /www',
+      healthcheck: {
+        test: 'nc 127.0.0.1 81 </dev/null',
+        interval: '200ms',
+        retries: 100,
+      },
+    }
+    const apart = { ...own, command: 'httpd -f -p 80 -h /www' }
+    const fileOf = (services: object): string => JSON.stringify({ name: 'joined', services })
+    await commands.said(agent!, 'up -d -f -', fileOf({ gate, web: apart }))
+    const web = {
+      ...own,
+      // It serves only if the other one listens at its localhost.
+      command: ['sh', '-c', `nc 127.0.0.1 81 </dev/null && exec ${apart.command}`],
+      network_mode: 'service:gate',
+      depends_on: { gate: { condition: 'service_healthy' } },
+    }
+    const file = fileOf({ gate: { ...gate, expose: [80] }, web })
+    assert.match(
+      await commands.said(agent!, 'up --timeout 60s --remove-orphans -f -', file),
+      /joined\/web is stopped/,
+    )
+    assert.is(await said('joined/client', 'bridge', 'gate'), 'hello from a container')
+    assert.match(await commands.said(agent!, 'plan -', file), /gate: nothing changes/)
+    await commands.said(agent!, 'down -p joined')
+  },
+)
+
 names.run()

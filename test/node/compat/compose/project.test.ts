@@ -150,7 +150,10 @@ const chosen: [Partial<ProjectOptions>, string][] = [
 projects('options and variables choose the files, the name and the services', () => {
   for (const [options, expected] of chosen) {
     const { jobs } = translated(choices, options)
-    assert.is(jobs.map(({ job, image }) => `${job.id}=${image.name}`).join(' '), expected)
+    assert.is(
+      jobs.map(({ job, members }) => `${job.id}=${members[0]!.image.name}`).join(' '),
+      expected,
+    )
   }
 })
 
