@@ -4,6 +4,7 @@
  */
 import { createHash } from 'node:crypto'
 import { check, isPlainObject } from '../../protocol/base/schema.ts'
+import { gitSourceOf, isAuto, pinnedTo } from '../../protocol/input/artifact-forms.ts'
 import { autoChecksum, sourceSchema } from '../../protocol/records/job/artifact.ts'
 import { idProblem } from '../../protocol/records/job/job-id.ts'
 import type { Job } from '../api/jobs.ts'
@@ -14,17 +15,35 @@ import { jobPath } from './names.ts'
 
 type Fields = WrittenJob['job']
 
+interface Open {
+  readonly source: string
+  readonly sha256: string
+  /** The name of its task, and its index there. */
+  readonly place: string
+}
+
 /** Returns the jobs with the checksums of what their sources have now. */
 export async function withCurrentChecksums(
   jobs: readonly WrittenJob[],
   client: Client,
 ): Promise<WrittenJob[]> {
-  const sources = [...new Set(jobs.flatMap(({ job }) => autoSourcesOf(job)))]
-  if (sources.length === 0) return [...jobs]
+  const open = jobs.flatMap(({ job }) => openArtifactsOf(job))
+  if (open.length === 0) return [...jobs]
   const { digestsOf } = await import('./source-digests.ts')
-  const found = await digestsOf(sources, () => client)
+  const found = await digestsOf(
+    open.filter(({ source }) => !gitSourceOf(source)),
+    () => client,
+  )
   const checksums = new Map(found.map(({ source, sha256 }) => [source, sha256]))
-  return jobs.map((each) => ({ ...each, job: replaced(each.job, (it) => checksums.get(it)!) }))
+  for (const { source } of open) {
+    if (checksums.has(source)) continue
+    const { pushRepository } = await import('./artifacts/git-archive.ts')
+    checksums.set(source, await pushRepository(client, gitSourceOf(source)!))
+  }
+  return jobs.map((each) => ({
+    ...each,
+    job: replaced(each.job, ({ source }) => checksums.get(source)!),
+  }))
 }
 
 /** Returns the jobs with the checksums that the cluster's jobs have for the same sources, or else with stand-ins. */
@@ -35,13 +54,15 @@ export async function withKnownChecksums(
   const result: WrittenJob[] = []
   for (const each of jobs) {
     const { job } = each
-    const hasAuto = autoSourcesOf(job).length > 0
+    const hasAuto = openArtifactsOf(job).length > 0
     const known = hasAuto ? await checksumsOfJob(client, job.id) : new Map<string, string>()
     if (hasAuto)
       process.stderr.write(
         `warning: ${job.id}: only \`run\` downloads artifacts with sha256: auto, so it may find other checksums\n`,
       )
-    result.push({ ...each, job: replaced(job, (source) => known.get(source) ?? standIn(source)) })
+    const checksumOf = (open: Open): string =>
+      known.get(gitSourceOf(open.source) ? open.place : open.source) ?? standIn(open)
+    result.push({ ...each, job: replaced(job, checksumOf) })
   }
   return result
 }
@@ -51,43 +72,58 @@ export function withStandInChecksums(job: Fields): Fields {
   return replaced(job, standIn)
 }
 
-function standIn(source: string): string {
+function standIn({ source }: Open): string {
   return createHash('sha256').update(source).digest('hex').slice(0, 8).padStart(64, '0')
 }
 
+/** An artifact without a source, such as a repository, is known by its place. */
 async function checksumsOfJob(client: Client, id: unknown): Promise<Map<string, string>> {
   if (typeof id !== 'string' || idProblem(id) !== undefined) return new Map()
   try {
     const { spec } = await client.get<Job>(jobPath(id))
-    const all = spec.tasks.flatMap(({ artifacts = [] }) => artifacts)
-    return new Map(all.map(({ source = '', sha256 }) => [source, sha256]))
+    return new Map(
+      spec.tasks.flatMap(({ name, artifacts = [] }) =>
+        artifacts.map(({ source, sha256 }, i) => [source ?? `${name} ${i}`, sha256] as const),
+      ),
+    )
   } catch (error) {
     if (error instanceof CommandFailure && error.status === 404) return new Map()
     throw error
   }
 }
 
-function autoSourcesOf(job: Fields): string[] {
-  const sources: string[] = []
-  replaced(job, (source) => {
-    sources.push(source)
+function openArtifactsOf(job: Fields): Open[] {
+  const all: Open[] = []
+  replaced(job, (open) => {
+    all.push(open)
     return autoChecksum
   })
-  return sources
+  return all
 }
 
 /** The job is not checked yet. What has a wrong form stays, and the check names it. */
-function replaced(job: Fields, checksumOf: (source: string) => string): Fields {
-  const within = (part: Fields, name: string, change: (item: Fields) => Fields): Fields => {
+function replaced(job: Fields, checksumOf: (open: Open) => string): Fields {
+  const within = (
+    part: Fields,
+    name: string,
+    change: (item: Fields, i: number) => Fields,
+  ): Fields => {
     const list = part[name]
     if (!Array.isArray(list)) return part
-    return { ...part, [name]: list.map((item) => (isPlainObject(item) ? change(item) : item)) }
+    return {
+      ...part,
+      [name]: list.map((item, i) => (isPlainObject(item) ? change(item, i) : item)),
+    }
   }
   return within(job, 'tasks', (task) =>
-    within(task, 'artifacts', (artifact) => {
-      const source = check(sourceSchema, artifact.source)
-      const isAuto = artifact.sha256 === autoChecksum && source.ok
-      return isAuto ? { ...artifact, sha256: checksumOf(source.value) } : artifact
+    within(task, 'artifacts', (artifact, i) => {
+      const { source, sha256 } = artifact
+      const isOpen = gitSourceOf(source)
+        ? sha256 === autoChecksum
+        : isAuto(sha256) && check(sourceSchema, source).ok
+      if (!isOpen) return artifact
+      const open = { source: String(source), sha256: String(sha256), place: `${task.name} ${i}` }
+      return pinnedTo(artifact, checksumOf(open))
     }),
   )
 }

@@ -1,4 +1,5 @@
 /** Downloads sources to learn their checksums, a few at a time. */
+import { expectedBy } from '../../protocol/input/artifact-forms.ts'
 import type { Service } from '../api/services.ts'
 import type { Client } from '../client/client.ts'
 import { CommandFailure } from '../client/failure.ts'
@@ -17,23 +18,26 @@ const atOnce = 8
 /** A source that never ends would keep the command busy for ever. */
 const bytesMax = 2 ** 40
 
-/** An agent is asked only for sources in HDFS. */
+/** Each source is downloaded once. An agent is asked only for sources in HDFS. */
 export async function digestsOf(
-  sources: readonly string[],
+  artifacts: readonly { readonly source: string; readonly sha256: string | undefined }[],
   client: () => Client,
 ): Promise<Found[]> {
   const findService = (name: string): Promise<Service> =>
     client().get<Service>(pathOf('services', name))
   const machine = { ...thisMachine, findService }
   const found: Found[] = []
-  const waiting = [...sources.entries()]
+  const waiting = [...[...Map.groupBy(artifacts, ({ source }) => source)].entries()]
   const work = async (): Promise<void> => {
     for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
-      const [i, source] = next
-      const digest = await digestOfSource(source, machine, { bytesMax }).catch((error: Error) => {
-        const name = /^https?:/.test(source) && URL.canParse(source) ? shown(source) : source
-        throw new CommandFailure(`${name}: ${error.message}`)
-      })
+      const [i, [source, same]] = next
+      const expected = same.flatMap(({ sha256 }) => expectedBy(sha256) ?? [])
+      const digest = await digestOfSource(source, machine, { bytesMax, expected }).catch(
+        (error: Error) => {
+          const name = /^https?:/.test(source) && URL.canParse(source) ? shown(source) : source
+          throw new CommandFailure(`${name}: ${error.message}`)
+        },
+      )
       found[i] = { source, ...digest }
     }
   }

@@ -25,6 +25,7 @@ const long = [
   'e2e/exec/',
   'e2e/frozen',
   'e2e/full-disk',
+  'e2e/git-artifacts',
   'e2e/git-install',
   'e2e/jobs/poison',
   'e2e/jobs/schedules',

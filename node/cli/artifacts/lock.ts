@@ -2,7 +2,8 @@
 
 import type { Command } from 'commander'
 import { check } from '../../../protocol/base/schema.ts'
-import { autoChecksum, sourceSchema } from '../../../protocol/records/job/artifact.ts'
+import { gitSourceOf, isAuto } from '../../../protocol/input/artifact-forms.ts'
+import { sourceSchema } from '../../../protocol/records/job/artifact.ts'
 import { writeWholeFile } from '../../base/whole-file.ts'
 import { CommandFailure } from '../../client/failure.ts'
 import { dependenciesOf } from '../../features/artifacts/maven/dependencies.ts'
@@ -37,11 +38,15 @@ export async function lock(path: string, options: LockOptions, command: Command)
   const given = await readInput(file)
   const read = <T>(from: () => T): T => readOr(file, from)
   const text = dependencies ? await withDependencies(given, read) : given
-  const entries = read(() => entriesIn(text))
+  const all = read(() => entriesIn(text))
+  const entries = all.filter(({ source }) => gitSourceOf(source) === undefined)
+  if (entries.length < all.length)
+    process.stderr.write(
+      'warning: a git source gets no checksum: pin it with #COMMIT in its source\n',
+    )
   for (const { source } of entries) requireExact(file, source)
-  const open = entries.filter(({ sha256 }) => update || (sha256 ?? autoChecksum) === autoChecksum)
-  const sources = [...new Set(open.map(({ source }) => source))]
-  const found = await digestsOf(sources, () => clientOf(options, command))
+  const open = entries.filter(({ sha256 }) => update || sha256 === undefined || isAuto(sha256))
+  const found = await digestsOf(open, () => clientOf(options, command))
   const checksums = new Map(found.map(({ source, sha256 }) => [source, sha256]))
   await writeWholeFile(file, withChecksums(text, open, checksums))
   print(

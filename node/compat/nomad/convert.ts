@@ -2,6 +2,7 @@
 import { randomUUID } from 'node:crypto'
 import { resolve } from 'node:path'
 import { check } from '../../../protocol/base/schema.ts'
+import { pinnedTo } from '../../../protocol/input/artifact-forms.ts'
 import { normalizeJob } from '../../../protocol/input/job.ts'
 import { EncodingError } from '../../../protocol/input/text.ts'
 import { scheduleIssues } from '../../../protocol/placement/timetable/timetable.ts'
@@ -62,7 +63,7 @@ function requireSubmittable(job: object, group: Field): void {
 function withChecksums(job: object): object {
   return JSON.parse(JSON.stringify(job), (name, value) =>
     name === 'artifacts' && Array.isArray(value)
-      ? value.map((each) => ({ ...each, sha256: '0'.repeat(64) }))
+      ? value.map((each) => pinnedTo(each, '0'.repeat(64)))
       : value,
   )
 }

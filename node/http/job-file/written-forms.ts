@@ -1,9 +1,10 @@
 /** Adds the forms that protocol/input/ converts to a JSON Schema, so that editors accept them. */
 import { type Unit, unitPatterns } from '../../../protocol/base/quantity.ts'
 import { isPlainObject, type JsonSchema } from '../../../protocol/base/schema.ts'
+import { autoPattern, gitPattern } from '../../../protocol/input/artifact-forms.ts'
 import { optionPlaceholder } from '../../../protocol/input/job-options.ts'
 import { allows, isText, isTextMap } from '../../../protocol/input/normalize.ts'
-import { autoChecksum } from '../../../protocol/records/job/artifact.ts'
+import { autoChecksum, sourceSchema } from '../../../protocol/records/job/artifact.ts'
 
 const matching = (pattern: string): JsonSchema => ({ type: 'string', pattern })
 const reference = (name: string): JsonSchema => ({ $ref: `#/definitions/${name}` })
@@ -53,11 +54,16 @@ export function withWrittenForms(schema: JsonSchema, isItem = false): JsonSchema
   return either(schema, [...formsOf(schema), 'option', ...(isItem ? ['conditional'] : [])])
 }
 
-/** The CLI replaces `auto` before it submits the job. */
+/** The CLI replaces `auto` and a git source before it submits the job. */
 function ofField(name: string, schema: JsonSchema): JsonSchema {
   const written = withWrittenForms(schema)
-  if (name !== 'sha256') return written
-  return { ...written, anyOf: [...(written.anyOf as JsonSchema[]), { const: autoChecksum }] }
+  const or = (...forms: JsonSchema[]): JsonSchema => ({
+    ...written,
+    anyOf: [...(written.anyOf as JsonSchema[]), ...forms],
+  })
+  if (name === 'sha256') return or({ const: autoChecksum }, matching(autoPattern.source))
+  const isOfArtifact = name === 'source' && schema.pattern === sourceSchema.json.pattern
+  return isOfArtifact ? or(matching(gitPattern.source)) : written
 }
 
 function formsOf(schema: JsonSchema): string[] {

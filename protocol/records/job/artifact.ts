@@ -62,13 +62,14 @@ export const artifactSchema = refine(
     source: described(
       'A URL, `maven:GROUP:ARTIFACT:VERSION`, `pypi:NAME==VERSION`, `npm:NAME@VERSION`, ' +
         '`conda:CHANNEL/PLATFORM/FILE`, or `hdfs://NAME/PATH` for an HDFS in this cluster. Omit it for a file ' +
-        'uploaded with `starling push`.',
+        'uploaded with `starling push`. A job file can also have `git+URL#REF:DIRECTORY` with `sha256: auto`.',
       optional(sourceSchema),
       'https://example.com/tool-1.2.tar.gz',
     ),
     sha256: described(
       'The checksum that the file must match. `starling lock FILE` fills it in. With `auto` in a job file, ' +
-        '`starling run` downloads the source and submits its current checksum.',
+        '`starling run` downloads the source and submits its current checksum. `auto:md5:DIGEST`, or the same with ' +
+        '`sha1` or `sha512`, also verifies that digest.',
       digestSchema,
       '5891b5b522d5df086d0ff0b110fbd9d21bb4fc7163af34d08286a2e846f6be03',
     ),

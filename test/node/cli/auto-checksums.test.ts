@@ -91,4 +91,17 @@ auto('lock writes the checksum into the file', async () => {
   assert.match(await readFile(join(folder, 'a.yaml'), 'utf8'), `sha256: ${sha256Of('third')} }`)
 })
 
+auto('run and lock verify a digest of another algorithm', async () => {
+  const md5 = createHash('md5').update('fourth').digest('hex')
+  const text = await readFile(join(folder, 'a.yaml'), 'utf8')
+  await writeFile(join(folder, 'md5.yaml'), text.replace(/sha256: \w+/, `sha256: auto:md5:${md5}`))
+  for (const words of ['run md5.yaml --yes', 'lock md5.yaml'])
+    assert.match((await say(words, 1)).err, `and not md5:${md5}`)
+  content = 'fourth'
+  await say('run md5.yaml --yes')
+  assert.is(await pinned(), sha256Of('fourth'))
+  await say('lock md5.yaml')
+  assert.match(await readFile(join(folder, 'md5.yaml'), 'utf8'), `sha256: ${sha256Of('fourth')} }`)
+})
+
 auto.run()

@@ -165,6 +165,26 @@ const carried: [Parts, path: string, value: unknown][] = [
     [{ source: 'https://example.com/a.war', sha256, destination: '/apps/b.war' }],
   ],
   [{ task: 'artifact { source = "https://example.com/a" }' }, 'tasks.0.artifacts.0.sha256', 'auto'],
+  ...[
+    [
+      'git::https://example.com/a.git//conf/?ref=v1&depth=1',
+      'git+https://example.com/a.git#v1:conf',
+    ],
+    ['github.com/team/a', 'git+https://github.com/team/a.git'],
+    ['github.com/team/a.git//etc/ldap', 'git+https://github.com/team/a.git#:etc/ldap'],
+    ['git@example.com:team/a.git?ref=main', 'git+ssh://git@example.com/team/a.git#main'],
+  ].map(([written, source]): (typeof carried)[number] => [
+    { task: `artifact { source = "${written}" }` },
+    'tasks.0.artifacts',
+    [{ source, sha256: 'auto', destination: '/local/' }],
+  ]),
+  [
+    {
+      task: `artifact { source = "https://example.com/a"; options { checksum = "md5:${'A'.repeat(32)}" } }`,
+    },
+    'tasks.0.artifacts.0.sha256',
+    `auto:md5:${'a'.repeat(32)}`,
+  ],
   [{ task: artifact('a.zip') }, 'tasks.0.artifacts.0.destination', '/local/'],
   [{ task: artifact('a.zip', 'options { archive = false }') }, 'tasks.0.artifacts.0.unpack', false],
   [
@@ -222,6 +242,7 @@ const refused: [Parts, RegExp][] = [
     /Make the parameter required/,
   ],
   [{ task: artifact('a', 'headers { Authorization = "a" }') }, /starling push/],
+  [{ task: 'artifact { source = "github.com/team/a//b.conf"; mode = "file" }' }, /one directory/],
   // The missing checksum does not hide this.
   [{ task: 'artifact { source = "https://example.com/a" }; kill_signal = "SIGFLY"' }, /stopSignal/],
   [
