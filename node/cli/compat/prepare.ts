@@ -109,12 +109,7 @@ export async function prepareStack(
     ...warningsOfCopies(stack.jobs, nodes),
   ]
   for (const line of warnings) tell(`warning: ${line}`)
-  const services = project.document.get('services')!.entries()
-  // A service that has joined the network of another one no longer has a job of its own.
-  const joined = stack.jobs.flatMap(({ members }) => members.slice(1).map(({ service }) => service))
-  const hasJob = (service = ''): boolean => services.has(service) && !joined.includes(service)
-  const isOrphan = ({ id, spec }: Job) =>
-    !hasJob(spec.labels[serviceLabel]) && stack.jobs.every(({ job }) => job.id !== id)
+  const isOrphan = (job: Job): boolean => hasNoService(job, project, stack.jobs)
   const jobs = stack.jobs.map((each) => toSubmit(each, project, present))
   const staying = present.filter((job) => !isOrphan(job))
   return {
@@ -131,6 +126,16 @@ export async function prepareStack(
     remembered,
     nodes,
   }
+}
+
+/** A service that has joined the network of another one no longer has a job of its own. */
+function hasNoService({ id, spec }: Job, project: Project, jobs: readonly StackJob[]): boolean {
+  const name = spec.labels[serviceLabel] ?? ''
+  const isInFile = project.document.get('services')!.entries().has(name)
+  const hasJoined = jobs.some(({ members }) =>
+    members.slice(1).some(({ service }) => service === name),
+  )
+  return (!isInFile || hasJoined) && jobs.every(({ job }) => job.id !== id)
 }
 
 function toSubmit(
