@@ -78,7 +78,7 @@ function checksumOf(written: string | undefined): string | undefined {
 function checkDownload(field: Field, address: string, sha256: string | undefined): void {
   if (!/^https?:\/\//.test(address) || /\.git$|[^:]\/\//.test(address))
     field.remark(
-      'Starling downloads whole files by HTTP, and git repositories. Write the URL of an archive, or use `starling push`.',
+      'Starling gets only whole files by HTTP, and git repositories. Write such a URL, or use `starling push`.',
       true,
     )
   else if (sha256 === undefined)

@@ -1,4 +1,5 @@
 /** A task of the drivers `docker` and `podman`, with all that it mounts. */
+import { posix } from 'node:path'
 import { isInside } from '../../../protocol/placement/fit/policy/paths.ts'
 import type { DriverOptions } from '../../../protocol/records/job/volume-driver.ts'
 import type { Field } from '../shared/field.ts'
@@ -7,7 +8,7 @@ import { artifactAt, type TaskArtifact } from './artifacts.ts'
 import { block, blocks, labelOf } from './blocks.ts'
 import { type Bind, bindsOf, containerOf, tmpfsOf } from './drivers.ts'
 import { fixedText, type TaskPlace } from './runtime-values.ts'
-import { innerPathOf, layoutOf } from './task-directory.ts'
+import { innerPathOf, isMissingFile, layoutOf } from './task-directory.ts'
 import type { TaskFile } from './templates.ts'
 
 export interface TaskContent {
@@ -30,9 +31,11 @@ export function dockerOf(
   const isReadOnly = container.readOnly ?? false
   const pathsOf = (isUnpacked: boolean): string[] =>
     artifacts.filter((each) => each.isUnpacked === isUnpacked).map(({ path }) => path)
+  const single = [...files.map(({ path }) => path), ...pathsOf(false)]
+  const packed = packedFilesOf(ofKind('inner'), single, artifacts)
   const layout = layoutOf(task, {
-    binds: ofKind('inner'),
-    files: [...files.map(({ path }) => path), ...pathsOf(false)],
+    binds: ofKind('inner').filter((bind) => !packed.has(bind)),
+    files: single,
     unpacked: pathsOf(true),
     isReadOnly,
     isShared: blocks(group, 'task').length > 1,
@@ -63,16 +66,40 @@ export function dockerOf(
     files: placed
       .filter(({ path }) => !needsMount(path))
       .map(({ field: _, ...file }) => pruned(file)),
-    artifacts: artifacts.flatMap((artifact) =>
-      layout.placesOf(artifact.path).map((path) => {
-        if (!isReadOnly && !needsMount(path)) return artifactAt(artifact, path)
-        artifact.field.remark(`The container can only read ${path}.`)
-        return { ...artifactAt(artifact, path), mount: {} }
-      }),
-    ),
+    artifacts: artifacts
+      .flatMap((artifact) =>
+        layout.placesOf(artifact.path).map((path) => {
+          if (!isReadOnly && !needsMount(path)) return artifactAt(artifact, path)
+          artifact.field.remark(`The container can only read ${path}.`)
+          return { ...artifactAt(artifact, path), mount: {} }
+        }),
+      )
+      .concat([...packed.values()]),
     volumes: layout.volumes,
   }
 }
+
+/** Returns a mounted artifact for each bind of a file that only one archive or repository can have. */
+function packedFilesOf(
+  binds: readonly Bind[],
+  files: readonly string[],
+  artifacts: readonly TaskArtifact[],
+): Map<Bind, MountedArtifact> {
+  const packed = new Map<Bind, MountedArtifact>()
+  for (const bind of binds.filter(({ source }) => isMissingFile(source, files))) {
+    const { field, source, target, readOnly } = bind
+    const [archive, ...others] = artifacts.filter(
+      ({ isUnpacked, path }) => isUnpacked && path !== source && isInside(path, source),
+    )
+    if (archive === undefined || others.length > 0) continue
+    if (!readOnly) field.remark(`The container can only read ${target}.`)
+    const mount = { subPath: posix.relative(archive.path, source) }
+    packed.set(bind, { ...artifactAt(archive, target), destination: target, mount })
+  }
+  return packed
+}
+
+type MountedArtifact = ReturnType<typeof artifactAt> & { readonly mount: object }
 
 function withValues(bind: Bind, place: TaskPlace): Bind {
   const { field, kind, volume } = bind

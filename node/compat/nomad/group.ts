@@ -2,6 +2,7 @@
 import { namedLabels } from '../../../protocol/records/job/placeholder.ts'
 import { type Field, textsIn } from '../shared/field.ts'
 import { durationOf, pruned, toName } from '../shared/values.ts'
+import { architectureName, architectureOf } from './architecture.ts'
 import { block, blocks, inherited, labelOf, pairsIn } from './blocks.ts'
 import {
   connectionsOf,
@@ -47,7 +48,10 @@ export function jobOfGroup(job: Field, group: Field, id: string) {
     labels: { ...Object.fromEntries(meta), ...(usesConnect(group) && connectLabels) },
     ...made,
     ...placement,
-    constraints: [...placement.constraints, ...labelConstraintsOf(made)],
+    constraints: [
+      ...withArchitecture(placement.constraints, architectureOf(job, group)),
+      ...labelConstraintsOf(made),
+    ],
     restart: restartOf([...tasks, group].map((each) => block(each, 'restart'))),
     update: type === 'batch' ? undefined : updateOf([block(group, 'update'), block(job, 'update')]),
     lostAfter: durationOf(
@@ -75,7 +79,9 @@ function placeOfGroup(job: Field, group: Field, id: string, main: Field | undefi
   const { required = [], optional = [] } = parametersOf(block(job, 'parameterized')) ?? {}
   const [datacenter = '*', ...others] = job.get('datacenters')?.texts() ?? []
   const isFixed = others.length === 0 && !datacenter.includes('*')
+  const architecture = architectureOf(job, group)
   const known = new Map([
+    ...(architecture === undefined ? [] : [[architectureName, architecture] as const]),
     ...(isFixed ? ['NOMAD_DC', 'node.datacenter'] : []).map((name) => [name, datacenter] as const),
     ...metaOf(job),
     ...metaOf(group),
@@ -160,6 +166,16 @@ function checkVault(level: Field, tasks: readonly Field[]): void {
       ?.refuse(
         'Starling has no Vault. Set secrets with `starling secret set`, and name them in `env`.',
       )
+}
+
+function withArchitecture(
+  constraints: readonly { readonly attribute: string | undefined }[],
+  value: string | undefined,
+): readonly object[] {
+  const attribute = 'label.cpu.arch'
+  if (value === undefined || constraints.some((each) => each.attribute === attribute))
+    return constraints
+  return [...constraints, { attribute, operator: '=', value }]
 }
 
 /** A node without one of the labels that the job names could not fill it in. */

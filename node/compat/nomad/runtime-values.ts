@@ -93,10 +93,20 @@ export function filledIn(
     if (used === undefined && isLate && place.marksLate) return lateMark + name + lateMark
     if (used === undefined && isLate)
       field.remark(`${all} comes from a template, so only a script of \`sh -c\` can use it.`, true)
+    else if (used === undefined && namesMissingPort(name, place))
+      field.remark(`The group has no such port, so ${all} stays as it is written, as in Nomad.`)
     else if (used === undefined && isOfNomad(name))
       field.remark(`Starling has no equivalent of ${all}. Write its value.`, true)
     return used ?? all
   })
+}
+
+function namesMissingPort(name: string, { ports }: TaskPlace): boolean {
+  const plain = (text: string): string => text.replace(/\W/g, '_')
+  return (
+    /^NOMAD_(HOST_|ALLOC_)?(PORT|IP|ADDR)_./.test(name) &&
+    !ports.some(({ label }) => plain(name).endsWith(`_${plain(label)}`))
+  )
 }
 
 export function hasPlaceholder(text: string): boolean {

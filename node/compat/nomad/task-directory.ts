@@ -98,6 +98,11 @@ function ownPathOf(path: string): string {
   return /^(local|secrets|alloc)(\/|$)/.test(path) ? `/${path}` : posix.join('/local', path)
 }
 
+/** The path looks like that of a file, and is neither one of `files` nor a directory above one. */
+export function isMissingFile(path: string, files: readonly string[]): boolean {
+  return /\.\w+$/.test(path) && !path.endsWith('.d') && !files.some((file) => isInside(path, file))
+}
+
 export function layoutOf(task: Field, content: Content): Layout {
   const { binds, files, unpacked, isReadOnly } = content
   const ofFiles = binds.filter(({ source }) => files.includes(source))
@@ -105,11 +110,7 @@ export function layoutOf(task: Field, content: Content): Layout {
   const ofAlloc = others.filter(({ source }) => isInside('alloc', source))
   const ofOwn = others.filter((each) => !ofAlloc.includes(each))
   for (const { field, source } of ofOwn)
-    if (
-      /\.\w+$/.test(source) &&
-      !source.endsWith('.d') &&
-      !files.some((file) => isInside(source, file))
-    )
+    if (isMissingFile(source, files))
       field.remark(`No template or artifact is the file ${source}. Write it in \`files\`.`, true)
   const placesOf = (path: string): string[] => {
     const targets = ofFiles.filter(({ source }) => source === path).map(({ target }) => target)

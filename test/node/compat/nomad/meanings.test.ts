@@ -185,6 +185,39 @@ const carried: [Parts, path: string, value: unknown][] = [
     'tasks.0.artifacts.0.sha256',
     `auto:md5:${'a'.repeat(32)}`,
   ],
+  [
+    { config: 'volumes = ["local/conf/a.yml:/etc/a.yml:ro"]', task: artifact('a.zip') },
+    'tasks.0.artifacts.1',
+    {
+      source: 'https://example.com/a.zip',
+      sha256,
+      destination: '/etc/a.yml',
+      mount: { subPath: 'conf/a.yml' },
+    },
+  ],
+  [
+    { group: port, task: 'env { A = "${NOMAD_PORT_none}" }' },
+    'tasks.0.env.A',
+    '${NOMAD_PORT_none}',
+  ],
+  [
+    { task: artifact('${attr.cpu.arch}') },
+    'tasks.0.artifacts.0.source',
+    'https://example.com/amd64',
+  ],
+  [
+    { task: artifact('${attr.cpu.arch}') },
+    'constraints',
+    [{ attribute: 'label.cpu.arch', operator: '=', value: 'amd64' }],
+  ],
+  [
+    {
+      job: 'constraint { attribute = "${attr.cpu.arch}"; value = "arm64" }',
+      config: 'image = "a:${attr.cpu.arch}"',
+    },
+    'tasks.0.docker.image',
+    'a:arm64',
+  ],
   [{ task: artifact('a.zip') }, 'tasks.0.artifacts.0.destination', '/local/'],
   [{ task: artifact('a.zip', 'options { archive = false }') }, 'tasks.0.artifacts.0.unpack', false],
   [
@@ -243,6 +276,17 @@ const refused: [Parts, RegExp][] = [
   ],
   [{ task: artifact('a', 'headers { Authorization = "a" }') }, /starling push/],
   [{ task: 'artifact { source = "github.com/team/a//b.conf"; mode = "file" }' }, /one directory/],
+  [
+    { config: 'volumes = ["local/a.yml:/a.yml"]', task: artifact('a.zip') + artifact('b.zip') },
+    /No template or artifact/,
+  ],
+  [
+    {
+      job: 'constraint { attribute = "${attr.cpu.arch}"; operator = "!="; value = "amd64" }',
+      task: artifact('${attr.cpu.arch}'),
+    },
+    /differs between instances/,
+  ],
   // The missing checksum does not hide this.
   [{ task: 'artifact { source = "https://example.com/a" }; kill_signal = "SIGFLY"' }, /stopSignal/],
   [
