@@ -13,7 +13,7 @@ import type { Wish } from './rules.ts'
 const typesWithoutPaths = ['nfs', 'nfs4', 'cifs', 'smb3', 'tmpfs']
 
 /** Podman runs mount(8), which reads quotes, and for which these options open or move files of the machine. */
-const ofMountProgram = /["']|^\s*(r?bind|move|loop|cred\w*|x-.*)\s*(=|$)/i
+const ofMountProgram = /["']|^(x-|cred|(r?bind|move|loop)\b)/i
 
 export function wishesOfDriver(volume: VolumeDriver, isReadOnly: boolean): Wish[] {
   if (isPlainVolume(volume)) return []
@@ -30,7 +30,7 @@ export function wishesOfDriver(volume: VolumeDriver, isReadOnly: boolean): Wish[
 /** `/` stands for a mount that could reach any path. */
 function hostPathsOf(options: DriverOptions): string[] {
   const others = mountOptionsOf(options).filter((each) => each !== 'bind' && each !== 'rbind')
-  if (others.some((each) => ofMountProgram.test(each))) return ['/']
+  if (others.some((each) => ofMountProgram.test(each.trim()))) return ['/']
   if (isBind(options)) return [options.device ?? '/']
   return typesWithoutPaths.includes(options.type ?? '') ? [] : ['/']
 }
