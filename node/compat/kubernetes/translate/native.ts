@@ -142,6 +142,7 @@ function containerOf(task: TaskSpec, { volumes = [] }: JobSpec) {
       ),
     ),
     resources: resourcesOf(task),
+    securityContext: docker?.privileged ? { privileged: true } : undefined,
     volumeMounts: unlessEmpty(
       mounts.map(({ target, ...mount }) => ({ ...mount, mountPath: target })),
     ),

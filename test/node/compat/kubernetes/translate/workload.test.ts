@@ -339,4 +339,14 @@ workloads('a job that is shown as a workload becomes the same job again', () => 
   assert.equal(essence(again), essence(job))
 })
 
+workloads('a native job shows that its container is privileged', () => {
+  const job = jobOf({})
+  const contextOf = (privileged: boolean): unknown => {
+    const tasks = job.tasks.map((task) => ({ ...task, docker: { ...task.docker!, privileged } }))
+    return JSON.parse(JSON.stringify(workloadOf({ ...job, tasks }))).spec.template.spec
+      .containers[0].securityContext
+  }
+  assert.equal([contextOf(true), contextOf(false)], [{ privileged: true }, undefined])
+})
+
 workloads.run()
