@@ -436,11 +436,12 @@ export interface Routes {
     output: Schemas["Written"]
   }
   "GET /v1/conflicts": { input: { query?: { job?: string } }; output: Schemas["Conflicts"] }
-  "POST /v1/conflicts/{id}/restore": {
+  "GET /v1/conflicts/{id}": { input: { params: { id: string } }; output: Schemas["Conflict"] }
+  "DELETE /v1/conflicts/{id}": {
     input: { params: { id: string }; query?: { w?: number } }
     output: Schemas["Written"]
   }
-  "DELETE /v1/conflicts/{id}": {
+  "POST /v1/conflicts/{id}/restore": {
     input: { params: { id: string }; query?: { w?: number } }
     output: Schemas["Written"]
   }
@@ -3873,6 +3874,26 @@ export interface Schemas {
         message: string
       }
     }>
+  }
+  Conflict: {
+    id: string
+    kind: "job" | "count" | "variable" | "secret" | "quota" | "document" | "pause" | "drain" | "labels"
+    name: string
+    job?: string
+    change: "set" | "deleted"
+    node: string
+    nodeId: string
+    at: number
+    winnerChange: "set" | "deleted"
+    winnerNode: string
+    winnerNodeId: string
+    winnerAt: number
+    value?: unknown
+    restorable: boolean
+    obstacle?: {
+      code: "not-kept" | "key-missing" | "parts-missing" | "other-conflict" | "refused"
+      message: string
+    }
   }
   Rebalance: {
     rebalance: {

@@ -3,6 +3,7 @@ import { Argument, type Command } from 'commander'
 import type { Client } from '../client/client.ts'
 import { CommandFailure } from '../client/failure.ts'
 import { pathOf } from '../client/requests.ts'
+import type { Conflict } from '../features/conflicts/routes.ts'
 import { type CommonOptions, clientOf, print, printJson, reading } from './command.ts'
 import { readConflicts, showConflicts } from './text/conflicts.ts'
 
@@ -40,7 +41,14 @@ async function list(client: Client, { json }: CommonOptions): Promise<void> {
 }
 
 async function show(client: Client, id: string): Promise<void> {
-  const conflict = (await readConflicts(client)).find((each) => each.id === id)
+  const conflict = await client
+    .get<Conflict>(pathOf('conflicts', id))
+    .catch(async (error: unknown) => {
+      // An agent of an earlier release has only the list.
+      const status = error instanceof CommandFailure ? error.status : undefined
+      if (status !== 404 && status !== 405) throw error
+      return (await readConflicts(client)).find((each) => each.id === id)
+    })
   if (conflict === undefined) throw new CommandFailure(`no conflict ${id}`)
   printJson(conflict)
 }

@@ -27,6 +27,8 @@ export interface LostObject {
   /** The conflicts of those records. They end together. */
   readonly conflicts: readonly ConflictView[]
   obstacle(): Obstacle | undefined
+  /** The whole value of its variable, which a large object stores in parts. A Secret has none. */
+  variable?(): string | undefined
   /** Rejects with a RequestProblem. */
   restore(request: FastifyRequest, reply: FastifyReply): Promise<void>
 }

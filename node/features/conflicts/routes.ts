@@ -103,6 +103,7 @@ export function conflictRoutes(backend: Source, findObjects?: FindLostObjects): 
         return { items }
       },
     }),
+    showRoute(backend, lostObjects),
     route({
       method: 'POST',
       path: '/v1/conflicts/:id/restore',
@@ -139,6 +140,37 @@ export function conflictRoutes(backend: Source, findObjects?: FindLostObjects): 
       },
     }),
   ]
+}
+
+/** A list of whole ConfigMaps would be too large, so only this route joins their parts. */
+function showRoute(
+  backend: Source,
+  lostObjects: () => Promise<ReadonlyMap<string, LostObject>>,
+): Route {
+  return route({
+    method: 'GET',
+    path: '/v1/conflicts/:id',
+    need: { role: 'read', subject: 'own' },
+    summary: 'Get a conflict, with the whole value of a large ConfigMap',
+    answers: { 200: { shape: { name: 'Conflict', schema: conflictSchema } }, 404: problem },
+    async handle({ request, params }): Promise<Conflict> {
+      const object = (await lostObjects()).get(params.id!)
+      const view = viewFor(backend, request)
+      const conflict = findIn(view, params.id!)
+      const whole = conflict.kind === 'variable' ? object?.variable?.() : undefined
+      return shown(
+        { ...conflict, value: whole ?? conflict.value },
+        view,
+        obstacleTo(backend, conflict, object),
+      )
+    },
+  })
+}
+
+function findIn(view: ClusterView, id: string): ConflictView {
+  const conflict = view.conflicts().find((each) => each.id === id)
+  if (conflict === undefined) throw new RequestProblem('not-found', `no conflict ${id}`)
+  return conflict
 }
 
 function dismissalsOf(conflicts: readonly ConflictView[]): Step[] {
@@ -182,9 +214,7 @@ function shown(
 
 /** The caller needs the same rights as for the change itself. */
 function findChangeable(backend: Source, request: Received, id: string): ConflictView {
-  const conflicts = viewFor(backend, request).conflicts()
-  const conflict = conflicts.find((each) => each.id === id)
-  if (conflict === undefined) throw new RequestProblem('not-found', `no conflict ${id}`)
+  const conflict = findIn(viewFor(backend, request), id)
   const caller = callerOf(request)
   if (isAboutNode(conflict)) requireRole(caller, 'operate')
   if (conflict.kind !== 'quota') return conflict

@@ -4,6 +4,7 @@
  */
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { ConflictView } from '../../../../protocol/contract/conflict.ts'
+import { readBundle } from '../../../../protocol/records/bundle.ts'
 import { isKeptInConflict } from '../../../../protocol/records/document.ts'
 import { callerOf } from '../../../api/auth/caller.ts'
 import {
@@ -23,6 +24,7 @@ import { StatusError } from '../schema/status-error.ts'
 import { parseDocumentName } from '../store/documents.ts'
 import type { Store } from '../store/store.ts'
 import { jobIdOf } from '../translate/names.ts'
+import { settingsOf } from '../translate/settings.ts'
 import { requireAllowed } from './authorize.ts'
 import type { Call } from './call.ts'
 import { deleteOne } from './delete.ts'
@@ -63,6 +65,7 @@ export function findLostObjects(
       const object: LostObject = {
         conflicts: own,
         obstacle: () => obstacleTo(store, lost),
+        variable: () => variableOf(store, lost),
         restore: (request, reply) => restore(store, lost, request, reply).catch(throwProblem),
       }
       for (const { id } of own) found.set(id, object)
@@ -98,6 +101,16 @@ function wantedBy(store: Store, { conflict }: Lost): { object: KubeObject | null
   const { metadata } = content.object
   if (metadata.deletionTimestamp !== undefined) return { object: null }
   return { object: { ...content.object, metadata: without(metadata, 'uid') } as KubeObject }
+}
+
+function variableOf(store: Store, lost: Lost): string | undefined {
+  if (lost.resource !== configMaps) return undefined
+  const wanted = wantedBy(store, lost)
+  if ('code' in wanted || wanted.object === null) return undefined
+  const { variables } = settingsOf(wanted.object)
+  const name = jobIdOf(configMaps.kind, lost.namespace, lost.name)
+  const bundle = readBundle(name, (part) => variables[part])
+  return typeof bundle === 'string' ? undefined : JSON.stringify(bundle)
 }
 
 function obstacleTo(store: Store, lost: Lost): Obstacle | undefined {

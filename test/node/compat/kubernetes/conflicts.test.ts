@@ -161,6 +161,29 @@ for (const [plural, kind, bytes] of [
       assert.equal(await sides.conflicts(), [])
     }))
 
+test('the conflict of a large ConfigMap shows its lost data, and that of a Secret shows none', async () => {
+  for (const [plural, kind, value] of [
+    ['configmaps', 'variable', JSON.stringify({ a: noise('lost', 40_000) })],
+    ['secrets', 'secret', undefined],
+  ] as const)
+    await Sides.run(async (sides) => {
+      await sides.race(
+        plural,
+        object('first', 40_000),
+        object('lost', 40_000),
+        object('won', 40_000),
+      )
+      sides.heal()
+      const conflicts = await sides.conflicts()
+      assert.equal(conflicts.map((each) => each.kind).sort(), ['document', kind])
+      for (const each of conflicts) {
+        const { status, json } = await sides.n2.ask('GET', `/v1/conflicts/${each.id}`)
+        assert.is(status, 200)
+        assert.ok(json.value === (each.kind === kind ? value : undefined), each.kind)
+      }
+    })
+})
+
 test('a Secret of 1 MiB is restored after a key rotation and the collection of parts', () =>
   Sides.run(async (sides) => {
     await sides.race('secrets', object('first', mib), object('lost', mib), object('won', mib))
