@@ -133,11 +133,13 @@ names(
         retries: 100,
       },
     }
-    const apart = { ...own, command: 'httpd -f -p 80 -h /www' }
-    const fileOf = (services: object): string => JSON.stringify({ name: 'joined', services })
+    const apart = { ...own, command: 'httpd -f -p 80 -h /www', volumes: ['pages:/www'] }
+    const fileOf = (services: object): string =>
+      JSON.stringify({ name: 'joined', services, volumes: { pages: {} } })
     await commands.said(agent!, 'up -d -f -', fileOf({ gate, web: apart }))
+    await commands.said(agent!, 'exec joined/web -- cp /etc/group /www/index.html')
     const web = {
-      ...own,
+      ...apart,
       // It serves only if the other one listens at its localhost.
       command: ['sh', '-c', `nc 127.0.0.1 81 </dev/null && exec ${apart.command}`],
       network_mode: 'service:gate',
@@ -148,9 +150,10 @@ names(
       await commands.said(agent!, 'up --timeout 60s --remove-orphans -f -', file),
       /joined\/web is stopped/,
     )
-    assert.is(await said('joined/client', 'bridge', 'gate'), 'hello from a container')
+    // The page is the one that was written into the volume before the service joined.
+    assert.match(await said('joined/client', 'bridge', 'gate'), /^nogroup:/)
     assert.match(await commands.said(agent!, 'plan -', file), /gate: nothing changes/)
-    await commands.said(agent!, 'down -p joined')
+    await commands.said(agent!, 'down -p joined --volumes')
   },
 )
 
