@@ -436,11 +436,12 @@ export interface Routes {
     output: Schemas["Written"]
   }
   "GET /v1/conflicts": { input: { query?: { job?: string } }; output: Schemas["Conflicts"] }
-  "POST /v1/conflicts/{id}/restore": {
+  "GET /v1/conflicts/{id}": { input: { params: { id: string } }; output: Schemas["Conflict"] }
+  "DELETE /v1/conflicts/{id}": {
     input: { params: { id: string }; query?: { w?: number } }
     output: Schemas["Written"]
   }
-  "DELETE /v1/conflicts/{id}": {
+  "POST /v1/conflicts/{id}/restore": {
     input: { params: { id: string }; query?: { w?: number } }
     output: Schemas["Written"]
   }
@@ -516,7 +517,13 @@ export interface Schemas {
         directory?: string
         network?: "bridge" | "group" | "host" | "none"
         user?: string
-        mounts?: ReadonlyArray<{ source: string; target: string; readOnly?: boolean; create?: boolean }>
+        mounts?: ReadonlyArray<{
+          source: string
+          target: string
+          readOnly?: boolean
+          create?: boolean
+          volume?: { driver?: string; options?: Record<string, string> }
+        }>
         readOnly?: boolean
         pull?: "missing" | "always" | "possible" | "never"
         credentials?: { user: string; password: { secret: string } }
@@ -1017,7 +1024,13 @@ export interface Schemas {
             directory?: string
             network?: "bridge" | "group" | "host" | "none"
             user?: string
-            mounts?: ReadonlyArray<{ source: string; target: string; readOnly?: boolean; create?: boolean }>
+            mounts?: ReadonlyArray<{
+              source: string
+              target: string
+              readOnly?: boolean
+              create?: boolean
+              volume?: { driver?: string; options?: Record<string, string> }
+            }>
             readOnly?: boolean
             pull?: "missing" | "always" | "possible" | "never"
             credentials?: { user: string; password: { secret: string } }
@@ -1495,7 +1508,13 @@ export interface Schemas {
           directory?: string
           network?: "bridge" | "group" | "host" | "none"
           user?: string
-          mounts?: ReadonlyArray<{ source: string; target: string; readOnly?: boolean; create?: boolean }>
+          mounts?: ReadonlyArray<{
+            source: string
+            target: string
+            readOnly?: boolean
+            create?: boolean
+            volume?: { driver?: string; options?: Record<string, string> }
+          }>
           readOnly?: boolean
           pull?: "missing" | "always" | "possible" | "never"
           credentials?: { user: string; password: { secret: string } }
@@ -2097,7 +2116,13 @@ export interface Schemas {
           directory?: string
           network?: "bridge" | "group" | "host" | "none"
           user?: string
-          mounts?: ReadonlyArray<{ source: string; target: string; readOnly?: boolean; create?: boolean }>
+          mounts?: ReadonlyArray<{
+            source: string
+            target: string
+            readOnly?: boolean
+            create?: boolean
+            volume?: { driver?: string; options?: Record<string, string> }
+          }>
           readOnly?: boolean
           pull?: "missing" | "always" | "possible" | "never"
           credentials?: { user: string; password: { secret: string } }
@@ -3850,6 +3875,26 @@ export interface Schemas {
       }
     }>
   }
+  Conflict: {
+    id: string
+    kind: "job" | "count" | "variable" | "secret" | "quota" | "document" | "pause" | "drain" | "labels"
+    name: string
+    job?: string
+    change: "set" | "deleted"
+    node: string
+    nodeId: string
+    at: number
+    winnerChange: "set" | "deleted"
+    winnerNode: string
+    winnerNodeId: string
+    winnerAt: number
+    value?: unknown
+    restorable: boolean
+    obstacle?: {
+      code: "not-kept" | "key-missing" | "parts-missing" | "other-conflict" | "refused"
+      message: string
+    }
+  }
   Rebalance: {
     rebalance: {
       id: string
@@ -4001,7 +4046,13 @@ export interface Schemas {
             directory?: string
             network?: "bridge" | "group" | "host" | "none"
             user?: string
-            mounts?: ReadonlyArray<{ source: string; target: string; readOnly?: boolean; create?: boolean }>
+            mounts?: ReadonlyArray<{
+              source: string
+              target: string
+              readOnly?: boolean
+              create?: boolean
+              volume?: { driver?: string; options?: Record<string, string> }
+            }>
             readOnly?: boolean
             pull?: "missing" | "always" | "possible" | "never"
             credentials?: { user: string; password: { secret: string } }

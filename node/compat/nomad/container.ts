@@ -1,12 +1,14 @@
 /** A task of the drivers `docker` and `podman`, with all that it mounts. */
+import { posix } from 'node:path'
 import { isInside } from '../../../protocol/placement/fit/policy/paths.ts'
+import type { DriverOptions } from '../../../protocol/records/job/volume-driver.ts'
 import type { Field } from '../shared/field.ts'
 import { pruned, toName } from '../shared/values.ts'
 import { artifactAt, type TaskArtifact } from './artifacts.ts'
 import { block, blocks, labelOf } from './blocks.ts'
 import { type Bind, bindsOf, containerOf, tmpfsOf } from './drivers.ts'
 import { fixedText, type TaskPlace } from './runtime-values.ts'
-import { innerPathOf, layoutOf } from './task-directory.ts'
+import { innerPathOf, isMissingFile, layoutOf } from './task-directory.ts'
 import type { TaskFile } from './templates.ts'
 
 export interface TaskContent {
@@ -29,9 +31,11 @@ export function dockerOf(
   const isReadOnly = container.readOnly ?? false
   const pathsOf = (isUnpacked: boolean): string[] =>
     artifacts.filter((each) => each.isUnpacked === isUnpacked).map(({ path }) => path)
+  const single = [...files.map(({ path }) => path), ...pathsOf(false)]
+  const packed = packedFilesOf(ofKind('inner'), single, artifacts)
   const layout = layoutOf(task, {
-    binds: ofKind('inner'),
-    files: [...files.map(({ path }) => path), ...pathsOf(false)],
+    binds: ofKind('inner').filter((bind) => !packed.has(bind)),
+    files: single,
     unpacked: pathsOf(true),
     isReadOnly,
     isShared: blocks(group, 'task').length > 1,
@@ -62,25 +66,51 @@ export function dockerOf(
     files: placed
       .filter(({ path }) => !needsMount(path))
       .map(({ field: _, ...file }) => pruned(file)),
-    artifacts: artifacts.flatMap((artifact) =>
-      layout.placesOf(artifact.path).map((path) => {
-        if (!isReadOnly && !needsMount(path)) return artifactAt(artifact, path)
-        artifact.field.remark(`The container can only read ${path}.`)
-        return { ...artifactAt(artifact, path), mount: {} }
-      }),
-    ),
+    artifacts: artifacts
+      .flatMap((artifact) =>
+        layout.placesOf(artifact.path).map((path) => {
+          if (!isReadOnly && !needsMount(path)) return artifactAt(artifact, path)
+          artifact.field.remark(`The container can only read ${path}.`)
+          return { ...artifactAt(artifact, path), mount: {} }
+        }),
+      )
+      .concat([...packed.values()]),
     volumes: layout.volumes,
   }
 }
 
+/** Returns a mounted artifact for each bind of a file that only one archive or repository can have. */
+function packedFilesOf(
+  binds: readonly Bind[],
+  files: readonly string[],
+  artifacts: readonly TaskArtifact[],
+): Map<Bind, MountedArtifact> {
+  const packed = new Map<Bind, MountedArtifact>()
+  for (const bind of binds.filter(({ source }) => isMissingFile(source, files))) {
+    const { field, source, target, readOnly } = bind
+    const [archive, ...others] = artifacts.filter(
+      ({ isUnpacked, path }) => isUnpacked && path !== source && isInside(path, source),
+    )
+    if (archive === undefined || others.length > 0) continue
+    if (!readOnly) field.remark(`The container can only read ${target}.`)
+    const mount = { subPath: posix.relative(archive.path, source) }
+    packed.set(bind, { ...artifactAt(archive, target), destination: target, mount })
+  }
+  return packed
+}
+
+type MountedArtifact = ReturnType<typeof artifactAt> & { readonly mount: object }
+
 function withValues(bind: Bind, place: TaskPlace): Bind {
-  const { field, kind } = bind
+  const { field, kind, volume } = bind
   const fixed = (text: string): string => {
     const part = field.with(text)
     const filled = fixedText(part, place)
     for (const note of part.notes) field.remark(note.text, note.isRefusal)
     return filled
   }
+  const fixedValues = (options: DriverOptions): DriverOptions =>
+    Object.fromEntries(Object.entries(options).map(([name, value]) => [name, fixed(value)]))
   const isInner =
     kind === 'inner' &&
     (/^\$\{NOMAD_\w+_DIR\}/.test(bind.source) || !fixed(bind.source).startsWith('/'))
@@ -89,14 +119,21 @@ function withValues(bind: Bind, place: TaskPlace): Bind {
     kind: kind === 'inner' && !isInner ? 'outer' : kind,
     source: isInner ? innerPathOf(field, place, bind.source) : fixed(bind.source),
     target: fixed(bind.target),
+    volume: volume?.options ? { ...volume, options: fixedValues(volume.options) } : volume,
   }
 }
 
-function hostMountOf({ field, source, target, readOnly }: Bind) {
+function hostMountOf({ field, source, target, readOnly, volume }: Bind) {
   const isPath = source.startsWith('/')
   if (isPath) field.remark('Nodes have to allow this path: see `starling allow`.')
   // Docker creates a missing directory only for the short form.
-  return { source, target, readOnly, ...(isPath && !field.isMap && { create: true }) }
+  return {
+    source,
+    target,
+    readOnly,
+    ...(volume && { volume }),
+    ...(isPath && !field.isMap && { create: true }),
+  }
 }
 
 function volumeMountOf(mount: Field, group: Field, place: TaskPlace) {
