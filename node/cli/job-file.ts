@@ -4,6 +4,7 @@ import { isPlainObject } from '../../protocol/base/schema.ts'
 import { normalizeJob } from '../../protocol/input/job.ts'
 import { declaredOptions, type GivenValues } from '../../protocol/input/job-options.ts'
 import type { Input } from '../../protocol/input/normalize.ts'
+import type { JobSpec } from '../../protocol/records/job/job.ts'
 import { decodeText, readInputUpTo, textFileBytesMax } from '../base/decode-text.ts'
 import { httpLimits } from '../base/limits.ts'
 import { CommandFailure, describeIssue, Refusal } from '../client/failure.ts'
@@ -73,23 +74,41 @@ function noJob(name: string): CommandFailure {
 }
 
 /** Asks an agent about a job. A refusal then says where in the file each wrong field is. */
-export async function askAbout<T>({ source }: WrittenJob, ask: () => Promise<T>): Promise<T> {
+export async function askAbout<T>({ source, job }: WrittenJob, ask: () => Promise<T>): Promise<T> {
   try {
     return await ask()
   } catch (error) {
-    throw error instanceof Refusal ? placed(source, error) : error
+    throw error instanceof Refusal ? placed(source, error, job) : error
   }
 }
 
 /** Adds to a refusal where in the file each wrong field is. */
-export function placed(source: Source | undefined, error: Refusal): CommandFailure {
+export function placed(
+  source: Source | undefined,
+  error: Refusal,
+  job: WrittenJob['job'] = {},
+): CommandFailure {
   if (source === undefined) return error
   const { document, placeOf } = source
   const issues = error.issues.map((issue) => `${placeOf(issue.path)} ${describeIssue(issue)}`)
-  if (error.issues.some(({ path }) => path.endsWith('.sha256')))
-    issues.push('`starling lock FILE` writes the checksums into the file')
+  issues.push(...new Set(error.issues.flatMap(({ path }) => adviceOnArtifact(job, path) ?? [])))
   const message = document === undefined ? error.message : `${document}: ${error.message}`
   return new CommandFailure(message, [...issues, ...error.advice])
+}
+
+/** An agent does not know the forms that only a job file has, so its message does not name them. */
+function adviceOnArtifact(job: WrittenJob['job'], path: string): string | undefined {
+  const [, task, index, field] =
+    /^tasks\[(\d+)\]\.artifacts\[(\d+)\]\.(source|sha256)$/.exec(path) ?? []
+  if (field === undefined) return undefined
+  const { tasks } = job as Partial<JobSpec>
+  const { source, sha256 } = tasks?.[Number(task)]?.artifacts?.[Number(index)] ?? {}
+  if (/^git[+:@]/.test(String(source)))
+    return 'a repository is git+URL#REF:DIRECTORY, with an http, https, ssh or git URL, and needs `sha256: auto`'
+  if (field === 'source') return undefined
+  if (/^(auto|md5|sha1|sha512):/i.test(String(sha256)))
+    return 'another digest is written as `sha256: auto:md5:DIGEST`, or with sha1 or sha512, in lower-case hex digits'
+  return '`starling lock FILE` writes the checksums into the file'
 }
 
 function parse(name: string, { text, firstLine }: YamlDocument, isJsonFile: boolean): Input {

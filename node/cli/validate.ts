@@ -30,7 +30,9 @@ async function validate(paths: readonly string[], options: ValidateOptions): Pro
   const failures = jobs.flatMap(({ job, source }) => {
     const checked = check(submittedJobSchema, withStandInChecksums(job))
     const issues = checked.ok ? sizeIssues(checked.value) : checked.issues
-    return issues.length === 0 ? [] : placed(source, new Refusal('the job is not valid', issues))
+    return issues.length === 0
+      ? []
+      : placed(source, new Refusal('the job is not valid', issues), job)
   })
   if (failures.length === 1) throw failures[0]
   if (failures.length > 1)

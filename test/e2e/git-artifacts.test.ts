@@ -120,4 +120,31 @@ test('what cannot be packed is refused, without the password of the URL', async 
   }
 })
 
+test('a wrong form gets the right one as advice, since `lock` would not repair it', async () => {
+  const valid = jobWith('#v1')
+  const download = valid.replace('git+', '').replace('#v1', '')
+  const cases: [file: string, advice: RegExp][] = [
+    [valid.replace('"sha256":"auto",', ''), /git\+URL#REF:DIRECTORY.*`sha256: auto`/],
+    [valid.replace('"auto"', `"${'0'.repeat(64)}"`), /git\+URL#REF:DIRECTORY.*`sha256: auto`/],
+    [valid.replace('git+http', 'git+file'), /http, https, ssh or git/],
+    [download.replace('"auto"', `"md5:${'a'.repeat(32)}"`), /auto:md5:DIGEST/],
+    [download.replace('"auto"', `"auto:md5:${'A'.repeat(32)}"`), /lower-case/],
+  ]
+  for (const [file, advice] of cases)
+    for (const verb of ['run', 'validate']) {
+      const { err } = await starling(cluster.agents[0]!, `${verb} -`, file)
+      assert.match(err, advice)
+      assert.not.match(err, 'starling lock')
+    }
+})
+
+test('an error of git is shown with its cause, which can be in a later line', async () => {
+  const closed = createServer()
+  await once(closed.listen(0, '127.0.0.1'), 'listening')
+  const { port } = closed.address() as AddressInfo
+  await once(closed.close(), 'close')
+  const file = jobWith('').replace(/http:[^"]*/, `git://127.0.0.1:${port}/a.git`)
+  assert.match((await starling(cluster.agents[0]!, 'run - --yes', file)).err, 'errno=')
+})
+
 test.run()

@@ -9,6 +9,7 @@ import { CommandFailure } from '../../client/failure.ts'
 import { pushFile } from './push.ts'
 
 const timeoutMs = 30 * 60_000
+const detailsMax = 10
 /** The list of a repository with half a million files. */
 const outputBytesMax = 64 * 2 ** 20
 
@@ -30,7 +31,10 @@ export async function pushRepository(client: Client, source: GitSource): Promise
   try {
     const file = await pack(directory, source).catch((error: Error) => {
       // Git repeats the URL in its errors.
-      throw new CommandFailure(`${source.url}: ${error.message}`.replace(/:\/\/[^/\s]*@/g, '://'))
+      const text = `${source.url}: ${error.message}`.replace(/:\/\/[^/\s]*@/g, '://')
+      // The cause can be in a later line, such as after a warning of ssh.
+      const [first, ...rest] = text.split(/[\r\n]+/)
+      throw new CommandFailure(first!, rest.slice(0, detailsMax))
     })
     return (await pushFile(client, file, {})).sha256
   } finally {
@@ -96,7 +100,7 @@ function runGit(repository: string, words: readonly string[]): Promise<string> {
     execFile('git', words, options, (error, out, complaint) => {
       if (error === null) resolve(out.trim())
       else if (error.code === 'ENOENT') reject(new Error('this needs the program git'))
-      else reject(new Error(complaint.trim().split('\n')[0] || 'git has failed or taken too long'))
+      else reject(new Error(complaint.trim() || 'git has failed or taken too long'))
     })
   })
 }
