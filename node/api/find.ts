@@ -8,7 +8,7 @@ import type {
   NodeView,
 } from '../../protocol/contract/view.ts'
 import { byTerms } from '../../protocol/placement/state/job-index.ts'
-import { idProblem } from '../../protocol/records/job/job-id.ts'
+import { folderOf, idProblem } from '../../protocol/records/job/job-id.ts'
 import { roleOf, type WithRole } from '../../protocol/records/job/role.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
 import { parameterProblem } from '../http/parameter.ts'
@@ -25,6 +25,20 @@ const byLastPart = byTerms(({ id }) =>
   id.includes('/') ? [id.slice(id.lastIndexOf('/') + 1)] : [],
 )
 
+/** Finds a job with several tasks by the ids that they would have as jobs of its folder, as Compose services do. */
+const byTaskAsJob = byTerms(({ id, spec }) =>
+  id.includes('/') && spec.tasks.length > 1
+    ? spec.tasks.map(({ name }) => `${folderOf(id)}/${name}`)
+    : [],
+)
+
+function hintAtTask(view: ClusterView, id: string): string {
+  const owners = id.includes('/') ? view.index(byTaskAsJob).idsWith(id) : []
+  const owner = [...owners].sort().find((other) => view.specs(other) !== undefined)
+  const task = id.slice(id.lastIndexOf('/') + 1)
+  return owner === undefined ? '' : `: ${task} is a task of ${owner}`
+}
+
 /** Whoever has named a folder instead is told so, and what to write. */
 export function noJob(view: ClusterView, id: string): RequestProblem {
   const folder = id.replace(/\/$/, '')
@@ -36,7 +50,7 @@ export function noJob(view: ClusterView, id: string): RequestProblem {
     const alike = [...view.jobIds(`${id}.`).slice(0, 1), ...elsewhere]
       .sort()
       .find((other) => view.specs(other) !== undefined)
-    const hint = alike === undefined ? '' : `: did you mean ${alike}?`
+    const hint = alike === undefined ? hintAtTask(view, id) : `: did you mean ${alike}?`
     return new RequestProblem('not-found', idProblem(id) ?? `no job ${id}${hint}`)
   }
   const counted = jobs.length === 1 ? '1 job' : `${jobs.length} jobs`
@@ -112,12 +126,22 @@ export function nodeNames(view: ClusterView): (member: string) => string {
   }
 }
 
-/** The name of the asked task, or that of the first one. */
-/** Without a name it is the first of the main tasks. */
-export function findTask(
-  { tasks }: { readonly tasks: readonly (WithRole & { readonly name: string })[] },
-  asked = (tasks.find((task) => roleOf(task) === 'main') ?? tasks[0]!).name,
-): string {
+interface WithTasks {
+  readonly job: string
+  readonly tasks: readonly (WithRole & { readonly name: string })[]
+}
+
+/**
+ * Returns the first of the main tasks. A sidecar that comes first and has the job's name wins: it is the
+ * Compose service whose network the other tasks use.
+ */
+function defaultTaskOf({ job, tasks }: WithTasks): string {
+  const first = tasks[0]!
+  if (roleOf(first) === 'sidecar' && job.endsWith(`/${first.name}`)) return first.name
+  return (tasks.find((task) => roleOf(task) === 'main') ?? first).name
+}
+
+export function findTask({ job, tasks }: WithTasks, asked = defaultTaskOf({ job, tasks })): string {
   const names = tasks.map(({ name }) => name)
   if (names.includes(asked)) return asked
   throw parameterProblem([{ path: '?task', message: `must be one of ${names.join(', ')}` }])

@@ -19,6 +19,7 @@ import { type Copies, packCopies, warningsOfCopies } from './copies.ts'
 import { enginesAmong, findHome, type Home, isLoopback, type Remembered, recall } from './home.ts'
 import { localImages, prepareImages } from './images.ts'
 import { linesOf, tell } from './project.ts'
+import { requireOneJobEach, requireSameVolumes } from './running.ts'
 import { type Gift, heldVolumes, leftByCompose, planGifts } from './volumes.ts'
 
 export interface StackFlags {
@@ -93,6 +94,8 @@ export async function prepareStack(
   const { jobs: first } = accepted(translateStack(project, around))
   requireHome(home, first)
   requireOwnIds(inFolder, project, first)
+  // Another home node creates its own volumes.
+  if (home.node === remembered.node) requireSameVolumes(first, present)
   const engines = enginesAmong(nodes, cluster)
   const obstacles = describeObstacles(obstaclesOf(first, engines), project.directory)
   if (!flags.dryRun) requireAllowed(obstacles, copies)
@@ -112,6 +115,7 @@ export async function prepareStack(
   const isOrphan = (job: Job): boolean => hasNoService(job, project, stack.jobs)
   const jobs = stack.jobs.map((each) => toSubmit(each, project, present))
   const staying = present.filter((job) => !isOrphan(job))
+  requireOneJobEach(jobs, staying)
   return {
     project,
     jobs,

@@ -16,6 +16,7 @@ import { connectDocker } from '../../tasks/runtime/docker/engine/engine.ts'
 import { engineHost, whyUnsupported } from '../../tasks/runtime/docker/engine/host.ts'
 import { pathOf } from '../names.ts'
 import { waitUntilStopped } from '../wait.ts'
+import { mountsOf } from './running.ts'
 
 export interface Gift {
   readonly volume: Volume
@@ -101,11 +102,18 @@ function requireUnshared({ id, name }: Volume, { project, jobs, home }: Change):
         each.startsWith(`${project.name}_`) && toName(each.slice(project.name.length + 1)) === name,
     )
   if (shared === undefined) return
+  const hasDriver = jobs
+    .flatMap(({ job }) => mountsOf(job))
+    .some(({ source, volume }) => source === shared && volume !== undefined)
+  // Otherwise `docker run` would create a plain volume. The options may have a password, so they are not shown.
+  const create = `docker volume create --driver … --opt … ${shared}    # on ${home}, as in the Compose file`
+  const change = hasDriver ? 'has a driver' : 'is shared'
   throw new CommandFailure(
-    `the volume ${name} is shared from now on, and would begin empty, so nothing was changed. To take its data along:`,
+    `the volume ${name} ${change} from now on, and would begin empty, so nothing was changed. To keep its data:`,
     [
       'starling down',
       `starling volume archive ${id} ${name}.tar`,
+      ...(hasDriver ? [create] : []),
       `docker run --rm -i -v ${shared}:/data busybox tar -xC /data < ${name}.tar    # on ${home}`,
       `starling volume delete ${id}`,
     ],
