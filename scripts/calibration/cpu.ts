@@ -1,8 +1,8 @@
 /**
  * Records what the records of others cost a real agent. One agent takes jobs without instances, and the CPU time of the
  * others' main threads is read from the kernel. Slow submits have one record in each broadcast, and a burst has many.
- * The two results give the cost of a broadcast and that of a job's record. Then that agent starts thousands of instances
- * without processes, which gives the cost of an allocation's record.
+ * The two results give the cost of a broadcast and that of a job's record. Then that agent starts thousands of
+ * instances without processes, which gives the cost of an allocation's record.
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -64,8 +64,9 @@ export const dialWork: QuantileTable = {
 export const dialRoundTrips = 6
 
 /**
- * The CPU time of an agent's main thread. A broadcast includes its duplicates and its forwarding, and a record is a new
- * one of a job or of an allocation. These are recorded. The others are those of a direct message at each end, and of checking a signature.
+ * The CPU time of an agent's main thread. A broadcast includes its duplicates and its forwarding, and a record is a
+ * new one of a job or of an allocation. These are recorded. The others are those of a direct message at each end, and
+ * of checking a signature.
  */
 export const cpuCost = {
   broadcastUs: 3099,

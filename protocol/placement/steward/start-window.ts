@@ -24,6 +24,9 @@ const firstPlaces = 8
  */
 const doublingMs = 100
 
+/** Replacements that need no place after a failure. If 500 stewards use them, a node is busy for 3 s. */
+const sparePlaces = 32
+
 export class StartWindow {
   /** The latest placements of this steward, and those of all. */
   #own = 0
@@ -31,6 +34,10 @@ export class StartWindow {
   #period = 0
   /** The places that are not free yet, times `periodMs`. */
   #taken = 0
+  /** At least so many are freed in a period, so all are free after two, however small the window becomes. */
+  #leastFreed = 0
+  #spare = 0
+  #spareUntil: Millis = 0
   #size = 0
   #sizedAt: Millis = 0
   #at: Millis = 0
@@ -41,7 +48,16 @@ export class StartWindow {
     this.#all += 1
     if (!isOwn) return
     this.#own += 1
-    this.#taken += periodMs
+    if (this.#spare > 0) this.#spare -= 1
+    else this.#taken += periodMs
+    this.#leastFreed = Math.ceil(this.#taken / (2 * periodMs))
+  }
+
+  /** A node with instances of this steward's jobs is gone. */
+  noteFailure(now: Millis): void {
+    this.#advance(now)
+    this.#spare = sparePlaces
+    this.#spareUntil = now + periodMs
   }
 
   /** Whether more places will be free later, even if no record arrives. */
@@ -62,12 +78,14 @@ export class StartWindow {
       this.#size = Math.min(part, 2 * granted)
       this.#sizedAt = now
     }
-    return this.#size - Math.floor(this.#taken / periodMs)
+    return this.#size + this.#spare - Math.floor(this.#taken / periodMs)
   }
 
   #advance(now: Millis): void {
-    this.#taken = Math.max(0, this.#taken - this.#size * (now - this.#at))
+    const freed = Math.max(this.#size, this.#leastFreed)
+    this.#taken = Math.max(0, this.#taken - freed * (now - this.#at))
     this.#at = now
+    if (now >= this.#spareUntil) this.#spare = 0
     const period = Math.floor(now / periodMs)
     if (period === this.#period) return
     const halvings = Math.min(31, period - this.#period)

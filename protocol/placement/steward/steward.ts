@@ -282,6 +282,9 @@ export class Steward {
 
   #giveUpOn(member: MemberId, now: Millis): void {
     this.#slotPlacer.noteDeparture(member, now)
+    const lost = this.#init.inventory.allocationsOn(member)
+    if (lost.some(({ body }) => this.stewardship.isMine(body.job)))
+      this.#startWindow.noteFailure(now)
     for (const placement of this.pending.awaitedFrom(member)) {
       const reason: Reason = { code: 'no-answer', message: `${member} is gone` }
       this.#onDeclined(placement, { reason, isSilent: true }, now)

@@ -218,7 +218,7 @@ function disturb(stage: Stage, member: MemberId, random: Random): void {
 
 search('a steward that has placed for long decides as one that has just come', () => {
   const random = new Random(5)
-  const config = { placementSettleMs: 0 }
+  const config = { placementSettleMs: 0, placementFormingMs: 0 }
   const members = 24
   const old = Stage.of(members, { config })
   let decisions = 0
@@ -226,6 +226,8 @@ search('a steward that has placed for long decides as one that has just come', (
   for (let round = 0; decisions < 400; round++) {
     const job = `job-${round}`
     if (old.steward.stewardship.stewardOf(job) !== 'm1') continue
+    // Without time between them, the placements would fill the steward's start window.
+    old.pass(20)
     for (let i = random.below(6); i > 0; i--) disturb(old, `m${1 + random.below(members)}`, random)
     if (old.states.get('m1') !== 'alive') old.setState('m1', 'alive')
     const fresh = new Stage({ config, like: old })

@@ -110,4 +110,33 @@ pacing('beside other busy stewards it goes on by itself, at its part of the rate
   assert.is(stage.standing(id).length, 200)
 })
 
+pacing('the places are free after two periods, however small the window becomes', () => {
+  const window = new StartWindow()
+  let now = 0
+  for (let placed = 0; placed < 3000; now += 50)
+    for (let free = window.placesAt(500, now); free > 0; free--, placed++) window.note(true, now)
+  // After a network partition, the records of the other side arrive at once.
+  for (let i = 0; i < 50_000; i++) window.note(false, now)
+  assert.ok(window.placesAt(500, now) <= 0)
+  assert.ok(window.placesAt(500, now + 4000) > 0)
+})
+
+pacing('the instances of a failed node do not wait for other busy stewards', () => {
+  const stage = Stage.of(300, wide)
+  const id = jobOf(stage, 'm1')
+  stage.putJob(spec({ id, count: 0, tasks: small }))
+  const place = (job: string, slot: number, member: string) => {
+    const version = stage.inventory.job(job)?.version ?? '1'
+    const wanted = { job, slot, version, allocation: `${job}.${slot}.0`, failures: 0 }
+    stage.place(member, wanted, healthy)
+  }
+  for (let slot = 0; slot < 30; slot++) place(id, slot, 'm2')
+  stage.putJob(spec({ id, count: 30, tasks: small }))
+  stage.takeAsked()
+  const other = jobOf(stage, 'm3', 'other')
+  for (let slot = 0; slot < 3000; slot++) place(other, slot, `m${3 + (slot % 200)}`)
+  stage.setState('m2', 'down')
+  assert.is(stage.acceptAll().length, 30)
+})
+
 pacing.run()
