@@ -34,7 +34,7 @@ export class SortedKeys {
   list(prefix = ''): readonly string[] {
     this.#list ??= [...this.#source.keys()].sort(compareText)
     if (this.#changed.size > 0) this.#list = this.#merged(this.#list)
-    return prefix === '' ? this.#list : withPrefix(this.#list, prefix)
+    return withPrefix(this.#list, prefix)
   }
 
   #merged(list: readonly string[]): string[] {
@@ -51,7 +51,8 @@ export class SortedKeys {
   }
 }
 
-function withPrefix(sorted: readonly string[], prefix: string): string[] {
+export function withPrefix(sorted: readonly string[], prefix: string): readonly string[] {
+  if (prefix === '') return sorted
   const first = lowerBound(sorted, (each) => each < prefix)
   const end = lowerBound(sorted, (each) => each < prefix || each.startsWith(prefix))
   return sorted.slice(first, end)

@@ -56,7 +56,7 @@ import { viewHistory } from './history.ts'
 import { viewMesh } from './mesh.ts'
 import { viewPlan, viewRollback } from './plan.ts'
 import { explain, runIdsOf, viewRuns, viewSchedule } from './schedule.ts'
-import { byService, type ServiceSources, viewService } from './service.ts'
+import { type ServiceSources, serviceNamesOf, viewService } from './service.ts'
 import { viewSlots } from './slot.ts'
 import { stoppedJobIds, viewStoppedJob } from './stopped-jobs.ts'
 import { explainStrict, unknownVoters } from './strict.ts'
@@ -165,10 +165,7 @@ function serviceViews(
 > {
   const { inventory, range } = sources
   const { written } = inventory
-  const serviceNames = (prefix?: string): readonly string[] => {
-    const [offered, others] = [inventory.index(byService).terms(prefix), written.names(prefix)]
-    return others.length === 0 ? offered : [...new Set([...offered, ...others])].sort(compareText)
-  }
+  const serviceNames = (prefix = ''): readonly string[] => serviceNamesOf(inventory, prefix)
   return {
     serviceNames,
     services: (prefix) => serviceNames(prefix).map((name) => viewService(name, sources)!),

@@ -1,6 +1,10 @@
 /** The services as this member knows them: their addresses, and where their instances are reached. */
 
 import type { JobId } from '../base/id.ts'
+import { compareText } from '../base/id.ts'
+import { lowerBound } from '../base/list.ts'
+import { remembered } from '../base/remembered.ts'
+import { withPrefix } from '../base/sorted-keys.ts'
 import { byPort, nodePortOwner } from '../commands/node-ports.ts'
 import type { EndpointView, ServiceView } from '../contract/service.ts'
 import { addressBook } from '../discovery/address-book.ts'
@@ -35,6 +39,17 @@ export interface ServiceSources {
 export const byService = byTerms(({ id, spec }) =>
   spec.services.map(({ name }) => serviceIn(id, name)),
 )
+
+/** The services that jobs offer or that have a document, sorted. */
+export function serviceNamesOf(inventory: Inventory, prefix: string): readonly string[] {
+  return withPrefix(unionOf(inventory.index(byService).terms(), inventory.written.names()), prefix)
+}
+
+/** Both lists stay the same arrays until a name comes or goes, so most reads merge nothing. */
+const unionOf = remembered((offered: readonly string[], written: readonly string[]) => {
+  const others = written.filter((name) => offered[lowerBound(offered, (it) => it < name)] !== name)
+  return others.length === 0 ? offered : offered.concat(others).sort(compareText)
+})
 
 /** Returns the name of the service whose document has this key, or undefined for any other key. */
 export function serviceOfKey(key: string): string | undefined {

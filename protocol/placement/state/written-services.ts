@@ -1,5 +1,7 @@
 /** Indexes the documents of records/service-documents.ts. A cluster without any of them allocates nothing here. */
+
 import type { AllocationId, JobId } from '../../base/id.ts'
+import { SortedKeys } from '../../base/sorted-keys.ts'
 import { kinds } from '../../records/kinds.ts'
 import {
   type InstanceDocument,
@@ -14,10 +16,11 @@ import type { PlacementContext } from './context.ts'
 import { type JobIndex, TermIndex } from './job-index.ts'
 
 const external = 'external'
-const named = 'name '
+const noNames: readonly string[] = []
 
 class Indexes {
   readonly services = new Map<string, ServiceDocument>()
+  readonly names = new SortedKeys(this.services)
   readonly instances = new Map<AllocationId, InstanceDocument>()
   /** Finds the names of services. */
   readonly ofServices = new TermIndex((terms: readonly string[]) => terms)
@@ -70,10 +73,9 @@ export class WrittenServices {
     return this.#held?.instances.get(id)
   }
 
-  /** Sorted. */
-  names(prefix = ''): string[] {
-    const terms = this.#held?.ofServices.terms(`${named}${prefix}`) ?? []
-    return terms.map((term) => term.slice(named.length))
+  /** Sorted. It is the same array until a service comes or goes. */
+  names(): readonly string[] {
+    return this.#held?.names.list() ?? noNames
   }
 
   /** Returns the services that have a target outside the cluster. */
@@ -113,10 +115,12 @@ export class WrittenServices {
   #setService(name: string, service: ServiceDocument | undefined): void {
     this.#held ??= new Indexes()
     const held = this.#held
+    const wasThere = held.services.has(name)
     if (service === undefined) held.services.delete(name)
     else held.services.set(name, service)
+    if (wasThere !== held.services.has(name)) held.names.touch(name)
     const targets = service?.targets.map(({ job }) => (job ? `job ${job}` : external))
-    held.ofServices.note(name, targets && [`${named}${name}`, ...new Set(targets)])
+    held.ofServices.note(name, targets && [...new Set(targets)])
     if (held.book !== undefined) held.unbooked.add(name)
   }
 

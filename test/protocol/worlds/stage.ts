@@ -122,7 +122,7 @@ export class Stage {
   }
 
   putJob(spec: JobSpec, generation = 1): void {
-    this.put(`job/${spec.id}/spec`, { generation, spec } as never)
+    this.put(kinds.spec.key(spec.id), { generation, spec } as never)
   }
 
   drain(member: MemberId): void {
