@@ -18,7 +18,7 @@ interface Busy {
 }
 
 /**
- * Some stewards among 500 begin within a second, and place all that they may. The others hear of a placement after up to
+ * Some stewards among 500 begin within a second, and place all that they may. The others hear of a placement within
  * 1.5 s. Returns the times of all starts.
  */
 function startsOf({ stewards, answerMs = 50, forMs }: Busy): number[] {
