@@ -264,10 +264,8 @@ machine('machines that have only IPv6 form a cluster, and reach its services', a
   }
   await until(async () => (await bed.agent(1).aliveCount()) === 2, 'they meet', boundMs)
   await answerAt('fd66::2')
-  assert.match(
-    await said(bed.agent(1), 'join-command'),
-    "--listen '[::]:4601' --join '[fd66::1]:4601",
-  )
+  const line = await said(bed.agent(1), 'join-command')
+  assert.match(line, "--listen '[::]:4601' --join '[fd66::1]:4601", line)
 })
 
 machine.run()
