@@ -223,7 +223,7 @@ function execRoute(backend: Backend): Route {
     handle({ params, query, request, reply }) {
       const { member, body } = findAllocation(backend.view(), params.id!)
       if (member !== backend.self) return forwardUpgrade(backend, member, request, reply)
-      const task = findTask(body, query.task)
+      const task = findTask(backend.view(), body, query.task)
       return answerExec(backend, { allocation: body.id, task }, query, { request, reply })
     },
   })

@@ -64,7 +64,7 @@ export function fileRoutes(backend: Backend): Route[] {
       handle({ params, query: { path = '.', task }, request, reply }) {
         const { member, body } = findAllocation(backend.view(), params.id!)
         if (member !== backend.self) return forward(backend, member, request, reply, forwarding)
-        const ref = { allocation: body.id, task: findTask(body, task) }
+        const ref = { allocation: body.id, task: findTask(backend.view(), body, task) }
         const onReport = (report: FilesReport) => {
           const said = Buffer.from(JSON.stringify(report)).toString('base64')
           if (report.leftOut > 0) reply.raw.addTrailers({ [reportTrailer]: said })
@@ -95,7 +95,7 @@ export function fileRoutes(backend: Backend): Route[] {
       async handle({ params, query: { path = '.', task, as = 'into' }, request, reply }) {
         const { member, body } = findAllocation(backend.view(), params.id!)
         if (member !== backend.self) return forwardArchive(backend, member, request, reply)
-        const ref = { allocation: body.id, task: findTask(body, task) }
+        const ref = { allocation: body.id, task: findTask(backend.view(), body, task) }
         const archive = uploadIn(request, reply, archiveType)
         admit()
         return await backend

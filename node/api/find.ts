@@ -8,6 +8,7 @@ import type {
   NodeView,
 } from '../../protocol/contract/view.ts'
 import { byTerms } from '../../protocol/placement/state/job-index.ts'
+import type { JobSpec } from '../../protocol/records/job/job.ts'
 import { folderOf, idProblem } from '../../protocol/records/job/job-id.ts'
 import { roleOf, type WithRole } from '../../protocol/records/job/role.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
@@ -126,23 +127,27 @@ export function nodeNames(view: ClusterView): (member: string) => string {
   }
 }
 
+/** `starling up` puts it on each job. The API must not load the Compose code for it. */
+const serviceLabel = 'compose.service'
+
 interface WithTasks {
   readonly job: string
   readonly tasks: readonly (WithRole & { readonly name: string })[]
 }
 
-/**
- * Returns the first of the main tasks. A sidecar that comes first and has the job's name wins: it is the
- * Compose service whose network the other tasks use.
- */
-function defaultTaskOf({ job, tasks }: WithTasks): string {
+/** Returns the first of the main tasks. In a Compose job, the service whose network the other tasks use wins. */
+export function defaultTaskOf({ tasks }: WithTasks, labels: JobSpec['labels'] = {}): string {
   const first = tasks[0]!
-  if (roleOf(first) === 'sidecar' && job.endsWith(`/${first.name}`)) return first.name
+  if (roleOf(first) === 'sidecar' && labels[serviceLabel] !== undefined) return first.name
   return (tasks.find((task) => roleOf(task) === 'main') ?? first).name
 }
 
-export function findTask({ job, tasks }: WithTasks, asked = defaultTaskOf({ job, tasks })): string {
-  const names = tasks.map(({ name }) => name)
+export function findTask(
+  view: ClusterView,
+  body: WithTasks,
+  asked = defaultTaskOf(body, view.specs(body.job)?.spec.labels),
+): string {
+  const names = body.tasks.map(({ name }) => name)
   if (names.includes(asked)) return asked
   throw parameterProblem([{ path: '?task', message: `must be one of ${names.join(', ')}` }])
 }
