@@ -1,7 +1,6 @@
 /** The services as this member knows them: their addresses, and where their instances are reached. */
 
-import type { JobId } from '../base/id.ts'
-import { compareText } from '../base/id.ts'
+import { compareText, type JobId } from '../base/id.ts'
 import { lowerBound } from '../base/list.ts'
 import { remembered } from '../base/remembered.ts'
 import { withPrefix } from '../base/sorted-keys.ts'

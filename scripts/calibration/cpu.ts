@@ -119,7 +119,7 @@ async function jobsStewardedBy(writer: LocalAgent, count: number): Promise<strin
   const ids: string[] = []
   for (let i = 0; ids.length < count; i++) {
     await submit(writer, `many-${i}`)
-    const why = await read<{ steward: { node: string } }>(writer, `/v1/jobs/many-${i}/why`)
+    const why = await writer.get<{ steward: { node: string } }>(`/v1/jobs/many-${i}/why`)
     if (why.steward.node === writer.name) ids.push(`many-${i}`)
   }
   return ids
@@ -130,15 +130,11 @@ async function start(writer: LocalAgent, ids: readonly string[]): Promise<void> 
   const constraints = [{ attribute: 'label.role', operator: '=', value: 'writer' }]
   for (const id of ids) await submit(writer, id, { count: instancesPerJob, constraints })
   for (const id of ids) {
-    const job = () => read<{ deployment: { state: string } }>(writer, `/v1/jobs/${id}`)
+    const job = () => writer.get<{ deployment: { state: string } }>(`/v1/jobs/${id}`)
     const isStable = async () => (await job()).deployment.state === 'successful'
     await until(isStable, `${id} is stable`, 120_000, 500)
   }
   await sleep(settleMs)
-}
-
-async function read<T>(agent: LocalAgent, path: string): Promise<T> {
-  return (await (await agent.request('GET', path)).json()) as T
 }
 
 /** With one copy, the others only hear of the job by gossip. */
