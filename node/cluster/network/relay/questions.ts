@@ -21,7 +21,14 @@ const bytesMax = 1024
 
 const questionSchema = union('type', {
   /** Does a connection to the addresses in my record reach me? */
-  'dial-back': object({ type: literal('dial-back') }, open),
+  'dial-back': object(
+    {
+      type: literal('dial-back'),
+      /** The fingerprint of those addresses. An agent with another version of the record cannot tell. */
+      addresses: optional(text({ max: 16 })),
+    },
+    open,
+  ),
   /** Do you have a direct connection to this member? */
   'is-connected': object(
     { type: literal('is-connected'), member: text({ max: limits.memberIdLength }) },

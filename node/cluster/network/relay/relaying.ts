@@ -1,5 +1,6 @@
 /** Lets members reach each other across NATs: creates the parts in this directory, and ties them together. */
 import type { Connection, Stream } from '@libp2p/interface'
+import { fingerprint } from '../../../../protocol/base/hash.ts'
 import type { MemberId } from '../../../../protocol/base/id.ts'
 import { type Condition, raise } from '../../../../protocol/records/condition.ts'
 import { nodeConditions } from '../../../../protocol/records/node-conditions.ts'
@@ -71,8 +72,7 @@ export class Relaying {
       needsRelay: init.relays !== undefined,
       isLinked: (member) => links.isLinked(member),
       isOwn: (host) => localHosts().includes(host),
-      askToDialBack: async (member) =>
-        this.#ask(await connect(member), { type: 'dial-back' }, timing.proofMs),
+      askToDialBack: async (member) => this.#askToDialBack(await connect(member)),
     })
     this.#own = new OwnRelays({
       self,
@@ -230,7 +230,9 @@ export class Relaying {
       return { isSo: this.#directTo(question.member) !== undefined }
     const member = connection.remotePeer.toString()
     const addresses = this.#init.handlers.addressesOf(member)
-    if (addresses.length === 0) return {}
+    const isOutdated =
+      question.addresses !== undefined && question.addresses !== fingerprintOf(addresses)
+    if (addresses.length === 0 || isOutdated) return {}
     const [life, seenAt] = [this.#lifeOf(member), hostIn(connection.remoteAddr) ?? '']
     if (await findAgent(addresses, life)) return { isSo: true, seenAt }
     const places = listenedOn(addresses)
@@ -243,6 +245,14 @@ export class Relaying {
   #lifeOf(member: MemberId): OwnLife {
     const [key, ...others] = this.#init.keys().map(networkKey)
     return new OwnLife(key!, member, others)
+  }
+
+  /** An answer about addresses that this node no longer has counts as none. */
+  async #askToDialBack(connection: Connection): Promise<Answer> {
+    const { handlers, self } = this.#init
+    const addresses = fingerprintOf(handlers.addressesOf(self))
+    const answered = await this.#ask(connection, { type: 'dial-back', addresses }, timing.proofMs)
+    return addresses === fingerprintOf(handlers.addressesOf(self)) ? answered : {}
   }
 
   #ask(connection: Connection, question: Question, limitMs: number): Promise<Answer> {
@@ -293,4 +303,8 @@ export class Relaying {
     onRelaysChanged()
     handlers.onReport?.('info', text || 'other nodes can dial this one, so it needs no relay')
   }
+}
+
+function fingerprintOf(addresses: readonly string[]): string {
+  return fingerprint(addresses.join())
 }

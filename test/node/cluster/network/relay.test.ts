@@ -37,12 +37,16 @@ function nodeOf(id: MemberId): KnownNode | undefined {
   return state && { id, isAlive: true, body }
 }
 
-/** `at` are the addresses in its record. */
-async function add(options: Partial<NetworkInit> = {}, at?: string[]): Promise<TestMember> {
+/** `at` are the addresses in its record. `addressesOf` is what it knows of the records of all. */
+async function add(
+  options: Partial<NetworkInit> = {},
+  at?: string[],
+  addressesOf = (id: MemberId) => addresses.get(id) ?? [],
+): Promise<TestMember> {
   const made = await member(members.size + 1, options, {
     nodeOf,
     nodes: () => [...members.keys()].flatMap((id) => nodeOf(id) ?? []),
-    addressesOf: (id) => addresses.get(id) ?? [],
+    addressesOf,
     refusalOf: (id) => (revoked.has(id) ? 'its node was revoked' : undefined),
   })
   members.set(made.id, made)
@@ -90,6 +94,21 @@ relays('a node that cannot be dialled finds that out, and says so', async () => 
   a.network.noteOwnAddressChanged()
   await until('it needs no relay', () => a.network.relayState().offersRelay === true)
   assert.equal([a.network.conditions(), p.network.relayState()], [[], { offersRelay: true }])
+})
+
+relays('a peer with an outdated record of a node does not make it use relays', async () => {
+  let readsOfOutdated = 0
+  const outdatedAt = (id: MemberId) => {
+    if (!members.has(id) || id === p.id) return addresses.get(id) ?? []
+    readsOfOutdated++
+    return nobodyThere
+  }
+  const p = await add({}, undefined, outdatedAt)
+  const a = await add()
+  a.network.keepLinks([p.id])
+  const isDecided = () => a.network.relayState().relays !== undefined
+  await until('p was asked three times', () => readsOfOutdated >= 3 || isDecided())
+  assert.equal([a.network.conditions(), a.network.relayState()], [[], { offersRelay: true }])
 })
 
 relays("another agent at a node's address does not make it dialable", async () => {
