@@ -64,7 +64,11 @@ upgrade.before(async () => {
   built = mkdtempSync(join(tmpdir(), 'starling-release-'))
   const flags = ['--on-stop', 'keep', '--log', 'json']
   const first = buildCommit('6ea7c189', built)
-  cluster = await LocalCluster.start({ agents: 3, runtime: 'auto', flags, program: first })
+  cluster = new LocalCluster({ agents: 3, runtime: 'auto', flags, program: first })
+  // The agents share one machine with each other and with other tests, and must not reserve the same port.
+  for (const ports of ['10100-10199', '10200-10299', '10300-10399'])
+    await cluster.add(['--ports', ports])
+  await cluster.whole()
   mkdirSync(at('media'))
   writeFileSync(at('media/note'), 'from the host\n')
 })
@@ -106,6 +110,13 @@ upgrade('the release runs services, containers and batches', async () => {
   for (const job of jobs()) await submit(agent(1), job)
   for (const id of ['web', 'box', 'own-env', 'long'])
     await soon(`${id} runs`, () => isRunning(agent(1), id, running[id]))
+  await soon(
+    'three servers answer',
+    async () => (await agent(1).get<JobShape>('/v1/jobs/web')).healthy === 3,
+  ).catch(async (error) => {
+    const logs = (await allocationsOf(agent(1), 'web')).map((each) => logsOf(agent(1), each))
+    throw new Error(`${error.message}. Their logs: ${(await Promise.all(logs)).join('\n')}`)
+  })
   await soon(
     'the system job runs',
     async () => (await runningOf(agent(1), 'everywhere')).length === 3,
