@@ -7,6 +7,7 @@ import { readFile } from 'node:fs/promises'
 import { isBuiltin } from 'node:module'
 import { dirname, relative } from 'node:path'
 import { build } from 'rolldown'
+import { withPlainNames } from './private-names.mjs'
 
 /** The simulator, and the files that a worker and another process run. */
 const entries = [
@@ -52,6 +53,11 @@ const placesOfSources = {
   },
 }
 
+const plainNames = {
+  name: 'plain-names',
+  transform: (code, id) => withPlainNames(code, relative(process.cwd(), id)),
+}
+
 /** V8 keeps the source of a file. One character beyond Latin-1 doubles its size, which are 6 MiB for an agent. */
 const asciiOnly = {
   name: 'ascii-only',
@@ -82,6 +88,12 @@ const patches = [
     to: `const keyObjects = new WeakMap();
       const keyObjectOf = (k) => keyObjects.get(k) ?? keyObjects.set(k, crypto.createSecretKey(k)).get(k);
       export const nodeCrypto`,
+  },
+  {
+    // Each of the four layers of a connection announces after each write that it is idle. Hardly anybody listens.
+    file: '@libp2p/utils/dist/src/abstract-message-stream.js',
+    from: "this.safeDispatchEvent('idle');",
+    to: "if (this.listenerCount('idle') > 0) this.safeDispatchEvent('idle');",
   },
   {
     // Commander loads `node:child_process` for subcommands that are programs of their own. We have none.
@@ -130,7 +142,7 @@ rmSync('dist', { recursive: true, force: true })
 const common = {
   platform: 'node',
   external: [...native, ...unused],
-  plugins: [placesOfSources, patchLibraries, onlyUsedBuiltins, asciiOnly],
+  plugins: [plainNames, placesOfSources, patchLibraries, onlyUsedBuiltins, asciiOnly],
   logLevel: 'warn',
 }
 const output = {
