@@ -7,6 +7,7 @@ import { AgentError, bugExitCode } from '../base/errors.ts'
 import { collectWhenCalm } from '../base/garbage.ts'
 import { onUnreadableFile } from '../base/json/note-file.ts'
 import { createLogger, type Logger } from '../base/logger.ts'
+import { optimizeSooner } from '../base/optimizer.ts'
 import { after } from '../base/timer.ts'
 import { MachineAddresses } from '../cluster/machine/addresses.ts'
 import { type FetchKey, openDataDirectory } from '../data/data-directory.ts'
@@ -68,6 +69,7 @@ export async function runAgent(flags: Flags, runtimes = loadRuntimes): Promise<v
   // Writes the compile cache now, if there is one. At the end it would be too late for an agent that is killed.
   flushCompileCache()
   collectWhenCalm()
+  optimizeSooner()
   await agent.stopped
   if (agent.failure !== undefined) {
     logger.error(agent.failure.message)
