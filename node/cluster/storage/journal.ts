@@ -228,17 +228,14 @@ export class Journal implements Store {
     const startedAt = performance.now()
     try {
       const files = await this.#open()
-      const operations = batch.flatMap((each) => each.operations)
-      const committed = commit(files.database, this.#tally, operations)
+      const committed = commit(files.database, this.#tally, lastOperations(batch))
       const wasIntact = files.seemsIntact()
       await committed
       files.hasWritten = true
-      for (const { key, value } of batch.flatMap((each) => each.writes))
-        if (value === null) this.#values.delete(key)
-        else this.#values.set(key, value)
+      for (const { writes } of batch) this.#remember(writes)
       const wasSlow = performance.now() - startedAt > recheckMs
       if (!wasIntact || (wasSlow && !files.seemsIntact())) await this.#rewriteIfLost()
-      this.#count(operations.length, startedAt)
+      this.#count(batch, startedAt)
       for (const each of batch) each.resolve()
     } catch (error) {
       this.counters.failures++
@@ -247,9 +244,15 @@ export class Journal implements Store {
     }
   }
 
-  #count(writes: number, startedAt: number): void {
+  #remember(writes: readonly StoreWrite[]): void {
+    for (const { key, value } of writes)
+      if (value === null) this.#values.delete(key)
+      else this.#values.set(key, value)
+  }
+
+  #count(batch: readonly Waiting[], startedAt: number): void {
     this.counters.batches++
-    this.counters.writes += writes
+    for (const { writes } of batch) this.counters.writes += writes.length
     this.counters.seconds += (performance.now() - startedAt) / 1000
   }
 
@@ -308,6 +311,13 @@ export class Journal implements Store {
     this.#files = undefined
     await files?.close().catch(() => undefined)
   }
+}
+
+/** A batch is atomic, so only the last operation on each key counts. */
+function lastOperations(batch: readonly Waiting[]): Operation[] {
+  const last = new Map<string, Operation>()
+  for (const { operations } of batch) for (const each of operations) last.set(each.key, each)
+  return [...last.values()]
 }
 
 function closed(): StoreFailure {

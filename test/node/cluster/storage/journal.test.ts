@@ -57,6 +57,20 @@ journals('what was written is there after a restart, in key order, without what 
   }),
 )
 
+journals('of the writes to one key in a batch, the last one is there after a restart', () =>
+  inFolder(async (folder) => {
+    const journal = await openJournal(folder)
+    const write = (key: string, value: Value) => void journal.write([{ key, value }], true)
+    for (const value of [1, null, 2]) write('back', value)
+    for (const value of [null, 1, null]) write('gone', value)
+    await journal.close()
+    assert.is(journal.counters.batches, 1)
+    const again = await openJournal(folder)
+    assert.equal([await contents(again), again.damage], [[['back', 2]], undefined])
+    await again.close()
+  }),
+)
+
 journals('writes that can wait go with the next one, or follow by themselves', () =>
   inFolder(async (folder) => {
     const journal = await openJournal(folder)
