@@ -111,7 +111,7 @@ export class MemberCore implements Core {
   stepInto(event: Event, driverNow: Millis, sink: EffectSink): void {
     const { epoch, timekeeper } = this.parts
     const now = timekeeper.read(driverNow)
-    invariant(now >= this.#now, `now went back, from ${this.#now} to ${now}`)
+    invariant(now >= this.#now, () => `now went back, from ${this.#now} to ${now}`)
     this.#now = now
     const out = this.#out
     invariant(out.length === 0, 'a step began before the one before had ended')

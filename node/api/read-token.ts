@@ -24,7 +24,8 @@ const pollMs = 5
 export function readTokenFor(backend: Source, keys: readonly string[]): string | undefined {
   const view = backend.view()
   const newest = keys
-    .flatMap((key) => view.record(key) ?? [])
+    .map((key) => view.record(key))
+    .filter((record) => record !== undefined)
     .sort((a, b) => b.stamp - a.stamp)
     .slice(0, keysMax)
   if (newest.length === 0) return undefined

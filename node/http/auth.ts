@@ -78,12 +78,11 @@ export function isForeign(
 }
 
 export function tokenIn(headers: IncomingMessage['headers']): string | undefined {
-  const { authorization = '' } = headers
+  const { authorization = '', 'sec-websocket-protocol': protocols } = headers
+  if (authorization === '' && protocols === undefined) return undefined
   // The clients of DC/OS write `token=`.
   const [, bearer] = /^(?:Bearer +|token=)(\S+) *$/i.exec(authorization) ?? []
-  return (
-    bearer ?? tokenInProtocols(headers['sec-websocket-protocol']) ?? tokenAsPassword(authorization)
-  )
+  return bearer ?? tokenInProtocols(protocols) ?? tokenAsPassword(authorization)
 }
 
 /** Many clients of Marathon can send only a name and a password. Any other password may be meant for a proxy. */

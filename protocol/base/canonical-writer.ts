@@ -46,20 +46,24 @@ function write(value: Value): void {
 }
 
 function writeNumber(value: number): void {
-  invariant(
-    Number.isFinite(value),
-    `${value} has no canonical form, so it cannot be sent or stored`,
-  )
-  if (!Number.isSafeInteger(value)) append(encode(value))
+  if (!Number.isSafeInteger(value)) writeFraction(value)
   else if (value < 0) writeHead(types.negative, -1 - value)
   else writeHead(types.natural, value)
+}
+
+function writeFraction(value: number): void {
+  invariant(
+    Number.isFinite(value),
+    () => `${value} has no canonical form, so it cannot be sent or stored`,
+  )
+  append(encode(value))
 }
 
 function writeMap(map: { readonly [key: string]: Value }): void {
   const type = typeof map
   invariant(
     type === 'object',
-    `a value to be sent or stored has an ${type} in it, which has no canonical form`,
+    () => `a value to be sent or stored has an ${type} in it, which has no canonical form`,
   )
   const keys = inOrder(Object.keys(map))
   writeHead(types.map, keys.length)

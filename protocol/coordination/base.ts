@@ -71,19 +71,16 @@ export class Bases {
   }
 
   recordsOf(base: Base): ReplicaRecord[] {
-    return base.flatMap(({ key }) => this.#replica.get(key) ?? [])
+    return base.map(({ key }) => this.#replica.get(key)).filter((record) => record !== undefined)
   }
 
   /** Returns the records of the replica that are newer than the base. */
   newerThan(base: Base): ReplicaRecord[] {
-    return base.flatMap((version) => {
-      const record = this.#replica.get(version.key)
-      return record !== undefined && this.#isNewer(record, version) ? record : []
-    })
+    return this.recordsOf(base.filter((version) => this.#hasNewer(version)))
   }
 
   isSuperseded(base: Base): boolean {
-    return this.newerThan(base).length > 0
+    return base.some((version) => this.#hasNewer(version))
   }
 
   /** Whether the replica lacks a record of the base. */
@@ -129,6 +126,11 @@ export class Bases {
   /** Whether a tombstone of their age would count as no record. */
   areOld(records: readonly ReplicaRecord[]): boolean {
     return records.every(({ stamp }) => stamp <= this.#oldUpTo())
+  }
+
+  #hasNewer(version: Version): boolean {
+    const record = this.#replica.get(version.key)
+    return record !== undefined && this.#isNewer(record, version)
   }
 
   #isNewer(record: ReplicaRecord, { newest }: Version): boolean {

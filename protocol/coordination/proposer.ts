@@ -216,7 +216,7 @@ export class Proposer {
     const progress = this.#learn({ base, records: batch! }, now)
     // Two batches must never have the same ballot and base, so the replica must have taken this one.
     if (progress === 'chosen' && isLatest && !bases.lacksAnyOf(batch!)) {
-      const quorum = [...answers].flatMap(([member, { isYes }]) => (isYes ? member : []))
+      const quorum = [...answers.keys()].filter((member) => answers.get(member)!.isYes)
       this.#mandate = { ballot, base: bases.of(this.#scope.keys), quorum }
     }
     return progress

@@ -1,5 +1,6 @@
 /** `starling nodes forget`: an operator says that a member is gone for good. That holds until the member is back. */
 import type { MemberId, Stamp } from '../../base/id.ts'
+import { remembered } from '../../base/remembered.ts'
 import { kinds } from '../../records/kinds.ts'
 import type { PlacementContext } from './context.ts'
 
@@ -10,6 +11,21 @@ export function isForgotten(
   after: Stamp,
 ): boolean {
   return (context.read(kinds.forgotten.key(member))?.stamp ?? 0) > after
+}
+
+/** A new key has to be hashed for its lookup, and each quorum write checks the voters many times. */
+const keysOf = remembered((members: readonly MemberId[]): string[] =>
+  members.map((member) => kinds.forgotten.key(member)),
+)
+
+/** Returns the members for which `isForgotten` is false. The list must never change. */
+export function withoutForgotten(
+  context: Pick<PlacementContext, 'read'>,
+  members: readonly MemberId[],
+  after: Stamp,
+): MemberId[] {
+  const keys = keysOf(members)
+  return members.filter((_, i) => (context.read(keys[i]!)?.stamp ?? 0) <= after)
 }
 
 /** Whether the member is absent, and was forgotten after it had last described its node. */

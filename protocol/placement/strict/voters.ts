@@ -6,7 +6,7 @@ import type { MemberId } from '../../base/id.ts'
 import { kinds } from '../../records/kinds.ts'
 import { votersOf } from '../../records/voters.ts'
 import type { PlacementContext, Written } from '../state/context.ts'
-import { isForgotten } from '../state/forgotten.ts'
+import { withoutForgotten } from '../state/forgotten.ts'
 
 export const votersKey = kinds.voters.key(votersOf)
 
@@ -43,7 +43,7 @@ export class Voters {
     const record = generationOf(newest) === 0 ? newest : this.#highest(newest)
     const named = kinds.voters.read(record.body)?.members
     if (named === undefined) return undefined
-    const members = named.filter((member) => !isForgotten(this.#context, member, record.stamp))
+    const members = withoutForgotten(this.#context, named, record.stamp)
     const hasForgotten = members.length < named.length
     return { generation: generationOf(record), members, hasForgotten, record }
   }
