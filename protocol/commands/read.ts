@@ -4,6 +4,6 @@ import type { Rules } from './command.ts'
 export const readRules: Rules<'read-latest'> = {
   'read-latest': {
     decide: ({ key }) => ({ accepted: { created: false, id: key, version: null } }),
-    keysOf: ({ key }) => [key],
+    keysOf: ({ key, related = [] }) => [key, ...related],
   },
 }

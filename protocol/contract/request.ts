@@ -52,8 +52,8 @@ export type Command = Request & Consistency
 
 type Request =
   | Step
-  /** Fetches the newest records of the key, from its arbiters or from a quorum. */
-  | { readonly type: 'read-latest'; readonly key: string }
+  /** Fetches the newest records of the key, from its arbiters or from a quorum. Arbiters also send `related`. */
+  | { readonly type: 'read-latest'; readonly key: string; readonly related?: readonly string[] }
   /** Stops one allocation. Its slot is placed again. With `isKill` it gets no time to end. */
   | {
       readonly type: 'stop-allocation'

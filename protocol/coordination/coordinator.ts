@@ -32,7 +32,7 @@ import { Acceptor } from './acceptor.ts'
 import { Arbiter } from './arbiter.ts'
 import { Bases, fitInOneMessage, type Scope } from './base.ts'
 import { Electorate, type ElectorateInit } from './electorate.ts'
-import { type Guard, guardOf } from './guard.ts'
+import { type Guard, guardOf, lockedKeys } from './guard.ts'
 import { Lock } from './lock.ts'
 import { type Mandate, Proposer, type ProposerContext } from './proposer.ts'
 import { type Tenure, Tenures } from './tenure.ts'
@@ -202,7 +202,8 @@ export class Coordinator {
     const isUnsupported = quorum === 'if-supported' && this.#electorate.olderNodes().length > 0
     const hasQuorum = quorum !== undefined && !isUnsupported
     const phase = client !== undefined && isRead ? 'read' : 'prepare'
-    const claim = hasQuorum && isRead ? undefined : this.#claim(scope, now)
+    const keys = client === undefined ? scope.keys : lockedKeys(scope, keysOf(client.command))
+    const claim = hasQuorum && isRead ? undefined : this.#claim({ name: scope.name, keys }, now)
     const id = claim?.lock.id ?? ++this.#lastId
     this.#operations.set(id, {
       id,
@@ -231,7 +232,7 @@ export class Coordinator {
     chosen.sort(compareText)
     this.#tenures.endExpired(now)
     const tenure = this.#tenures.take(scope.name)
-    if (tenure?.lock.hasArbiters(chosen)) return tenure
+    if (tenure?.lock.hasArbiters(chosen) && tenure.lock.covers(scope.keys)) return tenure
     tenure?.lock.release()
     const { bases, post } = this.#context
     return { lock: new Lock({ id: ++this.#lastId, scope, arbiters: chosen, bases, post, isAlive }) }

@@ -9,6 +9,15 @@ export interface Guard {
   readonly quorum: Command['quorum']
 }
 
+/**
+ * Returns the keys whose records go with the lock: those of the scope, and what the command writes together with them.
+ * Otherwise the next holder could replace an outdated record, and its write would count as concurrent.
+ */
+export function lockedKeys(scope: Scope, ofCommand: readonly string[]): string[] {
+  const valid = ofCommand.filter((key) => key.length <= limits.keyLength)
+  return [...new Set([...scope.keys, ...valid])].slice(0, limits.recordsPerMessage)
+}
+
 /** Returns undefined for a plain write. `keys` are those that the command reads and writes. */
 export function guardOf(command: Command, keys: () => readonly string[]): Guard | undefined {
   const guard = uncheckedGuardOf(command, keys)

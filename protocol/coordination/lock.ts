@@ -59,6 +59,10 @@ export class Lock {
     return arbiters.join() === this.#init.arbiters.join()
   }
 
+  covers(keys: readonly string[]): boolean {
+    return keys.every((key) => this.#init.scope.keys.includes(key))
+  }
+
   get deadline(): Millis | undefined {
     return this.#repeatAt
   }

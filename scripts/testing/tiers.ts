@@ -35,6 +35,7 @@ const long = [
   'e2e/kubernetes/differential/',
   'e2e/kubernetes/helm',
   'e2e/kubernetes/races',
+  'e2e/kubernetes/rapid-settings',
   'e2e/logs',
   'e2e/machine/init-process',
   'e2e/machine/machine',

@@ -68,7 +68,7 @@ function stepsFor(
       }),
     ),
     ...Object.entries<string>(next.secrets).flatMap(([name, value]) =>
-      setSecret(state, name, value),
+      setSecret(state, name, value, (old.secrets as Labels)[name] === value),
     ),
     ...dropped(old.variables, next.variables, variable).map(deleteVariable),
     ...dropped(old.secrets, next.secrets, secret).map(deleteSecret),
@@ -95,10 +95,16 @@ function dropped(
     .filter((name) => !Object.hasOwn(next, name) && read(name) !== undefined)
 }
 
-function setSecret({ backend: { sealer }, view }: State, name: string, value: string): Step[] {
+/** The secret here may be older than the object, so its value alone does not show that nothing changes. */
+function setSecret(
+  { backend: { sealer }, view }: State,
+  name: string,
+  value: string,
+  isUnchanged: boolean,
+): Step[] {
   const held = view.secret(name)
   const valueId = sealer.nameOf(name, value, held)
-  if (valueId === held?.valueId) return []
+  if (isUnchanged && valueId === held?.valueId) return []
   const sealed = sealer.seal(name, value)
   return [
     { type: 'set-secret', name, sealed, valueId, mode: 'upsert', ifMatch: null, copies: null },

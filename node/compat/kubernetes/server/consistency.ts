@@ -134,11 +134,19 @@ export function documentIn(
 async function readLatest(call: Call, name: string): Promise<void> {
   const { backend, resource } = call
   const key = kinds.document.key(documentIn(call, name))
-  const reply = await backend.request({ type: 'read-latest', key, quorum: quorumOf(call) })
+  const related = settingKeysOf(call, name)
+  const reply = await backend.request({ type: 'read-latest', key, related, quorum: quorumOf(call) })
   if (!reply.ok) throw refusedByCore(resource, name, reply.problem)
 }
 
-function isConditional(call: Call): boolean {
+/** Tasks read a ConfigMap as a variable, and a Secret as a secret. */
+function settingKeysOf({ resource, namespace = '' }: Call, name: string): string[] {
+  const kind = builtInKind(resource)
+  if (kind !== 'ConfigMap' && kind !== 'Secret') return []
+  return [(kind === 'Secret' ? kinds.secret : kinds.variable).key(jobIdOf(kind, namespace, name))]
+}
+
+export function isConditional(call: Call): boolean {
   const { request, subresource } = call
   if (!(request.body as Buffer | undefined)?.length) return false
   const body = bodyOf(call)
