@@ -13,7 +13,7 @@ import { readTokenHeader } from '../http/read-token-header.ts'
 import type { Backend } from './backend.ts'
 
 type Source = Pick<Backend, 'view' | 'sealer' | 'config'>
-type Version = readonly [key: string, stamp: number]
+export type Version = readonly [key: string, stamp: number]
 
 /** So many keys of 256 characters fit well into the 16 KiB of all headers. */
 const keysMax = 16
@@ -54,15 +54,21 @@ async function awaitWrite(backend: Source, token: string): Promise<void> {
   const oldUpTo = stampAt(Math.floor(backend.view().time() - backend.config.tombstoneTtlMs / 2))
   const named = JSON.parse(Buffer.from(text, 'base64url').toString()) as Version[]
   const versions = named.filter(([, stamp]) => stamp > oldUpTo)
+  if (!(await awaitVersions(backend, versions)))
+    throw new RequestProblem('not-ready', 'this agent has not received the write of the read token')
+}
+
+/** Resolves with false if the records have not arrived in time. */
+export async function awaitVersions(
+  backend: Pick<Backend, 'view'>,
+  versions: readonly Version[],
+): Promise<boolean> {
   const endsAt = performance.now() + waitMs
   while (!hasAll(backend.view(), versions)) {
-    if (performance.now() > endsAt)
-      throw new RequestProblem(
-        'not-ready',
-        'this agent has not received the write of the read token',
-      )
+    if (performance.now() > endsAt) return false
     await sleep(pollMs)
   }
+  return true
 }
 
 function hasAll(view: ClusterView, versions: readonly Version[]): boolean {

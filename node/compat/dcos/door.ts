@@ -3,7 +3,7 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { isRead } from '../../http/auth.ts'
 import type { Agent } from '../shared/agent.ts'
-import { declineForwardedWrite } from '../shared/forwarded-write.ts'
+import { isForwardedWrite, takeForwardedWrite } from '../shared/forwarded-write.ts'
 import { requireReady } from '../shared/mount.ts'
 import { retryOvertaken } from '../shared/overtaken.ts'
 import { Refusal } from '../shared/refusal.ts'
@@ -85,8 +85,10 @@ export class Door {
   async #write(handler: Handler, call: Call): Promise<unknown> {
     await portIndexOf(call.backend.view()).catchUp()
     this.#events.look()
-    declineForwardedWrite(call.request)
-    const answer = await inTurn(handler, call)
+    const write = () => inTurn(handler, call)
+    const answer = await (isForwardedWrite(call.request)
+      ? takeForwardedWrite(call, write)
+      : write())
     const empty = call.reply.getHeader(emptyHeader)
     if (empty !== undefined) this.#events.tellOfEmpty(String(empty))
     return answer

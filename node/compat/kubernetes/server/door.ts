@@ -9,7 +9,6 @@ import type { Backend } from '../../../api/backend.ts'
 import type { LostObject } from '../../../features/conflicts/restoration.ts'
 import { RequestProblem } from '../../../http/problem.ts'
 import { wantsUpgrade } from '../../../http/upgrade.ts'
-import { declineForwardedWrite } from '../../shared/forwarded-write.ts'
 import { apiVersionOf, proxiedApis } from '../aggregation/api-services.ts'
 import { definitionsPlural, readDefinitions } from '../custom/catalog.ts'
 import { whenConverted } from '../custom/conversion.ts'
@@ -34,6 +33,7 @@ import { resourceAt } from './kinds.ts'
 import { list } from './list.ts'
 import { Listings } from './listings.ts'
 import { findLostObjects } from './lost-objects.ts'
+import { orderedWithEarlierAgents } from './mixed-cluster.ts'
 import { answerCadvisor, cadvisorPath } from './node-metrics.ts'
 import { proxy } from './proxied.ts'
 import { reviewAction } from './review.ts'
@@ -162,9 +162,8 @@ export class Door {
     const call = { ...asked, resource }
     const handle = () => whenConverted(call, () => byMethod(request, this.#handlersOf(call))(call))
     if (resource.warning !== undefined) warn(call, [resource.warning])
-    declineForwardedWrite(request)
     const isWrite = request.method !== 'GET' && !wantsUpgrade(request) && subresource !== 'token'
-    if (isWrite) return handle()
+    if (isWrite) return orderedWithEarlierAgents(call, handle)
     return resource.prepare?.(this.#store, namespace, name).then(handle) ?? handle()
   }
 
