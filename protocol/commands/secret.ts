@@ -74,8 +74,10 @@ function reseal(command: CommandOf<'reseal-secret'>, facts: Facts): Outcome {
   return written(name, { key: kinds.secret.key(name), body, isRewording: true }, false)
 }
 
-function remove({ name, ifMatch }: CommandOf<'delete-secret'>, facts: Facts): Outcome {
+function remove({ name, ifMatch, mayBeAbsent }: CommandOf<'delete-secret'>, facts: Facts): Outcome {
   const held = find(name, facts)
+  if (held === undefined && mayBeAbsent)
+    return { accepted: { created: false, id: name, version: null }, confirm: [] }
   if (held === undefined) return { problem: noSuchSecret(name) }
   const problem = mismatch(name, ifMatch, held)
   if (problem !== undefined) return { problem }

@@ -41,7 +41,8 @@ function set(command: CommandOf<'set-variables'>, facts: Facts): Outcome {
   const problem = conditionProblem(`variable ${names[0]}`, command, held)
   if (problem !== undefined) return { problem }
   const missing = names.find((name) => checked.value[name] === null && !isSet(name, facts))
-  if (missing !== undefined) return { problem: refusal('not-found', `no variable ${missing}`) }
+  if (missing !== undefined && !command.mayBeAbsent)
+    return { problem: refusal('not-found', `no variable ${missing}`) }
   const writes = names.flatMap((name) => writeOf(name, checked.value[name]!, facts))
   const id = names.join(', ')
   if (writes.length === 0)
@@ -69,7 +70,7 @@ function isSet(name: string, facts: Facts): boolean {
 /** The same value again is no change, so no instance is started anew for it. */
 function writeOf(name: string, value: string | null, facts: Facts): Write[] {
   const key = kinds.variable.key(name)
-  if (value === null) return [{ key, body: null }]
+  if (value === null) return isSet(name, facts) ? [{ key, body: null }] : []
   const held = kinds.variable.read(facts.record(key)?.body ?? null)
   if (held?.value === value) return []
   const body: VariableBody = { value, setBy: facts.self }

@@ -50,6 +50,11 @@ export interface DocumentChange {
 
 export type Command = Request & Consistency
 
+interface Deletion {
+  /** To delete what does not exist is no error. The caller's replica may lack what the lock will bring. */
+  readonly mayBeAbsent?: boolean
+}
+
 type Request =
   | Step
   /** Fetches the newest records of the key, from its arbiters or from a quorum. Arbiters also send `related`. */
@@ -197,7 +202,7 @@ export type Step =
       readonly sealed: Sealed
       readonly before?: Sealed | undefined
     })
-  | (GuardedWrite & { readonly type: 'delete-secret'; readonly name: string })
+  | (GuardedWrite & Deletion & { readonly type: 'delete-secret'; readonly name: string })
   /** `quota` is what the client sent, or null to delete it. The core checks it. */
   | (Write &
       Condition & { readonly type: 'set-quota'; readonly folder: string; readonly quota: unknown })
@@ -222,7 +227,7 @@ export type Step =
     })
   | (Write & { readonly type: 'set-preemption'; readonly isOn: boolean })
   /** `changes` is what the client sent: values by name, and null for what is deleted. The core checks it. */
-  | (Write & Condition & { readonly type: 'set-variables'; readonly changes: unknown })
+  | (Write & Condition & Deletion & { readonly type: 'set-variables'; readonly changes: unknown })
   /** With `isForced` also one that may be in use on a node that is gone. */
   | (Write & {
       readonly type: 'delete-volume'

@@ -31,6 +31,25 @@ for (const [kind, plural, stored] of [
     assert.equal((await cluster.agents[0]!.get<{ items: object[] }>('/v1/conflicts')).items, [])
   })
 
+test('an object that is deleted at once at another agent leaves none of its parts', async () => {
+  const data = { v: 'A'.repeat(20_000) }
+  for (let i = 0; i < 100; i++)
+    for (const kind of ['ConfigMap', 'Secret']) {
+      const all = `/api/v1/namespaces/default/${kind.toLowerCase()}s`
+      const object = { apiVersion: 'v1', kind, metadata: { name: `gone-${i}` }, data }
+      await done(cluster.agents[i % 3]!, 'POST', all, object)
+      await done(cluster.agents[(i + 1) % 3]!, 'DELETE', `${all}/gone-${i}`)
+    }
+  await until(() => agree(cluster.running), 'the replicas are equal', boundMs)
+  for (const path of ['/v1/variables', '/v1/secrets']) {
+    const { items } = await cluster.agents[0]!.get(path)
+    assert.equal(
+      items.map(({ name }) => name).filter((name) => name.startsWith('gone-')),
+      [],
+    )
+  }
+})
+
 test('a changed Secret is written although the secret at the agent already has its value', async () => {
   const [agent] = cluster.agents
   const all = '/api/v1/namespaces/default/secrets'

@@ -84,7 +84,10 @@ function requireReadable(state: State, object: KubeObject, { variables, secrets 
   throw invalid(object, object.metadata.name, [{ path: 'data', message }])
 }
 
-/** Only the stored head of a long bundle knows the names of its parts. `read` returns undefined for what is not set. */
+/**
+ * Only the stored head of a long bundle knows the names of its parts. `read` returns undefined for what is not set.
+ * Other names count also then, because their records may not have arrived yet.
+ */
 function dropped(
   old: Labels,
   next: Labels,
@@ -92,7 +95,8 @@ function dropped(
 ): string[] {
   return Object.keys(old)
     .flatMap((name) => [name, ...longPartsOf(name, read(name) ?? undefined)])
-    .filter((name) => !Object.hasOwn(next, name) && read(name) !== undefined)
+    .filter((name) => !Object.hasOwn(next, name))
+    .filter((name) => bundleOfLongPart(name) === undefined || read(name) !== undefined)
 }
 
 /** The secret here may be older than the object, so its value alone does not show that nothing changes. */

@@ -84,11 +84,11 @@ function bundlePartIn(step: Step): BundlePart | undefined {
 }
 
 export function deleteVariable(name: string): Step {
-  return { type: 'set-variables', changes: { [name]: null }, copies: null }
+  return { type: 'set-variables', changes: { [name]: null }, mayBeAbsent: true, copies: null }
 }
 
 export function deleteSecret(name: string): Step {
-  return { type: 'delete-secret', name, ifMatch: null, copies: null }
+  return { type: 'delete-secret', name, ifMatch: null, mayBeAbsent: true, copies: null }
 }
 
 /** Returns the value of a secret: undefined if it is not set, and null if no key of this agent opens it. */
