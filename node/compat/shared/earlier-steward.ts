@@ -23,6 +23,8 @@ interface Answer {
 }
 
 const patience = { connectMs: 2000, answerMs: 10_000 }
+/** A steward that was frozen for longer must drop the write, because others have gone on without it. */
+const beginMs = 1000
 const passedHeaders = ['content-type', 'accept', 'user-agent']
 const pairsSchema = many(many(anything()))
 
@@ -47,7 +49,7 @@ export function earlierSteward(view: ClusterView, namespace: string): MemberId |
   return earlier.find(({ id }) => id === steward)?.id
 }
 
-/** Calls `write` if the steward is out of reach, or refuses for any reason but a conflict. Then it has written nothing. */
+/** Calls `write` if the steward is out of reach, or does not understand or allow the request. */
 export async function writeAtSteward(
   exchange: Exchange,
   steward: MemberId,
@@ -66,17 +68,18 @@ export async function writeAtSteward(
     )
   const type = headers['content-type']?.[0]
   if (type !== undefined) reply.type(type)
+  if (headers.warning !== undefined) reply.header('warning', headers.warning)
   return reply.code(status).send(body)
 }
 
 function isDeclined(status: number): boolean {
-  return status === 503 || (status >= 400 && status < 500 && status !== 409)
+  return status >= 400 && status < 500 && status !== 409
 }
 
 async function ask({ backend, request }: Exchange, steward: MemberId): Promise<Answer | undefined> {
   const passed = Object.entries(request.headers).filter(([name]) => passedHeaders.includes(name))
   const caller = callerOf(request)
-  const deadline = String(Math.floor(backend.view().time() + patience.answerMs))
+  const deadline = String(Math.floor(backend.view().time() + beginMs))
   const terms = isAlmighty(caller)
     ? { [forwardingHeaders.deadline]: deadline }
     : {
