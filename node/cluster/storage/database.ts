@@ -157,6 +157,11 @@ async function fill(database: Database, tally: Tally, entries: readonly StoreWri
     await commit(database, tally, entries.slice(at, at + batchOperationsMax).map(operation))
 }
 
+/** The method behind `batch`. That one first copies and encodes each operation, and ours are encoded already. */
+interface Encoded {
+  _batch(operations: readonly Operation[], options: { readonly sync: boolean }): Promise<void>
+}
+
 /** Writes one durable batch, with the tally that follows from it. */
 export async function commit(
   database: Database,
@@ -165,7 +170,7 @@ export async function commit(
 ): Promise<void> {
   const change = tally.after(operations)
   const last: Operation = { type: 'put', key: tallyKey, value: change.value }
-  await database.batch([...operations, last], { sync: true })
+  await (database as unknown as Encoded)._batch([...operations, last], { sync: true })
   change.apply()
 }
 
@@ -199,6 +204,9 @@ export function decodeValue(bytes: Uint8Array): Value | undefined {
  * gathered to a table after 1 MiB, not 4: on each side of that step it holds as much.
  */
 const memoryUse = { cacheSize: 2 ** 20, writeBufferSize: 2 ** 20 }
+
+/** LevelDB begins a new log with each table, so a log grows to about this size. */
+export const logBytes = memoryUse.writeBufferSize
 
 export async function openDatabase(
   directory: string,

@@ -30,6 +30,7 @@ import {
   type Salvage,
 } from './database.ts'
 import { inodeOf, OpenFiles } from './lost-files.ts'
+import { Preallocation } from './preallocation.ts'
 import { Reserve } from './reserve.ts'
 import { type Store, StoreFailure, storeFailure } from './store.ts'
 import { type Operation, type Tally, tallyKey } from './tally.ts'
@@ -97,6 +98,7 @@ export class Journal implements Store {
   readonly #directory: string
   readonly #inode: string | undefined
   readonly #values: Map<string, Value>
+  readonly #preallocation = new Preallocation()
   #tally: Tally
   /** Undefined after a failure, until it is opened again. */
   #files: OpenFiles | undefined
@@ -195,6 +197,8 @@ export class Journal implements Store {
       const batch = this.#takeBatch()
       this.#isDue = this.#waiting.length > 0
       await this.#watch(() => this.#commit(batch))
+      if (this.#preallocation.count(this.#files?.log))
+        await this.#watch(() => this.#preallocation.fill())
     }
     this.#writing = undefined
   }
@@ -227,7 +231,7 @@ export class Journal implements Store {
   async #commit(batch: readonly Waiting[]): Promise<void> {
     const startedAt = performance.now()
     try {
-      const files = await this.#open()
+      const files = this.#files ?? (await this.#open())
       const committed = commit(files.database, this.#tally, lastOperations(batch))
       const wasIntact = files.seemsIntact()
       await committed

@@ -28,6 +28,7 @@ interface Seen {
   readonly isSettled: boolean
   /** The descriptor of the newest log. */
   readonly log: number
+  readonly logPath: string
 }
 
 export class OpenFiles {
@@ -41,6 +42,11 @@ export class OpenFiles {
   constructor(database: Database) {
     this.database = database
     this.#lock = inodeOf(join(database.location, 'LOCK'))
+  }
+
+  /** The path of the newest log, as of the last look. */
+  get log(): string | undefined {
+    return this.#seen?.logPath
   }
 
   /** Says what is lost, if anything. No write may be under way. */
@@ -101,7 +107,8 @@ export class OpenFiles {
     const log = logs.sort((a, b) => Number.parseInt(a, 10) - Number.parseInt(b, 10)).at(-1)
     if (log === undefined) return 'its log was deleted'
     const isSettled = version !== '' && startedAt - since > tickMs
-    this.#seen = { version, since, isSettled, log: openSync(join(location, log), 'r') }
+    const logPath = join(location, log)
+    this.#seen = { version, since, isSettled, logPath, log: openSync(logPath, 'r') }
     return this.hasWritten && isEmptied(this.#seen.log) ? `${log} was emptied` : undefined
   }
 

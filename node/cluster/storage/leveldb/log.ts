@@ -11,15 +11,14 @@ export function* logRecords(file: Buffer): Generator<Buffer | undefined> {
   let parts: Buffer[] | undefined
   let isSkipping = false
   for (let at = 0; at + headerBytes <= file.length; ) {
-    const room = blockBytes - (at % blockBytes)
+    const room = roomAt(at)
     if (room < headerBytes) {
       at += room
       continue
     }
-    const end = at + headerBytes + file.readUInt16LE(at + 4)
+    const end = endOf(file, at)
     const type = file[at + 6]!
-    const fits = end <= file.length && end - at <= room && type >= whole && type <= last
-    if (!fits || checksumOf(file.subarray(at + 6, end)) !== file.readUInt32LE(at)) {
+    if (!isSound(file, at)) {
       if (!isSkipping && end - at <= room && isTorn(file, at, end)) return
       if (!isSkipping) yield undefined
       // The length may be what is wrong, so the next record is looked for byte by byte.
@@ -39,14 +38,53 @@ export function* logRecords(file: Buffer): Generator<Buffer | undefined> {
   }
 }
 
-/** A crash leaves a record that is cut off, or zeros in place of the last sectors. Nobody was told of that write. */
+function roomAt(at: number): number {
+  return blockBytes - (at % blockBytes)
+}
+
+function endOf(file: Buffer, at: number): number {
+  return at + headerBytes + file.readUInt16LE(at + 4)
+}
+
+function isSound(file: Buffer, at: number): boolean {
+  const type = file[at + 6]!
+  if (type < whole || type > last) return false
+  const end = endOf(file, at)
+  if (end > file.length || end - at > roomAt(at)) return false
+  return checksumOf(file.subarray(at + 6, end)) === file.readUInt32LE(at)
+}
+
+/**
+ * Whether the record is of a last write that a crash has interrupted. Nobody was told of that write. A killed process
+ * leaves it cut off at any byte, before the end of the file or before the zeros of a preallocated log. A power failure
+ * can leave zeros in any of its sectors.
+ */
 function isTorn(file: Buffer, at: number, end: number): boolean {
   // The record is whole if its checksum fits a part of it. Then its length is what is damaged.
   const written = file.readUInt32LE(at)
   if (prefixLength(file.subarray(at + 6, end), (checksum) => checksum === written)) return false
   if (end > file.length) return true
-  const lastSector = Math.floor((end - 1) / sectorBytes) * sectorBytes
-  return file.subarray(Math.max(at, lastSector)).every((byte) => byte === 0)
+  if (end < file.length && isZero(file.subarray(end - 1))) return true
+  return lacksSector(file, at, end) && !hasBatchAfter(file, at)
+}
+
+function lacksSector(file: Buffer, at: number, end: number): boolean {
+  for (let sector = at - (at % sectorBytes); sector < end; sector += sectorBytes)
+    if (isZero(file.subarray(Math.max(at, sector), sector + sectorBytes))) return true
+  return false
+}
+
+/** A batch is written only when the one before it is on the disk. */
+function hasBatchAfter(file: Buffer, at: number): boolean {
+  for (let next = at + 1; next + headerBytes <= file.length; next++) {
+    const type = file[next + 6]
+    if ((type === whole || type === first) && isSound(file, next)) return true
+  }
+  return false
+}
+
+function isZero(bytes: Buffer): boolean {
+  return bytes.equals(Buffer.alloc(bytes.length))
 }
 
 /** The writes in one record of a log. */

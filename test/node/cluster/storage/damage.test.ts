@@ -149,6 +149,71 @@ damage('a torn last write is no damage, and leaves whole batches', async () => {
   }
 })
 
+/** Returns a log that was filled with zeros, where its last batch begins and ends, and the states around that batch. */
+async function preallocated(padding: string) {
+  rmSync(data, { recursive: true, force: true })
+  const journal = await open()
+  const logNow = () => {
+    const name = readdirSync(place).find((each) => each.endsWith('.log'))
+    return { name, log: readFileSync(join(place, name)) }
+  }
+  const usedBytes = () => logNow().log.findLastIndex((byte) => byte !== 0) + 1
+  for (let i = 1; i <= 20; i++) await journal.write([epochWrite(1), record(i)])
+  const [before, start] = [await linesOf(journal), usedBytes()]
+  await journal.write([record(21, padding)])
+  const [after, end] = [await linesOf(journal), usedBytes()]
+  await journal.close()
+  const names = readdirSync(place).filter((name) => !/^(LOG|LOCK)/.test(name))
+  const files = new Map(names.map((name) => [name, readFileSync(join(place, name))]))
+  return { ...logNow(), files, start, end, before, after }
+}
+
+const zeroed = (log: Buffer, from: number, to: number) => Buffer.from(log).fill(0, from, to)
+
+damage('a log in use is filled with zeros, which are no damage', async () => {
+  const { log, end, after } = await preallocated('')
+  assert.is(log.length, 2 ** 20)
+  assert.ok(end < 20_000)
+  assert.equal(await reopened(), { lines: after, damage: undefined })
+})
+
+damage('a write into the zeros that ends at any byte is no damage', async () => {
+  const { files, name, log, start, end, before } = await preallocated('x'.repeat(300))
+  lay(files)
+  for (let at = start; at < end; at++) {
+    writeFileSync(join(place, name), zeroed(log, at, end).subarray(0, 65_536))
+    assert.equal(inspect(place), [], `at ${at}`)
+  }
+  for (const at of [start + 3, start + 100, end - 1]) {
+    lay(files, name, zeroed(log, at, end))
+    assert.equal(await reopened(), { lines: before, damage: undefined }, `at ${at}`)
+  }
+})
+
+damage('a write into the zeros that lacks any sector is no damage', async () => {
+  const { files, name, log, start, end, before } = await preallocated('x'.repeat(60_000))
+  for (let sector = start - (start % 512); sector < end; sector += 512) {
+    lay(files, name, zeroed(log, Math.max(start, sector), sector + 512))
+    assert.equal(inspect(place), [], `at ${sector}`)
+    if (sector > start && sector % 32_768 > 512) continue
+    assert.equal(await reopened(), { lines: before, damage: undefined }, `at ${sector}`)
+  }
+})
+
+damage('damage before the zeros is found', async () => {
+  const { files, name, log, start, end } = await preallocated('x'.repeat(300))
+  lay(files)
+  const isFound = (bytes: Buffer): boolean => {
+    writeFileSync(join(place, name), bytes.subarray(0, 65_536))
+    return inspect(place).length > 0
+  }
+  for (let sector = 0; sector + 512 <= start; sector += 512)
+    assert.ok(isFound(zeroed(log, sector, sector + 512)), `the sector at ${sector}`)
+  // A last byte that has become zero cannot be told from one that was not written.
+  for (let at = start; at < end - 1; at++)
+    assert.ok(isFound(flipped(log, at, 1 << (at % 8))), `byte ${at}`)
+})
+
 damage(
   'a file that is missing or cut in half is found, and the other files are saved',
   async () => {
