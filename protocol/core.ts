@@ -109,21 +109,23 @@ export class MemberCore implements Core {
   }
 
   stepInto(event: Event, driverNow: Millis, sink: EffectSink): void {
-    const { epoch, timekeeper } = this.parts
+    const { epoch, timekeeper, replica } = this.parts
     const now = timekeeper.read(driverNow)
     invariant(now >= this.#now, () => `now went back, from ${this.#now} to ${now}`)
     this.#now = now
     const out = this.#out
     invariant(out.length === 0, 'a step began before the one before had ended')
     this.#hasNews = !isRoutine(event)
+    const wasUnsettled = replica.hasUnapplied
+    if (wasUnsettled) {
+      replica.applyStored(now)
+      this.#settlement.passOnRecords(now, out)
+    }
     if (epoch.isDurable) this.#dispatch(event, now, out)
     else this.#begin(event, now, out)
-    if (epoch.isDurable && this.#hasNews) this.#node.settle(now, out)
-    if (epoch.isDurable && this.#settlement.performDue(this.#hasNews, now, out)) {
-      this.#node.settle(now, out)
-      this.#settlement.settle(now, out)
-      this.#hasNews = true
-    }
+    if (wasUnsettled) this.#hasNews = true
+    // A vote waits for this step's write. The next step settles for both, at the latest when that write has ended.
+    if (epoch.isDurable && !replica.hasUnapplied) this.#settle(now, out)
     if (this.#hasNews) this.#persist(now, sink)
     for (const effect of out) sink.push(effect)
     out.length = 0
@@ -147,6 +149,14 @@ export class MemberCore implements Core {
 
   hasCompared(): boolean {
     return this.parts.replica.antiEntropy.hasCompared
+  }
+
+  #settle(now: Millis, out: Effect[]): void {
+    if (this.#hasNews) this.#node.settle(now, out)
+    if (!this.#settlement.performDue(this.#hasNews, now, out)) return
+    this.#node.settle(now, out)
+    this.#settlement.settle(now, out)
+    this.#hasNews = true
   }
 
   #begin(event: Event, now: Millis, out: Effect[]): void {

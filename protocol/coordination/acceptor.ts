@@ -126,6 +126,7 @@ export class Acceptor {
     const { replica, bases, voters, post } = this.#init
     const { id, scope, phase, ballot, base, batch } = request
     const list = voters.current()
+    if (request.skipsPrepare && this.#acceptAhead(from, request, now)) return
     if (request.skipsPrepare) this.#learnBase(from, request, now)
     this.#dropDecided(scope, now)
     const isObsolete = batch !== undefined && bases.isObsolete({ base, records: batch }, now)
@@ -143,8 +144,7 @@ export class Acceptor {
       ...(isObsolete && { isObsolete }),
       records: [...bases.newerThan(base), ...(hasNewerList ? [list.record as ReplicaRecord] : [])],
     }
-    const { round, generation } = this.#durable
-    if (isYes && phase !== 'read' && (ballot.round > round || ballot.generation > generation)) {
+    if (isYes && phase !== 'read' && !this.#isDurable(ballot)) {
       this.#raisesFor = ballot.generation
       // After a crash, only the list keeps this voter from taking a higher round of an earlier list.
       replica.secure([list.record as ReplicaRecord])
@@ -211,6 +211,37 @@ export class Acceptor {
     return written.own.length > 0
   }
 
+  /**
+   * Accepts a batch whose base is the accepted batch, which was therefore chosen. Both go to the disk in this step, and
+   * the vote does not wait for the replica to apply the chosen one. Returns false if the request needs more than that.
+   */
+  #acceptAhead(from: MemberId, request: QuorumRequest, now: Millis): boolean {
+    const { replica, bases, voters } = this.#init
+    const { id, scope, ballot, base, batch: records } = request
+    const slot = this.#slots.get(scope)
+    if (slot?.accepted === undefined || records === undefined) return false
+    const chosen = slot.accepted.batch
+    const isNext =
+      compareBallots(ballot, slot.promised) === 0 &&
+      this.#isDurable(ballot) &&
+      voters.current()?.generation === ballot.generation &&
+      bases.wouldLeadTo(chosen.records, base)
+    if (!isNext || !this.#mayVote(request, now) || bases.areOld(records)) return false
+    if (!replica.wouldTake(from, [...chosen.records, ...records], now)) return false
+    replica.storeAhead(chosen.records)
+    this.#promise(request, this.#accept(request, records), now)
+    const round = this.#highestRound
+    this.#votes.push([
+      from,
+      { type: 'quorum-response', id, isYes: true, round, hasBase: true, records: [] },
+    ])
+    return true
+  }
+
+  #isDurable({ round, generation }: Ballot): boolean {
+    return round <= this.#durable.round && generation <= this.#durable.generation
+  }
+
   /** A base names only records that were chosen. The request need not carry those that were accepted here. */
   #learnBase(from: MemberId, { scope, base }: QuorumRequest, now: Millis): void {
     const accepted = this.acceptedFor(scope)?.batch.records ?? []
@@ -222,24 +253,38 @@ export class Acceptor {
 
   #vote(from: MemberId, request: QuorumRequest, now: Millis): boolean {
     const { replica, bases } = this.#init
-    const { scope, phase, ballot, base, batch: records } = request
+    const { scope, phase, base, batch: records } = request
     if (phase === 'read') return true
-    if (replica.storageFailed || !this.#allows(scope, ballot)) return false
-    const beginsWrite = phase === 'prepare' || request.skipsPrepare
-    if (beginsWrite && now < this.#pausedUntil) return false
+    if (!this.#mayVote(request, now)) return false
     let accepted = this.acceptedFor(scope)
     if (phase === 'accept') {
       if (records === undefined || bases.isSuperseded(base) || bases.lacks(base)) return false
       if (!replica.wouldTake(from, records, now)) return false
-      accepted = { ballot, batch: { base, records } }
-      // The batch takes the place of the one that has written its base.
-      replica.secure([...bases.recordsOf(base), ...request.records])
-      this.#unwritten.add(scope)
+      accepted = this.#accept(request, records)
     }
+    this.#promise(request, accepted, now)
+    return true
+  }
+
+  #mayVote({ scope, phase, ballot, skipsPrepare }: QuorumRequest, now: Millis): boolean {
+    if (this.#init.replica.storageFailed || !this.#allows(scope, ballot)) return false
+    const beginsWrite = phase === 'prepare' || skipsPrepare
+    return !beginsWrite || now >= this.#pausedUntil
+  }
+
+  #accept(request: QuorumRequest, records: Batch['records']): Accepted {
+    const { replica, bases } = this.#init
+    const { scope, ballot, base } = request
+    // The batch takes the place of the one that has written its base.
+    replica.secure([...bases.recordsOf(base), ...request.records])
+    this.#unwritten.add(scope)
+    return { ballot, batch: { base, records } }
+  }
+
+  #promise({ scope, ballot }: QuorumRequest, accepted: Accepted | undefined, now: Millis): void {
     if (this.#slots.size === 0) this.#sweepAt = now + sweepMs
     this.#slots.set(scope, { promised: ballot, accepted, changedAt: now })
     this.#highestRound = Math.max(this.#highestRound, ballot.round)
-    return true
   }
 
   #allows(scope: string, ballot: Ballot): boolean {

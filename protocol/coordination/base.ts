@@ -93,6 +93,20 @@ export class Bases {
     })
   }
 
+  /** Whether all the records are new to the replica, and it would have exactly the base with them. */
+  wouldLeadTo(records: readonly ReplicaRecord[], base: Base): boolean {
+    let named = 0
+    for (const { key, newest } of base) {
+      const held = this.#replica.get(key)
+      const added = records.find((record) => record.key === key)
+      if (added && held && compareRecords(added, held) <= 0) return false
+      const next = added ?? held
+      if (next && newest ? !isSameDot(next, newest) : next !== newest) return false
+      if (added) named++
+    }
+    return named === records.length
+  }
+
   /** Whether one of the records is newer than the replica's. That happens if the replica has rejected it. */
   lacksAnyOf(records: readonly ReplicaRecord[]): boolean {
     return records.some((record) => this.#isNewer(record, this.of([record.key])[0]!))

@@ -130,7 +130,7 @@ class QuietCore implements Core {
     const { epoch, membership, replica, leaving, timekeeper, placement } = this.#full.parts
     // The row does not note who has answered, on which leases depend.
     if (!epoch.isDurable || !timekeeper.isPlain || placement.strictSlots.areThere) return
-    if (leaving.isLeaving || !replica.antiEntropy.isAtRest) return
+    if (leaving.isLeaving || !replica.antiEntropy.isAtRest || replica.hasUnapplied) return
     const state = quietStateOf(membership)
     if (state === undefined) return
     const others = this.#full.othersDeadline ?? Number.POSITIVE_INFINITY

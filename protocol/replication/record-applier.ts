@@ -66,6 +66,7 @@ export class RecordApplier {
   readonly #init: RecordApplierInit
   #changed = new Set<string>()
   #rejections: Rejection[] = []
+  #unapplied: readonly ReplicaRecord[] | undefined
 
   constructor(init: RecordApplierInit) {
     this.#init = init
@@ -167,6 +168,28 @@ export class RecordApplier {
     }
     gossip.addWrite(taken, now)
     return true
+  }
+
+  /**
+   * Writes new records to the disk without applying them. `wouldTake` must have allowed them. Nothing may follow in
+   * this step but its write, and the next step must begin with `applyStored`.
+   */
+  storeAhead(records: readonly ReplicaRecord[]): void {
+    this.#unapplied = records.map(inReadForm)
+    for (const record of this.#unapplied) this.#init.storage.put(record)
+  }
+
+  get hasUnapplied(): boolean {
+    return this.#unapplied !== undefined
+  }
+
+  applyStored(now: Millis): void {
+    const { map, storage, tombstones } = this.#init
+    const records = this.#unapplied ?? []
+    this.#unapplied = undefined
+    for (const record of records)
+      if (map.covers(record, tombstones.expiredUpTo(now))) storage.delete(record)
+      else this.apply(record, now)
   }
 
   /**

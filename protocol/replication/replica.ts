@@ -238,6 +238,20 @@ export class Replica {
     return this.#parts.applier.takeChosen(records, now)
   }
 
+  /** See `RecordApplier.storeAhead`. */
+  storeAhead(records: readonly ReplicaRecord[]): void {
+    this.#parts.applier.storeAhead(records)
+  }
+
+  /** Whether records of `storeAhead` wait for `applyStored`. */
+  get hasUnapplied(): boolean {
+    return this.#parts.applier.hasUnapplied
+  }
+
+  applyStored(now: Millis): void {
+    this.#parts.applier.applyStored(now)
+  }
+
   /** See `ClientWrites.isProposed`. */
   isProposed(key: string): boolean {
     return this.#parts.clientWrites.isProposed(key)

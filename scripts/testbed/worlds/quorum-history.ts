@@ -115,9 +115,10 @@ function startClients(registers: Registers, random: Random): () => void {
   const then = ({ client, member, key, op, result, value, version }: Operation): void => {
     if (result !== 'ok') return
     seen.set(key, { value, version })
-    // A write that follows soon at the same agent skips the prepare phase.
-    if (op !== 'read' && random.chance(1, 2))
-      network.afterInLife(member, random.below(100), () => send(client, member, key))
+    // A write that follows soon at the same agent skips the prepare phase. One that follows at once overtakes gossip.
+    if (op === 'read' || random.chance(1, 4)) return
+    const delayMs = random.chance(1, 2) ? 0 : random.below(100)
+    network.afterInLife(member, delayMs, () => send(client, member, key))
   }
   const act = (client: number): void => {
     if (isStopped) return

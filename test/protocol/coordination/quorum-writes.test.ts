@@ -1,6 +1,7 @@
 /** Quorum writes of whole cores (guarantee S12). `node scripts/trial.ts linearizable-sim` checks more seeds. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { Random } from '../../../protocol/base/random.ts'
 import { isSameChange } from '../../../protocol/replication/conflicts/subject.ts'
 import { drawHistory } from '../../../scripts/testbed/worlds/quorum-history.ts'
 import { absent, type Operation, Registers } from '../../../scripts/testbed/worlds/registers.ts'
@@ -75,8 +76,8 @@ function answered(registers: Registers, operation: Operation): Operation {
 }
 
 /** The node a has just written x, and still has its tenure. A message takes 10 ms. */
-function withTenure() {
-  const registers = start('abc')
+function withTenure(init = {}) {
+  const registers = start('abc', init)
   finished(registers, registers.write({ member: 'a', key: 'other' }, 'chooses the voters'))
   const write = (member: string, value: string, expected?: Operation) =>
     answered(registers, registers.write({ member, key: 'x' }, value, expected))
@@ -118,6 +119,44 @@ quorum('a write with a tenure survives the death of all voters', () => {
     registers.agents.advance(20_000)
     const read = registers.read({ member: survivors[1], key: 'x' })
     assert.is(finished(registers, read).value, 'second')
+  }
+})
+
+/** Only a and b have the write `chosen`. The voter b has just got `next`, and waits for its disk. */
+function votingAhead() {
+  const { registers, write } = withTenure({ diskMs: 5, random: new Random(1) })
+  const { agents } = registers
+  agents.network.partition(['a', 'b'], ['c'])
+  const isAhead = () => agents.core('b').parts.replica.hasUnapplied
+  // Gossip often brings a write sooner than the next request does.
+  for (let i = 0; i < 50; i++) {
+    const chosen = write('a', `chosen ${i}`)
+    const next = registers.write({ member: 'a', key: 'x' }, `next ${i}`, chosen)
+    agents.network.until(() => next.result === 'ok' || isAhead(), 100, 1)
+    if (isAhead()) return { registers, chosen, next }
+  }
+  throw new Error('no vote went ahead of the replica')
+}
+
+quorum('a voter applies the write before the accepted one when its vote is on the disk', () => {
+  const { registers, chosen, next } = votingAhead()
+  assert.is.not(registers.held('b', 'x').value, chosen.value)
+  assert.is(answered(registers, next).result, 'ok')
+  assert.is(registers.held('b', 'x').value, chosen.value)
+})
+
+quorum('a voter that fails during its vote keeps the write before it', () => {
+  for (let ms = 0; ms < 10; ms++) {
+    const { registers, chosen, next } = votingAhead()
+    const { agents } = registers
+    agents.powerOff('a')
+    agents.advance(ms)
+    agents.powerOff('b')
+    agents.network.healAll()
+    agents.start('b')
+    agents.advance(20_000)
+    const { value } = finished(registers, registers.read({ member: 'c', key: 'x' }))
+    assert.ok([chosen.value, next.value].includes(value), `${value} after ${ms} ms`)
   }
 })
 
