@@ -10,7 +10,7 @@ import { earliest } from '../base/deadline.ts'
 import type { JobId, MemberId, Millis } from '../base/id.ts'
 import { isPresent } from '../base/member-state.ts'
 import { Random } from '../base/random.ts'
-import type { EffectSink } from '../contract/effect.ts'
+import type { EffectSink, Notification } from '../contract/effect.ts'
 import type { Event } from '../contract/event.ts'
 import type { PlannedSlot } from '../contract/plan.ts'
 import { isLive } from '../records/allocation.ts'
@@ -34,7 +34,8 @@ import { conditionNotifications } from './state/condition-notifications.ts'
 import type { PlacementContext } from './state/context.ts'
 import { DocumentNotifications } from './state/document-notifications.ts'
 import { Followers } from './state/followers.ts'
-import { Inventory, type InventoryChange } from './state/inventory.ts'
+import { Inventory } from './state/inventory.ts'
+import { type InventoryChange, isEmpty } from './state/inventory-change.ts'
 import { Isolation, type IsolationInit } from './state/isolation.ts'
 import { recordsOfJob } from './state/job-records.ts'
 import { MeshNotifications } from './state/mesh-notifications.ts'
@@ -252,6 +253,7 @@ export class Placement {
     this.#contention.onRecordsChanged(keys, now)
     this.#moves.touch()
     this.#tellNews(keys, change, out)
+    if (isEmpty(change)) return
     this.#tellWaiting(change, out)
     this.host.onInventoryChanged(change, now, out)
     this.steward.onInventoryChanged(change, now)
@@ -377,16 +379,20 @@ export class Placement {
   #tellNews(keys: readonly string[], change: InventoryChange, out: EffectSink): void {
     const since = this.#newsSince
     if (since === undefined) return
-    const sources = { context: this.#context, inventory: this.inventory, since }
-    const others = change.members.filter((member) => member !== this.#self)
-    const news = [
-      ...notificationsOf(change, sources),
-      ...conditionNotifications(change, this.inventory, sources),
-      ...this.#clockNews.of(others, this.inventory),
-      ...this.#documentNews.of(keys, this.#context, since),
-      ...this.#meshNews.of(keys, this.inventory.mesh, this.#context, since),
-      ...this.#volumeNews.of(keys, this.#context, since),
-    ]
-    for (const notification of news) out.push({ type: 'notify', notification })
+    const context = this.#context
+    const { inventory } = this
+    const tell = (news: Iterable<Notification>): void => {
+      for (const notification of news) out.push({ type: 'notify', notification })
+    }
+    if (!isEmpty(change)) {
+      const sources = { context, inventory, since }
+      const others = change.members.filter((member) => member !== this.#self)
+      tell(notificationsOf(change, sources))
+      tell(conditionNotifications(change, inventory, sources))
+      tell(this.#clockNews.of(others, inventory))
+    }
+    tell(this.#documentNews.of(keys, context, since))
+    tell(this.#meshNews.of(keys, inventory.mesh, context, since))
+    tell(this.#volumeNews.of(keys, context, since))
   }
 }

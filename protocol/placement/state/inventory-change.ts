@@ -26,6 +26,14 @@ export interface InventoryChange {
   }
 }
 
+/** True after a change of records that no job or node depends on, such as an unused variable. */
+export function isEmpty(change: InventoryChange): boolean {
+  const { jobs, members, allocations, placedJobs, recounted } = change
+  return (
+    jobs.length + members.length + allocations.length + placedJobs.length + recounted.length === 0
+  )
+}
+
 /** The sets are sparse, because nearly all of them are empty nearly always. */
 export class Touched {
   /** As they were before the change. */
