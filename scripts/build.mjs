@@ -96,6 +96,29 @@ const patches = [
     to: "if (this.listenerCount('idle') > 0) this.safeDispatchEvent('idle');",
   },
   {
+    // Each layer also buffers a message and makes an Event of it. One that flows to a single listener needs neither.
+    file: '@libp2p/utils/dist/src/abstract-message-stream.js',
+    from: 'this.readBuffer.append(data);\n        this.dispatchReadBuffer();',
+    to: `const flows = this.readStatus === 'readable' && this.remoteWriteStatus !== 'closed';
+      const listener = flows && this.readBuffer.byteLength === 0 && this.onlyListener('message');
+      if (listener) {
+        // As with an Event, the error of a listener is uncaught. The layer below must not take it for its own.
+        try { listener({ type: 'message', data }); } catch (error) { process.nextTick(() => { throw error; }); }
+        return;
+      }
+      this.readBuffer.append(data);
+      this.dispatchReadBuffer();`,
+  },
+  {
+    file: 'main-event/dist/src/index.js',
+    from: 'listenerCount(type) {',
+    to: `onlyListener(type) {
+        const all = this.#listeners.get(type);
+        return all?.length === 1 ? all[0].wrapper : undefined;
+      }
+      listenerCount(type) {`,
+  },
+  {
     // Commander loads `node:child_process` for subcommands that are programs of their own. We have none.
     file: 'commander/lib/command.js',
     from: "const childProcess = require('node:child_process');",

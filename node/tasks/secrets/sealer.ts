@@ -5,13 +5,9 @@
  *
  * Each value gets a nonce of 12 random bytes. With one key that is safe for 2^32 values.
  */
-import {
-  createCipheriv,
-  createDecipheriv,
-  createHmac,
-  createSecretKey,
-  randomBytes,
-} from 'node:crypto'
+import { createCipheriv, createDecipheriv, createSecretKey, randomBytes } from 'node:crypto'
+import { hmac } from '@noble/hashes/hmac.js'
+import { sha256 } from '@noble/hashes/sha2.js'
 import type { SecretView } from '../../../protocol/contract/view.ts'
 import { type Sealed, valueIdOf } from '../../../protocol/records/secret.ts'
 import { derive, keyName } from '../../cluster/identity/cluster-key.ts'
@@ -33,19 +29,15 @@ export function sealedAs(document: string): string {
 type Keys = Pick<Keyring, 'keys' | 'former'>
 
 function deriveAll({ keys, former }: Keys) {
-  const keysFor = (purpose: string) =>
-    new Map(
-      [...keys, ...former].map((key) => [
-        keyName(key),
-        createSecretKey(derive(key, purpose, keyBytes)),
-      ]),
-    )
+  const keysFor = <T>(purpose: string, make: (derived: Uint8Array) => T): Map<string, T> =>
+    new Map([...keys, ...former].map((key) => [keyName(key), make(derive(key, purpose, keyBytes))]))
   return {
     from: keys,
     accepted: keys.map(keyName),
     former: new Set(former.map(keyName)),
-    keys: keysFor('starling/1/secrets'),
-    macKeys: keysFor('starling/1/mac'),
+    keys: keysFor('starling/1/secrets', (key) => createSecretKey(key)),
+    // Each write needs a MAC, and an HMAC of Node.js takes longer to set up than this one takes to compute.
+    macs: keysFor('starling/1/mac', (key) => hmac.create(sha256, key)),
   }
 }
 
@@ -93,8 +85,8 @@ export class Sealer {
 
   /** Returns the HMAC of a text that need not be hidden. It is undefined if this agent has no key of that name. */
   macOf(text: string, key: string): string | undefined {
-    const macKey = this.#held.macKeys.get(key)
-    return macKey && createHmac('sha256', macKey).update(text).digest('base64url')
+    const mac = this.#held.macs.get(key)?.clone().update(Buffer.from(text)).digest()
+    return mac && Buffer.from(mac).toString('base64url')
   }
 
   /** Returns the name of a value: that of an earlier one of the secret, if it is the same, or a new one. */

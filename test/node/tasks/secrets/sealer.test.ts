@@ -1,6 +1,7 @@
+import { createHmac } from 'node:crypto'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { keyName, newClusterKey } from '../../../../node/cluster/identity/cluster-key.ts'
+import { derive, keyName, newClusterKey } from '../../../../node/cluster/identity/cluster-key.ts'
 import { Sealer } from '../../../../node/tasks/secrets/sealer.ts'
 
 const sealing = suite('sealer')
@@ -16,6 +17,13 @@ sealing('what one member seals every other opens, under the same name only', () 
     assert.is(old.open('shop/cache', sealed), undefined, 'moved to another name')
     assert.is.not(old.seal('shop/db', value).text, sealed.text, 'never the same twice')
   }
+})
+
+sealing('a MAC is HMAC-SHA256 with the derived key, whatever was computed before', () => {
+  const key = derive(oldKey, 'starling/1/mac', 32)
+  for (const text of ['', 'ä€😀', 'x'.repeat(5000), ''])
+    assert.is(old.macOf(text, old.key), createHmac('sha256', key).update(text).digest('base64url'))
+  assert.is(old.macOf('text', keyName(newKey)), undefined)
 })
 
 sealing('a changed, cut or foreign value does not open', () => {
