@@ -3,12 +3,14 @@
  * grown, because the file system has no metadata to commit. Readers of the log take zeros for its end.
  */
 import { constants } from 'node:fs'
-import { open } from 'node:fs/promises'
+import { open, statfs } from 'node:fs/promises'
 import { logBytes } from './database.ts'
 
 /** A log that takes few batches is not worth being written twice. So it has to be small after this many. */
 const afterBatches = 16
 const usedBytesMax = logBytes / 8
+/** On a disk with less room, tasks and other files need it more. */
+const freeBytesMin = 64 * logBytes
 
 export class Preallocation {
   #log: string | undefined
@@ -29,6 +31,8 @@ export class Preallocation {
 
 /** The file is opened for appending, so the zeros can never replace what LevelDB has written. */
 async function appendZeros(log: string): Promise<void> {
+  const { bavail, bsize } = await statfs(log)
+  if (bavail * bsize < freeBytesMin) return
   const file = await open(log, constants.O_WRONLY | constants.O_APPEND)
   try {
     const { size } = await file.stat()

@@ -1,6 +1,6 @@
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, rmSync, statfsSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
@@ -245,6 +245,16 @@ onFullDisk('a full disk refuses writes, loses none, and is used again when there
     const found = (await contents(again)).map(([key]) => key)
     for (const key of acknowledged) assert.ok(found.includes(key), `${key} is lost`)
     await again.close()
+  }),
+)
+
+onFullDisk('preallocation does not take the last room of a disk', () =>
+  onTinyDisk(async (folder) => {
+    const journal = await openJournal(folder)
+    const before = statfsSync(folder)
+    for (let i = 0; i < 40; i++) await journal.write([{ key: `k${i}`, value: i }])
+    await journal.close()
+    assert.ok((before.bfree - statfsSync(folder).bfree) * before.bsize < 64 * 1024)
   }),
 )
 
