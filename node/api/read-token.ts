@@ -16,7 +16,7 @@ type Source = Pick<Backend, 'view' | 'sealer' | 'config'>
 export type Version = readonly [key: string, stamp: number]
 
 /** So many keys of 256 characters fit well into the 16 KiB of all headers. */
-const keysMax = 16
+export const keysMax = 16
 const waitMs = 2000
 const pollMs = 5
 

@@ -8,6 +8,7 @@ import { kinds } from '../../../protocol/records/kinds.ts'
 import { subjectsOf } from '../../api/auth/gate.ts'
 import type { Backend } from '../../api/backend.ts'
 import { wasForwarded } from '../../api/proxy.ts'
+import { keysMax, type Version } from '../../api/read-token.ts'
 import { RequestProblem } from '../../http/problem.ts'
 
 export interface Exchange {
@@ -27,8 +28,6 @@ export const forwardingHeaders = {
   subjects: 'x-starling-subjects',
 } as const
 
-/** So many keys of 256 characters fit well into the 16 KiB of all headers. */
-const keysMax = 16
 const subjectLength = 128
 
 export function isForwardedWrite(request: FastifyRequest): boolean {
@@ -56,8 +55,8 @@ export async function takeForwardedWrite(
 }
 
 /** This visits all records, as the earlier release does for each write. It ends with the upgrade. */
-function writtenSince({ self, view }: Backend, since: Stamp): [key: string, stamp: Stamp][] {
-  const own: [string, Stamp][] = []
+function writtenSince({ self, view }: Backend, since: Stamp): Version[] {
+  const own: Version[] = []
   for (const { author, key, stamp } of view().records())
     if (author === self && stamp >= since && !kinds.allocation.isKindOf(key))
       own.push([encodeURIComponent(key), stamp])
