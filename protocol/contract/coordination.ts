@@ -74,6 +74,8 @@ const quorumRequestSchema = object(
     phase: literal('read', 'prepare', 'accept'),
     ballot: ballotSchema,
     base,
+    /** The other records that the command replaces. They are not decided with the scope. Not in the phase `accept`. */
+    related: optional(base),
     /** Only in the phase `accept`. */
     batch: optional(records),
     /** The ballot was promised for an earlier batch, so this accept begins a new write. */
@@ -96,7 +98,7 @@ const quorumResponseSchema = object(
     accepted: optional(acceptedSchema),
     /** The voter refuses the batch for good, because a deletion may have followed it. */
     isObsolete: optional(boolean()),
-    /** Those that are newer than the base, or a newer voter list. */
+    /** Those that are newer than `base` or `related`, or a newer voter list. */
     records,
   },
   open,

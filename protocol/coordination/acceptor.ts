@@ -24,7 +24,7 @@ import type { EffectSink, StoreWrite } from '../contract/effect.ts'
 import type { Voters } from '../placement/strict/voters.ts'
 import type { Replica } from '../replication/replica.ts'
 import { isSameDot, type ReplicaRecord } from '../replication/store/record.ts'
-import type { Bases } from './base.ts'
+import { type Bases, fitInOneMessage } from './base.ts'
 
 const roundKey = 'quorum-round'
 const acceptedPrefix = 'quorum-accepted/'
@@ -124,7 +124,7 @@ export class Acceptor {
 
   onRequest(from: MemberId, request: QuorumRequest, now: Millis): void {
     const { replica, bases, voters, post } = this.#init
-    const { id, scope, phase, ballot, base, batch } = request
+    const { id, scope, phase, ballot, base, related, batch } = request
     const list = voters.current()
     if (request.skipsPrepare && this.#acceptAhead(from, request, now)) return
     if (request.skipsPrepare) this.#learnBase(from, request, now)
@@ -134,6 +134,10 @@ export class Acceptor {
       list?.generation === ballot.generation && !isObsolete && this.#vote(from, request, now)
     const accepted = phase === 'accept' ? undefined : this.acceptedFor(scope)
     const hasNewerList = list !== undefined && list.generation > ballot.generation
+    const needed = [
+      ...bases.newerThan(base),
+      ...(hasNewerList ? [list.record as ReplicaRecord] : []),
+    ]
     const response: QuorumResponse = {
       type: 'quorum-response',
       id,
@@ -142,7 +146,7 @@ export class Acceptor {
       hasBase: !bases.lacks(base),
       ...(accepted && { accepted }),
       ...(isObsolete && { isObsolete }),
-      records: [...bases.newerThan(base), ...(hasNewerList ? [list.record as ReplicaRecord] : [])],
+      records: related ? withRelated(needed, bases.newerThan(related), accepted) : needed,
     }
     if (isYes && phase !== 'read' && !this.#isDurable(ballot)) {
       this.#raisesFor = ballot.generation
@@ -306,6 +310,19 @@ export class Acceptor {
     slot.accepted = undefined
     this.#unwritten.add(scope)
   }
+}
+
+/** Safety does not depend on the related records, so they are left out if the response would be too large. */
+function withRelated(
+  needed: ReplicaRecord[],
+  related: readonly ReplicaRecord[],
+  accepted: Accepted | undefined,
+): ReplicaRecord[] {
+  const all = [...needed, ...related]
+  const fits =
+    all.length <= limits.recordsPerMessage &&
+    fitInOneMessage([...all, ...(accepted?.batch.records ?? [])])
+  return fits ? all : needed
 }
 
 /** A later voter list comes first, because the quorums of lists that are two changes apart need not overlap. */

@@ -210,7 +210,7 @@ export class Coordinator {
       client,
       scope,
       lock: claim?.lock,
-      proposer: hasQuorum ? new Proposer(this.#context, scope, phase) : undefined,
+      proposer: hasQuorum ? new Proposer(this.#context, scope, keys, phase) : undefined,
       hasBegun: false,
       mandate: claim?.mandate,
       proposed: undefined,

@@ -70,6 +70,7 @@ interface Round {
 export class Proposer {
   readonly #context: ProposerContext
   readonly #scope: Scope
+  readonly #related: readonly string[]
   #phase: 'read' | 'prepare'
   #round: Round | undefined
   /** The own batch, from the moment when a voter may have accepted it. */
@@ -82,9 +83,16 @@ export class Proposer {
   #highestRound = 0
   #wakeAt: Millis = 0
 
-  constructor(context: ProposerContext, scope: Scope, phase: 'read' | 'prepare') {
+  /** `keys` are those of the scope, and those that the command writes together with them. */
+  constructor(
+    context: ProposerContext,
+    scope: Scope,
+    keys: readonly string[],
+    phase: 'read' | 'prepare',
+  ) {
     this.#context = context
     this.#scope = scope
+    this.#related = keys.filter((key) => !scope.keys.includes(key))
     this.#phase = phase
   }
 
@@ -168,6 +176,7 @@ export class Proposer {
       phase: this.#phase,
       ballot: nextBallot(list.generation, this.#highestRound),
       base: [...bases.of(this.#scope.keys)],
+      ...(this.#related.length > 0 && { related: [...bases.of(this.#related)] }),
       records: preamble(list),
     }
     this.#awaited = undefined
@@ -261,10 +270,11 @@ export class Proposer {
   #accept(prepared: Round, { base, records }: Batch, now: Millis): void {
     const { bases, nextId } = this.#context
     const isCurrent = !bases.isSuperseded(prepared.request.base)
+    const { related: _, ...request } = prepared.request
     const informed = [...prepared.answers].filter(([, { hasBase }]) => isCurrent && hasBase)
     this.#round = {
       list: prepared.list,
-      request: { ...prepared.request, id: nextId(), phase: 'accept', base, batch: records },
+      request: { ...request, id: nextId(), phase: 'accept', base, batch: records },
       answers: new Map(),
       informed: new Set(informed.map(([member]) => member)),
     }

@@ -2,12 +2,11 @@
 import type { MemberId } from '../../../protocol/base/id.ts'
 import { Random } from '../../../protocol/base/random.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
-import type { Agents } from './agents.ts'
+import { injectFaults, repair } from './random-faults.ts'
 import { absent, type Operation, Registers, type Versioned } from './registers.ts'
 
 const keys = ['x', 'y']
 const clients = 4
-const rounds = 6
 const recoveryMs = 120_000
 
 export interface History {
@@ -22,53 +21,6 @@ export interface History {
   readonly hasRecovered: boolean
 }
 
-/** `order` has the running members in a random order. */
-type Fault = (agents: Agents, order: MemberId[], random: Random, lastsMs: number) => void
-
-const faults: { readonly [name: string]: Fault } = {
-  partition(agents, order, random, lastsMs) {
-    const size = 1 + random.below(Math.floor(order.length / 2))
-    agents.network.partition(order.slice(0, size), order.slice(size))
-    agents.advance(lastsMs)
-  },
-  'broken links'(agents, order, random, lastsMs) {
-    for (const [i, a] of order.entries())
-      for (const b of order.slice(i + 1)) if (random.chance(1, 3)) agents.network.cut(a, b)
-    agents.advance(lastsMs)
-  },
-  kills(agents, order, random, lastsMs) {
-    for (const member of order.slice(0, 1 + random.below(order.length))) agents.kill(member)
-    agents.advance(lastsMs / 2)
-  },
-  'crashes at writes'(agents, order, random, lastsMs) {
-    for (const member of order.slice(0, 2))
-      agents.crashAt(member, { write: 1 + random.below(20), isDurable: random.chance(1, 2) })
-    agents.advance(lastsMs)
-    for (const member of order) agents.crashAt(member, { write: 0, isDurable: true })
-  },
-  freeze: (agents, [member], _random, lastsMs) => agents.sleep(member!, lastsMs),
-  'clock jump'(agents, [member], random, lastsMs) {
-    agents.setClock(member!, random.pick([-300_000, -5000, 5000, 300_000])!)
-    agents.advance(lastsMs)
-    agents.setClock(member!, 0)
-  },
-  'full disk'(agents, [member], _random, lastsMs) {
-    agents.fillDisk(member!, true)
-    agents.advance(lastsMs)
-    agents.fillDisk(member!, false)
-  },
-  join(agents, _order, _random, lastsMs) {
-    const member = `n${agents.members().length}`
-    agents.joining.add(member)
-    agents.start(member)
-    agents.advance(lastsMs)
-  },
-  leave(agents, [member], _random, lastsMs) {
-    agents.tell(member!, { type: 'leave-requested', keepTasks: false })
-    agents.advance(lastsMs)
-  },
-}
-
 export function drawHistory(seed: number): History {
   const random = new Random(seed)
   const registers = new Registers({ seed, random, startMs: 1_700_000_000_000 })
@@ -76,16 +28,7 @@ export function drawHistory(seed: number): History {
   for (let i = 0, count = 3 + random.below(3); i < count; i++) agents.start(`n${i}`)
   agents.advance(10_000)
   const stopClients = startClients(registers, random)
-  const drawn: string[] = []
-  for (let round = 0; round < rounds; round++) {
-    agents.advance(500 + random.below(3000))
-    const name = random.pick(Object.keys(faults))!
-    drawn.push(name)
-    const order = random.shuffle([...agents.network.running()])
-    if (order.length > 0) faults[name]!(agents, order, random, 2 * (250 + random.below(5000)))
-    // Otherwise the next fault comes on top of this one.
-    if (random.chance(2, 3) || order.length === 0) repair(agents)
-  }
+  const drawn = injectFaults(agents, random)
   stopClients()
   const hasRecovered = recovers(registers)
   const view = agents.core(agents.network.running()[0]!).view()
@@ -100,11 +43,6 @@ export function drawHistory(seed: number): History {
     conflicts: view.conflicts().length,
     hasRecovered,
   }
-}
-
-function repair(agents: Agents): void {
-  agents.network.healAll()
-  for (const member of agents.members()) if (!agents.network.isRunning(member)) agents.start(member)
 }
 
 /** Returns the function that stops them. A client does not wait for an answer, which a killed agent never gives. */
