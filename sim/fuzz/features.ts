@@ -313,7 +313,7 @@ export const features = {
         load: 'commands',
         at: '10s',
         mean: seconds(dice, 2, 6),
-        acts: ['conditional-scale', 'quorum-write', 'quorum-read'],
+        acts: ['conditional-scale', 'conditional-document', 'quorum-write', 'quorum-read'],
       },
     ],
   }),

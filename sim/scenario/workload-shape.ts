@@ -224,6 +224,7 @@ const operatorActs = literal(
   'rebalance',
   'cancel-rebalance',
   'conditional-scale',
+  'conditional-document',
   'quorum-write',
   'quorum-read',
   'conflict',

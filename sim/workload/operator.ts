@@ -5,7 +5,7 @@
  */
 
 import type { Random } from '../../protocol/base/random.ts'
-import type { Command } from '../../protocol/contract/request.ts'
+import type { Command, Step } from '../../protocol/contract/request.ts'
 import type { ClusterView, JobView } from '../../protocol/contract/view.ts'
 import { policyPrefixOf } from '../../protocol/network-policy/restrictions.ts'
 import { folderOf, foldersOf } from '../../protocol/records/job/job-id.ts'
@@ -30,6 +30,14 @@ interface Scene {
 type Commands = { readonly [act in OperatorAct]: (scene: Scene) => Command | undefined }
 
 const isService = ({ spec }: JobView): boolean => spec.type === 'service'
+
+const quorumActs: readonly OperatorAct[] = [
+  'conditional-scale',
+  'conditional-document',
+  'restart',
+  'variable',
+  'secret',
+]
 
 const commands: Commands = {
   pause: ({ job }) => {
@@ -155,9 +163,16 @@ const commands: Commands = {
     const count = 1 + random.below(3)
     return found && { type: 'scale-job', job: found.id, count, ifMatch: found.revision, ...write }
   },
+  // The Kubernetes API writes a ConfigMap or a Secret this way.
+  'conditional-document': ({ view, random }) => {
+    const name = `simulated:${settingName}`
+    const ifStamp = view.record(kinds.document.key(name))?.stamp ?? 0
+    const documents = [{ name, body: { text: String(random.below(1000)) }, ifStamp }]
+    const step = random.chance(1, 2) ? settingVariable(random) : settingSecret(random)
+    return { type: 'write-together', documents, steps: [step], ...write }
+  },
   'quorum-write': (scene) => {
-    const act = scene.random.pick(['conditional-scale', 'restart', 'variable', 'secret'] as const)!
-    const command = commands[act](scene)
+    const command = commands[scene.random.pick(quorumActs)!](scene)
     return command && { ...command, quorum: 'required' }
   },
   'quorum-read': () => ({
@@ -222,11 +237,11 @@ function forgetting({ machines }: Simulator): Command[] {
     .map(({ id }) => ({ type: 'forget-node', member: id, ...write }))
 }
 
-function settingVariable(random: Random): Command {
+function settingVariable(random: Random): Step {
   return { type: 'set-variables', changes: { [settingName]: String(random.below(1000)) }, ...write }
 }
 
-function settingSecret(random: Random): Command {
+function settingSecret(random: Random): Step {
   const valueId = String(random.below(1_000_000))
   const sealed = { key: 'simulated', text: valueId }
   return { type: 'set-secret', name: settingName, sealed, valueId, mode: 'upsert', ...guarded }
