@@ -110,6 +110,7 @@ export class Host {
 
   onTasksObserved(observed: TasksObserved, now: Millis, out: EffectSink): void {
     if (this.#phase !== 'observing' && this.#phase !== 'working') return
+    if (this.#phase === 'observing') this.allocations.volumes.freeUnheld()
     this.allocations.reattach(observed, this.#phase === 'observing', now, out)
     this.#phase = 'working'
     for (const task of observed.tasks) this.#orphans.onTaskObserved(task, this.#step(now, out))

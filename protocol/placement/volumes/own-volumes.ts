@@ -97,6 +97,17 @@ export class OwnVolumes {
       if (member === this.#context.self) this.#volumes.set(id, body)
   }
 
+  /** Frees the volumes whose records name an allocation that is not here. A lost write can cause that. */
+  freeUnheld(): void {
+    if (this.isEmpty) return
+    const present = new Set([...this.#roster.runners()].map(({ body }) => body.id))
+    for (const [id, { isReserved: _, ...body }] of this.#volumes) {
+      if (body.allocation === null || present.has(body.allocation)) continue
+      const allocation = body.isShared ? this.#nextUserOf(id, body.allocation) : null
+      this.write(id, { ...body, allocation })
+    }
+  }
+
   /** What the allocations take of this node, and all its volumes, whether they are in use or not. */
   get committed(): Resources {
     const { committed } = this.#roster
@@ -411,9 +422,12 @@ export class OwnVolumes {
   /** Removes the volumes of the job that nobody wants, and passes on those that are given away, unless they are in use. */
   review(job: JobId, now: Millis, out: EffectSink): void {
     // Others have told of records that this member had lost with its last writes.
-    for (const { id, member, body } of this.#known.ofJob(job))
-      if (member === this.#context.self && !this.#volumes.has(id))
-        this.write(id, { ...body, allocation: null })
+    for (const { id, member, body } of this.#known.ofJob(job)) {
+      if (member !== this.#context.self) continue
+      const own = this.#volumes.get(id)
+      if (own === undefined) this.write(id, { ...body, allocation: null })
+      else if (body.allocation !== null && body.allocation !== own.allocation) this.write(id, own)
+    }
     for (const [id, body] of this.#volumes) if (body.job === job) this.#leaveBehind(id, body, now)
     for (const [id, body] of this.#volumes) if (body.job === job) this.#removeUnwanted(id, out)
     for (const [id, body] of this.#volumes) if (body.job === job) this.#giveAway(id, body)

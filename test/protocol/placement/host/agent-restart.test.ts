@@ -2,6 +2,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { ObservedTask } from '../../../../protocol/contract/event.ts'
 import { minHealthyMs } from '../../../../protocol/records/job/update.ts'
+import { kinds } from '../../../../protocol/records/kinds.ts'
 import { Machine, node, spec, task } from '../../worlds/machine.ts'
 
 const restart = suite('the restart of an agent')
@@ -177,6 +178,39 @@ restart('a disk that was lost: what others remember of it has failed', () => {
   assert.equal(machine.putAllocation('m1', before.body(id)), [], 'its task may still run')
   assert.ok(machine.stopped(id).includes(`notify ${id} failed (the node lost its record)`))
   assert.is(machine.committedCpu(), 0)
+})
+
+const withVolume = spec({ volumes: [{ name: 'data', size: 10 }] })
+const volumeKey = kinds.volume.key('m1', '00000000.data')
+
+function runningWithVolume(): Machine {
+  const machine = new Machine()
+  machine.putJob(withVolume)
+  machine.start()
+  machine.run()
+  assert.is(machine.records.get(volumeKey).body.allocation, id)
+  return machine
+}
+
+restart('a volume is freed if the node has no record of the allocation that holds it', () => {
+  const { records, now } = runningWithVolume()
+  records.delete(kinds.allocation.key('m1', id))
+  const machine = new Machine({ records, now })
+  machine.start()
+  assert.is(records.get(volumeKey).body.allocation, null)
+  assert.is(machine.place({ allocation: 'web.0.11111111' }).reason, null)
+})
+
+restart('a lost write that others bring back does not leave a volume in use', () => {
+  const { records, now } = runningWithVolume()
+  const lost = records.get(volumeKey)
+  records.delete(kinds.allocation.key('m1', id))
+  records.set(volumeKey, { ...lost, body: { ...lost.body, allocation: null } })
+  const machine = new Machine({ records, now })
+  machine.start()
+  machine.put(volumeKey, lost.body, 'm1')
+  machine.settle()
+  assert.is(records.get(volumeKey).body.allocation, null)
 })
 
 restart('an old journal: a batch that others know as complete is not done again', () => {
