@@ -146,7 +146,9 @@ export class Run {
     this.phase = 'safety'
     const safetyUs = durationUs(durations.safety)
     this.workload.setRules(this.scenario)
-    if (this.#arrivals === undefined) this.workload.play(workload, safetyUs)
+    // Drawing reorders the lists of a load. That must not affect another load or a later run.
+    const loads = workload.map((load) => structuredClone(load))
+    if (this.#arrivals === undefined) this.workload.play(loads, safetyUs)
     else this.workload.follow(this.#arrivals)
     this.nemesis.start(faults)
     yield* this.#advance(safetyUs)

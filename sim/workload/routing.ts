@@ -16,7 +16,7 @@ import {
 } from '../../protocol/records/service-documents.ts'
 
 /** Jobs may offer the first service themselves. Only documents define the second. */
-export const routedNames: [string, string] = ['routed', 'written']
+export const routedNames: readonly [string, string] = ['routed', 'written']
 const listen = 80
 
 export function writingService(view: ClusterView, random: Random): Command | undefined {
@@ -45,7 +45,7 @@ export function relabelling(view: ClusterView, random: Random): Command | undefi
   if (random.chance(1, 6)) return writing(instancePrefix + id, null)
   const ofService = random.chance(1, 5) ? random.pick(instances)!.body.job : job
   const joins = random
-    .sample(routedNames, random.below(3))
+    .sample([...routedNames], random.below(3))
     .map((name) => ({ service: serviceIn(ofService, name), ports: portsOf(instance) }))
   const leaves = random.chance(1, 2) ? [serviceIn(job, routedNames[0])] : []
   const isDeleted = leaves.length + joins.length === 0

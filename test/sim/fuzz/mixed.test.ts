@@ -25,9 +25,15 @@ const drawn = seedsOf(1, 40).map((seed) => drawMixedScenario(seed))
 const accepted = new Set()
 const checked = { S9: 0, quotas: 0, reserve: 0, routing: 0 }
 
+/** A run that changed its scenario could not be repeated or shrunk. */
+function frozen(value) {
+  if (typeof value === 'object' && value !== null) Object.values(value).forEach(frozen)
+  return Object.freeze(value)
+}
+
 for (const scenario of [...drawn, ...regressions])
   mixed(`seed ${scenario.seed}: ${scenario.about}`, () => {
-    const run = new Run(scenario)
+    const run = new Run(frozen(scenario))
     assert.is(judge(run).finding?.text, undefined)
     for (const type of run.simulator.acceptedCommands) accepted.add(type)
     checked.S9 += run.minHealthy.checked
