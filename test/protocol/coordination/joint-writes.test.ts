@@ -1,4 +1,4 @@
-/** A guarded document and a variable in one write, as for a ConfigMap. Only the document is in the scope of the lock. */
+/** A guarded document and a variable in one write, as for a ConfigMap. Only the document is in the scope. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { Random } from '../../../protocol/base/random.ts'
