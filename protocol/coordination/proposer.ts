@@ -190,7 +190,10 @@ export class Proposer {
     const { bases } = this.#context
     const { phase } = round.request
     if (phase === 'accept') return this.#onAccepted(round, now)
-    if (yes.some(({ records }) => bases.lacksAnyOf(records))) return this.#retry(now)
+    const needed = yes
+      .flatMap(({ records }) => records)
+      .filter(({ key }) => !this.#related.includes(key))
+    if (bases.lacksAnyOf(needed)) return this.#retry(now)
     const accepted = this.#acceptedIn(round, yes)
     const partial = accepted.find(
       ({ batch: { records } }) => bases.hasSeenAnyOf(records) && bases.lacksAnyOf(records),
