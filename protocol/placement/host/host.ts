@@ -110,7 +110,6 @@ export class Host {
 
   onTasksObserved(observed: TasksObserved, now: Millis, out: EffectSink): void {
     if (this.#phase !== 'observing' && this.#phase !== 'working') return
-    if (this.#phase === 'observing') this.allocations.volumes.freeUnheld()
     this.allocations.reattach(observed, this.#phase === 'observing', now, out)
     this.#phase = 'working'
     for (const task of observed.tasks) this.#orphans.onTaskObserved(task, this.#step(now, out))
@@ -356,6 +355,8 @@ export class Host {
       this.allocations.records.write(body, out)
       this.#jobs.onEnded(body, now)
     }
+    if (this.#phase === 'working')
+      this.allocations.volumes.freeUnheld((id) => this.#lost.mayHaveTasks(id))
   }
 
   #step(now: Millis, out: EffectSink): Step {

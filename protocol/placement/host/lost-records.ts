@@ -40,6 +40,11 @@ export class LostRecords {
     return over.map((body) => ({ ...withReason(body, reason), state: 'failed', healthy: false }))
   }
 
+  /** Whether an allocation that this node does not run may still have a task. */
+  mayHaveTasks(id: AllocationId): boolean {
+    return this.#orphans.has(id) || this.#isEngineSilent
+  }
+
   /** An engine may be gone for good, so only a strict slot waits for it. */
   #mayRun({ id, isStrict, tasks }: AllocationBody): boolean {
     const hasContainer = tasks.some(({ containerId }) => containerId !== null)

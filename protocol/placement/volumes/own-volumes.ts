@@ -97,14 +97,14 @@ export class OwnVolumes {
       if (member === this.#context.self) this.#volumes.set(id, body)
   }
 
-  /** Frees the volumes whose records name an allocation that is not here. A lost write can cause that. */
-  freeUnheld(): void {
+  /** Frees the volumes whose records name an allocation that is gone. A lost write can cause that. */
+  freeUnheld(mayRun: (id: AllocationId) => boolean): void {
     if (this.isEmpty) return
     const present = new Set([...this.#roster.runners()].map(({ body }) => body.id))
     for (const [id, { isReserved: _, ...body }] of this.#volumes) {
-      if (body.allocation === null || present.has(body.allocation)) continue
-      const allocation = body.isShared ? this.#nextUserOf(id, body.allocation) : null
-      this.write(id, { ...body, allocation })
+      const { allocation } = body
+      if (allocation === null || present.has(allocation) || mayRun(allocation)) continue
+      this.write(id, { ...body, allocation: this.#nextUserOf(id, allocation) })
     }
   }
 
@@ -426,7 +426,8 @@ export class OwnVolumes {
       if (member !== this.#context.self) continue
       const own = this.#volumes.get(id)
       if (own === undefined) this.write(id, { ...body, allocation: null })
-      else if (body.allocation !== null && body.allocation !== own.allocation) this.write(id, own)
+      else if (body.allocation !== null && own.allocation === null)
+        this.write(id, merged(own, body))
     }
     for (const [id, body] of this.#volumes) if (body.job === job) this.#leaveBehind(id, body, now)
     for (const [id, body] of this.#volumes) if (body.job === job) this.#removeUnwanted(id, out)
@@ -514,6 +515,12 @@ export class OwnVolumes {
     this.#volumes.set(id, body)
     this.#context.write(kinds.volume.key(this.#context.self, id), body as unknown as Value)
   }
+}
+
+/** Keeps what only the lost record knows, above all that the volume has data. */
+function merged(own: VolumeBody, { isReserved: _, ...lost }: VolumeBody): VolumeBody {
+  const prepared = lost.isPrepared && { isPrepared: true }
+  return { ...lost, ...own, ...prepared, isUsed: own.isUsed || lost.isUsed }
 }
 
 /** Another node has it, and what is left here is an old copy. */

@@ -201,16 +201,32 @@ restart('a volume is freed if the node has no record of the allocation that hold
   assert.is(machine.place({ allocation: 'web.0.11111111' }).reason, null)
 })
 
+restart('such a volume stays in use until its task has stopped', () => {
+  const { records, now } = runningWithVolume()
+  records.delete(kinds.allocation.key('m1', id))
+  const machine = new Machine({ records, now })
+  machine.start([], ['docker'])
+  assert.is(records.get(volumeKey).body.allocation, id, 'the engine has not answered')
+  machine.observe([found()])
+  assert.is(records.get(volumeKey).body.allocation, id, 'the task is being stopped')
+  machine.stopped(id)
+  assert.is(records.get(volumeKey).body.allocation, null)
+})
+
 restart('a lost write that others bring back does not leave a volume in use', () => {
   const { records, now } = runningWithVolume()
   const lost = records.get(volumeKey)
   records.delete(kinds.allocation.key('m1', id))
-  records.set(volumeKey, { ...lost, body: { ...lost.body, allocation: null } })
+  records.set(volumeKey, {
+    ...lost,
+    body: { ...lost.body, allocation: null, isUsed: false, isPrepared: false },
+  })
   const machine = new Machine({ records, now })
   machine.start()
-  machine.put(volumeKey, lost.body, 'm1')
+  machine.put(volumeKey, { ...lost.body, isUsed: true, isPrepared: true }, 'm1')
   machine.settle()
-  assert.is(records.get(volumeKey).body.allocation, null)
+  const { allocation, isUsed, isPrepared } = records.get(volumeKey).body
+  assert.equal([allocation, isUsed, isPrepared], [null, true, true])
 })
 
 restart('an old journal: a batch that others know as complete is not done again', () => {
