@@ -8,11 +8,14 @@ import { readFileSync } from 'node:fs'
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 
-function collect(flavor: 'regular' | 'last-resort'): Promise<void> {
+function collect(
+  flavor: 'regular' | 'last-resort',
+  type: 'major' | 'minor' = 'major',
+): Promise<void> {
   // Node.js has a function for it only with this flag.
   setFlagsFromString('--expose-gc')
   gc ??= runInNewContext('gc') as NonNullable<typeof gc>
-  return gc({ type: 'major', execution: 'async', flavor })
+  return gc({ type, execution: 'async', flavor })
 }
 
 let gc: ((how: object) => Promise<void>) | undefined
@@ -82,6 +85,17 @@ export function collectSooner(): void {
     setFlagsFromString('--no-optimize-for-size')
     limitGrowth()
   }, frugalMs).unref()
+}
+
+const streamedBytesMax = 4 * 1024 * 1024
+let streamedBytes = 0
+
+/** A stream leaves large buffers but few objects, so V8 would wait too long before it collects the young generation. */
+export function noteStreamed(bytes: number): void {
+  streamedBytes += bytes
+  if (streamedBytes < streamedBytesMax) return
+  streamedBytes = 0
+  void collect('regular', 'minor')
 }
 
 /** Linux counts that for the main thread. */

@@ -10,6 +10,7 @@
  */
 import { Duplex } from 'node:stream'
 import type { Stream, StreamCloseEvent, StreamMessageEvent } from '@libp2p/interface'
+import { noteStreamed } from '../../../base/garbage.ts'
 import { timing } from './timing.ts'
 
 type Callback = (error?: Error | null) => void
@@ -54,6 +55,7 @@ class StreamDuplex extends Duplex {
   }
 
   override _write(chunk: Uint8Array, _encoding: BufferEncoding, callback: Callback): void {
+    noteStreamed(chunk.byteLength)
     try {
       if (this.#stream.send(chunk)) callback()
       else this.#afterDrain = callback
@@ -85,6 +87,7 @@ class StreamDuplex extends Duplex {
 
   #onData(event: StreamMessageEvent): void {
     if (this.destroyed) return
+    noteStreamed(event.data.byteLength)
     const chunks = event.data instanceof Uint8Array ? [event.data] : event.data
     for (const chunk of chunks) this.#wantsMore = this.push(chunk)
     this.#pauseIfFull()
