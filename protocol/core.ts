@@ -378,7 +378,7 @@ export class MemberCore implements Core {
   /** All writes of the step are one effect, the first of its list. */
   #persist(now: Millis, sink: EffectSink): void {
     const { replica, memberJournal, placement, coordinator } = this.parts
-    const persist = replica.flush()
+    const persist = replica.flush(this.#out)
     const ballot = placement.strictSlots.acceptor.takeWrite()
     const votes = coordinator.acceptor.takeWrites()
     const others = memberJournal.take(persist !== undefined, now)

@@ -393,6 +393,7 @@ export const notDurable = {
   definite: true,
 } as const
 
-function isUnconditional(effect: Effect): effect is Unconditional {
+/** Whether the effect is performed even if the persist of its list fails. */
+export function isUnconditional(effect: Effect): effect is Unconditional {
   return effect.type === 'reply' || effect.type === 'notify' || effect.type === 'stop-agent'
 }

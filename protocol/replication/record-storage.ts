@@ -13,7 +13,13 @@ import { invariant } from '../base/invariant.ts'
 import { limits } from '../base/limits.ts'
 import { sortedValues } from '../base/order.ts'
 import { SparseMap, SparseSet } from '../base/sparse.ts'
-import type { EffectSink, Persist, StoreWrite } from '../contract/effect.ts'
+import {
+  type Effect,
+  type EffectSink,
+  isUnconditional,
+  type Persist,
+  type StoreWrite,
+} from '../contract/effect.ts'
 import { journalKeyOf, recordWrite } from './journaled-records.ts'
 import type { ReplicaRecord } from './store/record.ts'
 import type { Proposal } from './write-concern.ts'
@@ -147,8 +153,14 @@ export class RecordStorage {
     return this.#underWay.get(id)?.canWait === true
   }
 
-  /** The effect that writes all that has gathered. Undefined while there is nothing, or nothing urgent. */
-  flush(nextEffectId: () => EffectId): Persist | undefined {
+  /**
+   * The effect that writes all that has gathered. Undefined while there is nothing, or nothing urgent.
+   *
+   * A retry will probably fail, and the driver then drops the effects that follow it. An effect that is also repeated
+   * every second would never be performed. So a retry stays due until a step has no such effects.
+   */
+  flush(nextEffectId: () => EffectId, effects: readonly Effect[] = []): Persist | undefined {
+    if (this.#isRetryDue && !effects.every(isUnconditional)) this.#isRetryDue = false
     const persist = this.#flush(nextEffectId)
     if (this.#lazy.size > 0) this.#lazy.clear()
     return persist
@@ -223,7 +235,6 @@ export class RecordStorage {
   onDeadline(now: Millis): void {
     if (!this.#hasFailed || this.#retryAt === undefined || now < this.#retryAt) return
     this.#isRetryDue = true
-    this.#retryAt = undefined
   }
 
   #takeBatch(): Batch {
@@ -240,6 +251,7 @@ export class RecordStorage {
     const batch = { records, proposals, deletes, notes, isRetry: this.#isRetryDue, canWait: false }
     this.#records = new SparseMap()
     this.#proposals = []
+    if (batch.isRetry) this.#retryAt = undefined
     this.#isRetryDue = false
     return batch
   }

@@ -190,6 +190,23 @@ test('records that were given up and come back at once are on the disk in the en
   }
 })
 
+test('a retry waits for a step whose effects its failure would not drop', () => {
+  const { storage, flush } = setUp()
+  storage.put(a)
+  storage.failed(flush()!.id, 0)
+  storage.onDeadline(1000)
+  storage.put(b)
+  const effects = [{ type: 'provide', service: 'web' }] as const
+  assert.is(
+    storage.flush(() => 99, effects),
+    undefined,
+  )
+  assert.is(storage.deadline(), 1000)
+  storage.onDeadline(1000)
+  assert.equal(puts(flush()), [a, b].map(journalKeyOf))
+  assert.is(storage.deadline(), undefined)
+})
+
 test('with nothing to write, the retry tries the disk all the same', () => {
   const { storage, flush } = setUp()
   storage.put(a)
