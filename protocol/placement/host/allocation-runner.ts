@@ -87,6 +87,10 @@ export class AllocationRunner implements Owner {
     return this.#plannedEnd !== undefined
   }
 
+  get hasProved(): boolean {
+    return this.#proof.hasProved
+  }
+
   /** True while a runtime has not said yet which of the tasks run. */
   get isUnobserved(): boolean {
     return this.#tasks.isUnobserved
@@ -257,7 +261,7 @@ export class AllocationRunner implements Owner {
     const tries = this.#tasks.goOn(step, this.#heldUntil)
     const { missing, failure } = this.#tasks
     const isHeld = step.now < this.#heldUntil && !this.mayRun
-    this.#wait(missing ?? (isHeld && this.#isBatch ? this.#heldBecause : null))
+    this.#wait(missing ?? (isHeld ? this.#heldBecause : null))
     this.#countTries(tries)
     if (failure !== null) return this.stop({ state: 'failed', reason: failure }, step.now)
     if (this.#tasks.isDone) this.#plannedEnd = workIsDone

@@ -28,7 +28,7 @@ import { missingDocument } from '../job/documents.ts'
 import { isCurrent } from '../job/job.ts'
 import { versionOf } from '../job/proven-version.ts'
 import { scheduleOfRun } from '../job/scheduled-run.ts'
-import { reasonToHold, reviewMs } from '../quarantine/gate.ts'
+import { countsNodeLoss, reasonToHold, reviewMs } from '../quarantine/gate.ts'
 import { isAlone } from '../state/context.ts'
 import type { Isolation } from '../state/isolation.ts'
 import type { BeginResponse } from '../state/message.ts'
@@ -350,12 +350,15 @@ export class OwnAllocations {
 
   /**
    * Once the disk has refused a write, steps have no persist that their effects wait for. A power failure would then
-   * lose the fact that a batch has used an attempt, or that a volume has data.
+   * lose the fact that a batch has used an attempt, that a volume has data, or that a new version ran on this node.
    */
   #holdIfNotDurable(runner: AllocationRunner, now: Millis): void {
     if (runner.mayRun || this.#init.context.canPersist()) return
     const { volumes, runningSince } = runner.body
-    if (runner.spec?.type === 'batch' || (volumes !== undefined && runningSince === null))
+    const job = this.#init.inventory.job(runner.body.job)
+    const isTrial = !runner.hasProved && job !== undefined && countsNodeLoss(job, runner.body)
+    const hasNewVolume = volumes !== undefined && runningSince === null
+    if (runner.spec?.type === 'batch' || hasNewVolume || isTrial)
       runner.holdAtLeast(now + notDurableRetryMs, {
         code: 'storage-failed',
         message: 'its node cannot write to its disk',

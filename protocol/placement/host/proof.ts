@@ -39,6 +39,11 @@ export class Proof {
     this.#healthySince = this.#hasProved ? 0 : undefined
   }
 
+  /** Whether it has proved itself at some time under this agent, or was proven when the agent started. */
+  get hasProved(): boolean {
+    return this.#hasProved
+  }
+
   /** Has to be called whenever the health changes. Returns true while the allocation counts as proven. */
   isProven(isHealthy: boolean, spec: JobSpec | undefined, now: Millis): boolean {
     if (!isHealthy) this.#lapse(spec, now)

@@ -7,7 +7,7 @@ import { isCurrent, type Job } from '../job/job.ts'
 import { fallbackOf } from '../job/proven-version.ts'
 import type { JobPlan, SlotToPlace, SlotToReplace, Wait } from '../steward/job-plan.ts'
 import type { Quarantines } from './quarantines.ts'
-import { type QuarantineReason, reasonOf, type Standing } from './rules.ts'
+import { isTrusted, type QuarantineReason, reasonOf, type Standing } from './rules.ts'
 
 /** Evidence changes with time, and with the allocations of other runs. */
 export const reviewMs = 2000
@@ -80,6 +80,11 @@ export function refusalToRestart(
     code: 'restart-refused',
     message: 'its node went down soon after it started, so it is not started again',
   }
+}
+
+/** Whether a node failure with this instance, while it is unproven, would count against the job's version. */
+export function countsNodeLoss(job: Job, body: AllocationBody): boolean {
+  return isCurrent(job, body) && !isTrusted(job)
 }
 
 /** Returns why an instance that does not run has to wait. It may have been admitted before the quarantine was known. */

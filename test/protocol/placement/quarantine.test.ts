@@ -19,6 +19,8 @@ class Cluster {
   readonly outages: string[] = []
   rebootMs = 45 * second
   isHarmful = true
+  /** The disk of a rebooted machine is full this long after its boot. */
+  fullAfterMs: number | undefined
   readonly #rebootAt = new Map<string, number>()
   #seen = 0
 
@@ -53,8 +55,15 @@ class Cluster {
           agents.network.afterInLife(member, 2 * second, () => this.#strike(member, allocation))
       this.#seen = agents.starts.length
       for (const [member, at] of this.#rebootAt)
-        if (at <= agents.now && this.#rebootAt.delete(member)) agents.start(member)
+        if (at <= agents.now && this.#rebootAt.delete(member)) this.#reboot(member)
     }
+  }
+
+  #reboot(member: string): void {
+    const { agents, fullAfterMs } = this
+    agents.start(member)
+    if (fullAfterMs !== undefined)
+      agents.network.afterInLife(member, fullAfterMs, () => agents.fillDisk(member, true))
   }
 
   #strike(member: string, allocation: string): void {
@@ -128,6 +137,50 @@ quarantine('a single node is taken down twice, and then stays up', () => {
   assert.equal(cluster.outages, ['a', 'a'])
   assert.match(cluster.job.quarantine!.reason, /a went down 2 times/)
 })
+
+for (const type of ['service', 'system'])
+  quarantine(`a full disk does not hide the node failures of a new ${type} job`, () => {
+    const cluster = new Cluster(1)
+    cluster.fullAfterMs = 200
+    cluster.submit({ type, tasks: poison })
+    cluster.advance(3 * minute)
+    assert.equal(cluster.outages, ['a'])
+    const [waiting] = cluster.view.allocations({ job: 'app' })
+    assert.is(waiting!.body.cause?.code, 'storage-failed')
+    cluster.agents.fillDisk('a', false)
+    cluster.advance(minute)
+    assert.equal(cluster.outages, ['a', 'a'])
+    assert.equal(cluster.job.quarantine!.members, ['a'])
+  })
+
+quarantine('an admitted instance does not begin until its node can record that', () => {
+  const cluster = new Cluster(3)
+  const { agents } = cluster
+  cluster.submit({ tasks: poison, singleton: true })
+  const isStored = (member: string) => agents.journalKeys(member).some((key) => /alloc/.test(key))
+  while (!agents.members().some(isStored)) agents.advance(1)
+  const host = agents.members().find(isStored)!
+  agents.fillDisk(host, true)
+  cluster.advance(30 * second)
+  assert.equal(cluster.outages, [])
+  agents.fillDisk(host, false)
+  cluster.advance(2.8 * minute)
+  assert.is(cluster.outages.length, 2)
+})
+
+for (const type of ['service', 'system'])
+  quarantine(`a stable ${type} job is restarted on a full disk`, () => {
+    const cluster = new Cluster(1)
+    cluster.submit({ type, tasks: good })
+    cluster.advance(15 * second)
+    cluster.agents.powerOff('a')
+    cluster.agents.start('a')
+    cluster.advance(200)
+    cluster.agents.fillDisk('a', true)
+    assert.equal(cluster.agents.running('app'), [])
+    cluster.advance(10 * second)
+    assert.equal(cluster.agents.running('app'), ['sleep 1000'])
+  })
 
 quarantine('a new job with many slots takes its first nodes, and no others', () => {
   const cluster = new Cluster(8)
