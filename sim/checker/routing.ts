@@ -14,6 +14,7 @@ import {
   servicePrefix,
   subjectOf,
 } from '../../protocol/records/service-documents.ts'
+import type { Machine } from '../machine/machine.ts'
 import type { Tunnels } from '../machine/tunnels.ts'
 import type { Simulator } from '../simulator/simulator.ts'
 
@@ -70,7 +71,7 @@ export class RoutingChecker {
   /** Nobody may connect to an instance whose node has lost the block of its address. */
   #reachable(view: ClusterView): Instance[] {
     return this.#simulator.machines.flatMap((machine) =>
-      machine.runtime.running().filter(({ allocation }) => {
+      [...machine.runtime.running(), ...heldOn(machine, view)].filter(({ allocation }) => {
         const { state, host } = view.allocation(allocation)?.body ?? {}
         const isInBlock = !host || blockAround(host) === this.#tunnels?.blockOf(machine)
         return state === 'running' && isInBlock
@@ -99,6 +100,15 @@ export class RoutingChecker {
     if (hasLeft) this.counts.left++
     return isListed || hasJoined === true || (isOffered && !hasLeft)
   }
+}
+
+/** An instance whose restart waits for the end of a quarantine stays in its services, and must be unhealthy. */
+function heldOn(machine: Machine, view: ClusterView): Instance[] {
+  const running = new Set(machine.runtime.running().map(({ allocation }) => allocation))
+  return (machine.isUp ? view.allocations({ member: machine.id }) : [])
+    .filter(({ body }) => body.cause?.code === 'quarantined')
+    .filter(({ body }) => !body.healthy && !running.has(body.id))
+    .map(({ body }) => ({ allocation: body.id, job: body.job }))
 }
 
 function listOf(items: readonly string[]): string {

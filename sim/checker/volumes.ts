@@ -100,7 +100,7 @@ export class VolumeChecker implements VolumeWatcher {
       const isNews = this.#machineOf(volume).disk.isFull && record.stamp > (volume.stamp ?? 0)
       if (owner !== member && !isNews) continue
       volume.stamp = record.stamp
-      this.#onRecord(volume, body)
+      this.#onRecord(volume, body, member)
     }
   }
 
@@ -190,8 +190,10 @@ export class VolumeChecker implements VolumeWatcher {
     else volume.isDeleted = true
   }
 
-  #onRecord(volume: Tracked, body: VolumeBody): void {
-    const machine = this.#machineOf(volume)
+  #onRecord(volume: Tracked, body: VolumeBody, storedBy: MemberId): void {
+    // A record from a full disk can reach the others after its agent has ended.
+    const host = this.#machineOf(volume)
+    const machine = host.isUp ? host : this.#simulator.byId.get(storedBy)!
     const job = machine.core.view().job(body.job)
     const before = volume.body
     volume.body = body
