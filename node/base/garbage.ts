@@ -12,13 +12,16 @@ function collect(
   flavor: 'regular' | 'last-resort',
   type: 'major' | 'minor' = 'major',
 ): Promise<void> {
-  // Node.js has a function for it only with this flag.
-  setFlagsFromString('--expose-gc')
-  gc ??= runInNewContext('gc') as NonNullable<typeof gc>
+  if (gc === undefined) {
+    // Node.js has a function for it only with this flag.
+    setFlagsFromString('--expose-gc')
+    gc = runInNewContext('gc') as Collect
+  }
   return gc({ type, execution: 'async', flavor })
 }
 
-let gc: ((how: object) => Promise<void>) | undefined
+type Collect = (how: object) => Promise<void>
+let gc: Collect | undefined
 
 /** Of a core. An agent with nothing to do uses a hundredth. */
 const calmShare = 0.05
