@@ -312,8 +312,18 @@ export class Claims {
     return all.flatMap(({ body }) => (isLive(body.state) ? body.id : []))
   }
 
+  /** A victim that another claim had chosen stays if that claim is dropped before it has stopped its victims. */
   #leavingFor({ victims }: Claim) {
-    return victims.flatMap((id) => this.#init.host.allocations.roster.get(id)?.body ?? [])
+    return victims.flatMap((id) => {
+      const runner = this.#init.host.allocations.roster.get(id)
+      return runner && (runner.isStopping || this.#isChosen(id)) ? runner.body : []
+    })
+  }
+
+  #isChosen(id: AllocationId): boolean {
+    return [...this.#claims.values()].some(({ chosen }) =>
+      chosen.some(({ placed }) => placed.body.id === id),
+    )
   }
 
   #heldBy(claims: readonly Claim[]): Resources {

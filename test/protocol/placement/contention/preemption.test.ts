@@ -172,6 +172,20 @@ preemption('many jobs at once never take a service below its minHealthy', () => 
   }
 })
 
+preemption('a claim does not wait for the victim of another claim that was refused', () => {
+  for (const seed of [1, 2, 3, 4]) {
+    const agents = start('abcd', seed)
+    turnOn(agents)
+    submit(agents, job('low', 4, { priority: 10, update: { minHealthy: 3 } }, 4000))
+    for (const [i, member] of [...'abcdabcd'].entries())
+      agents.submit(member, job(`web${i}`, 1, urgent))
+    agents.advance(2 * stopMs)
+    agents.start('e')
+    agents.advance(2 * stopMs)
+    assert.equal([agents.tasks().length, ...counts(agents, 'low')], [11, 3], `seed ${seed}`)
+  }
+})
+
 preemption('a roll-out does not spend what a preemption has spent already', () => {
   const agents = start('a')
   turnOn(agents)
