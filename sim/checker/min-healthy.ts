@@ -3,7 +3,7 @@
  * and preemptions. A slot is out from the stop of its last healthy instance until another one is healthy. Slots that a
  * fault, a crash or a person has stopped are not counted.
  */
-import type { AllocationId, JobId } from '../../protocol/base/id.ts'
+import type { AllocationId, JobId, Millis } from '../../protocol/base/id.ts'
 import type { StopTask } from '../../protocol/contract/effect.ts'
 import type { Machine } from '../machine/machine.ts'
 import { healthyAfterUs } from '../machine/task-life.ts'
@@ -27,12 +27,14 @@ export class MinHealthyChecker implements TaskWatcher {
   readonly #calm: Calm
   readonly #ledger: Ledger
   readonly #violations: string[]
+  readonly #leaseUs: number
   /** Those that were not asked to stop. Some may have crashed since. */
   readonly #instances = new Map<AllocationId, Instance>()
   /** By job: its slots that are out, and since when. */
   readonly #out = new Map<JobId, Map<number, number>>()
 
-  constructor(calm: Calm, ledger: Ledger, violations: string[]) {
+  constructor(calm: Calm, ledger: Ledger, violations: string[], leaseMs: Millis) {
+    this.#leaseUs = 1000 * leaseMs
     this.#calm = calm
     this.#ledger = ledger
     this.#violations = violations
@@ -57,7 +59,9 @@ export class MinHealthyChecker implements TaskWatcher {
     // Its node has lost its block, so it served nobody.
     if (view.hostOf({ member: machine.id, body }) === undefined) return
     if (stopped.slot >= job.count || this.#ledger.wasStoppedByHand(allocation)) return
-    if (!this.#calm.holdsSince(nowUs) || this.#isServed(stopped, nowUs)) return
+    // A lease ends a whole term after the fault that has kept it from being renewed.
+    const delayUs = body.cause?.code === 'lease-unavailable' ? this.#leaseUs : 0
+    if (!this.#calm.holdsSince(nowUs - delayUs) || this.#isServed(stopped, nowUs)) return
     this.checked++
     out.set(stopped.slot, nowUs)
     const since = this.#ledger.changedUs(job.id) + newsUs

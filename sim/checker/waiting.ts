@@ -5,6 +5,7 @@
 
 import type { JobView } from '../../protocol/contract/view.ts'
 import { isUnderPolicy } from '../../protocol/network-policy/restrictions.ts'
+import { isLive } from '../../protocol/records/allocation.ts'
 import { slotResources } from '../../protocol/records/job/job.ts'
 import { isWithin } from '../../protocol/records/job/job-id.ts'
 import { shortage, subtract } from '../../protocol/records/job/resources.ts'
@@ -86,12 +87,18 @@ export class Waiting {
     })
   }
 
-  /** The machines that have the slot's volumes. */
+  /** The machines that have the slot's volumes. A lost slot falls back to its earlier version, and to what that shared. */
   #holdersOf({ id, activeSpec }: JobView, wanted: number, witness: Machine): Machine[] {
     const slot = sharedVolumes(activeSpec).length > 0 ? 0 : wanted
-    const volumes = witness.core.view().volumes()
-    return volumes
-      .filter((each) => each.job === id && each.slot === slot && each.state !== 'left-behind')
+    const view = witness.core.view()
+    const lost = view
+      .allocations({ job: id })
+      .filter(({ body }) => body.slot === wanted && isLive(body.state))
+      .flatMap(({ body }) => Object.values(body.volumes ?? {}))
+    return view
+      .volumes()
+      .filter((each) => each.job === id && each.state !== 'left-behind')
+      .filter((each) => each.slot === slot || (each.isShared && lost.includes(each.id)))
       .flatMap(({ member }) => this.#simulator.byId.get(member) ?? [])
   }
 }

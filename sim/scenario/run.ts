@@ -124,7 +124,7 @@ export class Run {
     const acts = workload.flatMap((entry) => (entry.load === 'commands' ? entry.acts : []))
     const isRouted = acts.includes('write-service') || acts.includes('relabel')
     this.routing = isRouted ? new RoutingChecker(simulator, this.tunnels) : undefined
-    this.minHealthy = new MinHealthyChecker(calm, ledger, violations)
+    this.minHealthy = new MinHealthyChecker(calm, ledger, violations, simulator.config.leaseMs)
     this.quotas = new QuotaChecker(simulator, calm, ledger, violations)
     if (promises.includes('S9')) simulator.taskWatchers.push(this.minHealthy)
     if (promises.includes('quotas')) simulator.taskWatchers.push(this.quotas)
