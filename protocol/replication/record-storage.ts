@@ -172,7 +172,8 @@ export class RecordStorage {
     const hasNotes = this.#notes.size > 0 && !this.#hasFailed
     const isUrgent =
       this.#records.size > 0 || this.#proposals.length > 0 || this.#isRetryDue || hasNotes
-    if (!isUrgent && this.#deletes.size < limits.lazyDeletes) return undefined
+    const hasDeletes = this.#deletes.size >= limits.lazyDeletes && !this.#hasFailed
+    if (!isUrgent && !hasDeletes) return undefined
     const id = nextEffectId()
     const batch = this.#takeBatch()
     this.#underWay.set(id, batch)

@@ -190,6 +190,15 @@ test('records that were given up and come back at once are on the disk in the en
   }
 })
 
+test('many deletions wait for the retry, too', () => {
+  const { storage, flush } = setUp()
+  for (const record of records.slice(0, limits.lazyDeletes)) storage.delete(record)
+  storage.failed(flush()!.id, 0)
+  assert.is(flush(), undefined)
+  storage.onDeadline(1000)
+  assert.is(deletes(flush()).length, limits.lazyDeletes)
+})
+
 test('a retry waits for a step whose effects its failure would not drop', () => {
   const { storage, flush } = setUp()
   storage.put(a)
