@@ -16,7 +16,7 @@ import type { Placed } from '../placement/state/placed.ts'
 import { reasonFields } from '../records/cause.ts'
 import type { Reason } from '../records/reasons.ts'
 import type { Replica } from '../replication/replica.ts'
-import { dotOf, type ReplicaRecord } from '../replication/store/record.ts'
+import { type Dot, dotOf, type ReplicaRecord } from '../replication/store/record.ts'
 import { reservationsIn } from '../routing/job-claims.ts'
 import { type Accepted, type Facts, type Outcome, refusal } from './command.ts'
 import { decide, keysOf } from './rules.ts'
@@ -27,6 +27,26 @@ interface Pending {
   readonly notifications: readonly Notification[]
   /** How many copies the client asked for; null for the default. */
   readonly asked: number | null
+  readonly written?: readonly Written[]
+  /** Set for a write that was decided under a lock. */
+  answerBy?: AnswerBy
+}
+
+/** One record of a client's write. */
+export interface Written extends Dot {
+  readonly key: string
+}
+
+/** A write that has its copies, but whose lock may have expired before the arbiters got it. */
+export interface LateWrite {
+  readonly written: readonly Written[]
+  acknowledge(out: EffectSink): void
+}
+
+interface AnswerBy {
+  readonly time: Millis
+  /** It answers the client instead. */
+  onLate(write: LateWrite): void
 }
 
 /** What a command writes, if it is accepted. */
@@ -77,6 +97,12 @@ export class Requests {
   /** Whether the command still waits for its decision, or its write for the disk. */
   isUnwritten(request: RequestId, command: Command): boolean {
     return this.#isBehindAnother(command) || this.#waiting.some((each) => each.request === request)
+  }
+
+  /** If the request has written something, that is not acknowledged here after this time. */
+  limitAnswer(request: RequestId, answerBy: AnswerBy): void {
+    const pending = this.#pending.get(request)
+    if (pending !== undefined) pending.answerBy = answerBy
   }
 
   /** Answers a command that writes nothing. Otherwise it returns the writes, for a quorum to choose. */
@@ -138,10 +164,14 @@ export class Requests {
       const pending = this.#pending.get(request)
       if (pending === undefined) continue
       this.#pending.delete(request)
-      const { accepted, notifications, asked } = pending
+      const { accepted, notifications, asked, written, answerBy } = pending
       if (outcome === 'written') {
-        reply(request, { ok: true, ...accepted, copies }, out)
-        for (const notification of notifications) out.push({ type: 'notify', notification })
+        const acknowledge = (sink: EffectSink): void => {
+          reply(request, { ok: true, ...accepted, copies }, sink)
+          for (const notification of notifications) sink.push({ type: 'notify', notification })
+        }
+        if (written && answerBy && now >= answerBy.time) answerBy.onLate({ written, acknowledge })
+        else acknowledge(out)
       } else if (outcome === 'too-few-copies') refuse(request, tooFewCopies(asked, copies), out)
       else refuse(request, refusals[outcome], out)
     }
@@ -208,7 +238,9 @@ export class Requests {
   ): void {
     const proposed = this.#replica.propose(request, writes, asked, now)
     if ('refused' in proposed) return refuse(request, refusals[proposed.refused], out)
-    this.#pending.set(request, { accepted: accepted(proposed.versions), notifications, asked })
+    const { versions } = proposed
+    const written = versions.map((dot, i) => ({ ...dot, key: writes[i]!.key }))
+    this.#pending.set(request, { accepted: accepted(versions), notifications, asked, written })
   }
 
   #confirm(

@@ -10,7 +10,12 @@ import type { Batch, Version } from '../contract/coordination.ts'
 import { belongsToJob } from '../records/document.ts'
 import { kindOf, kinds } from '../records/kinds.ts'
 import type { Replica } from '../replication/replica.ts'
-import { compareRecords, isSameDot, type ReplicaRecord } from '../replication/store/record.ts'
+import {
+  compareRecords,
+  type Dot,
+  isSameDot,
+  type ReplicaRecord,
+} from '../replication/store/record.ts'
 
 export type Base = readonly Version[]
 
@@ -110,6 +115,13 @@ export class Bases {
   /** Whether one of the records is newer than the replica's. That happens if the replica has rejected it. */
   lacksAnyOf(records: readonly ReplicaRecord[]): boolean {
     return records.some((record) => this.#isNewer(record, this.of([record.key])[0]!))
+  }
+
+  /** Whether the write is the newest of its key, or a later writer has seen and replaced it. */
+  isInHistory(write: Dot & { readonly key: string }): boolean {
+    const versions = this.#replica.versions(write.key)
+    if (versions[0] !== undefined && isSameDot(versions[0], write)) return true
+    return versions.some(({ replaces }) => replaces !== null && isSameDot(replaces, write))
   }
 
   /** Whether the replica has, or had, one of the records. Nobody publishes them before they are chosen. */

@@ -3,6 +3,9 @@
  *
  * A conditional write takes the lock of its scope, and is then an ordinary write. A quorum write takes the lock too, so
  * that the two kinds exclude each other and proposers rarely compete. Its safety does not depend on the lock.
+ *
+ * The lock of a conditional write can expire while the agent is frozen. So a late answer takes the lock again, which
+ * brings what others have written meanwhile.
  */
 import type { Config } from '../base/config.ts'
 import { earlier, isDue } from '../base/deadline.ts'
@@ -20,7 +23,7 @@ import { isPresent } from '../base/member-state.ts'
 import { SparseMap } from '../base/sparse.ts'
 import type { Value } from '../base/value.ts'
 import type { Write } from '../commands/command.ts'
-import type { Requests, Writing } from '../commands/requests.ts'
+import type { LateWrite, Requests, Writing } from '../commands/requests.ts'
 import { keysOf } from '../commands/rules.ts'
 import type { Ballot, CoordinationMessage, LockResponse } from '../contract/coordination.ts'
 import type { Effect, EffectSink, StoreWrite } from '../contract/effect.ts'
@@ -68,6 +71,16 @@ interface Operation {
   /** What the proposer has put to the vote. */
   proposed: { readonly writing: Writing; readonly records: readonly ReplicaRecord[] } | undefined
   endsAt: Millis | undefined
+  /** A conditional write that is answered later than this may have lost its lock. */
+  safeUntil: Millis
+  /** Set if the operation only checks a write whose answer is late. */
+  readonly late: LateWrite | undefined
+}
+
+interface LateAnswer {
+  readonly client: Operation['client']
+  readonly scope: Scope
+  readonly write: LateWrite
 }
 
 export class Coordinator {
@@ -82,6 +95,8 @@ export class Coordinator {
   #outbox: Effect[] = []
   /** This node's own vote waits for the next step. Otherwise the requests to others would wait for its disk. */
   #ownRequests: CoordinationMessage[] = []
+  /** These are checked in the next step. */
+  readonly #lateAnswers: LateAnswer[] = []
   #lastId: number
   #lastRound = 0
   /** An operation may be able to continue, because this node has answered itself. */
@@ -116,7 +131,7 @@ export class Coordinator {
   }
 
   deadline(): Millis | undefined {
-    if (this.#ownRequests.length > 0) return this.#init.now()
+    if (this.#ownRequests.length > 0 || this.#lateAnswers.length > 0) return this.#init.now()
     let at = earlier(
       earlier(this.#arbiter.deadline, this.acceptor.deadline),
       this.#tenures.deadline,
@@ -165,6 +180,8 @@ export class Coordinator {
     const own = this.#ownRequests
     this.#ownRequests = []
     for (const message of own) this.onMessage(this.#init.replica.self, message, now)
+    for (const { client, scope, write } of this.#lateAnswers.splice(0))
+      this.#start(client, { scope, quorum: undefined }, now, write)
     if (isDue(this.#arbiter.deadline, now)) this.#arbiter.onDeadline(now)
     for (const { lock } of this.#operations.values()) lock?.onDeadline(now)
     if (isDue(this.acceptor.deadline, now))
@@ -197,7 +214,12 @@ export class Coordinator {
       this.#post(from, { type: 'lock-release', scope, id, records: [] })
   }
 
-  #start(client: Operation['client'], { scope, quorum }: Guard, now: Millis): void {
+  #start(
+    client: Operation['client'],
+    { scope, quorum }: Guard,
+    now: Millis,
+    late?: LateWrite,
+  ): void {
     const isRead = client === undefined || client.command.type === 'read-latest'
     const isUnsupported = quorum === 'if-supported' && this.#electorate.olderNodes().length > 0
     const hasQuorum = quorum !== undefined && !isUnsupported
@@ -215,6 +237,8 @@ export class Coordinator {
       mandate: claim?.mandate,
       proposed: undefined,
       endsAt: now + lockWaitMs,
+      safeUntil: 0,
+      late,
     })
   }
 
@@ -246,7 +270,8 @@ export class Coordinator {
   }
 
   #advance(operation: Operation, now: Millis, out: EffectSink): void {
-    const { lock, proposer } = operation
+    const { lock, proposer, late } = operation
+    if (late !== undefined) return this.#answerLate(operation, late, now, out)
     const problem = proposer && this.#electorate.knownProblem()
     if (problem !== undefined) return this.#fail(operation, problem, out)
     if (!operation.hasBegun) {
@@ -256,13 +281,26 @@ export class Coordinator {
       operation.endsAt = proposer && now + quorumWaitMs
       if (proposer === undefined) {
         const { request, command } = operation.client!
+        operation.safeUntil = lock!.safeUntil
         this.#init.requests.onRequest(request, command, now, out)
       }
     }
     if (proposer !== undefined) return this.#advanceQuorum(operation, proposer, now, out)
+    const { client, scope, safeUntil } = operation
+    const { request, command } = client!
+    const onLate = (write: LateWrite): void => void this.#lateAnswers.push({ client, scope, write })
+    this.#init.requests.limitAnswer(request, { time: safeUntil, onLate })
     // The lock is held until the write is visible, so that the release can bring it to the arbiters.
-    const { request, command } = operation.client!
     if (!this.#init.requests.isUnwritten(request, command)) this.#end(operation)
+  }
+
+  #answerLate(operation: Operation, late: LateWrite, now: Millis, out: EffectSink): void {
+    const isLocked = operation.lock!.acquire(now)
+    if (!isLocked && !isDue(operation.endsAt, now)) return
+    if (isLocked && late.written.every((each) => this.#bases.isInHistory(each)))
+      late.acknowledge(out)
+    else this.#init.requests.refuse(operation.client!.request, lockExpired, out)
+    this.#end(operation)
   }
 
   #advanceQuorum(operation: Operation, proposer: Proposer, now: Millis, out: EffectSink): void {
@@ -393,6 +431,12 @@ const tooLarge: Problem = {
 const outsideScope: Problem = {
   code: 'invalid',
   detail: 'this change cannot be a quorum write; nothing was changed',
+}
+
+const lockExpired: Problem = {
+  code: 'outcome-unknown',
+  detail:
+    'this agent was too slow, and another write may have replaced this one: read the object to find out',
 }
 
 export const outcomeUnknown: Problem = {

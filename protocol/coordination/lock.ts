@@ -67,6 +67,11 @@ export class Lock {
     return this.#repeatAt
   }
 
+  /** No arbiter drops the claim before this time, even if this agent freezes now. */
+  get safeUntil(): Millis {
+    return Math.min(...this.#asked.map(({ lastAskedAt }) => lastAskedAt)) + gapMaxMs
+  }
+
   /** Asks the next arbiter if its turn has come. Returns true while this node may decide the scope. */
   acquire(now: Millis): boolean {
     for (const [i, member] of this.#init.arbiters.entries()) {

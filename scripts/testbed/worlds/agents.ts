@@ -173,6 +173,16 @@ export class Agents {
     this.#agent(member).tasks.clear()
   }
 
+  /** SIGSTOP, and SIGCONT after this time. Its connections stay open, and its clock goes on. */
+  freeze(member: MemberId, ms: number): void {
+    const agent = this.#agent(member)
+    const missed: Event[] = [{ type: 'loop-delayed', delayMs: ms }]
+    agent.missed = missed
+    this.advance(ms)
+    agent.missed = undefined
+    for (const event of missed) this.tell(member, event)
+  }
+
   /** The whole machine stands still, and its monotonic clock with it. */
   sleep(member: MemberId, ms: number): void {
     const agent = this.#agent(member)

@@ -75,6 +75,44 @@ conditional('no increment is lost while other agents join, die and restart', () 
   }
 })
 
+/** Its agent freezes for 7 s, so long after it took the write. Other agents may make so many writes meanwhile. */
+function writeAndFreeze(frozen: string, afterMs: number, others: number) {
+  const registers = start()
+  const { agents } = registers
+  const member = members.find((each) => each !== frozen)!
+  const write = (at: string, value: string, then?: () => void) =>
+    registers.write({ member: at, key: 'log', then }, value, registers.held(at, 'log'))
+  const append = (left: number): void => {
+    if (left > 0) write(member, `${registers.held(member, 'log').value}+`, () => append(left - 1))
+  }
+  const first = write(frozen, 'first')
+  agents.advance(afterMs)
+  agents.network.after(1, () => append(others))
+  agents.freeze(frozen, 7000)
+  agents.advance(15_000)
+  return { first, value: registers.held(frozen, 'log').value }
+}
+
+conditional('an agent that freezes during a write does not acknowledge it if it is lost', () => {
+  const problems = new Set()
+  for (const frozen of members)
+    for (let afterMs = 0; afterMs < 60; afterMs += 2) {
+      const { first, value } = writeAndFreeze(frozen, afterMs, 1 + (afterMs % 3))
+      if (first.result === 'ok') assert.match(value, /^first/, `${frozen} after ${afterMs} ms`)
+      if (first.result === 'mismatch') assert.not.match(value, /^first/)
+      problems.add(first.problem)
+    }
+  assert.ok(problems.has(undefined) && problems.has('outcome-unknown'))
+})
+
+conditional('a write without a competitor succeeds although its agent freezes', () => {
+  for (const frozen of members)
+    for (let afterMs = 0; afterMs < 60; afterMs += 6) {
+      const { first, value } = writeAndFreeze(frozen, afterMs, 0)
+      assert.equal([first.result, value], ['ok', 'first'], `${frozen} after ${afterMs} ms`)
+    }
+})
+
 conditional('the last agent alive takes a conditional write', () => {
   const registers = start()
   registers.agents.powerOff('b')
