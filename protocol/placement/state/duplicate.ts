@@ -4,7 +4,8 @@
  * arrived. The first difference decides:
  *
  * 1. One whose volumes were given up loses.
- * 2. One that waits for its first lease loses. In a strict slot, that is each one that has not begun.
+ * 2. One that waits for its first lease loses. In a strict slot, that is each one that has not begun. So does one
+ *    whose tasks wait for a lease to start again, if a healthy one has it.
  * 3. An allocation of the job's current version wins, and then one of the last version that was good.
  * 4. For a batch, one that has begun its work wins.
  * 5. One whose volumes have been used wins.
@@ -18,6 +19,7 @@
 import { compareText, type MemberId } from '../../base/id.ts'
 import { mulDiv } from '../../base/integer.ts'
 import { type AllocationBody, isProven, troubleOf } from '../../records/allocation.ts'
+import { readReason } from '../../records/cause.ts'
 import type { Resources } from '../../records/job/resources.ts'
 import type { NodeBody } from '../../records/node.ts'
 import type { Reason } from '../../records/reasons.ts'
@@ -118,6 +120,13 @@ function awaitsLease(job: Ranked, body: AllocationBody): boolean {
   return isStrict(job.spec) || (body.isStrict === true && isCurrent(job, body))
 }
 
+/** A healthy holder of the lease would wait for this one to become healthy, and this one waits for the lease. */
+function hasLostLeaseTo(live: readonly Placed[], body: AllocationBody): boolean {
+  if (body.state !== 'running' || body.reason === null) return false
+  if (!live.some((other) => other.body.healthy && other.body.isStrict)) return false
+  return readReason('stop', body)?.code === 'lease-unavailable'
+}
+
 function hasBegun({ state }: AllocationBody): boolean {
   return state !== 'pending'
 }
@@ -148,7 +157,7 @@ function rankOf(
   const volumeRank = records.volumes.rankOf(placed)
   return [
     volumeRank === givenUpRank ? 1 : 0,
-    awaitsLease(job, body) ? 1 : 0,
+    awaitsLease(job, body) || hasLostLeaseTo(live, body) ? 1 : 0,
     rankOfVersion(job, body),
     job.spec.type === 'batch' && !hasBegun(body) ? 1 : 0,
     volumeRank,

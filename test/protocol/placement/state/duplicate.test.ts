@@ -10,6 +10,7 @@ import {
 } from '../../../../protocol/placement/state/duplicate.ts'
 import type { Placed } from '../../../../protocol/placement/state/placed.ts'
 import type { AllocationBody } from '../../../../protocol/records/allocation.ts'
+import { reasonFields } from '../../../../protocol/records/cause.ts'
 import { node, spec } from '../../worlds/machine.ts'
 import { startMs } from '../../worlds/placement-context.ts'
 
@@ -144,6 +145,17 @@ duplicates('one that waits for a lease gives way, also if its job is no longer s
     assert.ok(givesWay(plain, pending, begun, false), specHash)
   }
   assert.is(winnerOf(plain, [placed('b', waiting), begun], records), begun)
+})
+
+duplicates('a new version that has lost its lease gives way to the old one that has it', () => {
+  const strict = { ...job('keep-original'), spec: spec({ singleton: true }) } as Job
+  const reason = { code: 'lease-unavailable', message: 'b may still run it' } as const
+  const stalled = placed('a', { ...early, healthy: false, isStrict: true, ...reasonFields(reason) })
+  const holder = placed('b', { ...late, specHash: 'was', isStrict: true })
+  assert.is(winnerOf(strict, [stalled, holder], records), holder)
+  assert.ok(givesWay(strict, stalled, holder, false))
+  const starting = placed('b', { ...holder.body, healthy: false })
+  assert.is(winnerOf(strict, [stalled, starting], records), stalled)
 })
 
 duplicates.run()
