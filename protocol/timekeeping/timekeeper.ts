@@ -212,6 +212,14 @@ export class Timekeeper {
     return witnesses.length >= witnessesEnough || 2 * witnesses.length > expected().length
   }
 
+  /** Like `hasSurelyPassed`, but one witness is enough if it has our time and its own machine is past `until` too. */
+  hasPassedFor(witness: MemberId, until: Millis, keepMs: Millis, now: Millis): boolean {
+    const { self, machineAheadOf } = this.#init
+    const hasOurTime = witness === self || this.agreesWith(witness)
+    if (hasOurTime && Math.min(now, now + machineAheadOf(witness)) >= until) return true
+    return this.hasSurelyPassed(until, keepMs, now)
+  }
+
   /** Whether a time that somebody tells now is about ours. */
   isNear(stamp: Stamp, now: Millis): boolean {
     return Math.abs(millisOf(stamp) - this.time.at(now)) <= this.#toleranceMs
