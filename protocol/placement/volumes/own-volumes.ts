@@ -320,8 +320,10 @@ export class OwnVolumes {
     const last = this.#known.lastOf(job, slot, spec.name)
     if (last === undefined) return undefined
     const { member, id: volume, body } = last
-    const isCopied =
-      this.#known.onLostOf(job, spec) !== 'new' || this.#known.isDeleted(member, volume)
+    // A recovery is only complete once an instance has been healthy with the snapshot.
+    const isRecovering = body.beginsWith !== undefined && !body.isUsed
+    const isRecovered = isRecovering || this.#known.isDeleted(member, volume)
+    const isCopied = isRecovered || this.#known.onLostOf(job, spec) !== 'new'
     const copy = isCopied ? this.#known.copyOf(last) : undefined
     const at = millisOf(this.#context.stamp(now))
     const generation = generationOf(body) + 1

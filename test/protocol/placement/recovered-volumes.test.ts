@@ -113,6 +113,27 @@ volumes('a slot that starts after the old node is back continues from the copy',
   assert.is.not(inUse(agents).id, old.id)
 })
 
+volumes(
+  'a recovery holds with onLost: new if its first successor is lost before it is healthy',
+  () => {
+    const spec = { ...job, volumes: [{ ...data, onLost: 'new' }] }
+    const [agents, old] = begin(spec)
+    stopJob(agents)
+    agents.powerOff(old.member)
+    agents.advance(20 * second)
+    assert.ok(giveUp(agents, old, { goesOn: true }).ok)
+    agents.start(old.member)
+  agents.submit(someone(agents), { ...spec, tasks: neverHealthy.tasks })
+    agents.advance(20 * second)
+    const first = agents.starts.at(-1)!
+    assert.equal(first.archives, archives)
+    agents.powerOff(first.at)
+    agents.advance(200 * second)
+    assert.is.not(agents.starts.at(-1)!.at, first.at)
+    assert.equal(agents.starts.at(-1)!.archives, archives)
+  },
+)
+
 /** Recovers the volume while its instance runs on behind a network partition. */
 function recoverDuringPartition(): [Agents, VolumeView] {
   const [agents, old] = begin()
