@@ -6,6 +6,7 @@
 import type { MemberId, Millis } from '../../base/id.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import { isEnded, isLive } from '../../records/allocation.ts'
+import { nodeConditions } from '../../records/node-conditions.ts'
 import type { Reason } from '../../records/reasons.ts'
 import { Contest } from '../contention/contest.ts'
 import { type Asking, KeptRoom } from '../contention/kept-room.ts'
@@ -331,6 +332,7 @@ export class SlotPlacer {
     if (old === undefined || stopsOld === undefined || stopsOld === 'when-replaced') return false
     const mayGo = () => slotSearch.destinationOf(old.body.slot, old) !== undefined
     if (cause === 'move') return mayGo()
+    if (cause === 'update' && this.#isBoundToFullDisk(old, slotSearch)) return false
     if (result.unplaced === undefined) return stopsOld === 'first'
     if (stopsOld !== 'first' && !result.unplaced.hasNoRoom) return false
     const all = this.#init.inventory.allocationsOf(job.id)
@@ -339,6 +341,19 @@ export class SlotPlacer {
     if (mayGo()) return true
     const others = this.#init.inventory.allocationsOn(old.member).filter((each) => each !== old)
     return slotSearch.fitsInPlaceOf(old) && !sharesPort(ports, others)
+  }
+
+  /** A node with a full disk admits nothing, so the slot would stay empty if no other node can take it. */
+  #isBoundToFullDisk({ member, body }: Placed, slotSearch: SlotSearch): boolean {
+    const isFull = (each: MemberId): boolean =>
+      this.#init.inventory
+        .node(each)
+        ?.conditions?.some(({ code }) => code === nodeConditions.diskFull.code) ?? false
+    if (!isFull(member)) return false
+    slotSearch.occupancy.remove(member)
+    const { isEmpty } = slotSearch.search(body.slot, isFull)
+    slotSearch.occupancy.add(member)
+    return isEmpty
   }
 
   /**
