@@ -12,7 +12,7 @@ import { type EffectId, type MemberId, type Millis, stampsPerMs } from './base/i
 import { invariant, unreachable } from './base/invariant.ts'
 import { hasOnlyUpdates, isRejection } from './broadcaster.ts'
 import { coordinationMessages } from './contract/coordination.ts'
-import type { Effect, EffectSink } from './contract/effect.ts'
+import { type Effect, type EffectSink, isUnconditional } from './contract/effect.ts'
 import type { Event } from './contract/event.ts'
 import type { Broadcast, Exchange, Message } from './contract/message.ts'
 import type { ClusterView } from './contract/view.ts'
@@ -378,7 +378,7 @@ export class MemberCore implements Core {
   /** All writes of the step are one effect, the first of its list. */
   #persist(now: Millis, sink: EffectSink): void {
     const { replica, memberJournal, placement, coordinator } = this.parts
-    const persist = replica.flush(this.#out)
+    const persist = replica.flush(!replica.storageFailed || this.#out.every(isUnconditional))
     const ballot = placement.strictSlots.acceptor.takeWrite()
     const votes = coordinator.acceptor.takeWrites()
     const others = memberJournal.take(persist !== undefined, now)

@@ -13,13 +13,7 @@ import { invariant } from '../base/invariant.ts'
 import { limits } from '../base/limits.ts'
 import { sortedValues } from '../base/order.ts'
 import { SparseMap, SparseSet } from '../base/sparse.ts'
-import {
-  type Effect,
-  type EffectSink,
-  isUnconditional,
-  type Persist,
-  type StoreWrite,
-} from '../contract/effect.ts'
+import type { EffectSink, Persist, StoreWrite } from '../contract/effect.ts'
 import { journalKeyOf, recordWrite } from './journaled-records.ts'
 import type { ReplicaRecord } from './store/record.ts'
 import type { Proposal } from './write-concern.ts'
@@ -157,10 +151,10 @@ export class RecordStorage {
    * The effect that writes all that has gathered. Undefined while there is nothing, or nothing urgent.
    *
    * A retry will probably fail, and the driver then drops the effects that follow it. An effect that is also repeated
-   * every second would never be performed. So a retry stays due until a step has no such effects.
+   * every second would never be performed. So `mayRetry` is false in a step with such effects.
    */
-  flush(nextEffectId: () => EffectId, effects: readonly Effect[] = []): Persist | undefined {
-    if (this.#isRetryDue && !effects.every(isUnconditional)) this.#isRetryDue = false
+  flush(nextEffectId: () => EffectId, mayRetry = true): Persist | undefined {
+    if (!mayRetry) this.#isRetryDue = false
     const persist = this.#flush(nextEffectId)
     if (this.#lazy.size > 0) this.#lazy.clear()
     return persist

@@ -17,7 +17,7 @@ import {
 } from '../base/id.ts'
 import { invariant, unreachable } from '../base/invariant.ts'
 import type { Value } from '../base/value.ts'
-import type { Effect, EffectSink, Persist } from '../contract/effect.ts'
+import type { EffectSink, Persist } from '../contract/effect.ts'
 import type { Rejection } from '../contract/message.ts'
 import { kindOf, kinds, ownerOf } from '../records/kinds.ts'
 import type { Drafted, Proposed, ProposedWrite } from './client-writes.ts'
@@ -273,8 +273,8 @@ export class Replica {
   }
 
   /** All writes of this step, which have to be the first in its list of effects. */
-  flush(effects: readonly Effect[] = []): Persist | undefined {
-    return this.#parts.storage.flush(() => this.#init.hooks.nextEffectId(), effects)
+  flush(mayRetry = true): Persist | undefined {
+    return this.#parts.storage.flush(() => this.#init.hooks.nextEffectId(), mayRetry)
   }
 
   /** Whether anybody may wait for the end of the effect. */

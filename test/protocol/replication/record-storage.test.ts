@@ -205,9 +205,8 @@ test('a retry waits for a step whose effects its failure would not drop', () => 
   storage.failed(flush()!.id, 0)
   storage.onDeadline(1000)
   storage.put(b)
-  const effects = [{ type: 'provide', service: 'web' }] as const
   assert.is(
-    storage.flush(() => 99, effects),
+    storage.flush(() => 99, false),
     undefined,
   )
   assert.is(storage.deadline(), 1000)
