@@ -13,10 +13,13 @@
  * ```
  * state.json is neither synced nor renamed into place. It is complete before the command begins, so half a file
  * belongs to a task that never ran. After a crash of the machine no task runs anyway.
+ *
+ * A restart must work on a full disk, so it keeps the blocks of state.json. It fills the file with spaces, and then
+ * writes the new record over them. A blank file, too, belongs to a task that never ran.
  */
 
 import { readFileSync } from 'node:fs'
-import { readdir, readFile, writeFile } from 'node:fs/promises'
+import { readdir, readFile, stat, truncate } from 'node:fs/promises'
 import { join } from 'node:path'
 import { integer, nullable, text } from '../../../protocol/base/schema.ts'
 import { agentUser, type Wish } from '../../../protocol/placement/fit/policy/rules.ts'
@@ -32,6 +35,7 @@ import {
   unlimitedText,
 } from '../../base/json/shapes.ts'
 import type { User } from './command.ts'
+import { overwrite } from './overwrite.ts'
 import type { ProcessIdentity } from './process-identity.ts'
 import { RuntimeFailure, type TaskRef } from './runtime.ts'
 import { withoutSecrets, withSecrets } from './secret-variables.ts'
@@ -152,15 +156,32 @@ export function taskPathsIn(root: string): TaskPaths {
   }
 }
 
+/** The record of a restart may be longer, for instance because of its pids. */
+const spareBytes = 512
+
 export async function writeRecord(paths: TaskPaths, record: TaskRecord): Promise<void> {
-  await writeFile(paths.state, JSON.stringify(withoutSecrets(record)), { mode: 0o600 })
+  const json = Buffer.from(JSON.stringify(withoutSecrets(record)))
+  const size = (await sizeOf(paths.state)) || json.length + spareBytes
+  const padding = Buffer.alloc(Math.max(0, size - json.length), ' ')
+  await overwrite(paths.state, Buffer.concat([json, padding]), 0o600)
+}
+
+/** Afterwards the task counts as one that never ran. */
+export async function blankRecord({ state }: TaskPaths): Promise<void> {
+  const size = await sizeOf(state)
+  // A copy-on-write file system needs free space even to overwrite.
+  if (size > 0) await overwrite(state, ' '.repeat(size), 0o600).catch(() => truncate(state))
+}
+
+async function sizeOf(path: string): Promise<number> {
+  return (await stat(path).catch(() => undefined))?.size ?? 0
 }
 
 /** Resolves with undefined if the task never ran. */
 export async function readRecord(paths: TaskPaths): Promise<TaskRecord | undefined> {
   const json = await readFile(paths.state, 'utf8').catch(() => '')
-  // The file is empty while it is being written.
-  if (json === '') return undefined
+  // The file is empty or blank while the task starts.
+  if (json.trim() === '') return undefined
   const record = readStoredJson(paths.state, json, recordSchema) as TaskRecord | undefined
   return record && withSecrets(record)
 }

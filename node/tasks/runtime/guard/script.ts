@@ -27,7 +27,8 @@ read_stat() {
 began=
 [ $session = none ] || { read_stat /proc/$session && began=$born; }
 
-echo $$ >"$place" && echo ready
+# The file is overwritten in place with a fixed length, so that a restart works on a full disk.
+printf '%-10s\\n' $$ 1<>"$place" && echo ready
 exec >/dev/null 2>&1
 
 # A later guard of the same task has taken over.

@@ -8,6 +8,7 @@ import { chmod, chown, mkdir, readFile, writeFile } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
 import { folderOf } from '../../../../protocol/records/job/job-id.ts'
 import type { User } from '../command.ts'
+import { overwrite } from '../overwrite.ts'
 import { type TaskPaths, taskPathsIn } from '../task-directory.ts'
 import { FolderUsers } from './folder-users.ts'
 import { mountsOf, type Seen, withMounts } from './mounts.ts'
@@ -115,6 +116,6 @@ export class Isolation {
 }
 
 async function copyWith(from: string, to: string, line: string): Promise<void> {
-  await writeFile(to, `${(await readFile(from, 'utf8')).trimEnd()}\n${line}\n`)
+  await overwrite(to, `${(await readFile(from, 'utf8')).trimEnd()}\n${line}\n`)
   await chmod(to, 0o644)
 }

@@ -1,6 +1,7 @@
 /** Starts a task as a process. Everything that can fail is checked before anything runs. */
 import type { ChildProcess } from 'node:child_process'
-import { lchown, mkdir, open, rm, writeFile } from 'node:fs/promises'
+import { existsSync } from 'node:fs'
+import { lchown, mkdir, open, rm, truncate, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { canBeIsolated } from '../../../../protocol/placement/fit/policy/wishes.ts'
 import { limitsOf } from '../../../../protocol/records/job/task.ts'
@@ -16,15 +17,23 @@ import {
   requireUser,
   type User,
 } from '../command.ts'
+import { putOffIfDiskFull } from '../effect-failure.ts'
 import type { Isolation } from '../isolation/isolation.ts'
 import { handOver, removeIsolatedWork } from '../isolation/own-files.ts'
 import { boundsOf } from '../limits/bounds.ts'
 import type { Cgroups } from '../limits/cgroups.ts'
+import { overwrite } from '../overwrite.ts'
 import { type ProcessIdentity, readProcess } from '../process-identity.ts'
 import { fenceOf } from '../resources/fence.ts'
 import { RuntimeFailure, type TaskStart } from '../runtime.ts'
 import { executorTokenVariable, secretVariablesOf, tokenVariable } from '../secret-variables.ts'
-import { type TaskPaths, type TaskRecord, writeRecord } from '../task-directory.ts'
+import {
+  blankRecord,
+  readRecord,
+  type TaskPaths,
+  type TaskRecord,
+  writeRecord,
+} from '../task-directory.ts'
 import { kill, markers } from '../task-processes.ts'
 import { resolverText } from './invocation.ts'
 import { type Launch, type Launched, launch } from './launch.ts'
@@ -63,19 +72,21 @@ export interface Started {
 
 /** The control group is made at the same time as the rest, as most of a start is waiting for the system. */
 export async function startProcess(task: TaskStart, settings: StartSettings): Promise<Started> {
+  const isRestart = existsSync(settings.paths.state)
   const shell = !settings.isolation && canUseSpare(task) ? settings.spareShell.take() : undefined
   const cgroup = limitedGroup(task, settings.cgroups, shell)
   cgroup.catch(() => undefined)
   try {
     const prepared = await prepare(task, settings)
-    return await launchTask(task, { ...prepared, shell }, cgroup, settings)
+    return await launchTask(task, { ...prepared, shell, isRestart }, cgroup, settings)
   } catch (error) {
     shell?.dismiss()
     await cgroup.then(
       (made) => made.remove(),
       () => undefined,
     )
-    throw error
+    // A first start fails, so that another node can take the task.
+    throw isRestart ? putOffIfDiskFull(error) : error
   }
 }
 
@@ -132,7 +143,7 @@ async function prepare(task: TaskStart, settings: StartSettings): Promise<Prepar
   if (!(await isProgramThere)) await requireProgram(command[0]!, env.PATH, directory)
   const resolver = await task.resolver
   const resolverFile = resolver && paths.resolver
-  if (resolverFile) await writeFile(resolverFile, resolverText(resolver))
+  if (resolverFile) await overwrite(resolverFile, resolverText(resolver))
   const secretFiles = links.map(({ source }) => source)
   const mounts = await isolation?.prepare(user!, { paths, volumes, secretFiles, resolverFile })
   const { namespace } = (await task.network) ?? {}
@@ -167,13 +178,22 @@ async function prepareFiles(
     }
     const own = payload === undefined ? [paths.work] : [paths.work, file]
     if (user) await Promise.all(own.map((path) => lchown(path, user.uid, user.gid)))
-    // The files are made anew, so that an earlier wrapper that still runs cannot write into them.
     const isFirstStart = made !== undefined && made !== paths.work
-    if (!isFirstStart)
-      await Promise.all([rm(paths.exit, { force: true }), rm(paths.state, { force: true })])
+    if (!isFirstStart) await forgetLastRun(paths)
   } catch (error) {
     throw failure('directory-failed', 'its directory could not be created', error)
   }
+}
+
+/**
+ * The wrapper of a recorded run has ended, so its exit file is used again. The wrapper of an interrupted start has no
+ * record and may still write its exit code, so that file is replaced.
+ */
+async function forgetLastRun(paths: TaskPaths): Promise<void> {
+  const hasEnded = (await readRecord(paths)) !== undefined
+  await blankRecord(paths)
+  const remove = (): Promise<void> => rm(paths.exit, { force: true })
+  await (hasEnded ? truncate(paths.exit).catch(remove) : remove())
 }
 
 function unreachable(user: string, directory: string): RuntimeFailure {
@@ -213,7 +233,7 @@ function refuseLimits(error: unknown): never {
 
 async function launchTask(
   task: TaskStart,
-  prepared: Prepared & { readonly shell: ReadyShell | undefined },
+  prepared: Prepared & { readonly shell: ReadyShell | undefined; readonly isRestart: boolean },
   making: Promise<Cgroup>,
   settings: StartSettings,
 ): Promise<Started> {
@@ -223,6 +243,7 @@ async function launchTask(
   // To put a process into its group can take the kernel ten milliseconds. The shell comes up meanwhile.
   const joined = making.then((cgroup) => cgroup.join(wrapper.pid))
   joined.catch(() => undefined)
+  let recorded: Promise<void> | undefined
   try {
     const pids = { wrapper: wrapper.pid, command: await launched.commandPid }
     // The shell that tells the pid has the task's variables, so the job could make it name any process.
@@ -230,7 +251,8 @@ async function launchTask(
     const cgroup = await making
     const record = { ...recordOf(task, prepared, cgroup, pids), bootId }
     const allJoined = joined.then(() => cgroup.join(pids.command))
-    await Promise.all([writeRecord(paths, record), allJoined, markForKill(pids.command, task)])
+    recorded = writeRecord(paths, record)
+    await Promise.all([recorded, allJoined, markForKill(pids.command, task)])
     await task.mayBegin
     const session = { variable: `STARLING_DIRECTORY=${paths.work}`, session: wrapper.pid }
     await task.guard?.(cgroup.tracks ? { group: cgroup.mark } : session)
@@ -238,7 +260,8 @@ async function launchTask(
   } catch (error) {
     launched.abandon()
     kill(-wrapper.pid, 'SIGKILL')
-    await rm(paths.state, { force: true })
+    await recorded?.catch(() => undefined)
+    await (prepared.isRestart ? blankRecord(paths) : rm(paths.state, { force: true }))
     throw error instanceof RuntimeFailure
       ? error
       : failure('start-failed', 'could not be started', error)
