@@ -17,21 +17,25 @@ export interface Ending {
   readonly outOfMemory: boolean
   /** The task's limit in MiB, or 0. */
   readonly memory: number
+  /** An agent has seen it end. The code may still be unknown, for instance if the disk had no space for it. */
+  readonly wasWatched?: boolean
 }
 
 export function describeExit(ending: Ending): TaskExit {
   const { code, outOfMemory, memory } = ending
   // The kernel may have killed only a child, after which the task went on and succeeded.
-  if (!outOfMemory || code === 0) return { exitCode: code, reason: describeCode(code) }
+  if (!outOfMemory || code === 0) return { exitCode: code, reason: describeCode(ending) }
   const limit = memory > 0 ? ` (${memory} MiB)` : ''
-  const message = `${describeCode(code).message}: out of memory${limit}`
+  const message = `${describeCode(ending).message}: out of memory${limit}`
   return {
     exitCode: code,
     reason: { code: 'out-of-memory', ...(memory > 0 && { limit: memory }), message },
   }
 }
 
-function describeCode(code: number | null): Reason {
+function describeCode({ code, wasWatched }: Ending): Reason {
+  if (code === null && wasWatched)
+    return { code: 'ended-unobserved', message: 'ended with an unknown exit code' }
   if (code === null)
     return { code: 'ended-unobserved', message: 'ended while no agent was watching' }
   if (code <= signalBase || code > signalBase + signalMax)

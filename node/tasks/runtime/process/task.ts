@@ -93,7 +93,7 @@ export class ProcessTask {
     const written = readExit(this.paths)
     // What a shutdown of the machine has interrupted is lost, as after a loss of power, whatever its code says.
     const isLost = written === undefined || (written.isInterrupted && !isOfThisBoot)
-    this.#conclude(isLost ? null : written.code)
+    this.#conclude(isLost ? null : written.code, false)
   }
 
   #watch(): void {
@@ -133,16 +133,16 @@ export class ProcessTask {
     const code = written ?? wrapperCode ?? (this.#isStopping ? killedCode : null)
     if (written === undefined && code !== null)
       await writeFile(this.paths.exit, `${code}\n`).catch(() => undefined)
-    const exit = this.#conclude(code)
+    const exit = this.#conclude(code, true)
     this.#ended.resolve()
     this.#end.abort()
     if (!this.#isClosed) this.#onExit(this, exit)
   }
 
-  #conclude(code: number | null): TaskExit {
+  #conclude(code: number | null, wasWatched: boolean): TaskExit {
     const outOfMemory = this.cgroup.outOfMemoryKills() > 0
     this.#removal = this.cgroup.remove()
-    this.#exit = describeExit({ code, outOfMemory, memory: this.record.memory })
+    this.#exit = describeExit({ code, outOfMemory, memory: this.record.memory, wasWatched })
     return this.#exit
   }
 

@@ -9,7 +9,16 @@ import { failed } from '../../../../../node/tasks/runtime/effect-failure.ts'
 import { Guards } from '../../../../../node/tasks/runtime/guard/guards.ts'
 import { RuntimeFailure, type TaskStart } from '../../../../../node/tasks/runtime/runtime.ts'
 import { needsRoot, type Obstacle, skipIf } from '../../../../skip.ts'
-import { main, processStart, runs, type TestProcesses, testProcesses, workOf } from '../fixture.ts'
+import {
+  exitOf,
+  main,
+  processStart,
+  runs,
+  type TestProcesses,
+  testProcesses,
+  until,
+  workOf,
+} from '../fixture.ts'
 
 const mount = (directory: string): boolean =>
   spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=1m,nr_inodes=100', 'tmpfs', directory]).status ===
@@ -133,6 +142,19 @@ test(
     fs.truncateSync(join(bed.dataDir, 'ballast'))
     await bed.runtime.start(withText(longer))
     assert.is(fs.readFileSync(workOf(bed, 'a', 'etc/app.conf'), 'utf8'), longer)
+  }),
+)
+
+test(
+  'an adopted task that cannot write its exit code is not said to have ended without an agent',
+  withDisk(async (bed, fill) => {
+    const { pid } = await bed.runtime.start(sleeper())
+    await until(() => fs.readFileSync(`/proc/${pid}/comm`, 'utf8') === 'sleep\n', 'it begins')
+    await (await bed.reopen()).observe()
+    fill()
+    process.kill(pid!, 'SIGKILL')
+    const { exitCode, reason } = await exitOf(bed.told, main('a'))
+    assert.equal([exitCode, reason.message], [null, 'ended with an unknown exit code'])
   }),
 )
 
