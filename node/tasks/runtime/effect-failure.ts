@@ -1,7 +1,7 @@
 /** What the core hears of an error by which an effect has failed. */
 import type { EffectId } from '../../../protocol/base/id.ts'
-import { notDurable } from '../../../protocol/contract/effect.ts'
 import type { EffectFailed } from '../../../protocol/contract/event.ts'
+import { spaceMissing } from '../../../protocol/placement/tasks/task-answers.ts'
 import { RuntimeFailure } from './runtime.ts'
 import { hideSecrets } from './secret-variables.ts'
 
@@ -28,12 +28,12 @@ export function putOffIfDiskFull(error: unknown): unknown {
   if (!(error instanceof Error)) return error
   const isFull =
     (error as NodeJS.ErrnoException).code === 'disk-full' || noSpace.test(error.message)
-  return isFull ? new RuntimeFailure(notDurable.code, error.message, true, error) : error
+  return isFull ? new RuntimeFailure(spaceMissing, error.message, true, error) : error
 }
 
 export function failed(id: EffectId, error: unknown): EffectFailed {
   const { code, definite } = error instanceof RuntimeFailure ? error : unexpected
   const detail = (error instanceof Error ? error.message : String(error)).slice(0, 1000)
-  const isScarce = definite && code !== notDurable.code && scarcity.test(detail)
+  const isScarce = definite && code !== spaceMissing && scarcity.test(detail)
   return { type: 'effect-failed', id, code: isScarce ? 'node-unable' : code, detail, definite }
 }

@@ -1,4 +1,4 @@
-/** An update must not stop an instance for a successor that a node with a full disk would refuse. */
+/** Updates and restarts of a service on a node whose disk is full. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { raise } from '../../../protocol/records/condition.ts'
@@ -55,5 +55,18 @@ for (const order of ['start-first', 'stop-first']) {
     assert.equal(agents.running('web'), ['sleep 2'])
   })
 }
+
+updates('a restart that lacks space says so, and uses no attempt', () => {
+  const agents = runOnFullDisk({ restart: { attempts: 1 } })
+  const task = () => agents.core('b').view().allocations({ job: 'web' }).at(-1)!.body.tasks[0]!
+  const [running] = agents.tasks((id) => id)
+  agents.startRefusal = { code: 'space-missing', detail: 'no space left on device' }
+  agents.exit('a', running!.split('@')[0]!, 1)
+  agents.advance(30 * second)
+  assert.is(task().cause?.code, 'space-missing')
+  agents.startRefusal = undefined
+  agents.advance(2 * second)
+  assert.equal([agents.tasks((id) => id), task().restarts], [[running], 1])
+})
 
 updates.run()

@@ -136,7 +136,7 @@ test(
     await bed.runtime.stop(main('a'), 0)
     fill()
     for (let retry = 0; retry < 2; retry++)
-      assert.is(await codeOf(bed.runtime.start(withText(longer))), 'not-durable')
+      assert.is(await codeOf(bed.runtime.start(withText(longer))), 'space-missing')
     assert.is(await codeOf(bed.runtime.start(sleeper({ allocation: 'b' }))), 'node-unable')
     freeInodes(bed)
     fs.truncateSync(join(bed.dataDir, 'ballast'))
