@@ -92,6 +92,18 @@ held('a system job with `manual` changes only where its instance is stopped', ()
   assert.equal([...versionsOf(service, 'logs')].sort(), ['1', '1', '1', '2'])
 })
 
+held('a restart replaces each instance below the partition once, with its own version', () => {
+  const service = new Service({}, 4)
+  service.submit(good('2'), { partition: 2 }, 4)
+  service.advance(2 * minute)
+  const before = runningOf(service).map(({ body }) => body.id)
+  const started = service.agents.starts.length
+  service.agents.ask('a', { type: 'restart-job', job: 'web', ifMatch: null, copies: null })
+  service.advance(3 * minute)
+  assert.equal([versionsOf(service), service.agents.starts.length - started], ['1122', 4])
+  assert.not.ok(runningOf(service).some(({ body }) => before.includes(body.id)))
+})
+
 held('a restarted agent still knows a version that has left the history', () => {
   const manual = { manual: true }
   const service = new Service(manual, 1)

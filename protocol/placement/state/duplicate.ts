@@ -48,7 +48,7 @@ export interface MemberRecords {
   readonly written: Pick<WrittenServices, 'instance'>
 }
 
-type Ranked = Pick<Job, 'id' | 'spec' | 'specHash' | 'plainHash' | 'born' | 'proven'>
+type Ranked = Pick<Job, 'id' | 'spec' | 'specHash' | 'plainHash' | 'born' | 'restarted' | 'proven'>
 
 /** Whether all allocations of the job have to move to other nodes: the node is draining, or is none for this job. */
 export function hasToLeave(
@@ -172,11 +172,12 @@ function rankOf(
   ]
 }
 
-/** The last good version comes before one that somebody has gone back from. */
+/** The last good version comes before one that somebody has gone back from. A restart of the job replaces it, too. */
 function rankOfVersion(job: Ranked, body: AllocationBody): number {
   if (isCurrent(job, body)) return 0
   const isLastGood = job.proven !== undefined && isHashOf(job.proven, body.specHash)
-  return isLastGood ? 1 : 2
+  if (!isLastGood) return 3
+  return body.createdStamp > (job.restarted ?? 0) ? 1 : 2
 }
 
 /** True if the allocation has run and none of its tasks runs any more, so nothing is lost with it. */
