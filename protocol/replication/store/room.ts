@@ -86,8 +86,8 @@ export class Room {
   }
 
   admits(record: ReplicaRecord): boolean {
-    // It frees room, and each member has one.
-    if (isOwnTrim(record)) return true
+    // These free room, and each member has one of each.
+    if (isOwnTrim(record) || isOwnKeptList(record)) return true
     const full = this.#fullFor('taken', record.author, record.body === null ? 'deletion' : 'value')
     return full === undefined && this.#admitsUnreadable(record)
   }
@@ -125,4 +125,9 @@ const trimWeightMax = 2048
 function isOwnTrim(record: ReplicaRecord): boolean {
   if (!kinds.trim.isKindOf(record.key) || record.key !== kinds.trim.key(record.author)) return false
   return measure(record).weight <= trimWeightMax
+}
+
+function isOwnKeptList(record: ReplicaRecord): boolean {
+  if (!kinds.kept.isKindOf(record.key) || record.key !== kinds.kept.key(record.author)) return false
+  return measure(record).isReadable
 }

@@ -6,6 +6,7 @@ import { decodeCanonical, encodeCanonical } from '../../../../protocol/base/byte
 import { check } from '../../../../protocol/base/schema.ts'
 import { areRecordsShared } from '../../../../protocol/base/sharing.ts'
 import type { Value } from '../../../../protocol/base/value.ts'
+import { keptBody } from '../../../../protocol/records/kept.ts'
 import type { ReplicaRecord } from '../../../../protocol/replication/store/record.ts'
 import { nothingExpired, RecordMap } from '../../../../protocol/replication/store/record-map.ts'
 import { recordSchema } from '../../../../protocol/replication/store/record-schema.ts'
@@ -59,6 +60,13 @@ rooms('each author may have its share, and all together a tenth more than all', 
   assert.equal([held.length, taken[4]], [110, 0])
   for (const gone of held.splice(0, 20)) room.note(gone, -1)
   assert.ok(fill(() => variable('a')) >= 18)
+})
+
+rooms('the list of what a member keeps is taken beyond its share, because it frees room', () => {
+  const { room, fill } = smallRoom()
+  fill(() => variable('a'))
+  assert.ok(room.admits(record('a', 'kept/a', keptBody([]))))
+  assert.not.ok(room.admits(record('a', 'kept/b', keptBody([]))))
 })
 
 rooms('a member refuses its clients before others refuse it, and can still delete', () => {
