@@ -7,6 +7,7 @@
  * If it learned of the first loss only after the second instance began, and other machines failed too, it cannot tell
  * the two losses from one outage. They count as one then (docs/guides/rolling-updates.md, "Unrelated outages").
  */
+import { type Millis, millisOf } from '../../protocol/base/id.ts'
 import { isPresent } from '../../protocol/base/member-state.ts'
 import { jobOfRun } from '../../protocol/records/job/job-id.ts'
 import { type Condition, conditions } from '../base/condition.ts'
@@ -16,6 +17,8 @@ import type { Simulator } from '../simulator/simulator.ts'
 
 /** This is a little less than the first delay of a quarantine. */
 const quietUs = 100_000_000
+/** If this much of the cluster's time has passed meanwhile, it has leapt. */
+const leapMs = 3_600_000
 
 /** The conditions in which others may find a machine dead. */
 const failures: ReadonlySet<Condition> = new Set(['deaf', 'frozen', 'cut off', 'agent down', 'off'])
@@ -37,6 +40,8 @@ interface Outage extends Asked {
   /** How often the same allocation had lost its node before. */
   readonly lossesBefore: number
   readonly downUs: number
+  /** The cluster's time then. It leaps if the nodes follow a clock that is far ahead, and that ends a quarantine. */
+  readonly downAt: Millis
 }
 
 export class BlastRadius implements HarmListener {
@@ -45,7 +50,7 @@ export class BlastRadius implements HarmListener {
   readonly #outages = new Map<string, Outage[]>()
   /** By allocation: its first start since its machine has booted. */
   readonly #asked = new Map<string, Asked>()
-  /** Versions that have run for long enough to prove themselves. */
+  /** Versions that have run for long enough to prove themselves, or whose losses have wrong times. */
   readonly #excused = new Set<string>()
 
   constructor(simulator: Simulator, violations: string[]) {
@@ -67,7 +72,10 @@ export class BlastRadius implements HarmListener {
     this.#asked.set(start.allocation, { askedUs: nowUs, informed, unaware: this.#whoIsUnaware() })
     if (version === undefined || this.#excused.has(version)) return
     const known = outages.filter((each) => isKnown(each, machine))
-    for (const second of known.filter(({ downUs }) => nowUs - downUs < quietUs)) {
+    const time = machine.core.view().time()
+    const isRecent = ({ downUs, downAt }: Outage): boolean =>
+      nowUs - downUs < quietUs && time - downAt < leapMs
+    for (const second of known.filter(isRecent)) {
       const first = known.find((each) => this.#isEarlier(each, second, machine))
       if (first === undefined) continue
       this.#violations.push(
@@ -88,8 +96,12 @@ export class BlastRadius implements HarmListener {
     }
     this.#asked.delete(allocation)
     if (isLate) this.#excused.add(version)
-    const lossesBefore = machine.core.view().allocation(allocation)?.body.nodeLosses?.length ?? 0
-    const outage = { ...asked, machine, allocation, lossesBefore, downUs: machine.nowUs }
+    const view = machine.core.view()
+    const { nodeLosses = [], createdStamp = 0 } = view.allocation(allocation)?.body ?? {}
+    const [lossesBefore, downAt] = [nodeLosses.length, view.time()]
+    // After a clock was ahead, stamps stand still until the time has caught up. They cannot order the losses then.
+    if (millisOf(createdStamp) > downAt) this.#excused.add(version)
+    const outage = { ...asked, machine, allocation, lossesBefore, downUs: machine.nowUs, downAt }
     this.#outages.set(version, [...(this.#outages.get(version) ?? []), outage])
   }
 
