@@ -245,8 +245,6 @@ function createReplica(
       isPresent: isHere,
       isNeighbour: (member) => membership.parts.around.neighbours().includes(member),
       isIsolated: () => membership.census.reachedCount === 1,
-      hasPassedFor: (witness, until, keepMs) =>
-        timekeeper.hasPassedFor(witness, until, keepMs, hooks.now()),
     },
     maps,
     shareWeight,

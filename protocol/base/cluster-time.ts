@@ -8,6 +8,8 @@ import type { Millis } from './id.ts'
 export class ClusterTime {
   /** How far the cluster's time is ahead of `now`. */
   offsetMs: Millis = 0
+  /** The cluster's time that this member has leapt over while it was running, so that nothing happened in it here. */
+  skipped: { readonly from: Millis; readonly to: Millis } | undefined
 
   /** The cluster's time at our `now`. */
   at(now: Millis): Millis {

@@ -2,7 +2,7 @@
 import type { BigMaps } from '../base/big-map.ts'
 import { ClusterTime } from '../base/cluster-time.ts'
 import type { Config } from '../base/config.ts'
-import { type EffectId, type MemberId, type Millis, stampAt } from '../base/id.ts'
+import { type EffectId, type MemberId, stampAt } from '../base/id.ts'
 import type { Random } from '../base/random.ts'
 import type { Seal } from '../base/seal.ts'
 import type { StoreWrite } from '../contract/effect.ts'
@@ -34,8 +34,6 @@ export interface ReplicaHooks {
   isNeighbour?(member: MemberId): boolean
   /** No other member answers probes, though they may not be declared down yet. */
   isIsolated?(): boolean
-  /** See `Timekeeper.hasPassedFor`. Left out, the time is trusted. */
-  hasPassedFor?(witness: MemberId, until: Millis, keepMs: Millis): boolean
 }
 
 export interface ReplicaInit {
@@ -80,7 +78,7 @@ export function createReplicaParts(init: ReplicaInit): ReplicaParts {
   const writer = new RecordWriter({ self, epoch, salt, seal, time })
   const log = new DeltaLog()
   const storage = new RecordStorage(self, config.storageRetryMs)
-  const outages = new OutageLog({ self, tombstoneTtlMs, time, hooks, journal: init.journal })
+  const outages = new OutageLog({ self, tombstoneTtlMs, time, journal: init.journal })
   const tombstones = new Tombstones({ ttlMs: tombstoneTtlMs, deletedTtlMs, map, time, outages })
   const recent = new RecentWrites({ self, config, map, storage })
   const witness = new Witness({ self, config, time, map, members: hooks })

@@ -89,6 +89,8 @@ export class Timekeeper {
   #togetherUntil: Millis = Number.NEGATIVE_INFINITY
   #hasMoved = false
   #hasStarted = false
+  /** An earlier life or another member has had our time. That of a new node may be wrong by any amount. */
+  #wasShared = false
 
   constructor(init: TimekeeperInit) {
     this.#init = init
@@ -124,6 +126,7 @@ export class Timekeeper {
     this.#since = now
     this.#toldAheadMs = toldAheadMs
     if (lastMs === undefined) return
+    this.#wasShared = true
     this.#doubtedUntil = now + aloneMs
     const isBehind = lastMs > now + this.#init.maxClockDriftMs
     if (isBehind && this.#isMachineBelieved(lastMs, now)) return
@@ -212,14 +215,6 @@ export class Timekeeper {
     return witnesses.length >= witnessesEnough || 2 * witnesses.length > expected().length
   }
 
-  /** Like `hasSurelyPassed`, but one witness is enough if it has our time and its own machine is past `until` too. */
-  hasPassedFor(witness: MemberId, until: Millis, keepMs: Millis, now: Millis): boolean {
-    const { self, machineAheadOf } = this.#init
-    const hasOurTime = witness === self || this.agreesWith(witness)
-    if (hasOurTime && Math.min(now, now + machineAheadOf(witness)) >= until) return true
-    return this.hasSurelyPassed(until, keepMs, now)
-  }
-
   /** Whether a time that somebody tells now is about ours. */
   isNear(stamp: Stamp, now: Millis): boolean {
     return Math.abs(millisOf(stamp) - this.time.at(now)) <= this.#toleranceMs
@@ -236,6 +231,7 @@ export class Timekeeper {
     if (askedAt === undefined) return
     this.#peers.hear(from, millisOf(exchange.clock), askedAt, now)
     const differs = this.#peers.differs(from, this.time.offsetMs)
+    if (this.agreesWith(from)) this.#wasShared = true
     if (differs && this.#peers.isToBeTold(from, now)) this.#tellAge(from, false, now, out)
     if (differs || this.isDoubted) this.#compare(now)
   }
@@ -335,11 +331,19 @@ export class Timekeeper {
 
   /** The cluster's time is `now` and this offset. */
   #settleOn(offsetMs: Millis, now: Millis): void {
+    if (this.#wasShared && !this.isDoubted) this.#noteSkipped(this.time.at(now), now + offsetMs)
     this.#doubtedUntil = undefined
     this.#hasMoved = true
     if (offsetMs !== this.time.offsetMs) this.#since = now
     this.time.offsetMs = offsetMs
     this.#nextLeapMs = Math.max(0, offsetMs)
+  }
+
+  /** Only the longest leap is kept. One that is taken back does not count. */
+  #noteSkipped(from: Millis, to: Millis): void {
+    const { skipped = { from: 0, to: 0 } } = this.time
+    if (to - from > skipped.to - skipped.from) this.time.skipped = { from, to }
+    else if (to < skipped.to - this.#toleranceMs) this.time.skipped = undefined
   }
 
   #leap(byMs: Millis): void {

@@ -380,4 +380,29 @@ clocks('a write survives if both of its holders take a wrong time after a restar
   for (const member of 'abc') assert.equal(jobsAt(agents, member), ['web'], member)
 })
 
+for (const isRestarted of [false, true])
+  clocks(
+    `a real outage counts if the machines are behind the cluster, restart: ${isRestarted}`,
+    () => {
+      const agents = new Agents({ startMs, config: { tombstoneTtlMs: 10 * minute } })
+      for (const member of 'abc') agents.start(member, {}, hour)
+      agents.advance(4 * second)
+      for (const id of ['kept', 'deleted']) agents.submit('a', { id })
+      agents.advance(10 * second)
+      for (const member of 'abc') agents.setClock(member, 0)
+      agents.advance(10 * second)
+      agents.powerOff('c')
+      agents.ask('a', { type: 'delete-job', job: 'deleted', ifMatch: null, copies: null })
+      agents.advance(25 * minute)
+      if (isRestarted) {
+        agents.kill('a')
+        agents.start('a')
+        agents.advance(30 * second)
+      }
+      agents.start('c')
+      agents.advance(minute)
+      for (const member of 'abc') assert.equal(jobsAt(agents, member), ['kept'], member)
+    },
+  )
+
 clocks.run()

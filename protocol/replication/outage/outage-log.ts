@@ -7,9 +7,15 @@ import { hashText } from '../../base/hash.ts'
 import type { MemberId, Millis } from '../../base/id.ts'
 import { check, natural, nullable, object } from '../../base/schema.ts'
 import type { StoreWrite } from '../../contract/effect.ts'
-import type { ReplicaHooks } from '../replica-parts.ts'
 import { OffTimes } from './off-times.ts'
-import { harmlessOutageMs, type Interval, isStale, type Outages, outagesSchema } from './outage.ts'
+import {
+  harmlessOutageMs,
+  type Interval,
+  isStale,
+  type Outages,
+  outagesSchema,
+  withUnwitnessed,
+} from './outage.ts'
 
 const key = 'self/outages'
 const noteSchema = object({
@@ -22,15 +28,12 @@ const noteSchema = object({
 
 /** Notes within the life of a tombstone: one in 45 minutes of 24 hours. */
 const notesPerTombstoneLife = 32
-/** The clocks of the others have been compared within this time after the first meeting. */
-const confirmMs = 10_000
 
 export interface OutageLogInit {
   readonly self: MemberId
   readonly tombstoneTtlMs: Millis
   /** Times that are told or kept are the cluster's. */
   readonly time: ClusterTime
-  readonly hooks: Pick<ReplicaHooks, 'hasPassedFor'>
   readonly journal: Iterable<StoreWrite>
 }
 
@@ -54,19 +57,16 @@ export class OutageLog {
   readonly #noteEveryMs: Millis
   readonly #time: ClusterTime
   readonly #offTimes: OffTimes
-  readonly #hooks: OutageLogInit['hooks']
   #outages: Outages | undefined
   #aloneSince: Millis | null = null
   #seenAt: Millis | undefined
   /** When the next note is due. Undefined before the start. */
   #dueAt: Millis | undefined
-  /** Until then it is not known whether this replica is stale. */
-  #unknownUntil: Millis = Number.POSITIVE_INFINITY
+  #hasMet = false
 
   constructor(init: OutageLogInit) {
     this.#self = init.self
     this.#time = init.time
-    this.#hooks = init.hooks
     this.#harmlessMs = harmlessOutageMs(init.tombstoneTtlMs)
     this.#noteEveryMs = Math.max(1, Math.floor(init.tombstoneTtlMs / notesPerTombstoneLife))
     this.#offTimes = new OffTimes({ ...init, shortestMs: this.#noteEveryMs })
@@ -81,7 +81,7 @@ export class OutageLog {
   /** It may have been off for long, and no other replica has told its outages since this life began. */
   mayBeStale(now: Millis): boolean {
     if (this.#dueAt === undefined) return this.staleUpTo(now) > (this.#seenAt ?? Infinity)
-    return now < this.#unknownUntil && this.#outages?.off !== undefined
+    return !this.#hasMet && this.#outages?.off !== undefined
   }
 
   /** What others are told. Undefined before the start. */
@@ -91,6 +91,20 @@ export class OutageLog {
     // A member that has just appeared may hear of this outage before we know that it is over.
     const alone = { from: this.#aloneSince, to: this.#time.at(now) }
     return this.#isLong(alone) ? { ...this.#outages, alone } : this.#outages
+  }
+
+  /** What a member is told that has told these outages. */
+  outagesFor(told: Outages | undefined, now: Millis): Outages | undefined {
+    const own = this.outages(now)
+    if (own === undefined || told === undefined) return own
+    const future = { from: this.#time.at(now), to: Number.POSITIVE_INFINITY }
+    return withUnwitnessed(own, told, [this.#time.skipped, future], this.#harmlessMs)
+  }
+
+  /** Whether `meet` would find this replica stale. */
+  seemsStale(other: MemberId, told: Outages, now: Millis): boolean {
+    const own = this.outages(now)
+    return own !== undefined && isStale(own, told, this.#meeting(other))
   }
 
   /** Goes on as if it had been there with the other replica all the time. */
@@ -146,30 +160,17 @@ export class OutageLog {
   meet(other: MemberId, told: Outages, now: Millis): boolean {
     const own = this.outages(now)
     if (own === undefined) return false
-    const seemsStale = isStale(own, told, this.#meeting(other))
-    const isOwnStale = seemsStale && this.#isConfirmed(own, other)
-    const isOpen = seemsStale && !isOwnStale
-    this.#unknownUntil = Math.min(this.#unknownUntil, isOpen ? now + confirmMs : now)
+    this.#hasMet = true
+    const isOwnStale = isStale(own, told, this.#meeting(other))
     if (isOwnStale || joinsClusterOf(own, told)) this.#continueWith(told, now)
     else if (own.isNew) this.#continueWith(own, now)
     return isOwnStale
   }
 
   isOtherStale(other: MemberId, told: Outages, now: Millis): boolean {
-    const own = this.outages(now)
+    const own = this.outagesFor(told, now)
     if (own === undefined) return false
-    const meeting = { ...this.#meeting(other), self: other, other: this.#self }
-    return isStale(told, own, meeting) && this.#isConfirmed(told, this.#self)
-  }
-
-  /**
-   * A clock that is far ahead makes a restart look like a long outage. So the replica that was there has to confirm
-   * that so much time has passed. Otherwise records that it has never had would be lost.
-   */
-  #isConfirmed({ off, alone }: Outages, witness: MemberId): boolean {
-    const from = Math.max(off?.from ?? 0, alone?.from ?? 0)
-    const until = this.#time.toNow(from + this.#harmlessMs)
-    return this.#hooks.hasPassedFor?.(witness, until, this.#harmlessMs) ?? true
+    return isStale(told, own, { ...this.#meeting(other), self: other, other: this.#self })
   }
 
   deadline(): Millis | undefined {

@@ -55,6 +55,26 @@ export function harmlessOutageMs(tombstoneTtlMs: Millis): Millis {
   return Math.floor((tombstoneTtlMs * 15) / 16)
 }
 
+/**
+ * What to tell a replica that has told its outages. A clock that is far ahead makes a restart look like a long outage.
+ * If this replica has not lived through that time either, it has forgotten no deletion in it, and names the same outage.
+ */
+export function withUnwitnessed(
+  own: Outages,
+  other: Outages,
+  unlived: readonly (Interval | undefined)[],
+  harmlessMs: Millis,
+): Outages {
+  const isUnwitnessed = (time: Interval | undefined): boolean =>
+    time !== undefined && outsideMs(time, unlived) <= harmlessMs
+  if (!isUnwitnessed(other.off) && !isUnwitnessed(other.alone)) return own
+  return {
+    ...own,
+    ...(isUnwitnessed(other.off) && { off: other.off }),
+    ...(isUnwitnessed(other.alone) && { alone: other.alone }),
+  }
+}
+
 /** Whether the replica with the outages `own` has to give way to the one with the outages `other`. */
 export function isStale(own: Outages, other: Outages, meeting: Meeting): boolean {
   if (own.clusterId !== other.clusterId) return false

@@ -137,7 +137,8 @@ export class AntiEntropy {
 
   onRoot(from: MemberId, message: SyncRoot, now: Millis, out: EffectSink): void {
     if (this.#isPaused) return
-    this.#hearOutages(from, message, now)
+    if (message.isReply && !message.onlyOutages) this.#hearOutages(from, message, now)
+    else this.#hearUnasked(from, message, now, out)
     this.onPeerRoot(from, nameOf(message.root), now, true)
     if (message.onlyOutages) return
     if (!message.isReply) this.#sendRoot(from, { isReply: true }, now, out)
@@ -146,10 +147,10 @@ export class AntiEntropy {
 
   onAsk(from: MemberId, ask: SyncAsk, now: Millis, out: EffectSink): void {
     const isBusy = this.#isPaused || this.#isBusyFor(from, now)
-    this.#hearOutages(from, ask, now)
+    this.#hearUnasked(from, ask, now, out)
     const { deletions } = this.#init.applier.receive(from, ask.records ?? [], now)
     const root = packNames([this.#map.tree.root()])
-    const told = ask.outages === undefined ? {} : this.#outages.told(now)
+    const told = ask.outages === undefined ? {} : this.#outages.told(from, now)
     if (isBusy) {
       const busy = { type: 'sync-answer', id: ask.id, root, busy: true } as const
       out.push({ type: 'send', to: from, message: { ...busy, ...told } })
@@ -256,7 +257,7 @@ export class AntiEntropy {
       return this.#schedule(member, now + this.#config.antiEntropySettleMs)
     const keys = this.#peers.learnedSinceEqual(member)
     const recent = keys && describeEntries(this.#map, keys)
-    const session = new Session(this.#map, recent, this.#outages.told(now))
+    const session = new Session(this.#map, recent, this.#outages.told(member, now))
     this.#sessions.set(member, session)
     this.#deadlines.clear(`start/${member}`)
     this.#ask(member, session, now, out)
@@ -333,8 +334,18 @@ export class AntiEntropy {
     out: EffectSink,
   ): void {
     const root = packNames([this.#map.tree.root()])
-    const message = { type: 'sync-root', root, ...this.#outages.told(now), ...said } as const
+    const message = { type: 'sync-root', root, ...this.#outages.told(to, now), ...said } as const
     out.push({ type: 'send', to, message })
+  }
+
+  #hearUnasked(
+    from: MemberId,
+    said: Pick<SyncRoot, 'outages'>,
+    now: Millis,
+    out: EffectSink,
+  ): void {
+    if (!this.#outages.needsReply(from, said.outages, now)) this.#hearOutages(from, said, now)
+    else this.#sendRoot(from, { isReply: false }, now, out)
   }
 
   #hearOutages(from: MemberId, { outages }: Pick<SyncRoot, 'outages'>, now: Millis): void {

@@ -19,10 +19,15 @@ export class OutageExchange {
     this.#peers = init.peers
   }
 
-  /** What a message says of our outages. */
-  told(now: Millis): { readonly outages?: Outages } {
-    const outages = this.#log.outages(now)
+  /** What a message to the member says of our outages. */
+  told(to: MemberId, now: Millis): { readonly outages?: Outages } {
+    const outages = this.#log.outagesFor(this.#peers.find(to)?.outages, now)
     return outages === undefined ? {} : { outages }
+  }
+
+  /** Only a member that has heard our outages can say whether it was there meanwhile. So it has to be asked first. */
+  needsReply(from: MemberId, told: Outages | undefined, now: Millis): boolean {
+    return told !== undefined && this.#log.seemsStale(from, told, now)
   }
 
   /** A message has told of the sender's outages. True if ours have changed, because we continue with the sender's. */

@@ -123,7 +123,7 @@ volumes(
     agents.advance(20 * second)
     assert.ok(giveUp(agents, old, { goesOn: true }).ok)
     agents.start(old.member)
-  agents.submit(someone(agents), { ...spec, tasks: neverHealthy.tasks })
+    agents.submit(someone(agents), { ...spec, tasks: neverHealthy.tasks })
     agents.advance(20 * second)
     const first = agents.starts.at(-1)!
     assert.equal(first.archives, archives)
