@@ -82,7 +82,6 @@ export const startCodes = {
   'image-missing': code('The image is not on the node, and could not be pulled or loaded.'),
   'image-unsigned': code('The image lacks the signature that the node policy requires.'),
   'registry-unavailable': code('The registry is down or limits requests. The pull is retried.'),
-  'space-missing': code('The disk has no space for a restart. It is retried every second.'),
   'engine-unavailable': code('The Docker engine does not answer.'),
   'create-failed': code('The Docker engine could not create the container.'),
   'network-failed': code('The shared network of the containers could not be created.'),

@@ -27,9 +27,6 @@ export const notDurableRetryMs = 1000
 export const registryUnavailable = 'registry-unavailable'
 const registryRetryMs = 5000
 
-/** The disk has no space for the restart of a process. A first start fails instead, so that another node takes it. */
-export const spaceMissing = 'space-missing'
-
 /**
  * The start did not get as far as the task: the disk refused a write, the machine lacked something, or a secret was not
  * there or did not open. That is no attempt.
@@ -40,7 +37,7 @@ export function wasNeverTried({ code }: Pick<EffectFailed, 'code'>): boolean {
 
 /** Another node would not fare better. A secret that is not set is waited for before the start is asked for. */
 function isPutOff(code: string): boolean {
-  return ['not-durable', 'secret-missing', registryUnavailable, spaceMissing].includes(code)
+  return code === 'not-durable' || code === 'secret-missing' || code === registryUnavailable
 }
 
 export interface EndFacts extends EndRule {
@@ -90,7 +87,6 @@ export function onStartFailed(
 ): TaskRun {
   const reason = startFailure(code, detail)
   if (code === registryUnavailable) return startPutOff(run, now + registryRetryMs, reason)
-  if (code === spaceMissing) return startPutOff(run, now + notDurableRetryMs, reason)
   if (isPutOff(code)) return startPutOff(run, now + notDurableRetryMs)
   if (!definite) return startUnknown(run, reason, now)
   const failed = { ...run, starting: null, wasStopAsked: false }

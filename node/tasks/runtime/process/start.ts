@@ -17,7 +17,6 @@ import {
   requireUser,
   type User,
 } from '../command.ts'
-import { putOffIfDiskFull } from '../effect-failure.ts'
 import type { Isolation } from '../isolation/isolation.ts'
 import { handOver, removeIsolatedWork } from '../isolation/own-files.ts'
 import { boundsOf } from '../limits/bounds.ts'
@@ -85,8 +84,7 @@ export async function startProcess(task: TaskStart, settings: StartSettings): Pr
       (made) => made.remove(),
       () => undefined,
     )
-    // A first start fails, so that another node can take the task.
-    throw isRestart ? putOffIfDiskFull(error) : error
+    throw error
   }
 }
 

@@ -129,14 +129,14 @@ test(
 )
 
 test(
-  'a restart that needs space is put off, and a first start fails',
+  'a start that needs space fails, so that another node can take the task',
   withDisk(async (bed, fill) => {
     const longer = 'x'.repeat(200_000)
     await bed.runtime.start(withText('port = 80'))
     await bed.runtime.stop(main('a'), 0)
     fill()
     for (let retry = 0; retry < 2; retry++)
-      assert.is(await codeOf(bed.runtime.start(withText(longer))), 'space-missing')
+      assert.is(await codeOf(bed.runtime.start(withText(longer))), 'node-unable')
     assert.is(await codeOf(bed.runtime.start(sleeper({ allocation: 'b' }))), 'node-unable')
     freeInodes(bed)
     fs.truncateSync(join(bed.dataDir, 'ballast'))
