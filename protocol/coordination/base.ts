@@ -117,11 +117,16 @@ export class Bases {
     return records.some((record) => this.#isNewer(record, this.of([record.key])[0]!))
   }
 
-  /** Whether the write is the newest of its key, or a later writer has seen and replaced it. */
+  /** Whether the write is the newest of its key or was replaced, and no other write has replaced the same version. */
   isInHistory(write: Dot & { readonly key: string }): boolean {
     const versions = this.#replica.versions(write.key)
-    if (versions[0] !== undefined && isSameDot(versions[0], write)) return true
-    return versions.some(({ replaces }) => replaces !== null && isSameDot(replaces, write))
+    const replacing = (dot: Dot | null): number =>
+      versions.filter(({ replaces }) =>
+        replaces && dot ? isSameDot(replaces, dot) : replaces === dot,
+      ).length
+    const own = versions.find((each) => isSameDot(each, write))
+    if (own !== undefined && replacing(own.replaces) > 1) return false
+    return (own !== undefined && own === versions[0]) || replacing(write) > 0
   }
 
   /** Whether the replica has, or had, one of the records. Nobody publishes them before they are chosen. */

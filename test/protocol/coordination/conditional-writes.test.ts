@@ -105,6 +105,27 @@ conditional('an agent that freezes during a write does not acknowledge it if it 
   assert.ok(problems.has(undefined) && problems.has('outcome-unknown'))
 })
 
+conditional('a frozen agent whose clock is ahead is no second winner', () => {
+  const problems = new Set()
+  for (let afterMs = 0; afterMs < 60; afterMs += 2) {
+    const registers = new Registers({ seed: 1 })
+    const { agents } = registers
+    registers.quorum = undefined
+    for (const member of members) agents.start(member, {}, member === 'c' ? 10_000 : 0)
+    agents.advance(25_000)
+    const writes = [registers.write({ member: 'c', key: 'log' }, 'first', absent)]
+    agents.advance(afterMs)
+    agents.network.after(1, () =>
+      writes.push(registers.write({ member: 'a', key: 'log' }, 'second', absent)),
+    )
+    agents.freeze('c', 7000)
+    agents.advance(15_000)
+    assert.is(writes.filter(({ result }) => result === 'ok').length, 1, `after ${afterMs} ms`)
+    problems.add(writes[0]!.problem)
+  }
+  assert.ok(problems.has('outcome-unknown'))
+})
+
 conditional('a write without a competitor succeeds although its agent freezes', () => {
   for (const frozen of members)
     for (let afterMs = 0; afterMs < 60; afterMs += 6) {
