@@ -251,3 +251,10 @@ export const behindCondition: Condition = raise(
   nodeConditions.behind,
   'it hears other nodes but does not get their records: compare the MTUs, and check whether it is overloaded',
 )
+
+/** Such a node admits no instance, or will soon admit none. */
+export function hasFullDisk(
+  node: { readonly conditions?: readonly Condition[] | undefined } | undefined,
+): boolean {
+  return node?.conditions?.some(({ code }) => code === nodeConditions.diskFull.code) ?? false
+}

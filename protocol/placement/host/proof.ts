@@ -6,6 +6,7 @@
  */
 import type { Millis } from '../../base/id.ts'
 import { type AllocationBody, isProven, troubleOf } from '../../records/allocation.ts'
+import { readReason } from '../../records/cause.ts'
 import { durationMs } from '../../records/job/duration.ts'
 import type { JobSpec } from '../../records/job/job.ts'
 import { minHealthyMs } from '../../records/job/update.ts'
@@ -13,7 +14,8 @@ import type { Reason } from '../../records/reasons.ts'
 
 /** Why the allocation has failed, with the trouble of one of its tasks. */
 export function notInTime(body: AllocationBody): Reason {
-  const trouble = troubleOf(body)
+  const held = readReason('stop', body)
+  const trouble = held?.code === 'storage-failed' ? held.message : troubleOf(body)
   const message = `not healthy in time${trouble === undefined ? '' : ` (${trouble})`}`
   return { code: 'healthy-deadline', message }
 }

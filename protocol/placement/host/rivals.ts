@@ -5,6 +5,7 @@ import { isPresent } from '../../base/member-state.ts'
 import type { AllocationBody } from '../../records/allocation.ts'
 import { isLive } from '../../records/allocation.ts'
 import { kinds } from '../../records/kinds.ts'
+import { hasFullDisk } from '../../records/node-conditions.ts'
 import { lastTry, triesOf } from '../job/batch.ts'
 import type { Job } from '../job/job.ts'
 import { scheduleOfRun } from '../job/scheduled-run.ts'
@@ -103,7 +104,8 @@ export function isSystemTurn(
   const isReaddressed =
     inventory.mesh.setting && ((placed: Placed) => awaitsAddresses(job, placed, inventory))
   const allocations = inventory.allocationsOf(job.id)
-  return isTurnOf(context.self, job, allocations, isHere, parallel, isReaddressed)
+  const canChange = (member: MemberId): boolean => !hasFullDisk(inventory.node(member))
+  return isTurnOf(context.self, job, allocations, isHere, parallel, isReaddressed, canChange)
 }
 
 /** Whether an allocation of a system job has outdated addresses, and its node could start another one. */

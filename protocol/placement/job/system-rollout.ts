@@ -55,6 +55,8 @@ export function waitsFor(job: Job, allocations: readonly Placed[]): Placed | und
 
 /**
  * Whether this node may change now. `isHere` tells whether a member is here, since nobody waits for one that is gone.
+ * Nobody waits for the turn of a node that cannot change either. One that is changing still counts, because the new
+ * version may be what has disabled it.
  */
 export function isTurnOf(
   self: MemberId,
@@ -63,13 +65,15 @@ export function isTurnOf(
   isHere: (member: MemberId) => boolean,
   parallel = job.spec.update.parallel,
   isReaddressed?: IsReaddressed,
+  canChange: (member: MemberId) => boolean = () => true,
 ): boolean {
+  if (!canChange(self)) return false
   const { outdated, changing } = nodesOf(allocations, job, isReaddressed)
   let turns = parallel - changing.filter(isHere).length
   for (const member of outdated) {
     if (turns <= 0) return false
     if (member === self) return true
-    if (isHere(member)) turns -= 1
+    if (isHere(member) && canChange(member)) turns -= 1
   }
   return turns > 0
 }

@@ -6,7 +6,7 @@
 import type { MemberId, Millis } from '../../base/id.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import { isEnded, isLive } from '../../records/allocation.ts'
-import { nodeConditions } from '../../records/node-conditions.ts'
+import { hasFullDisk } from '../../records/node-conditions.ts'
 import type { Reason } from '../../records/reasons.ts'
 import { Contest } from '../contention/contest.ts'
 import { type Asking, KeptRoom } from '../contention/kept-room.ts'
@@ -238,6 +238,10 @@ export class SlotPlacer {
       const isTurn = stopsOld === 'first' || cause === 'leave' || stop.length === 0
       const mayStop = isTurn && barred === undefined && !result.unplaced?.isYielding
       if (mayStop && old !== undefined && this.#stopsNow(wanted, result, slotSearch, evaluation)) {
+        if (cause === 'update' && this.#isBoundToFullDisk(old, result, slotSearch)) {
+          first ??= { slot: wanted.slot, ...heldBack(onlyFullDisks) }
+          continue
+        }
         stop.push({ placed: old, reason: reasonOf(cause) })
         const freed = stopsOld === 'for-port' ? slotSearch.agentsBeside(old.member) : [old.member]
         for (const member of freed)
@@ -332,7 +336,6 @@ export class SlotPlacer {
     if (old === undefined || stopsOld === undefined || stopsOld === 'when-replaced') return false
     const mayGo = () => slotSearch.destinationOf(old.body.slot, old) !== undefined
     if (cause === 'move') return mayGo()
-    if (cause === 'update' && this.#isBoundToFullDisk(old, slotSearch)) return false
     if (result.unplaced === undefined) return stopsOld === 'first'
     if (stopsOld !== 'first' && !result.unplaced.hasNoRoom) return false
     const all = this.#init.inventory.allocationsOf(job.id)
@@ -343,13 +346,11 @@ export class SlotPlacer {
     return slotSearch.fitsInPlaceOf(old) && !sharesPort(ports, others)
   }
 
-  /** A node with a full disk admits nothing, so the slot would stay empty if no other node can take it. */
-  #isBoundToFullDisk({ member, body }: Placed, slotSearch: SlotSearch): boolean {
-    const isFull = (each: MemberId): boolean =>
-      this.#init.inventory
-        .node(each)
-        ?.conditions?.some(({ code }) => code === nodeConditions.diskFull.code) ?? false
-    if (!isFull(member)) return false
+  /** Whether the slot would stay empty without its old allocation, because only nodes with a full disk can take it. */
+  #isBoundToFullDisk(old: Placed, { unplaced }: SlotResult, slotSearch: SlotSearch): boolean {
+    const { member, body } = old
+    const isFull = (each: MemberId): boolean => hasFullDisk(this.#init.inventory.node(each))
+    if (!isFull(member) && (unplaced !== undefined || slotSearch.fitsInPlaceOf(old))) return false
     slotSearch.occupancy.remove(member)
     const { isEmpty } = slotSearch.search(body.slot, isFull)
     slotSearch.occupancy.add(member)
@@ -366,6 +367,11 @@ export class SlotPlacer {
     const among = Math.min(found.length, 4 ** Math.min(declines, wideningsMax))
     return found[this.#init.random.below(among)]?.member
   }
+}
+
+const onlyFullDisks: Reason = {
+  code: 'storage-failed',
+  message: 'only a node with a full disk could take the new version',
 }
 
 function behind(kept: KeptRoom | undefined): Unplaced | undefined {

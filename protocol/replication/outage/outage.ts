@@ -57,7 +57,8 @@ export function harmlessOutageMs(tombstoneTtlMs: Millis): Millis {
 
 /**
  * What to tell a replica that has told its outages. A clock that is far ahead makes a restart look like a long outage.
- * If this replica has not lived through that time either, it has forgotten no deletion in it, and names the same outage.
+ * If this replica has not lived through that time either, it has forgotten no deletion in it. It then names the same
+ * outage.
  */
 export function withUnwitnessed(
   own: Outages,

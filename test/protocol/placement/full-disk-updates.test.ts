@@ -1,4 +1,4 @@
-/** Updates and restarts of a service on a node whose disk is full. */
+/** An update must not stop an instance for a successor that a node with a full disk would refuse. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { raise } from '../../../protocol/records/condition.ts'
@@ -29,7 +29,7 @@ function runOnFullDisk(fields: object): Agents {
   const agents = new Agents()
   for (const member of 'abc') agents.start(member)
   agents.advance(5 * second)
-  agents.submit('b', version('1', { ...fields, ...onA }))
+  agents.submit('b', version('1', { ...onA, ...fields }))
   agents.advance(15 * second)
   setFull(agents, true)
   return agents
@@ -56,17 +56,34 @@ for (const order of ['start-first', 'stop-first']) {
   })
 }
 
-updates('a restart that lacks space says so, and uses no attempt', () => {
-  const agents = runOnFullDisk({ restart: { attempts: 1 } })
-  const task = () => agents.core('b').view().allocations({ job: 'web' }).at(-1)!.body.tasks[0]!
-  const [running] = agents.tasks((id) => id)
-  agents.startRefusal = { code: 'space-missing', detail: 'no space left on device' }
-  agents.exit('a', running!.split('@')[0]!, 1)
+updates('stop-first: the old version runs on while the only node for the new one is full', () => {
+  const update = { order: 'stop-first', minHealthy: 0 }
+  const onB = { constraints: [{ attribute: 'node.name', operator: '=', value: 'b' }] }
+  const agents = runOnFullDisk({ update, ...onB })
+  agents.submit('b', version('2', { update, ...onA }))
   agents.advance(30 * second)
-  assert.is(task().cause?.code, 'space-missing')
-  agents.startRefusal = undefined
-  agents.advance(2 * second)
-  assert.equal([agents.tasks((id) => id), task().restarts], [[running], 1])
+  assert.equal(agents.running('web'), ['sleep 1'])
+  setFull(agents, false)
+  agents.advance(30 * second)
+  assert.equal(agents.running('web'), ['sleep 2'])
+})
+
+updates('a system job keeps its old version on the full node, and the others go on', () => {
+  const agents = runOnFullDisk({ type: 'system', constraints: [] })
+  agents.submit('b', version('2', { type: 'system' }))
+  agents.advance(60 * second)
+  assert.equal(agents.running('web').sort(), ['sleep 1', 'sleep 2', 'sleep 2'])
+  setFull(agents, false)
+  agents.advance(30 * second)
+  assert.equal(agents.running('web'), Array(3).fill('sleep 2'))
+})
+
+updates('an unstable instance that misses its deadline on a full disk names the disk', () => {
+  const agents = runOnFullDisk({ update: { minHealthyTime: '30s', healthyDeadline: '60s' } })
+  const [{ allocation }] = agents.starts
+  agents.exit('a', allocation, 1)
+  agents.advance(60 * second)
+  assert.match(agents.core('b').view().allocation(allocation)!.body.reason!, /in time .* its disk/)
 })
 
 updates.run()
