@@ -19,6 +19,8 @@ import type { Simulator } from '../simulator/simulator.ts'
 const quietUs = 100_000_000
 /** If this much of the cluster's time has passed meanwhile, it has leapt. */
 const leapMs = 3_600_000
+/** This is more than the usual skew of a scenario's clocks. */
+const skewMs = 5000
 
 /** The conditions in which others may find a machine dead. */
 const failures: ReadonlySet<Condition> = new Set(['deaf', 'frozen', 'cut off', 'agent down', 'off'])
@@ -100,7 +102,7 @@ export class BlastRadius implements HarmListener {
     const { nodeLosses = [], createdStamp = 0 } = view.allocation(allocation)?.body ?? {}
     const [lossesBefore, downAt] = [nodeLosses.length, view.time()]
     // After a clock was ahead, stamps stand still until the time has caught up. They cannot order the losses then.
-    if (millisOf(createdStamp) > downAt) this.#excused.add(version)
+    if (millisOf(createdStamp) > downAt + skewMs) this.#excused.add(version)
     const outage = { ...asked, machine, allocation, lossesBefore, downUs: machine.nowUs, downAt }
     this.#outages.set(version, [...(this.#outages.get(version) ?? []), outage])
   }

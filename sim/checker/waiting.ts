@@ -94,6 +94,7 @@ export class Waiting {
     const lost = view
       .allocations({ job: id })
       .filter(({ body }) => body.slot === wanted && isLive(body.state))
+      .filter(({ member }) => this.#simulator.byId.get(member)?.isDestroyed)
       .flatMap(({ body }) => Object.values(body.volumes ?? {}))
     return view
       .volumes()
