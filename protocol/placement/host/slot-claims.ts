@@ -5,7 +5,7 @@
 import type { Config } from '../../base/config.ts'
 import type { AllocationId, MemberId, Millis } from '../../base/id.ts'
 import { SparseMap } from '../../base/sparse.ts'
-import type { AllocationBody } from '../../records/allocation.ts'
+import { type AllocationBody, isProven } from '../../records/allocation.ts'
 import type { JobSpec } from '../../records/job/job.ts'
 import type { Reason } from '../../records/reasons.ts'
 import { deadlineOf, endOfBatch } from '../job/batch-end.ts'
@@ -50,6 +50,8 @@ export class SlotClaims {
     AllocationId,
     { ids: readonly AllocationId[]; until: Millis }
   >()
+  /** For each proven successor that has lost to its predecessor: when it gives way. */
+  readonly #givesWayAt = new SparseMap<AllocationId, Millis>()
   readonly #unknownJobs: UnknownJobs
 
   constructor(init: SlotClaimsInit) {
@@ -68,6 +70,7 @@ export class SlotClaims {
 
   forget(id: AllocationId): void {
     this.#saidEnded.delete(id)
+    this.#givesWayAt.delete(id)
   }
 
   /**
@@ -89,11 +92,12 @@ export class SlotClaims {
       isSystem && awaitsAddresses(job, { member: context.self, body }, inventory)
     // Its turn also depends on the records of other nodes, which do not touch this allocation.
     if (hasOldAddresses) judgement.judgeAgainAt(now + reviewMs)
+    const winner = hasRivals ? winnerOfSlot(job, body, ours, hasEnded, this.#init) : undefined
     return stopReason(body, {
       job,
       isJobGone: this.#unknownJobs.isGone(body.job, judgement),
       ineligible: isSystem ? hooks.ineligible(job.spec, now) : undefined,
-      winner: hasRivals ? winnerOfSlot(job, body, ours, hasEnded, this.#init) : undefined,
+      winner: this.#settled(winner, body, judgement),
       hasOldAddresses,
       isTurn:
         isSystem &&
@@ -107,6 +111,26 @@ export class SlotClaims {
       needsProof: job !== undefined && needsProof(job, { member: context.self, body }, inventory),
       endsWithAgent: this.#endsWithAgent(job, body, judgement),
     })
+  }
+
+  /**
+   * An older allocation is stopped as soon as its successor is proven. If a record that arrives just then lets it win
+   * again, both would stop. So a proven allocation waits for such news before it gives way to an older one.
+   */
+  #settled(
+    winner: Placed | undefined,
+    body: AllocationBody,
+    { now, judgeAgainAt }: Judgement,
+  ): Placed | undefined {
+    if (winner === undefined || winner.body.createdStamp >= body.createdStamp || !isProven(body)) {
+      this.#givesWayAt.delete(body.id)
+      return winner
+    }
+    const at = this.#givesWayAt.get(body.id) ?? now + this.#init.config.placementSettleMs
+    this.#givesWayAt.set(body.id, at)
+    if (now >= at) return winner
+    judgeAgainAt(at)
+    return undefined
   }
 
   /** A node keeps its old instance of a system job while the new version is quarantined. */
