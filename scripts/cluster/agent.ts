@@ -108,7 +108,12 @@ export class LocalAgent {
   }
 
   async get<T>(path: string): Promise<T> {
-    return (await this.request('GET', path)).json() as Promise<T>
+    // After a long freeze, an agent closes its idle connections, and one of them may be in use again by then.
+    const answer = await this.request('GET', path).catch((error) => {
+      if (!['ECONNRESET', 'UND_ERR_SOCKET'].includes(error.cause?.code)) throw error
+      return this.request('GET', path)
+    })
+    return answer.json() as Promise<T>
   }
 
   request(method: string, path: string, body?: unknown): Promise<Response> {

@@ -43,7 +43,7 @@ testDocker(
     terminal.resize({ columns: 101, rows: 33 })
     const stdin = new PassThrough()
     const sized = 'until [ "$(stty size)" = "33 101" ]; do sleep 0.05; done; echo sized'
-    const { output, session } = talk(`${sized}; trap "exit 9" INT; while :; do sleep 0.05; done`, {
+    const { output, session } = talk(`trap "exit 9" INT; ${sized}; while :; do sleep 0.05; done`, {
       terminal,
       stdin,
     })
