@@ -50,8 +50,8 @@ export class SlotClaims {
     AllocationId,
     { ids: readonly AllocationId[]; until: Millis }
   >()
-  /** For each proven successor that has lost to its predecessor: when it gives way. */
-  readonly #givesWayAt = new SparseMap<AllocationId, Millis>()
+  /** For each allocation that has won against a rival: when it gives way, or null while it still wins. */
+  readonly #givesWayAt = new SparseMap<AllocationId, Millis | null>()
   readonly #unknownJobs: UnknownJobs
 
   constructor(init: SlotClaimsInit) {
@@ -115,19 +115,21 @@ export class SlotClaims {
 
   /**
    * An older allocation is stopped as soon as its successor is proven. If a record that arrives just then lets it win
-   * again, both would stop. So a proven allocation waits for such news before it gives way to an older one.
+   * again, both would stop. So a proven allocation that has won waits for such news before it gives way.
    */
   #settled(
     winner: Placed | undefined,
     body: AllocationBody,
     { now, judgeAgainAt }: Judgement,
   ): Placed | undefined {
-    if (winner === undefined || winner.body.createdStamp >= body.createdStamp || !isProven(body)) {
-      this.#givesWayAt.delete(body.id)
-      return winner
-    }
-    const at = this.#givesWayAt.get(body.id) ?? now + this.#init.config.placementSettleMs
-    this.#givesWayAt.set(body.id, at)
+    const { id, createdStamp } = body
+    if (winner === undefined) this.#givesWayAt.delete(id)
+    else if (winner.body.id === id) this.#givesWayAt.set(id, null)
+    const due = this.#givesWayAt.get(id)
+    const isOlder = winner !== undefined && winner.body.createdStamp < createdStamp
+    if (due === undefined || !isOlder || !isProven(body)) return winner
+    const at = due ?? now + this.#init.config.placementSettleMs
+    this.#givesWayAt.set(id, at)
     if (now >= at) return winner
     judgeAgainAt(at)
     return undefined
