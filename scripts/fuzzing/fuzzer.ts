@@ -197,7 +197,8 @@ function withinLimit(run: () => void): boolean {
   }
 }
 
+/** The threads that compile and collect garbage do not count: with them, CPU time can exceed the elapsed time. */
 function cpuMs(): number {
-  const { user, system } = process.cpuUsage()
+  const { user, system } = process.threadCpuUsage()
   return (user + system) / 1000
 }

@@ -122,7 +122,7 @@ fuzz('it finds a crash, a hang, and a changed prototype', async () => {
     return new Set(kindsOf(fuzzer))
   }
   const spin = () => {
-    const used = ({ user, system } = process.cpuUsage()) => user + system
+    const used = ({ user, system } = process.threadCpuUsage()) => user + system
     for (const start = used(); used() - start < 105_000; );
   }
   assert.equal(await findsIn((text) => /"b":(\d)/.exec(text)![1], 200), new Set(['crash']))
