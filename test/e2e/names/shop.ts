@@ -35,9 +35,21 @@ async function ask(service: string): Promise<void> {
   if (answer.statusCode !== 200) throw new Error(`${service} answers ${answer.statusCode}`)
 }
 
-/** What was under way when an instance was killed is asked again, once, as every client of a shop does. */
-function askTwice(service: string): Promise<void> {
-  return ask(service).catch(() => ask(service))
+/**
+ * A killed instance can reset two tries: the kernel closes its open connections before its listener, so an immediate
+ * retry still reaches the listener. The third try is refused there, and the load balancer must then choose another.
+ */
+const triesMax = 3
+
+async function askWithRetries(service: string): Promise<void> {
+  const errors: unknown[] = []
+  while (errors.length < triesMax)
+    try {
+      return await ask(service)
+    } catch (error) {
+      errors.push(error)
+    }
+  throw new Error(`${service}: ${errors.join(', ')}`)
 }
 
 function serve(service: string, port: number): void {
@@ -46,7 +58,7 @@ function serve(service: string, port: number): void {
     return
   }
   createServer(async (_, answer) => {
-    const called = await Promise.allSettled(calls[service]!.map(askTwice))
+    const called = await Promise.allSettled(calls[service]!.map(askWithRetries))
     const failed = called.flatMap((each) => (each.status === 'rejected' ? [each.reason] : []))
     answer.writeHead(failed.length === 0 ? 200 : 502).end(failed.join('; ') || 'ok')
   }).listen(port)
