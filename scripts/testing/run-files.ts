@@ -27,6 +27,8 @@ const keep = (text: string | Uint8Array): boolean => {
 process.stdout.write = keep
 process.stderr.write = keep
 process.on('exit', () => writeSync(2, output))
+// Tests remove their temporary files at `exit`, which the signal's default action skips.
+process.on('SIGTERM', () => process.exit())
 
 async function run(file: string): Promise<Outcome> {
   const before = process.cpuUsage()

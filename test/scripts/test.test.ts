@@ -65,6 +65,13 @@ runner('all pass', () => {
   assert.equal([status, lastLine], [0, '3 passed, 0 failed'])
 })
 
+runner('a shared process runs the exit handlers of its files', () => {
+  const cleansUp = "process.once('exit', () => writeFileSync('cleaned', ''))"
+  const files = { 'protocol/a.test.ts': fileOf(cleansUp, passes) }
+  const { status } = runAmong(files, ['sh', '-c', '"$@" && test -e cleaned', 'sh', ...command])
+  assert.is(status, 0)
+})
+
 runner('real agents that fail once are flaky: the run passes, and shows the first failure', () => {
   const { status, out, lastLine } = run({ 'e2e/once.test.ts': fileOf(passes, failsOnce) })
   assert.equal([status, lastLine], [0, '2 passed, 0 failed, 1 flaky'])
