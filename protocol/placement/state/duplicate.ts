@@ -48,8 +48,6 @@ export interface MemberRecords {
   readonly written: Pick<WrittenServices, 'instance'>
 }
 
-type Ranked = Pick<Job, 'id' | 'spec' | 'specHash' | 'plainHash' | 'born' | 'restarted' | 'proven'>
-
 /** Whether all allocations of the job have to move to other nodes: the node is draining, or is none for this job. */
 export function hasToLeave(
   { spec }: Pick<Job, 'spec'>,
@@ -115,7 +113,7 @@ function beginsOnce({ spec }: Pick<Job, 'spec'>): boolean {
 }
 
 /** An allocation that was admitted while its job was strict still needs a lease after a revert. */
-function awaitsLease(job: Ranked, body: AllocationBody): boolean {
+function awaitsLease(job: Job, body: AllocationBody): boolean {
   if (hasBegun(body)) return false
   return isStrict(job.spec) || (body.isStrict === true && isCurrent(job, body))
 }
@@ -132,7 +130,7 @@ function hasBegun({ state }: AllocationBody): boolean {
 }
 
 export function winnerOf(
-  job: Ranked,
+  job: Job,
   live: readonly Placed[],
   records: MemberRecords,
 ): Placed | undefined {
@@ -147,7 +145,7 @@ export function winnerOf(
 
 /** The lower number wins. The first one that differs decides. */
 function rankOf(
-  job: Ranked,
+  job: Job,
   placed: Placed,
   live: readonly Placed[],
   records: MemberRecords,
@@ -173,7 +171,7 @@ function rankOf(
 }
 
 /** The last good version comes before one that somebody has gone back from. A restart of the job replaces it, too. */
-function rankOfVersion(job: Ranked, body: AllocationBody): number {
+function rankOfVersion(job: Job, body: AllocationBody): number {
   if (isCurrent(job, body)) return 0
   const isLastGood = job.proven !== undefined && isHashOf(job.proven, body.specHash)
   if (!isLastGood) return 3

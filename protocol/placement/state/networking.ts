@@ -12,6 +12,7 @@ import { describeLacks, lacksFor } from '../../records/mesh.ts'
 import type { NodeBody } from '../../records/node.ts'
 import type { Reason } from '../../records/reasons.ts'
 import { isCurrent, type Job } from '../job/job.ts'
+import { fallbackOf } from '../job/proven-version.ts'
 import type { NetworkWishes, PlacementContext } from './context.ts'
 import type { MeshRecords } from './mesh.ts'
 import type { Placed } from './placed.ts'
@@ -22,8 +23,6 @@ export interface NetworkNeeds extends NetworkWishes {
   /** Returns why the member cannot provide that now. */
   refusalOf(member: MemberId): Reason | undefined
 }
-
-type Version = Pick<Job, 'spec' | 'specHash' | 'plainHash' | 'born' | 'restarted'>
 
 interface Sources {
   readonly mesh: MeshRecords
@@ -113,7 +112,7 @@ export class Networking {
    * Whether the allocation has other addresses than a new one would get. A batch is left to finish. A reservation
    * stays, because its end would stop the jobs that use it. An agent that restarts changes nothing here.
    */
-  isOutdated(job: Version, placed: Pick<Placed, 'member' | 'body'>): boolean {
+  isOutdated(job: Job, placed: Pick<Placed, 'member' | 'body'>): boolean {
     const { mesh } = this.#sources
     const { member, body } = placed
     if (mesh.setting === undefined) return false
@@ -121,8 +120,11 @@ export class Networking {
     if (!mesh.setting.isOn) return body.host !== undefined
     if (mesh.hasLostBlock(placed)) return true
     if (body.host === undefined && this.openBlockOf(member) !== undefined) return true
-    if (!mesh.isReady || body.address !== undefined || !isCurrent(job, body)) return false
-    return this.needsOf(job.spec)!.isUnderPolicy || this.givesAddress(job.spec, member)
+    if (!mesh.isReady || body.address !== undefined) return false
+    // Only the current version and its fallback are ever started again.
+    const version = isCurrent(job, body) ? job : fallbackOf(job)
+    if (version === undefined || !isCurrent(version, body)) return false
+    return this.needsOf(version.spec)!.isUnderPolicy || this.givesAddress(version.spec, member)
   }
 
   #findNeeds(spec: JobSpec): NetworkNeeds {

@@ -98,6 +98,27 @@ addresses('the instances of a paused rollout get addresses, and keep their versi
   assert.equal(cluster.agents.running('web'), before)
 })
 
+addresses(
+  'the old instances of a paused rollout get addresses once their nodes can give them',
+  () => {
+    const cluster = meshOn()
+    const canary = { update: { ...update, canary: 1 } }
+    for (const member of members) cluster.reports.set(member, {})
+    cluster.advance(second)
+    cluster.submit(service('web', canary))
+    cluster.advance(10 * second)
+    cluster.submit(
+      service('web', canary, { process: { command: ['sleep', '2000'], ownAddress: true } }),
+    )
+    cluster.advance(10 * second)
+    const before = cluster.agents.running('web')
+    cluster.reports.clear()
+    cluster.advance(60 * second, () => assert.ok(cluster.view().job('web')!.healthy >= 3))
+    assertOnMesh(cluster, 'web', before.length)
+    assert.equal(cluster.agents.running('web'), before)
+  },
+)
+
 addresses('no instance gets a mesh address before all nodes have their tunnels', () => {
   const cluster = new MeshCluster(members)
   cluster.submit(service('web'))
