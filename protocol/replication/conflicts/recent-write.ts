@@ -36,9 +36,13 @@ export const recentWriteSchema = object({
   seen: dictionary(natural, limits.versionsPerKey),
   /** Each span is a run of this member's writes. Its chain skips all writes of others between the two stamps. */
   spans: list(spanSchema, limits.spansPerKey),
+  /** Covers all spans that were dropped to keep the limit. */
+  dropped: optional(spanSchema),
 })
 
 export type RecentWrite = Infer<typeof recentWriteSchema>
+type Span = Infer<typeof spanSchema>
+type Runs = Pick<RecentWrite, 'spans' | 'dropped'>
 
 export function writeOf({ author, counter, stamp, body }: ReplicaRecord): ConflictWrite {
   return { author, counter, stamp, isDeletion: body === null }
@@ -59,7 +63,7 @@ export function afterWrite(
     write: writeOf(record),
     isOpen: !isSideEffect(record),
     seen: Object.fromEntries(seen),
-    spans: spansAfter(before, record, versions, tombstoneTtl),
+    ...withinLimit(spansAfter(before, record, versions, tombstoneTtl), before?.dropped),
   }
 }
 
@@ -77,7 +81,22 @@ function spansAfter(
   const after = replaces ? find(versions, replaces)?.stamp : Math.max(0, upTo - tombstoneTtl)
   if (after === undefined) return spans
   const span = replaces ? { after, of: authorHash(replaces), upTo } : { after, upTo }
-  return [...spans, span].slice(-limits.spansPerKey)
+  return [...spans, span]
+}
+
+/**
+ * Drops the oldest span of the author that was replaced most often. So the span that replaced an author's last write
+ * stays, however long the others go on writing, and can withdraw a conflict that `dropped` would confirm.
+ */
+function withinLimit(spans: Span[], dropped: Span | undefined): Runs {
+  if (spans.length <= limits.spansPerKey) return { spans, ...(dropped && { dropped }) }
+  const byAuthor = [...Map.groupBy(spans, ({ of }) => of).values()]
+  const oldest = byAuthor.reduce((a, b) => (b.length > a.length ? b : a))[0]!
+  const { after, upTo } = dropped ?? oldest
+  return {
+    spans: spans.filter((span) => span !== oldest),
+    dropped: { after: Math.min(after, oldest.after), upTo: Math.max(upTo, oldest.upTo) },
+  }
 }
 
 function authorHash({ author }: Dot): number {
@@ -117,9 +136,16 @@ export function fateOf(
 
 /** Whether a run of this member's writes has skipped the write of another member. */
 export function hasSkipped({ write, spans }: RecentWrite, other: ConflictWrite): boolean {
-  return spans.some(
-    ({ after, upTo }) => after < other.stamp && isOlder(other, { ...write, stamp: upTo }),
-  )
+  return spans.some((span) => covers(span, write, other))
+}
+
+/** Whether one of the dropped runs may have skipped it. */
+export function mayHaveSkipped({ write, dropped }: RecentWrite, other: ConflictWrite): boolean {
+  return dropped !== undefined && covers(dropped, write, other)
+}
+
+function covers({ after, upTo }: Span, own: ConflictWrite, other: ConflictWrite): boolean {
+  return after < other.stamp && isOlder(other, { ...own, stamp: upTo })
 }
 
 /** Whether a run of this member's writes began by replacing the write. */

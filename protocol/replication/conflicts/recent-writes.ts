@@ -20,6 +20,7 @@ import {
   hasSkipped,
   isOlder,
   isWrite,
+  mayHaveSkipped,
   type RecentWrite,
   recentWriteSchema,
 } from './recent-write.ts'
@@ -126,10 +127,14 @@ export class RecentWrites {
       if (state.write.stamp > stamp) this.#forget(key)
   }
 
-  /** Whether this member knows that the write of another member has lost. */
-  hasSkipped(key: string, write: ConflictWrite): boolean {
+  /**
+   * Whether this member knows that the write of another member has lost. An author reports only its last write, and a
+   * member that has replaced that still remembers it and withdraws the report. So a dropped span is enough then.
+   */
+  hasSkipped(key: string, write: ConflictWrite, reporter: MemberId): boolean {
     const state = this.#watched.get(key)?.state
-    return state !== undefined && write.author !== this.#init.self && hasSkipped(state, write)
+    if (state === undefined || write.author === this.#init.self) return false
+    return hasSkipped(state, write) || (reporter === write.author && mayHaveSkipped(state, write))
   }
 
   /** Whether a client of this member has seen the write and replaced it. */
