@@ -99,6 +99,31 @@ deployments('a paused roll-out stands still until it is resumed', () => {
   assert.is(service.state, 'successful')
 })
 
+deployments('a paused restart does not hold up a drain', () => {
+  const service = new Service()
+  const { agents } = service
+  const about = { job: 'web', ifMatch: null, copies: null }
+  const isOld = (allocation: string) =>
+    !agents.starts.slice(5).some((each) => each.allocation === allocation)
+  const running = () =>
+    agents
+      .core('a')
+      .view()
+      .allocations({ job: 'web' })
+      .filter(({ state }) => state === 'running')
+  service.fewest = 5
+  agents.ask('a', { type: 'restart-job', ...about })
+  service.advance(second)
+  agents.ask('a', { type: 'pause-job', ...about, paused: true })
+  service.advance(minute)
+  const { member } = running().find(({ body }) => isOld(body.id))!
+  agents.ask('a', { type: 'drain-node', member, draining: true, copies: null })
+  service.advance(2 * minute)
+  assert.not.ok(running().some((each) => each.member === member))
+  assert.ok(running().some(({ body }) => isOld(body.id)))
+  assert.equal([service.state, service.fewest], ['paused', 5])
+})
+
 deployments('new slots of a paused roll-out get the version that has proved itself', () => {
   const service = new Service()
   service.submit(good('2'))

@@ -240,7 +240,7 @@ function judgeOutdated(facts: SlotAllocations, old: Placed, input: JobFacts): Ve
       cause: causeToLeave(fallbackOf(job)!, old, records),
       isFallback: true,
     }
-  if (isHeld(job, old.body) && isPushedOut(job, old, records)) {
+  if ((isHeld(job, old.body) || movesDespitePause(job, old)) && isPushedOut(job, old, records)) {
     const fallback = fallbackOf(job)
     const cause = causeToLeave(fallback ?? job, old, records)
     return {
@@ -258,6 +258,13 @@ function judgeOutdated(facts: SlotAllocations, old: Placed, input: JobFacts): Ve
   const cause = isUpToDate ? causeToLeave(job, old, records) : 'update'
   const tries = triesBefore(job, placed)
   return { type: 'outdated', slot, failures: failure?.failures ?? 0, ...tries, old, cause }
+}
+
+/** A pause only keeps an unproven version from spreading. A move to the same or the last stable version goes on. */
+function movesDespitePause(job: Job, { body }: Placed): boolean {
+  if (!job.deployment?.isPaused || isCurrent(job, body)) return false
+  if (fallbackOf(job) !== undefined || isHashOf(job, body.specHash)) return true
+  return job.proven !== undefined && isHashOf(job, job.proven.specHash)
 }
 
 /** The constraints of a new version do not move an instance that keeps its own. */
