@@ -203,6 +203,7 @@ export class MemberCore implements Core {
       case 'link-closed':
         return membership.onLinkClosed(event.member, now, out)
       case 'clock-set':
+        coordinator.onClockSet(now)
         return timekeeper.onMachineSet(event.aheadMs)
       case 'knock-answered':
         return membership.watch.onKnockAnswered(event.member, now)
@@ -210,6 +211,7 @@ export class MemberCore implements Core {
         return membership.watch.onKnockFailed(event.member)
       case 'loop-delayed':
         placement.steward.postponeAsks(event.delayMs)
+        coordinator.onLoopDelayed(event.delayMs, now)
         return membership.watch.onLoopDelayed(event.delayMs, now)
       case 'persisted':
         this.#hasNews = replica.onPersisted(event.id, now, out)

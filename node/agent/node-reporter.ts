@@ -88,7 +88,6 @@ export class NodeReporter {
   async #measure(): Promise<void> {
     const { driver, runtimes, logger } = this.#init.context
     try {
-      driver.compareClocks()
       await runtimes.policy?.refresh()
       const { cpu, memory } = this.#init.usage.total()
       const disk = await runtimes.usedDisk()

@@ -41,6 +41,8 @@ export interface DriverCounters {
 const sliceMs = 8
 /** If a timer fires later than this, the process was blocked, and the core must not blame the network. */
 const lateMs = 50
+/** The same for a core that had more to do at once. A busy agent is often a little behind with that. */
+const stalledMs = 1000
 
 export class Driver {
   readonly counters: DriverCounters = {
@@ -62,8 +64,8 @@ export class Driver {
   #slice: NodeJS.Immediate | undefined
   #timer: NodeJS.Timeout | undefined
   #timerAt: Millis | undefined
-  /** When the timer should fire, by the monotonic clock. Undefined once its delay was checked. */
-  #dueAt: number | undefined
+  /** When the core should step again, by the monotonic clock, and how much later counts as a delay. */
+  #due: { readonly at: number; readonly toleranceMs: number } | undefined
   #isStopped = false
   #isPaused = false
 
@@ -120,12 +122,6 @@ export class Driver {
     this.#schedule()
   }
 
-  /** Tells the core if somebody has set the machine's clock. */
-  compareClocks(): void {
-    const aheadMs = this.#init.clock.takeStep?.()
-    if (aheadMs !== undefined) this.tell({ type: 'clock-set', aheadMs })
-  }
-
   /** Counts a message as dropped and returns true, if too much of its sender waits already. */
   dropsUnread(sender: string): boolean {
     const isFull = this.#queue.dropsAllOf(sender)
@@ -173,6 +169,7 @@ export class Driver {
     this.#slice = undefined
     const startedAt = performance.now()
     try {
+      this.#noticeClockStep(core)
       this.#noticeDelay(core)
       do {
         const queued = this.#queue.shift()
@@ -183,14 +180,14 @@ export class Driver {
     } catch (error) {
       return this.#fail(error)
     }
-    process.nextTick(() => this.#endSlice(core))
+    process.nextTick(() => this.#endSlice(core, startedAt))
   }
 
   /** Runs after the messages of the slice have left. */
-  #endSlice(core: Core): void {
+  #endSlice(core: Core, startedAt: number): void {
     if (this.#isStopped) return
     try {
-      this.#arm(core)
+      this.#arm(core, startedAt)
     } catch (error) {
       return this.#fail(error)
     }
@@ -202,15 +199,23 @@ export class Driver {
     this.#init.onBug(error)
   }
 
+  /** Only the wall clock shows that the machine was suspended. The core must know that before it handles other events. */
+  #noticeClockStep(core: Core): void {
+    const aheadMs = this.#init.clock.takeStep?.()
+    if (aheadMs === undefined) return
+    this.#step(core, { event: { type: 'clock-set', aheadMs }, bytes: 0, at: this.#now })
+  }
+
   /**
    * After the process was blocked, messages may be handled before the timer, and the first of them would show the
    * core how much time has passed. So the core is told first that it was delayed.
    */
   #noticeDelay(core: Core): void {
-    if (this.#dueAt === undefined) return
-    const lateByMs = performance.now() - this.#dueAt
-    if (lateByMs >= 0) this.#dueAt = undefined
-    if (lateByMs <= lateMs) return
+    if (this.#due === undefined) return
+    const { at, toleranceMs } = this.#due
+    const lateByMs = performance.now() - at
+    if (lateByMs >= 0) this.#due = { at: at + lateByMs, toleranceMs: stalledMs }
+    if (lateByMs <= toleranceMs) return
     this.counters.lateTicks++
     const event: Event = { type: 'loop-delayed', delayMs: Math.floor(lateByMs) }
     this.#step(core, { event, bytes: 0, at: this.#now })
@@ -228,19 +233,22 @@ export class Driver {
     this.#init.perform(effects)
   }
 
-  #arm(core: Core): void {
+  #arm(core: Core, sliceStartedAt: number): void {
     const at = core.deadline()
+    if (at === undefined) this.#due = undefined
     if (at === this.#timerAt) return
     clearTimeout(this.#timer)
     this.#timerAt = undefined
-    this.#dueAt = undefined
     if (at === undefined) return
     const leftMs = at - this.#init.clock.now()
     // The core has more to do. A timer would fire a millisecond later, and a chain of jobs would wait for it each time.
-    if (leftMs <= 0) return this.tell({ type: 'tick' })
+    if (leftMs <= 0) {
+      this.#due = { at: sliceStartedAt, toleranceMs: stalledMs }
+      return this.tell({ type: 'tick' })
+    }
     const delayMs = Math.min(timerMaxMs, leftMs)
     this.#timerAt = at
-    this.#dueAt = performance.now() + delayMs
+    this.#due = { at: performance.now() + delayMs, toleranceMs: lateMs }
     this.#timer = setTimeout(() => {
       this.#timerAt = undefined
       this.tell({ type: 'tick' })

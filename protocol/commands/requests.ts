@@ -43,7 +43,7 @@ export interface LateWrite {
   acknowledge(out: EffectSink): void
 }
 
-interface AnswerBy {
+export interface AnswerBy {
   readonly time: Millis
   /** It answers the client instead. */
   onLate(write: LateWrite): void
@@ -103,6 +103,12 @@ export class Requests {
   limitAnswer(request: RequestId, answerBy: AnswerBy): void {
     const pending = this.#pending.get(request)
     if (pending !== undefined) pending.answerBy = answerBy
+  }
+
+  /** Every answer that has a time limit is late from now on. */
+  expireAnswers(): void {
+    for (const pending of this.#pending.values())
+      pending.answerBy &&= { ...pending.answerBy, time: 0 }
   }
 
   /** Answers a command that writes nothing. Otherwise it returns the writes, for a quorum to choose. */

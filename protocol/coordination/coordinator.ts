@@ -23,7 +23,7 @@ import { isPresent } from '../base/member-state.ts'
 import { SparseMap } from '../base/sparse.ts'
 import type { Value } from '../base/value.ts'
 import type { Write } from '../commands/command.ts'
-import type { LateWrite, Requests, Writing } from '../commands/requests.ts'
+import type { AnswerBy, LateWrite, Requests, Writing } from '../commands/requests.ts'
 import { keysOf } from '../commands/rules.ts'
 import type { Ballot, CoordinationMessage, LockResponse } from '../contract/coordination.ts'
 import type { Effect, EffectSink, StoreWrite } from '../contract/effect.ts'
@@ -47,6 +47,10 @@ const lockWaitMs = 10_000
 const quorumWaitMs = 4000
 /** It is longer than the time after which a change of the voters is tried again. */
 const pauseMs = 700
+/** After a longer stall, other nodes may have closed their connections to this one. */
+const stallMs = 1000
+/** This node has opened them again by then. */
+const reconnectMs = 5000
 
 export interface CoordinatorInit extends ElectorateInit {
   readonly config: Config
@@ -72,7 +76,7 @@ interface Operation {
   proposed: { readonly writing: Writing; readonly records: readonly ReplicaRecord[] } | undefined
   endsAt: Millis | undefined
   /** A conditional write that is answered later than this may have lost its lock. */
-  safeUntil: Millis
+  answerBy: AnswerBy | undefined
   /** Set if the operation only checks a write whose answer is late. */
   readonly late: LateWrite | undefined
 }
@@ -99,6 +103,8 @@ export class Coordinator {
   readonly #lateAnswers: LateAnswer[] = []
   #lastId: number
   #lastRound = 0
+  /** Until then a suspect arbiter is not skipped: this node suspects it only because it was away itself. */
+  #reconnectsUntil: Millis = 0
   /** An operation may be able to continue, because this node has answered itself. */
   #hasOwnNews = false
 
@@ -175,6 +181,22 @@ export class Coordinator {
     return this.acceptor.onWritten(id, isDurable)
   }
 
+  /** `now` is from before the delay. */
+  onLoopDelayed(delayMs: Millis, now: Millis): void {
+    if (delayMs > stallMs) this.#reconnectsUntil = now + delayMs + reconnectMs
+  }
+
+  /** The machine may have been suspended. `now` does not show that, but every lock may have expired. */
+  onClockSet(now: Millis): void {
+    this.#reconnectsUntil = now + reconnectMs
+    this.#tenures.endExpired(Number.POSITIVE_INFINITY)
+    for (const operation of this.#operations.values()) {
+      operation.lock?.forgetGrants(now)
+      operation.answerBy &&= { ...operation.answerBy, time: 0 }
+    }
+    this.#init.requests.expireAnswers()
+  }
+
   onDeadlines(now: Millis): void {
     this.#tenures.endExpired(now)
     const own = this.#ownRequests
@@ -237,16 +259,15 @@ export class Coordinator {
       mandate: claim?.mandate,
       proposed: undefined,
       endsAt: now + lockWaitMs,
-      safeUntil: 0,
+      answerBy: undefined,
       late,
     })
   }
 
   /** Takes over the tenure of the scope, or makes a new lock. */
   #claim(scope: Scope, now: Millis): Pick<Tenure, 'lock'> & Partial<Tenure> {
-    const { replica, placement, stateOf } = this.#init
-    const isAlive = (member: MemberId): boolean =>
-      member === replica.self || stateOf(member) === 'alive'
+    const { placement } = this.#init
+    const isAlive = (member: MemberId): boolean => this.#countsAsAlive(member)
     const chosen: MemberId[] = []
     let seen = 0
     for (const member of placement.steward.stewardship.ring.walk(keyOfJob(scope.name))) {
@@ -260,6 +281,12 @@ export class Coordinator {
     tenure?.lock.release()
     const { bases, post } = this.#context
     return { lock: new Lock({ id: ++this.#lastId, scope, arbiters: chosen, bases, post, isAlive }) }
+  }
+
+  #countsAsAlive(member: MemberId): boolean {
+    const { replica, stateOf, now } = this.#init
+    const state = member === replica.self ? 'alive' : stateOf(member)
+    return state === 'alive' || (state === 'suspect' && now() < this.#reconnectsUntil)
   }
 
   #recover(name: string, now: Millis): void {
@@ -280,16 +307,17 @@ export class Coordinator {
       operation.hasBegun = true
       operation.endsAt = proposer && now + quorumWaitMs
       if (proposer === undefined) {
-        const { request, command } = operation.client!
-        operation.safeUntil = lock!.safeUntil
-        this.#init.requests.onRequest(request, command, now, out)
+        const { client, scope } = operation
+        operation.answerBy = {
+          time: lock!.safeUntil,
+          onLate: (write) => void this.#lateAnswers.push({ client, scope, write }),
+        }
+        this.#init.requests.onRequest(client!.request, client!.command, now, out)
       }
     }
     if (proposer !== undefined) return this.#advanceQuorum(operation, proposer, now, out)
-    const { client, scope, safeUntil } = operation
-    const { request, command } = client!
-    const onLate = (write: LateWrite): void => void this.#lateAnswers.push({ client, scope, write })
-    this.#init.requests.limitAnswer(request, { time: safeUntil, onLate })
+    const { request, command } = operation.client!
+    this.#init.requests.limitAnswer(request, operation.answerBy!)
     // The lock is held until the write is visible, so that the release can bring it to the arbiters.
     if (!this.#init.requests.isUnwritten(request, command)) this.#end(operation)
   }

@@ -103,6 +103,11 @@ export class Lock {
     else if (sentAt > (asked.grantedAt ?? 0)) asked.grantedAt = undefined
   }
 
+  /** The grants count no more. The next repeated requests bring new ones. */
+  forgetGrants(now: Millis): void {
+    for (const asked of this.#asked) asked.renewedSince = Math.floor(now) + 1
+  }
+
   onDeadline(now: Millis): void {
     if (this.#repeatAt === undefined || now < this.#repeatAt) return
     this.#repeatAt = now + repeatMs

@@ -175,26 +175,21 @@ export class Agents {
 
   /** SIGSTOP, and SIGCONT after this time. Its connections stay open, and its clock goes on. */
   freeze(member: MemberId, ms: number): void {
-    const agent = this.#agent(member)
-    const missed: Event[] = [{ type: 'loop-delayed', delayMs: ms }]
-    agent.missed = missed
-    this.advance(ms)
-    agent.missed = undefined
+    const missed = this.#standStill(this.#agent(member), ms)
+    // An agent tells its core of the delay before the core sees how much time has passed.
+    this.tell(member, { type: 'loop-delayed', delayMs: ms }, this.now - ms)
     for (const event of missed) this.tell(member, event)
   }
 
   /** The whole machine stands still, and its monotonic clock with it. */
   sleep(member: MemberId, ms: number): void {
     const agent = this.#agent(member)
-    const missed: Event[] = []
-    agent.missed = missed
     this.network.silence(member)
-    this.advance(ms)
-    agent.missed = undefined
+    const missed = this.#standStill(agent, ms)
     agent.clockMs -= ms
     this.network.healAll()
-    for (const event of missed) this.tell(member, event)
     this.setClock(member, agent.machineMs)
+    for (const event of missed) this.tell(member, event)
   }
 
   /** Somebody sets the clock of its machine, to so far ahead of the right time. */
@@ -267,14 +262,14 @@ export class Agents {
     this.network.advance(ms)
   }
 
-  tell(member: MemberId, event: Event): void {
+  tell(member: MemberId, event: Event, at = this.now): void {
     if (!this.network.isRunning(member)) return
     const agent = this.#agent(member)
     if (agent.missed !== undefined) {
       agent.missed.push(event)
       return
     }
-    const effects = agent.core.step(event, this.now + agent.clockMs)
+    const effects = agent.core.step(event, at + agent.clockMs)
     agent.deadline = agent.core.deadline()
     const [first, ...rest] = effects
     if (first?.type === 'persist' && !first.canWait) this.#persist(member, agent, first, rest)
@@ -285,6 +280,15 @@ export class Agents {
     const agent = this.#agents.get(member)
     if (agent === undefined) throw new Error(`there is no ${member}`)
     return agent
+  }
+
+  /** Returns the events that the agent has missed. */
+  #standStill(agent: Agent, ms: number): Event[] {
+    const missed: Event[] = []
+    agent.missed = missed
+    this.advance(ms)
+    agent.missed = undefined
+    return missed
   }
 
   #createCore(member: MemberId, disk: ReadonlyMap<string, Value>, capacity: Resources): Core {

@@ -29,7 +29,8 @@ const faults: { readonly [name: string]: Fault } = {
     agents.advance(lastsMs)
     for (const member of order) agents.crashAt(member, { write: 0, isDurable: true })
   },
-  freeze: (agents, [member], _random, lastsMs) => agents.sleep(member!, lastsMs),
+  freeze: (agents, [member], _random, lastsMs) => agents.freeze(member!, lastsMs),
+  suspend: (agents, [member], _random, lastsMs) => agents.sleep(member!, lastsMs),
   'clock jump'(agents, [member], random, lastsMs) {
     agents.setClock(member!, random.pick([-300_000, -5000, 5000, 300_000])!)
     agents.advance(lastsMs)

@@ -1,5 +1,6 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { Clock } from '../../../node/base/clock.ts'
 import { Fifo } from '../../../node/base/fifo.ts'
 import { agentLimits } from '../../../node/base/limits.ts'
 import { Driver } from '../../../node/cluster/driver.ts'
@@ -233,6 +234,35 @@ driving('a timer that fires late says how slow the process is', async () => {
   await until(() => events.length > 1)
   assert.is(events[1].type, 'loop-delayed')
   assert.ok(events[1].delayMs >= 100, `${events[1].delayMs}`)
+  driver.stop()
+})
+
+driving('a process that freezes within a step says so, too', async () => {
+  const { driver } = rig({ now: () => Math.floor(performance.now()) })
+  const events: Event[] = []
+  const core = coreOf((event, now) => {
+    const isFirst = events.push(event) === 1
+    core.deadlineAt = isFirst ? now + 10 : undefined
+    if (isFirst) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1100)
+    return undefined
+  })
+  driver.start(core)
+  await until(() => events.length > 1)
+  assert.is(events[1].type, 'loop-delayed')
+  assert.ok(events[1].delayMs >= 1000, `${events[1].delayMs}`)
+  driver.stop()
+})
+
+driving('a machine that wakes from suspend says so before it steps what has waited', async () => {
+  let wallMs = 0
+  const { driver } = rig(new Clock({ wallMs: () => wallMs, steadyMs: () => 0 }))
+  const events: Event[] = []
+  driver.start(coreOf((event) => void events.push(event)))
+  await until(() => events.length === 1)
+  driver.tell({ type: 'persisted', id: 1 })
+  wallMs += 60_000
+  await until(() => events.length > 1)
+  assert.equal(events[1], { type: 'clock-set', aheadMs: 60_000 })
   driver.stop()
 })
 

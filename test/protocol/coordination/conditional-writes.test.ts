@@ -2,6 +2,7 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { Random } from '../../../protocol/base/random.ts'
+import type { Agents } from '../../../scripts/testbed/worlds/agents.ts'
 import { absent, Registers } from '../../../scripts/testbed/worlds/registers.ts'
 
 const conditional = suite('protocol/coordination/conditional-writes')
@@ -104,6 +105,49 @@ conditional('an agent that freezes during a write does not acknowledge it if it 
     }
   assert.ok(problems.has(undefined) && problems.has('outcome-unknown'))
 })
+
+/** All agents append to one variable while one after the other pauses. Returns the acknowledged appends that are gone. */
+function lostAppends(seed: number, pause: (agents: Agents, member: string, ms: number) => void) {
+  const registers = start(undefined, seed)
+  const { agents, history } = registers
+  const random = new Random(seed)
+  let isStopped = false
+  const append = (member: string): void => {
+    if (isStopped) return
+    const seen = registers.held(member, 'log')
+    const then = () => agents.network.after(random.below(400), () => append(member))
+    registers.write({ member, key: 'log', then }, `${seen.value} <${history.length}>`, seen)
+  }
+  for (const member of members) append(member)
+  for (const member of members) {
+    agents.advance(5000)
+    const before = history.length
+    agents.network.until(() => history.slice(before).some((each) => each.member === member), 2000)
+    agents.advance(random.below(60))
+    pause(agents, member, 500 + random.below(20_000))
+  }
+  isStopped = true
+  agents.advance(30_000)
+  const appends = history.flatMap(({ result }, i) => (result === 'ok' ? [`<${i}>`] : []))
+  assert.ok(appends.length > 20)
+  return appends.filter((each) => !registers.held('a', 'log').value.includes(each))
+}
+
+const pauses = {
+  freezes: (agents: Agents, member: string, ms: number) => agents.freeze(member, ms),
+  'freezes and loses its connections'(agents: Agents, member: string, ms: number) {
+    agents.network.silence(member)
+    agents.network.after(ms, () => agents.network.healAll())
+    agents.freeze(member, ms)
+  },
+  'is suspended': (agents: Agents, member: string, ms: number) => agents.sleep(member, ms),
+}
+
+for (const [name, pause] of Object.entries(pauses))
+  conditional(`no acknowledged write is lost if an agent ${name} at a random time`, () => {
+    for (let seed = 1; seed <= 10; seed++)
+      assert.equal(lostAppends(seed, pause), [], `seed ${seed}`)
+  })
 
 conditional('a frozen agent whose clock is ahead is no second winner', () => {
   const problems = new Set()
