@@ -45,9 +45,9 @@ export interface ReconcileInput {
   /** True if a quota keeps that version out of the slot, and lets the current one in. */
   readonly isFallbackBeyondLimit?: (slot: number) => boolean
   /**
-   * True if the record of the allocation is older than the return of its member. The member may have lost the tasks.
+   * Defined while the record of the allocation is older than the return of its member, which may have lost the tasks.
    */
-  readonly isDoubted?: (placed: Placed) => boolean
+  readonly doubtedUntil?: (placed: Placed) => Millis | undefined
   readonly now: Millis
 }
 

@@ -10,7 +10,8 @@
  * have to end, so that needs no steward.
  */
 import { earliest } from '../../base/deadline.ts'
-import { isEnded, isProven } from '../../records/allocation.ts'
+import type { Millis } from '../../base/id.ts'
+import { isEnded, isLive, isProven } from '../../records/allocation.ts'
 import type { Reason } from '../../records/reasons.ts'
 import { areCanariesHealthy, hasCanaries } from '../job/deployment.ts'
 import { isCurrent } from '../job/job.ts'
@@ -50,9 +51,24 @@ export function reconcile(input: ReconcileInput): JobPlan {
     proof: findProof(input, slots),
     outcome: findOutcome(input, slots, { isTried, progressBy }),
     explain: input.end?.reason ?? rolloutWaits(rollout.explain),
-    wakeAt: earliest(rollout.wakeAt, progressBy, ...wait.map((each) => each.until)),
+    wakeAt: earliest(
+      rollout.wakeAt,
+      progressBy,
+      endOfDoubts(bySlot, input),
+      ...wait.map((each) => each.until),
+    ),
   }
   return awaitMissing(plan, input)
+}
+
+/** A doubted allocation takes no part in the choice among duplicates. No record changes when the doubt ends. */
+function endOfDoubts(bySlot: Placed[][], { doubtedUntil }: ReconcileInput): Millis | undefined {
+  let until: Millis | undefined
+  for (const placed of bySlot) {
+    const live = placed.length > 1 ? placed.filter(({ body }) => isLive(body.state)) : []
+    if (live.length > 1) until = earliest(until, ...live.map((each) => doubtedUntil?.(each)))
+  }
+  return until
 }
 
 function rolloutWaits(message: string | undefined): Reason | undefined {

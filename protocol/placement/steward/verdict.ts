@@ -172,8 +172,8 @@ const drainComesFirst: Reason = {
 
 function judgeLive(facts: SlotAllocations, input: JobFacts, stop: AllocationToStop[]): Verdict {
   const { slot } = facts
-  const { job, statusOf, records, isDoubted = () => false } = input
-  const believed = facts.live.filter((each) => !isDoubted(each))
+  const { job, statusOf, records, doubtedUntil } = input
+  const believed = facts.live.filter((each) => doubtedUntil?.(each) === undefined)
   const live = believed.length > 0 ? believed : facts.live
   const winner = winnerOf(job, live, records)!
   const isHere = (each: Placed): boolean => statusOf(each.member).type === 'here'
