@@ -133,11 +133,14 @@ export class ConflictLog {
   }
 
   onDeadlines(now: Millis, writer: ConflictWriter): void {
-    const { recent, witness, time } = this.#init
+    const { self, recent, witness, time } = this.#init
     for (const found of witness.takeConflicts(now)) recent.report(found)
-    for (const found of recent.takeConflicts(now))
-      if (this.#isNews(found))
+    for (const found of recent.takeConflicts(now)) {
+      // Others may confirm the author's record, although they could not confirm that of a witness.
+      const isOwn = found.loser.author === self
+      if (isOwn ? !this.#wasConfirmed(found) : this.#isNews(found))
         writer.writeOwn(this.#freeSlot(), this.#withinBudget(found) as Value, now)
+    }
     for (const key of this.#withdrawals.due(now))
       if (this.#canWithdraw(this.#bodyOf(key))) writer.expire([key], this.#newest(key)!.stamp, now)
     for (const key of this.#confirmations.due(now))

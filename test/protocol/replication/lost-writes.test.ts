@@ -5,9 +5,8 @@ import { limits } from '../../../protocol/base/limits.ts'
 import { Registers } from '../../../scripts/testbed/worlds/registers.ts'
 
 const lostWrites = suite('protocol/replication/lost-writes')
-const members = ['a', 'b', 'c']
 
-function start() {
+function start(members = ['a', 'b', 'c']) {
   const registers = new Registers()
   const { agents } = registers
   registers.quorum = undefined
@@ -39,6 +38,19 @@ for (const turns of [1, limits.versionsPerKey, 3 * limits.spansPerKey]) {
     takeTurns(turns)
     agents.network.healAll()
     assert.equal(conflictsAtRest(), [1, 1, 1])
+  })
+
+  lostWrites(`an author that returns after ${turns} turns and a witness's report is heard`, () => {
+    const { agents, write, takeTurns, conflictsAtRest } = start(['a', 'b', 'c', 'd'])
+    takeTurns(2)
+    agents.network.partition(['a', 'd'], ['b', 'c'])
+    write('a', 'of a')
+    takeTurns(turns)
+    agents.kill('a')
+    agents.network.healAll()
+    conflictsAtRest()
+    agents.start('a')
+    assert.equal(conflictsAtRest(), [1, 1, 1, 1])
   })
 
   lostWrites(`an author that has missed ${turns} turns reports nothing`, () => {
