@@ -61,6 +61,7 @@ export class MemberCore implements Core {
   /** False in most steps: they are ticks, probes and acks that bring nothing new, and nothing follows from them. */
   #hasNews = false
   #now: Millis = 0
+  #previousNow: Millis = 0
   #lastEffectId: EffectId = 0
   readonly #out: Effect[] = []
 
@@ -112,6 +113,7 @@ export class MemberCore implements Core {
     const { epoch, timekeeper, replica } = this.parts
     const now = timekeeper.read(driverNow)
     invariant(now >= this.#now, () => `now went back, from ${this.#now} to ${now}`)
+    this.#previousNow = this.#now
     this.#now = now
     const out = this.#out
     invariant(out.length === 0, 'a step began before the one before had ended')
@@ -211,7 +213,8 @@ export class MemberCore implements Core {
         return membership.watch.onKnockFailed(event.member)
       case 'loop-delayed':
         placement.steward.postponeAsks(event.delayMs)
-        coordinator.onLoopDelayed(event.delayMs, now)
+        // The event may have the time from before the delay.
+        coordinator.onLoopDelayed(event.delayMs, Math.max(now, this.#previousNow + event.delayMs))
         return membership.watch.onLoopDelayed(event.delayMs, now)
       case 'persisted':
         this.#hasNews = replica.onPersisted(event.id, now, out)

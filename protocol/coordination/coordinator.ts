@@ -38,6 +38,7 @@ import { Electorate, type ElectorateInit } from './electorate.ts'
 import { type Guard, guardOf, lockedKeys } from './guard.ts'
 import { Lock } from './lock.ts'
 import { type Mandate, Proposer, type ProposerContext } from './proposer.ts'
+import { Reconnection } from './reconnection.ts'
 import { type Tenure, Tenures } from './tenure.ts'
 
 const arbiters = 2
@@ -48,9 +49,7 @@ const quorumWaitMs = 4000
 /** It is longer than the time after which a change of the voters is tried again. */
 const pauseMs = 700
 /** After a longer stall, other nodes may have closed their connections to this one. */
-const stallMs = 1000
-/** This node has opened them again by then. */
-const reconnectMs = 5000
+const stallMs = 3000
 
 export interface CoordinatorInit extends ElectorateInit {
   readonly config: Config
@@ -103,8 +102,7 @@ export class Coordinator {
   readonly #lateAnswers: LateAnswer[] = []
   #lastId: number
   #lastRound = 0
-  /** Until then a suspect arbiter is not skipped: this node suspects it only because it was away itself. */
-  #reconnectsUntil: Millis = 0
+  #reconnection: Reconnection | undefined
   /** An operation may be able to continue, because this node has answered itself. */
   #hasOwnNews = false
 
@@ -181,14 +179,13 @@ export class Coordinator {
     return this.acceptor.onWritten(id, isDurable)
   }
 
-  /** `now` is from before the delay. */
-  onLoopDelayed(delayMs: Millis, now: Millis): void {
-    if (delayMs > stallMs) this.#reconnectsUntil = now + delayMs + reconnectMs
+  onLoopDelayed(delayMs: Millis, endedAt: Millis): void {
+    if (delayMs > stallMs) this.#reconnection = new Reconnection(this.#init.present(), endedAt)
   }
 
   /** The machine may have been suspended. `now` does not show that, but every lock may have expired. */
   onClockSet(now: Millis): void {
-    this.#reconnectsUntil = now + reconnectMs
+    this.#reconnection = new Reconnection(this.#init.present(), now)
     this.#tenures.endExpired(Number.POSITIVE_INFINITY)
     for (const operation of this.#operations.values()) {
       operation.lock?.forgetGrants(now)
@@ -266,8 +263,11 @@ export class Coordinator {
 
   /** Takes over the tenure of the scope, or makes a new lock. */
   #claim(scope: Scope, now: Millis): Pick<Tenure, 'lock'> & Partial<Tenure> {
-    const { placement } = this.#init
-    const isAlive = (member: MemberId): boolean => this.#countsAsAlive(member)
+    const { replica, placement, stateOf } = this.#init
+    const isAwaited = (member: MemberId): boolean =>
+      this.#reconnection?.awaits(member, this.#init.now()) ?? false
+    const isAlive = (member: MemberId): boolean =>
+      member === replica.self || stateOf(member) === 'alive' || isAwaited(member)
     const chosen: MemberId[] = []
     let seen = 0
     for (const member of placement.steward.stewardship.ring.walk(keyOfJob(scope.name))) {
@@ -280,13 +280,8 @@ export class Coordinator {
     if (tenure?.lock.hasArbiters(chosen) && tenure.lock.covers(scope.keys)) return tenure
     tenure?.lock.release()
     const { bases, post } = this.#context
-    return { lock: new Lock({ id: ++this.#lastId, scope, arbiters: chosen, bases, post, isAlive }) }
-  }
-
-  #countsAsAlive(member: MemberId): boolean {
-    const { replica, stateOf, now } = this.#init
-    const state = member === replica.self ? 'alive' : stateOf(member)
-    return state === 'alive' || (state === 'suspect' && now() < this.#reconnectsUntil)
+    const id = ++this.#lastId
+    return { lock: new Lock({ id, scope, arbiters: chosen, bases, post, isAlive, isAwaited }) }
   }
 
   #recover(name: string, now: Millis): void {

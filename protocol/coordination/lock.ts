@@ -22,6 +22,8 @@ export interface LockInit {
   readonly bases: Bases
   readonly post: Post
   readonly isAlive: (member: MemberId) => boolean
+  /** Such an arbiter is not skipped, although it is silent. */
+  readonly isAwaited: (member: MemberId) => boolean
 }
 
 interface Asked {
@@ -87,7 +89,8 @@ export class Lock {
         this.#ask(this.#asked[i]!, now)
       }
       const asked = this.#asked[i]!
-      const isSkipped = asked.unanswered > unansweredMax || !this.#init.isAlive(member)
+      const isSilent = asked.unanswered > unansweredMax && !this.#init.isAwaited(member)
+      const isSkipped = isSilent || !this.#init.isAlive(member)
       if (!isSkipped && !isHeld(asked, now)) return false
     }
     this.#acquiredWith ??= this.#init.bases.of(this.#init.scope.keys)

@@ -149,6 +149,34 @@ for (const [name, pause] of Object.entries(pauses))
       assert.equal(lostAppends(seed, pause), [], `seed ${seed}`)
   })
 
+conditional('an agent whose network returns late after a pause does not decide alone', () => {
+  for (const pause of Object.values(pauses))
+    for (const lateMs of [600, 3500]) {
+      const registers = start()
+      const { agents } = registers
+      agents.network.after(30_000, () => registers.write({ member: 'b', key: 'x' }, 'b', absent))
+      pause(agents, 'a', 55_000)
+      agents.network.partition(['a'], ['b', 'c'])
+      agents.network.after(lateMs, () => agents.network.healAll())
+      const write = registers.write({ member: 'a', key: 'x' }, 'a', absent)
+      agents.advance(10_000)
+      assert.is(write.result, 'mismatch', `${lateMs} ms late`)
+    }
+})
+
+conditional('an agent that is alone after a pause takes a conditional write', () => {
+  for (const pause of Object.values(pauses)) {
+    const registers = start()
+    const { agents } = registers
+    agents.network.after(1000, () => {
+      for (const member of ['b', 'c']) agents.powerOff(member)
+    })
+    pause(agents, 'a', 55_000)
+    const write = registers.write({ member: 'a', key: 'x' }, 'a', absent)
+    assert.ok(agents.network.until(() => write.result === 'ok', 20_000))
+  }
+})
+
 conditional('a frozen agent whose clock is ahead is no second winner', () => {
   const problems = new Set()
   for (let afterMs = 0; afterMs < 60; afterMs += 2) {
