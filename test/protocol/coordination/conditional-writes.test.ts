@@ -106,7 +106,7 @@ conditional('an agent that freezes during a write does not acknowledge it if it 
   assert.ok(problems.has(undefined) && problems.has('outcome-unknown'))
 })
 
-/** All agents append to one variable while one after the other pauses. Returns the acknowledged appends that are gone. */
+/** All agents append to one variable while each pauses in turn. Returns the acknowledged appends that are gone. */
 function lostAppends(seed: number, pause: (agents: Agents, member: string, ms: number) => void) {
   const registers = start(undefined, seed)
   const { agents, history } = registers
