@@ -31,9 +31,8 @@ export type Undo = () => void
 
 /** How often a slow agent notices that its event loop is late. */
 const noticeUs = 1_000_000
-/** The end of a drain is asked for every two seconds for up to a minute, which is longer than any outage. */
+/** The end of a drain is requested at this interval, until it is confirmed or the run ends. */
 const drainRetryUs = 2_000_000
-const drainRetries = 30
 
 export function strike(fault: FaultShape, scene: Scene): Undo {
   switch (fault.fault) {
@@ -280,7 +279,7 @@ function drain(scene: Scene, machine: Machine): Undo {
   askToDrain(scene.simulator, machine, true, () => scene.tally.effect++)
   mark(scene, [machine], 'drained')
   return () => {
-    endDrain(scene.simulator, machine, drainRetries)
+    endDrain(scene.simulator, machine)
     mark(scene, [machine], 'up')
   }
 }
@@ -300,15 +299,14 @@ function askToDrain(
 }
 
 /** Asks until an agent confirms it, as a person would. The first agent may die before it answers. */
-function endDrain(simulator: Simulator, machine: Machine, tries: number): void {
+function endDrain(simulator: Simulator, machine: Machine): void {
   let isDone = false
   askToDrain(simulator, machine, false, () => {
     isDone = true
   })
-  if (tries > 1)
-    simulator.schedule(drainRetryUs, 'fault', { destination: -1, source: -1 }, () => {
-      if (!isDone) endDrain(simulator, machine, tries - 1)
-    })
+  simulator.schedule(drainRetryUs, 'fault', { destination: -1, source: -1 }, () => {
+    if (!isDone) endDrain(simulator, machine)
+  })
 }
 
 function addMembers(

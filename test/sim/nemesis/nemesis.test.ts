@@ -62,21 +62,23 @@ for (const [fault, knobs] of faults)
     assert.is(tally!.strikes, 1)
   })
 
-nemesis('a drain ends even if nobody is up to be asked for it, seed 9080 of the fuzzer', () => {
-  const text = scenarioWith('drain', 'target: { count: 3 }, for: 5s').replace(
-    'durations:',
-    '  - { fault: power-off, at: 6900ms, target: { share: 100% }, for: 1s }\ndurations:',
-  )
-  const run = new Run({ ...parseScenario(text, 'x.yaml'), seed: 7 })
-  for (const _ of run.steps());
-  assert.equal(run.outcome().violations, [])
-  assert.ok(run.nemesis.tallies.every(({ effect }) => effect > 0))
-  const nodes = run.simulator.machines[0]!.core.view().nodes()
-  assert.equal(
-    nodes.filter(({ draining }) => draining),
-    [],
-  )
-})
+for (const seconds of [1, 90])
+  nemesis(`a drain ends even if all nodes are off for ${seconds} s`, () => {
+    const text = scenarioWith('drain', 'target: { count: 3 }, for: 5s').replace(
+      'durations: { safety: 10s',
+      `  - { fault: power-off, at: 6900ms, target: { share: 100% }, for: ${seconds}s }\n` +
+        `durations: { safety: ${seconds + 9}s`,
+    )
+    const run = new Run({ ...parseScenario(text, 'x.yaml'), seed: 7 })
+    for (const _ of run.steps());
+    assert.equal(run.outcome().violations, [])
+    assert.ok(run.nemesis.tallies.every(({ effect }) => effect > 0))
+    const nodes = run.simulator.machines[0]!.core.view().nodes()
+    assert.equal(
+      nodes.filter(({ draining }) => draining),
+      [],
+    )
+  })
 
 nemesis('new nodes that have met only each other go on trying the cluster', () => {
   const text = scenarioWith('power-off', 'target: { share: 100% }').replace(
