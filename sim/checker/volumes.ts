@@ -280,7 +280,7 @@ export class VolumeChecker implements VolumeWatcher {
     slot: Slot,
   ): keyof VolumeChecker['changes'] | undefined {
     const holders = this.#holdersOf(last, slot)
-    if (holders.some(({ isDeleted }) => isDeleted)) return 'deleted'
+    if (isDataDeleted(holders)) return 'deleted'
     const copies = [...slot.volumes].filter((each) => each.directory?.dataset === last)
     const known = copies.flatMap((each) => knew?.get(each) ?? [])
     // One side of a network partition may delete a volume that the other side has moved meanwhile.
@@ -364,6 +364,11 @@ export class VolumeChecker implements VolumeWatcher {
       Object.assign(this.#track(to, as), { knew: volume.knew, onLost: volume.onLost })
     if (isGivenUpAt(this.#machineOf(volume), volume))
       this.#complain(`${this.#nameOf(volume)} was discarded, and continues under another id`)
+    // The other side of a network partition has deleted it, and may have begun anew. The slot then has both.
+    if (!volume.isDeleted || volume.directory === undefined) return
+    const { dataset } = volume.directory
+    for (const replaced of this.#replaced.values()) replaced.delete(dataset)
+    volume.slot?.current.add(dataset)
   }
 
   #doAllAgree(): boolean {
@@ -444,6 +449,12 @@ export class VolumeChecker implements VolumeWatcher {
     this.#told.add(text)
     this.#violations.push(`S11: ${text} (at ${this.#simulator.nowUs} µs)`)
   }
+}
+
+/** Deleting the old copy of a moved volume does not delete its data. */
+function isDataDeleted(holders: readonly Tracked[]): boolean {
+  const isRemaining = ({ isDeleted, body }: Tracked): boolean => !isDeleted && !isHandedOver(body!)
+  return holders.some(({ isDeleted }) => isDeleted) && !holders.some(isRemaining)
 }
 
 /** The data of the slot's other volumes on trial, of which the host of this one had no record. */
