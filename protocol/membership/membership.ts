@@ -90,7 +90,7 @@ export class Membership {
         return
       case 'probe-report':
         if (message.incarnation >= (this.incarnationOf(message.subject) ?? 0))
-          watch.onReport(from, message, out)
+          watch.onReport(from, message, now, out)
         return
       case 'suspect':
         if (this.#isCurrent(from, message, out)) watch.onSuspect(from, message.subject, now, out)

@@ -247,14 +247,18 @@ export class Suspicions {
     return others.filter((each) => this.#isLinked(each))
   }
 
-  /** Another observer does not reach the subject, or a witness in its site. */
-  confirm(from: MemberId, subject: MemberId, out: EffectSink): void {
+  /**
+   * Another observer does not reach the subject, or a witness in its site. A late report of a witness may be the first
+   * message after an outage, and rest on one slow probe. So the subject gets as long again as the report has taken.
+   */
+  confirm(from: MemberId, subject: MemberId, now: Millis, out: EffectSink): void {
     const suspicion = this.#suspicions.get(subject)
     if (suspicion === undefined || suspicion.unreached.has(from)) return
     const isObserver = this.#parts.around.otherObservers(subject).includes(from)
     const isWitness = suspicion.outageUntil > 0 && areInOneSite(from, subject, this.#parts)
     if (isObserver) suspicion.unreached.add(from)
-    if (isWitness) suspicion.outageUntil = 0
+    const waitedMs = Math.max(0, now - suspicion.since)
+    if (isWitness) suspicion.outageUntil = Math.min(suspicion.outageUntil, now + waitedMs)
     if (isObserver || isWitness) this.#weigh(subject, suspicion, out)
   }
 

@@ -151,7 +151,7 @@ export class Watch {
     if (contacts.heardWithin(subject, freshMs, now))
       return suspicions.report(from, subject, true, out)
     // Who asks did not reach it either.
-    suspicions.confirm(from, subject, out)
+    suspicions.confirm(from, subject, now, out)
     if (contacts.isCutOff(subject)) return suspicions.report(from, subject, false, out)
     if (probes.get(subject) !== undefined) return probes.awaitToo(from, subject)
     this.#start(subject, { isRetry: false, isOwn: false, waiting: [from] }, now, out)
@@ -160,16 +160,17 @@ export class Watch {
   onReport(
     from: MemberId,
     { subject, reached }: { subject: MemberId; reached: boolean },
+    now: Millis,
     out: EffectSink,
   ): void {
     if (reached) this.#parts.suspicions.clear(subject)
-    else this.#parts.suspicions.confirm(from, subject, out)
+    else this.#parts.suspicions.confirm(from, subject, now, out)
   }
 
   /** Another observer suspects it. */
   onSuspect(from: MemberId, subject: MemberId, now: Millis, out: EffectSink): void {
     const { suspicions } = this.#parts
-    if (suspicions.has(subject)) suspicions.confirm(from, subject, out)
+    if (suspicions.has(subject)) suspicions.confirm(from, subject, now, out)
     else this.onProbeRequest(from, subject, now, out)
   }
 

@@ -76,4 +76,20 @@ sites('a death is found as fast as without sites, also if no observer is in its 
   }
 })
 
+sites('a probe that fails within a site just after an outage is no death', () => {
+  for (let outageMs = 6000; outageMs <= 10_000; outageMs += 250) {
+    const cluster = clusterOf('abcde', 'de')
+    const { network } = cluster
+    cutOff(cluster, 'de')
+    network.advance(outageMs)
+    network.healAll()
+    network.silence('e')
+    network.advance(900)
+    network.healAll()
+    network.advance(30_000)
+    const deaths = network.takeLog().filter((line) => line.includes(' down/'))
+    assert.equal(deaths, [], `after an outage of ${outageMs} ms`)
+  }
+})
+
 sites.run()

@@ -51,7 +51,7 @@ class Bed {
   }
 
   confirm(from: MemberId): string {
-    return this.saying((out) => this.suspicions.confirm(from, 's', out))
+    return this.saying((out) => this.suspicions.confirm(from, 's', 0, out))
   }
 
   /** What was found out since the last call. */
