@@ -138,7 +138,7 @@ export class Coordinator {
     if (this.#ownRequests.length > 0 || this.#lateAnswers.length > 0) return this.#init.now()
     let at = earlier(
       earlier(this.#arbiter.deadline, this.acceptor.deadline),
-      this.#tenures.deadline,
+      earlier(this.#tenures.deadline, this.#reconnection?.deadline),
     )
     for (const { lock, proposer, hasBegun, endsAt } of this.#operations.values()) {
       at = earlier(earlier(at, endsAt), lock?.deadline)
@@ -179,8 +179,8 @@ export class Coordinator {
     return this.acceptor.onWritten(id, isDurable)
   }
 
-  onLoopDelayed(delayMs: Millis, endedAt: Millis): void {
-    if (delayMs > stallMs) this.#reconnection = new Reconnection(this.#init.present(), endedAt)
+  onLoopDelayed(delayMs: Millis, pausedUntil: Millis): void {
+    if (delayMs > stallMs) this.#reconnection = new Reconnection(this.#init.present(), pausedUntil)
   }
 
   /** The machine may have been suspended. `now` does not show that, but every lock may have expired. */
@@ -195,6 +195,7 @@ export class Coordinator {
   }
 
   onDeadlines(now: Millis): void {
+    this.#reconnection?.onDeadline(now)
     this.#tenures.endExpired(now)
     const own = this.#ownRequests
     this.#ownRequests = []

@@ -173,11 +173,14 @@ export class Agents {
     this.#agent(member).tasks.clear()
   }
 
-  /** SIGSTOP, and SIGCONT after this time. Its connections stay open, and its clock goes on. */
-  freeze(member: MemberId, ms: number): void {
+  /**
+   * SIGSTOP, and SIGCONT after this time. Its connections stay open, and its clock goes on. The agent does not notice
+   * the first `idleMs`, in which no timer is due.
+   */
+  freeze(member: MemberId, ms: number, idleMs = 0): void {
     const missed = this.#standStill(this.#agent(member), ms)
     // An agent tells its core of the delay before the core sees how much time has passed.
-    this.tell(member, { type: 'loop-delayed', delayMs: ms }, this.now - ms)
+    this.tell(member, { type: 'loop-delayed', delayMs: ms - idleMs }, this.now - ms)
     for (const event of missed) this.tell(member, event)
   }
 

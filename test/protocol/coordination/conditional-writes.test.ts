@@ -155,7 +155,9 @@ conditional('an agent whose network returns late after a pause does not decide a
       const registers = start()
       const { agents } = registers
       agents.network.after(30_000, () => registers.write({ member: 'b', key: 'x' }, 'b', absent))
+      agents.network.partition(['a'], ['b', 'c'])
       pause(agents, 'a', 55_000)
+      // The end of a suspend heals the network.
       agents.network.partition(['a'], ['b', 'c'])
       agents.network.after(lateMs, () => agents.network.healAll())
       const write = registers.write({ member: 'a', key: 'x' }, 'a', absent)
@@ -163,6 +165,21 @@ conditional('an agent whose network returns late after a pause does not decide a
       assert.is(write.result, 'mismatch', `${lateMs} ms late`)
     }
 })
+
+conditional(
+  'the wait after a freeze counts from its end, and not from the last step before it',
+  () => {
+    const registers = start()
+    const { agents } = registers
+    agents.network.after(30_000, () => registers.write({ member: 'b', key: 'x' }, 'b', absent))
+    agents.network.partition(['a'], ['b', 'c'])
+    agents.freeze('a', 55_000, 1200)
+    agents.network.after(4200, () => agents.network.healAll())
+    const write = registers.write({ member: 'a', key: 'x' }, 'a', absent)
+    agents.advance(10_000)
+    assert.is(write.result, 'mismatch')
+  },
+)
 
 conditional('an agent that is alone after a pause takes a conditional write', () => {
   for (const pause of Object.values(pauses)) {
