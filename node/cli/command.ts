@@ -43,6 +43,8 @@ export function clientOf(options: CommonOptions, command: Command): Client {
   })
   client.onFailover = (from, to) =>
     process.stderr.write(`warning: ${from.host} is unavailable; using ${to.host}\n`)
+  client.onStale = ({ host }) =>
+    process.stderr.write(`warning: ${host} has not received your last write yet\n`)
   client.onWarning = (text) => {
     client.onWarning = undefined
     process.stderr.write(`warning: ${text}\n`)

@@ -10,12 +10,14 @@ import { httpFor } from '../base/http.ts'
 import { passOn } from '../base/pass-on.ts'
 import { clusterHeader } from '../http/cluster-header.ts'
 import { AgentList, type FailoverOptions } from './agent-list.ts'
-import { watchConnecting } from './endpoint.ts'
+import { lacksEarlierWrite } from './earlier-writes.ts'
+import { type Endpoint, watchConnecting } from './endpoint.ts'
 import { type Attempt, failOver, isRepeatable } from './failover.ts'
 import { CommandFailure } from './failure.ts'
 import { LastWrite } from './last-write.ts'
 import { readAll, refusalIn, unreachable } from './request-failures.ts'
 import { listAll, type Query, withQuery } from './requests.ts'
+import type { WriteCache } from './write-cache.ts'
 
 export const defaultApi = 'http://127.0.0.1:4600'
 
@@ -46,16 +48,26 @@ export interface Answered {
   readonly body: unknown
 }
 
+export interface ClientOptions extends FailoverOptions {
+  readonly writeCache?: WriteCache | undefined
+}
+
 export class Client {
   /** The token that the user has given. */
   readonly givenToken: string | undefined
   /** It is called with each warning in the header of an answer. */
   onWarning: ((text: string) => void) | undefined
   onFailover: ((from: URL, to: URL) => void) | undefined
+  /** It is called if an agent lacks the write of an earlier command. */
+  onStale: ((api: URL) => void) | undefined
+  readonly #writeCache: WriteCache | undefined
+  /** The hosts that have had their time to get that write. */
+  readonly #caughtUp = new Set<string>()
   readonly #lastWrite = new LastWrite()
   readonly #agents: AgentList
 
-  constructor(api: URL, token: string | undefined, options: FailoverOptions = {}) {
+  constructor(api: URL, token: string | undefined, options: ClientOptions = {}) {
+    this.#writeCache = options.writeCache
     this.givenToken = token
     this.#agents = new AgentList(api, token, options)
   }
@@ -99,7 +111,7 @@ export class Client {
     })
     const isJson = answer.headers['content-type']?.startsWith('application/json')
     const body: unknown = isJson ? JSON.parse(text) : text
-    this.#lastWrite.note(body)
+    this.#noteWrite(answer, body)
     const [, warning] = /^299 - "([^"]*)"$/.exec(answer.headers.warning ?? '') ?? []
     if (warning !== undefined && ask.path.startsWith('/v1/')) this.onWarning?.(warning)
     return { status: answer.statusCode!, body }
@@ -124,7 +136,30 @@ export class Client {
   }
 
   #atAnyAgent<T>(ask: Ask, send: (attempt: Attempt) => Promise<T>): Promise<T> {
-    return failOver(this.#agents, ask, send, (from, to) => this.onFailover?.(from, to))
+    const sendWhenCurrent = async (attempt: Attempt): Promise<T> => {
+      if (ask.path.startsWith('/v1/')) await this.#catchUp(attempt.endpoint, ask.signal)
+      return await send(attempt)
+    }
+    return failOver(this.#agents, ask, sendWhenCurrent, (from, to) => this.onFailover?.(from, to))
+  }
+
+  #noteWrite({ headers }: IncomingMessage, body: unknown): void {
+    const readToken = this.#lastWrite.note(body)
+    const cluster = headers[clusterHeader]
+    // The local token is valid at one agent only.
+    if (readToken !== undefined && typeof cluster === 'string' && this.token === this.givenToken)
+      this.#writeCache?.add(cluster, readToken)
+  }
+
+  async #catchUp(endpoint: Endpoint, signal: AbortSignal | undefined): Promise<void> {
+    const { api } = endpoint
+    if (this.#caughtUp.has(api.host)) return
+    const writes = this.#writeCache?.recent() ?? []
+    const send = (ask: Ask): Promise<IncomingMessage> =>
+      this.#send({ ...ask, ...(signal && { signal }) }, { endpoint })
+    const isStale = writes.length > 0 && (await lacksEarlierWrite(writes, send))
+    if (isStale && !this.#caughtUp.has(api.host)) this.onStale?.(api)
+    this.#caughtUp.add(api.host)
   }
 
   async #open(ask: Ask, attempt: Attempt): Promise<IncomingMessage> {

@@ -5,12 +5,13 @@ export class LastWrite {
   #token: string | undefined
   #at = 0
 
-  /** `answer` is the parsed body of any answer. */
-  note(answer: unknown): void {
+  /** `answer` is the parsed body of any answer. Returns its read token. */
+  note(answer: unknown): string | undefined {
     const token = (answer as { readonly readToken?: unknown } | null)?.readToken
-    if (typeof token !== 'string') return
+    if (typeof token !== 'string') return undefined
     this.#token = token
     this.#at = performance.now()
+    return token
   }
 
   headers(): { [name: string]: string } {

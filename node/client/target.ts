@@ -5,6 +5,7 @@ import { Client, defaultApi } from './client.ts'
 import { addressesMax, findContext, type NamedContext, readContexts } from './contexts.ts'
 import { CommandFailure } from './failure.ts'
 import type { ConnectOptions } from './public-types.ts'
+import { WriteCache } from './write-cache.ts'
 
 const notInHeader = /[^\t\x20-\x7e\x80-\xff]/
 
@@ -29,7 +30,9 @@ export function clientFor(options: ConnectOptions): Client {
   if (ca === '') throw usage('the CA certificate is empty')
   const learns = options.discover ?? env.STARLING_DISCOVER !== 'off'
   const cache = learns && options.cache ? new AgentCache(addresses, token, ca) : undefined
-  return new Client(addresses[0]!, token, { others: addresses.slice(1), ca, learns, cache })
+  const writeCache = cache && new WriteCache()
+  const others = addresses.slice(1)
+  return new Client(addresses[0]!, token, { others, ca, learns, cache, writeCache })
 }
 
 /** An address overrides the whole context, so the token of a context never goes to another address. */

@@ -3,6 +3,7 @@ import { auditEntryIn } from '../../node/api/auth/audit-log.ts'
 import { noteSchema as localToken } from '../../node/api/auth/local-token.ts'
 import { cacheSchema } from '../../node/client/agent-cache.ts'
 import { contextsSchema } from '../../node/client/contexts.ts'
+import { writesSchema } from '../../node/client/write-cache.ts'
 import { rosterSchema } from '../../node/cluster/identity/roster.ts'
 import { noteSchema as setAside } from '../../node/cluster/storage/set-aside.ts'
 import { placeSchema } from '../../node/data/copied-directory.ts'
@@ -46,6 +47,7 @@ const notes = new Map<unknown, Schema<unknown>>(
       allowedPaths: allowedPathsSchema,
       contexts: contextsSchema,
       agentCache: cacheSchema,
+      writeCache: writesSchema,
     },
   }),
 )

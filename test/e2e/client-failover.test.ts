@@ -51,10 +51,16 @@ test('a context is stored privately, and its token goes to no other address', as
   )
   assert.not.match(await said('context --json'), token)
   assert.match((await cli('ps --context none')).err, 'there is no context')
+  await said('vars set first=1')
   const files = globSync('.*/*/*', { cwd: home }).sort()
-  assert.equal(files, ['.cache/starling/agents.json', '.config/starling/contexts.json'])
+  assert.equal(files, [
+    '.cache/starling/agents.json',
+    '.cache/starling/writes.json',
+    '.config/starling/contexts.json',
+  ])
   for (const file of files) assert.is(statSync(join(home, file)).mode & 0o777, 0o600)
-  assert.not.match(readFileSync(join(home, files[0]!), 'utf8'), token)
+  for (const file of files.slice(0, 2))
+    assert.not.match(readFileSync(join(home, file), 'utf8'), token)
 })
 
 test('--wait and logs -f continue when their agent is killed, and the next one freezes', async () => {

@@ -1,9 +1,11 @@
 /** Conditional writes, quorum writes and read tokens of three real agents, through each API. */
 import { randomBytes } from 'node:crypto'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
-import { said, starling } from '../../scripts/testbed/client/command-line.ts'
+import { run, said, starling } from '../../scripts/testbed/client/command-line.ts'
 import { agree } from '../../scripts/testbed/client/shapes.ts'
 
 const e2e = suite('e2e/consistency')
@@ -244,6 +246,30 @@ e2e('without a quorum, each command with --quorum fails', async () => {
     assert.is(code, 1, words)
     assert.match(err, 'voters', `${words}: ${err}`)
   }
+})
+
+e2e('the next command warns if its agent lacks the last write, and still works', async () => {
+  const HOME = join(cluster.directory, 'home')
+  const file = join(HOME, '.cache/starling/writes.json')
+  const cli = (at: number, words: string) => run(words, { HOME, STARLING_API: agent(at).api })
+  assert.is((await cli(0, 'vars set fresh=unseen')).code, 0)
+  const [write] = JSON.parse(readFileSync(file, 'utf8'))
+  const read = (changes = {}) => {
+    writeFileSync(file, JSON.stringify([{ ...write, at: Date.now(), ...changes }]))
+    return cli(1, 'vars get fresh')
+  }
+  await agent(0).kill()
+  agent(1).start()
+  await until(async () => (await starling(agent(1), 'ps')).code === 0, 'it answers', boundMs)
+  const stale = await read()
+  assert.is(stale.code, 0)
+  assert.match(stale.err, 'has not received your last write')
+  for (const ignored of [{ at: 0 }, { cluster: 'other' }, { readToken: 'a\nb' }, { at: 'x' }])
+    assert.equal(await read(ignored), { ...stale, err: '' })
+  agent(0).start()
+  await until(() => agree(cluster.running).catch(() => false), 'they agree', boundMs)
+  const { out, err } = await read()
+  assert.equal([out.trim(), err], ['unseen', ''])
 })
 
 e2e.run()
