@@ -231,21 +231,25 @@ export function writeSpec(
   }
   if (canonicalLength(body as unknown as Value) > limits.recordBodyBytes)
     return { problem: refusal('invalid', `the job is over ${limits.recordBodyBytes} bytes`) }
-  const writes: Write[] = [{ key: kinds.spec.key(spec.id), body: body as unknown as Value }]
+  const ofSpec: Write = { key: kinds.spec.key(spec.id), body: body as unknown as Value }
+  const writes = [ofSpec]
   // A new job is one record: its count stands in the spec until somebody scales it.
   const count = job?.count ?? (hasValue(kinds.count.key(spec.id), facts) ? undefined : spec.count)
   // This write also ends what stewards have found.
   const endsScaling = job?.scaling !== undefined && spec.autoscale === undefined
   if (count !== spec.count || endsScaling)
     writes.push({ key: kinds.count.key(spec.id), body: { count: spec.count } })
+  // A scale of the deleted job that has not arrived here must not apply to the new one.
+  else if (facts.record(ofSpec.key)?.body === null)
+    writes.unshift({ key: kinds.count.key(spec.id), body: null })
   return {
     writes,
     notifications: [jobChanged(spec.id, job === undefined ? 'submitted' : 'updated', facts)],
-    accepted: ([dot]) => ({
-      created: job === undefined,
-      id: spec.id,
-      version: jobVersion(generation, dot!.author, dot!.counter),
-    }),
+    accepted: (dots) => {
+      const { author, counter } = dots[writes.indexOf(ofSpec)]!
+      const version = jobVersion(generation, author, counter)
+      return { created: job === undefined, id: spec.id, version }
+    },
   }
 }
 

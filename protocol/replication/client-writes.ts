@@ -79,7 +79,8 @@ function tracksTasks(key: string, map: RecordMap): boolean {
 }
 
 function classOf(writes: readonly ProposedWrite[], map: RecordMap): WriteClass {
-  if (writes.some(({ body }) => body === null)) return 'deletion'
+  // A job that is submitted after its deletion deletes its count, too.
+  if (writes.some(({ key, body }) => body === null && !kinds.count.isKindOf(key))) return 'deletion'
   // The edit of a job may change its count, too.
   if (writes.some(({ key }) => kinds.spec.isKindOf(key))) return 'value'
   if (writes.every(({ key }) => tracksTasks(key, map))) return 'control'

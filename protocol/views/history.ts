@@ -10,9 +10,14 @@ import { type Dot, isSameDot, type ReplicaRecord } from '../replication/store/re
 export function viewHistory(id: JobId, replica: Replica): HistoryEntry[] {
   const entries = [
     ...keyHistory('spec', replica.versions(kinds.spec.key(id))),
-    ...keyHistory('count', replica.versions(kinds.count.key(id))),
+    ...keyHistory('count', replica.versions(kinds.count.key(id))).filter(isChange),
   ]
   return entries.sort((a, b) => b.stamp - a.stamp || compareText(a.author, b.author))
+}
+
+/** A job that is submitted after its deletion deletes the count again, also if there was none. */
+function isChange({ value }: HistoryEntry, i: number, all: readonly HistoryEntry[]): boolean {
+  return value !== null || (all[i + 1]?.value ?? null) !== null
 }
 
 /** Returns the versions from which the newest one does not descend. They lost to a concurrent write. */

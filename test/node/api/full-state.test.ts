@@ -71,6 +71,7 @@ test('beside an older agent nothing is trimmed, and a full node warns and still 
     { type: 'delete-job', job: 'job-1', ...guard },
   ])
     assert.ok(cluster.request(command).ok, command.type)
+  assert.is(submit(cluster, 'job-1', 0).problem?.code, 'storage-failed')
 
   cluster.changeNode('n2', { trims: true })
   cluster.until(() => submit(cluster, 'one-more', 0).ok, 'the upgrade has made room', 2000)

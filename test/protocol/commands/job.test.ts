@@ -105,7 +105,7 @@ const remove = (job: string, ifMatch: string | null = null) =>
 const decisions: [what: string, command: Command, outcome: string | RegExp][] = [
   ['a new job', submit('create', { id: 'new' }), 'write spec 1 born 99'],
   ['a new job in place of one', submit('replace', { id: 'new' }), 'not-found: no job new'],
-  ['a name that was deleted', submit('create', { id: 'gone' }), 'write spec 7 born 99'],
+  ['a name that was deleted', submit('create', { id: 'gone' }), 'write no count, spec 7 born 99'],
   ['the same again', submit('create', {}), 'confirm'],
   ['another content', submit('create', { priority: 9 }), /^exists: job web exists at version 2-a/],
   ['another content, replaced', submit('replace', { priority: 9 }), 'write spec 3 born 5'],

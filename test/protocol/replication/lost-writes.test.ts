@@ -77,4 +77,32 @@ for (const turns of [1, limits.versionsPerKey, 3 * limits.spansPerKey]) {
   })
 }
 
+for (const [order, count, conflicts] of [
+  ['scale delete submit', 1, 1],
+  ['delete scale submit', 1, 1],
+  ['delete submit scale', 0, 0],
+] as const)
+  lostWrites(`a job has the later count after ${order}, with the scale in a partition`, () => {
+    const { agents, conflictsAtRest } = start()
+    const web = { id: 'web', tasks: [{ name: 'main', process: { command: ['sleep', '1000'] } }] }
+    const about = { job: 'web', ifMatch: null, copies: null }
+    const acts = {
+      submit: () => agents.submit('b', web),
+      delete: () => agents.ask('b', { type: 'delete-job', ...about }),
+      scale: () => agents.ask('a', { type: 'scale-job', count: 0, ...about }),
+    }
+    acts.submit()
+    agents.advance(5000)
+    agents.network.partition(['a'], ['b', 'c'])
+    for (const act of order.split(' ')) {
+      acts[act]()
+      agents.advance(15_000)
+    }
+    const history = agents.core('b').view().history('web')
+    assert.is(history.map(({ field }) => field).join(), 'spec,spec,spec')
+    agents.network.healAll()
+    assert.equal(conflictsAtRest(), [conflicts, conflicts, conflicts])
+    assert.is(agents.core('c').view().job('web')!.count, count)
+  })
+
 lostWrites.run()
