@@ -9,8 +9,8 @@ export function minorityWarnings(view: ClusterView): string[] {
   if (minority === undefined) return []
   const { reached, total } = minority
   return [
-    `this agent reaches only ${reached} of ${total} nodes: when they reconnect, this write ` +
-      'replaces earlier writes to the same object on the other nodes, and loses to later ones',
+    `this agent reaches only ${reached} of ${total} nodes: when they reconnect, the later ` +
+      'change of an object wins, and a request that changed nothing here does not count as one',
   ]
 }
 

@@ -67,7 +67,8 @@ function prepared(step: Step, source: Source): Step | Obstacle {
   const [view, sealer] = [source.view(), source.sealer]
   if (step.type === 'submit-job') {
     const checked = check(submittedJobSchema, step.spec)
-    const message = 'the job names a service account or a nodePort: submit it again'
+    const message =
+      'the job has a nodePort or a service account, as Kubernetes pods do by default: apply its file again'
     return checked.ok && needsAdmission(checked.value) ? { code: 'refused', message } : step
   }
   if (step.type === 'set-variables') {
