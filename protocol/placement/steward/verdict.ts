@@ -16,6 +16,7 @@ import { fallbackOf } from '../job/proven-version.ts'
 import { backoffMs, failuresAfter } from '../job/reschedule.ts'
 import { isHashOf } from '../job/spec-hash.ts'
 import { madeWayForChange, madeWayInPlace, reasonOf, wasRetired } from '../job/stop-reasons.ts'
+import { runsAlone } from '../job/strict.ts'
 import { canariesOf, stopsFirst } from '../job/update-policy.ts'
 import { endOfMove, givesWay, hasToLeave, needsProof, winnerOf } from '../state/duplicate.ts'
 import type { Placed } from '../state/placed.ts'
@@ -219,6 +220,8 @@ function isWantedElsewhere({ member, body }: Placed, { volumes }: JobFacts['reco
 function isLeftBehind(placed: Placed, { job, records }: JobFacts): boolean {
   const fallback = fallbackOf(job)
   if (fallback === undefined || !isCurrent(fallback, placed.body)) return false
+  // Its own version could not start beside it, and the current one does not let it stop first. The update replaces it.
+  if (runsAlone(fallback.spec) && !stopsFirst(job)) return false
   return records.isDraining(placed.member) || records.networking.isOutdated(fallback, placed)
 }
 

@@ -119,6 +119,27 @@ addresses(
   },
 )
 
+const volume = { name: 'data', size: 1 }
+
+for (const [what, before, after] of [
+  ['shares its volume', { volumes: [volume] }, { volumes: [{ ...volume, sharedAs: 'web' }] }],
+  ['ends a singleton', { singleton: true }, {}],
+] as const)
+  addresses(`an update that ${what} goes on although the old instance lacks an address`, () => {
+    const cluster = meshOn()
+    for (const member of members) cluster.reports.set(member, {})
+    cluster.advance(second)
+    cluster.submit(service('web', { count: 1, ...before }))
+    cluster.advance(30 * second)
+    cluster.submit(service('web', { count: 1, ...after }, { resources: { cpu: 1_000_000 } }))
+    cluster.reports.clear()
+    cluster.advance(5 * second)
+    cluster.submit(service('web', { count: 1, ...after }, { env: { NEW: '1' } }))
+    cluster.advance(120 * second)
+    assertOnMesh(cluster, 'web', 1)
+    assert.is(cluster.view().job('web')!.deployment!.state, 'successful')
+  })
+
 addresses('no instance gets a mesh address before all nodes have their tunnels', () => {
   const cluster = new MeshCluster(members)
   cluster.submit(service('web'))
