@@ -104,11 +104,15 @@ export class Quarantines {
     }
   }
 
-  /** Reports new quarantines of the jobs that `isMine` selects, and records when their nodes went down. */
+  /** For the jobs that `isMine` selects, it reports new quarantines and records when their nodes went down. */
   tell(isMine: (job: JobId) => boolean, now: Millis, out: EffectSink): void {
     if (this.#changed.size === 0) return
     for (const id of this.#changed) {
-      const quarantine = isMine(id) ? this.of(id, now) : undefined
+      const standing = isMine(id) ? this.standingOf(id, now) : clear
+      // The next loss may take this steward down. Batches are left out, because every outage hits many of them.
+      if (standing.type === 'probation' && this.#init.inventory.job(id)?.spec.type !== 'batch')
+        this.#deathTimes.record(id, standing.members)
+      const quarantine = standing.type === 'quarantined' ? standing : undefined
       if (quarantine === undefined) this.#told.delete(id)
       if (!quarantine?.isCertain || (quarantine.revertAt ?? Number.POSITIVE_INFINITY) <= now)
         continue

@@ -33,7 +33,7 @@ export interface Quarantine {
 
 export type Standing =
   | { readonly type: 'clear' }
-  | { readonly type: 'probation' }
+  | { readonly type: 'probation'; readonly members: readonly MemberId[] }
   | ({ readonly type: 'quarantined' } & Quarantine)
 
 export interface Evidence {
@@ -53,7 +53,6 @@ export interface Evidence {
 }
 
 export const clear: Standing = { type: 'clear' }
-const probation: Standing = { type: 'probation' }
 
 const lossesMax = 2
 const firstRetryMs = 120_000
@@ -94,10 +93,11 @@ export function judge(evidence: Evidence): Standing {
   const isSerious = canRevert || evidence.losses.length < lossesMax
   const waves = wavesOf(isSerious ? evidence.losses : unexcused(evidence), toNow)
   const losses = waves.flat()
+  const members = [...new Set(losses.map(({ member }) => member))]
+  const probation: Standing = { type: 'probation', members }
   if (losses.length < lossesMax) return losses.length === 0 ? clear : probation
   // One outage counts once, however many instances it has hit.
   if (waves.length === 1 && evidence.hasBystanders(losses)) return probation
-  const members = [...new Set(losses.map(({ member }) => member))]
   const noticedAt = Math.max(...losses.map((loss) => loss.noticedAt))
   const isCertain = losses.filter((loss) => loss.evidence !== 'suspected').length >= lossesMax
   const delayMs = Math.min(firstRetryMs * retryFactor ** (waves.length - 1), retryMaxMs)
