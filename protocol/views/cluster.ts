@@ -141,7 +141,7 @@ export function createView(sources: Sources): ClusterView {
     volumes: (job) => viewVolumes(inventory.volumes, (member) => membership.stateOf(member), job),
     firmBounds: (job) => firmBoundsOf(job, placement.steward.scarcity),
     quotas: () => viewQuotas(placement.steward.scarcity),
-    ...serviceViews({ inventory, isLost, range }),
+    ...serviceViews({ inventory, context: replica, isLost, range }),
     follow: () => placement.followers.follow(),
     stateUsed: () => replica.used(),
     counts: () => viewCounts(sources),

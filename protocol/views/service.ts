@@ -11,6 +11,7 @@ import type { AddressRange } from '../discovery/address-range.ts'
 import { type OfferedService, serviceView } from '../discovery/service-index.ts'
 import type { Job } from '../placement/job/job.ts'
 import { servedPortOf } from '../placement/job/proven-version.ts'
+import type { PlacementContext } from '../placement/state/context.ts'
 import type { Inventory } from '../placement/state/inventory.ts'
 import { byTerms, type Indexes } from '../placement/state/job-index.ts'
 import type { Placed } from '../placement/state/placed.ts'
@@ -30,6 +31,7 @@ import { externalEndpoints, hostsOf, writtenEndpoints } from './written-service.
 
 export interface ServiceSources {
   readonly inventory: Inventory
+  readonly context: Pick<PlacementContext, 'versions'>
   readonly isLost: (placed: Placed) => boolean
   readonly range: AddressRange
 }

@@ -9,6 +9,7 @@ import {
 } from '../contract/service.ts'
 import { addressBook } from '../discovery/address-book.ts'
 import { isExternal } from '../discovery/external-address.ts'
+import { specOfAllocation } from '../placement/job/allocation-spec.ts'
 import type { Placed } from '../placement/state/placed.ts'
 import { isServing } from '../records/allocation.ts'
 import { folderOf } from '../records/job/job-id.ts'
@@ -87,10 +88,12 @@ export function writtenEndpoints(name: string, sources: ServiceSources): Endpoin
 function declaredPort(
   { body }: Placed,
   { port: wanted, isUdp = false }: PortMapping,
-  { inventory }: ServiceSources,
+  sources: ServiceSources,
 ): string | undefined {
-  const job = inventory.job(body.job)
-  for (const task of [...(job?.spec.tasks ?? []), ...(job?.proven?.spec.tasks ?? [])])
+  const job = sources.inventory.job(body.job)
+  // The record of the instance's own version may be gone.
+  const specs = [specOfAllocation(body, sources), job?.spec, job?.proven?.spec]
+  for (const task of specs.flatMap((spec) => spec?.tasks ?? []))
     for (const port of task.ports) {
       if (!Object.hasOwn(body.ports, port.name) || (port.protocol === 'udp') !== isUdp) continue
       if ((portInside(task, port) ?? body.ports[port.name]) === wanted) return port.name

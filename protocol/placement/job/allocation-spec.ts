@@ -13,9 +13,12 @@ import { givenValues } from './settings.ts'
  * Returns the spec that an allocation was started with, which may not be the job's current one. Undefined when no
  * record of that version is left. The tasks can then be watched and stopped, but not started again.
  */
-function specOfAllocation(
+export function specOfAllocation(
   body: AllocationBody,
-  { context, inventory }: { readonly context: PlacementContext; readonly inventory: Inventory },
+  {
+    context,
+    inventory,
+  }: { readonly context: Pick<PlacementContext, 'versions'>; readonly inventory: Inventory },
 ): JobSpec | undefined {
   const job = versionOf(inventory.job(body.job), body.specHash)
   if (job !== undefined && isCurrent(job, body)) return job.spec
