@@ -44,7 +44,7 @@ export function clientOf(options: CommonOptions, command: Command): Client {
   client.onFailover = (from, to) =>
     process.stderr.write(`warning: ${from.host} is unavailable; using ${to.host}\n`)
   client.onStale = ({ host }) =>
-    process.stderr.write(`warning: ${host} has not received your last write yet\n`)
+    process.stderr.write(`warning: ${host} has not received your recent writes yet\n`)
   client.onWarning = (text) => {
     client.onWarning = undefined
     process.stderr.write(`warning: ${text}\n`)

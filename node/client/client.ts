@@ -10,7 +10,7 @@ import { httpFor } from '../base/http.ts'
 import { passOn } from '../base/pass-on.ts'
 import { clusterHeader } from '../http/cluster-header.ts'
 import { AgentList, type FailoverOptions } from './agent-list.ts'
-import { lacksEarlierWrite } from './earlier-writes.ts'
+import { lacksEarlierWrite, probe } from './earlier-writes.ts'
 import { type Endpoint, watchConnecting } from './endpoint.ts'
 import { type Attempt, failOver, isRepeatable } from './failover.ts'
 import { CommandFailure } from './failure.ts'
@@ -135,7 +135,12 @@ export class Client {
     return this.#agents.hasOthers ? impatientMs : patientMs
   }
 
-  #atAnyAgent<T>(ask: Ask, send: (attempt: Attempt) => Promise<T>): Promise<T> {
+  async #atAnyAgent<T>(ask: Ask, send: (attempt: Attempt) => Promise<T>): Promise<T> {
+    // If the stream fails before it is read, reading it reports that.
+    ask.archive?.on('error', () => undefined)
+    // An upload cannot be repeated, so a read chooses a live agent for it.
+    if (ask.archive !== undefined && this.hasOtherAgents)
+      await this.#atAnyAgent(probe, async (attempt) => readAll(await this.#send(probe, attempt)))
     const sendWhenCurrent = async (attempt: Attempt): Promise<T> => {
       if (ask.path.startsWith('/v1/')) await this.#catchUp(attempt.endpoint, ask.signal)
       return await send(attempt)

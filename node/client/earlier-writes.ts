@@ -1,4 +1,4 @@
-/** Lets an agent wait for the last write of an earlier command, before it gets the first request of this one. */
+/** Lets an agent wait for the last writes of earlier commands, before it gets the first request of this one. */
 import type { IncomingMessage } from 'node:http'
 import { clusterHeader } from '../http/cluster-header.ts'
 import { readTokenHeader } from '../http/read-token-header.ts'
@@ -7,7 +7,7 @@ import { readAll } from './request-failures.ts'
 import type { CachedWrites } from './write-cache.ts'
 
 /** Every token may read it, and it costs little. */
-const path = '/v1/whoami'
+export const probe: Ask = { path: '/v1/whoami' }
 
 /**
  * Resolves with true if the agent has waited in vain. That is no error, because the write may be lost with its node.
@@ -17,11 +17,13 @@ export async function lacksEarlierWrite(
   writes: CachedWrites,
   send: (ask: Ask) => Promise<IncomingMessage>,
 ): Promise<boolean> {
-  const first = await send({ path })
+  const first = await send(probe)
   await readAll(first)
-  const write = writes.find(({ cluster }) => cluster === first.headers[clusterHeader])
-  if (write === undefined) return false
-  const second = await send({ path, headers: { [readTokenHeader]: write.readToken } })
-  await readAll(second)
-  return second.statusCode === 503
+  for (const { cluster, readToken } of writes) {
+    if (cluster !== first.headers[clusterHeader]) continue
+    const answer = await send({ ...probe, headers: { [readTokenHeader]: readToken } })
+    await readAll(answer)
+    if (answer.statusCode === 503) return true
+  }
+  return false
 }

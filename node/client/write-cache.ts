@@ -1,15 +1,15 @@
-/** Keeps the read token of the last write to each cluster, so that the next command sees that write at any agent. */
+/** Keeps the read tokens of the last writes, so that the next command sees them at any agent. */
 import { type Infer, list, natural, object, text } from '../../protocol/base/schema.ts'
 import { readNote } from '../base/json/note-file.ts'
 import { readTokenKeptMs } from '../http/read-token-header.ts'
 import { userFile, writeUserFile } from './user-files.ts'
 
-const clustersMax = 8
+const writesMax = 8
 
 /** `cluster` is the value of `clusterHeader`. */
 export const writesSchema = list(
   object({ cluster: text({ max: 256 }), readToken: text({ max: 16_384 }), at: natural }),
-  clustersMax,
+  writesMax,
 )
 
 export type CachedWrites = Infer<typeof writesSchema>
@@ -27,10 +27,10 @@ export class WriteCache {
 
   add(cluster: string, readToken: string): void {
     if (this.#file === undefined) return
-    const others = this.recent().filter((each) => each.cluster !== cluster)
+    const others = this.recent().filter((each) => each.readToken !== readToken)
     const writes = [{ cluster, readToken, at: Date.now() }, ...others]
     try {
-      writeUserFile(this.#file, writes.slice(0, clustersMax))
+      writeUserFile(this.#file, writes.slice(0, writesMax))
     } catch {
       // Commands must work with a full or read-only home.
     }

@@ -104,6 +104,7 @@ test('--wait and logs -f continue when their agent is killed, and the next one f
 
 test('a write goes to another agent, unless discovery is off', async () => {
   await said('vars set a=b')
+  await said(`push ${join(cluster.directory, 'count.json')}`)
   assert.match((await cli('ps', { STARLING_DISCOVER: 'off' })).err, 'no agent at')
 })
 

@@ -217,6 +217,7 @@ e2e('the first answer of a restarted agent has what was written meanwhile', asyn
 e2e('the last agent refuses quorum writes, and takes the others with a warning', async () => {
   await cluster.whole()
   const { json } = await ask(agent(0), 'PUT', '/v1/variables/fresh', { value: 'last' })
+  await ask(agent(0), 'PUT', '/v1/variables/old?w=3', { value: 'same' })
   await Promise.all([agent(1).kill(), agent(2).kill()])
   const plain = () => ask(agent(0), 'PUT', '/v1/variables/alone', { value: 'x' })
   await until(async () => (await plain()).headers.has('warning'), 'it warns', boundMs)
@@ -253,9 +254,11 @@ e2e('the next command warns if its agent lacks the last write, and still works',
   const file = join(HOME, '.cache/starling/writes.json')
   const cli = (at: number, words: string) => run(words, { HOME, STARLING_API: agent(at).api })
   assert.is((await cli(0, 'vars set fresh=unseen')).code, 0)
-  const [write] = JSON.parse(readFileSync(file, 'utf8'))
+  assert.is((await cli(0, 'vars set old=same')).code, 0)
+  const writes = JSON.parse(readFileSync(file, 'utf8'))
   const read = (changes = {}) => {
-    writeFileSync(file, JSON.stringify([{ ...write, at: Date.now(), ...changes }]))
+    const fresh = writes.map((write) => ({ ...write, at: Date.now(), ...changes }))
+    writeFileSync(file, JSON.stringify(fresh))
     return cli(1, 'vars get fresh')
   }
   await agent(0).kill()
@@ -263,7 +266,7 @@ e2e('the next command warns if its agent lacks the last write, and still works',
   await until(async () => (await starling(agent(1), 'ps')).code === 0, 'it answers', boundMs)
   const stale = await read()
   assert.is(stale.code, 0)
-  assert.match(stale.err, 'has not received your last write')
+  assert.match(stale.err, 'has not received your recent writes')
   for (const ignored of [{ at: 0 }, { cluster: 'other' }, { readToken: 'a\nb' }, { at: 'x' }])
     assert.equal(await read(ignored), { ...stale, err: '' })
   agent(0).start()
