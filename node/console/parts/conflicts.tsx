@@ -46,10 +46,10 @@ export function ConflictList({ job }: { job?: string }) {
         <tbody>
           {items.map((each) => (
             <tr key={each.id}>
-              <td class="wide">
+              <td class="wide wraps">
                 <b>{each.name}</b> {describeLoss(each)}. <LostValue conflict={each} />
                 {each.obstacle && (
-                  <span class="quiet"> It cannot be restored: {each.obstacle.message}.</span>
+                  <div class="quiet">It cannot be restored: {each.obstacle.message}.</div>
                 )}
               </td>
               <td class="r">
