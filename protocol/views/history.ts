@@ -17,7 +17,8 @@ export function viewHistory(id: JobId, replica: Replica): HistoryEntry[] {
 
 /** A job that is submitted after its deletion deletes the count again, also if there was none. */
 function isChange({ value }: HistoryEntry, i: number, all: readonly HistoryEntry[]): boolean {
-  return value !== null || (all[i + 1]?.value ?? null) !== null
+  const replaced = all.slice(i + 1).find(({ outcome }) => outcome !== 'lost')
+  return value !== null || (replaced?.value ?? null) !== null
 }
 
 /** Returns the versions from which the newest one does not descend. They lost to a concurrent write. */

@@ -102,7 +102,9 @@ for (const [order, count, conflicts] of [
     assert.is(history.map(({ field }) => field).join(), 'spec,spec,spec')
     agents.network.healAll()
     assert.equal(conflictsAtRest(), [conflicts, conflicts, conflicts])
-    assert.is(agents.core('c').view().job('web')!.count, count)
+    const view = agents.core('c').view()
+    assert.is(view.job('web')!.count, count)
+    assert.is(view.history('web').filter(({ value }) => value === null).length, 1)
   })
 
 lostWrites.run()
