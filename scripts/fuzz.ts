@@ -9,20 +9,21 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { fuzzLimits as limits } from '../sim/base/limits.ts'
 import { type Finding, type Verdict, verdictOf } from '../sim/fuzz/finding.ts'
-import { drawMixedScenario } from '../sim/fuzz/mixed.ts'
+import { drawAnyScenario, drawLongScenario } from '../sim/fuzz/long.ts'
 import { shrink } from '../sim/fuzz/shrink.ts'
 import { writeScenario } from '../sim/scenario/file.ts'
 import { drawScenario, type SeededScenario } from '../sim/scenario/run.ts'
-import { commandLine, wholeNumber } from './command-line.ts'
+import { commandLine, wholeNumber, wrongUsage } from './command-line.ts'
 
 const usage = `usage: scripts/fuzz [--seconds N] [--seeds N] [--seed FIRST] [--members A..B] [--out DIR]
-                    [--plain | --mesh] [--nat] [--all]
+                    [--plain | --mesh | --long] [--nat] [--all]
   --seconds N      begin no new seed after N seconds (60, unless --seeds is given)
   --seeds N        run N seeds
   --seed FIRST     the first seed; without it a random one
   --members A..B   the number of members of a scenario (3..7, or 5..30 with --plain)
   --plain          draw only plain services under short faults, instead of a mix of all features
   --mesh           give each scenario the mesh and make it short, and count the claims of blocks that collide
+  --long           draw only faults that outlast the retention times, replaced machines and old disks
   --nat            put some members behind NAT in each mixed scenario that has at least four
   --all            go on after a seed that breaks a promise, and make no scenario smaller
   --out DIR        the directory for the scenario that broke a promise (the system's directory for temporary files)
@@ -40,6 +41,7 @@ interface Plan {
   readonly membersMax: number
   readonly out: string
   readonly isPlain: boolean
+  readonly isLong: boolean
   readonly isAboutMesh: boolean
   readonly hasNat: boolean
   readonly goesOn: boolean
@@ -50,8 +52,10 @@ function planOf(): Plan {
   const options = { seconds: option, seeds: option, seed: option, members: option, out: option }
   const flag = { type: 'boolean', default: false } as const
   const { values } = commandLine(usage, {
-    options: { ...options, plain: flag, mesh: flag, nat: flag, all: flag },
+    options: { ...options, plain: flag, mesh: flag, long: flag, nat: flag, all: flag },
   })
+  if (values.long && (values.plain || values.mesh || values.nat))
+    wrongUsage(usage, '--long cannot be combined with --plain, --mesh or --nat')
   const [least, most] = (values.members ?? (values.plain ? '5..30' : '3..7')).split('..')
   const membersMin = whole('members', least ?? '', 1, 10_000)
   const seconds = values.seconds ?? (values.seeds === undefined ? '60' : undefined)
@@ -64,6 +68,7 @@ function planOf(): Plan {
     membersMax: whole('members', most ?? least ?? '', membersMin, 10_000),
     out: resolve(values.out ?? tmpdir()),
     isPlain: values.plain,
+    isLong: values.long,
     isAboutMesh: values.mesh,
     hasNat: values.nat,
     goesOn: values.all,
@@ -76,7 +81,7 @@ function whole(flag: string, text: string, min: number, max: number): number {
 
 /** Returns the exit code. */
 function fuzz(plan: Plan): number {
-  const draw = plan.isPlain ? drawScenario : drawMixedScenario
+  const draw = plan.isPlain ? drawScenario : plan.isLong ? drawLongScenario : drawAnyScenario
   const collided = { seeds: 0, lost: 0, lostInUse: 0 }
   let code = 0
   for (let i = 0; i < plan.seeds && performance.now() < plan.endMs; i++) {
@@ -107,7 +112,7 @@ function tryOne(scenario: SeededScenario): Verdict {
   const verdict =
     finding === undefined ? `kept${isFull ? ' (full)' : ''}` : `BROKEN ${finding.text}`
   const { seed, members, about, start } = scenario
-  const mix = scenario.name.startsWith('mixed-') ? about : start
+  const mix = scenario.name.startsWith('drawn-') ? start : about
   process.stdout.write(
     `seed ${seed}  ${members.count} members  ${mix}  ${strikes} strikes of ${kinds}  ${verdict}  ${seconds} s\n`,
   )

@@ -79,6 +79,12 @@ export class MachineClock {
     this.jumps++
   }
 
+  /** Both clocks advance at once, without drift. */
+  skip(us: number): void {
+    this.#wallOffsetUs += us
+    this.#offsetUs += us
+  }
+
   /** The microseconds that the monotonic clock has counted. */
   #steady(trueUs: number): number {
     if (this.#driftPpm === 0) return trueUs

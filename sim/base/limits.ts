@@ -12,6 +12,10 @@ export const scenarioLimits = {
   expectations: 100,
   /** 10,000 members with 100 jobs each. */
   jobs: 1_000_000,
+  /** Objects of the load `writes`, which reads all of them before each write: 1,000 × 10 µs. */
+  trackedObjects: 1000,
+  /** Time that a run may skip: 20 years, so that the clocks' microseconds stay exact. */
+  skippedUs: 20 * 365 * 86_400_000_000,
   /** Scenario files have some kB. */
   fileBytes: 1024 * 1024,
   yamlAliases: 100,

@@ -1,9 +1,10 @@
 /** Checks S2: a write that was acknowledged with two copies is still there after the loss of any one node. */
 
+import type { DiskLosses } from '../machine/disk-losses.ts'
 import type { Ledger } from '../workload/ledger.ts'
 import type { CheckedCluster } from './checked.ts'
 
-export function lostWrites(cluster: CheckedCluster, ledger: Ledger): string[] {
+export function lostWrites(cluster: CheckedCluster, ledger: Ledger, losses: DiskLosses): string[] {
   const witness = cluster.up()[0]
   if (witness === undefined) return ['S2: nobody is left to ask']
   const jobs = new Set(
@@ -13,7 +14,7 @@ export function lostWrites(cluster: CheckedCluster, ledger: Ledger): string[] {
       .map((job) => job.id),
   )
   return ledger
-    .mustExist(2)
+    .mustExist(2, ({ atUs, copies }) => losses.hasKept(atUs, atUs, copies))
     .filter((job) => !jobs.has(job))
     .map((job) => `S2: ${job} was acknowledged and is gone`)
 }

@@ -79,6 +79,13 @@ export function goesOn(machine: Machine, allocation: string | null): boolean {
   return allocation !== null && machine.core.view().allocation(allocation)?.body.state === 'running'
 }
 
+/** Whether all machines that are left work, and have the same state. */
+export function doAllAgree(all: readonly Machine[]): boolean {
+  const machines = all.filter(({ isDestroyed }) => !isDestroyed)
+  if (!machines.every(canAct)) return false
+  return new Set(machines.map(({ core }) => core.view().digest())).size === 1
+}
+
 export function canAct(machine: Machine): boolean {
   return machine.isUp && !machine.isFrozen && !machine.disk.isFull
 }

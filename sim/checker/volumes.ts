@@ -21,6 +21,7 @@ import type { Simulator } from '../simulator/simulator.ts'
 import { faultOfDeletion, faultOfStart, faultOfStop } from './volume-decisions.ts'
 import {
   canAct,
+  doAllAgree,
   goesOn,
   isGivenUpAt,
   isTrial,
@@ -171,7 +172,7 @@ export class VolumeChecker implements VolumeWatcher {
     if (this.#simulator.nowUs % lookUs !== 0) return
     for (const volume of this.#volumes.values()) this.#checkUser(volume)
     const divided = [...this.#slots.values()].filter(({ current }) => current.size > 1)
-    const isAgreed = divided.length > 0 && this.#doAllAgree()
+    const isAgreed = divided.length > 0 && doAllAgree(this.#simulator.machines)
     for (const slot of divided) this.#settle(slot, isAgreed ? this.#survivorOf(slot) : undefined)
   }
 
@@ -369,12 +370,6 @@ export class VolumeChecker implements VolumeWatcher {
     const { dataset } = volume.directory
     for (const replaced of this.#replaced.values()) replaced.delete(dataset)
     volume.slot?.current.add(dataset)
-  }
-
-  #doAllAgree(): boolean {
-    const machines = this.#simulator.machines.filter(({ isDestroyed }) => !isDestroyed)
-    if (!machines.every(canAct)) return false
-    return new Set(machines.map(({ core }) => core.view().digest())).size === 1
   }
 
   #survivorOf({ volumes, current }: Slot): Tracked | undefined {

@@ -1,7 +1,7 @@
 /**
  * Draws a scenario in which features meet: a random subset of the features under a random subset of the faults. Faults
  * last for longer than a lease and the wait for an agent that restarts. In one run of eight they also outlast the wait
- * of an isolated node, which is the longest timeout.
+ * of an isolated node. long.ts has longer faults.
  */
 import { Random } from '../../protocol/base/random.ts'
 import { check } from '../../protocol/base/schema.ts'
@@ -35,8 +35,8 @@ export const usualMembers: MixedLimits = { membersMin: 3, membersMax: 7 }
 const one = { count: 1 }
 const some = { count: '1..2' }
 
-/** A simulated change of address only restarts tasks on their node. */
-type DrawnFault = Exclude<FaultName, 'change-address'>
+/** A simulated change of address only restarts tasks on their node. long.ts draws the other three. */
+type DrawnFault = Exclude<FaultName, 'change-address' | 'replace' | 'roll-back-disk' | 'skip-time'>
 
 /** `lasts` is the range of times for which a fault holds. */
 const faults: { readonly [fault in DrawnFault]: (lasts: string, random: Random) => object } = {
@@ -127,7 +127,11 @@ export function drawMixedScenario(seed: number, limits = usualMembers): SeededSc
     workload: [...workload, ...mesh.workload],
     faults: [...faults, ...mesh.faults],
   }
-  const checked = check(scenarioSchema, { ...drawn, ...focused, ...meshed })
+  return checkedScenario(seed, { ...drawn, ...focused, ...meshed })
+}
+
+export function checkedScenario(seed: number, drawn: object): SeededScenario {
+  const checked = check(scenarioSchema, drawn)
   if (!checked.ok)
     throw new Error(`seed ${seed} draws no scenario: ${JSON.stringify(checked.issues)}`)
   return { ...checked.value, seed }

@@ -35,6 +35,13 @@ export class Guards {
     this.#untilUs.set(allocation, Math.max(untilUs, this.#untilUs.get(allocation) ?? untilUs))
   }
 
+  /** The machine's clock has advanced at once. */
+  skip(us: number): void {
+    for (const allocation of [...this.#untilUs.keys()])
+      this.#untilUs.set(allocation, this.#untilUs.get(allocation)! - us)
+    for (const allocation of this.#watching) this.#watch(allocation)
+  }
+
   #leftUs(allocation: AllocationId): number {
     return (this.#untilUs.get(allocation) ?? 0) - this.#machine.nowUs
   }

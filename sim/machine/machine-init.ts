@@ -53,9 +53,9 @@ export function simulatedNode({
 }
 
 /** Returns the same machine with an agent that was started with `--join`. */
-export function joining(init: MachineInit): MachineInit {
-  const { index, labels, capacity, identity } = init
-  const node = identity?.node ?? simulatedNode({ name: `n${index}`, labels, capacity })
+export function joining(init: MachineInit, name = `n${init.index}`): MachineInit {
+  const { labels, capacity, identity } = init
+  const node = identity?.node ?? simulatedNode({ name, labels, capacity })
   const starts = identity?.starts ?? 0
   return { ...init, identity: { id: idOf(init), node: { ...node, joins: true }, starts } }
 }

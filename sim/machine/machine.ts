@@ -9,6 +9,7 @@ import type { Notification } from '../../protocol/contract/effect.ts'
 import type { Event } from '../../protocol/contract/event.ts'
 import type { Command, Reply } from '../../protocol/contract/request.ts'
 import type { Core, MemberCore } from '../../protocol/core.ts'
+import { saltWrite } from '../../protocol/epoch.ts'
 import type { Resources } from '../../protocol/records/job/resources.ts'
 import type { NodeBody } from '../../protocol/records/node.ts'
 import { MachineClock } from '../base/clock.ts'
@@ -41,6 +42,8 @@ export class Machine implements Agent, AgentMachine {
   /** The machine has no power. */
   isOff = false
   isDestroyed = false
+  /** It was replaced, and the operator does not forget it while the cluster can do without that. */
+  isAbandoned = false
   readonly cores: CoreMaker
   readonly network: MachineNetwork
   /** Told when the core asks the runtime to start something: the capacity checker. */
@@ -270,6 +273,21 @@ export class Machine implements Agent, AgentMachine {
     this.#simulator.record(this.index, 'power off')
     this.#simulator.links.silenceAll(this)
     this.#simulator.links.dialler.clear(this)
+  }
+
+  /** Copies the journal and the volumes. Returns a function that turns the machine off and puts the copy back. */
+  copyDisk(): () => void {
+    const journal = new Map(this.disk.journal().map(({ key, value }) => [key, value]))
+    const restoreVolumes = this.runtime.volumes.copy()
+    return () => {
+      this.powerOff()
+      this.runtime.clear()
+      this.disk.destroy()
+      this.disk.restore(journal)
+      // A real agent draws a salt at each start. It matters only if an epoch is used twice.
+      this.disk.hold([saltWrite(this.#random.uint32())])
+      restoreVolumes()
+    }
   }
 
   #end(): void {

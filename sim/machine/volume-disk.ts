@@ -116,6 +116,18 @@ export class VolumeDisk {
     return true
   }
 
+  /** Returns a function that puts back the directories as they are now. */
+  copy(): () => void {
+    const copied = [...this.#directories.values()].map((each) => [each, each.writes] as const)
+    return () => {
+      this.#directories.clear()
+      for (const [directory, writes] of copied) {
+        directory.writes = writes
+        this.#directories.set(directory.id, directory)
+      }
+    }
+  }
+
   remove(id: string): void {
     const directory = this.#directories.get(id)
     this.#directories.delete(id)

@@ -21,7 +21,13 @@ export interface Tally {
   effect: number
 }
 
-const overAtOnce: readonly FaultName[] = ['destroy', 'add-members', 'jump-clock']
+const overAtOnce: readonly FaultName[] = [
+  'destroy',
+  'replace',
+  'add-members',
+  'jump-clock',
+  'skip-time',
+]
 
 export class Nemesis {
   readonly tallies: Tally[] = []

@@ -31,8 +31,8 @@ export type Undo = () => void
 
 /** How often a slow agent notices that its event loop is late. */
 const noticeUs = 1_000_000
-/** The end of a drain is requested at this interval, until it is confirmed or the run ends. */
-const drainRetryUs = 2_000_000
+/** An operator repeats a command at this interval, until it is confirmed or the run ends. */
+const retryUs = 2_000_000
 
 export function strike(fault: FaultShape, scene: Scene): Undo {
   switch (fault.fault) {
@@ -48,6 +48,12 @@ export function strike(fault: FaultShape, scene: Scene): Undo {
       return each(scene, (machine) => freeze(scene, machine))
     case 'destroy':
       return each(scene, (machine) => destroy(scene, machine))
+    case 'replace':
+      return each(scene, (machine) => replace(scene, machine, fault))
+    case 'roll-back-disk':
+      return each(scene, (machine) => rollBackDisk(scene, machine))
+    case 'skip-time':
+      return skipTime(scene, durationUs(fault.by))
     case 'cut':
       return cut(scene, true, true, 'cut off')
     case 'deafen':
@@ -131,8 +137,63 @@ function destroy({ simulator, tally }: Scene, machine: Machine): Undo {
   machine.powerOff()
   machine.isDestroyed = true
   machine.disk.destroy()
+  machine.runtime.clear()
+  simulator.diskLosses.note(simulator.nowUs)
   simulator.metrics.mark(machine.index, 'not there', simulator.nowUs)
   tally.effect++
+  return () => {}
+}
+
+function replace(
+  scene: Scene,
+  old: Machine,
+  { sameName, forget }: Extract<FaultShape, { fault: 'replace' }>,
+): Undo {
+  if (old.isDestroyed) return () => {}
+  const { simulator, random } = scene
+  destroy(scene, old)
+  old.isAbandoned = !forget
+  const others = simulator.machines.filter(({ isDestroyed }) => !isDestroyed)
+  const name = sameName ? old.name : undefined
+  const machine = simulator.addMachine(undefined, { joins: true, name })
+  simulator.network.placeBeside(machine.index, old.index)
+  machine.start([])
+  for (const seed of random.sample(others, 3)) simulator.links.dialler.join(machine, seed)
+  if (forget) forgetLater(scene, old)
+  return () => {}
+}
+
+/** Asks until an agent confirms it. Agents refuse while they take the node for alive. */
+function forgetLater(scene: Scene, old: Machine): void {
+  let isDone = false
+  const ask = (): void => {
+    if (isDone) return
+    const command = { type: 'forget-node', member: old.id, copies: null } as const
+    scene.random.pick(scene.simulator.up())?.request(command, ({ ok }) => {
+      isDone ||= ok
+    })
+    scene.after(retryUs, ask)
+  }
+  scene.after(retryUs, ask)
+}
+
+/** A machine that is down at the end stays down, and finds the old disk at its next start. */
+function rollBackDisk({ simulator, tally, random }: Scene, machine: Machine): Undo {
+  const copiedUs = simulator.nowUs
+  const restore = machine.copyDisk()
+  return () => {
+    if (machine.isDestroyed) return
+    const { isUp } = machine
+    restore()
+    simulator.diskLosses.note(simulator.nowUs, copiedUs)
+    tally.effect++
+    if (isUp) restart(simulator, machine, random)
+  }
+}
+
+function skipTime({ simulator, tally }: Scene, us: number): Undo {
+  simulator.skip(us)
+  if (us > 0) tally.effect++
   return () => {}
 }
 
@@ -304,7 +365,7 @@ function endDrain(simulator: Simulator, machine: Machine): void {
   askToDrain(simulator, machine, false, () => {
     isDone = true
   })
-  simulator.schedule(drainRetryUs, 'fault', { destination: -1, source: -1 }, () => {
+  simulator.schedule(retryUs, 'fault', { destination: -1, source: -1 }, () => {
     if (!isDone) endDrain(simulator, machine)
   })
 }

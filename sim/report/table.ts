@@ -88,6 +88,7 @@ const promised: { readonly [name: string]: string } = {
   routing: 'each service leads to exactly its instances',
   blast: 'a bad release is stopped after two machines',
   S11: 'no volume loses data silently',
+  S12: 'no quorum lock has two holders',
   Mesos: 'no update of a task is lost or invented, and no task starts twice',
 }
 

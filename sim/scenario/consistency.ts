@@ -3,6 +3,7 @@
  * expectation that no run can meet. Each issue has the path of its field.
  */
 import type { Issue } from '../../protocol/base/schema.ts'
+import { scenarioLimits as limits } from '../base/limits.ts'
 import { countRange, durationUs } from '../base/quantity.ts'
 import { Topology } from '../network/topology.ts'
 import { contradiction, parseExpectation } from './expectation.ts'
@@ -21,6 +22,7 @@ export function inconsistencies(scenario: Scenario): Issue[] {
   return [
     ...linkIssues(scenario),
     ...scenario.faults.flatMap((fault, i) => faultIssues(scenario, racks, fault, `faults[${i}]`)),
+    ...skipIssues(scenario),
     ...workloadIssues(scenario),
     ...expectationIssues(scenario),
   ]
@@ -92,6 +94,19 @@ function rackHint(rackNames: readonly string[], rack: string): string {
   return racks.length === 0 ? '' : `: there are ${racks[0]} to ${racks.length}`
 }
 
+function skipIssues({ faults }: Scenario): Issue[] {
+  let skippedUs = 0
+  for (const [i, fault] of faults.entries()) {
+    if (fault.fault !== 'skip-time') continue
+    if (fault.times === undefined && (fault.every ?? fault.mean) !== undefined)
+      return [{ path: `faults[${i}].times`, message: 'is required if skip-time repeats' }]
+    skippedUs += durationUs(fault.by) * (fault.times ?? 1)
+    if (skippedUs > limits.skippedUs)
+      return [{ path: `faults[${i}].by`, message: 'a scenario can skip at most 20 years in total' }]
+  }
+  return []
+}
+
 function workloadIssues({ workload, durations }: Scenario): Issue[] {
   return workload.flatMap((entry, i) =>
     durationUs(entry.at) < durationUs(durations.safety)
@@ -105,7 +120,7 @@ function workloadIssues({ workload, durations }: Scenario): Issue[] {
   )
 }
 
-const deadly = ['kill-agent', 'power-off', 'destroy']
+const deadly = ['kill-agent', 'power-off', 'destroy', 'replace']
 
 function expectationIssues(scenario: Scenario): Issue[] {
   const issues: Issue[] = []

@@ -29,6 +29,8 @@ const outages: ReadonlySet<FaultShape['fault']> = new Set([
   'power-off',
   'freeze',
   'destroy',
+  'replace',
+  'roll-back-disk',
   'cut',
   'flap',
 ] as const)

@@ -89,6 +89,19 @@ export const faultSchema = refine(
     freeze: object({ fault: literal('freeze'), ...striking }),
     /** Destroys the machine and its disk for good. */
     destroy: object({ fault: literal('destroy'), ...timing, target: targetSchema }),
+    /** Destroys the machine, and starts one with a new identity on the same side of any network partition. */
+    replace: object({
+      fault: literal('replace'),
+      ...timing,
+      target: targetSchema,
+      sameName: optional(boolean()),
+      /** An operator forgets the old node. */
+      forget: optional(boolean()),
+    }),
+    /** Copies the machine's journal and volumes. When the fault ends, the machine reboots from that copy. */
+    'roll-back-disk': object({ fault: literal('roll-back-disk'), ...striking }),
+    /** Lets time pass at once on all clocks, as if all machines were suspended. Other faults last that much longer. */
+    'skip-time': object({ fault: literal('skip-time'), ...timing, by: duration }),
     /** Stops all messages between the targets and the others. */
     cut: object({ fault: literal('cut'), ...striking, ...other }),
     /** Cuts the targets off again and again, each time for `down`, and lets them be for `up`. */

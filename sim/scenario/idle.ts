@@ -43,6 +43,7 @@ function idleWorkload({ scenario, workload }: Run): string[] {
   if (scenario.workload.length === 0) return []
   const { acts, ledger } = workload
   if (workload.frameworks.schedulers.some(({ launched }) => launched.size > 0)) return []
+  if (workload.writer.counts.created + workload.locks.granted > 0) return []
   const asked = acts.submit + acts.scale + acts.edit + acts.delete
   if (asked === 0) return ['workload: nothing was asked for']
   return ledger.acknowledged.length === 0 ? ['workload: nothing was acknowledged'] : []

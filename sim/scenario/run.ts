@@ -18,6 +18,7 @@ import { MinHealthyChecker } from '../checker/min-healthy.ts'
 import { QuotaChecker } from '../checker/quotas.ts'
 import { RoutingChecker } from '../checker/routing.ts'
 import { watchStarts } from '../checker/starts.ts'
+import { doAllAgree } from '../checker/volume-facts.ts'
 import { VolumeChecker } from '../checker/volumes.ts'
 import { Waiting } from '../checker/waiting.ts'
 import { Tunnels } from '../machine/tunnels.ts'
@@ -160,7 +161,10 @@ export class Run {
     if (yield* this.#untilRest(durationUs(durations.liveness)))
       this.convergedUs = this.simulator.nowUs - this.healedUs
     else yield* this.#reportUnrest()
-    this.violations.push(...lostWrites(this.simulator, this.workload.ledger))
+    this.violations.push(
+      ...lostWrites(this.simulator, this.workload.ledger, this.simulator.diskLosses),
+    )
+    this.violations.push(...this.workload.writer.violations(), ...this.workload.locks.violations)
     this.violations.push(...this.workload.frameworks.violations())
     this.violations.push(...this.workload.room.violations)
     this.phase = 'over'
@@ -216,6 +220,12 @@ export class Run {
     this.violations.push(...this.#findingsAtRest().slice(0, findingsMax))
   }
 
+  #noteAgreement(): void {
+    const { simulator, scenario } = this
+    if (!scenario.faults.some(losesDisk) || simulator.up().length < 2) return
+    if (doAllAgree(simulator.machines)) simulator.diskLosses.agreedUs = simulator.nowUs
+  }
+
   #findingsAtRest(): string[] {
     return [this.mesh, this.routing].flatMap((checker) => checker?.findings() ?? [])
   }
@@ -230,6 +240,7 @@ export class Run {
       simulator.run(Math.min(stepUs, toSampleUs, endUs - simulator.nowUs))
       watchStarts(simulator, this.violations)
       if (simulator.nowUs % sampleUs === 0) sampler.take()
+      if (simulator.nowUs % checkUs === 0) this.#noteAgreement()
       this.volumes.look()
       this.#calm?.look()
       yield
@@ -246,12 +257,16 @@ export function runScenario(scenario: SeededScenario, trace?: (line: string) => 
 /** A time in 2021, so that clocks can be years behind and still be after 1970. */
 const afterYearsMs = 1_630_000_000_000
 
+function losesDisk({ fault }: FaultShape): boolean {
+  return fault === 'destroy' || fault === 'replace' || fault === 'roll-back-disk'
+}
+
 function setsClocks(fault: FaultShape): boolean {
   return fault.fault === 'jump-clock' || (fault.fault === 'add-members' && fault.skew !== undefined)
 }
 
 function simulatorOptions(
-  { seed, members, links, clocks, faults, workload, encode, cpuCost }: SeededScenario,
+  { seed, members, links, clocks, faults, workload, encode, cpuCost, protocol }: SeededScenario,
   topology: Topology,
   { trace, machines, fullCoresOnly = false }: RunOptions,
 ): SimulatorOptions {
@@ -259,6 +274,7 @@ function simulatorOptions(
   return {
     seed,
     members: members.count,
+    ...(protocol && { config: protocol }),
     geography: { topology, plan: networkPlan(links) },
     clockSkewMs: Math.floor(skewUs / 1000),
     clockDriftPpm: driftPpm,
@@ -270,7 +286,7 @@ function simulatorOptions(
     fullCoresOnly:
       fullCoresOnly ||
       cpuCost === true ||
-      faults.some(({ fault }) => fault === 'freeze') ||
+      faults.some(({ fault }) => fault === 'freeze' || fault === 'skip-time') ||
       workload.some(({ load }) => load === 'framework' || load === 'mesh'),
     capacity: (machine) => capacityOf(topology, machine),
     labels: (machine) => labelsOf(topology, machine),

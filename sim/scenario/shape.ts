@@ -6,6 +6,7 @@
  * The seed is not part of a scenario, because the same scenario runs with many seeds.
  */
 
+import { defaultConfig } from '../../protocol/base/config.ts'
 import { mebibytes, millicores } from '../../protocol/base/quantity.ts'
 import {
   boolean,
@@ -125,6 +126,16 @@ const clocksSchema = object({
   driftPpm: withDefault(integer(0, 10_000), 0),
 })
 
+/** An interval of 0 would never let simulated time pass, so a setting may be 0 only if that is its default. */
+const protocolSchema = object(
+  Object.fromEntries(
+    Object.entries(defaultConfig).map(([setting, usual]) => [
+      setting,
+      optional(integer(Math.min(1, usual), limits.skippedUs / 1000)),
+    ]),
+  ),
+)
+
 const usualLink = { latency: '200us..5ms', jitter: '0s', loss: '0%', duplication: '0%' }
 
 /**
@@ -143,7 +154,19 @@ const durationsSchema = object({
  * The promises that a run can check. The expectation `moves = 0` checks S7; S8 has a test of its own.
  * S9 and `quotas` are checked only if the scenario names them.
  */
-export const promises = ['S1', 'S2', 'S3', 'S4', 'S5', 'S6', 'S9', 'S11', 'S13', 'quotas'] as const
+export const promises = [
+  'S1',
+  'S2',
+  'S3',
+  'S4',
+  'S5',
+  'S6',
+  'S9',
+  'S11',
+  'S12',
+  'S13',
+  'quotas',
+] as const
 
 /** For example `detection.p99 <= 3.5s`. The measures are in measure.ts. */
 const expectation: Schema<string> = text({ min: 1, max: 120 })
@@ -155,6 +178,8 @@ export const scenarioSchema = object({
   members: membersSchema,
   links: withDefault(linksSchema, { sameRack: usualLink }),
   clocks: withDefault(clocksSchema, { skew: '0s', driftPpm: 0 }),
+  /** As `protocol` in the settings file of each agent. */
+  protocol: optional(protocolSchema),
   /** As after `starling preemption on`. */
   preemption: optional(boolean()),
   /** By folder, as `PUT /v1/quotas/FOLDER` takes them. */

@@ -244,6 +244,15 @@ const commandsSchema = object({
   acts: list(operatorActs, 100, 1),
 })
 
+/** Checked clients: `writes` of objects (workload/writer.ts), or quorum `locks` (workload/locks.ts). */
+const clientsSchema = object({
+  load: literal('writes', 'locks'),
+  at: withDefault(duration, '0s'),
+  until: optional(duration),
+  /** The mean interval between two requests. */
+  mean: duration,
+})
+
 /** An admin switches the mesh on, as with `starling mesh on --force`. The act `mesh` then switches it off and on. */
 const meshSchema = object({
   load: literal('mesh'),
@@ -298,6 +307,8 @@ export const workloadSchema = refine(
     framework: frameworkSchema,
     'volume-commands': volumeCommandsSchema,
     commands: commandsSchema,
+    writes: clientsSchema,
+    locks: clientsSchema,
     mesh: meshSchema,
     'fill-state': fillStateSchema,
   }),
@@ -317,6 +328,7 @@ export type MachinesShape = Infer<typeof machinesSchema>
 export type RebalanceShape = Infer<typeof rebalanceSchema>
 export type VolumeCommandsShape = Infer<typeof volumeCommandsSchema>
 export type CommandsShape = Infer<typeof commandsSchema>
+export type ClientsShape = Infer<typeof clientsSchema>
 export type MeshShape = Infer<typeof meshSchema>
 export type OperatorAct = Infer<typeof operatorActs>
 export type FrameworkShape = Infer<typeof frameworkSchema>

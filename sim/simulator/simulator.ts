@@ -16,6 +16,7 @@ import { QuietRows } from '../../protocol/quiet/quiet-rows.ts'
 import { SharedDeaths } from '../../protocol/quiet/shared-deaths.ts'
 import { type Resources, withDevices } from '../../protocol/records/job/resources.ts'
 import { markOf, TraceHash } from '../base/trace-hash.ts'
+import { DiskLosses } from '../machine/disk-losses.ts'
 import type { FlightRecorder } from '../machine/flight-recorder.ts'
 import type { HarmListener } from '../machine/harm.ts'
 import { Machine } from '../machine/machine.ts'
@@ -113,6 +114,7 @@ export class Simulator {
   readonly states = new MachineStates()
   readonly byId = new Map<MemberId, Machine>()
   readonly random: Random
+  readonly diskLosses = new DiskLosses()
   readonly metrics = new Metrics()
   readonly sharedVolumes = new SharedVolumes((from, to) => this.#reachDisk(from, to))
   /** Flight recorders by the index of the machine that they record. */
@@ -130,6 +132,8 @@ export class Simulator {
   readonly deaths: SharedDeaths | undefined
   /** Microseconds since the start. */
   nowUs = 0
+  /** The time that has passed on the machines' clocks besides that. */
+  skippedUs = 0
   events = 0
   /** How often any agent has reported a change of a member. */
   memberChanges = 0
@@ -161,8 +165,11 @@ export class Simulator {
     for (let i = 0; i < options.members; i++) this.addMachine()
   }
 
-  /** With `joins`, its agent is one that was started with `--join`. */
-  addMachine(identity?: MachineIdentity, { joins = false } = {}): Machine {
+  /** With `joins`, its agent is one that was started with `--join`, and it may have a `name`. */
+  addMachine(
+    identity?: MachineIdentity,
+    { joins = false, name }: { joins?: boolean; name?: string | undefined } = {},
+  ): Machine {
     const { clockSkewMs: skew = 0, clockDriftPpm: drift = 0 } = this.options
     const { geography, labels = usualLabels } = this.options
     geography?.topology.grow(this.machines.length + 1)
@@ -178,7 +185,8 @@ export class Simulator {
         usualCapacity,
       identity,
     }
-    const machine = new Machine(this, joins ? joining(init) : init)
+    const machine = new Machine(this, joins ? joining(init, name) : init)
+    machine.clock.skip(this.skippedUs)
     this.machines.push(machine)
     this.traffic.addMachine(machine)
     this.byId.set(machine.id, machine)
@@ -224,6 +232,19 @@ export class Simulator {
       this.#happen()
     }
     this.nowUs = end
+  }
+
+  /** Lets time pass on all clocks without any event. It needs `fullCoresOnly`. */
+  skip(us: number): void {
+    this.skippedUs += us
+    for (const machine of this.machines) {
+      machine.clock.skip(us)
+      this.traffic.noteClock(machine)
+    }
+    for (const machine of this.machines) {
+      machine.receive({ type: 'loop-delayed', delayMs: Math.floor(us / 1000) })
+      machine.runtime.guards.skip(us)
+    }
   }
 
   /** Runs until the condition holds, which it checks every `everyUs`. Returns false if it did not within `withinUs`. */

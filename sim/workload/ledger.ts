@@ -40,9 +40,9 @@ export class Ledger {
   }
 
   /** Jobs whose submission was acknowledged with at least so many copies, and whose deletion was never asked for. */
-  mustExist(copies: number): JobId[] {
+  mustExist(copies: number, isKept = (_: Acknowledged): boolean => true): JobId[] {
     const sure = this.acknowledged.filter(
-      (each) => each.type === 'submit-job' && each.copies >= copies,
+      (each) => each.type === 'submit-job' && each.copies >= copies && isKept(each),
     )
     return [...new Set(sure.map((each) => each.job))].filter((job) => !this.deletes.has(job)).sort()
   }

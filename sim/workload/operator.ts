@@ -11,10 +11,12 @@ import { policyPrefixOf } from '../../protocol/network-policy/restrictions.ts'
 import { folderOf, foldersOf } from '../../protocol/records/job/job-id.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
 import { wholeCluster } from '../../protocol/records/trust.ts'
+import { votersOf } from '../../protocol/records/voters.ts'
 import type { OperatorAct } from '../scenario/workload-shape.ts'
 import type { Simulator } from '../simulator/simulator.ts'
 import { settingName } from './job.ts'
 import { relabelling, writingService } from './routing.ts'
+import { trackedPrefix } from './writer.ts'
 
 const write = { copies: null } as const
 const guarded = { copies: null, ifMatch: null } as const
@@ -97,7 +99,7 @@ const commands: Commands = {
     const labels = { tier: String(random.below(2)) }
     return { type: 'label-node', member: random.pick(view.nodes())!.id, labels, ...write }
   },
-  forget: ({ simulator, random }) => random.pick(forgetting(simulator)),
+  forget: ({ simulator, random }) => random.pick(forgetting(simulator, false)),
   revoke: ({ view, simulator }) => {
     const gone = simulator.machines.filter(({ isDestroyed }) => isDestroyed)
     const revoked = gone.map(({ id: member, name }) => ({ member, name }))
@@ -152,6 +154,7 @@ const commands: Commands = {
   conflict: ({ view, random }) => {
     const found = random.pick(view.conflicts())
     if (found?.restoration === undefined || found.job !== undefined) return found?.dismissal
+    if (found.name.startsWith(trackedPrefix)) return found.dismissal
     // The scenario decides when a drain ends, so nobody would end a restored one.
     if (found.restoration.type === 'drain-node') return found.dismissal
     const steps = [found.restoration, found.dismissal]
@@ -217,7 +220,8 @@ export class Operator {
       .nodes()
       .filter(({ cordoned, draining }) => cordoned && !draining)
       .map(({ id }): Command => ({ type: 'cordon-node', member: id, cordoned: false, ...write }))
-    return [...this.settings(view), ...ofJobs, ...ofNodes, ...forgetting(this.#simulator)]
+    const ofLost = forgetting(this.#simulator, lacksQuorum(view, this.#simulator))
+    return [...this.settings(view), ...ofJobs, ...ofNodes, ...ofLost]
   }
 }
 
@@ -225,15 +229,22 @@ function isPaused({ state, deployment }: JobView): boolean {
   return state === 'paused' || deployment?.state === 'paused'
 }
 
-/** The jobs of frameworks are left to these. */
+/** The jobs of frameworks and of the load `writes` are left to these. */
 function isOfUsers(job: string): boolean {
-  return !job.startsWith('mesos/')
+  return !job.startsWith('mesos/') && !job.startsWith(trackedPrefix)
+}
+
+/** Whether at least half of the voters are destroyed, or none have been chosen. */
+function lacksQuorum(view: ClusterView, { byId }: Simulator): boolean {
+  const list = kinds.voters.read(view.record(kinds.voters.key(votersOf))?.body ?? null)
+  const voters = list?.members ?? []
+  return 2 * voters.filter((id) => byId.get(id)?.isDestroyed).length >= voters.length
 }
 
 /** Only a machine that is destroyed may be forgotten. */
-function forgetting({ machines }: Simulator): Command[] {
+function forgetting({ machines }: Simulator, isNeeded: boolean): Command[] {
   return machines
-    .filter(({ isDestroyed }) => isDestroyed)
+    .filter(({ isDestroyed, isAbandoned }) => isDestroyed && (isNeeded || !isAbandoned))
     .map(({ id }) => ({ type: 'forget-node', member: id, ...write }))
 }
 

@@ -19,6 +19,7 @@ import type { Scenario } from '../scenario/shape.ts'
 import type {
   ActShape,
   ArrivalsShape,
+  ClientsShape,
   CommandsShape,
   JobsShape,
   MachinesShape,
@@ -33,10 +34,12 @@ import type { ArrivalSource } from './arrival.ts'
 import { type Act, arrivalTimes, drawAct } from './arrivals.ts'
 import { type DrawnJob, drawJob, type Sizes, usualSizes } from './job.ts'
 import { Ledger } from './ledger.ts'
+import { Locks } from './locks.ts'
 import { Operator } from './operator.ts'
 import { Rebalances } from './rebalances.ts'
 import { fillStepUs, StateFiller } from './state-filler.ts'
 import { VolumeOperator } from './volume-operator.ts'
+import { Writer } from './writer.ts'
 
 /** After so many draws of a machine that is down, one is drawn from the list of those that are up. */
 const triesMax = 20
@@ -61,6 +64,8 @@ export class Workload {
   readonly providers: Provider[] = []
   readonly rebalances: Rebalances
   readonly volumeOperator: VolumeOperator
+  readonly writer: Writer
+  readonly locks: Locks
   readonly room = new RoomChecker()
   readonly frameworks: PlayedFrameworks
   readonly #simulator: Simulator
@@ -79,6 +84,8 @@ export class Workload {
     this.volumeOperator = new VolumeOperator(simulator, random, (delayUs, run) =>
       this.#after(delayUs, run),
     )
+    this.writer = new Writer(simulator, random)
+    this.locks = new Locks(simulator.diskLosses, random)
     this.rebalances = new Rebalances(simulator)
     this.frameworks = new PlayedFrameworks(simulator)
   }
@@ -100,6 +107,7 @@ export class Workload {
         this.#after(durationUs(entry.at), () => this.#playFillState())
       else if (entry.load === 'framework')
         this.#after(durationUs(entry.at), () => this.frameworks.play(entry, this.#random))
+      else if ('mean' in entry) this.#playClients(entry, endUs)
       else this.#after(durationUs(entry.at), () => this.#playActs(entry))
     }
   }
@@ -217,13 +225,18 @@ export class Workload {
   }
 
   #playArrivals(entry: ArrivalsShape, endUs: number): void {
-    const times = arrivalTimes(entry, endUs, this.#random)
+    this.#atArrivals(arrivalTimes(entry, endUs, this.#random), () =>
+      this.#act(drawAct(entry.acts, this.#random), entry),
+    )
+  }
+
+  #atArrivals(times: Iterator<number, void>, run: () => void): void {
     const startUs = this.#simulator.nowUs
     const proceed = () => {
       const { value: atUs } = times.next()
       if (atUs === undefined) return
       this.#after(startUs + atUs - this.#simulator.nowUs, () => {
-        this.#act(drawAct(entry.acts, this.#random), entry)
+        run()
         proceed()
       })
     }
@@ -243,6 +256,14 @@ export class Workload {
       this.#after(atUs, () =>
         this.#command((view) => [operator.draw(entry.acts, view) ?? []].flat()),
       )
+  }
+
+  #playClients(entry: ClientsShape, endUs: number): void {
+    const client = entry.load === 'writes' ? this.writer : this.locks
+    this.#atArrivals(arrivalTimes({ ...entry, low: '100%' }, endUs, this.#random), () => {
+      const machine = this.#anyone()
+      if (machine !== undefined && !machine.isFrozen) client.step(machine)
+    })
   }
 
   /** Looks at any agent, and gives it the commands that follow from that. */
