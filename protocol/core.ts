@@ -176,6 +176,9 @@ export class MemberCore implements Core {
     this.#node.settle(now, out)
     this.#node.write(now)
     membership.start(now, out)
+    if (!this.#isInformed || epoch.hasFailed)
+      for (const member of placement.inventory.nodeIds())
+        membership.parts.unlisted.review(member, now)
     for (const earlier of held) this.#dispatch(earlier, now, out)
   }
 

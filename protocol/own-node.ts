@@ -55,9 +55,7 @@ export class OwnNode {
 
   /** The agent is about to end. With `awayUntil` it keeps its tasks, and the next agent is expected by then. */
   leave(awayUntil: Millis | undefined, now: Millis): void {
-    if (awayUntil !== undefined) this.#departure = { awayUntil }
-    else if (this.#parts.placement.host.allocations.roster.size > 0)
-      this.#departure = { isLeaving: true }
+    this.#departure = awayUntil === undefined ? { isLeaving: true } : { awayUntil }
     this.write(now)
   }
 

@@ -23,7 +23,7 @@ import type { MemberRings } from './membership/ring.ts'
 import { networkWishesOf } from './mesh/wishes.ts'
 import { Placement } from './placement/placement.ts'
 import type { PlacementContext } from './placement/state/context.ts'
-import { expectedMembers } from './placement/state/forgotten.ts'
+import { expectedMembers, isMissing, needsClaim } from './placement/state/forgotten.ts'
 import { Rebalancer } from './rebalance/rebalancer.ts'
 import type { NodeBody } from './records/node.ts'
 import { siteOf } from './records/node.ts'
@@ -85,11 +85,7 @@ export function createParts(
     timekeeper.onAck(from, ack, askedAt, now, out)
     if (askedAt !== undefined) placement.strictSlots.onAnswered(from, askedAt, now)
   }
-  const recorded: RecordedMembers = {
-    has: (member) => placement.inventory.node(member) !== undefined,
-    count: () => placement.inventory.nodeCount,
-    siteOf: (member) => siteOf(placement.inventory.node(member)),
-  }
+  const recorded: RecordedMembers = recordedMembers(() => ({ membership, replica, placement }))
   const membership = createMembership(init, { ...made, rings, onAck, recorded })
   const replica = createReplica(init, { ...made, membership })
   const placement: Placement = createPlacement(init, { ...made, membership, replica })
@@ -140,6 +136,23 @@ interface Made {
   readonly replica: Replica
 }
 
+/** Membership is made before the parts that have the records. */
+function recordedMembers(
+  parts: () => Pick<Parts, 'membership' | 'replica' | 'placement'>,
+): RecordedMembers {
+  const facts: Pick<PlacementContext, 'read' | 'stateOf'> = {
+    read: (key) => parts().replica.get(key),
+    stateOf: (member) => parts().membership.stateOf(member),
+  }
+  return {
+    has: (member) => parts().placement.inventory.node(member) !== undefined,
+    count: () => parts().placement.inventory.nodeCount,
+    isMissing: (member) => isMissing(facts, member),
+    needsClaim: (member) => needsClaim(facts, member),
+    siteOf: (member) => siteOf(parts().placement.inventory.node(member)),
+  }
+}
+
 function createAggregation(
   self: MemberId,
   { broadcaster, membership, placement }: Pick<Parts, 'broadcaster' | 'membership' | 'placement'>,
@@ -185,11 +198,16 @@ function createTimekeeper(
   const stateOf: Membership['stateOf'] = (member) => parts().membership.stateOf(member)
   const machineAheadOf = (member: MemberId): Millis =>
     parts().placement.inventory.node(member)?.clockAheadMs ?? 0
+  const expected = (): MemberId[] => {
+    const { replica, placement } = parts()
+    const read: Replica['get'] = (key) => replica.get(key)
+    return expectedMembers({ self, read, stateOf }, placement.inventory.nodeIds())
+  }
   return new Timekeeper({
     self,
     maxClockDriftMs: config.maxClockDriftMs,
     isPresent: (member) => isPresent(stateOf(member)),
-    isLone: () => parts().membership.census.size <= 1,
+    isLone: () => parts().membership.census.size <= 1 && expected().length <= 1,
     machinesAhead: () => {
       const { membership, placement } = parts()
       const { census } = membership
@@ -197,11 +215,7 @@ function createTimekeeper(
       return census.present().map(machineAheadOf)
     },
     machineAheadOf,
-    expected: () => {
-      const { replica, placement } = parts()
-      const read: Replica['get'] = (key) => replica.get(key)
-      return expectedMembers({ self, read, stateOf }, placement.inventory.nodeIds())
-    },
+    expected,
   })
 }
 
@@ -264,7 +278,7 @@ function createPlacement(
     takeMoves: () => membership.census.takeMoves(),
     stateOf: (member) => membership.stateOf(member),
     incarnationOf: (member) => membership.incarnationOf(member),
-    known: () => membership.census.known(),
+    known: () => [...membership.census.known(), ...membership.parts.unlisted.list(hooks.now())],
     probe: (member, out) => membership.watch.askOnce(member, hooks.now(), out),
     read: (key) => replica.get(key),
     versions: (key) => replica.versions(key),

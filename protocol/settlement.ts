@@ -13,6 +13,7 @@ import { isArrival } from './membership/census.ts'
 import type { MeshKeeper } from './mesh/keeper.ts'
 import type { OwnTime } from './own-time.ts'
 import type { Parts } from './parts.ts'
+import { kinds } from './records/kinds.ts'
 import type { Rejections } from './rejections.ts'
 import { Trimmer } from './trimmer.ts'
 
@@ -110,6 +111,9 @@ export class Settlement {
     } catch (error) {
       throw blame(error, keys)
     }
+    const { unlisted } = this.#parts.membership.parts
+    for (const key of keys)
+      if (kinds.node.isKindOf(key)) unlisted.onRecordChanged(kinds.node.idsOf(key)[0], now)
     return true
   }
 

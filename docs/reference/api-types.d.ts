@@ -2579,6 +2579,7 @@ export interface Schemas {
       clockAheadMs?: number
       votes?: boolean
       revoked?: boolean
+      missing?: boolean
       keys: ReadonlyArray<string>
       capacity: {
         cpu: number
@@ -2637,6 +2638,7 @@ export interface Schemas {
     clockAheadMs?: number
     votes?: boolean
     revoked?: boolean
+    missing?: boolean
     keys: ReadonlyArray<string>
     capacity: {
       cpu: number

@@ -79,6 +79,8 @@ export const nodeShape: Shape = {
     votes: optional(boolean()),
     /** An admin has thrown it out. Left out otherwise. */
     revoked: optional(boolean()),
+    /** It is down, and the cluster keeps looking for it until it is forgotten. Left out otherwise. */
+    missing: optional(boolean()),
     /** The names of the cluster keys that its agent accepts, first the one in use. */
     keys: list(anyText, 16),
     capacity: resources,
@@ -106,6 +108,7 @@ function withConditions(view: NodeView, all: readonly Condition[]) {
   const conditions = mostUrgent(all)
   return {
     ...shownNode(view),
+    ...(view.isMissing && { missing: true }),
     troubles: messagesOf(conditions) as readonly string[],
     ...(conditions.length > 0 && { conditions: conditions as readonly Condition[] }),
   }

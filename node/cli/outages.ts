@@ -48,9 +48,9 @@ export async function readFailedBatches(client: Client): Promise<string> {
   return `${ids.length === 1 ? `batch job ${names} has` : `batch jobs ${names} have`} failed\n\n`
 }
 
-export async function readDownNodes(client: Client, { members }: Cluster): Promise<string[]> {
+export async function readDownNodes(client: Client, { members }: Cluster): Promise<Node[]> {
   if (!members.down) return []
-  return (await client.list<Node>('/v1/nodes', { state: 'down' })).map(({ name }) => name)
+  return await client.list<Node>('/v1/nodes', { state: 'down' })
 }
 
 async function readCandidates(client: Client, scope: string | undefined): Promise<BriefJob[]> {
@@ -70,17 +70,29 @@ async function readCandidates(client: Client, scope: string | undefined): Promis
   }
 }
 
-export function showOutages(jobs: readonly BriefJob[], downNodes: readonly string[] = []): string {
+export function showOutages(jobs: readonly BriefJob[], downNodes: readonly Node[] = []): string {
   const [first] = jobs
   const lines = jobs.slice(0, shownMax).map(showOutage)
   const rest = jobs.length - shownMax
   if (rest > 0) lines.push(`… and ${counted(rest, 'more job')}; \`starling jobs\` lists all`)
   if (first !== undefined)
     lines.push(`→ \`starling status ${jobs.length === 1 ? first.id : 'JOB'}\` shows why`)
-  const names = printable(named(downNodes))
+  const names = printable(named(downNodes.map(({ name }) => name)))
   if (downNodes.length > 0)
     lines.push(downNodes.length === 1 ? `node ${names} is down` : `nodes ${names} are down`)
+  const missing = downNodes.filter((node) => node.missing)
+  if (missing.length > 0) lines.push(showMissing(missing))
   return lines.length === 0 ? '' : `${lines.join('\n')}\n\n`
+}
+
+/** A new machine may have the same name, so the end of the id is shown too. */
+function showMissing(nodes: readonly Node[]): string {
+  const names = printable(named(nodes.map(({ id, name }) => `${name} (${id.slice(-8)})`)))
+  const [are, them] = nodes.length === 1 ? ['is', 'it'] : ['are', 'them']
+  return (
+    `→ ${names} ${are} missing, and the cluster keeps looking for ${them}. ` +
+    'If a machine is gone for good, run `starling nodes forget NODE`'
+  )
 }
 
 function showOutage({ id, count, healthy, waiting, trouble }: BriefJob): string {

@@ -25,7 +25,7 @@ export interface Config {
   ringsMax: number
   /** Up to this many members, everyone keeps a link to everyone. */
   fullMeshMax: number
-  /** Members that are down or have left are forgotten after this. */
+  /** The member table drops members that are down or have left after this. Missing nodes are still sought. */
   memberRetentionMs: number
   /** Somebody greets each member that is down about twice in this time, in case a partition has healed. */
   lostGreetingIntervalMs: number

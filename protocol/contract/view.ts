@@ -169,6 +169,8 @@ export interface NodeView {
   state: MemberState
   /** An admin has thrown it out. */
   isRevoked?: true
+  /** It is down, and has been neither forgotten nor revoked. The cluster keeps seeking it. */
+  isMissing?: true
   incarnation: number
   draining: boolean
   /** It keeps what it runs, and gets no more. */

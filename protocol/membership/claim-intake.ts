@@ -125,6 +125,7 @@ export class ClaimIntake {
     const subjects = around.subjects()
     if (census.size <= 1) this.#joiningUntil = now + joiningMs
     if (!census.hold({ ...update, state })) return false
+    this.#parts.unlisted.review(member, now)
     tables.noteChange(now)
     updates.drop(member)
     watch.forget(member)

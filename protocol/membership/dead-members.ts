@@ -1,8 +1,9 @@
 /**
- * Members that are dead or have left: sought now and then, and forgotten in the end. Nobody keeps a link to the dead,
- * so after a long partition only this finds the other half again: whoever is there after all learns what is held of
- * it, and comes back. The whole cluster seeks each of the lost about twice in an interval, whatever its size: members
- * take turns, and know when theirs is without waking up for the others'.
+ * Members of the table that are down or have left. Nobody keeps a link to them, so those that are down are greeted now
+ * and then, in case a network partition has healed. The whole cluster greets each about twice in an interval, up to a
+ * limit. Members take turns, and know when theirs is without waking up for the others'.
+ *
+ * After the retention the table drops them. Those that are still missing are then sought by unlisted-members.ts.
  */
 
 import type { Config } from '../base/config.ts'
@@ -12,10 +13,13 @@ import type { MemberId, Millis } from '../base/id.ts'
 import type { Random } from '../base/random.ts'
 import type { EffectSink } from '../contract/effect.ts'
 import type { Census } from './census.ts'
+import type { RecordedMembers } from './parts.ts'
 import type { TableExchange } from './table-exchange.ts'
 
 /** Of the hash of a member by which it knows its turns. */
 export const seekSalt = 0x6c6f7374
+/** More dead members than this share the same number of greetings. */
+const soughtMax = 16
 
 export interface DeadMembersInit {
   readonly config: Pick<Config, 'lostGreetingIntervalMs' | 'memberRetentionMs'>
@@ -23,6 +27,7 @@ export interface DeadMembersInit {
   readonly random: Random
   readonly census: Census
   readonly tables: TableExchange
+  readonly recorded: Pick<RecordedMembers, 'needsClaim'>
 }
 
 export class DeadMembers {
@@ -71,10 +76,15 @@ export class DeadMembers {
     if (this.#seekAt !== undefined && this.#seekAt <= now) this.#seek(now, out)
   }
 
-  /** Those that have been dead for so long that nothing is kept of them any more. */
+  /** Drops the members whose retention is over from the table, and returns them. */
   takeForgotten(now: Millis): MemberId[] {
-    const { census } = this.#init
-    const forgotten = [...this.#forgetAt.due(now)].filter((member) => !census.isAlive(member))
+    const { census, config, recorded } = this.#init
+    const forgotten: MemberId[] = []
+    for (const member of [...this.#forgetAt.due(now)]) {
+      if (census.isAlive(member)) continue
+      if (recorded.needsClaim(member)) this.#forgetAt.set(member, now + config.memberRetentionMs)
+      else forgotten.push(member)
+    }
     for (const member of forgotten) census.forget(member)
     return forgotten
   }
@@ -96,7 +106,7 @@ export function turnToSeek(
   intervalMs: Millis,
   now: Millis,
 ): Millis {
-  const every = Math.max(1, Math.floor(present / (2 * deadMembers)))
+  const every = Math.max(1, Math.floor(present / (2 * Math.min(deadMembers, soughtMax))))
   const next = Math.floor(now / intervalMs) + 1
   const late = (((mark - next) % every) + every) % every
   return (next + late) * intervalMs + (mark % intervalMs)

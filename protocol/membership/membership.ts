@@ -5,7 +5,7 @@
  * subject itself, says otherwise.
  */
 
-import { earliest } from '../base/deadline.ts'
+import { earlier, earliest } from '../base/deadline.ts'
 import type { MemberId, Millis } from '../base/id.ts'
 import { unreachable } from '../base/invariant.ts'
 import type { MemberState } from '../base/member-state.ts'
@@ -147,7 +147,7 @@ export class Membership {
       schedule.at,
       unconfirmedDeaths.deadline(),
       tables.deadline(),
-      deadMembers.deadline(),
+      earlier(deadMembers.deadline(), this.parts.unlisted.deadline),
       watch.deadline(),
     )
   }
@@ -165,7 +165,9 @@ export class Membership {
       watch.forget(member)
       contacts.forget(member)
       claims.forget(member)
+      this.parts.unlisted.review(member, now)
     }
+    this.parts.unlisted.onDeadline(now, out)
     if (schedule.at <= now) this.#onTurn(now, out)
     this.#settle(now, out)
   }

@@ -22,6 +22,7 @@ import { Self } from './self.ts'
 import { Suspicions } from './suspicions.ts'
 import { TableExchange } from './table-exchange.ts'
 import { UnconfirmedDeaths } from './unconfirmed-deaths.ts'
+import { UnlistedMembers } from './unlisted-members.ts'
 import { UpdateQueue, UrgentUpdates } from './update-queue.ts'
 import { Watch } from './watch.ts'
 
@@ -36,6 +37,10 @@ export interface MembershipHooks {
 export interface RecordedMembers {
   has(member: MemberId): boolean
   count(): number
+  /** Whether the node is absent, and has neither left nor been forgotten or revoked. */
+  isMissing(member: MemberId): boolean
+  /** Whether the table has to keep a dead member, because the records alone would say too little about it. */
+  needsClaim(member: MemberId): boolean
   /** Its label `site`. */
   siteOf(member: MemberId): string | undefined
 }
@@ -85,9 +90,10 @@ export function createMembershipParts(init: MembershipInit) {
     writer,
   })
   const tables = new TableExchange(table, links, self)
-  const deadMembers = new DeadMembers({ config, self: id, random, census, tables })
+  const seeking = { config, self: id, random, census, tables, recorded }
   return {
     self,
+    recorded,
     around,
     census,
     links,
@@ -99,7 +105,8 @@ export function createMembershipParts(init: MembershipInit) {
     probes,
     watch,
     tables,
-    deadMembers,
+    deadMembers: new DeadMembers(seeking),
+    unlisted: new UnlistedMembers(seeking),
     schedule: new ProbeSchedule(config, id),
     claims: new Claims(census),
     urgent: new UrgentUpdates(),

@@ -2,8 +2,8 @@
  * When the block of a member may go to another one: after the member has been gone for good for the time of the
  * quarantine. Until then its instances may still run, and nodes that were cut off may still route to it.
  *
- * A member is gone for good if it was forgotten or revoked, or if the member list has dropped it. A new member cannot
- * tell the last case from a node that has just gone down. So an old member records it.
+ * A member is gone for good if it was forgotten or revoked, or if it has left and the member list has dropped it. A new
+ * member cannot tell how long ago a node has left, so an old member records that. A missing node keeps its block.
  */
 import type { Config } from '../base/config.ts'
 import { type MemberId, type Millis, millisOf, type Stamp } from '../base/id.ts'
@@ -65,6 +65,7 @@ export class Releases {
       return false
     const isDropped = (member: MemberId): boolean =>
       membership.stateOf(member) === undefined &&
+      !membership.parts.recorded.isMissing(member) &&
       inventory.mesh.blockOf(member) !== undefined &&
       this.#stampOf(kinds.blockRelease.key(member)) === 0
     const dropped = inventory.nodeIds().filter(isDropped).slice(0, writesPerSweep)

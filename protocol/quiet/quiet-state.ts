@@ -24,7 +24,7 @@ export function quietStateOf(membership: Membership): QuietState | undefined {
   const { self, updates, unconfirmedDeaths, timeout, watch, probes } = membership.parts
   if (self.hasLeft || membership.hasNews || !updates.isEmpty || !unconfirmedDeaths.isEmpty)
     return undefined
-  const { around, census, tables, deadMembers } = membership.parts
+  const { around, census, tables, deadMembers, unlisted } = membership.parts
   if (!timeout.isUsual || !watch.hasNoDoubts || !probes.isOnlyLast(around.neighbours()))
     return undefined
   return {
@@ -33,6 +33,6 @@ export function quietStateOf(membership: Membership): QuietState | undefined {
     compareFrom: tables.greetsFrom,
     deadMembers: census.size - census.presentCount,
     seekAt: deadMembers.seekAt ?? never,
-    otherDeadline: earliest(tables.deadline(), deadMembers.forgetAt) ?? never,
+    otherDeadline: earliest(tables.deadline(), deadMembers.forgetAt, unlisted.deadline) ?? never,
   }
 }

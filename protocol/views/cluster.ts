@@ -196,15 +196,20 @@ function nodeViews(
     body: placement.inventory.node(id),
     linked: membership.links.has(id),
   })
-  const members = (): MemberId[] => [...membership.census.known(), ...lostVoters()]
+  const { unlisted } = membership.parts
+  const members = (): MemberId[] => [
+    ...membership.census.known(),
+    ...new Set([...lostVoters(), ...unlisted.list(sources.now())]),
+  ]
+  const isListed = (member: MemberId): boolean =>
+    membership.stateOf(member) !== undefined ||
+    unlisted.has(member, sources.now()) ||
+    lostVoters().includes(member)
   return {
     nodes: () => sortNodes(members().map(nodeView)),
     nodeBriefs: () => sortNodes(members().map(briefOf)),
     minority: () => minorityOf(sources, lostVoters().length),
-    node: (member) =>
-      membership.stateOf(member) === undefined && !lostVoters().includes(member)
-        ? undefined
-        : nodeView(member),
+    node: (member) => (isListed(member) ? nodeView(member) : undefined),
   }
 }
 
@@ -245,6 +250,7 @@ function viewNode(member: MemberId, sources: Sources): NodeView {
   return {
     id: member,
     ...viewStanding(member, membership.stateOf(member) ?? 'down', sources.replica),
+    ...(membership.parts.recorded.isMissing(member) && { isMissing: true }),
     incarnation: membership.incarnationOf(member) ?? 0,
     cordoned: inventory.isCordoned(member),
     ...drainOf(member, sources),

@@ -371,6 +371,10 @@ class Libp2pNetwork implements Network {
       isRunning: (addresses) => isRunning(addresses, this.#init.listen),
       onRelaysChanged: () => this.#keepLinks(),
     })
+    const present = (): MemberId[] => [
+      ...links.members(),
+      ...(handlers.nodes?.() ?? []).flatMap(({ id, isAlive }) => (isAlive ? id : [])),
+    ]
     const lasting = [this.#protocols.http, ...Object.values(circuitProtocols)]
     return {
       node,
@@ -384,7 +388,15 @@ class Libp2pNetwork implements Network {
         onGossip: (bytes) => handlers.onGossip(bytes),
       }),
       index: new ServiceIndex(node, counters),
-      join: new JoinLoop({ links, given: join, find, remembered, former, report: this.#joins }),
+      join: new JoinLoop({
+        links,
+        given: join,
+        find,
+        remembered,
+        former,
+        present,
+        report: this.#joins,
+      }),
       peerAddresses: new PeerAddresses(node, (member) => handlers.addressesOf(member)),
       sweep: new Sweep({ node, links, lasting, counters, onSwept: (now) => relaying.look(now) }),
     }

@@ -140,8 +140,8 @@ export class Links implements DirectOwner {
   }
 
   /** Dials an address without knowing whose it is. Resolves when that member is linked. */
-  async dialAddress(address: string): Promise<void> {
-    await this.#dial(dialable([address]), this.#dialLimit())
+  async dialAddress(address: string): Promise<MemberId> {
+    return await this.#dial(dialable([address]), this.#dialLimit())
   }
 
   /** Resolves when the member has proved itself on this very connection. Rejects when it closes first. */
@@ -223,10 +223,11 @@ export class Links implements DirectOwner {
     return AbortSignal.any([AbortSignal.timeout(timing.dialMs), this.#stopping.signal, ...more])
   }
 
-  async #dial(addresses: ReturnType<typeof dialable>, signal: AbortSignal): Promise<void> {
+  async #dial(addresses: ReturnType<typeof dialable>, signal: AbortSignal): Promise<MemberId> {
     if (addresses.length === 0) throw new Error('no address is known')
     const connection = await this.#init.node.dial(addresses, { signal })
     await this.#awaitProof(connection)
+    return connection.remotePeer.toString()
   }
 
   /**

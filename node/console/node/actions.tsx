@@ -17,13 +17,17 @@ const deadlines = [
   ['24h', 'and stop the rest after 24 h'],
 ] as const
 
-export function Actions({ node: { id, state, votes, draining, cordoned } }: { node: Node }) {
+export function Actions({
+  node: { id, state, votes, missing, draining, cordoned },
+}: {
+  node: Node
+}) {
   if (!may('operate everywhere')) return null
   return (
     <>
       {!draining && !cordoned && <Action run={() => change(id, 'cordon', {})}>Cordon</Action>}
       {!draining && <Drain id={id} />}
-      {state === 'down' && votes && (
+      {state === 'down' && (votes || missing) && (
         <Action
           needs="admin everywhere"
           warning="Forget it? If it still runs somewhere, singletons may run twice"

@@ -33,11 +33,12 @@ export function openingOf(node: Node): Opening {
 
 type Sentences = Omit<Opening, 'state'>
 
-function sayGone({ name, awayUntil }: Node): Sentences {
+function sayGone({ name, awayUntil, missing }: Node): Sentences {
+  const sought = missing ? ' It is missing, and the cluster keeps looking for it.' : ''
   if (awayUntil === undefined || awayUntil <= Date.now())
     return {
       say: `${name} is down.`,
-      more: 'Its work runs on other nodes, where there is capacity.',
+      more: `Its work runs on other nodes, where there is capacity.${sought}`,
     }
   const until = clockTime(awayUntil)
   return {

@@ -56,10 +56,7 @@ export class TaskArtifacts {
       jobs,
       archives,
       volumes: () => links.view().volumes(),
-      isInMajority: () => {
-        const nodes = links.view().nodes()
-        return cluster.members().length > nodes.filter(({ state }) => state === 'down').length
-      },
+      isInMajority: () => links.view().minority() === undefined,
     })
   }
 

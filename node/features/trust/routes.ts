@@ -179,6 +179,7 @@ function requireRelease(view: ClusterView, revoked: readonly Revoked[]): void {
   const isOut = new Set(revoked.map(({ member }) => member))
   const old = view
     .nodes()
+    .filter(({ id }) => view.memberState(id) !== undefined)
     .filter(({ id, state, body }) => state !== 'left' && body && !body.hasRoster && !isOut.has(id))
   if (old.length === 0) return
   const which = named(old.map(({ body }) => body!.name))

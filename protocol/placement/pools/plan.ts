@@ -66,7 +66,8 @@ export function planPools(view: ClusterView, pools: readonly Pool[]): PoolsPlan 
     activeSpec.type === 'system' ? activeSpec : [],
   )
   const present = view.nodes().filter(({ state }) => isPresent(state))
-  const down = view.nodes().filter(({ state }) => state === 'down')
+  // The machines of nodes that have been missing for long are no longer in their pools.
+  const down = view.nodes().filter(({ id, state }) => state === 'down' && view.memberState(id))
   const growths = pools.map((pool): Growth => {
     const nodes = present.filter(({ body }) => body?.labels[poolLabel] === pool.name)
     return { pool, nodes, machines: [], jobs: new Set() }

@@ -11,7 +11,7 @@
 import type { Config } from '../../base/config.ts'
 import { compareText, type MemberId } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
-import { isPresent, type MemberState } from '../../base/member-state.ts'
+import type { MemberState } from '../../base/member-state.ts'
 import { SparseSet } from '../../base/sparse.ts'
 import type { PlacementContext } from '../state/context.ts'
 import { isGoneForGood } from '../state/forgotten.ts'
@@ -54,7 +54,9 @@ export class Founders {
   get awaitsCluster(): boolean {
     const { context, inventory } = this.#init
     if (!inventory.node(context.self)?.joins || this.#hasKnownOthers) return false
-    return [...context.known()].every((member) => member === context.self)
+    return [...context.known()].every(
+      (member) => member === context.self || context.stateOf(member) === undefined,
+    )
   }
 
   /** Sorted. The first `limits.voters` that do not abstain vote, so there are some to spare. */
@@ -68,9 +70,9 @@ export class Founders {
       .slice(0, 2 * limits.voters)
   }
 
-  /** The candidates that are down. */
+  /** The candidates that this member has met, and that are down. */
   absent(): MemberId[] {
-    return this.candidates().filter((member) => !isPresent(this.#init.context.stateOf(member)))
+    return this.candidates().filter((member) => this.#init.context.stateOf(member) === 'down')
   }
 
   /** `absent` are the members that the proposer knows to be down. */

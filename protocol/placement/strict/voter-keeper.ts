@@ -201,7 +201,11 @@ export class VoterKeeper {
       electorate,
       present,
       members: present.slice(0, limits.voters),
-      absent: electorate.filter((member) => !present.includes(member)),
+      absent: electorate.filter(
+        (member) =>
+          !present.includes(member) &&
+          (context.stateOf(member) === 'down' || told.includes(member)),
+      ),
       waitsForAll: this.#attempts < attemptsForAll,
     }
   }

@@ -18,7 +18,7 @@ deadMembers('a turn is always to come, and comes to each member', () => {
       fc.nat({ max: 10 ** 9 }),
       (self, present, gone, later) => {
         const at = turnToSeek(markOf(self), { present, deadMembers: gone }, intervalMs, now + later)
-        const every = Math.max(1, Math.floor(present / (2 * gone)))
+        const every = Math.max(1, Math.floor(present / (2 * Math.min(gone, 16))))
         assert.ok(at > now + later)
         assert.ok(at <= now + later + (every + 1) * intervalMs, `${at}`)
       },
@@ -27,13 +27,14 @@ deadMembers('a turn is always to come, and comes to each member', () => {
 })
 
 deadMembers(
-  'each of the lost is sought about twice in an interval, however large the cluster is',
+  'each of up to 16 lost members is sought about twice in an interval, however large the cluster is',
   () => {
     for (const [present, gone] of [
       [4, 1],
       [50, 3],
       [1000, 1],
       [3000, 20],
+      [3000, 3000],
     ] as const) {
       const intervals = 40
       let schedule = 0
@@ -45,7 +46,7 @@ deadMembers(
           schedule++
         }
       }
-      const each = schedule / intervals / gone
+      const each = schedule / intervals / Math.min(gone, 16)
       assert.ok(each >= 1.5 && each <= 3, `${each} of ${present}`)
     }
   },

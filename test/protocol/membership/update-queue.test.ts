@@ -21,6 +21,8 @@ class Member {
     random: new Random(1),
     hooks: { exchangeFor: () => exchange, onExchange: () => {}, onAck: () => {} },
     recorded: {
+      isMissing: () => false,
+      needsClaim: () => false,
       has: (member) => ['a', 'b', 'c', 'd'].includes(member),
       count: () => 3,
       siteOf: () => undefined,

@@ -160,9 +160,8 @@ claims('a revoked node holds no block, and that block is free only after the qua
   assert.ok(waited! >= 240 && waited! <= 275, `${waited} s`)
 })
 
-claims('the quarantine of a node that stays away begins when the member list drops it', () => {
-  const waited = waitForBlock(fullRange(), 420)
-  assert.ok(waited! >= 340 && waited! <= 400, `${waited} s`)
+claims('a missing node keeps its block', () => {
+  assert.is(waitForBlock(fullRange(), 420), undefined)
 })
 
 claims('a node that returns during the quarantine keeps its block', () => {

@@ -70,6 +70,8 @@ export class Members {
       recorded: {
         has: (other) => this.#agents.has(other) && !this.unrecorded.has(other),
         count: () => this.#agents.size,
+        isMissing: () => false,
+        needsClaim: () => false,
         siteOf: (other) => this.sites.get(other),
       },
     })

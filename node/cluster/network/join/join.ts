@@ -1,8 +1,9 @@
 /**
  * Finds the cluster. While this agent is linked to nobody, it tries the join addresses, in random order and with
- * jittered pauses. While it is linked, it still tries those that have never answered. Otherwise, if a cluster is
- * started while part of the network is down, its two halves would never find each other.
+ * jittered pauses. While it is linked, it still tries those that do not lead to a live member. They may lead to the
+ * other side of a network partition, of whose nodes this side has no records.
  */
+import type { MemberId } from '../../../../protocol/base/id.ts'
 import { dialable, toDial } from '../wire/address.ts'
 import { Refusal } from '../wire/refusal.ts'
 import { resolveAll, shuffled } from '../wire/resolve.ts'
@@ -12,13 +13,18 @@ import type { JoinReport } from './report.ts'
 
 /** Addresses that are dialled at the same time, as one that drops our packets must not hold up the rest. */
 const parallel = 4
+/** After so many rounds with a link, only about `seekers` agents of the cluster take part in each round. */
+const eagerRounds = 8
+const seekers = 3
 
 export interface JoinInit {
   readonly links: {
     /** Members that are linked. */
     readonly count: number
-    dialAddress(address: string): Promise<void>
+    dialAddress(address: string): Promise<MemberId>
   }
+  /** The members that are linked or alive. */
+  readonly present: () => readonly MemberId[]
   /** The operator's addresses. If one cannot be joined, the operator is told. */
   readonly given: readonly string[]
   /** Turns an address into multiaddrs. By default only the DNS is asked. */
@@ -39,6 +45,8 @@ export class JoinLoop {
   readonly #init: JoinInit
   readonly #addresses: readonly string[]
   readonly #answered = new Set<string>()
+  /** For each address, who has answered at the IP addresses behind it. null stands for this agent. */
+  readonly #found = new Map<string, Map<string, MemberId | null>>()
   readonly #endFirstRound: () => void
   readonly #linked = Promise.withResolvers<void>()
   #rounds = 0
@@ -86,11 +94,11 @@ export class JoinLoop {
     this.#running = true
     const { links, former } = this.#init
     const alone = links.count === 0
-    const targets = this.#addresses.filter((address) => alone || !this.#answered.has(address))
+    const targets = alone ? this.#addresses : this.#dueWhileLinked()
     const askedFormer = Promise.allSettled(
       alone ? former.map((address) => links.dialAddress(address)) : [],
     )
-    const tried = this.#tryAll(shuffled(targets), alone)
+    const tried = this.#tryAll(shuffled([...targets]), alone)
     const joinedOrTried = Promise.race([tried, this.#linked.promise])
     void Promise.all([joinedOrTried, askedFormer]).then(() => this.#endFirstRound())
     await tried
@@ -103,6 +111,16 @@ export class JoinLoop {
     this.#schedule(backOffMs(this.#rounds++, bounds))
   }
 
+  #dueWhileLinked(): readonly string[] {
+    const { given, present } = this.#init
+    const hasTurn = Math.random() * new Set(present()).size < seekers
+    return this.#addresses.filter((address) =>
+      this.#answered.has(address)
+        ? hasTurn && given.includes(address)
+        : hasTurn || this.#rounds < eagerRounds,
+    )
+  }
+
   async #tryAll(addresses: string[], alone: boolean): Promise<void> {
     for (let i = 0; i < addresses.length && !this.#stopped; i += parallel) {
       await Promise.all(addresses.slice(i, i + parallel).map((address) => this.#try(address)))
@@ -113,6 +131,8 @@ export class JoinLoop {
   async #try(address: string): Promise<void> {
     const since = Date.now()
     const { error, targets } = await this.#dialAny(address)
+    // The node behind an address may be gone for good. That is no problem for an agent that has joined through it.
+    if (error !== undefined && this.#answered.has(address) && this.#init.links.count > 0) return
     const isOwn = isOurselves(error)
     if (error === undefined || isOwn) this.#answered.add(address)
     if (error === undefined) this.#onJoined(address)
@@ -129,13 +149,33 @@ export class JoinLoop {
     let targets: string[] = []
     try {
       targets = await (this.#init.find ?? resolveAll)(address)
-      await Promise.any(targets.map((target) => this.#init.links.dialAddress(target)))
+      await Promise.any(this.#dialUnknown(address, targets))
       return { targets }
     } catch (error) {
       if (!(error instanceof AggregateError)) return { targets, error }
       const others = error.errors.filter((each) => !isOurselves(each))
       return { targets, error: others.length > 0 ? new AggregateError(others) : error.errors[0] }
     }
+  }
+
+  /** While this agent is linked, an IP address that has led to a live member is not dialled again. */
+  #dialUnknown(address: string, targets: readonly string[]): Promise<void>[] {
+    const { links, present } = this.#init
+    const earlier =
+      links.count > 0 && this.#answered.has(address) ? this.#found.get(address) : undefined
+    const found = new Map<string, MemberId | null>()
+    this.#found.set(address, found)
+    return targets.map(async (target) => {
+      const known = earlier?.get(target)
+      if (known === null || (known && present().includes(known)))
+        return void found.set(target, known)
+      try {
+        found.set(target, await links.dialAddress(target))
+      } catch (error) {
+        if (isOurselves(error)) found.set(target, null)
+        throw error
+      }
+    })
   }
 
   #onJoined(address: string): void {

@@ -32,7 +32,7 @@ export const timing = {
   /** Pauses between rounds of the join addresses while this agent is linked to nobody. */
   joinMinMs: 250,
   joinMaxMs: 10_000,
-  /** Pauses between rounds while it is linked. Then only addresses that have never answered are tried. */
+  /** Pauses between rounds while it is linked. Then only addresses that lead to no live member are tried. */
   joinOthersMs: 4000,
   joinAgainMs: 30_000,
   /**

@@ -176,6 +176,17 @@ network('joining is tried until somebody answers, whatever else is on the list',
   await until('joined whoever is there now', () => linked(third, b))
 })
 
+network('an address that has answered is tried again while other links are open', async () => {
+  const a = await add(1)
+  const [host, port] = hostPort(a).split(':')
+  const b = await add(2, { join: [hostPort(a)] })
+  const c = await add(3, { join: [hostPort(b)] })
+  await until('linked', () => linked(a, b) && linked(b, c))
+  await a.network.stop()
+  const next = await add(4, { listen: { host: host!, port: Number(port) } })
+  await until('joined whoever is there now', () => linked(next, b), 60_000)
+})
+
 network('our own address on the list of addresses to join does no harm', async () => {
   const probe = await add(1)
   const [host, port] = hostPort(probe).split(':')
