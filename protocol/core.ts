@@ -24,6 +24,7 @@ import { OwnTime } from './own-time.ts'
 import { type CoreInit, createParts, type Parts, type SharedMemory } from './parts.ts'
 import { keyPrefixes } from './records/kinds.ts'
 import { Rejections } from './rejections.ts'
+import { type ReplicationMessage, replicationMessages } from './replication/message.ts'
 import { nameSuspects } from './replication/set-aside.ts'
 import type { ReplicaRecord } from './replication/store/record.ts'
 import { Settlement } from './settlement.ts'
@@ -202,13 +203,12 @@ export class MemberCore implements Core {
         return this.#rejections.add({ from, reason, detail }, out)
       }
       case 'link-opened':
-        replica.introduce(event.member, out)
-        membership.onLinkOpened(event.member, timekeeper.isDoubted, now, out)
-        return replica.onLinkOpened(event.member, now, out)
+        return this.#onLinkOpened(event.member, now, out)
       case 'link-closed':
         return membership.onLinkClosed(event.member, now, out)
       case 'clock-set':
         coordinator.onClockSet(now)
+        replica.onClockSet()
         return timekeeper.onMachineSet(event.aheadMs)
       case 'knock-answered':
         return membership.watch.onKnockAnswered(event.member, now)
@@ -258,12 +258,21 @@ export class MemberCore implements Core {
     }
   }
 
+  #onLinkOpened(member: MemberId, now: Millis, out: Effect[]): void {
+    const { membership, replica, timekeeper } = this.parts
+    replica.checkDisk(member, now, out)
+    replica.introduce(member, out)
+    membership.onLinkOpened(member, timekeeper.isDoubted, now, out)
+    replica.onLinkOpened(member, now, out)
+  }
+
   #onMessage(from: MemberId, message: Message, now: Millis, out: Effect[]): void {
     const { membership, replica, placement, timekeeper } = this.parts
     if (from === this.#self) return
     placement.strictSlots.onHeard(from, now)
     // Membership itself notes the sender of its own messages as heard.
     if (!isMembershipMessage(message)) membership.onHeard(from, now, out)
+    if (isReplicationMessage(message)) return replica.onMessage(from, message, now, out)
     switch (message.type) {
       case 'place-request':
       case 'preempt-request':
@@ -302,13 +311,6 @@ export class MemberCore implements Core {
       case 'volume-handover':
       case 'volume-receipt':
         return placement.onMessage(from, message, now, out)
-      case 'replicate':
-      case 'replicated':
-      case 'introduce':
-      case 'sync-root':
-      case 'sync-ask':
-      case 'sync-answer':
-        return replica.onMessage(from, message, now, out)
       case 'aggregate':
         return this.#onPart(from, message.part, now, out)
       case 'clock':
@@ -430,4 +432,8 @@ function isRoutine(event: Event): boolean {
 
 function isMembershipMessage(message: Message): boolean {
   return Object.hasOwn(membershipMessages, message.type)
+}
+
+function isReplicationMessage(message: Message): message is ReplicationMessage {
+  return Object.hasOwn(replicationMessages, message.type)
 }

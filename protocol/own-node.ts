@@ -32,7 +32,8 @@ export class OwnNode {
   #labels: Value | undefined
   #clockAheadMs: Millis = 0
   #isBehind = false
-  /** When an operator has last said that this node is gone for good. */
+  #wasRolledBack = false
+  /** When an operator has last said that this node is gone for good, or other nodes have removed its records. */
   #forgottenAt: Stamp = 0
   #departure: Partial<Pick<NodeBody, 'isLeaving' | 'awayUntil'>> | undefined
   /** The record that was last compared with what the agent says. */
@@ -62,8 +63,12 @@ export class OwnNode {
   /** Takes over what people have changed. Others read the labels from this node's own record. */
   settle(now: Millis, out: EffectSink): void {
     const { replica } = this.#parts
-    const forgottenAt = replica.get(this.#forgottenKey)?.stamp ?? 0
-    if (forgottenAt !== this.#forgottenAt) {
+    const forgottenAt = Math.max(
+      replica.get(this.#forgottenKey)?.stamp ?? 0,
+      replica.retiredBefore(replica.self),
+    )
+    if (forgottenAt !== this.#forgottenAt || replica.wasRolledBack !== this.#wasRolledBack) {
+      this.#wasRolledBack = replica.wasRolledBack
       this.#forgottenAt = forgottenAt
       this.write(now)
     }
@@ -124,8 +129,16 @@ export class OwnNode {
     const clock = this.#clockAheadMs === 0 ? {} : { clockAheadMs: this.#clockAheadMs }
     const troubles = [behindCondition.message, ...(this.#body.troubles ?? [])].slice(0, troublesMax)
     const behind = this.#isBehind && { isBehind: true, troubles }
+    const disk = this.#wasRolledBack && { wasRolledBack: true }
     const { block: _, lacksBlock: __, ...said } = this.#body
-    const body = { ...said, ...clock, ...behind, ...block, ...this.#departure } as unknown as Value
+    const body = {
+      ...said,
+      ...clock,
+      ...behind,
+      ...disk,
+      ...block,
+      ...this.#departure,
+    } as unknown as Value
     const held = replica.value(key)
     // A newer record tells the others that a forgotten node is back, and counts again.
     const isForgotten = this.#forgottenAt > (replica.get(key)?.stamp ?? 0)

@@ -1,6 +1,6 @@
 /**
- * What follows when this member learns what time it is (timekeeping/timekeeper.ts): only then are others told how
- * long it was away; what it wrote while its clock was far ahead is written again; what was refused is compared
+ * What follows when this member learns what time it is (timekeeping/timekeeper.ts): only then do tombstones
+ * expire; what it wrote while its clock was far ahead is written again; what was refused is compared
  * again. And who has a machine with a wrong clock says so, in its node's record, until it is set.
  */
 import type { Millis } from './base/id.ts'
@@ -29,7 +29,7 @@ export class OwnTime {
   begin(now: Millis): void {
     const { timekeeper, replica } = this.#parts
     timekeeper.start(replica.lastLifeEndedAt, this.#node.recallClock(), now)
-    if (timekeeper.isDoubted) replica.antiEntropy.pause()
+    if (timekeeper.isDoubted) replica.pause()
     else this.#startReplica(now)
   }
 
@@ -49,10 +49,7 @@ export class OwnTime {
 
   #onMoved(now: Millis, out: EffectSink): void {
     const { timekeeper, replica, placement } = this.#parts
-    if (!this.#isReplicaStarted) {
-      this.#startReplica(now)
-      replica.onMembersChanged([], now, out)
-    }
+    if (!this.#isReplicaStarted) this.#startReplica(now)
     placement.tellNewsSince(timekeeper.time.at(now))
     replica.onTimeMoved(now, out)
   }

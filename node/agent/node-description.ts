@@ -105,6 +105,7 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
     hasReasonCodes: true,
     coordinates: true,
     trims: true,
+    hasCausalContext: true,
     aggregates: true,
     dialsRelays: true,
     // The first machine of a cluster has `lan` too, so that it answers.

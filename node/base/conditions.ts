@@ -21,6 +21,11 @@ const rangeIsFull = raise(
   'the range of the mesh has no free block, so this node takes no job that has ports',
 )
 
+const rolledBack: Condition = raise(
+  nodeConditions.diskRolledBack,
+  'the data directory was older than what the cluster knows of this node',
+)
+
 export function conditionsIn({ conditions = [], troubles = [] }: ReportedConditions): Condition[] {
   const messages = new Set(messagesOf(conditions))
   const older = troubles.filter((trouble) => !messages.has(trouble))
@@ -30,8 +35,12 @@ export function conditionsIn({ conditions = [], troubles = [] }: ReportedConditi
 /** Returns the conditions that the core detects. The node's record has them as fields of their own. */
 export function coreConditions({ body, clockAheadMs }: Node): Condition[] {
   const clock = clockTrouble(clockAheadMs)
+  const isRebuilt = body?.conditions?.some(
+    ({ code }) => code === nodeConditions.journalRebuilt.code,
+  )
   return [
     ...(body?.isBehind ? [behindCondition] : []),
+    ...(body?.wasRolledBack && !isRebuilt ? [rolledBack] : []),
     ...(body?.lacksBlock ? [rangeIsFull] : []),
     ...(clock === undefined ? [] : [raise(nodeConditions.clock, clock)]),
   ]

@@ -1,7 +1,6 @@
 /** Opens the data directory of an agent: its journal, the cluster's key, its roster, and its identity. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Config, defaultConfig } from '../../protocol/base/config.ts'
 import type { MemberId } from '../../protocol/base/id.ts'
 import type { StoreWrite } from '../../protocol/contract/effect.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
@@ -30,7 +29,6 @@ export interface DataDirectorySettings {
   /** The key file, if it is not in the data directory. */
   readonly key: string | undefined
   readonly join: readonly string[]
-  readonly protocol?: Pick<Config, 'tombstoneTtlMs'>
   readonly joinToken?: { readonly cluster: string } | undefined
 }
 
@@ -124,11 +122,10 @@ export function revokedError(directory: string): AgentError {
   )
 }
 
-async function openLocked({ data: directory, protocol }: DataDirectorySettings): Promise<Journal> {
-  const { tombstoneTtlMs } = protocol ?? defaultConfig
+async function openLocked({ data: directory }: DataDirectorySettings): Promise<Journal> {
   const salvage: Salvage = async (found) => {
     requireIdentity(directory)
-    return salvaged(found, { ...(await loadIdentity(directory)), now: Date.now(), tombstoneTtlMs })
+    return salvaged(found, { ...(await loadIdentity(directory)), now: Date.now() })
   }
   try {
     await makeDirectory(directory, 0o700)

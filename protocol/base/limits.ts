@@ -80,6 +80,20 @@ export const limits = {
   keptKeys: 8192,
   /** Tombstones that are looked at in one step. The next step follows at once. */
   tombstonesPerStep: 256,
+  /** Beyond so many tombstones, expired ones go even if the causal context has a gap: 16,384 × 1.7 KiB = 27 MiB. */
+  tombstonesHeld: 16_384,
+  /**
+   * Ranges of the causal context. Each held record can split one, and each start of an agent that then writes adds one.
+   * They take 4 to 20 B on disk and 100 B in memory, so 40 MB at most. Beyond this the oldest are dropped.
+   */
+  contextRanges: 400_000,
+  /** 4,096 × 32 B = 128 KiB. */
+  rangesPerMessage: 4096,
+  /** Peers that a restarted node asks whether its disk is old, and the downtimes that it names. */
+  diskChecks: 16,
+  downtimes: 8,
+  /** Members whose last start a node remembers for that check. */
+  startsRemembered: 64,
 
   // Messages.
 

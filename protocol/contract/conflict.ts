@@ -1,5 +1,6 @@
 /** What the view and the events say about writes that lost to concurrent ones. */
 import type { JobId, MemberId, Millis } from '../base/id.ts'
+import type { Revival } from '../records/conflict.ts'
 import type { DocumentBody } from '../records/document.ts'
 import type { Step } from './request.ts'
 
@@ -13,6 +14,7 @@ export const conflictKinds = [
   'pause',
   'drain',
   'labels',
+  'token',
 ] as const
 
 export function isAboutNode({ kind }: Pick<ConflictSubject, 'kind'>): boolean {
@@ -22,10 +24,11 @@ export function isAboutNode({ kind }: Pick<ConflictSubject, 'kind'>): boolean {
 export interface ConflictSubject {
   /** `count` is the count of a job, and `document` an object of a compatibility API. */
   readonly kind: (typeof conflictKinds)[number]
-  /** The name of the job, variable, secret or document, the folder of the quota, or the ID of the member. */
+  /** The name of the job, variable, secret or document, the folder of the quota, or the ID of the member or token. */
   readonly name: string
   /** The job that the write was about, if any. */
   readonly job?: JobId
+  readonly revival?: Revival
 }
 
 export interface ConflictSide {

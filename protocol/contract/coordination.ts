@@ -22,6 +22,8 @@ const versionSchema = object(
     key: text({ min: 1, max: limits.keyLength }),
     /** It is left out if the key has no record. */
     newest: optional(object({ stamp: natural, author: memberId, counter: natural }, open)),
+    /** The newest record is no tombstone. Releases before 0.3.0 leave this out. */
+    hasValue: optional(boolean()),
   },
   open,
 )

@@ -102,7 +102,6 @@ type Request =
       readonly parent: string | null
       readonly ttlMs: Millis
     })
-  | (Write & { readonly type: 'revoke-access-token'; readonly id: string })
   /** The core checks the values. Those that are left out stay as they were. */
   | (Write & {
       readonly type: 'set-mesh'
@@ -146,6 +145,7 @@ export type Step =
     })
   | (GuardedWrite & { readonly type: 'scale-job'; readonly job: JobId; readonly count: unknown })
   | (GuardedWrite & { readonly type: 'delete-job'; readonly job: JobId })
+  | (Write & { readonly type: 'revoke-access-token'; readonly id: string })
   /** Lets the roll-out of the newest version stand still, or go on. */
   | (GuardedWrite & { readonly type: 'pause-job'; readonly job: JobId; readonly paused: boolean })
   /** The canaries are good: the newest version replaces the other instances, too. */

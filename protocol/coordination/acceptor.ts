@@ -129,9 +129,13 @@ export class Acceptor {
     if (request.skipsPrepare && this.#acceptAhead(from, request, now)) return
     if (request.skipsPrepare) this.#learnBase(from, request, now)
     this.#dropDecided(scope, now)
-    const isObsolete = batch !== undefined && bases.isObsolete({ base, records: batch }, now)
+    const isObsolete = batch !== undefined && bases.isObsolete({ base, records: batch })
+    const isBaseDeleted = bases.reportDeleted(from, base, now)
     const isYes =
-      list?.generation === ballot.generation && !isObsolete && this.#vote(from, request, now)
+      list?.generation === ballot.generation &&
+      !isObsolete &&
+      !isBaseDeleted &&
+      this.#vote(from, request, now)
     const accepted = phase === 'accept' ? undefined : this.acceptedFor(scope)
     const hasNewerList = list !== undefined && list.generation > ballot.generation
     const needed = [
@@ -305,7 +309,7 @@ export class Acceptor {
     const { base, records } = slot.accepted.batch
     // Gossip may bring only a part of a batch.
     if (bases.hasSeenAnyOf(records)) replica.takeChosen(records, now)
-    if (!bases.isSuperseded(base) && !bases.isObsolete(slot.accepted.batch, now)) return
+    if (!bases.isSuperseded(base) && !bases.isObsolete(slot.accepted.batch)) return
     replica.secure(bases.recordsOf(base))
     slot.accepted = undefined
     this.#unwritten.add(scope)

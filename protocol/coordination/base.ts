@@ -3,7 +3,7 @@
  * records that users write of one job, or else a single key.
  */
 import { canonicalLength } from '../base/bytes.ts'
-import { type Millis, millisOf, type Stamp } from '../base/id.ts'
+import type { MemberId, Millis, Stamp } from '../base/id.ts'
 import { limits } from '../base/limits.ts'
 import type { Value } from '../base/value.ts'
 import type { Batch, Version } from '../contract/coordination.ts'
@@ -71,6 +71,7 @@ export class Bases {
       return {
         key,
         newest: { stamp: record.stamp, author: record.author, counter: record.counter },
+        ...(record.body !== null && { hasValue: true }),
       }
     })
   }
@@ -85,15 +86,22 @@ export class Bases {
   }
 
   isSuperseded(base: Base): boolean {
-    return base.some((version) => this.#hasNewer(version))
+    return base.some((version) => this.#hasNewer(version) || this.#isDeleted(version))
+  }
+
+  /** Tells the member which values of its base were deleted long ago. Returns true if there are any. */
+  reportDeleted(to: MemberId, base: Base, now: Millis): boolean {
+    const deleted = base.filter((version) => !this.#hasNewer(version) && this.#isDeleted(version))
+    for (const { key, newest } of deleted) this.#replica.reportSuperseded(to, key, newest!, now)
+    return deleted.length > 0
   }
 
   /** Whether the replica lacks a record of the base. */
   lacks(base: Base): boolean {
-    return base.some(({ key, newest }) => {
+    return base.some(({ key, newest, hasValue }) => {
       if (newest === undefined) return false
       const record = this.#replica.get(key)
-      if (record === undefined) return newest.stamp > this.#oldUpTo()
+      if (record === undefined) return hasValue === true || newest.stamp > this.#oldUpTo()
       return compareRecords(record, newest) < 0
     })
   }
@@ -142,13 +150,13 @@ export class Bases {
   }
 
   /**
-   * Whether a deletion may have followed the batch although nothing supersedes its base: the tombstone is old, or may
-   * have been removed. Age alone does not tell, because all nodes may have been off since the batch was chosen.
+   * Whether a deletion has followed the batch although nothing supersedes its base: the tombstone is old, or only the
+   * causal context remembers it.
    */
-  isObsolete({ base, records }: Batch, now: Millis): boolean {
+  isObsolete({ base, records }: Batch): boolean {
     if (!this.areOld(records)) return false
     return records.some((record) => {
-      if (this.#replica.mayHaveForgotten(millisOf(record.stamp), now)) return true
+      if (this.#replica.isSuperseded(record.key, record)) return true
       const held = base.some(({ key }) => key === record.key) && this.#replica.get(record.key)
       return held && held.body === null && compareRecords(held, record) > 0
     })
@@ -157,6 +165,10 @@ export class Bases {
   /** Whether a tombstone of their age would count as no record. */
   areOld(records: readonly ReplicaRecord[]): boolean {
     return records.every(({ stamp }) => stamp <= this.#oldUpTo())
+  }
+
+  #isDeleted({ key, newest, hasValue }: Version): boolean {
+    return hasValue === true && newest !== undefined && this.#replica.isSuperseded(key, newest)
   }
 
   #hasNewer(version: Version): boolean {

@@ -156,10 +156,6 @@ export class Coordinator {
   }
 
   onMessage(from: MemberId, message: CoordinationMessage, now: Millis): void {
-    const { replica } = this.#init
-    // An answer could bring back a record whose deletion the others have forgotten.
-    const isRequest = message.type === 'lock-request' || message.type === 'quorum-request'
-    if (isRequest && from !== replica.self && replica.mayBeStale(now)) return
     switch (message.type) {
       case 'lock-request':
         return this.#arbiter.onRequest(from, message, now)

@@ -31,12 +31,9 @@ export class Electorate {
     return this.#init.replica.get(quorumUseKey) !== undefined
   }
 
-  /** Undefined until a vote has chosen a list, and while this node may hold what the others have deleted. */
+  /** Undefined until a vote has chosen a list. */
   list(): VoterList | undefined {
-    const list = this.#chosenList()
-    const { replica, now } = this.#init
-    if (!replica.mayBeStale(now())) return list
-    return list?.members.every((member) => member === replica.self) ? list : undefined
+    return this.#chosenList()
   }
 
   /** Returns true if that is news. */

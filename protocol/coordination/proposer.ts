@@ -303,9 +303,7 @@ export class Proposer {
 
   #send({ list, request, answers, informed }: Round, now: Millis): void {
     const { bases, post } = this.#context
-    // The base of an old batch may have been deleted and forgotten.
-    const sendsBase = request.batch !== undefined && !bases.areOld(request.batch)
-    const ofBase = sendsBase ? bases.recordsOf(request.base) : []
+    const ofBase = request.batch === undefined ? [] : bases.recordsOf(request.base)
     const withBase = { ...request, records: [...request.records, ...ofBase] }
     this.#wakeAt = now + repeatMs
     for (const member of list.members)

@@ -4,6 +4,14 @@ import { anything, boolean, type Infer, natural, object, optional, text } from '
 
 const open = { keepUnknown: true }
 
+/**
+ * An object is back although its tombstone is gone, so nothing is known about the deletion that lost.
+ * - `edited`: it was deleted, and changed by a node that did not know that.
+ * - `unproven`: it is so old that a deletion would have left no proof.
+ */
+export const revivals = ['edited', 'unproven'] as const
+export type Revival = (typeof revivals)[number]
+
 const writeSchema = object(
   {
     author: text({ min: 1, max: limits.memberIdLength }),
@@ -24,6 +32,8 @@ export const conflictSchema = object(
     body: optional(anything()),
     /** False while it is unknown whether the winner descends from the loser. Users do not see such a record. */
     isConfirmed: boolean(),
+    /** One of `revivals`. If it is set, `loser` only repeats the winner's author and time. */
+    revival: optional(text({ max: 32 })),
   },
   open,
 )

@@ -303,6 +303,12 @@ export function ownerOf(key: string): MemberId | undefined {
   return parsed(key).owner
 }
 
+/** Whether the key describes a node or what runs on it. Such records change often, and end without a tombstone. */
+export function isNodeStatus(key: string): boolean {
+  const kind: unknown = kindOf(key)
+  return kind === kinds.allocation || kind === kinds.node || kind === kinds.kept
+}
+
 /** Returns the first id in a key of a known kind. */
 export function firstIdOf(key: string): string {
   const found = parsed(key)

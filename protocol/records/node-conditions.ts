@@ -42,6 +42,14 @@ export const nodeConditions = {
     remedy:
       'Its log says what was wrong. If it is the only node, compare its jobs and volumes with your backup.',
   },
+  diskRolledBack: {
+    code: 'disk-rolled-back',
+    severity: 'warning',
+    meaning:
+      'The agent started from a data directory that lacks some of its own writes, such as a restored VM snapshot.',
+    remedy:
+      'Other nodes restore its records. Check `starling volumes`, and restart the agent to clear this warning.',
+  },
   setAside: {
     code: 'set-aside',
     severity: 'problem',

@@ -64,6 +64,8 @@ export interface NodeBody {
   readonly coordinates?: boolean | undefined
   /** Its agent drops the old versions that a `trim` record names. Older agents keep them. */
   readonly trims?: boolean | undefined
+  /** Its agent keeps and exchanges a causal context. Older agents reject those messages. */
+  readonly hasCausalContext?: boolean | undefined
   /** Its agent aggregates the batches of others, and reads such broadcasts. Older agents reject them. */
   readonly aggregates?: boolean | undefined
   /**
@@ -98,6 +100,8 @@ export interface NodeBody {
   readonly clockAheadMs?: Millis | undefined
   /** It cannot get the records that others have, so it is no steward. Left out otherwise. */
   readonly isBehind?: boolean | undefined
+  /** Its agent has started from an old or damaged copy of its data directory. Left out otherwise. */
+  readonly wasRolledBack?: boolean | undefined
   /**
    * The agent left on purpose, for a restart or an upgrade, and will be back by then. Its slots are not replaced before
    * that. null otherwise.
@@ -137,6 +141,7 @@ export const nodeSchema: Schema<NodeBody> = object(
     hasReasonCodes: optional(boolean()),
     coordinates: optional(boolean()),
     trims: optional(boolean()),
+    hasCausalContext: optional(boolean()),
     aggregates: optional(boolean()),
     hasInstanceControls: optional(boolean()),
     joins: optional(boolean()),
@@ -153,6 +158,7 @@ export const nodeSchema: Schema<NodeBody> = object(
     installation: optional(installationSchema),
     clockAheadMs: optional(integer(-Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER)),
     isBehind: optional(boolean()),
+    wasRolledBack: optional(boolean()),
     awayUntil: nullable(natural),
     isLeaving: optional(boolean()),
   },

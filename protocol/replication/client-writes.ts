@@ -167,12 +167,12 @@ export class ClientWrites {
 
   /** The proposal is on the disk: from now on its records exist. */
   onPersisted(proposal: Proposal, now: Millis): void {
-    const { map, storage, tombstones, applier, gossip } = this.#init
+    const { map, tombstones, applier, gossip } = this.#init
     this.#end(proposal)
     const applied: ReplicaRecord[] = []
     for (const record of proposal.records) {
       this.#init.recent.onDurable(record, now)
-      if (map.covers(record, tombstones.expiredUpTo(now))) storage.delete(record)
+      if (map.covers(record, tombstones.expiredUpTo(now))) applier.discard(record)
       else {
         applier.apply(record, now, rewordings.has(record))
         applied.push(record)
@@ -184,7 +184,7 @@ export class ClientWrites {
 
   onPersistFailed(proposal: Proposal): void {
     this.#end(proposal)
-    for (const record of proposal.records) this.#init.recent.onFailed(record)
+    for (const record of proposal.records) this.#init.recent.unwatch(record)
     this.#concern.fail(proposal)
   }
 

@@ -1,7 +1,8 @@
 /**
  * What replicas say to each other: `replicate` asks for a copy of a client's write, `introduce` says who the sender is,
  * and the `sync-…` messages compare two replicas. In a comparison one side asks and the other answers without keeping
- * any state, so whoever asks sets the pace.
+ * any state, so whoever asks sets the pace. The others are about the causal context (context/) and old disks
+ * (disk-check.ts).
  *
  * Records in messages are of unknown shape here; the codec has checked them by `recordSchema`.
  */
@@ -21,7 +22,7 @@ import {
   type Schema,
   text,
 } from '../base/schema.ts'
-import { outagesSchema } from './outage/outage.ts'
+import { rangeBytesMax } from './context/range.ts'
 import { pathDigitsMax } from './store/merkle-node.ts'
 import { hashBytes } from './store/packed-hashes.ts'
 import type { ReplicaRecord } from './store/record.ts'
@@ -30,6 +31,17 @@ const records = optional(list(anything() as Schema<ReplicaRecord>, limits.record
 const root = bytes(hashBytes)
 const key = text({ min: 1, max: limits.keyLength })
 const version = integer(0, limits.versionsPerKey)
+
+const interval = object({ from: natural, to: natural })
+const open = { keepUnknown: true }
+
+/** Releases before 0.3.0 report their long outages, and wait for a reply. */
+const outagesSchema = object({
+  isNew: optional(boolean()),
+  clusterId: natural,
+  off: optional(interval),
+  alone: optional(interval),
+})
 
 /** Paths of the Merkle tree, and packed hashes for each of them. */
 const nodes = refine(
@@ -104,6 +116,72 @@ const syncAnswerSchema = object({
   resumeAt: optional(object({ index: integer(0, limits.syncPaths), key, version })),
 })
 
+const obsoleteWrite = object(
+  {
+    key,
+    author: text({ min: 1, max: limits.memberIdLength }),
+    counter: natural,
+    /** The author is retired, and all its status records before this stamp are obsolete. */
+    retiredBefore: optional(natural),
+  },
+  open,
+)
+
+/** The sender has proof that these writes are obsolete. `records` are the current values of their keys. */
+const supersededSchema = object(
+  { type: literal('superseded'), writes: list(obsoleteWrite, limits.recordsPerMessage), records },
+  open,
+)
+
+const rootName = text({ max: 2 * hashBytes })
+const position = object({ author: natural, from: natural })
+
+/** It is answered only by a replica with the same root. */
+const contextAskSchema = object(
+  {
+    type: literal('context-ask'),
+    root: rootName,
+    digest: natural,
+    unprovenUpTo: natural,
+    /** The receiver need not ask in return. */
+    isReply: boolean(),
+    start: optional(position),
+  },
+  open,
+)
+
+const contextAnswerSchema = object(
+  {
+    type: literal('context-answer'),
+    root: rootName,
+    unprovenUpTo: natural,
+    /** Empty if the digests are equal. */
+    ranges: bytes(limits.rangesPerMessage * rangeBytesMax),
+    /** The first range that did not fit. */
+    next: optional(position),
+  },
+  open,
+)
+
+/** Two stamps between which an agent did not run, according to its disk. */
+export const downtimeSchema = interval
+
+const diskAskSchema = object(
+  {
+    type: literal('disk-ask'),
+    epoch: natural,
+    startedAt: natural,
+    downtimes: list(downtimeSchema, limits.downtimes),
+  },
+  open,
+)
+
+/** `records` are those that the asker wrote during its downtimes. */
+const diskAnswerSchema = object(
+  { type: literal('disk-answer'), isEpochReused: boolean(), records },
+  open,
+)
+
 export const replicationMessages = {
   replicate: replicateSchema,
   replicated: replicatedSchema,
@@ -111,6 +189,11 @@ export const replicationMessages = {
   'sync-root': syncRootSchema,
   'sync-ask': syncAskSchema,
   'sync-answer': syncAnswerSchema,
+  superseded: supersededSchema,
+  'context-ask': contextAskSchema,
+  'context-answer': contextAnswerSchema,
+  'disk-ask': diskAskSchema,
+  'disk-answer': diskAnswerSchema,
 }
 
 export type Nodes = Infer<typeof nodes>
@@ -120,6 +203,12 @@ export type Introduce = Infer<typeof introduceSchema>
 export type SyncRoot = Infer<typeof syncRootSchema>
 export type SyncAsk = Infer<typeof syncAskSchema>
 export type SyncAnswer = Infer<typeof syncAnswerSchema>
+export type Superseded = Infer<typeof supersededSchema>
+export type ContextAsk = Infer<typeof contextAskSchema>
+export type ContextAnswer = Infer<typeof contextAnswerSchema>
+export type Downtime = Infer<typeof downtimeSchema>
+export type DiskAsk = Infer<typeof diskAskSchema>
+export type DiskAnswer = Infer<typeof diskAnswerSchema>
 export type ReplicationMessage =
   | Replicate
   | Replicated
@@ -127,3 +216,8 @@ export type ReplicationMessage =
   | SyncRoot
   | SyncAsk
   | SyncAnswer
+  | Superseded
+  | ContextAsk
+  | ContextAnswer
+  | DiskAsk
+  | DiskAnswer

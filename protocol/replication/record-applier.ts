@@ -6,24 +6,33 @@
 
 import type { ClusterTime } from '../base/cluster-time.ts'
 import type { Config } from '../base/config.ts'
-import {
-  compareText,
-  type MemberId,
-  type Millis,
-  millisOf,
-  type Stamp,
-  stampAt,
-} from '../base/id.ts'
+import { compareText, type MemberId, type Millis, millisOf, type Stamp } from '../base/id.ts'
 import type { Seal } from '../base/seal.ts'
 import type { StoreWrite } from '../contract/effect.ts'
 import type { Rejection } from '../contract/message.ts'
-import { kinds, ownerOf } from '../records/kinds.ts'
+import { isNodeStatus, kinds, ownerOf } from '../records/kinds.ts'
+import type { RecentWrites } from './conflicts/recent-writes.ts'
+import { revivalOf } from './conflicts/revival.ts'
+import type { CausalContext } from './context/causal-context.ts'
+import type { ContextExchange } from './context/context-exchange.ts'
+import type { Notices } from './context/notices.ts'
+import type { Proofs } from './context/proofs.ts'
+import { readsContext } from './context/support.ts'
+import type { DiskCheck } from './disk-check.ts'
 import type { GossipQueue } from './gossip-queue.ts'
 import { journaledRecords } from './journaled-records.ts'
+import type { Superseded } from './message.ts'
 import type { RecordStorage } from './record-storage.ts'
 import type { RecordWriter } from './record-writer.ts'
 import { isExpired } from './store/entry.ts'
-import { compareRecords, dotName, inReadForm, type ReplicaRecord } from './store/record.ts'
+import {
+  compareRecords,
+  type Dot,
+  dotName,
+  inReadForm,
+  isSameDot,
+  type ReplicaRecord,
+} from './store/record.ts'
 import { type Joined, nothingExpired, type RecordMap } from './store/record-map.ts'
 import { rejectionOf } from './store/rejection.ts'
 import type { DeltaLog } from './sync/delta-log.ts'
@@ -41,13 +50,14 @@ export interface RecordApplierInit {
   readonly gossip: GossipQueue
   readonly storage: RecordStorage
   readonly tombstones: Tombstones
+  readonly context: CausalContext
+  readonly proofs: Proofs
+  readonly notices: Notices
+  readonly exchange: ContextExchange
+  readonly disk: DiskCheck
+  readonly recent: RecentWrites
   /** Returns the record as it is to be held: see set-aside.ts. */
   readonly asHeld: (record: ReplicaRecord) => ReplicaRecord
-  /**
-   * For a sender that is back from a long outage: what others wrote up to this time may have been deleted here and
-   * forgotten since. Undefined for all other senders.
-   */
-  readonly staleUpTo: (sender: MemberId, now: Millis) => Millis | undefined
   /** Is called before a record joins the map. */
   readonly onApplying: (record: ReplicaRecord, isAutomatic: boolean, now: Millis) => void
 }
@@ -74,16 +84,16 @@ export class RecordApplier {
 
   /** Takes in the records of the journal. Nothing has expired yet, since nobody has told us the time. */
   replay(entries: Iterable<StoreWrite>): void {
-    const { map, writer, storage, tombstones } = this.#init
+    const { map, writer, tombstones } = this.#init
     for (const stored of journaledRecords(entries)) {
       const record = inReadForm(stored)
       writer.observe(record)
       if (map.covers(record, nothingExpired)) {
-        storage.delete(record)
+        this.discard(record)
         continue
       }
       this.#dropPushedOut(map.join(this.#init.asHeld(record), nothingExpired))
-      tombstones.watch(map.get(record.key)!, undefined)
+      tombstones.watch(map.get(record.key)!, 0)
     }
   }
 
@@ -94,18 +104,28 @@ export class RecordApplier {
     const held = this.#init.asHeld(record)
     this.#init.onApplying(held, isAutomatic, now)
     this.#dropPushedOut(map.join(held, tombstones.expiredUpTo(now)))
-    tombstones.watch(map.get(record.key)!, now)
+    const entry = map.get(record.key)!
+    tombstones.watch(entry, now)
+    // Expired versions are not replicated, so a new node learns of them only from the context.
+    for (let i = entry.unexpired; i < entry.versions.length; i++)
+      this.#init.proofs.noteSuperseded(entry.versions[i]!)
     log.add(record.key)
     this.#changed.add(record.key)
+  }
+
+  /** Moves a superseded record, which the map does not hold, from the disk into the causal context. */
+  discard(record: ReplicaRecord): void {
+    this.#init.proofs.noteSuperseded(record)
+    this.#init.storage.delete(record)
   }
 
   #dropPushedOut({ superseded, unlisted, trimmed }: Joined): void {
     const { storage, tombstones } = this.#init
     for (const record of trimmed) {
-      storage.delete(record)
+      this.discard(record)
       this.#changed.add(record.key)
     }
-    for (const record of superseded) storage.delete(record)
+    for (const record of superseded) this.discard(record)
     for (const record of unlisted) {
       storage.delete(record)
       tombstones.forget(record.key)
@@ -120,20 +140,27 @@ export class RecordApplier {
     now: Millis,
     voucher: MemberId | null = null,
   ): Received {
-    const { map, storage, tombstones } = this.#init
+    const { self, map, storage, tombstones, proofs, notices, disk } = this.#init
     const expiredUpTo = tombstones.expiredUpTo(now)
-    const staleUpTo = this.#init.staleUpTo(from, now)
     const joined: ReplicaRecord[] = []
     const deletions: ReplicaRecord[] = []
+    const refused: ReplicaRecord[] = []
     let isComplete = true
     for (const sent of records) {
+      if (sent.author === self && disk.isEvidence(sent) && this.#isBelieved(from, sent, null, now))
+        disk.onRolledBack(now)
       if (map.covers(sent, expiredUpTo)) {
         deletions.push(...this.#expiredDeletionOf(sent, expiredUpTo))
         continue
       }
+      if (proofs.refuses(from, sent, expiredUpTo, now)) {
+        notices.add(from, sent.key, sent, now)
+        deletions.push(...notices.tombstonesFor(from, sent, expiredUpTo))
+        refused.push(sent)
+        continue
+      }
       const record = inReadForm(sent)
-      const isTaken =
-        !this.#isStale(from, record, staleUpTo) && this.#isBelieved(from, record, voucher, now)
+      const isTaken = this.#isBelieved(from, record, voucher, now)
       isComplete &&= isTaken
       if (!isTaken || this.#overruleOwn(record, now)) continue
       this.apply(record, now)
@@ -141,7 +168,74 @@ export class RecordApplier {
       this.travelTimes.note(millisOf(record.stamp), this.#init.time.at(now))
       joined.push(record)
     }
-    return { joined, deletions, isComplete }
+    this.#checkHistory(from, joined, refused, now)
+    return { joined, deletions, isComplete: isComplete && refused.length === 0 }
+  }
+
+  /** Finds new records that undo a deletion, and those whose history this replica has missed. */
+  #checkHistory(
+    from: MemberId,
+    joined: readonly ReplicaRecord[],
+    refused: readonly ReplicaRecord[],
+    now: Millis,
+  ): void {
+    const { map, context, proofs, exchange, recent, tombstones } = this.#init
+    const unprovenUpTo = Math.min(context.unprovenUpTo, tombstones.expiredUpTo(now))
+    for (const record of joined) {
+      if (refused.length === 0 && record.stamp > unprovenUpTo) continue
+      const conflict = revivalOf(record, { map, joined, refused, unprovenUpTo })
+      if (conflict !== undefined) recent.report(conflict)
+    }
+    if (!joined.some((record) => proofs.replacesUnknown(record)) || !readsContext(map, from)) return
+    context.setGap(true)
+    exchange.compareWithAny(now, from)
+  }
+
+  /** Drops the writes for which another replica has proof. */
+  onSuperseded(from: MemberId, { writes, records = [] }: Superseded, now: Millis): void {
+    const { map, tombstones, proofs, recent, storage } = this.#init
+    const expiredUpTo = tombstones.expiredUpTo(now)
+    this.receive(from, records, now)
+    const rejected = records.filter(
+      (record) => !map.covers(record, expiredUpTo) && !proofs.hasSeen(record.key, record),
+    )
+    for (const write of writes) {
+      const { key, author, retiredBefore = 0 } = write
+      if (rejected.some((record) => record.key === key)) continue
+      if (isNodeStatus(key)) {
+        if (proofs.isRetired(author, retiredBefore)) this.retire(author, retiredBefore, now)
+        continue
+      }
+      for (const record of this.#removeWrite(key, write, expiredUpTo)) {
+        proofs.noteSuperseded(record)
+        recent.unwatch(record)
+        this.#onRemoved(record, now)
+      }
+    }
+    storage.putContext()
+  }
+
+  /** A tombstone goes only once it has expired here too, and takes the versions behind it along. */
+  #removeWrite(key: string, write: Dot, expiredUpTo: Stamp): readonly ReplicaRecord[] {
+    const { map } = this.#init
+    const named = map.get(key)?.versions.find((held) => isSameDot(held, write))
+    if (named === undefined) return []
+    if (named.body !== null)
+      return map.removeFrom(key, (held) => isSameDot(held, named), expiredUpTo)
+    if (!isExpired(named, expiredUpTo)) return []
+    return map.removeFrom(key, (held) => compareRecords(held, named) <= 0, expiredUpTo).toReversed()
+  }
+
+  /** Removes the member's status records before the stamp. Other replicas follow when they compare with this one. */
+  retire(member: MemberId, before: Stamp, now: Millis): void {
+    const { map, context, storage } = this.#init
+    for (const record of map.statusOf(member)) {
+      if (record.stamp >= before) continue
+      map.removeFrom(record.key, () => true, nothingExpired)
+      context.retire(member, record.stamp)
+      this.#onRemoved(record, now)
+    }
+    storage.putContext()
   }
 
   /** Whether each of the records is held, or would be taken in. */
@@ -155,10 +249,13 @@ export class RecordApplier {
 
   /** Takes in and broadcasts records that a quorum has chosen. Returns true if one of them was new. */
   takeChosen(records: readonly ReplicaRecord[], now: Millis): boolean {
-    const { self, map, storage, tombstones, gossip } = this.#init
+    const { self, map, storage, tombstones, gossip, proofs } = this.#init
     const expiredUpTo = tombstones.expiredUpTo(now)
     const news = records.filter(
-      (record) => !map.covers(record, expiredUpTo) && this.#isBelieved(self, record, self, now),
+      (record) =>
+        !map.covers(record, expiredUpTo) &&
+        !proofs.isSuperseded(record.key, record) &&
+        this.#isBelieved(self, record, self, now),
     )
     if (news.length === 0) return false
     const taken = news.map(inReadForm)
@@ -192,28 +289,21 @@ export class RecordApplier {
       else this.apply(record, now)
   }
 
-  /**
-   * Drops what others have written up to that time. Deletions stay: they cannot bring anything back, and maybe nobody
-   * else has heard of them.
-   */
-  dropOthersUpTo(time: Millis, now: Millis): void {
-    const { self } = this.#init
-    const isDropped = ({ key, stamp, body }: ReplicaRecord) =>
-      body !== null && ownerOf(key) !== self && stamp <= stampAt(time)
-    this.dropWhere(isDropped, now)
+  /** Drops records without calling them superseded, so they can come back. */
+  dropWhere(isDropped: (record: ReplicaRecord) => boolean, now: Millis): readonly ReplicaRecord[] {
+    const { map, tombstones } = this.#init
+    const dropped = map.removeWhere(isDropped, tombstones.expiredUpTo(now))
+    for (const record of dropped) this.#onRemoved(record, now)
+    return dropped
   }
 
-  dropWhere(isDropped: (record: ReplicaRecord) => boolean, now: Millis): readonly ReplicaRecord[] {
+  #onRemoved(record: ReplicaRecord, now: Millis): void {
     const { map, storage, tombstones } = this.#init
-    const dropped = map.removeWhere(isDropped, tombstones.expiredUpTo(now))
-    for (const record of dropped) {
-      storage.delete(record)
-      const left = map.get(record.key)
-      if (left === undefined) tombstones.forget(record.key)
-      else tombstones.watch(left, now)
-      this.#changed.add(record.key)
-    }
-    return dropped
+    storage.delete(record)
+    const left = map.get(record.key)
+    if (left === undefined) tombstones.forget(record.key)
+    else tombstones.watch(left, now)
+    this.#changed.add(record.key)
   }
 
   /** The keys that have changed since the last call, sorted. Those that only the journal has told do not count. */
@@ -259,11 +349,6 @@ export class RecordApplier {
     storage.put(again)
     gossip.add(again, now)
     return true
-  }
-
-  #isStale(from: MemberId, record: ReplicaRecord, staleUpTo: Millis | undefined): boolean {
-    if (staleUpTo === undefined || record.stamp > stampAt(staleUpTo)) return false
-    return ownerOf(record.key) !== from && this.#init.map.get(record.key) === undefined
   }
 
   #isBelieved(

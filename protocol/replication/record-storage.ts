@@ -14,6 +14,7 @@ import { limits } from '../base/limits.ts'
 import { sortedValues } from '../base/order.ts'
 import { SparseMap, SparseSet } from '../base/sparse.ts'
 import type { EffectSink, Persist, StoreWrite } from '../contract/effect.ts'
+import type { CausalContext } from './context/causal-context.ts'
 import { journalKeyOf, recordWrite } from './journaled-records.ts'
 import type { ReplicaRecord } from './store/record.ts'
 import type { Proposal } from './write-concern.ts'
@@ -40,6 +41,8 @@ interface Batch {
   /** Without those that have been put again since. */
   readonly deletes: Set<string>
   readonly notes: readonly StoreWrite[]
+  /** Changes of the causal context. They are never written later than the deletions that they stand for. */
+  readonly context: readonly StoreWrite[]
   readonly isRetry: boolean
   /** See `Persist`. */
   canWait: boolean
@@ -75,8 +78,13 @@ export class RecordStorage {
   #hasFailed = false
   #retryAt: Millis | undefined
   #isRetryDue = false
+  readonly #context: CausalContext
+  /** The newest value of each entry of the context that is not known to be on the disk. */
+  readonly #unsafeContext = new SparseMap<string, StoreWrite>()
+  #isContextDue = false
 
-  constructor(self: MemberId, retryMs: Millis) {
+  constructor(self: MemberId, retryMs: Millis, context: CausalContext) {
+    this.#context = context
     this.#self = self
     this.#retryMs = retryMs
   }
@@ -108,6 +116,11 @@ export class RecordStorage {
   putNote(write: StoreWrite, canWait = false): void {
     if (canWait) this.#lazy.add(write)
     this.#notes.set(write.key, write)
+  }
+
+  /** Changes of the causal context usually wait for the next write. This writes them now. */
+  putContext(): void {
+    this.#isContextDue ||= this.#context.hasWrites
   }
 
   putProposal(proposal: Proposal): void {
@@ -163,7 +176,7 @@ export class RecordStorage {
   #flush(nextEffectId: () => EffectId): Persist | undefined {
     if (this.#hasFailed && !this.#isRetryDue) this.#holdBack()
     else this.#retryFailed()
-    const hasNotes = this.#notes.size > 0 && !this.#hasFailed
+    const hasNotes = (this.#notes.size > 0 || this.#isContextDue) && !this.#hasFailed
     const isUrgent =
       this.#records.size > 0 || this.#proposals.length > 0 || this.#isRetryDue || hasNotes
     const hasDeletes = this.#deletes.size >= limits.lazyDeletes && !this.#hasFailed
@@ -196,6 +209,8 @@ export class RecordStorage {
       const key = journalKeyOf(record)
       if (this.#unsafe.get(key) === id) this.#markSafe(key, receipts)
     }
+    for (const write of batch.context)
+      if (this.#unsafeContext.get(write.key) === write) this.#unsafeContext.delete(write.key)
     const hasRecovered = batch.isRetry && this.#hasFailed
     if (hasRecovered) this.#hasFailed = false
     return { proposals: batch.proposals, receipts, hasRecovered }
@@ -243,12 +258,29 @@ export class RecordStorage {
     if (notes.length > 0) this.#notes.clear()
     const records = sortedValues(this.#records)
     const proposals = this.#proposals
-    const batch = { records, proposals, deletes, notes, isRetry: this.#isRetryDue, canWait: false }
+    const context = this.#takeContext()
+    const batch = {
+      records,
+      proposals,
+      deletes,
+      notes,
+      context,
+      isRetry: this.#isRetryDue,
+      canWait: false,
+    }
     this.#records = new SparseMap()
     this.#proposals = []
     if (batch.isRetry) this.#retryAt = undefined
     this.#isRetryDue = false
     return batch
+  }
+
+  #takeContext(): readonly StoreWrite[] {
+    // The disk must not call a write superseded while it lacks the newer one.
+    const changes = this.#failed.size > 0 ? [] : this.#context.takeWrites()
+    this.#isContextDue = false
+    for (const write of changes) this.#unsafeContext.set(write.key, write)
+    return this.#hasFailed ? sortedValues(this.#unsafeContext) : changes
   }
 
   /** While the disk fails, nothing but a retry is sent to it. */
@@ -302,11 +334,11 @@ export class RecordStorage {
 /** Tries the disk where there is nothing else to write. */
 const probe: StoreWrite = { key: 'storage-probe', value: true }
 
-function writesOf({ records, proposals, deletes, notes }: Batch): StoreWrite[] {
+function writesOf({ records, proposals, deletes, notes, context }: Batch): StoreWrite[] {
   const writes: StoreWrite[] = []
   for (const key of deletes) writes.push({ key, value: null })
   for (const record of records) writes.push(recordWrite(record))
   for (const proposal of proposals) writes.push(...proposal.records.map(recordWrite))
-  writes.push(...notes)
+  writes.push(...context, ...notes)
   return writes.length > 0 ? writes : [probe]
 }

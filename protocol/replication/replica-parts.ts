@@ -11,9 +11,13 @@ import { ClientWrites } from './client-writes.ts'
 import { ConflictLog } from './conflicts/conflict-log.ts'
 import { RecentWrites } from './conflicts/recent-writes.ts'
 import { Witness } from './conflicts/witness.ts'
+import { CausalContext } from './context/causal-context.ts'
+import { ContextExchange } from './context/context-exchange.ts'
+import { Notices } from './context/notices.ts'
+import { Proofs } from './context/proofs.ts'
+import { DiskCheck } from './disk-check.ts'
 import { FutureRecords } from './future-records.ts'
 import { GossipQueue } from './gossip-queue.ts'
-import { OutageLog } from './outage/outage-log.ts'
 import { RecordApplier } from './record-applier.ts'
 import { RecordStorage } from './record-storage.ts'
 import { RecordWriter } from './record-writer.ts'
@@ -60,7 +64,11 @@ export interface ReplicaParts {
   readonly log: DeltaLog
   readonly storage: RecordStorage
   readonly tombstones: Tombstones
-  readonly outages: OutageLog
+  readonly context: CausalContext
+  readonly proofs: Proofs
+  readonly notices: Notices
+  readonly exchange: ContextExchange
+  readonly disk: DiskCheck
   readonly applier: RecordApplier
   readonly futureRecords: FutureRecords
   readonly antiEntropy: AntiEntropy
@@ -77,18 +85,29 @@ export function createReplicaParts(init: ReplicaInit): ReplicaParts {
   const map = new RecordMap(init.maps, stampAt(tombstoneTtlMs - deletedTtlMs), init.shareWeight)
   const writer = new RecordWriter({ self, epoch, salt, seal, time })
   const log = new DeltaLog()
-  const storage = new RecordStorage(self, config.storageRetryMs)
-  const outages = new OutageLog({ self, tombstoneTtlMs, time, journal: init.journal })
-  const tombstones = new Tombstones({ ttlMs: tombstoneTtlMs, deletedTtlMs, map, time, outages })
+  const context = new CausalContext(init.journal)
+  const storage = new RecordStorage(self, config.storageRetryMs, context)
+  const tombstones = new Tombstones({ ttlMs: tombstoneTtlMs, deletedTtlMs, map, time, context })
   const recent = new RecentWrites({ self, config, map, storage })
   const witness = new Witness({ self, config, time, map, members: hooks })
   const conflicts = new ConflictLog({ self, config, time, map, recent, witness })
-  const common = { self, config, time, map, writer, storage, tombstones, recent }
+  const peers = () => hooks.peers()
+  const isPresent = (member: MemberId): boolean => hooks.isPresent(member)
+  const common = { self, config, time, map, writer, storage, tombstones, recent, context, peers }
   const gossip = new GossipQueue(config.gossipIntervalMs, () => hooks.presentCount())
+  const history = {
+    proofs: new Proofs({ self, map, context, isPresent }),
+    notices: new Notices(common),
+    exchange: new ContextExchange(common),
+    disk: new DiskCheck({ ...common, epoch }),
+  }
   const applier = new RecordApplier({
-    ...{ ...common, seal, log, gossip },
+    ...common,
+    ...history,
+    seal,
+    log,
+    gossip,
     asHeld: settingAside(init.journal),
-    staleUpTo: (sender, now) => antiEntropy.staleUpTo(sender, now),
     onApplying: (record, isAutomatic, now) => {
       if (kinds.conflict.isKindOf(record.key)) return conflicts.onApplying(record, now)
       recent.onApplying(record, isAutomatic, now)
@@ -96,16 +115,19 @@ export function createReplicaParts(init: ReplicaInit): ReplicaParts {
     },
   })
   const futureRecords = new FutureRecords({ ...common, maxClockDriftMs, applier })
-  const peers = () => hooks.peers()
-  const antiEntropy: AntiEntropy = new AntiEntropy({
-    ...{ config, self, random, time, map, log, outages, applier, peers },
+  const antiEntropy = new AntiEntropy({
+    ...common,
+    random,
+    log,
+    applier,
+    isPresent,
     presentCount: () => hooks.presentCount(),
-    isPresent: (member) => hooks.isPresent(member),
+    onCompared: (now) => history.disk.onCompared(now),
     isNeighbour: (member) => hooks.isNeighbour?.(member) ?? true,
     isStorm: (now) => gossip.isStorm(now),
   })
   const isIsolated = () => hooks.isIsolated?.() === true
-  const clientWrites = new ClientWrites({ ...common, applier, gossip, peers, isIsolated })
-  const state = { map, writer, log, storage, tombstones, outages, recent, conflicts }
-  return { ...state, applier, futureRecords, antiEntropy, gossip, clientWrites }
+  const clientWrites = new ClientWrites({ ...common, applier, gossip, isIsolated })
+  const state = { map, writer, log, storage, tombstones, context, recent, conflicts }
+  return { ...state, ...history, applier, futureRecords, antiEntropy, gossip, clientWrites }
 }

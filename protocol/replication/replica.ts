@@ -7,14 +7,7 @@
  */
 
 import { earliest, isDue } from '../base/deadline.ts'
-import {
-  type EffectId,
-  type MemberId,
-  type Millis,
-  millisOf,
-  type RequestId,
-  type Stamp,
-} from '../base/id.ts'
+import type { EffectId, MemberId, Millis, RequestId, Stamp } from '../base/id.ts'
 import { invariant, unreachable } from '../base/invariant.ts'
 import type { Value } from '../base/value.ts'
 import type { EffectSink, Persist } from '../contract/effect.ts'
@@ -22,10 +15,11 @@ import type { Rejection } from '../contract/message.ts'
 import { kindOf, kinds, ownerOf } from '../records/kinds.ts'
 import type { Drafted, Proposed, ProposedWrite } from './client-writes.ts'
 import type { ConflictLog } from './conflicts/conflict-log.ts'
-import type { Introduce, Replicate, ReplicationMessage } from './message.ts'
+import type { DiskState } from './disk-check.ts'
+import type { DiskAnswer, Introduce, Replicate, ReplicationMessage } from './message.ts'
 import { sendReceipt } from './record-storage.ts'
 import { createReplicaParts, type ReplicaInit, type ReplicaParts } from './replica-parts.ts'
-import { dotOf, isSameDot, type ReplicaRecord } from './store/record.ts'
+import { dotOf, isSameDot, type ReplicaRecord, type Stamped } from './store/record.ts'
 import type { Used } from './store/room.ts'
 import type { AntiEntropy } from './sync/anti-entropy.ts'
 import type { Settled } from './write-concern.ts'
@@ -44,30 +38,53 @@ export class Replica {
     this.antiEntropy = this.#parts.antiEntropy
     this.conflicts = this.#parts.conflicts
     this.#parts.applier.replay(init.journal)
+    this.#parts.disk.replay(init.journal)
     this.#parts.recent.replay(init.journal)
     this.conflicts.replay()
   }
 
   /** Takes over what another replica holds, including that one's records of this member. */
   adopt(other: Replica): void {
-    const { map, writer, outages } = this.#parts
+    const { map, writer } = this.#parts
     map.adopt(other.#parts.map)
     writer.adopt(other.#parts.writer)
-    outages.adopt(other.#parts.outages)
     const own = this.get(kinds.node.key(this.self))
     if (own !== undefined) writer.observe(own)
   }
 
   /** The last time that an earlier life of the agent knew; undefined in its first life. */
   get lastLifeEndedAt(): Millis | undefined {
-    const { outages, writer } = this.#parts
-    const { seenAt } = outages
-    return seenAt === undefined ? undefined : Math.max(seenAt, millisOf(writer.lastStamp))
+    return this.#parts.disk.lastLifeEndedAt
   }
 
-  /** The time is known now. Before that others are not told of our outages, and nothing is compared with them. */
+  get disk(): DiskState {
+    return this.#parts.disk.state
+  }
+
+  /** Whether this life began with an old or damaged disk, as far as is known. */
+  get wasRolledBack(): boolean {
+    return this.#parts.disk.wasRolledBack
+  }
+
+  /** See `DiskCheck.ask`. */
+  checkDisk(to: MemberId, now: Millis, out: EffectSink): void {
+    this.#parts.disk.ask(to, now, out)
+  }
+
+  /** A machine that resumes from a snapshot notices only a step of its clock. */
+  onClockSet(): void {
+    this.#parts.writer.renumber()
+  }
+
+  /** The time is in doubt. Until `onTimeMoved`, nothing expires and nothing is compared. */
+  pause(): void {
+    this.#parts.tombstones.isPaused = true
+    this.antiEntropy.pause()
+  }
+
+  /** The time is known now. */
   start(now: Millis): void {
-    this.#parts.outages.start(now)
+    this.#parts.disk.start(now)
     this.conflicts.start(now)
   }
 
@@ -189,7 +206,7 @@ export class Replica {
   /**
    * Deletes what is about something that has ended by itself. Each deletion is only as old as that end, so it loses to
    * whatever people have written since then, here or anywhere else. If the end was a day ago, the deletions have
-   * expired already, and cost nothing for long. Whoever was away for longer than that takes over what the others have.
+   * expired already, and cost nothing for long.
    */
   expire(keys: readonly string[], endedAt: Stamp, now: Millis): void {
     const { writer, applier, storage, gossip } = this.#parts
@@ -218,14 +235,29 @@ export class Replica {
     return this.#parts.clientWrites.draft(writes, now)
   }
 
-  /** See `OutageLog.mayBeStale`. */
-  mayBeStale(now: Millis): boolean {
-    return this.#parts.outages.mayBeStale(now)
+  /** Whether this very write is held, or is known to be superseded. */
+  hasSeen(record: ReplicaRecord): boolean {
+    return this.#parts.proofs.hasSeen(record.key, record)
   }
 
-  /** See `OutageLog.mayHaveForgotten`. */
-  mayHaveForgotten(time: Millis, now: Millis): boolean {
-    return this.#parts.outages.mayHaveForgotten(time, now)
+  /** Whether the write is not held, and the causal context proves that it was superseded or deleted. */
+  isSuperseded(key: string, write: Stamped): boolean {
+    return this.#parts.proofs.isSuperseded(key, write)
+  }
+
+  /** Tells the member to drop a write for which `isSuperseded` is true. */
+  reportSuperseded(to: MemberId, key: string, write: Stamped, now: Millis): void {
+    this.#parts.notices.add(to, key, write, now)
+  }
+
+  /** Removes the records that describe an absent member and its allocations, here and then on all replicas. */
+  retire(member: MemberId, now: Millis): void {
+    this.#parts.applier.retire(member, Infinity, now)
+  }
+
+  /** See `CausalContext.retiredBefore`. */
+  retiredBefore(member: MemberId): Stamp {
+    return this.#parts.context.retiredBefore(member)
   }
 
   /** See `RecordApplier.wouldTake`. */
@@ -318,6 +350,16 @@ export class Replica {
         return this.antiEntropy.onAsk(from, message, now, out)
       case 'sync-answer':
         return this.antiEntropy.onAnswer(from, message, now, out)
+      case 'superseded':
+        return this.#parts.applier.onSuperseded(from, message, now)
+      case 'context-ask':
+        return this.#parts.exchange.onAsk(from, message, now, out)
+      case 'context-answer':
+        return this.#parts.exchange.onAnswer(from, message, now)
+      case 'disk-ask':
+        return this.#parts.disk.onAsk(from, message, out)
+      case 'disk-answer':
+        return this.#onDiskAnswer(from, message, now)
       default:
         unreachable(message)
     }
@@ -352,11 +394,17 @@ export class Replica {
 
   onLinkOpened(member: MemberId, now: Millis, out: EffectSink): void {
     this.antiEntropy.onLinkOpened(member, now, out)
+    if (this.disk !== 'current' || (this.#init.hooks.isNeighbour?.(member) ?? true))
+      this.#parts.exchange.compareWith(member, now)
     this.#parts.clientWrites.send(now, out)
   }
 
   onMembersChanged(members: readonly MemberId[], now: Millis, out: EffectSink): void {
-    this.#parts.outages.onMembersChanged(this.#init.hooks.presentCount(), now)
+    const { hooks } = this.#init
+    const { context, exchange } = this.#parts
+    // A link can open before its member is known to be present.
+    if (!context.isEmpty || context.hasGap)
+      for (const peer of hooks.peers()) if (members.includes(peer)) exchange.compareWith(peer, now)
     this.antiEntropy.onMembersChanged(members)
     this.#parts.clientWrites.onMembersChanged(now, out)
   }
@@ -376,31 +424,42 @@ export class Replica {
   }
 
   deadline(): Millis | undefined {
-    const { gossip, storage, clientWrites, tombstones, outages } = this.#parts
+    const { gossip, storage, clientWrites, tombstones, disk, notices, exchange } = this.#parts
     return earliest(
       gossip.deadline(),
       storage.deadline(),
       clientWrites.deadline(),
       this.antiEntropy.deadline(),
       tombstones.deadline(),
-      outages.deadline(),
+      disk.deadline(),
+      notices.deadline(),
+      exchange.deadline(),
       this.conflicts.deadline(),
     )
   }
 
   onDeadlines(now: Millis, out: EffectSink): void {
-    const { storage, clientWrites, tombstones, outages } = this.#parts
+    const { storage, clientWrites, tombstones, disk, notices, exchange } = this.#parts
     storage.onDeadline(now)
     clientWrites.onDeadlines(now, out)
     this.antiEntropy.onDeadlines(now, out)
     if (isDue(this.conflicts.deadline(), now)) this.conflicts.onDeadlines(now, this)
-    for (const note of outages.takeNotes(now)) storage.putNote(note)
+    if (isDue(notices.deadline(), now)) notices.send(out)
+    if (isDue(exchange.deadline(), now)) exchange.onDeadline(now, out)
+    if (isDue(disk.deadline(), now)) {
+      disk.writeNote(now)
+      exchange.compareWithAny(now)
+    }
     if (!isDue(tombstones.deadline(), now)) return
-    const agreedAt = this.antiEntropy.agreedByNeighboursAt(now)
-    for (const record of tombstones.onDeadlines(now, agreedAt)) {
-      storage.delete(record)
+    for (const record of tombstones.onDeadlines(now)) {
+      this.#parts.applier.discard(record)
       this.#parts.recent.onRemoved(record.key)
     }
+  }
+
+  #onDiskAnswer(from: MemberId, { isEpochReused, records = [] }: DiskAnswer, now: Millis): void {
+    if (isEpochReused) this.#parts.disk.onRolledBack(now)
+    this.#parts.applier.receive(from, records, now)
   }
 
   /** A member that nobody else may know yet is made known to all. */

@@ -7,7 +7,12 @@ import type { ConflictBody, ConflictWrite } from '../records/conflict.ts'
 import { kinds } from '../records/kinds.ts'
 import type { DrainBody } from '../records/node.ts'
 import { valueIdOf } from '../records/secret.ts'
-import { changeOf, conflictId, parentOf, subjectOf } from '../replication/conflicts/subject.ts'
+import {
+  changeOf,
+  conflictId,
+  parentOf,
+  subjectOfConflict,
+} from '../replication/conflicts/subject.ts'
 import type { Replica } from '../replication/replica.ts'
 
 const write = { copies: null } as const
@@ -15,7 +20,7 @@ const guarded = { copies: null, ifMatch: null } as const
 
 export function viewConflicts(replica: Replica, now: Millis): ConflictView[] {
   const views = replica.conflicts.list(now).flatMap(({ keys, body }): ConflictView[] => {
-    const subject = subjectOf(body.key)
+    const subject = subjectOfConflict(body)
     if (subject === undefined) return []
     const id = conflictId(body)
     const view: ConflictView = {
@@ -55,6 +60,7 @@ function deletion({ kind, name }: ConflictSubject): Step | undefined {
   if (kind === 'job') return { type: 'delete-job', job: name, ...guarded }
   if (kind === 'variable') return { type: 'set-variables', changes: { [name]: null }, ...write }
   if (kind === 'secret') return { type: 'delete-secret', name, ...guarded }
+  if (kind === 'token') return { type: 'revoke-access-token', id: name, ...write }
   if (kind === 'drain') return { type: 'drain-node', member: name, draining: false, ...write }
   return kind === 'quota' ? { type: 'set-quota', folder: name, quota: null, ...write } : undefined
 }

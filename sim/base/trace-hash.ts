@@ -121,6 +121,11 @@ function markOfMessage(message: Message): number {
     case 'aggregate':
       return chain(kind, markOfBroadcast(message.part))
     case 'awaited-news':
+    case 'superseded':
+    case 'context-ask':
+    case 'context-answer':
+    case 'disk-ask':
+    case 'disk-answer':
       return kind
     case 'load-report':
       return chain(kind, message.loads.length)

@@ -45,6 +45,7 @@ export function simulatedNode({
     aggregates: true,
     coordinates: true,
     trims: true,
+    hasCausalContext: true,
   }
   const said = { addresses: [], host: name, version: 'sim', awayUntil: null, ...knows }
   const { devices } = capacity

@@ -19,9 +19,9 @@ export function viewFor(backend: { view(): ClusterView }, request: Received): Cl
   return { ...within(view, (name) => covers(caller, name)), quotas, conflicts }
 }
 
-/** A node, or a document that belongs to no job, is in no folder. */
+/** A node, a token, or a document that belongs to no job, is in no folder. */
 function seesConflict(grant: Grant, { kind, name, job }: ConflictSubject): boolean {
-  if (isAboutNode({ kind }) || (kind === 'document' && job === undefined))
+  if (isAboutNode({ kind }) || kind === 'token' || (kind === 'document' && job === undefined))
     return grant.folders === null
   return covers(grant, kind === 'quota' ? `${name}/` : name)
 }

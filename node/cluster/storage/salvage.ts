@@ -8,15 +8,14 @@ import type { StoreWrite } from '../../../protocol/contract/effect.ts'
 import { epochWrite } from '../../../protocol/epoch.ts'
 import { memberWrite } from '../../../protocol/member-journal.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
+import { noteAfterLoss } from '../../../protocol/replication/disk-check.ts'
 import { journaledRecords, recordWrite } from '../../../protocol/replication/journaled-records.ts'
-import { notesAfterLoss } from '../../../protocol/replication/outage/outage-log.ts'
 import { isSignedByAuthor } from '../../../protocol/replication/store/signature.ts'
 
 export interface Salvager {
   readonly self: MemberId
   readonly seal: Seal
   readonly now: Millis
-  readonly tombstoneTtlMs: Millis
 }
 
 export function salvaged(found: readonly StoreWrite[], salvager: Salvager): StoreWrite[] {
@@ -34,6 +33,6 @@ export function salvaged(found: readonly StoreWrite[], salvager: Salvager): Stor
     epochWrite(starts),
     ...members,
     ...records.map(recordWrite),
-    ...notesAfterLoss(found, salvager),
+    noteAfterLoss(found, salvager.now, members.length > 0),
   ]
 }

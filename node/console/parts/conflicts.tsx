@@ -11,7 +11,7 @@ import { Section } from './section.tsx'
 const conflicts = live(() => ask<Conflicts>('/v1/conflicts'), { on: ['write-lost'] })
 
 function rightFor({ kind }: Conflict): Right {
-  if (kind === 'quota') return 'admin everywhere'
+  if (kind === 'quota' || kind === 'token') return 'admin everywhere'
   return kind === 'drain' || kind === 'labels' ? 'operate everywhere' : 'submit'
 }
 
@@ -57,10 +57,12 @@ export function ConflictList({ job }: { job?: string }) {
                   <Action
                     look="btn small"
                     needs={rightFor(each)}
-                    warning="Overwrite the change that won?"
+                    warning={
+                      each.revival ? `Delete this ${each.kind}?` : 'Overwrite the change that won?'
+                    }
                     run={() => resolve(pathOf('conflicts', each.id, 'restore'), 'POST')}
                   >
-                    Restore
+                    {each.revival ? 'Delete' : 'Restore'}
                   </Action>
                 )}{' '}
                 <Action

@@ -18,6 +18,7 @@ import {
 import type { Step } from '../../../protocol/contract/request.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { submittedJobSchema } from '../../../protocol/placement/job/submission.ts'
+import { revivals } from '../../../protocol/records/conflict.ts'
 import { callerOf, forbidden, type Received, requireRole } from '../../api/auth/caller.ts'
 import { requireJobAllowed } from '../../api/auth/job-reach.ts'
 import { viewFor } from '../../api/auth/visible.ts'
@@ -62,6 +63,8 @@ const conflictSchema = object({
   restorable: boolean(),
   /** Why the agent that answers cannot restore it. */
   obstacle: optional(object({ code: literal(...obstacleCodes), message: anyText })),
+  /** The object is back after a long outage. `node` and `at` then repeat the winner's. */
+  revival: optional(literal(...revivals)),
 })
 
 export type Conflict = Infer<typeof conflictSchema>
@@ -209,6 +212,7 @@ function shown(
     value,
     restorable: obstacle === undefined,
     ...(obstacle && { obstacle }),
+    ...(conflict.revival && { revival: conflict.revival }),
   }
 }
 
@@ -217,9 +221,10 @@ function findChangeable(backend: Source, request: Received, id: string): Conflic
   const conflict = findIn(viewFor(backend, request), id)
   const caller = callerOf(request)
   if (isAboutNode(conflict)) requireRole(caller, 'operate')
-  if (conflict.kind !== 'quota') return conflict
+  if (conflict.kind !== 'quota' && conflict.kind !== 'token') return conflict
   requireRole(caller, 'admin')
-  if (caller.folders !== null) throw forbidden('a quota needs a token for the whole cluster')
+  if (caller.folders !== null)
+    throw forbidden(`a ${conflict.kind} needs a token for the whole cluster`)
   return conflict
 }
 

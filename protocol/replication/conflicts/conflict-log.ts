@@ -20,7 +20,7 @@ import { kinds } from '../../records/kinds.ts'
 import { compareRecords, type ReplicaRecord } from '../store/record.ts'
 import type { RecordMap } from '../store/record-map.ts'
 import { judgeAfterMs, type RecentWrites } from './recent-writes.ts'
-import { changeOf, conflictId, subjectOf } from './subject.ts'
+import { changeOf, conflictId, subjectOfConflict } from './subject.ts'
 import type { Witness } from './witness.ts'
 
 /** The author deletes an expired record. In case it is gone, the others follow at different times within this span. */
@@ -87,7 +87,7 @@ export class ConflictLog {
     this.#watch(record.key, record, now)
     if (this.#canWithdraw(body)) this.#withdrawals.set(record.key, now)
     if (!isNews || !body.isConfirmed || this.#hasExpired(record, now)) return
-    const subject = subjectOf(body.key)
+    const subject = subjectOfConflict(body)
     if (subject === undefined) return
     this.#events.push({
       type: 'write-lost',

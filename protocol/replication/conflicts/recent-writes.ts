@@ -100,7 +100,8 @@ export class RecentWrites {
       this.#due.setEarliest(key, now + judgeAfterMs)
   }
 
-  onFailed(record: ReplicaRecord): void {
+  /** The write has failed, or another replica has proof that it was superseded. */
+  unwatch(record: ReplicaRecord): void {
     const write = this.#watched.get(record.key)?.state.write
     if (write !== undefined && isSameDot(write, record)) this.#forget(record.key)
   }

@@ -3,7 +3,7 @@ import { fingerprint } from '../../base/hash.ts'
 import { isSameContent, type Value } from '../../base/value.ts'
 import type { ConflictSide, ConflictSubject } from '../../contract/conflict.ts'
 import { objectOfPart } from '../../records/bundle.ts'
-import type { ConflictBody, ConflictWrite } from '../../records/conflict.ts'
+import { type ConflictBody, type ConflictWrite, revivals } from '../../records/conflict.ts'
 import { belongsToJob } from '../../records/document.ts'
 import { kindOf, kinds } from '../../records/kinds.ts'
 import { dotName, type ReplicaRecord } from '../store/record.ts'
@@ -27,6 +27,18 @@ export function subjectOf(key: string): ConflictSubject | undefined {
   if (kinds.quota.isKindOf(key)) return { kind: 'quota', name }
   if (!kinds.document.isKindOf(key)) return undefined
   return { kind: 'document', name, ...(belongsToJob(name) && { job: name }) }
+}
+
+/** An access token is written once and then revoked, so it is reported only if it comes back. */
+export function subjectOfConflict(
+  conflict: Pick<ConflictBody, 'key' | 'revival'>,
+): ConflictSubject | undefined {
+  const { key } = conflict
+  const revival = revivals.find((each) => each === conflict.revival)
+  const subject = subjectOf(key)
+  if (revival === undefined) return subject
+  if (!kinds.accessToken.isKindOf(key)) return subject && { ...subject, revival }
+  return { kind: 'token', name: kinds.accessToken.idsOf(key)[0], revival }
 }
 
 /** A part of a large Kubernetes object means nothing alone. The record that names it is watched. */
@@ -72,8 +84,8 @@ function requestedPart(key: string, body: Value): Value {
   return requested
 }
 
-export function conflictId({ loser }: ConflictBody): string {
-  return fingerprint(dotName(loser))
+export function conflictId({ loser, revival }: ConflictBody): string {
+  return fingerprint(dotName(loser) + (revival === undefined ? '' : ' revival'))
 }
 
 export function changeOf({ isDeletion }: ConflictWrite): ConflictSide['change'] {

@@ -4,7 +4,7 @@
  *
  * Deletions expire by rule and not by message. `expiredUpTo` is a stamp: tombstones up to it have expired, and so has
  * every version behind one. What has expired is in no hash and is not sent, so replicas whose clocks agree leave it out
- * at the same moment. It stays here for a while (see tombstones.ts), to keep older writes of its key from coming back.
+ * at the same moment. It stays here until tombstones.ts removes it.
  * The versions that a tombstone deleted expire sooner than the tombstone, so that a day of deletions costs a day of
  * small tombstones.
  *
@@ -239,15 +239,27 @@ export class RecordMap {
     isRemoved: (record: ReplicaRecord) => boolean,
     expiredUpTo: Stamp,
   ): readonly ReplicaRecord[] {
-    const removed: ReplicaRecord[] = []
-    for (const key of [...this.#entries.keys()].sort(compareText)) {
-      const entry = this.#entries.get(key)!
-      const kept = entry.versions.filter((record) => !isRemoved(record))
-      if (kept.length === entry.versions.length) continue
-      removed.push(...entry.versions.filter(isRemoved))
-      this.#keepOnly(entry, kept, expiredUpTo)
-    }
+    const keys = [...this.#entries.keys()].sort(compareText)
+    return keys.flatMap((key) => this.removeFrom(key, isRemoved, expiredUpTo))
+  }
+
+  removeFrom(
+    key: string,
+    isRemoved: (record: ReplicaRecord) => boolean,
+    expiredUpTo: Stamp,
+  ): readonly ReplicaRecord[] {
+    const entry = this.#entries.get(key)
+    const removed = entry?.versions.filter(isRemoved) ?? nothing
+    if (entry === undefined || removed.length === 0) return nothing
+    const kept = entry.versions.filter((record) => !isRemoved(record))
+    this.#keepOnly(entry, kept, expiredUpTo)
     return removed
+  }
+
+  /** The member's records for which `isNodeStatus` is true. */
+  statusOf(member: MemberId): ReplicaRecord[] {
+    const keys = [kinds.node.key(member), ...this.#listed.of(member), kinds.kept.key(member)]
+    return keys.flatMap((key) => this.#entries.get(key)?.versions ?? nothing)
   }
 
   #keepOnly(entry: Entry, kept: readonly ReplicaRecord[], expiredUpTo: Stamp): void {

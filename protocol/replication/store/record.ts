@@ -21,8 +21,8 @@ import { kindOf } from '../../records/kinds.ts'
 export interface Dot {
   readonly author: MemberId
   /**
-   * epoch × 2^32 + salt + the number of writes in this life of the author. No two writes have the same one, not even
-   * after a crash that lost some of them.
+   * epoch × 2^32 + salt + a count (record-writer.ts). No two writes have the same one, not even after a crash that
+   * lost some of them.
    */
   readonly counter: number
 }
@@ -38,7 +38,7 @@ export interface ReplicaRecord extends Dot {
   readonly signature: Uint8Array
 }
 
-type Stamped = Dot & Pick<ReplicaRecord, 'stamp'>
+export type Stamped = Dot & Pick<ReplicaRecord, 'stamp'>
 
 export function dotOf({ author, counter }: Dot): Dot {
   return { author, counter }

@@ -19,7 +19,6 @@ import type { Random } from '../../base/random.ts'
 import { SparseMap } from '../../base/sparse.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import type { SyncAnswer, SyncAsk, SyncRoot } from '../message.ts'
-import type { OutageLog } from '../outage/outage-log.ts'
 import type { RecordApplier } from '../record-applier.ts'
 import { packNames, unpackNames } from '../store/packed-hashes.ts'
 import type { ReplicaRecord } from '../store/record.ts'
@@ -28,14 +27,12 @@ import { answerTo, withMore } from './answer.ts'
 import { describeEntries } from './comparison.ts'
 import type { DeltaLog } from './delta-log.ts'
 import { Failures } from './failures.ts'
-import { OutageExchange } from './outage-exchange.ts'
 import { PeerTable } from './peer-table.ts'
 import { Session } from './session.ts'
 import { StormPace } from './storm-pace.ts'
 
 /** How often a question is asked in all before the other side is given up. */
 const attemptsMax = 3
-const tellOutages = 'tell-outages'
 
 export interface AntiEntropyInit {
   readonly config: Config
@@ -44,7 +41,6 @@ export interface AntiEntropyInit {
   readonly time: ClusterTime
   readonly map: RecordMap
   readonly log: DeltaLog
-  readonly outages: OutageLog
   readonly applier: RecordApplier
   readonly peers: () => readonly MemberId[]
   readonly presentCount: () => number
@@ -52,6 +48,8 @@ export interface AntiEntropyInit {
   readonly isNeighbour: (member: MemberId) => boolean
   /** See `GossipQueue.isStorm`. */
   readonly isStorm: (now: Millis) => boolean
+  /** Is called whenever `hasCompared` is confirmed. */
+  readonly onCompared: (now: Millis) => void
 }
 
 export class AntiEntropy {
@@ -62,7 +60,6 @@ export class AntiEntropy {
   readonly #map: RecordMap
   readonly #config: Config
   readonly #peers: PeerTable
-  readonly #outages: OutageExchange
   /** Comparisons that this member leads. */
   readonly #sessions = new SparseMap<MemberId, Session>()
   readonly #deadlines = new Deadlines()
@@ -78,7 +75,6 @@ export class AntiEntropy {
     this.#config = init.config
     this.#peers = new PeerTable(init)
     this.#pace = new StormPace(init.config.antiEntropyIntervalMs)
-    this.#outages = new OutageExchange({ ...init, peers: this.#peers })
   }
 
   /** A member has told its root, with a probe or an ack, or else in a `sync-…` message. */
@@ -97,7 +93,7 @@ export class AntiEntropy {
   onLinkOpened(member: MemberId, now: Millis, out: EffectSink): void {
     if (!this.#leads(member) || this.#isPaused) return
     if (this.#expectsDifferences(now) && !this.#init.isNeighbour(member)) return
-    this.#sendRoot(member, { isReply: false }, now, out)
+    this.#sendRoot(member, { isReply: false }, out)
   }
 
   /** Whether a root that differs says nothing, because new records are always under way. */
@@ -105,10 +101,7 @@ export class AntiEntropy {
     return this.hasCompared && this.#init.isStorm(now)
   }
 
-  /**
-   * Compares nothing while the time is in doubt. A member that may have missed deletions would hand over what was
-   * deleted.
-   */
+  /** Compares nothing while the time is in doubt, because the root hash depends on it. */
   pause(): void {
     this.#isPaused = true
   }
@@ -122,7 +115,7 @@ export class AntiEntropy {
     this.#quietUntil = now
     for (const member of this.#init.peers()) {
       this.#putOff(member, now)
-      this.#sendRoot(member, { isReply: false }, now, out)
+      this.#sendRoot(member, { isReply: false }, out)
     }
   }
 
@@ -137,35 +130,32 @@ export class AntiEntropy {
 
   onRoot(from: MemberId, message: SyncRoot, now: Millis, out: EffectSink): void {
     if (this.#isPaused) return
-    if (message.isReply && !message.onlyOutages) this.#hearOutages(from, message, now)
-    else this.#hearUnasked(from, message, now, out)
+    if (!message.onlyOutages) this.#echoOutages(from, message, out)
     this.onPeerRoot(from, nameOf(message.root), now, true)
     if (message.onlyOutages) return
-    if (!message.isReply) this.#sendRoot(from, { isReply: true }, now, out)
+    if (!message.isReply) this.#sendRoot(from, { isReply: true }, out)
     else if (this.#peers.get(from).differsSince !== undefined) this.#start(from, now, out)
   }
 
   onAsk(from: MemberId, ask: SyncAsk, now: Millis, out: EffectSink): void {
     const isBusy = this.#isPaused || this.#isBusyFor(from, now)
-    this.#hearUnasked(from, ask, now, out)
+    this.#echoOutages(from, ask, out)
     const { deletions } = this.#init.applier.receive(from, ask.records ?? [], now)
     const root = packNames([this.#map.tree.root()])
-    const told = ask.outages === undefined ? {} : this.#outages.told(from, now)
     if (isBusy) {
       const busy = { type: 'sync-answer', id: ask.id, root, busy: true } as const
-      out.push({ type: 'send', to: from, message: { ...busy, ...told } })
+      out.push({ type: 'send', to: from, message: busy })
       return
     }
     this.#peers.get(from).askedAt = now
     this.#endSession(from)
     this.onPeerRoot(from, nameOf(ask.root), now)
     const answer = answerTo(this.#map, ask, root, this.#peers.learnedSinceEqual(from))
-    out.push({ type: 'send', to: from, message: { ...withMore(answer, deletions), ...told } })
+    out.push({ type: 'send', to: from, message: withMore(answer, deletions) })
   }
 
   onAnswer(from: MemberId, answer: SyncAnswer, now: Millis, out: EffectSink): void {
     const session = this.#sessions.get(from)
-    this.#hearOutages(from, answer, now)
     const { joined, deletions } = this.#init.applier.receive(from, answer.records ?? [], now)
     if (session?.ask?.id !== answer.id) return
     session.handOverToo(deletions)
@@ -177,19 +167,9 @@ export class AntiEntropy {
     else this.#ask(from, session, now, out)
   }
 
-  /** See `PeerTable.agreedByNeighboursAt`. */
-  agreedByNeighboursAt(now: Millis): Millis {
-    return this.#peers.agreedByNeighboursAt(now, this.#init.presentCount())
-  }
-
   /** See `PeerTable.apartMs`. */
   apartMs(now: Millis): Millis {
     return this.#peers.apartMs(this.#init.peers(), now)
-  }
-
-  /** See `OutageExchange.staleUpTo`. */
-  staleUpTo(sender: MemberId, now: Millis): Millis | undefined {
-    return this.#outages.staleUpTo(sender, now)
   }
 
   /** Whether no comparison is under way or awaited. */
@@ -217,8 +197,7 @@ export class AntiEntropy {
   onDeadlines(now: Millis, out: EffectSink): void {
     for (const key of this.#deadlines.due(now)) {
       const member = key.slice(key.indexOf('/') + 1)
-      if (key === tellOutages) this.#tellOutages(now, out)
-      else if (key.startsWith('start/')) this.#startIfDue(member, now, out)
+      if (key.startsWith('start/')) this.#startIfDue(member, now, out)
       else this.#askAgain(member, now, out)
     }
   }
@@ -257,7 +236,7 @@ export class AntiEntropy {
       return this.#schedule(member, now + this.#config.antiEntropySettleMs)
     const keys = this.#peers.learnedSinceEqual(member)
     const recent = keys && describeEntries(this.#map, keys)
-    const session = new Session(this.#map, recent, this.#outages.told(member, now))
+    const session = new Session(this.#map, recent)
     this.#sessions.set(member, session)
     this.#deadlines.clear(`start/${member}`)
     this.#ask(member, session, now, out)
@@ -287,6 +266,7 @@ export class AntiEntropy {
   #finish(member: MemberId, session: Session, now: Millis): void {
     this.failures.clear()
     this.hasCompared = true
+    this.#init.onCompared(now)
     const isEqual = this.#peers.isEqual(member)
     if (session.isUseful) this.#pace.onRepaired(now)
     if (!isEqual && !session.isUseful) this.#quietUntil = now + this.#config.antiEntropyIntervalMs
@@ -310,6 +290,7 @@ export class AntiEntropy {
   #noteEqual(member: MemberId, now: Millis): void {
     this.failures.clear()
     this.hasCompared = true
+    this.#init.onCompared(now)
     this.#peers.noteEqual(member, now)
     this.#deadlines.clear(`start/${member}`)
   }
@@ -327,40 +308,18 @@ export class AntiEntropy {
     if (moved.some((record) => millisOf(record.stamp) < settledAt)) session.isUseful = true
   }
 
-  #sendRoot(
-    to: MemberId,
-    said: Pick<SyncRoot, 'isReply' | 'onlyOutages'>,
-    now: Millis,
-    out: EffectSink,
-  ): void {
+  #sendRoot(to: MemberId, said: Omit<SyncRoot, 'type' | 'root'>, out: EffectSink): void {
     const root = packNames([this.#map.tree.root()])
-    const message = { type: 'sync-root', root, ...this.#outages.told(to, now), ...said } as const
-    out.push({ type: 'send', to, message })
-  }
-
-  #hearUnasked(
-    from: MemberId,
-    said: Pick<SyncRoot, 'outages'>,
-    now: Millis,
-    out: EffectSink,
-  ): void {
-    if (!this.#outages.needsReply(from, said.outages, now)) this.#hearOutages(from, said, now)
-    else this.#sendRoot(from, { isReply: false }, now, out)
-  }
-
-  #hearOutages(from: MemberId, { outages }: Pick<SyncRoot, 'outages'>, now: Millis): void {
-    if (this.#outages.hear(from, outages, now))
-      this.#deadlines.setEarliest(tellOutages, now + this.#config.antiEntropySettleMs)
+    out.push({ type: 'send', to, message: { type: 'sync-root', root, ...said } })
   }
 
   /**
-   * Tells our outages to all who have not told the same. This waits a little, because they change several times
-   * within a moment while a cluster forms.
+   * After a long outage, an earlier release does not vote until a peer has reported its outages. If those equal its
+   * own, it drops no records.
    */
-  #tellOutages(now: Millis, out: EffectSink): void {
-    for (const member of this.#init.peers())
-      if (!this.#outages.isSame(member, now))
-        this.#sendRoot(member, { isReply: true, onlyOutages: true }, now, out)
+  #echoOutages(to: MemberId, { outages }: Pick<SyncRoot, 'outages'>, out: EffectSink): void {
+    if (outages?.off !== undefined)
+      this.#sendRoot(to, { isReply: true, onlyOutages: true, outages }, out)
   }
 }
 

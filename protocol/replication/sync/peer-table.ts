@@ -3,7 +3,6 @@
  */
 import type { Config } from '../../base/config.ts'
 import type { MemberId, Millis } from '../../base/id.ts'
-import type { Outages } from '../outage/outage.ts'
 import type { RecordMap } from '../store/record-map.ts'
 import type { DeltaLog } from './delta-log.ts'
 
@@ -20,8 +19,6 @@ export interface Peer {
   quietUntil: Millis
   /** When it last asked us a question. */
   askedAt: Millis | undefined
-  /** What it has told of its outages. */
-  outages: Outages | undefined
 }
 
 const unheard: Peer = {
@@ -32,7 +29,6 @@ const unheard: Peer = {
   agreedPosition: 0,
   quietUntil: 0,
   askedAt: undefined,
-  outages: undefined,
 }
 
 /** A neighbour on the probe rings tells its root every few seconds, so it is heard well within this many intervals. */
@@ -105,16 +101,6 @@ export class PeerTable {
   learnedSinceEqual(member: MemberId): string[] | undefined {
     const { agreedAt, agreedPosition } = this.get(member)
     return agreedAt === undefined ? undefined : this.#init.log.since(agreedPosition)
-  }
-
-  /**
-   * Since this time, each neighbour was seen with our root at least once. -Infinity if one never was, or if none of the
-   * other members is a neighbour.
-   */
-  agreedByNeighboursAt(now: Millis, presentCount: number): Millis {
-    const neighbours = [...this.#peers.values()].filter((peer) => this.#isHeard(peer, now))
-    if (neighbours.length === 0 && presentCount > 1) return -Infinity
-    return neighbours.reduce((first, peer) => Math.min(first, peer.agreedAt ?? -Infinity), Infinity)
   }
 
   /**

@@ -25,7 +25,6 @@ export class Session {
   /** Recent entries, which are compared first and may save the walk. Undefined once they are told. */
   #recent: Nodes | undefined
   #hasWalked = false
-  readonly #told: Pick<SyncAsk, 'outages'>
   #asks = 0
   #wantedAsked = 0
   /** The question under way, which may have to be asked again. */
@@ -34,13 +33,9 @@ export class Session {
   /** Whether it has moved a record that gossip should have brought before. */
   isUseful = false
 
-  /**
-   * `recent`: the entries that we learned since the two last had the same root, or undefined if that is not known.
-   * `told`: what the first question says besides.
-   */
-  constructor(map: RecordMap, recent: Nodes | undefined, told: Pick<SyncAsk, 'outages'>) {
+  /** `recent`: the entries that we learned since the two last had the same root, or undefined if that is not known. */
+  constructor(map: RecordMap, recent: Nodes | undefined) {
     this.#map = map
-    this.#told = told
     this.#recent = recent
     if (recent === undefined) this.#walk()
   }
@@ -65,7 +60,6 @@ export class Session {
       type: 'sync-ask',
       id,
       root: packNames([this.#map.tree.root()]),
-      ...(this.#asks === 1 && this.#told),
       ...(recent && { recent }),
       ...(paths.length > 0 && { branches: describeBranches(this.#map, paths) }),
       ...(wanted.length > 0 && { wanted: toNodes(wanted) }),

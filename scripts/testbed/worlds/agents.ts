@@ -314,6 +314,7 @@ export class Agents {
         hasReasonCodes: true,
         coordinates: true,
         trims: true,
+        hasCausalContext: true,
         ...(this.joining.has(member) && { joins: true }),
         ...this.#nodeOf?.(member),
       },

@@ -211,7 +211,10 @@ export class Replicas {
   #openLink(a: MemberId, b: MemberId): void {
     if (!this.network.isRunning(a) || !this.network.isRunning(b)) return
     for (const [self, other] of [[a, b] as const, [b, a] as const])
-      this.act(self, (replica, out) => replica.onLinkOpened(other, this.now, out))
+      this.act(self, (replica, out) => {
+        replica.checkDisk(other, this.now, out)
+        replica.onLinkOpened(other, this.now, out)
+      })
   }
 
   #tellMembers(): void {

@@ -186,5 +186,6 @@ function nodeNamed(name: string): NodeBody {
     hasReasonCodes: true,
     coordinates: true,
     trims: true,
+    hasCausalContext: true,
   }
 }

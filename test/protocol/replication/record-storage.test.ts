@@ -3,6 +3,7 @@ import * as assert from 'uvu/assert'
 import { limits } from '../../../protocol/base/limits.ts'
 import type { Value } from '../../../protocol/base/value.ts'
 import type { Persist } from '../../../protocol/contract/effect.ts'
+import { CausalContext } from '../../../protocol/replication/context/causal-context.ts'
 import { journalKeyOf } from '../../../protocol/replication/journaled-records.ts'
 import { RecordStorage } from '../../../protocol/replication/record-storage.ts'
 import { applyWrites, makeRecord } from '../../../scripts/testbed/worlds/replicas.ts'
@@ -16,7 +17,7 @@ const [a, b, c] = [records[0]!, records[1]!, records[2]!]
 const receipt = { to: 'm2', id: 7 }
 
 function setUp() {
-  const storage = new RecordStorage('m1', 1000)
+  const storage = new RecordStorage('m1', 1000, new CausalContext([]))
   let lastId = 0
   const flush = (): Persist | undefined => storage.flush(() => ++lastId)
   return { storage, flush }

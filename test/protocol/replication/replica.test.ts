@@ -146,7 +146,7 @@ test('even with the epoch lost, dots go on after those that come back', () => {
   const second = makeReplica({ epoch: 1 })
   second.joinRecords('m2', first.takeBatch(now), now)
   second.writeOwn('node/m1', 'c', now)
-  assert.is(second.get('node/m1')?.counter, 7 * 2 ** 32 + 3)
+  assert.is(second.get('node/m1')?.counter, first.get('node/m1')!.counter + 1)
 })
 
 test('the journal brings back the same state, whatever was joined in whatever order', () => {

@@ -3,7 +3,12 @@ import * as assert from 'uvu/assert'
 import { defaultConfig } from '../../../protocol/base/config.ts'
 import { stampAt } from '../../../protocol/base/id.ts'
 import type { Replica } from '../../../protocol/replication/replica.ts'
-import { makeRecord, makeReplica, Replicas } from '../../../scripts/testbed/worlds/replicas.ts'
+import {
+  applyWrites,
+  makeRecord,
+  makeReplica,
+  Replicas,
+} from '../../../scripts/testbed/worlds/replicas.ts'
 
 const test = suite('tombstones')
 
@@ -64,53 +69,29 @@ test('alone it is removed at once, with all that is behind it', () => {
   assert.is(deletedKeys(replica).length, 2)
 })
 
-test('with a member that was not seen to agree it is kept for as long again', () => {
-  const replica = makeReplica({ peers: () => ['m2'] })
-  replica.joinRecords('m2', [write(2, null)], start)
+test('what it deleted stays out after it is removed, also after a restart', () => {
+  const disk = new Map()
+  const replica = makeReplica()
+  replica.joinRecords('m2', [write(1, 'x'), write(2, null)], start)
   wake(replica, start + ttl + 1)
-  assert.equal(replica.size(), { records: 1, tombstones: 1 })
-  // An older write of the key does not come back meanwhile.
-  replica.joinRecords('m2', [write(1, 'x')], start + ttl + 2)
+  replica.writeOwn('node/m1', 1, start + ttl + 1)
+  applyWrites(disk, replica.flush()!.writes)
+  const restarted = makeReplica({ journal: [...disk].map(([key, value]) => ({ key, value })) })
+  for (const each of [replica, restarted]) {
+    assert.is(each.size().tombstones, 0)
+    each.joinRecords('m3', [write(1, 'x')], start + 400 * ttl)
+    assert.is(each.get('job/a/spec'), undefined)
+  }
+})
+
+test('it stays while the replica has missed some of the writes that it deleted', () => {
+  const replica = makeReplica()
+  const { signature: _, ...fields } = write(3, null)
+  const tombstone = makeRecord({ ...fields, replaces: { author: 'm2', counter: 2 } })
+  replica.joinRecords('m2', [tombstone], start)
+  wake(replica, start + 400 * ttl)
+  replica.joinRecords('m3', [write(1, 'x')], start + 400 * ttl)
   assert.is(replica.value('job/a/spec'), undefined)
-  const looks: number[] = []
-  while (replica.size().records > 0) {
-    looks.push(replica.deadline()!)
-    wake(replica, looks.at(-1)!)
-  }
-  assert.is(looks.at(-1), start + 2 * ttl + 1)
-  assert.ok(looks.length <= 17, 'looked at every now and then')
-  assert.equal(replica.size(), { records: 0, tombstones: 0 })
-})
-
-test('with everyone seen to agree it is removed when it expires', () => {
-  const replica = makeReplica({ peers: () => ['m2'] })
-  replica.joinRecords('m2', [write(2, null)], start)
-  const sees = (root: string, at: number) => replica.antiEntropy.onPeerRoot('m2', root, at)
-  sees(replica.root(), start + hour)
-  sees('another', start + ttl)
-  wake(replica, start + ttl + 1)
-  assert.is(replica.size().records, 0)
-})
-
-test('agreement before it came here says nothing of it, nor does one long gone', () => {
-  const table: [cameAt: number, agreedAt: number, heardAt: number, isKept: boolean][] = [
-    [start, start + hour, start + ttl, false],
-    [start + 2 * hour, start + hour, start + ttl, true],
-    [start + 23 * hour, start + 22 * hour, start + ttl, true],
-    [start + 23 * hour, start + 23.5 * hour, start + ttl, false],
-    [start, start + hour, start + 20 * hour, true],
-  ]
-  for (const [cameAt, agreedAt, heardAt, isKept] of table) {
-    const replica = makeReplica({ peers: () => ['m2'] })
-    const acts: [number, () => void][] = [
-      [cameAt, () => replica.joinRecords('m2', [write(2, null)], cameAt)],
-      [agreedAt, () => replica.antiEntropy.onPeerRoot('m2', replica.root(), agreedAt)],
-      [heardAt, () => replica.antiEntropy.onPeerRoot('m2', 'another', heardAt)],
-    ]
-    for (const [, act] of acts.sort((a, b) => a[0] - b[0])) act()
-    wake(replica, start + ttl + 1)
-    assert.is(replica.size().records, isKept ? 1 : 0, JSON.stringify([cameAt, agreedAt, heardAt]))
-  }
 })
 
 test('expired tombstones that arrive again are ignored, unless there is something to delete', () => {
@@ -139,7 +120,7 @@ test('a key that was written again keeps only what came after', () => {
   assert.is(replica.deadline(), undefined)
 })
 
-test('a deletion that is days old when it comes stays until the neighbours have it', () => {
+test('a deletion that is days old when it comes stays for a while', () => {
   const replica = makeReplica({ peers: () => ['m2'] })
   const later = start + 5 * ttl
   replica.joinRecords('m2', [write(1, 'x'), write(3, 'y', later), write(2, null)], later)
@@ -175,28 +156,6 @@ test('replicas whose clocks agree stay equal while tombstones expire', () => {
   }
   for (const member of members) assert.is(cluster.replica(member).size().tombstones, 0)
   assert.is(cluster.counts['sync-ask'] ?? 0, 0)
-})
-
-test('a deletion ages only while it can be told to others', () => {
-  const cluster = new Replicas({ members: ['m1', 'm2', 'm3'], config: { tombstoneTtlMs: 40_000 } })
-  const isKept = (member: string) => cluster.replica(member).size().tombstones === 1
-  const write = (request: number, body: string | null) =>
-    cluster.act('m1', (replica) =>
-      replica.propose(request, [{ key: 'job/a/spec', body }], 1, cluster.now),
-    )
-  write(1, 'x')
-  cluster.advance(3000)
-  cluster.crash('m3')
-  write(2, null)
-  cluster.advance(1000)
-  // As machines that are up for eight hours a day.
-  for (const expected of [true, true, false]) {
-    for (const member of ['m1', 'm2']) cluster.crash(member)
-    cluster.advance(28_000)
-    for (const member of ['m1', 'm2']) cluster.restart(member)
-    cluster.advance(14_000)
-    assert.equal(['m1', 'm2'].map(isKept), [expected, expected])
-  }
 })
 
 test.run()

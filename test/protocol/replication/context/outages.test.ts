@@ -1,9 +1,8 @@
-/** Members that were away for longer than deletions are remembered, in a cluster with lives of 40 s. */
+/** Members that were away for longer than tombstones are kept, which is 40 s here. */
 import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { stampAt } from '../../../../protocol/base/id.ts'
-import { makeRecord, noSeal, Replicas } from '../../../../scripts/testbed/worlds/replicas.ts'
+import { Replicas } from '../../../../scripts/testbed/worlds/replicas.ts'
 
 const absence = suite('absence')
 
@@ -72,31 +71,6 @@ absence(
   },
 )
 
-absence('what it gave up and got back from the others is on its disk, though that is slow', () => {
-  const settings = { config, presentByLink: true, diskMs: 50, seal: () => noSeal }
-  const cluster = new Replicas({ members: ['m1', 'm2'], ...settings })
-  cluster.heal('m1', 'm2')
-  const stamp = stampAt(cluster.now)
-  const records = Array.from({ length: 3000 }, (_, i) =>
-    makeRecord({ author: 'm9', counter: i + 1, key: `job/${i}/spec`, stamp }),
-  )
-  for (const member of ['m1', 'm2'])
-    for (let i = 0; i < records.length; i += 250)
-      cluster.act(member, (replica) =>
-        replica.joinRecords('m9', records.slice(i, i + 250), cluster.now),
-      )
-  cluster.advance(3000)
-  cluster.crash('m2')
-  cluster.advance(ttl + 10_000)
-  cluster.restart('m2')
-  cluster.advance(10_000)
-  assert.is(cluster.replica('m2').size().records, records.length)
-  cluster.crash('m2')
-  cluster.cut('m1', 'm2')
-  cluster.restart('m2')
-  assert.is(cluster.replica('m2').size().records, records.length)
-})
-
 absence('off for a short time it brings back nothing, and loses nothing', () => {
   const cluster = start(['m1', 'm2', 'm3'])
   for (const job of ['old', 'own']) write(cluster, 'm3', job, 'v1')
@@ -110,7 +84,7 @@ absence('off for a short time it brings back nothing, and loses nothing', () => 
   assert.equal(jobsOf(cluster, 'm1'), ['own'])
 })
 
-absence('alone for long it yields to the others, but not what it wrote lately', () => {
+absence('a node that was alone for long drops what was deleted, and keeps its own writes', () => {
   const cluster = start(['m1', 'm2', 'm3'])
   for (const job of ['old', 'kept']) write(cluster, 'm1', job, 'v1')
   cluster.advance(3000)
@@ -207,16 +181,140 @@ absence('a deletion that counts no more is told to one who has not heard of it',
   cluster.cut('m1', 'm2')
   write(cluster, 'm1', 'old', null)
   cluster.advance(ttl + 1000)
-  assert.is(
-    cluster.replica('m1').size().tombstones,
-    1,
-    'kept, since the other is there and has not agreed',
-  )
   cluster.heal('m1', 'm2')
   settle(cluster)
   assert.equal(jobsOf(cluster, 'm2'), [])
   cluster.advance(3 * ttl)
   for (const member of ['m1', 'm2']) assert.equal(cluster.replica(member).size().records, 0)
+})
+
+absence('a node that missed a minute does not erase what the others acknowledged', () => {
+  const cluster = start(['m1', 'm2', 'm3'])
+  write(cluster, 'm1', 'deleted', 'v1')
+  cluster.advance(3000)
+  cluster.crash('m3')
+  write(cluster, 'm1', 'new', 'v1')
+  write(cluster, 'm1', 'deleted', null)
+  cluster.advance(1000)
+  for (const member of ['m1', 'm2']) cluster.crash(member)
+  cluster.restart('m3')
+  cluster.advance(5 * ttl)
+  for (const member of ['m1', 'm2']) cluster.restart(member)
+  settle(cluster)
+  assert.equal(jobsOf(cluster, 'm3'), ['new'])
+  assert.equal(revivalsAt(cluster, 'm3'), [])
+})
+
+absence('proof outlives every node that saw the deletion', () => {
+  const cluster = start(['m0', 'm1'])
+  write(cluster, 'm1', 'old', 'v0')
+  cluster.advance(3000)
+  cluster.crash('m0')
+  for (let i = 1; i <= 20; i++) write(cluster, 'm1', 'old', i < 20 ? `v${i}` : null)
+  cluster.advance(2 * ttl)
+  for (let i = 2; i <= 5; i++) {
+    cluster.start(`m${i}`)
+    cluster.heal(`m${i}`, `m${i - 1}`)
+    cluster.advance(2000)
+    cluster.crash(`m${i - 1}`)
+  }
+  cluster.restart('m0')
+  settle(cluster)
+  assert.equal(jobsOf(cluster, 'm0'), [])
+})
+
+function revivalsAt(cluster: Replicas, member: string): string[] {
+  cluster.advance(5000)
+  const conflicts = cluster.replica(member).conflicts.list(cluster.now)
+  return conflicts.map(({ body }) => `${body.key} ${body.revival}`).sort()
+}
+
+absence('an edit that the deleting side never saw is kept and reported', () => {
+  const cluster = start(['m1', 'm2', 'm3'])
+  write(cluster, 'm1', 'web', 'v1')
+  cluster.advance(3000)
+  isolate(cluster, 'm3')
+  write(cluster, 'm3', 'web', 'v2')
+  cluster.advance(1000)
+  write(cluster, 'm1', 'web', null)
+  cluster.advance(3 * ttl)
+  rejoin(cluster, 'm3')
+  settle(cluster)
+  assert.is(cluster.replica('m1').value('job/web/spec'), 'v2')
+  assert.equal(revivalsAt(cluster, 'm2'), ['job/web/spec edited'])
+})
+
+absence('a late copy of a deleted job does not remove an older job of the same name', () => {
+  const cluster = start(['m1', 'm2', 'm3'])
+  isolate(cluster, 'm3')
+  write(cluster, 'm3', 'web', 'older')
+  cluster.advance(1000)
+  write(cluster, 'm1', 'web', 'deleted')
+  cluster.advance(1000)
+  cluster.crash('m2')
+  write(cluster, 'm1', 'web', null)
+  cluster.advance(3 * ttl)
+  rejoin(cluster, 'm3')
+  settle(cluster)
+  cluster.restart('m2')
+  settle(cluster)
+  assert.is(cluster.replica('m2').value('job/web/spec'), 'older')
+})
+
+absence('what an earlier release deleted without proof is kept and reported', () => {
+  const cluster = start(['m1', 'm2'])
+  const keys = ['access-token/abc', 'job/old/spec']
+  const setAll = (body: string | null) =>
+    cluster.act('m1', (replica) =>
+      replica.propose(
+        ++lastRequest,
+        keys.map((key) => ({ key, body })),
+        1,
+        cluster.now,
+      ),
+    )
+  setAll('v1')
+  write(cluster, 'm1', 'kept', 'v1')
+  cluster.advance(3000)
+  cluster.crash('m2')
+  setAll(null)
+  cluster.advance(3 * ttl)
+  cluster.crash('m1')
+  const { disk } = cluster.hosts.get('m1')!
+  for (const key of [...disk.keys()]) if (!key.startsWith('record/')) disk.delete(key)
+  disk.set('self/outages', { seenAt: cluster.now, aloneSince: null, outages: { clusterId: 1 } })
+  cluster.restart('m1')
+  cluster.start('m3')
+  cluster.heal('m1', 'm3')
+  assert.equal(revivalsAt(cluster, 'm3'), [], 'a new node reports nothing')
+  cluster.crash('m1')
+  cluster.restart('m2')
+  settle(cluster)
+  assert.equal(jobsOf(cluster, 'm3'), ['kept', 'old'])
+  assert.equal(
+    revivalsAt(cluster, 'm2'),
+    keys.map((key) => `${key} unproven`),
+  )
+})
+
+absence('replicas converge if only one of them has kept an expired tombstone', () => {
+  const cluster = start(['m1', 'm2', 'm3'])
+  for (const member of ['m2', 'm3']) isolate(cluster, member)
+  write(cluster, 'm3', 'web', 'older')
+  for (const body of ['deleted', null]) {
+    cluster.advance(1000)
+    write(cluster, 'm1', 'web', body)
+  }
+  cluster.advance(1000)
+  const tombstone = cluster.replica('m1').get('job/web/spec')!
+  cluster.act('m2', (replica) => replica.joinRecords('m1', [tombstone], cluster.now))
+  cluster.advance(3 * ttl)
+  cluster.heal('m1', 'm3')
+  cluster.advance(5000)
+  assert.is(cluster.replica('m2').size().tombstones, 1)
+  rejoin(cluster, 'm2')
+  settle(cluster)
+  assert.is(cluster.replica('m2').value('job/web/spec'), 'older')
 })
 
 interface Act {
