@@ -23,6 +23,13 @@ const upgrade = {
   isCancelled: false,
 }
 const commands = [{ type: 'set-upgrade', upgrade, copies: 1 }] as unknown as Command[]
+if (existsSync('protocol/records/network-policy.ts')) {
+  const common = { folder: 'shop', isRestored: true, copies: 1 } as const
+  commands.push(
+    { type: 'set-isolation', isolation: { allow: ['lab'] }, ...common },
+    { type: 'set-network-policy', name: 'closed', policy: { match: [], ingress: [] }, ...common },
+  )
+}
 
 async function give(): Promise<void> {
   const load = (path: string) => import(pathToFileURL(resolve('protocol', path)).href)

@@ -46,7 +46,9 @@ function programsWithCores(checkout: string): string[][] {
   const ofProtocol = globSync('test/protocol/**/*.test.ts', { cwd: checkout }).filter(hasCores)
   const commands = fileURLToPath(new URL('./other-commands.ts', import.meta.url))
   const simulation = ['sim/main.ts', 'sim', '--scenario', 'drain-third', '--members', '30']
-  return [[commands], simulation, ...ofProtocol.sort().map((file) => [file])]
+  const ofSimulator = globSync('test/sim/{aggregation,full-state}.test.ts', { cwd: checkout })
+  const tests = [...ofSimulator.sort(), ...ofProtocol.sort()]
+  return [[commands], simulation, ...tests.map((file) => [file])]
 }
 
 function tap(checkout: string, program: readonly string[]): Sample[] {
