@@ -3858,7 +3858,7 @@ export interface Schemas {
   Conflicts: {
     items: ReadonlyArray<{
       id: string
-      kind: "job" | "count" | "variable" | "secret" | "quota" | "document" | "pause" | "drain" | "labels"
+      kind: "job" | "count" | "variable" | "secret" | "quota" | "document" | "pause" | "drain" | "labels" | "token"
       name: string
       job?: string
       change: "set" | "deleted"
@@ -3875,11 +3875,12 @@ export interface Schemas {
         code: "not-kept" | "key-missing" | "parts-missing" | "other-conflict" | "refused"
         message: string
       }
+      revival?: "edited" | "unproven"
     }>
   }
   Conflict: {
     id: string
-    kind: "job" | "count" | "variable" | "secret" | "quota" | "document" | "pause" | "drain" | "labels"
+    kind: "job" | "count" | "variable" | "secret" | "quota" | "document" | "pause" | "drain" | "labels" | "token"
     name: string
     job?: string
     change: "set" | "deleted"
@@ -3896,6 +3897,7 @@ export interface Schemas {
       code: "not-kept" | "key-missing" | "parts-missing" | "other-conflict" | "refused"
       message: string
     }
+    revival?: "edited" | "unproven"
   }
   Rebalance: {
     rebalance: {
