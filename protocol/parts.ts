@@ -89,7 +89,7 @@ export function createParts(
   const membership = createMembership(init, { ...made, rings, onAck, recorded })
   const replica = createReplica(init, { ...made, membership })
   const placement: Placement = createPlacement(init, { ...made, membership, replica })
-  placement.strictSlots.restore(journal)
+  placement.strictSlots.restore(journal, epoch.value === 1)
   placement.host.allocations.pinned.restore(journal)
   const requests = new Requests({
     replica,

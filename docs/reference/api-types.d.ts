@@ -2989,6 +2989,13 @@ export interface Schemas {
     commit?: string
     ready: boolean
     members: { alive: number; suspect: number; down: number; left: number }
+    quorum?: {
+      elected: boolean
+      voters: number
+      reached: number
+      needed: number
+      failureTolerance: number
+    }
     digest: string
     apartMs: number | null
     spread?: { changes: number; halfMs: number; mostMs: number }

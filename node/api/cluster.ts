@@ -41,6 +41,18 @@ const clusterSchema = object({
   commit: optional(anyText),
   ready: boolean(),
   members: object({ alive: whole, suspect: whole, down: whole, left: whole }),
+  /** The voters of singletons and quorum writes. Left out by agents of earlier releases. */
+  quorum: optional(
+    object({
+      /** While it is false, the numbers are those of the nodes that elect the first voters. */
+      elected: boolean(),
+      voters: whole,
+      reached: whole,
+      needed: whole,
+      /** How many more voters can fail at the same time without the loss of the quorum. */
+      failureTolerance: whole,
+    }),
+  ),
   digest: anyText,
   /** For how many ms a neighbour has held other records; null if none has ever held the same. */
   apartMs: nullable(whole),
@@ -144,6 +156,7 @@ export function clusterRoutes(backend: Backend, { failures, agents }: ClusterSou
           ...(backend.commit !== undefined && { commit: backend.commit }),
           ready: backend.ready(),
           members,
+          quorum: view.quorum(),
           digest: view.digest(),
           ...agreementOf(view),
           jobs,

@@ -262,7 +262,7 @@ export function nodeChangeRoutes(backend: Backend): Route[] {
       path: '/v1/nodes/:id/forget',
       need: { role: 'admin', subject: 'cluster' },
       summary:
-        'Remove a lost node from the quorum of singletons. If it still runs, a singleton could run twice',
+        'Stop seeking a lost node, and remove it from the voters. If it still runs, a singleton could run twice',
       query: copies,
       answers: {
         200: { shape: writtenShape },

@@ -26,7 +26,7 @@ Actions:
   certificates   list who has admitted each node, and the nodes that were revoked
   lock, unlock   set whether a node needs a certificate in addition to the cluster key
   revoke         remove nodes permanently, and rotate the cluster key
-  forget         after a disaster, remove a lost node from the quorum of singletons`
+  forget         stop looking for a lost node, and remove it from the voters`
 
 export function addNodes(program: Command): void {
   reading(program, 'nodes', 'List nodes with their allocated and total resources')
@@ -109,8 +109,8 @@ async function forget(client: Client, [node, ...more]: string[], { yes }: Forget
   if (node === undefined || more.length > 0)
     throw new InvalidArgumentError('name one node: starling nodes forget NODE')
   const effect =
-    `${node} will no longer count towards the quorum of singletons. Do this only if its machine is off ` +
-    'or destroyed: if it still runs, a singleton may run twice.\n'
+    `${node} will no longer count towards the quorum. Do this only if its machine is off or destroyed: ` +
+    'if it still runs, a singleton may run twice, and quorum writes may be lost.\n'
   if (!yes && !(await isConfirmed(effect, `Forget ${node}?`))) return
   await client.ask({ method: 'POST', path: `${pathOf('nodes', node)}/forget` })
   print(`${node} is forgotten\n`)

@@ -68,7 +68,11 @@ export interface ClusterView
   /** The same nodes in the same order. This costs far less than `nodes`, which visits all allocations. */
   nodeBriefs(): NodeBrief[]
   node(member: MemberId): NodeView | undefined
-  /** Undefined if this node reaches a majority of those that have not left. A suspect is not reached. */
+  quorum(): QuorumView
+  /**
+   * Undefined if this node reaches a quorum of the voters, or a majority of the nodes while there are no voters yet. A
+   * suspect is not reached.
+   */
   minority(): { readonly reached: number; readonly total: number } | undefined
   /** The record of the member's node. This costs far less than `node`. */
   nodeBody(member: MemberId): NodeBody | undefined
@@ -429,4 +433,14 @@ export interface CountsView {
   /** How many messages were dropped, by reason. */
   rejections: { readonly [reason: string]: number }
   storageFailed: boolean
+}
+
+export interface QuorumView {
+  /** While it is false, the numbers are those of the nodes that elect the first voters. */
+  readonly elected: boolean
+  readonly voters: number
+  readonly reached: number
+  readonly needed: number
+  /** How many more voters can fail at the same time without the loss of the quorum. */
+  readonly failureTolerance: number
 }

@@ -1,10 +1,15 @@
-/** The voters of quorum writes. They are those of singletons, and the first quorum request has them chosen. */
+/** The voters of quorum writes. They are those of singletons. */
 import { fingerprint } from '../base/hash.ts'
 import type { MemberId, Millis } from '../base/id.ts'
 import { isPresent, type MemberState } from '../base/member-state.ts'
 import type { Problem } from '../contract/request.ts'
 import type { Placement } from '../placement/placement.ts'
-import { majorityOf, quorumUseKey, type VoterList } from '../placement/strict/voters.ts'
+import {
+  majorityOf,
+  nameOfAbsent,
+  quorumUseKey,
+  type VoterList,
+} from '../placement/strict/voters.ts'
 import { kindOf } from '../records/kinds.ts'
 import type { Replica } from '../replication/replica.ts'
 import { dotName, type ReplicaRecord } from '../replication/store/record.ts'
@@ -76,7 +81,8 @@ export class Electorate {
   timeoutProblem(): Problem {
     return noQuorum(
       this.#chosenList() === undefined
-        ? 'the voters have not been chosen yet, which needs a quorum of the known nodes'
+        ? 'the voters have not been chosen yet, which needs a quorum of the known nodes. ' +
+            'If a node is permanently lost, run `starling nodes forget NODE`'
         : 'a quorum of the voters did not agree in time',
     )
   }
@@ -105,7 +111,13 @@ export class Electorate {
 
   #named(members: readonly MemberId[]): string {
     const { inventory } = this.#init.placement
-    const names = members.slice(0, namedMax).map((member) => inventory.node(member)?.name ?? member)
+    const names = members
+      .slice(0, namedMax)
+      .map((member) =>
+        isPresent(this.#init.stateOf(member))
+          ? (inventory.node(member)?.name ?? member)
+          : nameOfAbsent(member, inventory),
+      )
     return names.join(', ') + (members.length > namedMax ? ' and others' : '')
   }
 }

@@ -265,7 +265,7 @@ export class Placement {
     for (const member of members) this.#reconnected.note(member, this.#context.stateOf(member), now)
     for (const member of members) this.quarantines.onMemberChanged(member, now)
     this.#isolation.review(now)
-    this.strictSlots.onMembersChanged(now)
+    this.strictSlots.onMembersChanged(members, now)
     this.#moves.touch()
     this.host.onMembersChanged(members, now, out)
     this.steward.onMembersChanged(members, now)
@@ -278,7 +278,8 @@ export class Placement {
 
   /**
    * Returns the members that must act when `member` dies, given that those in `gone` are dead, too. These are the next
-   * stewards of its jobs, the stewards of the jobs that it runs, and the members that run the same slots.
+   * stewards of its jobs, the stewards of the jobs that it runs, the members that run the same slots, and the voters if
+   * it is one.
    */
   concernedBy(member: MemberId, gone: readonly MemberId[]): MemberId[] {
     const slots = this.inventory.allocationsOn(member).map(({ body }) => body)
@@ -287,7 +288,12 @@ export class Placement {
     )
     const jobs = slots.map(({ job }) => job)
     const stewards = this.steward.stewardship.nextStewardsOf(member, gone, jobs)
-    return [...others.map((placed) => placed.member), ...stewards]
+    const voters = this.strictSlots.voters.recorded() ?? []
+    return [
+      ...others.map((placed) => placed.member),
+      ...stewards,
+      ...(voters.includes(member) ? voters : []),
+    ]
   }
 
   /** Returns true if the news makes a difference now. */

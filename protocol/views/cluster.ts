@@ -55,6 +55,7 @@ import { viewDocuments } from './document.ts'
 import { viewHistory } from './history.ts'
 import { viewMesh } from './mesh.ts'
 import { viewPlan, viewRollback } from './plan.ts'
+import { viewMinority, viewQuorum } from './quorum.ts'
 import { explain, runIdsOf, viewRuns, viewSchedule } from './schedule.ts'
 import { type ServiceSources, serviceNamesOf, viewService } from './service.ts'
 import { viewSlots } from './slot.ts'
@@ -186,7 +187,7 @@ function serviceViews(
 
 function nodeViews(
   sources: Sources,
-): Pick<ClusterView, 'nodes' | 'nodeBriefs' | 'minority' | 'node'> {
+): Pick<ClusterView, 'nodes' | 'nodeBriefs' | 'minority' | 'quorum' | 'node'> {
   const { membership, placement } = sources
   const nodeView = (member: MemberId) => viewNode(member, sources)
   const lostVoters = () => unknownVoters(placement, (member) => membership.stateOf(member))
@@ -208,20 +209,10 @@ function nodeViews(
   return {
     nodes: () => sortNodes(members().map(nodeView)),
     nodeBriefs: () => sortNodes(members().map(briefOf)),
-    minority: () => minorityOf(sources, lostVoters().length),
+    minority: () => viewMinority(sources),
+    quorum: () => viewQuorum(sources),
     node: (member) => (isListed(member) ? nodeView(member) : undefined),
   }
-}
-
-function minorityOf(
-  { membership: { census } }: Sources,
-  lostVoters: number,
-): ReturnType<ClusterView['minority']> {
-  const reached = census.reachedCount
-  const known = census.size + lostVoters
-  if (2 * reached > known) return undefined
-  const total = known - census.dead().filter((member) => census.stateOf(member) === 'left').length
-  return 2 * reached > total ? undefined : { reached, total }
 }
 
 function problemIn(outcome: Outcome): Problem | undefined {

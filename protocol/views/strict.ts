@@ -7,7 +7,7 @@ import { isStrict } from '../placement/job/strict.ts'
 import type { Placement } from '../placement/placement.ts'
 import type { PlacementContext } from '../placement/state/context.ts'
 import type { Inventory } from '../placement/state/inventory.ts'
-import { majorityOf } from '../placement/strict/voters.ts'
+import { majorityOf, nameOfAbsent } from '../placement/strict/voters.ts'
 
 /**
  * The members that vote although they are gone for so long that nobody knows them any more. They are shown, so that
@@ -55,7 +55,7 @@ export function explainStrict(
   const here = voters.length - absent.length
   const rule = `a singleton never runs twice at once, so it needs a quorum of ${needed} of ${voters.length} nodes`
   if (here >= needed) return { ...why, note: why.note ?? lostNote(why.job, inventory) ?? rule }
-  const names = absent.map((member) => inventory.node(member)?.name ?? member).join(', ')
+  const names = absent.map((member) => nameOfAbsent(member, inventory)).join(', ')
   const missing =
     `${rule}, and only ${here} ${here === 1 ? 'is' : 'are'} here (missing: ${names}). Start them again. If they ` +
     'are permanently lost, `starling nodes forget NODE` removes them from the quorum'

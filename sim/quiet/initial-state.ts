@@ -1,9 +1,15 @@
 /**
- * What every member of a warm cluster knows at the start: all members, the records of all nodes, and what each node has
- * free. It exists as a journal, and as a core that has read this journal.
+ * What every member of a warm cluster knows at the start: all members, the records of all nodes, the voters, and what
+ * each node has free. It exists as a journal, and as a core that has read this journal.
  */
 
-import { type MemberId, type Millis, numbersPerEpoch, stampsPerMs } from '../../protocol/base/id.ts'
+import {
+  compareText,
+  type MemberId,
+  type Millis,
+  numbersPerEpoch,
+  stampsPerMs,
+} from '../../protocol/base/id.ts'
 import { limits } from '../../protocol/base/limits.ts'
 import type { Value } from '../../protocol/base/value.ts'
 import type { Persist, StoreWrite } from '../../protocol/contract/effect.ts'
@@ -11,6 +17,7 @@ import type { Message } from '../../protocol/contract/message.ts'
 import type { MemberCore } from '../../protocol/core.ts'
 import { memberForgetting, memberWrite } from '../../protocol/member-journal.ts'
 import type { Availability } from '../../protocol/placement/state/availability.ts'
+import { votersKey } from '../../protocol/placement/strict/voters.ts'
 import { createFullCore, type SimulatedInit } from '../../protocol/quiet/quiet-core.ts'
 import { noResources, withDevices } from '../../protocol/records/job/resources.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
@@ -36,6 +43,7 @@ const ageMs = 60_000
 export function initialStateOf({ epochMs }: Simulator, machines: readonly Machine[]): InitialState {
   const thenMs = epochMs - ageMs
   const writes = machines.flatMap((machine) => writesOf(machine, thenMs))
+  if (machines.length > 1) writes.push(recordWrite(voterListOf(machines, thenMs)))
   const init = machines[0]!.cores.initWith(writes)
   const template = createTemplate(init, thenMs + ageMs / 2, reportOf(machines, thenMs))
   return { journal: new Map(writes.map(({ key, value }) => [key, value])), template }
@@ -62,6 +70,24 @@ function recordOf(machine: Machine, thenMs: Millis): ReplicaRecord {
     body,
   }
   return signRecord(fields, toySeal(id))
+}
+
+function voterListOf(machines: readonly Machine[], thenMs: Millis): ReplicaRecord {
+  const members = machines
+    .map(({ id }) => id)
+    .sort(compareText)
+    .slice(0, limits.voters)
+  const author = members[0]!
+  const fields = {
+    author,
+    // No life of its author uses this counter.
+    counter: 1,
+    key: votersKey,
+    stamp: thenMs * stampsPerMs,
+    replaces: null,
+    body: { generation: 1, members },
+  }
+  return signRecord(fields, toySeal(author))
 }
 
 function reportOf(machines: readonly Machine[], thenMs: Millis): AvailabilityReport {

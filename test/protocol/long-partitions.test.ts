@@ -10,8 +10,6 @@ const retentionMs = 30 * second
 function start(members: string, init: AgentsInit = {}): Agents {
   const agents = new Agents({ ...init, config: { memberRetentionMs: retentionMs } })
   for (const member of members) agents.start(member)
-  agents.advance(5 * second)
-  agents.submit('a', { id: 'one', singleton: true, count: 0 })
   agents.advance(20 * second)
   return agents
 }

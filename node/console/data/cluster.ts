@@ -1,4 +1,5 @@
 /** What most pages show: the cluster as a whole, its nodes, its jobs and its allocations. */
+import type { QuorumView } from '../../../protocol/contract/view.ts'
 import type { Allocation } from '../../api/allocations.ts'
 import type { BriefJob } from '../../api/jobs.ts'
 import type { Node } from '../../api/nodes.ts'
@@ -8,6 +9,7 @@ import { live } from './live.ts'
 
 /** What the agent says of itself and of the cluster. */
 export interface Cluster {
+  readonly quorum?: QuorumView
   readonly self: string
   readonly name: string
   readonly version: string

@@ -1,4 +1,5 @@
 /** Whether all replicas hold the same, and how long news takes to get around. */
+import { sayQuorum } from '../../client/quorum-words.ts'
 import { counted, duration } from '../../client/units.ts'
 import { cluster, nodes } from '../data/cluster.ts'
 import { Section } from '../parts/section.tsx'
@@ -26,6 +27,7 @@ export function Agreement() {
           </>
         )}
       </p>
+      {known.quorum && <p>{sayQuorum(known.quorum)}.</p>}
     </Section>
   )
 }

@@ -8,6 +8,7 @@ import { nodeName } from '../../api/find.ts'
 import { ask } from '../../api/proxy.ts'
 import { allAllocations, allJobs } from '../../api/whole-cluster.ts'
 import { named } from '../../base/named.ts'
+import { sayQuorum } from '../../client/quorum-words.ts'
 import { type Route, route } from '../../http/route.ts'
 import { signalOf } from '../../http/stream.ts'
 import type { LoadRouteSource } from '../ingress/table/read.ts'
@@ -81,7 +82,12 @@ async function examine(
   await overview.prepare()
   const allocations = await allAllocations(view)
   const findings = diagnose({
-    nodes: nodes.map((node) => ({ ...node, ...told.get(node.id) })),
+    nodes: nodes.map((node) => ({
+      ...node,
+      ...told.get(node.id),
+      isForgotten: node.state === 'down' && node.body !== undefined && !node.isMissing,
+    })),
+    quorum: view.quorum(),
     ...trustFacts((key) => view.record(key), view.time()),
     isLocked: roster.isLocked,
     jobs: await allJobs(view),
@@ -99,7 +105,7 @@ async function examine(
   const names = left.map(({ id, body }) => body?.name ?? id)
   const gone = left.length > 0 ? ` These were shut down cleanly: ${named(names)}.` : ''
   const scope = `${nodeName(view, view.self)} has examined ${examined} of ${living} live nodes.${rest}${gone}`
-  return { scope, findings }
+  return { scope: `${scope} ${sayQuorum(view.quorum())}.`, findings }
 }
 
 /** An agent of an earlier release has no such route, and so has nothing to tell. */

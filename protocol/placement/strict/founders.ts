@@ -59,6 +59,14 @@ export class Founders {
     )
   }
 
+  /** False while a candidate that is alive runs a release that does not vote. */
+  get canAllVote(): boolean {
+    const { context, inventory } = this.#init
+    return this.candidates().every(
+      (member) => context.stateOf(member) !== 'alive' || inventory.node(member)?.coordinates,
+    )
+  }
+
   /** Sorted. The first `limits.voters` that do not abstain vote, so there are some to spare. */
   candidates(): readonly MemberId[] {
     const { context } = this.#init

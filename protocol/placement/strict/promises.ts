@@ -23,6 +23,8 @@ export interface PromisesInit {
 }
 
 export class Promises {
+  /** No earlier life of this member has promised anything. */
+  isFirstLife = false
   readonly #init: PromisesInit
   readonly #heardAt = new SparseMap<MemberId, Millis>()
   /** Whom an earlier life of this member has heard is not known. */
@@ -88,11 +90,15 @@ export class Promises {
    * clocks that run slowly. The news that a member has left ends no promise, since it may be about an earlier life. If
    * somebody has said that a member is gone for good, the wait for it does not begin anew with each start of this one.
    */
-  #mayRunUntil({ member, stamp }: Placed, now: Millis): Millis {
+  #mayRunUntil({ member, stamp, body }: Placed, now: Millis): Millis {
     const { config, context } = this.#init
     const heardAt = member === context.self ? now : this.#heardAt.get(member)
     const forgottenAt = context.read(kinds.forgotten.key(member))?.stamp ?? 0
     if (heardAt === undefined && forgottenAt > stamp) return 0
+    // A new machine owes nothing to the host that it replaces. The voters that knew that host fence its lease.
+    const isStranger =
+      this.isFirstLife && heardAt === undefined && !isPresent(context.stateOf(member))
+    if (isStranger && (body.voters?.oldest ?? 0) > 0) return 0
     return (heardAt ?? this.#startedAt) + 3 * config.leaseMs
   }
 }

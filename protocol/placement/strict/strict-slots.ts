@@ -1,4 +1,4 @@
-/** Strict slots as a whole. There is no voter list until the first job has any, or the first quorum request comes. */
+/** Strict slots as a whole, and the voters that grant their leases. */
 import type { Config } from '../../base/config.ts'
 import type { AllocationId, JobId, MemberId, Millis } from '../../base/id.ts'
 import { SparseSet } from '../../base/sparse.ts'
@@ -57,7 +57,8 @@ export class StrictSlots {
       answers: this.#answers,
       promises: this.promises,
     })
-    this.keeper = new VoterKeeper({ ...init, voters, founders, acceptor })
+    const isNeeded = (): boolean => this.#needsList
+    this.keeper = new VoterKeeper({ ...init, voters, founders, acceptor, isNeeded, hasLeaseBefore })
   }
 
   /** Whether any job or allocation is strict. */
@@ -65,7 +66,6 @@ export class StrictSlots {
     return this.#jobs.size > 0 || this.#allocations.size > 0
   }
 
-  /** A list is kept up to date also while no job needs it, since only a quorum of it could replace it later. */
   get #needsList(): boolean {
     return (
       this.areThere || this.voters.isRecorded || this.#init.context.read(quorumUseKey) !== undefined
@@ -77,14 +77,15 @@ export class StrictSlots {
     for (const id of other.#allocations) this.#allocations.add(id)
   }
 
-  restore(journal: Iterable<StoreWrite>): void {
+  restore(journal: Iterable<StoreWrite>, isFirstLife: boolean): void {
+    this.promises.isFirstLife = isFirstLife
     this.acceptor.restore(journal)
     this.founders.restore()
   }
 
   start(now: Millis): void {
     this.promises.start(this.#init.context.steadyTime(now))
-    if (this.#needsList) this.keeper.onChanged(now)
+    this.keeper.onMembersChanged([this.#init.context.self], now)
   }
 
   onInventoryChanged({ jobs, allocations }: InventoryChange, now: Millis): void {
@@ -99,20 +100,20 @@ export class StrictSlots {
       if (body?.isStrict && !isEnded(body.state)) this.#allocations.add(id)
       else this.#allocations.delete(id)
     }
-    if (this.areThere && !wereThere) this.keeper.onChanged(now)
+    if (this.areThere && !wereThere && !this.voters.isRecorded) this.keeper.onListChanged(now)
   }
 
   /** Returns the allocations of this member whose leases have to be reviewed, because the voters have changed. */
   onRecordsChanged(keys: readonly string[], now: Millis): readonly AllocationId[] {
     const isAboutVoters = (key: string): boolean =>
       key === votersKey || key === quorumUseKey || kinds.forgotten.isKindOf(key)
-    if (!keys.some(isAboutVoters) || !this.#needsList) return []
+    if (!keys.some(isAboutVoters)) return []
     this.keeper.onListChanged(now)
     return this.leases.allocations()
   }
 
-  onMembersChanged(now: Millis): void {
-    if (this.#needsList) this.keeper.onChanged(now)
+  onMembersChanged(members: readonly MemberId[], now: Millis): void {
+    this.keeper.onMembersChanged(members, now)
   }
 
   onMessage(from: MemberId, message: VoterMessage, now: Millis, out: EffectSink): void {

@@ -2,19 +2,24 @@
  * Keeps the voter list up to date. One member at a time is added or removed, as in Raft (Ongaro 2014, section 4.1), and
  * each change is a vote of the current list (proposer.ts). A voter that shuts down asks for its own removal first.
  * Other changes are up to the first voter that is present, and the others take their turn if it fails.
+ *
+ * The first list is chosen soon after two members have met, or at once when something needs it. A node that is alone
+ * waits for that need, because it may be a new machine that its cluster has not found yet.
  */
 import type { Config } from '../../base/config.ts'
+import { earlier } from '../../base/deadline.ts'
 import { compareText, type MemberId, type Millis } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
 import { isPresent } from '../../base/member-state.ts'
 import { SparseMap } from '../../base/sparse.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import type { PlacementContext } from '../state/context.ts'
-import { isGoneForGood } from '../state/forgotten.ts'
+import { hasLeft, isGoneForGood } from '../state/forgotten.ts'
 import type { Acceptor } from './acceptor.ts'
 import type { Founders } from './founders.ts'
 import type { VotersResponse } from './message.ts'
 import { type Change, Proposal } from './proposer.ts'
+import { type Due, fewVoters, Seats } from './seats.ts'
 import { majorityOf, type VoterList, type Voters, votersKey } from './voters.ts'
 
 /** An attempt is given up after this time. It doubles with each attempt, up to `retryMaxMs`. */
@@ -25,27 +30,30 @@ const turnMs = 2000
 /** A voter that shuts down waits this long, in case all others are being shut down too, and one more step by rank. */
 const resignMs = 100
 const resignStepMs = 40
-/** A former voter that is back votes again after this time. Until then, one crash more can cost the quorum. */
-const returnMs = 1000
-/** Among so few voters, one that shuts down first looks for a member that takes its place. */
-const fewVoters = 3
+/** A first election that nothing waits for is tried ever more rarely, up to so many leases apart. */
+const idleRetryLeases = 12
 /** So many attempts at the first list wait for all members that are present. */
 const attemptsForAll = 2
 
 export interface VoterKeeperInit {
-  readonly config: Pick<Config, 'leaseMs' | 'handoverMs' | 'memberRetentionMs'>
+  readonly config: Pick<Config, 'leaseMs' | 'handoverMs'>
   readonly context: PlacementContext
   readonly voters: Voters
   readonly founders: Founders
   readonly acceptor: Acceptor
+  /** Whether there is a list, or a singleton or a quorum request waits for one. */
+  readonly isNeeded: () => boolean
+  /** Whether a lease that this member may support still rests on a list before that generation. */
+  readonly hasLeaseBefore: (generation: number, now: Millis) => boolean
 }
 
 export class VoterKeeper {
   readonly #init: VoterKeeperInit
-  /** Since when members are here that do not vote yet. */
-  readonly #newcomers = new SparseMap<MemberId, Millis>()
-  /** Members that this one does not know, and when another has last said that they are down, in steady time. */
-  readonly #toldAbsent = new SparseMap<MemberId, Millis>()
+  readonly #seats: Seats
+  /** By the member that has named them in the first election: those that are down, and unknown to this one. */
+  readonly #toldAbsent = new SparseMap<MemberId, readonly MemberId[]>()
+  /** When the first list is chosen if nothing needs it earlier. */
+  #electsAt: Millis | undefined
   #proposal: Proposal | undefined
   #attempts = 0
   /** The highest ballot of which an acceptor has told. */
@@ -58,6 +66,7 @@ export class VoterKeeper {
 
   constructor(init: VoterKeeperInit) {
     this.#init = init
+    this.#seats = new Seats(init)
   }
 
   get deadline(): Millis | undefined {
@@ -69,9 +78,16 @@ export class VoterKeeper {
     return this.#resignsUntil !== undefined
   }
 
-  /** A member has come or gone, or the first job with strict slots has. */
-  onChanged(now: Millis): void {
-    if (this.#proposal === undefined) this.#lookAt = now
+  /** Only voters have anything to do, and the death of a member that does not vote changes nothing. */
+  onMembersChanged(members: readonly MemberId[], now: Millis): void {
+    const { context, voters, isNeeded } = this.#init
+    const list = voters.recorded() ?? []
+    if (list.length > 0 && !list.includes(context.self)) return
+    const isAwaited = list.length === 0 && isNeeded()
+    const matters = (member: MemberId): boolean =>
+      list.includes(member) || context.stateOf(member) !== 'down'
+    if (!isAwaited && !members.some(matters)) return
+    this.#lookAt = this.#proposal === undefined ? now : earlier(this.#lookAt, now + retryMaxMs)
   }
 
   /** Gives up the attempt that is under way, and decides again. */
@@ -95,8 +111,7 @@ export class VoterKeeper {
     const last = this.#proposal
     const newcomer = last?.change.newcomer
     // It may be the one that did not answer, so others come first.
-    if (newcomer !== undefined && this.#attempts > 2)
-      this.#newcomers.set(newcomer, now + this.#init.config.handoverMs)
+    if (newcomer !== undefined && this.#attempts > 2) this.#seats.postpone(newcomer, now)
     this.#proposal = undefined
     this.#lookAt = undefined
     if (now >= (this.#resignsUntil ?? now)) this.#resignsUntil = undefined
@@ -108,6 +123,7 @@ export class VoterKeeper {
     }
     this.#turnAt ??= now + this.#waitMs(change)
     if (now < this.#turnAt) this.#lookAt = this.#turnAt
+    else if (this.#isFenced(change, now)) this.#lookAt = now + retryMs
     else this.#propose(change, last, now, out)
   }
 
@@ -118,10 +134,10 @@ export class VoterKeeper {
       this.#highest = highest
     const proposal = this.#proposal
     if (from === proposal?.change.newcomer && response.isLeaving) {
-      this.#newcomers.set(from, now + this.#init.config.handoverMs)
+      this.#seats.postpone(from, now)
       return this.onListChanged(now)
     }
-    if (proposal !== undefined && this.#noteAbsent(response, now)) return this.onListChanged(now)
+    if (proposal !== undefined && this.#noteAbsent(from, response)) return this.onListChanged(now)
     const progress = proposal?.onResponse(from, response)
     if (progress === 'ask') this.#ask(proposal!, now, out)
     else if (progress === 'all-leave') this.#resignsUntil = undefined
@@ -132,14 +148,21 @@ export class VoterKeeper {
     }
   }
 
+  /** The vote would fail, and each attempt pauses quorum writes. */
+  #isFenced({ base }: Change, now: Millis): boolean {
+    const { context, hasLeaseBefore } = this.#init
+    return !this.isResigning && hasLeaseBefore(base?.generation ?? 0, context.steadyTime(now))
+  }
+
   #waitMs({ present }: Change): Millis {
     const rank = present.indexOf(this.#init.context.self)
     return this.isResigning ? resignMs + rank * resignStepMs : rank * turnMs
   }
 
   #propose(change: Change, last: Proposal | undefined, now: Millis, out: EffectSink): void {
-    const { context, voters, acceptor } = this.#init
-    const backOffMs = Math.min(retryMaxMs, retryMs * 2 ** Math.min(this.#attempts, 8))
+    const { config, context, voters, acceptor, isNeeded } = this.#init
+    const mostMs = isNeeded() ? retryMaxMs : idleRetryLeases * config.leaseMs
+    const backOffMs = Math.min(mostMs, retryMs * 2 ** Math.min(this.#attempts, 12))
     this.#attempts += 1
     const retryAt = now + (this.isResigning ? retryMs + this.#waitMs(change) : backOffMs)
     this.#lookAt = Math.min(retryAt, this.#resignsUntil ?? retryAt)
@@ -172,35 +195,44 @@ export class VoterKeeper {
     if (base === undefined || base.members.length === 0) return this.#firstList(base, now)
     const electorate = base.members
     const present = this.#present(electorate)
-    if (!present.includes(context.self) || present.length < majorityOf(electorate.length))
+    if (!present.includes(context.self) || present.length < majorityOf(electorate.length)) {
+      this.#seats.onNoQuorum()
       return undefined
+    }
     const to = (members: readonly MemberId[]): Change => ({ base, electorate, present, members })
     const without = (gone: MemberId): Change => to(electorate.filter((each) => each !== gone))
     if (base.hasForgotten) return to(electorate)
-    const left = electorate.find((member) => context.stateOf(member) === 'left')
+    const left = electorate.find((member) => hasLeft(context, member))
     if (left !== undefined) return without(left)
-    const newcomer = this.#newcomer(electorate, now)
+    const dead = this.#ifDue(this.#seats.nextToRemove(electorate, now), now)
+    if (dead !== undefined && !this.isResigning) return without(dead)
+    const next = this.#seats.nextToAdd(electorate, this.isResigning, now)
+    const newcomer =
+      this.isResigning && electorate.length > fewVoters ? undefined : this.#ifDue(next, now)
     if (newcomer !== undefined)
       return { ...to([...electorate, newcomer].sort(compareText)), newcomer }
     return this.isResigning && electorate.length > 1 ? without(context.self) : undefined
   }
 
   #firstList(base: VoterList | undefined, now: Millis): Change | undefined {
-    const { config, context, founders } = this.#init
+    const { context, founders, isNeeded } = this.#init
+    if (!isNeeded() && !this.#isTimeToElect(now)) return undefined
     if (founders.awaitsCluster) return undefined
-    for (const [member, at] of this.#toldAbsent)
-      if (context.steadyTime(now) >= at + config.memberRetentionMs) this.#toldAbsent.delete(member)
-    const told = [...this.#toldAbsent.keys()].filter((member) => !isGoneForGood(context, member))
+    const told = [...this.#toldAbsent.values()]
+      .flat()
+      .filter((member) => !isGoneForGood(context, member))
     const electorate = [...new Set([...founders.candidates(), ...told])]
       .sort(compareText)
       .slice(0, 2 * limits.voters)
     const present = this.#present(electorate)
     if (!present.includes(context.self)) return undefined
+    // Two voters tolerate no failure, but they do with a third as soon as that is back.
+    const third = present.length === 2 ? founders.absent().slice(0, 1) : []
     return {
       base,
       electorate,
       present,
-      members: present.slice(0, limits.voters),
+      members: [...present.slice(0, limits.voters), ...third].sort(compareText),
       absent: electorate.filter(
         (member) =>
           !present.includes(member) &&
@@ -210,34 +242,30 @@ export class VoterKeeper {
     }
   }
 
-  /** Returns true if the answer names a member that this one has not known. */
-  #noteAbsent({ absent = [] }: VotersResponse, now: Millis): boolean {
-    const { context } = this.#init
-    const unknown = absent.filter((member) => context.stateOf(member) === undefined)
-    const isNews = unknown.some((member) => !this.#toldAbsent.has(member))
-    for (const member of unknown) this.#toldAbsent.set(member, context.steadyTime(now))
-    return isNews
+  /** The nodes of a new cluster get some time to join, so that the first list has them all. */
+  #isTimeToElect(now: Millis): boolean {
+    const { config, context, founders } = this.#init
+    if (context.presentCount() <= 1) return false
+    this.#electsAt ??= now + config.leaseMs
+    if (now >= this.#electsAt && !founders.canAllVote) this.#electsAt = now + config.leaseMs
+    if (now < this.#electsAt) this.#lookAt = this.#electsAt
+    return now >= this.#electsAt
   }
 
-  /** A member votes once it has stayed for a while, or at once if it takes the place of this one. */
-  #newcomer(electorate: readonly MemberId[], now: Millis): MemberId | undefined {
-    const { config, context, voters } = this.#init
-    if (electorate.length >= limits.voters) return undefined
-    const others = context
-      .present()
-      .filter((member) => !electorate.includes(member))
-      .slice(0, limits.voters)
-    for (const member of this.#newcomers.keys())
-      if (!others.includes(member)) this.#newcomers.delete(member)
-    for (const member of others) if (!this.#newcomers.has(member)) this.#newcomers.set(member, now)
-    const waiting = [...this.#newcomers].map(([member, since]) => {
-      const stayMs = voters.hasVoted(member) ? returnMs : config.leaseMs
-      return { member, dueAt: this.isResigning ? since : since + stayMs }
-    })
-    const [first] = waiting.sort((a, b) => a.dueAt - b.dueAt)
-    if (first === undefined || (this.isResigning && electorate.length > fewVoters)) return undefined
-    if (now >= first.dueAt) return first.member
-    if (!this.isResigning) this.#lookAt = first.dueAt
+  /** Returns true if the answer names a member that this one has not known. */
+  #noteAbsent(from: MemberId, { absent }: VotersResponse): boolean {
+    if (absent === undefined) return false
+    const unknown = absent.filter((member) => this.#init.context.stateOf(member) === undefined)
+    const told = [...this.#toldAbsent.values()].flat()
+    if (unknown.length > 0) this.#toldAbsent.set(from, unknown)
+    else this.#toldAbsent.delete(from)
+    return unknown.some((member) => !told.includes(member))
+  }
+
+  /** Returns the member if its change is due. Otherwise it sets the time to look again. */
+  #ifDue(due: Due | undefined, now: Millis): MemberId | undefined {
+    if (due === undefined || now >= due.dueAt) return due?.member
+    this.#lookAt = earlier(this.#lookAt, due.dueAt)
     return undefined
   }
 

@@ -7,6 +7,7 @@ import { kinds } from '../../records/kinds.ts'
 import { votersOf } from '../../records/voters.ts'
 import type { PlacementContext, Written } from '../state/context.ts'
 import { withoutForgotten } from '../state/forgotten.ts'
+import type { Inventory } from '../state/inventory.ts'
 
 export const votersKey = kinds.voters.key(votersOf)
 
@@ -66,8 +67,12 @@ export class Voters {
 
   #highest(newest: Written): Written {
     let highest = newest
-    for (const version of this.#context.versions?.(votersKey) ?? [])
-      if (generationOf(version) > generationOf(highest)) highest = version
+    for (const version of this.#context.versions?.(votersKey) ?? []) {
+      // New machines may have chosen a first list of their own before they found their cluster.
+      const isEarlierFirst =
+        generationOf(version) === 1 && generationOf(highest) === 1 && version.stamp < highest.stamp
+      if (isEarlierFirst || generationOf(version) > generationOf(highest)) highest = version
+    }
     return highest
   }
 }
@@ -79,4 +84,16 @@ function generationOf({ body }: Written): number {
 /** The size of a quorum among so many voters. */
 export function majorityOf(members: number): number {
   return Math.floor(members / 2) + 1
+}
+
+/** For a person. A new machine may have the name of an absent voter, so then the end of the id tells them apart. */
+export function nameOfAbsent(
+  member: MemberId,
+  inventory: Pick<Inventory, 'node' | 'nodeIds'>,
+): string {
+  const name = inventory.node(member)?.name ?? member
+  const isShared = inventory
+    .nodeIds()
+    .some((each) => each !== member && inventory.node(each)?.name === name)
+  return isShared ? `the former ${name} (${member.slice(-8)})` : name
 }

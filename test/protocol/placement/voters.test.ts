@@ -19,6 +19,14 @@ function start(members, job = undefined) {
   return agents
 }
 
+/** Returns a cluster that has not elected its voters yet. */
+function startYoung(members: string): Agents {
+  const agents = new Agents({ startMs: Date.UTC(2026, 0) })
+  for (const member of members) agents.start(member)
+  agents.advance(3 * second)
+  return agents
+}
+
 const hostOf = (agents) => agents.tasks()[0]?.split('@')[1]
 const without = (members, ...gone) => [...members].filter((each) => !gone.includes(each))
 const shutDown = (agents, member) =>
@@ -148,7 +156,7 @@ voters('a voter whose disk is full gives no promise', () => {
 })
 
 voters('the first list is chosen while a minority is down', () => {
-  const agents = start([...'abc'])
+  const agents = startYoung('abc')
   agents.powerOff('a')
   agents.advance(20 * second)
   agents.submit('b', singleton)
@@ -157,7 +165,7 @@ voters('the first list is chosen while a minority is down', () => {
 })
 
 voters('members that join a minority before the first list do not make it a quorum', () => {
-  const agents = start([...'abc'])
+  const agents = startYoung('abc')
   agents.network.partition(['a'], [...'bc'])
   agents.advance(20 * second)
   startApart(agents, [...'pqr'], ['a'])
@@ -169,7 +177,7 @@ voters('members that join a minority before the first list do not make it a quor
 })
 
 voters('members that come back from a shutdown choose no first list of their own', () => {
-  const agents = start([...'abc'])
+  const agents = startYoung('abc')
   for (const member of 'bc') shutDown(agents, member)
   agents.advance(20 * second)
   startApart(agents, [...'bc'])
@@ -296,7 +304,7 @@ voters('a false report that the host has left ends no promise', () => {
 })
 
 voters('a node whose clock leaps forward does not forget the members that it misses', () => {
-  const agents = start([...'abc'])
+  const agents = startYoung('abc')
   agents.kill('a')
   for (const other of 'bc') agents.network.cut('a', other)
   agents.start('a', {}, -2 * defaultConfig.memberRetentionMs)

@@ -13,7 +13,12 @@ import {
   optional,
   text,
 } from '../../../../protocol/base/schema.ts'
-import type { AllocationView, JobView, NodeView } from '../../../../protocol/contract/view.ts'
+import type {
+  AllocationView,
+  JobView,
+  NodeView,
+  QuorumView,
+} from '../../../../protocol/contract/view.ts'
 import type { VolumeView } from '../../../../protocol/contract/volume-view.ts'
 import { conditionSchema, conditionsSchema } from '../../../../protocol/records/condition.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
@@ -91,6 +96,7 @@ export type Knock = Infer<typeof knockSchema>
 
 export interface Patient extends Pick<NodeView, 'id' | 'state' | 'body' | 'clockAheadMs'> {
   readonly isRevoked?: boolean | undefined
+  readonly isForgotten?: boolean | undefined
   readonly votes?: boolean | undefined
   readonly cordoned: boolean
   readonly draining: boolean
@@ -102,6 +108,8 @@ export interface Patient extends Pick<NodeView, 'id' | 'state' | 'body' | 'clock
 
 export interface Facts {
   readonly nodes: readonly Patient[]
+  /** A snapshot has none. */
+  readonly quorum?: QuorumView
   /** It is undefined if that is not known. A cluster that is as it was founded has no record of its lock. */
   readonly isLocked: boolean | undefined
   /** What is wrong with the certificates of routes. A snapshot cannot tell, since its secrets are sealed. */

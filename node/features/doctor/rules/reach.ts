@@ -5,7 +5,8 @@ import { listenedOn } from '../../../cluster/network/wire/address.ts'
 import { type Facts, type Finding, type Knock, nameOf, type Patient } from './facts.ts'
 import { forEach, living, problem, type Rule, warning } from './rule.ts'
 
-const down = ({ nodes }: Facts) => nodes.filter(({ state }) => state === 'down')
+const down = ({ nodes }: Facts) =>
+  nodes.filter(({ state, isForgotten }) => state === 'down' && !isForgotten)
 
 type Heard = readonly (Knock & { from: string })[]
 
@@ -51,11 +52,17 @@ function openPort(node: Patient): string {
 }
 
 function newIdentity(node: Patient, name: string, namesakes: Patient[]): Finding | undefined {
-  if (!namesakes.some((other) => placeOf(other) === placeOf(node))) return undefined
+  if (namesakes.length === 0) return undefined
+  if (!namesakes.some((other) => placeOf(other) === placeOf(node)))
+    return warning(
+      'replaced',
+      `The former ${name} at ${placeOf(node)} is down, and another machine has its name.`,
+      `If the old machine is gone for good, run \`starling nodes forget ${node.id}\`.`,
+    )
   return warning(
     'new-identity',
     `${name} has come back with a new identity, so its data directory was emptied or replaced.`,
-    `Start it with its old --data to get its volumes back, or run \`starling nodes revoke ${node.id}\`.`,
+    `Start it with its old --data to get its volumes back, or run \`starling nodes forget ${node.id}\`.`,
   )
 }
 
@@ -84,7 +91,7 @@ function whyDown(node: Patient, name: string, knocks: Heard): Finding {
   return problem(
     'machine-silent',
     `${name} is down, and its machine does not answer at all.`,
-    `Switch it on, or check its network and its firewall. If it is lost, run \`starling nodes revoke ${name}\`.`,
+    `Switch it on, or check its network and its firewall. If it is lost, run \`starling nodes forget ${name}\`.`,
   )
 }
 

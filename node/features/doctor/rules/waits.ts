@@ -3,14 +3,14 @@ import { millisOf } from '../../../../protocol/base/id.ts'
 import { isPresent } from '../../../../protocol/base/member-state.ts'
 import { isStrict } from '../../../../protocol/placement/job/strict.ts'
 import { majorityOf } from '../../../../protocol/placement/strict/voters.ts'
-import { named } from '../../../base/named.ts'
 import { type Facts, type Finding, findingsMax, nameOf } from './facts.ts'
+import { namedAbsent, quorumAtRisk } from './quorum.ts'
 import { problem, type Rule, warning } from './rule.ts'
 
 /** A failover waits for three leases of 15 s. An instance that waits longer than this needs a person. */
 const leaseWaitMs = 60_000
 
-export const waitRules: readonly Rule[] = [singletonWaits, absentVolumes]
+export const waitRules: readonly Rule[] = [quorumAtRisk, singletonWaits, absentVolumes]
 
 /** A lost quorum explains the wait of every singleton. */
 function singletonWaits(facts: Facts): Finding[] {
@@ -33,12 +33,13 @@ function heldInstances({ nodes, pending = [], now = 0 }: Facts): Finding[] {
     })
 }
 
-function lostQuorum({ nodes, jobs = [] }: Facts): Finding[] {
+function lostQuorum(facts: Facts): Finding[] {
+  const { nodes, jobs = [] } = facts
   const voters = nodes.filter(({ votes }) => votes)
   const absent = voters.filter(({ state }) => !isPresent(state))
   const [here, needed] = [voters.length - absent.length, majorityOf(voters.length)]
   if (absent.length === 0 || here >= needed) return []
-  const names = named(absent.map(nameOf))
+  const names = namedAbsent(absent, facts)
   return jobs
     .filter(({ spec, waiting, live, running }) => isStrict(spec) && (waiting > 0 || live > running))
     .slice(0, findingsMax)

@@ -1,0 +1,11 @@
+/** Says how many more failures the quorum tolerates, for `status`, the doctor and the console. */
+import type { QuorumView } from '../../protocol/contract/view.ts'
+import { counted, verb } from './units.ts'
+
+export function sayQuorum(quorum: QuorumView): string {
+  const { elected, voters, reached, needed, failureTolerance } = quorum
+  const up = `${reached} of ${counted(voters, elected ? 'voter' : 'node')} ${verb(reached, 'is', 'are')} up`
+  if (!elected) return `${up}, and the voters are not elected yet`
+  if (reached < needed) return `${up}, but a quorum needs ${needed}`
+  return `${up}, which tolerates ${counted(failureTolerance, 'more failure')}`
+}
