@@ -80,7 +80,7 @@ export class MemberCore implements Core {
     this.#node = new OwnNode(this.parts, init.node)
     this.#time = new OwnTime(this.parts, this.#node)
     const mesh = new MeshKeeper(this.parts, this.#node, init.config)
-    this.#settlement = new Settlement(this.parts, this.#time, mesh, this.#rejections)
+    this.#settlement = new Settlement(this.parts, this.#time, mesh, this.#rejections, init.config)
     this.#view = createView({
       ...this.parts,
       self: init.self,

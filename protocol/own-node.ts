@@ -63,10 +63,7 @@ export class OwnNode {
   /** Takes over what people have changed. Others read the labels from this node's own record. */
   settle(now: Millis, out: EffectSink): void {
     const { replica } = this.#parts
-    const forgottenAt = Math.max(
-      replica.get(this.#forgottenKey)?.stamp ?? 0,
-      replica.retiredBefore(replica.self),
-    )
+    const forgottenAt = Math.max(replica.get(this.#forgottenKey)?.stamp ?? 0, replica.retiredBefore)
     if (forgottenAt !== this.#forgottenAt || replica.wasRolledBack !== this.#wasRolledBack) {
       this.#wasRolledBack = replica.wasRolledBack
       this.#forgottenAt = forgottenAt

@@ -3,6 +3,7 @@
  * nothing does, and what others are to know is published. So no module calls another.
  */
 
+import type { Config } from './base/config.ts'
 import { earlier, earliest, isDue } from './base/deadline.ts'
 import type { Millis } from './base/id.ts'
 import { blame, invariant } from './base/invariant.ts'
@@ -15,6 +16,7 @@ import type { OwnTime } from './own-time.ts'
 import type { Parts } from './parts.ts'
 import { kinds } from './records/kinds.ts'
 import type { Rejections } from './rejections.ts'
+import { Retirer } from './retirer.ts'
 import { Trimmer } from './trimmer.ts'
 
 export class Settlement {
@@ -23,13 +25,21 @@ export class Settlement {
   readonly #mesh: MeshKeeper
   readonly #rejections: Rejections
   readonly #trimmer: Trimmer
+  readonly #retirer: Retirer
   readonly #provided = new ProvidedServices()
   /** By how much `now` has leapt so far. */
   #leapMs: Millis = 0
 
-  constructor(parts: Parts, time: OwnTime, mesh: MeshKeeper, rejections: Rejections) {
+  constructor(
+    parts: Parts,
+    time: OwnTime,
+    mesh: MeshKeeper,
+    rejections: Rejections,
+    config: Config,
+  ) {
     this.#parts = parts
     this.#trimmer = new Trimmer(parts)
+    this.#retirer = new Retirer(parts, config)
     this.#time = time
     this.#mesh = mesh
     this.#rejections = rejections
@@ -50,6 +60,7 @@ export class Settlement {
     const { placement, leaving, requests, replica, timekeeper } = this.#parts
     this.#time.settle(now, out)
     this.#trimmer.settle(now)
+    this.#retirer.settle(now)
     for (let round = 0; this.#settleOnce(now, out); round++)
       invariant(round < limits.settleRounds, 'the modules tell each other news without end')
     this.#parts.rebalancer.settle(now, out)
@@ -135,6 +146,7 @@ export class Settlement {
     }
     if (changes.some(isArrival)) placement.availability.noteArrival(now)
     const members = changes.map((change) => change.update.member)
+    this.#retirer.onMembersChanged(members)
     replica.onMembersChanged(members, now, out)
     placement.onMembersChanged(members, now, out)
     return true

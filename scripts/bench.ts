@@ -26,6 +26,7 @@ import { benchIngress } from './benchmark/proxies/ingress.ts'
 import { benchServiceAddresses } from './benchmark/proxies/service-addresses.ts'
 import { benchQueue } from './benchmark/queue.ts'
 import { benchQuorum } from './benchmark/quorum/part.ts'
+import { benchReplacements } from './benchmark/replacements.ts'
 import { benchHighLoad } from './benchmark/room/high-load.ts'
 import { benchShortJobs } from './benchmark/short-jobs.ts'
 import { benchSim, simTargets } from './benchmark/sim.ts'
@@ -37,7 +38,7 @@ import { commandLine, wrongUsage } from './command-line.ts'
 
 const usage = `usage: scripts/bench [parts] [--json FILE] [--quick] [--trace DIR] [--nomad PATH] [--etcd PATH]
 parts with real agents: submit growth start short-jobs dependent-jobs logs idle death false-deaths join
-parts in the simulator: placement trace high-load detection dissemination dht anti-entropy
+parts in the simulator: placement trace high-load detection dissemination dht anti-entropy replacements
 the console:            console
 lookups of services:    dns
 calls of services:      services
@@ -97,6 +98,7 @@ const parts: { [name: string]: () => Promise<Figure[]> | Figure[] } = {
     if (quick) return benchHighLoad(traces, 1, true)
     return [true, false].flatMap((isOn) => benchHighLoad(traces, 3, isOn))
   },
+  replacements: () => benchReplacements(quick ? 50 : 1000),
   detection: () => benchDetection(detectionPlans(quick)),
   dissemination: () => [
     ...benchDissemination(quick ? 1000 : 10_000, 250, 5),

@@ -165,6 +165,10 @@ export const limits = {
 
   /** 100,000 × (4 B for the state + 60 B for the id) = 6.4 MB of table. */
   members: 100_000,
+  /** Nodes that stay listed after a day's absence, or as many as are present if that is more. The oldest go first. */
+  absentNodes: 16,
+  /** Nodes whose records one step removes: 256 × 100 allocations. */
+  retiredPerSweep: 256,
   /**
    * Members that are known only by what others say, without a record of their node. A real one is that for a moment.
    * There may be one more for each record, so a cluster can double at once. A new member hears of the whole cluster

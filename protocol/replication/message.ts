@@ -121,7 +121,7 @@ const obsoleteWrite = object(
     key,
     author: text({ min: 1, max: limits.memberIdLength }),
     counter: natural,
-    /** The author is retired, and all its status records before this stamp are obsolete. */
+    /** The author is retired, and its records of this sort before this stamp are obsolete. */
     retiredBefore: optional(natural),
   },
   open,

@@ -13,7 +13,7 @@ import type { Rejection } from '../contract/message.ts'
 import { isNodeStatus, kinds, ownerOf } from '../records/kinds.ts'
 import type { RecentWrites } from './conflicts/recent-writes.ts'
 import { revivalOf } from './conflicts/revival.ts'
-import type { CausalContext } from './context/causal-context.ts'
+import { type CausalContext, type StatusPart, statusPartOf } from './context/causal-context.ts'
 import type { ContextExchange } from './context/context-exchange.ts'
 import type { Notices } from './context/notices.ts'
 import type { Proofs } from './context/proofs.ts'
@@ -153,6 +153,7 @@ export class RecordApplier {
         deletions.push(...this.#expiredDeletionOf(sent, expiredUpTo))
         continue
       }
+      if (proofs.showsReturn(from, sent)) notices.add(sent.author, sent.key, sent, now)
       if (proofs.refuses(from, sent, expiredUpTo, now)) {
         notices.add(from, sent.key, sent, now)
         deletions.push(...notices.tombstonesFor(from, sent, expiredUpTo))
@@ -203,7 +204,7 @@ export class RecordApplier {
       const { key, author, retiredBefore = 0 } = write
       if (rejected.some((record) => record.key === key)) continue
       if (isNodeStatus(key)) {
-        if (proofs.isRetired(author, retiredBefore)) this.retire(author, retiredBefore, now)
+        this.#onRetired(author, statusPartOf(key), retiredBefore, now)
         continue
       }
       for (const record of this.#removeWrite(key, write, expiredUpTo)) {
@@ -213,6 +214,16 @@ export class RecordApplier {
       }
     }
     storage.putContext()
+  }
+
+  #onRetired(member: MemberId, part: StatusPart, before: Stamp, now: Millis): void {
+    const { self, map, context, proofs } = this.#init
+    if (member !== self) {
+      if (proofs.mayRetire(member, before)) this.retire(member, part, before, now)
+      return
+    }
+    const describedAt = map.get(kinds.node.key(self))?.versions[0]?.stamp ?? Infinity
+    if (describedAt < before) context.retire(self, 'allocations', describedAt)
   }
 
   /** A tombstone goes only once it has expired here too, and takes the versions behind it along. */
@@ -226,13 +237,14 @@ export class RecordApplier {
     return map.removeFrom(key, (held) => compareRecords(held, named) <= 0, expiredUpTo).toReversed()
   }
 
-  /** Removes the member's status records before the stamp. Other replicas follow when they compare with this one. */
-  retire(member: MemberId, before: Stamp, now: Millis): void {
+  /** Removes a part of the member's status before the stamp. Other replicas follow when they compare with this one. */
+  retire(member: MemberId, part: StatusPart, before: Stamp, now: Millis): void {
     const { map, context, storage } = this.#init
     for (const record of map.statusOf(member)) {
       if (record.stamp >= before) continue
+      context.retire(member, part, record.stamp)
+      if (statusPartOf(record.key) !== part) continue
       map.removeFrom(record.key, () => true, nothingExpired)
-      context.retire(member, record.stamp)
       this.#onRemoved(record, now)
     }
     storage.putContext()

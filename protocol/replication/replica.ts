@@ -15,6 +15,7 @@ import type { Rejection } from '../contract/message.ts'
 import { kindOf, kinds, ownerOf } from '../records/kinds.ts'
 import type { Drafted, Proposed, ProposedWrite } from './client-writes.ts'
 import type { ConflictLog } from './conflicts/conflict-log.ts'
+import type { StatusPart } from './context/causal-context.ts'
 import type { DiskState } from './disk-check.ts'
 import type { DiskAnswer, Introduce, Replicate, ReplicationMessage } from './message.ts'
 import { sendReceipt } from './record-storage.ts'
@@ -250,14 +251,14 @@ export class Replica {
     this.#parts.notices.add(to, key, write, now)
   }
 
-  /** Removes the records that describe an absent member and its allocations, here and then on all replicas. */
-  retire(member: MemberId, now: Millis): void {
-    this.#parts.applier.retire(member, Infinity, now)
+  /** Removes the node record or the allocations of an absent member, here and then on all replicas. */
+  retire(member: MemberId, part: StatusPart, now: Millis): void {
+    this.#parts.applier.retire(member, part, Infinity, now)
   }
 
-  /** See `CausalContext.retiredBefore`. */
-  retiredBefore(member: MemberId): Stamp {
-    return this.#parts.context.retiredBefore(member)
+  /** Other nodes have removed this member's status records before this stamp. */
+  get retiredBefore(): Stamp {
+    return this.#parts.context.retiredBefore(this.self, 'allocations')
   }
 
   /** See `RecordApplier.wouldTake`. */

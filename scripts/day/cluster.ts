@@ -83,7 +83,7 @@ function replicaBytes({ core }: Machine): number {
   return bytes
 }
 
-function journalBytes({ disk }: Machine): number {
+export function journalBytes({ disk }: Machine): number {
   return disk
     .journal()
     .reduce((sum, { key, value }) => sum + key.length + encodeCanonical(value).length, 0)

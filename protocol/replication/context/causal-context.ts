@@ -8,6 +8,7 @@ import { type MemberId, millisOf, type Stamp, stampAt } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
 import { boolean, check, type Infer, natural, object } from '../../base/schema.ts'
 import type { StoreWrite } from '../../contract/effect.ts'
+import { kinds } from '../../records/kinds.ts'
 import type { Stamped } from '../store/record.ts'
 import { authorHash, type Position, type Range } from './range.ts'
 import { RangeSet } from './range-set.ts'
@@ -17,8 +18,10 @@ const stateSchema = object({ unprovenUpTo: natural, hasGap: boolean() }, { keepU
 type State = Infer<typeof stateSchema>
 
 const initialState: State = { unprovenUpTo: 0, hasGap: false }
-/** No write has this counter. Its range stands for all status records of a retired node. */
-const retirement = 0
+/** No write has these counters. Their ranges stand for the status records of a retired node. */
+const retirements = { node: 0, allocations: 2 } as const
+export type StatusPart = keyof typeof retirements
+
 const noWrites: readonly StoreWrite[] = []
 
 export class CausalContext {
@@ -78,13 +81,13 @@ export class CausalContext {
     })
   }
 
-  /** The member's status records before this stamp were removed. It is 0 if none were. */
-  retiredBefore(member: MemberId): Stamp {
-    return this.#endOf(member, retirement)
+  /** That part of the member's status was removed before this stamp. It is 0 if it never was. */
+  retiredBefore(member: MemberId, part: StatusPart): Stamp {
+    return this.#endOf(member, retirements[part])
   }
 
-  retire(member: MemberId, upTo: Stamp): void {
-    this.add({ author: member, counter: retirement, stamp: upTo })
+  retire(member: MemberId, part: StatusPart, upTo: Stamp): void {
+    this.add({ author: member, counter: retirements[part], stamp: upTo })
   }
 
   addRange(range: Range): void {
@@ -124,6 +127,10 @@ export class CausalContext {
     this.#ranges.removeUpTo(until)
     this.markUnproven(endOfSecond(until))
   }
+}
+
+export function statusPartOf(key: string): StatusPart {
+  return kinds.node.isKindOf(key) ? 'node' : 'allocations'
 }
 
 export function secondOf(stamp: Stamp): number {

@@ -9,7 +9,7 @@ import type { RecordWriter } from '../record-writer.ts'
 import { MessageRoom } from '../store/message-room.ts'
 import { type Dot, dotOf, type ReplicaRecord } from '../store/record.ts'
 import type { RecordMap } from '../store/record-map.ts'
-import type { CausalContext } from './causal-context.ts'
+import { type CausalContext, statusPartOf } from './causal-context.ts'
 import { readsContext } from './support.ts'
 
 export interface NoticesInit {
@@ -36,7 +36,9 @@ export class Notices {
     const { self, map, context } = this.#init
     const writes = this.#queued.get(to) ?? []
     if (to === self || writes.length >= limits.recordsPerMessage || !readsContext(map, to)) return
-    const retirement = isNodeStatus(key) && { retiredBefore: context.retiredBefore(author) }
+    const retirement = isNodeStatus(key) && {
+      retiredBefore: context.retiredBefore(author, statusPartOf(key)),
+    }
     writes.push({ key, author, counter, ...retirement })
     this.#queued.set(to, writes)
     this.#dueAt = now

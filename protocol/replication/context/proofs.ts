@@ -9,7 +9,7 @@ import {
   type Stamped,
 } from '../store/record.ts'
 import type { RecordMap } from '../store/record-map.ts'
-import type { CausalContext } from './causal-context.ts'
+import { type CausalContext, statusPartOf } from './causal-context.ts'
 
 export interface ProofsInit {
   readonly self: MemberId
@@ -54,23 +54,33 @@ export class Proofs {
   refuses(from: MemberId, record: ReplicaRecord, expiredUpTo: Stamp, now: Millis): boolean {
     const { context } = this.#init
     if (context.isEmpty) return false
-    if (isNodeStatus(record.key)) {
-      const before = context.retiredBefore(record.author)
-      return (
-        record.stamp < before && from !== record.author && this.isRetired(record.author, before)
-      )
-    }
+    if (isNodeStatus(record.key)) return from !== record.author && this.#isRetired(record)
     if (!context.has(record)) return this.#followsRefused(from, record, now)
     if (this.#isHistory(record, expiredUpTo)) return false
     this.#lastRefused = { from, record, at: now }
     return true
   }
 
-  /** A retirement ends when its node is back. */
-  isRetired(member: MemberId, before: Stamp): boolean {
-    const { self, map, isPresent } = this.#init
-    const describedAt = map.get(kinds.node.key(member))?.versions[0]?.stamp ?? 0
-    return member !== self && !isPresent(member) && describedAt < before
+  /** Whether the record's author was retired, and seems to be back. It has to write its node record again. */
+  showsReturn(from: MemberId, record: ReplicaRecord): boolean {
+    const { context, isPresent } = this.#init
+    if (context.isEmpty || !isNodeStatus(record.key) || !this.#isRetired(record)) return false
+    return from === record.author || isPresent(record.author)
+  }
+
+  /** Whether this replica follows another one that has retired the member. */
+  mayRetire(member: MemberId, before: Stamp): boolean {
+    return !this.#init.isPresent(member) && this.#describedAt(member) < before
+  }
+
+  /** A newer node record ends a retirement. */
+  #isRetired({ key, author, stamp }: ReplicaRecord): boolean {
+    const before = this.#init.context.retiredBefore(author, statusPartOf(key))
+    return stamp < before && author !== this.#init.self && this.#describedAt(author) < before
+  }
+
+  #describedAt(member: MemberId): Stamp {
+    return this.#versions(kinds.node.key(member))[0]?.stamp ?? 0
   }
 
   /** Versions come newest first. The sender has superseded this one by a version that is obsolete itself. */

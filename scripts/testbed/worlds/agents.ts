@@ -207,6 +207,16 @@ export class Agents {
     this.#agent(member).crash = { writesLeft: write, isDurable }
   }
 
+  /** Copies the journal. The returned function puts the copy back, while the agent is off. */
+  copyDisk(member: MemberId): () => void {
+    const { disk } = this.#agent(member)
+    const copy = new Map(disk)
+    return () => {
+      disk.clear()
+      for (const [key, value] of copy) disk.set(key, value)
+    }
+  }
+
   fillDisk(member: MemberId, isFull: boolean): void {
     this.#agent(member).isDiskFull = isFull
   }
