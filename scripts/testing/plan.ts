@@ -9,7 +9,8 @@ const shared =
 /** The longest first, so that nothing long is left for the end. Whatever else there is follows by name. */
 const longest = [
   'e2e/duplicate-agents',
-  'e2e/upgrade/mixed-cluster',
+  'e2e/upgrade/from-5cfa0ea0',
+  'e2e/upgrade/from-e7734920',
   'e2e/mesh/',
   'e2e/partition',
   'e2e/jobs/strict-slots',

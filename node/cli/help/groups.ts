@@ -136,7 +136,7 @@ export const commandGroups: readonly CommandGroup[] = [
       quotas: 'quotas set shop --limit cpu=8000',
       preemption: 'preemption on',
       isolate: 'isolate shop --allow monitoring',
-      upgrade: 'upgrade 0.2.0 --from ./release --dry-run',
+      upgrade: 'upgrade 0.3.0 --from ./release --dry-run',
       backup: 'backup cluster.backup',
       backups: 'backups set s3://acme/prod --key backup.key',
       restore: 'restore cluster.backup shop/',

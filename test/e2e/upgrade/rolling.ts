@@ -29,8 +29,9 @@ import { upgradeSuite } from './bed.ts'
 import { Load } from './load.ts'
 import { everywhere, secret, shellJob, Workload } from './workload.ts'
 
-const release = '5cfa0ea0'
-const { upgrade, engine } = await upgradeSuite('e2e/upgrade/mixed-cluster', release)
+/** The test file names it, as in `from-5cfa0ea0.test.ts`. */
+const release = /from-(\w+)\.test\.ts$/.exec(process.argv[1]!)![1]!
+export const { upgrade, engine } = await upgradeSuite(`e2e/upgrade/from-${release}`, release)
 const boundMs = 60_000
 const services = { web: 3, box: 3, ledger: 3, store: 1, pod: 1 }
 
@@ -238,5 +239,3 @@ upgrade('no agent has logged an error', () => {
     assert.equal(errors, [], each.name)
   }
 })
-
-upgrade.run()

@@ -1,0 +1,3 @@
+import { upgrade } from './rolling.ts'
+
+upgrade.run()
