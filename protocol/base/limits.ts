@@ -144,6 +144,8 @@ export const limits = {
 
   /** Records in one message. With 32 × 16 lists of 32 hashes of 8 B that is still below `messageBytes`. */
   syncBytes: 256 * kib,
+  /** Further records in such a message, which react to the last one. */
+  handBackBytes: 65 * kib,
   /** Nodes of the Merkle tree that one question compares, and the paths of all their children. */
   syncBranches: 32,
   syncPaths: 32 * 16,

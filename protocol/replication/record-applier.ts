@@ -13,6 +13,7 @@ import type { Rejection } from '../contract/message.ts'
 import { isNodeStatus, kinds, ownerOf } from '../records/kinds.ts'
 import type { RecentWrites } from './conflicts/recent-writes.ts'
 import { revivalOf } from './conflicts/revival.ts'
+import type { Witness } from './conflicts/witness.ts'
 import { type CausalContext, type StatusPart, statusPartOf } from './context/causal-context.ts'
 import type { ContextExchange } from './context/context-exchange.ts'
 import type { Notices } from './context/notices.ts'
@@ -56,6 +57,7 @@ export interface RecordApplierInit {
   readonly exchange: ContextExchange
   readonly disk: DiskCheck
   readonly recent: RecentWrites
+  readonly witness: Witness
   /** Returns the record as it is to be held: see set-aside.ts. */
   readonly asHeld: (record: ReplicaRecord) => ReplicaRecord
   /** Is called before a record joins the map. */
@@ -65,8 +67,8 @@ export interface RecordApplierInit {
 export interface Received {
   /** Those of the records that were new, and were taken in. */
   readonly joined: readonly ReplicaRecord[]
-  /** Expired deletions that the sender has not heard of: it sent what they deleted. */
-  readonly deletions: readonly ReplicaRecord[]
+  /** Records that the sender should see now, because a comparison would find them late or never. */
+  readonly handBack: readonly ReplicaRecord[]
   /** Every record is held now, or a newer one of its key is. */
   readonly isComplete: boolean
 }
@@ -143,20 +145,20 @@ export class RecordApplier {
     const { self, map, storage, tombstones, proofs, notices, disk } = this.#init
     const expiredUpTo = tombstones.expiredUpTo(now)
     const joined: ReplicaRecord[] = []
-    const deletions: ReplicaRecord[] = []
+    const handBack: ReplicaRecord[] = []
     const refused: ReplicaRecord[] = []
     let isComplete = true
     for (const sent of records) {
       if (sent.author === self && disk.isEvidence(sent) && this.#isBelieved(from, sent, null, now))
         disk.onRolledBack(now)
       if (map.covers(sent, expiredUpTo)) {
-        deletions.push(...this.#expiredDeletionOf(sent, expiredUpTo))
+        handBack.push(...this.#expiredDeletionOf(sent, expiredUpTo))
         continue
       }
       if (proofs.showsReturn(from, sent)) notices.add(sent.author, sent.key, sent, now)
       if (proofs.refuses(from, sent, expiredUpTo, now)) {
         notices.add(from, sent.key, sent, now)
-        deletions.push(...notices.tombstonesFor(from, sent, expiredUpTo))
+        handBack.push(...notices.tombstonesFor(from, sent, expiredUpTo))
         refused.push(sent)
         continue
       }
@@ -168,9 +170,10 @@ export class RecordApplier {
       storage.put(record)
       this.travelTimes.note(millisOf(record.stamp), this.#init.time.at(now))
       joined.push(record)
+      handBack.push(...this.#earlierLifeOf(record, expiredUpTo))
     }
     this.#checkHistory(from, joined, refused, now)
-    return { joined, deletions, isComplete: isComplete && refused.length === 0 }
+    return { joined, handBack, isComplete: isComplete && refused.length === 0 }
   }
 
   /** Finds new records that undo a deletion, and those whose history this replica has missed. */
@@ -194,7 +197,7 @@ export class RecordApplier {
 
   /** Drops the writes for which another replica has proof. */
   onSuperseded(from: MemberId, { writes, records = [] }: Superseded, now: Millis): void {
-    const { map, tombstones, proofs, recent, storage } = this.#init
+    const { map, tombstones, proofs, recent, witness, storage } = this.#init
     const expiredUpTo = tombstones.expiredUpTo(now)
     this.receive(from, records, now)
     const rejected = records.filter(
@@ -210,6 +213,7 @@ export class RecordApplier {
       for (const record of this.#removeWrite(key, write, expiredUpTo)) {
         proofs.noteSuperseded(record)
         recent.unwatch(record)
+        witness.unwatch(record)
         this.#onRemoved(record, now)
       }
     }
@@ -342,6 +346,16 @@ export class RecordApplier {
       .get(record.key)
       ?.versions.find((held) => isExpired(held, expiredUpTo) && compareRecords(held, record) > 0)
     return deletion === undefined ? [] : [deletion]
+  }
+
+  /**
+   * The old versions behind a record that has created its key. The sender may have proof that they were deleted. It
+   * must say so before they are reported as lost.
+   */
+  #earlierLifeOf(record: ReplicaRecord, expiredUpTo: Stamp): readonly ReplicaRecord[] {
+    if (record.replaces !== null || ownerOf(record.key) !== undefined) return []
+    const { versions } = this.#init.map.get(record.key)!
+    return versions.filter(({ stamp }) => stamp < record.stamp && stamp <= expiredUpTo)
   }
 
   /**

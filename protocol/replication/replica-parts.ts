@@ -88,8 +88,8 @@ export function createReplicaParts(init: ReplicaInit): ReplicaParts {
   const context = new CausalContext(init.journal)
   const storage = new RecordStorage(self, config.storageRetryMs, context)
   const tombstones = new Tombstones({ ttlMs: tombstoneTtlMs, deletedTtlMs, map, time, context })
-  const recent = new RecentWrites({ self, config, map, storage })
-  const witness = new Witness({ self, config, time, map, members: hooks })
+  const recent = new RecentWrites({ self, map, storage })
+  const witness = new Witness({ self, map, members: hooks })
   const conflicts = new ConflictLog({ self, config, time, map, recent, witness })
   const peers = () => hooks.peers()
   const isPresent = (member: MemberId): boolean => hooks.isPresent(member)
@@ -107,6 +107,7 @@ export function createReplicaParts(init: ReplicaInit): ReplicaParts {
     seal,
     log,
     gossip,
+    witness,
     asHeld: settingAside(init.journal),
     onApplying: (record, isAutomatic, now) => {
       if (kinds.conflict.isKindOf(record.key)) return conflicts.onApplying(record, now)

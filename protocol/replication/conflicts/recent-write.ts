@@ -5,7 +5,7 @@
  * chain skips it: one link is newer than the write, and replaces something older.
  */
 import { hashText } from '../../base/hash.ts'
-import { compareText, type MemberId, type Stamp } from '../../base/id.ts'
+import { compareText, type MemberId } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
 import {
   boolean,
@@ -48,12 +48,11 @@ export function writeOf({ author, counter, stamp, body }: ReplicaRecord): Confli
   return { author, counter, stamp, isDeletion: body === null }
 }
 
-/** `versions` are those that were here before the record. `tombstoneTtl` is in the unit of stamps. */
+/** `versions` are those that were here before the record. */
 export function afterWrite(
   before: RecentWrite | undefined,
   record: ReplicaRecord,
   versions: readonly ReplicaRecord[],
-  tombstoneTtl: Stamp,
 ): RecentWrite {
   const seen = new Map<MemberId, number>()
   const known = versions.map(({ author, counter }) => [author, counter] as const)
@@ -63,7 +62,7 @@ export function afterWrite(
     write: writeOf(record),
     isOpen: !isSideEffect(record),
     seen: Object.fromEntries(seen),
-    ...withinLimit(spansAfter(before, record, versions, tombstoneTtl), before?.dropped),
+    ...withinLimit(spansAfter(before, record, versions), before?.dropped),
   }
 }
 
@@ -71,14 +70,12 @@ function spansAfter(
   before: RecentWrite | undefined,
   { replaces, stamp: upTo }: ReplicaRecord,
   versions: readonly ReplicaRecord[],
-  tombstoneTtl: Stamp,
 ): RecentWrite['spans'] {
   const spans = before?.spans ?? []
   const last = spans.at(-1)
   if (before && replaces && isSameDot(before.write, replaces) && last?.upTo === before.write.stamp)
     return [...spans.slice(0, -1), { ...last, upTo }]
-  // A key that is absent may have had an older value, whose tombstone has expired.
-  const after = replaces ? find(versions, replaces)?.stamp : Math.max(0, upTo - tombstoneTtl)
+  const after = replaces ? find(versions, replaces)?.stamp : 0
   if (after === undefined) return spans
   const span = replaces ? { after, of: authorHash(replaces), upTo } : { after, upTo }
   return [...spans, span]
@@ -112,18 +109,14 @@ export function isWrite({ write, rewording }: RecentWrite, dot: Dot | null): boo
 /** `unknown` means that a link of the winner's chain is not here. */
 export type Fate = 'current' | 'replaced' | 'lost' | 'unknown'
 
-export function fateOf(
-  recent: RecentWrite,
-  versions: readonly ReplicaRecord[],
-  tombstoneTtl: Stamp,
-): Fate {
+export function fateOf(recent: RecentWrite, versions: readonly ReplicaRecord[]): Fate {
   const { write, seen } = recent
   const [newest] = versions
   if (newest === undefined || isWrite(recent, newest) || isOlder(newest, write)) return 'current'
   let link = newest
   for (let i = 0; i < versions.length; i++) {
     const { replaces } = link
-    if (replaces === null) return link.stamp - write.stamp < tombstoneTtl ? 'lost' : 'replaced'
+    if (replaces === null) return 'lost'
     if (isWrite(recent, replaces)) return 'replaced'
     const earlier = find(versions, replaces)
     if (earlier === undefined)

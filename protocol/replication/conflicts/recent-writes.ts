@@ -1,10 +1,5 @@
-/**
- * Watches the last client write of each key that this member has acknowledged, and finds those that lose. The state is
- * in the journal as `recent-write/<key>`. It goes to the disk in the same batch as the write itself.
- */
-import type { Config } from '../../base/config.ts'
 import { Deadlines } from '../../base/deadline.ts'
-import { type MemberId, type Millis, type Stamp, stampAt } from '../../base/id.ts'
+import type { MemberId, Millis, Stamp } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
 import { check } from '../../base/schema.ts'
 import { SparseMap } from '../../base/sparse.ts'
@@ -34,7 +29,6 @@ export const judgeAfterMs: Millis = 1000
 
 export interface RecentWritesInit {
   readonly self: MemberId
-  readonly config: Config
   readonly map: RecordMap
   readonly storage: RecordStorage
 }
@@ -45,7 +39,6 @@ interface Watched extends JudgedWrite {
 
 export class RecentWrites {
   readonly #init: RecentWritesInit
-  readonly #tombstoneTtl: Stamp
   /** In the order of the writes. */
   readonly #watched = new SparseMap<string, Watched>()
   readonly #due = new Deadlines()
@@ -55,7 +48,6 @@ export class RecentWrites {
 
   constructor(init: RecentWritesInit) {
     this.#init = init
-    this.#tombstoneTtl = stampAt(init.config.tombstoneTtlMs)
   }
 
   /** The map must already have the records of the journal. */
@@ -84,7 +76,7 @@ export class RecentWrites {
     if (subjectOf(key) === undefined) return
     if (this.#watched.has(key)) this.#judge(key)
     const before = this.#watched.get(key)?.state
-    const state = afterWrite(before, record, this.#versions(key), this.#tombstoneTtl)
+    const state = afterWrite(before, record, this.#versions(key))
     this.#watched.delete(key)
     this.#store(key, { state, body: record.body, isDurable: false })
     if (this.#watched.size > limits.recentWrites) this.#forget(this.#watched.keys().next().value!)
@@ -191,7 +183,7 @@ export class RecentWrites {
     this.#due.clear(key)
     if (watched === undefined || !watched.state.isOpen || !watched.isDurable) return
     const { state } = watched
-    const { fate, conflict } = verdictOf(key, watched, this.#init.map, this.#tombstoneTtl)
+    const { fate, conflict } = verdictOf(key, watched, this.#init.map)
     if (fate === 'current') return
     // A run that has lost says nothing about the winner's chain.
     this.#close(key, fate === 'lost' ? { ...state, spans: state.spans.slice(0, -1) } : state)

@@ -1,5 +1,3 @@
-/** Decides from the records that are here whether a write has lost. Its author and its witnesses both use this. */
-import type { Stamp } from '../../base/id.ts'
 import type { Value } from '../../base/value.ts'
 import type { ConflictBody } from '../../records/conflict.ts'
 import { isKeptInConflict } from '../../records/document.ts'
@@ -21,14 +19,9 @@ export interface Verdict {
   readonly conflict?: ConflictBody
 }
 
-export function verdictOf(
-  key: string,
-  { state, body }: JudgedWrite,
-  map: RecordMap,
-  tombstoneTtl: Stamp,
-): Verdict {
+export function verdictOf(key: string, { state, body }: JudgedWrite, map: RecordMap): Verdict {
   const versions = map.get(key)?.versions ?? []
-  const withinKey = fateOf(state, versions, tombstoneTtl)
+  const withinKey = fateOf(state, versions)
   // A deletion of the job that had seen this write would have replaced it.
   const winner = withinKey === 'current' ? deletionOfParent(key, map) : versions[0]
   if (winner === undefined || withinKey === 'replaced') return { fate: withinKey }

@@ -1,12 +1,6 @@
-/**
- * Finds the lost writes of members that are gone. A write is watched only after a record has overtaken it here without
- * naming it, so writes that arrive in order need no state.
- */
-import type { ClusterTime } from '../../base/cluster-time.ts'
-import type { Config } from '../../base/config.ts'
 import { Deadlines } from '../../base/deadline.ts'
 import { hashText } from '../../base/hash.ts'
-import { type MemberId, type Millis, type Stamp, stampAt } from '../../base/id.ts'
+import type { MemberId, Millis } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
 import { SparseMap } from '../../base/sparse.ts'
 import type { ConflictBody } from '../../records/conflict.ts'
@@ -23,8 +17,6 @@ const authorGraceMs: Millis = 60_000
 
 export interface WitnessInit {
   readonly self: MemberId
-  readonly config: Config
-  readonly time: ClusterTime
   readonly map: RecordMap
   readonly members: { isPresent(member: MemberId): boolean; presentCount(): number }
 }
@@ -38,7 +30,6 @@ type Link = Pick<ReplicaRecord, 'author' | 'counter' | 'stamp' | 'replaces'>
 
 export class Witness {
   readonly #init: WitnessInit
-  readonly #tombstoneTtl: Stamp
   /** By the name of the write's dot. */
   readonly #overtaken = new SparseMap<string, Overtaken>()
   /** The write for which a rewording stands. A confidential key keeps no earlier version that could tell. */
@@ -47,7 +38,6 @@ export class Witness {
 
   constructor(init: WitnessInit) {
     this.#init = init
-    this.#tombstoneTtl = stampAt(init.config.tombstoneTtlMs)
   }
 
   /** Is called before any record joins the map. */
@@ -67,16 +57,21 @@ export class Witness {
     else if (newest.author === self) this.#watch(record, now)
   }
 
+  /** Another replica has proof that the write was superseded. */
+  unwatch(write: Dot): void {
+    this.#forget(dotName(write))
+  }
+
   deadline(): Millis | undefined {
     return this.#due.next()
   }
 
   takeConflicts(now: Millis): ConflictBody[] {
-    const { map, members, time } = this.#init
+    const { map, members } = this.#init
     const found: ConflictBody[] = []
     for (const name of this.#due.due(now)) {
       const overtaken = this.#overtaken.get(name)!
-      const { conflict } = verdictOf(overtaken.key, overtaken, map, this.#tombstoneTtl)
+      const { conflict } = verdictOf(overtaken.key, overtaken, map)
       const isPresent = members.isPresent(overtaken.state.write.author)
       if (conflict !== undefined && isPresent && now < overtaken.graceEndsAt) {
         this.#due.set(name, now + authorGraceMs)
@@ -84,7 +79,6 @@ export class Witness {
       }
       this.#forget(name)
       if (conflict === undefined || isPresent) continue
-      if (conflict.winner.stamp + this.#tombstoneTtl < stampAt(time.at(now))) continue
       found.push(conflict)
     }
     return found
@@ -115,7 +109,7 @@ export class Witness {
       key,
       body,
       state: {
-        ...afterWrite(undefined, record, older, this.#tombstoneTtl),
+        ...afterWrite(undefined, record, older),
         rewording: { author, counter, stamp },
       },
       graceEndsAt: now + authorGraceMs,

@@ -57,6 +57,9 @@ export function withMore(answer: SyncAnswer, records: readonly ReplicaRecord[]):
   if (records.length === 0) return answer
   return {
     ...answer,
-    records: [...(answer.records ?? []), ...records].slice(0, limits.recordsPerMessage),
+    records: [...(answer.records ?? []), ...firstThatFit(records, limits.handBackBytes)].slice(
+      0,
+      limits.recordsPerMessage,
+    ),
   }
 }

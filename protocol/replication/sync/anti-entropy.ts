@@ -140,7 +140,7 @@ export class AntiEntropy {
   onAsk(from: MemberId, ask: SyncAsk, now: Millis, out: EffectSink): void {
     const isBusy = this.#isPaused || this.#isBusyFor(from, now)
     this.#echoOutages(from, ask, out)
-    const { deletions } = this.#init.applier.receive(from, ask.records ?? [], now)
+    const { handBack } = this.#init.applier.receive(from, ask.records ?? [], now)
     const root = packNames([this.#map.tree.root()])
     if (isBusy) {
       const busy = { type: 'sync-answer', id: ask.id, root, busy: true } as const
@@ -151,14 +151,14 @@ export class AntiEntropy {
     this.#endSession(from)
     this.onPeerRoot(from, nameOf(ask.root), now)
     const answer = answerTo(this.#map, ask, root, this.#peers.learnedSinceEqual(from))
-    out.push({ type: 'send', to: from, message: withMore(answer, deletions) })
+    out.push({ type: 'send', to: from, message: withMore(answer, handBack) })
   }
 
   onAnswer(from: MemberId, answer: SyncAnswer, now: Millis, out: EffectSink): void {
     const session = this.#sessions.get(from)
-    const { joined, deletions } = this.#init.applier.receive(from, answer.records ?? [], now)
+    const { joined, handBack } = this.#init.applier.receive(from, answer.records ?? [], now)
     if (session?.ask?.id !== answer.id) return
-    session.handOverToo(deletions)
+    session.handOverToo(handBack)
     this.#noteUse(session, joined, now)
     this.#peers.get(from).root = nameOf(answer.root)
     if (answer.busy === true) return this.#putOff(from, now + this.#config.antiEntropySettleMs)

@@ -6,6 +6,7 @@
 import { invariant } from '../../base/invariant.ts'
 import { limits } from '../../base/limits.ts'
 import type { Nodes, SyncAnswer, SyncAsk } from '../message.ts'
+import { firstThatFit } from '../store/message-room.ts'
 import { packNames } from '../store/packed-hashes.ts'
 import type { ReplicaRecord } from '../store/record.ts'
 import type { RecordMap } from '../store/record-map.ts'
@@ -20,8 +21,8 @@ export class Session {
   #wantedFrom: Start
   #missing: Selection[] = []
   #missingFrom: Start
-  /** Expired deletions that the other side has shown to lack. They are in no hash, so the walk does not find them. */
-  readonly #deletions: ReplicaRecord[] = []
+  /** See `Received.handBack`. */
+  readonly #handBack: ReplicaRecord[] = []
   /** Recent entries, which are compared first and may save the walk. Undefined once they are told. */
   #recent: Nodes | undefined
   #hasWalked = false
@@ -69,9 +70,9 @@ export class Session {
     return this.ask
   }
 
-  /** Sends these deletions with the next question. */
-  handOverToo(deletions: readonly ReplicaRecord[]): void {
-    this.#deletions.push(...deletions)
+  /** Sends these records with the next question. */
+  handOverToo(records: readonly ReplicaRecord[]): void {
+    this.#handBack.push(...records)
   }
 
   /** Learns from the answer to the question under way. The records in it have been taken in before. */
@@ -90,7 +91,10 @@ export class Session {
     const { records, next } = handOver(this.#map, this.#missing, this.#missingFrom)
     this.#missing = next === undefined ? [] : this.#missing.slice(next.index)
     this.#missingFrom = next
-    return [...this.#deletions.splice(0), ...records].slice(0, limits.recordsPerMessage)
+    return [...firstThatFit(this.#handBack.splice(0), limits.handBackBytes), ...records].slice(
+      0,
+      limits.recordsPerMessage,
+    )
   }
 
   /**
@@ -104,7 +108,7 @@ export class Session {
   }
 
   #isAnythingLeft(): boolean {
-    const lists = [this.#open, this.#wanted, this.#missing, this.#deletions]
+    const lists = [this.#open, this.#wanted, this.#missing, this.#handBack]
     return lists.some((list) => list.length > 0) || this.#recent !== undefined
   }
 

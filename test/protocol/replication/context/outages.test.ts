@@ -317,6 +317,30 @@ absence('replicas converge if only one of them has kept an expired tombstone', (
   assert.is(cluster.replica('m2').value('job/web/spec'), 'older')
 })
 
+for (const wasDeleted of [false, true])
+  absence(
+    `a job that is created again days later ${wasDeleted ? 'is no' : 'and unseen is a'} conflict`,
+    () => {
+      const cluster = start(['m1', 'm2', 'm3'])
+      if (!wasDeleted) isolate(cluster, 'm3')
+      write(cluster, 'm3', 'web', 'first')
+      cluster.advance(1000)
+      isolate(cluster, 'm3')
+      if (wasDeleted) write(cluster, 'm1', 'web', null)
+      cluster.advance(3 * ttl)
+      write(cluster, 'm1', 'web', 'second')
+      cluster.advance(3 * ttl)
+      rejoin(cluster, 'm3')
+      settle(cluster)
+      cluster.advance(10_000)
+      const lost = cluster
+        .replica('m1')
+        .conflicts.list(cluster.now)
+        .map(({ body }) => body.body)
+      assert.equal(lost, wasDeleted ? [] : ['first'])
+    },
+  )
+
 interface Act {
   readonly type: 'write' | 'delete' | 'cut' | 'heal' | 'crash' | 'restart'
   readonly member: number
