@@ -393,6 +393,7 @@ export class MemberCore implements Core {
     const votes = coordinator.acceptor.takeWrites()
     const others = memberJournal.take(persist !== undefined, now)
     if (ballot !== undefined) others.push(ballot)
+    others.push(...placement.strictSlots.oldDisk.takeWrites())
     others.push(...votes, ...placement.host.allocations.pinned.takeWrites())
     const writes = others.length === 0 ? persist?.writes : [...(persist?.writes ?? []), ...others]
     if (writes === undefined) return

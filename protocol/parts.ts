@@ -293,6 +293,7 @@ function createPlacement(
     toNow: (time) => timekeeper.time.toNow(time),
     networkWishesOf: (spec) =>
       networkWishesOf(spec, { record: context.read, keys: (prefix) => replica.keys(prefix) }),
+    disk: () => replica,
     canPersist: () => !replica.storageFailed,
   }
   const recordOf = (key: string) => replica.get(key)

@@ -61,6 +61,7 @@ export class Settlement {
     this.#time.settle(now, out)
     this.#trimmer.settle(now)
     this.#retirer.settle(now)
+    placement.strictSlots.settle(now)
     for (let round = 0; this.#settleOnce(now, out); round++)
       invariant(round < limits.settleRounds, 'the modules tell each other news without end')
     this.#parts.rebalancer.settle(now, out)

@@ -93,6 +93,8 @@ const quorumResponseSchema = object(
     type: literal('quorum-response'),
     id: natural,
     isYes: boolean(),
+    /** Set if the vote is a provisional yes (strict/old-disk.ts). Earlier releases must not count it, so it is no yes. */
+    provisional: optional(literal('unconfirmed', 'rolled-back')),
     /** The next round has to be higher. */
     round: natural,
     /** The voter has the records of the base. */

@@ -21,6 +21,7 @@ import {
   type QuorumResponse,
 } from '../contract/coordination.ts'
 import type { EffectSink, StoreWrite } from '../contract/effect.ts'
+import type { OldDisk } from '../placement/strict/old-disk.ts'
 import type { Voters } from '../placement/strict/voters.ts'
 import type { Replica } from '../replication/replica.ts'
 import { isSameDot, type ReplicaRecord } from '../replication/store/record.ts'
@@ -55,6 +56,7 @@ export interface AcceptorInit {
   readonly replica: Replica
   readonly bases: Bases
   readonly voters: Voters
+  readonly oldDisk: Pick<OldDisk, 'doubt'>
   readonly post: Post
   readonly journal: readonly StoreWrite[]
 }
@@ -142,10 +144,12 @@ export class Acceptor {
       ...bases.newerThan(base),
       ...(hasNewerList ? [list.record as ReplicaRecord] : []),
     ]
+    const provisional = isYes ? this.#init.oldDisk.doubt : undefined
     const response: QuorumResponse = {
       type: 'quorum-response',
       id,
-      isYes,
+      isYes: isYes && !provisional,
+      ...(provisional && { provisional }),
       round: this.#highestRound,
       hasBase: !bases.lacks(base),
       ...(accepted && { accepted }),
@@ -230,6 +234,7 @@ export class Acceptor {
     if (slot?.accepted === undefined || records === undefined) return false
     const chosen = slot.accepted.batch
     const isNext =
+      this.#init.oldDisk.doubt === undefined &&
       compareBallots(ballot, slot.promised) === 0 &&
       this.#isDurable(ballot) &&
       voters.current()?.generation === ballot.generation &&

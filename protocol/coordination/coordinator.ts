@@ -121,6 +121,7 @@ export class Coordinator {
       post,
       journal,
       voters: placement.strictSlots.voters,
+      oldDisk: placement.strictSlots.oldDisk,
     })
     this.#context = {
       replica,
@@ -341,7 +342,7 @@ export class Coordinator {
       return this.#tenures.keep(scope.name, { lock, mandate }, now)
     }
     if (progress === 'unknown' || isDue(operation.endsAt, now))
-      this.#fail(operation, this.#electorate.timeoutProblem(), out)
+      this.#fail(operation, this.#electorate.timeoutProblem(proposer.rolledBack), out)
   }
 
   /** Returns false if it cannot. A command that writes nothing is a read, which only a prepare makes linearizable. */

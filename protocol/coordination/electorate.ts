@@ -38,7 +38,9 @@ export class Electorate {
 
   /** Undefined until a vote has chosen a list. */
   list(): VoterList | undefined {
-    return this.#chosenList()
+    const list = this.#init.placement.strictSlots.voters.current()
+    const isUsable = list !== undefined && list.generation > 0 && list.members.length > 0
+    return isUsable && this.isInUse ? list : undefined
   }
 
   /** Returns true if that is news. */
@@ -67,7 +69,7 @@ export class Electorate {
     const older = this.olderNodes()
     if (older.length > 0)
       return noQuorum(`some agents do not support quorum writes: upgrade ${this.#named(older)}`)
-    const members = this.#chosenList()?.members
+    const members = this.list()?.members
     if (members === undefined) return undefined
     const absent = members.filter((member) => !isPresent(this.#init.stateOf(member)))
     const needed = majorityOf(members.length)
@@ -78,9 +80,14 @@ export class Electorate {
     )
   }
 
-  timeoutProblem(): Problem {
+  timeoutProblem(rolledBack: MemberId | undefined): Problem {
+    if (rolledBack !== undefined)
+      return noQuorum(
+        `${this.#named([rolledBack])} has started from an old disk, so its vote counts only if all voters answer. ` +
+          'If a voter is permanently lost, run `starling nodes forget NODE`',
+      )
     return noQuorum(
-      this.#chosenList() === undefined
+      this.list() === undefined
         ? 'the voters have not been chosen yet, which needs a quorum of the known nodes. ' +
             'If a node is permanently lost, run `starling nodes forget NODE`'
         : 'a quorum of the voters did not agree in time',
@@ -101,12 +108,6 @@ export class Electorate {
       if (kindOf(record.key)?.writer === 'people') dots.push(dotName(record))
     }
     return fingerprint(dots.join())
-  }
-
-  #chosenList(): VoterList | undefined {
-    const list = this.#init.placement.strictSlots.voters.current()
-    const isUsable = list !== undefined && list.generation > 0 && list.members.length > 0
-    return isUsable && this.isInUse ? list : undefined
   }
 
   #named(members: readonly MemberId[]): string {

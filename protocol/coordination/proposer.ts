@@ -18,7 +18,7 @@ import type {
   QuorumRequest,
   QuorumResponse,
 } from '../contract/coordination.ts'
-import { majorityOf, type VoterList } from '../placement/strict/voters.ts'
+import { isQuorum, majorityOf, type VoterList } from '../placement/strict/voters.ts'
 import type { Replica } from '../replication/replica.ts'
 import { isSameDot, type ReplicaRecord } from '../replication/store/record.ts'
 import { type Acceptor, compareBallots } from './acceptor.ts'
@@ -68,6 +68,8 @@ interface Round {
 }
 
 export class Proposer {
+  /** A voter whose vote was provisional because of an old disk. */
+  rolledBack: MemberId | undefined
   readonly #context: ProposerContext
   readonly #scope: Scope
   readonly #related: readonly string[]
@@ -114,6 +116,7 @@ export class Proposer {
     const round = this.#round
     if (round?.request.id !== response.id || !round.list.members.includes(from)) return
     round.answers.set(from, response)
+    if (response.provisional === 'rolled-back') this.rolledBack = from
     this.#highestRound = Math.max(this.#highestRound, response.round)
   }
 
@@ -125,9 +128,9 @@ export class Proposer {
     const round = this.#round
     if (round === undefined) return now < this.#wakeAt ? 'waiting' : this.#begin(list, now)
     const { members } = round.list
-    const yes = [...round.answers.values()].filter(({ isYes }) => isYes)
+    const yes = [...round.answers.values()].filter(({ isYes, provisional }) => isYes || provisional)
     const noes = round.answers.size - yes.length
-    if (yes.length >= majorityOf(members.length)) return this.#onQuorum(round, yes, now)
+    if (isQuorum(yes, members.length)) return this.#onQuorum(round, yes, now)
     if (members.length - noes < majorityOf(members.length)) this.#onRefused(round, now)
     else if (now >= this.#wakeAt && noes > 0) this.#onRefused(round, now)
     else if (now >= this.#wakeAt) this.#send(round, now)
@@ -194,6 +197,9 @@ export class Proposer {
       .flatMap(({ records }) => records)
       .filter(({ key }) => !this.#related.includes(key))
     if (bases.lacksAnyOf(needed)) return this.#retry(now)
+    // Another voter may know that such a value was deleted. It can tell only when a base names the value.
+    const learned = bases.newerThan(round.request.base)
+    if (learned.some((each) => each.body !== null && bases.areOld([each]))) return this.#retry(now)
     const accepted = this.#acceptedIn(round, yes)
     const partial = accepted.find(
       ({ batch: { records } }) => bases.hasSeenAnyOf(records) && bases.lacksAnyOf(records),
@@ -307,6 +313,7 @@ export class Proposer {
     const withBase = { ...request, records: [...request.records, ...ofBase] }
     this.#wakeAt = now + repeatMs
     for (const member of list.members)
-      if (!answers.has(member)) post(member, informed.has(member) ? request : withBase)
+      if (!answers.has(member) || answers.get(member)!.provisional)
+        post(member, informed.has(member) ? request : withBase)
   }
 }

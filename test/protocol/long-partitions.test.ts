@@ -1,4 +1,4 @@
-/** A network partition heals however long it lasts, because a missing node is sought until it leaves or is forgotten. */
+/** A network partition of any length heals, because a missing node is sought until it leaves or is forgotten. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { Agents, type AgentsInit } from '../../scripts/testbed/worlds/agents.ts'

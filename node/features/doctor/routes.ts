@@ -105,7 +105,7 @@ async function examine(
   const names = left.map(({ id, body }) => body?.name ?? id)
   const gone = left.length > 0 ? ` These were shut down cleanly: ${named(names)}.` : ''
   const scope = `${nodeName(view, view.self)} has examined ${examined} of ${living} live nodes.${rest}${gone}`
-  return { scope: `${scope} ${sayQuorum(view.quorum())}.`, findings }
+  return { scope: `${scope}\n${sayQuorum(view.quorum())}.`, findings }
 }
 
 /** An agent of an earlier release has no such route, and so has nothing to tell. */

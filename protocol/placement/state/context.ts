@@ -40,6 +40,8 @@ export interface PlacementContext {
   incarnationOf(member: MemberId): number | undefined
   /** All members that are known, also those that are down or have left, in no order. */
   known(): Iterable<MemberId>
+  /** What the replica knows about the age of its disk. Left out, the disk is current. */
+  disk?(): { readonly disk: 'unconfirmed' | 'behind' | 'current'; readonly wasRolledBack: boolean }
   /** Asks the member whether it is there. */
   probe(member: MemberId, out: EffectSink): void
   read(key: string): Written | undefined

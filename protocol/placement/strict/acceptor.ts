@@ -12,6 +12,7 @@ import type { Value } from '../../base/value.ts'
 import type { StoreWrite } from '../../contract/effect.ts'
 import type { Founders } from './founders.ts'
 import { acceptedSchema, type VotersRequest, type VotersResponse } from './message.ts'
+import type { OldDisk } from './old-disk.ts'
 import type { Voters } from './voters.ts'
 
 const ballotKey = 'voter-ballot'
@@ -34,6 +35,7 @@ export interface Round {
 
 export interface AcceptorInit {
   readonly voters: Voters
+  readonly oldDisk: Pick<OldDisk, 'doubt'>
   readonly founders: Founders
   /** Whether a lease that this member may support still rests on a list before that generation. */
   readonly hasLeaseBefore: (generation: number, now: Millis) => boolean
@@ -75,6 +77,10 @@ export class Acceptor {
     return this.#ballot.generation === generation ? this.#ballot.round : 0
   }
 
+  hasAccepted(generation: number): boolean {
+    return this.#ballot.generation === generation && this.#ballot.accepted !== undefined
+  }
+
   /** Whether this member may support a host that counts its quorum in that generation. */
   supports(generation: number): boolean {
     if (this.#init.voters.current()?.generation === 0) return true
@@ -90,12 +96,14 @@ export class Acceptor {
     const { accepted } = this.#ballot
     const isPromise = vote === 'yes' && members === undefined && base !== null
     const quorumDigest = isPromise ? this.quorumDigest() : undefined
+    const provisional = vote === 'yes' ? this.#init.oldDisk.doubt : undefined
     return {
       type: 'voters-response',
       generation,
       round,
       phase: members === undefined ? 'prepare' : 'accept',
-      vote,
+      vote: provisional ? 'no' : vote,
+      ...(provisional && { provisional }),
       isLeaving: this.isLeaving,
       highest: { generation: this.#ballot.generation, round: this.#ballot.round },
       ...(vote === 'yes' && accepted !== undefined && { accepted }),

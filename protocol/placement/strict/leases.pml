@@ -6,12 +6,23 @@
  * direction, frozen agents and restarts. A host learns of a new list at any time, or never. What a voter has promised
  * and accepted is on its disk. A host that votes is the special case of a voter that always hears it.
  *
+ * A list may gain or lose any node at any time, also one that still runs. That covers the replacement of voters that
+ * only seem to be dead.
+ *
+ * With ROLLBACKS, a voter loses what it has promised and accepted, and knows that (old-disk.ts). It votes again when its
+ * promises have expired and the others have chosen the same list again. Hosts still count its earlier answers. The model
+ * assumes that a voter which keeps answering a host has that host's record by then.
+ *
  * The model assumes that Paxos chooses one list for each generation. It begins with any first list, so it covers
  * neither the first election nor `nodes forget`.
  *
  *   -DN=3          the nodes
  *   -DCHANGES=3    how often the list may change
- *   -DDROP_LEFT    fault: a host stops counting a voter that has shut down, without a vote
+ *   -DROLLBACKS=0  how often a voter may start from an old disk
+ *   -DSWAP         fault: one change both removes a voter and adds another
+ *   -DOLD_VOTES    fault: a voter with an old disk votes at once
+ *   -DNO_WAIT      fault: it has the list chosen again before its promises have expired
+ *   -DDROP_LEFT    fault: a host stops counting a voter that has shut down or seems dead, without a vote
  *   -DNO_FENCE     fault: voters accept a new list whatever list their leases rest on
  *   -DNO_REFUSAL   fault: voters support a host whatever list it uses
  */
@@ -20,6 +31,9 @@
 #endif
 #ifndef CHANGES
 #define CHANGES 3
+#endif
+#ifndef ROLLBACKS
+#define ROLLBACKS 0
 #endif
 
 /* In ticks. A tick can come right after an answer, so a promise of two ticks outlasts a guard of one. */
@@ -42,6 +56,11 @@ byte oldest[2];         /* the generation on which its guard may still rest */
 byte guard[2];          /* the ticks until its guard kills its tasks */
 byte dropped[2];        /* DROP_LEFT: the voters that it no longer counts */
 
+byte rollbacks;
+byte marked;            /* the voters with an old disk, as a set of bits */
+byte waits;             /* the ticks until they may have the list chosen again */
+byte lost[2];           /* by host: the voters that have answered since the last tick, and have forgotten that */
+
 byte v, h, set;
 
 inline pickVoter() { select(v : 0 .. N - 1) }
@@ -53,9 +72,9 @@ inline answer() {
   if
   :: holder[v] == h -> promise[v] = PROMISE
 #ifdef NO_REFUSAL
-  :: holder[v] == NOBODY ->
+  :: holder[v] == NOBODY && !has(marked, v) ->
 #else
-  :: holder[v] == NOBODY && generation[h] + 1 >= accepted[v] ->
+  :: holder[v] == NOBODY && !has(marked, v) && generation[h] + 1 >= accepted[v] ->
 #endif
      holder[v] = h; promise[v] = PROMISE
   :: else
@@ -68,7 +87,7 @@ inline renew() {
     set = set | ((holder[v] == h && promise[v] == PROMISE) << v)
   }
   if
-  :: isQuorum(set, list[generation[h]] & ~dropped[h]) ->
+  :: isQuorum(set | lost[h], list[generation[h]] & ~dropped[h]) ->
      guard[h] = GUARD; oldest[h] = generation[h];
      assert(guard[1 - h] == 0)
   :: else
@@ -91,9 +110,9 @@ inline learn() {
 inline acceptNext() {
   if
 #ifdef NO_FENCE
-  :: chosen < CHANGES && has(list[chosen], v) ->
+  :: chosen < CHANGES && has(list[chosen] & ~marked, v) ->
 #else
-  :: chosen < CHANGES && has(list[chosen], v) && (holder[v] == NOBODY || oldest[holder[v]] >= chosen) ->
+  :: chosen < CHANGES && has(list[chosen] & ~marked, v) && (holder[v] == NOBODY || oldest[holder[v]] >= chosen) ->
 #endif
      accepted[v] = chosen + 1
   :: else
@@ -106,11 +125,42 @@ inline choose() {
   if
   :: isQuorum(set, list[chosen]) && list[chosen] != (1 << h) ->
      list[chosen + 1] = list[chosen] ^ (1 << h); chosen++
+#ifdef SWAP
+     ; list[chosen] = list[chosen] ^ (1 << ((h + 1) % N))
+#endif
+  :: else
+  fi
+}
+
+inline rollBack() {
+  rollbacks++;
+  if
+  :: promise[v] == PROMISE -> lost[holder[v]] = lost[holder[v]] | (1 << v)
+  :: else
+  fi;
+#ifndef OLD_VOTES
+  marked = marked | (1 << v);
+#endif
+#ifndef NO_WAIT
+  waits = PROMISE;
+#endif
+  holder[v] = NOBODY; promise[v] = 0; accepted[v] = 0
+}
+
+/* A quorum has accepted the same list again, which the node h has proposed and accepted too. */
+inline chooseAgain() {
+  for (v : 0 .. N - 1) { set = set | ((accepted[v] > chosen) << v) }
+  if
+  :: has(marked, h) && waits == 0 && isQuorum(set, list[chosen]) ->
+     list[chosen + 1] = list[chosen]; chosen++;
+     accepted[h] = chosen; marked = marked & ~(1 << h)
   :: else
   fi
 }
 
 inline tick() {
+  lost[0] = 0; lost[1] = 0;
+  waits = (waits > 0 -> waits - 1 : 0);
   for (h : 0 .. 1) {
     if
     :: guard[h] > 1 -> guard[h]--
@@ -134,6 +184,8 @@ active proctype cluster() {
   :: atomic { pickHost(); d_step { learn(); done() } }
   :: atomic { pickVoter(); d_step { acceptNext(); done() } }
   :: atomic { select(h : 0 .. N - 1); d_step { choose(); done() } }
+  :: atomic { rollbacks < ROLLBACKS -> pickVoter(); d_step { rollBack(); done() } }
+  :: atomic { marked != 0 -> select(h : 0 .. N - 1); d_step { chooseAgain(); done() } }
   :: d_step { tick(); done() }
 #ifdef DROP_LEFT
   /* The voter shuts down, and only this host is told. It votes again after its restart. */

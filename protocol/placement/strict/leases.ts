@@ -19,6 +19,7 @@ import type { BeginResponse } from '../state/message.ts'
 import type { Answers } from './answers.ts'
 import { forgetHint, isOvertaken, membersToAsk, waitsForMember } from './conversion.ts'
 import type { Founders } from './founders.ts'
+import type { OldDisk } from './old-disk.ts'
 import type { Promises } from './promises.ts'
 import { majorityOf, type VoterList, type Voters } from './voters.ts'
 
@@ -28,6 +29,7 @@ export interface LeasesInit {
   readonly inventory: Pick<Inventory, 'node' | 'job' | 'allocationsOf'>
   readonly voters: Voters
   readonly founders: Pick<Founders, 'awaitsCluster'>
+  readonly oldDisk: Pick<OldDisk, 'doubt'>
   readonly answers: Answers
   readonly promises: Promises
   /** Returns the replica's record of a key, to send to another member. */
@@ -204,7 +206,11 @@ export class Leases {
     voters: readonly MemberId[],
     now: Millis,
   ): Millis | undefined {
-    const times = voters.flatMap((member) => this.#withUsAt(member, body, asked, now) ?? [])
+    const { context, oldDisk } = this.#init
+    // The own promise is provisional like any other, so it counts only together with those of all voters.
+    const isProvisional = oldDisk.doubt !== undefined && voters.length > majorityOf(voters.length)
+    const counted = isProvisional ? voters.filter((member) => member !== context.self) : voters
+    const times = counted.flatMap((member) => this.#withUsAt(member, body, asked, now) ?? [])
     return times.sort((a, b) => b - a)[majorityOf(voters.length) - 1]
   }
 

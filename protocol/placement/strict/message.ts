@@ -44,6 +44,8 @@ const votersResponseSchema = object(
     round: natural,
     phase: literal('prepare', 'accept'),
     vote: literal('yes', 'no', 'abstain'),
+    /** Set if the vote is a provisional yes (old-disk.ts). Earlier releases must not count it, so `vote` is no. */
+    provisional: optional(literal('unconfirmed', 'rolled-back')),
     isLeaving: boolean(),
     /** The sender's ballot, which the next attempt has to exceed. */
     highest: object({ generation: natural, round: natural }, open),

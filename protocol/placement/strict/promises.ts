@@ -14,11 +14,13 @@ import type { Placed } from '../state/placed.ts'
 import { ofSlot } from '../state/placed-list.ts'
 import type { Acceptor } from './acceptor.ts'
 import { absentMember, type ConversionFacts, waitsForMember } from './conversion.ts'
+import type { OldDisk } from './old-disk.ts'
 
 export interface PromisesInit {
   readonly config: Pick<Config, 'leaseMs'>
   readonly context: ConversionFacts['context'] & Pick<PlacementContext, 'canPersist'>
   readonly inventory: ConversionFacts['inventory']
+  readonly oldDisk: Pick<OldDisk, 'doubt'>
   readonly acceptor: Pick<Acceptor, 'supports'>
 }
 
@@ -65,11 +67,12 @@ export class Promises {
   }
 
   /**
-   * Whether this member may give a promise to the allocation's host. It may not if the record cannot be stored, or if
-   * it believes that the host is gone.
+   * Whether this member may give a promise to the allocation's host. It may not if the record cannot be stored, if it
+   * may have lost earlier promises, or if it believes that the host is gone.
    */
   canKeep({ member, body }: Placed): boolean {
-    const { context, acceptor } = this.#init
+    const { context, acceptor, oldDisk } = this.#init
+    if (oldDisk.doubt !== undefined) return false
     if (!context.canPersist() || !isPresent(context.stateOf(member))) return false
     return body.voters === undefined || acceptor.supports(body.voters.generation)
   }

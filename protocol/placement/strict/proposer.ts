@@ -6,7 +6,7 @@ import type { MemberId } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
 import { compareRounds } from './acceptor.ts'
 import type { VotersRequest, VotersResponse } from './message.ts'
-import { majorityOf, type VoterList } from './voters.ts'
+import { isQuorum, type VoterList } from './voters.ts'
 
 export interface Change {
   /** Undefined for the first list. */
@@ -22,6 +22,8 @@ export interface Change {
   readonly waitsForAll?: boolean
   /** The member that it adds. It has to answer, or the new list could be without a quorum from the start. */
   readonly newcomer?: MemberId | undefined
+  /** The list stays the same, and the proposer gets its vote back (old-disk.ts). */
+  readonly renews?: boolean
 }
 
 /** What the proposer has to do next. */
@@ -29,6 +31,8 @@ export type Progress = 'wait' | 'ask' | 'chosen' | 'all-leave'
 
 export class Proposal {
   change: Change
+  /** It completes the list of an earlier proposer, which may have been chosen long ago. */
+  hasAdopted = false
   readonly generation: number
   readonly #round: number
   readonly #answers = new Map<MemberId, VotersResponse>()
@@ -91,8 +95,8 @@ export class Proposal {
       .filter((member) => !this.#abstainers.has(member))
       .slice(0, limits.voters)
     const answers = voting.flatMap((member) => this.#answers.get(member) ?? [])
-    const agreed = answers.filter(({ vote }) => vote === 'yes')
-    if (agreed.length < majorityOf(voting.length)) return 'wait'
+    const agreed = answers.filter(({ vote, provisional }) => vote === 'yes' || provisional)
+    if (!isQuorum(agreed, voting.length)) return 'wait'
     if (phase === 'accept') return 'chosen'
     const { present, newcomer, waitsForAll } = this.change
     const haveAllAnswered = present.every((member) => this.#answers.has(member))
@@ -100,7 +104,7 @@ export class Proposal {
     if (newcomer === undefined && answers.every(({ isLeaving }) => isLeaving))
       return haveAllAnswered ? 'all-leave' : 'wait'
     if (waitsForAll && !haveAllAnswered) return 'wait'
-    if (!holdTheSameWrites(agreed, majorityOf(voting.length))) return 'wait'
+    if (!holdTheSameWrites(agreed, voting.length)) return 'wait'
     return this.#propose(agreed)
   }
 
@@ -109,6 +113,7 @@ export class Proposal {
     const accepted = promises.flatMap((promise) => promise.accepted ?? []).sort(compareRounds)
     const earlier = accepted.at(-1)?.members
     if (earlier === undefined && newcomer && !this.#answers.has(newcomer)) return 'wait'
+    this.hasAdopted = earlier !== undefined
     this.#members = earlier ?? members
     this.#answers.clear()
     return 'ask'
@@ -116,9 +121,9 @@ export class Proposal {
 }
 
 /** See `Acceptor.quorumDigest`. */
-function holdTheSameWrites(promises: readonly VotersResponse[], quorum: number): boolean {
-  const digests = promises.map(({ quorumDigest }) => quorumDigest)
-  return digests.some(
-    (digest) => digest !== null && digests.filter((other) => other === digest).length >= quorum,
-  )
+function holdTheSameWrites(promises: readonly VotersResponse[], members: number): boolean {
+  return promises.some(({ quorumDigest }) => {
+    const same = promises.filter((other) => other.quorumDigest === quorumDigest)
+    return quorumDigest !== null && isQuorum(same, members)
+  })
 }

@@ -18,7 +18,7 @@ export const fewVoters = 3
 const patientLeases = 4
 
 export interface SeatsInit {
-  readonly config: Pick<Config, 'leaseMs' | 'handoverMs'>
+  readonly config: Pick<Config, 'leaseMs'>
   readonly context: Pick<PlacementContext, 'present' | 'presentCount' | 'stateOf' | 'incarnationOf'>
   readonly voters: Pick<Voters, 'hasVoted'>
 }
@@ -46,9 +46,9 @@ export class Seats {
   }
 
   /** Lets other newcomers come first. */
-  postpone(member: MemberId, now: Millis): void {
+  postpone(member: MemberId, until: Millis): void {
     const stay = this.#newcomers.get(member)
-    if (stay !== undefined) stay.since = now + this.#init.config.handoverMs
+    if (stay !== undefined) stay.since = until
   }
 
   /** A member votes once it has stayed for a while. With `atOnce` it takes the place of a voter that shuts down. */

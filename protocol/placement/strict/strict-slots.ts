@@ -13,6 +13,7 @@ import { Answers } from './answers.ts'
 import { Founders } from './founders.ts'
 import { Leases } from './leases.ts'
 import type { VoterMessage } from './message.ts'
+import { OldDisk } from './old-disk.ts'
 import { Promises } from './promises.ts'
 import { VoterKeeper } from './voter-keeper.ts'
 import { quorumUseKey, Voters, votersKey } from './voters.ts'
@@ -31,6 +32,7 @@ export class StrictSlots {
   readonly voters: Voters
   readonly founders: Founders
   readonly acceptor: Acceptor
+  readonly oldDisk: OldDisk
   readonly keeper: VoterKeeper
   readonly #init: StrictSlotsInit
   readonly #answers: Answers
@@ -43,22 +45,33 @@ export class StrictSlots {
     const founders = new Founders(init)
     const hasLeaseBefore = (generation: number, now: Millis): boolean =>
       this.#hasLeaseBefore(generation, now)
-    const acceptor = new Acceptor({ voters, founders, hasLeaseBefore })
+    const oldDisk = new OldDisk(init)
+    const acceptor = new Acceptor({ voters, oldDisk, founders, hasLeaseBefore })
     this.#init = init
     this.voters = voters
     this.founders = founders
     this.acceptor = acceptor
+    this.oldDisk = oldDisk
     this.#answers = new Answers(init.config)
-    this.promises = new Promises({ ...init, acceptor })
+    this.promises = new Promises({ ...init, acceptor, oldDisk })
     this.leases = new Leases({
       ...init,
       voters,
       founders,
+      oldDisk,
       answers: this.#answers,
       promises: this.promises,
     })
     const isNeeded = (): boolean => this.#needsList
-    this.keeper = new VoterKeeper({ ...init, voters, founders, acceptor, isNeeded, hasLeaseBefore })
+    this.keeper = new VoterKeeper({
+      ...init,
+      voters,
+      founders,
+      acceptor,
+      oldDisk,
+      isNeeded,
+      hasLeaseBefore,
+    })
   }
 
   /** Whether any job or allocation is strict. */
@@ -80,12 +93,17 @@ export class StrictSlots {
   restore(journal: Iterable<StoreWrite>, isFirstLife: boolean): void {
     this.promises.isFirstLife = isFirstLife
     this.acceptor.restore(journal)
+    this.oldDisk.restore(journal)
     this.founders.restore()
   }
 
   start(now: Millis): void {
     this.promises.start(this.#init.context.steadyTime(now))
     this.keeper.onMembersChanged([this.#init.context.self], now)
+  }
+
+  settle(now: Millis): void {
+    if (this.oldDisk.notice(now)) this.keeper.onListChanged(now)
   }
 
   onInventoryChanged({ jobs, allocations }: InventoryChange, now: Millis): void {

@@ -18,6 +18,7 @@ import { hasLeft, isGoneForGood } from '../state/forgotten.ts'
 import type { Acceptor } from './acceptor.ts'
 import type { Founders } from './founders.ts'
 import type { VotersResponse } from './message.ts'
+import type { OldDisk } from './old-disk.ts'
 import { type Change, Proposal } from './proposer.ts'
 import { type Due, fewVoters, Seats } from './seats.ts'
 import { majorityOf, type VoterList, type Voters, votersKey } from './voters.ts'
@@ -40,6 +41,7 @@ export interface VoterKeeperInit {
   readonly context: PlacementContext
   readonly voters: Voters
   readonly founders: Founders
+  readonly oldDisk: OldDisk
   readonly acceptor: Acceptor
   /** Whether there is a list, or a singleton or a quorum request waits for one. */
   readonly isNeeded: () => boolean
@@ -80,9 +82,9 @@ export class VoterKeeper {
 
   /** Only voters have anything to do, and the death of a member that does not vote changes nothing. */
   onMembersChanged(members: readonly MemberId[], now: Millis): void {
-    const { context, voters, isNeeded } = this.#init
+    const { context, voters, oldDisk, isNeeded } = this.#init
     const list = voters.recorded() ?? []
-    if (list.length > 0 && !list.includes(context.self)) return
+    if (list.length > 0 && !list.includes(context.self) && oldDisk.doubt !== 'rolled-back') return
     const isAwaited = list.length === 0 && isNeeded()
     const matters = (member: MemberId): boolean =>
       list.includes(member) || context.stateOf(member) !== 'down'
@@ -111,7 +113,8 @@ export class VoterKeeper {
     const last = this.#proposal
     const newcomer = last?.change.newcomer
     // It may be the one that did not answer, so others come first.
-    if (newcomer !== undefined && this.#attempts > 2) this.#seats.postpone(newcomer, now)
+    if (newcomer !== undefined && this.#attempts > 2)
+      this.#seats.postpone(newcomer, now + this.#init.config.handoverMs)
     this.#proposal = undefined
     this.#lookAt = undefined
     if (now >= (this.#resignsUntil ?? now)) this.#resignsUntil = undefined
@@ -133,8 +136,10 @@ export class VoterKeeper {
     if ((highest.generation - known.generation || highest.round - known.round) > 0)
       this.#highest = highest
     const proposal = this.#proposal
-    if (from === proposal?.change.newcomer && response.isLeaving) {
-      this.#seats.postpone(from, now)
+    const { config, acceptor, oldDisk } = this.#init
+    const isUnfit = response.isLeaving || response.provisional === 'rolled-back'
+    if (from === proposal?.change.newcomer && isUnfit) {
+      this.#seats.postpone(from, now + (response.isLeaving ? config.handoverMs : config.leaseMs))
       return this.onListChanged(now)
     }
     if (proposal !== undefined && this.#noteAbsent(from, response)) return this.onListChanged(now)
@@ -142,7 +147,8 @@ export class VoterKeeper {
     if (progress === 'ask') this.#ask(proposal!, now, out)
     else if (progress === 'all-leave') this.#resignsUntil = undefined
     else if (progress === 'chosen') {
-      const { generation, members } = proposal!
+      const { generation, members, change, hasAdopted } = proposal!
+      if (change.renews && !hasAdopted && acceptor.hasAccepted(generation)) oldDisk.onRenewed()
       this.#init.context.write(votersKey, { generation, members: [...members] })
       this.onListChanged(now)
     }
@@ -172,7 +178,9 @@ export class VoterKeeper {
     const isUnnumbered = change.base?.generation === 0
     const generation = Math.max(voters.nextGeneration(), isUnnumbered ? highest.generation : 0)
     const told = highest.generation === generation ? highest.round : 0
-    const round = Math.max(told, acceptor.roundOf(generation)) + 1
+    // An old disk does not know which rounds this member has used.
+    const used = this.#init.oldDisk.doubt === 'rolled-back' ? Math.floor(now) : 0
+    const round = Math.max(told, used, acceptor.roundOf(generation)) + 1
     const goesOn = last?.generation === generation && last.continuesAs(change)
     this.#proposal = goesOn ? last : new Proposal(change, generation, round)
     this.#ask(this.#proposal, now, out)
@@ -195,12 +203,18 @@ export class VoterKeeper {
     if (base === undefined || base.members.length === 0) return this.#firstList(base, now)
     const electorate = base.members
     const present = this.#present(electorate)
-    if (!present.includes(context.self) || present.length < majorityOf(electorate.length)) {
+    if (present.length < majorityOf(electorate.length)) {
       this.#seats.onNoQuorum()
       return undefined
     }
     const to = (members: readonly MemberId[]): Change => ({ base, electorate, present, members })
     const without = (gone: MemberId): Change => to(electorate.filter((each) => each !== gone))
+    const dueAt = this.#init.oldDisk.renewsAt(now)
+    if (dueAt !== undefined && !this.isResigning)
+      return this.#ifDue({ member: context.self, dueAt }, now)
+        ? { ...to(electorate), renews: true }
+        : undefined
+    if (!present.includes(context.self)) return undefined
     if (base.hasForgotten) return to(electorate)
     const left = electorate.find((member) => hasLeft(context, member))
     if (left !== undefined) return without(left)

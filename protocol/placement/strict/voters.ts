@@ -86,6 +86,15 @@ export function majorityOf(members: number): number {
   return Math.floor(members / 2) + 1
 }
 
+/** Whether the votes are a quorum of so many voters. Provisional ones count only if all voters agree (old-disk.ts). */
+export function isQuorum(
+  votes: readonly { readonly provisional?: unknown }[],
+  members: number,
+): boolean {
+  const firm = votes.filter(({ provisional }) => !provisional).length
+  return firm >= majorityOf(members) || (members > 0 && votes.length === members)
+}
+
 /** For a person. A new machine may have the name of an absent voter, so then the end of the id tells them apart. */
 export function nameOfAbsent(
   member: MemberId,

@@ -1,4 +1,4 @@
-/** Random partitions, kills, freezes, clock jumps and voter changes for a world of whole cores. */
+/** Random partitions, kills, freezes, clock jumps, old disks and voter changes for a world of whole cores. */
 import type { MemberId } from '../../../protocol/base/id.ts'
 import type { Random } from '../../../protocol/base/random.ts'
 import type { Agents } from './agents.ts'
@@ -45,6 +45,37 @@ const faults: { readonly [name: string]: Fault } = {
     const member = `n${agents.members().length}`
     agents.joining.add(member)
     agents.start(member)
+    agents.advance(lastsMs)
+  },
+  /** The old machine stays off for long enough to lose its vote. */
+  replacement(agents, order, random, lastsMs) {
+    agents.powerOff(order[0]!)
+    faults.join!(agents, order, random, lastsMs + 2 * agents.config.leaseMs)
+  },
+  /** One voter misses writes, and another one loses them. Then those two are cut off from the rest. */
+  'old disk'(agents, [member, other], _random, lastsMs) {
+    if (other === undefined) return
+    repair(agents)
+    // Nothing can be promised about a second old disk while the first has not recovered.
+    agents.advance(5 * agents.config.leaseMs)
+    const restore = agents.copyDisk(member!)
+    // The node writes its record again, by which the others can tell that the copy is old.
+    agents.advance(1000)
+    agents.ask(member!, {
+      type: 'label-node',
+      member: member!,
+      labels: { at: `${agents.now}` },
+      copies: null,
+    })
+    agents.advance(1000)
+    const rest = agents.members().filter((each) => each !== member && each !== other)
+    agents.network.partition([other], [member!, ...rest])
+    agents.advance(lastsMs)
+    agents.kill(member!)
+    agents.network.healAll()
+    agents.network.partition([member!, other], rest)
+    restore()
+    agents.start(member!)
     agents.advance(lastsMs)
   },
   leave(agents, [member], _random, lastsMs) {

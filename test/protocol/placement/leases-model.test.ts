@@ -24,19 +24,24 @@ function verify(...defines) {
   }
 }
 
-for (const [nodes, changes] of [
-  [3, 3],
-  [4, 2],
+for (const [nodes, changes, rollbacks] of [
+  [3, 3, 1],
+  [4, 2, 0],
 ])
-  test(`no two leases overlap with ${nodes} nodes and ${changes} changes`, () => {
-    const report = verify(`N=${nodes}`, `CHANGES=${changes}`)
+  test(`no two leases overlap with ${nodes} nodes, ${changes} changes and ${rollbacks} old disks`, () => {
+    const report = verify(`N=${nodes}`, `CHANGES=${changes}`, `ROLLBACKS=${rollbacks}`)
     assert.match(report, /errors: 0\n/)
     assert.not.match(report, /too small|not completed|out of memory/i)
   })
 
-for (const fault of ['DROP_LEFT', 'NO_FENCE', 'NO_REFUSAL'])
+for (const fault of ['DROP_LEFT', 'NO_FENCE', 'NO_REFUSAL', 'SWAP'])
   test(`the fault ${fault} lets two leases overlap`, () => {
     assert.match(verify('N=3', fault), /assertion violated \(guard/)
+  })
+
+for (const fault of ['OLD_VOTES', 'NO_WAIT'])
+  test(`the fault ${fault} lets two leases overlap after a start from an old disk`, () => {
+    assert.match(verify('N=3', 'ROLLBACKS=1', fault), /assertion violated \(guard/)
   })
 
 model.run()
