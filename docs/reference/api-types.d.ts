@@ -3736,6 +3736,13 @@ export interface Schemas {
       say: string
       todo: string
     }>
+    quorum?: {
+      elected: boolean
+      voters: number
+      reached: number
+      needed: number
+      failureTolerance: number
+    }
   }
   Checkup: {
     troubles: ReadonlyArray<string>

@@ -28,7 +28,7 @@ import { periodsKept, periodsSince, worstJobs } from './cluster/failure-counts.t
 import { OtherAgents } from './cluster/other-agents.ts'
 import { nodeName } from './find.ts'
 import { ask } from './proxy.ts'
-import { anyText, memberId, troublesMax, whole, wholeByName } from './shapes.ts'
+import { anyText, memberId, quorumSchema, troublesMax, whole, wholeByName } from './shapes.ts'
 
 const clusterSchema = object({
   /** The id and the name of the node that answers. */
@@ -42,17 +42,7 @@ const clusterSchema = object({
   ready: boolean(),
   members: object({ alive: whole, suspect: whole, down: whole, left: whole }),
   /** The voters of singletons and quorum writes. Left out by agents of earlier releases. */
-  quorum: optional(
-    object({
-      /** While it is false, the numbers are those of the nodes that elect the first voters. */
-      elected: boolean(),
-      voters: whole,
-      reached: whole,
-      needed: whole,
-      /** How many more voters can fail at the same time without the loss of the quorum. */
-      failureTolerance: whole,
-    }),
-  ),
+  quorum: optional(quorumSchema),
   digest: anyText,
   /** For how many ms a neighbour has held other records; null if none has ever held the same. */
   apartMs: nullable(whole),

@@ -1,6 +1,7 @@
 /** Pieces that several shapes have in common. Answers are described as strictly as requests. */
 import { limits } from '../../protocol/base/limits.ts'
 import {
+  boolean,
   dictionary,
   integer,
   list,
@@ -78,3 +79,13 @@ export const reasonSchema = object(
   { code: anyText, message: anyText, ...factSchemas },
   { keepUnknown: true },
 )
+
+export const quorumSchema = object({
+  /** While it is false, the numbers are those of the nodes that elect the first voters. */
+  elected: boolean(),
+  voters: whole,
+  reached: whole,
+  needed: whole,
+  /** How many more voters can fail at the same time without the loss of the quorum. */
+  failureTolerance: whole,
+})

@@ -109,7 +109,8 @@ async function forget(client: Client, [node, ...more]: string[], { yes }: Forget
   if (node === undefined || more.length > 0)
     throw new InvalidArgumentError('name one node: starling nodes forget NODE')
   const effect =
-    `${node} will no longer count towards the quorum. Do this only if its machine is off or destroyed: ` +
+    `${node} will no longer count towards the quorum of singletons and quorum writes. ` +
+    'Do this only if its machine is off or destroyed: ' +
     'if it still runs, a singleton may run twice, and quorum writes may be lost.\n'
   if (!yes && !(await isConfirmed(effect, `Forget ${node}?`))) return
   await client.ask({ method: 'POST', path: `${pathOf('nodes', node)}/forget` })

@@ -8,6 +8,7 @@ import { readTextFile } from '../../base/decode-text.ts'
 import { printable } from '../../base/printable.ts'
 import type { Client } from '../../client/client.ts'
 import { CommandFailure, Ended, Unreachable } from '../../client/failure.ts'
+import { sayQuorum } from '../../client/quorum-words.ts'
 import type { Finding, Report } from '../../features/doctor/rules/facts.ts'
 import { type CommonOptions, clientOf, print, printJson, reading } from '../command.ts'
 import { paint } from '../text/colour.ts'
@@ -101,11 +102,12 @@ async function onlyConditions(conditions: Condition[], refusal?: CommandFailure)
   }
 }
 
-function show({ scope, findings }: Report): string {
+function show({ scope, findings, quorum }: Report): string {
   const lines = findings.map(({ severity, cause, say, todo }) => {
     const head = paint(severity, severity === 'problem' ? 'red' : 'yellow')
     return `${head} (${printable(cause)}): ${printable(say)}\n  → ${printable(todo)}\n\n`
   })
+  if (quorum !== undefined) lines.push(`${sayQuorum(quorum)}.\n`)
   const verdict = findings.length === 0 ? ' Nothing was found.' : ''
   return `${lines.join('')}${printable(scope)}${verdict}\n`
 }

@@ -8,7 +8,6 @@ import { nodeName } from '../../api/find.ts'
 import { ask } from '../../api/proxy.ts'
 import { allAllocations, allJobs } from '../../api/whole-cluster.ts'
 import { named } from '../../base/named.ts'
-import { sayQuorum } from '../../client/quorum-words.ts'
 import { type Route, route } from '../../http/route.ts'
 import { signalOf } from '../../http/stream.ts'
 import type { LoadRouteSource } from '../ingress/table/read.ts'
@@ -105,7 +104,7 @@ async function examine(
   const names = left.map(({ id, body }) => body?.name ?? id)
   const gone = left.length > 0 ? ` These were shut down cleanly: ${named(names)}.` : ''
   const scope = `${nodeName(view, view.self)} has examined ${examined} of ${living} live nodes.${rest}${gone}`
-  return { scope: `${scope}\n${sayQuorum(view.quorum())}.`, findings }
+  return { scope, findings, quorum: view.quorum() }
 }
 
 /** An agent of an earlier release has no such route, and so has nothing to tell. */

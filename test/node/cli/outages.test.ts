@@ -32,6 +32,13 @@ outages('status names the job first, and the status of the job has the remedy', 
   assert.match((await say('status shop/db')).out, '→ start n3 again')
 })
 
+outages('status says that the node is missing, and that no further voter may fail', async () => {
+  api.cluster.until(() => api.cluster.view().quorum().elected, 'the voters are elected')
+  const { out } = await say('status')
+  assert.match(out, /^→ n3 \(\w+\) is missing, .*`starling nodes forget NODE`$/m)
+  assert.match(out, 'quorum: 2 of 3 voters are up, which tolerates 0 more failures\n')
+})
+
 outages('ps names it on standard error, and prints only its table', async () => {
   const { code, out, err } = await say('ps')
   assert.is(code, 0)

@@ -26,6 +26,7 @@ import type { MeshBody } from '../../../../protocol/records/mesh.ts'
 import { wholeCluster } from '../../../../protocol/records/trust.ts'
 import type { ReplicaRecord } from '../../../../protocol/replication/store/record.ts'
 import type { NodePath } from '../../../api/network-map.ts'
+import { quorumSchema } from '../../../api/shapes.ts'
 import { knockResults } from '../../../cluster/network/knock.ts'
 
 /** So many agents are examined, and each knocks at so many nodes: 32 × 32 × 5 = 5,120 short connections at most. */
@@ -166,6 +167,8 @@ export const reportSchema = object({
   scope: words,
   /** Problems come first. */
   findings: list(findingSchema, 16 * limits.members),
+  /** Left out if no running agent has examined the cluster. */
+  quorum: optional(quorumSchema),
 })
 
 export type Finding = Infer<typeof findingSchema>

@@ -42,7 +42,7 @@ function patient(n: number, { node, body, checkup }: Illness): Patient {
 }
 
 function found(illness: Illness): string[] {
-  const { knocks = [{}, {}], isLocked = true, rotation, all } = illness
+  const { knocks = [{}, {}], isLocked = true, rotation, all, quorum } = illness
   const well = { nodeId: 'id3', agent: 'open', task: 'refused', taskPort: 29_999 } as const
   const others = knocks.map((knock, i) =>
     patient(i + 1, { checkup: { knocks: [{ ...well, ...knock }] } }),
@@ -52,7 +52,9 @@ function found(illness: Illness): string[] {
     body: { ...node.body!, ...illness.everyBody },
     ...all,
   }))
-  return diagnose({ nodes, isLocked, rotation }).map(({ cause }) => cause)
+  return diagnose({ nodes, isLocked, rotation, ...(quorum && { quorum }) }).map(
+    ({ cause }) => cause,
+  )
 }
 
 const both = (knock: Partial<Knock>): Illness => ({ knocks: [knock, knock] })
@@ -62,6 +64,9 @@ const says = (trouble: string): Illness => ({ checkup: { troubles: [trouble] } }
 const dns = { address: '10.96.0.10', isReached: true, answers: true, upstream: true }
 const rotation = { key: 'new', ageMs: 200_000, hasGrace: false }
 const heir = { name: 'n2', addresses: ['/ip4/10.0.0.2/tcp/4601'] }
+
+const quorum = { elected: true, voters: 3, reached: 2, needed: 2, failureTolerance: 0 }
+const leftVoter = { node: { state: 'left', votes: true } } as const
 
 const meshed = { mesh: { serves: '10.112.3.0/24' } }
 const relayed = (...relays: string[]): Illness => ({ ...nothing, body: { ...meshed, relays } })
@@ -85,6 +90,14 @@ const cases: [what: string, Illness, ...causes: string[]][] = [
   ['a firewall has cut a node off', { ...down, ...both({ agent: 'silent' }) }, 'port-closed'],
   ['nobody has knocked', { ...down, all: { checkup: undefined } }, 'down'],
   ['a node has lost its data', { ...down, body: heir }, 'new-identity'],
+  ['a machine was replaced', { ...down, body: { name: 'n2' } }, 'replaced'],
+  ['a node was forgotten', { node: { ...down.node, isForgotten: true } }],
+  ['no more voter may fail', { ...leftVoter, quorum }, 'quorum-at-risk'],
+  [
+    'too many voters are absent',
+    { ...leftVoter, quorum: { ...quorum, voters: 4, needed: 3 } },
+    'quorum-lost',
+  ],
   ['a node lives on old links', nothing, 'port-closed'],
   ['one node is kept out', { knocks: [{}, { agent: 'no-route' }] }, 'partly-reachable'],
   ['an address is wrong', { ...nothing, checkup: { hasItsAddress: false } }, 'wrong-address'],
