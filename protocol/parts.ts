@@ -294,6 +294,8 @@ function createPlacement(
     networkWishesOf: (spec) =>
       networkWishesOf(spec, { record: context.read, keys: (prefix) => replica.keys(prefix) }),
     disk: () => replica,
+    isCatchingUp: () => replica.disk !== 'current',
+    isDurable: (key) => replica.isDurable(key),
     canPersist: () => !replica.storageFailed,
   }
   const recordOf = (key: string) => replica.get(key)

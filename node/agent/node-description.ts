@@ -106,6 +106,7 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
     coordinates: true,
     trims: true,
     hasCausalContext: true,
+    ranksRevivals: true,
     aggregates: true,
     dialsRelays: true,
     // The first machine of a cluster has `lan` too, so that it answers.

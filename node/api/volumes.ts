@@ -10,6 +10,7 @@ import {
   literal,
   nullable,
   object,
+  optional,
 } from '../../protocol/base/schema.ts'
 import type { Reply } from '../../protocol/contract/request.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
@@ -68,6 +69,8 @@ const volumeShape: Shape = {
     /** The allocation that uses it. */
     allocation: nullable(anyText),
     isNodeHere: boolean(),
+    /** Its data is older than the cluster knows. Its instance waits until it is recovered, restored or accepted. */
+    isRolledBack: optional(boolean()),
   }),
 }
 
@@ -97,6 +100,7 @@ export function volumeRoutes(backend: Backend): Route[] {
     moveRoute(backend),
     giveRoute(backend),
     recoverRoute(backend),
+    acceptRoute(backend),
     deleteRoute(backend),
   ]
 }
@@ -242,6 +246,22 @@ function recoverRoute(backend: Backend): Route {
       const how = { isForced: true, goesOn: true, ...found, copies: query.w ?? null }
       const { id, member } = volume
       return toWritten(await backend.request({ type: 'delete-volume', volume: id, member, ...how }))
+    },
+  })
+}
+
+function acceptRoute(backend: Backend): Route {
+  return route({
+    method: 'POST',
+    path: '/v1/volumes/:id/accept',
+    need: { role: 'operate', subject: 'volume' },
+    summary: 'Continue with the old data of a volume whose disk was rolled back',
+    query: copies,
+    answers: { 200: { shape: writtenShape }, 404: problem, 409: problem, 503: problem },
+    async handle({ params, query }) {
+      const { id: volume, member } = findVolume(params.id!, backend.view())
+      const command = { type: 'accept-volume', volume, member, copies: query.w ?? null } as const
+      return toWritten(await backend.request(command))
     },
   })
 }

@@ -5,6 +5,7 @@ import { pipeline as connect, type Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { createGzip } from 'node:zlib'
 import { Argument, type Command, InvalidArgumentError } from 'commander'
+import { rollbackReason } from '../../protocol/records/volume.ts'
 import type { Allocation } from '../api/allocations.ts'
 import type { Job } from '../api/jobs.ts'
 import type { Volume } from '../api/volumes.ts'
@@ -30,7 +31,8 @@ const help = `
   give ID JOB       reassigns an unused volume to the same instance index of that job
   archive ID FILE   writes its data to a tar archive, with gzip for .gz and .tgz; - is standard output
   restore ID FILE   replaces the data of an unused volume with a tar archive
-  recover ID        after the loss of its node or directory: verifies the newest snapshot, and starts from it
+  recover ID        after a loss or rollback of its data: verifies the newest snapshot, and starts from it
+  accept ID         after a rollback of its disk: continues with the old data
   delete ID         deletes it with its data
 
 An id changes when the volume moves. Except for delete, the job can stand in its place: db, db/0 or db/0:data.
@@ -47,7 +49,7 @@ export function addVolumes(program: Command): void {
   const volume = talking(
     program,
     'volume',
-    'Move, reassign, archive, restore, recover or delete a volume',
+    'Move, reassign, archive, restore, recover, accept or delete a volume',
   )
     .addArgument(new Argument('<action>').choices(Object.keys(actions)))
     .argument('<id>', 'as `starling volumes` shows it, or JOB[/SLOT][:NAME]')
@@ -56,11 +58,11 @@ export function addVolumes(program: Command): void {
       '--force',
       'delete it even if its node is unreachable and may still use it; or archive an old copy',
     )
-    .option('-y, --yes', 'delete or restore it without confirmation')
+    .option('-y, --yes', 'delete, restore or accept it without confirmation')
     .addHelpText('after', help)
   addWaiting(volume, 'wait until the move or recovery is done and the service is healthy').action(
     async (action: Action, id: string, to: string | undefined, options: VolumeOptions, command) => {
-      if ((to === undefined) !== ['delete', 'recover'].includes(action))
+      if ((to === undefined) !== ['delete', 'recover', 'accept'].includes(action))
         throw new InvalidArgumentError(`write \`starling volume ${usage[action]}\``)
       const client = clientOf(options, command)
       await actions[action](client, await volumeFor(action, id, client), to ?? '', options)
@@ -80,7 +82,7 @@ async function volumeFor(action: Action, word: string, client: Client): Promise<
 
 type Act = (client: Client, volume: Volume, to: string, options: VolumeOptions) => Promise<void>
 
-const actions = { move, give, archive, restore, recover, delete: remove } satisfies {
+const actions = { move, give, archive, restore, recover, delete: remove, accept } satisfies {
   [name: string]: Act
 }
 type Action = keyof typeof actions
@@ -91,6 +93,7 @@ const usage: { readonly [action in Action]: string } = {
   restore: 'restore ID FILE',
   recover: 'recover ID',
   delete: 'delete ID',
+  accept: 'accept ID',
 }
 
 async function move(
@@ -209,7 +212,11 @@ async function recover(
     print(`if ${lost.node} comes back, it keeps ${id} with those writes until you delete it\n`)
   const all = await client.list<Volume>('/v1/volumes', { job })
   const isAwaited = (each: Volume) =>
-    each.id !== id && each.slot === slot && !each.isNodeHere && isCurrent(each) && !each.isOfNode
+    each.id !== id &&
+    each.slot === slot &&
+    (!each.isNodeHere || each.isRolledBack) &&
+    isCurrent(each) &&
+    !each.isOfNode
   const others = all.filter(isAwaited).map((each) => each.id)
   if (others.length > 0) {
     const rest = `the instance still waits for ${others.join(', ')}: recover or delete that, too`
@@ -217,6 +224,19 @@ async function recover(
     return print(`${rest}\n`)
   }
   if (options.wait) await waitForRecovery(client, lost, options)
+}
+
+async function accept(
+  client: Client,
+  { id, isRolledBack }: Volume,
+  _: string,
+  { yes }: VolumeOptions,
+): Promise<void> {
+  const effect = `${id} will keep its old data, and its next snapshot will replace any newer one.\n`
+  if (isRolledBack && !yes && !(await isConfirmed(effect, 'Accept the old data?')))
+    throw new CommandFailure('nothing was changed')
+  await client.ask({ method: 'POST', path: `${pathOf('volumes', id)}/accept` })
+  print(`${id} continues with its old data\n`)
 }
 
 function isCurrent({ state }: Volume): boolean {
@@ -289,6 +309,7 @@ function notesOn(volume: Volume, all: readonly Volume[]): string {
   return [
     moveFailure === null ? '' : `${id} was not moved: ${moveFailure}\n`,
     copyFailure === null || !isCopied ? '' : `the snapshot of ${id} failed: ${copyFailure}\n`,
+    volume.isRolledBack ? `${rollbackReason(id, volume.copiedAt !== null).message}\n` : '',
     lossText(volume, all),
     size > 0 && used > size
       ? `${id} exceeds its size, and uses disk space that is reserved for others\n`

@@ -214,6 +214,10 @@ export const limits = {
   volumesPerJob: 16,
   /** Removals of volumes that are repeated when a failed disk works again: 256 × 72 B = 18 KiB. */
   removalsRemembered: 256,
+  /** Lives of an agent that keep a checkpoint of each volume that they have changed: 8 × 2 KiB. */
+  volumeLives: 8,
+  /** Removed volumes of one node that keep a checkpoint: 16 × 1 KiB. */
+  removalCheckpoints: 16,
   /** Why a task ended or an allocation failed: five lines of a terminal, in every member's copy. */
   reasonLength: 400,
   /** The code and the facts of a reason, as JSON. */

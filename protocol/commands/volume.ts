@@ -11,20 +11,25 @@ import {
   type Write,
 } from './command.ts'
 
-export const volumeRules: Rules<'delete-volume' | 'give-volume' | 'move-volume'> = {
-  'give-volume': {
-    decide: give,
-    keysOf: ({ member, volume }) => [kinds.volumeGift.key(member, volume)],
-  },
-  'move-volume': {
-    decide: move,
-    keysOf: ({ member, volume }) => [kinds.volumeMove.key(member, volume)],
-  },
-  'delete-volume': {
-    decide: remove,
-    keysOf: ({ member, volume }) => [kinds.volumeDeletion.key(member, volume)],
-  },
-}
+export const volumeRules: Rules<'accept-volume' | 'delete-volume' | 'give-volume' | 'move-volume'> =
+  {
+    'accept-volume': {
+      decide: accept,
+      keysOf: ({ member, volume }) => [kinds.volumeAcceptance.key(member, volume)],
+    },
+    'give-volume': {
+      decide: give,
+      keysOf: ({ member, volume }) => [kinds.volumeGift.key(member, volume)],
+    },
+    'move-volume': {
+      decide: move,
+      keysOf: ({ member, volume }) => [kinds.volumeMove.key(member, volume)],
+    },
+    'delete-volume': {
+      decide: remove,
+      keysOf: ({ member, volume }) => [kinds.volumeDeletion.key(member, volume)],
+    },
+  }
 
 const atOnce = { stopsInstance: true }
 
@@ -101,16 +106,33 @@ function endOfRecoveries(held: VolumeBody, { volumes }: Facts): Write[] {
 }
 
 function whyNotRecovered(
-  { job, slot, name, copy }: VolumeBody,
+  { job, slot, name, copy, isRolledBack }: VolumeBody,
   { member, volume, isMissing = false }: CommandOf<'delete-volume'>,
   facts: Facts,
 ): string | undefined {
-  if (facts.isPresent(member) && !isMissing) return 'is on a node that is up, so nothing is lost'
+  if (facts.isPresent(member) && !isMissing && !isRolledBack)
+    return 'is on a node that is up, so nothing is lost'
   if (copy === undefined)
     return 'has no snapshot on other nodes: set `copies` in its job to create some'
   const last = facts.volumes.lastOf(job, slot, name)
   if (last?.member === member && last.id === volume) return undefined
   return `is stale: its instance now uses ${last?.id ?? 'another one'}`
+}
+
+function accept({ member, volume }: CommandOf<'accept-volume'>, facts: Facts): Outcome {
+  const held = kinds.volume.read(facts.record(kinds.volume.key(member, volume))?.body ?? null)
+  if (held === undefined) return { problem: refusal('not-found', `no volume ${volume}`) }
+  const why = whyNotAccepted(held, facts.isPresent(member))
+  if (why !== undefined) return { problem: refusal('exists', `volume ${volume} ${why}`) }
+  const writes = [{ key: kinds.volumeAcceptance.key(member, volume), body: {} }]
+  return { writes, accepted: () => ({ created: false, id: volume, version: null }) }
+}
+
+function whyNotAccepted(held: VolumeBody, isNodeHere: boolean): string | undefined {
+  if (!held.isRolledBack) return 'was not rolled back, so there is nothing to accept'
+  if (isHandedOver(held) || held.leftBehindAt !== undefined)
+    return 'is left behind: archive it with --force, and restore that into the current volume'
+  return isNodeHere ? undefined : 'cannot be accepted while its node is down'
 }
 
 /** Its member does it, unless an instance has taken the volume meanwhile (placement/volumes/own-volumes.ts). */
@@ -160,6 +182,7 @@ function whyNotMoved(
   if (held.isReserved) return 'belongs to a reservation on its node'
   if (held.isShared && held.allocation !== null) return 'is shared: stop all jobs that use it first'
   if (isHandedOver(held)) return 'is stale: its instance now uses another volume'
+  if (held.isRolledBack) return 'was rolled back: recover, restore or accept it first'
   if (member === to) return 'is already on that node'
   if (!facts.isPresent(member)) return 'cannot be copied, since its node is gone'
   if (!facts.isPresent(to)) return 'cannot go to a node that is gone'

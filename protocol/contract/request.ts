@@ -248,6 +248,8 @@ export type Step =
       readonly volume: string
       readonly job: JobId
     })
+  /** Instances may use the old data of a volume that was rolled back. */
+  | (Write & { readonly type: 'accept-volume'; readonly member: MemberId; readonly volume: string })
   /** Takes the volume, and the others of its slot, to another node. */
   | (Write & {
       readonly type: 'move-volume'

@@ -332,7 +332,8 @@ export class Placement {
     const hasAdmitted = this.#contention.claims.review(now, out)
     const own = this.host.availability(now)
     if (this.availability.setOwn(own, now)) this.steward.onAvailabilityChanged(this.#self, now)
-    if (this.#asked.length === 0) return mayMove || hasAdmitted
+    const hasWritten = this.host.allocations.volumes.writeCheckpoints(now)
+    if (this.#asked.length === 0) return mayMove || hasAdmitted || hasWritten
     for (const asked of this.#asked.splice(0)) {
       const told =
         asked.type === 'place-request' ? this.host.onPlaceRequest(asked, now, out) : asked
@@ -344,7 +345,11 @@ export class Placement {
   deadline(): Millis | undefined {
     const next = earliest(this.host.deadline(), this.steward.deadline(), this.#moves.deadline())
     const claims = earliest(this.#contention.claims.deadline(), this.#isolation.deadline())
-    return earliest(earliest(next, claims), this.availability.deadline(), this.strictSlots.deadline)
+    return earliest(
+      earliest(next, claims, this.host.allocations.volumes.checkpoints.deadline()),
+      this.availability.deadline(),
+      this.strictSlots.deadline,
+    )
   }
 
   onDeadlines(now: Millis, out: EffectSink): void {

@@ -143,6 +143,8 @@ export interface AllocationBody {
   readonly tries?: number
   /** When its member found that the machine had gone down while it was unproven. Removed once it has proved itself. */
   readonly nodeLosses?: readonly Stamp[]
+  /** When it was last started again after it had died while its agent was away. Older agents do not write this. */
+  readonly revivedStamp?: Stamp
 }
 
 export const nodeLossesMax = 8
@@ -328,6 +330,7 @@ const allocationFields: Schema<AllocationBody> = object(
     cause: optional(causeSchema),
     failures: natural,
     tries: optional(natural),
+    revivedStamp: optional(natural),
     nodeLosses: optional(list(natural, nodeLossesMax)),
   },
   open,
@@ -344,5 +347,6 @@ export function moveAllocationTimes(body: AllocationBody, moved: Moved): Allocat
   const createdStamp = moved(body.createdStamp)
   const runningSince = movedTime(body.runningSince, moved)
   const losses = body.nodeLosses && { nodeLosses: body.nodeLosses.map(moved) }
-  return { ...body, createdStamp, runningSince, tasks, ...losses }
+  const revived = body.revivedStamp !== undefined && { revivedStamp: moved(body.revivedStamp) }
+  return { ...body, createdStamp, runningSince, tasks, ...losses, ...revived }
 }

@@ -161,6 +161,16 @@ export const kinds = {
     body: volumeSchema,
     moveTimes: moveVolumeTimes,
   }),
+  /** The record of a volume as one life of its agent left it. The id is `<volume>@<life>`. */
+  volumeCheckpoint: recordKind('volume-checkpoint/<member>/<id>', {
+    writer: 'owner',
+    body: object({ volume: volumeSchema, isRemoved: optional(boolean()) }, open),
+  }),
+  /** Somebody accepts the old data of a volume that was rolled back. Its member removes this at once. */
+  volumeAcceptance: recordKind('volume-acceptance/<member>/<volume>', {
+    writer: 'people',
+    body: object({}, open),
+  }),
   /** Somebody has deleted the volume. Its member removes it once it is here, and this record with it. */
   volumeDeletion: recordKind('volume-deletion/<member>/<volume>', {
     writer: 'people',

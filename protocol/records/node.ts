@@ -66,6 +66,8 @@ export interface NodeBody {
   readonly trims?: boolean | undefined
   /** Its agent keeps and exchanges a causal context. Older agents reject those messages. */
   readonly hasCausalContext?: boolean | undefined
+  /** Its agent ranks duplicate instances by their `revivedStamp`. Older agents ignore it. */
+  readonly ranksRevivals?: boolean | undefined
   /** Its agent aggregates the batches of others, and reads such broadcasts. Older agents reject them. */
   readonly aggregates?: boolean | undefined
   /**
@@ -142,6 +144,7 @@ export const nodeSchema: Schema<NodeBody> = object(
     coordinates: optional(boolean()),
     trims: optional(boolean()),
     hasCausalContext: optional(boolean()),
+    ranksRevivals: optional(boolean()),
     aggregates: optional(boolean()),
     hasInstanceControls: optional(boolean()),
     joins: optional(boolean()),

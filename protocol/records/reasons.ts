@@ -38,6 +38,7 @@ export const stopCodes = {
   preempted: code('Another job gets the capacity of the instance.', 'job'),
   duplicate: code('Another allocation runs the same instance.', 'allocation'),
   'reservation-ended': code('The reservation that the instance used has ended.', 'job'),
+  'volume-rolled-back': code('A volume has older data than the cluster knows of.'),
   'volume-abandoned': code('A volume of the instance was discarded.'),
 }
 

@@ -104,6 +104,12 @@ export const volumeSchema = object(
         volume: text({ min: 1, max: volumeIdLength }),
       }),
     ),
+    /** How often each of the agent's last lives has changed this record. See placement/volumes/checkpoints.ts. */
+    revisions: optional(
+      list(object({ life: text({ min: 1, max: 16 }), changes: natural }), limits.volumeLives),
+    ),
+    /** Its data is older than this record. No instance uses it and no snapshot is taken until a user decides. */
+    isRolledBack: optional(boolean()),
     /** The id that it had before its first move. Older agents do not write this. */
     origin: optional(text({ min: 1, max: volumeIdLength })),
     /** It goes to another node, or has gone there. */
@@ -162,6 +168,22 @@ export function excessOf(
   const fault = `the disk of its node is full, and volume ${name} has ${used} MiB in it`
   const message = `${fault}, with a size of ${size}: give it a larger size, or free disk space there`
   return { code: 'volume-full', message }
+}
+
+/** Says why no instance may use a volume that was rolled back, and what to do. */
+export function rollbackReason(id: string, hasSnapshot: boolean): Reason {
+  const newer = hasSnapshot
+    ? 'its newest snapshot (`starling volume recover ID`)'
+    : 'an archive (`starling volume restore ID FILE`)'
+  const message =
+    `volume ${id} has old data, because the disk of its node was rolled back: ` +
+    `continue from ${newer}, or with the old data (\`starling volume accept ID\`)`
+  return { code: 'volume-rolled-back', message }
+}
+
+/** Returns why no instance may use the volume now. */
+export function obstacleOf(id: string, body: VolumeBody, size: number): Reason | undefined {
+  return body.isRolledBack ? rollbackReason(id, body.copy !== undefined) : excessOf(body, size)
 }
 
 /** How many volumes the slot had lost before this one. */

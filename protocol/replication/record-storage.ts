@@ -123,6 +123,10 @@ export class RecordStorage {
     this.#isContextDue ||= this.#context.hasWrites
   }
 
+  isDurable(record: ReplicaRecord): boolean {
+    return !this.#unsafe.has(journalKeyOf(record))
+  }
+
   putProposal(proposal: Proposal): void {
     this.#proposals.push(proposal)
   }

@@ -120,6 +120,12 @@ export class Replica {
     return this.#parts.map.get(key)?.versions[0]
   }
 
+  /** Whether the newest record of the key is on the disk. */
+  isDurable(key: string): boolean {
+    const record = this.get(key)
+    return record === undefined || this.#parts.storage.isDurable(record)
+  }
+
   /** Undefined if the key was never written, or was deleted. */
   value(key: string): Value | undefined {
     return this.get(key)?.body ?? undefined

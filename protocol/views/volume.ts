@@ -42,6 +42,7 @@ export function viewVolumes(
       allocation,
       movesTo,
       ...(body.isShared && { isShared: true }),
+      ...(body.isRolledBack && (state === 'free' || state === 'in-use') && { isRolledBack: true }),
       ports: body.ports ?? {},
       // A failure in the record is older than the wish, as that ends with the move.
       moveFailure: wish === undefined ? moveFailure : null,

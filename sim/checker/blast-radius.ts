@@ -30,6 +30,7 @@ const released = 'released'
 
 interface Asked {
   readonly askedUs: number
+  readonly skippedUs: number
   /** For each earlier outage of the version, the machines that knew of it by then. */
   readonly informed: ReadonlyMap<Outage, ReadonlySet<Machine>>
   /** The machines that had not noticed an earlier failure by then. To them it happens later. */
@@ -71,12 +72,17 @@ export class BlastRadius implements HarmListener {
     const version = versionOf(start, machine)
     const outages = (version === undefined ? undefined : this.#outages.get(version)) ?? []
     const informed = new Map(outages.map((outage) => [outage, this.#whoKnows(outage)]))
-    this.#asked.set(start.allocation, { askedUs: nowUs, informed, unaware: this.#whoIsUnaware() })
+    this.#asked.set(start.allocation, {
+      askedUs: nowUs,
+      skippedUs: this.#simulator.skippedUs,
+      informed,
+      unaware: this.#whoIsUnaware(),
+    })
     if (version === undefined || this.#excused.has(version)) return
     const known = outages.filter((each) => isKnown(each, machine))
     const time = machine.core.view().time()
-    const isRecent = ({ downUs, downAt }: Outage): boolean =>
-      nowUs - downUs < quietUs && time - downAt < leapMs
+    const isRecent = ({ downUs, downAt, skippedUs }: Outage): boolean =>
+      nowUs - downUs < quietUs && time - downAt < leapMs && skippedUs === this.#simulator.skippedUs
     for (const second of known.filter(isRecent)) {
       const first = known.find((each) => this.#isEarlier(each, second, machine))
       if (first === undefined) continue
@@ -93,11 +99,12 @@ export class BlastRadius implements HarmListener {
     const version = versionOf(start, machine) ?? released
     const asked = this.#asked.get(allocation) ?? {
       askedUs: machine.nowUs,
+      skippedUs: this.#simulator.skippedUs,
       informed: new Map(),
       unaware: new Set<Machine>(),
     }
     this.#asked.delete(allocation)
-    if (isLate) this.#excused.add(version)
+    if (isLate || asked.skippedUs < this.#simulator.skippedUs) this.#excused.add(version)
     const view = machine.core.view()
     const { nodeLosses = [], createdStamp = 0 } = view.allocation(allocation)?.body ?? {}
     const [lossesBefore, downAt] = [nodeLosses.length, view.time()]

@@ -18,6 +18,7 @@ import type { ReplicaRecord } from '../../protocol/replication/store/record.ts'
 import type { Machine } from '../machine/machine.ts'
 import type { Dataset, Directory, VolumeWatcher } from '../machine/volume-disk.ts'
 import type { Simulator } from '../simulator/simulator.ts'
+import { RollbackChecker } from './rollbacks.ts'
 import { faultOfDeletion, faultOfStart, faultOfStop } from './volume-decisions.ts'
 import {
   canAct,
@@ -41,6 +42,8 @@ interface Slot {
   onLost?: string | undefined
   /** It was the only one in use at the last look, and all agents agreed. */
   survivor?: Tracked | undefined
+  /** A disk with one of its volumes was rolled back. From then on rollbacks.ts judges its data. */
+  isRolledBack?: boolean
 }
 
 interface Tracked {
@@ -70,6 +73,7 @@ interface Tracked {
 export class VolumeChecker implements VolumeWatcher {
   /** How often a slot went on with other data than it had last, by the reason. */
   readonly changes = { deleted: 0, recovered: 0, lost: 0, partitioned: 0 }
+  readonly rollbacks: RollbackChecker
   readonly #simulator: Simulator
   readonly #violations: string[]
   readonly #told = new Set<string>()
@@ -83,6 +87,7 @@ export class VolumeChecker implements VolumeWatcher {
   constructor(simulator: Simulator, violations: string[]) {
     this.#simulator = simulator
     this.#violations = violations
+    this.rollbacks = new RollbackChecker(simulator, (text) => this.#complain(text))
     simulator.sharedVolumes.watcher = this
   }
 
@@ -92,6 +97,8 @@ export class VolumeChecker implements VolumeWatcher {
       const record = value as unknown as ReplicaRecord
       const kind = kindOf(record.key)
       if (kind === kinds.volumeDeletion) this.#onDeletion(record, member, writes)
+      if (kind === kinds.volumeAcceptance && record.author === member)
+        this.rollbacks.onResolved(kinds.volumeAcceptance.idsOf(record.key)[1])
       if (kind !== kinds.volume) continue
       const [owner, id] = kinds.volume.idsOf(record.key)
       const body = kinds.volume.read(record.body)
@@ -101,8 +108,15 @@ export class VolumeChecker implements VolumeWatcher {
       const isNews = this.#machineOf(volume).disk.isFull && record.stamp > (volume.stamp ?? 0)
       if (owner !== member && !isNews) continue
       volume.stamp = record.stamp
+      this.rollbacks.onRecord(volume, body)
       this.#onRecord(volume, body, member)
     }
+  }
+
+  onRolledBack(member: MemberId, copiedUs: number): void {
+    this.rollbacks.onRolledBack(member, copiedUs)
+    for (const volume of this.#volumes.values())
+      if (volume.member === member && volume.slot !== undefined) volume.slot.isRolledBack = true
   }
 
   onStopRequest(member: MemberId, request: StopRequest): void {
@@ -118,6 +132,7 @@ export class VolumeChecker implements VolumeWatcher {
     const volume = this.#track(directory.member, directory.id)
     volume.directory = directory
     volume.isRestored = true
+    this.rollbacks.onResolved(volume.id)
     volume.slot?.current.add(directory.dataset)
     // It replaces the recovered volumes that it follows, also if no instance has opened it yet.
     for (let each = this.#followedBy(volume); each?.isRecovered; each = this.#followedBy(each))
@@ -132,6 +147,7 @@ export class VolumeChecker implements VolumeWatcher {
     if (slot === undefined || body === undefined) return
     const fault = faultOfStart(this.#machineOf(volume), volume)
     if (fault !== undefined) this.#complain(fault)
+    if (slot.isRolledBack) return
     const { dataset } = directory
     if (!this.#unseen.has(dataset)) this.#unseen.set(dataset, unseenTrialsOf(volume, slot))
     // A crash on a full disk brings the record of a deleted volume back, until the deletion arrives again.
@@ -170,8 +186,11 @@ export class VolumeChecker implements VolumeWatcher {
   /** To be called at least at each whole second. */
   look(): void {
     if (this.#simulator.nowUs % lookUs !== 0) return
+    this.rollbacks.look()
     for (const volume of this.#volumes.values()) this.#checkUser(volume)
-    const divided = [...this.#slots.values()].filter(({ current }) => current.size > 1)
+    const divided = [...this.#slots.values()].filter(
+      ({ current, isRolledBack }) => current.size > 1 && !isRolledBack,
+    )
     const isAgreed = divided.length > 0 && doAllAgree(this.#simulator.machines)
     for (const slot of divided) this.#settle(slot, isAgreed ? this.#survivorOf(slot) : undefined)
   }
@@ -206,6 +225,7 @@ export class VolumeChecker implements VolumeWatcher {
     const isGift = before !== undefined && before.job !== body.job
     if (isGift && dataset !== undefined) volume.slot?.current.delete(dataset)
     if (volume.slot !== slot) volume.slot?.volumes.delete(volume)
+    if (volume.slot?.isRolledBack) slot.isRolledBack = true
     volume.slot = slot
     slot.volumes.add(volume)
     if (dataset !== undefined && (isGift || (body.isUsed && before?.isUsed === false)))

@@ -41,7 +41,7 @@ export class Waiting {
     if (this.#isQuarantined(job, witness) || this.#isAtQuota(job, witness)) return true
     const holders = this.#holdersOf(job, slot, witness)
     if (holders.some(({ isDestroyed }) => isDestroyed)) return true
-    if (isSplit(job, slot, witness)) return true
+    if (isSplit(job, slot, witness) || isRolledBack(job, slot, witness)) return true
     const all = holders.length > 0 ? holders : this.#simulator.up()
     const machines = all.filter((machine) => !this.#lacksMesh(machine, job))
     if (!this.#mayBeFull) return machines.length === 0
@@ -102,6 +102,12 @@ export class Waiting {
       .filter((each) => each.slot === slot || (each.isShared && lost.includes(each.id)))
       .flatMap(({ member }) => this.#simulator.byId.get(member) ?? [])
   }
+}
+
+/** A user has to decide with which data the slot continues. rollbacks.ts checks that the report is true. */
+function isRolledBack({ id }: JobView, slot: number, { core }: Machine): boolean {
+  const volumes = core.view().volumes(id)
+  return volumes.some((each) => each.isRolledBack && (each.slot === slot || each.isShared))
 }
 
 /** Whether no machine has all of the slot's data. Then somebody has to move or delete a volume. */

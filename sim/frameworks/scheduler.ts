@@ -21,6 +21,9 @@ import type { Simulator } from '../simulator/simulator.ts'
 import type { Doors } from './doors.ts'
 import { Stream } from './stream.ts'
 
+/** The scheduler always returns, so its timeout outlasts any skipped time. */
+const failoverMs = 100 * 365 * 86_400_000
+
 /** What the framework knows of one of its tasks. */
 export interface Launched {
   readonly task: Task
@@ -90,7 +93,7 @@ export class Scheduler {
     const { holder, command } = door.frameworks.subscribing(machine.core.view(), {
       ...{ key: fingerprint(id), id, folder: `${folder}/${id}`, roles: ['*'], info: {} },
       capabilities: partitionAware ? ['PARTITION_AWARE'] : [],
-      ...{ checkpoints, failoverMs: 3_600_000, stream: `${id}-${attempt}` },
+      ...{ checkpoints, failoverMs, stream: `${id}-${attempt}` },
     })
     door.write(command, (isMade) => {
       door.frameworks.hold(holder, isMade)

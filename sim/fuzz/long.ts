@@ -55,6 +55,9 @@ export function drawLongScenario(seed: number, limits: MixedLimits = usualMember
     workload: [
       ...feature.workload,
       { load: 'commands', at: '10s', mean: '20s', acts: [...(feature.acts ?? []), 'forget'] },
+      ...(name === 'volumes'
+        ? [{ load: 'commands', mean: '10s', acts: ['resolve-rollback'] }]
+        : []),
       ...drawClients(random),
     ],
     faults: [

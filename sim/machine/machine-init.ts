@@ -46,6 +46,7 @@ export function simulatedNode({
     coordinates: true,
     trims: true,
     hasCausalContext: true,
+    ranksRevivals: true,
   }
   const said = { addresses: [], host: name, version: 'sim', awayUntil: null, ...knows }
   const { devices } = capacity

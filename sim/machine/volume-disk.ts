@@ -40,6 +40,8 @@ export interface VolumeWatcher {
   onReceived(directory: Directory): void
   onRestored(directory: Directory): void
   onRemoved(directory: Directory): void
+  /** The disk of the member is back at its state of that time. */
+  onRolledBack(member: MemberId, copiedUs: number): void
 }
 
 /** What the machines of a cluster share. */

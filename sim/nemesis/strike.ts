@@ -185,6 +185,7 @@ function rollBackDisk({ simulator, tally, random }: Scene, machine: Machine): Un
     if (machine.isDestroyed) return
     const { isUp } = machine
     restore()
+    simulator.sharedVolumes.watcher?.onRolledBack(machine.id, copiedUs)
     simulator.diskLosses.note(simulator.nowUs, copiedUs)
     tally.effect++
     if (isUp) restart(simulator, machine, random)

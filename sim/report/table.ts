@@ -85,6 +85,7 @@ const promised: { readonly [name: string]: string } = {
   S6: 'invalid messages change nothing',
   S9: 'a change never takes a job below its minHealthy',
   quotas: 'no instance takes a folder beyond its limit',
+  returns: 'a returning node displaces no healthy replacement',
   routing: 'each service leads to exactly its instances',
   blast: 'a bad release is stopped after two machines',
   S11: 'no volume loses data silently',

@@ -16,6 +16,7 @@ import { lostWrites } from '../checker/durability.ts'
 import { MeshChecker } from '../checker/mesh.ts'
 import { MinHealthyChecker } from '../checker/min-healthy.ts'
 import { QuotaChecker } from '../checker/quotas.ts'
+import { ReturnChecker } from '../checker/returns.ts'
 import { RoutingChecker } from '../checker/routing.ts'
 import { watchStarts } from '../checker/starts.ts'
 import { doAllAgree } from '../checker/volume-facts.ts'
@@ -130,6 +131,9 @@ export class Run {
     if (promises.includes('S9')) simulator.taskWatchers.push(this.minHealthy)
     if (promises.includes('quotas')) simulator.taskWatchers.push(this.quotas)
     if (simulator.taskWatchers.length > 0) this.#calm = calm
+    // The mesh and wrong clocks also decide which of two instances stays.
+    if (promises.includes('returns') && !mesh && !scenario.faults.some(setsClocks))
+      simulator.taskWatchers.push(new ReturnChecker(violations))
     if (this.mesh !== undefined) simulator.taskWatchers.push(this.mesh)
     if (promises.includes('S5') || workload.some((load) => 'singleton' in load || 'onLost' in load))
       simulator.taskWatchers.push(new ConversionChecker(violations))
@@ -161,6 +165,7 @@ export class Run {
     if (yield* this.#untilRest(durationUs(durations.liveness)))
       this.convergedUs = this.simulator.nowUs - this.healedUs
     else yield* this.#reportUnrest()
+    this.volumes.rollbacks.look()
     this.violations.push(
       ...lostWrites(this.simulator, this.workload.ledger, this.simulator.diskLosses),
     )

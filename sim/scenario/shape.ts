@@ -152,7 +152,7 @@ const durationsSchema = object({
 
 /**
  * The promises that a run can check. The expectation `moves = 0` checks S7; S8 has a test of its own.
- * S9 and `quotas` are checked only if the scenario names them.
+ * S9, `quotas` and `returns` are checked only if the scenario names them.
  */
 export const promises = [
   'S1',
@@ -166,6 +166,7 @@ export const promises = [
   'S12',
   'S13',
   'quotas',
+  'returns',
 ] as const
 
 /** For example `detection.p99 <= 3.5s`. The measures are in measure.ts. */

@@ -232,6 +232,7 @@ const operatorActs = literal(
   'revoke',
   'write-service',
   'relabel',
+  'resolve-rollback',
 )
 
 /** An operator gives commands about the jobs and nodes that there are, at random moments (workload/operator.ts). */

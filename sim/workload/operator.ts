@@ -160,6 +160,14 @@ const commands: Commands = {
     const steps = [found.restoration, found.dismissal]
     return { type: 'write-together', documents: [], steps, ...write }
   },
+  'resolve-rollback': ({ view, random }) => {
+    const found = random.pick(view.volumes().filter(({ isRolledBack }) => isRolledBack))
+    if (found === undefined) return undefined
+    const about = { member: found.member, volume: found.id, ...write }
+    return found.copiedAt !== null && random.chance(1, 2)
+      ? { type: 'delete-volume', ...about, isForced: true, goesOn: true }
+      : { type: 'accept-volume', ...about }
+  },
   'cancel-rebalance': () => ({ type: 'cancel-rebalance', ...write }),
   'conditional-scale': ({ job, random }) => {
     const found = job(isService)

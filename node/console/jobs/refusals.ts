@@ -62,6 +62,7 @@ function wordsOf(refusal: Reason): string {
       return `against port ${refusal.port}`
     case 'volume-elsewhere':
     case 'volume-in-use':
+    case 'volume-rolled-back':
     case 'volume-full':
       return 'against volume'
     case 'declined':
@@ -97,6 +98,8 @@ function detailOf(refusals: readonly Reason[]): string {
       return 'it is on another node'
     case 'volume-in-use':
       return 'another instance uses it'
+    case 'volume-rolled-back':
+      return 'it has old data'
     case 'volume-full':
       return 'the disk is full'
     default:

@@ -55,7 +55,15 @@ export function VolumesPage() {
   )
 }
 
-function conditionOf({ state, isNodeHere, movesTo, copyFailure, used, size }: Volume): {
+function conditionOf({
+  state,
+  isNodeHere,
+  movesTo,
+  isRolledBack,
+  copyFailure,
+  used,
+  size,
+}: Volume): {
   state: State
   text: string
 } {
@@ -66,6 +74,7 @@ function conditionOf({ state, isNodeHere, movesTo, copyFailure, used, size }: Vo
   if (state === 'left-behind')
     return { state: 'waiting', text: 'left behind: its instance has another one now' }
   if (!isNodeHere) return { state: 'failing', text: 'its node is gone' }
+  if (isRolledBack) return { state: 'failing', text: 'rolled back: recover, restore or accept it' }
   if (state === 'moving') return { state: 'working', text: `on its way to ${movesTo}` }
   if (copyFailure !== null) return { state: 'failing', text: `snapshot failed: ${copyFailure}` }
   if (size > 0 && used > size) return { state: 'failing', text: 'exceeds its size' }
@@ -75,6 +84,9 @@ function conditionOf({ state, isNodeHere, movesTo, copyFailure, used, size }: Vo
 
 function sentenceOn(all: readonly Volume[]): string {
   if (all.length === 0) return 'There is no volume.'
+  const old = all.find(({ isRolledBack }) => isRolledBack)
+  if (old !== undefined)
+    return `The disk of ${old.node} was rolled back, so ${old.job} has old data.`
   const lost = all.filter((each) => conditionOf(each).state === 'failing')
   if (lost[0] !== undefined) {
     const others =

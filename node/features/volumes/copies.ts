@@ -109,7 +109,9 @@ export class VolumeCopies extends Chore {
     }
     const idle = view()
       .volumes()
-      .filter(({ id, member }) => member === self && !this.isCopying(id))
+      .filter(
+        ({ id, member, isRolledBack }) => member === self && !isRolledBack && !this.isCopying(id),
+      )
     this.#auditedAt = new Map(idle.map(({ id }) => [id, this.#auditedAt.get(id) ?? now]))
     for (const volume of idle) {
       const settings = this.#settingsOf(volume)

@@ -1,6 +1,7 @@
 /** Reads a volume for a backup, after its `snapshot` command has run. */
 import { json } from 'node:stream/consumers'
 import type { VolumeView } from '../../../protocol/contract/volume-view.ts'
+import { rollbackReason } from '../../../protocol/records/volume.ts'
 import type { Backend } from '../../api/backend.ts'
 import { nodeName } from '../../api/find.ts'
 import { ask } from '../../api/proxy.ts'
@@ -44,6 +45,7 @@ export class VolumeExports {
     const { backend, directories, transfers, copies } = this.#init
     const volume = findVolume(id, backend.view())
     if (volume.member !== backend.self) throw new Error(`volume ${id} is on another node`)
+    if (volume.isRolledBack) throw new Error(rollbackReason(id, volume.copiedAt !== null).message)
     const aside = temporaryName(id)
     try {
       const isPrepared = await copies.prepare(volume, aside)

@@ -15,10 +15,11 @@ export async function checkRecovery(
   volume: VolumeView,
   signal: AbortSignal,
 ): Promise<{ readonly isMissing: boolean }> {
-  const { id, member, isNodeHere, state } = volume
+  const { id, member, isNodeHere, state, isRolledBack } = volume
   const isMissing = member === backend.self && (await isGone(contentIn(backend.directory, id)))
   // The protocol refuses the other cases at once, and says why.
-  if ((isMissing || !isNodeHere) && state !== 'deleted') await requireCopy(backend, volume, signal)
+  if ((isMissing || isRolledBack || !isNodeHere) && state !== 'deleted')
+    await requireCopy(backend, volume, signal)
   signal.throwIfAborted()
   return { isMissing }
 }

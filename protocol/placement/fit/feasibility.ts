@@ -61,6 +61,10 @@ export const volumeIsNotCreated = {
   message: 'volume: instance 0 of the job that owns the shared volume has to create it first',
 } as const
 
+export const volumeIsRolledBack = {
+  code: 'volume-rolled-back',
+  message: 'volume: its data is older than the cluster knows',
+} as const
 /** That of the slot is here, with more in it than its size, and the disk is full. */
 export const volumeIsTooFull = {
   code: 'volume-full',

@@ -46,6 +46,7 @@ export class AllocationRunner implements Owner {
   readonly #ports: PortReservation
   #plannedEnd: PlannedEnd | undefined
   #wasUp: boolean
+  #isReviving = false
   readonly #proof: Proof
   readonly #stopDelay = new StopDelay()
   readonly given: GivenValues
@@ -193,6 +194,31 @@ export class AllocationRunner implements Owner {
     if (!isOnTrial(this.#body, millisOf(stamp))) return false
     this.#change({ nodeLosses: withNodeLoss(this.#body, stamp), tasks: this.#tasks.statuses })
     return true
+  }
+
+  /** To be called when the agent is back. Others may have replaced a service whose tasks are down. */
+  noteReturn(): void {
+    if (this.#spec?.type === 'service' && !this.isUnobserved && !this.#hasMainTask)
+      this.#isReviving = true
+  }
+
+  /** To be called after `advance`. The stamp is taken at the start, because a wrong clock is corrected by then. */
+  noteRevival(stampNow: () => Stamp | undefined): void {
+    if (!this.#isReviving || !this.mayRun) return
+    this.#isReviving = false
+    const revivedStamp = stampNow()
+    if (revivedStamp !== undefined) this.#change({ revivedStamp })
+  }
+
+  get isReviving(): boolean {
+    return this.#isReviving
+  }
+
+  get #hasMainTask(): boolean {
+    return this.#tasks.statuses.some(
+      ({ role = 'main', state }) =>
+        role === 'main' && (state === 'running' || state === 'starting'),
+    )
   }
 
   /** An earlier agent has told the others of this end, but not its own disk. No task may run. */

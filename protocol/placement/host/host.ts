@@ -102,7 +102,7 @@ export class Host {
 
   start(now: Millis): void {
     this.#phase = 'observing'
-    this.allocations.volumes.restore()
+    this.allocations.restoreVolumes(now)
     for (const placed of this.#inventory.allocationsOn(this.#context.self))
       this.#restore(placed, now)
     for (const id of this.#inventory.jobIds()) this.#jobs.onJobChanged(id)

@@ -48,7 +48,7 @@ import { OwnAddresses } from './mesh-addresses.ts'
 import { OwnRecords } from './own-records.ts'
 import { servicesOf } from './own-services.ts'
 import { PinnedSpecs } from './pinned-specs.ts'
-import { needsConfirming } from './rivals.ts'
+import { needsConfirming, revivalStamp } from './rivals.ts'
 import { Roster } from './roster.ts'
 import { SlotClaims, type SlotClaimsInit } from './slot-claims.ts'
 
@@ -65,6 +65,10 @@ export interface OwnAllocationsInit
     ended(body: AllocationBody, now: Millis): void
   }
 }
+
+/** A start waits at most this long for the records of peers that are up, and checks at this interval. */
+const catchUpMs = 30_000
+const catchUpCheckMs = 100
 
 export class OwnAllocations {
   readonly roster = new Roster()
@@ -83,15 +87,26 @@ export class OwnAllocations {
   readonly #deadlines = new Deadlines()
   #services: readonly string[] | undefined
   #isObserved = false
+  #catchUpUntil: Millis = 0
 
   constructor(init: OwnAllocationsInit) {
     this.#init = init
     this.#claims = new SlotClaims(init)
     this.#earlierEnds = new EarlierEnds(init)
     this.records = new OwnRecords(init.context)
-    this.volumes = new OwnVolumes(init.context, init.inventory.volumes, this.roster)
+    this.volumes = new OwnVolumes(
+      init.context,
+      init.inventory.volumes,
+      this.roster,
+      init.config.tombstoneTtlMs,
+    )
     this.addresses = new OwnAddresses(init.context.self, init.inventory, this.roster)
     this.#beginRequests = new BeginRequests({ ...init, self: init.context.self })
+  }
+
+  restoreVolumes(now: Millis): void {
+    this.volumes.restore(now)
+    if (!this.volumes.isEmpty) this.#catchUpUntil = now + catchUpMs
   }
 
   /** Takes up an allocation that the journal has. Which of its tasks run is not known yet. */
@@ -104,6 +119,7 @@ export class OwnAllocations {
     const runner = new AllocationRunner(before ?? body, known, now, context.toNow(millisOf(stamp)))
     this.roster.add(runner)
     this.records.restore(body)
+    this.#catchUpUntil = now + catchUpMs
     // Another member may have taken over. There has to be time to hear of it before a task is started again.
     if (known.spec?.type !== 'system' && !isAlone(context))
       runner.hold(now + config.unknownMemberMs)
@@ -154,6 +170,7 @@ export class OwnAllocations {
       const own = found.get(id) ?? nothingFound
       this.#earlierEnds.onFound(runner, own, now)
       runner.reattach(own, unanswered, this.#step(id, now, out))
+      runner.noteReturn()
       if (!runner.noteNodeLoss(own, () => context.stamp(now))) continue
       quarantines.onOwnLoss(id, now)
       // Other nodes may have been lost with the same version. There has to be time to hear of that.
@@ -307,14 +324,17 @@ export class OwnAllocations {
       this.records.restore(earlier)
       return this.#remove(runner, now, out)
     }
+    if (this.records.isOld(id)) runner.noteReturn()
     if (!runner.isStopping) this.#judge(runner, now)
     const isWaiting = this.#beginRequests.isWaiting(id)
     if (isWaiting) runner.hold(now + 1)
     const isIsolated = this.#holdIfIsolated(runner, now)
     const lease = reviewLease(this.#init.leases, runner, now)
+    this.#holdWhileCatchingUp(runner, now)
     this.#holdIfQuarantined(runner, now)
     this.#holdIfNotDurable(runner, now)
     runner.advance({ ...this.#step(id, now, out), lease })
+    runner.noteRevival(() => revivalStamp(this.#init, now))
     if (this.records.isHealthNews(runner.body)) this.#onHealthChanged(runner)
     this.records.write(this.#beginRequests.toldOf(runner.body), out, runner.hasService)
     this.volumes.noteUse(runner.body)
@@ -339,6 +359,17 @@ export class OwnAllocations {
     const wait = job && isolation.ofJob(job, now)
     if (wait !== undefined) runner.holdAtLeast(wait.reviewAt, wait.reason)
     return wait !== undefined
+  }
+
+  /** The instance may have been replaced, and its volumes may be older than the peers know. */
+  #holdWhileCatchingUp(runner: AllocationRunner, now: Millis): void {
+    const { context } = this.#init
+    if (now >= this.#catchUpUntil || runner.mayRun || !context.isCatchingUp?.()) return
+    if (isAlone(context) || (!runner.isReviving && runner.body.volumes === undefined)) return
+    runner.holdAtLeast(now + catchUpCheckMs, {
+      code: 'waiting-for-nodes',
+      message: 'its node has restarted, and waits for the records of the other nodes',
+    })
   }
 
   #holdIfQuarantined(runner: AllocationRunner, now: Millis): void {

@@ -1,6 +1,6 @@
 /** What the records say about other members that have, or had, the same slot as an allocation of this member. */
 
-import { type MemberId, type Millis, millisOf } from '../../base/id.ts'
+import { type MemberId, type Millis, millisOf, type Stamp } from '../../base/id.ts'
 import { isPresent } from '../../base/member-state.ts'
 import type { AllocationBody } from '../../records/allocation.ts'
 import { isLive } from '../../records/allocation.ts'
@@ -13,6 +13,7 @@ import { isTurnOf } from '../job/system-rollout.ts'
 import { stopsFirst } from '../job/update-policy.ts'
 import type { PlacementContext } from '../state/context.ts'
 import { winnerOf } from '../state/duplicate.ts'
+import { expectedMembers } from '../state/forgotten.ts'
 import type { Inventory } from '../state/inventory.ts'
 import type { Placed } from '../state/placed.ts'
 import { ofSlot } from '../state/placed-list.ts'
@@ -73,6 +74,14 @@ export function begunElsewhere(
   const others = ofSlot(inventory.allocationsOf(job.id), slot).filter(({ body }) => body.id !== id)
   const last = lastTry(job, others)
   return last !== undefined && triesOf(last.body) > tries ? last : undefined
+}
+
+/** Undefined while an older agent would ignore it. Members that rank differently could stop both instances of a slot. */
+export function revivalStamp({ context, inventory }: RivalSources, now: Millis): Stamp | undefined {
+  const members = expectedMembers(context, inventory.nodeIds())
+  return members.every((each) => inventory.node(each)?.ranksRevivals)
+    ? context.stamp(now)
+    : undefined
 }
 
 /** When this node has to be empty. Undefined where it is not draining, or where the drain has no deadline. */

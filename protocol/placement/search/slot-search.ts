@@ -21,6 +21,7 @@ import {
   type SlotRequirements,
   volumeIsElsewhere,
   volumeIsNotCreated,
+  volumeIsRolledBack,
   volumeIsTaken,
   volumeIsTooFull,
 } from '../fit/feasibility.ts'
@@ -213,8 +214,8 @@ export class SlotSearch {
     if (slot !== undefined && this.#awaitsSharedVolume(slot)) return volumeIsNotCreated
     const holder = slot === undefined ? undefined : this.#holderOf(slot)
     if (holder !== undefined && holder !== member) return volumeIsElsewhere
-    if (holder !== undefined && inventory.volumes.excessOf(job.spec, slot!, holder))
-      return volumeIsTooFull
+    const obstacle = holder && inventory.volumes.obstacleOf(job.spec, slot!, holder)
+    if (obstacle) return obstacle.code === 'volume-full' ? volumeIsTooFull : volumeIsRolledBack
     const isShared = hasVolumesOf('node', job.spec)
     if (isShared && this.occupancy.on(member) > 0) return volumeIsTaken
     if (holder === undefined && !isShared) {
@@ -236,7 +237,8 @@ export class SlotSearch {
     const candidate = this.candidate(holder)
     const refusal = this.refusal(candidate, slot)
     if (refusal === undefined) return undefined
-    if (refusal === volumeIsTooFull) return inventory.volumes.excessOf(job.spec, slot, holder)
+    if (refusal === volumeIsTooFull || refusal === volumeIsRolledBack)
+      return inventory.volumes.obstacleOf(job.spec, slot, holder)
     const { code, message: words } = describeRefusal(refusal, candidate, this.requirements.need)
     const hasNoCopy =
       this.#isLost(holder) && leavesVolumes(job.spec) ? ', and there is no snapshot of it' : ''

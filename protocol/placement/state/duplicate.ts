@@ -11,7 +11,7 @@
  * 5. One whose volumes have been used wins.
  * 6. One that no client has deleted wins, and then one that does not have to leave its node. See `hasToLeave`.
  * 7. One whose mesh addresses are not outdated wins.
- * 8. One whose tasks have not been lost wins.
+ * 8. One whose tasks have not been lost wins. If they were started again since, it still loses to those that were there.
  * 9. One that a rebalance has begun wins against the one that it succeeds.
  * 10. The job's `onHeal` decides.
  * 11. The one that comes first on the placement ring wins.
@@ -163,6 +163,7 @@ function rankOf(
     hasToLeave(job, member, records) ? 1 : 0,
     records.networking.isOutdated(job, placed) ? 1 : 0,
     hasLostTasks(body) ? 1 : 0,
+    isRevivedLater(body, live) ? 1 : 0,
     live.some((other) => isSucceededBy(body, other.body)) ? 1 : 0,
     policyRank(job.spec.onHeal, member, body, records),
     clockwiseDistance(keyOfSlot(job.id, body.slot), member, points),
@@ -182,6 +183,11 @@ function rankOfVersion(job: Job, body: AllocationBody): number {
 function hasLostTasks({ runningSince, tasks }: AllocationBody): boolean {
   const isUp = tasks.some(({ state }) => state === 'running' || state === 'starting')
   return runningSince !== null && tasks.length > 0 && !isUp
+}
+
+function isRevivedLater({ revivedStamp }: AllocationBody, live: readonly Placed[]): boolean {
+  if (revivedStamp === undefined) return false
+  return live.some(({ body }) => (body.revivedStamp ?? body.createdStamp) < revivedStamp)
 }
 
 function policyRank(

@@ -18,10 +18,10 @@ import type { RecordKind } from '../../records/kind.ts'
 import { kindOf, kinds } from '../../records/kinds.ts'
 import type { Reason } from '../../records/reasons.ts'
 import {
-  excessOf,
   generationOf,
   isHandedOver,
   mayHaveData,
+  obstacleOf,
   type VolumeBody,
   type VolumeCopy,
 } from '../../records/volume.ts'
@@ -40,8 +40,17 @@ export interface PlacedVolume {
 /** The rank of an allocation that has to stop because its volume was given up. */
 export const givenUpRank = 3
 
+const volumeKinds = [
+  kinds.volume,
+  kinds.volumeAcceptance,
+  kinds.volumeCheckpoint,
+  kinds.volumeDeletion,
+  kinds.volumeGift,
+  kinds.volumeMove,
+]
+
 export class Volumes {
-  readonly #context: Pick<PlacementContext, 'read' | 'stateOf'>
+  readonly #context: Pick<PlacementContext, 'self' | 'read' | 'stateOf'>
   readonly #rebalance: RebalanceRecords
   /** By the keys of their records. */
   readonly #all = new SparseMap<string, PlacedVolume>()
@@ -52,15 +61,18 @@ export class Volumes {
   readonly #wishes = new SparseMap<string, MemberId>()
   /** The MiB that the volumes of each member reserve. */
   readonly #disk = new SparseMap<MemberId, number>()
+  /** The keys of this member's checkpoints, by the ids of their volumes. */
+  readonly #checkpoints = new SparseMap<string, readonly string[]>()
 
   /** Whether records of this kind tell of volumes. */
   static has(kind: RecordKind): boolean {
-    return [kinds.volume, kinds.volumeDeletion, kinds.volumeGift, kinds.volumeMove].some(
-      (each) => each === kind,
-    )
+    return volumeKinds.some((each) => each === kind)
   }
 
-  constructor(context: Pick<PlacementContext, 'read' | 'stateOf'>, rebalance: RebalanceRecords) {
+  constructor(
+    context: Pick<PlacementContext, 'self' | 'read' | 'stateOf'>,
+    rebalance: RebalanceRecords,
+  ) {
     this.#context = context
     this.#rebalance = rebalance
   }
@@ -78,6 +90,9 @@ export class Volumes {
     const kind = kindOf(key)
     if (kind === kinds.volumeDeletion) return this.#refreshDeletion(key)
     if (kind === kinds.volumeMove) return this.#refreshWish(key)
+    if (kind === kinds.volumeCheckpoint) return this.#refreshCheckpoint(key)
+    if (kind === kinds.volumeAcceptance)
+      return this.#all.get(kinds.volume.key(...kinds.volumeAcceptance.idsOf(key)))?.body.job
     if (kind === kinds.volumeGift)
       return this.#all.get(kinds.volume.key(...kinds.volumeGift.idsOf(key)))?.body.job
     const [member, id] = kinds.volume.idsOf(key)
@@ -94,6 +109,13 @@ export class Volumes {
     if (held !== undefined && held.body.job !== job) this.#index(held.body.job, key, false)
     if (job !== undefined) this.#index(job, key, body !== undefined)
     return job
+  }
+
+  /** The keys of the checkpoints of one of this member's volumes, or of all. */
+  checkpointKeys(id: string | undefined): readonly string[] {
+    return id === undefined
+      ? [...this.#checkpoints.values()].flat()
+      : (this.#checkpoints.get(id) ?? [])
   }
 
   /** The MiB that volumes reserve on the member, whether they are in use or not. */
@@ -302,12 +324,13 @@ export class Volumes {
     return both.includes('copy') ? 'copy' : 'new'
   }
 
-  /** Why the slot cannot use what it has on the member, if that takes room that the node does not have. */
-  excessOf({ id, volumes = [] }: JobSpec, slot: number, member: MemberId): Reason | undefined {
-    for (const { member: holder, body } of this.of(id, slot)) {
+  /** Why the slot cannot use what it has on the member. */
+  obstacleOf({ id, volumes = [] }: JobSpec, slot: number, member: MemberId): Reason | undefined {
+    for (const { id: volume, member: holder, body } of this.of(id, slot)) {
       const size = volumes.find(({ name }) => name === body.name)?.size
-      const excess = size === undefined || holder !== member ? undefined : excessOf(body, size)
-      if (excess !== undefined) return excess
+      const obstacle =
+        size === undefined || holder !== member ? undefined : obstacleOf(volume, body, size)
+      if (obstacle !== undefined) return obstacle
     }
     return undefined
   }
@@ -359,6 +382,17 @@ export class Volumes {
     if (isDeleted) this.#deleted.add(volume)
     else this.#deleted.delete(volume)
     return this.#all.get(volume)?.body.job
+  }
+
+  #refreshCheckpoint(key: string): JobId | undefined {
+    const [member, name] = kinds.volumeCheckpoint.idsOf(key)
+    if (member !== this.#context.self) return undefined
+    const id = name.split('@')[0]!
+    const keys = this.checkpointKeys(id).filter((each) => each !== key)
+    if (this.#context.read(key)?.body) keys.push(key)
+    if (keys.length > 0) this.#checkpoints.set(id, keys)
+    else this.#checkpoints.delete(id)
+    return this.#all.get(kinds.volume.key(member, id))?.body.job
   }
 
   #refreshWish(key: string): JobId | undefined {

@@ -113,10 +113,12 @@ export class VolumeMoves {
     this.#underWay.delete(event.id)
     this.touch()
     const { own, known, context } = this.#init
-    const volumes = own.all().filter(({ id }) => ids.includes(id))
+    const volumes = own.all().filter(({ id, body }) => ids.includes(id) && !isHandedOver(body))
+    if (volumes.length === 0) return true
     if (event.type === 'effect-failed') this.#giveUp(volumes, event.detail, now)
     // The slot may have gone on without it, and must not get it back under another id.
-    else if (volumes.some(({ id }) => known.isGivenUp(context.self, id))) this.#keep(volumes)
+    else if (volumes.some(({ id, body }) => body.isRolledBack || known.isGivenUp(context.self, id)))
+      this.#keep(volumes)
     else this.#offer(volumes, now, out)
     return true
   }
@@ -150,7 +152,8 @@ export class VolumeMoves {
     const { job, slot, move } = volumes[0]!.body
     if (this.#isUnderWay(volumes)) return
     const wish = known.wishFor(context.self, job, slot)
-    if (wish === undefined && !known.areDrained(context.self)) {
+    const isWanted = wish !== undefined || known.areDrained(context.self)
+    if (!isWanted || volumes.some(({ body }) => body.isRolledBack)) {
       if (move !== undefined) this.#keep(volumes)
       return
     }
@@ -203,7 +206,8 @@ export class VolumeMoves {
     const to = volumes[0]!.body.move!.to
     const offered = volumes.map(({ id, body }) => {
       own.write(id, { ...body, move: { ...body.move!, stage: 'handed-over' } })
-      return { id: body.move!.as, body: { ...withoutMove(body), origin: body.origin ?? id } }
+      const { revisions: _, isRolledBack: __, ...moved } = withoutMove(body)
+      return { id: body.move!.as, body: { ...moved, origin: body.origin ?? id } }
     })
     out.push({ type: 'send', to, message: { type: 'volume-handover', volumes: offered } })
     this.#repeatAt.set(volumes[0]!.id, now + repeatMs)

@@ -35,6 +35,8 @@ import {
   type ImportedVolume,
   isHandedOver,
   mayHaveData,
+  obstacleOf,
+  rollbackReason,
   type VolumeBody,
   type VolumeCopy,
   volumeIdOf,
@@ -42,11 +44,12 @@ import {
 import { volumeIsElsewhere, volumeIsNotCreated } from '../fit/feasibility.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Volumes } from '../state/volumes.ts'
+import { Checkpoints, includes, joinRevisions } from './checkpoints.ts'
 import { Removals } from './removals.ts'
 import { mayCreate } from './shared-volumes.ts'
 
-/** A missing record may also be one whose tombstone has expired. This wait is much shorter than a tombstone's life. */
-const successorWaitMs = 3_600_000
+/** A missing record may also be one whose tombstone has expired. So the wait for it is a small part of that time. */
+const waitsPerTombstone = 24
 
 type Slot = Pick<AllocationBody, 'job' | 'slot'>
 
@@ -70,16 +73,20 @@ interface Users {
 
 export class OwnVolumes {
   readonly removals: Removals
+  readonly checkpoints: Checkpoints
   readonly #context: PlacementContext
   readonly #known: Volumes
   readonly #roster: Users
+  readonly #successorWaitMs: Millis
   /** As this member has written them, since an admission has to count what was admitted a moment ago. */
   readonly #volumes = new SparseMap<string, VolumeBody>()
 
-  constructor(context: PlacementContext, known: Volumes, roster: Users) {
+  constructor(context: PlacementContext, known: Volumes, roster: Users, tombstoneTtlMs: Millis) {
+    this.#successorWaitMs = Math.ceil(tombstoneTtlMs / waitsPerTombstone)
     this.#context = context
     this.#roster = roster
     this.#known = known
+    this.checkpoints = new Checkpoints(context, known)
     this.removals = new Removals(context)
   }
 
@@ -92,9 +99,12 @@ export class OwnVolumes {
   }
 
   /** Takes up the volumes that the journal has. */
-  restore(): void {
+  restore(now: Millis): void {
+    this.checkpoints.start(now)
     for (const { id, member, body } of this.#known.all())
       if (member === this.#context.self) this.#volumes.set(id, body)
+    for (const [id, body] of this.#volumes)
+      if (this.checkpoints.isMissing(id, body)) this.write(id, body)
   }
 
   /** Frees the volumes whose records name an allocation that is gone. A lost write can cause that. */
@@ -134,15 +144,15 @@ export class OwnVolumes {
       (each) => this.#refusalToShare(each, spec, slot) ?? [],
     )
     if (ofShared !== undefined || !hasKeptVolumes(spec)) return ofShared
-    for (const [, body] of this.#heldFor(spec, slot)) {
+    for (const [id, body] of this.#heldFor(spec, slot)) {
       const { allocation, name, move } = body
       if (allocation !== null && !this.#isOnlyShared(body))
         return { code: 'volume-in-use', message: `volume: ${allocation} still uses ${name}` }
       if (move !== undefined)
         return { code: 'volume-moving', message: `volume: ${name} is being copied to another node` }
       const size = spec.volumes?.find((each) => each.name === name)?.size ?? body.size
-      const excess = excessOf(body, size)
-      if (excess !== undefined) return excess
+      const obstacle = obstacleOf(id, body, size)
+      if (obstacle !== undefined) return obstacle
     }
     // The steward may not know yet that the data is on its way to this node.
     if (hasVolumesOf('slot', spec) && this.#known.areMoving(slot.job, slot.slot))
@@ -170,10 +180,10 @@ export class OwnVolumes {
     const { name, size, sharedAs } = volume
     const holder = this.#known.sharedHolderOf(volume)
     if (holder !== undefined && holder !== this.#context.self) return volumeIsElsewhere
-    const [, body] = this.#sharedHere(volume, spec) ?? []
+    const [id, body] = this.#sharedHere(volume, spec) ?? []
     if (body?.move !== undefined || this.#known.areMoving(sharedAs, 0))
       return { code: 'volume-moving', message: `volume: ${name} is being copied to another node` }
-    if (body !== undefined) return excessOf(body, Math.max(size, body.size))
+    if (body !== undefined) return obstacleOf(id!, body, Math.max(size, body.size))
     return holder === undefined && mayCreate(volume, spec, slot) ? undefined : volumeIsNotCreated
   }
 
@@ -196,7 +206,7 @@ export class OwnVolumes {
       if (successor === undefined || body.slot !== slot || body.isOfNode) continue
       if (this.#context.read(kinds.volume.key(successor.member, successor.volume))) continue
       if (this.#known.isDeleted(member, id) || this.#known.isSuperseded(body)) continue
-      if (now < this.#context.toNow(leftBehindAt) + successorWaitMs) return successor.volume
+      if (now < this.#context.toNow(leftBehindAt) + this.#successorWaitMs) return successor.volume
     }
     return undefined
   }
@@ -218,14 +228,17 @@ export class OwnVolumes {
     return undefined
   }
 
-  /** Returns why the allocation has to stop, if one of its volumes was given up. Whatever it writes would be lost. */
+  /** Returns why the allocation has to stop, if one of its volumes was given up or rolled back. */
   stopReason({ volumes }: AllocationBody): Reason | undefined {
     if (volumes === undefined) return undefined
-    const id = Object.values(volumes).find((each) =>
-      this.#known.isGivenUp(this.#context.self, each),
-    )
-    if (id === undefined) return undefined
-    return { code: 'volume-abandoned', message: `its volume ${id} was replaced or deleted` }
+    for (const id of Object.values(volumes)) {
+      const body = this.#volumes.get(id)
+      const isGone = body !== undefined && (isHandedOver(body) || body.leftBehindAt !== undefined)
+      if (isGone || this.#known.isGivenUp(this.#context.self, id))
+        return { code: 'volume-abandoned', message: `its volume ${id} was replaced or deleted` }
+      if (body?.isRolledBack) return rollbackReason(id, body.copy !== undefined)
+    }
+    return undefined
   }
 
   /**
@@ -336,10 +349,12 @@ export class OwnVolumes {
   noteUse({ id, volumes, tasks, healthy }: AllocationBody): void {
     if (volumes === undefined) return
     const isPrepared = arePrepared(tasks)
+    const isRunning = tasks.some(({ state }) => state === 'running')
     for (const volume of Object.values(volumes)) {
       const body = this.#volumes.get(volume)
       if (body === undefined || (body.allocation !== id && !body.isShared)) continue
-      if ((healthy && !body.isUsed) || (isPrepared && !body.isPrepared))
+      const isNewUse = !body.isPrepared || (isRunning && !this.checkpoints.hasRevised(body))
+      if ((healthy && !body.isUsed) || (isPrepared && isNewUse))
         this.write(volume, { ...body, isUsed: body.isUsed || healthy, isPrepared: true })
     }
   }
@@ -357,13 +372,16 @@ export class OwnVolumes {
 
   /** What somebody has put into a volume is data, also if no instance was ever healthy with it. */
   noteRestore(id: string, owner?: ImportedVolume): void {
-    const body = this.#volumes.get(id) ?? (owner && { ...owner, allocation: null })
-    if (body !== undefined) this.write(id, { ...body, isUsed: true, isPrepared: true })
+    const held: VolumeBody | undefined =
+      this.#volumes.get(id) ?? (owner && { ...owner, allocation: null, isUsed: true })
+    if (held === undefined) return
+    const { isRolledBack: _, ...body } = held
+    this.write(id, { ...body, isUsed: true, isPrepared: true })
   }
 
   noteCopy(id: string, outcome: VolumeCopy | { readonly failure: string }): void {
     const body = this.#volumes.get(id)
-    if (body === undefined) return
+    if (body === undefined || body.isRolledBack) return
     const { copyFailure, ...copied } = body
     if (!('failure' in outcome)) return this.write(id, { ...copied, copy: outcome })
     const failure = outcome.failure.slice(0, 512)
@@ -423,17 +441,55 @@ export class OwnVolumes {
 
   /** Removes the volumes of the job that nobody wants, and passes on those that are given away, unless they are in use. */
   review(job: JobId, now: Millis, out: EffectSink): void {
-    // Others have told of records that this member had lost with its last writes.
-    for (const { id, member, body } of this.#known.ofJob(job)) {
-      if (member !== this.#context.self) continue
-      const own = this.#volumes.get(id)
-      if (own === undefined) this.write(id, { ...body, allocation: null })
-      else if (body.allocation !== null && own.allocation === null)
-        this.write(id, merged(own, body))
-    }
+    for (const { id, member, body } of this.#known.ofJob(job))
+      if (member === this.#context.self) this.#mergeLostRecord(id, body, now)
+    for (const [id, body] of this.#volumes) if (body.job === job) this.#detectRollback(id, now)
+    for (const [id, body] of this.#volumes) if (body.job === job) this.#acceptRollback(id, body)
     for (const [id, body] of this.#volumes) if (body.job === job) this.#leaveBehind(id, body, now)
     for (const [id, body] of this.#volumes) if (body.job === job) this.#removeUnwanted(id, out)
     for (const [id, body] of this.#volumes) if (body.job === job) this.#giveAway(id, body)
+  }
+
+  /** Others may tell of a record that this member has lost with its last writes. Its revisions are not of this disk. */
+  #mergeLostRecord(id: string, told: VolumeBody, now: Millis): void {
+    const own = this.#volumes.get(id)
+    const { revisions: _, ...body } = told
+    if (own === undefined) this.write(id, { ...body, allocation: null })
+    else if (!includes(own, told) || (body.allocation !== null && own.allocation === null))
+      this.write(id, merged(own, body))
+    this.#detectRollback(id, now)
+  }
+
+  /** The record returns to what the cluster knew, with the newer snapshot. The old data is never deleted. */
+  #detectRollback(id: string, now: Millis): void {
+    const own = this.#volumes.get(id)!
+    const lost = this.checkpoints.lostBy(id, own)
+    const written = this.#context.read(kinds.volume.key(this.#context.self, id))
+    if (lost.length === 0 && (written?.body || !mayHaveData(own))) return
+    const { move: lostMove, ...newest } = lost[0]?.volume ?? own
+    const move = lostMove && isHandedOver({ move: lostMove }) ? lostMove : own.move
+    const isRemoved = lost[0]?.isRemoved || written?.body === null
+    this.write(id, {
+      ...newest,
+      ...(move && { move }),
+      ...(isRemoved && { leftBehindAt: millisOf(this.#context.stamp(now)) }),
+      allocation: own.allocation,
+      revisions: joinRevisions([own, ...lost.map(({ volume }) => volume)]),
+      isRolledBack: true,
+    })
+  }
+
+  #acceptRollback(id: string, { isRolledBack, ...body }: VolumeBody): void {
+    const key = kinds.volumeAcceptance.key(this.#context.self, id)
+    const asked = this.#context.read(key)
+    if (!asked?.body) return
+    this.#context.expire([key], asked.stamp)
+    if (isRolledBack) this.write(id, body)
+  }
+
+  /** Returns true if it may have written records. */
+  writeCheckpoints(now: Millis): boolean {
+    return this.checkpoints.settle((id) => this.#volumes.get(id), now)
   }
 
   /** Ends a recovery. The volume may have writes that its copy lacks, so it stays until somebody deletes it. */
@@ -474,6 +530,7 @@ export class OwnVolumes {
     if (body === undefined || !this.#canLetGo(id, body) || this.#known.isKept(self, id)) return
     if (!isDeleted && !isEmpty && !this.#isSuperfluous(body)) return
     this.#volumes.delete(id)
+    this.checkpoints.noteRemoval(id, body)
     this.removals.remove(id, out)
   }
 
@@ -513,16 +570,18 @@ export class OwnVolumes {
   }
 
   /** Writes the record of a volume that is here, or has come here. */
-  write(id: string, body: VolumeBody): void {
+  write(id: string, changed: VolumeBody): void {
+    const body = this.checkpoints.revise(id, changed)
     this.#volumes.set(id, body)
     this.#context.write(kinds.volume.key(this.#context.self, id), body as unknown as Value)
   }
 }
 
 /** Keeps what only the lost record knows, above all that the volume has data. */
-function merged(own: VolumeBody, { isReserved: _, ...lost }: VolumeBody): VolumeBody {
+function merged(own: VolumeBody, { isReserved: _, move: __, ...lost }: VolumeBody): VolumeBody {
+  const newer = lost.copy && lost.copy.at > (own.copy?.at ?? 0) && { copy: lost.copy }
   const prepared = lost.isPrepared && { isPrepared: true }
-  return { ...lost, ...own, ...prepared, isUsed: own.isUsed || lost.isUsed }
+  return { ...lost, ...own, ...prepared, ...newer, isUsed: own.isUsed || lost.isUsed }
 }
 
 /** Another node has it, and what is left here is an old copy. */

@@ -325,6 +325,7 @@ export class Agents {
         coordinates: true,
         trims: true,
         hasCausalContext: true,
+        ranksRevivals: true,
         ...(this.joining.has(member) && { joins: true }),
         ...this.#nodeOf?.(member),
       },

@@ -10,7 +10,7 @@ import { problem, type Rule, warning } from './rule.ts'
 /** A failover waits for three leases of 15 s. An instance that waits longer than this needs a person. */
 const leaseWaitMs = 60_000
 
-export const waitRules: readonly Rule[] = [quorumAtRisk, singletonWaits, absentVolumes]
+export const waitRules: readonly Rule[] = [quorumAtRisk, singletonWaits, absentVolumes, rolledBackVolumes]
 
 /** A lost quorum explains the wait of every singleton. */
 function singletonWaits(facts: Facts): Finding[] {
@@ -51,6 +51,20 @@ function lostQuorum(facts: Facts): Finding[] {
         `Start ${names} again. If a node is permanently lost, run \`starling nodes forget NODE\`.`,
       ),
     )
+}
+
+function rolledBackVolumes({ volumes = [] }: Facts): Finding[] {
+  return volumes
+    .filter(({ isRolledBack }) => isRolledBack)
+    .slice(0, findingsMax)
+    .map(({ id, job, copiedAt }) => {
+      const newer = copiedAt === null ? `restore ${id} FILE` : `recover ${id}`
+      return problem(
+        'volume-rolled-back',
+        `The volume ${id} of the job ${job} has old data, because the disk of its node was rolled back.`,
+        `Run \`starling volume ${newer}\` for newer data, or \`starling volume accept ${id}\` to keep the old data.`,
+      )
+    })
 }
 
 function absentVolumes({ nodes, jobs = [], volumes = [] }: Facts): Finding[] {

@@ -1,0 +1,134 @@
+/**
+ * Detects that a volume is older than what the cluster knows of it, as after the restore of a VM snapshot.
+ *
+ * The record of the volume cannot show that, because an agent may rewrite it before it reaches any other node. So each
+ * life of the agent counts its changes in the record, and copies the record to a key of its own: a checkpoint. It does
+ * so only after the record is durable. A checkpoint with a change that the record lacks proves a rollback of the disk.
+ */
+import type { Millis, Stamp } from '../../base/id.ts'
+import { limits } from '../../base/limits.ts'
+import { SparseSet } from '../../base/sparse.ts'
+import type { Value } from '../../base/value.ts'
+import { kinds } from '../../records/kinds.ts'
+import { mayHaveData, type VolumeBody } from '../../records/volume.ts'
+import type { PlacementContext } from '../state/context.ts'
+import type { Volumes } from '../state/volumes.ts'
+
+export interface Checkpoint {
+  readonly key: string
+  readonly stamp: Stamp
+  readonly volume: VolumeBody
+  readonly isRemoved?: boolean | undefined
+}
+
+type Revised = Pick<VolumeBody, 'revisions'>
+
+/** An fsync takes milliseconds, and a start changes the record several times. */
+const delayMs = 200
+
+export class Checkpoints {
+  readonly #context: PlacementContext
+  readonly #known: Pick<Volumes, 'checkpointKeys'>
+  /** The volumes whose checkpoint is behind their record. */
+  readonly #due = new SparseSet<string>()
+  #dueAt: Millis | undefined
+  #life = ''
+
+  constructor(context: PlacementContext, known: Pick<Volumes, 'checkpointKeys'>) {
+    this.#context = context
+    this.#known = known
+  }
+
+  start(now: Millis): void {
+    this.#life = Math.floor(now).toString(36)
+  }
+
+  /** Whether this life of the agent has changed the volume. */
+  hasRevised({ revisions }: Revised): boolean {
+    return revisions?.at(-1)?.life === this.#life
+  }
+
+  /** Whether the last agent ended before it wrote the checkpoint of its last change. */
+  isMissing(id: string, body: VolumeBody): boolean {
+    return (
+      body.revisions !== undefined && !this.#of(id).some(({ volume }) => includes(volume, body))
+    )
+  }
+
+  /** Counts one more change of the volume. */
+  revise(id: string, body: VolumeBody): VolumeBody {
+    if (!mayHaveData(body)) return body
+    this.#due.add(id)
+    const life = this.#life
+    const all = body.revisions ?? []
+    const changes = (all.find((each) => each.life === life)?.changes ?? 0) + 1
+    const revisions = [...all.filter((each) => each.life !== life), { life, changes }]
+    const dropped = revisions.splice(0, revisions.length - limits.volumeLives)
+    for (const each of dropped) this.#context.write(this.#keyOf(id, each.life), null)
+    return { ...body, revisions }
+  }
+
+  /** The checkpoints with changes that the record lacks, the newest first. */
+  lostBy(id: string, body: VolumeBody): Checkpoint[] {
+    return this.#of(id).filter(({ volume }) => !includes(body, volume))
+  }
+
+  /** The last removals keep a checkpoint, so that an old disk does not bring those volumes back into use. */
+  noteRemoval(id: string, { copy: _, ...body }: VolumeBody): void {
+    if (!mayHaveData(body)) return
+    const volume = this.revise(id, body)
+    for (const { key } of this.#of(id)) this.#context.write(key, null)
+    this.#context.write(this.#keyOf(id), { volume, isRemoved: true } as unknown as Value)
+    const removals = this.#of(undefined).filter(({ isRemoved }) => isRemoved)
+    for (const { key } of removals.slice(limits.removalCheckpoints - 1))
+      this.#context.write(key, null)
+  }
+
+  deadline(): Millis | undefined {
+    return this.#dueAt
+  }
+
+  /** Writes the checkpoints that are due. Call it in each step that may have changed a volume. */
+  settle(volumeOf: (id: string) => VolumeBody | undefined, now: Millis): boolean {
+    if (this.#due.size === 0) return false
+    this.#dueAt ??= now + delayMs
+    if (now < this.#dueAt) return false
+    const context = this.#context
+    for (const id of [...this.#due.keys()]) {
+      if (context.isDurable?.(kinds.volume.key(context.self, id)) === false) continue
+      this.#due.delete(id)
+      const volume = volumeOf(id)
+      if (volume !== undefined) context.write(this.#keyOf(id), { volume } as unknown as Value)
+    }
+    this.#dueAt = this.#due.size === 0 ? undefined : now + delayMs
+    return true
+  }
+
+  #of(id: string | undefined): Checkpoint[] {
+    const all = this.#known.checkpointKeys(id).flatMap((key) => {
+      const written = this.#context.read(key)
+      const body = kinds.volumeCheckpoint.read(written?.body ?? null)
+      return body === undefined ? [] : [{ ...body, key, stamp: written!.stamp }]
+    })
+    return all.sort((a, b) => b.stamp - a.stamp)
+  }
+
+  #keyOf(id: string, life = this.#life): string {
+    return kinds.volumeCheckpoint.key(this.#context.self, `${id}@${life}`)
+  }
+}
+
+/** Whether the first record has the last change of the second. */
+export function includes({ revisions = [] }: Revised, other: Revised): boolean {
+  const last = other.revisions?.at(-1)
+  if (last === undefined) return true
+  return revisions.some(({ life, changes }) => life === last.life && changes >= last.changes)
+}
+
+/** Returns revisions that include all of these records. */
+export function joinRevisions(all: readonly Revised[]): NonNullable<Revised['revisions']> {
+  const most = new Map<string, number>()
+  for (const { life, changes } of all.flatMap(({ revisions = [] }) => revisions))
+    most.set(life, Math.max(changes, most.get(life) ?? 0))
+  return [...most].map(([life, changes]) => ({ life, changes }))
+}

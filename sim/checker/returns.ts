@@ -1,0 +1,48 @@
+/** Checks that an instance which died with its node does not displace its healthy replacement when the node returns. */
+import type { AllocationId } from '../../protocol/base/id.ts'
+import type { StopTask } from '../../protocol/contract/effect.ts'
+import { readReason } from '../../protocol/records/cause.ts'
+import type { Machine } from '../machine/machine.ts'
+import type { BegunTask, TaskWatcher } from '../machine/task-watcher.ts'
+
+interface Start {
+  readonly life: number
+  readonly atUs: number
+  /** An earlier agent had started it, too. */
+  readonly isRevival: boolean
+}
+
+/** Clocks differ, so nobody can order two starts that are closer than this. */
+const marginUs = 2_000_000
+
+export class ReturnChecker implements TaskWatcher {
+  readonly #violations: string[]
+  readonly #starts = new Map<AllocationId, Start>()
+
+  constructor(violations: string[]) {
+    this.#violations = violations
+  }
+
+  onBegun({ life, nowUs }: Machine, { allocation }: BegunTask): void {
+    const last = this.#starts.get(allocation)
+    if (last?.life !== life)
+      this.#starts.set(allocation, { life, atUs: nowUs, isRevival: last !== undefined })
+  }
+
+  onStopAsked({ id, core, nowUs }: Machine, { allocation }: StopTask): void {
+    const view = core.view()
+    const body = view.allocation(allocation)?.body
+    const reason = body?.wasHealthy ? readReason('stop', body) : undefined
+    if (body === undefined || reason?.code !== 'duplicate' || !reason.allocation) return
+    const own = this.#starts.get(allocation)
+    const other = this.#starts.get(reason.allocation)
+    if (own === undefined || !other?.isRevival || other.atUs < own.atUs + marginUs) return
+    // These are better reasons to prefer the other instance.
+    const isOtherVersion = view.allocation(reason.allocation)?.body.specHash !== body.specHash
+    if (isOtherVersion || body.volumes || view.node(id)?.draining) return
+    if (view.job(body.job)?.spec.type !== 'service') return
+    this.#violations.push(
+      `returns: ${allocation} stops for ${reason.allocation}, which had died with its node (at ${nowUs} µs)`,
+    )
+  }
+}

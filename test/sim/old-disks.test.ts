@@ -1,0 +1,179 @@
+/** A node starts from an earlier copy of its disk, or returns after its instances were replaced. */
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { Random } from '../../protocol/base/random.ts'
+import type { Machine } from '../../sim/machine/machine.ts'
+import { strike } from '../../sim/nemesis/strike.ts'
+import { boot } from '../../sim/scenario/run.ts'
+import { Simulator } from '../../sim/simulator/simulator.ts'
+
+const test = suite('sim/old-disks')
+const tasks = [{ name: 'main', process: { command: ['sleep', 'infinity'] } }]
+const volumes = [{ name: 'data', size: 100, copies: 1 }]
+
+/** Three nodes, and the job `db` with one instance on `host`. */
+class Cluster {
+  readonly simulator = new Simulator({ seed: 1, members: 3 })
+  readonly host: Machine
+  readonly other: Machine
+
+  constructor(fields: object) {
+    const { machines } = this.simulator
+    boot(this.simulator, [])
+    for (const { runtime } of machines) runtime.failedPpm = 0
+    this.other = machines[0]!
+    this.ask({ type: 'submit-job', spec: { id: 'db', tasks, ...fields }, mode: 'upsert' })
+    this.host = machines.find(({ runtime }) => runtime.running().length > 0)!
+    this.other = machines.find((each) => each !== this.host)!
+  }
+
+  pass(seconds: number): void {
+    this.simulator.run(seconds * 1_000_000)
+  }
+
+  ask(command: object): boolean {
+    let isAccepted = false
+    this.other.request({ copies: null, ifMatch: null, ...command }, ({ ok }) => {
+      isAccepted = ok
+    })
+    this.pass(20)
+    return isAccepted
+  }
+
+  /** Strikes the host, and returns the function that ends the fault. */
+  strike(fault: string): () => void {
+    const { simulator, host } = this
+    const others = simulator.machines
+    return strike(
+      { fault },
+      { simulator, random: new Random(1), targets: [host], others, tally: { effect: 0 } },
+    )
+  }
+
+  /** With `isAlone`, the host runs its instance and reboots once more before it reaches the others. */
+  bringBack(start: () => void, isAlone: boolean): void {
+    const heal = isAlone ? this.strike('cut') : undefined
+    start()
+    if (heal !== undefined) {
+      this.pass(60)
+      this.strike('power-off')()
+      this.pass(60)
+      assert.is(this.host.runtime.running().length, 1, 'a lone node starts its instance')
+      heal()
+    }
+    this.pass(60)
+  }
+
+  volumes() {
+    return this.other.core.view().volumes()
+  }
+
+  running(): string[] {
+    const all = this.simulator.machines.flatMap(({ runtime }) => runtime.running())
+    return all.map(({ allocation }) => allocation)
+  }
+}
+
+function afterRollback(isAlone: boolean, meanwhile: (cluster: Cluster, about: object) => void) {
+  const cluster = new Cluster({ volumes })
+  const [{ id, member }] = cluster.volumes()
+  const about = { member, volume: id }
+  const rollBack = cluster.strike('roll-back-disk')
+  meanwhile(cluster, about)
+  const before = { running: cluster.running(), archives: cluster.volumes()[0]!.archives }
+  const { started } = cluster.host.runtime.counts
+  cluster.bringBack(rollBack, isAlone)
+  if (!isAlone) assert.is(cluster.host.runtime.counts.started, started, 'no task saw the old data')
+  return { cluster, about, before, old: () => cluster.volumes().find((each) => each.id === id)! }
+}
+
+for (const isAlone of [false, true]) {
+  const how = isAlone ? 'after a time alone' : 'among its peers'
+
+  test(`${how}: an old volume waits, and can be recovered from the newer snapshot`, () => {
+    const { cluster, about, before, old } = afterRollback(isAlone, (each) => each.pass(45))
+    assert.equal(
+      [cluster.running(), old().isRolledBack, old().archives],
+      [[], true, before.archives],
+    )
+    assert.not(cluster.ask({ type: 'move-volume', ...about, to: cluster.other.id }))
+    const sources = []
+    cluster.simulator.taskWatchers.push({
+      onBegun: (_, task) => sources.push(task.volumes[0].beginsWith),
+    })
+    assert.ok(cluster.ask({ type: 'delete-volume', ...about, isForced: true, goesOn: true }))
+    assert.equal([sources, old().state], [[before.archives], 'left-behind'])
+  })
+
+  test(`${how}: accepted old data is used, also after a reboot`, () => {
+    const { cluster, about, old } = afterRollback(isAlone, (each) => each.pass(45))
+    assert.ok(cluster.ask({ type: 'accept-volume', ...about }))
+    cluster.bringBack(cluster.strike('power-off'), false)
+    assert.equal([cluster.running(), old().isRolledBack], [[old().allocation], undefined])
+    assert.not(cluster.ask({ type: 'accept-volume', ...about }))
+  })
+
+  test(`${how}: a volume that has moved since is left behind`, () => {
+    const { cluster, before, old } = afterRollback(isAlone, (each, about) =>
+      assert.ok(each.ask({ type: 'move-volume', ...about, to: each.other.id })),
+    )
+    assert.equal([cluster.running(), old().state], [before.running, 'left-behind'])
+  })
+
+  test(`${how}: a volume that was deleted since is left behind`, () => {
+    const { cluster, before, old } = afterRollback(isAlone, (each, about) => {
+      each.ask({ type: 'scale-job', job: 'db', count: 0 })
+      assert.ok(each.ask({ type: 'delete-volume', ...about, isForced: false }))
+      each.ask({ type: 'cordon-node', member: each.host.id, cordoned: true })
+      each.ask({ type: 'scale-job', job: 'db', count: 1 })
+    })
+    assert.equal([cluster.running(), old().state], [before.running, 'left-behind'])
+  })
+
+  for (const onHeal of ['keep-original', 'best-score'])
+    test(`${how}: an instance that died does not displace its replacement, with ${onHeal}`, () => {
+      const cluster = new Cluster({ onHeal })
+      const powerOn = cluster.strike('power-off')
+      cluster.pass(300)
+      const replacement = cluster.running()
+      cluster.bringBack(powerOn, isAlone)
+      assert.equal([cluster.running(), replacement.length], [replacement, 1])
+    })
+}
+
+test('a slow node waits for the records of its peers, and revives nothing', () => {
+  const cluster = new Cluster({})
+  const { host, simulator } = cluster
+  const powerOn = cluster.strike('power-off')
+  cluster.pass(300)
+  const { started } = host.runtime.counts
+  simulator.network.setLag(host.index, { min: 900_000, max: 900_000 })
+  cluster.bringBack(powerOn, false)
+  assert.is(host.runtime.counts.started, started)
+})
+
+test('an instance that ran through a network partition is still the original', () => {
+  const cluster = new Cluster({})
+  const original = cluster.running()
+  const heal = cluster.strike('cut')
+  cluster.pass(60)
+  cluster.strike('kill-agent')()
+  assert.is(cluster.running().length, 2)
+  cluster.bringBack(heal, false)
+  assert.equal(cluster.running(), original)
+})
+
+test('writes that a full disk has lost are no rollback, and checkpoints do not pile up', () => {
+  const cluster = new Cluster({ volumes })
+  for (let life = 0; life < 12; life++) {
+    const free = cluster.strike('fill-disk')
+    cluster.pass(35)
+    const powerOn = cluster.strike('power-off')
+    free()
+    cluster.bringBack(powerOn, false)
+    assert.not(cluster.volumes()[0]!.isRolledBack)
+  }
+  assert.is(cluster.other.core.view().keys('volume-checkpoint/').length, 8)
+})
+
+test.run()
