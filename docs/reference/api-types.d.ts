@@ -238,6 +238,10 @@ export interface Routes {
     input: { params: { id: string }; query?: { w?: number } }
     output: Schemas["Written"]
   }
+  "POST /v1/volumes/{id}/accept": {
+    input: { params: { id: string }; query?: { w?: number } }
+    output: Schemas["Written"]
+  }
   "DELETE /v1/volumes/{id}": {
     input: { params: { id: string }; query?: { w?: number; force?: boolean } }
     output: Schemas["Written"]
@@ -2976,6 +2980,7 @@ export interface Schemas {
       ports: Record<string, number>
       allocation: string | null
       isNodeHere: boolean
+      isRolledBack?: boolean
     }>
     cursor?: string
   }

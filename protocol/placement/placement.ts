@@ -197,7 +197,11 @@ export class Placement {
 
   start(now: Millis): void {
     if (this.#news === 'all') this.#newsSince = now
-    if (!this.#isInformed) this.#isolation.start(now)
+    if (!this.#isInformed) {
+      this.#isolation.start(now)
+      const isAbsent = (member: MemberId): boolean => !isPresent(this.#context.stateOf(member))
+      this.#reconnected.start(this.inventory.nodeIds().filter(isAbsent), now)
+    }
     this.strictSlots.start(now)
     this.host.start(now)
   }

@@ -1,10 +1,11 @@
 /** Checks S2: a write that was acknowledged with two copies is still there after the loss of any one node. */
 
-import type { DiskLosses } from '../machine/disk-losses.ts'
+import type { Simulator } from '../simulator/simulator.ts'
 import type { Ledger } from '../workload/ledger.ts'
 import type { CheckedCluster } from './checked.ts'
 
-export function lostWrites(cluster: CheckedCluster, ledger: Ledger, losses: DiskLosses): string[] {
+export function lostWrites(cluster: Simulator, ledger: Ledger): string[] {
+  const { diskLosses: losses, nowUs, skippedUs } = cluster
   const witness = cluster.up()[0]
   if (witness === undefined) return ['S2: nobody is left to ask']
   const jobs = new Set(
@@ -15,7 +16,7 @@ export function lostWrites(cluster: CheckedCluster, ledger: Ledger, losses: Disk
   )
   return ledger
     .mustExist(2, ({ atUs, copies }) => losses.hasKept(atUs, atUs, copies))
-    .filter((job) => !jobs.has(job))
+    .filter((job) => !jobs.has(job) && nowUs + skippedUs < (ledger.expiresUs.get(job) ?? Infinity))
     .map((job) => `S2: ${job} was acknowledged and is gone`)
 }
 

@@ -166,9 +166,7 @@ export class Run {
       this.convergedUs = this.simulator.nowUs - this.healedUs
     else yield* this.#reportUnrest()
     this.volumes.rollbacks.look()
-    this.violations.push(
-      ...lostWrites(this.simulator, this.workload.ledger, this.simulator.diskLosses),
-    )
+    this.violations.push(...lostWrites(this.simulator, this.workload.ledger))
     this.violations.push(...this.workload.writer.violations(), ...this.workload.locks.violations)
     this.violations.push(...this.workload.frameworks.violations())
     this.violations.push(...this.workload.room.violations)

@@ -14,6 +14,8 @@ export class Ledger {
   refused = 0
   /** Jobs whose deletion was asked for, whether it was acknowledged or not. */
   readonly deletes = new Set<JobId>()
+  /** When each batch is removed at the earliest, in time that includes skips. */
+  readonly expiresUs = new Map<JobId, number>()
   /** The acknowledged number of slots of each service. */
   readonly wanted = new Map<JobId, number>()
   readonly #stoppedByHand = new Set<AllocationId>()

@@ -5,9 +5,11 @@
 
 import type { JobId } from '../../protocol/base/id.ts'
 import { interned } from '../../protocol/base/interned.ts'
+import { parseDurationUs } from '../../protocol/base/quantity.ts'
 import type { Random } from '../../protocol/base/random.ts'
 import type { Command, Reply } from '../../protocol/contract/request.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
+import { keepDefault } from '../../protocol/records/job/batch.ts'
 import { lookUs, Provider } from '../autoscale/provider.ts'
 import { specOfTraffic, stepUs, Traffic } from '../autoscale/traffic.ts'
 import { even } from '../base/distribution.ts'
@@ -310,6 +312,11 @@ export class Workload {
   #submit(job: JobId, spec: DrawnJob['spec'], count: number, runsUs: number | undefined): void {
     this.acts.submit++
     this.#jobs.push(job)
+    if (spec.type === 'batch') {
+      const { nowUs, skippedUs } = this.#simulator
+      const { keep = keepDefault } = (spec.batch ?? {}) as { keep?: string }
+      this.ledger.expiresUs.set(job, nowUs + skippedUs + (parseDurationUs(keep) ?? 0))
+    }
     const wanted = spec.type === 'batch' ? 0 : count
     this.#askAnyone(job, { wanted, placed: count }, submission(spec))
     if (runsUs !== undefined) this.#after(runsUs, () => this.#delete(job))

@@ -12,7 +12,7 @@ import { agree, isRunning, sleeper } from '../../scripts/testbed/client/shapes.t
 
 const test = suite('e2e/old-volumes')
 const run = promisify(execFile)
-const patienceMs = 120_000
+const patienceMs = 180_000
 let cluster: LocalCluster
 
 test('three agents form a cluster', async () => {
@@ -44,7 +44,7 @@ test('an instance that died does not displace its replacement, also if its node 
   for (const agent of others) await agent.kill()
   host.start()
   await until(
-    () => isRunning(host, 'web', 1).then((is) => is && running().length === 2),
+    () => running().length === 2 && isRunning(host, 'web', 1).catch(() => false),
     'the lone node restarts web',
     patienceMs,
   )
@@ -60,7 +60,7 @@ test('old volumes wait until they are recovered or accepted', async () => {
   const untilAll = (holds: (volume: Volume) => unknown, what: string) =>
     until(async () => (await volumes()).filter(holds).length === 2, what, patienceMs)
   for (const { name } of cluster.agents.slice(0, 2)) await starling(asked, 'cordon', name)
-  const data = { name: 'data', size: 10, copies: 1, every: '10s' }
+  const data = { name: 'data', size: 10, copies: 1, every: '1m' }
   const answer = await asked.request('POST', '/v1/jobs', { ...sleeper('db', 2), volumes: [data] })
   assert.ok(answer.ok, await answer.text())
   await until(() => isRunning(asked, 'db', 2), 'db runs', patienceMs)

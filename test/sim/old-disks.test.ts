@@ -141,6 +141,23 @@ for (const isAlone of [false, true]) {
     })
 }
 
+for (const seconds of [0, 100])
+  test(`a replacement whose agent restarts ${seconds} s before the return does not trust old records`, () => {
+    const cluster = new Cluster({})
+    const powerOn = cluster.strike('power-off')
+    cluster.pass(60)
+    const replacement = cluster.running()
+    const others = cluster.simulator.up()
+    for (const machine of others) machine.killAgent()
+    const heal = cluster.strike('cut')
+    powerOn()
+    cluster.pass(60)
+    for (const machine of others) machine.start(cluster.simulator.machines)
+    cluster.pass(seconds)
+    cluster.bringBack(heal, false)
+    assert.equal(cluster.running(), replacement)
+  })
+
 test('a slow node waits for the records of its peers, and revives nothing', () => {
   const cluster = new Cluster({})
   const { host, simulator } = cluster

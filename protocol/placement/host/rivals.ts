@@ -76,7 +76,7 @@ export function begunElsewhere(
   return last !== undefined && triesOf(last.body) > tries ? last : undefined
 }
 
-/** Undefined while an older agent would ignore it. Members that rank differently could stop both instances of a slot. */
+/** Undefined while an older agent would ignore it. Members that rank differently could stop both instances. */
 export function revivalStamp({ context, inventory }: RivalSources, now: Millis): Stamp | undefined {
   const members = expectedMembers(context, inventory.nodeIds())
   return members.every((each) => inventory.node(each)?.ranksRevivals)

@@ -127,6 +127,12 @@ export class SlotClaims {
     else if (winner.body.id === id) this.#givesWayAt.set(id, null)
     const due = this.#givesWayAt.get(id)
     const isOlder = winner !== undefined && winner.body.createdStamp < createdStamp
+    const doubtedUntil =
+      isOlder && body.healthy && this.#init.reconnected?.unconfirmedUntil(winner, now)
+    if (doubtedUntil) {
+      judgeAgainAt(doubtedUntil)
+      return undefined
+    }
     if (due === undefined || !isOlder || !isProven(body)) return winner
     const at = due ?? now + this.#init.config.placementSettleMs
     this.#givesWayAt.set(id, at)

@@ -11,7 +11,7 @@
  * 5. One whose volumes have been used wins.
  * 6. One that no client has deleted wins, and then one that does not have to leave its node. See `hasToLeave`.
  * 7. One whose mesh addresses are not outdated wins.
- * 8. One whose tasks have not been lost wins. If they were started again since, it still loses to those that were there.
+ * 8. One whose tasks have not been lost wins. One that was revived still loses to those that existed by then.
  * 9. One that a rebalance has begun wins against the one that it succeeds.
  * 10. The job's `onHeal` decides.
  * 11. The one that comes first on the placement ring wins.

@@ -17,12 +17,29 @@ const believedAfterMs = 30_000
 const marginMs = 1000
 
 export class ReconnectedMembers {
-  readonly #context: Pick<PlacementContext, 'toNow'>
+  readonly #context: Pick<PlacementContext, 'self' | 'toNow'>
   readonly #gone = new SparseSet<MemberId>()
   readonly #returnedAt = new SparseMap<MemberId, Millis>()
+  #startedAt: Millis = Number.NEGATIVE_INFINITY
 
-  constructor(context: Pick<PlacementContext, 'toNow'>) {
+  constructor(context: Pick<PlacementContext, 'self' | 'toNow'>) {
     this.#context = context
+  }
+
+  /** This agent has started from its journal. `absent` are the nodes that were gone when it last ran. */
+  start(absent: readonly MemberId[], now: Millis): void {
+    this.#startedAt = now
+    for (const member of absent) this.#gone.add(member)
+  }
+
+  /**
+   * Returns until when no other instance may stop for this one. Its record is from before this agent's start, so its
+   * node may have failed unnoticed.
+   */
+  unconfirmedUntil({ member, stamp }: Placed, now: Millis): Millis | undefined {
+    const until = this.#startedAt + believedAfterMs
+    if (now >= until || member === this.#context.self) return undefined
+    return this.#context.toNow(millisOf(stamp)) < this.#startedAt ? until : undefined
   }
 
   note(member: MemberId, state: MemberState | undefined, now: Millis): void {

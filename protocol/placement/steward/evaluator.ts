@@ -384,6 +384,7 @@ export class Evaluator {
       isWaiting: this.#init.blocked.has(job.id),
       isFallbackHopeless: this.#init.blocked.isFallbackHopeless(job, inventory.networking),
       isFallbackBeyondLimit: (slot) => this.#init.slotPlacer.isFallbackBeyondLimit(job, slot),
+      isUnconfirmed: (placed) => reconnected?.unconfirmedUntil(placed, now) !== undefined,
       doubtedUntil: (placed) => reconnected?.doubtedUntil(placed, now),
       now,
     })

@@ -411,6 +411,7 @@ routes('GET, POST and DELETE /v1/volumes', async () => {
   const node = nameOf(cluster.view().volumes()[0]!.member)
   assert.equal([volume.job, volume.slot, volume.node, volume.state], ['db', 0, node, 'free'])
   assert.equal((await call('GET', '/v1/volumes?folder=shop')).json.items, [])
+  await call('POST', `/v1/volumes/${volume.id}/accept`, { expect: 409 })
   await call('POST', `/v1/volumes/${volume.id}/give`, { body: { job: 'kept' } })
   assert.is((await current('kept')).id, volume.id)
   cluster.start('n5')

@@ -72,7 +72,12 @@ function knownFrom(...entries: Entry[]) {
 
 function hostWith(...entries: Entry[]): OwnVolumes {
   const { context, known } = knownFrom(...entries)
-  return new OwnVolumes(context, known, { committed: { cpu: 0, memory: 0, disk: 0, gpu: 0 } }, 86_400_000)
+  return new OwnVolumes(
+    context,
+    known,
+    { committed: { cpu: 0, memory: 0, disk: 0, gpu: 0 } },
+    86_400_000,
+  )
 }
 
 function archivesAt(host: OwnVolumes, agents: Agents): readonly string[] | undefined {

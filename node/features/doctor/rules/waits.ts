@@ -10,7 +10,12 @@ import { problem, type Rule, warning } from './rule.ts'
 /** A failover waits for three leases of 15 s. An instance that waits longer than this needs a person. */
 const leaseWaitMs = 60_000
 
-export const waitRules: readonly Rule[] = [quorumAtRisk, singletonWaits, absentVolumes, rolledBackVolumes]
+export const waitRules: readonly Rule[] = [
+  quorumAtRisk,
+  singletonWaits,
+  absentVolumes,
+  rolledBackVolumes,
+]
 
 /** A lost quorum explains the wait of every singleton. */
 function singletonWaits(facts: Facts): Finding[] {
