@@ -294,7 +294,6 @@ function createPlacement(
     networkWishesOf: (spec) =>
       networkWishesOf(spec, { record: context.read, keys: (prefix) => replica.keys(prefix) }),
     disk: () => replica,
-    isCatchingUp: () => replica.disk !== 'current',
     isDurable: (key) => replica.isDurable(key),
     canPersist: () => !replica.storageFailed,
   }

@@ -137,7 +137,7 @@ export class Retirer {
     const settings = isGoneForGood(this.#facts(), member) ? [kinds.drain, kinds.labels] : []
     replica.retire(member, 'allocations', now)
     replica.retire(member, 'node', now)
-    for (const kind of [kinds.forgotten, kinds.blockRelease, ...settings]) {
+    for (const kind of [kinds.forgotten, kinds.blockRelease, kinds.removedVolumes, ...settings]) {
       const key = kind.key(member)
       replica.expire([key], replica.get(key)?.stamp ?? 0, now)
     }

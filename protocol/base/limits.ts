@@ -216,8 +216,8 @@ export const limits = {
   removalsRemembered: 256,
   /** Lives of an agent that keep a checkpoint of each volume that they have changed: 8 × 2 KiB. */
   volumeLives: 8,
-  /** Removed volumes of one node that keep a checkpoint: 16 × 1 KiB. */
-  removalCheckpoints: 16,
+  /** Removed volumes that each node lists, in case its disk is rolled back: 64 × 72 B = 4.5 KiB. */
+  removedVolumes: 64,
   /** Why a task ended or an allocation failed: five lines of a terminal, in every member's copy. */
   reasonLength: 400,
   /** The code and the facts of a reason, as JSON. */

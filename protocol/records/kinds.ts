@@ -58,7 +58,13 @@ import { secretSchema } from './secret.ts'
 import { certificateSchema, lockSchema, rotationSchema } from './trust.ts'
 import { upgradeSchema } from './upgrade.ts'
 import { variableSchema } from './variable.ts'
-import { moveCopyTimes, moveVolumeTimes, volumeCopySchema, volumeSchema } from './volume.ts'
+import {
+  moveCopyTimes,
+  moveVolumeTimes,
+  removedVolumesSchema,
+  volumeCopySchema,
+  volumeSchema,
+} from './volume.ts'
 import { votersSchema } from './voters.ts'
 
 const open = { keepUnknown: true }
@@ -164,7 +170,12 @@ export const kinds = {
   /** The record of a volume as one life of its agent left it. The id is `<volume>@<life>`. */
   volumeCheckpoint: recordKind('volume-checkpoint/<member>/<id>', {
     writer: 'owner',
-    body: object({ volume: volumeSchema, isRemoved: optional(boolean()) }, open),
+    body: object({ volume: volumeSchema }, open),
+  }),
+  /** The last volumes with data that the member has removed. Others delete this once the member is gone for good. */
+  removedVolumes: recordKind('removed-volumes/<member>', {
+    writer: 'stewards',
+    body: removedVolumesSchema,
   }),
   /** Somebody accepts the old data of a volume that was rolled back. Its member removes this at once. */
   volumeAcceptance: recordKind('volume-acceptance/<member>/<volume>', {

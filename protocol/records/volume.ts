@@ -120,6 +120,11 @@ export const volumeSchema = object(
   { keepUnknown: true },
 )
 
+export const removedVolumesSchema = object(
+  { ids: list(text({ min: 1, max: volumeIdLength }), limits.removedVolumes) },
+  { keepUnknown: true },
+)
+
 export type VolumeBody = Infer<typeof volumeSchema>
 /** What a volume from a backup belongs to. */
 export type ImportedVolume = Pick<VolumeBody, 'job' | 'slot' | 'isOfNode' | 'name' | 'size'>

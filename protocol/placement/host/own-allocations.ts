@@ -364,7 +364,8 @@ export class OwnAllocations {
   /** The instance may have been replaced, and its volumes may be older than the peers know. */
   #holdWhileCatchingUp(runner: AllocationRunner, now: Millis): void {
     const { context } = this.#init
-    if (now >= this.#catchUpUntil || runner.mayRun || !context.isCatchingUp?.()) return
+    if (now >= this.#catchUpUntil || runner.mayRun) return
+    if ((context.disk?.().disk ?? 'current') === 'current') return
     if (isAlone(context) || (!runner.isReviving && runner.body.volumes === undefined)) return
     runner.holdAtLeast(now + catchUpCheckMs, {
       code: 'waiting-for-nodes',

@@ -73,8 +73,6 @@ export interface PlacementContext {
   toNow(time: Millis): Millis
   /** What the job needs of the network, under the policies of now. */
   networkWishesOf?(spec: JobSpec): NetworkWishes
-  /** True from the start until this member has compared its records with a peer. */
-  isCatchingUp?(): boolean
   /** Whether the newest record of the key is on the disk. */
   isDurable?(key: string): boolean
   /** False while the disk refuses writes. Nothing new is admitted then. */

@@ -41,6 +41,7 @@ export interface PlacedVolume {
 export const givenUpRank = 3
 
 const volumeKinds = [
+  kinds.removedVolumes,
   kinds.volume,
   kinds.volumeAcceptance,
   kinds.volumeCheckpoint,
@@ -90,6 +91,7 @@ export class Volumes {
     const kind = kindOf(key)
     if (kind === kinds.volumeDeletion) return this.#refreshDeletion(key)
     if (kind === kinds.volumeMove) return this.#refreshWish(key)
+    if (kind === kinds.removedVolumes) return this.#firstRemovedButHeld()?.body.job
     if (kind === kinds.volumeCheckpoint) return this.#refreshCheckpoint(key)
     if (kind === kinds.volumeAcceptance)
       return this.#all.get(kinds.volume.key(...kinds.volumeAcceptance.idsOf(key)))?.body.job
@@ -111,11 +113,15 @@ export class Volumes {
     return job
   }
 
-  /** The keys of the checkpoints of one of this member's volumes, or of all. */
-  checkpointKeys(id: string | undefined): readonly string[] {
-    return id === undefined
-      ? [...this.#checkpoints.values()].flat()
-      : (this.#checkpoints.get(id) ?? [])
+  /** The keys of the checkpoints of one of this member's volumes. */
+  checkpointKeys(id: string): readonly string[] {
+    return this.#checkpoints.get(id) ?? []
+  }
+
+  /** The ids of the last volumes that this member has removed. */
+  removedHere(): readonly string[] {
+    const written = this.#context.read(kinds.removedVolumes.key(this.#context.self))
+    return kinds.removedVolumes.read(written?.body ?? null)?.ids ?? []
   }
 
   /** The MiB that volumes reserve on the member, whether they are in use or not. */
@@ -382,6 +388,12 @@ export class Volumes {
     if (isDeleted) this.#deleted.add(volume)
     else this.#deleted.delete(volume)
     return this.#all.get(volume)?.body.job
+  }
+
+  /** The host takes it off the list, and that change leads to the next one. */
+  #firstRemovedButHeld(): PlacedVolume | undefined {
+    const keys = this.removedHere().map((id) => kinds.volume.key(this.#context.self, id))
+    return keys.flatMap((key) => (this.#context.read(key)?.body && this.#all.get(key)) || [])[0]
   }
 
   #refreshCheckpoint(key: string): JobId | undefined {

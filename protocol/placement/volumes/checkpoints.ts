@@ -15,10 +15,8 @@ import type { PlacementContext } from '../state/context.ts'
 import type { Volumes } from '../state/volumes.ts'
 
 export interface Checkpoint {
-  readonly key: string
   readonly stamp: Stamp
   readonly volume: VolumeBody
-  readonly isRemoved?: boolean | undefined
 }
 
 type Revised = Pick<VolumeBody, 'revisions'>
@@ -28,13 +26,13 @@ const delayMs = 200
 
 export class Checkpoints {
   readonly #context: PlacementContext
-  readonly #known: Pick<Volumes, 'checkpointKeys'>
+  readonly #known: Pick<Volumes, 'checkpointKeys' | 'removedHere'>
   /** The volumes whose checkpoint is behind their record. */
   readonly #due = new SparseSet<string>()
   #dueAt: Millis | undefined
   #life = ''
 
-  constructor(context: PlacementContext, known: Pick<Volumes, 'checkpointKeys'>) {
+  constructor(context: PlacementContext, known: Pick<Volumes, 'checkpointKeys' | 'removedHere'>) {
     this.#context = context
     this.#known = known
   }
@@ -73,15 +71,23 @@ export class Checkpoints {
     return this.#of(id).filter(({ volume }) => !includes(body, volume))
   }
 
-  /** The last removals keep a checkpoint, so that an old disk does not bring those volumes back into use. */
-  noteRemoval(id: string, { copy: _, ...body }: VolumeBody): void {
-    if (!mayHaveData(body)) return
-    const volume = this.revise(id, body)
-    for (const { key } of this.#of(id)) this.#context.write(key, null)
-    this.#context.write(this.#keyOf(id), { volume, isRemoved: true } as unknown as Value)
-    const removals = this.#of(undefined).filter(({ isRemoved }) => isRemoved)
-    for (const { key } of removals.slice(limits.removalCheckpoints - 1))
-      this.#context.write(key, null)
+  /** The last removals are listed, so that an old disk does not bring those volumes back into use. */
+  noteRemoval(id: string, body: VolumeBody): void {
+    for (const { life } of body.revisions ?? []) this.#context.write(this.#keyOf(id, life), null)
+    if (mayHaveData(body)) this.#listRemoved([...this.#known.removedHere(), id])
+  }
+
+  /** Returns true once if the volume is listed as removed. */
+  takeRemoval(id: string): boolean {
+    const ids = this.#known.removedHere()
+    if (!ids.includes(id)) return false
+    this.#listRemoved(ids.filter((each) => each !== id))
+    return true
+  }
+
+  #listRemoved(ids: readonly string[]): void {
+    const key = kinds.removedVolumes.key(this.#context.self)
+    this.#context.write(key, { ids: ids.slice(-limits.removedVolumes) })
   }
 
   deadline(): Millis | undefined {
@@ -104,11 +110,11 @@ export class Checkpoints {
     return true
   }
 
-  #of(id: string | undefined): Checkpoint[] {
+  #of(id: string): Checkpoint[] {
     const all = this.#known.checkpointKeys(id).flatMap((key) => {
       const written = this.#context.read(key)
       const body = kinds.volumeCheckpoint.read(written?.body ?? null)
-      return body === undefined ? [] : [{ ...body, key, stamp: written!.stamp }]
+      return body === undefined ? [] : [{ ...body, stamp: written!.stamp }]
     })
     return all.sort((a, b) => b.stamp - a.stamp)
   }

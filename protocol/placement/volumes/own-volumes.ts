@@ -465,10 +465,11 @@ export class OwnVolumes {
     const own = this.#volumes.get(id)!
     const lost = this.checkpoints.lostBy(id, own)
     const written = this.#context.read(kinds.volume.key(this.#context.self, id))
-    if (lost.length === 0 && (written?.body || !mayHaveData(own))) return
+    const isListed = this.checkpoints.takeRemoval(id)
+    if (lost.length === 0 && !isListed && (written?.body || !mayHaveData(own))) return
+    const isRemoved = isListed || written?.body === null
     const { move: lostMove, ...newest } = lost[0]?.volume ?? own
     const move = lostMove && isHandedOver({ move: lostMove }) ? lostMove : own.move
-    const isRemoved = lost[0]?.isRemoved || written?.body === null
     this.write(id, {
       ...newest,
       ...(move && { move }),
