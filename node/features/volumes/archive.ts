@@ -15,9 +15,8 @@ import { untilDrained } from '../../base/pass-on.ts'
 import { spawn } from '../../base/spawn.ts'
 import { withoutOurFiles } from '../../tasks/runtime/clean-start.ts'
 import { RuntimeFailure } from '../../tasks/runtime/runtime.ts'
+import { unreadable } from './snapshot/pax.ts'
 
-/** The code of failures about what is in an archive or in a volume. */
-export const unreadable = 'volume-unreadable'
 /** GNU tar says with this that a file was changed while it was read. */
 const changed = 1
 /**
@@ -29,11 +28,8 @@ const attributes = ['--xattrs', '--xattrs-include=*', '--xattrs-exclude=security
 export interface Packing {
   /** Files may change meanwhile. The archive then has them as they were at some moment. */
   readonly isInUse: boolean
-  /**
-   * Tells `tar` what earlier archives have, and then what this one has, too. Only files that have changed are in the
-   * archive. Without GNU tar it has all of them.
-   */
-  readonly index?: string
+  /** A file with paths that are left out, one in each line. It needs GNU tar. */
+  readonly excludeFrom?: string
 }
 
 export interface Packed {
@@ -44,11 +40,11 @@ export interface Packed {
 
 export async function packDirectory(
   directory: string,
-  { isInUse, index }: Packing,
+  { isInUse, excludeFrom }: Packing,
 ): Promise<Packed> {
-  const changes = index === undefined ? [] : ['-g', index, '--no-check-device']
+  const excluded = excludeFrom ? ['--anchored', '--no-wildcards', '-X', excludeFrom] : []
   const options = (await isGnu())
-    ? ['-S', '--format=posix', '--numeric-owner', ...attributes, ...changes]
+    ? ['-S', '--format=posix', '--numeric-owner', ...attributes, ...excluded]
     : []
   const command = ['tar', '-c', ...options, '-f', '-', '-C', directory, '.']
   const { child, ended } = run(command, isInUse ? changed : 0)
@@ -69,21 +65,30 @@ export async function packDirectory(
   return { content, done }
 }
 
-/** Packs into a file, as far as the disk has room for it. Resolves with the SHA-256 of the archive. */
-export async function packInto(file: string, directory: string, packing: Packing): Promise<string> {
+/** Yields the archive. It fails at the end if something could not be read. */
+export async function* packFiles(directory: string, packing: Packing): AsyncGenerator<Buffer> {
+  const { content, done } = await packDirectory(directory, packing)
+  yield* content
+  await done
+}
+
+/** Packs into a file, as far as the disk has room for it. */
+export async function packInto(
+  file: string,
+  directory: string,
+  packing: Packing,
+): Promise<{ sha256: string; bytes: number }> {
   const { content, done } = await packDirectory(directory, packing)
   const room = (bytes: AsyncIterable<Buffer>) => whileThereIsRoom(bytes, directory)
-  await pipeline(content, room, createWriteStream(file, { mode: 0o600 }))
-  return await done
+  const output = createWriteStream(file, { mode: 0o600 })
+  await pipeline(content, room, output)
+  return { sha256: await done, bytes: output.bytesWritten }
 }
 
 /** Every tar archive ends with at least so many zeros. `tar` says nothing if one is cut between two files. */
 const end = Buffer.alloc(1024)
 
-/**
- * Resolves with the SHA-256 of the archive once all of it is on the disk. An archive of changes goes into the directory
- * that has what came before. It also removes the files that had gone by then.
- */
+/** Resolves with the SHA-256 of the archive once all of it is on the disk. */
 export async function unpackInto(
   directory: string,
   archive: AsyncIterable<Buffer>,
@@ -149,7 +154,7 @@ export async function* uncompressed(archive: Readable): AsyncGenerator<Buffer> {
 let gnu: Promise<boolean> | undefined
 
 /** That of BusyBox has fewer options. */
-function isGnu(): Promise<boolean> {
+export function isGnu(): Promise<boolean> {
   gnu ??= text(run(['tar', '--version'], 0).child.stdout!).then((said) => said.includes('GNU tar'))
   return gnu
 }

@@ -7,16 +7,15 @@
  * ```
  * <data>/volumes/<volume>/
  *   data/        the content
- *   chain.json   the archives of the newest copy
- *   index        what they have, for tar
+ *   manifest     the archives of the newest copy, and the files in them
  *   at-rest      the newest copy has all that is in it. It is removed when a task begins
- *   copying/     the next archive, and the next versions of these three
+ *   copying/     the next archive, and the next versions of these two
  * ```
  * A restore replaces this whole directory. So a copy that is under way loses `copying/`, and cannot be taken for a copy
  * of the new content.
  */
 
-import { copyFile, mkdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises'
+import { mkdir, rename, rm, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { MemberId } from '../../../protocol/base/id.ts'
@@ -32,13 +31,13 @@ import {
   type VolumeSpec,
 } from '../../../protocol/records/job/volume.ts'
 import { Chore } from '../../base/chore.ts'
-import { readStoredJson } from '../../base/json/note-file.ts'
-import { anyNumber, having, many, unlimitedText } from '../../base/json/shapes.ts'
 import type { Runtime } from '../../tasks/runtime/runtime.ts'
 import type { TaskArtifacts } from '../artifacts/task-artifacts.ts'
 import { packInto } from './archive.ts'
 import { atRest, contentOf, copying, temporaryName, type VolumeDirectories } from './directories.ts'
 import { takePrepared } from './prepared.ts'
+import { type Archive, type Manifest, readManifest, writeManifest } from './snapshot/manifest.ts'
+import { takeSnapshot } from './take-snapshot.ts'
 
 const lookMs = 15_000
 /** After a failure, the next copy is tried this much later, unless the instance stops or its health changes. */
@@ -53,7 +52,9 @@ const turnMs = 200
 const packingMax = 2
 /** So many are unpacked at most. */
 const chainMax = 12
-const chainFile = 'chain.json'
+const manifestFile = 'manifest'
+/** Earlier releases kept these in place of the manifest. Without them, they take a full snapshot. */
+const earlierFiles = ['chain.json', 'index']
 
 export interface VolumeCopiesInit {
   readonly self: MemberId
@@ -63,11 +64,6 @@ export interface VolumeCopiesInit {
   readonly runtimes: Pick<Runtime, 'exec'>
   view(): ClusterView
   tell(event: Event): void
-}
-
-export interface Archive {
-  readonly sha256: string
-  readonly bytes: number
 }
 
 interface Attempt {
@@ -117,8 +113,8 @@ export class VolumeCopies extends Chore {
       const settings = this.#settingsOf(volume)
       if (settings === undefined || this.#isBackingOff(volume, now)) continue
       if (now >= this.#auditedAt.get(volume.id)! + auditMs) await this.#audit(volume, now)
-      // Without a chain the content has come from elsewhere, as by a restore, so the newest copy may not have it.
-      const copiedAt = (await exists(this.#place(volume, chainFile))) ? volume.copiedAt : null
+      // Without a manifest the content has come from elsewhere, as by a restore, so the newest copy may not have it.
+      const copiedAt = (await exists(this.#place(volume, manifestFile))) ? volume.copiedAt : null
       if (isDue({ ...volume, copiedAt }, settings, now) && !(await this.#isUnchanged(volume)))
         void this.#attempt({
           volume,
@@ -146,15 +142,16 @@ export class VolumeCopies extends Chore {
     if (volume.state !== 'in-use' && volume.state !== 'free') return
     if ((await this.#init.artifacts.firstLostElsewhere?.(volume.archives)) === undefined) return
     this.#tellFailure(volume, 'no other node has its last snapshot any more')
-    for (const name of [chainFile, atRest])
+    for (const name of [manifestFile, atRest])
       await rm(this.#place(volume, name), { force: true }).catch(() => undefined)
   }
 
-  /** Returns the archives to which the next one can be added. It is of no use without all of them. */
-  async #chainOf(volume: VolumeView): Promise<readonly Archive[]> {
-    const chain = continued(await readChain(this.#place(volume, chainFile)))
+  /** Returns the snapshot to which the next archive can be added. That is of no use without all earlier ones. */
+  async #baseOf(volume: VolumeView): Promise<Manifest | undefined> {
+    const manifest = await readManifest(this.#place(volume, manifestFile))
+    const chain = continued(manifest?.chain ?? [])
     const lost = await this.#init.artifacts.firstLostElsewhere?.(chain.map(({ sha256 }) => sha256))
-    return lost === undefined ? chain : []
+    return chain.length > 0 && lost === undefined ? manifest : undefined
   }
 
   isCopying(volume: string): boolean {
@@ -199,7 +196,8 @@ export class VolumeCopies extends Chore {
     if (volume.allocation !== null)
       return this.#init.view().allocation(volume.allocation)?.body.state !== 'running'
     const [content, mark] = [contentOf(this.#place(volume)), this.#place(volume, atRest)]
-    return (await exists(mark)) || !(await exists(content))
+    const isCopied = (await exists(mark)) && (await exists(this.#place(volume, manifestFile)))
+    return isCopied || !(await exists(content))
   }
 
   /** Whether the same instance uses it as when the copy began, or still none. */
@@ -253,28 +251,21 @@ export class VolumeCopies extends Chore {
   async #copy({ volume, settings, begunAt, prepared }: Attempt): Promise<void> {
     const place = (name: string) => this.#place(volume, name)
     const draft = (name: string) => this.#place(volume, copying, name)
-    const [index, path] = [draft('index'), draft('archive')]
+    const path = draft('archive')
     const isInUse = volume.allocation !== null
     // A task that begins from now on removes this mark.
     if (!isInUse) await writeFile(draft(atRest), '')
     if (!this.#isAsBefore(volume)) return
-    const chain = prepared ? [] : await this.#chainOf(volume)
-    if (chain.length > 0) await copyFile(place('index'), index)
-    const sha256 = prepared
-      ? await packInto(path, contentOf(this.#init.directories.directoryOf(prepared)), {
-          isInUse: false,
-        })
-      : await packInto(path, contentOf(place('.')), { isInUse, index })
-    const { size: bytes } = await stat(path)
+    const content = contentOf(this.#init.directories.directoryOf(prepared ?? volume.id))
+    const manifest: Manifest = prepared
+      ? { chain: [await packInto(path, content, { isInUse: false })], tree: new Map() }
+      : await takeSnapshot(path, content, { isInUse, base: await this.#baseOf(volume) })
+    const { sha256, bytes } = manifest.chain.at(-1)!
+    await writeManifest(draft(manifestFile), manifest)
     await this.#init.artifacts.keepElsewhere({ sha256, path, size: bytes }, copiesOf(settings))
-    const made = [...chain, { sha256, bytes }]
-    const hasIndex = await exists(index)
-    await writeFile(draft(chainFile), JSON.stringify(hasIndex ? made : []))
-    // If the agent ends in between, no chain is left with the index of another one.
-    await rm(place(chainFile), { force: true })
-    if (hasIndex) await rename(index, place('index'))
-    await rename(draft(chainFile), place(chainFile))
-    const outcome = { at: begunAt, archives: made.map((each) => each.sha256) }
+    for (const name of earlierFiles) await rm(place(name), { force: true })
+    await rename(draft(manifestFile), place(manifestFile))
+    const outcome = { at: begunAt, archives: manifest.chain.map((each) => each.sha256) }
     this.#init.tell({ type: 'volume-copied', volume: volume.id, outcome })
     await rename(draft(atRest), place(atRest)).catch(() => undefined)
   }
@@ -311,14 +302,6 @@ export function continued(chain: readonly Archive[]): readonly Archive[] {
   const [first, ...rest] = chain
   if (first === undefined || chain.length >= chainMax) return []
   return rest.reduce((sum, { bytes }) => sum + bytes, 0) > first.bytes ? [] : chain
-}
-
-export const chainSchema = many(having({ sha256: unlimitedText, bytes: anyNumber }))
-
-/** A damaged chain counts as none, so the next archive has all files. */
-async function readChain(path: string): Promise<Archive[]> {
-  const written = await readFile(path, 'utf8').catch(() => '[]')
-  return readStoredJson(path, written, chainSchema) ?? []
 }
 
 async function exists(path: string): Promise<boolean> {

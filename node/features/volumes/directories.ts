@@ -4,7 +4,6 @@
  * a container may write into its volume as any user.
  */
 import { randomUUID } from 'node:crypto'
-import { createReadStream } from 'node:fs'
 import {
   chmod,
   chown,
@@ -24,9 +23,9 @@ import type { TaskSpec } from '../../../protocol/records/job/task.ts'
 import { requireUser } from '../../tasks/runtime/command.ts'
 import { removeIfIsolated } from '../../tasks/runtime/isolation/own-files.ts'
 import { type NodeFile, RuntimeFailure, type VolumeMount } from '../../tasks/runtime/runtime.ts'
-import { unpackInto } from './archive.ts'
 import { copyIn, copyToMount } from './artifact-copy.ts'
 import { mountMemory, unmountMemory } from './memory.ts'
+import { restoreSnapshot, type StoredArchive } from './restore-snapshot.ts'
 import { makeOpenDirectory, prepareSubPath } from './sub-path.ts'
 
 interface Wanted {
@@ -196,15 +195,18 @@ export class VolumeDirectories {
   async #unpack(archives: readonly string[], name: string): Promise<void> {
     if (await isThere(contentOf(this.directoryOf(name)))) return
     await this.replace(name, async (incoming) => {
+      const chain: StoredArchive[] = []
       for (const sha256 of archives) {
         const path = await this.#archives.fetch(sha256).catch((error: RuntimeFailure) => {
           throw error.code === 'artifact-missing'
-            ? unusable(name, sha256, 'is on no node that is up')
+            ? unusable(name, `the archive ${sha256.slice(0, 12)} is on no node that is up`)
             : error
         })
-        const read = await unpackInto(contentOf(incoming), createReadStream(path))
-        if (read !== sha256) throw unusable(name, sha256, 'is damaged on this node')
+        chain.push({ sha256, path })
       }
+      await restoreSnapshot(contentOf(incoming), chain).catch((error: Error) => {
+        throw unusable(name, error.message)
+      })
     })
   }
 
@@ -243,8 +245,8 @@ export class VolumeDirectories {
   }
 }
 
-function unusable(volume: string, sha256: string, fault: string): RuntimeFailure {
-  const message = `volume ${volume} cannot be restored from its snapshot: the archive ${sha256.slice(0, 12)} ${fault}`
+function unusable(volume: string, fault: string): RuntimeFailure {
+  const message = `volume ${volume} cannot be restored from its snapshot: ${fault}`
   return new RuntimeFailure('volume-failed', message, true)
 }
 

@@ -16,8 +16,9 @@ import type { Network } from '../../cluster/network/network.ts'
 import { archiveType } from '../../http/archive.ts'
 import { RuntimeFailure } from '../../tasks/runtime/runtime.ts'
 import { send } from '../artifacts/peers.ts'
-import { packDirectory, uncompressed, unpackInto, unreadable } from './archive.ts'
+import { packDirectory, packFiles, uncompressed, unpackInto } from './archive.ts'
 import { contentOf, unclaimed, type VolumeDirectories } from './directories.ts'
+import { unreadable } from './snapshot/pax.ts'
 
 /** A slow disk may have gigabytes to write after the last byte has come. */
 const answerMs = 600_000
@@ -79,9 +80,7 @@ export class VolumeTransfers {
   /** All that is in a volume, as a tar archive. Fails at the end if something could not be read. */
   async *pack(volume: string, isInUse: boolean): AsyncGenerator<Uint8Array> {
     const directory = contentOf(this.#directories.directoryOf(volume))
-    const { content, done } = await packDirectory(directory, { isInUse })
-    yield* content
-    await done
+    yield* packFiles(directory, { isInUse })
   }
 
   /** Takes a volume from another node, and resolves with the SHA-256 of the archive. `known` are those with records. */
