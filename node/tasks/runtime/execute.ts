@@ -23,10 +23,11 @@ export interface Execution extends Invocation {
   readonly timeoutMs: number
   /** The command ends with its task, also if it has not joined the group by then. */
   readonly taskEnd?: AbortSignal
+  readonly signal?: AbortSignal | undefined
 }
 
 export function execute(execution: Execution): Promise<ExecResult> {
-  const { command, env, directory, user, cgroup, timeoutMs, taskEnd } = execution
+  const { command, env, directory, user, cgroup, timeoutMs, taskEnd, signal } = execution
   const [program, ...rest] = withoutOurFiles(command)
   const child = spawn(program, rest, {
     cwd: directory,
@@ -41,9 +42,13 @@ export function execute(execution: Execution): Promise<ExecResult> {
   // This fails when the command has ended already, and then it does not matter.
   if (child.pid !== undefined) cgroup.join(child.pid).catch(() => undefined)
   return new Promise((resolve, reject) => {
-    const finish = (exitCode: number | null, note = ''): void => {
+    const release = (): void => {
       clearTimeout(timer)
       taskEnd?.removeEventListener('abort', endWithTask)
+      signal?.removeEventListener('abort', cancel)
+    }
+    const finish = (exitCode: number | null, note = ''): void => {
+      release()
       if (child.pid !== undefined) kill(-child.pid, 'SIGKILL')
       child.stdout.destroy()
       child.stderr.destroy()
@@ -51,11 +56,13 @@ export function execute(execution: Execution): Promise<ExecResult> {
     }
     const timer = setTimeout(() => finish(null, `timed out after ${timeoutMs} ms`), timeoutMs)
     const endWithTask = () => finish(null, 'its task has ended')
+    const cancel = (): void => finish(null, 'cancelled')
     taskEnd?.addEventListener('abort', endWithTask)
+    signal?.addEventListener('abort', cancel)
     if (taskEnd?.aborted) endWithTask()
+    else if (signal?.aborted) cancel()
     child.once('error', (error) => {
-      clearTimeout(timer)
-      taskEnd?.removeEventListener('abort', endWithTask)
+      release()
       reject(new RuntimeFailure('exec-failed', `could not be run: ${error.message}`, true, error))
     })
     child.once('exit', (code) => {

@@ -188,8 +188,13 @@ export interface Runtime {
   examine(ref: TaskRef): Promise<TaskFacts | undefined>
   /** The variables that a running task was started with, secrets included. */
   environment(ref: TaskRef): Promise<{ readonly [name: string]: string }>
-  /** Runs a command with the task's environment and limits. */
-  exec(ref: TaskRef, command: readonly string[], timeoutMs: number): Promise<ExecResult>
+  /** Runs a command with the task's environment and limits. The signal kills it. */
+  exec(
+    ref: TaskRef,
+    command: readonly string[],
+    timeoutMs: number,
+    signal?: AbortSignal,
+  ): Promise<ExecResult>
   /**
    * Runs a command for somebody who talks with it. Resolves with its exit code when nothing of it runs any more.
    * Rejects if the task has ended, and the command with it.

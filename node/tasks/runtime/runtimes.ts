@@ -301,8 +301,13 @@ export class Runtimes {
     return await this.#runtimeOf(ref).environment(ref)
   }
 
-  async exec(ref: TaskRef, command: readonly string[], timeoutMs: number): Promise<ExecResult> {
-    return await this.#runtimeOf(ref).exec(ref, command, timeoutMs)
+  async exec(
+    ref: TaskRef,
+    command: readonly string[],
+    timeoutMs: number,
+    signal?: AbortSignal,
+  ): Promise<ExecResult> {
+    return await this.#runtimeOf(ref).exec(ref, command, timeoutMs, signal)
   }
 
   async converse(ref: TaskRef, session: Session): Promise<number> {

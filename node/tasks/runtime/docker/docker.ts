@@ -331,8 +331,13 @@ class DockerRuntime implements Runtime {
     return variablesOf(found?.Config.Env ?? [])
   }
 
-  async exec(ref: TaskRef, command: readonly string[], timeoutMs: number): Promise<ExecResult> {
-    return await executeInside(this.#docker, await this.#runningId(ref), command, timeoutMs)
+  async exec(
+    ref: TaskRef,
+    command: readonly string[],
+    timeoutMs: number,
+    signal?: AbortSignal,
+  ): Promise<ExecResult> {
+    return await executeInside(this.#docker, await this.#runningId(ref), command, timeoutMs, signal)
   }
 
   async converse(ref: TaskRef, session: Session): Promise<number> {

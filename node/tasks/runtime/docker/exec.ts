@@ -12,32 +12,37 @@ export async function executeInside(
   container: string,
   command: readonly string[],
   timeoutMs: number,
+  signal?: AbortSignal,
 ): Promise<ExecResult> {
   const options = { Cmd: [...command], AttachStdout: true, AttachStderr: true }
   const exec = await ask('exec-failed', docker.getContainer(container).exec(options))
   const stream = await ask('exec-failed', exec.start({}))
   const output = new BoundedOutput(outputBytesMax)
-  if (await readWithin(stream, output, timeoutMs)) {
+  if (await readWithin(stream, output, timeoutMs, signal)) {
     const { ExitCode } = await inspectExec(exec)
     return { exitCode: ExitCode, output: output.text() }
   }
   const { Pid } = await inspectExec(exec)
   // The engine has no request that ends a command, so we kill the process ourselves.
   if (isOfContainer(Pid, container)) kill(Pid, 'SIGKILL')
-  return { exitCode: null, output: `${output.text()}timed out after ${timeoutMs} ms` }
+  const why = signal?.aborted ? 'cancelled' : `timed out after ${timeoutMs} ms`
+  return { exitCode: null, output: output.text() + why }
 }
 
-/** Resolves with false when the command takes longer than `timeoutMs`. */
+/** Resolves with false when the command takes longer than `timeoutMs`, or is cancelled. */
 async function readWithin(
   stream: NodeJS.ReadableStream & { destroy(): void },
   output: BoundedOutput,
   timeoutMs: number,
+  signal: AbortSignal | undefined,
 ): Promise<boolean> {
   let isInTime = true
-  const timer = setTimeout(() => {
+  const giveUp = (): void => {
     isInTime = false
     stream.destroy()
-  }, timeoutMs)
+  }
+  const timer = setTimeout(giveUp, signal?.aborted ? 0 : timeoutMs)
+  signal?.addEventListener('abort', giveUp)
   try {
     const frames = new FrameReader()
     for await (const chunk of stream as AsyncIterable<Uint8Array>)
@@ -46,6 +51,7 @@ async function readWithin(
     if (isInTime) throw error
   } finally {
     clearTimeout(timer)
+    signal?.removeEventListener('abort', giveUp)
   }
   return isInTime
 }

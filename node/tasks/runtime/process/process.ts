@@ -325,10 +325,15 @@ class LocalProcesses implements ProcessRuntime {
     throw new RuntimeFailure('not-running', `${taskKey(ref)} is not running`, true)
   }
 
-  async exec(ref: TaskRef, command: readonly string[], timeoutMs: number): Promise<ExecResult> {
+  async exec(
+    ref: TaskRef,
+    command: readonly string[],
+    timeoutMs: number,
+    signal?: AbortSignal,
+  ): Promise<ExecResult> {
     const { record, cgroup, end: taskEnd } = await this.#running(ref)
     await requireProgram(command[0] ?? '', record.env.PATH ?? defaultPath, record.directory)
-    return await execute({ ...invocationOf(command, record), cgroup, timeoutMs, taskEnd })
+    return await execute({ ...invocationOf(command, record), cgroup, timeoutMs, taskEnd, signal })
   }
 
   async converse(ref: TaskRef, session: Session): Promise<number> {
