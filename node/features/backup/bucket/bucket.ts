@@ -1,9 +1,11 @@
 /** The four S3 requests that backups need. Keys are relative to the location's prefix, and need no escaping. */
+import { createHash } from 'node:crypto'
 import { once } from 'node:events'
 import type { IncomingMessage } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
 import aws4 from 'aws4'
 import { httpFor } from '../../../base/http.ts'
+import { Slices } from '../../../base/slices.ts'
 import { version } from '../../../base/version.ts'
 import { InvalidXml, parseXml, textOf } from '../../artifacts/sources/xml.ts'
 import type { Location } from './location.ts'
@@ -15,6 +17,20 @@ const backOffMs = 500
 const silenceMaxMs = 60_000
 /** A page has 1,000 keys, so this covers a backup of 15 TiB. */
 const pagesMax = 1000
+/** Amazon sends these with a status of 400 or 409, although another attempt may succeed. */
+const transientCodes = [
+  'RequestTimeout',
+  'IncompleteBody',
+  'BadDigest',
+  'OperationAborted',
+  'SlowDown',
+]
+const virtualHostCodes = [
+  'SecondLevelDomainForbidden',
+  'PathStyleDomainForbidden',
+  'VirtualHostDomainRequired',
+]
+const hashedBytes = 2 ** 20
 
 export class BucketFailure extends Error {
   override name = 'BucketFailure'
@@ -23,6 +39,8 @@ export class BucketFailure extends Error {
 interface Answer {
   readonly status: number
   readonly body: Buffer
+  /** The bucket's region, if the store names it. */
+  readonly region: string | undefined
 }
 
 export class Bucket {
@@ -34,13 +52,9 @@ export class Bucket {
   #attemptsMax = attemptsMax.atFirst
 
   constructor(location: Location, signal?: AbortSignal) {
-    const { url, endpoint, region = 'us-east-1' } = location
+    const { url, region = 'us-east-1' } = location
     const [name = '', ...folders] = url.slice('s3://'.length).split('/').filter(Boolean)
-    const amazon = `s3.${region}.amazonaws.com`
-    // Amazon's certificate does not cover a host name with further dots.
-    const isInPath = endpoint !== undefined || name.includes('.')
-    const origin = (endpoint ?? `https://${amazon}`).replace(/\/$/, '')
-    this.#root = isInPath ? `${origin}/${name}/` : `https://${name}.${amazon}/`
+    this.#root = rootOf(name, region, location)
     this.#prefix = folders.map((folder) => `${folder}/`).join('')
     this.#location = location
     this.#region = region
@@ -75,7 +89,9 @@ export class Bucket {
   }
 
   async #request(method: string, path: string, body: Buffer = Buffer.alloc(0)): Promise<Buffer> {
-    const url = new URL(this.#root + path)
+    const url = URL.parse(this.#root + path)
+    if (url === null)
+      throw new BucketFailure(`${this.#root} is not a valid URL: use --addressing path`)
     for (let attempt = 1; ; attempt++) {
       const answer = await this.#send(method, url, body).catch((error: Error) => error)
       const isBroken = answer instanceof Error
@@ -83,12 +99,19 @@ export class Bucket {
         this.#attemptsMax = attemptsMax.later
         return answer.body
       }
-      const isTransient = isBroken || answer.status >= 500 || [408, 429].includes(answer.status)
-      if (!isTransient || attempt === this.#attemptsMax || this.#signal?.aborted) {
-        const why = isBroken ? answer.message || 'no connection' : describeRefusal(answer)
+      if (
+        !(isBroken || isTransient(answer)) ||
+        attempt === this.#attemptsMax ||
+        this.#signal?.aborted
+      ) {
+        const why = isBroken
+          ? answer.message || 'no connection'
+          : describeRefusal(answer, this.#region)
         throw new BucketFailure(`${method} ${url.origin}${url.pathname} failed: ${why}`)
       }
-      await sleep(backOffMs * 2 ** (attempt - 1))
+      await sleep(backOffMs * 2 ** (attempt - 1), undefined, { signal: this.#signal }).catch(
+        () => undefined,
+      )
     }
   }
 
@@ -102,7 +125,11 @@ export class Bucket {
         method,
         host: url.host,
         path: url.pathname + url.search,
-        headers: { 'X-Amz-Content-Sha256': Buffer.from(digest).toString('hex') },
+        headers: {
+          'X-Amz-Content-Sha256': Buffer.from(digest).toString('hex'),
+          // A bucket with Object Lock requires it.
+          ...(method === 'PUT' && { 'Content-MD5': await md5Of(body) }),
+        },
       },
       this.#location.credentials,
     )
@@ -126,8 +153,32 @@ export class Bucket {
       if (bytes > objectBytesMax) throw new Error('the answer is too large')
       chunks.push(chunk)
     }
-    return { status: response.statusCode!, body: Buffer.concat(chunks) }
+    const region = response.headers['x-amz-bucket-region']?.toString()
+    return { status: response.statusCode!, body: Buffer.concat(chunks), region }
   }
+}
+
+export function rootOf(
+  name: string,
+  region: string,
+  { endpoint, addressing }: Pick<Location, 'endpoint' | 'addressing'>,
+): string {
+  const origin = (endpoint ?? `https://s3.${region}.amazonaws.com`).replace(/\/$/, '')
+  // Amazon's certificate does not cover a host name with further dots.
+  const usual = endpoint !== undefined || name.includes('.') ? 'path' : 'virtual'
+  return (addressing ?? usual) === 'path'
+    ? `${origin}/${name}/`
+    : `${origin.replace('://', `://${name}.`)}/`
+}
+
+async function md5Of(body: Buffer): Promise<string> {
+  const hash = createHash('md5')
+  const slices = new Slices()
+  for (let at = 0; at < body.length; at += hashedBytes) {
+    hash.update(body.subarray(at, at + hashedBytes))
+    await slices.pauseIfDue()
+  }
+  return hash.digest('base64')
 }
 
 /** Reads one page of ListObjectsV2. */
@@ -140,10 +191,29 @@ export function readListing(xml: string): { keys: string[]; next: string | undef
   return { keys, next: hasMore ? textOf(page, 'NextContinuationToken') : undefined }
 }
 
-function describeRefusal({ status, body }: Answer): string {
-  const error = xmlOf(body.toString('utf8', 0, 16 * 1024))
-  const parts = [`HTTP ${status}`, textOf(error, 'Code'), textOf(error, 'Message')?.slice(0, 200)]
-  return parts.filter(Boolean).join(': ')
+function errorField({ body }: Answer, name: string): string {
+  return textOf(xmlOf(body.toString('utf8', 0, 16 * 1024)), name)?.slice(0, 200) ?? ''
+}
+
+function isTransient(answer: Answer): boolean {
+  const { status } = answer
+  return (
+    status >= 500 ||
+    [408, 429].includes(status) ||
+    transientCodes.includes(errorField(answer, 'Code'))
+  )
+}
+
+function describeRefusal(answer: Answer, ownRegion: string): string {
+  const code = errorField(answer, 'Code')
+  const region = answer.region ?? errorField(answer, 'Region')
+  const said = [`HTTP ${answer.status}`, code, errorField(answer, 'Message')]
+    .filter(Boolean)
+    .join(': ')
+  if (/^[\w-]{1,64}$/.test(region) && region !== ownRegion)
+    return `${said} (the bucket needs --region ${region})`
+  if (answer.status === 301) return `${said} (check --region)`
+  return virtualHostCodes.includes(code) ? `${said} (the store needs --addressing virtual)` : said
 }
 
 function xmlOf(text: string): ReturnType<typeof parseXml> | undefined {

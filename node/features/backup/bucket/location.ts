@@ -1,5 +1,12 @@
 /** Where backups are stored: a prefix in a bucket of an S3-compatible store. */
-import { type Infer, object, optional, refine, text } from '../../../../protocol/base/schema.ts'
+import {
+  type Infer,
+  literal,
+  object,
+  optional,
+  refine,
+  text,
+} from '../../../../protocol/base/schema.ts'
 
 const credential = text({
   min: 1,
@@ -24,6 +31,8 @@ export const locationFields = {
   region: optional(
     text({ max: 64, pattern: /^[\w-]+$/, hint: 'must be a name such as eu-west-1' }),
   ),
+  /** Whether the bucket's name is in the path or in the host name. With an endpoint, the default is `path`. */
+  addressing: optional(literal('path', 'virtual')),
   credentials: object({
     accessKeyId: credential,
     secretAccessKey: credential,
