@@ -397,12 +397,14 @@ export interface Routes {
   "GET /v1/advice": { input: object; output: Schemas["Advice"] }
   "POST /v1/jobs/{id}/apply-advice": { input: { params: { id: string } }; output: Schemas["AppliedAdvice"] }
   "GET /v1/backup": { input: object; output: Schemas["Backup"] }
+  "GET /v1/backup/versions": { input: { query?: { hashes?: string } }; output: Schemas["RecordVersions"] }
   "POST /v1/restore": { input: { body: Schemas["BackupItem"] }; output: Schemas["Restored"] }
   "GET /v1/backup-schedule": { input: object; output: Schemas["BackupSchedule"] }
   "PUT /v1/backup-schedule": { input: { body: Schemas["BackupScheduleChange"] }; output: Schemas["Written"] }
   "DELETE /v1/backup-schedule": { input: object; output: Schemas["Written"] }
   "GET /v1/backups": { input: object; output: Schemas["BackupList"] }
   "POST /v1/backups": { input: object; output: Schemas["StartedBackup"] }
+  "POST /v1/backups/cancel": { input: object; output: Schemas["StartedBackup"] }
   "GET /v1/network": { input: { query?: { probe?: boolean } }; output: Schemas["NetworkMap"] }
   "GET /v1/network/paths": {
     input: { query?: { probe?: boolean; to?: ReadonlyArray<string> } }
@@ -671,6 +673,7 @@ export interface Schemas {
       copies?: number
       every?: string
       snapshot?: ReadonlyArray<string>
+      replicated?: boolean
       isReserved?: boolean
       from?: string
       sharedAs?: string
@@ -1178,6 +1181,7 @@ export interface Schemas {
           copies?: number
           every?: string
           snapshot?: ReadonlyArray<string>
+          replicated?: boolean
           isReserved?: boolean
           from?: string
           sharedAs?: string
@@ -1662,6 +1666,7 @@ export interface Schemas {
         copies?: number
         every?: string
         snapshot?: ReadonlyArray<string>
+        replicated?: boolean
         isReserved?: boolean
         from?: string
         sharedAs?: string
@@ -2270,6 +2275,7 @@ export interface Schemas {
         copies?: number
         every?: string
         snapshot?: ReadonlyArray<string>
+        replicated?: boolean
         isReserved?: boolean
         from?: string
         sharedAs?: string
@@ -3596,9 +3602,23 @@ export interface Schemas {
       kind: "job"
       name: string
       spec: unknown
+      images?: Record<string, string>
+      stable?: { spec: unknown; images?: Record<string, string> }
+      isWaiting?: boolean
       runsOnce: boolean
       isPaused: boolean
       document?: { text: string; key?: string }
+    }>
+    warning?: string
+  }
+  RecordVersions: {
+    members: ReadonlyArray<string>
+    versions: ReadonlyArray<{
+      key: string
+      stamp: number
+      author: string
+      counter: number
+      isDeleted: boolean
     }>
   }
   BackupItem: { kind: "variable"; name: string; value: string } | { kind: "secret"; name: string; sealed: { key: string; text: string } } | {
@@ -3639,6 +3659,9 @@ export interface Schemas {
     kind: "job"
     name: string
     spec: unknown
+    images?: Record<string, string>
+    stable?: { spec: unknown; images?: Record<string, string> }
+    isWaiting?: boolean
     runsOnce: boolean
     isPaused: boolean
     document?: { text: string; key?: string }
@@ -3649,6 +3672,7 @@ export interface Schemas {
       url: string
       endpoint?: string
       region?: string
+      addressing?: "path" | "virtual"
       cron: string
       timezone: string
       keep: number
@@ -3663,14 +3687,19 @@ export interface Schemas {
       bytes: number
       problems: ReadonlyArray<string>
       live: ReadonlyArray<string>
+      isManual?: boolean
+      isCancelled?: boolean
+      waitsFor?: { step: string; since: number }
     }
     completeAt?: number
     nextAt?: number
+    restorable?: { backup: string; volumes: ReadonlyArray<string> }
   }
   BackupScheduleChange: {
     url?: string
     endpoint?: string
     region?: string
+    addressing?: "path" | "virtual"
     credentials?: { accessKeyId: string; secretAccessKey: string; sessionToken?: string }
     recipient?: string
     cron?: string
@@ -3684,6 +3713,7 @@ export interface Schemas {
       at: number
       series: string
       state: "complete" | "partial" | "unfinished"
+      isManual: boolean
     }>
   }
   StartedBackup: { id: string }
@@ -4219,6 +4249,7 @@ export interface Schemas {
           copies?: number
           every?: string
           snapshot?: ReadonlyArray<string>
+          replicated?: boolean
           isReserved?: boolean
           from?: string
           sharedAs?: string

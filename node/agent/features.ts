@@ -57,6 +57,7 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
   const discovery = discoveryFeature(context, settings, ingressPorts, autoscale)
   const agent = agentOf(context, artifacts, kubernetes.admitJob)
   const mesh = meshFeature(context, settings.listen.host, discovery.names, networkPolicy)
+  const backup = backupFeature(context, artifacts, volumes)
   const paths = pathsFeature(context, mesh.paths)
   return {
     metrics: metricsFeature(context),
@@ -85,9 +86,9 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
     cloud: cloudFeature(context, spot),
     upgrade: upgradeFeature(context, settings.upgrades, artifacts),
     advice: adviceFeature(context),
-    backup: backupFeature(context, artifacts, volumes),
+    backup,
     paths,
-    doctor: doctorFeature(context, settings, kubernetes.loadRouteSource, paths),
+    doctor: doctorFeature(context, settings, kubernetes.loadRouteSource, paths, backup),
     packages: packagesFeature(context),
     quotas: quotasFeature(context),
     conflicts: conflictsFeature(context, kubernetes.lostObjects),

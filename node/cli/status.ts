@@ -12,6 +12,7 @@ import type { Deployment } from '../api/deployments.ts'
 import type { Job, Why } from '../api/jobs.ts'
 import type { Volume } from '../api/volumes.ts'
 import { named } from '../base/named.ts'
+import { type Backups, restoreAdvice } from '../client/backup-words.ts'
 import type { Client } from '../client/client.ts'
 import { compactDuration } from '../client/units.ts'
 import type { Autoscale } from '../features/autoscale/routes.ts'
@@ -48,6 +49,7 @@ interface Status {
   /** How far the files and images are for which instances wait. */
   readonly download?: string | undefined
   readonly volumes?: readonly Volume[]
+  readonly backups?: Backups | undefined
   readonly autoscale?: Autoscale | undefined
   readonly conflicts?: readonly Conflict[]
 }
@@ -94,6 +96,10 @@ export function addStatus(program: Command): void {
       outputs,
       download,
       volumes,
+      // A token for some folders may not read the backups.
+      backups: volumes?.some(({ isNodeHere }) => !isNodeHere)
+        ? await client.get<Backups>('/v1/backup-schedule').catch(() => undefined)
+        : undefined,
       autoscale,
       conflicts: await readKnownConflicts(client, job.id),
     }
@@ -291,16 +297,20 @@ function adviceOn({ job, deployments, outputs, why }: Status): string[] {
 }
 
 /** A slot waits for the node of its volume. */
-function adviceOnVolumes({ job, volumes = [] }: Status): string[] {
+function adviceOnVolumes({ job, volumes = [], backups }: Status): string[] {
   if (job.waiting === 0) return []
   return volumes
     .filter(({ state, isNodeHere }) => !isNodeHere && (state === 'in-use' || state === 'free'))
     .filter(({ copiedAt, isOfNode, slot }) => copiedAt !== null || (!isOfNode && slot < job.count))
-    .map(({ id, node, copiedAt }) =>
-      copiedAt === null
-        ? `start ${node} again: the volume ${id} has no snapshot, so its data is only there`
-        : `if ${node} will not come back, \`starling volume recover ${id}\` continues from the newest snapshot`,
-    )
+    .map(({ id, node, copiedAt }) => {
+      const way =
+        copiedAt === null
+          ? restoreAdvice(backups, { id, job: job.id }, Date.now())
+          : `\`starling volume recover ${id}\` continues from the newest snapshot`
+      return way
+        ? `if ${node} will not come back, ${way}`
+        : `start ${node} again: the volume ${id} has no snapshot, so its data is only there`
+    })
 }
 
 function adviceOnQuarantine({ retryAt }: NonNullable<Job['quarantine']>): string[] {

@@ -1,10 +1,12 @@
 /** Describes the scheduled backups, for the CLI and the console. */
 import { compactBytes, compactDuration } from './units.ts'
 
-interface Backups {
+export interface Backups {
   readonly schedule: {
     readonly url: string
     readonly endpoint?: string
+    readonly region?: string
+    readonly addressing?: string
     readonly cron: string
     readonly timezone: string
     readonly keep: number
@@ -16,7 +18,9 @@ interface Backups {
     readonly bytes: number
     readonly problems: readonly string[]
     readonly live: readonly string[]
+    readonly waitsFor?: { readonly step: string; readonly since: number }
   }
+  readonly restorable?: { readonly backup: string; readonly volumes: readonly string[] }
   readonly completeAt?: number
   readonly nextAt?: number
 }
@@ -36,6 +40,11 @@ export function describeBackups(
   if (last !== undefined) {
     const size = last.bytes > 0 ? `, ${compactBytes(Math.ceil(last.bytes / 2 ** 20))}` : ''
     lines.push(`Last backup: ${last.state}, started ${age(last.startedAt)} ago${size}`)
+    if (last.state === 'running' && last.waitsFor !== undefined)
+      lines.push(
+        `Waiting for ${last.waitsFor.step}: no data for ${age(last.waitsFor.since)}. ` +
+          '`starling backups cancel` ends the backup.',
+      )
     lines.push(...last.problems.map((problem) => `Problem: ${problem}`))
     if (last.live.length > 0)
       lines.push(
@@ -49,4 +58,27 @@ export function describeBackups(
   if (nextAt !== undefined && last?.state !== 'running')
     lines.push(`Next backup: ${nextAt <= now ? 'now' : `in ${compactDuration(nextAt - now)}`}`)
   return lines
+}
+
+/** Says how to get back a volume whose node is down. Undefined unless the newest complete backup has it. */
+export function restoreAdvice(
+  backups: Backups | undefined,
+  { id, job }: { readonly id: string; readonly job: string },
+  now: number,
+): string | undefined {
+  if (!backups?.schedule || !backups.restorable?.volumes.includes(id)) return undefined
+  const { url, endpoint, region, addressing } = backups.schedule
+  const options = Object.entries({
+    endpoint,
+    region,
+    addressing,
+    backup: backups.restorable.backup,
+    key: 'FILE',
+  })
+  const flags = options.flatMap(([name, value]) => (value ? `--${name} ${value}` : []))
+  const age = compactDuration(Math.max(0, now - (backups.completeAt ?? now)))
+  return (
+    `a backup from ${age} ago has the volume ${id}. To go back to it, stop ${job}, delete its volumes ` +
+    `and run \`starling restore ${url} ${job} ${flags.join(' ')}\``
+  )
 }

@@ -141,6 +141,8 @@ e2e('the schedule makes further backups, and old ones are deleted', async () => 
     boundMs,
   )
   await succeeds('backups set --cron @yearly')
+  const { err } = await cli(`backups set ${place}`, { AWS_SESSION_TOKEN: 'token' })
+  assert.match(err, 'credentials are temporary')
   await until(() => agree(cluster.agents), 'both have the new schedule', boundMs)
   // An agent may still be claiming a backup of the old schedule. No such claim can follow this one.
   const starts = async () => (await agent().request('POST', '/v1/backups')).ok
@@ -150,10 +152,14 @@ e2e('the schedule makes further backups, and old ones are deleted', async () => 
     'it rests',
     boundMs,
   )
-  assert.is((await listed()).filter(({ state }) => state === 'complete').length, 2)
+  const complete = (await listed()).filter(({ state }) => state === 'complete')
+  assert.equal(
+    complete.map(({ isManual }) => isManual),
+    [true, false, false],
+  )
 })
 
-e2e('a backup whose agent dies fails, and partial ones do not push out complete ones', async () => {
+e2e('a backup whose agent dies fails, and partial ones delete nothing', async () => {
   writeFileSync(scratch('hold'), '')
   await said(agent(1), 'backups now')
   await fails('backups now', /running already/)
@@ -165,7 +171,12 @@ e2e('a backup whose agent dies fails, and partial ones do not push out complete 
   const states = (await listed())
     .map(({ state }) => state)
     .filter((state) => state !== 'unfinished')
-  assert.equal(states, ['partial', 'partial', 'complete', 'complete'])
+  assert.equal(states, ['partial', 'partial', 'partial', 'complete', 'complete', 'complete'])
+  for (const words of ['status notes', 'doctor'])
+    assert.match(
+      (await cli(words)).out.replace(/\s+/g, ' '),
+      'starling restore s3://acme/prod notes',
+    )
   assert.match(await (await agent().request('GET', '/readyz')).text(), 'backup-failing')
 })
 

@@ -16,6 +16,7 @@ import { kindOf } from './contents.ts'
 import { recipientOf } from './key-file.ts'
 import { type BucketOptions, fail, listBucket, locationOf, openBackup } from './open-bucket.ts'
 import { addBucketOptions } from './verbs.ts'
+import { verify } from './verify.ts'
 
 interface Options extends CommonOptions, BucketOptions, WaitOptions {
   readonly cron?: string
@@ -35,6 +36,8 @@ const examples = `
   starling backups set --cron '0 * * * *' --keep 48       change the schedule
   starling backups                                        the schedule, and the last outcome
   starling backups now --wait                             one more backup
+  starling backups cancel                                 end the running backup
+  starling backups verify --key backup.key                download and unpack the newest one
   starling backups ls                                     the backups in the bucket
   starling backups show s3://acme/prod --key backup.key   what the newest one contains
   starling backups extract s3://acme/prod db/0:data db.tar --key backup.key
@@ -51,6 +54,8 @@ const actions: { readonly [name: string]: Action } = {
   ls: { usage: '[LOCATION]', run: list },
   show: { usage: 'LOCATION', run: showContents },
   extract: { usage: 'LOCATION VOLUME FILE', run: extract },
+  verify: { usage: '[LOCATION]', run: verifyBackup },
+  cancel: { usage: '', run: (_, options, client) => cancel(client(), options) },
 }
 
 export function addBackups(program: Command): void {
@@ -59,7 +64,11 @@ export function addBackups(program: Command): void {
     .argument('[arguments...]')
     .option('--cron <expression>', 'when to back up (default: 0 3 * * *)')
     .option('--timezone <name>', 'the time zone of --cron (default: UTC)')
-    .option('--keep <number>', 'how many complete backups are kept (default: 14)', readNumber)
+    .option(
+      '--keep <number>',
+      'how many scheduled backups are kept, and as many manual ones (default: 14)',
+      readNumber,
+    )
     .option('--exclude <jobs>', 'leave out the volumes of these jobs, such as cache,hdfs/')
     .addHelpText('after', examples)
   addWaiting(addBucketOptions(verb), 'wait until the backup has ended').action(
@@ -86,17 +95,49 @@ async function showStatus(client: Client, { json }: Options): Promise<void> {
 }
 
 async function set(client: Client, url: string | undefined, options: Options): Promise<void> {
-  const { endpoint, region, key, cron, timezone, keep } = options
+  const { endpoint, region, addressing, key, cron, timezone, keep } = options
   if ((!url || !key) && (await client.get<ShownBackups>(path)).schedule === null)
     throw new CommandFailure(
       'write `starling backups set s3://BUCKET/PREFIX --key FILE`, which creates the key if necessary',
     )
-  const location = url === undefined ? { endpoint, region } : locationOf(url, options)
+  const location = url === undefined ? { endpoint, region, addressing } : locationOf(url, options)
   const recipient = key === undefined ? undefined : await recipientOf(key)
   const exclude = options.exclude?.split(',').flatMap((each) => each.trim() || [])
   const body = { ...location, recipient, cron, timezone, keep, exclude }
   await client.ask({ method: 'PUT', path, body })
+  if (url !== undefined) warnOfTemporaryCredentials()
   await (options.wait ? awaitBackup(client, '', options) : showStatus(client, options))
+}
+
+function warnOfTemporaryCredentials(): void {
+  const { AWS_SESSION_TOKEN: token, AWS_CREDENTIAL_EXPIRATION: expiry } = process.env
+  if (!token && !expiry) return
+  process.stderr.write(
+    `warning: these credentials are temporary (${token ? 'AWS_SESSION_TOKEN' : 'AWS_CREDENTIAL_EXPIRATION'} is set). ` +
+      `All backups fail once they expire${expiry ? ` at ${printable(expiry)}` : ''}: ` +
+      `repeat this with a long-lived access key\n`,
+  )
+}
+
+async function cancel(client: Client, { json }: Options): Promise<void> {
+  const { id } = (await client.ask({ method: 'POST', path: '/v1/backups/cancel' })).body as {
+    id: string
+  }
+  if (json) printJson({ id })
+  else print(`the backup ${id} is cancelled\n`)
+}
+
+async function verifyBackup(
+  [url]: readonly string[],
+  options: Options,
+  client: () => Client,
+): Promise<void> {
+  const location = url ? { url } : (await client().get<ShownBackups>(path)).schedule
+  if (location === null)
+    throw new CommandFailure(
+      'no backups are scheduled: write `starling backups verify s3://BUCKET/PREFIX`',
+    )
+  await verify(await openBackup(location.url, { ...location, ...options }), options.json === true)
 }
 
 async function start(client: Client, options: Options): Promise<void> {
@@ -143,8 +184,13 @@ async function list(
     ? await listBucket(url, options)
     : (await client().get<{ items: Listed[] }>('/v1/backups')).items
   if (options.json) return printJson(items)
-  const rows = items.map(({ id, at, state }) => [id, compactDuration(Date.now() - at), state])
-  print(rows.length === 0 ? 'no backups\n' : table(['BACKUP', 'AGE', 'STATE'], rows))
+  const rows = items.map(({ id, at, state, isManual }) => [
+    id,
+    compactDuration(Date.now() - at),
+    state,
+    isManual ? 'manual' : 'schedule',
+  ])
+  print(rows.length === 0 ? 'no backups\n' : table(['BACKUP', 'AGE', 'STATE', 'TRIGGER'], rows))
 }
 
 async function showContents([url]: readonly string[], options: Options): Promise<void> {

@@ -2,6 +2,7 @@
 import type { Readable } from 'node:stream'
 import { json } from 'node:stream/consumers'
 import { check } from '../../../protocol/base/schema.ts'
+import { printable } from '../../base/printable.ts'
 import { CommandFailure, describeIssue, Refusal } from '../../client/failure.ts'
 import { decrypt, getBlob } from '../../features/backup/bucket/blobs.ts'
 import { Bucket } from '../../features/backup/bucket/bucket.ts'
@@ -13,6 +14,7 @@ import { readIdentities } from './key-file.ts'
 export interface BucketOptions {
   readonly endpoint?: string
   readonly region?: string
+  readonly addressing?: string
   readonly key?: string
   readonly backup?: string
 }
@@ -34,6 +36,7 @@ export function locationOf(url: string, options: BucketOptions): Location {
     url,
     endpoint: options.endpoint || env.AWS_ENDPOINT_URL_S3 || env.AWS_ENDPOINT_URL || undefined,
     region: options.region || env.AWS_REGION || env.AWS_DEFAULT_REGION || undefined,
+    addressing: options.addressing,
     credentials: {
       accessKeyId: env.AWS_ACCESS_KEY_ID,
       secretAccessKey: env.AWS_SECRET_ACCESS_KEY,
@@ -56,7 +59,30 @@ export async function openBackup(url: string, options: BucketOptions): Promise<O
   if (key === undefined) throw new CommandFailure('name the key of the backups with --key FILE')
   const identities = await readIdentities(key)
   const bucket = new Bucket(locationOf(url, options))
-  const listed = choose(await listBucket(url, options), url, options.backup)
+  const open = (listed: Listed): Promise<OpenBackup> => openListed(bucket, listed, key, identities)
+  const finished = (await listBucket(url, options)).filter(({ state }) => state !== 'unfinished')
+  const found = choose(finished, url, options.backup)
+  // A node that was down for weeks must not make a restore lose those weeks of all other data without a word.
+  for (const partial of options.backup ? [] : finished.slice(0, finished.indexOf(found))) {
+    const { knownUntil = Infinity, problems = [] } = (await open(partial)).index
+    if (knownUntil >= found.at)
+      throw new CommandFailure('the newest backup is partial, so choose one', [
+        `--backup ${found.id} is the newest complete one`,
+        `--backup ${partial.id} is newer, and lacks some data`,
+        ...problems.map((problem) => `  ${printable(problem)}`),
+        'a restore overwrites nothing, so a second one adds only what the first lacks',
+      ])
+    process.stderr.write(`skipping ${partial.id}, which an outdated node took without a quorum\n`)
+  }
+  return await open(found)
+}
+
+async function openListed(
+  bucket: Bucket,
+  listed: Listed,
+  key: string,
+  identities: readonly string[],
+): Promise<OpenBackup> {
   const encrypted = await bucket.get(indexKey(listed)).catch(fail)
   const content = await json(decrypt([encrypted], identities)).catch((error: Error) => {
     throw new CommandFailure(
@@ -79,8 +105,7 @@ export async function openBackup(url: string, options: BucketOptions): Promise<O
   }
 }
 
-function choose(all: readonly Listed[], url: string, id: string | undefined): Listed {
-  const finished = all.filter(({ state }) => state !== 'unfinished')
+function choose(finished: readonly Listed[], url: string, id: string | undefined): Listed {
   const found = finished.find((each) => (id ? each.id === id : each.state === 'complete'))
   const advice = [`\`starling backups ls ${url}\` lists the backups, and --backup ID chooses one`]
   if (found === undefined)
@@ -91,13 +116,6 @@ function choose(all: readonly Listed[], url: string, id: string | undefined): Li
   if (id) return found
   if (finished.some(({ series }) => series !== found.series))
     throw new CommandFailure(`${url} has the backups of several clusters`, advice)
-  // A node that was down for weeks must not make a restore lose those weeks of all other data without a word.
-  if (found !== finished[0])
-    throw new CommandFailure('the newest backup is partial, so choose one', [
-      `--backup ${finished[0]!.id} is the newest, and lacks some data`,
-      `--backup ${found.id} is the newest complete one`,
-      'restore the first and then the second to get the newest data of each job',
-    ])
   return found
 }
 

@@ -1,9 +1,10 @@
 /** Restores a backup from a bucket. Each job is submitted only after its volumes are on their nodes. */
 import type { JobSpec } from '../../../protocol/records/job/job.ts'
 import { hasKeptVolumes } from '../../../protocol/records/job/volume.ts'
+import { printable } from '../../base/printable.ts'
 import type { Client } from '../../client/client.ts'
 import { compactDuration } from '../../client/units.ts'
-import { filesOf, isNamedBy, type Restorable } from '../../features/backup/state/items.ts'
+import { filesOf, isNamedBy, type Restorable, specsOf } from '../../features/backup/state/items.ts'
 import { upload } from '../artifacts/push.ts'
 import { print } from '../command.ts'
 import { type BucketOptions, openBackup, sendBlob } from './open-bucket.ts'
@@ -24,6 +25,7 @@ export async function restoreFromBucket(
   const byJob = Map.groupBy(index.volumes, ({ job }) => job)
   const items = choose(index.items, options, `\`starling backups show ${url}\``, [...byJob.keys()])
   print(`restoring ${listed.id}, which is ${compactDuration(Date.now() - listed.at)} old\n`)
+  for (const problem of index.problems ?? []) print(`warning: ${printable(problem)}\n`)
   const wanted = items.filter((item) => !isLeftOut(item, options))
   const digests = new Set(filesOf(wanted, false).map(({ sha256 }) => sha256))
   const refusals: string[] = []
@@ -39,17 +41,18 @@ export async function restoreFromBucket(
       await restorer
         .restore(job, volumes)
         .catch((error) => refusals.push(describe(`the volumes of ${job}`, error)))
-  await restoreItems(client, inStartOrder(items), options, refusals, async (item) => {
+  const selection = { all: index.items, chosen: inStartOrder(items) }
+  await restoreItems(client, selection, options, refusals, async (item) => {
     if (item.kind !== 'job') return
     await restorer.awaitPlacement()
     const spec = item.spec as JobSpec
-    if (hasKeptVolumes(spec)) await restorer.restore(item.name, byJob.get(item.name) ?? [], spec)
+    if (jobs.has(item.name)) await restorer.restore(item.name, byJob.get(item.name) ?? [], spec)
   })
   print('the schedule of backups is not restored: `starling backups` shows that of this cluster\n')
 }
 
 function hasVolumes(item: Restorable): boolean {
-  return item.kind === 'job' && hasKeptVolumes(item.spec as JobSpec)
+  return specsOf(item).some((spec) => hasKeptVolumes(spec as JobSpec))
 }
 
 /** Jobs with volumes cannot move, so they get their nodes before other jobs, but after the jobs that they need. */

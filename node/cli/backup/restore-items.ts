@@ -1,6 +1,8 @@
 /** Chooses items of a backup, and restores them one by one. */
 
+import { setTimeout as sleep } from 'node:timers/promises'
 import { isPartOf } from '../../../protocol/records/bundle.ts'
+import type { JobSpec } from '../../../protocol/records/job/job.ts'
 import { folderOf, foldersOf } from '../../../protocol/records/job/job-id.ts'
 import { printable } from '../../base/printable.ts'
 import type { Client } from '../../client/client.ts'
@@ -9,42 +11,95 @@ import { documentsFor } from '../../compat/kubernetes/store/restored.ts'
 import { format1Prefix } from '../../data/formats/format-1-tasks.ts'
 import { isNamedBy, type Restorable } from '../../features/backup/state/items.ts'
 import { print } from '../command.ts'
+import { jobPath } from '../names.ts'
 import { counted } from './contents.ts'
+import { type Surroundings, startable } from './startable.ts'
+
+const startMs = 120_000
+const pollMs = 500
+
+interface ShownJob {
+  readonly state: string
+  readonly spec: JobSpec
+  readonly count: number
+  readonly healthy: number
+}
+
+export interface Selection {
+  readonly all: readonly Restorable[]
+  readonly chosen: readonly Restorable[]
+}
 
 export interface Choice {
   /** Without names, all items are chosen. */
   readonly names: readonly string[]
   readonly batches?: boolean
+  readonly newest?: boolean
 }
 
 /** An item is refused if `prepare` throws a refusal. The command fails at the end if there are any refusals. */
 export async function restoreItems(
   client: Client,
-  items: readonly Restorable[],
+  { all, chosen }: Selection,
   choice: Choice,
   refusals: string[],
   prepare?: (item: Restorable) => Promise<void>,
 ): Promise<void> {
-  const restore = async (item: Restorable) => {
-    await prepare?.(item)
-    return client.ask({ method: 'POST', path: '/v1/restore', body: item })
+  const around: Surroundings = {
+    saved: new Map(all.filter((each) => each.kind === 'job').map((job) => [job.name, job])),
+    stateOf: async (job) => (await findJob(client, job))?.state,
+    newest: choice.newest === true,
+    batches: choice.batches === true,
   }
   const [restored, kept] = [[] as Restorable[], [] as Restorable[]]
-  for (const item of items.filter((each) => !isLeftOut(each, choice)))
-    await restore(item).then(
-      ({ body }) => ((body as { restored: boolean }).restored ? restored : kept).push(item),
-      (error) => refusals.push(describe(`${item.kind} ${item.name}`, error)),
+  const restore = async (saved: Restorable): Promise<void> => {
+    const { item, notes } = await startable(saved, around)
+    await prepare?.(item)
+    const { body } = await client.ask({ method: 'POST', path: '/v1/restore', body: item })
+    if (!(body as { restored: boolean }).restored) return void kept.push(saved)
+    restored.push(saved)
+    for (const note of notes) print(`${printable(note)}\n`)
+  }
+  const batches = choice.batches ? chosen.filter(runsOnce) : []
+  for (const item of [...chosen.filter((each) => !runsOnce(each)), ...batches]) {
+    if (item === batches[0]) await awaitDatabases(client, restored)
+    await restore(item).catch((error) =>
+      refusals.push(describe(`${item.kind} ${item.name}`, error)),
     )
+  }
   print(`restored: ${counted(restored)}\n`)
   if (kept.length > 0) print(`there already, and left as they are: ${counted(kept)}\n`)
-  const left = items.filter((each) => isLeftOut(each, choice)).map(({ name }) => name)
+  const left = chosen.filter((each) => isLeftOut(each, choice)).map(({ name }) => name)
   if (left.length > 0)
     print(`left out, because they would run again (--batches): ${printable(left.join(', '))}\n`)
   if (refusals.length > 0) throw new CommandFailure('some of the backup was refused', refusals)
 }
 
+/** A batch job, such as a migration, may use a service with volumes without naming it in `needs`. */
+async function awaitDatabases(client: Client, restored: readonly Restorable[]): Promise<void> {
+  const endsAt = performance.now() + startMs
+  const isStarting = (job: ShownJob | undefined): boolean =>
+    job?.spec.type === 'service' && job.spec.volumes !== undefined && job.healthy < job.count
+  for (const { name } of restored.filter((each) => each.kind === 'job' && !each.isWaiting))
+    for (let round = 0; isStarting(await findJob(client, name)); round++) {
+      if (round === 0) print(`waiting for ${name} to be healthy before batch jobs run\n`)
+      if (performance.now() > endsAt) return print(`warning: ${name} is not healthy yet\n`)
+      await sleep(pollMs)
+    }
+}
+
+function findJob(client: Client, id: string): Promise<ShownJob | undefined> {
+  return client
+    .get<ShownJob>(jobPath(id))
+    .catch((error) => (error instanceof Refusal ? undefined : Promise.reject(error)))
+}
+
+function runsOnce(item: Restorable): boolean {
+  return item.kind === 'job' && item.runsOnce
+}
+
 export function isLeftOut(item: Restorable, { batches }: Choice): boolean {
-  return item.kind === 'job' && item.runsOnce && !batches
+  return runsOnce(item) && !batches
 }
 
 /** `lister` is the command that shows what the backup has. */

@@ -76,7 +76,7 @@ export class VolumeRestorer {
       state === 'free' &&
       slot < spec.count &&
       !isOfNode &&
-      spec.volumes!.some((each) => each.name === name)
+      (spec.volumes ?? []).some((each) => each.name === name)
     const endsAt = performance.now() + placementMs
     while ((await this.#volumesOf(spec.id)).some(isWaiting)) {
       if (performance.now() > endsAt)
@@ -95,7 +95,7 @@ export class VolumeRestorer {
   }
 
   /** Plans as if the instances did not wait for each other or for other jobs. */
-  async #plan({ needs, firstStart, ...body }: JobSpec): Promise<Plan> {
+  async #plan({ needs, after, firstStart, ...body }: JobSpec): Promise<Plan> {
     return (await this.#client.ask({ method: 'POST', path: '/v1/plan', body })).body as Plan
   }
 

@@ -9,11 +9,18 @@ import { readEntries } from '../../base/archive/entries.ts'
 import { untilDrained } from '../../base/pass-on.ts'
 import type { Client } from '../../client/client.ts'
 import { CommandFailure, Refusal } from '../../client/failure.ts'
-import type { Item, Restorable } from '../../features/backup/state/items.ts'
+import type { Item } from '../../features/backup/state/items.ts'
 import type { Backup } from '../../features/backup/state/routes.ts'
 import { upload } from '../artifacts/push.ts'
 import { filePrefix, listName } from './contents.ts'
-import { type Choice, choose, describe, isLeftOut, restoreItems } from './restore-items.ts'
+import {
+  type Choice,
+  choose,
+  describe,
+  isLeftOut,
+  restoreItems,
+  type Selection,
+} from './restore-items.ts'
 
 const format: Backup['format'] = 'starling-backup/1'
 const lister = `\`tar -xOf FILE ${listName}\``
@@ -33,22 +40,27 @@ export async function restoreFrom(client: Client, path: string, choice: Choice):
 
 /** Resolves with the chosen items, once the cluster has their files. */
 async function readBackup(client: Client, file: Readable, choice: Choice, refusals: string[]) {
-  if (await isJson(file)) return choose(itemsIn(await json(file)), choice, lister)
-  let items: Restorable[] | undefined
+  if (await isJson(file)) return select(await json(file), choice)
+  let items: Selection | undefined
   let digests = new Set<string>()
   await readEntries(file, async ({ name, size = 0 }, entry) => {
     const sha256 = name.slice(filePrefix.length)
     if (items === undefined) {
-      items = choose(itemsIn(name === listName ? await json(entry) : undefined), choice, lister)
+      items = select(name === listName ? await json(entry) : undefined, choice)
       // No agent has checked the items yet, so nothing is assumed about their form.
-      const wanted = JSON.stringify(items.filter((each) => !isLeftOut(each, choice)))
+      const wanted = JSON.stringify(items.chosen.filter((each) => !isLeftOut(each, choice)))
       digests = new Set(wanted.match(/\b[0-9a-f]{64}\b/g))
     } else if (name.startsWith(filePrefix) && digests.has(sha256))
       await give(client, { sha256, size }, entry).catch((error) =>
         refusals.push(describe(`file ${sha256}`, error)),
       )
   })
-  return items ?? itemsIn(undefined)
+  return items ?? select(undefined, choice)
+}
+
+function select(list: unknown, choice: Choice): Selection {
+  const all = itemsIn(list)
+  return { all, chosen: choose(all, choice, lister) }
 }
 
 /** All of the entry is read, also if the agent answers early because it has the file already or refuses it. */

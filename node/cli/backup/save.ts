@@ -30,6 +30,7 @@ export async function save(client: Client, path: string, { downloads = false }):
     const reason = error.code === 'ENOENT' ? 'its directory is not there' : error.message
     throw new CommandFailure(`the backup is not written to ${path}: ${reason}`)
   })
+  if (backup.warning) process.stderr.write(`warning: ${printable(backup.warning)}\n`)
   if (lacking.length > 0)
     throw new CommandFailure(`the backup in ${path} lacks files that jobs need`, lacking)
   process.stderr.write(

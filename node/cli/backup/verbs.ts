@@ -23,6 +23,7 @@ export function addBackup(program: Command): void {
   )
     .argument('[names...]', 'only these jobs, variables and secrets; shop/ is a folder')
     .option('--batches', 'also restore unscheduled batch jobs, which then run again')
+    .option('--newest', 'restore the versions of unfinished rollouts, not the last stable ones')
     .option('--allow-empty', 'also restore jobs whose volumes cannot be restored from the bucket')
     .action(async (file: string, names: string[], options: Options, command: Command) => {
       const restore = isBucket(file)
@@ -40,6 +41,10 @@ export function addBucketOptions(command: Command): Command {
     .option('--key <file>', 'the key of the backups in the bucket')
     .option('--endpoint <url>', 'an S3-compatible server (default: AWS_ENDPOINT_URL, or Amazon S3)')
     .option('--region <name>', 'the region of the bucket (default: AWS_REGION, or us-east-1)')
+    .option(
+      '--addressing <style>',
+      'path, or virtual for the bucket in the host name (default with --endpoint: path)',
+    )
     .option('--backup <id>', 'the backup in the bucket to read (default: the newest)')
 }
 

@@ -13,6 +13,11 @@ async function backUp(): Promise<void> {
   backups.refresh()
 }
 
+async function cancel(): Promise<void> {
+  await ask('/v1/backups/cancel', { method: 'POST' })
+  backups.refresh()
+}
+
 export function Backups() {
   const shown = useLive(backups)
   if (shown === undefined) return null
@@ -24,6 +29,11 @@ export function Backups() {
       {shown.schedule !== null && shown.last?.state !== 'running' && (
         <Action look="btn small" needs="operate everywhere" run={backUp}>
           Back up now
+        </Action>
+      )}
+      {shown.last?.state === 'running' && (
+        <Action look="btn small" needs="operate everywhere" run={cancel}>
+          Cancel backup
         </Action>
       )}
     </Section>

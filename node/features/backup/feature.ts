@@ -6,29 +6,39 @@ import type { VolumesFeature } from '../volumes/feature.ts'
 import { conditions } from './conditions.ts'
 import { backupMetrics } from './metrics.ts'
 import type { Status } from './scheduled/documents.ts'
-import { scheduleRoutes } from './scheduled/routes.ts'
+import { type ShownBackups, scheduleRoutes, show } from './scheduled/routes.ts'
 import { BackupScheduler } from './scheduled/scheduler.ts'
+import { reporterOf } from './scheduled/status.ts'
 import { backupRoutes } from './state/routes.ts'
 
-const failing = raise(conditions.failing, 'its last backup had problems: see `starling backups`')
+const failing = raise(conditions.failing, 'the last backup had problems: see `starling backups`')
+
+export interface BackupFeature extends Feature {
+  shown(): ShownBackups
+}
 
 export function backupFeature(
   context: Context,
   { artifacts }: ArtifactsFeature,
   { exports }: VolumesFeature,
-): Feature {
+): BackupFeature {
   const { backend, logger, self } = context
   const scheduler = new BackupScheduler({ backend, artifacts, volumes: exports }, logger)
   const status = (): Status | undefined =>
     context.isReady() && scheduler.documents.schedule.read() ? scheduler.status() : undefined
   return {
+    shown: () => show(scheduler, backend.view()),
     routes: [...backupRoutes(backend), ...scheduleRoutes(backend, scheduler)],
     metrics: backupMetrics(status, () => backend.view().time()),
     start: () => scheduler.start(),
     stop: () => scheduler.stop(),
     conditions() {
-      const last = status()?.last
-      return last?.member === self && last.problems.length > 0 ? [failing] : []
+      const known = status()
+      if (known?.last === undefined) return []
+      const { member, state, waitsFor } = known.last
+      const raised = reporterOf(known, backend.view()) === self ? [failing] : []
+      if (member !== self || state !== 'running' || waitsFor === undefined) return raised
+      return [...raised, raise(conditions.stalled, `the running backup waits for ${waitsFor.step}`)]
     },
   }
 }

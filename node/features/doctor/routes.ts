@@ -10,6 +10,7 @@ import { allAllocations, allJobs } from '../../api/whole-cluster.ts'
 import { named } from '../../base/named.ts'
 import { type Route, route } from '../../http/route.ts'
 import { signalOf } from '../../http/stream.ts'
+import type { BackupFeature } from '../backup/feature.ts'
 import type { LoadRouteSource } from '../ingress/table/read.ts'
 import type { PathsFeature } from '../paths/feature.ts'
 import { byUrgency, checkUp, type OwnSettings } from './checkup.ts'
@@ -33,6 +34,7 @@ interface Sources {
   readonly backend: Backend
   readonly settings: OwnSettings
   readonly paths: Pick<PathsFeature, 'gather'>
+  readonly backup: Pick<BackupFeature, 'shown'>
   readonly roster: { readonly isLocked: boolean }
 }
 
@@ -61,7 +63,7 @@ export function doctorRoutes(sources: Sources): Route[] {
 }
 
 async function examine(
-  { backend, settings, roster, loadRouteSource, paths }: Sources,
+  { backend, settings, roster, loadRouteSource, paths, backup }: Sources,
   signal: AbortSignal,
 ): Promise<Report> {
   const view = backend.view()
@@ -91,6 +93,7 @@ async function examine(
     isLocked: roster.isLocked,
     jobs: await allJobs(view),
     volumes: view.volumes(),
+    backups: backup.shown(),
     pending: allocations.filter(({ state }) => state === 'pending'),
     ...meshFacts(view, allocations),
     paths: map?.paths ?? [],

@@ -159,13 +159,13 @@ export class VolumeCopies extends Chore {
   }
 
   /** Runs the snapshot command while no copy is made. Resolves as `takePrepared` does. */
-  async prepare(volume: VolumeView, aside: string): Promise<boolean> {
+  async prepare(volume: VolumeView, aside: string, signal?: AbortSignal): Promise<boolean> {
     const settings = this.#settingsOf(volume)
     if (settings?.snapshot === undefined || volume.allocation === null) return false
-    while (this.isCopying(volume.id)) await sleep(turnMs)
+    while (this.isCopying(volume.id)) await sleep(turnMs, undefined, { signal })
     this.#preparing.add(volume.id)
     try {
-      return await this.#snapshot({ volume, settings }, aside)
+      return await this.#snapshot({ volume, settings }, aside, signal)
     } finally {
       this.#preparing.delete(volume.id)
     }
@@ -273,14 +273,18 @@ export class VolumeCopies extends Chore {
   async #snapshot(
     { volume: { id, allocation, job }, settings }: Pick<Attempt, 'volume' | 'settings'>,
     aside: string,
+    signal?: AbortSignal,
   ): Promise<boolean> {
     const { snapshot, every = copiedEveryDefault } = settings
     if (snapshot === undefined || allocation === null) return false
     const tasks = this.#specOf(job)?.tasks ?? []
     const ref = { allocation, task: tasks.find((each) => roleOf(each) === 'main')!.name }
     const limitMs = Math.min(snapshotRounds * durationMs(every), snapshotMaxMs)
-    const { exitCode, output } = await this.#init.runtimes.exec(ref, snapshot, limitMs)
-    if (exitCode === 0) return await takePrepared(this.#init.directories, id, aside)
+    const { exitCode, output } = await this.#init.runtimes.exec(ref, snapshot, limitMs, signal)
+    const isPrepared = await takePrepared(this.#init.directories, id, aside)
+    if (exitCode === 0) return isPrepared
+    // A later snapshot must not take what a failed command has left.
+    await this.#init.directories.remove(aside).catch(() => undefined)
     const said = output.trim().split('\n').at(-1) ?? ''
     const how = exitCode === null ? 'was killed' : `ended with ${exitCode}`
     throw new Error(`its snapshot command ${how}${said && `: ${said}`}`)

@@ -24,31 +24,32 @@ export class VolumeExports {
     this.#init = init
   }
 
-  /** The tar archive of a volume on any node. */
+  /** The tar archive of a volume on any node. With `mustRun`, it fails unless the snapshot command can run. */
   async *read(
     { id, member, isNodeHere }: VolumeView,
     signal: AbortSignal,
+    mustRun: boolean,
   ): AsyncGenerator<Uint8Array> {
     const { backend } = this.#init
-    if (member === backend.self) return yield* this.readOwn(id)
+    if (member === backend.self) return yield* this.readOwn(id, signal, mustRun)
     if (!isNodeHere) throw new Error(`its node ${nodeName(backend.view(), member)} is down`)
     // A snapshot may be in progress, and the command then runs once more.
     const waitMs = 2 * snapshotMaxMs
-    const answer = await ask(backend, member, `/v1/volumes/${id}/export`, signal, waitMs, {
-      method: 'POST',
-    })
+    const path = `/v1/volumes/${id}/export${mustRun ? '?running=true' : ''}`
+    const answer = await ask(backend, member, path, signal, waitMs, { method: 'POST' })
     if (answer.statusCode === 200) return yield* answer
     throw new Error(((await json(answer)) as { detail?: string }).detail)
   }
 
-  async *readOwn(id: string): AsyncGenerator<Uint8Array> {
+  async *readOwn(id: string, signal: AbortSignal, mustRun: boolean): AsyncGenerator<Uint8Array> {
     const { backend, directories, transfers, copies } = this.#init
     const volume = findVolume(id, backend.view())
     if (volume.member !== backend.self) throw new Error(`volume ${id} is on another node`)
     if (volume.isRolledBack) throw new Error(rollbackReason(id, volume.copiedAt !== null).message)
+    if (mustRun && volume.allocation === null) throw new Error('its instance has stopped')
     const aside = temporaryName(id)
     try {
-      const isPrepared = await copies.prepare(volume, aside)
+      const isPrepared = await copies.prepare(volume, aside, signal)
       yield* transfers.pack(isPrepared ? aside : id, !isPrepared && volume.allocation !== null)
     } finally {
       await directories.remove(aside)

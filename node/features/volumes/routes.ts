@@ -10,7 +10,7 @@ import { archiveType, uploadIn } from '../../http/archive.ts'
 import { flag } from '../../http/parameter.ts'
 import { problemShape, RequestProblem } from '../../http/problem.ts'
 import { type Route, route, type Shape } from '../../http/route.ts'
-import { sendChunks } from '../../http/stream.ts'
+import { sendChunks, signalOf } from '../../http/stream.ts'
 import { RuntimeFailure } from '../../tasks/runtime/runtime.ts'
 import type { VolumeExports } from './exports.ts'
 import { damaged, type VolumeTransfers } from './transfers.ts'
@@ -121,16 +121,20 @@ export function exportRoute(exports: VolumeExports): Route {
     path: '/v1/volumes/:id/export',
     need: { role: 'admin', subject: 'cluster' },
     summary: 'Internal: run the snapshot command of a local volume, and send it for a backup',
+    query: { running: flag('Fail unless an instance uses the volume.') },
     answers: { 200: { mediaType: archiveType }, ...problems },
     endless: true,
-    handle: ({ params, reply }) =>
-      sendChunks(reply, exports.readOwn(params.id!), false, { 'content-type': archiveType }).catch(
-        (error: Error) => {
-          throw error instanceof RequestProblem
-            ? error
-            : new RequestProblem('storage-failed', error.message)
-        },
-      ),
+    handle: ({ params, query, reply }) =>
+      sendChunks(
+        reply,
+        exports.readOwn(params.id!, signalOf(reply), query.running === true),
+        false,
+        { 'content-type': archiveType },
+      ).catch((error: Error) => {
+        throw error instanceof RequestProblem
+          ? error
+          : new RequestProblem('storage-failed', error.message)
+      }),
   })
 }
 

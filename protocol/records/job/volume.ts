@@ -89,6 +89,12 @@ export const volumeSchema = part({
     optional(list(text({ min: 1, max: 4096 }), 256)),
     ['sh', '-c', 'pg_dumpall > "$VOLUME_DATA/dump.sql"'],
   ),
+  replicated: described(
+    'The instances replicate this data themselves, so a backup saves one copy: that of the first running instance ' +
+      'whose `snapshot` command succeeds. That command must fail where the data may be outdated. A restore gives the ' +
+      'copy to instance 0, and empty volumes to the others.',
+    optional(boolean()),
+  ),
   isReserved: described('Takes `size` from the disk space in `reserved`.', optional(boolean())),
   from: described(
     'Uses the volume of the same name from this job in `reserved`. One instance uses it at a time, and `size` is ' +
@@ -169,6 +175,14 @@ export function checkVolumes(
       complain(
         `${path}[${i}]`,
         'must have no keep, copies, onLost, from or isReserved with sharedAs',
+      )
+    if (
+      volume.replicated &&
+      (!volume.snapshot || keep !== 'slot' || type === 'system' || sharedAs || from)
+    )
+      complain(
+        `${path}[${i}].replicated`,
+        'needs a snapshot command, and one volume for each instance index',
       )
     if (keep === 'memory' && size === 0)
       complain(`${path}[${i}].size`, 'must be at least 1 for a volume in memory')

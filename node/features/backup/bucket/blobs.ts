@@ -12,7 +12,7 @@ import type { Blob } from './index-file.ts'
 
 const partBytes = 16 * 2 ** 20
 
-type Bytes = AsyncIterable<Uint8Array> | Iterable<Uint8Array>
+export type Bytes = AsyncIterable<Uint8Array> | Iterable<Uint8Array>
 
 /** A pipeline's error also fails its last stream, where the reader gets it. */
 function ignore(): void {}

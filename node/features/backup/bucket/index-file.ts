@@ -52,6 +52,10 @@ export const indexSchema = object(
       limits.records,
     ),
     volumes: list(volumeSchema, limits.records),
+    /** Why it is partial. */
+    problems: optional(list(anyText, limits.records)),
+    /** Set if its agent could not catch up with a quorum. It knew of no complete backup after this time. */
+    knownUntil: optional(natural),
   },
   open,
 )

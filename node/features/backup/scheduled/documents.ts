@@ -1,5 +1,6 @@
 /** The schedule of backups and their status. Each is one encrypted document in the replicated state. */
 import {
+  boolean,
   type Infer,
   integer,
   list,
@@ -21,6 +22,7 @@ import { ownDocuments } from '../state/items.ts'
 
 export const notesMax = 16
 export const noteLength = 512
+export const savedVolumesMax = 2000
 const notes = list(text({ max: noteLength }), notesMax)
 const open = { keepUnknown: true }
 
@@ -48,6 +50,11 @@ export const attemptSchema = object(
     problems: notes,
     /** Volumes that were copied while in use, without a snapshot command. */
     live: notes,
+    /** Somebody has started it, or it retries such a backup. */
+    isManual: optional(boolean()),
+    isCancelled: optional(boolean()),
+    /** Set while it runs and no data moves. */
+    waitsFor: optional(object({ step: text({ max: noteLength }), since: natural }, open)),
   },
   open,
 )
@@ -62,9 +69,21 @@ const statusSchema = object(
     completeAt: optional(natural),
     /** Attempts since the newest complete backup. */
     failures: natural,
+    /** The newest complete backup, with hashes of the names of its volumes. */
+    complete: optional(
+      object({ id: anyText, at: natural, volumes: list(natural, savedVolumesMax) }, open),
+    ),
+    /** The member that had the first problem since the last success. */
+    reporter: optional(anyText),
   },
   open,
 )
+
+/**
+ * When the newest backup with a current state began. The minority side of a network partition writes the status too,
+ * but never this.
+ */
+const witnessSchema = object({ at: natural }, open)
 
 export type Schedule = Infer<typeof scheduleSchema>
 export type Attempt = Infer<typeof attemptSchema>
@@ -110,11 +129,13 @@ class Document<T> {
 export interface Documents {
   readonly schedule: Document<Schedule>
   readonly status: Document<Status>
+  readonly witness: Document<Infer<typeof witnessSchema>>
 }
 
 export function documentsOf(backend: Backend): Documents {
   return {
     schedule: new Document(backend, ownDocuments.schedule, scheduleSchema),
     status: new Document(backend, ownDocuments.status, statusSchema),
+    witness: new Document(backend, ownDocuments.witness, witnessSchema),
   }
 }

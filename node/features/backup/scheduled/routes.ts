@@ -1,6 +1,7 @@
 /** The routes of scheduled backups. */
 import { randomBytes } from 'node:crypto'
 import {
+  boolean,
   type Infer,
   list,
   literal,
@@ -8,6 +9,7 @@ import {
   object,
   optional,
 } from '../../../../protocol/base/schema.ts'
+import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { cronTimes } from '../../../../protocol/placement/timetable/cron.ts'
 import type { Backend } from '../../../api/backend.ts'
 import { anyText, toWritten, type Written, whole, writtenShape } from '../../../api/shapes.ts'
@@ -19,9 +21,11 @@ import {
   attemptSchema,
   scheduleFields as fields,
   type Schedule,
+  savedVolumesMax,
   scheduleSchema,
 } from './documents.ts'
 import { type BackupScheduler, nextAt, noSchedule } from './scheduler.ts'
+import { restorableVolumes } from './status.ts'
 
 const defaults = { cron: '0 3 * * *', timezone: 'UTC', keep: 14, exclude: [] }
 const listedMax = 10_000
@@ -30,6 +34,7 @@ const changeSchema = object({
   url: optional(fields.url),
   endpoint: fields.endpoint,
   region: fields.region,
+  addressing: fields.addressing,
   credentials: optional(fields.credentials),
   recipient: optional(fields.recipient),
   cron: optional(fields.cron),
@@ -44,6 +49,7 @@ const shownSchema = object({
       url: fields.url,
       endpoint: fields.endpoint,
       region: fields.region,
+      addressing: fields.addressing,
       cron: fields.cron,
       timezone: fields.timezone,
       keep: fields.keep,
@@ -53,6 +59,8 @@ const shownSchema = object({
   last: optional(attemptSchema),
   completeAt: optional(whole),
   nextAt: optional(whole),
+  /** The newest complete backup, and the IDs of those of its volumes whose nodes are down. */
+  restorable: optional(object({ backup: anyText, volumes: list(anyText, savedVolumesMax) })),
 })
 
 export type ShownBackups = Infer<typeof shownSchema>
@@ -62,6 +70,7 @@ const listedSchema = object({
   at: whole,
   series: anyText,
   state: literal('complete', 'partial', 'unfinished'),
+  isManual: boolean(),
 })
 const problem = { shape: problemShape }
 const written = { 200: { shape: writtenShape }, 409: problem, 503: problem }
@@ -75,7 +84,7 @@ export function scheduleRoutes(backend: Backend, scheduler: BackupScheduler): Ro
       need: { role: 'read', subject: 'cluster' },
       summary: 'Show the schedule of backups, and the outcome of the last one',
       answers: { 200: { shape: { name: 'BackupSchedule', schema: shownSchema } } },
-      handle: () => show(scheduler, backend.view().time()),
+      handle: () => show(scheduler, backend.view()),
     }),
     route({
       method: 'PUT',
@@ -130,21 +139,30 @@ function bucketRoutes(scheduler: BackupScheduler): Route[] {
       answers: { 200: { shape: startedShape }, 404: problem, 409: problem, 503: problem },
       async handle() {
         await Promise.all([documents.schedule.readLatest(), documents.status.readLatest()])
-        return { id: await scheduler.begin() }
+        return { id: await scheduler.begin(true) }
       },
+    }),
+    route({
+      method: 'POST',
+      path: '/v1/backups/cancel',
+      need: { role: 'operate', subject: 'cluster' },
+      summary: 'Cancel the running backup',
+      answers: { 200: { shape: startedShape }, 404: problem, 409: problem, 503: problem },
+      handle: async () => ({ id: await scheduler.cancel() }),
     }),
   ]
 }
 
-function show(scheduler: BackupScheduler, now: number): ShownBackups {
+export function show(scheduler: BackupScheduler, view: ClusterView): ShownBackups {
   const [schedule, status] = [scheduler.documents.schedule.read(), scheduler.status()]
   if (schedule === undefined) return { schedule: null }
-  const { url, endpoint, region, cron, timezone, keep, exclude } = schedule
+  const { url, endpoint, region, addressing, cron, timezone, keep, exclude } = schedule
   return {
-    schedule: { url, endpoint, region, cron, timezone, keep, exclude },
+    schedule: { url, endpoint, region, addressing, cron, timezone, keep, exclude },
     last: status?.last,
     completeAt: status?.completeAt,
-    nextAt: status && nextAt(schedule, status, now),
+    nextAt: status && nextAt(schedule, status, view.time()),
+    restorable: status && restorableVolumes(status, view),
   } as ShownBackups
 }
 
@@ -157,15 +175,16 @@ async function change(
   const schedule = checkBody('schedule', scheduleSchema, { ...defaults, ...before, ...given })
   const now = Math.floor(backend.view().time())
   requireTimes(schedule, now)
-  await (await import('./upload.ts')).checkAccess(schedule)
+  const inBucket = await (await import('./upload.ts')).checkAccess(schedule)
   const status = await documents.status.readLatest()
   const isFresh = (['url', 'endpoint', 'recipient'] as const).some(
     (field) => schedule[field] !== before?.[field],
   )
   const series = status?.series ?? randomBytes(4).toString('hex')
   const answer = toWritten(await documents.schedule.write(schedule))
-  if (isFresh || status === undefined)
-    toWritten(await documents.status.write({ series, since: now, failures: 0 }))
+  const complete = inBucket.find((each) => each.series === series && each.state === 'complete')
+  const fresh = { series, since: now, failures: 0, ...(complete && { completeAt: complete.at }) }
+  if (isFresh || status === undefined) toWritten(await documents.status.write(fresh))
   return answer
 }
 

@@ -9,29 +9,42 @@ import { toWritten } from '../../../api/shapes.ts'
 import { Chore } from '../../../base/chore.ts'
 import type { Logger } from '../../../base/logger.ts'
 import { RequestProblem } from '../../../http/problem.ts'
-import { backupMaxMs, newBackupId } from '../bucket/catalog.ts'
+import { backupMaxMs, type Listed, newBackupId } from '../bucket/catalog.ts'
 import {
   type Attempt,
   type Documents,
   documentsOf,
   noteLength,
-  notesMax,
   type Schedule,
   type Status,
 } from './documents.ts'
-import type { Outcome, Sources } from './upload.ts'
+import { Progress } from './progress.ts'
+import { brief, ended, failure, type Outcome } from './status.ts'
+import type { Sources } from './upload.ts'
 
 const lookMs = 2000
 const takeOverMs = 60_000
 /** It doubles with each further failure, until the schedule is due anyway. */
 const retryMs = 60_000
+/** When no data has moved for this long, the status says what the backup waits for. */
+const stalledMs = 10_000
+const cancelAttempts = 3
+
+interface OwnAttempt {
+  readonly id: string
+  readonly abort: AbortController
+  readonly progress: Progress
+  /** The status names it. */
+  isClaimed?: boolean
+  outcome?: Outcome
+}
 
 export class BackupScheduler extends Chore {
   readonly documents: Documents
   readonly #sources: Sources
   readonly #logger: Logger
   /** The attempt of this agent, until the status has its outcome. */
-  #own: { readonly id: string; readonly abort: AbortController; outcome?: Outcome } | undefined
+  #own: OwnAttempt | undefined
 
   constructor(sources: Sources, logger: Logger) {
     super(lookMs)
@@ -62,13 +75,17 @@ export class BackupScheduler extends Chore {
   }
 
   /** Resolves with the ID of the backup once it has begun. Rejects with a RequestProblem. */
-  async begin(): Promise<string> {
+  async begin(isManual: boolean): Promise<string> {
     const { backend } = this.#sources
     const [schedule, status] = [this.documents.schedule.read(), this.status()]
     if (schedule === undefined || status === undefined) throw noSchedule()
+    this.#abortIfUnwanted()
     if (this.#own !== undefined || status.last?.state === 'running')
-      throw new RequestProblem('exists', 'a backup is running already: see `starling backups`')
-    const startedAt = Math.floor(backend.view().time())
+      throw new RequestProblem(
+        'exists',
+        'a backup is running already: see `starling backups`, or run `starling backups cancel`',
+      )
+    const startedAt = this.#now()
     const id = newBackupId(startedAt, status.series)
     const last: Attempt = {
       id,
@@ -78,18 +95,55 @@ export class BackupScheduler extends Chore {
       bytes: 0,
       problems: [],
       live: [],
+      isManual,
     }
-    this.#own = { id, abort: new AbortController() }
+    const own: OwnAttempt = { id, abort: new AbortController(), progress: new Progress() }
+    this.#own = own
     const reply = await this.documents.status.write({ ...status, last })
     if (!reply.ok) this.#own = undefined
     toWritten(reply)
-    void this.#run(schedule, status.series, startedAt)
+    own.isClaimed = true
+    void this.#run(own, schedule, { id, at: startedAt, series: status.series, isManual })
     return id
   }
 
+  /** Any agent can cancel a backup. The one that runs it stops when it sees the status. Resolves with its ID. */
+  async cancel(): Promise<string> {
+    for (let attempt = 1; ; attempt++) {
+      const status = await this.documents.status.readLatest()
+      if (status?.last?.state !== 'running')
+        throw new RequestProblem('not-found', 'no backup is running')
+      const { id, waitsFor } = status.last
+      const outcome = failure(
+        `the backup was cancelled${waitsFor ? ` while it waited for ${waitsFor.step}` : ''}`,
+      )
+      const cancelled = { ...status, last: { ...status.last, isCancelled: true } }
+      const reply = await this.documents.status.write(ended(cancelled, outcome, this.#now()))
+      if (!reply.ok && reply.problem.code === 'version-mismatch' && attempt < cancelAttempts)
+        continue
+      toWritten(reply)
+      this.#abortIfUnwanted()
+      return id
+    }
+  }
+
+  #abortIfUnwanted(): void {
+    const own = this.#own
+    if (!own?.isClaimed) return
+    const last = this.documents.schedule.read() && this.documents.status.read()?.last
+    if (last?.id === own.id && last.state === 'running') return
+    own.abort.abort()
+    this.#own = undefined
+  }
+
+  #now(): number {
+    return Math.floor(this.#sources.backend.view().time())
+  }
+
   async #act(): Promise<void> {
+    this.#abortIfUnwanted()
+    if (this.#own !== undefined) return this.#follow(this.#own)
     const schedule = this.documents.schedule.read()
-    if (this.#own !== undefined) return this.#follow(schedule)
     const status = schedule && this.status()
     if (status === undefined || status.last?.state === 'running') return
     const view = this.#sources.backend.view()
@@ -100,16 +154,21 @@ export class BackupScheduler extends Chore {
     const isSteward = view.stewardOf(`backups-${status.failures}`) === view.self
     const delayMs = isSteward ? 0 : takeOverMs + ((hashText(view.self) >>> 0) % takeOverMs)
     const dueAt = nextAt(schedule!, status, view.time())
-    if (view.isTimeKnown() && view.time() >= (dueAt ?? Infinity) + delayMs) await this.begin()
+    if (view.isTimeKnown() && view.time() >= (dueAt ?? Infinity) + delayMs)
+      await this.begin(retriesManual(schedule!, status, view.time()))
   }
 
-  async #run(schedule: Schedule, series: string, at: number): Promise<void> {
-    const own = this.#own!
+  async #run(own: OwnAttempt, schedule: Schedule, backup: Omit<Listed, 'state'>): Promise<void> {
     const limit = setTimeout(() => own.abort.abort(), backupMaxMs).unref()
     try {
       const { Upload } = await import('./upload.ts')
-      const backup = { id: own.id, at, series }
-      own.outcome = await new Upload(this.#sources, schedule, backup, own.abort.signal).run()
+      own.outcome = await new Upload(
+        this.#sources,
+        schedule,
+        backup,
+        own.abort.signal,
+        own.progress,
+      ).run()
     } catch (error) {
       const isAborted = own.abort.signal.aborted
       own.outcome = failure(
@@ -123,16 +182,18 @@ export class BackupScheduler extends Chore {
     await this.look()
   }
 
-  /** Records the outcome of the own attempt, unless a later attempt has taken its place. */
-  async #follow(schedule: Schedule | undefined): Promise<void> {
-    const own = this.#own!
-    if (schedule === undefined) own.abort.abort()
-    if (own.outcome === undefined) return
-    const status = this.documents.status.read()
-    const now = Math.floor(this.#sources.backend.view().time())
-    if (status?.last?.id === own.id && status.last.state === 'running')
-      toWritten(await this.documents.status.write(ended(status, own.outcome, now)))
-    if (this.#own === own) this.#own = undefined
+  /** Records the outcome of the own attempt, or what it waits for. */
+  async #follow({ isClaimed, outcome, progress }: OwnAttempt): Promise<void> {
+    if (!isClaimed) return
+    const status = this.documents.status.read()!
+    if (outcome !== undefined)
+      return void (await this.documents.status.write(ended(status, outcome, this.#now())))
+    const { waitsFor, ...attempt } = status.last!
+    const step = progress.idleMs >= stalledMs ? progress.step.slice(0, noteLength) : undefined
+    if (step === waitsFor?.step) return
+    const since = this.#now() - Math.floor(progress.idleMs)
+    const last = step === undefined ? attempt : { ...attempt, waitsFor: { step, since } }
+    await this.documents.status.write({ ...status, last })
   }
 
   #isRunning({ id, member, startedAt }: Attempt): boolean {
@@ -152,30 +213,15 @@ export function nextAt(
   if ((last?.startedAt ?? since) > now + takeOverMs) return 0
   if (last === undefined) return since
   const scheduled = cronTimes(schedule.cron, schedule.timezone).after(last.startedAt)
-  if (failures === 0 || last.endedAt === undefined) return scheduled
+  if (failures === 0 || last.endedAt === undefined || last.isCancelled) return scheduled
   return Math.min(scheduled ?? Infinity, last.endedAt + retryMs * 2 ** Math.min(failures - 1, 12))
 }
 
-function ended(status: Status, { state, bytes, problems, live }: Outcome, endedAt: number): Status {
-  const last = {
-    ...status.last!,
-    state,
-    bytes,
-    problems: brief(problems),
-    live: brief(live),
-    endedAt,
-  }
-  if (state !== 'complete') return { ...status, last, failures: status.failures + 1 }
-  return { ...status, last, failures: 0, completeAt: last.startedAt }
-}
-
-function failure(problem: string): Outcome {
-  return { state: 'failed', bytes: 0, problems: [problem], live: [] }
-}
-
-function brief(notes: readonly string[]): string[] {
-  const first = notes.slice(0, notesMax - 1).map((note) => note.slice(0, noteLength).toWellFormed())
-  return notes.length > first.length ? [...first, `and ${notes.length - first.length} more`] : first
+/** The retry of a manual backup must not displace a scheduled one either. */
+function retriesManual({ cron, timezone }: Schedule, { last }: Status, now: number): boolean {
+  return (
+    last?.isManual === true && now < (cronTimes(cron, timezone).after(last.startedAt) ?? Infinity)
+  )
 }
 
 export function noSchedule(): RequestProblem {

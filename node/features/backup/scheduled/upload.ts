@@ -1,22 +1,36 @@
 /** Writes one backup into the bucket, and deletes those that have expired. It is loaded at the first use. */
+import { createHash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
 import { stat } from 'node:fs/promises'
 import { buffer } from 'node:stream/consumers'
-import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import type { VolumeView } from '../../../../protocol/contract/volume-view.ts'
 import type { Backend } from '../../../api/backend.ts'
 import { nodeName } from '../../../api/find.ts'
+import { toWritten } from '../../../api/shapes.ts'
 import { RequestProblem } from '../../../http/problem.ts'
 import type { TaskArtifacts } from '../../artifacts/task-artifacts.ts'
 import type { VolumeExports } from '../../volumes/exports.ts'
-import { encrypt, putBlob } from '../bucket/blobs.ts'
+import { type Bytes, encrypt, putBlob } from '../bucket/blobs.ts'
 import { Bucket, BucketFailure } from '../bucket/bucket.ts'
-import { backupsIn, deleteBackup, expired, indexKey, type Listed } from '../bucket/catalog.ts'
+import {
+  backupsIn,
+  deleteBackup,
+  expired,
+  indexKey,
+  type Listed,
+  manualKey,
+} from '../bucket/catalog.ts'
 import { type Blob, type Index, nameOfVolume, type SavedVolume } from '../bucket/index-file.ts'
-import { decrypted, filesOf, isNamedBy, itemsOf, type Restorable } from '../state/items.ts'
-import type { Attempt, Schedule } from './documents.ts'
+import { catchUp, peersOf } from '../state/catch-up.ts'
+import { decrypted, filesOf, itemsOf, type Restorable } from '../state/items.ts'
+import { documentsOf, type Schedule } from './documents.ts'
+import type { Progress } from './progress.ts'
+import { brief, type Outcome } from './status.ts'
+import { isInUse, isLive, missesSnapshot, planVolumes, type VolumePlan } from './volume-plan.ts'
 
 const checkMs = 30_000
+const catchUpMs = 30_000
+const emptyArchive = Buffer.alloc(10_240)
 
 export interface Sources {
   readonly backend: Backend
@@ -24,15 +38,14 @@ export interface Sources {
   readonly volumes: VolumeExports
 }
 
-export type Outcome = Pick<Attempt, 'state' | 'bytes' | 'problems' | 'live'>
-
-/** Rejects with a RequestProblem unless this agent can encrypt, write, list and delete. */
-export async function checkAccess(schedule: Schedule): Promise<void> {
+/** Lists the backups. Rejects with a RequestProblem unless this agent can encrypt, write, list and delete. */
+export async function checkAccess(schedule: Schedule): Promise<Listed[]> {
   const bucket = new Bucket(schedule, AbortSignal.timeout(checkMs))
   try {
-    await bucket.list('')
+    const names = await bucket.list('')
     await bucket.put('access-check', await buffer(encrypt([], schedule.recipient)))
     await bucket.delete('access-check')
+    return backupsIn(names)
   } catch (error) {
     const what = error instanceof BucketFailure ? 'the bucket' : 'the public key'
     throw new RequestProblem('invalid', `${what} cannot be used: ${(error as Error).message}`)
@@ -50,6 +63,10 @@ export class Upload {
   readonly #signal: AbortSignal
   readonly #bucket: Bucket
   readonly #problems: string[] = []
+  readonly #progress: Progress
+  readonly #volumes: SavedVolume[] = []
+  readonly #saved: string[] = []
+  readonly #live = new Set<string>()
   #bytes = 0
 
   constructor(
@@ -57,7 +74,9 @@ export class Upload {
     schedule: Schedule,
     backup: Omit<Listed, 'state'>,
     signal: AbortSignal,
+    progress: Progress,
   ) {
+    this.#progress = progress
     this.#sources = sources
     this.#schedule = schedule
     this.#backup = backup
@@ -65,21 +84,27 @@ export class Upload {
     this.#bucket = new Bucket(schedule, signal)
   }
 
-  /** What cannot be read makes the backup partial. It rejects if the bucket fails. */
+  /** What cannot be read or may be outdated makes the backup partial. It rejects if the bucket fails. */
   async run(): Promise<Outcome> {
     const { backend } = this.#sources
     const { recipient, exclude } = this.#schedule
+    const { id, isManual } = this.#backup
+    const standing = await this.#confirmState()
+    if (isManual) await this.#bucket.put(manualKey(id), Buffer.from('manual\n'))
     const items = this.#items()
-    const volumes = volumesOf(backend.view(), exclude)
-    const areLive = volumes.map((volume) => isLive(volume, backend.view()))
+    const plan = planVolumes(backend.view(), exclude)
+    const files = await this.#saveFiles(items)
+    await this.#saveVolumes(plan)
     const index: Index = {
       format: 'starling-bucket-backup/1',
-      id: this.#backup.id,
+      id,
       items,
-      files: await this.#saveFiles(items),
-      volumes: await this.#saveVolumes(volumes),
+      files,
+      volumes: this.#volumes,
+      problems: brief(this.#problems),
+      ...standing,
     }
-    const live = volumes.filter((_, i) => areLive[i] && index.volumes[i]!.blob !== undefined)
+    this.#progress.begin('the bucket')
     const state = this.#problems.length === 0 ? 'complete' : 'partial'
     const latest: Listed = { ...this.#backup, state }
     const encrypted = await buffer(encrypt([Buffer.from(JSON.stringify(index))], recipient))
@@ -91,8 +116,40 @@ export class Upload {
       state,
       bytes: this.#bytes + encrypted.length,
       problems: this.#problems,
-      live: [...new Set(live.map(nameOfVolume))],
+      live: [...this.#live],
+      saved: this.#saved,
     }
+  }
+
+  /**
+   * The nodes that this agent knows may all be outdated, for example if they run from old disks. The bucket then has a
+   * complete backup that none of them remembers.
+   */
+  async #confirmState(): Promise<Pick<Index, 'knownUntil'>> {
+    const { backend } = this.#sources
+    const { at, series } = this.#backup
+    this.#progress.begin('the bucket')
+    const complete = backupsIn(await this.#bucket.list('')).filter(
+      (each) => each.series === series && each.state === 'complete',
+    )
+    this.#progress.begin('the state of the other nodes')
+    const doubt = await catchUp(peersOf(backend, this.#signal, catchUpMs))
+    const { status, witness } = documentsOf(backend)
+    const { since = 0, completeAt = 0 } = status.read() ?? {}
+    const knownUntil = Math.max(since, completeAt, witness.read()?.at ?? 0)
+    if (doubt !== undefined) {
+      this.#problems.push(doubt)
+      return { knownUntil }
+    }
+    const unknown = complete.find((each) => each.at > knownUntil && each.at < at)
+    if (unknown === undefined)
+      toWritten(await witness.write({ at: Math.max(at, knownUntil, complete[0]?.at ?? 0) }))
+    else
+      this.#problems.push(
+        `the cluster state may be outdated, because no node that is up knows the backup ${unknown.id}. ` +
+          'Start the other nodes, or restore what is missing and choose a new location with `starling backups set`',
+      )
+    return {}
   }
 
   #items(): Restorable[] {
@@ -114,33 +171,76 @@ export class Upload {
         files.push({
           sha256,
           size,
-          blob: await this.#put(`file-${sha256}`, createReadStream(path)),
+          blob: await this.#put(`file-${sha256}`, verified(createReadStream(path), sha256)),
         })
       })
     return files
   }
 
-  async #saveVolumes(volumes: readonly VolumeView[]): Promise<SavedVolume[]> {
-    const saved: SavedVolume[] = []
-    for (const [i, volume] of volumes.entries()) {
-      const { job, slot, name, size, isOfNode, member } = volume
-      const node = nodeName(this.#sources.backend.view(), member)
-      const blob = await this.#try(`volume ${nameOfVolume(volume)}`, () =>
-        this.#put(`volume-${i}`, this.#sources.volumes.read(volume, this.#signal)),
-      )
-      saved.push({ job, slot, name, size, isOfNode, node, ...(blob && { blob }) })
+  async #saveVolumes({ single, replicated, unavailable }: VolumePlan): Promise<void> {
+    for (const volume of single) await this.#saveSingle(volume)
+    for (const group of replicated) await this.#saveOneOf(group)
+    for (const volume of unavailable) {
+      this.#problems.push(`volume ${nameOfVolume(volume)}: its instance has no current volume yet`)
+      this.#add(volume, undefined)
     }
-    return saved
   }
 
-  async #put(name: string, content: AsyncIterable<Uint8Array>): Promise<Blob> {
-    const key = `${this.#backup.id}/${name}`
-    const blob = await putBlob(this.#bucket, key, encrypt(content, this.#schedule.recipient))
+  async #saveSingle(volume: VolumeView): Promise<void> {
+    const { backend } = this.#sources
+    const name = nameOfVolume(volume)
+    const wasIdle = missesSnapshot(volume, backend.view())
+    const blob = await this.#read(volume, false)
+    this.#add(volume, blob)
+    if (blob === undefined) return
+    this.#saved.push(name)
+    if (isLive(volume, backend.view())) this.#live.add(name)
+    if (wasIdle || missesSnapshot(volume, backend.view()))
+      this.#problems.push(
+        `volume ${name} may be outdated: its snapshot command could not run, ` +
+          'because its instance is stopped while others run',
+      )
+  }
+
+  /** The data is saved for instance 0. The other instances get empty volumes, and copy it after a restore. */
+  async #saveOneOf(group: readonly VolumeView[]): Promise<void> {
+    const known = this.#problems.length
+    let blob: Blob | undefined
+    for (const volume of group.filter(isInUse)) blob ??= await this.#read(volume, true)
+    const first = { ...group[0]!, slot: 0 }
+    this.#add(first, blob)
+    if (blob !== undefined) {
+      this.#problems.length = known
+      this.#saved.push(nameOfVolume(first))
+    }
+    for (const volume of group.slice(1))
+      this.#add(volume, blob && (await this.#putVolume([emptyArchive])))
+  }
+
+  #read(volume: VolumeView, mustRun: boolean): Promise<Blob | undefined> {
+    return this.#try(`volume ${nameOfVolume(volume)}`, () =>
+      this.#putVolume(this.#sources.volumes.read(volume, this.#signal, mustRun)),
+    )
+  }
+
+  #add({ job, slot, name, size, isOfNode, member }: VolumeView, blob: Blob | undefined): void {
+    const node = nodeName(this.#sources.backend.view(), member)
+    this.#volumes.push({ job, slot, name, size, isOfNode, node, ...(blob && { blob }) })
+  }
+
+  #putVolume(content: Bytes): Promise<Blob> {
+    return this.#put(`volume-${this.#volumes.length}`, content)
+  }
+
+  async #put(name: string, content: Bytes): Promise<Blob> {
+    const encrypted = encrypt(this.#progress.follow(content), this.#schedule.recipient)
+    const blob = await putBlob(this.#bucket, `${this.#backup.id}/${name}`, encrypted)
     this.#bytes += blob.bytes
     return blob
   }
 
   async #try<T>(what: string, save: () => Promise<T>): Promise<T | undefined> {
+    this.#progress.begin(what)
     try {
       return await save()
     } catch (error) {
@@ -157,14 +257,11 @@ export class Upload {
   }
 }
 
-function volumesOf(view: ClusterView, exclude: readonly string[]): VolumeView[] {
-  return view
-    .volumes()
-    .filter(({ state }) => state !== 'left-behind' && state !== 'deleted')
-    .filter(({ job }) => !exclude.some((given) => isNamedBy(given, job)))
-}
-
-function isLive({ job, name, allocation, isNodeHere }: VolumeView, view: ClusterView): boolean {
-  const spec = view.job(job)?.activeSpec.volumes?.find((each) => each.name === name)
-  return isNodeHere && allocation !== null && spec?.snapshot === undefined
+async function* verified(content: AsyncIterable<Buffer>, sha256: string): AsyncGenerator<Buffer> {
+  const hash = createHash('sha256')
+  for await (const bytes of content) {
+    hash.update(bytes)
+    yield bytes
+  }
+  if (hash.digest('hex') !== sha256) throw new Error(`the file ${sha256} is damaged on this node`)
 }

@@ -14,7 +14,8 @@ import {
   text,
   union,
 } from '../../../../protocol/base/schema.ts'
-import type { ClusterView } from '../../../../protocol/contract/view.ts'
+import { isSameContent, type Value } from '../../../../protocol/base/value.ts'
+import type { ClusterView, JobSpecs } from '../../../../protocol/contract/view.ts'
 import { frameworkLabel } from '../../../../protocol/frameworks/launch.ts'
 import { roleLabel } from '../../../../protocol/frameworks/reservation-jobs.ts'
 import {
@@ -22,6 +23,7 @@ import {
   documentName,
   documentSchema,
 } from '../../../../protocol/records/document.ts'
+import { imagesSchema } from '../../../../protocol/records/job/images.ts'
 import { hasOnlyRuns, type JobSpec } from '../../../../protocol/records/job/job.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import { mtuSchema, tunnelKinds } from '../../../../protocol/records/mesh.ts'
@@ -35,7 +37,11 @@ import { filesNeededBy } from '../../../http/job-file/needed-files.ts'
 import { type Sealer, sealedAs } from '../../../tasks/secrets/sealer.ts'
 
 /** They are in no backup. A rehearsal of a restore would otherwise write into the real cluster's bucket. */
-export const ownDocuments = { schedule: 'backup:schedule', status: 'backup:status' }
+export const ownDocuments = {
+  schedule: 'backup:schedule',
+  status: 'backup:status',
+  witness: 'backup:witness',
+}
 
 const itemKinds = {
   variable: object({
@@ -70,6 +76,12 @@ const itemKinds = {
     name: anyText,
     /** The core checks it when it is restored. */
     spec: anything(),
+    /** The digests of its images, if the tags may stand for a version that has failed. */
+    images: optional(imagesSchema),
+    /** Its last stable version, if `spec` has not become stable. */
+    stable: optional(object({ spec: anything(), images: optional(imagesSchema) })),
+    /** It has not started, because it waits for other jobs. */
+    isWaiting: optional(boolean()),
     /** It is a batch without a schedule or parameters, so a restore would do its work again. */
     runsOnce: boolean(),
     /** Its schedule is paused. */
@@ -98,6 +110,7 @@ export const restorableSchema = union('kind', {
 
 export type Item = Infer<typeof itemSchema>
 export type Restorable = Infer<typeof restorableSchema>
+export type JobItem = Extract<Item, { kind: 'job' }>
 
 /** Jobs come last, so that what they name is there when they are restored. The most urgent one gets room first. */
 export function itemsOf(view: ClusterView): Item[] {
@@ -126,17 +139,51 @@ export function itemsOf(view: ClusterView): Item[] {
       .filter(({ name }) => !belongsToJob(name))
       .map(({ name, body }): Item => ({ kind: 'document', name, body })),
     ...jobs.map(
-      ({ id, activeSpec, count, isPaused }): Item => ({
+      (job): Item => ({
         kind: 'job',
-        name: id,
-        // The count of a system job follows from the nodes.
-        spec: activeSpec.type === 'system' ? activeSpec : { ...activeSpec, count },
-        runsOnce: activeSpec.type === 'batch' && !hasOnlyRuns(activeSpec),
-        isPaused,
-        ...(bodies.has(id) && { document: bodies.get(id)! }),
+        name: job.id,
+        ...versionsOf(job, view),
+        runsOnce: job.activeSpec.type === 'batch' && !hasOnlyRuns(job.activeSpec),
+        isPaused: job.isPaused,
+        ...(isWaiting(job, view) && { isWaiting: true }),
+        ...(bodies.has(job.id) && { document: bodies.get(job.id)! }),
       }),
     ),
   ]
+}
+
+function versionsOf(
+  { id, activeSpec, count }: JobSpecs,
+  view: ClusterView,
+): Pick<JobItem, 'spec' | 'images' | 'stable'> {
+  // The count of a system job follows from the nodes.
+  const scaled = (spec: JobSpec): JobSpec => (spec.type === 'system' ? spec : { ...spec, count })
+  const spec = scaled(activeSpec)
+  const newest = kinds.spec.read(view.record(kinds.spec.key(id))?.body ?? null)
+  const proven = kinds.proven.read(view.record(kinds.proven.key(id))?.body ?? null)
+  if (proven === undefined || proven.born !== newest?.born || proven.spec.type !== spec.type)
+    return { spec }
+  const stable = { spec: scaled(proven.spec), ...(proven.images && { images: proven.images }) }
+  const hasSameImages = isSameContent(proven.images ?? null, newest.images ?? null)
+  if (hasSameImages && isSameContent(stable.spec as Value, spec as Value)) return { spec }
+  const state = view.job(id)?.deployment?.state
+  if (state === 'reverted') return stable
+  // A version without instances cannot become stable.
+  return state === 'successful' || (count === 0 && spec.type !== 'system')
+    ? { spec }
+    : { spec, stable }
+}
+
+function isWaiting({ id, activeSpec: { after, needs } }: JobSpecs, view: ClusterView): boolean {
+  if ((after ?? needs) === undefined || view.allocations({ job: id }).length > 0) return false
+  const isOpen = (other: string): boolean => view.job(other)?.state !== 'complete'
+  return (after?.jobs.some(isOpen) || needs?.some((other) => !view.specs(other))) ?? false
+}
+
+/** All versions that a restore may submit. */
+export function specsOf(item: Restorable): unknown[] {
+  if (item.kind !== 'job') return []
+  return item.stable === undefined ? [item.spec] : [item.spec, item.stable.spec]
 }
 
 /** It comes first, so that no restored job starts in clear. */
@@ -184,11 +231,11 @@ export interface NamedFile {
 }
 
 export function filesOf(items: readonly Restorable[], downloads: boolean): NamedFile[] {
-  const jobs = items.filter((item) => item.kind === 'job')
-  const named = jobs.flatMap(({ name, spec }) =>
-    filesNeededBy(spec as JobSpec)
+  const named = items.flatMap((item) =>
+    specsOf(item)
+      .flatMap((spec) => filesNeededBy(spec as JobSpec))
       .filter(({ source }) => downloads || source === undefined)
-      .map(({ sha256 }) => [sha256, { kind: 'file', sha256, job: name }] as const),
+      .map(({ sha256 }) => [sha256, { kind: 'file', sha256, job: item.name }] as const),
   )
   return [...new Map(named).values()]
 }

@@ -79,7 +79,8 @@ function commandFor(item: Item, { sealer }: Target): Command {
     }
     case 'job': {
       const documents = item.document === undefined ? [] : [{ name, body: item.document }]
-      const submit = { type: 'submit-job', spec: item.spec, mode: 'create', ...usual } as const
+      const { spec, images = {} } = item.stable ?? item
+      const submit = { type: 'submit-job', spec, images, mode: 'create', ...usual } as const
       return { ...together, documents, steps: [submit] }
     }
   }

@@ -3,6 +3,7 @@ import { millisOf } from '../../../../protocol/base/id.ts'
 import { isPresent } from '../../../../protocol/base/member-state.ts'
 import { isStrict } from '../../../../protocol/placement/job/strict.ts'
 import { majorityOf } from '../../../../protocol/placement/strict/voters.ts'
+import { restoreAdvice } from '../../../client/backup-words.ts'
 import { type Facts, type Finding, findingsMax, nameOf } from './facts.ts'
 import { namedAbsent, quorumAtRisk } from './quorum.ts'
 import { problem, type Rule, warning } from './rule.ts'
@@ -72,7 +73,7 @@ function rolledBackVolumes({ volumes = [] }: Facts): Finding[] {
     })
 }
 
-function absentVolumes({ nodes, jobs = [], volumes = [] }: Facts): Finding[] {
+function absentVolumes({ nodes, jobs = [], volumes = [], backups, now = 0 }: Facts): Finding[] {
   const waiting = new Map(jobs.filter((job) => job.waiting > 0).map(({ id, count }) => [id, count]))
   const names = new Map(nodes.map((node) => [node.id, nameOf(node)]))
   return volumes
@@ -82,10 +83,13 @@ function absentVolumes({ nodes, jobs = [], volumes = [] }: Facts): Finding[] {
     .slice(0, findingsMax)
     .map(({ id, job, slot, member, copiedAt }) => {
       const node = names.get(member) ?? member
-      const otherwise =
+      const way =
         copiedAt === null
-          ? 'The volume has no snapshot, so its data is only there.'
-          : `If it will not come back, \`starling volume recover ${id}\` continues from the newest snapshot.`
+          ? restoreAdvice(backups, { id, job }, now)
+          : `\`starling volume recover ${id}\` continues from the newest snapshot`
+      const otherwise = way
+        ? `If it will not come back, ${way}.`
+        : 'The volume has no snapshot, so its data is only there.'
       const say = `Instance ${slot} of the job ${job} waits for ${node}, which has its volume ${id}.`
       return { ...problem('volume-absent', say, `Start ${node} again. ${otherwise}`), node }
     })

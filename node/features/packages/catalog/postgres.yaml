@@ -1,5 +1,5 @@
 package: postgres
-version: 18.6-8
+version: 18.6-9
 description: PostgreSQL, with replicas that take over if you want them
 licence: PostgreSQL
 options:
@@ -31,7 +31,15 @@ jobs:
     singleton: "{package.replicated}"
     # A replica copies all data before it is healthy.
     update: { healthyDeadline: 12h, progressDeadline: 12h }
-    volumes: [{ name: data, size: "{package.disk}", snapshot: [sh, backup.sh] }]
+    volumes:
+      [
+        {
+          name: data,
+          size: "{package.disk}",
+          snapshot: [sh, backup.sh],
+          replicated: "{package.replicated}",
+        },
+      ]
     services: [{ name: "{package.base}", port: postgres, listen: 5432 }]
     tasks:
       - name: server
@@ -434,14 +442,15 @@ jobs:
           - if: replicas
             path: commands/cluster
             text: exec sh patroni.sh bin/python3 -c 'from patroni.ctl import ctl; ctl()' -c patroni/cluster.yaml "${@:-list}"
-          # A backup has `.starling-backup` in place of the volume. Slot 0 copies the primary, and the others save nothing. After a
-          # restore they clone slot 0, since a copy from another moment would lack the WAL to follow it.
+          # A backup has `.starling-backup` in place of the volume. Only the primary saves its data. A restore gives that to slot 0,
+          # and the others clone it, since a copy from another moment would lack the WAL to follow it.
           - path: backup.sh
             text: |
               set -eu
+              export PGHOST=$HOST PGPORT=$PORT_POSTGRES PGUSER=postgres PGPASSWORD=$PASSWORD PGCONNECT_TIMEOUT=10
+              if [ "$STARLING_SLOT" -gt {package.replicas} ]; then echo 'this instance only votes'; exit 1; fi
               rm -rf "$VOLUME_DATA/.starling-backup" && mkdir -m 700 "$VOLUME_DATA/.starling-backup"
-              [ "$STARLING_SLOT" = 0 ] || exit 0
-              exec sh commands/client bin/pg_basebackup -w -c fast --no-sync -D "$VOLUME_DATA/.starling-backup/data"
+              PGTARGETSESSIONATTRS=primary exec bin/pg_basebackup -w -c fast --no-sync -D "$VOLUME_DATA/.starling-backup/data"
           - path: healthy.sh
             text: |
               [ "$STARLING_SLOT" -gt {package.replicas} ] || exec bin/pg_isready -h "$HOST" -p "$PORT_POSTGRES"

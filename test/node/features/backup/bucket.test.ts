@@ -22,11 +22,14 @@ tests(
       fc.constantFrom('.complete', '.partial', '/'),
     )
     const keeps = (made: string[][], keep: number) => {
-      const names = [...made, [own, '.partial']].map(
+      const names = [...made, [own, '.complete']].map(
         ([series, end], i) => newBackupId(i * 13 * hourMs, series) + end,
       )
       const all = backupsIn([...names, 'notes.txt', 'photos/'])
       assert.is(all.length, names.length)
+      assert.equal(expired(all, { ...all[0], state: 'partial' }, keep), [])
+      const ofManual = expired(all, { ...all[0], isManual: true }, keep)
+      assert.ok(ofManual.every(({ state }) => state === 'unfinished'))
       const gone = expired(all, all[0], keep)
       const kept = all.filter((each) => !gone.includes(each) && each.series === own)
       const isComplete = ({ state, series }) => state === 'complete' && series === own

@@ -1,0 +1,69 @@
+/** Decides which volumes a backup needs, and whether their data is current. */
+import type { ClusterView } from '../../../../protocol/contract/view.ts'
+import type { VolumeView } from '../../../../protocol/contract/volume-view.ts'
+import type { VolumeSpec } from '../../../../protocol/records/job/volume.ts'
+import { nameOfVolume } from '../bucket/index-file.ts'
+import { isNamedBy } from '../state/items.ts'
+
+export interface VolumePlan {
+  /** Each of these is saved. */
+  readonly single: VolumeView[]
+  /** The volumes of a group replicate the same data, so one of them is saved. */
+  readonly replicated: VolumeView[][]
+  /** Their instances are between two volumes, as during a recovery. */
+  readonly unavailable: VolumeView[]
+}
+
+export function planVolumes(view: ClusterView, exclude: readonly string[]): VolumePlan {
+  const all = view.volumes().filter(({ job }) => !exclude.some((given) => isNamedBy(given, job)))
+  const current = all.filter(isCurrent)
+  const groups = Map.groupBy(current, groupOf)
+  const isReplicated = (volume: VolumeView): boolean =>
+    specOf(volume, view)?.replicated === true &&
+    (groups.get(groupOf(volume))?.some(isInUse) ?? false)
+  const names = new Set(current.map(nameOfVolume))
+  const unavailable = all
+    .filter(
+      (each) => each.state === 'left-behind' && !each.isOfNode && !names.has(nameOfVolume(each)),
+    )
+    .filter((each) => isWanted(each, view) && !isReplicated(each))
+  return {
+    single: current.filter((each) => !isReplicated(each)),
+    replicated: [...groups.values()].filter(([first]) => isReplicated(first!)),
+    unavailable: [...new Map(unavailable.map((each) => [nameOfVolume(each), each])).values()],
+  }
+}
+
+/** Whether its snapshot command cannot run while other instances do. They may have newer data, and rely on this one. */
+export function missesSnapshot({ id, job }: VolumeView, view: ClusterView): boolean {
+  const volumes = view.volumes(job)
+  const volume = volumes.find((each) => each.id === id)
+  if (volume === undefined || volume.isOfNode || isInUse(volume)) return false
+  if (specOf(volume, view)?.snapshot === undefined || !isWanted(volume, view)) return false
+  return volumes.some((each) => each.name === volume.name && isInUse(each))
+}
+
+/** Whether it is copied while in use, without a snapshot command. */
+export function isLive(volume: VolumeView, view: ClusterView): boolean {
+  return isInUse(volume) && specOf(volume, view)?.snapshot === undefined
+}
+
+export function isInUse({ state }: VolumeView): boolean {
+  return state === 'in-use'
+}
+
+function isCurrent({ state }: VolumeView): boolean {
+  return state !== 'left-behind' && state !== 'deleted'
+}
+
+function isWanted(volume: VolumeView, view: ClusterView): boolean {
+  return specOf(volume, view) !== undefined && volume.slot < view.specs(volume.job)!.count
+}
+
+function groupOf({ job, name }: VolumeView): string {
+  return `${job}:${name}`
+}
+
+function specOf({ job, name }: VolumeView, view: ClusterView): VolumeSpec | undefined {
+  return view.specs(job)?.activeSpec.volumes?.find((each) => each.name === name)
+}

@@ -1,0 +1,115 @@
+/**
+ * Proves that this agent has every write that was acknowledged before. A plain write is on any two nodes, so the agent
+ * must have caught up with all nodes but one. They must also be a majority, because a lone node accepts writes too.
+ */
+import { text } from 'node:stream/consumers'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { MemberId } from '../../../../protocol/base/id.ts'
+import { isPresent } from '../../../../protocol/base/member-state.ts'
+import type { Schema } from '../../../../protocol/base/schema.ts'
+import type { ClusterView } from '../../../../protocol/contract/view.ts'
+import { compareRecords } from '../../../../protocol/replication/store/record.ts'
+import type { Backend } from '../../../api/backend.ts'
+import { nodeName } from '../../../api/find.ts'
+import { ask } from '../../../api/proxy.ts'
+import { having, readJson, unlimitedText } from '../../../base/json/shapes.ts'
+import { usageLimits } from '../../../base/limits.ts'
+import { named } from '../../../base/named.ts'
+import {
+  hashesOf,
+  isGone,
+  membersOf,
+  type Version,
+  type Versions,
+  versionsPath,
+  versionsSchema,
+} from './versions.ts'
+
+const pollMs = 500
+
+export interface Peers {
+  view(): ClusterView
+  /** Resolves with undefined if the member does not answer. */
+  versionsAt(member: MemberId, hashes: string): Promise<Versions | undefined>
+  /** Waits before the next round. Resolves with false to give up. */
+  pause(hasProgressed: boolean): Promise<boolean>
+}
+
+/** Resolves with undefined once the state is current, or else with the reason why that is unknown. */
+export async function catchUp({ view, versionsAt, pause }: Peers): Promise<string | undefined> {
+  const mentioned = new Set<MemberId>()
+  /** What each member had at its first answer, and this agent still lacks. */
+  const lacking = new Map<MemberId, Version[]>([[view().self, []]])
+  const compare = async (member: MemberId, hashes: string): Promise<void> => {
+    const answer = await versionsAt(member, hashes)
+    if (answer === undefined) return
+    for (const each of answer.members) mentioned.add(each)
+    const differing = new Set(answer.versions.map(({ key }) => key))
+    const wanted = lacking.get(member) ?? answer.versions
+    lacking.set(
+      member,
+      wanted.filter((each) => differing.has(each.key) && !has(view(), each)),
+    )
+  }
+  const members = (): MemberId[] => {
+    const unknown = [...mentioned].filter((id) => !view().memberState(id) && !isGone(view(), id))
+    return [...new Set([...lacking.keys(), ...membersOf(view()), ...unknown])]
+  }
+  const unconfirmed = (): MemberId[] => members().filter((id) => lacking.get(id)?.length !== 0)
+  const toAsk = (): MemberId[] => unconfirmed().filter((id) => isPresent(view().memberState(id)))
+  for (let asked = toAsk(); asked.length > 0; asked = toAsk()) {
+    const hashes = await hashesOf(view())
+    const { nodesAskedAtOnce } = usageLimits
+    for (let i = 0; i < asked.length; i += nodesAskedAtOnce)
+      await Promise.all(asked.slice(i, i + nodesAskedAtOnce).map((id) => compare(id, hashes)))
+    const left = toAsk().length
+    if (left > 0 && !(await pause(left < asked.length))) break
+  }
+  const missing = unconfirmed()
+  const isAhead = missing.some((id) => lacking.get(id)?.some((each) => !has(view(), each)))
+  if (missing.length <= (members().length > 2 && !isAhead ? 1 : 0)) return undefined
+  return describe(view(), missing)
+}
+
+function has(view: ClusterView, version: Version): boolean {
+  const own = view.record(version.key)
+  return own === undefined ? version.isDeleted : compareRecords(own, version) >= 0
+}
+
+function describe(view: ClusterView, missing: readonly MemberId[]): string {
+  const names = named(missing.map((id) => nodeName(view, id)))
+  return (
+    `the cluster state may be outdated, because ${nodeName(view, view.self)} could not catch up with ${names}. ` +
+    'If a node is permanently lost, run `starling nodes forget NODE`'
+  )
+}
+
+/** It gives up when no further node was confirmed for `patienceMs`. */
+export function peersOf(backend: Backend, signal: AbortSignal, patienceMs: number): Peers {
+  const answerMs = patienceMs / 2
+  let progressAt = performance.now()
+  const get = async <T>(
+    member: MemberId,
+    path: string,
+    schema: Schema<T>,
+  ): Promise<T | undefined> => {
+    const limit = AbortSignal.any([signal, AbortSignal.timeout(answerMs)])
+    return readJson(await text(await ask(backend, member, path, limit, answerMs)), schema)
+  }
+  const versionsAt = async (member: MemberId, hashes: string): Promise<Versions | undefined> => {
+    const answer = await get(member, `${versionsPath}?hashes=${hashes}`, versionsSchema)
+    if (answer !== undefined) return answer
+    // An earlier release can only show that its whole state is the same.
+    const cluster = await get(member, '/v1/cluster', having({ digest: unlimitedText }))
+    return cluster?.digest === backend.view().digest() ? { members: [], versions: [] } : undefined
+  }
+  return {
+    view: () => backend.view(),
+    versionsAt: (member, hashes) => versionsAt(member, hashes).catch(() => undefined),
+    async pause(hasProgressed) {
+      if (hasProgressed) progressAt = performance.now()
+      await sleep(pollMs, undefined, { signal })
+      return performance.now() < progressAt + patienceMs
+    },
+  }
+}
