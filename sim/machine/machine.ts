@@ -44,6 +44,7 @@ export class Machine implements Agent, AgentMachine {
   isDestroyed = false
   /** It was replaced, and the operator does not forget it while the cluster can do without that. */
   isAbandoned = false
+  wasRolledBack = false
   readonly cores: CoreMaker
   readonly network: MachineNetwork
   /** Told when the core asks the runtime to start something: the capacity checker. */
@@ -287,6 +288,7 @@ export class Machine implements Agent, AgentMachine {
       // A real agent draws a salt at each start. It matters only if an epoch is used twice.
       this.disk.hold([saltWrite(this.#random.uint32())])
       restoreVolumes()
+      this.wasRolledBack = true
     }
   }
 

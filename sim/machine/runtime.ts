@@ -134,6 +134,8 @@ export class TaskRuntime {
     this.#later(endsAtUs - nowUs, () => {
       this.#starting.delete(key)
       if (outcome !== 'started') this.#machine.tell(life, failure(id, outcome === 'refused'))
+      else if (effect.guardedUntil !== undefined && !this.#running.has(key))
+        this.#machine.tell(life, failure(id, true))
       else this.#machine.tell(life, this.#started(key, effect))
     })
   }

@@ -131,8 +131,8 @@ export class Run {
     if (promises.includes('S9')) simulator.taskWatchers.push(this.minHealthy)
     if (promises.includes('quotas')) simulator.taskWatchers.push(this.quotas)
     if (simulator.taskWatchers.length > 0) this.#calm = calm
-    // The mesh and wrong clocks also decide which of two instances stays.
-    if (promises.includes('returns') && !mesh && !scenario.faults.some(setsClocks))
+    // The mesh, deleted pods and wrong clocks also decide which of two instances stays.
+    if (promises.includes('returns') && !mesh && !isRouted && !scenario.faults.some(setsClocks))
       simulator.taskWatchers.push(new ReturnChecker(violations))
     if (this.mesh !== undefined) simulator.taskWatchers.push(this.mesh)
     if (promises.includes('S5') || workload.some((load) => 'singleton' in load || 'onLost' in load))

@@ -228,7 +228,10 @@ export class Operator {
       .nodes()
       .filter(({ cordoned, draining }) => cordoned && !draining)
       .map(({ id }): Command => ({ type: 'cordon-node', member: id, cordoned: false, ...write }))
-    const ofLost = forgetting(this.#simulator, lacksQuorum(view, this.#simulator))
+    const ofLost = forgetting(
+      this.#simulator,
+      lacksQuorum(view, this.#simulator) || awaitsConversion(view),
+    )
     return [...this.settings(view), ...ofJobs, ...ofNodes, ...ofLost]
   }
 }
@@ -242,11 +245,25 @@ function isOfUsers(job: string): boolean {
   return !job.startsWith('mesos/') && !job.startsWith(trackedPrefix)
 }
 
-/** Whether at least half of the voters are destroyed, or none have been chosen. */
+/** Whether at least half of the voters have lost their votes, or none have been chosen. */
 function lacksQuorum(view: ClusterView, { byId }: Simulator): boolean {
   const list = kinds.voters.read(view.record(kinds.voters.key(votersOf))?.body ?? null)
   const voters = list?.members ?? []
-  return 2 * voters.filter((id) => byId.get(id)?.isDestroyed).length >= voters.length
+  return (
+    2 * voters.filter((id) => byId.get(id)?.isDestroyed || byId.get(id)?.wasRolledBack).length >=
+    voters.length
+  )
+}
+
+/** A job that has become a singleton waits for each absent node, which may still run an earlier version. */
+function awaitsConversion(view: ClusterView): boolean {
+  return view
+    .allocations()
+    .some(({ body }) => body.state === 'pending' && body.isStrict && wasEdited(body.job, view))
+}
+
+function wasEdited(job: string, view: ClusterView): boolean {
+  return (kinds.spec.read(view.record(kinds.spec.key(job))?.body ?? null)?.generation ?? 0) > 1
 }
 
 /** Only a machine that is destroyed may be forgotten. */

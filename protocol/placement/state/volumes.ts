@@ -118,10 +118,16 @@ export class Volumes {
     return this.#checkpoints.get(id) ?? []
   }
 
-  /** The ids of the last volumes that this member has removed. */
-  removedHere(): readonly string[] {
-    const written = this.#context.read(kinds.removedVolumes.key(this.#context.self))
+  /** The ids of the last volumes that the member has removed. */
+  removedBy(member: MemberId): readonly string[] {
+    const written = this.#context.read(kinds.removedVolumes.key(member))
     return kinds.removedVolumes.read(written?.body ?? null)?.ids ?? []
+  }
+
+  /** The list of removed volumes outlasts their tombstones. */
+  wasRemoved(member: MemberId, id: string): boolean {
+    const written = this.#context.read(kinds.volume.key(member, id))
+    return written === undefined ? this.removedBy(member).includes(id) : written.body === null
   }
 
   /** The MiB that volumes reserve on the member, whether they are in use or not. */
@@ -137,10 +143,12 @@ export class Volumes {
 
   /** Without those that the slot has lost, and never goes back to. */
   *of(job: JobId, slot: number): Iterable<PlacedVolume> {
-    for (const placed of this.#wantedOf(job)) {
-      const { body } = placed
-      if (body.slot === slot && !body.isOfNode && !this.isOutdated(body)) yield placed
-    }
+    for (const placed of this.ofJob(job)) if (this.#isCurrentOf(placed, slot)) yield placed
+  }
+
+  #isCurrentOf(placed: PlacedVolume, slot: number): boolean {
+    const { body } = placed
+    return body.slot === slot && !body.isOfNode && this.#isWanted(placed) && !this.isOutdated(body)
   }
 
   /** Whether another volume has taken its place, or somebody has recovered the slot from a copy that is no older. */
@@ -163,11 +171,11 @@ export class Volumes {
   /** A volume that supersedes this one. */
   successorOf(body: VolumeBody): PlacedVolume | undefined {
     const { job, slot, name } = body
-    for (const placed of this.#wantedOf(job)) {
+    for (const placed of this.ofJob(job)) {
       const other = placed.body
       const isLater = isOfSlot(other, slot, name) && generationOf(other) > generationOf(body)
       // The old copy of a volume that was moved and then deleted would outdate each new one.
-      if (isLater && other.isUsed && this.#counts(placed)) return placed
+      if (isLater && other.isUsed && this.#isWanted(placed) && this.#counts(placed)) return placed
     }
     return undefined
   }
@@ -215,9 +223,11 @@ export class Volumes {
   }
 
   *#wantedOf(job: JobId): Iterable<PlacedVolume> {
-    for (const placed of this.ofJob(job))
-      if (placed.body.leftBehindAt === undefined && !this.isDeleted(placed.member, placed.id))
-        yield placed
+    for (const placed of this.ofJob(job)) if (this.#isWanted(placed)) yield placed
+  }
+
+  #isWanted({ member, id, body }: PlacedVolume): boolean {
+    return body.leftBehindAt === undefined && !this.isDeleted(member, id)
   }
 
   /** Whether an instance of the job was healthy with one of its volumes. */
@@ -226,7 +236,7 @@ export class Volumes {
   }
 
   isDeleted(member: MemberId, id: string): boolean {
-    return this.#deleted.has(kinds.volume.key(member, id))
+    return this.#deleted.size > 0 && this.#deleted.has(kinds.volume.key(member, id))
   }
 
   /** How much there is to lose with the volumes of an allocation. The lower number stands for more. */
@@ -335,7 +345,9 @@ export class Volumes {
     for (const { id: volume, member: holder, body } of this.of(id, slot)) {
       const size = volumes.find(({ name }) => name === body.name)?.size
       const obstacle =
-        size === undefined || holder !== member ? undefined : obstacleOf(volume, body, size)
+        size === undefined || holder !== member || isHandedOver(body)
+          ? undefined
+          : obstacleOf(volume, body, size)
       if (obstacle !== undefined) return obstacle
     }
     return undefined
@@ -353,11 +365,13 @@ export class Volumes {
   wishFor(member: MemberId, job: JobId, slot: number): MemberId | undefined {
     const planned = this.#rebalance.volumeTargetOf(job, slot)
     if (this.#wishes.size === 0 && planned === undefined) return undefined
-    const mayTry = planned !== member && !this.hasFailedToMove(job, slot)
-    for (const placed of this.of(job, slot)) {
+    const mayTry = planned !== undefined && planned !== member && !this.hasFailedToMove(job, slot)
+    for (const placed of this.ofJob(job)) {
+      if (placed.member !== member || placed.body.slot !== slot || isHandedOver(placed.body))
+        continue
       const wish = this.#wishes.get(kinds.volume.key(placed.member, placed.id))
       const to = wish ?? (mayTry ? planned : undefined)
-      if (placed.member === member && !isHandedOver(placed.body) && to !== undefined) return to
+      if (to !== undefined && this.#isCurrentOf(placed, slot)) return to
     }
     return undefined
   }
@@ -392,7 +406,9 @@ export class Volumes {
 
   /** The host takes it off the list, and that change leads to the next one. */
   #firstRemovedButHeld(): PlacedVolume | undefined {
-    const keys = this.removedHere().map((id) => kinds.volume.key(this.#context.self, id))
+    const keys = this.removedBy(this.#context.self).map((id) =>
+      kinds.volume.key(this.#context.self, id),
+    )
     return keys.flatMap((key) => (this.#context.read(key)?.body && this.#all.get(key)) || [])[0]
   }
 
@@ -420,7 +436,8 @@ export class Volumes {
     const { member, body } = placed
     if (isHandedOver(body)) {
       const { to, as, stage } = body.move!
-      return stage !== 'past' && this.#context.read(kinds.volume.key(to, as)) === undefined
+      if (stage === 'past' || this.#context.read(kinds.volume.key(to, as))) return false
+      return !this.wasRemoved(to, as)
     }
     return mayHaveData(body) || isPresent(this.#context.stateOf(member))
   }

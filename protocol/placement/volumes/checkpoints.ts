@@ -26,13 +26,13 @@ const delayMs = 200
 
 export class Checkpoints {
   readonly #context: PlacementContext
-  readonly #known: Pick<Volumes, 'checkpointKeys' | 'removedHere'>
+  readonly #known: Pick<Volumes, 'checkpointKeys' | 'removedBy'>
   /** The volumes whose checkpoint is behind their record. */
   readonly #due = new SparseSet<string>()
   #dueAt: Millis | undefined
   #life = ''
 
-  constructor(context: PlacementContext, known: Pick<Volumes, 'checkpointKeys' | 'removedHere'>) {
+  constructor(context: PlacementContext, known: Pick<Volumes, 'checkpointKeys' | 'removedBy'>) {
     this.#context = context
     this.#known = known
   }
@@ -74,12 +74,13 @@ export class Checkpoints {
   /** The last removals are listed, so that an old disk does not bring those volumes back into use. */
   noteRemoval(id: string, body: VolumeBody): void {
     for (const { life } of body.revisions ?? []) this.#context.write(this.#keyOf(id, life), null)
-    if (mayHaveData(body)) this.#listRemoved([...this.#known.removedHere(), id])
+    if (mayHaveData(body) || body.origin !== undefined)
+      this.#listRemoved([...this.#known.removedBy(this.#context.self), id])
   }
 
   /** Returns true once if the volume is listed as removed. */
   takeRemoval(id: string): boolean {
-    const ids = this.#known.removedHere()
+    const ids = this.#known.removedBy(this.#context.self)
     if (!ids.includes(id)) return false
     this.#listRemoved(ids.filter((each) => each !== id))
     return true

@@ -125,9 +125,9 @@ export class VolumeMoves {
 
   /** Another node has copied the volumes to this one, and will not use them again. */
   onHandover(from: MemberId, { volumes }: VolumeHandover, out: EffectSink): void {
-    const { context, own } = this.#init
+    const { context, known, own } = this.#init
     for (const { id, body } of volumes) {
-      const isDeleted = context.read(kinds.volume.key(context.self, id))?.body === null
+      const isDeleted = known.wasRemoved(context.self, id)
       const held = own.all().find((each) => each.id === id)
       // One that is known is written again, so that it is on the disk before the answer leaves.
       if (!isDeleted) own.write(id, held?.body ?? { ...withoutMove(body), allocation: null })
@@ -248,8 +248,8 @@ export class VolumeMoves {
 
   /** Somebody has deleted the volume there, so the slot does not belong there any more. */
   #noteDeletionOf({ id, body }: OwnVolume, move: VolumeMove): void {
-    const { context, own } = this.#init
-    if (context.read(kinds.volume.key(move.to, move.as))?.body !== null) return
+    const { known, own } = this.#init
+    if (!known.wasRemoved(move.to, move.as)) return
     own.write(id, { ...body, move: { ...move, stage: 'past' } })
   }
 }

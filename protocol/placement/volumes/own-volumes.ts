@@ -173,7 +173,9 @@ export class OwnVolumes {
     if (holder === this.#context.self) return this.#refusalToSplit(spec, slot)
     // For how long it has to be gone is up to the steward.
     const isLost = !isPresent(this.#context.stateOf(holder))
-    return isLost && this.#known.canLeave(spec, slot.slot) ? undefined : volumeIsElsewhere
+    return isLost && this.#known.canLeave(spec, slot.slot)
+      ? this.#refusalToSplit(spec, slot)
+      : volumeIsElsewhere
   }
 
   #refusalToShare(volume: SharedVolume, spec: JobSpec, { slot }: Slot): Reason | undefined {
@@ -211,14 +213,15 @@ export class OwnVolumes {
     return undefined
   }
 
-  /** Some volumes of the slot are here. Another one must not begin anew while another node has its data. */
+  /** Some volumes of the slot are here or lost. Another one must not begin anew while another node has its data. */
   #refusalToSplit(spec: JobSpec, slot: Slot): Reason | undefined {
     const here = [...this.#heldFor(spec, slot)].map(([, body]) => body.name)
     for (const { name, keep = 'slot' } of keptVolumes(spec)) {
       if (keep !== 'slot' || here.includes(name)) continue
       const last = this.#known.lastOf(slot.job, slot.slot, name)
       if (last === undefined || this.#known.isRecovered(last.member, last.id)) continue
-      const isLost = !isPresent(this.#context.stateOf(last.member))
+      const holder = isHandedOver(last.body) ? last.body.move!.to : last.member
+      const isLost = !isPresent(this.#context.stateOf(holder))
       if (!isLost || !this.#known.canLeave(spec, slot.slot))
         return {
           code: 'volume-elsewhere',

@@ -6,6 +6,7 @@ import { commandTypes } from '../../../protocol/commands/rules.ts'
 import { undrawnCommands } from '../../../sim/fuzz/commands.ts'
 import { features } from '../../../sim/fuzz/features.ts'
 import { judge } from '../../../sim/fuzz/finding.ts'
+import { drawLongScenario } from '../../../sim/fuzz/long.ts'
 import { drawMixedScenario } from '../../../sim/fuzz/mixed.ts'
 import { parseScenario, writeScenario } from '../../../sim/scenario/file.ts'
 import { Run } from '../../../sim/scenario/run.ts'
@@ -22,8 +23,9 @@ const regressions = readFileSync(new URL('regressions.jsonl', import.meta.url), 
   .map((line) => JSON.parse(line))
   .map(({ seed, ...stored }) => ({ ...parseScenario(JSON.stringify(stored), stored.name), seed }))
 const drawn = seedsOf(1, 40).map((seed) => drawMixedScenario(seed))
+const long = seedsOf(1, 40).map((seed) => drawLongScenario(seed))
 const accepted = new Set()
-const checked = { S9: 0, quotas: 0, reserve: 0, routing: 0 }
+const checked = { S9: 0, quotas: 0, reserve: 0, routing: 0, rollbacks: 0, locks: 0, deletions: 0 }
 
 /** A run that changed its scenario could not be repeated or shrunk. */
 function frozen(value) {
@@ -31,7 +33,7 @@ function frozen(value) {
   return Object.freeze(value)
 }
 
-for (const scenario of [...drawn, ...regressions])
+for (const scenario of [...drawn, ...long, ...regressions])
   mixed(`seed ${scenario.seed}: ${scenario.about}`, () => {
     const run = new Run(frozen(scenario))
     assert.is(judge(run).finding?.text, undefined)
@@ -39,6 +41,9 @@ for (const scenario of [...drawn, ...regressions])
     checked.S9 += run.minHealthy.checked
     checked.quotas += run.quotas.checked
     checked.routing += run.routing?.counts.joined ?? 0
+    checked.rollbacks += run.volumes.rollbacks.checked
+    checked.locks += run.workload.locks.granted
+    checked.deletions += run.workload.writer.counts.deleted
     checked.reserve += run.workload.room.accepted.reserve
   })
 
@@ -56,7 +61,7 @@ mixed('each command of the core was accepted, or is listed with a reason', () =>
   )
 })
 
-mixed('each feature was drawn, and the checkers of S9, quotas, room and routing had work', () => {
+mixed('each feature was drawn, and each checker had work', () => {
   const names = drawn.flatMap(({ about }) => about.split(', '))
   assert.equal([...new Set(names)].sort(), Object.keys(features).sort())
   assert.ok(
@@ -67,7 +72,7 @@ mixed('each feature was drawn, and the checkers of S9, quotas, room and routing 
 
 mixed('a drawn scenario can be written as a file and read again', () => {
   for (let seed = 1; seed <= 100; seed++) {
-    const scenario = drawMixedScenario(seed)
+    const scenario = seed % 3 === 0 ? drawLongScenario(seed) : drawMixedScenario(seed)
     assert.equal({ ...parseScenario(writeScenario(scenario), 'drawn.yaml'), seed }, scenario)
   }
 })
