@@ -31,7 +31,7 @@ Actions:
 export function addNodes(program: Command): void {
   reading(program, 'nodes', 'List nodes with their allocated and total resources')
     .addArgument(new Argument('[action]').choices(actions))
-    .argument('[nodes...]', 'the nodes to revoke, or the node to forget')
+    .argument('[nodes...]', 'the nodes to revoke or forget')
     .option('-y, --yes', 'revoke or forget without confirmation')
     .addHelpText('after', actionsHelp)
     .action(async (action, nodes: string[], options: ForgetOptions, command: Command) => {
@@ -105,16 +105,18 @@ async function act(
   await lockCluster(client, action === 'lock', options)
 }
 
-async function forget(client: Client, [node, ...more]: string[], { yes }: ForgetOptions) {
-  if (node === undefined || more.length > 0)
-    throw new InvalidArgumentError('name one node: starling nodes forget NODE')
+async function forget(client: Client, nodes: string[], { yes }: ForgetOptions) {
+  if (nodes.length === 0) throw new InvalidArgumentError('name a node: starling nodes forget NODE')
+  const names = nodes.join(', ')
   const effect =
-    `${node} will no longer count towards the quorum of singletons and quorum writes. ` +
+    `${names} will no longer count towards the quorum of singletons and quorum writes. ` +
     'Do this only if its machine is off or destroyed: ' +
     'if it still runs, a singleton may run twice, and quorum writes may be lost.\n'
-  if (!yes && !(await isConfirmed(effect, `Forget ${node}?`))) return
-  await client.ask({ method: 'POST', path: `${pathOf('nodes', node)}/forget` })
-  print(`${node} is forgotten\n`)
+  if (!yes && !(await isConfirmed(effect, `Forget ${names}?`))) return
+  for (const node of nodes) {
+    await client.ask({ method: 'POST', path: `${pathOf('nodes', node)}/forget` })
+    print(`${node} is forgotten\n`)
+  }
 }
 
 function addCordon(program: Command, verb: 'cordon' | 'uncordon', description: string): void {

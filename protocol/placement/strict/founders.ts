@@ -69,10 +69,17 @@ export class Founders {
 
   /** Sorted. The first `limits.voters` that do not abstain vote, so there are some to spare. */
   candidates(): readonly MemberId[] {
-    const { context } = this.#init
+    const { context, inventory } = this.#init
+    const known = [...context.known()]
+    const nameOf = (member: MemberId): string | undefined => inventory.node(member)?.name
+    const isListed = (member: MemberId): boolean => context.stateOf(member) !== undefined
+    // Earlier releases have kept the records of replaced machines, and have dropped those from the member table.
+    const names = new Set(known.every(isListed) ? [] : known.filter(isListed).map(nameOf))
     const counts = (member: MemberId): boolean =>
-      context.stateOf(member) !== 'left' && !isGoneForGood(context, member)
-    return [...context.known()]
+      context.stateOf(member) !== 'left' &&
+      !isGoneForGood(context, member) &&
+      (isListed(member) || !names.has(nameOf(member)))
+    return known
       .filter(counts)
       .sort(compareText)
       .slice(0, 2 * limits.voters)

@@ -240,7 +240,7 @@ export class Leases {
     const own = voters.includes(context.self) ? 1 : 0
     const others = answers.count(voters, now - config.leaseMs)
     if (own + others >= majorityOf(voters.length) && asked.promisedAt.size + own < voters.length)
-      return 'waits for the agreement of the other nodes'
+      return promises.whyNoVote() ?? 'waits for the agreement of the other nodes'
     return needsMajority(voters.length, own + others)
   }
 

@@ -13,7 +13,7 @@ import type { PlacementContext } from '../state/context.ts'
 import type { Placed } from '../state/placed.ts'
 import { ofSlot } from '../state/placed-list.ts'
 import type { Acceptor } from './acceptor.ts'
-import { absentMember, type ConversionFacts, waitsForMember } from './conversion.ts'
+import { absentMember, type ConversionFacts, forgetHint, waitsForMember } from './conversion.ts'
 import type { OldDisk } from './old-disk.ts'
 
 export interface PromisesInit {
@@ -77,10 +77,18 @@ export class Promises {
     return body.voters === undefined || acceptor.supports(body.voters.generation)
   }
 
-  /** Returns the reason if this member misses another whose promise the slot needs too (conversion.ts). */
+  /** Returns the reason if this member has lost its vote (old-disk.ts). */
+  whyNoVote(): string | undefined {
+    const { context, inventory, oldDisk } = this.#init
+    if (oldDisk.doubt !== 'rolled-back') return undefined
+    const name = inventory.node(context.self)?.name ?? context.self
+    return `${name} has started from an old disk, and needs the other voters to vote again; ${forgetHint}`
+  }
+
+  /** The same, or the reason if it misses another member whose promise the slot needs too (conversion.ts). */
   whyNotYet(slot: Pick<AllocationBody, 'job' | 'slot'>): string | undefined {
     const absent = absentMember(slot, this.#init)
-    return absent === undefined ? undefined : waitsForMember(absent, this.#init)
+    return absent === undefined ? this.whyNoVote() : waitsForMember(absent, this.#init)
   }
 
   /** Whether this member still stands by the allocation, if that has not ended. */

@@ -61,7 +61,8 @@ nodes('forget says what it does, and asks', async () => {
   const asked = await say('nodes forget n2')
   assert.is(asked.code, 1)
   assert.match(asked.err, /n2 will no longer count towards the quorum of singletons/)
-  assert.is((await say('nodes forget n2 --yes')).out, 'n2 is forgotten\n')
+  api.cluster.powerOff('n3')
+  assert.is((await say('nodes forget n2 n3 --yes')).out, 'n2 is forgotten\nn3 is forgotten\n')
   assert.match((await say('nodes forget')).err, /starling nodes forget NODE/)
 })
 

@@ -94,10 +94,14 @@ votes('an operator can give up the voter that knows more', () => {
   const registers = loseVote((each) => write(each, 'new'))
   const { agents } = registers
   agents.powerOff('a')
+  agents.submit('c', { id: 'one', singleton: true })
   agents.advance(2 * leaseMs)
+  assert.match(agents.core('c').view().why('one').slots[0].reason, /^b has .* old disk.*forget/)
   agents.ask('c', { type: 'forget-node', member: 'a', copies: null })
   agents.advance(second)
   assert.is(read(registers, 'c'), 'old')
+  agents.advance(2 * leaseMs)
+  assert.is(agents.tasks().length, 1)
 })
 
 for (const [members, restored] of [

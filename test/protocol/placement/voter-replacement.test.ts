@@ -3,6 +3,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { defaultConfig } from '../../../protocol/base/config.ts'
 import { limits } from '../../../protocol/base/limits.ts'
+import { kinds } from '../../../protocol/records/kinds.ts'
 import type { Agents, AgentsInit } from '../../../scripts/testbed/worlds/agents.ts'
 import { type Operation, Registers } from '../../../scripts/testbed/worlds/registers.ts'
 
@@ -141,5 +142,33 @@ replacement('new machines that have elected each other do not displace the first
   }
   assert.is(votersAt(agents, 'q'), 'abcpq')
 })
+
+for (const [former, areNamesTaken, elects] of [
+  ['pq', false, true],
+  ['pqrstuvwxy', true, true],
+  ['pqrstuvwxy', false, false],
+] as const)
+  replacement(
+    `an earlier release has left records of ${former}; names taken: ${areNamesTaken}`,
+    () => {
+      const nodeOf = (member: string) => ({ name: areNamesTaken ? 'a' : member })
+      const earlier = start(former, { nodeOf }, second).agents
+      const records = [...former].map((each) =>
+        earlier.core(each).view().record(kinds.node.key(each)),
+      )
+      const registers = start('abc', {}, second)
+      const { agents } = registers
+      const message = { type: 'replicate', id: 1, records } as const
+      agents.tell('a', { type: 'message-received', from: 'b', message })
+      agents.advance(3 * retentionMs)
+      assert.is(agents.core('a').view().quorum().elected, elects)
+      assert.is(agents.core('a').view().minority(), undefined)
+      if (!elects)
+        for (const member of former) agents.ask('a', { type: 'forget-node', member, copies: null })
+      agents.advance(second)
+      assert.is(votersAt(agents, 'b'), 'abc')
+      assert.ok(writes(registers, 'c'))
+    },
+  )
 
 replacement.run()
