@@ -214,7 +214,7 @@ export const limits = {
   volumesPerJob: 16,
   /** Removals of volumes that are repeated when a failed disk works again: 256 × 72 B = 18 KiB. */
   removalsRemembered: 256,
-  /** Lives of an agent that keep a checkpoint of each volume that they have changed: 8 × 2 KiB. */
+  /** Lives of an agent without peers that keep a checkpoint of each volume: 8 × 8 versions × 1 KiB. */
   volumeLives: 8,
   /** Removed volumes that each node lists, in case its disk is rolled back: 64 × 72 B = 4.5 KiB. */
   removedVolumes: 64,

@@ -258,6 +258,7 @@ export class Placement {
     this.#moves.touch()
     this.#tellNews(keys, change, out)
     if (isEmpty(change)) return
+    this.#noteStrangers(change)
     this.#tellWaiting(change, out)
     this.host.onInventoryChanged(change, now, out)
     this.steward.onInventoryChanged(change, now)
@@ -363,6 +364,14 @@ export class Placement {
     this.host.onDeadlines(now, out)
     this.#contention.claims.onDeadlines(now, out)
     this.steward.onDeadlines(now, out)
+  }
+
+  #noteStrangers({ allocations }: InventoryChange): void {
+    for (const id of allocations) {
+      const member = this.inventory.allocation(id)?.member
+      if (member && this.#context.stateOf(member) === undefined)
+        this.#reconnected.noteStranger(member)
+    }
   }
 
   #tellWaiting(change: InventoryChange, out: EffectSink): void {

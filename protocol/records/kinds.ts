@@ -169,7 +169,8 @@ export const kinds = {
   }),
   /** The record of a volume as one life of its agent left it. The id is `<volume>@<life>`. */
   volumeCheckpoint: recordKind('volume-checkpoint/<member>/<id>', {
-    writer: 'owner',
+    // Only its member writes it. An owned key would keep fewer versions here than on an earlier release.
+    writer: 'stewards',
     body: object({ volume: volumeSchema }, open),
   }),
   /** The last volumes with data that the member has removed. Others delete this once the member is gone for good. */

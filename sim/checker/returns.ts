@@ -37,8 +37,10 @@ export class ReturnChecker implements TaskWatcher {
     const own = this.#starts.get(allocation)
     const other = this.#starts.get(reason.allocation)
     if (own === undefined || !other?.isRevival || other.atUs < own.atUs + marginUs) return
+    const winner = view.allocation(reason.allocation)?.body
+    if (winner === undefined || winner.createdStamp > body.createdStamp) return
     // These are better reasons to prefer the other instance.
-    const isOtherVersion = view.allocation(reason.allocation)?.body.specHash !== body.specHash
+    const isOtherVersion = winner.specHash !== body.specHash
     if (isOtherVersion || body.volumes || view.node(id)?.draining) return
     if (view.job(body.job)?.spec.type !== 'service') return
     this.#violations.push(

@@ -11,7 +11,7 @@ import {
 } from '../../protocol/contract/codec.ts'
 import { Epoch } from '../../protocol/epoch.ts'
 import { journaledMembers } from '../../protocol/member-journal.ts'
-import { kindOf } from '../../protocol/records/kinds.ts'
+import { kindOf, kinds, versionsKept } from '../../protocol/records/kinds.ts'
 import { recordSchema } from '../../protocol/replication/store/record-schema.ts'
 import { root } from '../../scripts/cluster/checkout.ts'
 import { layoutOf } from '../../scripts/compatibility/stored/layout.ts'
@@ -47,6 +47,17 @@ for (const release of releases) {
         [...before.get(`${sort}s`)!.parts.keys()].sort(),
       )
   })
+
+  if (!isRefused(release, 'sync-root'))
+    formats(`a kind that ${release} lacks keeps as many versions as it does there`, () => {
+      const known = [...before.get('records')!.parts.keys()]
+      const keys = Object.values(kinds).map(({ prefix, suffix }) => `${prefix}…${suffix}`)
+      const added = keys.filter((key) => !known.includes(key))
+      assert.equal(
+        added.filter((key) => versionsKept(key) !== versionsKept('unknown/key')),
+        [],
+      )
+    })
 
   formats(`every field of the records and messages of ${release} is still read`, () => {
     const breaks = breaksBetween(before, now)

@@ -190,7 +190,7 @@ test('writes that a full disk has lost are no rollback, and checkpoints do not p
     cluster.bringBack(powerOn, false)
     assert.not(cluster.volumes()[0]!.isRolledBack)
   }
-  assert.is(cluster.other.core.view().keys('volume-checkpoint/').length, 8)
+  assert.is(cluster.other.core.view().keys('volume-checkpoint/').length, 3)
 })
 
 test.run()

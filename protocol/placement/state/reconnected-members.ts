@@ -20,6 +20,8 @@ export class ReconnectedMembers {
   readonly #context: Pick<PlacementContext, 'self' | 'toNow'>
   readonly #gone = new SparseSet<MemberId>()
   readonly #returnedAt = new SparseMap<MemberId, Millis>()
+  /** Members whose allocations were known before they were, and when they appeared. Null until then. */
+  readonly #metAt = new SparseMap<MemberId, Millis | null>()
   #startedAt: Millis = Number.NEGATIVE_INFINITY
 
   constructor(context: Pick<PlacementContext, 'self' | 'toNow'>) {
@@ -33,21 +35,29 @@ export class ReconnectedMembers {
   }
 
   /**
-   * Returns until when no other instance may stop for this one. Its record is from before this agent's start, so its
-   * node may have failed unnoticed.
+   * Returns until when no other instance may stop for this one. Its record is from before this agent's start or
+   * its first contact with that node, so the node may have failed unnoticed.
    */
   unconfirmedUntil({ member, stamp }: Placed, now: Millis): Millis | undefined {
-    const until = this.#startedAt + believedAfterMs
+    const since = this.#metAt.get(member) ?? this.#startedAt
+    const until = since + believedAfterMs
     if (now >= until || member === this.#context.self) return undefined
-    return this.#context.toNow(millisOf(stamp)) < this.#startedAt ? until : undefined
+    return this.#context.toNow(millisOf(stamp)) < since ? until : undefined
+  }
+
+  /** An allocation of a member that this one has never seen has arrived. */
+  noteStranger(member: MemberId): void {
+    this.#metAt.set(member, null)
   }
 
   note(member: MemberId, state: MemberState | undefined, now: Millis): void {
     if (isPresent(state)) {
+      if (this.#metAt.get(member) === null) this.#metAt.set(member, now)
       if (this.#gone.delete(member)) this.#returnedAt.set(member, now)
       return
     }
     this.#returnedAt.delete(member)
+    this.#metAt.delete(member)
     this.#gone.add(member)
   }
 

@@ -23,6 +23,8 @@ type Revised = Pick<VolumeBody, 'revisions'>
 
 /** An fsync takes milliseconds, and a start changes the record several times. */
 const delayMs = 200
+/** That peer may be outdated itself, so more than one life keeps its checkpoint. */
+const livesKept = 3
 
 export class Checkpoints {
   readonly #context: PlacementContext
@@ -105,10 +107,21 @@ export class Checkpoints {
       if (context.isDurable?.(kinds.volume.key(context.self, id)) === false) continue
       this.#due.delete(id)
       const volume = volumeOf(id)
-      if (volume !== undefined) context.write(this.#keyOf(id), { volume } as unknown as Value)
+      if (volume !== undefined) this.#write(id, volume)
     }
     this.#dueAt = this.#due.size === 0 ? undefined : now + delayMs
     return true
+  }
+
+  /** A deletion would replace a newer checkpoint, too. So older ones go early only after a comparison with a peer. */
+  #write(id: string, volume: VolumeBody): void {
+    const context = this.#context
+    context.write(this.#keyOf(id), { volume } as unknown as Value)
+    if (context.disk?.().disk !== 'current') return
+    const keys = (volume.revisions ?? [])
+      .slice(0, -livesKept)
+      .map(({ life }) => this.#keyOf(id, life))
+    for (const key of keys) if (context.read(key)?.body) context.write(key, null)
   }
 
   #of(id: string): Checkpoint[] {
