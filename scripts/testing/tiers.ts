@@ -16,6 +16,7 @@ const long = [
   'e2e/event-expiry',
   'e2e/late-changes',
   'e2e/event-history',
+  'e2e/console/backups',
   'e2e/console/conflicts',
   'e2e/console/console',
   'e2e/current-docker',
