@@ -164,7 +164,7 @@ test('a slow node waits for the records of its peers, and revives nothing', () =
   const powerOn = cluster.strike('power-off')
   cluster.pass(300)
   const { started } = host.runtime.counts
-  simulator.network.setLag(host.index, { min: 900_000, max: 900_000 })
+  simulator.network.setLag(host.index, { min: 2_500_000, max: 2_500_000 })
   cluster.bringBack(powerOn, false)
   assert.is(host.runtime.counts.started, started)
 })
