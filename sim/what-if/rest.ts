@@ -58,6 +58,8 @@ function settledState(simulator: Simulator, before: string | undefined): string 
   if (witness === undefined) return 'nobody is left'
   const view = witness.core.view()
   if (!doMembersAgree(simulator, pairsAsked)) return undefined
+  // A suspect keeps its slots, and they can move between two looks once it is down.
+  if (view.counts().members.suspect > 0) return undefined
   const digest = view.digest()
   if (digest === before) return before
   if (view.allocations().some(({ state }) => moving.has(state))) return undefined
