@@ -12,6 +12,7 @@ import { boolean, check, type Infer, list, natural, object, optional } from '../
 import { SparseMap, SparseSet } from '../base/sparse.ts'
 import type { EffectSink, StoreWrite } from '../contract/effect.ts'
 import { kinds, ownerOf } from '../records/kinds.ts'
+import type { RecentWrites } from './conflicts/recent-writes.ts'
 import type { CausalContext } from './context/causal-context.ts'
 import { readsContext } from './context/support.ts'
 import { type DiskAsk, type Downtime, downtimeSchema } from './message.ts'
@@ -54,6 +55,7 @@ export interface DiskCheckInit {
   readonly context: CausalContext
   readonly writer: RecordWriter
   readonly storage: RecordStorage
+  readonly recent: RecentWrites
 }
 
 /** The note for a journal that has lost entries. `hasPeers`: other nodes can bring them back. */
@@ -161,6 +163,9 @@ export class DiskCheck {
     if (this.wasRolledBack) return
     this.wasRolledBack = true
     this.#enter('behind', now)
+    // The node may have replaced those writes itself, and would report them as lost.
+    const { recent, writer } = this.#init
+    recent.forgetWhere((write) => !writer.hasWritten(write))
   }
 
   /** The replica has held the same records as a peer, or has completed a comparison. */

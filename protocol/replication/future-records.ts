@@ -59,7 +59,7 @@ export class FutureRecords {
     const { self, map, writer, applier, time } = this.#init
     const latest = this.#latestPossible(now)
     const dropped = applier.dropWhere(({ stamp }) => stamp > latest, now)
-    this.#init.recent.forgetAfter(latest)
+    this.#init.recent.forgetWhere(({ stamp }) => stamp > latest)
     let last: Stamp = 0
     for (const { stamp } of map.records()) last = Math.max(last, stamp)
     writer.returnTo(last)

@@ -114,10 +114,9 @@ export class RecentWrites {
     if (this.#watched.get(key)?.isDurable && this.#versions(key).length === 0) this.#forget(key)
   }
 
-  /** Forgets the writes of a clock that was ahead. They are written again with other stamps. */
-  forgetAfter(stamp: Stamp): void {
+  forgetWhere(isOutdated: (write: ConflictWrite) => boolean): void {
     for (const [key, { state }] of [...this.#watched])
-      if (state.write.stamp > stamp) this.#forget(key)
+      if (isOutdated(state.write)) this.#forget(key)
   }
 
   /**

@@ -74,4 +74,18 @@ disks('it is found after restarts without peers, and no write of either history 
   assert.equal(values, ['new', undefined, 'new', '12'])
 })
 
+disks('an old disk does not report a write that the node itself has replaced', () => {
+  const agents = cluster()
+  set(agents, { x: 'old' })
+  const restore = agents.copyDisk('c')
+  restart(agents)
+  set(agents, { x: 'new' })
+  for (let i = 0; i < 10; i++) {
+    agents.ask('a', { type: 'set-variables', changes: { x: `${i}` }, copies: null })
+    agents.advance(200)
+  }
+  restart(agents, restore)
+  assert.equal(agents.core('a').view().keys('conflict/'), [])
+})
+
 disks.run()
