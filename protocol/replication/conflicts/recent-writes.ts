@@ -1,5 +1,9 @@
+/**
+ * Watches the last client write of each key that this member has acknowledged, and finds those that lose. The state is
+ * in the journal as `recent-write/<key>`. It goes to the disk in the same batch as the write itself.
+ */
 import { Deadlines } from '../../base/deadline.ts'
-import type { MemberId, Millis, Stamp } from '../../base/id.ts'
+import type { MemberId, Millis } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
 import { check } from '../../base/schema.ts'
 import { SparseMap } from '../../base/sparse.ts'

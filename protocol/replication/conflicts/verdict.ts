@@ -1,3 +1,4 @@
+/** Decides from the records that are here whether a write has lost. Its author and its witnesses both use this. */
 import type { Value } from '../../base/value.ts'
 import type { ConflictBody } from '../../records/conflict.ts'
 import { isKeptInConflict } from '../../records/document.ts'

@@ -1,3 +1,7 @@
+/**
+ * Finds the lost writes of members that are gone. A write is watched only after a record has overtaken it here without
+ * naming it, so writes that arrive in order need no state.
+ */
 import { Deadlines } from '../../base/deadline.ts'
 import { hashText } from '../../base/hash.ts'
 import type { MemberId, Millis } from '../../base/id.ts'
