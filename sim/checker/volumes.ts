@@ -58,6 +58,8 @@ interface Tracked {
   deletionStamp?: Stamp
   isDeleted?: boolean
   isRecovered?: boolean
+  /** The last archive of the snapshot that the recovery named. */
+  recoveredCopy?: string | undefined
   /** The slot's volumes that had begun anew, and that were not proven for the agent that recovered this one. */
   overlooked?: readonly Tracked[]
   /** Somebody has put data into it. */
@@ -201,6 +203,7 @@ export class VolumeChecker implements VolumeWatcher {
     const volume = this.#track(...kinds.volumeDeletion.idsOf(record.key))
     if (record.stamp > (volume.deletionStamp ?? 0)) {
       volume.deletionStamp = record.stamp
+      if (deletion.goesOn) volume.recoveredCopy = deletion.copy?.archives.at(-1)
       const author = record.author === at ? this.#simulator.byId.get(at) : undefined
       const fault = author && faultOfDeletion(author, record, batch)
       if (fault) this.#complain(fault)
@@ -327,6 +330,10 @@ export class VolumeChecker implements VolumeWatcher {
     const isNewestCopy = source !== undefined && known.some(({ copy }) => copy === source.sha256)
     const isRecovered = copies.some((each) => each.isRecovered)
     if (isNewestCopy && isRecovered) return 'recovered'
+    // A recovery that has begun keeps its snapshot, also if the absent node has taken a later one.
+    const hasBegun = directory!.writes > 0 || !copies.includes(followed)
+    if (source && hasBegun && copies.some((each) => each.recoveredCopy === source.sha256))
+      return 'recovered'
     const isAllowed =
       (onLost === 'new' && source === undefined) ||
       (onLost !== undefined && onLost !== 'wait' && isNewestCopy)
