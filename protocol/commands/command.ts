@@ -30,6 +30,8 @@ export interface Facts {
   allocation(id: AllocationId): Placed | undefined
   readonly volumes: Pick<Volumes, 'lastOf' | 'recoveredOf' | 'isKept'>
   isMember(id: MemberId): boolean
+  /** The node is absent but still belongs to the cluster, even if the member table has dropped it. */
+  isMissing(id: MemberId): boolean
   /** Whether the member is here, and not down. */
   isPresent(id: MemberId): boolean
   /** Whether the job's instances may stay where they are, as far as its constraints about each other go. */

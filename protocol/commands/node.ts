@@ -63,7 +63,8 @@ function forget({ member }: CommandOf<'forget-node'>, facts: Facts): Outcome {
 }
 
 function write(member: MemberId, key: string, body: Value, facts: Facts): Outcome {
-  if (!facts.isMember(member)) return { problem: refusal('not-found', `no node ${member}`) }
+  if (!facts.isMember(member) && !facts.isMissing(member))
+    return { problem: refusal('not-found', `no node ${member}`) }
   const accepted = { created: false, id: member, version: null }
   const held = facts.record(key)
   // Another agent may have been told to drain the node, and that news is still on its way here. So its end is written

@@ -11,6 +11,7 @@ import type { EffectSink, Notification } from '../contract/effect.ts'
 import type { Command, Problem, Reply } from '../contract/request.ts'
 import { meshUse } from '../mesh/use.ts'
 import type { Placement } from '../placement/placement.ts'
+import { isMissing } from '../placement/state/forgotten.ts'
 import { forReceiver } from '../placement/state/message.ts'
 import type { Placed } from '../placement/state/placed.ts'
 import { reasonFields } from '../records/cause.ts'
@@ -223,6 +224,7 @@ export class Requests {
       allocation: (id) => inventory.allocation(id),
       volumes: inventory.volumes,
       isMember: (id) => this.#stateOf(id) !== undefined,
+      isMissing: (id) => isMissing({ read: (key) => replica.get(key), stateOf: this.#stateOf }, id),
       isPresent: (id) => isPresent(this.#stateOf(id)),
       allowsPlacesOf: (spec) => this.#placement.allowsPlacesOf(spec),
       meshUse: () => meshUse(inventory, this.#stateOf, now),

@@ -39,10 +39,13 @@ function rotate({ rotation, isLocking }: CommandOf<'rotate-key'>): Outcome {
 function certify({ isPruning }: CommandOf<'certify-nodes'>, facts: Facts): Outcome {
   const rotation = kinds.rotation.read(facts.record(rotationKey)?.body ?? null)
   const revoked = new Set(rotation?.revoked.map(({ member }) => member))
+  // After a rotation, a missing node may lack its certificate because that was withdrawn.
+  const belongs = (member: MemberId): boolean =>
+    facts.isMember(member) || (rotation === undefined && facts.isMissing(member))
   const issued = facts
     .keys(kinds.node.prefix)
     .map((key) => kinds.node.idsOf(key)[0])
-    .filter((member) => facts.isMember(member) && !revoked.has(member))
+    .filter((member) => belongs(member) && !revoked.has(member))
     .flatMap((member) => certificateIfMissing(member, facts))
   const withdrawn = certified(facts)
     .filter((member) => revoked.has(member) || (isPruning && hasLapsed(member, facts)))
@@ -85,7 +88,7 @@ function certified(facts: Facts): MemberId[] {
 }
 
 /**
- * Members stop listing a node a day after it has gone. But they never list one that had gone before they came, so a
+ * Members stop listing a node a day after it has left. But they never list one that had gone before they came, so a
  * member that has come within that day judges only machines that have never been there.
  */
 function hasLapsed(member: MemberId, facts: Facts): boolean {
@@ -94,7 +97,7 @@ function hasLapsed(member: MemberId, facts: Facts): boolean {
     const stamp = facts.record(kinds.certificate.key(id))?.stamp
     return stamp === undefined ? 0 : now - millisOf(stamp)
   }
-  if (facts.isMember(member) || ageOf(member) < arrivalMs) return false
+  if (facts.isMember(member) || facts.isMissing(member) || ageOf(member) < arrivalMs) return false
   return !facts.record(kinds.node.key(member))?.body || ageOf(facts.self) > listedMs
 }
 
