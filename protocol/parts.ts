@@ -294,6 +294,7 @@ function createPlacement(
     networkWishesOf: (spec) =>
       networkWishesOf(spec, { record: context.read, keys: (prefix) => replica.keys(prefix) }),
     disk: () => replica,
+    wasDropped: (key) => replica.wasDropped(key),
     isDurable: (key) => replica.isDurable(key),
     canPersist: () => !replica.storageFailed,
   }

@@ -87,6 +87,8 @@ export const limits = {
    * They take 4 to 20 B on disk and 100 B in memory, so 40 MB at most. Beyond this the oldest are dropped.
    */
   contextRanges: 400_000,
+  /** Deleted jobs that a returning node remembers, so that it stops their instances at once: 16,384 × 100 B. */
+  droppedJobs: 16_384,
   /** 4,096 × 32 B = 128 KiB. */
   rangesPerMessage: 4096,
   /** Peers that a restarted node asks whether its disk is old, and the downtimes that it names. */

@@ -211,7 +211,7 @@ export class RecordApplier {
         continue
       }
       for (const record of this.#removeWrite(key, write, expiredUpTo)) {
-        proofs.noteSuperseded(record)
+        proofs.noteDropped(record)
         recent.unwatch(record)
         witness.unwatch(record)
         this.#onRemoved(record, now)

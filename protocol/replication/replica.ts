@@ -252,6 +252,11 @@ export class Replica {
     return this.#parts.proofs.isSuperseded(key, write)
   }
 
+  /** Whether a peer has proved, in this life, that the absent spec of a job was deleted. */
+  wasDropped(key: string): boolean {
+    return this.#parts.proofs.wasDropped(key)
+  }
+
   /** Tells the member to drop a write for which `isSuperseded` is true. */
   reportSuperseded(to: MemberId, key: string, write: Stamped, now: Millis): void {
     this.#parts.notices.add(to, key, write, now)

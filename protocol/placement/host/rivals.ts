@@ -144,7 +144,8 @@ export function statusOfJobRecord(
     return status === 'known' ? 'deleted' : status
   }
   const written = context.read(kinds.spec.key(job))
-  if (written === undefined) return 'missing'
+  if (written === undefined)
+    return context.wasDropped?.(kinds.spec.key(job)) ? 'deleted' : 'missing'
   return written.body === null ? 'deleted' : 'unreadable'
 }
 

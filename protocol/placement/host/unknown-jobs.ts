@@ -1,7 +1,6 @@
 /**
  * Tells whether the job of an allocation is gone: it was deleted, or nobody has told us about it for a while although
- * there was somebody to do so. A member that was away for long has dropped what it knew of others, and hears of its
- * jobs again a moment later.
+ * there was somebody to do so. A member with a damaged journal may lack the job, and gets it back a moment later.
  */
 import type { Config } from '../../base/config.ts'
 import type { JobId, Millis } from '../../base/id.ts'

@@ -45,6 +45,8 @@ export interface PlacementContext {
   /** Asks the member whether it is there. */
   probe(member: MemberId, out: EffectSink): void
   read(key: string): Written | undefined
+  /** Whether the absent spec of a job is known to be deleted, although it has no tombstone. */
+  wasDropped?(key: string): boolean
   /** All versions of a shared key that are kept, with the newest first. */
   versions?(key: string): Iterable<Written>
   /**

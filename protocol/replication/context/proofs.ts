@@ -1,5 +1,7 @@
 /** Applies the causal context to records: which ones enter it, and which arriving ones it proves to be obsolete. */
 import type { MemberId, Millis, Stamp } from '../../base/id.ts'
+import { limits } from '../../base/limits.ts'
+import { SparseSet } from '../../base/sparse.ts'
 import { isNodeStatus, kinds } from '../../records/kinds.ts'
 import {
   compareRecords,
@@ -23,6 +25,8 @@ const nextMessageMs: Millis = 3000
 
 export class Proofs {
   readonly #init: ProofsInit
+  /** The last jobs whose records were dropped on a peer's proof. They have no tombstone. */
+  readonly #droppedJobs = new SparseSet<string>()
   #lastRefused: { from: MemberId; record: ReplicaRecord; at: Millis } | undefined
 
   constructor(init: ProofsInit) {
@@ -36,6 +40,18 @@ export class Proofs {
     const isLinkNew = this.replacesUnknown(record)
     this.#init.context.add(record)
     if (isLinkNew) this.#init.context.add({ ...replaces!, stamp })
+  }
+
+  /** The record was dropped because a peer has proof. */
+  noteDropped(record: ReplicaRecord): void {
+    this.noteSuperseded(record)
+    const dropped = this.#droppedJobs
+    if (kinds.spec.isKindOf(record.key)) dropped.add(record.key)
+    if (dropped.size > limits.droppedJobs) dropped.delete(dropped.keys().next().value!)
+  }
+
+  wasDropped(key: string): boolean {
+    return this.#droppedJobs.has(key)
   }
 
   replacesUnknown({ key, replaces }: ReplicaRecord): boolean {
