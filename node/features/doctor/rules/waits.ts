@@ -4,6 +4,7 @@ import { isPresent } from '../../../../protocol/base/member-state.ts'
 import { isStrict } from '../../../../protocol/placement/job/strict.ts'
 import { majorityOf } from '../../../../protocol/placement/strict/voters.ts'
 import { restoreAdvice } from '../../../client/backup-words.ts'
+import { compactDuration } from '../../../client/units.ts'
 import { type Facts, type Finding, findingsMax, nameOf } from './facts.ts'
 import { namedAbsent, quorumAtRisk } from './quorum.ts'
 import { problem, type Rule, warning } from './rule.ts'
@@ -59,16 +60,20 @@ function lostQuorum(facts: Facts): Finding[] {
     )
 }
 
-function rolledBackVolumes({ volumes = [] }: Facts): Finding[] {
+function rolledBackVolumes({ volumes = [], now = 0 }: Facts): Finding[] {
   return volumes
     .filter(({ isRolledBack }) => isRolledBack)
     .slice(0, findingsMax)
     .map(({ id, job, copiedAt }) => {
-      const newer = copiedAt === null ? `restore ${id} FILE` : `recover ${id}`
+      const replace =
+        copiedAt === null
+          ? `\`starling volume restore ${id} FILE\` to continue from an archive`
+          : `\`starling volume recover ${id}\` to continue from the snapshot from ` +
+            `${compactDuration(Math.max(0, now - copiedAt))} ago, which may be older than the disk`
       return problem(
         'volume-rolled-back',
         `The volume ${id} of the job ${job} has old data, because the disk of its node was rolled back.`,
-        `Run \`starling volume ${newer}\` for newer data, or \`starling volume accept ${id}\` to keep the old data.`,
+        `Run ${replace}. Or run \`starling volume accept ${id}\` to keep the old data.`,
       )
     })
 }

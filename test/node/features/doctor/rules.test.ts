@@ -8,6 +8,7 @@ import type {
   Knock,
   Patient,
 } from '../../../../node/features/doctor/rules/facts.ts'
+import type { VolumeView } from '../../../../protocol/contract/volume-view.ts'
 import { noResources } from '../../../../protocol/records/job/resources.ts'
 import type { NodeBody } from '../../../../protocol/records/node.ts'
 
@@ -185,6 +186,13 @@ const cases: [what: string, Illness, ...causes: string[]][] = [
 
 for (const [what, illness, ...causes] of cases)
   rules(`${what}: ${causes.join(', ') || 'nothing'}`, () => assert.equal(found(illness), causes))
+
+rules('the advice for a rolled-back volume has the age of its snapshot', () => {
+  const volume = { id: 'v.data', job: 'db', isRolledBack: true, copiedAt: 0 } as VolumeView
+  const facts = { nodes: [], isLocked: true, rotation: undefined, volumes: [volume], now: 600_000 }
+  const finding = diagnose(facts).find(({ cause }) => cause === 'volume-rolled-back')
+  assert.match(JSON.stringify(finding), 'snapshot from 10m ago, which may be older than the disk')
+})
 
 const data = { path: '/data', freeBytes: 2 ** 30, lastEnd: undefined }
 const absences: [cause: string, Partial<Absence>][] = [
