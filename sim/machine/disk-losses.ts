@@ -37,9 +37,11 @@ export class DiskLosses {
    * Whether each quorum must know of a quorum write. A voter with an old disk cannot know what it has lost, so it can
    * form a quorum with nodes that never had the write.
    */
-  hasKeptQuorum(sentUs: number, acknowledgedUs: number): boolean {
+  hasKeptQuorum(sentUs: number, acknowledgedUs: number, copies: number): boolean {
     const isForgottenBy = ({ atUs, copiedUs = Infinity, agreedUs }: Loss): boolean =>
       copiedUs <= acknowledgedUs && sentUs <= atUs && agreedUs <= acknowledgedUs
-    return !this.#losses.some(isForgottenBy) && this.hasKept(sentUs, acknowledgedUs, 2)
+    return (
+      !this.#losses.some(isForgottenBy) && this.hasKept(sentUs, acknowledgedUs, Math.min(2, copies))
+    )
   }
 }

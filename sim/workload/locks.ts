@@ -12,6 +12,7 @@ interface Holder {
   readonly version: string | null
   readonly sentUs: number
   readonly grantedUs: number
+  readonly copies: number
 }
 
 const quorumWrite = { type: 'set-variables', quorum: 'required', copies: null } as const
@@ -52,11 +53,20 @@ export class Locks {
       this.granted++
       const grantedUs = machine.nowUs
       const rival = this.#holders.get(name)
-      if (rival !== undefined && this.#losses.hasKeptQuorum(rival.sentUs, rival.grantedUs))
+      if (
+        rival !== undefined &&
+        this.#losses.hasKeptQuorum(rival.sentUs, rival.grantedUs, rival.copies)
+      )
         this.violations.push(
           `S12: ${name} has two holders, at ${rival.node} and ${node} (${rival.grantedUs} and ${grantedUs} µs)`,
         )
-      this.#holders.set(name, { node, version: reply.version, sentUs, grantedUs })
+      this.#holders.set(name, {
+        node,
+        version: reply.version,
+        sentUs,
+        grantedUs,
+        copies: reply.copies,
+      })
     })
   }
 }
