@@ -13,8 +13,9 @@ import type { Report } from './report.ts'
 /** What the operator can do something about. Others, such as port scans, are only counted. */
 const explanations: { readonly [stranger in Stranger]?: string } = {
   'another-key':
-    "it has another cluster's key, or an old one. A node that was off fetches the new key by itself, " +
-    'a revoked one exits, and a new machine needs the command from `starling join-command`',
+    "it has another cluster's key, or an old one. A node that was off fetches the new key by itself " +
+    'from a node that it knew, and a revoked one exits. ' +
+    'Any other machine needs the command from `starling join-command`',
   'another-version': 'its release uses a different handshake. Run the same release on both',
 }
 
