@@ -1,7 +1,7 @@
 /** Prepares the jobs of a backup so that those which ran when it was taken start again. */
 import { check } from '../../../protocol/base/schema.ts'
 import { submittedJobSchema } from '../../../protocol/placement/job/submission.ts'
-import type { JobSpec } from '../../../protocol/records/job/job.ts'
+import { hasOnlyRuns, type JobSpec } from '../../../protocol/records/job/job.ts'
 import type { JobItem, Restorable } from '../../features/backup/state/items.ts'
 
 export interface Startable {
@@ -21,6 +21,16 @@ export interface Surroundings {
 
 export async function startable(item: Restorable, around: Surroundings): Promise<Startable> {
   if (item.kind !== 'job') return { item, notes: [] }
+  if (lacksCount(item)) {
+    const fixed = await startable(
+      { ...item, spec: { ...(item.spec as JobSpec), count: 1 } },
+      around,
+    )
+    const note =
+      `${item.name} gets the count 1, because the backup has 0. ` +
+      'Submit its file again if its runs need another count'
+    return { item: fixed.item, notes: [...fixed.notes, note] }
+  }
   const { stable, isWaiting, ...job } = item
   const version = around.newest || stable === undefined ? job : { ...job, ...stable }
   const notes =
@@ -56,6 +66,12 @@ export async function startable(item: Restorable, around: Surroundings): Promise
     item: { ...version, spec: free },
     notes: [...notes, `${job.name} had started, so it no longer waits for ${awaited}`],
   }
+}
+
+/** Releases before 0.3.0 saved scheduled and parameterized jobs with the count 0, with which no run starts. */
+function lacksCount(job: JobItem): boolean {
+  const spec = job.spec as Partial<JobSpec> | null
+  return spec?.count === 0 && hasOnlyRuns(spec)
 }
 
 function starts(job: JobItem | undefined): boolean {

@@ -18,6 +18,7 @@ import { isSameContent, type Value } from '../../../../protocol/base/value.ts'
 import type { ClusterView, JobSpecs } from '../../../../protocol/contract/view.ts'
 import { frameworkLabel } from '../../../../protocol/frameworks/launch.ts'
 import { roleLabel } from '../../../../protocol/frameworks/reservation-jobs.ts'
+import { countOf } from '../../../../protocol/placement/job/job.ts'
 import {
   belongsToJob,
   documentName,
@@ -157,7 +158,8 @@ function versionsOf(
   view: ClusterView,
 ): Pick<JobItem, 'spec' | 'images' | 'stable'> {
   // The count of a system job follows from the nodes.
-  const scaled = (spec: JobSpec): JobSpec => (spec.type === 'system' ? spec : { ...spec, count })
+  const scaled = (spec: JobSpec): JobSpec =>
+    spec.type === 'system' ? spec : { ...spec, count: countOf({ spec, count }) }
   const spec = scaled(activeSpec)
   const newest = kinds.spec.read(view.record(kinds.spec.key(id))?.body ?? null)
   const proven = kinds.proven.read(view.record(kinds.proven.key(id))?.body ?? null)

@@ -1,6 +1,7 @@
 /** A backup of one core is restored in another. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { startable } from '../../../../node/cli/backup/startable.ts'
 import { newKeyring } from '../../../../node/cluster/identity/keyring.ts'
 import { type Item, itemSchema, itemsOf } from '../../../../node/features/backup/state/items.ts'
 import { restore } from '../../../../node/features/backup/state/restore.ts'
@@ -31,7 +32,7 @@ const commands: Command[] = [
   submit('once', { type: 'batch' }),
   submit('nightly', { type: 'batch', schedule: { cron: '0 3 * * *' } }),
   { type: 'pause-job', job: 'nightly', paused: true, ...usual },
-  submit('render', { type: 'batch', parameters: {} }),
+  submit('render', { type: 'batch', parameters: {}, count: 4 }),
   { type: 'dispatch-job', job: 'render', token: 'first', given: {}, copies: null },
   { type: 'set-variables', changes: { limit: '7' }, copies: null },
   { type: 'set-isolation', folder: 'shop/eu', isolation: { allow: ['blog'] }, ...restored },
@@ -84,6 +85,26 @@ backups('gives a new cluster all that the old one had, and replaces nothing', as
     ['web true'],
   )
   assert.is(core.view().variable('limit')!.value, '8')
+})
+
+backups('keeps the count of scheduled and parameterized jobs', async () => {
+  const core = new CoreBehind()
+  await restoreIn(core, sealer)
+  assert.equal(
+    ['nightly', 'render'].map((id) => core.view().job(id)!.spec.count),
+    [1, 4],
+  )
+})
+
+backups('replaces the count 0 that earlier releases saved for those jobs', async () => {
+  const around = { saved: new Map(), stateOf: async () => undefined, newest: false, batches: false }
+  for (const [name, count] of Object.entries({ nightly: 1, render: 1, web: 0 })) {
+    const { spec } = old.view().job(name)!
+    const job = { kind: 'job', name, runsOnce: false, isPaused: false } as const
+    const { item, notes } = await startable({ ...job, spec: { ...spec, count: 0 } }, around)
+    assert.equal(item, { ...job, spec: { ...spec, count } })
+    assert.is(notes.length > 0, count !== 0)
+  }
 })
 
 backups('a cluster with another key refuses only what is sealed', async () => {
