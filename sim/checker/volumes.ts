@@ -62,6 +62,8 @@ interface Tracked {
   recoveredCopy?: string | undefined
   /** The slot's volumes that had begun anew, and that were not proven for the agent that recovered this one. */
   overlooked?: readonly Tracked[]
+  /** The members that have stored its deletion. */
+  deletionAt?: Set<MemberId>
   /** Somebody has put data into it. */
   isRestored?: boolean
   /** What its host knew when it admitted the last instance. */
@@ -210,7 +212,10 @@ export class VolumeChecker implements VolumeWatcher {
       if (author && deletion.goesOn) volume.overlooked = overlookedBy(author, volume)
     }
     if (deletion.goesOn || deletion.isKept) volume.isRecovered = true
-    else volume.isDeleted = true
+    else {
+      volume.isDeleted = true
+      volume.deletionAt = (volume.deletionAt ?? new Set()).add(at)
+    }
   }
 
   #onRecord(volume: Tracked, body: VolumeBody, storedBy: MemberId): void {
@@ -304,7 +309,8 @@ export class VolumeChecker implements VolumeWatcher {
     slot: Slot,
   ): keyof VolumeChecker['changes'] | undefined {
     const holders = this.#holdersOf(last, slot)
-    if (isDataDeleted(holders)) return 'deleted'
+    if (isDataDeleted(holders))
+      return holders.some((each) => this.#hasLostDeletion(each)) ? 'partitioned' : 'deleted'
     const copies = [...slot.volumes].filter((each) => each.directory?.dataset === last)
     const known = copies.flatMap((each) => knew?.get(each) ?? [])
     // One side of a network partition may delete a volume that the other side has moved meanwhile.
@@ -344,6 +350,12 @@ export class VolumeChecker implements VolumeWatcher {
       (this.#replaced.get(next)?.has(last) || (isRecovered && next.source?.dataset === last))
     const isNextAway = isSuccessor && knew?.get(followed)?.isAway === true
     return isAllowed && (isNextAway || known.some(({ isAway }) => isAway)) ? 'lost' : undefined
+  }
+
+  /** Only destroyed disks had its deletion, so its node keeps it. */
+  #hasLostDeletion({ member, deletionAt }: Tracked): boolean {
+    if (deletionAt === undefined || deletionAt.has(member)) return false
+    return [...deletionAt].every((each) => this.#simulator.byId.get(each)!.isDestroyed)
   }
 
   /** It was set aside after a recovery, and somebody has deleted or given away the volume that took its place. */
