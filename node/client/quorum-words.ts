@@ -4,7 +4,8 @@ import { counted, verb } from './units.ts'
 
 export function sayQuorum(quorum: QuorumView): string {
   const { elected, voters, reached, needed, failureTolerance } = quorum
-  const up = `${reached} of ${counted(voters, elected ? 'voter' : 'node')} ${verb(reached, 'is', 'are')} up`
+  const all = counted(voters, elected ? 'voter' : 'node')
+  const up = `${reached} of ${all} ${verb(voters === 1 ? 1 : reached, 'is', 'are')} up`
   if (!elected) return `${up}, and the voters are not elected yet`
   if (reached < needed) return `${up}, but a quorum needs ${needed}`
   return `${up}, which tolerates ${counted(failureTolerance, 'more failure')}`
