@@ -10,7 +10,7 @@ import { limits } from './base/limits.ts'
 import { isPresent } from './base/member-state.ts'
 import type { Parts } from './parts.ts'
 import type { PlacementContext } from './placement/state/context.ts'
-import { isGoneForGood, isMissing } from './placement/state/forgotten.ts'
+import { isGoneForGood, mayReturn } from './placement/state/forgotten.ts'
 import { majorityOf } from './placement/strict/voters.ts'
 import { durationMs } from './records/job/duration.ts'
 import { kinds } from './records/kinds.ts'
@@ -111,8 +111,8 @@ export class Retirer {
   }
 
   /**
-   * A node is gone some time after it has left, was forgotten or was replaced under its name. Beyond a limit, so is any
-   * node that the member table has dropped.
+   * A node is gone some time after it was decommissioned, forgotten or replaced under its name. Beyond a limit, so is
+   * any node that the member table has dropped.
    */
   #gone(absent: readonly Absent[]): Absent[] {
     const { membership, placement } = this.#parts
@@ -121,7 +121,7 @@ export class Retirer {
     const names = new Set(present.map((member) => inventory.node(member)?.name))
     const isOver = ({ member, absentMs }: Absent): boolean => {
       const node = inventory.node(member)
-      if (isMissing(this.#facts(), member) && !names.has(node?.name)) return false
+      if (mayReturn(this.#facts(), member) && !names.has(node?.name)) return false
       return absentMs >= this.#config.memberRetentionMs * (node?.block ? retentionsWithBlock : 1)
     }
     const unlisted = absent.filter(

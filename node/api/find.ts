@@ -84,12 +84,18 @@ export function findNode(view: ClusterView, name: string): NodeView {
   return view.node(theOnlyPresent(fits, name).id)!
 }
 
-/** Machines may have had one name in turn. Returns all of them that are down, or else the one node that is meant. */
-export function findGoneNodes(view: ClusterView, name: string): NodeView[] {
-  const gone = view
+/** Machines may have had one name in turn. Returns the ids of all that are gone, or else of the one that is meant. */
+export function findGoneNodes(view: ClusterView, name: string): string[] {
+  const down = view
     .nodeBriefs()
     .filter(({ body, state }) => body?.name === name && state === 'down')
-  return gone.length > 0 ? gone.map(({ id }) => view.node(id)!) : [findNode(view, name)]
+  // A node that has left is listed only for a day.
+  const unlisted = view
+    .keys(kinds.node.prefix)
+    .map((key) => kinds.node.idsOf(key)[0])
+    .filter((id) => (id === name || nodeName(view, id) === name) && view.node(id) === undefined)
+  const gone = [...down.map(({ id }) => id), ...unlisted]
+  return gone.length > 0 ? gone : [findNode(view, name).id]
 }
 
 export function isPartOf(name: string, id: string): boolean {

@@ -292,7 +292,7 @@ export function nodeChangeRoutes(backend: Backend): Route[] {
 
 async function forget(backend: Backend, name: string, copies: number | null): Promise<Written> {
   const written: Written[] = []
-  for (const { id: member } of findGoneNodes(backend.view(), name))
+  for (const member of findGoneNodes(backend.view(), name))
     written.push(toWritten(await backend.request({ type: 'forget-node', member, copies })))
   return written.at(-1)!
 }

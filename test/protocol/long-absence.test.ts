@@ -1,6 +1,7 @@
 /** What a node finds when it returns after the retention times. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { findGoneNodes } from '../../node/api/find.ts'
 import { Agents } from '../../scripts/testbed/worlds/agents.ts'
 
 const absence = suite('protocol/long-absence')
@@ -44,5 +45,29 @@ absence('a missing node gets a certificate, and can be labelled', () => {
   for (const key of ['certificate/c', 'labels/c'])
     assert.ok(agents.core('b').view().record(key), key)
 })
+
+absence(
+  'a job becomes a singleton only after a node that was shut down long ago is forgotten',
+  () => {
+    const agents = cluster()
+    agents.submit('a', { id: 'ledger' })
+    agents.advance(20_000)
+    agents.tell('c', { type: 'leave-requested', keepTasks: false })
+    agents.advance(10_000)
+    agents.kill('c')
+    agents.advance(5 * day)
+    const runsStrictly = () =>
+      agents
+        .core('a')
+        .view()
+        .allocations({ job: 'ledger' })
+        .some(({ body }) => body.isStrict && body.state === 'running')
+    agents.submit('a', { id: 'ledger', singleton: true })
+    assert.not(agents.network.until(runsStrictly, 60_000))
+    const [member] = findGoneNodes(agents.core('a').view(), 'c')
+    agents.ask('a', { type: 'forget-node', member, copies: null })
+    assert.ok(agents.network.until(runsStrictly, 60_000))
+  },
+)
 
 absence.run()

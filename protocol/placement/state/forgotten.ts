@@ -57,6 +57,18 @@ export function isMissing(context: Facts, member: MemberId): boolean {
   return isRecorded(context, member) && !hasLeft(context, member)
 }
 
+/** Whether the member was drained and then shut down, so that it starts nothing if it returns. */
+export function isDecommissioned(context: Facts, member: MemberId): boolean {
+  const drain = kinds.drain.read(context.read(kinds.drain.key(member))?.body ?? null)
+  return drain?.draining === true && hasLeft(context, member)
+}
+
+/** Whether the member is absent, and may come back and run what it knew: it is missing, or was only shut down. */
+export function mayReturn(context: Facts, member: MemberId): boolean {
+  if (isPresent(context.stateOf(member))) return false
+  return isRecorded(context, member) && !isDecommissioned(context, member)
+}
+
 /**
  * Whether the member table has to keep a dead member. It does if the record is wrong about how the member went, and
  * until the first election of voters, which depends on who has met whom (strict/founders.ts).

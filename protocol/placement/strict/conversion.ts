@@ -10,14 +10,14 @@ import { kinds } from '../../records/kinds.ts'
 import { isCurrent, type Job, jobVersion } from '../job/job.ts'
 import { isStrict } from '../job/strict.ts'
 import type { PlacementContext } from '../state/context.ts'
-import { isGoneForGood } from '../state/forgotten.ts'
+import { isDecommissioned, isGoneForGood, mayReturn } from '../state/forgotten.ts'
 import type { Inventory } from '../state/inventory.ts'
 import type { Placed } from '../state/placed.ts'
 import { ofSlot } from '../state/placed-list.ts'
 
 export interface ConversionFacts {
   readonly context: Pick<PlacementContext, 'self' | 'read' | 'versions' | 'stateOf' | 'known'>
-  readonly inventory: Pick<Inventory, 'node' | 'job' | 'allocationsOf'>
+  readonly inventory: Pick<Inventory, 'node' | 'nodeIds' | 'job' | 'allocationsOf'>
 }
 
 type Slot = Pick<AllocationBody, 'job' | 'slot'>
@@ -57,13 +57,14 @@ export function membersToAsk(
   facts: ConversionFacts,
 ): MemberId[] {
   if (!isUnconverted(slot, facts)) return []
-  const { context } = facts
-  // A member that has left runs nothing. But it may start an old version when it comes back, unless it is drained.
-  const cannotStart = (member: MemberId): boolean =>
-    context.stateOf(member) === 'left' &&
-    kinds.drain.read(context.read(kinds.drain.key(member))?.body ?? null)?.draining === true
-  return [...new Set([...context.known(), ...voters])].filter(
-    (member) => member !== context.self && !cannotStart(member) && !isGoneForGood(context, member),
+  const { context, inventory } = facts
+  // A member that has left runs nothing. But it may start an old version when it comes back, however late.
+  const absent = inventory.nodeIds().filter((member) => mayReturn(context, member))
+  return [...new Set([...context.known(), ...voters, ...absent])].filter(
+    (member) =>
+      member !== context.self &&
+      !isDecommissioned(context, member) &&
+      !isGoneForGood(context, member),
   )
 }
 

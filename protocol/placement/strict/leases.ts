@@ -26,7 +26,7 @@ import { majorityOf, type VoterList, type Voters } from './voters.ts'
 export interface LeasesInit {
   readonly config: Pick<Config, 'leaseMs' | 'writeRetryMs'>
   readonly context: PlacementContext
-  readonly inventory: Pick<Inventory, 'node' | 'job' | 'allocationsOf'>
+  readonly inventory: Pick<Inventory, 'node' | 'nodeIds' | 'job' | 'allocationsOf'>
   readonly voters: Voters
   readonly founders: Pick<Founders, 'awaitsCluster'>
   readonly oldDisk: Pick<OldDisk, 'doubt'>
