@@ -46,8 +46,7 @@ function record(i: number, padding = ''): StoreWrite {
   return recordWrite(signRecord({ ...fields, key, body: { count: i, padding } }, identity.seal))
 }
 
-const open = () =>
-  openJournal(data, async (found) => salvaged(found, { ...identity, now: 0, tombstoneTtlMs: 1 }))
+const open = () => openJournal(data, async (found) => salvaged(found, { ...identity, now: 0 }))
 const lineOf = ({ key, value }: StoreWrite) => `${key} ${hexOf(encodeCanonical(value))}`
 const isRecord = (line: string) => line.startsWith('record/')
 
@@ -260,7 +259,8 @@ damage('wrong bytes under right checksums are found, and left out', async () => 
     const { lines, damage } = await reopened()
     assert.ok(damage)
     const others = states.at(-1)!.filter((line) => isRecord(line) && !line.startsWith(wrong.key))
-    assert.equal(lines, [...others, lineOf(epochWrite(3))])
+    const note = { key: 'self/disk', value: { seenAt: 0, isBehind: false } }
+    assert.equal(lines, [...others, lineOf(note), lineOf(epochWrite(3))])
   }
 })
 
