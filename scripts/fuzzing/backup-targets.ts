@@ -29,20 +29,20 @@ const index = {
   volumes: [{ job: 'db', slot: 0, name: 'data', size: 1, isOfNode: false, node: 'n1', blob }],
 }
 
-function snapshotArchive(): Buffer {
+function snapshotArchive(entries: number): Buffer {
   const blank = { block: Buffer.alloc(512), records: new Map() }
   const headers = [
     withListing(emptyHeader(blank, types.directory, './'), ['file', 'link'], []),
     emptyHeader(blank, '0', './file'),
     emptyHeader(blank, types.hardLink, './link', './file'),
   ]
-  return Buffer.concat([...headers.map(encodeHeader), archiveEnd])
+  return Buffer.concat([...headers.slice(0, entries).map(encodeHeader), archiveEnd])
 }
 
 export const backupTargets: readonly Target[] = [
   {
     name: 'snapshot-archive',
-    samples: () => [snapshotArchive()],
+    samples: () => [2, 3].map(snapshotArchive),
     read: (bytes) => applyArchive(new Map(), 0, entriesOf(Readable.from([bytes]))),
     isAsync: true,
     isRefusal: oneOf(RuntimeFailure),
