@@ -54,5 +54,9 @@ export function scheduleHarm({ afterUs, forUs }: Harm, scene: Scene): void {
       if (machine.life === life && !machine.isDestroyed) scene.reboot()
     })
   }
-  machine.after(afterUs, () => strike(false))
+  const strikeOnce = (): void => {
+    if (machine.pendingHarms.delete(strikeOnce)) strike(false)
+  }
+  machine.pendingHarms.add(strikeOnce)
+  machine.after(afterUs, strikeOnce)
 }

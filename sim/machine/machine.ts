@@ -5,6 +5,7 @@
 import type { MemberId, Millis, RequestId } from '../../protocol/base/id.ts'
 import { invariant } from '../../protocol/base/invariant.ts'
 import type { Random } from '../../protocol/base/random.ts'
+import { SparseSet } from '../../protocol/base/sparse.ts'
 import type { Notification } from '../../protocol/contract/effect.ts'
 import type { Event } from '../../protocol/contract/event.ts'
 import type { Command, Reply } from '../../protocol/contract/request.ts'
@@ -44,6 +45,8 @@ export class Machine implements Agent, AgentMachine {
   isDestroyed = false
   /** It was replaced, and the operator does not forget it while the cluster can do without that. */
   isAbandoned = false
+  /** Each takes the machine down when its task has run for long enough (harm.ts). */
+  readonly pendingHarms = new SparseSet<() => void>()
   wasRolledBack = false
   readonly cores: CoreMaker
   readonly network: MachineNetwork

@@ -236,6 +236,8 @@ export class Simulator {
 
   /** Lets time pass on all clocks without any event. It needs `fullCoresOnly`. */
   skip(us: number): void {
+    // Otherwise a task that crashes its machine after seconds would run for days, and become stable.
+    for (const { pendingHarms } of this.machines) for (const strike of [...pendingHarms]) strike()
     this.skippedUs += us
     for (const machine of this.machines) {
       machine.clock.skip(us)
