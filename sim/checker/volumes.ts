@@ -345,9 +345,11 @@ export class VolumeChecker implements VolumeWatcher {
       (onLost !== undefined && onLost !== 'wait' && isNewestCopy)
     // After a loss or a recovery the slot's node is that of the successor, also while that is on trial.
     const next = followed.directory?.dataset
+    // Its node may be lost before any instance has opened it.
     const isSuccessor =
-      next !== undefined &&
-      (this.#replaced.get(next)?.has(last) || (isRecovered && next.source?.dataset === last))
+      next === undefined
+        ? copies.some((each) => each === this.#followedBy(followed))
+        : this.#replaced.get(next)?.has(last) || (isRecovered && next.source?.dataset === last)
     const isNextAway = isSuccessor && knew?.get(followed)?.isAway === true
     return isAllowed && (isNextAway || known.some(({ isAway }) => isAway)) ? 'lost' : undefined
   }
