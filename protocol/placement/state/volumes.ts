@@ -26,7 +26,7 @@ import {
   type VolumeCopy,
 } from '../../records/volume.ts'
 import { leavesVolumes } from '../job/strict.ts'
-import type { PlacementContext } from './context.ts'
+import type { PlacementContext, Written } from './context.ts'
 import type { Placed } from './placed.ts'
 import type { RebalanceRecords } from './rebalance.ts'
 
@@ -51,7 +51,7 @@ const volumeKinds = [
 ]
 
 export class Volumes {
-  readonly #context: Pick<PlacementContext, 'self' | 'read' | 'stateOf'>
+  readonly #context: Pick<PlacementContext, 'self' | 'read' | 'versions' | 'stateOf'>
   readonly #rebalance: RebalanceRecords
   /** By the keys of their records. */
   readonly #all = new SparseMap<string, PlacedVolume>()
@@ -71,7 +71,7 @@ export class Volumes {
   }
 
   constructor(
-    context: Pick<PlacementContext, 'self' | 'read' | 'stateOf'>,
+    context: Pick<PlacementContext, 'self' | 'read' | 'versions' | 'stateOf'>,
     rebalance: RebalanceRecords,
   ) {
     this.#context = context
@@ -118,10 +118,18 @@ export class Volumes {
     return this.#checkpoints.get(id) ?? []
   }
 
-  /** The ids of the last volumes that the member has removed. */
+  /** The ids of the last volumes that the member has removed, also in a list that its old disk has overwritten. */
   removedBy(member: MemberId): readonly string[] {
-    const written = this.#context.read(kinds.removedVolumes.key(member))
-    return kinds.removedVolumes.read(written?.body ?? null)?.ids ?? []
+    const key = kinds.removedVolumes.key(member)
+    const idsIn = (list: Written | undefined): readonly string[] =>
+      kinds.removedVolumes.read(list?.body ?? null)?.ids ?? []
+    const lists = [...(this.#context.versions?.(key) ?? [])]
+    const overwritten = lists.flatMap((list, i) => {
+      const newer = lists.slice(0, i)
+      if (i === 0 || newer.some(({ replaces }) => replaces?.counter === list.counter)) return []
+      return idsIn(list).filter((id) => !newer.some((each) => idsIn(each).includes(id)))
+    })
+    return [...idsIn(this.#context.read(key)), ...overwritten]
   }
 
   /** The list of removed volumes outlasts their tombstones. */

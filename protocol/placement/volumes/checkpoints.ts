@@ -84,13 +84,22 @@ export class Checkpoints {
   takeRemoval(id: string): boolean {
     const ids = this.#known.removedBy(this.#context.self)
     if (!ids.includes(id)) return false
-    this.#listRemoved(ids.filter((each) => each !== id))
+    const others = ids.filter((each) => each !== id)
+    // An overwritten list counts for an id until a newer list has had it.
+    if (
+      !kinds.removedVolumes.read(this.#context.read(this.#listKey)?.body ?? null)?.ids.includes(id)
+    )
+      this.#listRemoved([...others, id])
+    this.#listRemoved(others)
     return true
   }
 
   #listRemoved(ids: readonly string[]): void {
-    const key = kinds.removedVolumes.key(this.#context.self)
-    this.#context.write(key, { ids: ids.slice(-limits.removedVolumes) })
+    this.#context.write(this.#listKey, { ids: ids.slice(-limits.removedVolumes) })
+  }
+
+  get #listKey(): string {
+    return kinds.removedVolumes.key(this.#context.self)
   }
 
   deadline(): Millis | undefined {
