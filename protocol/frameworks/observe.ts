@@ -1,7 +1,7 @@
 /** What the allocation of a task says of it, in the words of Mesos. */
 import type { Millis } from '../base/id.ts'
 import type { ClusterView } from '../contract/view.ts'
-import type { AllocationBody, TaskStatus } from '../records/allocation.ts'
+import { type AllocationBody, isEnded, type TaskStatus } from '../records/allocation.ts'
 import { readReason } from '../records/cause.ts'
 import type { Reason } from '../records/reasons.ts'
 import type { Task } from './records.ts'
@@ -37,6 +37,9 @@ export function newsOf(
   if (part.state === 'exited') {
     const isStopped = wasStopped(part, body) && !task.kill
     news.push((isStopped && overdueEnd(task, part, last, now)) || endOf(task, part, body))
+  } else if (isEnded(body.state)) {
+    // A node with an old or damaged disk ends the allocation without having seen its tasks end.
+    news.push({ ...byAgent, state: 'TASK_GONE', reason: 'REASON_AGENT_RESTARTED' })
   } else if (state() === 'TASK_RUNNING' && !isEnding) {
     const healthy = healthOf(task, part, body, last, now)
     if (healthy !== undefined && healthy !== last?.healthy)
