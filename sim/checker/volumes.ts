@@ -433,6 +433,8 @@ export class VolumeChecker implements VolumeWatcher {
       !each.isDeleted &&
       !each.isRecovered &&
       this.#recordOf(each)?.isUsed &&
+      // Its gift to this slot may have been lost with its node.
+      this.#recordOf(each)?.job === each.body?.job &&
       !this.#recordOf(each)?.move
     const missed = others.flatMap((each) => this.#holdersOf(each, slot)).find(isMissed)
     if (missed !== undefined && survivor.body?.follows === undefined)
