@@ -22,15 +22,16 @@ export class EarlierEnds {
     this.#init = init
   }
 
-  /** Waits for news of a batch if one of its tasks has gone without an exit code. */
+  /** Waits for news of a batch if one of its tasks has not started, or has gone without an exit code. */
   onFound({ spec, body }: AllocationRunner, found: FoundTasks, now: Millis): void {
     const { config, context } = this.#init
     if (spec?.type !== 'batch' || isAlone(context)) return
-    const hasVanished = body.tasks.some(({ name, state }) => {
+    const mayHaveEnded = body.tasks.some(({ name, state }) => {
       const task = found.get(name)
-      return state === 'running' && !task?.running && (task?.exitCode ?? null) === null
+      if (task?.running || state === 'exited') return false
+      return state === 'pending' || (task?.exitCode ?? null) === null
     })
-    if (hasVanished) this.#awaited.set(body.id, now + config.unknownMemberMs)
+    if (mayHaveEnded) this.#awaited.set(body.id, now + config.unknownMemberMs)
   }
 
   /** Returns the record of the end if it has come, or else until when it is waited for. */
