@@ -93,7 +93,9 @@ export class Scheduler {
     const { holder, command } = door.frameworks.subscribing(machine.core.view(), {
       ...{ key: fingerprint(id), id, folder: `${folder}/${id}`, roles: ['*'], info: {} },
       capabilities: partitionAware ? ['PARTITION_AWARE'] : [],
-      ...{ checkpoints, failoverMs, stream: `${id}-${attempt}` },
+      checkpoints,
+      failoverMs,
+      stream: `${id}-${attempt}`,
     })
     door.write(command, (isMade) => {
       door.frameworks.hold(holder, isMade)

@@ -242,7 +242,8 @@ const ofIdentity: readonly Fault[] = [
   },
   {
     ...{ what: 'a machine has lost its data directory', cause: 'new-identity' },
-    ...{ cure: /starling nodes forget \w+/, isInSnapshot: true },
+    cure: /starling nodes forget \w+/,
+    isInSnapshot: true,
     async begin(bed) {
       await bed.starling(1, 'nodes unlock')
       await bed.patient.kill()
