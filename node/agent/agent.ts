@@ -20,6 +20,7 @@ import type { Context } from '../api/feature.ts'
 import { nodeName } from '../api/find.ts'
 import type { Api } from '../api/server.ts'
 import { Clock } from '../base/clock.ts'
+import { ControllerSet } from '../base/controller/controller-set.ts'
 import type { AgentError } from '../base/errors.ts'
 import { type Logger, logNotification } from '../base/logger.ts'
 import { Driver } from '../cluster/driver.ts'
@@ -91,6 +92,7 @@ export class Agent {
   readonly #clock = new Clock()
   readonly #recorder = new Recorder()
   readonly #notifications = new Notifications(() => this.#core?.view().time() ?? this.#clock.now())
+  readonly #controllers: ControllerSet
   readonly #driver: Driver
   readonly #secrets: Secrets
   readonly #ports: PortTable
@@ -135,6 +137,7 @@ export class Agent {
     this.#init = init
     this.#directory = directory
     this.self = directory.identity.self
+    this.#controllers = new ControllerSet(logger)
     this.#driver = this.#createDriver()
     const adapter: AdapterInit = { settings, directory, logger, machine, driver: this.#driver }
     this.#secrets = createSecrets(adapter, view)
@@ -203,7 +206,7 @@ export class Agent {
     if (this.failure !== undefined) throw this.failure
     this.#core = this.#createCore()
     await this.#serve()
-    void this.#begun.promise.then(() => this.#featureSet.start())
+    void this.#begun.promise.then(() => this.#featureSet.start(this.#controllers))
     this.#driver.start(this.#core)
     this.#adopt(tasks)
     this.#followMachine()
@@ -323,6 +326,7 @@ export class Agent {
   }
 
   async #stopServing(): Promise<void> {
+    this.#controllers.stop()
     await this.#featureSet.stop()
     await this.#api?.close()
     await this.#features.access.audit.flushed()
@@ -390,6 +394,7 @@ export class Agent {
       this.#isTellingOfRecords = false
       this.#revision = this.view().revision()
       this.#featureSet.onRecordsChanged()
+      this.#controllers.onRecordsChanged()
     })
   }
 
@@ -407,6 +412,7 @@ export class Agent {
       network: this.#network,
       runtimes: this.#runtimes,
       secrets: this.#secrets,
+      controllers: this.#controllers,
       backend: this.#createBackend(),
       view: () => this.view(),
       isReady: () => this.#isReady,

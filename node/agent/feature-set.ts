@@ -7,6 +7,7 @@ import { type Condition, raise } from '../../protocol/records/condition.ts'
 import { nodeConditions } from '../../protocol/records/node-conditions.ts'
 import type { AgentEvent } from '../api/backend.ts'
 import type { Feature, Metric, Plugin } from '../api/feature.ts'
+import type { ControllerSet } from '../base/controller/controller-set.ts'
 import type { Logger } from '../base/logger.ts'
 import { named } from '../base/named.ts'
 import type { Route } from '../http/route.ts'
@@ -42,9 +43,12 @@ export class FeatureSet {
   }
 
   /** Does nothing after `stop`. */
-  start(): void {
+  start(controllers: ControllerSet): void {
     if (this.#stopping !== undefined) return
-    for (const [, feature] of this.#all) feature.start?.()
+    for (const [, feature] of this.#all) {
+      feature.start?.()
+      if (feature.controllers) controllers.run(...feature.controllers)
+    }
   }
 
   /** Never rejects. */

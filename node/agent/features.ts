@@ -14,6 +14,7 @@ import { cloudFeature } from '../features/cloud/feature.ts'
 import type { InCloud } from '../features/cloud/this-machine.ts'
 import { conditionsFeature } from '../features/conditions/feature.ts'
 import { conflictsFeature } from '../features/conflicts/feature.ts'
+import { controllersFeature } from '../features/controllers/feature.ts'
 import { discoveryFeature } from '../features/discovery/feature.ts'
 import { doctorFeature } from '../features/doctor/feature.ts'
 import { exportersFeature } from '../features/exporters/feature.ts'
@@ -64,6 +65,7 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
     access: accessFeature(context, settings.oidc),
     settings: { routes: [settingsRoute(settings)] },
     conditions: conditionsFeature(context),
+    controllers: controllersFeature(context),
     stateSize: stateSizeFeature(context),
     history: historyFeature(context),
     trust,

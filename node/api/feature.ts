@@ -7,6 +7,8 @@ import type { MemberId } from '../../protocol/base/id.ts'
 import type { Event } from '../../protocol/contract/event.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import type { Condition } from '../../protocol/records/condition.ts'
+import type { Controller } from '../base/controller/controller.ts'
+import type { ControllerSet } from '../base/controller/controller-set.ts'
 import type { Logger } from '../base/logger.ts'
 import type { Driver } from '../cluster/driver.ts'
 import type { MachineAddresses } from '../cluster/machine/addresses.ts'
@@ -25,6 +27,8 @@ export interface Feature {
   readonly routes?: readonly Route[]
   readonly plugins?: readonly Plugin[]
   readonly metrics?: readonly Metric[]
+  /** They run from `start` until `stop`. */
+  readonly controllers?: readonly Controller[]
   /** Is called in the order of the list, before the API listens. If it rejects, the agent does not start. */
   open?(): Promise<void>
   /** Is called in the order of the list, once the view has the stored state. */
@@ -73,6 +77,8 @@ export interface Context {
   readonly network: Network
   readonly runtimes: Runtimes
   readonly secrets: Secrets
+  /** Runs the controllers of code that is loaded later. */
+  readonly controllers: ControllerSet
   /** What routes use to read the cluster state and to change it. */
   readonly backend: Backend
   /** It must not be called before `open`. */

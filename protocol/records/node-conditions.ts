@@ -247,6 +247,18 @@ export const nodeConditions = {
     meaning: 'A feature of the agent has thrown an unexpected error.',
     remedy: 'This is a bug in Starling. Please report it with the log, and restart the agent.',
   },
+  controllerFailing: {
+    code: 'controller-failing',
+    severity: 'warning',
+    meaning: 'Background work of the agent has failed three times in a row. It is still retried.',
+    remedy: 'Search the log of that agent for `reconcile failed`, and fix the cause.',
+  },
+  controllerStuck: {
+    code: 'controller-stuck',
+    severity: 'problem',
+    meaning: 'Background work of the agent has run much longer than it should.',
+    remedy: 'Check the disks and the container engine of that node. Then restart the agent.',
+  },
   unknown: {
     code: 'trouble',
     severity: 'warning',
