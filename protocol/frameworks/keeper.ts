@@ -2,8 +2,9 @@
  * Looks after frameworks without a stream, and after what has ended. The keeper of a framework is the member that has
  * held its last stream, or another one while that is away. It keeps nothing that its successor would miss.
  */
-import { hashText } from '../base/hash.ts'
+
 import { type MemberId, type Millis, millisOf } from '../base/id.ts'
+import { ownersOf } from '../base/owner.ts'
 import type { ClusterView } from '../contract/view.ts'
 import { folderOf } from '../records/job/job-id.ts'
 import { type Change, cancelling, deleting } from './changes.ts'
@@ -27,10 +28,10 @@ export function keeperOf({ key, stream }: Framework, presence: Presence): Member
   if (awayMs === undefined) return stream.member
   // A framework that finds another agent at once has nothing written over its new stream.
   if (awayMs < frameworkTimes.doubtMs) return undefined
-  const rank = (member: MemberId) => hashText(`${key} ${member}`)
-  return [...presence.nodes.values()]
-    .flatMap(({ id, state, body }) => (state === 'alive' && body?.hasFrameworks ? id : []))
-    .sort((a, b) => rank(a) - rank(b))[0]
+  const candidates = [...presence.nodes.values()].flatMap(({ id, state, body }) =>
+    state === 'alive' && body?.hasFrameworks ? id : [],
+  )
+  return ownersOf(`${key} `, candidates)[0]
 }
 
 export function rewriting(framework: Framework, patch: Partial<Framework> = {}): Change {
