@@ -15,6 +15,7 @@ import type { InCloud } from '../features/cloud/this-machine.ts'
 import { conditionsFeature } from '../features/conditions/feature.ts'
 import { conflictsFeature } from '../features/conflicts/feature.ts'
 import { controllersFeature } from '../features/controllers/feature.ts'
+import { deletionsFeature } from '../features/deletions/feature.ts'
 import { discoveryFeature } from '../features/discovery/feature.ts'
 import { doctorFeature } from '../features/doctor/feature.ts'
 import { exportersFeature } from '../features/exporters/feature.ts'
@@ -44,6 +45,7 @@ export type Features = ReturnType<typeof createFeatures>
 
 /** A feature needs a variable of its own only if another feature uses it. */
 export function createFeatures(context: Context, settings: Settings, { spot }: InCloud) {
+  const deletions = deletionsFeature(context)
   const artifacts = artifactsFeature(context)
   const volumes = volumesFeature(context, artifacts)
   const autoscale = autoscaleFeature(context)
@@ -66,6 +68,7 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
     settings: { routes: [settingsRoute(settings)] },
     conditions: conditionsFeature(context),
     controllers: controllersFeature(context),
+    deletions,
     stateSize: stateSizeFeature(context),
     history: historyFeature(context),
     trust,

@@ -8,10 +8,10 @@ import { name } from '../../../http/parameter.ts'
 import { problemShape } from '../../../http/problem.ts'
 import { type Route, route } from '../../../http/route.ts'
 import { signalOf } from '../../../http/stream.ts'
-import { catchUp, peersOf } from './catch-up.ts'
+import { catchUp, peersOf } from '../../deletions/catch-up.ts'
+import { versionsOf, versionsPath, versionsSchema } from '../../deletions/versions.ts'
 import { type Item, itemSchema, itemsOf, restorableSchema } from './items.ts'
 import { restore } from './restore.ts'
-import { versionsOf, versionsPath, versionsSchema } from './versions.ts'
 
 /** The number is raised when an older release would misread the file. */
 const format = 'starling-backup/1'

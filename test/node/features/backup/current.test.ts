@@ -8,8 +8,8 @@ import {
   missesSnapshot,
   planVolumes,
 } from '../../../../node/features/backup/scheduled/volume-plan.ts'
-import { catchUp } from '../../../../node/features/backup/state/catch-up.ts'
-import { versionsOf } from '../../../../node/features/backup/state/versions.ts'
+import { catchUp } from '../../../../node/features/deletions/catch-up.ts'
+import { versionsOf } from '../../../../node/features/deletions/versions.ts'
 import type { Command } from '../../../../protocol/contract/request.ts'
 import { Agents } from '../../../../scripts/testbed/worlds/agents.ts'
 

@@ -3,18 +3,18 @@
  * must have caught up with all nodes but one. They must also be a majority, because a lone node accepts writes too.
  */
 import { text } from 'node:stream/consumers'
-import { setTimeout as sleep } from 'node:timers/promises'
-import type { MemberId } from '../../../../protocol/base/id.ts'
-import { isPresent } from '../../../../protocol/base/member-state.ts'
-import type { Schema } from '../../../../protocol/base/schema.ts'
-import type { ClusterView } from '../../../../protocol/contract/view.ts'
-import { compareRecords } from '../../../../protocol/replication/store/record.ts'
-import type { Backend } from '../../../api/backend.ts'
-import { nodeName } from '../../../api/find.ts'
-import { ask } from '../../../api/proxy.ts'
-import { having, readJson, unlimitedText } from '../../../base/json/shapes.ts'
-import { usageLimits } from '../../../base/limits.ts'
-import { named } from '../../../base/named.ts'
+import type { MemberId } from '../../../protocol/base/id.ts'
+import { isPresent } from '../../../protocol/base/member-state.ts'
+import type { Schema } from '../../../protocol/base/schema.ts'
+import type { ClusterView } from '../../../protocol/contract/view.ts'
+import { compareRecords } from '../../../protocol/replication/store/record.ts'
+import type { Backend } from '../../api/backend.ts'
+import { nodeName } from '../../api/find.ts'
+import { ask } from '../../api/proxy.ts'
+import { systemTimers, type Timers } from '../../base/controller/timers.ts'
+import { having, readJson, unlimitedText } from '../../base/json/shapes.ts'
+import { usageLimits } from '../../base/limits.ts'
+import { named } from '../../base/named.ts'
 import {
   hashesOf,
   isGone,
@@ -27,6 +27,9 @@ import {
 
 const pollMs = 500
 
+/** With `all`, every node must also have this agent's versions, so that none can still edit what is deleted here. */
+export type Quorum = 'all-but-one' | 'all'
+
 export interface Peers {
   view(): ClusterView
   /** Resolves with undefined if the member does not answer. */
@@ -36,7 +39,10 @@ export interface Peers {
 }
 
 /** Resolves with undefined once the state is current, or else with the reason why that is unknown. */
-export async function catchUp({ view, versionsAt, pause }: Peers): Promise<string | undefined> {
+export async function catchUp(
+  { view, versionsAt, pause }: Peers,
+  quorum: Quorum = 'all-but-one',
+): Promise<string | undefined> {
   const mentioned = new Set<MemberId>()
   /** What each member had at its first answer, and this agent still lacks. */
   const lacking = new Map<MemberId, Version[]>([[view().self, []]])
@@ -44,12 +50,12 @@ export async function catchUp({ view, versionsAt, pause }: Peers): Promise<strin
     const answer = await versionsAt(member, hashes)
     if (answer === undefined) return
     for (const each of answer.members) mentioned.add(each)
-    const differing = new Set(answer.versions.map(({ key }) => key))
-    const wanted = lacking.get(member) ?? answer.versions
-    lacking.set(
-      member,
-      wanted.filter((each) => differing.has(each.key) && !has(view(), each)),
-    )
+    const listed =
+      quorum === 'all' ? answer.versions.filter((each) => !isSame(view(), each)) : answer.versions
+    const differing = new Set(listed.map(({ key }) => key))
+    const isOpen = (each: Version): boolean =>
+      differing.has(each.key) && (quorum === 'all' || !has(view(), each))
+    lacking.set(member, (lacking.get(member) ?? listed).filter(isOpen))
   }
   const members = (): MemberId[] => {
     const unknown = [...mentioned].filter((id) => !view().memberState(id) && !isGone(view(), id))
@@ -57,6 +63,7 @@ export async function catchUp({ view, versionsAt, pause }: Peers): Promise<strin
   }
   const unconfirmed = (): MemberId[] => members().filter((id) => lacking.get(id)?.length !== 0)
   const toAsk = (): MemberId[] => unconfirmed().filter((id) => isPresent(view().memberState(id)))
+  const spared = (): number => (quorum === 'all-but-one' && members().length > 2 ? 1 : 0)
   for (let asked = toAsk(); asked.length > 0; asked = toAsk()) {
     const hashes = await hashesOf(view())
     const { nodesAskedAtOnce } = usageLimits
@@ -67,13 +74,24 @@ export async function catchUp({ view, versionsAt, pause }: Peers): Promise<strin
   }
   const missing = unconfirmed()
   const isAhead = missing.some((id) => lacking.get(id)?.some((each) => !has(view(), each)))
-  if (missing.length <= (members().length > 2 && !isAhead ? 1 : 0)) return undefined
+  if (missing.length <= (isAhead ? 0 : spared())) return undefined
   return describe(view(), missing)
 }
 
 function has(view: ClusterView, version: Version): boolean {
   const own = view.record(version.key)
   return own === undefined ? version.isDeleted : compareRecords(own, version) >= 0
+}
+
+function isSame(view: ClusterView, version: Version): boolean {
+  const own = view.record(version.key)
+  return own === undefined ? version.isDeleted : compareRecords(own, version) === 0
+}
+
+/** Tells without a message why no proof can succeed now, if that is so. */
+export function absence(view: ClusterView, quorum: Quorum): string | undefined {
+  const absent = membersOf(view).filter((id) => !isPresent(view.memberState(id)))
+  return absent.length > (quorum === 'all' ? 0 : 1) ? describe(view, absent) : undefined
 }
 
 function describe(view: ClusterView, missing: readonly MemberId[]): string {
@@ -84,10 +102,30 @@ function describe(view: ClusterView, missing: readonly MemberId[]): string {
   )
 }
 
-/** It gives up when no further node was confirmed for `patienceMs`. */
+/** Returns a `pause` that gives up when no further node was confirmed for `patienceMs`. */
+export function patience(timers: Timers, patienceMs: number, signal?: AbortSignal): Peers['pause'] {
+  let progressAt = timers.now()
+  return async (hasProgressed) => {
+    if (hasProgressed) progressAt = timers.now()
+    await new Promise<void>((resolve) => timers.after(pollMs, resolve))
+    signal?.throwIfAborted()
+    return timers.now() < progressAt + patienceMs
+  }
+}
+
 export function peersOf(backend: Backend, signal: AbortSignal, patienceMs: number): Peers {
-  const answerMs = patienceMs / 2
-  let progressAt = performance.now()
+  return {
+    view: () => backend.view(),
+    versionsAt: askVersions(backend, signal, patienceMs / 2),
+    pause: patience(systemTimers, patienceMs, signal),
+  }
+}
+
+export function askVersions(
+  backend: Backend,
+  signal: AbortSignal,
+  answerMs: number,
+): Peers['versionsAt'] {
   const get = async <T>(
     member: MemberId,
     path: string,
@@ -103,13 +141,5 @@ export function peersOf(backend: Backend, signal: AbortSignal, patienceMs: numbe
     const cluster = await get(member, '/v1/cluster', having({ digest: unlimitedText }))
     return cluster?.digest === backend.view().digest() ? { members: [], versions: [] } : undefined
   }
-  return {
-    view: () => backend.view(),
-    versionsAt: (member, hashes) => versionsAt(member, hashes).catch(() => undefined),
-    async pause(hasProgressed) {
-      if (hasProgressed) progressAt = performance.now()
-      await sleep(pollMs, undefined, { signal })
-      return performance.now() < progressAt + patienceMs
-    },
-  }
+  return (member, hashes) => versionsAt(member, hashes).catch(() => undefined)
 }

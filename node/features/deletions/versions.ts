@@ -1,14 +1,14 @@
-/** Tells another agent which versions this one has of the records that a backup depends on. */
+/** Tells another agent which versions this one has of the records that backups and deletions depend on. */
 import { hash } from 'node:crypto'
-import { hashText } from '../../../../protocol/base/hash.ts'
-import type { MemberId } from '../../../../protocol/base/id.ts'
-import { limits } from '../../../../protocol/base/limits.ts'
-import { boolean, type Infer, list, natural, object } from '../../../../protocol/base/schema.ts'
-import type { ClusterView } from '../../../../protocol/contract/view.ts'
-import { isGoneForGood } from '../../../../protocol/placement/state/forgotten.ts'
-import { kindOf, kinds } from '../../../../protocol/records/kinds.ts'
-import { anyText } from '../../../api/shapes.ts'
-import { forEachInSlices } from '../../../base/slices.ts'
+import { hashText } from '../../../protocol/base/hash.ts'
+import type { MemberId } from '../../../protocol/base/id.ts'
+import { limits } from '../../../protocol/base/limits.ts'
+import { boolean, type Infer, list, natural, object } from '../../../protocol/base/schema.ts'
+import type { ClusterView } from '../../../protocol/contract/view.ts'
+import { isGoneForGood } from '../../../protocol/placement/state/forgotten.ts'
+import { kindOf, kinds } from '../../../protocol/records/kinds.ts'
+import { anyText } from '../../api/shapes.ts'
+import { forEachInSlices } from '../../base/slices.ts'
 
 export const versionsPath = '/v1/backup/versions'
 
