@@ -4,14 +4,15 @@
  *
  * Only a voter that reaches a quorum does this. So in a network partition, the minority keeps seeking the majority.
  */
+
 import type { Config } from './base/config.ts'
 import { compareText, type MemberId, type Millis } from './base/id.ts'
 import { limits } from './base/limits.ts'
+import { majorityOf } from './base/majority.ts'
 import { isPresent } from './base/member-state.ts'
 import type { Parts } from './parts.ts'
 import type { PlacementContext } from './placement/state/context.ts'
 import { isGoneForGood, mayReturn } from './placement/state/forgotten.ts'
-import { majorityOf } from './placement/strict/voters.ts'
 import { durationMs } from './records/job/duration.ts'
 import { kinds } from './records/kinds.ts'
 

@@ -7,6 +7,7 @@
  * The lock of a conditional write can expire while the agent is frozen. So a late answer takes the lock again, which
  * brings what others have written meanwhile.
  */
+
 import type { Config } from '../base/config.ts'
 import { earlier, isDue } from '../base/deadline.ts'
 import {
@@ -19,6 +20,7 @@ import {
   stampAt,
 } from '../base/id.ts'
 import { limits } from '../base/limits.ts'
+import { majorityOf } from '../base/majority.ts'
 import { isPresent } from '../base/member-state.ts'
 import { SparseMap } from '../base/sparse.ts'
 import type { Value } from '../base/value.ts'
@@ -29,7 +31,7 @@ import type { Ballot, CoordinationMessage, LockResponse } from '../contract/coor
 import type { Effect, EffectSink, StoreWrite } from '../contract/effect.ts'
 import type { Command, Problem } from '../contract/request.ts'
 import { keyOfJob } from '../placement/state/placement-ring.ts'
-import { majorityOf, type VoterList } from '../placement/strict/voters.ts'
+import type { VoterList } from '../placement/strict/voters.ts'
 import type { ReplicaRecord } from '../replication/store/record.ts'
 import { Acceptor } from './acceptor.ts'
 import { Arbiter } from './arbiter.ts'

@@ -1,15 +1,12 @@
 /** The voters of quorum writes. They are those of singletons. */
+
 import { fingerprint } from '../base/hash.ts'
 import type { MemberId, Millis } from '../base/id.ts'
+import { majorityOf } from '../base/majority.ts'
 import { isPresent, type MemberState } from '../base/member-state.ts'
 import type { Problem } from '../contract/request.ts'
 import type { Placement } from '../placement/placement.ts'
-import {
-  majorityOf,
-  nameOfAbsent,
-  quorumUseKey,
-  type VoterList,
-} from '../placement/strict/voters.ts'
+import { nameOfAbsent, quorumUseKey, type VoterList } from '../placement/strict/voters.ts'
 import { kindOf } from '../records/kinds.ts'
 import type { Replica } from '../replication/replica.ts'
 import { dotName, type ReplicaRecord } from '../replication/store/record.ts'

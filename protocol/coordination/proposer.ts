@@ -8,8 +8,10 @@
  * A promise holds for all later batches of the scope, as in Multi-Paxos. So the write after a chosen one may begin with
  * the accept phase. If another proposer has come between them, no quorum accepts it, and it runs a prepare.
  */
+
 import { hashText } from '../base/hash.ts'
 import type { MemberId, Millis } from '../base/id.ts'
+import { majorityOf } from '../base/majority.ts'
 import type {
   Accepted,
   Ballot,
@@ -18,7 +20,7 @@ import type {
   QuorumRequest,
   QuorumResponse,
 } from '../contract/coordination.ts'
-import { isQuorum, majorityOf, type VoterList } from '../placement/strict/voters.ts'
+import { isQuorum, type VoterList } from '../placement/strict/voters.ts'
 import type { Replica } from '../replication/replica.ts'
 import { isSameDot, type ReplicaRecord } from '../replication/store/record.ts'
 import { type Acceptor, compareBallots } from './acceptor.ts'

@@ -1,5 +1,7 @@
 /** For how long members have been away, and whether this member can trust what it sees of that. */
+
 import type { MemberId, Millis } from '../base/id.ts'
+import { isMinority } from '../base/majority.ts'
 import { isPresent } from '../base/member-state.ts'
 import type { NodeView } from '../contract/view.ts'
 import { frameworkTimes } from './limits.ts'
@@ -32,7 +34,7 @@ export class Presence {
     this.#nodes = new Map(nodes.map((node) => [node.id, node]))
     const counted = nodes.filter(({ state }) => state !== 'left')
     const reached = counted.filter(({ state }) => isPresent(state))
-    if (hasStalled || 2 * reached.length <= counted.length)
+    if (hasStalled || isMinority(reached.length, counted.length))
       this.#doubtUntil = now + frameworkTimes.doubtMs
     for (const member of this.#awaySince.keys())
       if (hasStalled || this.#isHere(member)) this.#awaySince.delete(member)

@@ -1,6 +1,8 @@
 /** Shows how far a rebalance is, and what each of its moves waits for. */
+
 import { millisOf } from '../base/id.ts'
 import { limits } from '../base/limits.ts'
+import { isMinority } from '../base/majority.ts'
 import type { MoveView, RebalanceState, RebalanceView } from '../contract/rebalance.ts'
 import type { Rebalance } from '../placement/state/rebalance.ts'
 import { type Mark, marks, movesOf } from '../records/rebalance.ts'
@@ -41,7 +43,7 @@ export function stateOf({ isOver, isCancelled, marks: all }: Rebalance): Rebalan
 export function standstillOf(rebalance: Rebalance, sources: Sources): string | undefined {
   if (rebalance.isOver || rebalance.isCancelled) return undefined
   const [here, planned] = [sources.present().length, rebalance.plan.members]
-  if (2 * here <= planned) return `only ${here} of ${planned} nodes are reachable`
+  if (isMinority(here, planned)) return `only ${here} of ${planned} nodes are reachable`
   return whyTooOld(sources.present(), (member) => sources.inventory.node(member))
 }
 

@@ -15,10 +15,12 @@
  * a while. If there never was another member, and the machine's time is possible, the machine is believed. A machine
  * that was known to be ahead is taken to be ahead still.
  */
+
 import { ClusterTime } from '../base/cluster-time.ts'
 import { earliest } from '../base/deadline.ts'
 import { type MemberId, type Millis, millisOf, type Stamp } from '../base/id.ts'
 import { invariant } from '../base/invariant.ts'
+import { isMinority } from '../base/majority.ts'
 import type { EffectSink } from '../contract/effect.ts'
 import type { Ack } from '../membership/message.ts'
 import { type ClockReading, majorityOffset } from './majority-time.ts'
@@ -212,7 +214,7 @@ export class Timekeeper {
       .map(({ member }) => member)
       .filter((member) => this.agreesWith(member))
     const witnesses = [self, ...agreeing].filter((member) => now + machineAheadOf(member) >= until)
-    return witnesses.length >= witnessesEnough || 2 * witnesses.length > expected().length
+    return witnesses.length >= witnessesEnough || !isMinority(witnesses.length, expected().length)
   }
 
   /** Whether a time that somebody tells now is about ours. */

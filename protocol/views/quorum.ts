@@ -1,11 +1,12 @@
 /** Shows how many voters this member reaches, and whether it is on the minority side of a network partition. */
+
 import type { MemberId } from '../base/id.ts'
 import { limits } from '../base/limits.ts'
+import { isMinority, majorityOf } from '../base/majority.ts'
 import { isPresent } from '../base/member-state.ts'
 import type { ClusterView, QuorumView } from '../contract/view.ts'
 import type { Membership } from '../membership/membership.ts'
 import type { Placement } from '../placement/placement.ts'
-import { majorityOf } from '../placement/strict/voters.ts'
 
 interface Sources {
   readonly self: MemberId
@@ -42,6 +43,6 @@ export function viewMinority(sources: Sources): ReturnType<ClusterView['minority
   const dropped = voters.filter((member) => census.stateOf(member) === undefined)
   const missing = census.dead().filter((member) => membership.parts.recorded.isMissing(member))
   const total = census.presentCount + missing.length + dropped.length
-  if (2 * reached <= total) return { reached, total }
+  if (isMinority(reached, total)) return { reached, total }
   return voters.length > 0 ? { reached: votes, total: voters.length } : undefined
 }

@@ -1,13 +1,15 @@
 /** Says of a job with strict slots that it has some, and what they need. */
+
 import type { JobId, MemberId } from '../base/id.ts'
 import { limits } from '../base/limits.ts'
+import { majorityOf } from '../base/majority.ts'
 import { isPresent } from '../base/member-state.ts'
 import type { WhyView } from '../contract/view.ts'
 import { isStrict } from '../placement/job/strict.ts'
 import type { Placement } from '../placement/placement.ts'
 import type { PlacementContext } from '../placement/state/context.ts'
 import type { Inventory } from '../placement/state/inventory.ts'
-import { majorityOf, nameOfAbsent } from '../placement/strict/voters.ts'
+import { nameOfAbsent } from '../placement/strict/voters.ts'
 
 /**
  * The members that vote although they are gone for so long that nobody knows them any more. They are shown, so that

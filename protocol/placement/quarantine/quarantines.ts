@@ -4,6 +4,7 @@
  *
  * An index has the few allocations that may be evidence. A job without any costs one look-up.
  */
+
 import {
   type AllocationId,
   type JobId,
@@ -12,6 +13,7 @@ import {
   millisOf,
   type Stamp,
 } from '../../base/id.ts'
+import { isMinority } from '../../base/majority.ts'
 import { SparseMap, SparseSet } from '../../base/sparse.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import type { JobSpec } from '../../records/job/job.ts'
@@ -156,7 +158,7 @@ export class Quarantines {
       hasBystanders: (wave) => this.bystanders.existFor(wave),
       nameOf: (member) => inventory.node(member)?.name ?? member,
       toNow: (time) => context.toNow(time),
-      isInMinority: 2 * context.presentCount() < inventory.nodeCount,
+      isInMinority: isMinority(context.presentCount(), inventory.nodeCount),
       now,
     })
   }

@@ -47,7 +47,7 @@ export interface Evidence {
   hasBystanders(wave: readonly Loss[]): boolean
   nameOf(member: MemberId): string
   toNow(time: Millis): Millis
-  /** True if this member sees fewer than half of the nodes. */
+  /** True if this member sees no majority of the nodes. */
   readonly isInMinority: boolean
   readonly now: Millis
 }

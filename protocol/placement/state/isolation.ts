@@ -11,8 +11,10 @@
  *
  * A job that somebody submits to this member meanwhile is placed at once. A cluster of one node never waits.
  */
+
 import type { Config } from '../../base/config.ts'
 import type { MemberId, Millis, Stamp } from '../../base/id.ts'
+import { isMinority } from '../../base/majority.ts'
 import { jobOfRun } from '../../records/job/job-id.ts'
 import type { Reason } from '../../records/reasons.ts'
 import type { Job } from '../job/job.ts'
@@ -182,13 +184,13 @@ export class Isolation {
     }
   }
 
-  /** Two nodes that were off together know no more than each of them, unless they are half of the cluster. */
+  /** Two nodes that were off together know no more than each of them, unless they are a majority. */
   #isInformed(): boolean {
     const expected = this.#expected()
     const reached = this.#reached().length
     if (expected <= 1 || reached >= linksEnough) return true
     if (reached === 0) return false
-    if (2 * (reached + 1) >= expected) return true
+    if (!isMinority(reached + 1, expected)) return true
     return this.#downtime === undefined && expected <= this.#init.config.fullMeshMax
   }
 
@@ -201,7 +203,7 @@ export class Isolation {
       context.presentCount() > config.fullMeshMax
         ? context.presentCount()
         : context.present().filter((member) => context.stateOf(member) === 'alive').length
-    return 2 * present < inventory.nodeCount && 2 * present < this.#expected()
+    return isMinority(present, inventory.nodeCount) && isMinority(present, this.#expected())
   }
 
   #reached(): MemberId[] {

@@ -6,8 +6,10 @@
  * The answers are those to the probes that membership has anyway. Only voters that it does not probe often enough,
  * since the cluster is large, are asked from here. All times are those of the driver's monotonic clock.
  */
+
 import type { Config } from '../../base/config.ts'
 import type { AllocationId, MemberId, Millis } from '../../base/id.ts'
+import { majorityOf } from '../../base/majority.ts'
 import { SparseMap } from '../../base/sparse.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import type { AllocationBody } from '../../records/allocation.ts'
@@ -21,7 +23,7 @@ import { forgetHint, isOvertaken, membersToAsk, waitsForMember } from './convers
 import type { Founders } from './founders.ts'
 import type { OldDisk } from './old-disk.ts'
 import type { Promises } from './promises.ts'
-import { majorityOf, type VoterList, type Voters } from './voters.ts'
+import type { VoterList, Voters } from './voters.ts'
 
 export interface LeasesInit {
   readonly config: Pick<Config, 'leaseMs' | 'writeRetryMs'>

@@ -6,10 +6,12 @@
  * The first list is chosen soon after two members have met, or at once when something needs it. A node that is alone
  * waits for that need, because it may be a new machine that its cluster has not found yet.
  */
+
 import type { Config } from '../../base/config.ts'
 import { earlier } from '../../base/deadline.ts'
 import { compareText, type MemberId, type Millis } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
+import { majorityOf } from '../../base/majority.ts'
 import { isPresent } from '../../base/member-state.ts'
 import { SparseMap } from '../../base/sparse.ts'
 import type { EffectSink } from '../../contract/effect.ts'
@@ -21,7 +23,7 @@ import type { VotersResponse } from './message.ts'
 import type { OldDisk } from './old-disk.ts'
 import { type Change, Proposal } from './proposer.ts'
 import { type Due, fewVoters, Seats } from './seats.ts'
-import { majorityOf, type VoterList, type Voters, votersKey } from './voters.ts'
+import { type VoterList, type Voters, votersKey } from './voters.ts'
 
 /** An attempt is given up after this time. It doubles with each attempt, up to `retryMaxMs`. */
 const retryMs = 250

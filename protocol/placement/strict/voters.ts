@@ -2,7 +2,9 @@
  * The voters: the members whose quorum grants the lease of a strict slot. They are all members of the cluster, or 21 of
  * them. One record has the list. Only a quorum of the list changes it (proposer.ts), or an operator's `nodes forget`.
  */
+
 import type { MemberId } from '../../base/id.ts'
+import { majorityOf } from '../../base/majority.ts'
 import { kinds } from '../../records/kinds.ts'
 import { votersOf } from '../../records/voters.ts'
 import type { PlacementContext, Written } from '../state/context.ts'
@@ -79,11 +81,6 @@ export class Voters {
 
 function generationOf({ body }: Written): number {
   return kinds.voters.read(body)?.generation ?? 0
-}
-
-/** The size of a quorum among so many voters. */
-export function majorityOf(members: number): number {
-  return Math.floor(members / 2) + 1
 }
 
 /** Whether the votes are a quorum of so many voters. Provisional ones count only if all voters agree (old-disk.ts). */

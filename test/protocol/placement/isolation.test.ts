@@ -67,6 +67,18 @@ isolation('two of five that boot together know no more than one', () => {
   assert.is(agents.starts.length - before, 2)
 })
 
+isolation('in an even split, no side starts scheduled runs before the wait is over', () => {
+  const agents = cluster('abcd')
+  agents.submit('a', { id: 'pay', type: 'batch', schedule: { every: '1m' } })
+  agents.advance(15 * second)
+  for (const one of 'ab') for (const other of 'cd') agents.network.cut(one, other)
+  const before = agents.starts.length
+  agents.advance(2 * minute)
+  assert.is(agents.starts.length, before)
+  agents.advance(3 * minute)
+  assert.ok(agents.starts.length > before)
+})
+
 isolation('the last node takes a new job at once, and all old ones after the wait', () => {
   const agents = cluster('abc')
   agents.submit('a', { id: 'web', count: 3, tasks: tasksOf('web') })

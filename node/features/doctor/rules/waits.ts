@@ -1,8 +1,9 @@
 /** These rules name the jobs that wait for absent nodes. Nodes that were stopped cleanly count, too. */
+
 import { millisOf } from '../../../../protocol/base/id.ts'
+import { majorityOf } from '../../../../protocol/base/majority.ts'
 import { isPresent } from '../../../../protocol/base/member-state.ts'
 import { isStrict } from '../../../../protocol/placement/job/strict.ts'
-import { majorityOf } from '../../../../protocol/placement/strict/voters.ts'
 import { restoreAdvice } from '../../../client/backup-words.ts'
 import { compactDuration } from '../../../client/units.ts'
 import { type Facts, type Finding, findingsMax, nameOf } from './facts.ts'
