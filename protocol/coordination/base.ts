@@ -40,11 +40,6 @@ function jobOf(key: string): string | undefined {
   return belongsToJob(name) ? name : undefined
 }
 
-/** Whether a quorum has decided the record that has this body. */
-export function isByQuorum(body: Value | undefined): boolean {
-  return (body as { readonly byQuorum?: unknown } | null | undefined)?.byQuorum === true
-}
-
 /** Both are of one scope. */
 export function isSameBase(a: Base, b: Base): boolean {
   return a.every(({ newest }, i) => {

@@ -7,10 +7,10 @@ import { isPresent, type MemberState } from '../base/member-state.ts'
 import type { Problem } from '../contract/request.ts'
 import type { Placement } from '../placement/placement.ts'
 import { nameOfAbsent, quorumUseKey, type VoterList } from '../placement/strict/voters.ts'
+import { isByQuorum } from '../records/by-quorum.ts'
 import { kindOf } from '../records/kinds.ts'
 import type { Replica } from '../replication/replica.ts'
 import { dotName, type ReplicaRecord } from '../replication/store/record.ts'
-import { isByQuorum } from './base.ts'
 
 const namedMax = 5
 

@@ -21,10 +21,11 @@ import type {
   QuorumResponse,
 } from '../contract/coordination.ts'
 import { isQuorum, type VoterList } from '../placement/strict/voters.ts'
+import { isByQuorum } from '../records/by-quorum.ts'
 import type { Replica } from '../replication/replica.ts'
 import { isSameDot, type ReplicaRecord } from '../replication/store/record.ts'
 import { type Acceptor, compareBallots } from './acceptor.ts'
-import { type Base, type Bases, isByQuorum, isSameBase, type Scope } from './base.ts'
+import { type Base, type Bases, isSameBase, type Scope } from './base.ts'
 
 const repeatMs = 250
 const backOffMs = 20

@@ -4,6 +4,7 @@
  * According to the disk, the agent was off from its last entry until this start. The disk is old if another node has a
  * record that this node wrote in that time, or has seen another start with the same epoch.
  */
+
 import type { ClusterTime } from '../base/cluster-time.ts'
 import type { Config } from '../base/config.ts'
 import { type MemberId, type Millis, millisOf, type Stamp, stampAt } from '../base/id.ts'
@@ -11,6 +12,7 @@ import { limits } from '../base/limits.ts'
 import { boolean, check, type Infer, list, natural, object, optional } from '../base/schema.ts'
 import { SparseMap, SparseSet } from '../base/sparse.ts'
 import type { EffectSink, StoreWrite } from '../contract/effect.ts'
+import { isByQuorum } from '../records/by-quorum.ts'
 import { kinds, ownerOf } from '../records/kinds.ts'
 import type { RecentWrites } from './conflicts/recent-writes.ts'
 import type { CausalContext } from './context/causal-context.ts'
@@ -208,5 +210,5 @@ function isIn(downtimes: readonly Downtime[], stamp: Stamp): boolean {
 /** The voters store a quorum write before its author does, so a crash is enough to lose the author's copy. */
 function mayBeQuorumWrite({ key, body }: ReplicaRecord): boolean {
   if (ownerOf(key) !== undefined) return false
-  return body === null || (body as { readonly byQuorum?: unknown }).byQuorum === true
+  return body === null || isByQuorum(body)
 }
