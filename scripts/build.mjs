@@ -7,7 +7,6 @@ import { readFile } from 'node:fs/promises'
 import { isBuiltin } from 'node:module'
 import { dirname, relative } from 'node:path'
 import { build } from 'rolldown'
-import { withPlainNames } from './private-names.mjs'
 
 /** The simulator, and the files that a worker and another process run. */
 const entries = [
@@ -53,11 +52,6 @@ const placesOfSources = {
   },
 }
 
-const plainNames = {
-  name: 'plain-names',
-  transform: (code, id) => withPlainNames(code, relative(process.cwd(), id)),
-}
-
 /** V8 keeps the source of a file. One character beyond Latin-1 doubles its size, which are 6 MiB for an agent. */
 const asciiOnly = {
   name: 'ascii-only',
@@ -65,77 +59,6 @@ const asciiOnly = {
     const escaped = (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`
     for (const chunk of Object.values(bundle))
       if (chunk.type === 'chunk') chunk.code = chunk.code.replace(/[\u0080-\uffff]/g, escaped)
-  },
-}
-
-/** Each makes a message or a start cheaper. The libraries have no options for them. They apply in this order. */
-const patches = [
-  {
-    // Noise finds the end of each chunk by an error that it catches. That is a fifth of the cost of receiving one.
-    file: '@libp2p/utils/dist/src/length-prefixed-decoder.js',
-    from: 'while (true)',
-    to: 'while (this.buffer.byteLength > 0)',
-  },
-  {
-    // Noise makes a cipher of Node.js for each large message. That takes 10 us with a key object, and 35 with bytes.
-    file: '@libp2p/noise/dist/src/crypto/index.js',
-    from: 'ipheriv(CHACHA_POLY1305, k,',
-    to: 'ipheriv(CHACHA_POLY1305, keyObjectOf(k),',
-  },
-  {
-    file: '@libp2p/noise/dist/src/crypto/index.js',
-    from: 'export const nodeCrypto',
-    to: `const keyObjects = new WeakMap();
-      const keyObjectOf = (k) => keyObjects.get(k) ?? keyObjects.set(k, crypto.createSecretKey(k)).get(k);
-      export const nodeCrypto`,
-  },
-  {
-    // Each of the four layers of a connection announces after each write that it is idle. Hardly anybody listens.
-    file: '@libp2p/utils/dist/src/abstract-message-stream.js',
-    from: "this.safeDispatchEvent('idle');",
-    to: "if (this.listenerCount('idle') > 0) this.safeDispatchEvent('idle');",
-  },
-  {
-    // Each layer also buffers a message and makes an Event of it. One that flows to a single listener needs neither.
-    file: '@libp2p/utils/dist/src/abstract-message-stream.js',
-    from: 'this.readBuffer.append(data);\n        this.dispatchReadBuffer();',
-    to: `const flows = this.readStatus === 'readable' && this.remoteWriteStatus !== 'closed';
-      const listener = flows && this.readBuffer.byteLength === 0 && this.onlyListener('message');
-      if (listener) {
-        // As with an Event, the error of a listener is uncaught. The layer below must not take it for its own.
-        try { listener({ type: 'message', data }); } catch (error) { process.nextTick(() => { throw error; }); }
-        return;
-      }
-      this.readBuffer.append(data);
-      this.dispatchReadBuffer();`,
-  },
-  {
-    file: 'main-event/dist/src/index.js',
-    from: 'listenerCount(type) {',
-    to: `onlyListener(type) {
-        const all = this.#listeners.get(type);
-        return all?.length === 1 ? all[0].wrapper : undefined;
-      }
-      listenerCount(type) {`,
-  },
-  {
-    // Commander loads `node:child_process` for subcommands that are programs of their own. We have none.
-    file: 'commander/lib/command.js',
-    from: "const childProcess = require('node:child_process');",
-    to: '',
-  },
-  { file: 'commander/lib/command.js', from: 'childProcess.', to: "require('node:child_process')." },
-]
-
-const patchLibraries = {
-  name: 'patch-libraries',
-  transform(code, id) {
-    const own = patches.filter(({ file }) => id.endsWith(file))
-    if (own.length === 0) return null
-    return own.reduce((text, { from, to }) => {
-      if (!text.includes(from)) throw new Error(`${id} has changed: is its patch still needed?`)
-      return text.replaceAll(from, to)
-    }, code)
   },
 }
 
@@ -165,7 +88,7 @@ rmSync('dist', { recursive: true, force: true })
 const common = {
   platform: 'node',
   external: [...native, ...unused],
-  plugins: [plainNames, placesOfSources, patchLibraries, onlyUsedBuiltins, asciiOnly],
+  plugins: [placesOfSources, onlyUsedBuiltins, asciiOnly],
   logLevel: 'warn',
 }
 const output = {

@@ -26,7 +26,7 @@ function isPlainInstall() {
  *
  * npm must not unpack dependencies into that directory meanwhile. It waits with them only for a package that bundles
  * one, and that is why package.json has `bundleDependencies`. In a global install npm then fails with any optional
- * package that does not compile, so `dockerode`, which has one, is among the `devDependencies`.
+ * package that does not compile, so `dockerode`, which has one, is in the workspace `scripts/bundled/`.
  */
 function undoGlobalLink() {
   const path = join(env.npm_config_global_prefix, 'lib/node_modules', env.npm_package_name)

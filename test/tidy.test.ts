@@ -57,6 +57,23 @@ tidy('there are sources to check', () => {
   assert.ok(inProtocol.length > 20)
 })
 
+tidy('every library that the product imports is a production dependency', () => {
+  const declared = ['package.json', 'scripts/bundled/package.json'].flatMap((file) =>
+    Object.keys(JSON.parse(readFileSync(file, 'utf8')).dependencies),
+  )
+  const undeclared = (source: Source) =>
+    importsOf(source)
+      .filter(({ target, typeOnly }) => !typeOnly && !/^(node[:/]|protocol\/|sim\/)/.test(target))
+      .map(({ target }) => target)
+      .filter((target) => !declared.some((name) => `${target}/`.startsWith(`${name}/`)))
+  none(
+    complaints(
+      undeclared,
+      product.filter(({ path }) => !path.startsWith('scripts/')),
+    ),
+  )
+})
+
 const timetables = 'protocol/placement/timetable/'
 
 tidy('sim → protocol ← node', () => {
