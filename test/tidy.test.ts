@@ -32,7 +32,7 @@ function codeOf(text: string): string {
 }
 
 function importsOf({ path, text }: Source): { target: string; typeOnly: boolean }[] {
-  const found = text.matchAll(/^(?:import|export)\s+(type\s)?[^;]*?\sfrom '([^']+)'/gms)
+  const found = text.matchAll(/^(?:import|export)\s+(type\s)?[^;(=']*?\sfrom '([^']+)'/gms)
   const bare = text.matchAll(/^import '([^']+)'/gm)
   const relative = (name: string) =>
     name.startsWith('.') ? normalize(join(dirname(path), name)) : name
