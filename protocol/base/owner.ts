@@ -45,5 +45,5 @@ export function takeoverMs(
   candidates: Iterable<MemberId>,
   stepMs: Millis,
 ): Millis {
-  return Math.round(stepMs * Math.log2(1 + rankOf(key, self, candidates)))
+  return stepMs * (32 - Math.clz32(rankOf(key, self, candidates)))
 }

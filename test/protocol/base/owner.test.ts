@@ -25,7 +25,7 @@ tests('every member owns keys, and one that leaves changes no order', () => {
 
 tests('members take over one after the other', () => {
   const delays = ownersOf('a', members).map((member) => takeoverMs('a', member, members, 100))
-  assert.equal(delays, [0, 100, 158, 200, 232, 258, 281, 300])
+  assert.equal(delays, [0, 100, 200, 200, 300, 300, 300, 300])
 })
 
 tests.run()
