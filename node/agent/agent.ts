@@ -473,7 +473,6 @@ export class Agent {
     return [
       this.#reporter,
       this.#usage,
-      this.#secrets,
       this.#format1Tasks,
       this.#addressNews,
       machine,

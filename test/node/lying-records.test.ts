@@ -3,6 +3,7 @@ import { deflateRawSync } from 'node:zlib'
 import { pino } from 'pino'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { systemTimers } from '../../node/base/controller/timers.ts'
 import { pack, unpack } from '../../node/compat/shared/documents.ts'
 import { TableReader } from '../../node/features/discovery/table-reader.ts'
 import { StoredCertificates } from '../../node/features/ingress/certificates/stored.ts'
@@ -126,8 +127,16 @@ lies('a node with a null byte in its name is a failure of the hook of pools', as
     return { ok: true }
   }
   const backend = { self: 'a', view: () => world.view, ready: () => true, request }
-  const scaler = new NodeScaler(config, backend as never, pino({ enabled: false }))
-  await until(() => scaler.look().then(() => scaler.steps.length > 0), 'the hook is called', 10_000)
+  const scaler = new NodeScaler(config, {
+    backend,
+    logger: pino({ enabled: false }),
+    timers: systemTimers,
+  })
+  await until(
+    () => scaler.reconcile().then(() => scaler.steps.length > 0),
+    'the hook is called',
+    10_000,
+  )
   assert.match(scaler.steps[0]!.failure ?? '', /null byte/)
 })
 

@@ -10,7 +10,7 @@ import type { VolumeView } from '../../../protocol/contract/volume-view.ts'
 import { newestVersionOf } from '../../../protocol/placement/job/deployment.ts'
 import { byTerms } from '../../../protocol/placement/state/job-index.ts'
 import { freeBytes } from '../../base/archive/room.ts'
-import { Chore } from '../../base/chore.ts'
+import { Controller } from '../../base/controller/controller.ts'
 import { artifactLimits } from '../../base/limits.ts'
 import { filesNeededBy } from '../../http/job-file/needed-files.ts'
 import type { Artifacts } from './artifacts.ts'
@@ -34,22 +34,28 @@ export interface Cared {
 type Naming = Pick<JobView, 'spec' | 'activeSpec'>
 
 /** A node that restarts is back by then, so nothing is copied because of it. */
-const lookMs = 60_000
+const resyncMs = 60_000
 /** By then all nodes know of the newer snapshot, so no recovery begins with the older one. */
-const replacedKeptMs = 2 * lookMs
+const replacedKeptMs = 2 * resyncMs
 
-export class ArtifactCare extends Chore {
+export class ArtifactCare {
+  readonly controller = new Controller({
+    name: 'artifacts',
+    resyncMs,
+    startDelayMs: resyncMs,
+    stuckMs: 24 * 3600_000,
+    reconcile: () => this.reconcile(),
+  })
   readonly #cared: Cared
   /** The files here that were part of a snapshot. One that is missed, as in a restart, goes like any unnamed file. */
   #snapshots = new Map<string, { readonly volume: string; readonly namedAt: number }>()
 
   constructor(cared: Cared) {
-    super(lookMs)
     this.#cared = cared
   }
 
-  /** Never rejects. What cannot be had now is looked for again the next time. */
-  async look(now = Date.now()): Promise<void> {
+  /** What cannot be had now is looked for again the next time. */
+  async reconcile(now = Date.now()): Promise<void> {
     const { artifacts, cluster } = this.#cared
     const members = cluster.members()
     const named = this.#named()

@@ -19,7 +19,6 @@ export function artifactsFeature(context: Context): ArtifactsFeature {
       ...holdingRoutes(backend, artifacts.artifacts, runtimes.engine),
       neededFilesRoute(artifacts),
     ],
-    start: () => artifacts.start(),
-    stop: () => artifacts.stop(),
+    controllers: [artifacts.care.controller],
   }
 }

@@ -5,9 +5,9 @@ import type { IncomingMessage } from 'node:http'
 import { type Duplex, Readable } from 'node:stream'
 import { text as textOf } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { hashText } from '../../../protocol/base/hash.ts'
 import type { MemberId } from '../../../protocol/base/id.ts'
 import { isPresent } from '../../../protocol/base/member-state.ts'
+import { ownersOf, rankOf } from '../../../protocol/base/owner.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { http } from '../../base/http.ts'
 import { having, readJson, unlimitedText } from '../../base/json/shapes.ts'
@@ -58,10 +58,6 @@ export function clusterOf({ network, view }: AgentLinks): Cluster {
   }
 }
 
-function weightOf(sha256: string, member: MemberId): number {
-  return hashText(`${sha256}/${member}`)
-}
-
 /** Whether the member is among the first `count` carers. For most files that takes a few comparisons. */
 export function isCarer(
   self: MemberId,
@@ -69,13 +65,7 @@ export function isCarer(
   members: readonly MemberId[],
   count: number,
 ): boolean {
-  const own = weightOf(sha256, self)
-  let before = 0
-  for (const member of members) {
-    if (member !== self && weightOf(sha256, member) < own) before++
-    if (before === count) return false
-  }
-  return true
+  return rankOf(`${sha256}/`, self, members, count) < count
 }
 
 /** A search through many nodes may take this long before the first byte comes. */
@@ -86,8 +76,7 @@ const answerMs = 90_000
  * goes, the others keep their places.
  */
 export function carersOf(sha256: string, members: readonly MemberId[]): MemberId[] {
-  const weights = new Map(members.map((member) => [member, weightOf(sha256, member)]))
-  return [...members].sort((a, b) => weights.get(a)! - weights.get(b)! || (a < b ? -1 : 1))
+  return ownersOf(`${sha256}/`, members)
 }
 
 /**

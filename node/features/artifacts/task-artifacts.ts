@@ -33,7 +33,7 @@ export class TaskArtifacts {
   readonly artifacts: Artifacts
   readonly #store: ArtifactStore
   readonly #cluster: Cluster
-  readonly #care: ArtifactCare
+  readonly care: ArtifactCare
   readonly #view: AgentLinks['view']
   readonly #starting = new Map<string, PromiseWithResolvers<never>>()
 
@@ -49,7 +49,7 @@ export class TaskArtifacts {
       const view = links.view()
       return [...view.volumes().flatMap((volume) => volume.archives), ...filesOfUpgrade(view)]
     }
-    this.#care = new ArtifactCare({
+    this.care = new ArtifactCare({
       store,
       cluster,
       artifacts: this.artifacts,
@@ -58,14 +58,6 @@ export class TaskArtifacts {
       volumes: () => links.view().volumes(),
       isInMajority: () => links.view().minority() === undefined,
     })
-  }
-
-  start(): void {
-    this.#care.start()
-  }
-
-  stop(): void {
-    this.#care.stop()
   }
 
   /** Gives a file to so many other nodes. It stays here, too, if this node is one of those that care for it. */
@@ -157,7 +149,7 @@ export class TaskArtifacts {
     const { sha256, source } = artifact
     await this.artifacts.obtain({ sha256, source }, signal).catch(async (error) => {
       if (!(error instanceof FilesFailure && error.code === 'disk-full')) throw error
-      await this.#care.tidy()
+      await this.care.tidy()
       await this.artifacts.obtain({ sha256, source }, signal)
     })
     const place = placeOf(artifact)

@@ -23,14 +23,15 @@ export function backupFeature(
   { exports }: VolumesFeature,
 ): BackupFeature {
   const { backend, logger, self } = context
-  const scheduler = new BackupScheduler({ backend, artifacts, volumes: exports }, logger)
+  const { timers } = context.controllers
+  const scheduler = new BackupScheduler({ backend, artifacts, volumes: exports, timers }, logger)
   const status = (): Status | undefined =>
     context.isReady() && scheduler.documents.schedule.read() ? scheduler.status() : undefined
   return {
     shown: () => show(scheduler, backend.view()),
     routes: [...backupRoutes(backend), ...scheduleRoutes(backend, scheduler)],
     metrics: backupMetrics(status, () => backend.view().time()),
-    start: () => scheduler.start(),
+    controllers: [scheduler.controller],
     stop: () => scheduler.stop(),
     conditions() {
       const known = status()

@@ -7,7 +7,7 @@ import type { IngressSettings } from './settings.ts'
 import type { LoadRouteSource } from './table/read.ts'
 
 export function ingressFeature(
-  { backend, logger, keepsTasks }: Context,
+  { backend, logger, controllers, keepsTasks }: Context,
   settings: IngressSettings | undefined,
   loadRouteSource: LoadRouteSource,
   { onTraffic }: AutoscaleFeature,
@@ -20,7 +20,15 @@ export function ingressFeature(
     async open() {
       const { Ingress } = await import('./ingress.ts')
       const routeSource = await loadRouteSource(backend)
-      ingress = new Ingress({ backend, logger, settings, routeSource, keepsTasks, onTraffic })
+      ingress = new Ingress({
+        backend,
+        logger,
+        controllers,
+        settings,
+        routeSource,
+        keepsTasks,
+        onTraffic,
+      })
       await ingress.open()
     },
     start: () => ingress?.start(),

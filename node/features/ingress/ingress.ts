@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { type Condition, raise } from '../../../protocol/records/condition.ts'
 import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
 import type { Backend } from '../../api/backend.ts'
+import type { ControllerSet } from '../../base/controller/controller-set.ts'
 import type { Logger } from '../../base/logger.ts'
 import { localView } from '../../cluster/machine/local-view.ts'
 import { knowsHosts } from '../discovery/names.ts'
@@ -19,6 +20,7 @@ export interface IngressInit extends Pick<WorkersInit, 'onTraffic'> {
   readonly settings: IngressSettings
   readonly routeSource: RouteSource
   readonly logger: Logger
+  readonly controllers: ControllerSet
   /** Tasks go on when the agent stops, and so does the ingress for a while. */
   readonly keepsTasks: boolean
 }
@@ -53,7 +55,13 @@ export class Ingress {
     this.#orders =
       settings.acme === undefined
         ? undefined
-        : new Orders({ backend, logger, hosts, authority: settings.acme })
+        : new Orders({
+            backend,
+            logger,
+            hosts,
+            timers: init.controllers.timers,
+            authority: settings.acme,
+          })
   }
 
   /** Rejects with an AgentError if the ingress cannot have its addresses. */
@@ -73,7 +81,7 @@ export class Ingress {
   async close(): Promise<void> {
     this.#closed.abort()
     clearTimeout(this.#timer)
-    this.#orders?.stop()
+    this.#orders?.controller.stop()
     await this.#workers.close(this.#init.keepsTasks)
   }
 
@@ -91,7 +99,7 @@ export class Ingress {
       unsubscribe()
       clearInterval(looking)
     })
-    this.#orders?.start()
+    if (this.#orders) this.#init.controllers.run(this.#orders.controller)
     this.#follow()
   }
 

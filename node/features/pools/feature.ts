@@ -9,9 +9,14 @@ import { poolRoutes } from './routes.ts'
 const failing = raise(conditions.hookFailing, 'the hook of --pools fails')
 
 /** Throws an AgentError if the file of `--pools` is invalid. */
-export function poolsFeature({ backend, logger }: Context, file: string | undefined): Feature {
+export function poolsFeature(context: Context, file: string | undefined): Feature {
+  const { backend, logger, controllers } = context
   if (file === undefined) return { routes: poolRoutes(backend, undefined) }
-  const scaler = new NodeScaler(readPoolsFile(file), backend, logger)
+  const scaler = new NodeScaler(readPoolsFile(file), {
+    backend,
+    logger,
+    timers: controllers.timers,
+  })
   return {
     routes: poolRoutes(backend, scaler),
     metrics: [
@@ -22,8 +27,7 @@ export function poolsFeature({ backend, logger }: Context, file: string | undefi
         read: () => scaler.failures,
       },
     ],
-    start: () => scaler.start(),
-    stop: () => scaler.stop(),
+    controllers: [scaler.controller],
     conditions: () => (scaler.isFailing() ? [failing] : []),
   }
 }

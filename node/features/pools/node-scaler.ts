@@ -4,7 +4,8 @@ import { PoolKeeper, type PoolStep } from '../../../protocol/placement/pools/kee
 import { type PoolsPlan, planPools } from '../../../protocol/placement/pools/plan.ts'
 import { timeOf } from '../../../protocol/placement/pools/pool.ts'
 import type { Backend } from '../../api/backend.ts'
-import { Chore } from '../../base/chore.ts'
+import { Controller } from '../../base/controller/controller.ts'
+import type { Timers } from '../../base/controller/timers.ts'
 import type { Logger } from '../../base/logger.ts'
 import { withoutOurFiles } from '../../tasks/runtime/clean-start.ts'
 import type { PoolsFile } from './config.ts'
@@ -19,41 +20,51 @@ export interface TakenStep {
 export const stepsKept = 20
 const hookMs = 120_000
 const failureShownMs = 600_000
-const lookMaxMs = 5000
+const resyncMaxMs = 5000
 
-export class NodeScaler extends Chore {
+export interface NodeScalerInit {
+  readonly backend: Pick<Backend, 'self' | 'view' | 'request' | 'ready'>
+  readonly logger: Pick<Logger, 'info' | 'warn'>
+  readonly timers: Timers
+  readonly runHook?: typeof run
+}
+
+export class NodeScaler {
+  readonly controller: Controller
   readonly config: PoolsFile
   /** The newest comes last. */
   readonly steps: TakenStep[] = []
   /** Counts the failed steps since the agent started. */
   failures = 0
-  readonly #backend: Pick<Backend, 'self' | 'view' | 'request' | 'ready'>
-  readonly #logger: Pick<Logger, 'info' | 'warn'>
+  readonly #init: NodeScalerInit
   readonly #keeper: PoolKeeper
   #planned: { readonly state: string; readonly plan: PoolsPlan } | undefined
 
-  constructor(config: PoolsFile, backend: Backend, logger: Logger) {
-    super(Math.max(200, Math.min(lookMaxMs, timeOf(config, 'addAfter') / 3)))
+  constructor(config: PoolsFile, init: NodeScalerInit) {
     this.config = config
-    this.#backend = backend
-    this.#logger = logger
-    this.#keeper = new PoolKeeper(config, backend.self)
+    this.#init = init
+    this.#keeper = new PoolKeeper(config, init.backend.self)
+    const resyncMs = Math.max(200, Math.min(resyncMaxMs, timeOf(config, 'addAfter') / 3))
+    this.controller = new Controller({ name: 'pools', resyncMs, reconcile: () => this.reconcile() })
   }
 
-  async look(): Promise<void> {
-    if (!this.#backend.ready()) return
-    for (const step of this.#keeper.look(this.#plan(), performance.now())) await this.#take(step)
+  async reconcile(): Promise<void> {
+    if (!this.#init.backend.ready()) return
+    for (const step of this.#keeper.look(this.#plan(), this.#init.timers.now()))
+      await this.#take(step)
   }
 
   /** A step that is still needed is tried again long before its failure is out of date. */
   isFailing(): boolean {
     const last = this.steps.at(-1)
-    return last?.failure !== undefined && this.#backend.view().time() - last.at < failureShownMs
+    return (
+      last?.failure !== undefined && this.#init.backend.view().time() - last.at < failureShownMs
+    )
   }
 
   /** A plan looks at all jobs, so that of a quiet cluster is kept. */
   #plan(): PoolsPlan {
-    const view = this.#backend.view()
+    const view = this.#init.backend.view()
     const state = JSON.stringify([
       view.digest(),
       view.counts().members,
@@ -69,24 +80,27 @@ export class NodeScaler extends Chore {
     const failure = dryRun ? undefined : await this.#perform(step)
     if (failure !== undefined || step.type === 'grow' || step.type === 'remove') {
       const text = `${dryRun ? 'dry run: ' : ''}${describe(step)}`
-      const at = Math.floor(this.#backend.view().time())
+      const at = Math.floor(this.#init.backend.view().time())
       if (this.steps.push({ at, text, ...(failure && { failure }) }) > stepsKept) this.steps.shift()
-      if (failure === undefined) this.#logger.info(text)
-      else this.#logger.warn(`${text}, and that has failed: ${failure}`)
+      if (failure === undefined) this.#init.logger.info(text)
+      else this.#init.logger.warn(`${text}, and that has failed: ${failure}`)
     }
     if (failure === undefined) return
     this.failures++
-    for (const back of this.#keeper.onFailed(step, performance.now())) await this.#perform(back)
+    for (const back of this.#keeper.onFailed(step, this.#init.timers.now()))
+      await this.#perform(back)
   }
 
   /** Resolves with why it has failed. */
   async #perform(step: PoolStep): Promise<string | undefined> {
+    const { runHook = run } = this.#init
     const hook = this.config.hook!
-    if (step.type === 'grow') return run([...hook, 'grow', step.pool, `${step.size}`])
+    if (step.type === 'grow') return runHook([...hook, 'grow', step.pool, `${step.size}`])
     const { id: member, body } = step.node
-    if (step.type === 'remove') return run([...hook, 'remove', step.pool, body!.name, body!.host])
+    if (step.type === 'remove')
+      return runHook([...hook, 'remove', step.pool, body!.name, body!.host])
     const cordoned = step.type === 'cordon'
-    const reply = await this.#backend.request({
+    const reply = await this.#init.backend.request({
       type: 'cordon-node',
       member,
       cordoned,

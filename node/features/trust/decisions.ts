@@ -1,4 +1,6 @@
 /** Carries out what an admin decides: to rotate the key, to revoke nodes, and to lock the cluster. */
+
+import PQueue from 'p-queue'
 import type { Command, Reply } from '../../../protocol/contract/request.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import type { Revoked, Rotation } from '../../../protocol/records/trust.ts'
@@ -18,7 +20,7 @@ export interface DecisionsInit {
 
 export class Decisions {
   readonly #init: DecisionsInit
-  #last: Promise<unknown> = Promise.resolve()
+  readonly #rotations = new PQueue({ concurrency: 1 })
 
   constructor(init: DecisionsInit) {
     this.#init = init
@@ -28,10 +30,11 @@ export class Decisions {
    * Makes a new key, which the `revoked` nodes never get. Rejects with an AgentError if the key cannot be written to
    * the disk. Rotations take turns, so that each knows whom the one before has revoked.
    */
-  rotate(wish: { readonly revoked?: readonly Revoked[]; readonly graceMs?: number }) {
-    const done = this.#last.then(() => this.#rotate(wish.revoked ?? [], wish.graceMs ?? 0))
-    this.#last = done.catch(() => {})
-    return done
+  rotate(wish: {
+    readonly revoked?: readonly Revoked[]
+    readonly graceMs?: number
+  }): Promise<Reply> {
+    return this.#rotations.add(() => this.#rotate(wish.revoked ?? [], wish.graceMs ?? 0))
   }
 
   async lock(isLocked: boolean): Promise<Reply> {

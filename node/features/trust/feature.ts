@@ -16,6 +16,7 @@ export function trustFeature(context: Context, token: JoinToken | undefined): Tr
     network,
     logger,
     view,
+    timers: context.controllers.timers,
     data: context.dataDir,
     joinToken: token?.id,
     request: (command) => driver.request(command),
@@ -30,8 +31,7 @@ export function trustFeature(context: Context, token: JoinToken | undefined): Tr
   return {
     trust,
     routes: trustRoutes({ backend, held: directory, decisions: trust.decisions }),
-    start: () => trust.start(),
-    stop: () => trust.stop(),
+    controllers: [trust.controller, context.secrets.controller],
     conditions: () => trust.conditions(),
   }
 }

@@ -9,6 +9,7 @@ import { isPresent } from '../../../protocol/base/member-state.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { type Condition, type ConditionKind, raise } from '../../../protocol/records/condition.ts'
 import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
+import type { Timers } from '../../base/controller/timers.ts'
 import type { Logger } from '../../base/logger.ts'
 import { printable } from '../../base/printable.ts'
 import { type Handover, parseHandover } from '../../cluster/identity/handover.ts'
@@ -25,6 +26,9 @@ export interface RenewalInit {
   readonly directory: Pick<DataDirectory, 'identity' | 'keyring' | 'roster'>
   readonly network: Pick<Network, 'takeRejections' | 'counters' | 'openKeyStream'>
   readonly logger: Pick<Logger, 'warn'>
+  readonly timers: Timers
+  /** The default asks over the network. */
+  readonly joinClient?: Pick<typeof import('../join/ask.ts'), 'askAsMember' | 'askForKey'>
   view(): ClusterView
   /** Returns undefined if the agent was started without a join token. */
   newcomer(): Newcomer | undefined
@@ -41,7 +45,6 @@ const calmMs = 60_000
 
 export class Renewal {
   readonly #init: RenewalInit
-  #isAsking = false
   #questions = 0
   #notBefore = 0
   #refusal: { readonly why: string; readonly condition: Condition } | undefined
@@ -63,15 +66,14 @@ export class Renewal {
     this.#notBefore = 0
   }
 
-  /** Asks one agent if there is a reason to. Never rejects. */
-  async look(): Promise<void> {
-    const now = performance.now()
-    if (this.#isAsking || now < this.#notBefore) return
+  /** Asks one agent if there is a reason to. */
+  async reconcile(): Promise<void> {
+    const now = this.#init.timers.now()
+    if (now < this.#notBefore) return
     const holders = this.#holders()
     const sources: Source[] = [...holders, ...listenedOn(this.#init.network.takeRejections())]
     if (sources.length === 0) return
     if (now - this.#notBefore > calmMs) this.hurry()
-    this.#isAsking = true
     const source = sources[Math.floor(Math.random() * sources.length)]!
     await this.#ask(source).catch((error) => {
       // The join loop reports the other agents that give no answer.
@@ -79,8 +81,7 @@ export class Renewal {
       const { reason, advice } = joinProblem(error)
       this.#report(source, `${reason}; ${advice}`, nodeConditions.cannotJoin)
     })
-    this.#isAsking = false
-    this.#notBefore = performance.now() + backOffMs(this.#questions++, pauses)
+    this.#notBefore = this.#init.timers.now() + backOffMs(this.#questions++, pauses)
   }
 
   #lacksKey(): boolean {
@@ -103,7 +104,7 @@ export class Renewal {
 
   async #ask(agent: Source): Promise<void> {
     const { identity, keyring, roster } = this.#init.directory
-    const { askAsMember, askForKey } = await import('../join/ask.ts')
+    const { askAsMember, askForKey } = this.#init.joinClient ?? (await import('../join/ask.ts'))
     const way =
       agent.member === undefined ? agent : await this.#init.network.openKeyStream(agent.member)
     const { answer, from } = await askAsMember(way, { identity, cluster: keyring.cluster })

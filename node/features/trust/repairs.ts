@@ -2,9 +2,12 @@
  * Mends what a crash, a partition or two admins at the same time can leave behind. Every agent sees the same faults, so
  * they wait for different times, and as a rule only the first has anything to do.
  */
+
+import { takeoverMs } from '../../../protocol/base/owner.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
 import { isLaterRotation } from '../../../protocol/records/trust.ts'
+import type { Timers } from '../../base/controller/timers.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { Network } from '../../cluster/network/network.ts'
 import type { DataDirectory } from '../../data/data-directory.ts'
@@ -17,7 +20,8 @@ export interface RepairsInit {
   readonly directory: Pick<DataDirectory, 'keyring' | 'roster'>
   readonly decisions: Decisions
   readonly network: Pick<Network, 'counters'>
-  readonly logger: Pick<Logger, 'info' | 'warn'>
+  readonly logger: Pick<Logger, 'info'>
+  readonly timers: Timers
   view(): ClusterView
 }
 
@@ -30,8 +34,6 @@ interface Fault {
 
 /** Gossip tells the others of a repair within this time. */
 const turnMs = 2000
-/** Nodes behind so many others choose their turn by chance. */
-const turnsMax = 10
 
 export class Repairs {
   readonly #init: RepairsInit
@@ -41,17 +43,14 @@ export class Repairs {
     this.#init = init
   }
 
-  /** Never rejects. */
-  async look(): Promise<void> {
-    const [fault, now] = [this.#find(), performance.now()]
+  async reconcile(): Promise<void> {
+    const [fault, now] = [this.#find(), this.#init.timers.now()]
     if (fault?.text !== this.#due?.text)
-      this.#due = fault && { text: fault.text, at: now + fault.afterMs + this.#turn() * turnMs }
+      this.#due = fault && { text: fault.text, at: now + fault.afterMs + this.#takeoverMs() }
     if (fault === undefined || now < this.#due!.at) return
-    this.#due = undefined
     this.#init.logger.info(fault.text)
-    await fault
-      .mend()
-      .catch((err) => this.#init.logger.warn({ err }, `${fault.text}, without success`))
+    await fault.mend()
+    this.#due = undefined
   }
 
   #find(): Fault | undefined {
@@ -72,10 +71,10 @@ export class Repairs {
     return undefined
   }
 
-  #turn(): number {
+  #takeoverMs(): number {
     const view = this.#init.view()
-    const before = view.nodes().filter(({ id, state }) => state === 'alive' && id < view.self)
-    return before.length < turnsMax ? before.length : turnsMax * (1 + 3 * Math.random())
+    const alive = view.nodeBriefs().flatMap(({ id, state }) => (state === 'alive' ? id : []))
+    return takeoverMs('key-repairs/', view.self, alive, turnMs)
   }
 }
 

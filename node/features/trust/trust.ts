@@ -11,7 +11,7 @@ import { type Condition, raise } from '../../../protocol/records/condition.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
 import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
 import type { Rotation } from '../../../protocol/records/trust.ts'
-import { Chore } from '../../base/chore.ts'
+import { Controller } from '../../base/controller/controller.ts'
 import type { AgentError } from '../../base/errors.ts'
 import type { Logger } from '../../base/logger.ts'
 import { keyName } from '../../cluster/identity/cluster-key.ts'
@@ -26,7 +26,7 @@ import { recorded } from './recorded.ts'
 import { Renewal, type RenewalInit } from './renewal.ts'
 import { Repairs } from './repairs.ts'
 
-export interface TrustInit extends Pick<RenewalInit, 'directory' | 'view' | 'newcomer'> {
+export interface TrustInit extends Omit<RenewalInit, 'onHandover'> {
   readonly data: string
   /** This is the id of the join token with which the agent was started. */
   readonly joinToken: string | undefined
@@ -40,24 +40,37 @@ export interface TrustInit extends Pick<RenewalInit, 'directory' | 'view' | 'new
 /** The tasks of a revoked node go on for so long, because the others send them clients until they find it down. */
 export const lingerMs = 15_000
 
-/** A look costs a few lookups of records while nothing happens. */
-const lookMs = 500
+/** A resync costs a few lookups of records while nothing happens. */
+const resyncMs = 500
 
-export class Trust extends Chore {
+export class Trust {
+  /** Renewals and repairs wait for other agents, so they have keys of their own. */
+  readonly controller = new Controller({
+    name: 'trust',
+    resyncMs,
+    startDelayMs: resyncMs,
+    concurrency: 3,
+    keys: () => ['keys', 'renewal', 'repairs'],
+    reconcile: (key) => {
+      if (this.#failure !== undefined) return
+      if (key === 'keys') return this.#reconcile()
+      return key === 'renewal' ? this.#renewal.reconcile() : this.#repairs.reconcile()
+    },
+  })
   readonly decisions: Decisions
   readonly #init: TrustInit
   readonly #renewal: Renewal
   readonly #repairs: Repairs
-  #steppedAt = performance.now()
+  #steppedAt: number
   #seen: Rotation | undefined
   #unsaved: Condition | undefined
   #failure: AgentError | undefined
 
   constructor(init: TrustInit) {
-    super(lookMs)
     this.#init = init
+    this.#steppedAt = init.timers.now()
     init.directory.keyring.follow(() => {
-      this.#steppedAt = performance.now()
+      this.#steppedAt = init.timers.now()
     })
     this.decisions = new Decisions({ ...init, learn: (news) => this.#learn(news) })
     this.#repairs = new Repairs({ ...init, decisions: this.decisions })
@@ -83,11 +96,9 @@ export class Trust extends Chore {
     return [...this.#renewal.conditions(), ...(this.#unsaved === undefined ? [] : [this.#unsaved])]
   }
 
-  async look(): Promise<void> {
+  async #reconcile(): Promise<void> {
     await this.#follow()
     if (this.#failure !== undefined) return
-    void this.#renewal.look()
-    void this.#repairs.look()
     await this.#step()
     if (this.#unsaved !== undefined || this.#hasLostKeyFile()) await this.#saveAll()
   }
@@ -150,7 +161,7 @@ export class Trust extends Chore {
         .nodes()
         .filter(({ id, state }) => id !== view.self && isPresent(state) && !roster.isRevoked(id))
         .map(({ body }) => body?.keys ?? [])
-    const waitedMs = performance.now() - this.#steppedAt
+    const waitedMs = this.#init.timers.now() - this.#steppedAt
     const next = nextKeys(keyring, { rotation, now: view.time(), waitedMs, others })
     if (next !== undefined) await this.#replace(next)
   }

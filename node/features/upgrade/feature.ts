@@ -1,6 +1,7 @@
 /** Replaces this agent with another release when its turn in a cluster upgrade has come. */
 import type { Context, Feature } from '../../api/feature.ts'
 import type { ArtifactsFeature } from '../artifacts/feature.ts'
+import { systemHost } from './host.ts'
 import { upgradeRoutes } from './routes.ts'
 import { Upgrader } from './upgrader.ts'
 
@@ -16,6 +17,7 @@ export function upgradeFeature(
   const { backend, directory, logger, view, isReady, onChanged } = context
   const upgrader = new Upgrader({
     data: context.dataDir,
+    host: systemHost(context.dataDir),
     isAllowed: upgrades === 'auto',
     setAside: directory.setAside,
     logger,
@@ -28,8 +30,7 @@ export function upgradeFeature(
   return {
     upgrader,
     routes: upgradeRoutes(backend, upgrader.unreadableJobs),
-    start: () => upgrader.start(),
-    stop: () => upgrader.stop(),
+    controllers: [upgrader.controller],
     conditions: () => upgrader.unreadableJobs.conditions(),
   }
 }

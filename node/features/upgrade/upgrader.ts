@@ -3,37 +3,22 @@
  * (watchdog.ts). Then it tells the cluster what the watchdog has noted, whichever version it is by then.
  */
 
-import { readFileSync, realpathSync } from 'node:fs'
-import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import type { Installation, UpgradeBody } from '../../../protocol/records/upgrade.ts'
 import { openUpgradeIn, progressOf } from '../../../protocol/upgrade/progress.ts'
-import { Chore } from '../../base/chore.ts'
+import { Controller } from '../../base/controller/controller.ts'
 import type { Logger } from '../../base/logger.ts'
-import { spawn } from '../../base/spawn.ts'
-import { version } from '../../base/version.ts'
 import type { SetAside } from '../../cluster/storage/set-aside.ts'
-import { withoutOurFiles } from '../../tasks/runtime/clean-start.ts'
-import { defaultPath } from '../../tasks/runtime/command.ts'
 import { steadyAllocations } from './health.ts'
-import {
-  canReplaceItself,
-  checkSettings,
-  homeOf,
-  ownHome,
-  run,
-  service,
-  unpack,
-  versionsOnDisk,
-} from './installed.ts'
-import { failed, type Note, readUpgradeNote, writeUpgradeNote } from './note.ts'
+import type { UpgradeHost } from './host.ts'
+import { failed, type Note } from './note.ts'
 import { UnreadableJobs } from './unreadable-jobs.ts'
 import type { Brief } from './watchdog.ts'
 
 export interface UpgraderInit {
   readonly setAside?: Pick<SetAside, 'keysIn'>
   readonly data: string
+  readonly host: UpgradeHost
   /** This is false if the operator keeps the node out of upgrades. */
   readonly isAllowed: boolean
   readonly logger: Logger
@@ -47,52 +32,61 @@ export interface UpgraderInit {
   onChanged(): void
 }
 
-const lookMs = 1000
+const resyncMs = 1000
 /** After the canary a node is watched for this long at most. */
 const laterWatchMs = 10_000
 
-const program = fileURLToPath(new URL('./watchdog.ts', import.meta.url))
-
-export class Upgrader extends Chore {
+export class Upgrader {
+  readonly controller = new Controller({
+    name: 'upgrade',
+    resyncMs,
+    startDelayMs: resyncMs,
+    stuckMs: 3600_000,
+    concurrency: 2,
+    isNeeded: () =>
+      this.#takesPart && Boolean(this.#note?.trial ?? this.#fetching ?? this.#wanted()),
+    keys: () => ['upgrade', 'cancel'],
+    reconcile: (key, signal) => (key === 'upgrade' ? this.#reconcile(signal) : this.#cancelFetch()),
+  })
   readonly unreadableJobs: UnreadableJobs
   readonly #init: UpgraderInit
   readonly #takesPart: boolean
   #note: Note | undefined
+  #fetching: { readonly upgrade: UpgradeBody; readonly stop: AbortController } | undefined
 
   constructor(init: UpgraderInit) {
-    super(lookMs)
     this.#init = init
     const view = () => (init.isReady() ? init.view() : undefined)
     this.unreadableJobs = new UnreadableJobs(view, () => init.setAside?.keysIn(view()) ?? [])
-    this.#takesPart = init.isAllowed && canReplaceItself()
-    this.#note = readUpgradeNote(init.data)
-  }
-
-  override start(): void {
-    if (this.#takesPart) super.start()
+    this.#takesPart = init.isAllowed && init.host.canReplaceItself()
+    this.#note = init.host.readNote()
   }
 
   installation(): Installation | undefined {
     if (!this.#takesPart) return undefined
     const attempt = this.#note?.attempt
-    return { arch: process.arch, versions: versionsOnDisk(), ...(attempt && { attempt }) }
+    return {
+      arch: process.arch,
+      versions: this.#init.host.versionsOnDisk(),
+      ...(attempt && { attempt }),
+    }
   }
 
-  async look(): Promise<void> {
+  async #reconcile(signal: AbortSignal): Promise<void> {
     if (!this.#init.isReady()) return
     const { attempt, trial } = this.#note ?? {}
     if (attempt !== undefined && trial !== undefined) return await this.#follow(attempt.id, trial)
     const upgrade = this.#wanted()
     if (upgrade === undefined || upgrade.id === attempt?.id) return
     if (!this.#progress(upgrade).next.includes(this.#init.view().self)) return
-    await this.#begin(upgrade).catch((error: Error) =>
+    await this.#begin(upgrade, signal).catch((error: Error) =>
       this.#conclude(failed(upgrade.id, `nothing was changed: ${error.message}`)),
     )
   }
 
   #wanted(): UpgradeBody | undefined {
     const upgrade = openUpgradeIn(this.#init.view())
-    return upgrade?.version === version ? undefined : upgrade
+    return upgrade?.version === this.#init.host.version ? undefined : upgrade
   }
 
   #progress(upgrade: UpgradeBody) {
@@ -101,90 +95,85 @@ export class Upgrader extends Chore {
   }
 
   /** That the node fetches is not written down, so an agent that is restarted meanwhile simply begins again. */
-  async #begin(upgrade: UpgradeBody): Promise<void> {
+  async #begin(upgrade: UpgradeBody, shutdown: AbortSignal): Promise<void> {
     const earlier = this.#note
     this.#show({ attempt: { id: upgrade.id, state: 'fetching' } })
-    const isWanted = () =>
-      this.#wanted()?.id === upgrade.id && this.#progress(upgrade).state === 'running'
     const stop = new AbortController()
-    const looking = setInterval(() => isWanted() || stop.abort(), lookMs).unref()
+    const signal = AbortSignal.any([stop.signal, shutdown])
+    this.#fetching = { upgrade, stop }
     try {
-      const home = await this.#provide(upgrade, stop.signal)
-      if (isWanted()) return this.#handOver(upgrade, home)
+      const home = await this.#provide(upgrade, signal)
+      this.#cancelFetch()
+      if (!signal.aborted) return this.#handOver(upgrade, home)
     } catch (error) {
-      if (!stop.signal.aborted) throw error
+      if (!signal.aborted) throw error
     } finally {
-      clearInterval(looking)
+      this.#fetching = undefined
     }
     this.#show(earlier)
   }
 
-  /** Resolves with the directory of the version, which has shown that it runs on this machine. */
+  /** Aborts the download for an upgrade that no longer runs. */
+  #cancelFetch(): void {
+    if (this.#fetching === undefined) return
+    const { upgrade, stop } = this.#fetching
+    if (this.#wanted()?.id !== upgrade.id || this.#progress(upgrade).state !== 'running')
+      stop.abort()
+  }
+
   async #provide({ version: wanted, files }: UpgradeBody, signal: AbortSignal): Promise<string> {
     const file = files[process.arch]
     const path =
       file && (await this.#init.fetch(file.sha256, file.source, signal).catch(explainFetch))
-    const explain = (what: string) => (error: Error) => {
-      throw new Error(`${wanted} ${what}: ${error.message}`)
-    }
-    const home = path
-      ? await unpack(path, wanted).catch(explain('was not unpacked'))
-      : homeOf(wanted)
-    if (home === undefined)
-      throw new Error(`the node lacks ${wanted} for ${process.arch}; name a release with --from`)
-    const command = [join(home, 'bin/starling'), 'version']
-    const found = await run(command).catch(explain('does not run on this machine'))
-    if (found !== wanted) throw new Error(`the file for ${wanted} has the version ${found}`)
-    await checkSettings(ownHome)
-    await checkSettings(home).catch(explain('refuses the settings'))
-    return home
+    return await this.#init.host.install(wanted, path)
   }
 
   #handOver({ id, version: wanted, canary, startMs, watchMs }: UpgradeBody, home: string): void {
-    const { data, logger } = this.#init
+    const { data, logger, host } = this.#init
     const view = this.#init.view()
-    const [first, ...rest] = withoutOurFiles([process.execPath, '--no-warnings', program])
-    const env = { PATH: process.env.PATH ?? defaultPath }
-    const stdio = ['pipe', 'ignore', 'inherit'] as const
-    const watchdog = spawn(first, rest, { cwd: '/', env, detached: true, stdio: [...stdio] })
-    // If it does not start or ends early, the next look finds that it is not there.
-    for (const each of [watchdog, watchdog.stdin]) each.on('error', () => undefined)
-    const trial = { watchdog: watchdog.pid ?? 0, from: ownHome, to: home }
+    const watchdog = host.startWatchdog()
+    const trial = { watchdog: watchdog.pid, from: host.home, to: home }
     const note = { attempt: { id, state: 'trying' }, trial }
     const brief: Brief = {
-      ...{ id, version: wanted, home, data, api: this.#init.api(), startMs },
+      id,
+      version: wanted,
+      home,
+      data,
+      api: this.#init.api(),
+      startMs,
       watchMs: canary === view.self ? watchMs : Math.min(watchMs, laterWatchMs),
       steady: steadyAllocations(view),
     }
     try {
-      writeUpgradeNote(data, note)
+      host.writeNote(note)
     } catch (error) {
       watchdog.kill()
       throw error
     }
-    logger.info({ from: version, to: wanted }, 'the agent is replaced by another version')
+    logger.info({ from: host.version, to: wanted }, 'the agent is replaced by another version')
     this.#show(note)
-    watchdog.stdin.end(JSON.stringify(brief))
+    watchdog.begin(brief)
   }
 
   /** The watchdog writes its note before it ends. So the note is read after it is known whether the watchdog lives. */
   async #follow(id: string, trial: NonNullable<Note['trial']>): Promise<void> {
-    const isWatched = isWatchdog(trial.watchdog)
-    const note = readUpgradeNote(this.#init.data)
+    const { host } = this.#init
+    const isWatched = host.isWatchdog(trial.watchdog)
+    const note = host.readNote()
     if (note !== undefined && note.trial === undefined) return this.#show(note)
     if (isWatched) return
-    const isNew = ownHome === trial.to
-    if (isNew && isCurrent(trial.to)) return this.#conclude({ attempt: { id, state: 'well' } })
+    const isNew = host.home === trial.to
+    if (isNew && host.isCurrent(trial.to)) return this.#conclude({ attempt: { id, state: 'well' } })
     // The old agent will find the same note, and tell of the failure.
-    if (isNew && (await goesBack(trial.from))) return
+    if (isNew && (await host.goBack(trial.from))) return
     const reason = 'the machine was restarted or the watchdog was killed during the trial'
-    this.#conclude(failed(id, `${reason}; the node runs ${version}`))
+    this.#conclude(failed(id, `${reason}; the node runs ${host.version}`))
   }
 
   /** On a full disk the cluster still hears of the outcome. */
   #conclude(note: Note): void {
     try {
-      writeUpgradeNote(this.#init.data, note)
+      this.#init.host.writeNote(note)
     } catch (error) {
       this.#init.logger.warn(
         `the outcome of the upgrade could not be recorded: ${(error as Error).message}`,
@@ -202,32 +191,10 @@ export class Upgrader extends Chore {
   }
 }
 
-/** The script prints nothing if it has restarted the agent with the version before. */
-async function goesBack(home: string): Promise<boolean> {
-  return (await service(home, ['back']).catch(() => undefined)) === ''
-}
-
 /** The usual advice about a file is meant for those of jobs. */
 function explainFetch(error: Error & { code?: string }): never {
   if (error.code !== 'artifact-changed') throw error
   throw new Error(
     'the single file does not have the checksum in SHA256SUMS, so copy the release again',
   )
-}
-
-/** After a restart of the machine, another program may have the pid. */
-function isWatchdog(pid: number): boolean {
-  try {
-    return readFileSync(`/proc/${pid}/cmdline`, 'latin1').includes('/upgrade/watchdog.')
-  } catch {
-    return false
-  }
-}
-
-function isCurrent(home: string): boolean {
-  try {
-    return realpathSync('/opt/starling/current') === home
-  } catch {
-    return false
-  }
 }

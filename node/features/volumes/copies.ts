@@ -15,9 +15,10 @@
  * of the new content.
  */
 
-import { mkdir, rename, rm, stat, writeFile } from 'node:fs/promises'
+import { mkdir, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import PQueue from 'p-queue'
 import type { MemberId } from '../../../protocol/base/id.ts'
 import type { Event } from '../../../protocol/contract/event.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
@@ -30,16 +31,24 @@ import {
   copiesOf,
   type VolumeSpec,
 } from '../../../protocol/records/job/volume.ts'
-import { Chore } from '../../base/chore.ts'
+import { kinds } from '../../../protocol/records/kinds.ts'
+import { Controller } from '../../base/controller/controller.ts'
 import type { Runtime } from '../../tasks/runtime/runtime.ts'
 import type { TaskArtifacts } from '../artifacts/task-artifacts.ts'
 import { packInto } from './archive.ts'
-import { atRest, contentOf, copying, temporaryName, type VolumeDirectories } from './directories.ts'
+import {
+  atRest,
+  contentOf,
+  copying,
+  isThere,
+  temporaryName,
+  type VolumeDirectories,
+} from './directories.ts'
 import { takePrepared } from './prepared.ts'
 import { type Archive, type Manifest, readManifest, writeManifest } from './snapshot/manifest.ts'
 import { takeSnapshot } from './take-snapshot.ts'
 
-const lookMs = 15_000
+const resyncMs = 15_000
 /** After a failure, the next copy is tried this much later, unless the instance stops or its health changes. */
 const retryMs = 60_000
 /** So often other nodes are asked whether they still have the newest copy. */
@@ -56,7 +65,20 @@ const manifestFile = 'manifest'
 /** Earlier releases kept these in place of the manifest. Without them, they take a full snapshot. */
 const earlierFiles = ['chain.json', 'index']
 
+const systemDisk = {
+  mkdir,
+  rename,
+  rm,
+  writeFile,
+  isThere,
+  readManifest,
+  writeManifest,
+  takeSnapshot,
+}
+export type SnapshotDisk = typeof systemDisk
+
 export interface VolumeCopiesInit {
+  readonly disk?: SnapshotDisk
   readonly self: MemberId
   readonly directories: VolumeDirectories
   readonly artifacts: Pick<TaskArtifacts, 'keepElsewhere'> &
@@ -78,8 +100,24 @@ interface Attempt {
 
 type Copying = Pick<VolumeSpec, 'copies' | 'every' | 'onLost' | 'snapshot'>
 
-export class VolumeCopies extends Chore {
+export class VolumeCopies {
+  readonly scheduler = new Controller({
+    name: 'snapshot-schedule',
+    resyncMs,
+    startDelayMs: resyncMs / 2,
+    isNeeded: () => hasVolumes(this.#init.view()),
+    reconcile: () => this.schedule(),
+  })
+  /** Its keys are volumes. A late snapshot is reported in the record of its volume. */
+  readonly worker = new Controller({
+    name: 'snapshots',
+    keys: () => [],
+    concurrency: Infinity,
+    stuckMs: 24 * 3600_000,
+    reconcile: (id) => this.#attempt(id),
+  })
   readonly #init: VolumeCopiesInit
+  readonly #disk: SnapshotDisk
   /** Maps each volume to the time when a copy of it last failed, and to its use when that copy began. */
   readonly #failures = new Map<string, { readonly at: number; readonly use: string }>()
   /** Maps each volume to the time when it was last known that other nodes have its copy. */
@@ -87,15 +125,15 @@ export class VolumeCopies extends Chore {
   readonly #underWay = new Map<string, Attempt>()
   /** The volumes whose snapshot command runs for a backup. */
   readonly #preparing = new Set<string>()
-  readonly #packing = new Set<Promise<unknown>>()
+  readonly #packing = new PQueue({ concurrency: packingMax })
 
   constructor(init: VolumeCopiesInit) {
-    super(lookMs)
     this.#init = init
+    this.#disk = init.disk ?? systemDisk
   }
 
-  /** Begins the copies that are due, and tells of those that are late. It waits for none of them. Never rejects. */
-  async look(): Promise<void> {
+  /** Begins the copies that are due, and tells of those that are late. It waits for none of them. */
+  async schedule(): Promise<void> {
     const { view, self } = this.#init
     const now = view().time()
     for (const { volume, settings, begunAt, step } of this.#underWay.values()) {
@@ -114,14 +152,14 @@ export class VolumeCopies extends Chore {
       if (settings === undefined || this.#isBackingOff(volume, now)) continue
       if (now >= this.#auditedAt.get(volume.id)! + auditMs) await this.#audit(volume, now)
       // Without a manifest the content has come from elsewhere, as by a restore, so the newest copy may not have it.
-      const copiedAt = (await exists(this.#place(volume, manifestFile))) ? volume.copiedAt : null
-      if (isDue({ ...volume, copiedAt }, settings, now) && !(await this.#isUnchanged(volume)))
-        void this.#attempt({
-          volume,
-          settings,
-          begunAt: now,
-          step: 'its snapshot command still runs',
-        })
+      const copiedAt = (await this.#disk.isThere(this.#place(volume, manifestFile)))
+        ? volume.copiedAt
+        : null
+      if (!isDue({ ...volume, copiedAt }, settings, now)) continue
+      if ((await this.#isUnchanged(volume)) || this.isCopying(volume.id)) continue
+      const step = 'its snapshot command still runs'
+      this.#underWay.set(volume.id, { volume, settings, begunAt: now, step })
+      this.worker.enqueue(volume.id)
     }
   }
 
@@ -143,12 +181,12 @@ export class VolumeCopies extends Chore {
     if ((await this.#init.artifacts.firstLostElsewhere?.(volume.archives)) === undefined) return
     this.#tellFailure(volume, 'no other node has its last snapshot any more')
     for (const name of [manifestFile, atRest])
-      await rm(this.#place(volume, name), { force: true }).catch(() => undefined)
+      await this.#disk.rm(this.#place(volume, name), { force: true }).catch(() => undefined)
   }
 
   /** Returns the snapshot to which the next archive can be added. That is of no use without all earlier ones. */
   async #baseOf(volume: VolumeView): Promise<Manifest | undefined> {
-    const manifest = await readManifest(this.#place(volume, manifestFile))
+    const manifest = await this.#disk.readManifest(this.#place(volume, manifestFile))
     const chain = continued(manifest?.chain ?? [])
     const lost = await this.#init.artifacts.firstLostElsewhere?.(chain.map(({ sha256 }) => sha256))
     return chain.length > 0 && lost === undefined ? manifest : undefined
@@ -196,8 +234,10 @@ export class VolumeCopies extends Chore {
     if (volume.allocation !== null)
       return this.#init.view().allocation(volume.allocation)?.body.state !== 'running'
     const [content, mark] = [contentOf(this.#place(volume)), this.#place(volume, atRest)]
-    const isCopied = (await exists(mark)) && (await exists(this.#place(volume, manifestFile)))
-    return isCopied || !(await exists(content))
+    const isCopied =
+      (await this.#disk.isThere(mark)) &&
+      (await this.#disk.isThere(this.#place(volume, manifestFile)))
+    return isCopied || !(await this.#disk.isThere(content))
   }
 
   /** Whether the same instance uses it as when the copy began, or still none. */
@@ -209,42 +249,35 @@ export class VolumeCopies extends Chore {
     return found?.state === state && found.allocation === allocation
   }
 
-  /** Never rejects. */
-  async #attempt(attempt: Attempt): Promise<void> {
+  async #attempt(id: string): Promise<void> {
+    const attempt = this.#underWay.get(id)
+    if (attempt === undefined) return
     const { volume } = attempt
-    if (this.isCopying(volume.id)) return
     const draft = this.#place(volume, copying)
     const aside = temporaryName(volume.id)
     let isDrafted = false
-    this.#underWay.set(volume.id, attempt)
     this.#failures.delete(volume.id)
     const use = this.#useOf(volume)
     try {
-      await rm(draft, { recursive: true, force: true })
-      await mkdir(draft)
+      await this.#disk.rm(draft, { recursive: true, force: true })
+      await this.#disk.mkdir(draft)
       isDrafted = true
       if (await this.#snapshot(attempt, aside)) attempt.prepared = aside
-      await this.#copyInTurn(attempt)
+      attempt.step = 'waits for the snapshots of other volumes of its node'
+      await this.#packing.add(() => {
+        attempt.step = 'its files are still being transferred'
+        return this.#copy(attempt)
+      })
     } catch (error) {
       // Nothing is wrong if the volume was restored or deleted meanwhile.
-      if (isDrafted && !(await exists(draft))) return
+      if (isDrafted && !(await this.#disk.isThere(draft))) return
       this.#failures.set(volume.id, { at: this.#init.view().time(), use })
       this.#tellFailure(volume, (error as Error).message)
     } finally {
-      await rm(draft, { recursive: true, force: true }).catch(() => undefined)
+      await this.#disk.rm(draft, { recursive: true, force: true }).catch(() => undefined)
       if (attempt.prepared) await this.#init.directories.remove(aside).catch(() => undefined)
       this.#underWay.delete(volume.id)
     }
-  }
-
-  async #copyInTurn(attempt: Attempt): Promise<void> {
-    attempt.step = 'waits for the snapshots of other volumes of its node'
-    while (this.#packing.size >= packingMax)
-      await Promise.race(this.#packing).catch(() => undefined)
-    attempt.step = 'its files are still being transferred'
-    const copied: Promise<void> = this.#copy(attempt).finally(() => this.#packing.delete(copied))
-    this.#packing.add(copied)
-    await copied
   }
 
   /** Tells which archives make up the copy, once other nodes have them. */
@@ -254,20 +287,20 @@ export class VolumeCopies extends Chore {
     const path = draft('archive')
     const isInUse = volume.allocation !== null
     // A task that begins from now on removes this mark.
-    if (!isInUse) await writeFile(draft(atRest), '')
+    if (!isInUse) await this.#disk.writeFile(draft(atRest), '')
     if (!this.#isAsBefore(volume)) return
     const content = contentOf(this.#init.directories.directoryOf(prepared ?? volume.id))
     const manifest: Manifest = prepared
       ? { chain: [await packInto(path, content, { isInUse: false })], tree: new Map() }
-      : await takeSnapshot(path, content, { isInUse, base: await this.#baseOf(volume) })
+      : await this.#disk.takeSnapshot(path, content, { isInUse, base: await this.#baseOf(volume) })
     const { sha256, bytes } = manifest.chain.at(-1)!
-    await writeManifest(draft(manifestFile), manifest)
+    await this.#disk.writeManifest(draft(manifestFile), manifest)
     await this.#init.artifacts.keepElsewhere({ sha256, path, size: bytes }, copiesOf(settings))
-    for (const name of earlierFiles) await rm(place(name), { force: true })
-    await rename(draft(manifestFile), place(manifestFile))
+    for (const name of earlierFiles) await this.#disk.rm(place(name), { force: true })
+    await this.#disk.rename(draft(manifestFile), place(manifestFile))
     const outcome = { at: begunAt, archives: manifest.chain.map((each) => each.sha256) }
     this.#init.tell({ type: 'volume-copied', volume: volume.id, outcome })
-    await rename(draft(atRest), place(atRest)).catch(() => undefined)
+    await this.#disk.rename(draft(atRest), place(atRest)).catch(() => undefined)
   }
 
   async #snapshot(
@@ -308,6 +341,6 @@ export function continued(chain: readonly Archive[]): readonly Archive[] {
   return rest.reduce((sum, { bytes }) => sum + bytes, 0) > first.bytes ? [] : chain
 }
 
-async function exists(path: string): Promise<boolean> {
-  return (await stat(path).catch(() => undefined)) !== undefined
+export function hasVolumes(view: ClusterView): boolean {
+  return view.keys(kinds.volume.key(view.self, '')).length > 0
 }

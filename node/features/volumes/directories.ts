@@ -263,7 +263,7 @@ async function isEmptyAndRoots(directory: string): Promise<boolean> {
   return true
 }
 
-async function isThere(path: string): Promise<boolean> {
+export async function isThere(path: string): Promise<boolean> {
   return (await stat(path).catch(() => undefined)) !== undefined
 }
 

@@ -17,10 +17,11 @@ export interface VolumesFeature extends Feature {
 
 export function volumesFeature(context: Context, { artifacts }: ArtifactsFeature): VolumesFeature {
   const { backend, self, dataDir, network, runtimes, view, tell } = context
+  const { timers } = context.controllers
   const directories = new VolumeDirectories(dataDir, artifacts)
   const transfers = new VolumeTransfers(directories, network, tell)
   const copies = new VolumeCopies({ self, directories, artifacts, runtimes, view, tell })
-  const sizes = new VolumeSizes({ self, directories, dataDir, runtimes, view, tell })
+  const sizes = new VolumeSizes({ self, directories, dataDir, runtimes, timers, view, tell })
   const exports = new VolumeExports({ backend, directories, transfers, copies })
   return {
     directories,
@@ -32,13 +33,6 @@ export function volumesFeature(context: Context, { artifacts }: ArtifactsFeature
       exportRoute(exports),
     ],
     open: () => directories.tidy(),
-    start() {
-      copies.start()
-      sizes.start()
-    },
-    stop() {
-      copies.stop()
-      sizes.stop()
-    },
+    controllers: [copies.scheduler, copies.worker, sizes.controller],
   }
 }

@@ -10,14 +10,17 @@ import type { ClusterView } from '../../../protocol/contract/view.ts'
 import type { VolumeView } from '../../../protocol/contract/volume-view.ts'
 import { roleOf } from '../../../protocol/records/job/role.ts'
 import { freeBytes } from '../../base/archive/room.ts'
-import { Chore } from '../../base/chore.ts'
+import { backoffMs } from '../../base/backoff.ts'
+import { Controller } from '../../base/controller/controller.ts'
+import type { Timers } from '../../base/controller/timers.ts'
 import type { Runtime } from '../../tasks/runtime/runtime.ts'
 import { run } from './archive.ts'
+import { hasVolumes } from './copies.ts'
 import { contentOf, type VolumeDirectories } from './directories.ts'
 
-const lookMs = 10_000
+const resyncMs = 10_000
 /** `du` looks at each file, and needs a second for some 100,000 that the system remembers. */
-const measureMs = 300_000
+const pauses = { firstMs: resyncMs / 2, maxMs: 300_000 }
 /** This share of the time at most goes into measuring. */
 const busyShare = 1 / 20
 const execMs = 60_000
@@ -29,6 +32,7 @@ export interface VolumeSizesInit {
   readonly dataDir: string
   /** An agent that is not root cannot read all that containers write, and asks them. */
   readonly runtimes?: Pick<Runtime, 'exec'>
+  readonly timers: Timers
   view(): ClusterView
   tell(event: Event): void
 }
@@ -36,26 +40,33 @@ export interface VolumeSizesInit {
 interface Turn {
   /** The instance and the directory that the volume had. If one of these changes, so does its size as a rule. */
   readonly use: string
-  readonly pauseMs: number
+  readonly count: number
   readonly nextAt: number
 }
 
-export class VolumeSizes extends Chore {
+export class VolumeSizes {
+  readonly controller = new Controller({
+    name: 'volume-sizes',
+    resyncMs,
+    startDelayMs: resyncMs / 2,
+    stuckMs: 3600_000,
+    isNeeded: () => hasVolumes(this.#init.view()),
+    reconcile: () => this.reconcile(),
+  })
   readonly #init: VolumeSizesInit
   #turns = new Map<string, Turn>()
   #wasShort = false
   #restsUntil = 0
 
   constructor(init: VolumeSizesInit) {
-    super(lookMs)
     this.#init = init
   }
 
-  /** Never rejects. The protocol publishes only what makes a difference. */
-  async look(): Promise<void> {
+  /** The protocol publishes only what makes a difference. */
+  async reconcile(): Promise<void> {
     const { view, self, dataDir } = this.#init
     const isDiskShort = await isShort(dataDir)
-    const beganAt = performance.now()
+    const beganAt = this.#init.timers.now()
     const hasChanged = isDiskShort !== this.#wasShort
     if (beganAt < this.#restsUntil && !hasChanged) return
     this.#wasShort = isDiskShort
@@ -64,7 +75,7 @@ export class VolumeSizes extends Chore {
       if (volume.member === self)
         turns.set(volume.id, await this.#takeTurn(volume, isDiskShort || hasChanged))
     this.#turns = turns
-    this.#restsUntil = beganAt + (performance.now() - beganAt) / busyShare
+    this.#restsUntil = beganAt + (this.#init.timers.now() - beganAt) / busyShare
   }
 
   /** A volume is measured soon after a start, a stop or a restore, and then less and less often. */
@@ -73,13 +84,13 @@ export class VolumeSizes extends Chore {
     const content = contentOf(this.#init.directories.directoryOf(id))
     const use = `${allocation} ${(await stat(content).catch(() => undefined))?.ino}`
     const last = this.#turns.get(id)
-    const now = performance.now()
+    const now = this.#init.timers.now()
     if (last?.use === use && now < last.nextAt && !isUrgent) return last
     const used = await this.#measure(volume, content)
     if (used !== undefined)
       this.#init.tell({ type: 'volume-measured', volume: id, used, isDiskShort: this.#wasShort })
-    const pauseMs = last?.use === use ? Math.min(2 * last.pauseMs, measureMs) : lookMs / 2
-    return { use, pauseMs, nextAt: now + pauseMs }
+    const count = last?.use === use ? last.count + 1 : 1
+    return { use, count, nextAt: now + backoffMs(pauses, count) }
   }
 
   /** What cannot be read does not count as gone. */

@@ -9,6 +9,7 @@ import { stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Readable } from 'node:stream'
 import { json } from 'node:stream/consumers'
+import PQueue from 'p-queue'
 import type { SendVolumes } from '../../../protocol/contract/effect.ts'
 import type { Event } from '../../../protocol/contract/event.ts'
 import type { ImportedVolume } from '../../../protocol/records/volume.ts'
@@ -32,7 +33,7 @@ export class VolumeTransfers {
   readonly #directories: VolumeDirectories
   readonly #network: Pick<Network, 'openStream'>
   readonly #tell: (event: Event) => void
-  #last: Promise<unknown> = Promise.resolve()
+  readonly #queue = new PQueue({ concurrency: 1 })
 
   constructor(
     directories: VolumeDirectories,
@@ -46,12 +47,9 @@ export class VolumeTransfers {
 
   /** Resolves when the other node has all of them. Rejects with a RuntimeFailure. */
   async send({ to, volumes }: Pick<SendVolumes, 'to' | 'volumes'>): Promise<void> {
-    const before = this.#last
-    const sent = before.then(async () => {
+    await this.#queue.add(async () => {
       for (const { volume, as } of volumes) await this.#sendOne(volume, to, as)
     })
-    this.#last = sent.catch(() => undefined)
-    await sent
   }
 
   async #sendOne(volume: string, to: string, as: string): Promise<void> {

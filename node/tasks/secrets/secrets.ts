@@ -3,7 +3,8 @@
  * these start. After a change of the cluster's key it seals them again, so that the old key can be dropped.
  */
 
-import type { AllocationId, MemberId } from '../../../protocol/base/id.ts'
+import type { AllocationId } from '../../../protocol/base/id.ts'
+import { takeoverMs } from '../../../protocol/base/owner.ts'
 import { remembered } from '../../../protocol/base/remembered.ts'
 import type { Command, Reply } from '../../../protocol/contract/request.ts'
 import type { ClusterView, DocumentView, SecretView } from '../../../protocol/contract/view.ts'
@@ -13,6 +14,7 @@ import type { OwnValues } from '../../../protocol/records/job/placeholder.ts'
 import type { TaskSpec } from '../../../protocol/records/job/task.ts'
 import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
 import type { Sealed } from '../../../protocol/records/secret.ts'
+import { Controller } from '../../base/controller/controller.ts'
 import { audiencePrefix } from '../../cluster/identity/account-bundle.ts'
 import type { Account, AccountTokens } from '../../cluster/identity/account-token.ts'
 import { authorityCertificate } from '../../cluster/identity/authority.ts'
@@ -21,9 +23,8 @@ import { RuntimeFailure } from '../runtime/runtime.ts'
 import { Sealer, sealedAs } from './sealer.ts'
 
 /** Somebody who replaces the key looks whether all seals are renewed. */
-const tendIntervalMs = 5000
-/** On average, a member that is not the first looks at the seals once in so many rounds. */
-const helpEvery = 12
+const resyncMs = 5000
+const takeoverStepMs = 30_000
 
 /** The files of each pod are computed again whenever something happens in the cluster. */
 const authorityOf = remembered(authorityCertificate)
@@ -37,11 +38,18 @@ export interface SecretsInit {
 }
 
 export class Secrets {
+  readonly controller = new Controller({
+    name: 'secrets',
+    resyncMs,
+    concurrency: 2,
+    keys: () => ['check', 'reseal'],
+    reconcile: (key) => (key === 'check' ? this.check() : this.renewSeals()),
+  })
   readonly sealer: Sealer
   readonly accounts: AccountTokens | undefined
   readonly #init: SecretsInit
-  #timer: NodeJS.Timeout | undefined
-  #isSealing = false
+  /** How long this agent has left the seals to others. */
+  #waitedMs = 0
   #conditions: readonly Condition[] = []
 
   constructor(init: SecretsInit) {
@@ -85,18 +93,6 @@ export class Secrets {
     return name === undefined ? {} : { registryPassword: this.valueOf(name) }
   }
 
-  start(): void {
-    this.look()
-    this.#timer = setInterval(() => {
-      this.look()
-      void this.renewSeals(this.#init.keyring.former.length > 0 && Math.random() < 1 / helpEvery)
-    }, tendIntervalMs)
-  }
-
-  stop(): void {
-    clearInterval(this.#timer)
-  }
-
   /**
    * Seals with the key in use what a former one has sealed, and never the other way round: an agent that has missed a
    * rotation would undo the work of the others. One member is enough for it. But after both sides of a partition have
@@ -104,18 +100,20 @@ export class Secrets {
    */
   async renewSeals(isForced = false): Promise<void> {
     const { sealer } = this
-    const { view } = this.#init
-    if (this.#isSealing || !(isForced || firstWith(sealer.key, view()) === view().self)) return
+    const { view, keyring } = this.#init
+    if (keyring.former.length === 0) return
+    const alive = view()
+      .nodes()
+      .filter(({ state }) => state === 'alive')
     // A node that cannot fetch the new key could no longer start its tasks.
-    if (isLackedBySome(sealer.key, view())) return
-    this.#isSealing = true
-    try {
-      for (const secret of view().secrets())
-        if (sealer.standingOf(secret.sealed) === 'former') await this.#renew(secret)
-      for (const document of view().documents()) await this.#renewDocument(document)
-    } finally {
-      this.#isSealing = false
-    }
+    if (alive.some(({ body }) => body?.keys?.includes(sealer.key) === false)) return
+    const able = alive.flatMap(({ id, body }) => (body?.keys?.[0] === sealer.key ? id : []))
+    this.#waitedMs += resyncMs
+    if (!isForced && this.#waitedMs < takeoverMs('seals/', view().self, able, takeoverStepMs))
+      return
+    this.#waitedMs = 0
+    for (const secret of view().secrets()) await this.#renew(secret)
+    for (const document of view().documents()) await this.#renewDocument(document)
   }
 
   /** Which secrets do not open here, and what to do about it. */
@@ -124,7 +122,7 @@ export class Secrets {
   }
 
   /** Checks whether all secrets can be decrypted. */
-  look(): void {
+  check(): void {
     const secrets = this.#init.view().secrets()
     const closed = secrets.filter(({ sealed }) => this.sealer.standingOf(sealed) === 'unknown')
     const [first] = closed
@@ -176,18 +174,4 @@ function cannotBeOpened({ sealed: { key } }: Pick<SecretView, 'sealed'>): string
     `cannot be opened on this node: its key file lacks key ${key}. See \`starling keyring\`, ` +
     "give the node the cluster's current key file, or set the secret again if no node can decrypt it"
   )
-}
-
-/** The first of the living members that use the key. All of them find the same one, once they agree on who is alive. */
-function firstWith(key: string, view: Pick<ClusterView, 'nodes'>): MemberId | undefined {
-  const able = view
-    .nodes()
-    .filter(({ state, body }) => state === 'alive' && body?.keys?.[0] === key)
-  return able.map(({ id }) => id).sort()[0]
-}
-
-function isLackedBySome(key: string, view: Pick<ClusterView, 'nodes'>): boolean {
-  return view
-    .nodes()
-    .some(({ state, body }) => state === 'alive' && body?.keys?.includes(key) === false)
 }

@@ -7,7 +7,7 @@ import { pipeline, Readable } from 'node:stream'
 import { ReadableStream as WebStream } from 'node:stream/web'
 import { createGunzip, createGzip } from 'node:zlib'
 import { Decrypter, Encrypter } from 'age-encryption'
-import { type Bucket, BucketFailure } from './bucket.ts'
+import { type Bucket, BucketFailure, type WritableBucket } from './bucket.ts'
 import type { Blob } from './index-file.ts'
 
 const partBytes = 16 * 2 ** 20
@@ -41,7 +41,11 @@ export function decrypt(content: Bytes, identities: readonly string[]): Readable
   return pipeline(Readable.from(decrypted()), createGunzip(), ignore)
 }
 
-export async function putBlob(bucket: Bucket, key: string, encrypted: Bytes): Promise<Blob> {
+export async function putBlob(
+  bucket: WritableBucket,
+  key: string,
+  encrypted: Bytes,
+): Promise<Blob> {
   const hash = createHash('sha256')
   let chunks: Uint8Array[] = []
   let parts = 0

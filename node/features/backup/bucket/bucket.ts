@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import type { IncomingMessage } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
 import aws4 from 'aws4'
+import { backoffMs } from '../../../base/backoff.ts'
 import { httpFor } from '../../../base/http.ts'
 import { Slices } from '../../../base/slices.ts'
 import { version } from '../../../base/version.ts'
@@ -13,7 +14,7 @@ import type { Location } from './location.ts'
 export const objectBytesMax = 256 * 2 ** 20
 /** A store that has answered may be restarting, and gets a minute. One that never has may be a wrong address. */
 const attemptsMax = { atFirst: 4, later: 8 }
-const backOffMs = 500
+const retry = { firstMs: 500, maxMs: 32_000 }
 const silenceMaxMs = 60_000
 /** A page has 1,000 keys, so this covers a backup of 15 TiB. */
 const pagesMax = 1000
@@ -42,6 +43,8 @@ interface Answer {
   /** The bucket's region, if the store names it. */
   readonly region: string | undefined
 }
+
+export type WritableBucket = Pick<Bucket, 'put' | 'list' | 'delete'>
 
 export class Bucket {
   readonly #location: Location
@@ -109,7 +112,7 @@ export class Bucket {
           : describeRefusal(answer, this.#region)
         throw new BucketFailure(`${method} ${url.origin}${url.pathname} failed: ${why}`)
       }
-      await sleep(backOffMs * 2 ** (attempt - 1), undefined, { signal: this.#signal }).catch(
+      await sleep(backoffMs(retry, attempt), undefined, { signal: this.#signal }).catch(
         () => undefined,
       )
     }

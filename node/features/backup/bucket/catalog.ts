@@ -4,7 +4,7 @@
  * An object `ID.manual` marks a backup that somebody has started.
  */
 import { randomBytes } from 'node:crypto'
-import type { Bucket } from './bucket.ts'
+import type { WritableBucket } from './bucket.ts'
 
 /** A backup is given up after this time. */
 export const backupMaxMs = 24 * 3600_000
@@ -71,7 +71,7 @@ export function expired(all: readonly Listed[], latest: Listed, keep: number): L
   ].filter(({ id }) => id !== latest.id)
 }
 
-export async function deleteBackup(bucket: Bucket, backup: Listed): Promise<void> {
+export async function deleteBackup(bucket: WritableBucket, backup: Listed): Promise<void> {
   if (backup.state !== 'unfinished') await bucket.delete(indexKey(backup))
   for (const name of await bucket.list(`${backup.id}/`))
     if (/^\w[\w.-]*$/.test(name)) await bucket.delete(`${backup.id}/${name}`)

@@ -100,6 +100,10 @@ class Document<T> {
     this.#schema = schema
   }
 
+  exists(): boolean {
+    return Boolean(this.#backend.view().record(this.#key)?.body)
+  }
+
   read(): T | undefined {
     const { view, sealer } = this.#backend
     const body = kinds.document.read(view().record(this.#key)?.body ?? null)

@@ -1,12 +1,13 @@
 /**
- * Starts the backups that are due. One agent claims each by a conditional write of the status. The steward tries
- * first, and the others follow later, since the steward may run an earlier release or may not reach the bucket.
+ * Starts the backups that are due. One agent claims each by a conditional write of the status. The owner tries
+ * first, and the others follow later, since the owner may run an earlier release or may not reach the bucket.
  */
-import { hashText } from '../../../../protocol/base/hash.ts'
 import { isPresent } from '../../../../protocol/base/member-state.ts'
+import { takeoverMs } from '../../../../protocol/base/owner.ts'
 import { cronTimes } from '../../../../protocol/placement/timetable/cron.ts'
 import { toWritten } from '../../../api/shapes.ts'
-import { Chore } from '../../../base/chore.ts'
+import { backoffMs } from '../../../base/backoff.ts'
+import { Controller } from '../../../base/controller/controller.ts'
 import type { Logger } from '../../../base/logger.ts'
 import { RequestProblem } from '../../../http/problem.ts'
 import { backupMaxMs, type Listed, newBackupId } from '../bucket/catalog.ts'
@@ -22,10 +23,10 @@ import { Progress } from './progress.ts'
 import { brief, ended, failure, type Outcome } from './status.ts'
 import type { Sources } from './upload.ts'
 
-const lookMs = 2000
-const takeOverMs = 60_000
-/** It doubles with each further failure, until the schedule is due anyway. */
-const retryMs = 60_000
+const resyncMs = 2000
+const takeoverStepMs = 60_000
+/** A backup that the schedule makes due does not wait for it. */
+const retry = { firstMs: 60_000, maxMs: 3 * backupMaxMs }
 /** When no data has moved for this long, the status says what the backup waits for. */
 const stalledMs = 10_000
 const cancelAttempts = 3
@@ -39,7 +40,18 @@ interface OwnAttempt {
   outcome?: Outcome
 }
 
-export class BackupScheduler extends Chore {
+export class BackupScheduler {
+  readonly controller = new Controller({
+    name: 'backups',
+    resyncMs,
+    startDelayMs: resyncMs,
+    isNeeded: () => this.#own !== undefined || this.documents.schedule.exists(),
+    reconcile: () =>
+      this.#reconcile().catch((error: unknown) => {
+        // A refusal means that another agent was first, or is tried again at the next resync.
+        if (!(error instanceof RequestProblem)) throw error
+      }),
+  })
   readonly documents: Documents
   readonly #sources: Sources
   readonly #logger: Logger
@@ -47,7 +59,6 @@ export class BackupScheduler extends Chore {
   #own: OwnAttempt | undefined
 
   constructor(sources: Sources, logger: Logger) {
-    super(lookMs)
     this.#sources = sources
     this.#logger = logger
     this.documents = documentsOf(sources.backend)
@@ -60,17 +71,7 @@ export class BackupScheduler extends Chore {
     return ended(status, failure('its agent stopped during the backup'), status.last.startedAt)
   }
 
-  async look(): Promise<void> {
-    try {
-      if (this.#sources.backend.ready()) await this.#act()
-    } catch (error) {
-      // A refusal means that another agent was first, or is tried again at the next look.
-      if (!(error instanceof RequestProblem)) this.#logger.error({ err: error }, 'backup failed')
-    }
-  }
-
-  override stop(): void {
-    super.stop()
+  stop(): void {
     this.#own?.abort.abort()
   }
 
@@ -97,7 +98,11 @@ export class BackupScheduler extends Chore {
       live: [],
       isManual,
     }
-    const own: OwnAttempt = { id, abort: new AbortController(), progress: new Progress() }
+    const own: OwnAttempt = {
+      id,
+      abort: new AbortController(),
+      progress: new Progress(this.#sources.timers),
+    }
     this.#own = own
     const reply = await this.documents.status.write({ ...status, last })
     if (!reply.ok) this.#own = undefined
@@ -140,7 +145,8 @@ export class BackupScheduler extends Chore {
     return Math.floor(this.#sources.backend.view().time())
   }
 
-  async #act(): Promise<void> {
+  async #reconcile(): Promise<void> {
+    if (!this.#sources.backend.ready()) return
     this.#abortIfUnwanted()
     if (this.#own !== undefined) return this.#follow(this.#own)
     const schedule = this.documents.schedule.read()
@@ -151,15 +157,15 @@ export class BackupScheduler extends Chore {
     // The others cannot see that this agent has restarted.
     if (stored?.state === 'running' && stored.member === view.self)
       return void (await this.documents.status.write(status))
-    const isSteward = view.stewardOf(`backups-${status.failures}`) === view.self
-    const delayMs = isSteward ? 0 : takeOverMs + ((hashText(view.self) >>> 0) % takeOverMs)
-    const dueAt = nextAt(schedule!, status, view.time())
-    if (view.isTimeKnown() && view.time() >= (dueAt ?? Infinity) + delayMs)
+    const lateMs = view.time() - (nextAt(schedule!, status, view.time()) ?? Infinity)
+    if (!view.isTimeKnown() || lateMs < 0) return
+    const present = view.nodeBriefs().flatMap(({ id, state }) => (isPresent(state) ? id : []))
+    if (lateMs >= takeoverMs(`backups-${status.failures}/`, view.self, present, takeoverStepMs))
       await this.begin(retriesManual(schedule!, status, view.time()))
   }
 
   async #run(own: OwnAttempt, schedule: Schedule, backup: Omit<Listed, 'state'>): Promise<void> {
-    const limit = setTimeout(() => own.abort.abort(), backupMaxMs).unref()
+    const cancelLimit = this.#sources.timers.after(backupMaxMs, () => own.abort.abort())
     try {
       const { Upload } = await import('./upload.ts')
       own.outcome = await new Upload(
@@ -175,11 +181,11 @@ export class BackupScheduler extends Chore {
         isAborted ? 'it was cancelled, or took a day' : (error as Error).message,
       )
     }
-    clearTimeout(limit)
+    cancelLimit()
     const { state, bytes, problems } = own.outcome
     const level = problems.length > 0 ? 'warn' : 'info'
     this.#logger[level]({ backup: own.id, state, bytes, problems: brief(problems) }, 'backup ended')
-    await this.look()
+    this.controller.enqueue()
   }
 
   /** Records the outcome of the own attempt, or what it waits for. */
@@ -210,11 +216,11 @@ export function nextAt(
   now: number,
 ): number | undefined {
   // A time in the future comes from a wrong clock, and must not postpone backups.
-  if ((last?.startedAt ?? since) > now + takeOverMs) return 0
+  if ((last?.startedAt ?? since) > now + takeoverStepMs) return 0
   if (last === undefined) return since
   const scheduled = cronTimes(schedule.cron, schedule.timezone).after(last.startedAt)
   if (failures === 0 || last.endedAt === undefined || last.isCancelled) return scheduled
-  return Math.min(scheduled ?? Infinity, last.endedAt + retryMs * 2 ** Math.min(failures - 1, 12))
+  return Math.min(scheduled ?? Infinity, last.endedAt + backoffMs(retry, failures))
 }
 
 /** The retry of a manual backup must not displace a scheduled one either. */

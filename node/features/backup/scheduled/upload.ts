@@ -7,12 +7,13 @@ import type { VolumeView } from '../../../../protocol/contract/volume-view.ts'
 import type { Backend } from '../../../api/backend.ts'
 import { nodeName } from '../../../api/find.ts'
 import { toWritten } from '../../../api/shapes.ts'
+import type { Timers } from '../../../base/controller/timers.ts'
 import { RequestProblem } from '../../../http/problem.ts'
 import type { TaskArtifacts } from '../../artifacts/task-artifacts.ts'
 import { catchUp, peersOf } from '../../deletions/catch-up.ts'
 import type { VolumeExports } from '../../volumes/exports.ts'
 import { type Bytes, encrypt, putBlob } from '../bucket/blobs.ts'
-import { Bucket, BucketFailure } from '../bucket/bucket.ts'
+import { Bucket, BucketFailure, type WritableBucket } from '../bucket/bucket.ts'
 import {
   backupsIn,
   deleteBackup,
@@ -35,7 +36,15 @@ const emptyArchive = Buffer.alloc(10_240)
 export interface Sources {
   readonly backend: Backend
   readonly artifacts: Pick<TaskArtifacts, 'fetch'>
-  readonly volumes: VolumeExports
+  readonly volumes: Pick<VolumeExports, 'read'>
+  readonly timers: Timers
+  /** The default is the schedule's bucket, with its public key. */
+  readonly target?: Target
+}
+
+export interface Target {
+  readonly bucket: WritableBucket
+  encrypt(content: Bytes): AsyncIterable<Uint8Array>
 }
 
 /** Lists the backups. Rejects with a RequestProblem unless this agent can encrypt, write, list and delete. */
@@ -61,7 +70,8 @@ export class Upload {
   readonly #schedule: Schedule
   readonly #backup: Omit<Listed, 'state'>
   readonly #signal: AbortSignal
-  readonly #bucket: Bucket
+  readonly #bucket: WritableBucket
+  readonly #encrypt: Target['encrypt']
   readonly #problems: string[] = []
   readonly #progress: Progress
   readonly #volumes: SavedVolume[] = []
@@ -81,18 +91,18 @@ export class Upload {
     this.#schedule = schedule
     this.#backup = backup
     this.#signal = signal
-    this.#bucket = new Bucket(schedule, signal)
+    this.#bucket = sources.target?.bucket ?? new Bucket(schedule, signal)
+    this.#encrypt = sources.target?.encrypt ?? ((content) => encrypt(content, schedule.recipient))
   }
 
   /** What cannot be read or may be outdated makes the backup partial. It rejects if the bucket fails. */
   async run(): Promise<Outcome> {
     const { backend } = this.#sources
-    const { recipient, exclude } = this.#schedule
     const { id, isManual } = this.#backup
     const standing = await this.#confirmState()
     if (isManual) await this.#bucket.put(manualKey(id), Buffer.from('manual\n'))
     const items = this.#items()
-    const plan = planVolumes(backend.view(), exclude)
+    const plan = planVolumes(backend.view(), this.#schedule.exclude)
     const files = await this.#saveFiles(items)
     await this.#saveVolumes(plan)
     const index: Index = {
@@ -107,7 +117,8 @@ export class Upload {
     this.#progress.begin('the bucket')
     const state = this.#problems.length === 0 ? 'complete' : 'partial'
     const latest: Listed = { ...this.#backup, state }
-    const encrypted = await buffer(encrypt([Buffer.from(JSON.stringify(index))], recipient))
+    const json = Buffer.from(JSON.stringify(index))
+    const encrypted = await buffer(this.#encrypt([json]))
     await this.#bucket.put(indexKey(latest), encrypted)
     await this.#prune(latest).catch((error: Error) =>
       this.#problems.push(`old backups were not deleted: ${error.message}`),
@@ -233,7 +244,7 @@ export class Upload {
   }
 
   async #put(name: string, content: Bytes): Promise<Blob> {
-    const encrypted = encrypt(this.#progress.follow(content), this.#schedule.recipient)
+    const encrypted = this.#encrypt(this.#progress.follow(content))
     const blob = await putBlob(this.#bucket, `${this.#backup.id}/${name}`, encrypted)
     this.#bytes += blob.bytes
     return blob

@@ -26,7 +26,7 @@ care('three nodes get a file that a job names, and one more after a loss', async
   const look = async () => {
     for (const node of nodes.all) {
       const jobs = () => nodes.cluster.view(node.name).jobs()
-      await new ArtifactCare({ ...node, jobs }).look()
+      await new ArtifactCare({ ...node, jobs }).reconcile()
     }
     const found = await Promise.all(nodes.all.map(({ store }) => store.find(sha256)))
     return names.filter((_, i) => found[i] !== undefined)
@@ -64,7 +64,7 @@ care('a snapshot is removed soon after its volume has a newer one', async () => 
     isInMajority: () => isInMajority,
   })
   const keptAfter = async (minutes: number): Promise<string[]> => {
-    await care.look(Date.now() + minutes * 60_000)
+    await care.reconcile(Date.now() + minutes * 60_000)
     return (await node.store.list()).map(({ sha256 }) => sha256).sort()
   }
   const all = await keptAfter(0)

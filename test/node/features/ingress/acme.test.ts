@@ -7,7 +7,7 @@ import type { AddressInfo } from 'node:net'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { fetchCertificate } from '../../../../node/features/ingress/certificates/authority.ts'
-import { failureOf, noteOn } from '../../../../node/features/ingress/certificates/orders.ts'
+import { failureOf, noteOutcome } from '../../../../node/features/ingress/certificates/failures.ts'
 import { RenewalInfo } from '../../../../node/features/ingress/certificates/renewal-info.ts'
 import { CoreBehind } from '../../core-behind.ts'
 
@@ -54,18 +54,28 @@ test('a refusal at any step keeps its reason and its Retry-After', async () => {
   for (refused of ['/', '/account', '/order', '/challenge', '/csr']) {
     answers['/proof'] = { status: refused === '/csr' ? 'valid' : 'pending', identifier, challenges }
     const now = Math.floor(agent.view().time())
-    const note = await fetchCertificate(base, 'a.test', account).catch((error) =>
-      noteOn(error, now),
-    )
-    await agent.request({
-      type: 'set-variables',
-      changes: { 'acme.a.test': `1 failed: ${note}` },
-      copies: 1,
-    })
+    const error = await fetchCertificate(base, 'a.test', account).catch((error) => error)
+    await agent.request(noteOutcome(agent.view(), 'a.test', error))
     const { reason, dueAt } = failureOf(agent.view(), 'a.test')!
     assert.match(reason, `status 503: no ${refused} today`)
     assert.is(dueAt, now + 2 * hourMs)
   }
+})
+
+test('the retry state follows what an older agent or an admin does to the summary', async () => {
+  const agent = new CoreBehind()
+  const fail = () => agent.request(noteOutcome(agent.view(), 'a.test', new Error('refused')))
+  const set = (value: string | null) =>
+    agent.request({ type: 'set-variables', changes: { 'acme.a.test': value }, copies: 1 })
+  await fail()
+  await set('2 failed: busy (retry-after=2100-01-01T00:00:00.000Z)')
+  assert.is(failureOf(agent.view(), 'a.test')!.dueAt, Date.UTC(2100, 0))
+  await fail()
+  assert.is(agent.view().variable('acme.a.test')!.value, '3 failed: refused')
+  await set(null)
+  assert.is(failureOf(agent.view(), 'a.test'), undefined)
+  assert.ok((await agent.request(noteOutcome(agent.view(), 'a.test', undefined))).ok)
+  assert.equal(agent.view().variables(), [])
 })
 
 test('a certificate is due when the CA moves its window into the past', async () => {

@@ -3,6 +3,7 @@
 import { peerIdFromPrivateKey } from '@libp2p/peer-id'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { systemTimers } from '../../../../node/base/controller/timers.ts'
 import { createSeal, type Identity } from '../../../../node/cluster/identity/identity.ts'
 import { newKeyring } from '../../../../node/cluster/identity/keyring.ts'
 import { LiveKeyring } from '../../../../node/cluster/identity/live-keyring.ts'
@@ -52,11 +53,12 @@ async function outcomeWith(known: RosterNews): Promise<string> {
       counters: () => agent.network.counters(),
     },
     logger: { warn() {} },
+    timers: systemTimers,
     view: () => ours.view(),
     newcomer: () => ({ token, identity: victim, name: 'victim', address }),
     onHandover: async () => void outcomes.push('takes the key'),
     onRevoked: () => outcomes.push('ends'),
-  }).look()
+  }).reconcile()
   return outcomes[0] ?? 'nothing'
 }
 

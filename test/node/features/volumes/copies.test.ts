@@ -15,6 +15,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { ControllerSet } from '../../../../node/base/controller/controller-set.ts'
 import { continued, isDue, VolumeCopies } from '../../../../node/features/volumes/copies.ts'
 import { contentOf, VolumeDirectories } from '../../../../node/features/volumes/directories.ts'
 import type { ExecResult } from '../../../../node/tasks/runtime/runtime.ts'
@@ -83,12 +84,13 @@ class Bed {
       view: () => view as unknown as ClusterView,
       tell: (event) => this.#hear(event),
     })
+    new ControllerSet(console).run(this.copies.worker)
     this.use('db.0.1')
   }
 
   /** Resolves when no copy of the volume is under way any more. */
   async look(volume = 'a.data'): Promise<void> {
-    await this.copies.look()
+    await this.copies.schedule()
     while (this.copies.isCopying(volume)) await sleep(5)
   }
 
@@ -268,7 +270,7 @@ suiteOfCopies(
       ids,
     )
     bed.now += minute
-    await bed.copies.look()
+    await bed.copies.schedule()
     const failure = 'the snapshot takes longer than 1m, and its snapshot command still runs'
     assert.equal(bed.told.at(-1)!.outcome, { failure })
     hanging.resolve({ exitCode: null, output: 'no end' })

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { systemTimers } from '../../../../node/base/controller/timers.ts'
 import { run } from '../../../../node/features/volumes/archive.ts'
 import { VolumeDirectories } from '../../../../node/features/volumes/directories.ts'
 import { VolumeSizes } from '../../../../node/features/volumes/sizes.ts'
@@ -20,9 +21,10 @@ test('all volumes are measured at once when the disk is short, and when it has r
   try {
     const told: Event[] = []
     const volumes = [{ id: 'a.data', member: 'self' }]
-    const chore = new VolumeSizes({
+    const volumeSizes = new VolumeSizes({
       self: 'self',
       dataDir,
+      timers: systemTimers,
       directories: new VolumeDirectories(dataDir, { fetch: () => Promise.reject() }),
       view: () => ({ volumes: () => volumes }) as unknown as ClusterView,
       tell: (event) => told.push(event),
@@ -31,7 +33,7 @@ test('all volumes are measured at once when the disk is short, and when it has r
     mkdirSync(content, { recursive: true })
     const look = async (mib: number) => {
       writeFileSync(join(content, 'file'), Buffer.alloc(mib * 2 ** 20 - 65_536))
-      await chore.look()
+      await volumeSizes.reconcile()
       return told.splice(0).map((event) => (event.type === 'volume-measured' ? event : undefined))
     }
     const measured = { type: 'volume-measured', volume: 'a.data' } as const

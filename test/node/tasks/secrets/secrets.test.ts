@@ -8,12 +8,14 @@ import { type Keyring, newKeyring } from '../../../../node/cluster/identity/keyr
 import { RuntimeFailure } from '../../../../node/tasks/runtime/runtime.ts'
 import { Sealer, sealedAs } from '../../../../node/tasks/secrets/sealer.ts'
 import { Secrets } from '../../../../node/tasks/secrets/secrets.ts'
+import { ownersOf } from '../../../../protocol/base/owner.ts'
 import type { Command, Reply } from '../../../../protocol/contract/request.ts'
 import type { DocumentView, NodeView, SecretView } from '../../../../protocol/contract/view.ts'
 
 const secrets = suite('secrets')
 
 const [old, fresh] = [newKeyring().keys[0], newKeyring().keys[0]]
+const [owner, other] = ownersOf('seals/', ['b', 'c'])
 type Keys = readonly [Uint8Array, ...Uint8Array[]]
 type Ring = Pick<Keyring, 'keys' | 'former'>
 const ring = (keys: Keys, former: readonly Uint8Array[] = []): Ring => ({ keys, former })
@@ -62,12 +64,12 @@ function failureOf(act: () => unknown): string {
 }
 
 secrets('are opened for the tasks that name them, or it is said why not', () => {
-  const { made } = agent('b', ring([old]), old)
+  const { made } = agent(owner, ring([old]), old)
   const env = { PASSWORD: { secret: 'shop/db' }, OTHER: 'text' }
   assert.equal(made.variablesOf({ env }), { PASSWORD: 'hunter2' })
   const missing = () => made.variablesOf({ env: { A: { secret: 'none' } } })
   assert.match(failureOf(missing), /^secret none is not set: `starling secret set none` sets it$/)
-  const behind = agent('b', ring([fresh]), old).made
+  const behind = agent(owner, ring([fresh]), old).made
   assert.match(
     failureOf(() => behind.variablesOf({ env })),
     /^secret shop\/db cannot be opened on this node: .* current key file/,
@@ -75,16 +77,16 @@ secrets('are opened for the tasks that name them, or it is said why not', () => 
 })
 
 secrets('that do not open are reported, once', () => {
-  const { made } = agent('b', ring([fresh]), old)
-  made.look()
-  made.look()
+  const { made } = agent(owner, ring([fresh]), old)
+  made.check()
+  made.check()
   assert.match(
     messagesOf(made.conditions()).join(),
     /^secret shop\/db cannot be opened on this node/,
   )
   assert.is(made.conditions()[0].code, 'secret-closed')
-  const able = agent('b', ring([fresh], [old]), old)
-  able.made.look()
+  const able = agent(owner, ring([fresh], [old]), old)
+  able.made.check()
   assert.equal(able.made.conditions(), [])
 })
 
@@ -95,18 +97,18 @@ const rules: [
   sealedWith: Uint8Array,
   renews: boolean,
 ][] = [
-  ['the first of the living members', 'b', ring([fresh, old], [old]), old, true],
-  ['the former key is accepted no more', 'b', ring([fresh], [old]), old, true],
-  ['another member', 'c', ring([fresh, old], [old]), old, false],
-  ['it is sealed with the key in use already', 'b', ring([fresh, old], [old]), fresh, false],
+  ['the owner among the living members', owner, ring([fresh, old], [old]), old, true],
+  ['the former key is accepted no more', owner, ring([fresh], [old]), old, true],
+  ['another member', other, ring([fresh, old], [old]), old, false],
+  ['it is sealed with the key in use already', owner, ring([fresh, old], [old]), fresh, false],
   [
     'this agent was forgotten when the others took the next key',
-    'b',
+    owner,
     ring([old, fresh]),
     fresh,
     false,
   ],
-  ['its key is unknown', 'b', ring([fresh], [newKeyring().keys[0]]), old, false],
+  ['its key is unknown', owner, ring([fresh], [newKeyring().keys[0]]), old, false],
 ]
 
 for (const [rule, self, keyring, sealedWith, renews] of rules)
@@ -129,7 +131,7 @@ secrets(
       { name: 'door:a', body, ...written },
       { name: 'door:b', body: { text: 'plain' }, ...written },
     ]
-    const { made, asked } = agent('b', ring([fresh], [old]), fresh, documents)
+    const { made, asked } = agent(owner, ring([fresh], [old]), fresh, documents)
     await made.renewSeals()
     const changes = asked.flatMap((command) =>
       command.type === 'write-together' ? command.documents : [],
@@ -148,7 +150,7 @@ secrets('are not sealed anew while a living node lacks the key', async () => {
     [[old], 0],
     [[old, fresh], 1],
   ] as const) {
-    const { made, asked } = agent('b', ring([fresh], [old]), old, [], [...ofSlowNode])
+    const { made, asked } = agent(owner, ring([fresh], [old]), old, [], [...ofSlowNode])
     await made.renewSeals()
     assert.is(asked.length, writes)
   }
