@@ -67,6 +67,12 @@ const files = globSync('test/**/*.test.ts').filter((file) => isChosen(file, filt
 // These programs are large, so only a run that needs them gets them. It must do that before it leaves the network.
 if (!isSealed() && files.some((file) => isLong(file) && file.includes('e2e/kubernetes/')))
   spawnSync('scripts/testbed/install-kubernetes.sh', { stdio: ['ignore', 'ignore', 'inherit'] })
+// This fills Go's module cache, from which the test builds the checker.
+if (!isSealed() && files.includes('test/scripts/linearizable.test.ts'))
+  spawnSync('go', ['mod', 'download'], {
+    cwd: 'scripts/trials/linearizable/checker',
+    stdio: ['ignore', 'ignore', 'inherit'],
+  })
 enterSealedNetwork()
 // Commands in tests must not use the developer's contexts, or fill the cache in the home directory.
 const config = mkdtempSync(join(tmpdir(), 'starling-config-'))

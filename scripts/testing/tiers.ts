@@ -127,6 +127,7 @@ const long = [
   'scripts/day',
   'scripts/demo',
   'scripts/fuzz-parsers',
+  'scripts/linearizable',
   'scripts/test',
   'sim/addresses',
   'sim/aggregation',
