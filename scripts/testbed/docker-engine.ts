@@ -17,7 +17,7 @@ export interface TestEngine {
   down(): void
 }
 
-interface EngineOptions {
+export interface EngineOptions {
   /** In a network namespace of its own, with a bridge. */
   readonly isolated?: boolean
   /** The same in a namespace that is there already. It ends with the engine. */

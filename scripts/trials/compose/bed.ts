@@ -1,51 +1,33 @@
 /** Machines with an agent and a Docker engine each, and a directory in which the command line runs. */
+
 import assert from 'node:assert/strict'
-import { execFile } from 'node:child_process'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { program } from '../../cluster/checkout.ts'
-import { type ClusterOptions, LocalCluster } from '../../cluster/cluster.ts'
+import type { ClusterOptions } from '../../cluster/cluster.ts'
 import type { Ended } from '../../testbed/client/command-line.ts'
-import { startEngine, type TestEngine, whyNoEngine } from '../../testbed/docker-engine.ts'
-import { NetBed, whyNoNetBed } from '../../testbed/netbed.ts'
+import { whyNoEngine } from '../../testbed/docker-engine.ts'
+import { whyNoNetBed } from '../../testbed/netbed.ts'
+import { TestBed } from '../../testbed/test-bed.ts'
 
-export class StackBed {
-  readonly cluster: LocalCluster
-  readonly directory: string
-  readonly network: NetBed
-  readonly #engines: readonly TestEngine[]
-
-  constructor(cluster: LocalCluster, network: NetBed, engines: readonly TestEngine[]) {
-    this.cluster = cluster
-    this.network = network
-    this.#engines = engines
-    this.directory = join(cluster.directory, 'My_Shop')
-    mkdirSync(this.directory)
-  }
+export class StackBed extends TestBed {
+  readonly directory = join(this.cluster.directory, 'My_Shop')
 
   /** The engines of the first `stocked` machines have the stand-in image, and the others have none. */
   static async start(options: ClusterOptions, stocked = 1, hasFirewall = false): Promise<StackBed> {
     const missing = whyNoNetBed() ?? whyNoEngine()
     if (missing !== undefined) throw new Error(missing)
-    const network = new NetBed(options.agents)
-    const engines = Array.from({ length: options.agents }, (_, i) =>
-      startEngine({ within: network.namespaceOf(i), isEmpty: i >= stocked, hasFirewall }),
-    )
-    // An engine with a firewall would switch forwarding on by itself.
-    const forwarding = ['sh', '-c', 'echo 1 >/proc/sys/net/ipv4/ip_forward && exec "$@"', 'sh']
-    // The stacks mount directories of their own, which are among the temporary ones.
-    const flags = ['--names', 'auto', ...(options.flags ?? ['--host-paths', tmpdir()])]
-    const cluster = await LocalCluster.start({
-      ...{ ...options, ...network.options, runtime: 'auto', flags },
-      wrap: (i) => [
-        ...network.options.wrap(i),
-        ...forwarding,
-        'env',
-        `DOCKER_HOST=unix://${engines[i]!.socketPath}`,
-      ],
+    const bed = new StackBed({
+      ...options,
+      runtime: 'auto',
+      // The stacks mount directories of their own, which are among the temporary ones.
+      flags: ['--names', 'auto', ...(options.flags ?? ['--host-paths', tmpdir()])],
+      engineOf: (machine) => ({ isEmpty: machine >= stocked, hasFirewall }),
     })
-    return new StackBed(cluster, network, engines)
+    mkdirSync(bed.directory)
+    await bed.start()
+    return bed
   }
 
   write(files: { readonly [path: string]: string }): void {
@@ -59,10 +41,6 @@ export class StackBed {
     return readFileSync(join(this.directory, name), 'utf8')
   }
 
-  engineOf(machine: number): string {
-    return `unix://${this.#engines[machine]!.socketPath}`
-  }
-
   /** Runs a program on a machine, with the agent and the engine that are there. */
   run(command: readonly string[], { on = 0, env = {}, cwd = this.directory } = {}): Promise<Ended> {
     const DOCKER_HOST = this.engineOf(on)
@@ -72,13 +50,7 @@ export class StackBed {
       DOCKER_HOST,
       ...env,
     }
-    const [first, ...rest] = [...this.network.options.wrap(on), ...command]
-    return new Promise((resolve) => {
-      const child = execFile(first!, rest, { cwd, env: given, maxBuffer: 2 ** 26 }, (_, out, err) =>
-        resolve({ code: child.exitCode, out, err }),
-      )
-      child.stdin!.end()
-    })
+    return this.execOn(on, command, { cwd, env: given })
   }
 
   /** Resolves with what the program prints, and rejects if it fails. */
@@ -99,12 +71,6 @@ export class StackBed {
 
   async list<T>(what: string): Promise<T[]> {
     return (await this.cluster.agents[0]!.get<{ items: T[] }>(`/v1/${what}`)).items
-  }
-
-  async stop(): Promise<void> {
-    await this.cluster.stop()
-    for (const engine of this.#engines) engine.down()
-    this.network.down()
   }
 }
 

@@ -1,4 +1,5 @@
 /** Three machines with a network of their own, on which services have names. Commands run on the first one. */
+
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -9,10 +10,10 @@ import { pipeline } from 'node:stream/promises'
 import type { Volume } from '../../../node/api/volumes.ts'
 import type { Values } from '../../../node/features/packages/values.ts'
 import { program } from '../../cluster/checkout.ts'
-import { type LocalAgent, LocalCluster, until } from '../../cluster/cluster.ts'
+import { type LocalAgent, until } from '../../cluster/cluster.ts'
 import { giveDownloads } from '../../cluster/downloads.ts'
 import { runningOf } from '../../testbed/client/shapes.ts'
-import { NetBed } from '../../testbed/netbed.ts'
+import { TestBed } from '../../testbed/test-bed.ts'
 
 export const patience = '--timeout 40m'
 
@@ -23,17 +24,10 @@ export function eventually(what: string, condition: () => Promise<boolean> | boo
   return until(condition, what, 1_200_000, 500)
 }
 
-export class Bed {
-  /** The fourth host takes the place of one that is gone for good. */
-  readonly network = new NetBed(4)
-  readonly cluster = new LocalCluster({
-    agents: 3,
-    cpu: 12_000,
-    memory: 20_000,
-    ...this.network.options,
-  })
-
+export class Bed extends TestBed {
   constructor() {
+    // The fourth machine replaces one that is lost.
+    super({ agents: 3, machines: 4, cpu: 12_000, memory: 20_000 })
     // A task that is killed leaves its mount behind.
     process.once('exit', () => {
       for (const { name } of this.cluster.agents)
@@ -87,11 +81,6 @@ export class Bed {
       `package run ${name} ${await this.slotOn(this.first, name)} ${words}`,
       input,
     )
-  }
-
-  async end(): Promise<void> {
-    await this.cluster.stop()
-    this.network.down()
   }
 
   async volumes(): Promise<Volume[]> {

@@ -73,7 +73,7 @@ class DataTrial {
 
   async end(): Promise<void> {
     for (const client of this.#clients.values()) client.kill()
-    await this.bed.end()
+    await this.bed.stop()
   }
 
   /** The trial goes on after a failure, because the steps before it take half an hour. */

@@ -2,14 +2,15 @@
  * Three machines in network namespaces, with service addresses and a DNS server. The third is the one that is broken:
  * it has a disk, a clock and a version of its own.
  */
-import { type ChildProcess, execFile, execFileSync, spawn } from 'node:child_process'
+
+import { type ChildProcess, execFileSync } from 'node:child_process'
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Report } from '../../../node/features/doctor/rules/facts.ts'
 import { program } from '../../cluster/checkout.ts'
-import { type LocalAgent, LocalCluster } from '../../cluster/cluster.ts'
-import { NetBed } from '../../testbed/netbed.ts'
+import type { LocalAgent } from '../../cluster/cluster.ts'
+import { TestBed } from '../../testbed/test-bed.ts'
 
 const inCheckout = (path: string) => fileURLToPath(new URL(`../../../${path}`, import.meta.url))
 
@@ -17,17 +18,14 @@ const inCheckout = (path: string) => fileURLToPath(new URL(`../../../${path}`, i
 const dnsServer = `const socket = require('dgram').createSocket('udp4').bind(53, '10.66.0.1')
 socket.on('message', (query, from) => socket.send(query.fill(0x81, 2, 3).fill(0x83, 3, 4), from.port, from.address))`
 
-export class DoctorBed {
-  readonly network = new NetBed(3)
-  readonly cluster: LocalCluster = new LocalCluster({
-    agents: 3,
-    flags: ['--api', '127.0.0.1:4600', '--names', 'auto'],
-    hostOf: this.network.options.hostOf,
-    wrap: (index) => [...this.network.options.wrap(index), ...this.#ownFiles(index)],
-  })
+export class DoctorBed extends TestBed {
   /** The data directory in which commands on the third machine look. */
   data = this.file('n3')
-  readonly #programs: ChildProcess[] = []
+
+  constructor() {
+    const flags = ['--api', '127.0.0.1:4600', '--names', 'auto']
+    super({ agents: 3, flags, wrap: (index) => this.#ownFiles(index) })
+  }
 
   get patient(): LocalAgent {
     return this.cluster.agents[2]!
@@ -37,7 +35,7 @@ export class DoctorBed {
     return join(this.cluster.directory, name)
   }
 
-  async start(): Promise<void> {
+  override async start(): Promise<void> {
     writeFileSync(this.file('resolv.conf'), 'nameserver 10.66.0.1\n')
     writeFileSync(this.file('clock'), '0')
     copyFileSync(inCheckout('package.json'), this.file('package.json'))
@@ -62,22 +60,15 @@ export class DoctorBed {
 
   /** Runs JavaScript on a machine until it is killed. */
   background(node: number, script: string): ChildProcess {
-    const [enter, ...machine] = this.network.options.wrap(node - 1)
-    const child = spawn(enter!, [...machine, process.execPath, '-e', script], { stdio: 'inherit' })
-    this.#programs.push(child)
-    return child
+    return this.spawnOn(node - 1, [process.execPath, '-e', script])
   }
 
   /** Resolves with what the command prints, also if it fails. */
-  starling(node: number, words: string): Promise<string> {
-    const [enter, ...machine] = this.network.options.wrap(node - 1)
+  async starling(node: number, words: string): Promise<string> {
     const data = node === 3 ? this.data : this.file(`n${node}`)
     const env = { PATH: process.env.PATH, STARLING_DATA: data }
-    return new Promise((resolve) =>
-      execFile(enter!, [...machine, program, ...words.split(' ')], { env }, (_, out, complaint) =>
-        resolve(out || complaint),
-      ),
-    )
+    const { out, err } = await this.execOn(node - 1, [program, ...words.split(' ')], { env })
+    return out || err
   }
 
   async doctor(node: number, words = ''): Promise<Report> {
@@ -91,16 +82,14 @@ export class DoctorBed {
     this.patient.start(flags)
   }
 
-  async stop(): Promise<void> {
+  override async stop(): Promise<void> {
     await Promise.all(this.cluster.agents.map((agent) => agent.terminate()))
     this.#end()
-    await this.cluster.stop()
-    this.network.down()
+    await super.stop()
   }
 
   readonly #end = (): void => {
     process.off('exit', this.#end)
-    for (const child of this.#programs) child.kill('SIGKILL')
     execFileSync('umount', ['--lazy', this.file('n3')])
   }
 

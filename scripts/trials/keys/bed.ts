@@ -1,25 +1,23 @@
 /** Five machines in network namespaces form a locked cluster. They have service addresses, and ask for tokens. */
-import { execFile, spawn } from 'node:child_process'
+
+import { spawn } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
-import { promisify } from 'node:util'
 import { program } from '../../cluster/checkout.ts'
-import { LocalCluster, until } from '../../cluster/cluster.ts'
-import { NetBed } from '../../testbed/netbed.ts'
+import { until } from '../../cluster/cluster.ts'
+import { TestBed } from '../../testbed/test-bed.ts'
 import type { Counts } from './load.ts'
 
 const machines = 5
 export const patienceMs = 300_000
 
-export class KeyBed {
-  readonly network = new NetBed(machines)
-  readonly cluster = new LocalCluster({
-    ...{ agents: machines, flags: ['--api', '0.0.0.0:4600', '--names', 'auto'] },
-    ...{ wrap: this.network.options.wrap, hostOf: this.network.options.hostOf },
-  })
+export class KeyBed extends TestBed {
+  constructor() {
+    super({ agents: machines, flags: ['--api', '0.0.0.0:4600', '--names', 'auto'] })
+  }
 
-  async start(): Promise<void> {
+  override async start(): Promise<void> {
     for (let i = 0; i < machines; i++) await this.cluster.add()
     for (let node = 1; node <= machines; node++) await this.sees(node, machines)
     await this.on(1, 'nodes lock')
@@ -27,11 +25,8 @@ export class KeyBed {
 
   /** Runs a command as root does on that node, which is counted from 1. Resolves with what it prints. */
   async on(node: number, words: string, input = ''): Promise<string> {
-    const [enter, ...machine] = this.network.options.wrap(node - 1)
     const env = { PATH: process.env.PATH, STARLING_DATA: this.cluster.agents[node - 1]!.data }
-    const running = promisify(execFile)(enter!, [...machine, program, ...words.split(' ')], { env })
-    running.child.stdin!.end(input)
-    return (await running).stdout
+    return await this.outputOn(node - 1, [program, ...words.split(' ')], { env, input })
   }
 
   /** Waits until what the command prints as JSON passes the test. Resolves with the time that this took. */
@@ -68,10 +63,5 @@ export class KeyBed {
       child.stdin.end()
       return JSON.parse(await text(child.stdout))
     }
-  }
-
-  async stop(): Promise<void> {
-    await this.cluster.stop()
-    this.network.down()
   }
 }

@@ -1,37 +1,32 @@
 /** Three agents in network namespaces. Candidates run on the first two machines, and each uses the agent there. */
+
 import assert from 'node:assert/strict'
 import { type ChildProcess, execFileSync } from 'node:child_process'
 import { once } from 'node:events'
-import { chmodSync, copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { program } from '../../cluster/checkout.ts'
-import { LocalCluster, until } from '../../cluster/cluster.ts'
-import { NetBed } from '../../testbed/netbed.ts'
+import { until } from '../../cluster/cluster.ts'
+import { TestBed } from '../../testbed/test-bed.ts'
 
 export const candidates = [0, 1]
 export const patienceMs = 180_000
 const rbac = 'rbac.authorization.k8s.io'
 
-export class LeaderBed {
-  readonly network = new NetBed(3)
-  readonly cluster = new LocalCluster({ agents: 3, ...this.network.options })
+export class LeaderBed extends TestBed {
   /** For the files of the candidates. Every user can enter it. */
   readonly directory = mkdtempSync(join(tmpdir(), 'starling-leaders-'))
   /** For logs, which outlive the trial. */
   readonly logs: string
 
   constructor(logs: string) {
+    super({ agents: 3 })
     this.logs = logs
     rmSync(logs, { recursive: true, force: true })
     mkdirSync(logs, { recursive: true })
     chmodSync(this.directory, 0o755)
     process.once('exit', () => rmSync(this.directory, { recursive: true, force: true }))
-  }
-
-  async start(): Promise<void> {
-    for (let i = 0; i < 3; i++) await this.cluster.add()
-    await this.cluster.whole()
   }
 
   /** Creates a Kubernetes object as the cluster's admin. */
@@ -100,11 +95,9 @@ export class LeaderBed {
     return file
   }
 
-  async stop(): Promise<void> {
-    for (const { name, logFile } of this.cluster.agents)
-      copyFileSync(logFile, join(this.logs, `${name}.log`))
-    await this.cluster.stop()
-    this.network.down()
+  override async stop(): Promise<void> {
+    this.saveLogs(this.logs)
+    await super.stop()
   }
 }
 

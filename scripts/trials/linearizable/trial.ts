@@ -81,7 +81,9 @@ async function judge(run: Run, checker: string): Promise<boolean> {
     problems.push((error as Error).message)
   } finally {
     await clients.stop()
-    await bed.stop(directory)
+    await Promise.all(bed.cluster.agents.map((agent) => agent.kill()))
+    bed.saveLogs(directory)
+    await bed.stop()
   }
   for (const [answer, count] of [...clients.answers].sort()) say(`${count} × ${answer}`)
   if (run.expected === 'linearizable' && clients.unexpected > 0)

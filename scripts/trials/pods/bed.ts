@@ -1,11 +1,12 @@
 /** Three machines, each with a network, an engine and an agent of its own, and a real kubectl that talks to them. */
-import { execFile, execFileSync } from 'node:child_process'
+
+import { execFile } from 'node:child_process'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { LocalCluster, until } from '../../cluster/cluster.ts'
-import { image, startEngine, type TestEngine } from '../../testbed/docker-engine.ts'
-import { NetBed } from '../../testbed/netbed.ts'
+import { until } from '../../cluster/cluster.ts'
+import { image } from '../../testbed/docker-engine.ts'
+import { TestBed } from '../../testbed/test-bed.ts'
 
 const run = promisify(execFile)
 const machines = 3
@@ -49,45 +50,32 @@ export async function eventually(
   })
 }
 
-export class Bed implements Kubectl {
-  readonly #network = new NetBed(machines)
-  readonly #engines: TestEngine[] = []
-  readonly cluster = new LocalCluster({
-    ...this.#network.options,
-    ...{
-      agents: machines,
-      runtime: 'docker',
-      flags: ['--names', 'auto', '--host-paths', tmpdir(), '--unsafe-sub-paths', 'allow'],
-    },
-  })
+export class Bed extends TestBed implements Kubectl {
   readonly directory = this.cluster.directory
 
-  async start(): Promise<void> {
+  constructor() {
+    const flags = ['--names', 'auto', '--host-paths', tmpdir(), '--unsafe-sub-paths', 'allow']
+    super({ agents: machines, runtime: 'docker', flags, engineOf: () => ({}) })
+  }
+
+  override async start(): Promise<void> {
     const source = new URL('./stand-in.go', import.meta.url).pathname
     const program = join(this.directory, 'stand-in')
     await run('go', ['build', '-o', program, source], { env: { ...process.env, CGO_ENABLED: '0' } })
     for (let i = 0; i < machines; i++) {
-      const [enter, ...host] = this.#network.options.wrap(i)
-      // An engine usually does this for its machine.
-      execFileSync(enter!, [...host, 'sh', '-c', 'echo 1 > /proc/sys/net/ipv4/ip_forward'])
-      const engine = startEngine({ within: this.#network.namespaceOf(i) })
-      this.#engines.push(engine)
       // The shell would run its own wget in place of one in its PATH, so scripts call it fetch.
       const links = 'ln -sf stand-in /bin/wget; ln -s stand-in /bin/fetch'
-      await docker(engine, 'run', '--name', 'mould', image, 'sh', '-c', links)
-      await docker(engine, 'cp', program, 'mould:/bin/stand-in')
-      await this.cluster.add([], { DOCKER_HOST: `unix://${engine.socketPath}` })
+      await this.docker(i, 'run', '--name', 'mould', image, 'sh', '-c', links)
+      await this.docker(i, 'cp', program, 'mould:/bin/stand-in')
     }
     await this.addImage(standIn, ['PORT=8080'])
-    await this.cluster.whole()
+    await super.start()
   }
 
   async addImage(name: string, env: readonly string[]): Promise<void> {
     const changes = ['CMD ["/bin/stand-in"]', ...env.map((each) => `ENV ${each}`)]
     const flags = changes.flatMap((change) => ['--change', change])
-    await Promise.all(
-      this.#engines.map((engine) => docker(engine, 'commit', ...flags, 'mould', name)),
-    )
+    await Promise.all(this.engines.map((_, i) => this.docker(i, 'commit', ...flags, 'mould', name)))
   }
 
   async say(words: string, ...more: string[]): Promise<string> {
@@ -104,8 +92,7 @@ export class Bed implements Kubectl {
   }
 
   async fetch(url: string): Promise<string> {
-    const [enter, ...host] = this.#network.options.wrap(0)
-    return (await run(enter!, [...host, 'curl', '--silent', '--noproxy', '*', url])).stdout.trim()
+    return (await this.outputOn(0, ['curl', '--silent', '--noproxy', '*', url])).trim()
   }
 
   #kubectl(words: readonly string[], input = '') {
@@ -121,14 +108,4 @@ export class Bed implements Kubectl {
     running.child.stdin!.on('error', () => undefined).end(input)
     return running
   }
-
-  async stop(): Promise<void> {
-    await this.cluster.stop()
-    for (const engine of this.#engines) engine.down()
-    this.#network.down()
-  }
-}
-
-function docker({ socketPath }: TestEngine, ...words: string[]) {
-  return run('docker', ['--host', `unix://${socketPath}`, ...words])
 }

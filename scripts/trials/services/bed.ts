@@ -1,14 +1,15 @@
 /** Three machines with the mesh on, each with a network, an engine and an agent. Pods run programs of this machine. */
+
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
-import { copyFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { root } from '../../cluster/checkout.ts'
-import { type LocalAgent, LocalCluster, until } from '../../cluster/cluster.ts'
+import { type LocalAgent, until } from '../../cluster/cluster.ts'
 import { run as starling } from '../../testbed/client/command-line.ts'
-import { image, startEngine, type TestEngine } from '../../testbed/docker-engine.ts'
-import { NetBed } from '../../testbed/netbed.ts'
+import { image } from '../../testbed/docker-engine.ts'
+import { TestBed } from '../../testbed/test-bed.ts'
 
 const run = promisify(execFile)
 const machines = [0, 1, 2]
@@ -45,23 +46,22 @@ export async function expect(what: string, ask: () => Promise<unknown>, wanted: 
   say(`  ${what}, after ${(tookMs / 1000).toFixed(1)} s`)
 }
 
-export class ServicesBed {
-  readonly #network = new NetBed(machines.length)
-  readonly #engines: TestEngine[] = []
-  readonly cluster = new LocalCluster({
-    ...this.#network.options,
-    agents: machines.length,
-    runtime: 'docker',
-    flags: ['--names', 'auto', '--host-paths', `${programs}:ro`],
-  })
+export class ServicesBed extends TestBed {
   #authorization = {}
 
-  async start(): Promise<void> {
+  constructor() {
+    super({
+      agents: machines.length,
+      runtime: 'docker',
+      flags: ['--names', 'auto', '--host-paths', `${programs}:ro`],
+      engineOf: () => ({ hasFirewall: true }),
+    })
+  }
+
+  override async start(): Promise<void> {
     for (const i of machines) {
-      const engine = startEngine({ within: this.#network.namespaceOf(i), hasFirewall: true })
-      this.#engines.push(engine)
       await this.#addImage(i)
-      const agent = await this.cluster.add([], { DOCKER_HOST: `unix://${engine.socketPath}` })
+      const agent = await this.addAgent()
       await agent.kill()
     }
     const token = (await starling(`token --key ${this.cluster.keyFile}`, {})).out.trim()
@@ -84,15 +84,9 @@ export class ServicesBed {
     await this.docker(machine, 'commit', 'mould', programImage)
   }
 
-  async docker(machine: number, ...words: string[]): Promise<string> {
-    const host = `unix://${this.#engines[machine]!.socketPath}`
-    return (await run('docker', ['--host', host, ...words])).stdout.trim()
-  }
-
   /** Runs a program in the network of a machine, and resolves with what it prints. */
   async on(machine: number, ...command: string[]): Promise<string> {
-    const [enter, ...rest] = [...this.#network.options.wrap(machine), ...command]
-    return (await run(enter!, rest, { timeout: 20_000 })).stdout.trim()
+    return (await this.outputOn(machine, command, { timeout: 20_000 })).trim()
   }
 
   curl(machine: number, url: string, ...flags: string[]): Promise<string> {
@@ -165,21 +159,17 @@ export class ServicesBed {
     )
   }
 
-  async stop(): Promise<void> {
+  override async stop(): Promise<void> {
     rmSync(logs, { recursive: true, force: true })
-    mkdirSync(logs, { recursive: true })
+    this.saveLogs(logs)
     const paths = ['/api/v1/pods', '/api/v1/endpoints', '/v1/services']
     const shown = await Promise.all(paths.map((path) => this.ask('GET', path).catch(String)))
     writeFileSync(join(logs, 'objects.json'), JSON.stringify(shown, null, 1))
-    for (const [i, { name, logFile }] of this.cluster.agents.entries()) {
-      copyFileSync(logFile, join(logs, `${name}.log`))
-      const host = `unix://${this.#engines[i]!.socketPath}`
+    for (const i of machines) {
       const script = `for c in $(docker -H "$1" ps -a --format '{{.Names}}')
         do docker -H "$1" logs "$c" >"$2/$c" 2>&1; done`
-      await run('sh', ['-c', script, 'sh', host, logs]).catch(() => undefined)
+      await run('sh', ['-c', script, 'sh', this.engineOf(i), logs]).catch(() => undefined)
     }
-    await this.cluster.stop()
-    for (const engine of this.#engines) engine.down()
-    this.#network.down()
+    await super.stop()
   }
 }

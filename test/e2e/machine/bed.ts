@@ -1,35 +1,29 @@
 /** Agents on hosts of their own, of which the second has a Docker engine, and the jobs that the tests give them. */
-import { execFile } from 'node:child_process'
+
 import * as assert from 'uvu/assert'
 import type { Allocation } from '../../../node/api/allocations.ts'
-import { type LocalAgent, LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
-import { image, startEngine, type TestEngine } from '../../../scripts/testbed/docker-engine.ts'
-import { NetBed } from '../../../scripts/testbed/netbed.ts'
+import { type LocalAgent, until } from '../../../scripts/cluster/cluster.ts'
+import { image } from '../../../scripts/testbed/docker-engine.ts'
+import { TestBed } from '../../../scripts/testbed/test-bed.ts'
 
 export const boundMs = 120_000
 
-export class MachineBed {
-  readonly hosts = new NetBed(3)
-  readonly cluster = new LocalCluster({
-    agents: 3,
-    flags: ['--names', 'auto'],
-    ...this.hosts.options,
-  })
-  readonly engine: TestEngine = startEngine({
-    within: this.hosts.namespaceOf(1),
-    hasFirewall: true,
-  })
+export class MachineBed extends TestBed {
+  readonly engine = this.engines[1]!
+
+  constructor() {
+    const engineOf = (machine: number) => (machine === 1 ? { hasFirewall: true } : undefined)
+    super({ agents: 3, flags: ['--names', 'auto'], engineOf })
+  }
 
   agent(host: number): LocalAgent {
     return this.cluster.agents[host - 1]!
   }
 
   /** Resolves with all that the script prints, whether it fails or not. */
-  sh(host: number, script: string): Promise<string> {
-    const [first, ...rest] = [...this.hosts.options.wrap(host - 1), 'sh', '-c', script]
-    return new Promise((resolve) =>
-      execFile(first!, rest, { timeout: boundMs }, (_, out, err) => resolve((out + err).trim())),
-    )
+  async sh(host: number, script: string): Promise<string> {
+    const { out, err } = await this.execOn(host - 1, ['sh', '-c', script], { timeout: boundMs })
+    return (out + err).trim()
   }
 
   /** Resolves with what the engine answers. */
@@ -76,12 +70,6 @@ export class MachineBed {
         throw new Error(`${error.message}, but "${last}"`)
       },
     )
-  }
-
-  async down(): Promise<void> {
-    await this.cluster.stop()
-    this.engine.down()
-    this.hosts.down()
   }
 }
 

@@ -30,7 +30,7 @@ const reason =
   (lacksProgram ? 'it needs nft, iptables and busybox' : undefined)
 const machine = skipIf(reason, suite('e2e/machine'))
 
-machine.after(async () => await bed?.down())
+machine.after(async () => await bed?.stop())
 
 const checks = [{ type: 'http', port: 'http', interval: '500ms', failures: 1 }]
 const httpd = (text: string, at: string) =>

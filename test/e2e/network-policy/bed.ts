@@ -1,10 +1,11 @@
 /** Two agents with a Docker engine each on a flat network, a third host that is no member, and probes between them. */
+
 import { type ChildProcess, execFile } from 'node:child_process'
 import * as assert from 'uvu/assert'
 import type { Allocation } from '../../../node/api/allocations.ts'
-import { type LocalAgent, LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
-import { image, startEngine, type TestEngine } from '../../../scripts/testbed/docker-engine.ts'
-import { NetBed } from '../../../scripts/testbed/netbed.ts'
+import { type LocalAgent, until } from '../../../scripts/cluster/cluster.ts'
+import { image } from '../../../scripts/testbed/docker-engine.ts'
+import { TestBed } from '../../../scripts/testbed/test-bed.ts'
 
 export const boundMs = 120_000
 export const outsider = '10.66.0.3'
@@ -31,19 +32,13 @@ export interface Running {
   readonly allocation: Allocation
 }
 
-export class PolicyBed {
-  readonly hosts = new NetBed(3)
-  readonly cluster = new LocalCluster({
-    agents: 2,
-    runtime: 'auto',
-    flags: ['--names', 'auto'],
-    ...this.hosts.options,
-  })
-  readonly engines: TestEngine[] = [0, 1].map((i) =>
-    startEngine({ within: this.hosts.namespaceOf(i), hasFirewall: true }),
-  )
-
+export class PolicyBed extends TestBed {
   readonly #servers: ChildProcess[] = []
+
+  constructor() {
+    const engineOf = (machine: number) => (machine < 2 ? { hasFirewall: true } : undefined)
+    super({ agents: 2, machines: 3, runtime: 'auto', flags: ['--names', 'auto'], engineOf })
+  }
 
   agent(host: number): LocalAgent {
     return this.cluster.agents[host - 1]!
@@ -56,7 +51,7 @@ export class PolicyBed {
   }
 
   root(host: number): Caller {
-    return this.hosts.options.wrap(host - 1)
+    return this.network.options.wrap(host - 1)
   }
 
   /** A process in the network of the host, with a user of its own as a task has. */
@@ -134,11 +129,9 @@ process.stdin.resume().on('end', () => process.exit())`
     assert.equal(wrong, [])
   }
 
-  async down(): Promise<void> {
+  override async stop(): Promise<void> {
     for (const child of this.#servers) child.kill()
-    await this.cluster.stop()
-    for (const engine of this.engines) engine.down()
-    this.hosts.down()
+    await super.stop()
   }
 }
 

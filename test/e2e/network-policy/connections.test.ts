@@ -26,7 +26,7 @@ const reason =
   (lacksProgram ? 'it needs nft, iptables and busybox' : undefined)
 const policies = skipIf(reason, suite('e2e/network-policy'))
 
-policies.after(async () => await bed?.down())
+policies.after(async () => await bed?.stop())
 
 const networking = '/apis/networking.k8s.io/v1/namespaces'
 const kubePolicy = (name: string, spec: object) => ({
