@@ -42,7 +42,7 @@ async function dialsThrough(delayMs: number): Promise<number[]> {
     // The first three warm up the code.
     const us = ((await opened) - startedAt) * 1000
     if (i >= 3) took.push(us)
-    await until('the message', () => target.received.length === i + 1)
+    await until(() => target.received.length === i + 1, 'the message')
     await dialler.network.stop()
   }
   await target.network.stop()

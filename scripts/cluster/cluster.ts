@@ -2,6 +2,7 @@
  * Several agents on this machine that form a cluster, for tests and benchmarks. It ends only what it has started, by
  * pid, and removes its directory.
  */
+
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -12,8 +13,10 @@ import { program } from './checkout.ts'
 import { endNamesProcesses, namesProcesses } from './names-processes.ts'
 import { freePorts } from './ports.ts'
 import { killGroup } from './task-processes.ts'
+import { until } from './wait.ts'
 
 export type { LocalAgent } from './agent.ts'
+export { until }
 
 export interface ClusterOptions {
   readonly agents: number
@@ -164,23 +167,4 @@ function endWithProcess(): void {
   })
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
     process.once(signal, () => process.exit(1))
-}
-
-/**
- * Checks the condition again and again until it holds. Returns the milliseconds that it took, right to 10 %: the
- * longer it takes, the longer are the pauses, since every check costs the agents something.
- */
-export async function until(
-  condition: () => Promise<boolean> | boolean,
-  what: string,
-  withinMs: number,
-  everyMs = 50,
-): Promise<number> {
-  const startedAt = performance.now()
-  for (;;) {
-    if (await condition()) return performance.now() - startedAt
-    const waitedMs = performance.now() - startedAt
-    if (waitedMs > withinMs) throw new Error(`not within ${withinMs} ms: ${what}`)
-    await sleep(Math.max(everyMs, waitedMs / 10))
-  }
 }

@@ -6,6 +6,7 @@ import type { Ed25519PrivateKey } from '@libp2p/interface'
 import { createNetwork } from '../../node/cluster/network/libp2p-network.ts'
 import type { Network, NetworkHandlers, NetworkInit } from '../../node/cluster/network/network.ts'
 import type { MemberId } from '../../protocol/base/id.ts'
+import { untilWithin } from '../cluster/wait.ts'
 
 export const clusterKey = new Uint8Array(32).fill(7)
 
@@ -85,16 +86,6 @@ export function hostPort(of: TestMember): string {
   return `${host}:${port}`
 }
 
-export async function until(
-  what: string,
-  condition: () => boolean,
-  limitMs = 15_000,
-): Promise<void> {
-  const end = Date.now() + limitMs
-  while (!condition()) {
-    if (Date.now() > end) throw new Error(`not in time: ${what}`)
-    await new Promise((resolve) => setTimeout(resolve, 5))
-  }
-}
+export const until = untilWithin(15_000, 5)
 
 export const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)

@@ -1,11 +1,11 @@
 /** The agent that clients talk to is killed. They have to go on with the next one, and to miss nothing. */
+
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import { until } from '../../cluster/cluster.ts'
+import { untilWithin } from '../../cluster/wait.ts'
 import { type ClientBed, patienceMs } from './bed.ts'
 
-const eventually = (what: string, holds: () => boolean | Promise<boolean>) =>
-  until(holds, what, patienceMs, 200)
+const eventually = untilWithin(patienceMs, 200)
 
 /** The pod becomes ready only when the trial says so, which is after the death. */
 const waitingDeployment = `kubectl create deployment slow --image=nginx:1.16.0 --dry-run=client -o json |
@@ -37,7 +37,7 @@ export async function tryFailover(bed: ClientBed, library: string): Promise<void
     )
     for (const { ended, said } of waiting) assert.equal(await ended, 0, said())
     for (const event of ['add added 1', 'update changed 2', 'delete deleted', 'add later 1'])
-      await eventually(event, () => informer.said().includes(event))
+      await eventually(() => informer.said().includes(event), event)
     assert.equal(informer.said().match(/^list$/gm)!.length, 1, 'the informer had to list again')
   } finally {
     for (const each of [informer, ...waiting]) each.stop()
@@ -49,10 +49,10 @@ export async function tryFailover(bed: ClientBed, library: string): Promise<void
 
 /** Resolves with the first agent, once all three clients are connected to it. */
 async function agentOfWatches(bed: ClientBed, informerSaid: () => string) {
-  await eventually('the informer has started', () => informerSaid().includes('started'))
-  await eventually('three clients watch at the first agent', async () => {
+  await eventually(() => informerSaid().includes('started'), 'the informer has started')
+  await eventually(async () => {
     const connected = await bed.shell('ss -Htnp state established dst 10.66.0.1:4600')
     return new Set(connected.match(/pid=\d+/g)).size === 3
-  })
+  }, 'three clients watch at the first agent')
   return bed.machines.cluster.agents[0]!
 }

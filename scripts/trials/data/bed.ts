@@ -10,8 +10,9 @@ import { pipeline } from 'node:stream/promises'
 import type { Volume } from '../../../node/api/volumes.ts'
 import type { Values } from '../../../node/features/packages/values.ts'
 import { program } from '../../cluster/checkout.ts'
-import { type LocalAgent, until } from '../../cluster/cluster.ts'
+import type { LocalAgent } from '../../cluster/cluster.ts'
 import { giveDownloads } from '../../cluster/downloads.ts'
+import { untilWithin } from '../../cluster/wait.ts'
 import { runningOf } from '../../testbed/client/shapes.ts'
 import { TestBed } from '../../testbed/test-bed.ts'
 
@@ -20,9 +21,7 @@ export const patience = '--timeout 40m'
 /** Each machine has HDFS in a directory below this one. */
 export const mounts = join(tmpdir(), `starling-mounts-${process.pid}`)
 
-export function eventually(what: string, condition: () => Promise<boolean> | boolean) {
-  return until(condition, what, 1_200_000, 500)
-}
+export const eventually = untilWithin(1_200_000, 500)
 
 export class Bed extends TestBed {
   constructor() {

@@ -15,7 +15,7 @@ async function countNumbers(bed: Bed): Promise<number> {
 
 async function goesOn(bed: Bed): Promise<void> {
   const before = await countNumbers(bed)
-  await eventually('Flink writes more', async () => (await countNumbers(bed)) > before)
+  await eventually(async () => (await countNumbers(bed)) > before, 'Flink writes more')
 }
 
 const wordCount = `set 'execution.runtime-mode' = 'batch';

@@ -40,7 +40,7 @@ export const hdfs: System = {
     const active = (await activeMachine(bed))!
     const [from, to] = [await bed.slotOn(active, 'hdfs'), await bed.slotOn(victim, 'hdfs')]
     if (from !== to) await bed.run('hdfs', `haadmin -failover ${from} ${to}`)
-    await eventually('the victim is active', async () => (await activeMachine(bed)) === victim)
+    await eventually(async () => (await activeMachine(bed)) === victim, 'the victim is active')
     const { content, sha256 } = words()
     const killed = Promise.withResolvers<void>()
     async function* halves() {
@@ -51,7 +51,7 @@ export const hdfs: System = {
     // With small blocks the writer has to ask the next name node for further ones.
     const put = bed.run('hdfs', 'dfs -D dfs.blocksize=32m -put -d - /interrupted.txt', halves())
     const size = () => bed.run('hdfs', 'dfs -stat %b /interrupted.txt').then(Number, () => 0)
-    await Promise.race([put, eventually('a block is written', async () => (await size()) > 0)])
+    await Promise.race([put, eventually(async () => (await size()) > 0, 'a block is written')])
     return async () => {
       killed.resolve()
       await put
@@ -121,7 +121,7 @@ export const yarn: System = {
     return async () => {
       const list = 'exec web -- curl -sS -m 20 http://yarn-web:8088/ws/v1/cluster/apps'
       const state = () => bed.say(list).catch(() => '')
-      await eventually('the count ends', async () => /SUCCEEDED|FAILED|KILLED/.test(await state()))
+      await eventually(async () => /SUCCEEDED|FAILED|KILLED/.test(await state()), 'the count ends')
       await assertCountsIn(bed, '/yarn-1')
     }
   },

@@ -21,8 +21,8 @@ export async function install(
   for (const each of others) await bed.say(`cordon ${each.name}`)
   const uncordon = async () => {
     await eventually(
-      `${name} is placed`,
       async () => (await list(bed, `jobs/${name}/allocations`)).length > 0,
+      `${name} is placed`,
     )
     for (const each of others) await bed.say(`uncordon ${each.name}`)
   }
@@ -53,8 +53,8 @@ async function allAreWhole(bed: Bed, last: LocalAgent): Promise<void> {
       ({ node, healthy }) => healthy && node === last.name,
     )
   await eventually(
-    'all jobs are whole',
     async () => (await hasData()) && (await list<Job>(bed, 'jobs')).every(isWhole),
+    'all jobs are whole',
   )
 }
 

@@ -45,11 +45,13 @@ export const cassandra: System = {
   },
   duringLoss: async (bed) => async () => {
     // Reads time out until the others have noticed the death.
-    await eventually('two nodes answer', () =>
-      countRows(bed).then(
-        () => true,
-        () => false,
-      ),
+    await eventually(
+      () =>
+        countRows(bed).then(
+          () => true,
+          () => false,
+        ),
+      'two nodes answer',
     )
     assert.equal(await countRows(bed), rows)
   },
@@ -85,11 +87,13 @@ export const zookeeper: System = {
   prepare: (bed) => bed.run('zookeeper', 'cli create /before'),
   duringLoss: async (bed) => async () => {
     const create = () => bed.run('zookeeper', 'cli create /during')
-    await eventually('two servers take a write', () =>
-      create().then(
-        () => true,
-        (error) => /already exists/.test(error.message),
-      ),
+    await eventually(
+      () =>
+        create().then(
+          () => true,
+          (error) => /already exists/.test(error.message),
+        ),
+      'two servers take a write',
     )
   },
   /** A server answers reads from its own data. */

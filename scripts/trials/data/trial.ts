@@ -134,7 +134,7 @@ class DataTrial {
       wrap,
     })
     this.#clients.set(name, client)
-    await eventually(`${name} answers`, () => client.confirmed > 0)
+    await eventually(() => client.confirmed > 0, `${name} answers`)
   }
 
   async #finishClients(): Promise<void> {

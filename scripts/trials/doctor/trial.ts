@@ -2,8 +2,9 @@
  * One cluster is broken and mended in turn. The doctor has to name each cause with its cure, and has to find nothing
  * in between.
  */
+
 import type { Finding, Report } from '../../../node/features/doctor/rules/facts.ts'
-import { until } from '../../cluster/cluster.ts'
+import { untilAnswer } from '../../cluster/wait.ts'
 import { passed } from '../join/bed.ts'
 import { DoctorBed } from './bed.ts'
 import { type Fault, faults } from './faults.ts'
@@ -69,13 +70,5 @@ async function waitFor(
   isDone: (report: Report) => boolean,
   what: string,
 ): Promise<Report> {
-  let report: Report | undefined
-  const look = async () => {
-    report = await examine()
-    return isDone(report)
-  }
-  await until(look, what, patienceMs, 1000).catch((error: Error) => {
-    throw new Error(`${error.message}: ${JSON.stringify(report, null, 2)}`)
-  })
-  return report!
+  return await untilAnswer(examine, isDone, what, patienceMs, 1000)
 }

@@ -2,9 +2,10 @@
  * Three real frameworks run their tasks on three machines. They know only the name `api.starling`, and the agent that
  * holds their streams is killed.
  */
+
 import assert from 'node:assert/strict'
 import { program } from '../../cluster/checkout.ts'
-import { until } from '../../cluster/cluster.ts'
+import { untilWithin } from '../../cluster/wait.ts'
 import { image } from '../../testbed/docker-engine.ts'
 import { type StackBed, step } from '../compose/bed.ts'
 import type { Clients } from './clients.ts'
@@ -12,8 +13,7 @@ import { Board, Framework, type Language, languages, type Planned } from './fram
 import { tryOperators } from './operators.ts'
 
 const hosts = ['10.66.0.1', '10.66.0.2', '10.66.0.3']
-const eventually = (what: string, holds: () => boolean | Promise<boolean>) =>
-  until(holds, what, 90_000, 200)
+const eventually = untilWithin(90_000, 200)
 const say = (text: string) => process.stdout.write(`     ${text}\n`)
 
 /** A task notes each of its starts. One called `during` ends while the agent is dead, and one called `after` later. */
@@ -103,7 +103,7 @@ async function openApis(bed: StackBed): Promise<string> {
     return out.match(/"port":[1-9]\d*,[^{}]*"active":true/g)?.length === hosts.length
   }
   for (const on of hosts.keys())
-    await eventually('all agents answer other machines', () => areOpen(on))
+    await eventually(() => areOpen(on), 'all agents answer other machines')
   return token
 }
 
@@ -135,8 +135,8 @@ class Story {
     assert.equal(framework.noted('subscribed').length, 1)
     const executors = framework.plan.filter(({ kind }) => kind === 'executor').length
     await eventually(
-      'each executor has sent its message',
       () => framework.noted('message').length === executors,
+      'each executor has sent its message',
     )
   }
 
@@ -146,7 +146,7 @@ class Story {
     const endsElsewhere = (task: Planned) => gateOf(task) === 'dead' && task.host !== hosts[0]
     holder.child!.kill('SIGSTOP')
     this.#board.write('dead')
-    await eventually('the second agent knows that the tasks have ended', async () => {
+    await eventually(async () => {
       const { frameworks } = await this.#listed()
       return this.#frameworks.every(({ name, plan }) => {
         const ended = frameworks.find((each) => each.name === name)!.completed_tasks
@@ -154,14 +154,14 @@ class Story {
           .filter(endsElsewhere)
           .every((task) => ended.some((each) => each.name.startsWith(task.name)))
       })
-    })
+    }, 'the second agent knows that the tasks have ended')
     for (const each of this.#frameworks)
       for (const { name } of each.plan.filter(endsElsewhere))
         assert.ok(!each.hasGot(name, 'TASK_FINISHED'))
     await holder.kill()
     const times = this.#frameworks.map(async (each) => {
       const isBack = () => each.noted('subscribed').length > 1
-      return `${each.name} after ${((await eventually(`${each.name} is back`, isBack)) / 1000).toFixed(1)} s`
+      return `${each.name} after ${((await eventually(isBack, `${each.name} is back`)) / 1000).toFixed(1)} s`
     })
     say(`subscribed again: ${(await Promise.all(times)).join(', ')}`)
     await this.#allGet((task) => (endsElsewhere(task) ? task.end : undefined))
@@ -208,8 +208,8 @@ class Story {
   async tearDown(): Promise<void> {
     this.#board.write('teardown')
     await eventually(
-      'all three are completed',
       async () => (await this.#listed()).completed_frameworks.length === 3,
+      'all three are completed',
     )
   }
 
@@ -227,8 +227,9 @@ class Story {
       for (const task of framework.plan) {
         const state = stateOf(task)
         if (state !== undefined)
-          await eventually(`${task.name} of ${framework.name} is ${state}`, () =>
-            framework.hasGot(task.name, state),
+          await eventually(
+            () => framework.hasGot(task.name, state),
+            `${task.name} of ${framework.name} is ${state}`,
           )
       }
   }

@@ -1,7 +1,8 @@
 /** The Dask operator and a kopf operator with webhooks run as pods, and lose their agent and then their node. */
+
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import { until } from '../../cluster/cluster.ts'
+import { untilAnswer } from '../../cluster/wait.ts'
 import { ClientBed, fromConda, openApi, patienceMs } from '../clients/bed.ts'
 import { daskChart, installOperators, loadImage } from './image.ts'
 
@@ -25,14 +26,17 @@ function greet(name: string, text: string): string {
 
 /** Repeats the script until it succeeds and prints that. */
 async function eventually(bed: ClientBed, script: string, wanted: RegExp): Promise<void> {
-  let said = ''
-  const holds = async (): Promise<boolean> => {
+  const ask = async () => {
     const run = bed.begin(script)
-    const code = await run.ended
-    said = run.said().trim()
-    return code === 0 && wanted.test(said)
+    return { code: await run.ended, said: run.said().trim() }
   }
-  await until(holds, script, patienceMs, 1000).catch(() => assert.fail(`${script}\n${said}`))
+  await untilAnswer(
+    ask,
+    ({ code, said }) => code === 0 && wanted.test(said),
+    script,
+    patienceMs,
+    1000,
+  )
 }
 
 function greetingIs(bed: ClientBed, name: string, text: string): Promise<void> {

@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { until } from '../../cluster/cluster.ts'
+import { untilAnswer } from '../../cluster/wait.ts'
 import { image } from '../../testbed/docker-engine.ts'
 import { TestBed } from '../../testbed/test-bed.ts'
 
@@ -40,14 +40,8 @@ export async function eventually(
   ask: () => Promise<string>,
   wanted: RegExp,
 ): Promise<void> {
-  let last = ''
-  const isSo = async () => {
-    last = await ask().catch((error: Error) => `failed: ${error.message}`)
-    return wanted.test(last)
-  }
-  await until(isSo, what, patienceSeconds * 1000, 2000).catch((error: Error) => {
-    throw new Error(`${error.message}; at last: ${last}`)
-  })
+  const answer = () => ask().catch((error: Error) => `failed: ${error.message}`)
+  await untilAnswer(answer, (text) => wanted.test(text), what, patienceSeconds * 1000, 2000)
 }
 
 export class Bed extends TestBed implements Kubectl {

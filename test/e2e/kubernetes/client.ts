@@ -1,7 +1,9 @@
 /** A small client of the Kubernetes API, with a cache that follows a watch as an informer does. */
+
 import * as assert from 'uvu/assert'
 import type { Fields } from '../../../node/compat/kubernetes/objects/object.ts'
-import { type LocalAgent, until } from '../../../scripts/cluster/cluster.ts'
+import type { LocalAgent } from '../../../scripts/cluster/cluster.ts'
+import { untilAnswer } from '../../../scripts/cluster/wait.ts'
 
 export const boundMs = 60_000
 
@@ -45,13 +47,9 @@ export async function soon(
   path: string,
   isWanted: (body: Fields) => unknown,
 ): Promise<Fields> {
-  let body: Fields = {}
-  const look = async () => {
-    body = (await ask(agent, 'GET', path)).body
-    return body.code !== 503 && !!isWanted(body)
-  }
-  await until(look, `${path} is as in ${isWanted}`, boundMs)
-  return body
+  const read = async () => (await ask(agent, 'GET', path)).body
+  const holds = (body: Fields) => body.code !== 503 && !!isWanted(body)
+  return await untilAnswer(read, holds, `${path} is as in ${isWanted}`, boundMs)
 }
 
 export class Informer {

@@ -1,11 +1,13 @@
 /** Three real agents of the first release, which has format 1, are upgraded one after the other. */
+
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as assert from 'uvu/assert'
 import { program } from '../../../scripts/cluster/checkout.ts'
-import { type LocalAgent, LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
+import { type LocalAgent, LocalCluster } from '../../../scripts/cluster/cluster.ts'
 import { buildCommit } from '../../../scripts/cluster/earlier-commit.ts'
+import { untilWithin } from '../../../scripts/cluster/wait.ts'
 import { allocationsOf, logsOf, submit } from '../../../scripts/testbed/client/allocations.ts'
 import { said, says } from '../../../scripts/testbed/client/command-line.ts'
 import {
@@ -26,8 +28,7 @@ let before: unknown
 const agent = (n: number) => cluster.agents[n - 1]!
 const at = (name: string) => join(cluster.directory, name)
 const linesOf = (name: string) => readFileSync(at(name), 'utf8').trim().split('\n')
-const soon = (what: string, holds: () => Promise<boolean> | boolean) =>
-  until(holds, what, 60_000, 250)
+const soon = untilWithin(60_000, 250)
 const stateOf = async (from: LocalAgent, id: string) =>
   (await from.get<JobShape>(`/v1/jobs/${id}`)).state
 
@@ -109,24 +110,24 @@ async function upgradeAgent(one: LocalAgent): Promise<void> {
 upgrade('the release runs services, containers and batches', async () => {
   for (const job of jobs()) await submit(agent(1), job)
   for (const id of ['web', 'box', 'own-env', 'long'])
-    await soon(`${id} runs`, () => isRunning(agent(1), id, running[id]))
+    await soon(() => isRunning(agent(1), id, running[id]), `${id} runs`)
   await soon(
-    'three servers answer',
     async () => (await agent(1).get<JobShape>('/v1/jobs/web')).healthy === 3,
+    'three servers answer',
   ).catch(async (error) => {
     const logs = (await allocationsOf(agent(1), 'web')).map((each) => logsOf(agent(1), each))
     throw new Error(`${error.message}. Their logs: ${(await Promise.all(logs)).join('\n')}`)
   })
   await soon(
-    'the system job runs',
     async () => (await runningOf(agent(1), 'everywhere')).length === 3,
+    'the system job runs',
   )
   await soon(
-    'one batch is complete',
     async () => (await stateOf(agent(1), 'report')) === 'complete',
+    'one batch is complete',
   )
-  await soon('the other has begun', () => existsSync(at('long')))
-  await soon('the replicas are equal', () => agree(cluster.running))
+  await soon(() => existsSync(at('long')), 'the other has begun')
+  await soon(() => agree(cluster.running), 'the replicas are equal')
   before = await tasksAt(agent(1))
   await isUndisturbed()
 })
@@ -142,10 +143,10 @@ upgrade('a mixed cluster names the old nodes, and restarts no task', async () =>
 
 upgrade('the last agent is upgraded, and the batch that runs comes to its end', async () => {
   await upgradeAgent(agent(3))
-  await soon('no node has a trouble about formats', async () => {
+  await soon(async () => {
     return !(await said(agent(1), 'nodes')).includes('mixes formats')
-  })
-  await soon('the replicas are equal', () => agree(cluster.running))
+  }, 'no node has a trouble about formats')
+  await soon(() => agree(cluster.running), 'the replicas are equal')
   await isUndisturbed()
   for (const id of Object.keys(running))
     assert.ok(
@@ -153,7 +154,7 @@ upgrade('the last agent is upgraded, and the batch that runs comes to its end', 
       `${id} needs no update`,
     )
   writeFileSync(at('end'), '')
-  await soon('the batch is complete', async () => (await stateOf(agent(1), 'long')) === 'complete')
+  await soon(async () => (await stateOf(agent(1), 'long')) === 'complete', 'the batch is complete')
   assert.equal(linesOf('long'), ['began'])
 })
 
@@ -161,26 +162,26 @@ upgrade('new instances of the stored jobs get their port and their host mount', 
   await said(agent(1), 'scale web 4')
   await said(agent(1), 'scale box 3')
   await soon(
-    'four servers answer',
     async () => (await agent(1).get<JobShape>('/v1/jobs/web')).healthy === 4,
+    'four servers answer',
   )
-  await soon('three containers run', () => isRunning(agent(1), 'box', 3))
+  await soon(() => isRunning(agent(1), 'box', 3), 'three containers run')
   for (const each of await runningOf(agent(1), 'box'))
     await soon(
-      `${each.id} reads the mount`,
       async () => (await logsOf(agent(1), each)) === 'from the host\n',
+      `${each.id} reads the mount`,
     )
 })
 
 upgrade('a new node fills the env of a stored task into its argument', async () => {
   await cluster.add(['--on-stop', 'stop'], {}, program)
   await cluster.whole()
-  await soon('the replicas are equal', () => agree(cluster.running))
+  await soon(() => agree(cluster.running), 'the replicas are equal')
   await said(agent(1), 'cordon n1 n2 n3')
   await said(agent(1), 'scale own-env 2')
-  await soon('it runs twice', () => isRunning(agent(1), 'own-env', 2))
+  await soon(() => isRunning(agent(1), 'own-env', 2), 'it runs twice')
   const [there] = (await runningOf(agent(1), 'own-env')).filter(({ node }) => node === 'n4')
-  await soon('it prints', async () => (await logsOf(agent(1), there!)) !== '')
+  await soon(async () => (await logsOf(agent(1), there!)) !== '', 'it prints')
   assert.is(await logsOf(agent(1), there!), 'argument-b\n')
 })
 

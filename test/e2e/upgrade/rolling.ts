@@ -2,6 +2,7 @@
  * Three real agents of an earlier release are upgraded to the current code, one after the other and under load. The
  * tests are the steps of that, in order, on one cluster.
  */
+
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -12,8 +13,9 @@ import type { SnapshotRecord } from '../../../protocol/contract/snapshot.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
 import { votersOf } from '../../../protocol/records/voters.ts'
 import { program } from '../../../scripts/cluster/checkout.ts'
-import { type LocalAgent, LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
+import { type LocalAgent, LocalCluster } from '../../../scripts/cluster/cluster.ts'
 import { buildCommit } from '../../../scripts/cluster/earlier-commit.ts'
+import { untilWithin } from '../../../scripts/cluster/wait.ts'
 import { allocationsOf, logsOf, submit } from '../../../scripts/testbed/client/allocations.ts'
 import { said } from '../../../scripts/testbed/client/command-line.ts'
 import {
@@ -42,10 +44,9 @@ let load: Load
 let before: { tasks: unknown; objects: unknown }
 const agent = (n: number) => cluster.agents[n - 1]!
 const three = () => cluster.agents.slice(0, 3)
-const soon = (what: string, holds: () => Promise<boolean> | boolean) =>
-  until(holds, what, boundMs, 250)
+const soon = untilWithin(boundMs, 250)
 /** For what is read from snapshots, which cost an agent much more. */
-const later = (what: string, holds: () => Promise<boolean>) => until(holds, what, boundMs, 1500)
+const later = untilWithin(boundMs, 1500)
 
 upgrade.before(async () => {
   built = mkdtempSync(join(tmpdir(), 'starling-release-'))
@@ -116,11 +117,11 @@ async function worksTogether(phase: string): Promise<void> {
   for (const at of three()) await submit(at, everywhere(`${phase}-${at.name}`))
   for (const at of three()) {
     const id = `${phase}-${at.name}`
-    await soon(`${id} runs`, () => isRunning(at, id, 3))
+    await soon(() => isRunning(at, id, 3), `${id} runs`)
     for (const each of await runningOf(at, id))
-      await soon(`${at.name} reads the log of ${each.id}`, async () => {
+      await soon(async () => {
         return (await logsOf(at, each)) === `here is ${each.node}\n`
-      })
+      }, `${at.name} reads the log of ${each.id}`)
   }
 }
 
@@ -134,7 +135,7 @@ function logsOfChanged(tasks: object): string {
 }
 
 async function isUndisturbed(): Promise<void> {
-  await soon('the replicas are equal', () => agree(cluster.running))
+  await soon(() => agree(cluster.running), 'the replicas are equal')
   for (const at of three()) {
     const tasks = await tasksAt(at)
     assert.equal(tasks, before.tasks, `the tasks, as ${at.name} sees them\n${logsOfChanged(tasks)}`)
@@ -151,21 +152,21 @@ upgrade('the release runs services, a singleton, a batch and a pod', async () =>
   for (const job of workload.jobs()) await submit(agent(1), job)
   for (const [path, object] of workload.objects()) await done(agent(2), 'POST', path, object)
   for (const [id, count] of Object.entries(services)) {
-    await soon(`${id} runs`, () => isRunning(agent(1), id, count))
-    await soon(`${id} is rolled out`, () => isRolledOut(agent(1), id))
+    await soon(() => isRunning(agent(1), id, count), `${id} runs`)
+    await soon(() => isRolledOut(agent(1), id), `${id} is rolled out`)
   }
-  await soon('the batch is complete', async () => {
+  await soon(async () => {
     return (await agent(1).get<JobShape>('/v1/jobs/report')).state === 'complete'
-  })
-  await later('all three vote', async () => (await votersAt(agent(1)))?.members.length === 3)
-  await soon('the replicas are equal', () => agree(three()))
+  }, 'the batch is complete')
+  await later(async () => (await votersAt(agent(1)))?.members.length === 3, 'all three vote')
+  await soon(() => agree(three()), 'the replicas are equal')
   before = { tasks: await tasksAt(agent(1)), objects: await objectsAt(agent(1)) }
   const urls = ['web', 'box'].map(async (name) => {
     const { address } = await agent(2).get<{ address: string }>(`/v1/services/${name}`)
     return `http://${address}/index.html`
   })
   load = new Load(await Promise.all(urls), three())
-  await soon('the services answer', () => load.answered >= 10)
+  await soon(() => load.answered >= 10, 'the services answer')
   await isUndisturbed()
 })
 
@@ -176,7 +177,7 @@ upgrade('one new agent works with two old ones, and two new machines join', asyn
   for (let i = 0; i < 2; i++) await cluster.add(['--labels', 'stays=no'], {}, program)
   await cluster.whole()
   // From then on, the singleton of the new agent runs on a lease that old voters have renewed.
-  await soon('the leases of before are over', () => Date.now() > leasesEndAt)
+  await soon(() => Date.now() > leasesEndAt, 'the leases of before are over')
   await isUndisturbed()
 })
 
@@ -184,7 +185,7 @@ upgrade('the agent that serves the addresses of services is upgraded', async () 
   await restart(agent(2), program)
   await worksTogether('second')
   // Old agents take no part in a vote on the list. It may stay as it is until most voters are new, as they are now.
-  await later('all five vote', async () => (await votersAt(agent(3)))?.members.length === 5)
+  await later(async () => (await votersAt(agent(3)))?.members.length === 5, 'all five vote')
   await isUndisturbed()
 })
 
@@ -197,16 +198,16 @@ upgrade('the last old agent keeps the records that only new ones write', async (
   ]
   const unproven = { count: 2, constraints, update: { minHealthyTime: '5m' } }
   for (const id of ids) await submit(agent(3), shellJob(id, 'exec sleep 3600', unproven))
-  for (const id of ids) await soon(`${id} runs`, () => isRunning(agent(3), id, 2))
+  for (const id of ids) await soon(() => isRunning(agent(3), id, 2), `${id} runs`)
   await Promise.all([agent(4).killMachine(), agent(5).killMachine()])
   const keys = ids.map((id) => kinds.deaths.key(id))
   const deaths = () => recordsAt(agent(3), keys)
-  await later('the old agent has a record of the deaths', async () => (await deaths()).length > 0)
+  await later(async () => (await deaths()).length > 0, 'the old agent has a record of the deaths')
   for (const name of ['n4', 'n5']) await said(agent(1), `nodes forget ${name} --yes`)
-  await later('the old agent has a voter list with a generation', async () => {
+  await later(async () => {
     const voters = await votersAt(agent(3))
     return voters?.members.length === 3 && voters.generation !== undefined
-  })
+  }, 'the old agent has a voter list with a generation')
   const held = await deaths()
   await restart(agent(3), agent(3).program)
   await worksTogether('third')
@@ -221,14 +222,14 @@ upgrade('the last agent is upgraded, and no acknowledged job is lost', async () 
   await load.end()
   assert.ok(load.acknowledged.length >= 5 && load.answered >= 100)
   for (const [i, id] of load.acknowledged.entries())
-    await soon(`${id} runs`, () => isRunning(three()[i % 3]!, id, 1))
+    await soon(() => isRunning(three()[i % 3]!, id, 1), `${id} runs`)
   await isUndisturbed()
 })
 
 upgrade('a new instance finds the data of the volume and the secret', async () => {
   const [first] = await runningOf(agent(1), 'store')
   await said(agent(1), `stop --allocation ${first!.id}`)
-  await soon('the store starts again', () => workload.linesOf('store').length > 1)
+  await soon(() => workload.linesOf('store').length > 1, 'the store starts again')
   assert.equal(workload.linesOf('store'), Array(2).fill(`${first!.id} ${secret}`))
 })
 

@@ -1,6 +1,8 @@
 /** The API of a test cluster, on a free port of loopback, and what the tests ask of it. */
+
 import { duplexPair } from 'node:stream'
 import type { Api, ApiOptions } from '../../../node/api/server.ts'
+import { untilWithin } from '../../../scripts/cluster/wait.ts'
 import { apiOf, TestBackend } from './backend.ts'
 import { memberNamed, TestCluster } from './cluster.ts'
 
@@ -86,10 +88,4 @@ export function webJob(changes: object = {}): object {
 }
 
 /** Waits for what another process or connection is about to do. */
-export async function until(isSo: () => boolean, what: string): Promise<void> {
-  const end = Date.now() + 5000
-  while (!isSo()) {
-    if (Date.now() > end) throw new Error(`not so in 5 s: ${what}`)
-    await new Promise((resolve) => setTimeout(resolve, 5))
-  }
-}
+export const until = untilWithin(5000, 5)

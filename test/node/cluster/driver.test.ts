@@ -11,6 +11,7 @@ import type { Event } from '../../../protocol/contract/event.ts'
 import type { Command } from '../../../protocol/contract/request.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import type { Core } from '../../../protocol/core.ts'
+import { until } from '../../../scripts/cluster/wait.ts'
 
 const driving = suite('driver')
 
@@ -56,14 +57,6 @@ function rig(clock = { now: () => 1000 }): Rig {
   return { driver, performed, bugs }
 }
 
-async function until(condition: () => boolean): Promise<void> {
-  const giveUpAt = performance.now() + 5000
-  while (!condition()) {
-    if (performance.now() > giveUpAt) throw new Error('it did not happen')
-    await new Promise((resolve) => setTimeout(resolve, 5))
-  }
-}
-
 driving(
   'what is owed and the failure detector come first, then messages and requests in turn',
   async () => {
@@ -81,7 +74,7 @@ driving(
         return undefined
       }),
     )
-    await until(() => seen.length === 9)
+    await until(() => seen.length === 9, 'the driver has done its work', 5000, 5)
     const requests = 'request-received'
     assert.equal(seen, ['m4', '1', '2', 'tick', 'm1', requests, 'm2', requests, 'm3'])
   },
@@ -112,7 +105,7 @@ driving('the core is told when an event arrived, not when its turn came', async 
       return undefined
     }),
   )
-  await until(() => seen.length === 2)
+  await until(() => seen.length === 2, 'the driver has done its work', 5000, 5)
   assert.equal(seen, [1000, 5000])
 })
 
@@ -121,7 +114,7 @@ driving('effects are performed after each step, in order', async () => {
   const stop: Effect = { type: 'stop-agent', afterMs: 0 }
   driver.start(coreOf((event) => (event.type === 'tick' ? [stop, stop] : [stop])))
   driver.tell({ type: 'persisted', id: 1 })
-  await until(() => performed.length === 2)
+  await until(() => performed.length === 2, 'the driver has done its work', 5000, 5)
   assert.equal(performed, [[stop, stop], [stop]])
   assert.is(driver.counters.steps, 2)
   assert.is(driver.counters.effects, 3)
@@ -137,7 +130,7 @@ driving('a request is answered by its reply, once', async () => {
     }),
   )
   const answer = driver.request(command)
-  await until(() => asked.length === 1)
+  await until(() => asked.length === 1, 'the driver has done its work', 5000, 5)
   const reply = { ok: true, created: true, id: 'x', version: null, copies: 2 } as const
   driver.reply(asked[0]!, reply)
   driver.reply(asked[0]!, { ...reply, id: 'y' })
@@ -161,7 +154,7 @@ driving('a bug in the core stops it for good, and is told once', async () => {
     }),
   )
   driver.tell({ type: 'tick' })
-  await until(() => bugs.length > 0)
+  await until(() => bugs.length > 0, 'the driver has done its work', 5000, 5)
   driver.tell({ type: 'tick' })
   await new Promise((resolve) => setImmediate(resolve))
   assert.is(bugs.length, 1)
@@ -177,10 +170,10 @@ driving('a deadline is met by a tick, and a moved one by one tick', async () => 
     return undefined
   })
   driver.start(core)
-  await until(() => ticks.length === 1)
+  await until(() => ticks.length === 1, 'the driver has done its work', 5000, 5)
   driver.tell({ type: 'persisted', id: 1 })
   const dueAt = Date.now() + 29
-  await until(() => ticks.length === 2)
+  await until(() => ticks.length === 2, 'the driver has done its work', 5000, 5)
   assert.ok(ticks[1]! >= dueAt)
   assert.is(core.deadline(), undefined)
 })
@@ -224,14 +217,19 @@ function blockedDriver(meanwhile: (driver: Driver) => void): { driver: Driver; e
 
 driving('a loop that was blocked says so before it steps what has come meanwhile', async () => {
   const { driver, events } = blockedDriver((blocked) => blocked.receive(probe('m1'), 10))
-  await until(() => events.some((event) => event.type === 'message-received'))
+  await until(
+    () => events.some((event) => event.type === 'message-received'),
+    'the driver has done its work',
+    5000,
+    5,
+  )
   assert.is(events[1].type, 'loop-delayed')
   driver.stop()
 })
 
 driving('a timer that fires late says how slow the process is', async () => {
   const { driver, events } = blockedDriver(() => undefined)
-  await until(() => events.length > 1)
+  await until(() => events.length > 1, 'the driver has done its work', 5000, 5)
   assert.is(events[1].type, 'loop-delayed')
   assert.ok(events[1].delayMs >= 100, `${events[1].delayMs}`)
   driver.stop()
@@ -247,7 +245,7 @@ driving('a process that freezes within a step says so, too', async () => {
     return undefined
   })
   driver.start(core)
-  await until(() => events.length > 1)
+  await until(() => events.length > 1, 'the driver has done its work', 5000, 5)
   assert.is(events[1].type, 'loop-delayed')
   assert.ok(events[1].delayMs >= 1000, `${events[1].delayMs}`)
   driver.stop()
@@ -258,10 +256,10 @@ driving('a machine that wakes from suspend says so before it steps what has wait
   const { driver } = rig(new Clock({ wallMs: () => wallMs, steadyMs: () => 0 }))
   const events: Event[] = []
   driver.start(coreOf((event) => void events.push(event)))
-  await until(() => events.length === 1)
+  await until(() => events.length === 1, 'the driver has done its work', 5000, 5)
   driver.tell({ type: 'persisted', id: 1 })
   wallMs += 60_000
-  await until(() => events.length > 1)
+  await until(() => events.length > 1, 'the driver has done its work', 5000, 5)
   assert.equal(events[1], { type: 'clock-set', aheadMs: 60_000 })
   driver.stop()
 })
@@ -355,7 +353,7 @@ driving('a paused core hears nothing, and then goes on in the present', async ()
   assert.equal(seen, [])
   now = 60_000
   driver.resume()
-  await until(() => seen.length === 3)
+  await until(() => seen.length === 3, 'the driver has done its work', 5000, 5)
   assert.equal(seen, ['tick 60000', 'persisted 60000', 'tick 60000'])
 })
 

@@ -42,7 +42,7 @@ dht('a service is found by everyone, from its providers', async () => {
   first.network.provide('web') // before it knows anybody
   introduce(...members)
   for (const each of members) each.network.keepLinks(members.map(({ id }) => id))
-  await until('mesh', () => members.every((each) => each.network.counters().links === 4))
+  await until(() => members.every((each) => each.network.counters().links === 4), 'mesh')
   second.network.provide('web')
   second.network.provide('web')
   for (const each of members) await findUntil(each, 'web', [first.id, second.id])

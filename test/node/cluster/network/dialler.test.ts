@@ -32,7 +32,7 @@ function world(answer: (member: string) => boolean = () => true) {
 dialler('kept members are dialled, ourselves never', async () => {
   const { subject, linked, dialled } = world()
   subject.keep(['m', 'a', 'z'])
-  await until('both linked', () => linked.size === 2)
+  await until(() => linked.size === 2, 'both linked')
   assert.equal(dialled.sort(), ['a', 'z'])
   assert.ok(subject.isKept('a'))
   assert.not(subject.isKept('m'))
@@ -45,7 +45,7 @@ dialler('a member that refuses is tried again, with waits between', async () => 
   let refusals = 2
   const { subject, linked, dialled, failed } = world(() => refusals-- <= 0)
   subject.keep(['z'])
-  await until('linked', () => linked.has('z'))
+  await until(() => linked.has('z'), 'linked')
   assert.is(dialled.length, 3)
   assert.is(failed.length, 2)
   subject.stop()
@@ -68,7 +68,7 @@ dialler('a machine whose clock is set back by days backs off no longer for it', 
   const right = Date.now
   Date.now = () => right() - 3 * 86_400_000
   try {
-    await until('dialled again', () => subject.demand('a', 'may-wait') !== undefined)
+    await until(() => subject.demand('a', 'may-wait') !== undefined, 'dialled again')
   } finally {
     Date.now = right
   }
@@ -89,7 +89,7 @@ dialler('a kept member that hangs up at once is not dialled in a circle', async 
   const { subject, linked, dialled, unlink } = world()
   subject.keep(['z'])
   for (let i = 1; i <= 3; i++) {
-    await until('linked', () => linked.has('z'))
+    await until(() => linked.has('z'), 'linked')
     assert.is(dialled.length, i)
     unlink('z')
     assert.is(subject.demand('z', 'may-wait'), undefined)

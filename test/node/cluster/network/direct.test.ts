@@ -68,7 +68,7 @@ async function silentPartner() {
     },
   })
   stream.sayHello()
-  await until('proven', () => stream.isProven && heard.length === 1)
+  await until(() => stream.isProven && heard.length === 1, 'proven')
   return {
     stream,
     heard,
@@ -84,11 +84,11 @@ direct('a silent link is asked for a sign of life, and kept when one comes', asy
   const now = performance.now()
   stream.checkSilence(now + timing.idleCheckMs - 1000)
   stream.checkSilence(now + timing.idleCheckMs + 1000)
-  await until('asked', () => heard.length === 2)
+  await until(() => heard.length === 2, 'asked')
   assert.is(heard[1], 0)
   const received = stream.receivedAt
   say(new Uint8Array(0))
-  await until('heard', () => stream.receivedAt > received)
+  await until(() => stream.receivedAt > received, 'heard')
   stream.checkSilence(now + timing.idleCheckMs)
   assert.not(isClosed())
   await stop()
@@ -99,7 +99,7 @@ direct('without a sign of life the link is cut, and counted', async () => {
   // A fraction could be rounded so that the time-out seems not quite over.
   const asked = Math.ceil(performance.now()) + timing.idleCheckMs + 1000
   stream.checkSilence(asked)
-  await until('asked', () => heard.length === 2)
+  await until(() => heard.length === 2, 'asked')
   stream.checkSilence(asked + timing.pingTimeoutMs - 1)
   assert.not(isClosed())
   stream.checkSilence(asked + timing.pingTimeoutMs)
@@ -112,19 +112,19 @@ direct('what was said and not answered is asked after much sooner', async () => 
   const { stream, heard, say, stop } = await silentPartner()
   say(bytes('the last that is heard'))
   const received = stream.receivedAt
-  await until('heard', () => stream.receivedAt > received)
-  await until('a later millisecond', () => performance.now() > stream.receivedAt)
+  await until(() => stream.receivedAt > received, 'heard')
+  await until(() => performance.now() > stream.receivedAt, 'a later millisecond')
   stream.send(bytes('a question'))
-  await until('it arrived', () => heard.length === 2)
+  await until(() => heard.length === 2, 'it arrived')
   stream.checkSilence(performance.now() + timing.unansweredMs)
-  await until('asked', () => heard.length === 3)
+  await until(() => heard.length === 3, 'asked')
   await stop()
 })
 
 direct('messages sent in one turn leave in one write, and a stop loses them audibly', async () => {
   const { stream, heard, isClosed, dropped, stop } = await silentPartner()
   for (let i = 0; i < 100; i++) stream.send(bytes('x'))
-  await until('all arrived', () => heard.length === 101)
+  await until(() => heard.length === 101, 'all arrived')
   stream.send(bytes('never sent'))
   stream.abort()
   assert.ok(isClosed())
@@ -164,17 +164,17 @@ direct('a gossip stream that is lost is opened again', async () => {
       .find(({ direction, protocol }) => direction === way && protocol.includes('meshsub'))
   const stream = () => gossipStream('outbound')
   // When the other's comes in, gossipsub opens ours if it is not there: both have to be.
-  await until('gossip streams', () => stream() !== undefined && !!gossipStream('inbound'))
+  await until(() => stream() !== undefined && !!gossipStream('inbound'), 'gossip streams')
   assert.ok(links.isLinked(other.id))
   sweep.start()
   // Word of a late identify opens it too, without the sweep: lost again then.
-  await until('found lost', () => {
+  await until(() => {
     stream()?.abort(new Error('lost'))
     return (counters.snapshot(0).dropped['gossip-lost'] ?? 0) > 0
-  })
-  await until('opened again', () => stream() !== undefined)
+  }, 'found lost')
+  await until(() => stream() !== undefined, 'opened again')
   gossip.publish(bytes('heard again'))
-  await until('gossip', () => other.gossip.length > 0)
+  await until(() => other.gossip.length > 0, 'gossip')
   sweep.stop()
   links.stop()
   gossip.stop()

@@ -47,17 +47,17 @@ for (const [one, other] of [
     const b = await add(2, steps[other], [hostPort(a)])
     const c = await add(3, steps[one], [hostPort(b)])
     const links = () => [a, b, c].map(({ network }) => network.counters().links)
-    await until('all are linked', () => links().join() === '1,2,1')
+    await until(() => links().join() === '1,2,1', 'all are linked')
     a.network.send(b.id, bytes('from a'))
     b.network.send(c.id, bytes('from b'))
     c.network.send(b.id, bytes('from c'))
-    await until('all arrived', () => b.received.length === 2 && c.received.length === 1)
+    await until(() => b.received.length === 2 && c.received.length === 1, 'all arrived')
   })
 
 replacement('a key that was removed is refused', async () => {
   const a = await add(1, [fresh])
   const b = await add(2, [old], [hostPort(a)])
-  await until('it was refused', () => reported(b, 'cannot-join').length > 0)
+  await until(() => reported(b, 'cannot-join').length > 0, 'it was refused')
   assert.match(reported(b, 'cannot-join')[0]!, /it has another cluster's key/)
   assert.is(a.network.counters().links, 0)
   assert.match(
@@ -73,9 +73,9 @@ replacement(
     const [a, b] = [await add(2, [fresh]), await add(3, [fresh])]
     introduce(behind, a, b)
     a.network.keepLinks([b.id])
-    await until('two are linked', () => a.network.isLinked(b.id))
+    await until(() => a.network.isLinked(b.id), 'two are linked')
     a.network.keepLinks([b.id, behind.id])
-    await until('it is refused', () => reported(a, 'stranger').length > 0)
+    await until(() => reported(a, 'stranger').length > 0, 'it is refused')
     assert.match(
       a.reports.join(),
       /an unknown agent from 127.0.0.1 was refused: it has another cluster/,
@@ -86,7 +86,7 @@ replacement(
 replacement('a member that still uses the removed key is told so', async () => {
   const a = await add(1, [fresh])
   const b = await add(2, [old, fresh], [hostPort(a)])
-  await until('it was refused', () => reported(b, 'cannot-join').length > 0)
+  await until(() => reported(b, 'cannot-join').length > 0, 'it was refused')
   assert.match(reported(b, 'cannot-join')[0]!, /may not accept this agent's key any more/)
 })
 

@@ -37,15 +37,15 @@ kill(
     const [host, port] = first.hostPort.split(':')
     survivor.book.set(first.id, [`/ip4/${host}/tcp/${port}`])
     survivor.network.keepLinks([first.id])
-    await until('linked', () => survivor.network.isLinked(first.id))
+    await until(() => survivor.network.isLinked(first.id), 'linked')
 
     first.process.kill('SIGKILL')
-    await until('reported', () => survivor.closed.length === 1, 1000)
+    await until(() => survivor.closed.length === 1, 'reported', 1000)
     assert.equal(survivor.closed, [first.id])
 
     const second = await start(2, first.hostPort)
     assert.is(second.id, first.id)
-    await until('linked again', () => survivor.network.isLinked(first.id))
+    await until(() => survivor.network.isLinked(first.id), 'linked again')
     assert.equal(survivor.opened, [first.id, first.id])
 
     const exited = new Promise((resolve) => second.process.once('exit', resolve))

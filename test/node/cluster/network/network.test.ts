@@ -36,14 +36,14 @@ const dropped = (of: TestMember, reason: string) => of.network.counters().droppe
 network('two members join and exchange messages both ways, in order', async () => {
   const a = await add(1)
   const b = await add(2, { join: [hostPort(a)] })
-  await until('linked', () => linked(a, b))
+  await until(() => linked(a, b), 'linked')
   assert.equal([a.opened, b.opened], [[b.id], [a.id]])
   const texts = Array.from({ length: 500 }, (_, i) => `message ${i}`)
   for (const text of texts) {
     a.network.send(b.id, bytes(text))
     b.network.send(a.id, bytes(text))
   }
-  await until('all arrived', () => a.received.length + b.received.length === 1000)
+  await until(() => a.received.length + b.received.length === 1000, 'all arrived')
   assert.equal(
     b.received.map(({ text }) => text),
     texts,
@@ -64,12 +64,12 @@ network('a member that refuses connections answers no knock, and keeps its links
   const [a, b] = [await add(1), await add(2)]
   introduce(a, b)
   a.network.keepLinks([b.id])
-  await until('linked', () => linked(a, b))
+  await until(() => linked(a, b), 'linked')
   assert.ok(await a.network.knock(b.id))
   b.network.refuseConnections(60_000)
   assert.not(await a.network.knock(b.id))
   a.network.send(b.id, bytes('still linked'))
-  await until('it arrived', () => b.received.length === 1)
+  await until(() => b.received.length === 1, 'it arrived')
   b.network.refuseConnections(0)
   assert.ok(await a.network.knock(b.id))
 })
@@ -82,7 +82,7 @@ network(
     const largest = new Uint8Array(limits.messageBytes).fill(120)
     a.network.send(b.id, largest)
     a.network.send(b.id, new Uint8Array(limits.messageBytes + 1))
-    await until('it arrived', () => b.received.length === 1)
+    await until(() => b.received.length === 1, 'it arrived')
     assert.is(b.received[0]!.text.length, limits.messageBytes)
     assert.equal(a.network.counters().dropped, { 'too-large': 1 })
   },
@@ -93,7 +93,7 @@ network('a link is opened on demand, and what was sent meanwhile is not lost', a
   introduce(a, b)
   for (let i = 0; i < 10; i++) a.network.send(b.id, bytes(`${i}`))
   assert.not(a.network.isLinked(b.id))
-  await until('all arrived', () => b.received.length === 10)
+  await until(() => b.received.length === 10, 'all arrived')
   assert.is(b.received.map(({ text }) => text).join(''), '0123456789')
 })
 
@@ -106,7 +106,7 @@ network('what cannot be sent is counted and never thrown', async () => {
   a.network.send(dead.id, bytes('no answer'))
   a.network.send(a.id, bytes('ourselves'))
   a.network.send('not a member id', bytes('x'))
-  await until('all were given up', () => dropped(a, 'unreachable') === 4)
+  await until(() => dropped(a, 'unreachable') === 4, 'all were given up')
   await a.network.stop()
   a.network.send(dead.id, bytes('stopped'))
   a.network.publish(bytes('stopped'))
@@ -117,19 +117,19 @@ network('five members gossip to all, each message once', async () => {
   const five = await Promise.all([1, 2, 3, 4, 5].map((seed) => add(seed)))
   introduce(...five)
   for (const each of five) each.network.keepLinks(five.map(({ id }) => id))
-  await until('mesh', () => five.every((each) => each.network.counters().links === 4))
+  await until(() => five.every((each) => each.network.counters().links === 4), 'mesh')
   // A link may be a little older than its gossip stream; what is published in between is lost.
   const heard = new Set<TestMember>()
-  await until('gossip streams', () => {
+  await until(() => {
     for (const [i, each] of five.entries()) {
       if (each.gossip.length >= 4) heard.add(each)
       else for (const other of five) other.network.publish(bytes(`hello ${i} ${Math.random()}`))
     }
     return heard.size === 5
-  })
+  }, 'gossip streams')
   for (const each of five) each.network.publish(bytes(`from ${each.id}`))
   const fromAll = (each: TestMember) => each.gossip.filter((text) => text.startsWith('from '))
-  await until('all heard all', () => five.every((each) => fromAll(each).length >= 4))
+  await until(() => five.every((each) => fromAll(each).length >= 4), 'all heard all')
   for (const each of five) {
     const others = five.filter((other) => other !== each).map(({ id }) => `from ${id}`)
     assert.equal(fromAll(each).sort(), others.sort())
@@ -141,22 +141,22 @@ network('a kept link is dialled again, at the same address and at a new one', as
   const first = await add(2)
   introduce(a, first)
   a.network.keepLinks([first.id])
-  await until('linked', () => linked(a, first))
+  await until(() => linked(a, first), 'linked')
   const [host, port] = hostPort(first).split(':')
 
   await first.network.stop()
-  await until('closed', () => a.closed.length === 1)
+  await until(() => a.closed.length === 1, 'closed')
   const second = await add(2, { listen: { host: host!, port: Number(port) } })
-  await until('linked at the same address', () => linked(a, second))
+  await until(() => linked(a, second), 'linked at the same address')
 
   await second.network.stop()
-  await until('closed again', () => a.closed.length === 2)
+  await until(() => a.closed.length === 2, 'closed again')
   const third = await add(2)
   assert.is.not(hostPort(third), `${host}:${port}`)
   a.book.set(third.id, third.network.addresses())
-  await until('linked at the new address', () => linked(a, third))
+  await until(() => linked(a, third), 'linked at the new address')
   a.network.send(third.id, bytes('back'))
-  await until('it hears', () => third.received.length === 1)
+  await until(() => third.received.length === 1, 'it hears')
   assert.equal(a.opened, [first.id, first.id, first.id])
 })
 
@@ -167,13 +167,13 @@ network('joining is tried until somebody answers, whatever else is on the list',
   await a.network.stop()
   const join = ['nonsense', '127.0.0.1:1', `localhost:${port}`]
   const b = await add(2, { join })
-  await until('tried in vain', () => b.network.counters().links === 0)
+  await until(() => b.network.counters().links === 0, 'tried in vain')
   const again = await add(1, { listen: { host: host!, port: Number(port) } })
-  await until('linked', () => linked(again, b))
+  await until(() => linked(again, b), 'linked')
   await again.network.stop()
-  await until('alone', () => b.network.counters().links === 0)
+  await until(() => b.network.counters().links === 0, 'alone')
   const third = await add(3, { listen: { host: host!, port: Number(port) } })
-  await until('joined whoever is there now', () => linked(third, b))
+  await until(() => linked(third, b), 'joined whoever is there now')
 })
 
 network('an address that has answered is tried again while other links are open', async () => {
@@ -181,10 +181,10 @@ network('an address that has answered is tried again while other links are open'
   const [host, port] = hostPort(a).split(':')
   const b = await add(2, { join: [hostPort(a)] })
   const c = await add(3, { join: [hostPort(b)] })
-  await until('linked', () => linked(a, b) && linked(b, c))
+  await until(() => linked(a, b) && linked(b, c), 'linked')
   await a.network.stop()
   const next = await add(4, { listen: { host: host!, port: Number(port) } })
-  await until('joined whoever is there now', () => linked(next, b), 60_000)
+  await until(() => linked(next, b), 'joined whoever is there now', 60_000)
 })
 
 network('our own address on the list of addresses to join does no harm', async () => {
@@ -194,7 +194,7 @@ network('our own address on the list of addresses to join does no harm', async (
   const b = await add(2)
   const listen = { host: host!, port: Number(port) }
   const a = await add(1, { listen, join: [`${host}:${port}`, hostPort(b)] })
-  await until('linked', () => linked(a, b))
+  await until(() => linked(a, b), 'linked')
   assert.equal(a.opened, [b.id])
 })
 
@@ -204,10 +204,10 @@ network('members that open links to each other at once stay linked', async () =>
     introduce(a, b)
     a.network.send(b.id, bytes('a'))
     b.network.send(a.id, bytes('b'))
-    await until('both heard', () => a.received.length + b.received.length === 2)
+    await until(() => a.received.length + b.received.length === 2, 'both heard')
     a.network.send(b.id, bytes('again'))
     b.network.send(a.id, bytes('again'))
-    await until('both heard again', () => a.received.length + b.received.length === 4)
+    await until(() => a.received.length + b.received.length === 4, 'both heard again')
     assert.equal([a.opened, a.closed], [[b.id], []])
     await Promise.all([a.network.stop(), b.network.stop()])
   }
@@ -217,12 +217,12 @@ network('a slow reader costs a bounded queue, not memory', async () => {
   const [a, b] = [await add(1), await add(2)]
   introduce(a, b)
   a.network.keepLinks([b.id])
-  await until('linked', () => linked(a, b))
+  await until(() => linked(a, b), 'linked')
   const message = new Uint8Array(limits.messageBytes / 4)
   for (let i = 0; i < 1000; i++) a.network.send(b.id, message)
   const fitting = networkLimits.sendQueueBytes / message.length
   assert.is(dropped(a, 'queue-full'), 1000 - fitting)
-  await until('the rest arrived', () => b.received.length === fitting)
+  await until(() => b.received.length === fitting, 'the rest arrived')
 })
 
 network('twenty members started together link fully', async () => {
@@ -230,10 +230,10 @@ network('twenty members started together link fully', async () => {
   introduce(...twenty)
   const ids = twenty.map(({ id }) => id)
   for (const each of twenty) each.network.keepLinks(ids)
-  await until('mesh', () => twenty.every((each) => each.network.counters().links === 19), 60_000)
+  await until(() => twenty.every((each) => each.network.counters().links === 19), 'mesh', 60_000)
   for (const each of twenty)
     for (const id of ids) if (id !== each.id) each.network.send(id, bytes('x'))
-  await until('all heard all', () => twenty.every((each) => each.received.length === 19))
+  await until(() => twenty.every((each) => each.received.length === 19), 'all heard all')
 })
 
 network('in a dense mesh an author tells all its neighbours, in a sparse one a few', async () => {
@@ -250,18 +250,18 @@ network('in a dense mesh an author tells all its neighbours, in a sparse one a f
     return last
   }
   hub!.network.keepLinks(ids, denseMesh)
-  await until('all are told', () => copiesOfLast() === leaves.length)
+  await until(() => copiesOfLast() === leaves.length, 'all are told')
   hub!.network.keepLinks(ids, sparseMesh)
-  await until('a few are told', () => copiesOfLast() <= sparseMesh.high, 30_000)
+  await until(() => copiesOfLast() <= sparseMesh.high, 'a few are told', 30_000)
 })
 
 network('a stop is prompt, leaves the others unharmed, and can be asked for twice', async () => {
   const [a, b] = [await add(1), await add(2)]
   introduce(a, b)
   a.network.keepLinks([b.id])
-  await until('linked', () => linked(a, b))
+  await until(() => linked(a, b), 'linked')
   await Promise.all([a.network.stop(), a.network.stop()])
-  await until('noticed', () => b.closed.length === 1)
+  await until(() => b.closed.length === 1, 'noticed')
   assert.equal(b.closed, [a.id])
   assert.equal(a.network.addresses(), [])
 })
@@ -270,11 +270,11 @@ network('what was said right before the stop still arrives', async () => {
   const [a, b] = [await add(1), await add(2)]
   introduce(a, b)
   a.network.keepLinks([b.id])
-  await until('linked', () => linked(a, b))
+  await until(() => linked(a, b), 'linked')
   for (let i = 0; i < 50; i++) a.network.send(b.id, new Uint8Array(10_000).fill(120))
   a.network.send(b.id, bytes('farewell'))
   await a.network.stop()
-  await until('heard', () => b.received.at(-1)?.text === 'farewell')
+  await until(() => b.received.at(-1)?.text === 'farewell', 'heard')
 })
 
 network('what is announced is told instead of what is listened on', async () => {

@@ -46,7 +46,7 @@ peers('a member that sends too fast is slowed, and loses nothing', async () => {
     const isSlowed = () => (b.network.counters().dropped.slowed ?? 0) >= 3
     while (!isSlowed()) {
       for (let i = 0; i < 1900; i++) a.network.send(b.id, bytes(String(sent++)))
-      await until('all have come', () => b.received.length === sent)
+      await until(() => b.received.length === sent, 'all have come')
       assert.ok(sent < 500_000, 'it is never slowed')
     }
     assert.ok(b.received.every(({ text }, i) => text === String(i)))

@@ -59,7 +59,7 @@ const relaysOf = ({ network }: TestMember) => [...(network.relayState().relays ?
 
 async function hasRelays(of: TestMember, ...wanted: TestMember[]): Promise<void> {
   const ids = String(wanted.map(({ id }) => id).sort())
-  await until('it has its relays', () => String(relaysOf(of)) === ids)
+  await until(() => String(relaysOf(of)) === ids, 'it has its relays')
 }
 
 relays('messages and streams pass a relay, and the path is known', async () => {
@@ -67,7 +67,7 @@ relays('messages and streams pass a relay, and the path is known', async () => {
   await Promise.all([hasRelays(a, p), hasRelays(b, p)])
   assert.equal(a.network.pathTo(b.id), { kind: 'none' })
   a.network.send(b.id, bytes('hello'))
-  await until('the message arrives', () => b.received.length > 0)
+  await until(() => b.received.length > 0, 'the message arrives')
   assert.equal([b.received, p.received], [[{ from: a.id, text: 'hello' }], []])
   const { latencyMs, ...path } = await a.network.measurePath(b.id)
   assert.equal(path, { kind: 'relayed', via: p.id })
@@ -92,7 +92,7 @@ relays('a node that cannot be dialled finds that out, and says so', async () => 
   )
   addresses.set(a.id, a.network.addresses())
   a.network.noteOwnAddressChanged()
-  await until('it needs no relay', () => a.network.relayState().offersRelay === true)
+  await until(() => a.network.relayState().offersRelay === true, 'it needs no relay')
   assert.equal([a.network.conditions(), p.network.relayState()], [[], { offersRelay: true }])
 })
 
@@ -107,7 +107,7 @@ relays('a peer with an outdated record of a node does not make it use relays', a
   const a = await add()
   a.network.keepLinks([p.id])
   const isDecided = () => a.network.relayState().relays !== undefined
-  await until('p was asked three times', () => readsOfOutdated >= 3 || isDecided())
+  await until(() => readsOfOutdated >= 3 || isDecided(), 'p was asked three times')
   assert.equal([a.network.conditions(), a.network.relayState()], [[], { offersRelay: true }])
 })
 
@@ -124,7 +124,7 @@ relays('a stranger at a private address is passed over, and is not reported', as
   const [p, a, b] = [await add(), await hidden(), await hidden(stranger.network.addresses())]
   await hasRelays(b, p)
   assert.is((await a.network.measurePath(b.id)).kind, 'relayed')
-  await until('the stranger was tried', () => stranger.reports.length > 0)
+  await until(() => stranger.reports.length > 0, 'the stranger was tried')
   assert.equal([a.network.conditions(), a.network.takeRejections()], [[], []])
   revoked.add(b.id)
   p.network.cut(b.id)
@@ -137,7 +137,7 @@ relays('nodes of one LAN need no relay for each other, and a circuit gives way',
   const [p, q, c] = [await add(), await add({ relay: 'off' }), await hidden()]
   await hasRelays(c, p)
   q.network.send(c.id, bytes('through p'))
-  await until('c has dialled back', () => q.network.pathTo(c.id).kind === 'direct')
+  await until(() => q.network.pathTo(c.id).kind === 'direct', 'c has dialled back')
   assert.equal(c.received, [{ from: q.id, text: 'through p' }])
 })
 
@@ -168,7 +168,7 @@ relays('a revoked node is refused on a circuit too, and loses its relay', async 
   revoked.add(a.id)
   // The relay has not closed its connection yet.
   b.network.cut(a.id)
-  await until('the circuit has closed', () => !a.network.isLinked(b.id))
+  await until(() => !a.network.isLinked(b.id), 'the circuit has closed')
   assert.is((await a.network.measurePath(b.id)).kind, 'none')
   p.network.cut(a.id)
   assert.is((await b.network.measurePath(a.id)).kind, 'none')

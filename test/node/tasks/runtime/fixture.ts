@@ -1,8 +1,8 @@
 /** Tasks, folders and patience for the tests of the runtimes. */
+
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { setTimeout as wait } from 'node:timers/promises'
 import {
   NodePolicy,
   type NodePolicyInit,
@@ -20,6 +20,7 @@ import type {
   TaskStart,
 } from '../../../../node/tasks/runtime/runtime.ts'
 import type { Policy } from '../../../../protocol/records/policy.ts'
+import { untilWithin } from '../../../../scripts/cluster/wait.ts'
 import { taskSpec } from '../../../../scripts/testbed/task-spec.ts'
 
 export interface StartWishes {
@@ -52,17 +53,7 @@ export function main(allocation: string): TaskRef {
 }
 
 /** Waits for a condition, and never longer than is sane on a busy machine. */
-export async function until(
-  condition: () => boolean | Promise<boolean>,
-  what: string,
-  limitMs = 20_000,
-): Promise<void> {
-  const deadline = performance.now() + limitMs
-  while (!(await condition())) {
-    if (performance.now() > deadline) throw new Error(`not within ${limitMs} ms: ${what}`)
-    await wait(10)
-  }
-}
+export const until = untilWithin(20_000, 10)
 
 export interface Told {
   readonly ref: TaskRef

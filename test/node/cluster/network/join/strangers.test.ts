@@ -47,7 +47,7 @@ strangers.before.each(async () => {
 /** Nothing got through, and the members can still talk. */
 strangers.after.each(async () => {
   friend.network.send(victim.id, bytes('still here'))
-  await until('the friend is heard', () => victim.received.length > 0)
+  await until(() => victim.received.length > 0, 'the friend is heard')
   assert.equal(victim.received, [{ from: friend.id, text: 'still here' }])
   assert.equal(victim.gossip, [])
   assert.equal(
@@ -84,19 +84,19 @@ function raw(): Socket {
 
 strangers('another cluster key', async () => {
   await isRefused(await stranger({ key: new Uint8Array(32).fill(9) }))
-  await until('counted', () => dropped('handshake-refused') > 0)
+  await until(() => dropped('handshake-refused') > 0, 'counted')
 })
 
 strangers('no cluster key', async () => {
   await isRefused(await stranger())
-  await until('counted', () => dropped('handshake-refused') > 0)
+  await until(() => dropped('handshake-refused') > 0, 'counted')
 })
 
 strangers('a key of another kind', async () => {
   await isRefused(
     await stranger({ key: clusterKey, privateKey: await generateKeyPair('secp256k1') }),
   )
-  await until('counted', () => dropped('handshake-refused') > 0)
+  await until(() => dropped('handshake-refused') > 0, 'counted')
 })
 
 strangers('a member with another cluster key joins nobody', async () => {
@@ -106,21 +106,21 @@ strangers('a member with another cluster key joins nobody', async () => {
   })
   others.push(other.network)
   const refused = () => other.network.counters().dropped['handshake-refused'] ?? 0
-  await until('both counted', () => refused() > 1 && dropped('handshake-refused') > 1)
+  await until(() => refused() > 1 && dropped('handshake-refused') > 1, 'both counted')
   assert.equal(other.opened, [])
 })
 
 strangers('random bytes on the peer port', async () => {
   for (let i = 0; i < 10; i++) raw().write(nonsense(64 * 1024))
-  await until('counted', () => dropped('handshake-refused') >= 10)
+  await until(() => dropped('handshake-refused') >= 10, 'counted')
 })
 
 strangers('more sockets a second than one address may open', async () => {
   const sockets = Array.from({ length: networkLimits.handshakesPerSecondAndAddress + 10 }, raw)
-  await until('the rest is refused', () => dropped('connection-limit') >= 10)
+  await until(() => dropped('connection-limit') >= 10, 'the rest is refused')
   for (const socket of sockets) socket.destroy()
   friend.network.keepLinks([victim.id])
-  await until('a member gets through again', () => friend.network.isLinked(victim.id))
+  await until(() => friend.network.isLinked(victim.id), 'a member gets through again')
 })
 
 /** A stranger who knows the cluster key, up to the first frame that it sends. */
@@ -130,19 +130,19 @@ async function speaking(...frames: Uint8Array[]): Promise<{ isClosed: () => bool
 
 strangers('a first frame that is no hello', async () => {
   const { isClosed } = await speaking(encodeFrames([bytes('let me in')]))
-  await until('hung up', isClosed)
+  await until(isClosed, 'hung up')
   assert.is(dropped('malformed'), 1)
 })
 
 strangers('a first frame that is too long for a hello', async () => {
   const { isClosed } = await speaking(encodeFrames([new Uint8Array(1000)]))
-  await until('hung up', isClosed)
+  await until(isClosed, 'hung up')
   assert.is(dropped('malformed'), 1)
 })
 
 strangers('a hello with a wrong proof', async () => {
   const { isClosed } = await speaking(encodeFrames([hello(clusterKey, 'somebody', victim.id)]))
-  await until('hung up', isClosed)
+  await until(isClosed, 'hung up')
   assert.is(dropped('handshake-refused'), 1)
 })
 
@@ -152,9 +152,9 @@ strangers('an oversized frame of one who had proved to be a member', async () =>
   const node = await stranger({ key: clusterKey, privateKey })
   const proof = encodeFrames([hello(clusterKey, trusted, victim.id)])
   const { stream, isClosed } = await speak(node, target(), ids, [proof])
-  await until('linked', () => victim.network.isLinked(trusted!))
+  await until(() => victim.network.isLinked(trusted!), 'linked')
   stream.send(Uint8Array.of(0x7f, 0xff, 0xff, 0xff))
-  await until('hung up', isClosed)
+  await until(isClosed, 'hung up')
   assert.is(dropped('too-large'), 1)
   assert.equal(victim.closed, [trusted])
 })
@@ -163,8 +163,8 @@ strangers('HTTP without a proof of membership', async () => {
   const node = await stranger({ key: clusterKey })
   const connection = await node.dial(target())
   const stream = await connection.newStream(ids.http).catch(() => undefined)
-  await until('counted', () => dropped('not-linked') === 1)
-  await until('reset', () => stream === undefined || stream.status !== 'open')
+  await until(() => dropped('not-linked') === 1, 'counted')
+  await until(() => stream === undefined || stream.status !== 'open', 'reset')
   assert.equal(victim.streams, [])
 })
 
@@ -173,13 +173,13 @@ strangers('broadcasts over the limit', async () => {
   await node.dial(target())
   const { pubsub } = node.services as { pubsub: ReturnType<ReturnType<typeof gossipsub>> }
   pubsub.subscribe(ids.gossip)
-  await until('gossip streams', () => pubsub.getSubscribers(ids.gossip).length > 0)
-  await until('counted', () => {
+  await until(() => pubsub.getSubscribers(ids.gossip).length > 0, 'gossip streams')
+  await until(() => {
     const large = new Uint8Array(limits.broadcastBytes + 1)
     large.set(randomBytes(16))
     void pubsub.publish(ids.gossip, large)
     return dropped('too-large') > 0
-  })
+  }, 'counted')
   victim.network.publish(new Uint8Array(limits.broadcastBytes + 1))
   assert.is(victim.network.counters().published, 0)
 })

@@ -56,7 +56,7 @@ async function digest(of: AsyncIterable<Uint8Array>): Promise<{ bytes: number; h
 async function pair(): Promise<[Duplex, Duplex]> {
   const ours = await a.network.openStream(b.id)
   ours.on('error', () => {})
-  await until('it arrived', () => b.streams.length === 1)
+  await until(() => b.streams.length === 1, 'it arrived')
   assert.is(b.streams[0]!.from, a.id)
   return [ours, b.streams[0]!.stream]
 }
@@ -81,11 +81,11 @@ streams('a reader that pauses holds the writer back, and loses nothing', async (
   const [ours, theirs] = await pair()
   const writing = pipeline(source(30), ours)
   let writtenBefore = -1
-  await until('the writer stands still', () => {
+  await until(() => {
     const before = writtenBefore
     writtenBefore = ours.writableLength
     return before === writtenBefore && ours.writableNeedDrain
-  })
+  }, 'the writer stands still')
   assert.ok(theirs.readableLength < 4 * mib)
   const [received] = await Promise.all([digest(theirs), writing])
   assert.equal(received, await digest(source(30)))
@@ -124,9 +124,9 @@ streams(
     })
     theirs.resume()
     ours.write('the beginning')
-    await until('some arrived', () => theirs.readableFlowing === true)
+    await until(() => theirs.readableFlowing === true, 'some arrived')
     ours.destroy()
-    await until('an error', () => error !== undefined)
+    await until(() => error !== undefined, 'an error')
     assert.not(ended)
     assert.ok(theirs.destroyed)
   },
@@ -141,9 +141,9 @@ streams('a member that vanishes ends its streams with an error', async () => {
     failed = true
   })
   stream.resume()
-  await until('it arrived', () => c.streams.length === 1)
+  await until(() => c.streams.length === 1, 'it arrived')
   await c.network.stop()
-  await until('the end is noticed', () => failed || stream.destroyed)
+  await until(() => failed || stream.destroyed, 'the end is noticed')
   assert.ok(failed)
 })
 
