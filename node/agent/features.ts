@@ -60,7 +60,7 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
   const discovery = discoveryFeature(context, settings, ingressPorts, autoscale)
   const agent = agentOf(context, artifacts, kubernetes.admitJob)
   const mesh = meshFeature(context, settings.listen.host, discovery.names, networkPolicy)
-  const backup = backupFeature(context, artifacts, volumes)
+  const backup = backupFeature(context, artifacts, volumes, deletions)
   const paths = pathsFeature(context, mesh.paths)
   return {
     metrics: metricsFeature(context),

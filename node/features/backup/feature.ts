@@ -2,6 +2,7 @@
 import { raise } from '../../../protocol/records/condition.ts'
 import type { Context, Feature } from '../../api/feature.ts'
 import type { ArtifactsFeature } from '../artifacts/feature.ts'
+import type { DeletionsFeature } from '../deletions/feature.ts'
 import type { VolumesFeature } from '../volumes/feature.ts'
 import { conditions } from './conditions.ts'
 import { backupMetrics } from './metrics.ts'
@@ -21,10 +22,14 @@ export function backupFeature(
   context: Context,
   { artifacts }: ArtifactsFeature,
   { exports }: VolumesFeature,
+  { gate }: DeletionsFeature,
 ): BackupFeature {
   const { backend, logger, self } = context
   const { timers } = context.controllers
-  const scheduler = new BackupScheduler({ backend, artifacts, volumes: exports, timers }, logger)
+  const scheduler = new BackupScheduler(
+    { backend, artifacts, volumes: exports, timers, gate },
+    logger,
+  )
   const status = (): Status | undefined =>
     context.isReady() && scheduler.documents.schedule.read() ? scheduler.status() : undefined
   return {

@@ -10,7 +10,7 @@ import { toWritten } from '../../../api/shapes.ts'
 import type { Timers } from '../../../base/controller/timers.ts'
 import { RequestProblem } from '../../../http/problem.ts'
 import type { TaskArtifacts } from '../../artifacts/task-artifacts.ts'
-import { catchUp, peersOf } from '../../deletions/catch-up.ts'
+import type { DeletionGate } from '../../deletions/gate.ts'
 import type { VolumeExports } from '../../volumes/exports.ts'
 import { type Bytes, encrypt, putBlob } from '../bucket/blobs.ts'
 import { Bucket, BucketFailure, type WritableBucket } from '../bucket/bucket.ts'
@@ -30,7 +30,6 @@ import { brief, type Outcome } from './status.ts'
 import { isInUse, isLive, missesSnapshot, planVolumes, type VolumePlan } from './volume-plan.ts'
 
 const checkMs = 30_000
-const catchUpMs = 30_000
 const emptyArchive = Buffer.alloc(10_240)
 
 export interface Sources {
@@ -38,13 +37,15 @@ export interface Sources {
   readonly artifacts: Pick<TaskArtifacts, 'fetch'>
   readonly volumes: Pick<VolumeExports, 'read'>
   readonly timers: Timers
-  /** The default is the schedule's bucket, with its public key. */
-  readonly target?: Target
+  readonly gate: DeletionGate
+  /** The default uses the schedule's bucket and public key. */
+  readonly storage?: Storage
 }
 
-export interface Target {
+interface Storage {
   readonly bucket: WritableBucket
   encrypt(content: Bytes): AsyncIterable<Uint8Array>
+  openFile(path: string): Promise<{ size: number; content: Bytes }>
 }
 
 /** Lists the backups. Rejects with a RequestProblem unless this agent can encrypt, write, list and delete. */
@@ -70,8 +71,7 @@ export class Upload {
   readonly #schedule: Schedule
   readonly #backup: Omit<Listed, 'state'>
   readonly #signal: AbortSignal
-  readonly #bucket: WritableBucket
-  readonly #encrypt: Target['encrypt']
+  readonly #storage: Storage
   readonly #problems: string[] = []
   readonly #progress: Progress
   readonly #volumes: SavedVolume[] = []
@@ -91,8 +91,14 @@ export class Upload {
     this.#schedule = schedule
     this.#backup = backup
     this.#signal = signal
-    this.#bucket = sources.target?.bucket ?? new Bucket(schedule, signal)
-    this.#encrypt = sources.target?.encrypt ?? ((content) => encrypt(content, schedule.recipient))
+    this.#storage = sources.storage ?? {
+      bucket: new Bucket(schedule, signal),
+      encrypt: (content) => encrypt(content, schedule.recipient),
+      openFile: async (path) => ({
+        size: (await stat(path)).size,
+        content: createReadStream(path),
+      }),
+    }
   }
 
   /** What cannot be read or may be outdated makes the backup partial. It rejects if the bucket fails. */
@@ -100,7 +106,7 @@ export class Upload {
     const { backend } = this.#sources
     const { id, isManual } = this.#backup
     const standing = await this.#confirmState()
-    if (isManual) await this.#bucket.put(manualKey(id), Buffer.from('manual\n'))
+    if (isManual) await this.#storage.bucket.put(manualKey(id), Buffer.from('manual\n'))
     const items = this.#items()
     const plan = planVolumes(backend.view(), this.#schedule.exclude)
     const files = await this.#saveFiles(items)
@@ -118,8 +124,8 @@ export class Upload {
     const state = this.#problems.length === 0 ? 'complete' : 'partial'
     const latest: Listed = { ...this.#backup, state }
     const json = Buffer.from(JSON.stringify(index))
-    const encrypted = await buffer(this.#encrypt([json]))
-    await this.#bucket.put(indexKey(latest), encrypted)
+    const encrypted = await buffer(this.#storage.encrypt([json]))
+    await this.#storage.bucket.put(indexKey(latest), encrypted)
     await this.#prune(latest).catch((error: Error) =>
       this.#problems.push(`old backups were not deleted: ${error.message}`),
     )
@@ -140,11 +146,11 @@ export class Upload {
     const { backend } = this.#sources
     const { at, series } = this.#backup
     this.#progress.begin('the bucket')
-    const complete = backupsIn(await this.#bucket.list('')).filter(
+    const complete = backupsIn(await this.#storage.bucket.list('')).filter(
       (each) => each.series === series && each.state === 'complete',
     )
     this.#progress.begin('the state of the other nodes')
-    const doubt = await catchUp(peersOf(backend, this.#signal, catchUpMs))
+    const doubt = await this.#sources.gate.doubt()
     const { status, witness } = documentsOf(backend)
     const { since = 0, completeAt = 0 } = status.read() ?? {}
     const knownUntil = Math.max(since, completeAt, witness.read()?.at ?? 0)
@@ -178,12 +184,9 @@ export class Upload {
     for (const { sha256, job } of filesOf(items, false))
       await this.#try(`a file of the job ${job}`, async () => {
         const path = await this.#sources.artifacts.fetch(sha256, undefined, this.#signal)
-        const { size } = await stat(path)
-        files.push({
-          sha256,
-          size,
-          blob: await this.#put(`file-${sha256}`, verified(createReadStream(path), sha256)),
-        })
+        const { size, content } = await this.#storage.openFile(path)
+        const blob = await this.#put(`file-${sha256}`, verified(content, sha256))
+        files.push({ sha256, size, blob })
       })
     return files
   }
@@ -244,8 +247,8 @@ export class Upload {
   }
 
   async #put(name: string, content: Bytes): Promise<Blob> {
-    const encrypted = this.#encrypt(this.#progress.follow(content))
-    const blob = await putBlob(this.#bucket, `${this.#backup.id}/${name}`, encrypted)
+    const encrypted = this.#storage.encrypt(this.#progress.follow(content))
+    const blob = await putBlob(this.#storage.bucket, `${this.#backup.id}/${name}`, encrypted)
     this.#bytes += blob.bytes
     return blob
   }
@@ -261,14 +264,25 @@ export class Upload {
     }
   }
 
+  /** What has to wait is deleted after the next complete backup. */
   async #prune(latest: Listed): Promise<void> {
-    const all = backupsIn(await this.#bucket.list(''))
-    for (const old of expired(all, latest, this.#schedule.keep))
-      await deleteBackup(this.#bucket, old)
+    const { bucket } = this.#storage
+    const all = backupsIn(await bucket.list(''))
+    const { schedule } = documentsOf(this.#sources.backend)
+    const { keep } = this.#schedule
+    await this.#sources.gate.delete(
+      expired(all, latest, keep).map((old) => ({
+        kind: 'backup',
+        name: old.id,
+        reason: `the backup ${latest.id} is complete, and the schedule keeps ${keep}`,
+        isStillDue: () => (schedule.read()?.keep ?? Infinity) <= keep,
+        carryOut: () => deleteBackup(bucket, old),
+      })),
+    )
   }
 }
 
-async function* verified(content: AsyncIterable<Buffer>, sha256: string): AsyncGenerator<Buffer> {
+async function* verified(content: Bytes, sha256: string): AsyncGenerator<Uint8Array> {
   const hash = createHash('sha256')
   for await (const bytes of content) {
     hash.update(bytes)
