@@ -14,17 +14,22 @@ import { shrink } from '../sim/fuzz/shrink.ts'
 import { writeScenario } from '../sim/scenario/file.ts'
 import { drawScenario, type SeededScenario } from '../sim/scenario/run.ts'
 import { commandLine, wholeNumber, wrongUsage } from './command-line.ts'
+import { type ControllerPlan, fuzzControllers } from './controller-fuzzer/main.ts'
 
 const usage = `usage: scripts/fuzz [--seconds N] [--seeds N] [--seed FIRST] [--members A..B] [--out DIR]
                     [--plain | --mesh | --long] [--nat] [--all]
+                    [--controllers [--subjects A,B] [--without NAME]]
   --seconds N      begin no new seed after N seconds (60, unless --seeds is given)
   --seeds N        run N seeds
   --seed FIRST     the first seed; without it a random one
-  --members A..B   the number of members of a scenario (3..7, or 5..30 with --plain)
+  --members A..B   the number of members of a scenario (3..7; 5..30 with --plain; 3..5 with --controllers)
   --plain          draw only plain services under short faults, instead of a mix of all features
   --mesh           give each scenario the mesh and make it short, and count the claims of blocks that collide
   --long           draw only faults that outlast the retention times, replaced machines and old disks
   --nat            put some members behind NAT in each mixed scenario that has at least four
+  --controllers    run the agent's controllers on real cores, with models of bucket, disk, CA and cloud
+  --subjects A,B   run these controllers in every seed, instead of a random subset
+  --without NAME   take this safeguard out of the controllers, and stop when its checker fails
   --all            go on after a seed that breaks a promise, and make no scenario smaller
   --out DIR        the directory for the scenario that broke a promise (the system's directory for temporary files)
 exit codes: 0 nothing broke, 1 a promise or an invariant broke, 2 wrong usage
@@ -33,18 +38,12 @@ example: scripts/fuzz --seeds 100 --seed 1 --members 5..15
 const seedMax = 4_294_967_295
 const aboutMax = 160
 
-interface Plan {
-  readonly first: number
-  readonly seeds: number
-  readonly endMs: number
-  readonly membersMin: number
-  readonly membersMax: number
-  readonly out: string
+interface Plan extends ControllerPlan {
+  readonly hasControllers: boolean
   readonly isPlain: boolean
   readonly isLong: boolean
   readonly isAboutMesh: boolean
   readonly hasNat: boolean
-  readonly goesOn: boolean
 }
 
 function planOf(): Plan {
@@ -52,11 +51,26 @@ function planOf(): Plan {
   const options = { seconds: option, seeds: option, seed: option, members: option, out: option }
   const flag = { type: 'boolean', default: false } as const
   const { values } = commandLine(usage, {
-    options: { ...options, plain: flag, mesh: flag, long: flag, nat: flag, all: flag },
+    options: {
+      ...options,
+      plain: flag,
+      mesh: flag,
+      long: flag,
+      nat: flag,
+      all: flag,
+      controllers: flag,
+      subjects: option,
+      without: option,
+    },
   })
   if (values.long && (values.plain || values.mesh || values.nat))
     wrongUsage(usage, '--long cannot be combined with --plain, --mesh or --nat')
-  const [least, most] = (values.members ?? (values.plain ? '5..30' : '3..7')).split('..')
+  if (values.controllers && (values.long || values.plain || values.mesh || values.nat))
+    wrongUsage(usage, '--controllers cannot be combined with --long, --plain, --mesh or --nat')
+  if (!values.controllers && (values.subjects ?? values.without) !== undefined)
+    wrongUsage(usage, '--subjects and --without need --controllers')
+  const usual = values.controllers ? '3..5' : values.plain ? '5..30' : '3..7'
+  const [least, most] = (values.members ?? usual).split('..')
   const membersMin = whole('members', least ?? '', 1, 10_000)
   const seconds = values.seconds ?? (values.seeds === undefined ? '60' : undefined)
   const first = values.seed ?? String(randomInt(1_000_000_000))
@@ -72,6 +86,9 @@ function planOf(): Plan {
     isAboutMesh: values.mesh,
     hasNat: values.nat,
     goesOn: values.all,
+    hasControllers: values.controllers,
+    subjects: values.subjects?.split(','),
+    without: values.without,
   }
 }
 
@@ -137,4 +154,7 @@ run it again with: scripts/starling sim --scenario ${file} --seed ${seed}
 `)
 }
 
-process.exitCode = fuzz(planOf())
+const plan = planOf()
+process.exitCode = plan.hasControllers
+  ? await fuzzControllers(plan, (why) => wrongUsage(usage, why))
+  : fuzz(plan)

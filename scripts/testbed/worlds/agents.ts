@@ -67,6 +67,9 @@ export interface AgentsInit {
   nodeOf?: (member: MemberId) => Partial<NodeBody>
   /** Called for each effect just before it is performed. */
   onEffect?: (member: MemberId, effect: Effect) => void
+  onStep?: (member: MemberId) => void
+  /** Draws whether a message or broadcast is lost. */
+  isLost?: () => boolean
 }
 
 export class Agents {
@@ -96,6 +99,8 @@ export class Agents {
   readonly #news: AgentsInit['news']
   readonly #nodeOf: AgentsInit['nodeOf']
   readonly #onEffect: AgentsInit['onEffect']
+  readonly #onStep: AgentsInit['onStep']
+  readonly #isLost: AgentsInit['isLost']
 
   constructor(init: AgentsInit = {}) {
     const { seed = 1, config = {}, startMs, diskMs = 2, isOneMachine = false } = init
@@ -104,6 +109,8 @@ export class Agents {
     this.#news = init.news
     this.#nodeOf = init.nodeOf
     this.#onEffect = init.onEffect
+    this.#onStep = init.onStep
+    this.#isLost = init.isLost
     this.#runtimes = init.runtimes ?? ['process']
     this.#seed = seed * 1000
     this.config = { ...defaultConfig, ...config }
@@ -178,10 +185,30 @@ export class Agents {
    * the first `idleMs`, in which no timer is due.
    */
   freeze(member: MemberId, ms: number, idleMs = 0): void {
-    const missed = this.#standStill(this.#agent(member), ms)
-    // An agent tells its core of the delay before the core sees how much time has passed.
-    this.tell(member, { type: 'loop-delayed', delayMs: ms - idleMs }, this.now - ms)
-    for (const event of missed) this.tell(member, event)
+    const resume = this.pause(member, idleMs)
+    this.advance(ms)
+    resume()
+  }
+
+  /** Freezes the agent until the returned function is called. */
+  pause(member: MemberId, idleMs = 0): () => void {
+    const [agent, since] = [this.#agent(member), this.now]
+    const missed: Event[] = []
+    agent.missed = missed
+    return () => {
+      agent.missed = undefined
+      // An agent tells its core of the delay before the core sees how much time has passed.
+      this.tell(member, { type: 'loop-delayed', delayMs: this.now - since - idleMs }, since)
+      for (const event of missed) this.tell(member, event)
+    }
+  }
+
+  /** Reports what `nodeOf` now returns. */
+  describeAgain(member: MemberId): void {
+    this.tell(member, {
+      type: 'node-changed',
+      node: this.#describe(member, this.#agent(member).capacity),
+    })
   }
 
   /** The whole machine stands still, and its monotonic clock with it. */
@@ -284,6 +311,7 @@ export class Agents {
     }
     const effects = agent.core.step(event, at + agent.clockMs)
     agent.deadline = agent.core.deadline()
+    this.#onStep?.(member)
     const [first, ...rest] = effects
     if (first?.type === 'persist' && !first.canWait) this.#persist(member, agent, first, rest)
     else for (const effect of effects) this.#perform(member, agent, effect)
@@ -312,24 +340,28 @@ export class Agents {
       seal: toySeal(member),
       ...(this.#news && { news: this.#news }),
       journal: [...disk].map(([key, value]) => ({ key, value })),
-      node: {
-        name: member,
-        addresses: [],
-        labels: {},
-        capacity,
-        runtimes: this.#runtimes,
-        host: this.#isOneMachine ? '10.0.0.1' : member,
-        ...{ version: 'test', awayUntil: null, canRebalance: true, hasQuotas: true },
-        hasFrameworks: true,
-        hasReasonCodes: true,
-        coordinates: true,
-        trims: true,
-        hasCausalContext: true,
-        ranksRevivals: true,
-        ...(this.joining.has(member) && { joins: true }),
-        ...this.#nodeOf?.(member),
-      },
+      node: this.#describe(member, capacity),
     })
+  }
+
+  #describe(member: MemberId, capacity: Resources): NodeBody {
+    return {
+      name: member,
+      addresses: [],
+      labels: {},
+      capacity,
+      runtimes: this.#runtimes,
+      host: this.#isOneMachine ? '10.0.0.1' : member,
+      ...{ version: 'test', awayUntil: null, canRebalance: true, hasQuotas: true },
+      hasFrameworks: true,
+      hasReasonCodes: true,
+      coordinates: true,
+      trims: true,
+      hasCausalContext: true,
+      ranksRevivals: true,
+      ...(this.joining.has(member) && { joins: true }),
+      ...this.#nodeOf?.(member),
+    }
   }
 
   #deadline({ deadline, missed, clockMs }: Agent): number | undefined {
@@ -459,6 +491,7 @@ export class Agents {
   #send(from: MemberId, { to, message }: Effect & { type: 'send' }): void {
     const said = describeMessage(message)
     if (said !== undefined) this.network.print(`${from} → ${to}: ${said}`)
+    if (this.#isLost?.()) return
     const copy = sentAs(message)
     this.network.send(from, to, () =>
       this.tell(to, { type: 'message-received', from, message: copy }),
@@ -470,9 +503,10 @@ export class Agents {
     if (records.length > 0)
       this.network.print(`${from} → all: ${records.map(describeRecord).join(', ')}`)
     for (const to of this.network.reachableFrom(from))
-      this.network.after(2 * this.network.latencyMs, () =>
-        this.tell(to, { type: 'broadcast-received', broadcast }),
-      )
+      if (!this.#isLost?.())
+        this.network.after(2 * this.network.latencyMs, () =>
+          this.tell(to, { type: 'broadcast-received', broadcast }),
+        )
   }
 }
 

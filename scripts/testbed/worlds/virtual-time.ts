@@ -14,6 +14,7 @@ export abstract class VirtualTime {
   /** The next one is the last of the list. Of those of one instant, what was planned first happens first. */
   readonly #planned: Planned[] = []
   #log: string[] = []
+  #isInterrupted = false
 
   constructor(startMs: number) {
     this.#startedAt = startMs
@@ -31,7 +32,13 @@ export abstract class VirtualTime {
     this.#planned.splice(from, 0, { at, run })
   }
 
+  /** Makes `advance` return after the current step, so that its caller can let promises settle. */
+  interrupt(): void {
+    this.#isInterrupted = true
+  }
+
   advance(ms: number): void {
+    this.#isInterrupted = false
     const end = this.now + ms
     let [instant, steps] = [this.now, 0]
     for (;;) {
@@ -44,6 +51,7 @@ export abstract class VirtualTime {
       if (next === planned) this.#planned.pop()
       this.now = Math.max(this.now, next.at)
       next.run()
+      if (this.#isInterrupted) return
     }
     this.now = end
   }
