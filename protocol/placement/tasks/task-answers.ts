@@ -12,6 +12,7 @@ import { type PlannedEnd, stoppedFor } from './planned-end.ts'
 import {
   type Ended,
   ended,
+  mayHaveRun,
   settled,
   started,
   startPutOff,
@@ -65,7 +66,7 @@ export function onStopped(
   facts: EndFacts,
   now: Millis,
 ): TaskRun {
-  const stopped = stopAnswered(run, exitCode)
+  const stopped = stopAnswered(exitCode === null ? run : mayHaveRun(run, now), exitCode)
   const cause = run.restartCause
   if (stopped.mayRun || isStopping(run, facts) || cause === null) return stopped
   if (hasMoved(run)) return restartedForAddress(stopped, now)
@@ -74,8 +75,10 @@ export function onStopped(
 
 /** The task has ended without being asked to, as far as the driver knows. */
 export function onExited(run: TaskRun, end: Ended, facts: EndFacts, now: Millis): TaskRun {
-  if (run.stopping !== null) return { ...run, status: { ...run.status, exitCode: end.exitCode } }
-  if (run.starting !== null) return { ...run, earlyExit: end }
+  // An exit proves that the task has run, whatever the answer to its start will be.
+  const ran = mayHaveRun(run, now)
+  if (run.stopping !== null) return { ...ran, status: { ...ran.status, exitCode: end.exitCode } }
+  if (run.starting !== null) return { ...ran, earlyExit: end }
   return run.status.state === 'running' ? onEnded(run, end, facts, now) : run
 }
 

@@ -171,7 +171,7 @@ export function startUnknown(run: TaskRun, cause: Reason, now: Millis): TaskRun 
 }
 
 /** What it may have written counts as written. */
-function mayHaveRun(run: TaskRun, now: Millis): TaskRun {
+export function mayHaveRun(run: TaskRun, now: Millis): TaskRun {
   return { ...run, status: { ...run.status, startedAt: run.status.startedAt ?? now } }
 }
 

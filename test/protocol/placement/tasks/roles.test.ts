@@ -291,6 +291,16 @@ roles(
   },
 )
 
+roles('a new volume stays if its task has exited, although the start was cancelled', () => {
+  const machine = begin([['server']], database)
+  stop(machine)
+  machine.exited(id, 137)
+  machine.failed(`start-task ${id} server`, { definite: true })
+  machine.stopped(id)
+  assert.is(machine.body(id).state, 'complete')
+  assert.is(machine.host.allocations.volumes.all().length, 1)
+})
+
 roles('a new volume stays only if a task may have written something that would be missed', () => {
   const tasks: [string, string?][] = [['format', 'prepare'], ['server']]
   const kept = (act: (machine: Machine) => void) => {
