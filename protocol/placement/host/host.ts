@@ -344,10 +344,12 @@ export class Host {
     if (placed.member !== this.#context.self) return this.allocations.touchSlot(job, slot)
     const hasEnded = isEnded(placed.body.state)
     if (this.allocations.roster.get(id) && hasEnded) this.allocations.touch(id)
-    if (this.allocations.records.has(id)) return
-    if (this.#phase === 'observing' || hasEnded) return this.#restore(placed, now)
+    const { records } = this.allocations
+    const isObserving = this.#phase === 'observing'
+    if (!records.has(id) && (isObserving || hasEnded)) return this.#restore(placed, now)
+    if (records.has(id) && (hasEnded || !records.isContradicted(id))) return
     this.#lost.add(placed.body)
-    this.#failLost(now, out)
+    if (!isObserving) this.#failLost(now, out)
   }
 
   #failLost(now: Millis, out: EffectSink): void {

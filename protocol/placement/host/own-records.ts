@@ -11,6 +11,7 @@ import type { EffectSink } from '../../contract/effect.ts'
 import {
   type AllocationBody,
   type AllocationState,
+  isEnded,
   isSameNews,
   toldReasonFields,
 } from '../../records/allocation.ts'
@@ -71,6 +72,15 @@ export class OwnRecords {
     return this.#written.has(id)
   }
 
+  /** Whether the allocation has ended here, while its newest record says otherwise. That one is from another disk. */
+  isContradicted(id: AllocationId): boolean {
+    const written = this.#written.get(id)
+    if (written === undefined || !isEnded(written.state)) return false
+    const record = this.#context.read(kinds.allocation.key(this.#context.self, id))
+    const newest = kinds.allocation.read(record?.body ?? null)
+    return newest !== undefined && !isEnded(newest.state)
+  }
+
   /** True if the record does not yet say what the health of the allocation is now. */
   isHealthNews({ id, healthy, proven, isStandby }: AllocationBody): boolean {
     const written = this.#written.get(id)
@@ -84,6 +94,7 @@ export class OwnRecords {
     if (previous === body) return
     this.#written.set(body.id, body)
     this.#old.delete(body.id)
+    this.#forgotten.delete(body.id)
     const key = kinds.allocation.key(this.#context.self, body.id)
     const isAwaited = hasService && body.state === 'stopping'
     this.#context.write(key, body as unknown as Value, statesOnTheWay.has(body.state) && !isAwaited)

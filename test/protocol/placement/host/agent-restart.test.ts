@@ -180,6 +180,19 @@ restart('a disk that was lost: what others remember of it has failed', () => {
   assert.is(machine.committedCpu(), 0)
 })
 
+restart('an old disk on which it had ended: what others saw running since has failed', () => {
+  const before = new Machine()
+  before.putJob(spec({ restart: { attempts: 0 } }))
+  before.start()
+  before.run()
+  const running = before.body(id)
+  before.exited(id, 1)
+  const machine = new Machine({ records: before.records, now: before.now })
+  machine.start([])
+  machine.putAllocation('m1', running)
+  assert.equal([machine.body(id).state, machine.body(id).cause?.code], ['failed', 'record-lost'])
+})
+
 const withVolume = spec({ volumes: [{ name: 'data', size: 10 }] })
 const volumeKey = kinds.volume.key('m1', '00000000.data')
 
