@@ -22,6 +22,7 @@ import type { NodeBody } from '../../records/node.ts'
 import type { Job } from '../job/job.ts'
 import { fallbackOf } from '../job/proven-version.ts'
 import type { PlacementContext } from '../state/context.ts'
+import { hasLeft } from '../state/forgotten.ts'
 import type { Inventory, InventoryChange } from '../state/inventory.ts'
 import type { Placed } from '../state/placed.ts'
 import { ofSlot } from '../state/placed-list.ts'
@@ -38,6 +39,7 @@ import {
   isTrial,
   isTrusted,
   judge,
+  partitionNoticedMs,
   type Quarantine,
   type QuarantineReason,
   reasonOf,
@@ -269,7 +271,8 @@ export class Quarantines {
       const rebootedAt = this.#init.context.toNow(millisOf(stamp))
       return lossOf(nodeLosses[i - 1] ?? firstStartOf(body), rebootedAt, 'confirmed')
     })
-    const evidence = this.#wasOnTrial(placed, missingSince) && this.#absenceOf(placed, now)
+    const evidence =
+      this.#wasOnTrial(placed, missingSince) && this.#absenceOf(placed, now, missingSince)
     if (!evidence) return losses
     return [...losses, lossOf(nodeLosses.at(-1) ?? firstStartOf(body), missingSince, evidence)]
   }
@@ -284,13 +287,16 @@ export class Quarantines {
   }
 
   /** A member that has left, or has announced a restart of its agent, has not failed. */
-  #absenceOf(placed: Placed, now: Millis): Loss['evidence'] | undefined {
+  #absenceOf(placed: Placed, now: Millis, missingSince = now): Loss['evidence'] | undefined {
     const { context, inventory, reconnected } = this.#init
     if (this.#lostHere.has(placed.body.id)) return 'confirmed'
     if (this.#isAlive(placed.member))
       return reconnected?.doubtedUntil(placed, now) === undefined ? undefined : 'suspected'
     const state = context.stateOf(placed.member)
-    if (state === 'left' || now < (inventory.node(placed.member)?.awayUntil ?? 0)) return undefined
-    return state === 'down' ? 'down' : 'suspected'
+    if (hasLeft(context, placed.member) || now < (inventory.node(placed.member)?.awayUntil ?? 0))
+      return undefined
+    // The member table lacks a node for a moment after a start, and for good once it has dropped a dead one.
+    const isDropped = state === undefined && now >= missingSince + partitionNoticedMs
+    return state === 'down' || isDropped ? 'down' : 'suspected'
   }
 }

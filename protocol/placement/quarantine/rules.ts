@@ -61,7 +61,7 @@ const retryMaxMs = 86_400_000
 /** Hosts keep the evidence for longer than the longest delay. */
 export const evidenceKeptMs = 7 * retryMaxMs
 /** Within this time a member has noticed all deaths of one network partition. */
-const partitionNoticedMs = 15_000
+export const partitionNoticedMs = 15_000
 const batchSurvivalMs = 10_000
 const namesMax = 4
 

@@ -24,8 +24,8 @@ class Cluster {
   readonly #rebootAt = new Map<string, number>()
   #seen = 0
 
-  constructor(size: number, seed = 1) {
-    this.agents = new Agents({ seed })
+  constructor(size: number, seed = 1, config = {}) {
+    this.agents = new Agents({ seed, config })
     for (const member of 'abcdefgh'.slice(0, size)) this.agents.start(member)
     this.agents.advance(5 * second)
   }
@@ -117,6 +117,19 @@ for (const [name, fields] of Object.entries(newJobs))
       assert.match(view.why('app')!.note!, /is quarantined: .* submit the job again/)
     }
   })
+
+quarantine('a quarantine is still shown when the member table has dropped its nodes', () => {
+  const cluster = new Cluster(5, 1, { memberRetentionMs: 30 * second })
+  cluster.rebootMs = Infinity
+  // Nodes with volumes keep their records.
+  cluster.submit({ tasks: poison, count: 2, volumes: [{ name: 'data', size: 0 }] })
+  cluster.advance(100 * second)
+  assert.equal(
+    cluster.outages.map((member) => cluster.view.memberState(member)),
+    [undefined, undefined],
+  )
+  assert.equal(cluster.job.quarantine?.members.toSorted(), cluster.outages.toSorted())
+})
 
 quarantine('runs that people dispatch count together', () => {
   const cluster = new Cluster(5)
