@@ -4,10 +4,14 @@
  */
 
 import { createApi } from '../node/api/server.ts'
+import { ControllerSet } from '../node/base/controller/controller-set.ts'
+import { restoreCopy } from '../node/compat/kubernetes/controllers/copies.ts'
 import { kubernetesDoor, type OnError } from '../node/compat/kubernetes/mount.ts'
 import { ingressObjects } from '../node/compat/kubernetes/store/ingresses.ts'
 import { adviceRoutes } from '../node/features/advice/routes.ts'
 import { conflictRoutes } from '../node/features/conflicts/routes.ts'
+import { DeletionGate } from '../node/features/deletions/gate.ts'
+import { deletionRoutes } from '../node/features/deletions/routes.ts'
 import { ingressRoutes } from '../node/features/ingress/routes.ts'
 import { meshRoutes } from '../node/features/mesh/routes.ts'
 import { pathsFeature } from '../node/features/paths/feature.ts'
@@ -60,10 +64,24 @@ const noLinks = {
   pathTo: () => ({ kind: 'none' }) as const,
   measurePath: async () => ({ kind: 'direct' }) as const,
 }
+const controllers = new ControllerSet({ warn: console.error })
+const gate = new DeletionGate({
+  backend,
+  timers: controllers.timers,
+  logger: { info() {} },
+  // The other nodes have no replica.
+  versionsAt: async () => ({ members: [], versions: [] }),
+})
+const kubernetes = kubernetesDoor(backend, onError, controllers, gate)
 const api = createApi(backend, {
   routes: [
     noBackups,
     ...conflictRoutes(backend),
+    ...deletionRoutes(
+      gate,
+      () => backend.view(),
+      async (entry) => restoreCopy((await kubernetes.load()).store, gate.log, entry),
+    ),
     ...meshRoutes(backend),
     ...pathsFeature({ backend, view: () => backend.view(), network: noLinks }, async () => [])
       .routes!,
@@ -71,7 +89,7 @@ const api = createApi(backend, {
     ...whatIfRoutes(backend),
     ...ingressRoutes(backend, undefined, async (source) => ingressObjects(source)),
   ],
-  plugins: [kubernetesDoor(backend, onError).serve],
+  plugins: [kubernetes.serve],
   onError,
 })
 backend.server = api

@@ -289,6 +289,9 @@ export interface Routes {
     output: Schemas["NewToken"] | Schemas["LoginWaiting"]
   }
   "GET /v1/settings": { input: object; output: Schemas["Settings"] }
+  "GET /v1/deletions": { input: object; output: Schemas["Deletions"] }
+  "POST /v1/deletions/{id}/restore": { input: { params: { id: string } }; output: Schemas["Deletion"] }
+  "DELETE /v1/deletions/{id}": { input: { params: { id: string } }; output: Schemas["Deletion"] }
   "GET /v1/history": {
     input: {
       query?: {
@@ -3145,6 +3148,27 @@ export interface Schemas {
   }
   LoginWaiting: { waiting: "authorization_pending" | "slow_down" }
   Settings: { items: ReadonlyArray<{ name: string; value: string; help: string }> }
+  Deletions: {
+    items: ReadonlyArray<{
+      id: string
+      kind: string
+      name: string
+      reason: string
+      at: number
+      node: string
+      restorable: boolean
+    }>
+    waiting: ReadonlyArray<{ kind: string; name: string; reason: string; waitsFor: string }>
+  }
+  Deletion: {
+    id: string
+    kind: string
+    name: string
+    reason: string
+    at: number
+    node: string
+    restorable: boolean
+  }
   EventHistory: {
     items: ReadonlyArray<{
       id: string

@@ -45,12 +45,12 @@ export type Features = ReturnType<typeof createFeatures>
 
 /** A feature needs a variable of its own only if another feature uses it. */
 export function createFeatures(context: Context, settings: Settings, { spot }: InCloud) {
-  const deletions = deletionsFeature(context)
+  const deletions = deletionsFeature(context, (entry): Promise<void> => kubernetes.restore(entry))
   const artifacts = artifactsFeature(context)
   const volumes = volumesFeature(context, artifacts)
   const autoscale = autoscaleFeature(context)
   const trust = trustFeature(context, settings.joinToken)
-  const kubernetes = kubernetesFeature(context)
+  const kubernetes = kubernetesFeature(context, deletions.gate)
   const networkPolicy = networkPolicyFeature(
     context,
     settings.serviceCidr,

@@ -34,6 +34,7 @@ const long = [
   'e2e/jobs/strict-slots',
   'e2e/joins',
   'e2e/mesh/',
+  'e2e/kubernetes/collector',
   'e2e/kubernetes/differential/',
   'e2e/kubernetes/helm',
   'e2e/kubernetes/races',

@@ -65,6 +65,7 @@ export const commandGroups: readonly CommandGroup[] = [
       events: 'events --job web --follow',
       failures: 'failures',
       conflicts: 'conflicts',
+      deletions: 'deletions',
       advice: 'advice web',
       cp: 'cp web:/var/log ./logs',
       forward: 'port-forward web 8000:http',

@@ -1,4 +1,4 @@
-/** Mounts the Kubernetes API. It is loaded with the first request. */
+/** Mounts the Kubernetes API. It is loaded with the first request, or when its controllers are needed. */
 
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
@@ -6,11 +6,13 @@ import type { Grant } from '../../../protocol/records/access-token.ts'
 import { isKeptInConflict } from '../../../protocol/records/document.ts'
 import type { JobSpec } from '../../../protocol/records/job/job.ts'
 import type { Backend } from '../../api/backend.ts'
+import { ControllerSet } from '../../base/controller/controller-set.ts'
 import type { FindLostObjects } from '../../features/conflicts/restoration.ts'
+import type { DeletionGate } from '../../features/deletions/gate.ts'
 import type { Need } from '../../http/need.ts'
 import type { Agent } from '../shared/agent.ts'
 import { inSlices } from '../shared/long-json.ts'
-import { type Format, Lazy, pollUntil, useFormat } from '../shared/mount.ts'
+import { type Format, Lazy, useFormat } from '../shared/mount.ts'
 import { withCode } from './objects/refusals.ts'
 import { StatusError } from './schema/status-error.ts'
 
@@ -28,8 +30,6 @@ const paths = [
 const bodyLimit = 3 * 1024 * 1024
 /** Every token gets this far. What it may do with which object is decided in server/authorize.ts. */
 const need: Need = { role: 'none', subject: 'own' }
-/** By then an agent that has started has compared its records with those of the others. */
-const settledMs = 15_000
 
 export type OnError = Agent['onError']
 
@@ -56,8 +56,21 @@ async function loadDoor() {
   return Door
 }
 
-export function kubernetesDoor(backend: Backend, onError: OnError) {
-  const api = new Lazy(async () => new (await loadDoor())(backend, onError))
+/** Without a gate it only answers requests, and neither collects nor corrects. */
+export function kubernetesDoor(
+  backend: Backend,
+  onError: OnError,
+  controllers = new ControllerSet({ warn: (fields: unknown) => onError(fields, 'a watch') }),
+  gate?: DeletionGate,
+) {
+  const api = new Lazy(async () => {
+    const door = new (await loadDoor())(backend, onError)
+    controllers.run(...door.controllers)
+    if (gate === undefined) return door
+    const { kubernetesControllers } = await import('./controllers/controllers.ts')
+    controllers.run(...kubernetesControllers(door.store, gate, controllers.timers))
+    return door
+  })
   const handler = async (request: FastifyRequest, reply: FastifyReply) =>
     inSlices(reply, (await api.get()).answer(request, reply))
   const admitJob = async (caller: Grant, job: JobSpec) => (await api.get()).admitJob(caller, job)
@@ -85,16 +98,6 @@ export function kubernetesDoor(backend: Backend, onError: OnError) {
         config: { need },
       })
     }
-    // What this agent wrote before a restart may still have to be joined with what others wrote at the same time.
-    const hasWritten = () =>
-      backend
-        .view()
-        .documents()
-        .some(({ name, author }) => author === backend.self && !name.startsWith('dcos:'))
-    const isReady = () => backend.ready()
-    pollUntil(app, settledMs, isReady, () => {
-      if (hasWritten()) api.get().catch((error) => onError(error, 'opening the Kubernetes API'))
-    })
   }
-  return { serve, admitJob, mayReadMetrics, lostObjects }
+  return { serve, admitJob, mayReadMetrics, lostObjects, load: () => api.get() }
 }

@@ -2,12 +2,11 @@
 
 import { Socket } from 'node:net'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
-import { isUsed } from '../../../protocol/frameworks/records.ts'
 import type { Access } from '../../api/auth/gate.ts'
 import { headersOf } from '../../http/problem.ts'
 import type { Agent } from '../shared/agent.ts'
 import { inSlices } from '../shared/long-json.ts'
-import { type Format, Lazy, pollUntil, requireReady, useFormat } from '../shared/mount.ts'
+import { type Format, Lazy, requireReady, useFormat } from '../shared/mount.ts'
 import { Refusal } from '../shared/refusal.ts'
 
 /** One of the APIs. The body of a request is a Buffer. */
@@ -127,7 +126,6 @@ const format: Format = {
 
 export function mesosDoor(agent: Agent) {
   return async (app: FastifyInstance): Promise<void> => {
-    driveOnceUsed(app, agent)
     useFormat(app, format, agent.onError)
     for (const { method, paths, access, load, bodyLimit } of apis) {
       const api = new Lazy(() => load(agent))
@@ -149,17 +147,6 @@ export function mesosDoor(agent: Agent) {
   }
 }
 
-async function driverFor(agent: Agent) {
+export async function driverFor(agent: Agent) {
   return (await import('./scheduler/driver.ts')).driverOf(agent)
-}
-
-/** Every agent reports on the tasks that it runs, so it needs its driver also if no framework ever calls it. */
-function driveOnceUsed(app: FastifyInstance, agent: Agent): void {
-  const { backend, onError } = agent
-  const driver = new Lazy(() => driverFor(agent))
-  driver.closeWith(app)
-  const isNeeded = () => backend.ready() && isUsed(backend.view())
-  pollUntil(app, 1000, isNeeded, () => {
-    driver.get().catch((error) => onError(error, 'loading the Mesos driver'))
-  })
 }

@@ -9,6 +9,7 @@ import type { ArtifactsFeature } from '../../features/artifacts/feature.ts'
 
 export interface Agent {
   readonly backend: Backend
+  readonly controllers: Context['controllers']
   /** The name of the cluster. */
   readonly cluster: string
   /** Returns the certificate that clients trust for TLS. */
@@ -21,12 +22,13 @@ export interface Agent {
 }
 
 export function agentOf(
-  { backend, directory: { keyring }, onError }: Context,
+  { backend, controllers, directory: { keyring }, onError }: Context,
   { artifacts }: ArtifactsFeature,
   admitJob: Agent['admitJob'],
 ): Agent {
   return {
     backend,
+    controllers,
     cluster: keyring.cluster,
     authority: () => authorityCertificate(keyring.keys[0]),
     admitJob,

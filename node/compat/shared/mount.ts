@@ -63,21 +63,6 @@ export class Lazy<T extends { close?(): unknown }> {
   }
 }
 
-/** Calls `act` once, at the first poll at which the condition holds. Polling ends when the server closes. */
-export function pollUntil(
-  app: FastifyInstance,
-  everyMs: number,
-  condition: () => boolean,
-  act: () => void,
-): void {
-  const timer = setInterval(() => {
-    if (!condition()) return
-    clearInterval(timer)
-    act()
-  }, everyMs).unref()
-  app.addHook('onClose', async () => clearInterval(timer))
-}
-
 /** An agent that has not read its journal would say that everything is gone. */
 export function requireReady(backend: Backend): void {
   if (!backend.ready())

@@ -3,6 +3,7 @@
 import type { BriefJob as Job } from '../../api/jobs.ts'
 import type { Node } from '../../api/nodes.ts'
 import { counted, duration } from '../../client/units.ts'
+import { caller } from '../data/caller.ts'
 import { jobs, nodes } from '../data/cluster.ts'
 import { instead } from '../data/instead.ts'
 import { staleMs } from '../data/link.ts'
@@ -13,6 +14,7 @@ import { StateShape } from '../parts/state.tsx'
 import { Agreement } from './agreement.tsx'
 import { BestAdvice } from './best-advice.tsx'
 import { Capacity } from './capacity.tsx'
+import { DeletionList } from './deletions.tsx'
 import { Failures } from './failures.tsx'
 import { FirstSteps } from './first-steps.tsx'
 import { headline } from './headline.ts'
@@ -24,11 +26,15 @@ export function OverviewPage() {
   const [allNodes, allJobs] = [nodes.value.value, jobs.value.value]
   if (allNodes === undefined || allJobs === undefined)
     return <Opening>Reading the cluster.</Opening>
+  const deletions = instead.value === undefined && caller.value.value?.folders === null && (
+    <DeletionList />
+  )
   if (allJobs.length === 0)
     return (
       <>
         <FirstSteps nodes={allNodes} />
         <ConflictList />
+        {deletions}
       </>
     )
   return (
@@ -45,6 +51,7 @@ export function OverviewPage() {
         <Agreement />
         {instead.value === undefined && <BestAdvice />}
       </div>
+      {deletions}
     </>
   )
 }

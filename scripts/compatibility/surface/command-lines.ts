@@ -66,6 +66,7 @@ const lines: readonly (string | CommandLine)[] = [
   'logs web --json',
   'failures --json',
   'conflicts --json',
+  'deletions --json',
   'backups --json',
   'events --type job-changed --json',
   'events --type allocation-changed --json',

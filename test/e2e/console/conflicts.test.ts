@@ -1,5 +1,7 @@
 /** Real agents run in turn and accept different changes. The CLI and the console show and restore those that lose. */
+
 import * as assert from 'uvu/assert'
+import { type KubeObject, ownedBy } from '../../../node/compat/kubernetes/objects/object.ts'
 import type { Conflicts } from '../../../node/features/conflicts/routes.ts'
 import { type LocalAgent, until } from '../../../scripts/cluster/cluster.ts'
 import { said, says } from '../../../scripts/testbed/client/command-line.ts'
@@ -70,6 +72,24 @@ test('lost changes are shown and restored, also those of an agent that never ret
   await said(loser, `conflicts restore ${items[0]!.id}`)
   await lists(winner, '')
   await says(winner, 'nodes --json', /"rack": "a"/)
+  assert.equal(complaints, [])
+})
+
+test('a collected object is shown and restored, although a node is dead', async () => {
+  const agent = cluster.agents[0]!
+  const path = '/api/v1/namespaces/default/configmaps'
+  await write(agent, 'POST', path, { metadata: { name: 'owner' } })
+  const ownerReferences = ownedBy(await agent.get<KubeObject>(`${path}/owner`))
+  await write(agent, 'POST', path, { metadata: { name: 'child', ownerReferences } })
+  await write(agent, 'DELETE', `${path}/owner`)
+  const exists = async () => (await agent.request('GET', `${path}/child`)).ok
+  await until(async () => !(await exists()), 'it is collected', boundMs)
+  await page.reload()
+  await page
+    .locator('tr', { hasText: 'default/child' })
+    .getByRole('button', { name: 'Restore' })
+    .click()
+  await until(exists, 'it is restored', boundMs)
   assert.equal(complaints, [])
 })
 

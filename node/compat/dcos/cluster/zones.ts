@@ -1,4 +1,6 @@
 /** Keeps the zone that Mesos-DNS answers from. A request reads again only what has changed since the last one. */
+import PQueue from 'p-queue'
+import { LruMap } from 'toad-cache'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { rangeOf } from '../../../../protocol/discovery/address-range.ts'
 import type { Grant } from '../../../../protocol/records/access-token.ts'
@@ -27,9 +29,9 @@ export function zoneFor(backend: Backend, caller: Grant): Promise<KnownZone> {
 class Zones {
   readonly #view: ClusterView
   readonly #reader: TableReader
-  readonly #byFolders = new Map<string, KnownZone>()
+  readonly #byFolders = new LruMap<KnownZone>(zonesMax)
   /** Two updates of the reader must not overlap. */
-  #turn: Promise<unknown> = Promise.resolve()
+  readonly #queue = new PQueue({ concurrency: 1 })
 
   constructor(view: ClusterView) {
     this.#view = view
@@ -37,9 +39,7 @@ class Zones {
   }
 
   of(caller: Grant, api: string): Promise<KnownZone> {
-    const known = this.#turn.then(() => this.#read(caller, api))
-    this.#turn = known.catch(() => {})
-    return known
+    return this.#queue.add(() => this.#read(caller, api))
   }
 
   async #read(caller: Grant, api: string): Promise<KnownZone> {
@@ -47,7 +47,6 @@ class Zones {
     const key = JSON.stringify(caller.folders)
     const known = this.#byFolders.get(key)
     if (known !== undefined) return known
-    if (this.#byFolders.size >= zonesMax) this.#byFolders.clear()
     const table = this.#tableFor(caller, api)
     const fresh = { zone: new Zone(table), nodes: table.nodes }
     this.#byFolders.set(key, fresh)

@@ -6,6 +6,7 @@ import type { ServerResponse } from 'node:http'
 import type { Follower } from '../../../../protocol/contract/changes.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { callerOf, covers } from '../../../api/auth/caller.ts'
+import { Controller } from '../../../base/controller/controller.ts'
 import { beginEvents, EventClients, push } from '../../../http/event-stream.ts'
 import type { Agent } from '../../shared/agent.ts'
 import { Refusal } from '../../shared/refusal.ts'
@@ -88,10 +89,15 @@ export class EventStreams {
     const unsubscribe = backend.subscribe(({ notification }) =>
       this.#find((view) => tasks.of(view, notification)),
     )
-    const timer = setInterval(() => this.look(), lookEveryMs)
+    const controller = new Controller({
+      name: 'marathon-events',
+      resyncMs: lookEveryMs,
+      reconcile: () => this.look(),
+    })
+    this.#agent.controllers.run(controller)
     return () => {
       unsubscribe()
-      clearInterval(timer)
+      controller.stop()
       this.#deployments = undefined
       this.#follower?.close()
     }

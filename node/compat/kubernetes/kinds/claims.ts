@@ -16,7 +16,6 @@ import {
   without,
 } from '../objects/object.ts'
 import { forbidden, invalid } from '../objects/refusals.ts'
-import type { Correction } from '../store/align.ts'
 import {
   nameInSet,
   noteUsers,
@@ -146,7 +145,7 @@ function unboundAt(state: State, named: Named): HeldClaim[] {
   ]
 }
 
-/** The claim is computed until the chores have stored it. Its StatefulSet may be gone by then. */
+/** The claim is computed until its controller has stored it. Its StatefulSet may be gone by then. */
 function ofStatefulSet(state: State, volume: VolumeView): HeldClaim[] {
   const [name, namespace] = [nameInSet(volume), namespaceOf(volume.job)]
   const set = state.documents.get(volume.job)?.content().object.spec
@@ -230,7 +229,7 @@ function remove(state: State, { stored, volumes, object }: HeldClaim, isForced: 
   return { documents: state.put(document, content), steps }
 }
 
-/** Returns the claims that may have chores after a change of the job or its volumes. */
+/** Returns the claims that may need a correction after a change of the job or its volumes. */
 export function claimsAround(state: State, job: JobId): Named[] {
   const spec = state.view.specs(job)?.spec
   const object = state.documents.get(job)?.content().object
@@ -242,14 +241,13 @@ export function claimsAround(state: State, job: JobId): Named[] {
 }
 
 /** Finishes a deletion, and stores what has to outlive the jobs: who has used the claim, or the claim of a set. */
-export function claimChores(state: State, claim: Named): Correction[] {
-  return unboundAt(state, claim).flatMap((held): Correction[] => {
+export function claimCorrection(state: State, claim: Named): Plan | undefined {
+  const plans = unboundAt(state, claim).map((held): Plan => {
     const { deletionTimestamp, finalizers } = held.object.metadata
-    if (deletionTimestamp && !finalizers)
-      return [{ ...remove(state, held, true), isRewording: false }]
-    const documents = notesOn(state, held)
-    return documents.length === 0 ? [] : [{ documents, isRewording: true }]
+    if (deletionTimestamp && !finalizers) return remove(state, held, true)
+    return { documents: notesOn(state, held), isRewording: true }
   })
+  return plans.find(({ documents, steps }) => documents?.length || steps?.length)
 }
 
 function notesOn(state: State, { stored, object, volumes }: HeldClaim): DocumentChange[] {

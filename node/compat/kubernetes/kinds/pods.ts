@@ -220,7 +220,7 @@ function remove(state: State, held: HeldPod, { isForced }: Deletion): Plan {
     allocation !== undefined &&
     (isForced || isOver(held.instance) || owner.job.spec.type === 'batch')
   const metadata = { ...held.object.metadata, deletionTimestamp: timeAt(state.now) }
-  // It runs until its node has returned and is told to stop it (server/returned-pods.ts).
+  // It runs until its node has returned and is told to stop it (controllers/returned-pods.ts).
   const unrouted =
     allocation?.state === 'lost' ? routeDeletedPod(state, held.instance).documents : []
   return { documents: [...noteOn(state, held, metadata, isHidden), ...unrouted], after }

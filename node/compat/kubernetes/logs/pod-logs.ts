@@ -19,7 +19,6 @@ import { instanceOf } from '../store/instances.ts'
 import { State } from '../store/state.ts'
 import { type ContainerNames, CriLog, directoryOfPod, type Run } from './cri-log.ts'
 
-const lookMs = 1000
 const retryMs = 5000
 /** A collector has this long for the last lines of a pod. The logs also outlast the replacement of a collector. */
 const afterEndMs = 60_000
@@ -36,10 +35,8 @@ export class PodLogs {
   readonly #backend: Backend
   readonly #root: string
   readonly #onError: OnError
-  readonly #stopped = new AbortController()
   /** By allocation. */
   readonly #pods = new Map<string, Pod>()
-  #running: Promise<void> | undefined
   #isTidy = false
 
   constructor(backend: Backend, root: string, onError: OnError) {
@@ -48,29 +45,12 @@ export class PodLogs {
     this.#onError = onError
   }
 
-  /** It goes on by itself for as long as there is a collector. */
-  wake(): void {
-    this.#running ??= this.#run()
-      .catch((error) => this.#onError(error, 'writing pod logs'))
-      .finally(() => {
-        this.#running = undefined
-      })
-  }
-
   async stop(): Promise<void> {
-    this.#stopped.abort()
-    await this.#running
     for (const pod of this.#pods.values()) await end(pod)
   }
 
-  async #run(): Promise<void> {
-    const { signal } = this.#stopped
-    while (!signal.aborted && (!this.#backend.ready() || (await this.#look())))
-      await sleep(lookMs, undefined, { signal, ref: false }).catch(() => undefined)
-  }
-
   /** Resolves with whether the node has a collector. */
-  async #look(): Promise<boolean> {
+  async reconcile(): Promise<boolean> {
     await documentsOf(this.#backend).catchUp(this.#backend.view())
     const present = this.#notePods(new State(this.#backend, documentsOf(this.#backend), []))
     const isWanted = [...present.keys()].some((id) => this.#pods.get(id)!.isCollector)

@@ -1,31 +1,107 @@
-/** Writes what a request has planned, and then brings the jobs that it concerns in line. */
+/**
+ * The one path of a request that changes an object: read the newest version, review, decide, commit, and align the jobs
+ * that it concerns. It starts over if another write came first.
+ */
+
 import { minorityWarnings } from '../../../api/minority.ts'
-import { Overtaken } from '../../shared/overtaken.ts'
-import { refusedByCore } from '../objects/refusals.ts'
+import { Overtaken, retryOvertaken } from '../../shared/overtaken.ts'
+import type { Held } from '../kinds/resource.ts'
+import { builtInKind } from '../objects/groups.ts'
+import { conflict, refusedByCore } from '../objects/refusals.ts'
 import { alignmentOf } from '../store/align.ts'
 import { parseDocumentName } from '../store/documents.ts'
-import { withIntent } from '../store/intents.ts'
 import { jobsConcernedBy, surroundingPlurals } from '../store/relations.ts'
+import type { State } from '../store/state.ts'
 import type { Plan } from '../store/submit.ts'
-import type { Call } from './call.ts'
-import { quorumOf } from './consistency.ts'
+import { type Call, warn } from './call.ts'
+import { documentIn, isPlainCreation, quorumOf, readLatest, rejectsStale } from './consistency.ts'
+import { find } from './read.ts'
+
+export interface Decision<Answer> {
+  /** It is left out if there is nothing to do. */
+  readonly plan?: Plan
+  readonly warnings?: readonly string[]
+  /** Runs before the commit, but not in a dry run. */
+  prepare?(): Promise<void>
+  answer(): Answer | Promise<Answer>
+}
+
+export interface Write<Answer, Reviewed> {
+  readonly isDryRun: boolean
+  /** It may skip the read if its commit would reject a stale version anyway. */
+  readonly isOptimistic?: boolean
+  /** A step that takes long, such as a webhook. Other writes of the namespace go on meanwhile. */
+  readonly review?: ((held: Held | undefined) => Promise<Reviewed>) | undefined
+  /** It must write nothing. */
+  decide(state: State, held: Held | undefined, reviewed: Reviewed | undefined): Decision<Answer>
+  /** The error after too many other writes came first. The default is 409. */
+  refusal?(): Error
+}
+
+export function writeObject<Answer, Reviewed>(
+  call: Call,
+  write: Write<Answer, Reviewed>,
+): Promise<Answer> {
+  const { store, resource, namespace, name = '' } = call
+  const { review, isDryRun, refusal = () => conflict(resource, name) } = write
+  // A Lease may wait for a quorum, and no other object depends on it.
+  const queue = builtInKind(resource) === 'Lease' ? `${namespace}/${name}` : namespace
+  const decide = (before?: Held, reviewed?: Reviewed): Decision<Answer> => {
+    const state = store.state()
+    const held = find(state, call)
+    if (review !== undefined && held?.written !== before?.written) throw new Overtaken()
+    return write.decide(state, held, reviewed)
+  }
+  const carryOut = async ({
+    plan,
+    warnings = [],
+    prepare,
+    answer,
+  }: Decision<Answer>): Promise<Answer> => {
+    if (prepare !== undefined && !isDryRun) await prepare()
+    if (plan !== undefined) warn(call, [...warnings, ...(await commit(call, plan, isDryRun))])
+    return answer()
+  }
+  const attempt = async (round: number): Promise<Answer> => {
+    if (review === undefined) {
+      const local = round === 0 && write.isOptimistic && !isDryRun && decideLocally(call, decide)
+      if (round === 0 && !local) await readLatest(call)
+      return carryOut(local || decide())
+    }
+    if (round > 0 || !isPlainCreation(call)) await readLatest(call)
+    const before = find(store.state(), call)
+    const reviewed = await review(before)
+    return store.inTurn(queue, () => carryOut(decide(before, reviewed)))
+  }
+  // Reviewed changes of one object wait for each other, so that they need no second review.
+  return store.inTurn(review ? `review ${documentIn(call, name)}` : queue, () =>
+    retryOvertaken(attempt, refusal),
+  )
+}
+
+function decideLocally<Answer>(
+  call: Call,
+  decide: () => Decision<Answer>,
+): Decision<Answer> | undefined {
+  try {
+    const decision = decide()
+    return rejectsStale(call, decision.plan ?? {}) ? decision : undefined
+  } catch {
+    // The replica may be stale. Otherwise the next decision throws the same.
+    return undefined
+  }
+}
 
 /** Resolves with warnings about jobs that could not follow. Throws what the core has refused. */
-export async function commit(
-  call: Call,
-  name: string,
-  plan: Plan,
-  isDryRun: boolean,
-): Promise<string[]> {
-  const { store, resource } = call
+async function commit(call: Call, plan: Plan, isDryRun: boolean): Promise<string[]> {
+  const { store, resource, name = '' } = call
   const around = documentsAround(plan)
   const concerned = (): string[] => {
     const state = store.state()
     return around.flatMap((document) => jobsConcernedBy(state, document))
   }
   const before = concerned()
-  const write = () => store.commit(plan, isDryRun, quorumOf(call))
-  const problem = await (isDryRun ? write() : withIntent(call.backend, plan, write))
+  const problem = await store.commit(plan, isDryRun, quorumOf(call))
   if (problem?.code === 'version-mismatch') throw new Overtaken()
   if (problem !== undefined) throw refusedByCore(resource, name, problem)
   const doubts = isDryRun
@@ -38,7 +114,7 @@ export async function commit(
     [alignmentOf(state, id) ?? []].flat(),
   )
   const problems = await Promise.all(await reading.map(corrections, (each) => store.commit(each)))
-  // What has lost against another write is tried again by the chores.
+  // What has lost against another write is tried again by the controllers.
   const refused = problems.filter((each) => each?.code === 'invalid')
   return [
     ...doubts,

@@ -10,17 +10,16 @@ import type { Held } from '../kinds/resource.ts'
 import { currentResources } from '../kinds/resources.ts'
 import { builtInKind } from '../objects/groups.ts'
 import type { Fields } from '../objects/object.ts'
-import { groupOf, invalid, notAllowed } from '../objects/refusals.ts'
+import { groupOf, invalid, notAllowed, notFound } from '../objects/refusals.ts'
 import { checkFields } from '../schema/check.ts'
 import { StatusError } from '../schema/status-error.ts'
 import { documentOf } from '../store/documents.ts'
 import type { State } from '../store/state.ts'
 import { bodyOf, type Call, isDryRun, numberOf, objectIn, success, warn } from './call.ts'
-import { commit } from './commit.ts'
-import { afterReview, onLatest } from './consistency.ts'
+import { type Decision, type Write, writeObject } from './commit.ts'
 import { requireVersion } from './draft.ts'
 import { empty, requireDeletable } from './empty.ts'
-import { find, findOrRefuse, findWritten, selectionOf, shown } from './read.ts'
+import { findOrRefuse, findWritten, selectionOf, shown } from './read.ts'
 import { type Removal, requesterOf, reviewDeletion } from './review.ts'
 import { scanAll } from './scan.ts'
 
@@ -32,12 +31,7 @@ const returnedKinds =
 
 export function deleteOne(call: Call): Promise<Fields> {
   const options = optionsOf(call)
-  return onReviewed(call, options, async () => {
-    const state = call.store.state()
-    if (hasJustGone(state, call.namespace) && find(state, call) === undefined)
-      return success({ name: call.name })
-    const held = findOrRefuse(state, call)
-    await remove(call, state, held, options)
+  const answerOf = async (held: Held): Promise<Fields> => {
     const left = isDryRun(call, options.dryRun) ? undefined : await findWritten(call)
     const { name, uid } = held.object.metadata
     if (left !== undefined || returnedKinds.test(builtInKind(call.resource)))
@@ -48,21 +42,32 @@ export function deleteOne(call: Call): Promise<Fields> {
       group: groupOf(call.resource.apiVersion),
       kind: call.resource.plural,
     })
+  }
+  return deleteObject(call, options, (state, held) => {
+    if (held !== undefined)
+      return { ...removal(call, state, held, options), answer: () => answerOf(held) }
+    if (!hasJustGone(state, call.namespace)) throw notFound(call.resource, call.name!)
+    return { answer: () => success({ name: call.name }) }
   })
 }
 
-/** Runs `change` on the newest version of the object, once no webhook or policy objects to its deletion. */
-function onReviewed<T>(call: Call, options: Fields, change: () => Promise<T>): Promise<T> {
+/** Calls `decide` once no webhook or policy objects to the deletion. */
+function deleteObject<T>(
+  call: Call,
+  options: Fields,
+  decide: Write<T, void>['decide'],
+): Promise<T> {
   const { store, resource } = call
   const isNamespace = builtInKind(resource) === 'Namespace'
-  if (!isNamespace && !hasRulesFor(store.state(), resource)) return onLatest(call, change)
-  const requester = requesterOf(call, isDryRun(call, options.dryRun))
+  const isDry = isDryRun(call, options.dryRun)
   const review = async (held: Held | undefined): Promise<void> => {
     if (held === undefined) return
+    const requester = requesterOf(call, isDry)
     warn(call, await reviewDeletion(store, requester, { ...inCurrentVersion(call, held), options }))
     if (isNamespace) await requireDeletable(store, requester, call.name!)
   }
-  return afterReview(call, review, change)
+  const isReviewed = isNamespace || hasRulesFor(store.state(), resource)
+  return writeObject(call, { isDryRun: isDry, review: isReviewed ? review : undefined, decide })
 }
 
 /** An outdated version can only be read and deleted, and nothing converts its objects back. */
@@ -92,13 +97,12 @@ export async function deleteSelected(call: Call): Promise<Fields> {
   for (const { object } of (await scanAll(call, selection, reading)).values()) {
     await reading.pauseIfDue()
     const one = { ...call, name: object.metadata.name }
-    await onReviewed(one, options, async () => {
-      const state = store.state()
-      const held = find(state, one)
-      if (held === undefined || !selection.has(held)) return
-      await remove(one, state, held, options)
-      items.push(shown(held))
-    })
+    const deleted = await deleteObject<Fields[]>(one, options, (state, held) =>
+      held !== undefined && selection.has(held)
+        ? { ...removal(one, state, held, options), answer: () => [shown(held)] }
+        : { answer: () => [] },
+    )
+    items.push(...deleted)
   }
   return {
     kind: resource.listKind ?? `${resource.kind}List`,
@@ -111,18 +115,20 @@ export async function deleteSelected(call: Call): Promise<Fields> {
 /** Deletes a pod, unless that would leave fewer healthy ones than a disruption budget asks for. */
 export function evict(call: Call): Promise<Fields> {
   const options = checked(objectIn(call).deleteOptions ?? {})
-  const change = async (): Promise<Fields> => {
-    const state = call.store.state()
-    const held = findOrRefuse(state, call)
-    const contested = requireBudget(state, held.object)
-    await remove(call, state, held, options, contested)
+  const answer = (): Fields => {
     call.reply.code(201)
     return { ...success(), code: 201 }
   }
-  // `kubectl drain` retries only after a 429.
-  const busy = () =>
-    new StatusError(429, 'TooManyRequests', 'Other evictions are in progress. Try again.')
-  return onLatest(call, change, busy)
+  return writeObject(call, {
+    isDryRun: isDryRun(call, options.dryRun),
+    decide(state, held) {
+      if (held === undefined) throw notFound(call.resource, call.name!)
+      return { ...removal(call, state, held, options, requireBudget(state, held.object)), answer }
+    },
+    // `kubectl drain` retries only after a 429.
+    refusal: () =>
+      new StatusError(429, 'TooManyRequests', 'Other evictions are in progress. Try again.'),
+  })
 }
 
 function checked(options: Json): Fields {
@@ -148,19 +154,18 @@ function optionsOf(call: Call): Fields {
   ])
 }
 
-async function remove(
+function removal(
   call: Call,
   state: State,
   held: Held,
   options: Fields,
   contested: readonly string[] = [],
-): Promise<void> {
+): Omit<Decision<unknown>, 'answer'> {
   const { resource } = call
   const { name } = held.object.metadata
   if (resource.remove === undefined)
     throw notAllowed(`${resource.plural} are computed from the jobs, and cannot be deleted`)
   requireVersion(call, state, held, options.preconditions ?? {})
-  const isDry = isDryRun(call, options.dryRun)
   const isOrphaning = options.propagationPolicy === 'Orphan' || options.orphanDependents
   const plan = planDeletion(state, resource, held, {
     isForced: options.gracePeriodSeconds === 0,
@@ -168,11 +173,11 @@ async function remove(
     isForeground: options.propagationPolicy === 'Foreground',
   })
   const kind = builtInKind(resource)
-  if (kind === 'Namespace' && !isDry) await empty(call.store, name)
+  const emptying = kind === 'Namespace' && { prepare: () => empty(call.store, name) }
   const own = kind === 'Pod' ? held.object.spec.terminationGracePeriodSeconds : undefined
   const isOther = own !== undefined && (options.gracePeriodSeconds || own) !== own
   const grace = isOther
     ? [`gracePeriodSeconds is ignored: the containers get ${own} s to exit, as their pod says`]
     : []
-  warn(call, [...grace, ...(await commit(call, name, { contested, ...plan }, isDry))])
+  return { plan: { contested, ...plan }, warnings: grace, ...emptying }
 }

@@ -6,6 +6,7 @@ import type { Grant } from '../../../../protocol/records/access-token.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import type { Backend } from '../../../api/backend.ts'
+import type { Controller } from '../../../base/controller/controller.ts'
 import type { LostObject } from '../../../features/conflicts/restoration.ts'
 import { RequestProblem } from '../../../http/problem.ts'
 import { wantsUpgrade } from '../../../http/upgrade.ts'
@@ -23,8 +24,6 @@ import type { State } from '../store/state.ts'
 import { Store } from '../store/store.ts'
 import { authorize, requireAccountsHeld } from './authorize.ts'
 import { type Asked, type Call, isSet, type Place, placeOf, warn } from './call.ts'
-import { Chores } from './chores.ts'
-import { Collector } from './collector.ts'
 import { deleteOne, deleteSelected } from './delete.ts'
 import { Descriptions, versionFor } from './describe.ts'
 import { extensions } from './extensions.ts'
@@ -42,48 +41,29 @@ import { get, type Handler, subresourcesOf } from './subresources.ts'
 import { Watches } from './watch.ts'
 import { create, patch, replace } from './write.ts'
 
-/** Long enough for a write at another agent to arrive. Chance keeps two agents from correcting the same at once. */
-const choresMs = () => 500 + 1000 * Math.random()
-
 export class Door {
   readonly #backend: Backend
   readonly #store: Store
   readonly #listings = new Listings()
   readonly #watches: Watches
-  readonly #chores: Chores
-  readonly #collector: Collector
   readonly #descriptions: Descriptions
-  readonly #timers = new Map<string, NodeJS.Timeout>()
+  readonly controllers: readonly Controller[]
 
   constructor(backend: Backend, onError: OnError) {
     this.#backend = backend
     this.#store = new Store(backend, servedWishes)
     this.#watches = new Watches(this.#listings, onError)
-    this.#chores = new Chores(this.#store)
-    this.#collector = new Collector(this.#store)
     this.#descriptions = new Descriptions(this.#store)
-    this.#repeat('the background work of the Kubernetes API', onError, () => this.#chores.run())
-    // It may wait for a webhook, which must not delay the other work.
-    this.#repeat('the garbage collector of the Kubernetes API', onError, () =>
-      this.#collector.run(),
-    )
+    this.controllers = [this.#watches.controller, this.#listings.controller]
+  }
+
+  get store(): Store {
+    return this.#store
   }
 
   close(): void {
-    for (const timer of this.#timers.values()) clearTimeout(timer)
-    this.#timers.clear()
+    for (const controller of this.controllers) controller.stop()
     this.#watches.close()
-    this.#chores.close()
-    this.#collector.close()
-  }
-
-  #repeat(what: string, onError: OnError, work: () => Promise<void>): void {
-    const tend = async (): Promise<void> => {
-      this.#listings.forgetOld()
-      if (this.#backend.ready()) await work().catch((error) => onError(error, what))
-      if (this.#timers.has(what)) this.#timers.set(what, setTimeout(tend, choresMs()).unref())
-    }
-    this.#timers.set(what, setTimeout(tend, choresMs()).unref())
   }
 
   /** This is for the agent's own API, where a job can name a service account or a `nodePort`. Throws a problem. */

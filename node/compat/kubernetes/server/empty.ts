@@ -1,12 +1,14 @@
 /** Deletes everything in a namespace. */
+
 import { hasRulesFor, type Requester } from '../admission/rules.ts'
 import { planDeletion } from '../kinds/deletion.ts'
 import { namespaces, permanentNamespaces } from '../kinds/namespaces.ts'
-import { isCustom } from '../objects/groups.ts'
+import { builtInKind, isCustom } from '../objects/groups.ts'
 import { forbidden, refusedByCore } from '../objects/refusals.ts'
 import { jobIdsIn } from '../store/stems.ts'
 import type { Store } from '../store/store.ts'
 import type { Plan } from '../store/submit.ts'
+import { documentIn } from './consistency.ts'
 import { namespacedResources } from './kinds.ts'
 import { find } from './read.ts'
 import { reviewDeletion } from './review.ts'
@@ -30,8 +32,15 @@ export async function requireDeletable(
   }
 }
 
-/** The jobs go first, and with them all that is computed from them. Custom objects wait for their finalizers. */
-export async function empty(store: Store, namespace: string): Promise<void> {
+/**
+ * The jobs go first, and with them all that is computed from them. Custom objects wait for their finalizers. `keep` is
+ * called with each document before its deletion.
+ */
+export async function empty(
+  store: Store,
+  namespace: string,
+  keep?: (document: string) => Promise<void>,
+): Promise<void> {
   const reading = store.reading()
   const carryOut = async (plan: Plan): Promise<void> => {
     const problem = await store.commit(plan)
@@ -40,11 +49,15 @@ export async function empty(store: Store, namespace: string): Promise<void> {
     await reading.pauseIfDue()
   }
   await store.inTurn(namespace, async () => {
-    for (const job of jobIdsIn(store.state(), namespace))
+    for (const job of jobIdsIn(store.state(), namespace)) {
+      await keep?.(job)
       await carryOut({ steps: [{ type: 'delete-job', job, ifMatch: null, copies: null }] })
+    }
     for (const resource of namespacedResources(store.state())) {
       const all = await scanAll({ store, resource, namespace }, everything, reading)
       for (const { object } of all.values()) {
+        if (builtInKind(resource) !== 'Event')
+          await keep?.(documentIn({ resource, namespace }, object.metadata.name))
         const state = store.state()
         const held = find(state, { resource, namespace, name: object.metadata.name })
         if (held === undefined) continue

@@ -51,7 +51,10 @@ export function storedResourceOfKind(state: State, kind: KindName): Resource | u
     : resource
 }
 
-export function resourceOfDocument(state: State, stored: Stored): Resource | undefined {
+export function resourceOfDocument(
+  state: State,
+  stored: Pick<Stored, 'name' | 'content'>,
+): Resource | undefined {
   const { object } = stored.content()
   if (!isCustom(object)) return resourceOfKind(state, object)
   return catalogOf(state).definitions.get(parseDocumentName(stored.name)?.plural ?? '')?.storage

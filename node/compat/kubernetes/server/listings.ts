@@ -6,6 +6,7 @@
 import { randomInt } from 'node:crypto'
 import { type Stamp, stampsPerMs } from '../../../../protocol/base/id.ts'
 import { callerOf } from '../../../api/auth/caller.ts'
+import { Controller, type Result } from '../../../base/controller/controller.ts'
 import type { State } from '../store/state.ts'
 import type { Call } from './call.ts'
 import type { Found, Objects } from './read.ts'
@@ -32,6 +33,10 @@ export interface ListedPage {
 }
 
 export class Listings {
+  readonly controller = new Controller({
+    name: 'kubernetes-listings',
+    reconcile: () => this.#forgetOld(),
+  })
   readonly #kept = new Map<string, Listing>()
   #size = 0
   #last: Stamp = 0
@@ -66,8 +71,9 @@ export class Listings {
     return listing?.unfinished ? undefined : listing?.objects
   }
 
-  forgetOld(): void {
+  #forgetOld(): Result {
     for (const [key, { at }] of this.#kept) if (at < performance.now() - keptMs) this.#forget(key)
+    return this.#kept.size > 0 ? { requeueAfterMs: keptMs / 10 } : undefined
   }
 
   #keep(key: string, listing: Omit<Listing, 'size' | 'at'>): void {
@@ -76,6 +82,7 @@ export class Listings {
     this.#size += size
     for (const older of this.#kept.keys()) if (this.#size > objectsKept) this.#forget(older)
     this.#kept.set(key, { ...listing, size, at: performance.now() })
+    this.controller.enqueue('', keptMs)
   }
 
   #forget(key: string): void {

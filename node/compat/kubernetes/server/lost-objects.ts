@@ -169,7 +169,7 @@ const problemCodes: { readonly [status: number]: ApiProblemCode } = {
   507: 'storage-failed',
 }
 
-function throwProblem(error: unknown): never {
+export function throwProblem(error: unknown): never {
   if (!(error instanceof StatusError)) throw error
   throw new RequestProblem(problemCodes[error.status] ?? 'invalid', error.message)
 }

@@ -6,6 +6,7 @@
 
 import type { ServerResponse } from 'node:http'
 import type { Stamp } from '../../../../protocol/base/id.ts'
+import { Controller, type Result } from '../../../base/controller/controller.ts'
 import { isEqual } from '../../shared/json.ts'
 import { Unconverted } from '../custom/conversion.ts'
 import type { Held } from '../kinds/resource.ts'
@@ -47,13 +48,15 @@ interface Watcher {
 }
 
 export class Watches {
+  readonly controller = new Controller({
+    name: 'kubernetes-watches',
+    reconcile: () => this.#reconcile(),
+  })
   readonly #listings: Listings
   readonly #onError: OnError
   readonly #watchers = new Set<Watcher>()
   /** So many watches are computing their first objects. */
   #opening = 0
-  /** It stays set during a look. */
-  #timer: NodeJS.Timeout | undefined
   #isClosed = false
   #digest = ''
   #refreshed = { count: 0, at: 0 }
@@ -98,12 +101,11 @@ export class Watches {
     await this.#guarded(watcher, () => this.#begin(watcher, look, seen, version))
     // A look may have passed this watch over meanwhile.
     if (digest !== call.backend.view().digest()) this.#digest = ''
-    this.#timer ??= setTimeout(() => this.#look(), lookMs).unref()
+    if (this.#feed === undefined) this.controller.enqueue('', lookMs)
   }
 
   close(): void {
     this.#isClosed = true
-    clearTimeout(this.#timer)
     this.#feed?.close()
     for (const watcher of this.#watchers) this.#end(watcher)
   }
@@ -130,10 +132,9 @@ export class Watches {
     else if (listed === undefined) this.#bookmark(watcher, look)
   }
 
-  async #look(): Promise<void> {
+  async #reconcile(): Promise<Result> {
     const [first] = this.#watchers
     if (first === undefined) {
-      this.#timer = undefined
       this.#feed?.close()
       this.#feed = undefined
       return
@@ -155,7 +156,7 @@ export class Watches {
         await this.#guarded(watcher, () => this.#update(watcher, look, news))
     }
     const restMs = Math.min(refreshMs, restPerWork * (performance.now() - at))
-    this.#timer = setTimeout(() => this.#look(), Math.max(lookMs, restMs)).unref()
+    return { requeueAfterMs: Math.max(lookMs, restMs) }
   }
 
   async #update(watcher: Watcher, look: Look, news: News | undefined): Promise<void> {

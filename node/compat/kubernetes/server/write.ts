@@ -13,9 +13,8 @@ import { patchObject } from '../patch/patch.ts'
 import type { State } from '../store/state.ts'
 import type { Plan } from '../store/submit.ts'
 import { authorizeWrite } from './authorize.ts'
-import { bodyOf, type Call, isApply, isDryRun, isSet, objectIn, typeOf, warn } from './call.ts'
-import { commit } from './commit.ts'
-import { afterReview, writeOnLatest } from './consistency.ts'
+import { bodyOf, type Call, isApply, isDryRun, isSet, objectIn, typeOf } from './call.ts'
+import { writeObject } from './commit.ts'
 import {
   type Change,
   type Draft,
@@ -25,7 +24,7 @@ import {
   wantedBy,
   writerOf,
 } from './draft.ts'
-import { find, findWritten, shown } from './read.ts'
+import { findWritten, shown } from './read.ts'
 import { isReviewed, type Projection, reviewWrite } from './review.ts'
 
 export function create(call: Call): Promise<KubeObject> {
@@ -85,22 +84,20 @@ export function save(call: Call, wanted: Change, projection?: Projection): Promi
   const { resource, store } = call
   if (resource.write === undefined)
     throw notAllowed(`${resource.plural} are computed from the jobs, and cannot be written`)
-  if (resource.check !== undefined || isReviewed(store.state(), call))
-    return afterReview(
-      call,
-      (held) => reviewInSteps(call, wanted, held, projection),
-      (draft, held, state) => {
-        if (held === undefined) requireNamespace(call, state)
-        return carryOut(call, decide(call, state, draft, held))
-      },
-    )
-  const decideNow = (): Decision => {
-    const state = store.state()
-    const held = find(state, call)
-    const draft = draftOf(call, state, wantedBy(call, state, wanted, held), held)
-    return decide(call, state, validated(call, draft), held)
-  }
-  return writeOnLatest(call, decideNow, (decision) => carryOut(call, decision))
+  const isSlow = resource.check !== undefined || isReviewed(store.state(), call)
+  return writeObject<KubeObject, Draft>(call, {
+    isDryRun: isDryRun(call),
+    isOptimistic: true,
+    review: isSlow ? (held) => reviewInSteps(call, wanted, held, projection) : undefined,
+    decide(state, held, reviewed) {
+      if (reviewed !== undefined && held === undefined) requireNamespace(call, state)
+      const { object, warnings } =
+        reviewed ?? validated(call, draftOf(call, state, wantedBy(call, state, wanted, held), held))
+      const plan = planOf(call, state, object, held)
+      const answer = () => answerOf(call, object, held)
+      return { plan, warnings: [...warnings, ...(plan.warnings ?? [])], answer }
+    },
+  })
 }
 
 /** Each step may take 30 ms for a large CustomResourceDefinition, and helm writes many of those at once. */
@@ -122,32 +119,25 @@ async function reviewInSteps(
   return draft
 }
 
-interface Decision extends Draft {
-  readonly held: Held | undefined
-  readonly plan: Plan
-}
-
-function decide(call: Call, state: State, draft: Draft, held: Held | undefined): Decision {
+function planOf(call: Call, state: State, object: KubeObject, held: Held | undefined): Plan {
   const { resource } = call
-  const { object } = draft
   const isSame =
     held !== undefined &&
     !resource.isOutOfForce?.(held.object) &&
     isSameButForTimes(object, writtenPartOf(resource, held))
-  if (isSame) return { ...draft, held, plan: {} }
+  if (isSame) return {}
   if (call.subresource === 'status' && resource.writeStatus !== undefined)
-    return { ...draft, held, plan: resource.writeStatus(state, object, held!) }
+    return resource.writeStatus(state, object, held!)
   const plan = planWrite(state, resource, object, held)
   authorizeWrite(call, state, object, plan)
-  return { ...draft, held, plan }
+  return plan
 }
 
-async function carryOut(
+async function answerOf(
   call: Call,
-  { held, object, warnings, plan }: Decision,
+  object: KubeObject,
+  held: Held | undefined,
 ): Promise<KubeObject> {
-  const later = await commit(call, object.metadata.name, plan, isDryRun(call))
-  warn(call, [...warnings, ...(plan.warnings ?? []), ...later])
   if (held === undefined) call.reply.code(201)
   const written = isDryRun(call) ? undefined : await findWritten(call)
   if (written !== undefined) return shown(written)

@@ -20,16 +20,11 @@ import type { State } from './state.ts'
 import { asItRuns, type Plan, stepsTo, translateWhole } from './submit.ts'
 import { type Workload, workloadById } from './workloads.ts'
 
-export interface Correction extends Plan {
-  /** It loses to whatever a person has written meanwhile, here or elsewhere. */
-  readonly isRewording: boolean
-}
-
 /** A rewording is as old as the version before it, and the deadline of a roll-out counts from there. */
 const youngMs = 30_000
 
 /** Returns a correction if the job has to change, or one with only warnings if it cannot. */
-export function alignmentOf(state: State, id: JobId): Correction | undefined {
+export function alignmentOf(state: State, id: JobId): Plan | undefined {
   const workload = workloadById(state, id)
   if (workload === undefined) return undefined
   const { spec } = workload.job

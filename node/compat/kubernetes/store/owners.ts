@@ -2,7 +2,7 @@
  * What the records say about the owners of objects. An owner that is missing may only not have arrived yet. So each
  * deletion leaves a tombstone that is named after the uid, and only that lets the garbage collector act.
  */
-import { stampAt } from '../../../../protocol/base/id.ts'
+import { type Stamp, stampAt } from '../../../../protocol/base/id.ts'
 import type { DocumentChange } from '../../../../protocol/contract/request.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
@@ -70,16 +70,16 @@ export function fateOf(view: ClusterView, uid: string): Fate | undefined {
 /** A restore brings back owners and dependents one by one, and ends within this time. */
 const restoreMs = 10 * 60_000
 
-/** Whether the dependent was restored from before the deletion of this owner. */
-export function isRestored(view: ClusterView, dependent: Stored, owner: string): boolean {
-  const deletedAt = view.record(kinds.document.key(noteFate(owner, 'deleted').name))?.stamp ?? 0
-  return (dependent.content().writtenAt ?? 0) < deletedAt && deletedAt < dependent.stamp
+/** When the object with this uid was last deleted, or 0. */
+export function deletedAt(view: ClusterView, uid: string): Stamp {
+  return view.record(kinds.document.key(noteFate(uid, 'deleted').name))?.stamp ?? 0
 }
 
-/** Whether the owner may be about to be restored, too. */
+/** Whether the dependent was just restored from before the deletion of its owner, which may be about to follow. */
 export function awaitsRestore(view: ClusterView, dependent: Stored, owner: string): boolean {
+  const at = deletedAt(view, owner)
   const isRecent = dependent.stamp > stampAt(Math.floor(view.time()) - restoreMs)
-  return isRecent && isRestored(view, dependent, owner)
+  return isRecent && (dependent.content().writtenAt ?? 0) < at && at < dependent.stamp
 }
 
 /** Returns the uid whose fate this document notes, if it is such a one. */

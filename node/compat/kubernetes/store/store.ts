@@ -1,5 +1,6 @@
 /** Where requests get the state of the cluster, and have their changes written. */
 
+import PQueue from 'p-queue'
 import type { Command, Problem } from '../../../../protocol/contract/request.ts'
 import { byService } from '../../../../protocol/views/service.ts'
 import type { Backend } from '../../../api/backend.ts'
@@ -7,8 +8,8 @@ import { giveVolume } from '../../../api/volumes.ts'
 import { buildIndexes } from '../../../api/whole-cluster.ts'
 import { type Changes, commandOf, foresee, writeInOrder } from '../../shared/commit.ts'
 import { Reading } from '../../shared/reading.ts'
-import type { Correction } from './align.ts'
 import { documentsOf } from './documents.ts'
+import { withIntent } from './intents.ts'
 import { phasesOf } from './parts.ts'
 import { byOwnService, byPodTerm } from './relations.ts'
 import { type Served, State } from './state.ts'
@@ -18,8 +19,8 @@ import type { Plan } from './submit.ts'
 export class Store {
   readonly #backend: Backend
   readonly #served: Served
-  /** The last change of each namespace that is under way. */
-  readonly #turns = new Map<string, Promise<unknown>>()
+  /** The namespaces that have a change under way. */
+  readonly #queues = new Map<string, PQueue>()
   #indexed: Promise<void> | undefined
 
   constructor(backend: Backend, served: Served) {
@@ -49,22 +50,28 @@ export class Store {
    */
   inTurn<T>(namespace: string | undefined, change: () => Promise<T>): Promise<T> {
     const key = namespace ?? ''
-    const result = (this.#turns.get(key) ?? Promise.resolve()).then(change)
-    const turn: Promise<unknown> = result
-      .catch(() => {})
-      .then(() => this.#turns.get(key) === turn && this.#turns.delete(key))
-    this.#turns.set(key, turn)
-    return result
+    const queue =
+      this.#queues.get(key) ??
+      new PQueue({ concurrency: 1 }).on('idle', () => this.#queues.delete(key))
+    this.#queues.set(key, queue)
+    return queue.add(change)
   }
 
-  /** Resolves with the first refusal of the core, or with undefined if there is none. */
-  async commit(
-    plan: Plan | Correction,
-    isDryRun = false,
-    quorum?: Command['quorum'],
+  /**
+   * Every write of an object ends here. There must be no `await` between planning and this call. Resolves with the
+   * first refusal of the core, or with undefined if there is none.
+   */
+  commit(plan: Plan, isDryRun = false, quorum?: Command['quorum']): Promise<Problem | undefined> {
+    const write = () => this.#commit(plan, isDryRun, quorum)
+    return isDryRun ? write() : withIntent(this.#backend, plan, write)
+  }
+
+  async #commit(
+    plan: Plan,
+    isDryRun: boolean,
+    quorum: Command['quorum'],
   ): Promise<Problem | undefined> {
-    const { after = [], gifts = [] } = plan
-    const isRewording = 'isRewording' in plan && plan.isRewording
+    const { after = [], gifts = [], isRewording } = plan
     const phases = phasesOf(plan)
     const batch = commandOf([phases.main], isRewording)
     const foreseen =
@@ -78,7 +85,7 @@ export class Store {
     }
     const own = isEmpty(phases.main) ? [] : [quorum === undefined ? batch : { ...batch, quorum }]
     const problem = await this.#write([...phases.before, ...own])
-    // The chores delete the parts that remain after any other problem.
+    // The sweep deletes the parts that remain after any other problem.
     if (problem?.code === 'version-mismatch') await this.#write(phases.undo)
     if (problem !== undefined) return problem
     await this.#write(phases.after)

@@ -33,6 +33,8 @@ export interface Plan {
   readonly steps?: readonly Step[]
   /** What can be asked for only when the batch is written. */
   readonly after?: readonly Command[]
+  /** It loses to whatever a person has written meanwhile, here or elsewhere. */
+  readonly isRewording?: boolean
   readonly warnings?: readonly string[]
   /** Names what writes of other objects compete for, such as `node-port 30080`. See intents.ts. */
   readonly contested?: readonly string[]

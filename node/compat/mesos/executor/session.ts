@@ -1,4 +1,5 @@
 /** One executor of this node: its stream, and the writes that its supervisor asks for, one after the other. */
+import PQueue from 'p-queue'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { batchesOf, commandOf } from '../../../../protocol/frameworks/changes.ts'
 import { allocationOf, type Executor } from '../../../../protocol/frameworks/executors.ts'
@@ -22,7 +23,7 @@ export class Session {
   #stream: EventStream<ExecutorEvent> | undefined
   /** It has the keys of the tasks for which the executor was last resized. */
   #size: string | undefined
-  #last: Promise<void> = Promise.resolve()
+  readonly #queue = new PQueue({ concurrency: 1 })
   #next: Promise<void> | undefined
 
   constructor(backend: Backend, view: () => ClusterView, job: string, startedAt: number) {
@@ -55,13 +56,8 @@ export class Session {
 
   /** Resolves after a look that has begun since. Those who ask during one look share the next. */
   look(): Promise<void> {
-    const begin = () => {
-      this.#next = undefined
-      return this.#look()
-    }
-    this.#next ??= this.#last.then(begin, begin)
-    this.#last = this.#next
-    return this.#next
+    if (this.#queue.size === 0) this.#next = this.#queue.add(() => this.#look())
+    return this.#next!
   }
 
   /** An executor that cannot be resized now goes on with what it has, and the next look tries again. */
@@ -98,7 +94,7 @@ export class Session {
     const stops = look.changes.filter((each) => !reports.includes(each))
     await Promise.all(stops.map((each) => this.#backend.request(commandOf([each], 1))))
     // A task that has ended gives back its room at once.
-    if (reports.length > 0 && this.#next === undefined) await this.#look()
+    if (reports.length > 0 && this.#queue.size === 0) await this.#look()
   }
 }
 

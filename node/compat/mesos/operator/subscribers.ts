@@ -1,7 +1,9 @@
 /** Operators who follow the cluster. Each gets the state, and then what changes in it. */
 
+import PQueue from 'p-queue'
 import type { Grant } from '../../../../protocol/records/access-token.ts'
 import { callerOf } from '../../../api/auth/caller.ts'
+import { Controller, type Result } from '../../../base/controller/controller.ts'
 import { httpLimits } from '../../../base/limits.ts'
 import { forEachInSlices } from '../../../base/slices.ts'
 import type { Agent } from '../../shared/agent.ts'
@@ -32,29 +34,24 @@ interface Audience {
 export class Subscribers {
   readonly #agent: Agent
   readonly #audiences = new Map<string, Audience>()
-  /** It stays set during a look. */
-  #timer: NodeJS.Timeout | undefined
-  #isClosed = false
+  readonly #controller = new Controller({
+    name: 'mesos-events',
+    reconcile: () => this.#queue.add(() => this.#reconcile()),
+  })
   /** A picture takes several slices, and an older one must not be told after a newer one. */
-  #turn: Promise<unknown> = Promise.resolve()
+  readonly #queue = new PQueue({ concurrency: 1 })
 
   constructor(agent: Agent) {
     this.#agent = agent
+    agent.controllers.run(this.#controller)
   }
 
   add(call: Call, stateOf: (picture: Picture) => object): Promise<void> {
-    return this.#inTurn(() => this.#add(call, stateOf))
+    return this.#queue.add(() => this.#add(call, stateOf))
   }
 
   close(): void {
-    this.#isClosed = true
-    clearTimeout(this.#timer)
-  }
-
-  #inTurn(work: () => Promise<void>): Promise<void> {
-    const done = this.#turn.then(work)
-    this.#turn = done.catch(() => {})
-    return done
+    this.#controller.stop()
   }
 
   async #add({ request, reply }: Call, stateOf: (picture: Picture) => object): Promise<void> {
@@ -89,22 +86,14 @@ export class Subscribers {
     }
     stream.send({ type: 'SUBSCRIBED', subscribed })
     stream.send({ type: 'HEARTBEAT' })
-    this.#timer ??= this.#lookAfter(lookEveryMs)
+    this.#controller.enqueue('', lookEveryMs)
   }
 
-  #lookAfter(ms: number): NodeJS.Timeout | undefined {
-    return this.#isClosed ? undefined : setTimeout(() => this.#inTurn(() => this.#look()), ms)
-  }
-
-  async #look(): Promise<void> {
+  async #reconcile(): Promise<Result> {
     const began = performance.now()
-    try {
-      for (const audience of this.#audiences.values()) await this.#tell(audience)
-    } catch (error) {
-      this.#agent.onError(error, 'the Mesos operator events')
-    }
-    const pauseMs = Math.max(lookEveryMs, pauseFactor * (performance.now() - began))
-    this.#timer = this.#audiences.size > 0 ? this.#lookAfter(pauseMs) : undefined
+    for (const audience of this.#audiences.values()) await this.#tell(audience)
+    const requeueAfterMs = Math.max(lookEveryMs, pauseFactor * (performance.now() - began))
+    return this.#audiences.size > 0 ? { requeueAfterMs } : undefined
   }
 
   async #tell(audience: Audience): Promise<void> {

@@ -1,8 +1,10 @@
 /** Drives `protocol/frameworks/` in an agent: it looks often, sends the events and writes the commands. */
+
 import type { Command } from '../../../../protocol/contract/request.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { Frameworks } from '../../../../protocol/frameworks/frameworks.ts'
 import type { Holder } from '../../../../protocol/frameworks/holder.ts'
+import { Controller } from '../../../base/controller/controller.ts'
 import type { Agent } from '../../shared/agent.ts'
 import { Executors } from '../executor/executors.ts'
 import type { EventStream } from '../wire/event-stream.ts'
@@ -35,10 +37,12 @@ export class Driver {
   readonly #agent: Agent
   readonly #connections = new Map<Holder, Connection>()
   readonly #unsubscribe: () => void
-  #timer: NodeJS.Timeout | undefined
-  #dueAt = Infinity
+  readonly #controller = new Controller({
+    name: 'mesos-frameworks',
+    backoff: { firstMs: idleMs, maxMs: idleMs },
+    reconcile: () => this.#reconcile(),
+  })
   #restsUntil = 0
-  #isClosed = false
   #clock = { step: 0, seenAt: 0, shown: 0 }
 
   constructor(agent: Agent) {
@@ -48,7 +52,7 @@ export class Driver {
     this.#unsubscribe = agent.backend.subscribe(({ notification: news }) => {
       if (news.type === 'allocation-changed' && news.member === agent.backend.self) this.wake()
     })
-    this.wake()
+    agent.controllers.run(this.#controller)
   }
 
   /** The time of the core's view is that of its last step, and a lone agent makes few. This one goes on. */
@@ -80,37 +84,23 @@ export class Driver {
 
   /** Lets the next look come within this time, unless the last one was too long. */
   wake(withinMs = 0): void {
-    const dueAt = Math.max(performance.now() + withinMs, this.#restsUntil)
-    if (this.#isClosed || dueAt >= this.#dueAt) return
-    clearTimeout(this.#timer)
-    this.#dueAt = dueAt
-    this.#timer = setTimeout(() => this.#look(), dueAt - performance.now()).unref()
+    this.#controller.enqueue('', Math.max(withinMs, this.#restsUntil - performance.now(), 1))
   }
 
   /** The frameworks have not left, so nothing is written of the end of their streams. */
   close(): void {
-    this.#isClosed = true
-    clearTimeout(this.#timer)
+    this.#controller.stop()
     this.#unsubscribe()
     this.executors.close()
     for (const { stream } of this.#connections.values()) stream.end()
   }
 
-  #look(): void {
+  #reconcile(): void {
     const [began, { backend }] = [performance.now(), this.#agent]
-    this.#dueAt = Infinity
-    try {
-      if (backend.ready()) this.#step()
-      else for (const { stream } of this.#connections.values()) stream.end()
-    } catch (error) {
-      this.#agent.onError(error, 'a check of the Mesos frameworks')
-      this.#restsUntil = performance.now() + idleMs
-    }
+    if (backend.ready()) this.#step()
+    else for (const { stream } of this.#connections.values()) stream.end()
     const now = performance.now()
-    this.#restsUntil = Math.max(
-      this.#restsUntil,
-      now + Math.min(idleMs, pauseFactor * (now - began)),
-    )
+    this.#restsUntil = now + Math.min(idleMs, pauseFactor * (now - began))
     this.wake(this.frameworks.isBusy(backend.view()) ? busyMs : idleMs)
   }
 

@@ -1,6 +1,8 @@
 /** What the DC/OS APIs keep between requests follows the cluster, and a request looks at only its own jobs. */
+
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { ControllerSet } from '../../../../node/base/controller/controller-set.ts'
 import { DeploymentEvents } from '../../../../node/compat/dcos/marathon/deployment-events.ts'
 import { dcosDoor } from '../../../../node/compat/dcos/mount.ts'
 import { apiOf, TestBackend } from '../../api/backend.ts'
@@ -17,6 +19,7 @@ async function withApi(run: (cluster: TestCluster, ask: Ask) => Promise<void>): 
   const failures: unknown[] = []
   const door = dcosDoor({
     backend,
+    controllers: new ControllerSet({ warn: (error) => failures.push(error) }),
     cluster: 'test',
     authority: () => assert.unreachable() as never,
     admitJob: async () => {},

@@ -1,4 +1,5 @@
 /** A ConfigMap or Secret that loses a merge is restored as a whole, or its conflict says why it cannot be. */
+
 import { createHash } from 'node:crypto'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
@@ -6,7 +7,6 @@ import { newAccessToken } from '../../../../node/api/auth/access-tokens.ts'
 import { newClusterKey } from '../../../../node/cluster/identity/cluster-key.ts'
 import { type Keyring, newKeyring } from '../../../../node/cluster/identity/keyring.ts'
 import { kubernetesDoor } from '../../../../node/compat/kubernetes/mount.ts'
-import { Chores } from '../../../../node/compat/kubernetes/server/chores.ts'
 import { secretValue } from '../../../../node/compat/kubernetes/store/parts.ts'
 import { Store } from '../../../../node/compat/kubernetes/store/store.ts'
 import { type Conflict, conflictRoutes } from '../../../../node/features/conflicts/routes.ts'
@@ -15,6 +15,7 @@ import { readBundle } from '../../../../protocol/records/bundle.ts'
 import { apiOf, TestBackend } from '../../api/backend.ts'
 import { memberNamed, TestCluster } from '../../api/cluster.ts'
 import { type Asked, askOf } from '../../api/fixture.ts'
+import { TestControllers } from './operators/controllers.ts'
 
 const test = suite('conflicts of Kubernetes objects')
 const path = '/api/v1/namespaces/shop'
@@ -60,7 +61,14 @@ class Sides {
     }
     const ask = (method: string, to: string, body?: object, token?: string): Promise<Asked> =>
       askOf(url, method, to, body, token ? { authorization: `Bearer ${token}` } : {})
-    return { backend, api, store, chores: new Chores(store), listen, ask }
+    return {
+      backend,
+      api,
+      store,
+      controllers: new TestControllers(this.cluster, store),
+      listen,
+      ask,
+    }
   }
 
   /** `lost` is null for a deletion. */
@@ -97,7 +105,7 @@ class Sides {
   /** Lets enough time pass for each agent to look for stray parts. */
   async sweep(): Promise<void> {
     this.cluster.agents.advance(11 * 60_000)
-    for (const { chores } of [this.n1, this.n2]) await chores.run()
+    for (const { controllers } of [this.n1, this.n2]) await controllers.run()
     this.cluster.settle()
   }
 
@@ -206,7 +214,7 @@ test('parts stay if they are swept before their conflict is found, and go after 
     sides.cluster.agents.advance(11 * 60_000)
     sides.merge()
     assert.equal(sides.cluster.view().conflicts(), [])
-    await sides.n1.chores.run()
+    await sides.n1.controllers.run()
     sides.heal()
     await sides.sweep()
     assert.is(partCount(), 2 * ofOne)

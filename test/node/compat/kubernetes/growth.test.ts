@@ -62,7 +62,7 @@ function assertIndexed(world: World): void {
   }
 }
 
-test('the indexes and the chores miss nothing that a look at everything finds', async () => {
+test('the indexes and the controllers miss nothing that a look at everything finds', async () => {
   for (const seed of [1, 2, 3])
     await World.run(async (world) => {
       for (const [i, change] of fc.sample(changes, { seed, numRuns: 40 }).entries()) {
@@ -74,7 +74,7 @@ test('the indexes and the chores miss nothing that a look at everything finds', 
     })
 })
 
-test('the chores follow what another agent has written', () =>
+test('the controllers follow what another agent has written', () =>
   World.run(async (world) => {
     const store = async (plural: string, name: string, object: Manifest | null) => {
       const named = { namespace: 'shop', name }
@@ -153,7 +153,21 @@ test('a watch after only the first page misses no deletion on a later one', () =
     assert.equal(events, ['DELETED j98'])
   }))
 
-test('requests and chores look at only the jobs that they concern', () =>
+test('a correction that is undone again and again is reported, and still made', () =>
+  World.run(async (world) => {
+    await world.put('shop', service('web', { app: 'web' }))
+    const undo = () => world.submit('shop/web', { labels: { app: 'web' } })
+    const errors: string[] = []
+    for (let round = 0; round < 9; round++) {
+      undo()
+      await world.tend().catch(({ message }) => errors.push(message))
+    }
+    assert.match(errors[0]!, 'the same correction was undone')
+    await world.controllers.timers.advance(120_000)
+    assert.is(world.cluster.view().specs('shop/web')!.spec.services.length, 1)
+  }))
+
+test('requests and controllers look at only the jobs that they concern', () =>
   World.run(async (world) => {
     const create = async (name: string) => {
       const labels = { app: name, release: 'all' }

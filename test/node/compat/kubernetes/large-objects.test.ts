@@ -7,7 +7,6 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { choose } from '../../../../node/cli/backup/restore-items.ts'
 import { secrets } from '../../../../node/compat/kubernetes/kinds/settings.ts'
-import { Chores } from '../../../../node/compat/kubernetes/server/chores.ts'
 import { TouchedFeed } from '../../../../node/compat/kubernetes/server/touched.ts'
 import { phasesOf, secretValue } from '../../../../node/compat/kubernetes/store/parts.ts'
 import { Store } from '../../../../node/compat/kubernetes/store/store.ts'
@@ -18,6 +17,7 @@ import { restore } from '../../../../node/features/backup/state/restore.ts'
 import { toText } from '../../../../node/features/variables/bundles.ts'
 import { readBundle } from '../../../../protocol/records/bundle.ts'
 import { TestBackend } from '../../api/backend.ts'
+import { TestControllers } from './operators/controllers.ts'
 import { World } from './world.ts'
 
 const test = suite('large Kubernetes objects')
@@ -134,7 +134,7 @@ test('a write that breaks off leaves the old object, and only its author deletes
 
     cluster.start('n2')
     cluster.agents.network.advance(11 * 60_000)
-    const other = new Chores(new Store(new TestBackend(cluster, 'n2'), []))
+    const other = new TestControllers(cluster, new Store(new TestBackend(cluster, 'n2'), []))
     await other.run()
     await world.tend()
     cluster.agents.network.advance(11 * 60_000)

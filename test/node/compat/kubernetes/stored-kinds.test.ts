@@ -4,7 +4,6 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { events, storedEventsMax } from '../../../../node/compat/kubernetes/kinds/events.ts'
 import { decodeBody } from '../../../../node/compat/kubernetes/schema/body.ts'
-import { Collector } from '../../../../node/compat/kubernetes/server/collector.ts'
 import { commandOf } from '../../../../node/compat/shared/commit.ts'
 import { World, workload } from './world.ts'
 
@@ -38,7 +37,7 @@ test('a PersistentVolume outlives its deletion while a claim has it', () =>
   World.run(async (world) => {
     const volume = '/api/v1/persistentvolumes/disk'
     const collect = async () => {
-      await new Collector(world.store).run()
+      await world.tend()
       return (await world.ask('GET', volume)).status
     }
     const spec = { storageClassName: 'manual', hostPath: { path: '/srv' } }

@@ -3,8 +3,6 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { Fields } from '../../../../node/compat/kubernetes/objects/object.ts'
-import { Chores } from '../../../../node/compat/kubernetes/server/chores.ts'
-import { Store } from '../../../../node/compat/kubernetes/store/store.ts'
 import { memberNamed } from '../../api/cluster.ts'
 import { deployments, withAgents } from './operators/bed.ts'
 import { type Manifest, World, workload } from './world.ts'
@@ -251,8 +249,7 @@ workloads(
     const running = () =>
       ['l', 'r'].map((job) => cluster.running(job).map(({ body }) => body.volumes))
     const before = running()
-    const chores = new Chores(new Store(one.backend, []))
-    for (let round = 0; round < 4; round++) await chores.run().then(() => cluster.settle())
+    await one.collect()
     assert.equal(running(), before)
     assert.is(new Set(before.flat().map(({ data }) => data)).size, 2)
     assert.is((await one.ok('GET', `${claims}/data`)).status.conditions[0].type, 'Split')

@@ -1,22 +1,22 @@
 /** The Kubernetes API of a test cluster in virtual time, and random changes of what it serves. */
 
 import * as fc from 'fast-check'
-import type { FastifyInstance } from 'fastify'
 import { kubernetesDoor } from '../../../../node/compat/kubernetes/mount.ts'
-import { Chores } from '../../../../node/compat/kubernetes/server/chores.ts'
 import { Store } from '../../../../node/compat/kubernetes/store/store.ts'
 import { apiOf, TestBackend } from '../../api/backend.ts'
 import { TestCluster } from '../../api/cluster.ts'
 import { type Asked, askOf } from '../../api/fixture.ts'
+import { TestControllers } from './operators/controllers.ts'
 
 export class World {
   readonly cluster = new TestCluster(['n1'])
   readonly backend = new TestBackend(this.cluster, 'n1')
   readonly store = new Store(this.backend, [])
   readonly failures: unknown[] = []
-  readonly #chores = new Chores(this.store)
-  readonly #api = apiOf(this.backend, { plugins: [(app) => this.#serve(app)] })
-  #isLoaded = false
+  readonly controllers = new TestControllers(this.cluster, this.store)
+  readonly #api = apiOf(this.backend, {
+    plugins: [kubernetesDoor(this.backend, (error) => this.failures.push(error)).serve],
+  })
   url = ''
 
   /** Throws the first failure of the API, if there was one. */
@@ -26,24 +26,11 @@ export class World {
     world.url = (await world.#api.listen('127.0.0.1', 0)).url
     try {
       await world.ask('POST', '/api/v1/namespaces', { metadata: { name: 'shop' } })
-      world.#isLoaded = true
-      world.backend.isReady = false
       await test(world)
     } finally {
       await world.#api.close()
     }
     if (world.failures.length > 0) throw world.failures[0]
-  }
-
-  /** The API's own chores run on a real timer. It never finds the agent ready, so only `tend` does chores. */
-  #serve(app: FastifyInstance): Promise<void> {
-    app.addHook('preHandler', async () => {
-      this.backend.isReady = true
-      setImmediate(() => {
-        this.backend.isReady = !this.#isLoaded
-      })
-    })
-    return kubernetesDoor(this.backend, (error) => this.failures.push(error)).serve(app)
   }
 
   ask(method: string, path: string, body?: object): Promise<Asked> {
@@ -70,11 +57,11 @@ export class World {
     return events.map(({ type, object }) => `${type} ${object.metadata.name}`)
   }
 
-  /** Runs the chores until they write nothing more. */
+  /** Runs the controllers until they write nothing more. */
   async tend(): Promise<void> {
     for (let before = ''; before !== this.cluster.view().digest(); ) {
       before = this.cluster.view().digest()
-      await this.#chores.run()
+      await this.controllers.run()
       this.cluster.settle()
     }
   }

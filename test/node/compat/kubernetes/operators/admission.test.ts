@@ -296,7 +296,7 @@ test(
     for (const path of [`${inShop}/kept`, inShop, '/api/v1/namespaces/shop'])
       refused(await api.ask('DELETE', path), 403)
     await api.ok('DELETE', `${deployments.replace('default', 'shop')}/owner`)
-    await api.collect()
+    assert.match(String(await api.collect().catch(String)), 'denied the request')
     assert.equal(await api.names(inShop), ['kept'])
     assert.ok(hooks.seen.some(({ userInfo }) => userInfo.username.endsWith('garbage-collector')))
     assert.is(

@@ -1,13 +1,17 @@
 /** The Kubernetes APIs of a test cluster in virtual time, with a garbage collector that runs when a test says so. */
+
 import type { FastifyInstance } from 'fastify'
 import * as assert from 'uvu/assert'
+import { type Keyring, newKeyring } from '../../../../../node/cluster/identity/keyring.ts'
+import { restoreCopy } from '../../../../../node/compat/kubernetes/controllers/copies.ts'
 import { kubernetesDoor } from '../../../../../node/compat/kubernetes/mount.ts'
 import type { Fields } from '../../../../../node/compat/kubernetes/objects/object.ts'
-import { Collector } from '../../../../../node/compat/kubernetes/server/collector.ts'
 import { Store } from '../../../../../node/compat/kubernetes/store/store.ts'
+import { deletionRoutes } from '../../../../../node/features/deletions/routes.ts'
 import { apiOf, TestBackend } from '../../../api/backend.ts'
 import { TestCluster } from '../../../api/cluster.ts'
 import { type Asked, askOf } from '../../../api/fixture.ts'
+import { TestControllers } from './controllers.ts'
 
 export const crds = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions'
 export const widgets = '/apis/example.com/v1/namespaces/default/widgets'
@@ -21,15 +25,22 @@ export class Agent {
   readonly failures: unknown[] = []
   url = ''
   readonly #cluster: TestCluster
-  readonly #collector: Collector
+  readonly controllers: TestControllers
   readonly #api: ReturnType<typeof apiOf>
 
-  constructor(cluster: TestCluster, name: string) {
+  constructor(cluster: TestCluster, name: string, keyring: Keyring) {
     this.#cluster = cluster
-    this.backend = new TestBackend(cluster, name)
-    this.#collector = new Collector(new Store(this.backend, []))
+    this.backend = new TestBackend(cluster, name, keyring)
+    const store = new Store(this.backend, [])
+    this.controllers = new TestControllers(cluster, store)
+    const { gate } = this.controllers
+    const routes = deletionRoutes(
+      gate,
+      () => cluster.view(name),
+      (entry) => restoreCopy(store, gate.log, entry),
+    )
     const { serve } = kubernetesDoor(this.backend, (error) => this.failures.push(error))
-    this.#api = apiOf(this.backend, { plugins: [(app: FastifyInstance) => serve(app)] })
+    this.#api = apiOf(this.backend, { routes, plugins: [(app: FastifyInstance) => serve(app)] })
   }
 
   async listen(): Promise<void> {
@@ -37,7 +48,6 @@ export class Agent {
   }
 
   close(): Promise<void> {
-    this.#collector.close()
     return this.#api.close()
   }
 
@@ -64,11 +74,11 @@ export class Agent {
     return (await this.ok('GET', path)).items.map(({ metadata }: Fields) => metadata.name)
   }
 
-  /** Runs a collector until it writes nothing more. That of the API runs as well, on its timer, and does the same. */
+  /** Runs the controllers until they write nothing more. */
   async collect(): Promise<void> {
     for (let quiet = 0; quiet < 3; ) {
       const before = this.backend.view().digest()
-      await this.#collector.run()
+      await this.controllers.run()
       this.#cluster.settle()
       quiet = before === this.backend.view().digest() ? quiet + 1 : 0
     }
@@ -84,7 +94,8 @@ export function withAgents(
     const names = ['n1', 'n2', 'n3'].slice(0, count)
     const cluster = new TestCluster(names)
     cluster.changeNode('n1', { runtimes: ['process', 'docker'] })
-    const agents = names.map((name) => new Agent(cluster, name))
+    const keyring = newKeyring()
+    const agents = names.map((name) => new Agent(cluster, name, keyring))
     try {
       for (const agent of agents) await agent.listen()
       await test(agents as [Agent, Agent, Agent], cluster)

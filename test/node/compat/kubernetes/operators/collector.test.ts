@@ -1,12 +1,13 @@
 /** Garbage collection by owner references. */
 
-import { randomUUID } from 'node:crypto'
+import { randomBytes, randomUUID } from 'node:crypto'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { Fields } from '../../../../../node/compat/kubernetes/objects/object.ts'
 import { itemsOf } from '../../../../../node/features/backup/state/items.ts'
 import { restore } from '../../../../../node/features/backup/state/restore.ts'
 import { memberNamed, type TestCluster } from '../../../api/cluster.ts'
+import { runStarling } from '../../../cli/process.ts'
 import {
   type Agent,
   configMaps,
@@ -223,6 +224,136 @@ test(
     assert.equal(await one.names(inShop), ['held'])
     await one.patch(`${inShop}/held`, { metadata: { finalizers: null } })
     assert.is((await one.ask('GET', '/api/v1/namespaces/shop')).status, 404)
+  }),
+)
+
+const secrets = '/api/v1/namespaces/default/secrets'
+const label = { metadata: { labels: { a: 'b' } } }
+
+test(
+  'a definition that the minority installs again keeps the later objects of the majority',
+  withAgents(3, async ([one, , three], cluster) => {
+    await one.ok('POST', crds, definition())
+    cutOff(cluster, 'n3')
+    await three.ok('DELETE', `${crds}/widgets.example.com`)
+    await three.ok('POST', crds, definition())
+    await one.ok('POST', widgets, widget('a', {}, { finalizers: ['example.com/hold'] }))
+    heal(cluster)
+    await one.collect()
+    assert.is((await three.ok('GET', `${widgets}/a`)).metadata.deletionTimestamp, undefined)
+    await one.ok('DELETE', `${crds}/widgets.example.com`)
+    await one.collect()
+    assert.ok((await three.ok('GET', `${widgets}/a`)).metadata.deletionTimestamp)
+  }),
+)
+
+test(
+  'an owner that comes back gets its dependents of every kind back',
+  withAgents(3, async ([one, two, three], cluster) => {
+    const owned = ownedBy(await one.ok('POST', crds, definition()))
+    await one.ok('POST', crds, {
+      ...definition(undefined, 'Gadget'),
+      metadata: { name: 'gadgets.example.com', ...owned },
+    })
+    await one.ok('POST', '/api/v1/namespaces', { metadata: { name: 'shop', ...owned } })
+    const inShop = deployments.replace('default', 'shop')
+    await one.ok('POST', inShop, deployment('inner'))
+    const web = await one.ok(
+      'POST',
+      deployments,
+      deployment('web', ownedBy(await one.ok('POST', widgets, widget('a')))),
+    )
+    const data = { k: randomBytes(300_000).toString('base64') }
+    await one.ok('POST', secrets, { metadata: { name: 'large', ...ownedBy(web) }, data })
+    const services = '/api/v1/namespaces/default/services'
+    const spec = { type: 'NodePort', selector: { app: 'web' }, ports: [{ port: 80 }] }
+    await one.ok('POST', services, { metadata: { name: 'web', ...owned }, spec })
+    const paths = [
+      `${widgets}/a`,
+      `${deployments}/web`,
+      `${secrets}/large`,
+      `${inShop}/inner`,
+      `${services}/web`,
+      `${crds}/gadgets.example.com`,
+    ]
+    const read = () =>
+      Promise.all(
+        paths.map(async (path) => {
+          const { status, json } = await one.ask('GET', path)
+          return (
+            status === 200 && [
+              json.metadata.uid,
+              json.metadata.ownerReferences,
+              json.spec,
+              json.data,
+            ]
+          )
+        }),
+      )
+    const before = await read()
+    cutOff(cluster, 'n3')
+    await one.ok('DELETE', `${crds}/widgets.example.com`)
+    await one.collect()
+    assert.equal((await read()).filter(Boolean), [])
+    assert.equal(cluster.view().conflicts(), [])
+    await three.patch(`${crds}/widgets.example.com`, label)
+    heal(cluster)
+    await two.collect()
+    assert.equal(await read(), before)
+    assert.equal(cluster.view().documents('deleted:'), [])
+  }),
+)
+
+test(
+  'a claim with a volume waits for all nodes, and says so',
+  withAgents(3, async ([one, , three], cluster) => {
+    const claims = '/api/v1/namespaces/default/persistentvolumeclaims'
+    const metadata = { name: 'data', ...ownedBy(await configMap(one, 'owner')) }
+    const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } }
+    await one.ok('POST', claims, { metadata, spec })
+    const containers = [
+      { name: 'main', image: 'app', volumeMounts: [{ name: 'data', mountPath: '/d' }] },
+    ]
+    const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }]
+    await one.ok('POST', deployments, deployment('db', {}, { containers, volumes }))
+    await one.ok('DELETE', `${deployments}/db`)
+    cutOff(cluster, 'n3')
+    await one.ok('DELETE', `${configMaps}/owner`)
+    await one.collect()
+    const [{ name, waitsFor }] = (await one.ok('GET', '/v1/deletions')).waiting
+    assert.is(name, 'default/data')
+    assert.match(waitsFor, 'could not catch up with n3')
+    await three.patch(`${configMaps}/owner`, label)
+    heal(cluster)
+    await one.collect()
+    assert.is(cluster.view().volumes().length, 1)
+    assert.equal(await one.ok('GET', '/v1/deletions'), { items: [], waiting: [] })
+    await one.ok('DELETE', `${configMaps}/owner`)
+    await one.collect()
+    assert.equal([await one.names(claims), cluster.view().volumes()], [[], []])
+  }),
+)
+
+test(
+  'a person lists a collected object, and restores it with its dependents',
+  withAgents(1, async ([api]) => {
+    const say = async (...words: string[]) =>
+      (await runStarling(['deletions', ...words], { env: { STARLING_API: api.url } })).out
+    const middle = await configMap(api, 'middle', ownedBy(await configMap(api, 'top')))
+    await configMap(api, 'bottom', ownedBy(middle))
+    await configMap(api, 'replaced', ownedBy(middle))
+    await api.ok('DELETE', `${configMaps}/top`)
+    await api.collect()
+    const [, id] = /^(\w+) .* default\/middle .*deleted ConfigMap top$/m.exec(await say())!
+    for (const name of ['middle', 'replaced']) await configMap(api, name)
+    assert.match((await api.ask('POST', `/v1/deletions/${id}/restore`)).text, 'its name is in use')
+    await api.ok('DELETE', configMaps)
+    assert.is(await say('restore', id), 'restored: ConfigMap default/middle\n')
+    await api.collect()
+    assert.equal(await api.names(configMaps), ['bottom', 'middle'])
+    const [left] = (await api.ok('GET', '/v1/deletions')).items
+    await api.ok('DELETE', `/v1/deletions/${left.id}`)
+    assert.is((await api.ask('POST', `/v1/deletions/${left.id}/restore`)).status, 404)
   }),
 )
 

@@ -2,63 +2,55 @@
  * Makes pods read the ConfigMap or Secret that has won a merge. A write leaves out the records of its bundle that stay
  * the same, so those of the write that lost can survive. Pods would get its data, or parts that do not fit together.
  */
+
 import { type Millis, millisOf } from '../../../../protocol/base/id.ts'
 import { readBundle } from '../../../../protocol/records/bundle.ts'
 import { isKeptInConflict } from '../../../../protocol/records/document.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import { isEqual } from '../../shared/json.ts'
-import type { Reading } from '../../shared/reading.ts'
 import { heldIn } from '../kinds/resource.ts'
 import { configMaps, secrets } from '../kinds/settings.ts'
 import { StatusError } from '../schema/status-error.ts'
-import type { Stored } from '../store/documents.ts'
+import { parseDocumentName, type Stored } from '../store/documents.ts'
 import { secretValue } from '../store/parts.ts'
 import type { State } from '../store/state.ts'
-import type { Store } from '../store/store.ts'
 import type { Plan } from '../store/submit.ts'
 import { settingsOf } from '../translate/settings.ts'
+import type { Reconciler } from './reconciler.ts'
 
-/** The records of a merge arrive one by one. */
-const arrivalMs: Millis = 10_000
-
-interface Due {
-  readonly wonAt: Millis
-  readonly notedAt: Millis
-}
-
-export class MergedSettings {
-  readonly #store: Store
-  /** By the names of documents. */
-  readonly #due = new Map<string, Due>()
-  /** The ids of the conflicts that were noted, and still exist. */
-  #noted: ReadonlySet<string> = new Set()
-
-  constructor(store: Store) {
-    this.#store = store
-  }
-
-  noteConflicts({ view, now }: State): void {
+export function mergedSettings(): Reconciler {
+  /** When the winner was written, by the names of the documents that have a conflict. */
+  let wonAt = new Map<string, Millis>()
+  const allKeys = ({ view }: State): Iterable<string> => {
     const all = view
       .conflicts()
       .filter(({ kind, name }) => kind === 'document' && isKeptInConflict(name))
-    for (const { id, name, winner } of all.toReversed())
-      if (!this.#noted.has(id)) this.#due.set(name, { wonAt: winner.at, notedAt: now })
-    this.#noted = new Set(all.map(({ id }) => id))
+    wonAt = new Map(all.toReversed().map(({ name, winner }) => [name, winner.at]))
+    return wonAt.keys()
   }
-
-  async run(reading: Reading<State>): Promise<void> {
-    for (const [name, { wonAt, notedAt }] of [...this.#due]) {
-      const state = this.#store.state()
-      if (state.now < notedAt + arrivalMs) continue
-      this.#due.delete(name)
+  return {
+    name: 'kubernetes-merged-settings',
+    // The records of a merge arrive one by one.
+    settleMs: 10_000,
+    allKeys,
+    onDocument: (name) => (wonAt.has(name) ? [name] : []),
+    onChanges({ keys }, state) {
+      if ([...keys].some((key) => kinds.conflict.isKindOf(key))) return allKeys(state)
+      if (wonAt.size === 0) return []
+      const values = [...keys].filter(
+        (key) => kinds.secret.isKindOf(key) || kinds.variable.isKindOf(key),
+      )
+      return [...wonAt.keys()].filter((name) =>
+        values.some((key) => key.includes(parseDocumentName(name)?.name ?? name)),
+      )
+    },
+    plan(name, state) {
       const stored = state.documents.get(name)
-      // An agent that still lacks the winner leaves this to the others.
-      if (stored === undefined || millisOf(stored.stamp) < wonAt) continue
+      if (stored === undefined || millisOf(stored.stamp) < (wonAt.get(name) ?? 0)) return undefined
       const steps =
         stored.stamp === state.stampOf(kinds.document.key(name)) && repair(state, stored)
-      if (steps) await this.#store.commit({ steps, warnings: [], isRewording: true })
-      await reading.pauseIfDue()
-    }
+      return steps ? { steps, isRewording: true } : undefined
+    },
   }
 }
 

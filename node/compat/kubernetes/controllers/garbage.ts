@@ -1,49 +1,56 @@
 /** Decides what the garbage collector has to do with one stored object. It writes nothing. */
 
-import type { Stamp } from '../../../../protocol/base/id.ts'
+import { millisOf } from '../../../../protocol/base/id.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
+import { named } from '../../../base/named.ts'
+import type { Quorum } from '../../../features/deletions/catch-up.ts'
 import { definitionsPlural } from '../custom/catalog.ts'
-import { cleanupFinalizer } from '../custom/definitions.ts'
+import { cleanupFinalizer, definitions } from '../custom/definitions.ts'
 import { dependentsOf, isNote, planDeletion, planWrite, writtenPartOf } from '../kinds/deletion.ts'
 import type { Held, Resource } from '../kinds/resource.ts'
 import { isBound } from '../kinds/stored-only.ts'
 import { builtInKind } from '../objects/groups.ts'
 import { type KubeObject, namedBy, withMetadata, without } from '../objects/object.ts'
 import { volumeProtection } from '../objects/shown-only.ts'
+import { resourceOfDocument, storedResourceOfKind } from '../server/kinds.ts'
+import { find } from '../server/read.ts'
+import type { Removal } from '../server/review.ts'
+import { volumesOf } from '../store/claims.ts'
 import { documentOf, parseDocumentName, type Stored } from '../store/documents.ts'
 import {
   awaitsRestore,
+  deletedAt,
   fateOf,
   foregroundFinalizer,
-  isRestored,
   jobOfOwner,
+  noteFate,
   type OwnerReference,
   orphanFinalizer,
   ownersOf,
   ownerTerms,
 } from '../store/owners.ts'
-import type { State } from '../store/state.ts'
+import { namespaceOf, type State } from '../store/state.ts'
+import { jobIdsIn } from '../store/stems.ts'
 import type { Plan } from '../store/submit.ts'
-import { documentIn } from './consistency.ts'
-import { resourceOfDocument, storedResourceOfKind } from './kinds.ts'
-import { find } from './read.ts'
-import type { Removal } from './review.ts'
+import { findOwner } from './copies.ts'
 
 export interface Verdict {
   /** A change of another object may give it something to do. */
   readonly isWaiting: boolean
   /** Time alone may give it something to do. */
   readonly isPostponed?: boolean
-  readonly action?: {
-    readonly namespace: string | undefined
-    /** The stamp of the document. */
-    readonly stamp: Stamp
-    /** The records that the verdict depends on. Other agents may have newer ones. */
-    readonly keys: readonly string[]
-    /** Set if the object is deleted. */
-    readonly removal?: Removal
-    plan(): Plan
-  }
+  readonly action?: Action
+}
+
+export interface Action {
+  readonly stored: Stored
+  readonly reason: string
+  readonly quorum: Quorum
+  /** Set if the object is deleted: the owners or the definition that it follows. */
+  readonly causes?: readonly OwnerReference[]
+  /** Set if an API still serves the object that is deleted. */
+  readonly removal?: Removal
+  plan(): Plan
 }
 
 interface Subject {
@@ -90,35 +97,51 @@ function isConcerned({ documents }: State, name: string): boolean {
     .some((term) => prefixes.some((each) => term.startsWith(each)))
 }
 
-/** Returns the documents that a deleted object waits for. */
-export function awaitedBy(state: State, name: string): string[] {
-  const isFinalizing = state.documents.index
-    .termsOf(name)
-    .some((term) => term.startsWith(ownerTerms.finalizing))
-  if (!isFinalizing) return []
-  const { object } = state.documents.get(name)!.content()
-  const defined =
-    builtInKind(object) === 'CustomResourceDefinition'
-      ? state.stored(object.metadata.name, undefined)
-      : []
-  return [...dependentsOf(state, object), ...defined].map((each) => each.name)
+/** Returns the dependents that a deleted object waits for. */
+export function awaitedBy(state: State, name: string): Stored[] {
+  return isFinalizing(state, name)
+    ? dependentsOf(state, state.documents.get(name)!.content().object)
+    : []
 }
 
-function deletion(subject: Subject, keys: readonly string[], isForeground = false): Verdict {
+function isFinalizing({ documents }: State, name: string): boolean {
+  return documents.index.termsOf(name).some((term) => term.startsWith(ownerTerms.finalizing))
+}
+
+function reasonOf(causes: readonly OwnerReference[]): string {
+  return `it belonged to the deleted ${named(causes.map(({ kind, name }) => `${kind} ${name}`.slice(0, 320)))}`
+}
+
+function deletion(
+  subject: Subject,
+  causes: readonly OwnerReference[],
+  isForeground = false,
+): Verdict {
   const { state, stored, resource, held } = subject
-  const { namespace } = held.object.metadata
   const plan = () => planDeletion(state, resource, held, { isForced: false, isForeground })
-  const all = [kinds.document.key(stored.name), ...keys]
+  const quorum = isRestorable(subject) ? 'all-but-one' : 'all'
+  const removal = { resource, held }
   return {
     isWaiting: false,
-    action: { namespace, stamp: stored.stamp, keys: all, removal: { resource, held }, plan },
+    action: { stored, reason: reasonOf(causes), quorum, causes, removal, plan },
   }
+}
+
+/** A copy has neither volumes nor native jobs. */
+function isRestorable({ state, stored, resource, held }: Subject): boolean {
+  const { name } = held.object.metadata
+  if (builtInKind(resource) === 'PersistentVolumeClaim')
+    return volumesOf(state, stored).length === 0
+  if (builtInKind(resource) !== 'Namespace') return true
+  const hasVolumes = state.view.volumes().some(({ job }) => namespaceOf(job) === name)
+  return !hasVolumes && jobIdsIn(state, name).every((id) => state.documents.has(id))
 }
 
 function update(
   { state, stored, resource, held }: Subject,
   field: string,
   kept: readonly unknown[],
+  quorum: Quorum = 'all-but-one',
 ): Verdict {
   const live = writtenPartOf(resource, held)
   const object =
@@ -126,42 +149,44 @@ function update(
       ? withMetadata(live, { [field]: kept })
       : { ...live, metadata: without(live.metadata, field) }
   const plan = () => planWrite(state, resource, object, held)
-  const keys = [kinds.document.key(stored.name)]
   return {
     isWaiting: false,
-    action: { namespace: live.metadata.namespace, stamp: stored.stamp, keys, plan },
+    action: { stored, reason: `only its obsolete ${field}`, quorum, plan },
   }
 }
 
-/** Returns undefined unless the definition of a custom object is deleted. */
+/** Returns undefined unless a custom object has to follow its deleted definition. */
 function verdictByDefinition(state: State, stored: Stored): Verdict | undefined {
-  const { object, definition: uid } = stored.content()
-  const named = { namespace: '', name: parseDocumentName(stored.name)!.plural }
-  const document = state.documents.get(documentOf(definitionsPlural, named))
-  const keys = [kinds.document.key(documentOf(definitionsPlural, named))]
-  const isFinalizing = state.documents.index
-    .termsOf(document?.name ?? '')
-    .some((term) => term.startsWith(ownerTerms.finalizing))
-  if (!isFinalizing && fateOf(state.view, uid!) === undefined) return undefined
-  const metadata = document?.content().object.metadata
-  // Somebody has installed the definition again, and has then restored its objects.
-  if (document !== undefined && !isFinalizing && isRestored(state.view, stored, uid!))
-    return undefined
-  // The object was written at an agent that had not heard of the deletion. No API serves it any more.
-  if (metadata?.uid !== uid && fateOf(state.view, uid!) !== undefined) {
-    const plan = () => ({ documents: state.put(stored.name, null) })
-    return {
-      isWaiting: false,
-      action: { namespace: object.metadata.namespace, stamp: stored.stamp, keys, plan },
-    }
+  const { object, definition: uid = '' } = stored.content()
+  const name = parseDocumentName(stored.name)!.plural
+  const document = documentOf(definitionsPlural, { namespace: '', name })
+  const isEnding = isFinalizing(state, document)
+  if (!isEnding && fateOf(state.view, uid) === undefined) return undefined
+  const present = state.documents.get(document)?.content()
+  if (present !== undefined && !isEnding) {
+    if (present.object.metadata.uid === uid) return undefined
+    // The definition was installed again. It serves what was written or restored after the old one had gone.
+    const isOfPresent =
+      stored.stamp > deletedAt(state.view, uid) ||
+      millisOf(stored.stamp) > millisOf(present.definedAt ?? 0)
+    if (isOfPresent) return undefined
   }
-  if (!isFinalizing) return { isWaiting: true }
-  // It may be of a later definition with the same name, which has not arrived yet.
-  if (metadata!.uid !== uid && stored.stamp > document!.stamp) return { isWaiting: true }
+  const { apiVersion, kind } = definitions
+  const causes = [{ apiVersion, kind, name, uid: isEnding ? present!.object.metadata.uid : uid }]
   const resource = resourceOfDocument(state, stored)
   const held = resource && find(state, { resource, ...namedBy(object) })
-  if (held === undefined || held.object.metadata.deletionTimestamp) return undefined
-  return deletion({ state, stored, resource: resource!, held }, keys)
+  if (held !== undefined)
+    return object.metadata.deletionTimestamp
+      ? undefined
+      : deletion({ state, stored, resource: resource!, held }, causes)
+  // No API serves it any more, so nobody could remove its finalizers.
+  const plan = () => ({
+    documents: [...state.put(stored.name, null), noteFate(object.metadata.uid, 'deleted')],
+  })
+  return {
+    isWaiting: false,
+    action: { stored, reason: reasonOf(causes), quorum: 'all-but-one', causes, plan },
+  }
 }
 
 function verdictByOwners(subject: Subject): Verdict {
@@ -171,19 +196,17 @@ function verdictByOwners(subject: Subject): Verdict {
   const isWaiting = standings.includes('leaving')
   const kept = owners.filter((_, i) => standings[i] === 'alive' || standings[i] === 'leaving')
   if (kept.length === owners.length) return { isWaiting }
-  if (kept.length > 0 || standings.includes('orphaned'))
-    return update(subject, 'ownerReferences', kept)
+  if (kept.length > 0 || standings.includes('orphaned')) {
+    // A deleted owner may come back, and nothing waits for this reference to go.
+    const isAwaited = standings.includes('waiting') || standings.includes('orphaned')
+    return update(subject, 'ownerReferences', kept, isAwaited ? 'all-but-one' : 'all')
+  }
   // Two objects that own each other must not wait for each other.
   const isInCycle = dependentsOf(state, held.object).some((each) =>
     hasFinalizer(each.content().object, foregroundFinalizer),
   )
   if (held.object.metadata.deletionTimestamp) return nothing
-  const keys = owners.flatMap((owner) => {
-    const resource = storedResourceOfKind(state, owner)
-    const namespace = resource?.isGlobal ? undefined : held.object.metadata.namespace
-    return resource ? kinds.document.key(documentIn({ resource, namespace }, owner.name)) : []
-  })
-  return deletion(subject, keys, standings.includes('waiting') && !isInCycle)
+  return deletion(subject, owners, standings.includes('waiting') && !isInCycle)
 }
 
 function hasFinalizer({ metadata }: KubeObject, finalizer: string): boolean {
@@ -203,8 +226,7 @@ function standingOf({ state, stored, held }: Subject, owner: OwnerReference): St
   const resource = storedResourceOfKind(state, owner)
   // An object of the whole cluster cannot be owned by one in a namespace.
   if (namespace === undefined && resource !== undefined && !resource.isGlobal) return 'alive'
-  const scope = resource?.isGlobal ? undefined : namespace
-  const present = resource && find(state, { resource, namespace: scope, name: owner.name })?.object
+  const present = findOwner(state, owner, namespace)
   if (present?.metadata.uid !== owner.uid) return fate ?? 'alive'
   if (hasFinalizer(present!, orphanFinalizer)) return 'orphaned'
   if (hasFinalizer(present!, foregroundFinalizer)) return 'waiting'

@@ -1,0 +1,109 @@
+/** The copy that the log of deletions keeps of a collected object, and how it becomes an object again. */
+
+import type { Stamp } from '../../../../protocol/base/id.ts'
+import { anyNumber, having, many, maybe, unlimitedText } from '../../../base/json/shapes.ts'
+import type { DeletionLog, Entry, Subject } from '../../../features/deletions/log.ts'
+import { RequestProblem } from '../../../http/problem.ts'
+import { pack, unpack } from '../../shared/documents.ts'
+import { claims } from '../kinds/claims.ts'
+import { writtenPartOf } from '../kinds/deletion.ts'
+import { hasNamespace } from '../kinds/namespaces.ts'
+import { type KubeObject, namedBy, without } from '../objects/object.ts'
+import { resourceOfDocument, storedResourceOfKind } from '../server/kinds.ts'
+import { throwProblem } from '../server/lost-objects.ts'
+import { find } from '../server/read.ts'
+import type { Stored } from '../store/documents.ts'
+import { type OwnerReference, ownersOf } from '../store/owners.ts'
+import type { State } from '../store/state.ts'
+import type { Store } from '../store/store.ts'
+import { commitOrThrow } from './reconciler.ts'
+
+export interface Copy {
+  readonly document: string
+  readonly stamp: Stamp
+  /** The deletion was right only as long as all of these are gone. One may be the object's definition. */
+  readonly causes: readonly OwnerReference[]
+  readonly object: KubeObject
+}
+
+const text = unlimitedText
+const copySchema = having({
+  document: text,
+  stamp: anyNumber,
+  causes: many(having({ apiVersion: text, kind: text, name: text, uid: text })),
+  object: having({
+    apiVersion: text,
+    kind: text,
+    metadata: having({ name: text, namespace: maybe(text) }),
+  }),
+})
+
+export function subjectOf(stored: Stored, reason: string): Subject {
+  const { kind, metadata } = stored.content().object
+  return { kind, name: [metadata.namespace ?? [], metadata.name].flat().join('/'), reason }
+}
+
+export function packCopy(state: State, stored: Stored, causes: Copy['causes']): string {
+  const { object: asStored } = stored.content()
+  const resource = resourceOfDocument(state, stored)
+  // A claim shows the name of its volume, which goes with it.
+  const held =
+    resource && resource.plural !== claims.plural && find(state, { resource, ...namedBy(asStored) })
+  const object = held ? writtenPartOf(resource, held) : asStored
+  return pack({ document: stored.name, stamp: stored.stamp, causes, object } satisfies Copy) ?? ''
+}
+
+export function readCopy(log: DeletionLog, entry: Entry): Copy | undefined {
+  return unpack(log.copyOf(entry) ?? '', copySchema) as Copy | undefined
+}
+
+/** Returns the object that has the owner's name now, whatever its uid is. */
+export function findOwner(
+  state: State,
+  owner: OwnerReference,
+  namespace: string | undefined,
+): KubeObject | undefined {
+  const resource = storedResourceOfKind(state, owner)
+  const scope = resource?.isGlobal ? undefined : namespace
+  return resource && find(state, { resource, namespace: scope, name: owner.name })?.object
+}
+
+/**
+ * Creates the object with its former uid, so that its own dependents follow. If none of its owners exists, it loses
+ * its references to them. Rejects with a RequestProblem.
+ */
+export async function restoreCopy(store: Store, log: DeletionLog, entry: Entry): Promise<void> {
+  const refusal = (why: string) =>
+    new RequestProblem('invalid', `${entry.kind} ${entry.name} cannot be restored: ${why}`)
+  const copy = readCopy(log, entry)
+  if (copy === undefined)
+    throw refusal('this node lacks a part or the key of its copy: ask another node')
+  const { document, object } = copy
+  const { namespace } = object.metadata
+  await store.catchUp()
+  const isWritten = await store
+    .inTurn(namespace, () => {
+      const state = store.state()
+      const resource = resourceOfDocument(state, { name: document, content: () => copy })
+      if (resource?.write === undefined) throw refusal('install its CustomResourceDefinition first')
+      if (namespace !== undefined && !hasNamespace(state, namespace))
+        throw refusal(`restore or create the namespace ${namespace} first`)
+      if (state.documents.has(document))
+        throw refusal('its name is in use: delete that object first')
+      const isOwned = ownersOf(object).some((owner) => {
+        const present = findOwner(state, owner, namespace)?.metadata
+        return present?.uid === owner.uid && !present.deletionTimestamp
+      })
+      const dropped = [
+        'deletionTimestamp',
+        'deletionGracePeriodSeconds',
+        ...(isOwned ? [] : ['ownerReferences']),
+      ]
+      const restored = { ...object, metadata: without(object.metadata, ...dropped) }
+      return commitOrThrow(store, resource.write(state, restored, undefined))
+    })
+    .catch(throwProblem)
+  if (!isWritten)
+    throw new RequestProblem('version-mismatch', 'another write came first: try again')
+  await log.remove(entry.id)
+}

@@ -1,0 +1,112 @@
+/**
+ * Brings collected objects back when their owner or definition is back. A deletion is not final: it can lose to an edit
+ * at a node that was cut off, and a person can restore the owner.
+ */
+import { millisOf } from '../../../../protocol/base/id.ts'
+import { TermIndex } from '../../../../protocol/placement/state/job-index.ts'
+import { kinds } from '../../../../protocol/records/kinds.ts'
+import type { DeletionGate } from '../../../features/deletions/gate.ts'
+import { type Entry, entryIdOf } from '../../../features/deletions/log.ts'
+import { catalogOf } from '../custom/catalog.ts'
+import { hasNamespace } from '../kinds/namespaces.ts'
+import { builtInKind, isCustom } from '../objects/groups.ts'
+import { parseDocumentName } from '../store/documents.ts'
+import { deletedAt, jobOfOwner, type OwnerReference } from '../store/owners.ts'
+import type { State } from '../store/state.ts'
+import type { Store } from '../store/store.ts'
+import { type Copy, findOwner, readCopy, restoreCopy } from './copies.ts'
+import type { Reconciler } from './reconciler.ts'
+
+/** What is kept in memory of a copy. */
+interface Collected extends Omit<Copy, 'object'> {
+  readonly entry: Entry
+  readonly uid: string
+  readonly namespace: string | undefined
+  /** The name of its CustomResourceDefinition. */
+  readonly definition: string | undefined
+}
+
+/** These would do their work a second time, so only a person restores them. */
+const runOnce = ['Job', 'Pod']
+
+export function restorer(store: Store, gate: DeletionGate): Reconciler {
+  const known = new Map<string, Collected>()
+  /** Finds entries by the names of the objects and jobs that they wait for. */
+  const waiting = new TermIndex((names: readonly string[]) => names)
+  const read = (id: string): Collected | undefined => {
+    const entry = gate.log.entry(id)
+    const collected = entry?.bytes
+      ? (known.get(id) ?? collectedOf(entry, readCopy(gate.log, entry)))
+      : undefined
+    if (collected === undefined) known.delete(id)
+    else known.set(id, collected)
+    waiting.note(id, collected ? awaitedBy(collected) : [])
+    return collected
+  }
+  const workOn = (id: string, state: State): (() => Promise<void>) | undefined => {
+    const collected = read(id)
+    if (!collected?.causes.some((cause) => isBack(state, cause, collected))) return undefined
+    const { document, entry, uid } = collected
+    const stored = state.documents.get(document)
+    if (stored === undefined)
+      return hasPlace(state, collected) ? () => restoreCopy(store, gate.log, entry) : undefined
+    const { metadata } = stored.content().object
+    const hasReturned =
+      metadata.uid === uid && !metadata.deletionTimestamp && millisOf(stored.stamp) > entry.at
+    return hasReturned ? () => gate.log.remove(id) : undefined
+  }
+  return {
+    name: 'kubernetes-restorer',
+    concurrency: 64,
+    allKeys: () => [...known.keys(), ...gate.log.ids()],
+    onDocument: (name) => [entryIdOf(name) ?? waiting.idsWith(shortName(name))].flat(),
+    onSpec: (id) => waiting.idsWith(id),
+    plan(id, state) {
+      if (workOn(id, state) === undefined) return undefined
+      // The entry may have arrived before the deletion of the owner.
+      return async () =>
+        (await gate.doubt()) === undefined
+          ? workOn(id, store.state())?.()
+          : { requeueAfterMs: 5000 }
+    },
+  }
+}
+
+function collectedOf(entry: Entry, copy: Copy | undefined): Collected | undefined {
+  if (copy === undefined || runOnce.includes(builtInKind(copy.object))) return undefined
+  const { object, ...rest } = copy
+  const { uid, namespace, deletionTimestamp } = object.metadata
+  const definition = isCustom(object) ? parseDocumentName(copy.document)?.plural : undefined
+  return deletionTimestamp ? undefined : { ...rest, entry, uid, namespace, definition }
+}
+
+function shortName(document: string): string {
+  return parseDocumentName(document)?.name ?? document
+}
+
+function awaitedBy({ document, causes, namespace = '', definition = '' }: Collected): string[] {
+  const owners = causes.map((cause) => jobOfOwner(cause, namespace) ?? cause.name)
+  return [...new Set([shortName(document), namespace, definition, ...owners])]
+}
+
+function isBack(state: State, cause: OwnerReference, collected: Collected): boolean {
+  const present = findOwner(state, cause, collected.namespace)?.metadata
+  if (present === undefined || present.deletionTimestamp) return false
+  // The uid of a folder follows from its name, so a new one has it too.
+  if (present.uid === cause.uid) return Date.parse(present.creationTimestamp) <= collected.entry.at
+  const definedAt =
+    cause.name === collected.definition && catalogOf(state).definitions.get(cause.name)?.definedAt
+  return typeof definedAt === 'number' && millisOf(definedAt) < millisOf(collected.stamp)
+}
+
+function hasPlace(
+  state: State,
+  { document, entry, uid, namespace, definition }: Collected,
+): boolean {
+  if (namespace !== undefined && !hasNamespace(state, namespace)) return false
+  const defined = definition && catalogOf(state).definitions.get(definition)?.held.object.metadata
+  if (definition !== undefined && (!defined || defined.deletionTimestamp)) return false
+  // Somebody has since created and deleted another object of this name.
+  const goneAt = millisOf(deletedAt(state.view, uid))
+  return goneAt < entry.at || millisOf(state.stampOf(kinds.document.key(document))) <= goneAt + 1
+}
