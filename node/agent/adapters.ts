@@ -9,6 +9,7 @@ import { isPresent } from '../../protocol/base/member-state.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import { TaskAccess } from '../api/auth/task-access.ts'
 import type { Context } from '../api/feature.ts'
+import type { ControllerSet } from '../base/controller/controller-set.ts'
 import { AgentError } from '../base/errors.ts'
 import type { Logger } from '../base/logger.ts'
 import type { Driver } from '../cluster/driver.ts'
@@ -41,10 +42,11 @@ export interface AdapterInit {
   readonly logger: Logger
   readonly driver: Driver
   readonly machine: MachineAddresses
+  readonly controllers: ControllerSet
 }
 
 export function createRuntimes(
-  { settings, directory, driver, logger, machine }: AdapterInit,
+  { settings, directory, driver, logger, machine, controllers }: AdapterInit,
   { createProcessRuntime, createDockerRuntime }: RuntimeFactories,
   hooks: Pick<RuntimesOptions, 'onKindsChanged' | 'onFound' | 'onContainerFailed'> & {
     onEnded(ref: TaskRef): void
@@ -61,7 +63,16 @@ export function createRuntimes(
   const runtimes: Runtime[] = []
   const pins = coresIn(offer).length > 0
   if (createProcessRuntime !== undefined)
-    runtimes.push(createProcessRuntime({ dataDir, nodeId: directory.groups, onExit, policy, pins }))
+    runtimes.push(
+      createProcessRuntime({
+        dataDir,
+        nodeId: directory.groups,
+        onExit,
+        policy,
+        pins,
+        controllers,
+      }),
+    )
   const host = agentEngineHost()
   const unsupported = createDockerRuntime && whyUnsupported(host)
   if (unsupported && runtime === 'docker') throw new AgentError('setting-invalid', unsupported)
@@ -83,6 +94,7 @@ export function createRuntimes(
     required: runtime === 'auto' ? [] : [runtime],
     dataDir,
     policy,
+    controllers,
     lender: (borrowers) => new Lender(offer, dataDir, borrowers),
     ...hooks,
   })
@@ -168,7 +180,7 @@ export interface NetworkHooks {
 }
 
 export function connectAgent(
-  { settings, directory, driver, logger, machine }: AdapterInit,
+  { settings, directory, driver, logger, machine, controllers }: AdapterInit,
   hooks: NetworkHooks,
 ): Network {
   const { keyring, roster, entries, identity } = directory
@@ -185,6 +197,7 @@ export function connectAgent(
     otherKeys,
     cluster: keyring.cluster,
     cell: 'main',
+    controllers,
     listen: settings.listen,
     announce: announced(settings),
     join: [...settings.join],

@@ -30,6 +30,7 @@ export function createAgentApi(
     routes,
     plugins,
     begun,
+    controllers: context.controllers,
     history,
     clusterName: () => clusterName,
     onError,

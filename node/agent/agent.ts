@@ -20,8 +20,10 @@ import type { Context } from '../api/feature.ts'
 import { nodeName } from '../api/find.ts'
 import type { Api } from '../api/server.ts'
 import { Clock } from '../base/clock.ts'
+import { Controller } from '../base/controller/controller.ts'
 import { ControllerSet } from '../base/controller/controller-set.ts'
 import type { AgentError } from '../base/errors.ts'
+import { collectWhenCalm } from '../base/garbage.ts'
 import { type Logger, logNotification } from '../base/logger.ts'
 import { Driver } from '../cluster/driver.ts'
 import { IdentityClaim } from '../cluster/identity/identity-claim.ts'
@@ -34,16 +36,16 @@ import type { DataDirectory } from '../data/data-directory.ts'
 import { Format1Tasks } from '../data/formats/format-1-tasks.ts'
 import type { InCloud } from '../features/cloud/this-machine.ts'
 import { endTasks, longestStopMs } from '../tasks/own-tasks.ts'
-import { EngineCare } from '../tasks/runtime/docker/care.ts'
+import { engineCare } from '../tasks/runtime/docker/care.ts'
 import { hasHostNetwork } from '../tasks/runtime/environment.ts'
 import type { RuntimeFactories } from '../tasks/runtime/factories.ts'
 import { createGuards } from '../tasks/runtime/guard/guards.ts'
 import type { CheckMonitor } from '../tasks/runtime/health.ts'
 import { PortTable } from '../tasks/runtime/ports.ts'
-import { WorkCare } from '../tasks/runtime/process/work-care.ts'
+import { workCare } from '../tasks/runtime/process/work-care.ts'
 import type { Runtimes } from '../tasks/runtime/runtimes.ts'
 import type { Secrets } from '../tasks/secrets/secrets.ts'
-import { AddressNews } from '../tasks/services/address-news.ts'
+import { addressNews, addressNewsMs } from '../tasks/services/address-news.ts'
 import { findService } from '../tasks/services/find-service.ts'
 import { endpointsFor, peersOf } from '../tasks/services/peers.ts'
 import { servicePlaces, servicesNear } from '../tasks/services/service-variables.ts'
@@ -79,12 +81,6 @@ export interface AgentInit {
   readonly onBug: (error: unknown, record: string) => void
 }
 
-/** Periodic work of the layers below the features. */
-interface Routine {
-  start(): void
-  stop?(): void
-}
-
 export class Agent {
   readonly self: MemberId
   readonly #init: AgentInit
@@ -105,12 +101,11 @@ export class Agent {
   readonly #featureSet: FeatureSet
   readonly #conditions: OwnConditions
   readonly #checks: CheckMonitor
-  readonly #addressNews: AddressNews
+  readonly #addressNews: Controller
   readonly #format1Tasks: Format1Tasks
   readonly #performer: Performer
   readonly #reporter: NodeReporter
   readonly #claim: IdentityClaim
-  readonly #routines: readonly Routine[]
   readonly #stopped = Promise.withResolvers<void>()
   /** Resolves when the view has the stored state. */
   readonly #begun = Promise.withResolvers<void>()
@@ -139,14 +134,21 @@ export class Agent {
     this.self = directory.identity.self
     this.#controllers = new ControllerSet(logger)
     this.#driver = this.#createDriver()
-    const adapter: AdapterInit = { settings, directory, logger, machine, driver: this.#driver }
+    const adapter: AdapterInit = {
+      settings,
+      directory,
+      logger,
+      machine,
+      driver: this.#driver,
+      controllers: this.#controllers,
+    }
     this.#secrets = createSecrets(adapter, view)
     this.#ports = new PortTable(settings.ports ? { range: settings.ports } : {})
     this.#runtimes = createRuntimes(adapter, runtimes, {
       onKindsChanged: (kinds) => this.#onKindsChanged(kinds),
       onFound: (tasks) => this.#adopt(tasks),
       onEnded: (ref) => this.#features.variables.taskFiles.forget(ref),
-      onContainerFailed: () => void this.#features.conditions.nodeWatch.lookAtEngine(),
+      onContainerFailed: () => this.#features.conditions.nodeWatch.engine.enqueue(),
     })
     this.#network = connectAgent(adapter, this.#networkHooks())
     this.#taskAccess = createTaskAccess(adapter, {
@@ -169,7 +171,7 @@ export class Agent {
       this.#core?.view(),
     )
     this.#checks = createChecks(context, variables.taskFiles, conditions.taskWatch)
-    this.#addressNews = new AddressNews(view, (each) => this.#notifications.publish(each))
+    this.#addressNews = addressNews(view, (each) => this.#notifications.publish(each))
     this.#format1Tasks = this.#createFormat1Tasks()
     this.#performer = this.#createPerformer()
     this.#claim = this.#createClaim()
@@ -181,7 +183,6 @@ export class Agent {
       upgrader: upgrade.upgrader,
       mesh: this.#features.mesh,
     })
-    this.#routines = this.#createRoutines()
   }
 
   /** Resolves when the agent has left and everything is closed. */
@@ -210,7 +211,7 @@ export class Agent {
     this.#driver.start(this.#core)
     this.#adopt(tasks)
     this.#followMachine()
-    for (const routine of this.#routines) routine.start()
+    this.#runControllers()
     this.#reporter.update()
     this.#logStart()
   }
@@ -311,7 +312,6 @@ export class Agent {
 
   async #close(): Promise<void> {
     this.#isLeaving = true
-    for (const routine of this.#routines) routine.stop?.()
     await this.#stopServing()
     this.#driver.stop()
     this.#checks.close()
@@ -467,19 +467,21 @@ export class Agent {
   }
 
   /** These start before the first write has ended, so that a disk that hangs from the start is noticed. */
-  #createRoutines(): Routine[] {
+  #runControllers(): void {
     const { settings } = this.#init
     const { directory, driver, runtimes, machine, logger, view } = this.#context
-    return [
-      this.#reporter,
-      this.#usage,
-      this.#format1Tasks,
+    this.#controllers.run(
+      this.#reporter.controller,
+      this.#usage.controller,
+      this.#format1Tasks.controller,
       this.#addressNews,
-      machine,
-      new DiskWatch({ journal: directory.journal, driver, network: this.#network, logger }),
-      new WorkCare(settings.data, view),
-      new EngineCare({ settings, runtimes, logger, view }),
-    ]
+      machine.controller,
+      new DiskWatch({ journal: directory.journal, driver, network: this.#network, logger })
+        .controller,
+      workCare(settings.data, view),
+      engineCare({ settings, runtimes, logger, view }),
+      new Controller(collectWhenCalm()),
+    )
   }
 
   #createPerformer(): Performer {
@@ -535,7 +537,7 @@ export class Agent {
         this.#network.noteMember(member, isPresent(state))
       }
       this.#featureSet.onEvent(event)
-      if (notification.type === 'job-changed') this.#addressNews.follow()
+      if (notification.type === 'job-changed') this.#addressNews.resync(addressNewsMs)
       logNotification(this.#init.logger, notification, { self: this.self, nameOf })
     })
   }

@@ -5,6 +5,7 @@
 import type { Resources } from '../../protocol/records/job/resources.ts'
 import type { NodeBody } from '../../protocol/records/node.ts'
 import type { Context } from '../api/feature.ts'
+import { Controller } from '../base/controller/controller.ts'
 import type { MeshFeature } from '../features/mesh/feature.ts'
 import type { Upgrader } from '../features/upgrade/upgrader.ts'
 import { cpuOf } from '../tasks/runtime/resources/settings.ts'
@@ -13,7 +14,7 @@ import { describeNode } from './node-description.ts'
 import type { OwnConditions } from './own-conditions.ts'
 import type { Settings } from './settings.ts'
 
-const measureIntervalMs = 5000
+const resyncMs = 5000
 
 export interface NodeReporterInit {
   readonly context: Context
@@ -25,11 +26,16 @@ export interface NodeReporterInit {
 }
 
 export class NodeReporter {
+  readonly controller = new Controller({
+    name: 'node-record',
+    resyncMs,
+    backoff: { firstMs: resyncMs, maxMs: resyncMs },
+    reconcile: () => this.#measure().finally(() => this.update()),
+  })
   readonly #init: NodeReporterInit
   #capacity: Resources = { cpu: 0, memory: 0, disk: 0, gpu: 0 }
   /** What the core knows. Undefined before the core begins. */
   #reported: NodeBody | undefined
-  #timer: NodeJS.Timeout | undefined
 
   constructor(init: NodeReporterInit) {
     this.#init = init
@@ -48,15 +54,6 @@ export class NodeReporter {
   first(): NodeBody {
     this.#reported = this.#describe()
     return this.#reported
-  }
-
-  start(): void {
-    this.#timer = setInterval(() => void this.#measure(), measureIntervalMs)
-    void this.#measure()
-  }
-
-  stop(): void {
-    clearInterval(this.#timer)
   }
 
   /** Must be called when the addresses, runtimes or conditions of this node may have changed. */
@@ -86,16 +83,11 @@ export class NodeReporter {
   }
 
   async #measure(): Promise<void> {
-    const { driver, runtimes, logger } = this.#init.context
-    try {
-      await runtimes.policy?.refresh()
-      const { cpu, memory } = this.#init.usage.total()
-      const disk = await runtimes.usedDisk()
-      const used = { cpu: Math.round(cpu), memory: Math.round(memory), disk, gpu: 0 }
-      driver.tell({ type: 'resources-measured', used })
-      this.update()
-    } catch (error) {
-      logger.warn({ err: error }, "the machine's resources could not be measured")
-    }
+    const { driver, runtimes } = this.#init.context
+    await runtimes.policy?.refresh()
+    const { cpu, memory } = this.#init.usage.total()
+    const disk = await runtimes.usedDisk()
+    const used = { cpu: Math.round(cpu), memory: Math.round(memory), disk, gpu: 0 }
+    driver.tell({ type: 'resources-measured', used })
   }
 }

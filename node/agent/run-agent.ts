@@ -4,7 +4,6 @@ import { execFile } from 'node:child_process'
 import { flushCompileCache } from 'node:module'
 import { suspectsOf } from '../../protocol/replication/set-aside.ts'
 import { AgentError, bugExitCode } from '../base/errors.ts'
-import { collectWhenCalm } from '../base/garbage.ts'
 import { onUnreadableFile } from '../base/json/note-file.ts'
 import { createLogger, type Logger } from '../base/logger.ts'
 import { optimizeSooner } from '../base/optimizer.ts'
@@ -57,7 +56,7 @@ export async function runAgent(flags: Flags, runtimes = loadRuntimes): Promise<v
   process.on('unhandledRejection', crash)
   const signals = waitForSignals(logger, () => agent)
   const machine = new MachineAddresses(settings)
-  await machine.look()
+  await machine.reconcile()
   const init: AgentInit = { settings, logger, machine, onBug }
   agent = await startAgent(init, signals.asked, runtimes).catch((error) => {
     if (error instanceof AgentError) noteEnd(settings.data, error)
@@ -68,7 +67,6 @@ export async function runAgent(flags: Flags, runtimes = loadRuntimes): Promise<v
   tellSystemd(logger)
   // Writes the compile cache now, if there is one. At the end it would be too late for an agent that is killed.
   flushCompileCache()
-  collectWhenCalm()
   optimizeSooner()
   await agent.stopped
   if (agent.failure !== undefined) {

@@ -7,6 +7,7 @@
 import { readFileSync } from 'node:fs'
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
+import type { ControllerSpec } from './controller/controller.ts'
 
 function collect(
   flavor: 'regular' | 'last-resort',
@@ -31,14 +32,14 @@ const worthBytes = 4 * 1024 * 1024
 /** To collect more than this at once could stop the agent for a second. A cluster with so much is left to V8. */
 const quicklyCollectedBytes = 256 * 1024 * 1024
 
-/** To be called once in a process. `waitedMs` returns for how long it has waited for a processor. */
-export function collectWhenCalm(lookEveryMs = 5000, waitedMs = readWaitedMs): void {
+/** A process needs only one. `waitedMs` returns for how long it has waited for a processor. */
+export function collectWhenCalm(resyncMs = 5000, waitedMs = readWaitedMs): ControllerSpec {
   let cpu = process.cpuUsage()
   let waited = waitedMs()
   let heldAtLast = 0
   // An agent that ends within a minute, as most in tests do, need not collect anything.
   let looksLeft = looksBetween
-  const look = async () => {
+  const reconcile = async (): Promise<void> => {
     const { user, system } = process.cpuUsage(cpu)
     cpu = process.cpuUsage()
     const usedMs = (user + system) / 1000
@@ -46,13 +47,13 @@ export function collectWhenCalm(lookEveryMs = 5000, waitedMs = readWaitedMs): vo
     waited = waitedMs()
     looksLeft -= 1
     limitGrowth()
-    if (hadToWait || usedMs > calmShare * lookEveryMs) return
+    if (hadToWait || usedMs > calmShare * resyncMs) return
     if (looksLeft > 0 || heldBytes() < heldAtLast + worthBytes) return
     looksLeft = looksBetween
     await collect('last-resort')
     heldAtLast = heldBytes()
   }
-  setInterval(() => void look(), lookEveryMs).unref()
+  return { name: 'heap', startDelayMs: resyncMs, resyncMs, reconcile }
 }
 
 /**

@@ -3,6 +3,7 @@
 import type { Duplex } from 'node:stream'
 import { generateKeyPairFromSeed } from '@libp2p/crypto/keys'
 import type { Ed25519PrivateKey } from '@libp2p/interface'
+import { ControllerSet } from '../../node/base/controller/controller-set.ts'
 import { createNetwork } from '../../node/cluster/network/libp2p-network.ts'
 import type { Network, NetworkHandlers, NetworkInit } from '../../node/cluster/network/network.ts'
 import type { MemberId } from '../../protocol/base/id.ts'
@@ -50,6 +51,7 @@ export async function member(
       clusterKey,
       cluster: 'test',
       cell: 'main',
+      controllers: new ControllerSet(console),
       listen: { host: '127.0.0.1', port: 0 },
       join: [],
       ...options,

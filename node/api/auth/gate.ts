@@ -10,6 +10,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { grantSchema } from '../../../protocol/records/access-token.ts'
 import type { JobSpec } from '../../../protocol/records/job/job.ts'
+import { ControllerSet } from '../../base/controller/controller-set.ts'
 import { readJson } from '../../base/json/shapes.ts'
 import { accessLimits } from '../../base/limits.ts'
 import { forwardedHeader, isProxied } from '../../base/proxied.ts'
@@ -59,6 +60,7 @@ export interface Access {
 }
 
 export interface GateOptions {
+  readonly controllers?: ControllerSet
   readonly audit?: Pick<AuditLog, 'add'> | undefined
   /** Rejects unless the caller may act as the service accounts of this job, and may have its `nodePort`. */
   readonly admitJob?: ((caller: Caller, job: JobSpec) => Promise<void>) | undefined
@@ -106,6 +108,8 @@ export class Gate {
     this.#sources = sources
     this.#options = options
     this.#open = new OpenRequests((caller) => isStillValid(caller, sources))
+    const { controllers = new ControllerSet(console) } = options
+    controllers.run(this.#open.controller)
   }
 
   /** The cluster's network has authenticated the other agent, which has checked and noted its own client. */
@@ -162,7 +166,7 @@ export class Gate {
   }
 
   close(): void {
-    this.#open.close()
+    this.#open.controller.stop()
   }
 
   #admitLogin(request: FastifyRequest): void {

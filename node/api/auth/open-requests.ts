@@ -3,16 +3,20 @@
  * their token is revoked, expires, or ends with a rotation of the key.
  */
 import type { ServerResponse } from 'node:http'
+import { Controller, type Result } from '../../base/controller/controller.ts'
 import { accessLimits } from '../../base/limits.ts'
 import { RequestProblem } from '../../http/problem.ts'
 import type { Caller } from './caller.ts'
 
-const lookMs = 1000
+const recheckMs = 1000
 
 export class OpenRequests {
+  readonly controller = new Controller({
+    name: 'open-requests',
+    reconcile: () => this.#reconcile(),
+  })
   readonly #isValid: (caller: Caller) => boolean
   readonly #byToken = new Map<string, Map<ServerResponse, Caller>>()
-  #timer: NodeJS.Timeout | undefined
 
   constructor(isValid: (caller: Caller) => boolean) {
     this.#isValid = isValid
@@ -29,15 +33,10 @@ export class OpenRequests {
       )
     this.#byToken.set(key, open.set(response, caller))
     response.once('close', () => open.delete(response))
-    this.#timer ??= setInterval(() => this.#look(), lookMs).unref()
+    this.controller.enqueue('', recheckMs)
   }
 
-  close(): void {
-    clearInterval(this.#timer)
-    this.#timer = undefined
-  }
-
-  #look(): void {
+  #reconcile(): Result {
     for (const [id, open] of this.#byToken) {
       for (const [response, caller] of open) {
         if (!this.#isValid(caller)) response.req.socket.destroy()
@@ -46,6 +45,6 @@ export class OpenRequests {
       }
       if (open.size === 0) this.#byToken.delete(id)
     }
-    if (this.#byToken.size === 0) this.close()
+    if (this.#byToken.size > 0) return { requeueAfterMs: recheckMs }
   }
 }

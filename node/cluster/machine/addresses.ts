@@ -9,7 +9,7 @@ import { lookup } from 'node:dns/promises'
 import { isIP, isIPv4, isIPv6 } from 'node:net'
 import { type Condition, raise } from '../../../protocol/records/condition.ts'
 import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
-import { Chore } from '../../base/chore.ts'
+import { Controller } from '../../base/controller/controller.ts'
 import { within } from '../../base/within.ts'
 import { isLoopback } from '../../http/auth.ts'
 import type { HostPort } from '../network/wire/address.ts'
@@ -29,14 +29,18 @@ export interface Place {
   readonly advertise: string | undefined
 }
 
-const lookMs = 1000
 /** An interface that has lost its address often gets it back, as when a DHCP lease is renewed late. */
 const otherInterfaceMs = 10_000
 const resolveEveryMs = 30_000
 const resolveMs = 2000
 const loopback: InterfaceAddress = { name: 'lo', address: '127.0.0.1' }
 
-export class MachineAddresses extends Chore {
+export class MachineAddresses {
+  readonly controller = new Controller({
+    name: 'machine-addresses',
+    resyncMs: 1000,
+    reconcile: () => this.reconcile(),
+  })
   readonly #advertise: string | undefined
   readonly #listen: string
   readonly #listeners: ((previous: string) => void)[] = []
@@ -52,7 +56,6 @@ export class MachineAddresses extends Chore {
   #isGone = false
 
   constructor({ advertise, listen }: Place) {
-    super(lookMs)
     this.#advertise = advertise && canonical(advertise)
     this.#listen = canonical(listen.host)
     this.#resolved = this.#advertise !== undefined && isIP(this.#advertise) ? [this.#advertise] : []
@@ -110,7 +113,7 @@ export class MachineAddresses extends Chore {
     return [raise(nodeConditions.addressFamily, message)]
   }
 
-  async look(): Promise<void> {
+  async reconcile(): Promise<void> {
     await this.#resolve()
     this.refresh()
   }

@@ -8,6 +8,7 @@ import { CID } from 'multiformats/cid'
 import { create as createDigest } from 'multiformats/hashes/digest'
 import type { MemberId } from '../../../protocol/base/id.ts'
 import { limits } from '../../../protocol/base/limits.ts'
+import { Controller } from '../../base/controller/controller.ts'
 import { networkLimits } from '../../base/limits.ts'
 import type { Node } from './libp2p.ts'
 import type { Counters } from './wire/counters.ts'
@@ -24,16 +25,17 @@ export function serviceKey(name: string): CID {
 }
 
 export class ServiceIndex {
+  readonly controller = new Controller({
+    name: 'dht-providers',
+    concurrency: networkLimits.dhtProvides,
+    keys: () => [...this.#copies].flatMap(([name, copies]) => (copies < enoughCopies ? name : [])),
+    reconcile: (name, signal) => this.#announce(name, signal),
+  })
   readonly #node: Node
   readonly #counters: Counters
-  readonly #stopping = new AbortController()
   /** All services that this node provides, and how many members have stored that. */
   readonly #copies = new Map<string, number>()
-  /** Services that are to be announced. */
-  readonly #queue = new Set<string>()
   #queries = 0
-  #announcements = 0
-  #repeatTimer: NodeJS.Timeout | undefined
 
   constructor(node: Node, counters: Counters) {
     this.#node = node
@@ -44,12 +46,11 @@ export class ServiceIndex {
     if (this.#copies.has(name)) return
     if (this.#copies.size >= limits.providedNames) return this.#counters.drop('dht-busy')
     this.#copies.set(name, 0)
-    this.#enqueue(name)
+    this.controller.enqueue(name)
   }
 
   withdraw(name: string): void {
     if (!this.#copies.delete(name)) return
-    this.#queue.delete(name)
     void this.#forget(name)
   }
 
@@ -76,51 +77,26 @@ export class ServiceIndex {
 
   /** Announces services again that too few members could store, because this node was alone. */
   onLinkOpened(): void {
-    this.#repeatTimer ??= setTimeout(() => {
-      this.#repeatTimer = undefined
-      for (const [name, copies] of this.#copies) if (copies < enoughCopies) this.#enqueue(name)
-    }, timing.dhtRepeatMs)
+    this.controller.resync(timing.dhtRepeatMs)
   }
 
-  stop(): void {
-    clearTimeout(this.#repeatTimer)
-    this.#queue.clear()
-    this.#stopping.abort()
-  }
-
-  #enqueue(name: string): void {
-    this.#queue.add(name)
-    this.#drain()
-  }
-
-  #drain(): void {
-    for (const name of this.#queue) {
-      if (this.#announcements >= networkLimits.dhtProvides || this.#stopping.signal.aborted) return
-      this.#queue.delete(name)
-      void this.#announce(name)
-    }
-  }
-
-  async #announce(name: string): Promise<void> {
-    this.#announcements++
+  async #announce(name: string, signal: AbortSignal): Promise<void> {
+    if (!this.#copies.has(name)) return
     let copies = 0
     try {
-      for await (const event of this.#query('provide', name)) {
+      for await (const event of this.#query('provide', name, signal)) {
         if (event.name === 'PEER_RESPONSE' && event.messageName === 'ADD_PROVIDER') copies++
       }
     } catch {
       this.#counters.drop('dht-failed')
     }
-    this.#announcements--
     if (this.#copies.has(name)) this.#copies.set(name, copies)
     // It was withdrawn while it was being announced.
     else void this.#forget(name)
-    this.#drain()
   }
 
-  #query(what: 'provide' | 'findProviders', name: string, signal?: AbortSignal) {
-    const signals = [AbortSignal.timeout(timing.dhtQueryMs), this.#stopping.signal]
-    if (signal !== undefined) signals.push(signal)
+  #query(what: 'provide' | 'findProviders', name: string, signal: AbortSignal) {
+    const signals = [AbortSignal.timeout(timing.dhtQueryMs), signal]
     return this.#node.services.dht[what](serviceKey(name), { signal: AbortSignal.any(signals) })
   }
 

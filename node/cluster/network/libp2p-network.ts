@@ -8,6 +8,7 @@ import type { Multiaddr } from '@multiformats/multiaddr'
 import type { MemberId } from '../../../protocol/base/id.ts'
 import { type GossipMesh, sparseMesh } from '../../../protocol/membership/gossip-mesh.ts'
 import type { Condition } from '../../../protocol/records/condition.ts'
+import type { Controller } from '../../base/controller/controller.ts'
 import { networkLimits, peerLimits } from '../../base/limits.ts'
 import { ServiceIndex } from './dht.ts'
 import { DhtRouting } from './dht-routing.ts'
@@ -20,7 +21,7 @@ import { createNode, type Node } from './libp2p.ts'
 import { Links } from './links.ts'
 import { isRunning } from './liveness.ts'
 import type { Network, NetworkHandlers, NetworkInit, Path, RelayState } from './network.ts'
-import { PeerAddresses } from './peer-addresses.ts'
+import { peerAddresses } from './peer-addresses.ts'
 import { guardDht } from './peers/dht-guard.ts'
 import { Peers } from './peers/peers.ts'
 import { measureLatency } from './relay/latency.ts'
@@ -40,7 +41,7 @@ interface Parts {
   index: ServiceIndex
   join: JoinLoop
   sweep: Sweep
-  peerAddresses: PeerAddresses
+  peerAddresses: Controller
   relaying: Relaying
 }
 
@@ -50,6 +51,10 @@ const cutOff = new Error('it is no longer a node of the cluster')
 
 export function createNetwork(init: NetworkInit): Network {
   return new Libp2pNetwork(init)
+}
+
+function controllersOf({ sweep, peerAddresses, join, index }: Parts): Controller[] {
+  return [sweep.controller, peerAddresses, join.controller, index.controller]
 }
 
 class Libp2pNetwork implements Network {
@@ -143,9 +148,7 @@ class Libp2pNetwork implements Network {
       throw error
     }
     parts.gossip.start()
-    parts.sweep.start()
-    parts.peerAddresses.start()
-    parts.join.start()
+    this.#init.controllers.run(...controllersOf(parts))
     this.#keepLinks()
     parts.gossip.setMesh(this.#mesh)
     for (const name of this.#provided) parts.index.provide(name)
@@ -156,9 +159,7 @@ class Libp2pNetwork implements Network {
     this.#parts = undefined
     if (parts === undefined) return
     parts.join.stop()
-    parts.sweep.stop()
-    parts.peerAddresses.stop()
-    parts.index.stop()
+    for (const controller of controllersOf(parts)) controller.stop()
     parts.relaying.routes.stop()
     parts.links.dialler.stop()
     await parts.links.end(timing.endMs)
@@ -397,7 +398,7 @@ class Libp2pNetwork implements Network {
         present,
         report: this.#joins,
       }),
-      peerAddresses: new PeerAddresses(node, (member) => handlers.addressesOf(member)),
+      peerAddresses: peerAddresses(node, (member) => handlers.addressesOf(member)),
       sweep: new Sweep({ node, links, lasting, counters, onSwept: (now) => relaying.look(now) }),
     }
   }

@@ -9,6 +9,7 @@ import type { MemberId } from '../../../protocol/base/id.ts'
 import type { GossipMesh } from '../../../protocol/membership/gossip-mesh.ts'
 import type { Condition } from '../../../protocol/records/condition.ts'
 import type { NodeBody } from '../../../protocol/records/node.ts'
+import type { ControllerSet } from '../../base/controller/controller-set.ts'
 import type { NetworkCounters } from './wire/counters.ts'
 
 export interface NetworkInit {
@@ -21,6 +22,7 @@ export interface NetworkInit {
   /** The cluster's short name, which is part of the protocol ids. */
   cluster: string
   cell: 'main'
+  controllers: ControllerSet
   /** Port 0 stands for any free one. */
   listen: { host: string; port: number }
   /** Multiaddrs that other members are told instead of those that the agent listens on. */

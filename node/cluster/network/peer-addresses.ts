@@ -4,36 +4,26 @@
  */
 import { setImmediate } from 'node:timers/promises'
 import type { MemberId } from '../../../protocol/base/id.ts'
-import { Chore } from '../../base/chore.ts'
+import { Controller } from '../../base/controller/controller.ts'
 import type { Node } from './libp2p.ts'
 import { dialable } from './wire/address.ts'
 
-const everyMs = 3_600_000
+const resyncMs = 3_600_000
 
-export class PeerAddresses extends Chore {
-  readonly #node: Node
-  readonly #addressesOf: (member: MemberId) => readonly string[]
-
-  constructor(node: Node, addressesOf: (member: MemberId) => readonly string[]) {
-    super(everyMs)
-    this.#node = node
-    this.#addressesOf = addressesOf
-  }
-
-  async look(): Promise<void> {
-    // The DHT gives only hints, so a failure can wait for the next round.
-    await this.#update().catch(() => undefined)
-  }
-
-  async #update(): Promise<void> {
-    const { peerStore, peerId } = this.#node
+export function peerAddresses(
+  node: Node,
+  addressesOf: (member: MemberId) => readonly string[],
+): Controller {
+  const reconcile = async (): Promise<void> => {
+    const { peerStore, peerId } = node
     for (const { id } of await peerStore.all()) {
       if (id.equals(peerId)) continue
-      const multiaddrs = dialable(this.#addressesOf(id.toString()), id.toString())
-      if (multiaddrs.length > 0 || this.#node.getConnections(id).length > 0)
+      const multiaddrs = dialable(addressesOf(id.toString()), id.toString())
+      if (multiaddrs.length > 0 || node.getConnections(id).length > 0)
         await peerStore.patch(id, { multiaddrs })
       else await peerStore.delete(id)
       await setImmediate()
     }
   }
+  return new Controller({ name: 'peer-addresses', startDelayMs: resyncMs, resyncMs, reconcile })
 }

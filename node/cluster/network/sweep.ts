@@ -4,6 +4,7 @@
  * and a pass over twenty of them takes some microseconds.
  */
 import type { Connection } from '@libp2p/interface'
+import { Controller } from '../../base/controller/controller.ts'
 import { networkLimits } from '../../base/limits.ts'
 import type { DirectStream } from './direct.ts'
 import type { Node } from './libp2p.ts'
@@ -21,21 +22,18 @@ export interface SweepInit {
 }
 
 export class Sweep {
+  readonly controller = new Controller({
+    name: 'links',
+    startDelayMs: timing.sweepMs,
+    resyncMs: timing.sweepMs,
+    reconcile: () => this.#sweep(performance.now()),
+  })
   readonly #init: SweepInit
-  #timer: NodeJS.Timeout | undefined
   #repairAt = 0
   #sweptAt = 0
 
   constructor(init: SweepInit) {
     this.#init = init
-  }
-
-  start(): void {
-    this.#timer = setInterval(() => this.#sweep(performance.now()), timing.sweepMs)
-  }
-
-  stop(): void {
-    clearInterval(this.#timer)
   }
 
   #sweep(now: number): void {

@@ -7,13 +7,13 @@
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { type Condition, raise } from '../../../protocol/records/condition.ts'
 import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
-import { Chore } from '../../base/chore.ts'
+import { Controller } from '../../base/controller/controller.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { Network } from '../network/network.ts'
 import type { Journal } from './journal.ts'
 import type { SetAside } from './set-aside.ts'
 
-const lookMs = 5000
+const resyncMs = 5000
 /** A stall that is longer than this is logged. */
 const standstillMs = 10_000
 /** Others have declared the node down by then. Later connections are accepted, so that `doctor` can ask why. */
@@ -26,13 +26,18 @@ export interface DiskWatchInit {
   readonly logger: Pick<Logger, 'error' | 'warn' | 'info'>
 }
 
-export class DiskWatch extends Chore {
+export class DiskWatch {
+  readonly controller = new Controller({
+    name: 'disk',
+    startDelayMs: resyncMs,
+    resyncMs: resyncMs,
+    reconcile: () => this.reconcile(),
+  })
   readonly #journal: Journal
   readonly #logger: DiskWatchInit['logger']
   #lookedAt: number | undefined
 
   constructor({ journal, driver, network, logger }: DiskWatchInit) {
-    super(lookMs)
     this.#journal = journal
     this.#logger = logger
     journal.listener = {
@@ -52,9 +57,9 @@ export class DiskWatch extends Chore {
     }
   }
 
-  async look(): Promise<void> {
+  async reconcile(): Promise<void> {
     const now = performance.now()
-    const lateMs = now - (this.#lookedAt ?? now) - lookMs
+    const lateMs = now - (this.#lookedAt ?? now) - resyncMs
     this.#lookedAt = now
     if (lateMs > standstillMs)
       this.#logger.warn(

@@ -13,7 +13,7 @@ import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { linesOf } from '../../../protocol/placement/job/arguments.ts'
 import type { TaskSpec } from '../../../protocol/records/job/task.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
-import { Chore } from '../../base/chore.ts'
+import { Controller, type Result } from '../../base/controller/controller.ts'
 
 type Documents = Pick<ClusterView, 'newestDot'>
 
@@ -63,12 +63,17 @@ export interface Format1TasksInit {
 }
 
 /** Tells the cluster what this node's migration has found, and then stops. */
-export class Format1Tasks extends Chore {
+export class Format1Tasks {
+  readonly controller = new Controller({
+    name: 'format-1-tasks',
+    isNeeded: () => this.#listed.size > 0,
+    startDelayMs: retryMs,
+    reconcile: () => this.#reconcile(),
+  })
   readonly #init: Format1TasksInit
   readonly #listed: ReadonlySet<string>
 
   constructor(init: Format1TasksInit) {
-    super(retryMs)
     this.#init = init
     this.#listed = new Set(init.listed)
   }
@@ -77,16 +82,14 @@ export class Format1Tasks extends Chore {
     return isOfFormat1(this.#init.view(), job, task, this.#listed)
   }
 
-  async look(): Promise<void> {
+  async #reconcile(): Promise<Result> {
     const { listed, view, request } = this.#init
     const missing = listed.filter((fingerprint) => !isShared(view(), fingerprint))
-    if (missing.length === 0) return this.stop()
+    if (missing.length === 0) return
     const documents = missing
       .slice(0, documentsPerWrite)
       .map((fingerprint) => ({ name: documentOf(fingerprint), body: { text: '' } }))
-    // After a refusal the next look tries again.
-    await request({ type: 'write-together', documents, steps: [], copies: 1 }).catch(
-      () => undefined,
-    )
+    await request({ type: 'write-together', documents, steps: [], copies: 1 })
+    return { requeueAfterMs: retryMs }
   }
 }

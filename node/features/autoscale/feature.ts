@@ -23,9 +23,8 @@ export function autoscaleFeature(context: Context): AutoscaleFeature {
     routes: [autoscaleRoute(backend)],
     start() {
       isStarted = true
-      reporter.start()
     },
-    stop: () => reporter.stop(),
+    controllers: [reporter.controller],
     onTraffic(proxy, traffic) {
       if (isStarted) reporter.onTraffic(proxy, traffic)
     },

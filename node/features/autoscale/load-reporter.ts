@@ -9,7 +9,7 @@ import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { reportMs } from '../../../protocol/placement/autoscale/scaled-job.ts'
 import { type JobLoad, loadMax } from '../../../protocol/placement/state/message.ts'
 import type { Source } from '../../../protocol/records/job/autoscale.ts'
-import { Chore } from '../../base/chore.ts'
+import { Controller } from '../../base/controller/controller.ts'
 import type { Logger } from '../../base/logger.ts'
 import { localView } from '../../cluster/machine/local-view.ts'
 import type { ReadStats } from '../../tasks/usage/own-usage.ts'
@@ -39,7 +39,13 @@ const trafficLifeMs = 15_000
 /** Each source is asked at every second look. */
 const pollMs = 1.5 * reportMs
 
-export class LoadReporter extends Chore {
+export class LoadReporter {
+  readonly controller = new Controller({
+    name: 'autoscale-load',
+    startDelayMs: reportMs,
+    resyncMs: reportMs,
+    reconcile: () => this.#reconcile(),
+  })
   readonly #init: LoadReporterInit
   readonly #instances: InstanceUse
   /** It has what each proxy has last told, and when. */
@@ -53,7 +59,6 @@ export class LoadReporter extends Chore {
   #scaled: { digest: string; jobs: ReturnType<ClusterView['scaledJobs']> } | undefined
 
   constructor(init: LoadReporterInit) {
-    super(reportMs)
     this.#init = init
     this.#instances = new InstanceUse(init.stats)
   }
@@ -70,7 +75,7 @@ export class LoadReporter extends Chore {
     this.#init.tell({ type: 'load-measured', loads: asleep.map(({ job }) => loads.get(job)!) })
   }
 
-  async look(): Promise<void> {
+  async #reconcile(): Promise<void> {
     const view = this.#init.view()
     if (this.#scaled?.digest !== view.digest())
       this.#scaled = { digest: view.digest(), jobs: view.scaledJobs() }

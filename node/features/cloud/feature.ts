@@ -11,8 +11,7 @@ export function cloudFeature(context: Context, spot: SpotWatchInit['spot'] | und
       const { SpotWatch } = await import('./spot-watch.ts')
       watch = new SpotWatch({ spot, agent, logger, data })
     },
-    start: () => watch?.start(),
+    start: () => watch && context.controllers.run(watch.controller),
     beforeLeave: async (signal) => await watch?.finishDrain(signal),
-    stop: () => watch?.stop(),
   }
 }

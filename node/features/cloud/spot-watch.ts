@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Command, Reply } from '../../../protocol/contract/request.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
-import { Chore } from '../../base/chore.ts'
+import { Controller } from '../../base/controller/controller.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { Spot } from './cloud.ts'
 
@@ -20,39 +20,38 @@ export interface SpotWatchInit {
 }
 
 /** The shortest notice is 30 s. The metadata service is on the machine's own host, so a look costs little. */
-const lookEveryMs = 2000
+const resyncMs = 2000
 /** What has not moved is stopped so long before the end, which leaves it the usual ten seconds of grace. */
 const marginMs = 15_000
 const drainPollMs = 100
 
-export class SpotWatch extends Chore {
+export class SpotWatch {
+  readonly controller = new Controller({
+    name: 'spot-drain',
+    startDelayMs: resyncMs,
+    resyncMs: resyncMs,
+    backoff: { firstMs: resyncMs, maxMs: resyncMs },
+    reconcile: () => this.reconcile(),
+  })
   readonly #init: SpotWatchInit
   readonly #note: string
   /** This agent has drained the node for the present notice. If a person ends that drain, it stays ended. */
   #hasDrained = false
-  #isFailing = false
 
   constructor(init: SpotWatchInit) {
-    super(lookEveryMs)
     this.#init = init
     this.#note = join(init.data, 'spot-drain')
   }
 
-  async look(): Promise<void> {
-    try {
-      if (await this.#init.spot.isEnding()) await this.#drain()
-      else await this.#comeBack()
-      this.#isFailing = false
-    } catch (error) {
-      const warning = `this spot machine may be reclaimed without a drain: ${(error as Error).message}`
-      if (!this.#isFailing) this.#init.logger.warn(warning)
-      this.#isFailing = true
-    }
+  async reconcile(): Promise<void> {
+    if (await this.#init.spot.isEnding()) await this.#drain()
+    else await this.#comeBack()
   }
 
   /** On GCE the notice is the shutdown itself, so systemd stops the agent before its next poll. */
   async finishDrain(signal: AbortSignal): Promise<void> {
-    await this.look()
+    this.controller.enqueue()
+    await this.controller.idle()
     const { agent } = this.#init
     while (this.#hasDrained && !signal.aborted) {
       const node = agent.view().node(agent.view().self)

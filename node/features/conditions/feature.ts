@@ -14,15 +14,10 @@ export function conditionsFeature(context: Context): ConditionsFeature {
   return {
     nodeWatch,
     taskWatch,
+    controllers: [nodeWatch.kernel, nodeWatch.engine, taskWatch.controller],
     start() {
-      nodeWatch.start()
-      taskWatch.start()
-      context.machine.follow(() => void taskWatch.lookAtAll())
-      void taskWatch.lookAtAll()
-    },
-    stop() {
-      nodeWatch.stop()
-      taskWatch.stop()
+      context.machine.follow(() => taskWatch.controller.enqueue('all'))
+      taskWatch.controller.enqueue('all')
     },
     conditions: () => nodeWatch.conditions(),
   }

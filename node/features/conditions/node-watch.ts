@@ -2,7 +2,7 @@
 
 import { readFile } from 'node:fs/promises'
 import { areSameConditions, type Condition, raise } from '../../../protocol/records/condition.ts'
-import { Chore } from '../../base/chore.ts'
+import { Controller, type Result } from '../../base/controller/controller.ts'
 import { lacksDescriptors } from '../../base/errors.ts'
 import type { Runtimes } from '../../tasks/runtime/runtimes.ts'
 import { conditions } from './conditions.ts'
@@ -14,7 +14,7 @@ export interface NodeWatchInit {
   onChanged(): void
 }
 
-const lookMs = 5000
+const resyncMs = 5000
 /** To read the firewall takes a process or two, so it is done less often while all is well. */
 const engineEveryMs = 30_000
 
@@ -32,16 +32,25 @@ const kernelTables = [
   },
 ] as const
 
-export class NodeWatch extends Chore {
+export class NodeWatch {
+  readonly kernel = new Controller({
+    name: 'kernel-conditions',
+    startDelayMs: resyncMs,
+    resyncMs: resyncMs,
+    reconcile: () => this.#examineKernel(),
+  })
+  readonly engine = new Controller({
+    name: 'engine-conditions',
+    startDelayMs: resyncMs,
+    resyncMs: engineEveryMs,
+    reconcile: () => this.#examineEngine(),
+  })
   readonly #init: NodeWatchInit
   readonly #engineNetwork = new EngineNetwork()
   #ofKernel: readonly Condition[] = []
   #ofEngine: readonly Condition[] = []
-  #engineDueAt = 0
-  #engineLook: Promise<void> | undefined
 
   constructor(init: NodeWatchInit) {
-    super(lookMs)
     this.#init = init
   }
 
@@ -49,26 +58,15 @@ export class NodeWatch extends Chore {
     return [...this.#ofEngine, ...this.#ofKernel]
   }
 
-  async look(): Promise<void> {
-    if (performance.now() >= this.#engineDueAt || this.#ofEngine.length > 0)
-      void this.lookAtEngine()
+  async #examineKernel(): Promise<void> {
     const before = this.#ofKernel
     this.#ofKernel = [...(await ownFileLimit()), ...(await fullTables())]
     if (!areSameConditions(before, this.#ofKernel)) this.#init.onChanged()
   }
 
-  /** Also to be called when a container has failed to start. Never rejects. */
-  lookAtEngine(): Promise<void> {
-    this.#engineLook ??= this.#examineEngine().finally(() => {
-      this.#engineLook = undefined
-    })
-    return this.#engineLook
-  }
-
-  async #examineEngine(): Promise<void> {
+  async #examineEngine(): Promise<Result> {
     const { runtimes, onChanged } = this.#init
     const before = this.#ofEngine
-    this.#engineDueAt = performance.now() + engineEveryMs
     try {
       const bridge = runtimes.kinds().includes('docker')
         ? await runtimes.engine?.bridge()
@@ -76,9 +74,9 @@ export class NodeWatch extends Chore {
       this.#ofEngine = bridge === undefined ? [] : await this.#engineNetwork.conditions(bridge)
     } catch {
       // An engine that does not answer is a condition of its own.
-      return
     }
     if (!areSameConditions(before, this.#ofEngine)) onChanged()
+    if (this.#ofEngine.length > 0) return { requeueAfterMs: resyncMs }
   }
 }
 

@@ -12,7 +12,7 @@ import {
 } from '../../../protocol/records/condition.ts'
 import type { JobSpec } from '../../../protocol/records/job/job.ts'
 import type { TaskSpec } from '../../../protocol/records/job/task.ts'
-import { Chore } from '../../base/chore.ts'
+import { Controller } from '../../base/controller/controller.ts'
 import { within } from '../../base/within.ts'
 import type { MachineAddresses } from '../../cluster/machine/addresses.ts'
 import { readProcess } from '../../tasks/runtime/process-identity.ts'
@@ -28,7 +28,7 @@ export interface TaskWatchInit {
   tell(event: Event): void
 }
 
-const lookMs = 5000
+const resyncMs = 5000
 /** On a node with more tasks they take turns. */
 const tasksPerLook = 200
 const tasksAtOnce = 16
@@ -38,25 +38,28 @@ const patienceMs = 2000
 /** Debuggers and `cpulimit` stop a process for a moment. */
 const stoppedMs = 1000
 
-export class TaskWatch extends Chore {
+export class TaskWatch {
+  /** The key `all` is for the start of the agent, and for a change of the node's address. */
+  readonly controller = new Controller({
+    name: 'task-conditions',
+    startDelayMs: resyncMs,
+    resyncMs: resyncMs,
+    concurrency: 2,
+    reconcile: (key) => this.#reconcile(key),
+  })
   readonly #init: TaskWatchInit
   #next = 0
 
   constructor(init: TaskWatchInit) {
-    super(lookMs)
     this.#init = init
   }
 
-  async look(): Promise<void> {
+  async #reconcile(key: string): Promise<void> {
     const all = runningTasks(this.#init.view())
+    if (key === 'all') return await this.#examineAll(all)
     const first = this.#next < all.length ? this.#next : 0
     this.#next = first + tasksPerLook
     await this.#examineAll(all.slice(first, this.#next))
-  }
-
-  /** For the start of the agent, and for a change of the node's address. */
-  async lookAtAll(): Promise<void> {
-    await this.#examineAll(runningTasks(this.#init.view()))
   }
 
   async lookAt({ allocation: id, task: name }: TaskRef): Promise<void> {

@@ -32,6 +32,7 @@ export function discoveryFeature(
     api: apiUrl,
     ingressPorts,
     logger,
+    controllers: context.controllers,
     onChanged,
     onTraffic: (traffic) => autoscale.onTraffic('names', traffic),
   })

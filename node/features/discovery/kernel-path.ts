@@ -3,6 +3,7 @@
  * rules are in a table of our own. If somebody removes it, the connections go to the proxy until it is there again.
  */
 import { spawnSync } from 'node:child_process'
+import { runController } from '../../base/controller/run-controller.ts'
 import { run } from '../../base/run.ts'
 import type { Footprint } from './footprint.ts'
 import {
@@ -15,7 +16,7 @@ import { commandsFor, type Rules, rulesFor } from './kernel-rules.ts'
 import type { NameTable } from './table.ts'
 
 /** Other programs may empty the firewall, such as a `systemctl restart nftables`. */
-const lookMs = 5000
+const resyncMs = 5000
 
 export class KernelPath {
   readonly #footprint: Footprint
@@ -25,10 +26,21 @@ export class KernelPath {
   #applied: Rules | undefined
   #wanted: Rules = new Map()
   #hosts: ReadonlyMap<string, string> = new Map()
-  #isReleased = false
-  /** Each change waits for the one before. */
-  #changes: Promise<void> = Promise.resolve()
-  readonly #timer = setInterval(() => this.#do(() => this.#look()), lookMs)
+  /** The addresses whose connections are ended after the next change of the rules. */
+  #gone = new Set<string>()
+  readonly #controller = runController(
+    {
+      name: 'kernel-path',
+      startDelayMs: resyncMs,
+      resyncMs,
+      backoff: { firstMs: 100, maxMs: resyncMs },
+      keys: () => ['verify'],
+      reconcile: (key) => this.#reconcile(key === 'verify'),
+    },
+    () => {
+      this.#applied = undefined
+    },
+  )
 
   constructor(footprint: Footprint) {
     this.#footprint = footprint
@@ -39,15 +51,14 @@ export class KernelPath {
   update(table: Pick<NameTable, 'self' | 'services' | 'nodes'>): void {
     const before = this.#hosts
     this.#hosts = new Map(Object.entries(table.nodes).map(([id, { host }]) => [id, host]))
-    const gone = [...before].flatMap(([id, host]) => (this.#hosts.get(id) === host ? [] : [host]))
+    for (const [id, host] of before) if (this.#hosts.get(id) !== host) this.#gone.add(host)
     this.#wanted = rulesFor(table)
-    this.#do(() => this.#apply())
-    if (gone.length > 0) this.#do(() => endConnectionsTo(new Set(gone), this.#footprint.range))
+    this.#controller.enqueue()
   }
 
   /** Resolves with the ids of the nodes to which there are connections. */
   async nodes(): Promise<string[]> {
-    if (this.#isReleased || !(await this.isWorking)) return []
+    if (this.#controller.isStopped || !(await this.isWorking)) return []
     const connected = await connectedHosts(this.#footprint.range)
     return [...this.#hosts].flatMap(([id, host]) => (connected.has(host) ? [id] : []))
   }
@@ -55,50 +66,46 @@ export class KernelPath {
   /** Does not wait for changes of the rules, which take a while on a busy machine. */
   async endTo(node: string): Promise<void> {
     const host = this.#hosts.get(node)
-    if (host === undefined || this.#isReleased || !(await this.isWorking)) return
+    if (host === undefined || this.#controller.isStopped || !(await this.isWorking)) return
     await endConnectionsTo(new Set([host]), this.#footprint.range)
   }
 
   /** From now on new connections go to the proxy, which finds out by itself who does not answer. */
   pause(): void {
     this.#wanted = new Map()
-    this.#do(() => this.#apply())
+    this.#controller.enqueue()
   }
 
   /** Leaves the table to the next process. */
   release(): void {
-    this.#isReleased = true
-    clearInterval(this.#timer)
+    this.#controller.stop()
   }
 
   close(): void {
-    if (this.#isReleased) return
+    if (this.#controller.isStopped) return
     this.release()
     endAllConnections(this.#footprint.range)
     removeTable(this.#footprint)
   }
 
-  #do(change: () => Promise<void>): void {
-    this.#changes = this.#changes
-      .then(async () => {
-        if ((await this.isWorking) && !this.#isReleased) await change()
-      })
-      .catch(() => {
+  async #reconcile(verifies: boolean): Promise<void> {
+    if (!(await this.isWorking)) return this.#gone.clear()
+    if (verifies) {
+      const tables = await run(['nft', 'list', 'tables', 'ip'])
+      if (!tables.split('\n').includes(`table ip ${this.#footprint.table}`))
         this.#applied = undefined
-      })
-  }
-
-  async #apply(): Promise<void> {
+    }
+    if (this.#controller.isStopped) return
     const wanted = this.#wanted
-    const commands = commandsFor(this.#footprint, this.#applied, wanted)
-    if (commands !== '') await run(['nft', '-f', '-'], commands)
-    this.#applied = wanted
-  }
-
-  async #look(): Promise<void> {
-    const tables = await run(['nft', 'list', 'tables', 'ip'])
-    if (!tables.split('\n').includes(`table ip ${this.#footprint.table}`)) this.#applied = undefined
-    await this.#apply()
+    const gone = this.#gone
+    this.#gone = new Set()
+    try {
+      const commands = commandsFor(this.#footprint, this.#applied, wanted)
+      if (commands !== '') await run(['nft', '-f', '-'], commands)
+      this.#applied = wanted
+    } finally {
+      if (gone.size > 0) await endConnectionsTo(gone, this.#footprint.range)
+    }
   }
 }
 

@@ -32,19 +32,10 @@ export class Listeners {
   readonly #servers: Servers
   /** By what was wanted, such as `tcp 0.0.0.0:80`. */
   readonly #sockets = new Map<string, Server | UdpSocket>()
-  /** Each change waits for the one before. */
-  #changes: Promise<unknown> = Promise.resolve()
 
   constructor(make: MakeSockets, servers: Servers) {
     this.#make = make
     this.#servers = servers
-  }
-
-  /** Rejects if a port cannot be listened on. The next call tries it again. */
-  update(table: Served): Promise<void> {
-    const change = this.#changes.then(() => this.#follow(wantedFor(table)))
-    this.#changes = change.catch(() => undefined)
-    return change
   }
 
   find(wanted: WantedSocket): Server | UdpSocket | undefined {
@@ -56,7 +47,9 @@ export class Listeners {
     this.#sockets.clear()
   }
 
-  async #follow(wanted: ReadonlyMap<string, WantedSocket>): Promise<void> {
+  /** Rejects if a port cannot be listened on. The next call tries it again. Calls must not overlap. */
+  async update(table: Served): Promise<void> {
+    const wanted = wantedFor(table)
     for (const [key, socket] of this.#sockets) {
       if (wanted.has(key)) continue
       socket.close()

@@ -2,6 +2,9 @@
 
 import { rmSync } from 'node:fs'
 import type { Socket } from 'node:net'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { Result } from '../../base/controller/controller.ts'
+import { runController } from '../../base/controller/run-controller.ts'
 import { lacksDescriptors } from '../../base/errors.ts'
 import { leadsToSquatter } from '../../tasks/runtime/isolation/squatters.ts'
 import { Meters } from '../autoscale/traffic/meters.ts'
@@ -60,6 +63,9 @@ export class NamesServer {
   #table: NameTable | undefined
   #served: Served | undefined
   #hasSuccessor = false
+  readonly #sockets = runController({ name: 'sockets', reconcile: () => this.#listen() }, (error) =>
+    this.#feeders.tell({ trouble: String(error) }),
+  )
   readonly #silence = new SilenceWatch({
     connected: async () =>
       new Set([...this.#connections.nodes(), ...((await this.#kernel?.nodes()) ?? [])]),
@@ -71,7 +77,7 @@ export class NamesServer {
     onHeard: () => this.#serveAgain(),
   })
   readonly #feeders = new Feeders({
-    onTable: (table) => void this.#follow(table),
+    onTable: (table) => this.#follow(table),
     onTunnel: (message, answer) => void this.#tellTunnel(message, answer),
     onSilence: () => this.#kernel?.pause(),
     onEnd: () => this.end(),
@@ -99,7 +105,16 @@ export class NamesServer {
     this.#predecessor?.say({ type: 'reachable' })
     // Without the link nobody reaches this process. The agents start another one, or say why that cannot be.
     const endUnlessOverloaded = (error: unknown) => lacksDescriptors(error) || this.end()
-    setInterval(() => mendRoute(this.#footprint).catch(endUnlessOverloaded), mendMs)
+    runController(
+      {
+        name: 'route',
+        startDelayMs: mendMs,
+        resyncMs: mendMs,
+        backoff: { firstMs: mendMs, maxMs: mendMs },
+        reconcile: () => mendRoute(this.#footprint),
+      },
+      endUnlessOverloaded,
+    )
   }
 
   end(): void {
@@ -120,10 +135,10 @@ export class NamesServer {
   }
 
   #serveAgain(): void {
-    if (this.#table !== undefined) void this.#follow(this.#table)
+    if (this.#table !== undefined) this.#follow(this.#table)
   }
 
-  async #follow(table: NameTable): Promise<void> {
+  #follow(table: NameTable): void {
     const before = this.#table?.nodes ?? {}
     this.#table = table
     // A connection to an address that its node has lost would hang.
@@ -139,19 +154,19 @@ export class NamesServer {
     this.#dns.update(table)
     this.#kernel ??= new KernelPath(this.#footprint)
     this.#kernel.update(called)
-    await this.#listen({ ...called, outside })
+    this.#served = { ...called, outside }
+    this.#sockets.enqueue()
   }
 
   /** A quiet cluster sends no new table, so what has failed is tried again without one. */
-  async #listen(served: Served): Promise<void> {
-    this.#served = served
-    const trouble = await this.#listeners.update(served).then(
+  async #listen(): Promise<Result> {
+    if (this.#served === undefined || this.#hasSuccessor) return
+    const trouble = await this.#listeners.update(this.#served).then(
       () => undefined,
       (error: Error) => error.message,
     )
-    const again = () => this.#served === served && this.#table && this.#listen(served)
-    if (trouble !== undefined) setTimeout(again, mendMs)
     this.#feeders.tell({ trouble, usesKernel: await this.#kernel!.isWorking })
+    if (trouble !== undefined) return { requeueAfterMs: mendMs }
   }
 
   #endLost(nodes: readonly string[]): void {
@@ -177,7 +192,7 @@ export class NamesServer {
       onServed: () => {
         this.#listeners.close()
         this.#datagrams.close()
-        this.#endWithLastConnection()
+        void this.#endWithLastConnection()
       },
       onNodes: (nodes) => this.#endLost(nodes),
       onEnd: () => {
@@ -188,11 +203,11 @@ export class NamesServer {
     })
   }
 
-  #endWithLastConnection(): void {
+  async #endWithLastConnection(): Promise<void> {
     setTimeout(() => process.exit(), successionMs)
-    setInterval(() => {
-      if (this.#connections.open === 0 && !this.#predecessor?.isThere) process.exit()
-    }, lookMs)
+    do await sleep(lookMs)
+    while (this.#connections.open > 0 || this.#predecessor?.isThere)
+    process.exit()
   }
 }
 

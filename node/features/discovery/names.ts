@@ -17,6 +17,8 @@ import { resolverOf } from '../../../protocol/discovery/service-addresses.ts'
 import { type Condition, raise } from '../../../protocol/records/condition.ts'
 import { folderOf } from '../../../protocol/records/job/job-id.ts'
 import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
+import { Controller, type Result } from '../../base/controller/controller.ts'
+import type { ControllerSet } from '../../base/controller/controller-set.ts'
 import type { Logger } from '../../base/logger.ts'
 import { spawn } from '../../base/spawn.ts'
 import { version } from '../../base/version.ts'
@@ -51,6 +53,7 @@ export interface NamesInit {
   readonly api: () => string
   readonly ingressPorts?: NameTable['ingressPorts']
   readonly logger: Logger
+  readonly controllers: ControllerSet
   /** Called when the conditions may have changed. */
   readonly onChanged: () => void
   /** Called with the requests that the proxy has counted. */
@@ -83,6 +86,8 @@ const acquaintanceMs = 10_000
 export class Names {
   /** Is called with what the tunnel of the mesh says. */
   onTunnel: ((message: FromTunnel) => void) | undefined
+  readonly #process = new Controller({ name: 'names-process', reconcile: () => this.#connect() })
+  readonly #table = new Controller({ name: 'names-table', reconcile: () => this.#tell() })
   readonly #init: NamesInit
   readonly #command: readonly string[]
   #socket: Socket | undefined
@@ -93,10 +98,7 @@ export class Names {
   #isForbidden = false
   /** Why this machine will have no addresses, whatever the process says. */
   #lack: string | undefined = 'the agent was started with `--service-discovery off`'
-  #timer: NodeJS.Timeout | undefined
   #reader: TableReader | undefined
-  /** Settles when the process has been told what was read last. */
-  #telling: Promise<void> = Promise.resolve()
   /** Another agent has told the process what to serve. */
   #isTakenOver = false
   #knowsOthersBy = 0
@@ -117,7 +119,7 @@ export class Names {
     if (!this.#init.isWanted) return
     this.#lack = await whyNot()
     if (this.#lack !== undefined) return this.#init.logger.info(`${noAddresses}: ${this.#lack}`)
-    void this.#keepConnected()
+    this.#init.controllers.run(this.#process)
     await within(this.#answered.promise, startMs, () => undefined)
   }
 
@@ -125,7 +127,7 @@ export class Names {
   start(): void {
     this.#isStarted = true
     if (this.#isTakenOver) this.#knowsOthersBy = performance.now() + acquaintanceMs
-    this.follow()
+    if (this.isExpected) this.#init.controllers.run(this.#table)
   }
 
   /** Whether the addresses on this machine are those of the agent's cluster. */
@@ -168,10 +170,7 @@ export class Names {
 
   /** Must be called when something in the cluster has changed. */
   follow(): void {
-    if (!this.#isStarted || this.#socket === undefined) return
-    this.#timer ??= setTimeout(() => {
-      this.#telling = this.#telling.then(() => this.#tell())
-    }, gatherMs)
+    if (this.#socket !== undefined) this.#table.resync(gatherMs)
   }
 
   /**
@@ -203,7 +202,6 @@ export class Names {
   /** With `keepsTasks` they still need the names until the next agent comes. */
   close(keepsTasks: boolean): void {
     this.#isClosed = true
-    clearTimeout(this.#timer)
     this.#reader?.close()
     if (!keepsTasks) this.#socket?.write(toLine({ type: 'goodbye' }))
     this.#socket?.end()
@@ -215,8 +213,7 @@ export class Names {
   }
 
   async #tell(): Promise<void> {
-    this.#timer = undefined
-    if (this.#isClosed) return
+    if (this.#socket === undefined) return
     if (!this.#knowsOthers()) return this.follow()
     this.#reader ??= new TableReader(this.#init.view)
     const changes = await this.#reader.update()
@@ -256,24 +253,20 @@ export class Names {
     return knowsHosts(view)
   }
 
-  async #keepConnected(): Promise<void> {
-    while (!this.#isClosed && !this.#isForbidden) {
-      const found = await reach(footprintOf(this.#init.range).socket)
-      this.#isTakenOver ||= found !== undefined && !this.#isStarted
-      const socket = found ?? (await this.#startProcess())
-      if (socket !== undefined) await this.#talk(socket)
-      else await pause(retryMs, undefined, { ref: false })
-    }
+  async #connect(): Promise<Result> {
+    const found = await reach(footprintOf(this.#init.range).socket)
+    this.#isTakenOver ||= found !== undefined && !this.#isStarted
+    const socket = found ?? (await this.#startProcess())
+    if (socket !== undefined) this.#talk(socket)
+    else if (!this.#isForbidden) return { requeueAfterMs: retryMs }
   }
 
-  /** Resolves when the process has ended, or this agent. */
-  async #talk(socket: Socket): Promise<void> {
+  #talk(socket: Socket): void {
     this.#socket = socket
     this.#hasTable = false
     this.#hostsTunnel = false
     this.#answering.clear()
     socket.on('error', () => socket.destroy())
-    const closed = new Promise((resolve) => socket.once('close', resolve))
     readMessages<ToAgent | TunnelNews>(socket, (message) =>
       'tunnel' in message ? this.onTunnel?.(message.tunnel) : this.#note(message),
     )
@@ -281,10 +274,12 @@ export class Names {
       toLine({ type: 'hello', cluster: this.#init.cluster, version, command: this.#command }),
     )
     this.follow()
-    await closed
-    this.#socket = undefined
-    if (!this.#isClosed)
+    socket.once('close', () => {
+      this.#socket = undefined
+      if (this.#process.isStopped) return
       this.#init.logger.warn('the service discovery process has exited, and is being restarted')
+      this.#process.enqueue()
+    })
   }
 
   #note({ traffic, ...state }: ToAgent): void {

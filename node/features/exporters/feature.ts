@@ -32,7 +32,11 @@ export function exportersFeature(context: Context, file: string | undefined): Ex
         log: logger,
       })
     },
-    start: () => outlets?.begin(),
+    start() {
+      if (outlets === undefined) return
+      outlets.begin()
+      context.controllers.run(outlets.controller)
+    },
     stop: () => outlets?.close(),
     conditions: () => all().flatMap(conditionsOf),
     trace: (command, headers, perform) =>

@@ -1,10 +1,13 @@
 /** Creates the outlets that the operator's file names, runs them, and lets them send the rest when the agent ends. */
 import { setMaxListeners } from 'node:events'
 import { mkdirSync } from 'node:fs'
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { Backend } from '../../api/backend.ts'
+import { Controller } from '../../base/controller/controller.ts'
+import { runController } from '../../base/controller/run-controller.ts'
 import { type OutletsConfig, readOutlets } from './config.ts'
 import { LogShipper } from './logs/shipper.ts'
-import { type Log, type Outlet, pause } from './send/tally.ts'
+import type { Log, Outlet } from './send/tally.ts'
 import { Tracer } from './traces/tracer.ts'
 import { Webhooks } from './webhooks/webhooks.ts'
 
@@ -22,14 +25,19 @@ export interface Surroundings {
 const lastSendMs = 2000
 
 export class Outlets {
+  readonly controller = new Controller({
+    name: 'exporters',
+    resyncMs: 1000,
+    reconcile: () => {
+      for (const each of this.all) each.reconcile?.()
+    },
+  })
   readonly all: readonly Outlet[]
   readonly webhooks: Webhooks
   readonly tracer: Tracer | undefined
-  readonly #shippers: readonly LogShipper[]
-  readonly #stop = new AbortController()
   readonly #unsubscribe: () => void
-  #running: Promise<unknown> | undefined
-  #look: NodeJS.Timeout | undefined
+  /** They outlast the agent's controllers, to send the rest. */
+  #senders: readonly Controller[] = []
 
   /** Throws an AgentError if the file is not valid. */
   constructor(file: string, around: Surroundings) {
@@ -40,43 +48,43 @@ export class Outlets {
       // An agent whose disk is full has to start all the same. Each outlet says that it cannot write.
     }
     this.webhooks = new Webhooks(config.webhooks, around)
-    this.#shippers = config.logs.map((each) => new LogShipper(each, around))
+    const shippers = config.logs.map((each) => new LogShipper(each, around))
     this.tracer = config.traces && new Tracer(config.traces, around)
-    this.all = [...this.webhooks.all, ...this.#shippers, ...(this.tracer ? [this.tracer] : [])]
-    setMaxListeners(0, this.#stop.signal)
+    this.all = [...this.webhooks.all, ...shippers, ...(this.tracer ? [this.tracer] : [])]
     this.#unsubscribe = around.backend.subscribe((event) => {
       const { notification } = event
       if (config.webhooks.length > 0) this.webhooks.notice(event)
+      // A node removes the oldest of many short tasks within moments, so their logs are opened at once.
       if (notification.type === 'allocation-changed' && notification.member === around.backend.self)
-        this.#lookSoon()
+        this.controller.resync(20)
     })
   }
 
   /** Must be called when the agent has read its records. */
   begin(): void {
-    const { signal } = this.#stop
-    if (signal.aborted) return
     this.webhooks.begin()
-    this.#running = Promise.all(this.all.map((each) => each.run(signal)))
-  }
-
-  /** A node removes the oldest of many short tasks within moments, so their logs are opened at once. */
-  #lookSoon(): void {
-    if (this.#running === undefined) return
-    this.#look ??= setTimeout(() => {
-      this.#look = undefined
-      for (const each of this.#shippers) each.look()
-    }, 20)
+    this.#senders = this.all.map(startSender)
   }
 
   async close(): Promise<void> {
-    const deadline = performance.now() + (this.#running === undefined ? 0 : lastSendMs)
+    if (this.#senders.length === 0) return this.#unsubscribe()
+    const deadline = performance.now() + lastSendMs
     for (const each of this.all) each.finish?.()
     const isBusy = ({ isDrained, tally }: Outlet) => !isDrained && tally.failures === 0
-    while (performance.now() < deadline && this.all.some(isBusy)) await pause(50, this.#stop.signal)
+    while (performance.now() < deadline && this.all.some(isBusy)) await sleep(50)
     this.#unsubscribe()
-    clearTimeout(this.#look)
-    this.#stop.abort()
-    await this.#running
+    for (const sender of this.#senders) sender.stop()
+    await Promise.all(this.#senders.map((sender) => sender.idle()))
   }
+}
+
+/** A bug counts as a failure of the receiver, which raises the exporter's condition. */
+function startSender(outlet: Outlet): Controller {
+  const reconcile = (_key: string, signal: AbortSignal): Promise<void> => {
+    setMaxListeners(0, signal)
+    return outlet.run(signal)
+  }
+  return runController({ name: outlet.tally.name, reconcile }, (error) =>
+    outlet.tally.fail({ message: String(error), retryAfterMs: 0 }),
+  )
 }

@@ -1,6 +1,7 @@
 /**
  * The exchange of history between agents. Most events are seen by every agent. The others are copied to the archive
  * nodes, which are the live nodes with the lowest ids. A reader asks those, and the earlier ones that their spans name.
+ * Released agents write to and read from the same nodes, so `ownersOf` cannot replace this order.
  */
 import type { MemberId } from '../../../protocol/base/id.ts'
 import type { Backend } from '../../api/backend.ts'

@@ -10,6 +10,7 @@ import {
   fillPeriods,
 } from '../../api/cluster/failure-counts.ts'
 import type { Context, Feature } from '../../api/feature.ts'
+import { Controller } from '../../base/controller/controller.ts'
 import { within } from '../../base/within.ts'
 import type { Route } from '../../http/route.ts'
 import { Archives } from './archives.ts'
@@ -35,14 +36,26 @@ export function historyFeature(context: Context): EventHistory {
 
 class EventHistory implements Feature, HistorySource {
   readonly routes: readonly Route[] = historyRoutes(this)
+  /** A disk that hangs does not hold up the recording. */
+  readonly #controller = new Controller({
+    name: 'history',
+    resyncMs: tickMs,
+    keys: () => ['record', 'flush'],
+    concurrency: 2,
+    reconcile: (key) => {
+      if (key === 'flush') return this.#flush(false)
+      this.#update()
+      return void this.#archives.send()
+    },
+  })
+  readonly controllers = [this.#controller]
   readonly #context: Context
   readonly #store: HistoryStore
   readonly #archives: Archives
   readonly #recorder: EventRecorder
   readonly #taskFailures: TaskFailures
   #counting: FailureCounting | undefined
-  #timer: NodeJS.Timeout | undefined
-  #flushing: Promise<void> | undefined
+  #isStarted = false
   #peerCounts: { readonly parts: Promise<Part[]>; readonly expiresAt: number } | undefined
   #isDiskFailing = false
   #hasCaughtUp = false
@@ -65,21 +78,16 @@ class EventHistory implements Feature, HistorySource {
   }
 
   start(): void {
+    this.#isStarted = true
     this.#update()
-    this.#timer = setInterval(() => {
-      this.#update()
-      void this.#archives.send()
-      this.#flushing ??= this.#flush(false)
-    }, tickMs).unref()
   }
 
   async stop(): Promise<void> {
     this.#counting?.close()
-    if (this.#timer === undefined) return
-    clearInterval(this.#timer)
+    if (!this.#isStarted) return
     this.#counting?.read()
     this.#update()
-    const flushed = Promise.resolve(this.#flushing).then(() => this.#flush(true))
+    const flushed = this.#controller.idle().then(() => this.#flush(true))
     await within(Promise.all([flushed, this.#archives.send()]), stopMs, () => undefined)
   }
 
@@ -183,6 +191,5 @@ class EventHistory implements Feature, HistorySource {
         this.#context.logger.warn({ err }, 'the event history cannot be written')
       this.#isDiskFailing = true
     }
-    this.#flushing = undefined
   }
 }

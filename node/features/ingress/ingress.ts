@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { type Condition, raise } from '../../../protocol/records/condition.ts'
 import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
 import type { Backend } from '../../api/backend.ts'
+import { Controller, type Result } from '../../base/controller/controller.ts'
 import type { ControllerSet } from '../../base/controller/controller-set.ts'
 import type { Logger } from '../../base/logger.ts'
 import { localView } from '../../cluster/machine/local-view.ts'
@@ -28,20 +29,20 @@ export interface IngressInit extends Pick<WorkersInit, 'onTraffic'> {
 /** Changes come in groups. To read the table takes at most a tenth of the time. */
 const gatherMs = 20
 const restFactor = 10
-/** No event tells of a changed Ingress or a changed address of a node, so the digest is compared this often. */
-const lookMs = 500
 /** An agent meets the others within a second or two of its start. */
 const acquaintanceMs = 10_000
 
 export class Ingress {
+  readonly #controller = new Controller({
+    name: 'ingress-routes',
+    afterChangeMs: gatherMs,
+    reconcile: () => this.#tell(),
+  })
   readonly #init: IngressInit
   readonly #workers: Workers
   readonly #certificates: StoredCertificates
   readonly #orders: Orders | undefined
-  readonly #closed = new AbortController()
   #table: RoutingTable | undefined
-  #digest = ''
-  #timer: NodeJS.Timeout | undefined
   #notBefore = 0
   #knowsOthersBy = 0
   #closedPorts: readonly number[] = []
@@ -79,44 +80,26 @@ export class Ingress {
 
   /** Resolves when the processes have ended, unless they are to go on until the next agent comes. */
   async close(): Promise<void> {
-    this.#closed.abort()
-    clearTimeout(this.#timer)
-    this.#orders?.controller.stop()
     await this.#workers.close(this.#init.keepsTasks)
   }
 
   /** The view must be there. */
   start(): void {
-    if (this.#closed.signal.aborted) return
-    const { backend } = this.#init
+    const { backend, controllers } = this.#init
     if (this.#workers.hasPredecessors) this.#knowsOthersBy = performance.now() + acquaintanceMs
-    const unsubscribe = backend.subscribe(() => this.#follow())
-    const looking = setInterval(
-      () => backend.view().digest() === this.#digest || this.#follow(),
-      lookMs,
-    )
-    this.#closed.signal.addEventListener('abort', () => {
-      unsubscribe()
-      clearInterval(looking)
-    })
-    if (this.#orders) this.#init.controllers.run(this.#orders.controller)
-    this.#follow()
+    backend.subscribe(() => this.#controller.resync(gatherMs))
+    controllers.run(this.#controller, this.#workers.controller)
+    if (this.#orders) controllers.run(this.#orders.controller)
   }
 
-  #follow(): void {
-    this.#timer ??= setTimeout(
-      () => this.#tell(),
-      Math.max(gatherMs, this.#notBefore - performance.now()),
-    )
-  }
-
-  #tell(): void {
-    this.#timer = undefined
+  #tell(): Result {
+    const restMs = this.#notBefore - performance.now()
+    if (restMs > 0) return { requeueAfterMs: restMs }
     const view = this.#init.backend.view()
     // An agent that has just started takes the others for gone. Until it has met them, the earlier processes serve.
-    if (performance.now() < this.#knowsOthersBy && !knowsHosts(view)) return void this.#follow()
+    if (performance.now() < this.#knowsOthersBy && !knowsHosts(view))
+      return { requeueAfterMs: gatherMs }
     const before = cpuMs()
-    this.#digest = view.digest()
     const table = this.#withOpenPorts(
       readRoutingTable(localView(view), this.#init.routeSource(view)),
     )

@@ -7,6 +7,7 @@ import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { isDeepStrictEqual } from 'node:util'
+import { Controller } from '../../base/controller/controller.ts'
 import { AgentError } from '../../base/errors.ts'
 import { LogFile } from '../../base/log-file.ts'
 import type { Logger } from '../../base/logger.ts'
@@ -46,6 +47,12 @@ const retryMs = 10_000
 const logFileBytes = 64 * 2 ** 20
 
 export class Workers {
+  /** Its keys are the numbers of the processes that have to be started. */
+  readonly controller = new Controller({
+    name: 'ingress-processes',
+    keys: () => [],
+    reconcile: (index) => this.#start(Number(index)),
+  })
   readonly #init: WorkersInit
   readonly #log: LogFile
   readonly #children = new Set<ChildProcess>()
@@ -53,7 +60,6 @@ export class Workers {
   readonly #troubles = new Map<number, readonly string[]>()
   #predecessors: readonly number[] = []
   #told: Required<ToWorker> | undefined
-  #isClosed = false
 
   constructor(init: WorkersInit) {
     this.#init = init
@@ -85,7 +91,8 @@ export class Workers {
     const { certificates, ...rest } = message
     const news = isDeepStrictEqual(certificates, before?.certificates) ? rest : message
     for (const child of this.#children) child.send(news, () => undefined)
-    if (before === undefined) for (let i = 0; i < this.#count; i++) this.#start(i)
+    if (before === undefined)
+      for (let i = 0; i < this.#count; i++) this.controller.enqueue(String(i))
   }
 
   troubles(): string[] {
@@ -93,7 +100,7 @@ export class Workers {
   }
 
   async close(keepsThem: boolean): Promise<void> {
-    this.#isClosed = true
+    this.controller.stop()
     const children = [...this.#children]
     if (keepsThem) {
       for (const child of children) leaveAlone(child)
@@ -113,7 +120,6 @@ export class Workers {
   }
 
   #start(index: number): void {
-    if (this.#isClosed) return
     const { settings, data } = this.#init
     const { http, https, logs, proxy } = settings
     const haproxy = proxy === 'haproxy' ? mkdtempSync('/dev/shm/starling-ingress-') : undefined
@@ -151,11 +157,11 @@ export class Workers {
     child.once('close', (code, signal) => {
       this.#children.delete(child)
       if (haproxy !== undefined) clearAway(child, haproxy)
-      if (this.#isClosed) return
+      if (this.controller.isStopped) return
       this.#setTroubles(index, [
         `a process has exited, and is restarted: ${said.trim() || signal || code}`,
       ])
-      setTimeout(() => this.#start(index), hasListened ? restartMs : retryMs).unref()
+      this.controller.enqueue(String(index), hasListened ? restartMs : retryMs)
     })
     this.#children.add(child)
     if (child.connected) child.send(this.#told!, () => undefined)

@@ -6,8 +6,8 @@
 import { type Condition, raise } from '../../../protocol/records/condition.ts'
 import { describeLacks, lacksFor } from '../../../protocol/records/mesh.ts'
 import type { Context, Feature } from '../../api/feature.ts'
+import { Controller, type Result } from '../../base/controller/controller.ts'
 import { AgentError } from '../../base/errors.ts'
-import { after } from '../../base/timer.ts'
 import { findLacks } from '../mesh/lacks.ts'
 import { conditions } from './conditions.ts'
 import type { MeshWish } from './settings.ts'
@@ -21,14 +21,26 @@ export function meshFlagFeature(
   joins: boolean,
 ): Feature {
   if (wish === undefined) return {}
-  const flag = new MeshFlag(context, wish)
+  const { backend, view, onChanged } = context
+  let refusals: Condition[] = []
+  const reconcile = async (): Promise<Result> => {
+    if (view().meshSetting() !== undefined) {
+      refusals = []
+      return onChanged()
+    }
+    if (!isInformed(context)) return { requeueAfterMs: waitMs }
+    const reply = await backend.request({ type: 'set-mesh', isOn: true, ...wish, copies: 1 })
+    if (reply.ok) return { requeueAfterMs: 0 }
+    refusals = [raise(conditions.refused, `--mesh: ${reply.problem.detail}`)]
+    onChanged()
+    return { requeueAfterMs: retryMs }
+  }
   return {
     open: async () => {
       if (!joins) requireAbility(context, wish)
     },
-    start: () => flag.tryAfter(0),
-    stop: () => flag.stop(),
-    conditions: () => (flag.refusal === undefined ? [] : [flag.refusal]),
+    controllers: [new Controller({ name: 'mesh-flag', reconcile })],
+    conditions: () => refusals,
   }
 }
 
@@ -45,50 +57,14 @@ function requireAbility({ view, self }: Context, { tunnel }: MeshWish): void {
   throw new AgentError('setting-invalid', `--mesh needs ${describeLacks(lacks)}: ${cure}`)
 }
 
-class MeshFlag {
-  refusal: Condition | undefined
-  readonly #context: Context
-  readonly #wish: MeshWish
-  #cancel: (() => void) | undefined
-  #isStopped = false
-
-  constructor(context: Context, wish: MeshWish) {
-    this.#context = context
-    this.#wish = wish
-  }
-
-  tryAfter(delayMs: number): void {
-    if (this.#isStopped) return
-    this.#cancel = after(delayMs, () => {
-      this.#try().catch((error) => this.#context.onError(error, '--mesh'))
-    })
-  }
-
-  stop(): void {
-    this.#isStopped = true
-    this.#cancel?.()
-  }
-
-  async #try(): Promise<void> {
-    const { backend, self, isReady, view, onChanged } = this.#context
-    if (view().meshSetting() !== undefined) {
-      this.refusal = undefined
-      return onChanged()
-    }
-    const own = view().node(self)?.body
-    const others = view()
-      .nodeBriefs()
-      .filter(({ id }) => id !== self)
-    const isFirst = !own?.joins && others.length === 0
-    // Another node may have the setting already.
-    const isInformed = others.some(({ state }) => state === 'alive') && view().apartMs() < Infinity
-    if (!isReady() || own?.mesh === undefined || !(isFirst || isInformed))
-      return this.tryAfter(waitMs)
-    const command = { type: 'set-mesh', isOn: true, ...this.#wish } as const
-    const reply = await backend.request({ ...command, copies: 1 })
-    if (reply.ok) return this.tryAfter(0)
-    this.refusal = raise(conditions.refused, `--mesh: ${reply.problem.detail}`)
-    onChanged()
-    this.tryAfter(retryMs)
-  }
+/** Whether this node has described its mesh, and would know of a setting. */
+function isInformed({ self, isReady, view }: Context): boolean {
+  const own = view().node(self)?.body
+  const others = view()
+    .nodeBriefs()
+    .filter(({ id }) => id !== self)
+  const isFirst = !own?.joins && others.length === 0
+  // Another node may have the setting already.
+  const hasCompared = others.some(({ state }) => state === 'alive') && view().apartMs() < Infinity
+  return isReady() && own?.mesh !== undefined && (isFirst || hasCompared)
 }

@@ -41,7 +41,7 @@ export class MeshNode {
       .then(({ Planner }) => {
         if (this.#isStopped) return
         this.#planner = new Planner({ ...this.#init, lacks: () => this.#lacks })
-        this.#planner.start()
+        context.controllers.run(this.#planner.controller)
         context.onChanged()
       })
       .catch((error) => context.onError(error, 'loading the mesh'))

@@ -7,6 +7,7 @@ import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
 import { lacksFor, type NodeMesh } from '../../../protocol/records/mesh.ts'
 import type { Context } from '../../api/feature.ts'
+import { Controller } from '../../base/controller/controller.ts'
 import { forEachInSlices } from '../../base/slices.ts'
 import { within } from '../../base/within.ts'
 import { formatHostPort } from '../../cluster/network/wire/address.ts'
@@ -29,6 +30,11 @@ const updateMs = 250
 const answerMs = 8000
 
 export class Planner {
+  readonly controller = new Controller({
+    name: 'mesh-plan',
+    resyncMs: updateMs,
+    reconcile: () => this.#update(),
+  })
   readonly #init: PlannerInit
   readonly #suffix: string
   readonly #credentials: Credentials
@@ -45,9 +51,6 @@ export class Planner {
   #isInUse = false
   #held: Pick<Setup, 'cidr' | 'block'> | undefined
   #lastNumber = 0
-  #updating: Promise<void> | undefined
-  #timer: NodeJS.Timeout | undefined
-  #isStopped = false
 
   constructor(init: PlannerInit) {
     const { self, directory, view } = init.context
@@ -78,18 +81,13 @@ export class Planner {
     return { key, certificate, endpoints, relayPort: this.#ports().relayPort }
   }
 
-  start(): void {
-    this.#timer = setInterval(() => void this.#updateOnce(), updateMs).unref()
-    void this.#updateOnce()
-  }
-
   /** Resolves with whether the firewall has the ports of all allocations that the view has now. */
   async isApplied(): Promise<boolean> {
     const endsAt = performance.now() + answerMs
     let awaited: number | undefined
-    await this.#updating
-    while (performance.now() < endsAt && !this.#isStopped) {
-      await this.#updateOnce()
+    while (performance.now() < endsAt && !this.controller.isStopped) {
+      this.controller.enqueue()
+      await this.controller.idle()
       // Later plans have the same ports, and on a busy node there is always a later one.
       awaited ??= this.#told?.number
       const state = this.#state
@@ -110,25 +108,14 @@ export class Planner {
   }
 
   stop(keeps: boolean): void {
-    this.#isStopped = true
-    clearInterval(this.#timer)
+    this.controller.stop()
     this.#follower.close()
     this.#channel.close(this.#suffix, keeps)
   }
 
-  /** A call during an update is answered by that update. */
-  #updateOnce(): Promise<void> {
-    this.#updating ??= this.#update()
-      .catch((error) => this.#init.context.onError(error, 'updating the mesh'))
-      .finally(() => {
-        this.#updating = undefined
-      })
-    return this.#updating
-  }
-
   async #update(): Promise<void> {
     const connection = await this.#channel.connect()
-    if (this.#isStopped || connection === 'none') return
+    if (this.controller.isStopped || connection === 'none') return
     const view = this.#init.context.view()
     if (connection === 'new') this.#told = undefined
     const changes = this.#follower.take()
@@ -143,7 +130,7 @@ export class Planner {
     const reach = this.#reach()
     const isWhole = !told || !isDeepStrictEqual(told.setup, setup)
     const isSame = !isWhole && isDeepStrictEqual([told.reach, told.ports], [reach, ports])
-    if (this.#isStopped || (isSame && changed.size === 0)) return
+    if (this.controller.isStopped || (isSame && changed.size === 0)) return
     const peers = Object.fromEntries(isWhole ? this.#peers : changed)
     this.#told = { type: 'plan', number: ++this.#lastNumber, setup, reach, ports, peers, isWhole }
     this.#channel.send({ suffix: this.#suffix, ...this.#told })

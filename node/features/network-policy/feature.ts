@@ -25,13 +25,13 @@ export function networkPolicyFeature(
     loading ??= import('./task-networks.ts').then(({ TaskNetworks }) => {
       const services = new AddressRange(serviceCidr)
       networks = new TaskNetworks({ ...context, services, loadFolderLabels })
-      networks.follow()
+      context.controllers.run(networks.controller)
       return networks
     })
     return loading
   }
   const follow = (): void => {
-    if (networks !== undefined) networks.follow()
+    if (networks !== undefined) networks.controller.resync()
     else if (isRunning && context.view().meshSetting() !== undefined)
       load().catch((error) => context.onError(error, 'loading the networks of tasks'))
   }

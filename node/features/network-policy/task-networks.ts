@@ -4,6 +4,7 @@
  */
 import { readFile } from 'node:fs/promises'
 import { setImmediate } from 'node:timers/promises'
+import PQueue from 'p-queue'
 import type { AddressRange } from '../../../protocol/discovery/address-range.ts'
 import { resolverOf } from '../../../protocol/discovery/service-addresses.ts'
 import { compileInSteps } from '../../../protocol/network-policy/filter.ts'
@@ -13,6 +14,7 @@ import { type Condition, raise } from '../../../protocol/records/condition.ts'
 import type { MeshBody } from '../../../protocol/records/mesh.ts'
 import { blockAround, parseRange } from '../../../protocol/records/mesh-range.ts'
 import type { Context } from '../../api/feature.ts'
+import { Controller, type Result } from '../../base/controller/controller.ts'
 import { run } from '../../base/run.ts'
 import { forEachInSlices } from '../../base/slices.ts'
 import { within } from '../../base/within.ts'
@@ -38,8 +40,6 @@ export interface TaskNetworksInit
   loadFolderLabels(): Promise<FolderLabels>
 }
 
-/** A change of a policy comes without an event. */
-const followMs = 200
 /** Other programs may flush the firewall, such as `systemctl restart nftables`. */
 const verifyMs = 2000
 /** What is outside of the table is checked less often, because that takes several programs. */
@@ -58,7 +58,10 @@ export class TaskNetworks {
   readonly #init: TaskNetworksInit
   readonly #names: Names
   readonly #workloads: Workloads
-  readonly #timer = setInterval(() => this.follow(), followMs).unref()
+  readonly controller = new Controller({
+    name: 'task-networks',
+    reconcile: () => this.#updateIfRested(),
+  })
   #abilities: Abilities | undefined
   /** What the node can do once its rules are in place. */
   #possible = noAbilities
@@ -77,13 +80,12 @@ export class TaskNetworks {
   #restUntil = 0
   #verifyAt = 0
   #tidyAt = 0
-  #isWaiting = false
   #isClosed = false
   #isRemoved = false
   #hasEngine = false
   /** Changes of links have their own queue, so that a busy engine does not hold up the rules. */
-  readonly #rules = queue()
-  readonly #links = queue()
+  readonly #rules = new PQueue({ concurrency: 1 })
+  readonly #links = new PQueue({ concurrency: 1 })
 
   constructor(init: TaskNetworksInit) {
     this.#init = init
@@ -105,12 +107,12 @@ export class TaskNetworks {
     ]
   }
 
-  follow(): void {
-    if (this.#isWaiting || performance.now() < this.#restUntil) return
-    this.#isWaiting = true
-    void this.#rules(() => this.#update()).finally(() => {
-      this.#isWaiting = false
-    })
+  async #updateIfRested(): Promise<Result> {
+    const restMs = this.#restUntil - performance.now()
+    if (restMs > 0) return { requeueAfterMs: restMs }
+    await this.#rules.add(() => this.#update())
+    const leftMs = this.#verifyAt - performance.now()
+    return { requeueAfterMs: leftMs > 0 ? Math.min(leftMs, verifyMs) : verifyMs }
   }
 
   /** Resolves when the rules for the task are in place, and its network is ready. */
@@ -118,7 +120,7 @@ export class TaskNetworks {
     const address = spec.docker?.network === 'none' ? undefined : mesh?.address
     if (address === undefined) return {}
     try {
-      await this.#rules(async () => {
+      await this.#rules.add(async () => {
         this.#verifyAt = 0
         await this.#update()
         if (this.#applied === undefined || !this.#addresses.has(address))
@@ -126,7 +128,7 @@ export class TaskNetworks {
         if (!this.#possible.enforcesPolicy && this.#unenforced.includes(job))
           throw new Error('this node cannot enforce its network policy')
       })
-      return await this.#links(() => this.#connect(address, spec.docker !== undefined))
+      return await this.#links.add(() => this.#connect(address, spec.docker !== undefined))
     } catch (error) {
       if (error instanceof RuntimeFailure) throw error
       const message = `its network could not be set up: ${(error as Error).message}`
@@ -148,13 +150,14 @@ export class TaskNetworks {
 
   /** Leaves everything in place while an instance needs it, or while the service proxy goes on without the agent. */
   async close(keepsTasks: boolean): Promise<void> {
-    clearInterval(this.#timer)
-    await this.#rules(async () => {
-      this.#isClosed = true
-      this.#workloads.close()
-      if (keepsTasks || this.#applied === undefined || this.#ownBlocks().length > 0) return
-      await this.#removeAll()
-    }).catch(() => undefined)
+    await this.#rules
+      .add(async () => {
+        this.#isClosed = true
+        this.#workloads.close()
+        if (keepsTasks || this.#applied === undefined || this.#ownBlocks().length > 0) return
+        await this.#removeAll()
+      })
+      .catch(() => undefined)
   }
 
   /** Never rejects. */
@@ -316,10 +319,12 @@ export class TaskNetworks {
   async #removeBridges(kept: readonly string[]): Promise<boolean> {
     const { runtimes } = this.#init
     if (!runtimes.kinds().includes('docker')) return true
-    const removing = this.#links(() => runtimes.engine!.removeBridges(kept)).then(
-      () => true,
-      () => false,
-    )
+    const removing = this.#links
+      .add(() => runtimes.engine!.removeBridges(kept))
+      .then(
+        () => true,
+        () => false,
+      )
     return await within(removing, engineMs, () => false)
   }
 
@@ -333,18 +338,6 @@ export class TaskNetworks {
     await setExceptions(this.#names, undefined)
     await run(['nft', '-f', '-'], removalOf(this.#names.table)).catch(() => undefined)
     this.#isRemoved = areBridgesGone
-  }
-}
-
-type Queue = <T>(act: () => Promise<T>) => Promise<T>
-
-/** Each action waits for the one before. */
-function queue(): Queue {
-  let last: Promise<unknown> = Promise.resolve()
-  return (act) => {
-    const turn = last.then(act)
-    last = turn.catch(() => undefined)
-    return turn
   }
 }
 

@@ -14,8 +14,8 @@ export function variablesFeature(context: Context): VariablesFeature {
   return {
     taskFiles,
     routes: variableRoutes(backend),
-    stop: () => taskFiles.stop(),
-    onEvent: () => taskFiles.look(),
-    onRecordsChanged: () => taskFiles.look(),
+    controllers: [taskFiles.controller],
+    onEvent: () => taskFiles.onChange(),
+    onRecordsChanged: () => taskFiles.onChange(),
   }
 }

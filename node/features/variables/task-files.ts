@@ -20,6 +20,7 @@ import {
   mountedTexts,
 } from '../../../protocol/records/job/mount.ts'
 import { documentsIn, type OwnValues } from '../../../protocol/records/job/placeholder.ts'
+import { Controller, type Result } from '../../base/controller/controller.ts'
 import { accountIn, audiencesOf } from '../../cluster/identity/account-bundle.ts'
 import { type PlacedTask, textsOf } from '../../tasks/runtime/environment.ts'
 import {
@@ -67,12 +68,15 @@ interface Watched {
 }
 
 export class TaskFiles {
+  readonly controller = new Controller({
+    name: 'task-files',
+    keys: () => [...this.#watched].flatMap(([key, each]) => (isFollowing(each) ? key : [])),
+    reconcile: (key) => this.#reconcile(key),
+  })
   readonly #init: TaskFilesInit
   readonly #secretFiles: SecretFiles
   readonly #settings: GivenSettings
   readonly #watched = new Map<string, Watched>()
-  #timer: NodeJS.Timeout | undefined
-  #isLooking = false
 
   constructor(init: TaskFilesInit) {
     this.#init = init
@@ -173,8 +177,7 @@ export class TaskFiles {
     const signalsFrom = performance.now() + waitMs
     const firstSecrets = task.docker?.envFrom ? this.#secretsNow(placed) : {}
     this.#watched.set(taskKey(ref), { ref, signalsFrom, placed, placedNow, firstSecrets })
-    if (isFollowing({ placed })) this.look()
-    if (task.files?.some(sendsSignal)) setTimeout(() => this.look(), waitMs + 1).unref()
+    if (isFollowing({ placed })) this.controller.resync(gatherMs)
   }
 
   unwatch(ref: TaskRef): void {
@@ -201,33 +204,28 @@ export class TaskFiles {
   }
 
   /** Something has happened in the cluster. */
-  look(afterMs = gatherMs): void {
-    if (this.#timer !== undefined) return
-    if (![...this.#watched.values()].some(isFollowing)) return
-    this.#timer = setTimeout(() => void this.#lookAll(), afterMs).unref()
+  onChange(): void {
+    if ([...this.#watched.values()].some(isFollowing)) this.controller.resync(gatherMs)
   }
 
-  stop(): void {
-    this.#watched.clear()
-    clearTimeout(this.#timer)
-  }
-
-  async #lookAll(): Promise<void> {
-    this.#timer = undefined
-    if (this.#isLooking) return this.look()
-    this.#isLooking = true
-    for (const each of [...this.#watched.values()])
-      if (isFollowing(each) && this.#watched.get(taskKey(each.ref)) === each)
-        await this.#update(each).catch((error: Error & { code?: string }) => {
-          // What was deleted stays in the file until it is set again.
-          if (error.code === 'secret-missing' || !this.#watched.has(taskKey(each.ref))) return
-          if (error.code === 'bundle-refused') return
-          // It is about to start again, with the files as they are then.
-          if (error.code === 'not-running') return
-          this.#init.warn(`files of ${taskKey(each.ref)} are not up to date: ${error.message}`)
-          this.look(retryMs)
-        })
-    this.#isLooking = false
+  /** The template of a job may fail, so an error is no condition of the node. */
+  async #reconcile(key: string): Promise<Result> {
+    const watched = this.#watched.get(key)
+    if (watched === undefined) return
+    const unsettledMs = watched.signalsFrom - performance.now()
+    try {
+      await this.#update(watched)
+    } catch (error) {
+      const { code, message } = error as RuntimeFailure
+      // What was deleted stays in the file until it is set again.
+      if (code === 'secret-missing' || code === 'bundle-refused') return
+      // It is about to start again, with the files as they are then.
+      if (code === 'not-running' || !this.#watched.has(key)) return
+      this.#init.warn(`files of ${key} are not up to date: ${message}`)
+      return { requeueAfterMs: retryMs }
+    }
+    if (unsettledMs > 0 && watched.placed.task.files?.some(sendsSignal))
+      return { requeueAfterMs: unsettledMs }
   }
 
   async #update({ ref, signalsFrom, placedNow }: Watched): Promise<void> {

@@ -9,6 +9,8 @@ import { type Condition, raise } from '../../../protocol/records/condition.ts'
 import type { Resources } from '../../../protocol/records/job/resources.ts'
 import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
 import type { FilesReport } from '../../base/archive/task.ts'
+import { Controller } from '../../base/controller/controller.ts'
+import { ControllerSet } from '../../base/controller/controller-set.ts'
 import { within } from '../../base/within.ts'
 import { wasNotRunning } from './exit.ts'
 import type { CopyFrom, CopyTo } from './files.ts'
@@ -41,6 +43,7 @@ export interface RuntimesOptions {
   /** Runtimes that the operator asked for. It is a trouble if one of them never answers. @default [] */
   readonly required?: readonly Kind[]
   readonly dataDir: string
+  readonly controllers?: ControllerSet
   /** The same that the runtimes have. */
   readonly policy?: NodePolicy
   /** Without it tasks are told nothing about GPUs, devices and cores. */
@@ -89,12 +92,17 @@ export class Runtimes {
   readonly #lender: Lender | undefined
   /** When the engine last gave no answer to a start, unless one has succeeded since. */
   #stalledAt = Number.NEGATIVE_INFINITY
-  #timer: NodeJS.Timeout | undefined
-  #isPolling = false
-  #isClosed = false
+  readonly #controller: Controller
 
   constructor(options: RuntimesOptions) {
     this.#options = options
+    const { pollIntervalMs: resyncMs = 3000 } = options
+    this.#controller = new Controller({
+      name: 'runtimes',
+      startDelayMs: resyncMs,
+      resyncMs,
+      reconcile: () => this.#poll(),
+    })
     this.#disk = new DiskUsage(options.dataDir)
     this.#lender = options.lender?.({
       mayRun: (holder) => this.#mayRun(holder),
@@ -121,18 +129,16 @@ export class Runtimes {
     const limitMs = this.#options.openTimeoutMs ?? 5000
     const found = await Promise.all(checks.map((check) => within(check, limitMs, () => undefined)))
     const late = checks.filter((_, i) => found[i] === undefined)
-    if (late.length > 0) void this.#awaitLate(late)
-    this.#timer = setInterval(() => void this.#poll(), this.#options.pollIntervalMs ?? 3000)
-    this.#timer.unref()
+    const { controllers = new ControllerSet(console) } = this.#options
+    void this.#awaitLate(late).then(() => controllers.run(this.#controller))
     return found.flatMap((tasks) => tasks ?? [])
   }
 
   /** The runtimes are not polled until all have answered. */
   async #awaitLate(checks: readonly Promise<ObservedTask[]>[]): Promise<void> {
-    this.#isPolling = true
+    if (checks.length === 0) return
     const found = await Promise.all(checks)
-    this.#isPolling = false
-    if (this.#isClosed) return
+    if (this.#controller.isStopped) return
     this.#options.onKindsChanged?.(this.kinds())
     this.#options.onFound?.(found.flat())
   }
@@ -173,13 +179,10 @@ export class Runtimes {
   }
 
   async #poll(): Promise<void> {
-    if (this.#isPolling) return
-    this.#isPolling = true
     const before = this.kinds().join()
     const unanswered = this.unanswered().length
     const found = await Promise.all(this.#entries.map((entry) => this.#check(entry)))
-    this.#isPolling = false
-    if (this.#isClosed) return
+    if (this.#controller.isStopped) return
     this.#lender?.review()
     if (before !== this.kinds().join()) this.#options.onKindsChanged?.(this.kinds())
     if (this.unanswered().length < unanswered) this.#options.onFound?.(found.flat())
@@ -348,8 +351,7 @@ export class Runtimes {
   }
 
   async close(): Promise<void> {
-    this.#isClosed = true
-    clearInterval(this.#timer)
+    this.#controller.stop()
     await Promise.all(this.#entries.map(({ runtime }) => runtime.close()))
   }
 }

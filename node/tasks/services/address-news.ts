@@ -5,45 +5,22 @@
 
 import type { Notification } from '../../../protocol/contract/effect.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
-import type { MovedAddress } from '../../../protocol/discovery/service-addresses.ts'
+import { Controller } from '../../base/controller/controller.ts'
 
 /** The records of a healed partition arrive in groups. */
-const gatherMs = 1000
+export const addressNewsMs = 1000
 
-export class AddressNews {
-  readonly #view: () => Pick<ClusterView, 'movedAddresses'>
-  readonly #notify: (notification: Notification) => void
-  #known: ReadonlySet<string> | undefined
-  #timer: NodeJS.Timeout | undefined
-
-  constructor(
-    view: () => Pick<ClusterView, 'movedAddresses'>,
-    notify: (notification: Notification) => void,
-  ) {
-    this.#view = view
-    this.#notify = notify
-  }
-
-  /** What is so already is no news. */
-  start(): void {
-    this.#known = new Set(
-      this.#view()
-        .movedAddresses()
-        .map(({ reason }) => reason),
-    )
-  }
-
-  /** Must be called when a job has changed. */
-  follow(): void {
-    if (this.#known !== undefined) this.#timer ??= setTimeout(() => this.#look(), gatherMs).unref()
-  }
-
-  #look(): void {
-    this.#timer = undefined
-    const moved: readonly MovedAddress[] = this.#view().movedAddresses()
-    const known = this.#known
-    this.#known = new Set(moved.map(({ reason }) => reason))
+/** It needs a resync when a job has changed. What is so at its first run is no news. */
+export function addressNews(
+  view: () => Pick<ClusterView, 'movedAddresses'>,
+  notify: (notification: Notification) => void,
+): Controller {
+  let known: ReadonlySet<string> | undefined
+  const reconcile = (): void => {
+    const moved = view().movedAddresses()
     for (const each of moved)
-      if (!known?.has(each.reason)) this.#notify({ type: 'address-changed', ...each })
+      if (known?.has(each.reason) === false) notify({ type: 'address-changed', ...each })
+    known = new Set(moved.map(({ reason }) => reason))
   }
+  return new Controller({ name: 'address-news', reconcile })
 }

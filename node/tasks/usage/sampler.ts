@@ -1,5 +1,6 @@
 /** Notes every half a minute what each task of this node uses. */
 import type { ClusterView } from '../../../protocol/contract/view.ts'
+import { Controller } from '../../base/controller/controller.ts'
 import { usageLimits } from '../../base/limits.ts'
 import { type TaskRef, taskKey } from '../runtime/runtime.ts'
 import { type Course, type Peak, type Sample, UsageHistory } from './history.ts'
@@ -15,21 +16,18 @@ export interface UsageSamplerInit {
 }
 
 export class UsageSampler {
+  readonly controller = new Controller({
+    name: 'task-usage',
+    startDelayMs: usageLimits.intervalMs,
+    resyncMs: usageLimits.intervalMs,
+    reconcile: () => this.sample(),
+  })
   readonly #init: UsageSamplerInit
   readonly #history = new UsageHistory()
-  #timer: NodeJS.Timeout | undefined
   #total = { cpu: 0, memory: 0 }
 
   constructor(init: UsageSamplerInit) {
     this.#init = init
-  }
-
-  start(): void {
-    this.#timer = setInterval(() => void this.sample(), usageLimits.intervalMs)
-  }
-
-  stop(): void {
-    clearInterval(this.#timer)
   }
 
   async sample(): Promise<void> {

@@ -1,6 +1,7 @@
 import { getHeapStatistics } from 'node:v8'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { runController } from '../../../node/base/controller/run-controller.ts'
 import { collectWhenCalm, growthPercent } from '../../../node/base/garbage.ts'
 import { until } from '../../../scripts/cluster/cluster.ts'
 
@@ -13,7 +14,10 @@ garbage('a process that has become calm gives back what it no longer needs', asy
   const names = Array.from({ length: 500_000 }, (_, i) => [`name ${i}`])
   assert.ok(heapMib() > before + 20)
   names.length = 0
-  collectWhenCalm(200, () => 0)
+  runController(
+    collectWhenCalm(200, () => 0),
+    console.error,
+  )
   await until(() => heapMib() < before + 10, 'the heap is small again', 60_000, 500)
 })
 

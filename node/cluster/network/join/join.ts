@@ -4,6 +4,7 @@
  * other side of a network partition, of whose nodes this side has no records.
  */
 import type { MemberId } from '../../../../protocol/base/id.ts'
+import { Controller, type Result } from '../../../base/controller/controller.ts'
 import { dialable, toDial } from '../wire/address.ts'
 import { Refusal } from '../wire/refusal.ts'
 import { resolveAll, shuffled } from '../wire/resolve.ts'
@@ -40,6 +41,7 @@ export interface JoinInit {
 }
 
 export class JoinLoop {
+  readonly controller = new Controller({ name: 'join', reconcile: () => this.#round() })
   /** Resolves when the former addresses were tried, and somebody is linked or nobody has answered. */
   readonly firstRound: Promise<void>
   readonly #init: JoinInit
@@ -51,8 +53,6 @@ export class JoinLoop {
   readonly #linked = Promise.withResolvers<void>()
   #rounds = 0
   #running = false
-  #timer: NodeJS.Timeout | undefined
-  #stopped = false
 
   constructor(init: JoinInit) {
     const { promise, resolve } = Promise.withResolvers<void>()
@@ -63,34 +63,20 @@ export class JoinLoop {
     this.#addresses = [...new Set([...init.given, ...init.remembered.filter(isDialable)])]
   }
 
-  start(): void {
-    this.#schedule(0)
-  }
-
   /** Must be called when the last link has closed. The next round begins almost at once. */
   onAlone(): void {
     this.#rounds = 0
     if (!this.#running)
-      this.#schedule(backOffMs(0, { minMs: timing.yieldMs, maxMs: timing.yieldMs }))
+      this.controller.enqueue('', backOffMs(0, { minMs: timing.yieldMs, maxMs: timing.yieldMs }))
   }
 
   stop(): void {
-    this.#stopped = true
-    clearTimeout(this.#timer)
+    this.controller.stop()
     this.#endFirstRound()
   }
 
-  #schedule(delayMs: number): void {
-    if (this.#addresses.length + this.#init.former.length === 0) this.#endFirstRound()
-    else if (!this.#stopped) this.#arm(delayMs)
-  }
-
-  #arm(delayMs: number): void {
-    clearTimeout(this.#timer)
-    this.#timer = setTimeout(() => void this.#round(), delayMs)
-  }
-
-  async #round(): Promise<void> {
+  async #round(): Promise<Result> {
+    if (this.#addresses.length + this.#init.former.length === 0) return this.#endFirstRound()
     this.#running = true
     const { links, former } = this.#init
     const alone = links.count === 0
@@ -100,7 +86,7 @@ export class JoinLoop {
     )
     const tried = this.#tryAll(shuffled([...targets]), alone)
     const joinedOrTried = Promise.race([tried, this.#linked.promise])
-    void Promise.all([joinedOrTried, askedFormer]).then(() => this.#endFirstRound())
+    void Promise.allSettled([joinedOrTried, askedFormer]).then(() => this.#endFirstRound())
     await tried
     this.#running = false
     if (alone !== (links.count === 0)) this.#rounds = 0
@@ -108,7 +94,7 @@ export class JoinLoop {
       links.count > 0
         ? { minMs: timing.joinOthersMs, maxMs: timing.joinAgainMs }
         : { minMs: timing.joinMinMs, maxMs: timing.joinMaxMs }
-    this.#schedule(backOffMs(this.#rounds++, bounds))
+    return { requeueAfterMs: backOffMs(this.#rounds++, bounds) }
   }
 
   #dueWhileLinked(): readonly string[] {
@@ -122,7 +108,7 @@ export class JoinLoop {
   }
 
   async #tryAll(addresses: string[], alone: boolean): Promise<void> {
-    for (let i = 0; i < addresses.length && !this.#stopped; i += parallel) {
+    for (let i = 0; i < addresses.length && !this.controller.isStopped; i += parallel) {
       await Promise.all(addresses.slice(i, i + parallel).map((address) => this.#try(address)))
       if (alone && this.#init.links.count > 0) return
     }
@@ -185,7 +171,7 @@ export class JoinLoop {
 
   #onFailed(address: string, problem: JoinProblem, since: number, targets: string[]): void {
     const { given, links, report } = this.#init
-    if (!this.#stopped && given.includes(address))
+    if (!this.controller.isStopped && given.includes(address))
       report.onFailed(address, problem, { isAlone: links.count === 0, since, targets })
   }
 }

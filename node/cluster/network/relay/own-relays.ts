@@ -3,8 +3,8 @@
  * lost stays in the node's record until another has replaced it, because it is often back in a moment.
  */
 import type { Connection } from '@libp2p/interface'
-import { hashText } from '../../../../protocol/base/hash.ts'
 import type { MemberId } from '../../../../protocol/base/id.ts'
+import { weightOf } from '../../../../protocol/base/owner.ts'
 import { siteOf } from '../../../../protocol/records/node.ts'
 import { relayLimits } from '../../../base/limits.ts'
 import { within } from '../../../base/within.ts'
@@ -119,10 +119,10 @@ export class OwnRelays {
       .map(({ id, body }) => ({
         id,
         isFar: Number(site === undefined || siteOf(body) !== site),
-        hash: hashText(self + id),
+        weight: weightOf(self, id),
         steps: Number.POSITIVE_INFINITY,
       }))
-      .sort((a, b) => a.isFar - b.isFar || a.hash - b.hash)
+      .sort((a, b) => a.isFar - b.isFar || a.weight - b.weight)
       .slice(0, relayLimits.candidates)
     const measured = candidates.map(async (each) => {
       const ms = await measure(each.id).catch((error) => {
@@ -138,7 +138,7 @@ export class OwnRelays {
     )
     return candidates
       .filter(({ steps }) => Number.isFinite(steps))
-      .sort((a, b) => a.isFar - b.isFar || a.steps - b.steps || a.hash - b.hash)
+      .sort((a, b) => a.isFar - b.isFar || a.steps - b.steps || a.weight - b.weight)
       .map(({ id }) => id)
   }
 

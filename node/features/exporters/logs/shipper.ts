@@ -7,7 +7,7 @@ import { taskKey } from '../../../tasks/runtime/runtime.ts'
 import type { LogsConfig } from '../config.ts'
 import type { Surroundings } from '../outlets.ts'
 import { outletLimits } from '../send/limits.ts'
-import { backOffMs, type Outlet, pause, Tally } from '../send/tally.ts'
+import { backOffMs, type Outlet, Tally } from '../send/tally.ts'
 import { beginning, type Cursor, sinceOf } from './cursor.ts'
 import { Outbox } from './outbox.ts'
 import { piecesOf } from './read-task.ts'
@@ -23,7 +23,6 @@ interface Followed {
   retryAt: number
 }
 
-const lookMs = 1000
 const retryMaxMs = 60_000
 /** The last lines of tasks that have ended with the agent are read within this time. */
 const lastLinesMs = 500
@@ -54,22 +53,18 @@ export class LogShipper implements Outlet {
   }
 
   finish(): void {
+    this.reconcile()
     this.#outbox.isHurried = true
     this.#endsAt = performance.now() + lastLinesMs
   }
 
   async run(stop: AbortSignal): Promise<void> {
-    const sending = this.#outbox.run(stop)
-    while (!stop.aborted) {
-      this.look()
-      await pause(lookMs, stop)
-    }
+    await this.#outbox.run(stop)
     for (const { reader } of this.#tasks.values()) reader?.abort()
-    await sending
   }
 
   /** Begins to read the tasks that have started, and forgets those that the node has removed. */
-  look(): void {
+  reconcile(): void {
     const view = this.#around.backend.view()
     const own = view.allocations({ member: view.self })
     const kept = new Set<string>()

@@ -31,7 +31,7 @@ export class Tally {
   }
 
   /** Returns how long to wait before the next attempt. */
-  fail({ message, retryAfterMs }: SendFailure): number {
+  fail({ message, retryAfterMs }: Pick<SendFailure, 'message' | 'retryAfterMs'>): number {
     this.lastFailure = message
     this.warn('failure', `cannot send to its receiver, and will retry: ${message}`)
     return Math.max(retryAfterMs, backOffMs(++this.failures, retryMaxMs))
@@ -70,6 +70,8 @@ export interface Outlet {
   readonly isDrained: boolean
   /** Sends until the signal aborts. It rejects only after a bug. */
   run(stop: AbortSignal): Promise<void>
+  /** Finds new things to send. It is called every second. */
+  reconcile?(): void
   /** The agent is about to end. */
   finish?(): void
 }

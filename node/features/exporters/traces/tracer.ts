@@ -10,8 +10,6 @@ import { type Outlet, pause, sendBatch, Tally } from '../send/tally.ts'
 import { contextOf } from './context.ts'
 import { type Submit, Trace } from './trace.ts'
 
-/** The times of spans come from records, so they do not depend on this. */
-const lookMs = 1000
 const sendPauseMs = 250
 
 export class Tracer implements Outlet {
@@ -57,15 +55,15 @@ export class Tracer implements Outlet {
       this.#look(trace, 'the agent that received the request is stopping')
   }
 
+  reconcile(): void {
+    for (const trace of this.#open) this.#look(trace)
+  }
+
   async run(stop: AbortSignal): Promise<void> {
-    const timer = setInterval(() => {
-      for (const trace of this.#open) this.#look(trace)
-    }, lookMs)
     while (!stop.aborted) {
       if (this.#spans.length > 0) await this.#send(stop)
       await pause(sendPauseMs, stop)
     }
-    clearInterval(timer)
     this.#poster.close()
   }
 

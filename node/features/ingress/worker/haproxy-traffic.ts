@@ -5,6 +5,7 @@
  */
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Server } from 'node:net'
+import { runController } from '../../../base/controller/run-controller.ts'
 import { type Meter, type Meters, tellMs } from '../../autoscale/traffic/meters.ts'
 import { Balancer } from '../../discovery/balancer.ts'
 import { ServiceProxy } from '../../discovery/proxy.ts'
@@ -23,12 +24,14 @@ export class HaproxyTraffic {
     string,
     { readonly total: number; readonly open: number; readonly meter: Meter | undefined }
   >()
-  #isReading = false
 
   constructor(meters: Meters, ask: (command: string) => Promise<string>) {
     this.#meters = meters
     this.#ask = ask
-    setInterval(() => void this.#read(), tellMs).unref()
+    runController(
+      { name: 'traffic', resyncMs: tellMs, reconcile: () => this.#read() },
+      console.error,
+    )
   }
 
   /** Returns the table for HAProxy. */
@@ -63,10 +66,8 @@ export class HaproxyTraffic {
   }
 
   async #read(): Promise<void> {
-    if (this.#isReading || this.#rules.size + this.#seen.size === 0) return
-    this.#isReading = true
+    if (this.#rules.size + this.#seen.size === 0) return
     const backends = backendsIn(await this.#ask('show stat -1 2 -1').catch(() => ''))
-    this.#isReading = false
     if (backends.size === 0) return
     const before = this.#seen
     for (const { meter, open } of before.values()) if (meter !== undefined) meter.open -= open

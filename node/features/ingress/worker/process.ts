@@ -3,6 +3,8 @@
  * it goes on with the last table until the processes of the next agent listen.
  */
 import { setTimeout as pause } from 'node:timers/promises'
+import type { Result } from '../../../base/controller/controller.ts'
+import { runController } from '../../../base/controller/run-controller.ts'
 import { Meters } from '../../autoscale/traffic/meters.ts'
 import { Streams } from '../proxy/streams.ts'
 import { BuiltIn } from './built-in.ts'
@@ -31,10 +33,6 @@ const meters = new Meters((traffic) => tell({ type: 'traffic', traffic }))
 const engine = new (options.haproxy ? Haproxy : BuiltIn)(options, log, meters)
 const streams = new Streams((options.http ?? options.https)!.host, meters)
 let told: Required<ToWorker> | undefined
-let work = Promise.resolve()
-let isDue = false
-let isDraining = false
-let mending: NodeJS.Timeout | undefined
 let lines = ''
 let isSendingLog = false
 
@@ -57,30 +55,24 @@ function sendLog(done = () => {}): void {
   lines = ''
 }
 
-/** Tables that come while one is followed are skipped, but for the last. */
-function follow(): void {
-  if (isDue) return
-  isDue = true
-  work = work.then(followNow).catch((error: Error) => {
-    process.stderr.write(`${error.message}\n`)
-    process.exit(1)
-  })
-}
+/** After an error the agent reports the last words of this process, and starts another. */
+const controller = runController({ name: 'routes', reconcile }, (error) => {
+  process.stderr.write(`${(error as Error).message}\n`)
+  process.exit(1)
+})
 
-async function followNow(): Promise<void> {
-  isDue = false
-  clearTimeout(mending)
-  if (isDraining) return
-  const troubles = [...(await engine.update(told!)), ...(await streams.update(told!.table))]
+async function reconcile(): Promise<Result> {
+  if (told === undefined) return
+  const troubles = [...(await engine.update(told)), ...(await streams.update(told.table))]
   tell({ type: 'state', troubles })
-  if (troubles.length > 0) mending = setTimeout(follow, mendMs)
+  if (troubles.length > 0) return { requeueAfterMs: mendMs }
 }
 
 async function end(withinMs: number): Promise<void> {
   setTimeout(() => process.exit(), withinMs)
-  if (isDraining) return
-  isDraining = true
-  await work
+  if (controller.isStopped) return
+  controller.stop()
+  await controller.idle()
   streams.close()
   await engine.drain()
   while (streams.open > 0) await pause(logMs)
@@ -89,7 +81,7 @@ async function end(withinMs: number): Promise<void> {
 
 process.on('message', (message: ToWorker) => {
   told = { certificates: told?.certificates ?? {}, ...message }
-  follow()
+  controller.enqueue()
 })
 const onOrphaned = () => setTimeout(() => void end(stopMs), told === undefined ? 0 : orphanMs)
 if (process.connected) process.on('disconnect', onOrphaned)

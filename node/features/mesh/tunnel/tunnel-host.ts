@@ -3,6 +3,7 @@
  * so relayed connections survive a restart. An agent without that process runs it itself.
  */
 import { isDeepStrictEqual } from 'node:util'
+import PQueue from 'p-queue'
 import type { FromTunnel, Plan, ToTunnel } from './plan.ts'
 import { removeTunnel, Tunnel } from './tunnel.ts'
 
@@ -13,11 +14,11 @@ const taken = 'another agent on this machine runs a mesh, and a machine can have
 export class TunnelHost {
   #current: { readonly suffix: string; readonly tunnel: Tunnel; answer: Answer } | undefined
   /** A message waits until the tunnel that an earlier one has ended is gone. */
-  #work: Promise<void> = Promise.resolve()
+  readonly #queue = new PQueue({ concurrency: 1 })
   #isClosed = false
 
   take(message: ToTunnel, answer: Answer): void {
-    this.#work = this.#work.then(() => (this.#isClosed ? undefined : this.#take(message, answer)))
+    void this.#queue.add(async () => (this.#isClosed ? undefined : this.#take(message, answer)))
   }
 
   /** With `keeps`, the interface and the rules stay for the next process. This works just before an exit too. */

@@ -2,6 +2,7 @@
 import type { MemberId } from '../../../../protocol/base/id.ts'
 import type { MeshPath } from '../../../../protocol/contract/mesh.ts'
 import { nodeAddressIn } from '../../../../protocol/records/mesh-range.ts'
+import { runController } from '../../../base/controller/run-controller.ts'
 import { within } from '../../../base/within.ts'
 import { Firewall } from './firewall.ts'
 import { Paths } from './paths.ts'
@@ -51,10 +52,23 @@ export class Tunnel {
   #serves: string | undefined
   #trouble: string | undefined
   /** Plans and ticks are performed one after the other. */
-  #work: Promise<void> = Promise.resolve()
-  #timer: NodeJS.Timeout | undefined
+  readonly #controller = runController(
+    {
+      name: 'tunnel',
+      startDelayMs: tickMs,
+      resyncMs: tickMs,
+      backoff: { firstMs: tickMs, maxMs: tickMs },
+      keys: () => ['tick'],
+      reconcile: (key) => {
+        if (key === 'leftovers') return this.#removeOtherBlock()
+        return key === 'plan' ? this.#apply() : this.#tick()
+      },
+    },
+    () => {
+      this.#isStale = true
+    },
+  )
   #ticks = 0
-  #isClosed = false
 
   /** The first plan must be whole. */
   constructor(suffix: string, plan: Plan, tell: (message: FromTunnel) => void) {
@@ -66,9 +80,8 @@ export class Tunnel {
     this.#firewall = new Firewall(suffix)
     this.#paths = new Paths(setup, this.#device)
     this.#tell = tell
-    this.#do(() => this.#removeOtherBlock())
+    this.#controller.enqueue('leftovers')
     this.take(plan)
-    this.#tickLater()
   }
 
   /** The plan must have the same setup. */
@@ -81,7 +94,7 @@ export class Tunnel {
       if (peer) this.#peers.set(member, peer)
       else this.#peers.delete(member)
     }
-    this.#do(() => this.#apply())
+    this.#controller.enqueue('plan')
   }
 
   async paths(measures: boolean): Promise<MeshPath[]> {
@@ -91,25 +104,9 @@ export class Tunnel {
 
   /** Closes its sockets, and leaves the interface and the rules. Resolves when no command of it runs. */
   close(): Promise<void> {
-    this.#isClosed = true
-    clearTimeout(this.#timer)
+    this.#controller.stop()
     this.#paths.close()
-    return this.#work.then(() => this.#paths.close())
-  }
-
-  #do(work: () => Promise<void>): void {
-    this.#work = this.#work
-      .then(() => (this.#isClosed ? undefined : work()))
-      .catch(() => {
-        this.#isStale = true
-      })
-  }
-
-  #tickLater(): void {
-    this.#timer = setTimeout(() => {
-      this.#do(() => this.#tick())
-      void this.#work.then(() => this.#isClosed || this.#tickLater())
-    }, tickMs)
+    return this.#controller.idle().then(() => this.#paths.close())
   }
 
   async #tick(): Promise<void> {

@@ -2,12 +2,12 @@
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { isEnded } from '../../../../protocol/records/allocation.ts'
 import { durationMs } from '../../../../protocol/records/job/duration.ts'
-import { Chore } from '../../../base/chore.ts'
+import { Controller } from '../../../base/controller/controller.ts'
 import type { Logger } from '../../../base/logger.ts'
 import { bytesPerMib } from '../runtime.ts'
 import type { Runtimes } from '../runtimes.ts'
 
-const lookMs = 30_000
+const resyncMs = 30_000
 
 interface EngineCareInit {
   readonly settings: { readonly keepImages: string; readonly engineFree: number }
@@ -16,22 +16,14 @@ interface EngineCareInit {
   view(): ClusterView
 }
 
-export class EngineCare extends Chore {
-  readonly #init: EngineCareInit
-
-  constructor(init: EngineCareInit) {
-    super(lookMs)
-    this.#init = init
-  }
-
-  async look(): Promise<void> {
-    const { settings, logger, runtimes, view } = this.#init
+export function engineCare({ settings, logger, runtimes, view }: EngineCareInit): Controller {
+  const reconcile = async (): Promise<void> => {
     if (!runtimes.kinds().includes('docker')) return
     const tasks = view()
       .jobIds()
       .map((id) => view().specs(id)!)
       .flatMap(({ spec, activeSpec }) => [...spec.tasks, ...activeSpec.tasks])
-    const tidied = runtimes.engine?.tidy({
+    await runtimes.engine?.tidy({
       now: Date.now(),
       keepMs: durationMs(settings.keepImages),
       freeBytes: settings.engineFree * bytesPerMib,
@@ -42,8 +34,7 @@ export class EngineCare extends Chore {
       },
       tell: (text) => logger.info(text),
     })
-    await tidied?.catch((error: Error) =>
-      logger.warn(`unused images and containers could not be removed: ${error.message}`),
-    )
   }
+  const backoff = { firstMs: resyncMs, maxMs: resyncMs }
+  return new Controller({ name: 'engine-gc', startDelayMs: resyncMs, resyncMs, backoff, reconcile })
 }

@@ -9,6 +9,8 @@ import type { AllocationId } from '../../../../protocol/base/id.ts'
 import type { ObservedTask } from '../../../../protocol/contract/event.ts'
 import { wishesOfTask } from '../../../../protocol/placement/fit/policy/wishes.ts'
 import type { FilesReport } from '../../../base/archive/task.ts'
+import { Controller } from '../../../base/controller/controller.ts'
+import { ControllerSet } from '../../../base/controller/controller-set.ts'
 import { groupName } from '../cgroup.ts'
 import { defaultPath, requireProgram } from '../command.ts'
 import { execute } from '../execute.ts'
@@ -60,6 +62,7 @@ export interface ProcessRuntimeOptions {
   /** Part of the name of the control groups, so each agent of a machine needs another one. */
   readonly nodeId: string
   readonly onExit: ExitListener
+  readonly controllers?: ControllerSet
   /** @default the usual policy */
   readonly policy?: NodePolicy
   /** The size at which the log of a task is full. Three quarters of it stay. @default 32 MiB */
@@ -77,8 +80,6 @@ export interface ProcessRuntime extends Runtime {
 export function createProcessRuntime(options: ProcessRuntimeOptions): ProcessRuntime {
   return new LocalProcesses(options)
 }
-
-const pollIntervalMs = 500
 
 interface EndedTask extends TaskRef {
   readonly ports: { readonly [name: string]: number }
@@ -103,7 +104,11 @@ class LocalProcesses implements ProcessRuntime {
   readonly #logs: TaskLogs
   readonly warnings: readonly string[]
   readonly #spareShell: SpareShell
-  readonly #timer: NodeJS.Timeout
+  readonly #controller = new Controller({
+    name: 'processes',
+    resyncMs: 500,
+    reconcile: () => this.#poll(),
+  })
   #isClosed = false
 
   constructor(options: ProcessRuntimeOptions) {
@@ -118,7 +123,8 @@ class LocalProcesses implements ProcessRuntime {
     this.warnings = options.limits === 'none' ? [] : this.#cgroups.warnings(options.pins)
     this.#spareShell = new SpareShell(this.#cgroups)
     this.#logs = new TaskLogs(this.#dataDir, options.logBytesMax ?? 32 * 1024 * 1024)
-    this.#timer = setInterval(() => this.#poll(), pollIntervalMs).unref()
+    const { controllers = new ControllerSet(console) } = options
+    controllers.run(this.#controller, this.#logs.controller)
   }
 
   describe(): { limits: Limits } {
@@ -353,7 +359,7 @@ class LocalProcesses implements ProcessRuntime {
 
   async close(): Promise<void> {
     this.#isClosed = true
-    clearInterval(this.#timer)
+    this.#controller.stop()
     await Promise.allSettled(this.#starting.values())
     await this.#spareShell.close()
     for (const task of this.#tasks.values()) task.close()

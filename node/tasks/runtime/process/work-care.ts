@@ -8,39 +8,29 @@ import type { AllocationId } from '../../../../protocol/base/id.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { type AllocationBody, isEnded } from '../../../../protocol/records/allocation.ts'
 import { jobOfRun } from '../../../../protocol/records/job/job-id.ts'
-import { Chore } from '../../../base/chore.ts'
+import { Controller } from '../../../base/controller/controller.ts'
 import { removeIsolatedWork } from '../isolation/own-files.ts'
 import { taskPaths } from '../task-directory.ts'
 
-const lookMs = 60_000
+const resyncMs = 60_000
 
-export class WorkCare extends Chore {
-  readonly #dataDir: string
-  readonly #view: () => ClusterView
-  #removed = new Set<AllocationId>()
-
-  constructor(dataDir: string, view: () => ClusterView) {
-    super(lookMs)
-    this.#dataDir = dataDir
-    this.#view = view
+export function workCare(dataDir: string, view: () => ClusterView): Controller {
+  let removed = new Set<AllocationId>()
+  const reconcile = async (): Promise<void> => {
+    const unwanted = unwantedIn(view())
+    // What cannot be removed now goes with the logs.
+    for (const body of unwanted)
+      if (!removed.has(body.id)) await remove(dataDir, body).catch(() => undefined)
+    removed = new Set(unwanted.map(({ id }) => id))
   }
+  return new Controller({ name: 'work-directories', startDelayMs: resyncMs, resyncMs, reconcile })
+}
 
-  async look(): Promise<void> {
-    const removed = new Set<AllocationId>()
-    for (const body of unwantedIn(this.#view())) {
-      // What cannot be removed now goes with the logs.
-      if (!this.#removed.has(body.id)) await this.#remove(body).catch(() => undefined)
-      removed.add(body.id)
-    }
-    this.#removed = removed
-  }
-
-  async #remove({ id: allocation, tasks }: AllocationBody): Promise<void> {
-    for (const { name: task } of tasks) {
-      const paths = taskPaths(this.#dataDir, { allocation, task })
-      await removeIsolatedWork(paths)
-      await rm(paths.work, { recursive: true, force: true })
-    }
+async function remove(dataDir: string, { id: allocation, tasks }: AllocationBody): Promise<void> {
+  for (const { name: task } of tasks) {
+    const paths = taskPaths(dataDir, { allocation, task })
+    await removeIsolatedWork(paths)
+    await rm(paths.work, { recursive: true, force: true })
   }
 }
 

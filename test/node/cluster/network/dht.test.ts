@@ -7,9 +7,10 @@ import * as assert from 'uvu/assert'
 import { networkLimits } from '../../../../node/base/limits.ts'
 import { serviceKey } from '../../../../node/cluster/network/dht.ts'
 import { createNode } from '../../../../node/cluster/network/libp2p.ts'
-import { PeerAddresses } from '../../../../node/cluster/network/peer-addresses.ts'
+import { peerAddresses } from '../../../../node/cluster/network/peer-addresses.ts'
 import { protocolIds } from '../../../../node/cluster/network/wire/cluster.ts'
 import { Counters } from '../../../../node/cluster/network/wire/counters.ts'
+import { untilAnswer } from '../../../../scripts/cluster/wait.ts'
 import {
   clusterKey,
   introduce,
@@ -18,6 +19,7 @@ import {
   type TestMember,
   until,
 } from '../../../../scripts/testbed/network-members.ts'
+import { reconcileOnce } from '../../../../scripts/testbed/reconcile-once.ts'
 
 const dht = suite('network/dht')
 
@@ -30,9 +32,12 @@ async function found(by: TestMember, name: string, limitMs = 3000): Promise<stri
 }
 
 async function findUntil(by: TestMember, name: string, expected: string[]): Promise<void> {
-  let last = await found(by, name)
-  const end = Date.now() + 15_000
-  while (last.length !== expected.length && Date.now() < end) last = await found(by, name)
+  const last = await untilAnswer(
+    () => found(by, name),
+    ({ length }) => length === expected.length,
+    `the providers of ${name}`,
+    15_000,
+  )
   assert.equal(last, expected.sort())
 }
 
@@ -112,7 +117,7 @@ dht("a member's addresses follow its record, and do not expire", async () => {
   Date.now = () => now() + 30 * 86_400_000
   try {
     assert.equal(await addresses(), [old])
-    await new PeerAddresses(node, (id) => (id === String(kept) ? [current] : [])).look()
+    await reconcileOnce(peerAddresses(node, (id) => (id === String(kept) ? [current] : [])))
     assert.equal(await addresses(), [current])
     assert.not.ok(await node.peerStore.has(gone))
   } finally {

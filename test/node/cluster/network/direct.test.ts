@@ -2,6 +2,7 @@
 import type { Connection, Stream } from '@libp2p/interface'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { ControllerSet } from '../../../../node/base/controller/controller-set.ts'
 import { DirectStream } from '../../../../node/cluster/network/direct.ts'
 import { Gossip } from '../../../../node/cluster/network/gossip.ts'
 import { createNode, type Node } from '../../../../node/cluster/network/libp2p.ts'
@@ -166,7 +167,7 @@ direct('a gossip stream that is lost is opened again', async () => {
   // When the other's comes in, gossipsub opens ours if it is not there: both have to be.
   await until(() => stream() !== undefined && !!gossipStream('inbound'), 'gossip streams')
   assert.ok(links.isLinked(other.id))
-  sweep.start()
+  new ControllerSet(console).run(sweep.controller)
   // Word of a late identify opens it too, without the sweep: lost again then.
   await until(() => {
     stream()?.abort(new Error('lost'))
@@ -175,7 +176,7 @@ direct('a gossip stream that is lost is opened again', async () => {
   await until(() => stream() !== undefined, 'opened again')
   gossip.publish(bytes('heard again'))
   await until(() => other.gossip.length > 0, 'gossip')
-  sweep.stop()
+  sweep.controller.stop()
   links.stop()
   gossip.stop()
   await Promise.all([node.stop(), other.network.stop()])

@@ -94,7 +94,7 @@ test(
   'a loss is found while nothing is written',
   withJournal(async ({ data, journal, watch, told }) => {
     execSync('rm journal/*.log', { cwd: data })
-    await watch.look()
+    await watch.reconcile()
     await until(() => told.length > 0, 'the journal is written anew')
     await journal.close()
     assert.equal(await keysOnDisk(data), ['log', 'table'])
@@ -123,7 +123,7 @@ for (const isIdle of [false, true])
       const waiting = Array.from({ length: threads }, () => open(pipe, 'r'))
       if (!isIdle) void journal.write([{ key: 'slow', value: 3 }])
       const seen: string[] = []
-      for (let i = 0; i < 6; i++) seen.push(await watch.look().then(() => told.join()))
+      for (let i = 0; i < 6; i++) seen.push(await watch.reconcile().then(() => told.join()))
       const trouble = troubles()
       const writer = openSync(pipe, 'r+')
       for (const file of await Promise.all(waiting)) await file.close()

@@ -65,7 +65,7 @@ for (const cloud of ['aws', 'gce'] as const)
     /** Each look is that of a new agent, as after a restart of the machine. */
     const drainsWith = async (isEnding: boolean) => {
       fake.isEnding = isEnding
-      await new SpotWatch({ spot, agent, data, logger: { info() {}, warn() {} } }).look()
+      await new SpotWatch({ spot, agent, data, logger: { info() {}, warn() {} } }).reconcile()
       return agent.view().node('a')!.draining
     }
     try {

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { ControllerSet } from '../../../../node/base/controller/controller-set.ts'
 import { TaskFiles } from '../../../../node/features/variables/task-files.ts'
 import type { PlacedTask } from '../../../../node/tasks/runtime/environment.ts'
 import { taskSpec } from '../../../../scripts/testbed/task-spec.ts'
@@ -42,13 +43,14 @@ async function changesOf(settleMs: number, isOver: (acts: string[]) => boolean):
   })
   const place = { allocation: 'a', job: 'job', slot: 0, ports: {}, node: 'n1', host: '127.0.0.1' }
   const placed: PlacedTask = { ...place, task }
+  new ControllerSet(console).run(taskFiles.controller)
   try {
     await taskFiles.prepare(taskFiles.complete(placed))
     taskFiles.watch(() => placed)
     value = 'two'
     await until(() => isOver(acts), 'the files have changed')
   } finally {
-    taskFiles.stop()
+    taskFiles.controller.stop()
     taskFiles.forget({ allocation: 'a', task: 'main' })
     rmSync(folder, { recursive: true })
   }

@@ -1,4 +1,6 @@
 /** The logs that are in use: of tasks that run, and those that somebody reads. Of others nothing is in memory. */
+
+import { Controller } from '../../../../base/controller/controller.ts'
 import { type TaskRef, taskKey } from '../../runtime.ts'
 import { taskPaths } from '../../task-directory.ts'
 import { LogKeeper } from './keeper.ts'
@@ -19,7 +21,11 @@ export class TaskLogs {
   readonly #held = new Map<string, Held>()
   readonly #keeper: LogKeeper
   #isKept = false
-  readonly #timer = setInterval(() => this.#trim(), trimIntervalMs).unref()
+  readonly controller = new Controller({
+    name: 'task-logs',
+    resyncMs: trimIntervalMs,
+    reconcile: () => this.#trim(),
+  })
 
   constructor(dataDir: string, bytesMax: number) {
     this.#dataDir = dataDir
@@ -67,7 +73,7 @@ export class TaskLogs {
   }
 
   async close(): Promise<void> {
-    clearInterval(this.#timer)
+    this.controller.stop()
     this.#keeper.close()
     await Promise.all([...this.#held.values()].map(({ log }) => log.close()))
   }

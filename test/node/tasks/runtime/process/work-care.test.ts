@@ -4,8 +4,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { WorkCare } from '../../../../../node/tasks/runtime/process/work-care.ts'
+import { workCare } from '../../../../../node/tasks/runtime/process/work-care.ts'
 import { taskPaths } from '../../../../../node/tasks/runtime/task-directory.ts'
+import { reconcileOnce } from '../../../../../scripts/testbed/reconcile-once.ts'
 import { Agents } from '../../../../../scripts/testbed/worlds/agents.ts'
 
 const care = suite('runtime/process/work-care')
@@ -37,7 +38,7 @@ care('only what runs and what a batch has made keep their directories', async ()
   agents.submit('a', { id: 'shrunk', count: 0, tasks })
   agents.ask('a', { type: 'delete-job', job: 'deleted', ifMatch: null, copies: null })
   agents.advance(10_000)
-  await new WorkCare(data, view).look()
+  await reconcileOnce(workCare(data, view))
   const kept = all.filter(({ work }) => existsSync(work)).map(({ job }) => job)
   assert.equal(kept.sort(), ['batch', 'runs'])
   assert.ok(all.every(({ stdout }) => existsSync(stdout)))
