@@ -201,6 +201,16 @@ tidy('node/ loads node:http in one place, which saves memory', () => {
   )
 })
 
+tidy('the agent and its performer name no feature', () => {
+  const generic = product.filter(({ path }) =>
+    /^node\/agent\/(agent|perform|feature-set|node-reporter)\.ts$/.test(path),
+  )
+  assert.is(generic.length, 4)
+  // The record of features may only be passed on as a whole.
+  const naming = /'\.\.\/(features|compat)\/|#features[.[]|= this\.#features\b|\bFeatures\[/
+  none(complaints(({ lines }) => lines.filter((line) => naming.test(line)), generic))
+})
+
 tidy('protocol/ has no clock, chance, world or waiting in it', () => {
   const banned =
     /(?<![.\w])process\.|\b(Date|Math\.(random|log\w*|exp\w*|pow|sin|cos|tan|sqrt)|setTimeout|setInterval|setImmediate|queueMicrotask|console|Buffer|crypto|performance|Promise|async|await|Intl|localeCompare|toLocale\w+|globalThis|fetch|require)\b/

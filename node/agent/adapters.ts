@@ -19,10 +19,7 @@ import { createNetwork } from '../cluster/network/libp2p-network.ts'
 import type { DuplicateAgent, KnownNode, Network } from '../cluster/network/network.ts'
 import { receive } from '../cluster/receive.ts'
 import { type DataDirectory, journaledAddresses } from '../data/data-directory.ts'
-import type { TaskWatch } from '../features/conditions/task-watch.ts'
-import type { JoinFeature } from '../features/join/feature.ts'
 import { findAgents } from '../features/join/find.ts'
-import type { TaskFiles } from '../features/variables/task-files.ts'
 import { agentEngineHost, whyUnsupported } from '../tasks/runtime/docker/engine/host.ts'
 import type { RuntimeFactories } from '../tasks/runtime/factories.ts'
 import { keepFilesProgram } from '../tasks/runtime/files.ts'
@@ -33,7 +30,9 @@ import { coresIn } from '../tasks/runtime/resources/offer.ts'
 import type { ExitListener, Runtime, TaskRef } from '../tasks/runtime/runtime.ts'
 import { Runtimes, type RuntimesOptions } from '../tasks/runtime/runtimes.ts'
 import { Secrets } from '../tasks/secrets/secrets.ts'
+import type { FeatureSet } from './feature-set.ts'
 import { announced, reachableUrl, seekerOf } from './node-description.ts'
+import type { Providers } from './providers.ts'
 import { isApiOpen, type Settings } from './settings.ts'
 
 export interface AdapterInit {
@@ -48,7 +47,7 @@ export interface AdapterInit {
 export function createRuntimes(
   { settings, directory, driver, logger, machine, controllers }: AdapterInit,
   { createProcessRuntime, createDockerRuntime }: RuntimeFactories,
-  hooks: Pick<RuntimesOptions, 'onKindsChanged' | 'onFound' | 'onContainerFailed'> & {
+  hooks: Pick<RuntimesOptions, 'onKindsChanged' | 'onFound'> & {
     onEnded(ref: TaskRef): void
   },
 ): Runtimes {
@@ -153,16 +152,21 @@ export function createTaskAccess(
 
 export function createChecks(
   { machine, driver, runtimes }: Context,
-  files: Pick<TaskFiles, 'secretsOf'>,
-  watch: Pick<TaskWatch, 'lookAt'>,
+  features: FeatureSet,
 ): CheckMonitor {
   return new CheckMonitor({
     exec: (ref, command, timeoutMs) => runtimes.exec(ref, command, timeoutMs),
     engine: runtimes.engine,
-    environment: async (ref) => ({ ...(await runtimes.environment(ref)), ...files.secretsOf(ref) }),
+    environment: async (ref) =>
+      Object.assign(
+        {},
+        await runtimes.environment(ref),
+        ...features.runTaskHooks((hooks) => hooks.secrets?.(ref)),
+      ),
     onChange: (change) => driver.tell({ type: 'check-reported', ...change }),
     machine,
-    beforeFailure: (ref) => watch.lookAt(ref),
+    beforeFailure: async (ref) =>
+      void (await Promise.allSettled(features.runTaskHooks((hooks) => hooks.checkFailing?.(ref)))),
   })
 }
 
@@ -172,7 +176,7 @@ export interface NetworkHooks {
   /** Another agent has opened a stream to our API. */
   onStream(stream: Duplex): void
   onDuplicate(duplicate: DuplicateAgent): void
-  readonly onNewcomer: JoinFeature['answer']
+  readonly onNewcomer: Providers['answerNewcomer']
   /** Returns undefined until the journal is read. It may be out of date before the agent is ready. */
   storedView(): ClusterView | undefined
   /** Returns undefined until the agent is ready. */

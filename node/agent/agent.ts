@@ -34,7 +34,6 @@ import { Recorder, recordFile } from '../cluster/recorder.ts'
 import { DiskWatch } from '../cluster/storage/disk-watch.ts'
 import type { DataDirectory } from '../data/data-directory.ts'
 import { Format1Tasks } from '../data/formats/format-1-tasks.ts'
-import type { InCloud } from '../features/cloud/this-machine.ts'
 import { endTasks, longestStopMs } from '../tasks/own-tasks.ts'
 import { engineCare } from '../tasks/runtime/docker/care.ts'
 import { hasHostNetwork } from '../tasks/runtime/environment.ts'
@@ -64,13 +63,14 @@ import { createAgentApi } from './agent-api.ts'
 import { createBackend } from './backend.ts'
 import { catchUp } from './catch-up.ts'
 import { FeatureSet } from './feature-set.ts'
-import { createFeatures, type Features } from './features.ts'
+import { type Features, providersOf } from './features.ts'
 import { listenFailure } from './listen-failure.ts'
 import { joinedAt, reachableUrl } from './node-description.ts'
 import { NodeReporter } from './node-reporter.ts'
 import { Notifications } from './notifications.ts'
 import { OwnConditions } from './own-conditions.ts'
 import { Performer } from './perform.ts'
+import type { Providers } from './providers.ts'
 import { isApiOpen, type Settings } from './settings.ts'
 
 export interface AgentInit {
@@ -98,6 +98,7 @@ export class Agent {
   readonly #usage: UsageSampler
   readonly #context: Context
   readonly #features: Features
+  readonly #providers: Providers
   readonly #featureSet: FeatureSet
   readonly #conditions: OwnConditions
   readonly #checks: CheckMonitor
@@ -125,7 +126,7 @@ export class Agent {
     init: AgentInit,
     directory: DataDirectory,
     runtimes: RuntimeFactories,
-    cloud: InCloud,
+    createFeatures: (context: Context) => Features,
   ) {
     const { settings, logger, machine } = init
     const view = (): ClusterView => this.view()
@@ -147,30 +148,28 @@ export class Agent {
     this.#runtimes = createRuntimes(adapter, runtimes, {
       onKindsChanged: (kinds) => this.#onKindsChanged(kinds),
       onFound: (tasks) => this.#adopt(tasks),
-      onEnded: (ref) => this.#features.variables.taskFiles.forget(ref),
-      onContainerFailed: () => this.#features.conditions.nodeWatch.engine.enqueue(),
+      onEnded: (ref) => this.#featureSet.runTaskHooks((hooks) => hooks.poststop?.(ref)),
     })
     this.#network = connectAgent(adapter, this.#networkHooks())
     this.#taskAccess = createTaskAccess(adapter, {
       view,
       api: () => this.#apiUrl,
-      apiAddress: () => this.#features.discovery.names.apiAddress,
+      apiAddress: () => this.#providers.virtualIps.apiAddress,
     })
     this.#usage = new UsageSampler({
       view,
       read: (ref) => this.#runtimes.stats(ref),
-      onRead: (uses) => this.#features.metrics.registry.look(uses),
+      onRead: (uses) => this.#featureSet.runTaskHooks((hooks) => hooks.sampled?.(uses)),
     })
     const context = this.#createContext()
     this.#context = context
-    this.#features = createFeatures(context, settings, cloud)
-    const { metrics, variables, conditions, upgrade } = this.#features
+    this.#features = createFeatures(context)
+    this.#providers = providersOf(this.#features)
     this.#featureSet = new FeatureSet(this.#features, logger)
-    metrics.registry.add(this.#featureSet.metrics)
     this.#conditions = new OwnConditions(context, settings, this.#featureSet, () =>
       this.#core?.view(),
     )
-    this.#checks = createChecks(context, variables.taskFiles, conditions.taskWatch)
+    this.#checks = createChecks(context, this.#featureSet)
     this.#addressNews = addressNews(view, (each) => this.#notifications.publish(each))
     this.#format1Tasks = this.#createFormat1Tasks()
     this.#performer = this.#createPerformer()
@@ -180,8 +179,7 @@ export class Agent {
       settings,
       conditions: this.#conditions,
       usage: this.#usage,
-      upgrader: upgrade.upgrader,
-      mesh: this.#features.mesh,
+      providers: this.#providers,
     })
   }
 
@@ -192,7 +190,7 @@ export class Agent {
 
   /** Why the agent had to end by itself. */
   get failure(): AgentError | undefined {
-    return this.#claim.failure ?? this.#features.trust.trust.failure
+    return this.#claim.failure ?? this.#providers.revocation()
   }
 
   async start(): Promise<void> {
@@ -201,8 +199,7 @@ export class Agent {
     await this.#listen()
     // Nobody else can have an identity that was made just now.
     if (this.#directory.entries.length > 0) await this.#claim.ask(this.#network)
-    const { names } = this.#features.discovery
-    const [tasks] = await Promise.all([this.#runtimes.open(), names.open()])
+    const [tasks] = await Promise.all([this.#runtimes.open(), this.#featureSet.init()])
     await this.#reporter.readCapacity()
     if (this.failure !== undefined) throw this.failure
     this.#core = this.#createCore()
@@ -317,8 +314,7 @@ export class Agent {
     this.#checks.close()
     await this.#network.stop()
     await this.#runtimes.close()
-    const { discovery, trust } = this.#features
-    discovery.names.close(this.#context.keepsTasks && !trust.trust.failure)
+    await this.#featureSet.close(this.#context.keepsTasks && !this.#providers.revocation())
     this.#claim.release()
     await this.#directory.journal.close()
     this.#recorder.close()
@@ -329,7 +325,6 @@ export class Agent {
     this.#controllers.stop()
     await this.#featureSet.stop()
     await this.#api?.close()
-    await this.#features.access.audit.flushed()
   }
 
   #onKindsChanged(runtimes: readonly string[]): void {
@@ -345,7 +340,7 @@ export class Agent {
         else this.#api.acceptStream(stream)
       },
       onDuplicate: (duplicate) => this.#claim.onDuplicate(duplicate),
-      onNewcomer: (connection, signal) => this.#features.join.answer(connection, signal),
+      onNewcomer: (connection, signal) => this.#providers.answerNewcomer(connection, signal),
       view: () => (this.#isReady ? this.view() : undefined),
       storedView: () => this.#core?.view(),
     }
@@ -370,9 +365,7 @@ export class Agent {
         this.#performer.finishStep()
         this.#recorder.onEvent(event, now, bytes)
         if (event.type === 'task-exited' || event.type === 'task-stopped')
-          this.#features.history.onTaskEnded(event)
-        if (event.type === 'tasks-observed')
-          this.#features.history.onTasksObserved(event.tasks, this.#begun.promise)
+          this.#featureSet.runTaskHooks((hooks) => hooks.exited?.(event))
         // The epoch is the first thing that is persisted. With it the core begins, in this step.
         if (event.type !== 'persisted' || this.#hasBegun) return
         this.#hasBegun = true
@@ -417,6 +410,7 @@ export class Agent {
       view: () => this.view(),
       isReady: () => this.#isReady,
       tell: (event) => this.#driver.tell(event),
+      metrics: () => this.#featureSet.metrics,
       apiUrl: () => this.#apiUrl,
       joinAddress: () => joinedAt(settings, machine.advertised, this.#network.addresses()),
       onChanged: () => this.#reporter.update(),
@@ -486,34 +480,30 @@ export class Agent {
 
   #createPerformer(): Performer {
     const { settings, logger, machine } = this.#init
-    const { artifacts, volumes, variables, discovery, mesh } = this.#features
+    const { virtualIps } = this.#providers
     const local = () => localView(this.view())
     const viewFor = (task: TaskSpec) => (hasHostNetwork(task) ? local() : this.view())
     return new Performer({
       store: this.#directory.journal,
       network: this.#network,
       runtimes: this.#runtimes,
-      artifacts: artifacts.artifacts,
-      volumes: volumes.directories,
-      transfers: volumes.transfers,
+      features: this.#featureSet,
+      providers: this.#providers,
       format1Tasks: this.#format1Tasks,
       ports: this.#ports,
       checks: this.#checks,
       node: { name: settings.name, machine },
       taskAccess: this.#taskAccess,
-      servicesNear: (job) => servicePlaces(servicesNear(local(), job), discovery.names.isServing),
+      servicesNear: (job) => servicePlaces(servicesNear(local(), job), virtualIps.isServing),
       slotAddress: (job, slot) => this.view().slotAddress(job, slot),
       awaitClients: (stop) => awaitClients(this.view(), this.#checks, stop),
       peersOf: (job, task) => peersOf(viewFor(task), job),
       endpointsFor: (job, task) => endpointsFor(viewFor(task), job, task),
       findService: (job, task, name) =>
-        findService(viewFor(task), serviceIn(job, name), discovery.names.isServing),
+        findService(viewFor(task), serviceIn(job, name), virtualIps.isServing),
       labels: () => this.view().nodeBody(this.view().self)?.labels ?? settings.labels,
       secrets: this.#secrets,
       guards: createGuards(settings.data, this.#clock, logger),
-      taskFiles: variables.taskFiles,
-      resolverFor: (job) => discovery.names.resolverFor(job),
-      networkFor: mesh.prepare,
       tell: (event) => this.#driver.tell(event),
       reply: (request, reply) => this.#driver.reply(request, reply),
       notify: (notification) => this.#notifications.publish(notification),
@@ -569,7 +559,7 @@ export class Agent {
     for (const { allocation, ports, running } of tasks)
       if (running) this.#ports.adopt(allocation, ports)
     const unanswered = this.#runtimes.unanswered()
-    if (unanswered.length === 0) this.#features.variables.taskFiles.keepOnly(tasks)
+    this.#featureSet.runTaskHooks((hooks) => hooks.adopted?.(tasks, unanswered.length === 0))
     this.#driver.tell({ type: 'tasks-observed', tasks, unanswered })
   }
 }

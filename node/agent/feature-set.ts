@@ -11,6 +11,7 @@ import type { ControllerSet } from '../base/controller/controller-set.ts'
 import type { Logger } from '../base/logger.ts'
 import { named } from '../base/named.ts'
 import type { Route } from '../http/route.ts'
+import type { TaskHooks } from '../tasks/task-hooks.ts'
 
 /** GCE cuts the power 30 s after it has begun a shutdown. */
 const beforeLeaveMs = 25_000
@@ -19,6 +20,8 @@ export class FeatureSet {
   readonly routes: readonly Route[]
   readonly plugins: readonly Plugin[]
   readonly metrics: readonly Metric[]
+  /** Their errors are not caught. */
+  readonly taskHooks: readonly TaskHooks[]
   readonly #all: readonly (readonly [name: string, feature: Feature])[]
   readonly #logger: Pick<Logger, 'error'>
   /** The features that have thrown since the agent started. */
@@ -30,12 +33,17 @@ export class FeatureSet {
     this.#logger = logger
     this.routes = this.#all.flatMap(([, { routes = [] }]) => routes)
     this.plugins = this.#all.flatMap(([, { plugins = [] }]) => plugins)
+    this.taskHooks = this.#all.flatMap(([, { taskHooks }]) => taskHooks ?? [])
     this.metrics = this.#all.flatMap(([name, { metrics = [] }]) =>
       metrics.map((metric) => ({
         ...metric,
         read: () => this.#guard(name, () => metric.read()) ?? {},
       })),
     )
+  }
+
+  async init(): Promise<void> {
+    await Promise.all(this.#all.map(([, feature]) => feature.init?.()))
   }
 
   async open(): Promise<void> {
@@ -62,8 +70,20 @@ export class FeatureSet {
 
   /** No feature waits for another, so a slow one does not keep the others at work. Never rejects. */
   stop(): Promise<void> {
-    this.#stopping ??= this.#stopAll()
+    this.#stopping ??= this.#endAll((feature) => feature.stop?.())
     return this.#stopping
+  }
+
+  /** Never rejects. */
+  close(keepsTasks: boolean): Promise<void> {
+    return this.#endAll((feature) => feature.close?.(keepsTasks))
+  }
+
+  /** Returns the results of the hooks that exist and do not throw. */
+  runTaskHooks<T>(call: (hooks: TaskHooks) => T | undefined): T[] {
+    return this.#all.flatMap(
+      ([name, { taskHooks }]) => (taskHooks && this.#guard(name, () => call(taskHooks))) ?? [],
+    )
   }
 
   conditions(): Condition[] {
@@ -84,10 +104,10 @@ export class FeatureSet {
     for (const [name, feature] of this.#all) this.#guard(name, () => feature.onRecordsChanged?.())
   }
 
-  async #stopAll(): Promise<void> {
+  async #endAll(end: (feature: Feature) => Promise<void> | void): Promise<void> {
     const stops = this.#all.toReversed().map(async ([name, feature]) => {
       try {
-        await feature.stop?.()
+        await end(feature)
       } catch (err) {
         this.#logger.error({ err, feature: name }, 'a feature failed to stop')
       }

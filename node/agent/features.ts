@@ -6,15 +6,12 @@ import { kubernetesFeature } from '../compat/kubernetes/feature.ts'
 import { mesosFeature } from '../compat/mesos/feature.ts'
 import { agentOf } from '../compat/shared/agent.ts'
 import { accessFeature } from '../features/access/feature.ts'
-import { adviceFeature } from '../features/advice/feature.ts'
 import { artifactsFeature } from '../features/artifacts/feature.ts'
 import { autoscaleFeature } from '../features/autoscale/feature.ts'
 import { backupFeature } from '../features/backup/feature.ts'
 import { cloudFeature } from '../features/cloud/feature.ts'
 import type { InCloud } from '../features/cloud/this-machine.ts'
-import { conditionsFeature } from '../features/conditions/feature.ts'
 import { conflictsFeature } from '../features/conflicts/feature.ts'
-import { controllersFeature } from '../features/controllers/feature.ts'
 import { deletionsFeature } from '../features/deletions/feature.ts'
 import { discoveryFeature } from '../features/discovery/feature.ts'
 import { doctorFeature } from '../features/doctor/feature.ts'
@@ -27,19 +24,16 @@ import { meshFeature } from '../features/mesh/feature.ts'
 import { meshFlagFeature } from '../features/mesh-flag/feature.ts'
 import { metricsFeature } from '../features/metrics/feature.ts'
 import { networkPolicyFeature } from '../features/network-policy/feature.ts'
-import { packagesFeature } from '../features/packages/feature.ts'
 import { pathsFeature } from '../features/paths/feature.ts'
 import { poolsFeature } from '../features/pools/feature.ts'
-import { quotasFeature } from '../features/quotas/feature.ts'
-import { rebalanceFeature } from '../features/rebalance/feature.ts'
-import { stateSizeFeature } from '../features/state-size/feature.ts'
 import { trustFeature } from '../features/trust/feature.ts'
 import { upgradeFeature } from '../features/upgrade/feature.ts'
 import { variablesFeature } from '../features/variables/feature.ts'
 import { volumesFeature } from '../features/volumes/feature.ts'
-import { whatIfFeature } from '../features/what-if/feature.ts'
+import type { Providers } from './providers.ts'
 import type { Settings } from './settings.ts'
 import { settingsRoute } from './settings-route.ts'
+import * as standalone from './standalone-features.ts'
 
 export type Features = ReturnType<typeof createFeatures>
 
@@ -66,15 +60,13 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
     metrics: metricsFeature(context),
     access: accessFeature(context, settings.oidc),
     settings: { routes: [settingsRoute(settings)] },
-    conditions: conditionsFeature(context),
-    controllers: controllersFeature(context),
     deletions,
-    stateSize: stateSizeFeature(context),
     history: historyFeature(context),
     trust,
+    // Their task hooks build on each other in this order.
+    variables: variablesFeature(context),
     artifacts,
     volumes,
-    variables: variablesFeature(context),
     autoscale,
     pools: poolsFeature(context, settings.pools),
     mesh,
@@ -90,17 +82,28 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
     join: joinFeature(context, settings, trust),
     cloud: cloudFeature(context, spot),
     upgrade: upgradeFeature(context, settings.upgrades, artifacts),
-    advice: adviceFeature(context),
     backup,
     paths,
     doctor: doctorFeature(context, settings, kubernetes.loadRouteSource, paths, backup),
-    packages: packagesFeature(context),
-    quotas: quotasFeature(context),
     conflicts: conflictsFeature(context, kubernetes.lostObjects),
-    rebalance: rebalanceFeature(context),
-    whatIf: whatIfFeature(context),
+    ...Object.fromEntries(
+      Object.entries(standalone).map(([name, create]) => [name, create(context)]),
+    ),
     kubernetes,
     dcos: dcosFeature(agent),
     mesos: mesosFeature(agent),
   } satisfies { readonly [name: string]: Feature }
+}
+
+export function providersOf(features: Features): Providers {
+  const { volumes, artifacts, join, discovery, mesh, upgrade, trust } = features
+  return {
+    sendVolumes: (effect) => volumes.transfers.send(effect),
+    removeVolume: (id) => volumes.directories.remove(id),
+    fetchFiles: (effect) => artifacts.artifacts.fetchFor(effect),
+    answerNewcomer: join.answer,
+    virtualIps: discovery.names,
+    describeNode: () => ({ mesh: mesh.describe(), installation: upgrade.upgrader.installation() }),
+    revocation: () => trust.trust.failure,
+  }
 }

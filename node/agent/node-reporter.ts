@@ -6,12 +6,11 @@ import type { Resources } from '../../protocol/records/job/resources.ts'
 import type { NodeBody } from '../../protocol/records/node.ts'
 import type { Context } from '../api/feature.ts'
 import { Controller } from '../base/controller/controller.ts'
-import type { MeshFeature } from '../features/mesh/feature.ts'
-import type { Upgrader } from '../features/upgrade/upgrader.ts'
 import { cpuOf } from '../tasks/runtime/resources/settings.ts'
 import type { UsageSampler } from '../tasks/usage/sampler.ts'
 import { describeNode } from './node-description.ts'
 import type { OwnConditions } from './own-conditions.ts'
+import type { Providers } from './providers.ts'
 import type { Settings } from './settings.ts'
 
 const resyncMs = 5000
@@ -21,8 +20,7 @@ export interface NodeReporterInit {
   readonly settings: Settings
   readonly conditions: OwnConditions
   readonly usage: Pick<UsageSampler, 'total'>
-  readonly upgrader: Pick<Upgrader, 'installation'>
-  readonly mesh: Pick<MeshFeature, 'describe'>
+  readonly providers: Pick<Providers, 'describeNode'>
 }
 
 export class NodeReporter {
@@ -66,7 +64,7 @@ export class NodeReporter {
   }
 
   #describe(): NodeBody {
-    const { context, settings, conditions, upgrader, mesh } = this.#init
+    const { context, settings, conditions, providers } = this.#init
     const { machine, network, runtimes, secrets } = context
     return describeNode(settings, {
       machine,
@@ -77,8 +75,7 @@ export class NodeReporter {
       runtimes: runtimes.kinds(),
       policy: runtimes.policy?.told,
       keys: secrets.sealer.accepted,
-      mesh: mesh.describe(),
-      installation: upgrader.installation(),
+      ...providers.describeNode(),
     })
   }
 

@@ -23,7 +23,6 @@ import {
   type Persist,
   type StartTask,
   type StopTask,
-  type TaskVolume,
   type WatchChecks,
 } from '../../protocol/contract/effect.ts'
 import type { Event } from '../../protocol/contract/event.ts'
@@ -44,11 +43,6 @@ import type { Network } from '../cluster/network/network.ts'
 import { formatHostPort } from '../cluster/network/wire/address.ts'
 import { type Store, StoreFailure } from '../cluster/storage/store.ts'
 import type { Format1Tasks } from '../data/formats/format-1-tasks.ts'
-import type { TaskArtifacts } from '../features/artifacts/task-artifacts.ts'
-import { variablesFrom } from '../features/variables/bundles.ts'
-import { secretsIn, type TaskFiles } from '../features/variables/task-files.ts'
-import type { VolumeDirectories } from '../features/volumes/directories.ts'
-import type { VolumeTransfers } from '../features/volumes/transfers.ts'
 import { failed, withoutValues } from '../tasks/runtime/effect-failure.ts'
 import {
   hasHostNetwork,
@@ -62,17 +56,14 @@ import type { Guards } from '../tasks/runtime/guard/guards.ts'
 import type { CheckMonitor } from '../tasks/runtime/health.ts'
 import { startTask, stopTask } from '../tasks/runtime/hooks.ts'
 import type { PortTable } from '../tasks/runtime/ports.ts'
-import {
-  type Runtime,
-  RuntimeFailure,
-  type TaskNetwork,
-  type TaskStart,
-} from '../tasks/runtime/runtime.ts'
+import { type Runtime, RuntimeFailure } from '../tasks/runtime/runtime.ts'
 import type { Runtimes } from '../tasks/runtime/runtimes.ts'
 import type { Secrets } from '../tasks/secrets/secrets.ts'
 import { asksForPeers } from '../tasks/services/peers.ts'
 import { type ServicePlaces, serviceVariables } from '../tasks/services/service-variables.ts'
 import type { FoundService } from '../tasks/templates/functions.ts'
+import type { FeatureSet } from './feature-set.ts'
+import type { Providers } from './providers.ts'
 
 /** Everything that the effects act on. */
 export interface World {
@@ -104,15 +95,9 @@ export interface World {
   findService(job: JobId, task: TaskSpec, name: string): FoundService | undefined
   labels(): OwnValues
   endpointsFor(job: JobId, task: TaskSpec): NonNullable<PlacedTask['endpoints']>
-  readonly artifacts: Pick<TaskArtifacts, 'prepare' | 'cancel' | 'fetchFor'>
-  readonly volumes: VolumeDirectories
+  readonly features: Pick<FeatureSet, 'taskHooks' | 'runTaskHooks'>
+  readonly providers: Pick<Providers, 'sendVolumes' | 'removeVolume' | 'fetchFiles'>
   readonly guards: Pick<Guards, 'extend' | 'guardFor' | 'remove'>
-  readonly taskFiles: Omit<TaskFiles, 'keepOnly' | 'secretsOf' | 'look' | 'stop'>
-  readonly transfers: Pick<VolumeTransfers, 'send'>
-  /** Where the tasks of a job find their DNS resolver, if they have one of their own. */
-  resolverFor(job: JobId): Promise<string | undefined>
-  /** Resolves when the rules for a task on the mesh are in place. */
-  networkFor(task: TaskStart): Promise<TaskNetwork>
   tell(event: Event): void
   reply(request: RequestId, reply: Reply): void
   notify(notification: Notification): void
@@ -195,7 +180,7 @@ export class Performer {
   }
 
   #perform(effect: Exclude<Effect, Persist>): void {
-    const { network, ports, checks, volumes, taskFiles, runtimes } = this.#world
+    const { network, ports, checks, features, providers, runtimes } = this.#world
     switch (effect.type) {
       case 'send':
         return network.send(effect.to, encodeMessage(effect.message))
@@ -223,22 +208,22 @@ export class Performer {
       case 'watch-checks':
         return this.#watch(effect)
       case 'unwatch-checks':
-        taskFiles.unwatch(effect)
+        features.runTaskHooks((hooks) => hooks.unwatch?.(effect))
         return checks.unwatch(effect.allocation, effect.task)
       case 'remove-allocation':
         return this.#try(this.#remove(effect.allocation))
       case 'send-volumes':
         return this.#answer(effect.id, async () => {
-          await this.#world.transfers.send(effect)
+          await providers.sendVolumes(effect)
           return { type: 'volumes-sent', id: effect.id }
         })
       case 'fetch-files':
         return this.#answer(effect.id, async () => {
-          await this.#world.artifacts.fetchFor(effect)
+          await providers.fetchFiles(effect)
           return { type: 'files-fetched', id: effect.id }
         })
       case 'remove-volume':
-        return this.#try(volumes.remove(effect.volume))
+        return this.#try(providers.removeVolume(effect.volume))
       case 'provide':
         return network.provide(effect.service)
       case 'withdraw':
@@ -263,11 +248,10 @@ export class Performer {
    * removes all of it again.
    */
   async #remove(allocation: AllocationId): Promise<void> {
-    const { guards, taskFiles, volumes, runtimes, onUnexpected } = this.#world
+    const { guards, features, runtimes, onUnexpected } = this.#world
     const others = [
       guards.remove(allocation),
-      taskFiles.remove(allocation),
-      volumes.removeOf(allocation),
+      ...features.runTaskHooks((hooks) => hooks.destroy?.(allocation)),
     ]
     await Promise.all(others.map((each) => each.catch(onUnexpected)))
     await runtimes.remove(allocation)
@@ -275,7 +259,7 @@ export class Performer {
 
   #watch(effect: WatchChecks): void {
     const task = runnableTask(this.#placed(effect))
-    this.#world.taskFiles.watch(() => this.#placed(effect))
+    this.#world.features.runTaskHooks((hooks) => hooks.watch?.(() => this.#placed(effect)))
     this.#world.checks.watch(effect.allocation, task, effect.ports, effect.isUp, effect.mesh)
   }
 
@@ -299,66 +283,47 @@ export class Performer {
   #startTask(effect: StartTask, mayBegin?: Promise<void>): Promise<Event> {
     return this.#launch(effect, mayBegin).catch((error) => {
       const ref = { allocation: effect.allocation, task: effect.task.name }
-      if (error instanceof RuntimeFailure && error.definite) this.#world.taskFiles.forget(ref)
+      this.#world.features.runTaskHooks((hooks) => hooks.startFailed?.(effect, error))
+      if (error instanceof RuntimeFailure && error.definite)
+        this.#world.features.runTaskHooks((hooks) => hooks.poststop?.(ref))
       throw error
     })
   }
 
   async #launch(effect: StartTask, mayBegin?: Promise<void>): Promise<Event> {
-    const { id, allocation, sharedGpu } = effect
+    const { features, taskAccess, guards, runtimes } = this.#world
+    const { id, allocation, sharedGpu, imageDigest, guardedUntil } = effect
     const groupPorts = effect.groupPorts && this.#withAddresses(effect.groupPorts)
-    const placed = this.#world.taskFiles.complete(this.#placed(effect))
-    const start = taskStart(placed)
-    const access = this.#world.taskAccess.variablesOf(start)
-    const cluster = this.#world.taskAccess.clusterVariablesOf(start)
+    const placed = this.#placed(effect)
+    for (const hooks of features.taskHooks) Object.assign(placed, hooks.resolve?.(placed))
+    let start = taskStart(placed)
+    const access = taskAccess.variablesOf(start)
     const secrets = this.#world.secrets.variablesOf(effect.task, placed.documents)
     const login = this.#world.secrets.loginOf(effect.task)
-    const services = serviceVariables(this.#world.servicesNear(start.job))
-    const bundles = variablesFrom(effect.task.docker?.envFrom ?? [], placed.bundles ?? {})
-    const given = { services, access, cluster, bundles, secrets, files: variablesInFiles(placed) }
-    const whole = withVariables(start, given)
-    const directories = this.#world.taskFiles.mountsOf(placed)
-    const logins = this.#world.taskFiles.loginsOf(placed)
-    // The runtime has to hear of the start at once, because a stop may follow.
-    const resolver = this.#world.resolverFor(start.job)
-    const files = this.#world.artifacts.prepare(start)
-    const volumes = this.#world.volumes
-      .prepare(effect)
-      .then(async (own) => [
-        ...own,
-        ...(await this.#world.volumes.mountsOfArtifacts(effect, files.files)),
-        ...directories,
-      ])
-    const links = this.#world.taskFiles.prepare(placed)
-    const network = start.mesh && this.#world.networkFor(start)
-    for (const each of [volumes, links, network]) each?.catch(() => undefined)
-    const { guardedUntil } = effect
-    const guard = guardedUntil !== undefined && {
-      guard: this.#world.guards.guardFor(start, guardedUntil),
-    }
-    const more = { ...files, ...guard, ...login, logins, groupPorts, sharedGpu }
-    const { pid, containerId, image } = await startTask(this.#world.runtimes, {
-      ...whole,
-      imageDigest: effect.imageDigest,
-      resolver,
-      network,
-      volumes,
-      links,
-      mayBegin,
-      ...more,
-    }).catch(async (error) => {
-      // The files may still be on their way, and would come after their removal.
-      await links.catch(() => undefined)
-      throw withoutValues(error, { ...access, ...secrets, ...login, ...secretsIn(placed) })
+    start = withVariables(start, {
+      services: serviceVariables(this.#world.servicesNear(start.job)),
+      access,
+      cluster: taskAccess.clusterVariablesOf(start),
+      bundles: placed.bundleVariables ?? {},
+      secrets,
+      files: variablesInFiles(placed),
     })
-    return {
-      type: 'task-started',
-      id,
-      allocation,
-      task: start.task,
-      pid,
-      containerId,
-      ...(image !== undefined && { image }),
+    start = { ...start, ...login, groupPorts, sharedGpu, imageDigest, mayBegin }
+    try {
+      for (const hooks of features.taskHooks) {
+        const added = hooks.prestart?.(start, placed, effect) ?? {}
+        // The start may fail before the runtime awaits them.
+        void Promise.allSettled(Object.values(added))
+        start = { ...start, ...added }
+      }
+      const guard = guardedUntil !== undefined && { guard: guards.guardFor(start, guardedUntil) }
+      const { pid, containerId, image } = await startTask(runtimes, { ...start, ...guard })
+      const started = { id, allocation, task: start.task, pid, containerId }
+      return { type: 'task-started', ...started, ...(image !== undefined && { image }) }
+    } catch (error) {
+      // The files may still be on their way, and would come after their removal.
+      await start.links?.catch(() => undefined)
+      throw withoutValues(error as Error, { ...access, ...secrets, ...login, ...placed.hidden })
     }
   }
 
@@ -372,12 +337,7 @@ export class Performer {
     // Such a task binds `{starling.address}`, and its own address makes the virtual IP unnecessary.
     const bound = effect.task.docker?.hasAddress ? own : undefined
     const address = bound ?? this.#world.slotAddress(effect.job, effect.slot)
-    const { allocation, task, volumes = [] } = effect
-    const pathOf = (volume: TaskVolume) =>
-      task.docker
-        ? (task.docker.volumes?.find(({ name }) => name === volume.name)?.target ?? volume.path)
-        : this.#world.volumes.pathOf(volume, allocation)
-    const volumePaths = Object.fromEntries(volumes.map((each) => [each.name, pathOf(each)]))
+    const { task } = effect
     const peers = asksForPeers(task) ? this.#world.peersOf(effect.job, task) : {}
     const endpoints = this.#world.endpointsFor(effect.job, task)
     const near =
@@ -386,20 +346,23 @@ export class Performer {
       Object.entries(near).map(([name, place]) => [name, formatHostPort(place)]),
     )
     const isOfFormat1 = this.#world.format1Tasks.has(effect.job, task)
-    return {
+    const placed: PlacedTask = {
       ...effect,
       isOfFormat1,
       node,
       host,
       advertised,
       address,
-      volumePaths,
       peers,
       endpoints,
       services,
       labels: this.#labelsIn(task),
       findService: (name) => this.#world.findService(effect.job, task, name),
     }
+    return Object.assign(
+      placed,
+      ...this.#world.features.runTaskHooks((hooks) => hooks.values?.(effect)),
+    )
   }
 
   #labelsIn(task: Partial<TaskSpec>): OwnValues {
@@ -416,14 +379,14 @@ export class Performer {
 
   async #stopTask(stop: StopTask): Promise<Event> {
     const { id, allocation, task, delayMs, graceMs, command, drains } = stop
-    this.#world.artifacts.cancel({ allocation, task })
+    const ref = { allocation, task }
+    this.#world.features.runTaskHooks((hooks) => hooks.prestop?.(ref))
     if (delayMs > 0 || drains) {
       const delay = new Promise<void>((resolve) => after(delayMs, resolve))
       await Promise.all([delay, this.#world.awaitClients(stop)])
     }
-    const ref = { allocation, task }
     const { exitCode } = await stopTask(this.#world.runtimes, ref, graceMs, command)
-    this.#world.taskFiles.forget(ref)
+    this.#world.features.runTaskHooks((hooks) => hooks.poststop?.(ref))
     return { type: 'task-stopped', id, allocation, task, exitCode }
   }
 }

@@ -17,6 +17,7 @@ import type { Seeker } from '../features/join/find.ts'
 import { loadRuntimes } from '../tasks/runtime/factories.ts'
 import { evictSquatters } from '../tasks/runtime/isolation/squatters.ts'
 import { Agent, type AgentInit } from './agent.ts'
+import { createFeatures } from './features.ts'
 import { becomeChildOfInit } from './init-process.ts'
 import { listenFailure } from './listen-failure.ts'
 import { seekerOf } from './node-description.ts'
@@ -103,7 +104,7 @@ async function startAgent(
     { ...init, settings: allowing },
     directory,
     await runtimes(settings),
-    cloud,
+    (context) => createFeatures(context, allowing, cloud),
   )
   try {
     await agent.start()

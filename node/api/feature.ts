@@ -1,6 +1,7 @@
 /**
  * How a feature plugs into the agent. `features/NAME/feature.ts` exports a function that takes the context and returns
- * a `Feature`, and `agent/features.ts` lists it. Settings and other features come as further arguments.
+ * a `Feature`, and `agent/standalone-features.ts` lists it. One that takes settings or other features as further
+ * arguments is listed in `agent/features.ts`.
  */
 import type { FastifyInstance } from 'fastify'
 import type { MemberId } from '../../protocol/base/id.ts'
@@ -17,6 +18,7 @@ import type { DataDirectory } from '../data/data-directory.ts'
 import type { Route } from '../http/route.ts'
 import type { Runtimes } from '../tasks/runtime/runtimes.ts'
 import type { Secrets } from '../tasks/secrets/secrets.ts'
+import type { TaskHooks } from '../tasks/task-hooks.ts'
 import type { AgentEvent, Backend } from './backend.ts'
 
 /**
@@ -29,6 +31,9 @@ export interface Feature {
   readonly metrics?: readonly Metric[]
   /** They run from `start` until `stop`. */
   readonly controllers?: readonly Controller[]
+  readonly taskHooks?: TaskHooks
+  /** Is called while the runtimes open, before there is a view. If it rejects, the agent does not start. */
+  init?(): Promise<void>
   /** Is called in the order of the list, before the API listens. If it rejects, the agent does not start. */
   open?(): Promise<void>
   /** Is called in the order of the list, once the view has the stored state. */
@@ -40,6 +45,8 @@ export interface Feature {
    * stopped.
    */
   stop?(): Promise<void> | void
+  /** Is called last, when the API and the runtimes are closed. */
+  close?(keepsTasks: boolean): Promise<void> | void
   /** Is called every five seconds and for each `/readyz`, also before `open`, so it must be cheap. */
   conditions?(): readonly Condition[]
   onEvent?(event: AgentEvent): void
@@ -86,6 +93,8 @@ export interface Context {
   /** True once the core has stored its epoch, and takes part in the cluster. */
   isReady(): boolean
   tell(event: Event): void
+  /** Returns the metrics of all features. It must not be called before `open`. */
+  metrics(): readonly Metric[]
   /** Returns the URL at which the API listens. */
   apiUrl(): string
   /** Returns HOST:PORT for the `--join` of other agents. */

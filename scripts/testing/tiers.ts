@@ -49,6 +49,7 @@ const long = [
   'e2e/nat',
   'e2e/network-policy/connections',
   'e2e/old-volumes',
+  'e2e/trial-feature',
   'e2e/operations',
   'e2e/partition',
   'e2e/readme',

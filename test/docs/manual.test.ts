@@ -108,7 +108,9 @@ manual('the walkthrough of a feature quotes the real source', () => {
   const squeezed = (text: string) => text.replace(/\s+/g, ' ').trim()
   const source = squeezed(files.map((file) => readFileSync(file, 'utf8')).join('\n'))
   const page = readFileSync('docs/internals/contributing.md', 'utf8')
+  // e2e/trial-feature runs the example before this heading.
   const quoted = page
+    .split('### Routes, conditions and metrics')[1]
     .split('```ts')
     .slice(1)
     .map((rest) => squeezed(rest.split('```')[0]))

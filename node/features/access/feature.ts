@@ -19,6 +19,7 @@ export function accessFeature(context: Context, oidcFile: string | undefined): A
   )
   return {
     audit,
+    close: () => audit.flushed(),
     routes: [
       accessRoute(backend, directory.keyring),
       ...tokenRoutes(backend),

@@ -14,6 +14,10 @@ export function artifactsFeature(context: Context): ArtifactsFeature {
   const artifacts = new TaskArtifacts(dataDir, context)
   return {
     artifacts,
+    taskHooks: {
+      prestart: (start) => artifacts.prepare(start),
+      prestop: (ref) => artifacts.cancel(ref),
+    },
     routes: [
       ...artifactRoutes(artifacts.artifacts),
       ...holdingRoutes(backend, artifacts.artifacts, runtimes.engine),

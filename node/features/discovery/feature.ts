@@ -12,7 +12,6 @@ export interface DiscoverySettings {
 }
 
 export interface DiscoveryFeature extends Feature {
-  /** Tasks need it for as long as they run, so the agent opens and closes it together with the runtimes. */
   readonly names: Names
 }
 
@@ -38,6 +37,9 @@ export function discoveryFeature(
   })
   return {
     names,
+    taskHooks: { prestart: ({ job }) => ({ resolver: names.resolverFor(job) }) },
+    init: () => names.open(),
+    close: (keepsTasks) => names.close(keepsTasks),
     start: () => names.start(),
     onEvent: () => names.follow(),
     onRecordsChanged: () => names.follow(),

@@ -1,6 +1,5 @@
 /** The event history: seven days of events and failure counts, in files outside the replicated state. */
 import { join } from 'node:path'
-import type { ObservedTask } from '../../../protocol/contract/event.ts'
 import type { AgentEvent } from '../../api/backend.ts'
 import {
   combinePeriods,
@@ -13,6 +12,7 @@ import type { Context, Feature } from '../../api/feature.ts'
 import { Controller } from '../../base/controller/controller.ts'
 import { within } from '../../base/within.ts'
 import type { Route } from '../../http/route.ts'
+import type { TaskHooks } from '../../tasks/task-hooks.ts'
 import { Archives } from './archives.ts'
 import { type Filter, matches } from './filter.ts'
 import { historyLimits } from './limits.ts'
@@ -21,7 +21,7 @@ import { EventRecorder } from './recorder.ts'
 import { type HistorySource, historyRoutes } from './routes.ts'
 import type { Entry, History, Part } from './shapes.ts'
 import { HistoryStore } from './store.ts'
-import { type TaskEnd, type TaskFailure, TaskFailures } from './task-failures.ts'
+import { type TaskFailure, TaskFailures } from './task-failures.ts'
 
 const tickMs = 1000
 /** A disk or a peer that hangs does not hold up a shutdown or an answer for longer. */
@@ -49,6 +49,14 @@ class EventHistory implements Feature, HistorySource {
     },
   })
   readonly controllers = [this.#controller]
+  readonly taskHooks: TaskHooks = {
+    exited: (end) => this.#record(end.allocation, this.#taskFailures.describe(end)),
+    adopted: (tasks) => {
+      for (const found of tasks.filter(({ running }) => !running))
+        this.#record(found.allocation, this.#taskFailures.describeFound(found, this.#begun.promise))
+    },
+  }
+  readonly #begun = Promise.withResolvers<void>()
   readonly #context: Context
   readonly #store: HistoryStore
   readonly #archives: Archives
@@ -79,6 +87,7 @@ class EventHistory implements Feature, HistorySource {
 
   start(): void {
     this.#isStarted = true
+    this.#begun.resolve()
     this.#update()
   }
 
@@ -96,17 +105,6 @@ class EventHistory implements Feature, HistorySource {
     if (notification.type === 'member-changed')
       this.#archives.onMemberChanged(notification.update.member)
     this.#recorder.add(event)
-  }
-
-  /** Must be called before the core handles the event. */
-  onTaskEnded(end: TaskEnd): void {
-    this.#record(end.allocation, this.#taskFailures.describe(end))
-  }
-
-  /** The same for the tasks that an agent finds when it starts. */
-  onTasksObserved(tasks: readonly ObservedTask[], begun: Promise<void>): void {
-    for (const found of tasks.filter(({ running }) => !running))
-      this.#record(found.allocation, this.#taskFailures.describeFound(found, begun))
   }
 
   #record(allocation: string, described: Promise<TaskFailure | undefined>): void {

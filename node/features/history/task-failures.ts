@@ -1,7 +1,7 @@
 /** Turns each failure of a task on this node into a `task-failed` event, with the task's last log lines. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { millisOf } from '../../../protocol/base/id.ts'
-import type { Event, ObservedTask } from '../../../protocol/contract/event.ts'
+import type { ObservedTask } from '../../../protocol/contract/event.ts'
 import type { AllocationView } from '../../../protocol/contract/view.ts'
 import { secretsOf } from '../../../protocol/placement/job/documents.ts'
 import { endOf } from '../../../protocol/placement/tasks/task-state.ts'
@@ -13,11 +13,10 @@ import { specOf } from '../../api/auth/job-reach.ts'
 import type { Backend } from '../../api/backend.ts'
 import { nodeName } from '../../api/find.ts'
 import { within } from '../../base/within.ts'
+import type { TaskEnd } from '../../tasks/task-hooks.ts'
 import { toText } from '../variables/bundles.ts'
 import { historyLimits } from './limits.ts'
 import { type RawLine, redactLines } from './redact.ts'
-
-export type TaskEnd = Extract<Event, { readonly type: 'task-exited' | 'task-stopped' }>
 
 export interface TaskFailure {
   readonly at: number

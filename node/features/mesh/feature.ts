@@ -2,7 +2,6 @@
 import type { MeshPath } from '../../../protocol/contract/mesh.ts'
 import type { NodeMesh } from '../../../protocol/records/mesh.ts'
 import type { Context, Feature } from '../../api/feature.ts'
-import type { TaskNetwork, TaskStart } from '../../tasks/runtime/runtime.ts'
 import type { Names } from '../discovery/names.ts'
 import { MeshNode, type MeshNodeInit } from './mesh-node.ts'
 import { pathRoutes } from './path-routes.ts'
@@ -13,8 +12,6 @@ export interface MeshFeature extends Feature {
   describe(): NodeMesh
   /** Returns the paths of this node's tunnel. With `measures` they are tested first. */
   paths(measures: boolean): Promise<readonly MeshPath[]>
-  /** Resolves when a task on the mesh may start: its addresses are there, and its ports are closed to strangers. */
-  prepare(task: TaskStart): Promise<TaskNetwork>
 }
 
 export function meshFeature(
@@ -33,6 +30,6 @@ export function meshFeature(
     stop: () => node.stop(),
     paths: (measures) => node.paths(measures),
     describe: () => node.describe(),
-    prepare: (task) => node.prepare(task),
+    taskHooks: { prestart: (start) => ({ network: start.mesh && node.prepare(start) }) },
   }
 }

@@ -87,6 +87,7 @@ export class MeshNode {
     }
   }
 
+  /** Resolves when a task on the mesh may start: its addresses are there, and its ports are closed to strangers. */
   async prepare(task: TaskStart): Promise<TaskNetwork> {
     this.load()
     await this.#loading

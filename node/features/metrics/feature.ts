@@ -14,6 +14,8 @@ export function metricsFeature(context: Context): MetricsFeature {
   return {
     registry,
     routes: metricsRoutes(backend),
+    taskHooks: { sampled: (uses) => registry.look(uses) },
+    open: async () => registry.add(context.metrics()),
     start: () => registry.begin(),
     onEvent: ({ notification }) => registry.count(notification),
   }

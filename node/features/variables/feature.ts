@@ -2,17 +2,14 @@
 import type { Context, Feature } from '../../api/feature.ts'
 import { variableRoutes } from './routes.ts'
 import { TaskFiles } from './task-files.ts'
+import { fileHooks } from './task-hooks.ts'
 
-export interface VariablesFeature extends Feature {
-  readonly taskFiles: TaskFiles
-}
-
-export function variablesFeature(context: Context): VariablesFeature {
+export function variablesFeature(context: Context): Feature {
   const { backend, self, dataDir, secrets, runtimes, logger, view } = context
   const warn = (text: string): void => logger.warn(text)
   const taskFiles = new TaskFiles({ node: self, dataDir, secrets, runtimes, view, warn })
   return {
-    taskFiles,
+    taskHooks: fileHooks(taskFiles),
     routes: variableRoutes(backend),
     controllers: [taskFiles.controller],
     onEvent: () => taskFiles.onChange(),

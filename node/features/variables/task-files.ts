@@ -9,7 +9,6 @@
 import { createHash } from 'node:crypto'
 import type { AllocationId } from '../../../protocol/base/id.ts'
 import type { GivenValue } from '../../../protocol/contract/effect.ts'
-import type { ObservedTask } from '../../../protocol/contract/event.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { variableNotSet } from '../../../protocol/placement/job/documents.ts'
 import { type FileSpec, followsChanges } from '../../../protocol/records/job/file.ts'
@@ -163,8 +162,7 @@ export class TaskFiles {
   }
 
   /** Removes what an earlier agent has left of tasks that do not run any more. */
-  keepOnly(observed: readonly ObservedTask[]): void {
-    const running = observed.filter((task) => task.running)
+  keepOnly(running: readonly TaskRef[]): void {
     this.#secretFiles.keepOnly(running).catch((error: Error) => this.#init.warn(error.message))
   }
 

@@ -7,6 +7,7 @@ import { VolumeExports } from './exports.ts'
 import { importRoute } from './import-route.ts'
 import { exportRoute, transferRoutes } from './routes.ts'
 import { VolumeSizes } from './sizes.ts'
+import { volumeHooks } from './task-hooks.ts'
 import { VolumeTransfers } from './transfers.ts'
 
 export interface VolumesFeature extends Feature {
@@ -32,6 +33,7 @@ export function volumesFeature(context: Context, { artifacts }: ArtifactsFeature
       importRoute(transfers, backend),
       exportRoute(exports),
     ],
+    taskHooks: volumeHooks(directories),
     open: () => directories.tidy(),
     controllers: [copies.scheduler, copies.worker, sizes.controller],
   }

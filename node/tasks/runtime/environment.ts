@@ -68,6 +68,10 @@ export interface PlacedTask extends Omit<TaskRef, 'task'> {
   readonly documents?: OwnValues
   /** The same for its bundles. */
   readonly bundles?: { readonly [name: string]: Bundle }
+  /** The environment variables that come from its bundles. */
+  readonly bundleVariables?: OwnValues
+  /** Values that must not appear in the error of a start. */
+  readonly hidden?: OwnValues
 }
 
 export function taskStart(placed: PlacedTask): TaskStart {

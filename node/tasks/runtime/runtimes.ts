@@ -52,8 +52,6 @@ export interface RuntimesOptions {
   readonly pollIntervalMs?: number
   /** How long `open` waits for the runtimes to say what they already run. @default 5000 */
   readonly openTimeoutMs?: number
-  /** The engine has refused to start a container. */
-  readonly onContainerFailed?: () => void
   readonly onKindsChanged?: (kinds: Kind[]) => void
   /** Called with all tasks of a runtime that has answered for the first time after `open`. */
   readonly onFound?: (tasks: ObservedTask[]) => void
@@ -222,8 +220,6 @@ export class Runtimes {
       return started
     } catch (error) {
       const { code, definite } = error as RuntimeFailure
-      if (kind === 'docker' && (code === 'start-failed' || code === 'network-failed'))
-        this.#options.onContainerFailed?.()
       if (code === 'engine-unavailable' && !definite) this.#stalledAt = performance.now()
       throw error
     }

@@ -1,17 +1,21 @@
-import { existsSync, globSync, mkdtempSync, rmSync } from 'node:fs'
+import { existsSync, globSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { FeatureSet } from '../../../node/agent/feature-set.ts'
 import { Performer } from '../../../node/agent/perform.ts'
 import { openJournal } from '../../../node/cluster/storage/journal.ts'
 import { StoreFailure } from '../../../node/cluster/storage/store.ts'
 import { TaskFiles } from '../../../node/features/variables/task-files.ts'
+import { fileHooks } from '../../../node/features/variables/task-hooks.ts'
 import { VolumeDirectories } from '../../../node/features/volumes/directories.ts'
+import { volumeHooks } from '../../../node/features/volumes/task-hooks.ts'
 import { createGuards } from '../../../node/tasks/runtime/guard/guards.ts'
 import { CheckMonitor } from '../../../node/tasks/runtime/health.ts'
 import { PortTable } from '../../../node/tasks/runtime/ports.ts'
 import { createProcessRuntime } from '../../../node/tasks/runtime/process/process.ts'
+import type { TaskHooks } from '../../../node/tasks/task-hooks.ts'
 import type { Effect } from '../../../protocol/contract/effect.ts'
 import type { Event } from '../../../protocol/contract/event.ts'
 import { sparseMesh } from '../../../protocol/membership/gossip-mesh.ts'
@@ -23,6 +27,7 @@ const performers = suite('performer')
 
 interface Subject extends PerformerUnderTest {
   readonly bugs: unknown[]
+  readonly features: FeatureSet
   readonly folder: string
   /** What the store throws instead of writing. */
   failWith(error: unknown): void
@@ -31,7 +36,7 @@ interface Subject extends PerformerUnderTest {
 }
 
 /** The real store, runtime and ports; a network that writes down what it is given. */
-async function create(): Promise<Subject> {
+async function create(taskHooks: TaskHooks = {}): Promise<Subject> {
   const folder = mkdtempSync(join(tmpdir(), 'starling-perform-'))
   const journal = await openJournal(folder)
   const runtimes = createProcessRuntime({
@@ -62,6 +67,26 @@ async function create(): Promise<Subject> {
     environment: async () => ({}),
     onChange: () => undefined,
   })
+  const taskFiles = new TaskFiles({
+    ...{ node: `perform${process.pid}`, dataDir: folder, runtimes },
+    view: () => ({ secret: () => undefined, variable: () => undefined }),
+    secrets: {
+      valueOf: () => 'hunter2',
+      open: () => 'hunter2',
+      accountOf: () => '{}',
+      renewed: (_, sealed) => sealed,
+    },
+    warn: (text) => bugs.push(text),
+  })
+  const volumes = new VolumeDirectories(folder, { fetch: async () => 'none' })
+  const features = new FeatureSet(
+    {
+      variables: { taskHooks: fileHooks(taskFiles) },
+      volumes: { taskHooks: volumeHooks(volumes) },
+      own: { taskHooks },
+    },
+    { error: ({ err }) => bugs.push(err) },
+  )
   const performer = new Performer({
     format1Tasks: { has: () => false },
     store: {
@@ -106,27 +131,18 @@ async function create(): Promise<Subject> {
     peersOf: () => ({}),
     endpointsFor: () => ({}),
     guards: createGuards(folder, { now: () => Math.floor(performance.now()) }),
-    volumes: new VolumeDirectories(folder, { fetch: async () => 'none' }),
-    transfers: { send: async () => undefined },
     node: { name: 'n1', machine: { bind: '127.0.0.1', advertised: '127.0.0.1' } },
-    taskFiles: new TaskFiles({
-      ...{ node: `perform${process.pid}`, dataDir: folder, runtimes },
-      view: () => ({ secret: () => undefined, variable: () => undefined }),
-      secrets: {
-        valueOf: () => 'hunter2',
-        open: () => 'hunter2',
-        accountOf: () => '{}',
-        renewed: (_, sealed) => sealed,
-      },
-      warn: (text) => bugs.push(text),
-    }),
-    artifacts: { prepare: () => ({}), cancel: () => undefined, fetchFor: async () => undefined },
+    features,
+    providers: {
+      sendVolumes: async () => undefined,
+      fetchFiles: async () => undefined,
+      removeVolume: (id) => volumes.remove(id),
+    },
     tell: (event) => told.push(event),
     taskAccess: { variablesOf: () => ({}), clusterVariablesOf: () => ({}) },
     awaitClients: async () => undefined,
     slotAddress: () => undefined,
     servicesNear: () => ({}),
-    resolverFor: async () => undefined,
     reply: (request) => acts.push(`reply ${request}`),
     notify: ({ type }) => acts.push(`notify ${type}`),
     stopAgent: () => acts.push('stop-agent'),
@@ -138,6 +154,7 @@ async function create(): Promise<Subject> {
     told,
     acts,
     bugs,
+    features,
     folder,
     failWith: (error) => {
       failure = error
@@ -168,8 +185,11 @@ async function create(): Promise<Subject> {
 
 performerContract(performers, create)
 
-async function withSubject(run: (subject: Subject) => Promise<void>): Promise<void> {
-  const subject = await create()
+async function withSubject(
+  run: (subject: Subject) => Promise<void>,
+  hooks?: TaskHooks,
+): Promise<void> {
+  const subject = await create(hooks)
   try {
     await run(subject)
   } finally {
@@ -289,6 +309,49 @@ performers('a store that fails in a way of its own is a bug, and nothing goes on
     assert.is(bugs.length, 1)
     assert.equal([told, acts], [[], []])
   }),
+)
+
+performers('a runtime that answers late takes no secret file from the tasks of another', () =>
+  withSubject(async ({ performAll, told, features }) => {
+    const files = [{ path: 'password', text: '{starling.secret.db}' }]
+    performAll([
+      { ...start, id: 1, task: taskSpec({ process: { command: ['sleep', '60'] }, files }) },
+    ])
+    await until(() => told.length === 1, 'it starts', 20_000, 5)
+    const [secret] = globSync(`/dev/shm/starling-*${process.pid}/*/files/*`)
+    const leftover = join(secret, '../../../z.0.1.main')
+    mkdirSync(leftover)
+    features.runTaskHooks((hooks) => hooks.adopted?.([], true))
+    await until(() => !existsSync(leftover), 'the leftover is removed', 20_000, 5)
+    assert.ok(existsSync(secret))
+    features.runTaskHooks((hooks) => hooks.poststop?.({ ...start, task: 'main' }))
+  }),
+)
+
+performers(
+  'an error in prestart fails that start, and one in prestop does not prevent the stop',
+  () =>
+    withSubject(
+      async ({ performAll, told, features }) => {
+        const task = taskOf(['sleep', '60'])
+        performAll([
+          { ...start, id: 1, allocation: 'j.1.1', slot: 1, task },
+          { ...start, id: 2, task },
+        ])
+        await until(() => told.length === 2, 'both are answered', 20_000, 5)
+        performAll([{ ...start, type: 'stop-task', id: 3, task: 'main', delayMs: 0, graceMs: 0 }])
+        await until(() => told.length === 3, 'the stop is answered', 20_000, 5)
+        assert.equal(
+          told.map(({ type }) => type),
+          ['effect-failed', 'task-started', 'task-stopped'],
+        )
+        assert.is(features.conditions()[0].code, 'feature-failed')
+      },
+      {
+        prestart: ({ slot }) => (slot === 1 ? assert.unreachable('broken') : {}),
+        prestop: () => assert.unreachable('broken'),
+      },
+    ),
 )
 
 performers.run()
