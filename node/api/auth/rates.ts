@@ -1,4 +1,6 @@
 /** Limits how often clients may do something. All times are milliseconds of a monotonic clock. */
+
+import { LruMap } from 'toad-cache'
 import { accessLimits } from '../../base/limits.ts'
 import { digestOf } from './access-tokens.ts'
 
@@ -12,7 +14,7 @@ export interface Rate {
 export class Buckets {
   readonly #rate: Rate
   /** When each bucket will be full again. */
-  readonly #fullAt = new Map<string, number>()
+  readonly #fullAt = new LruMap<number>(accessLimits.clientsRemembered)
 
   constructor(rate: Rate) {
     this.#rate = rate
@@ -27,7 +29,7 @@ export class Buckets {
   take(key: string, now: number): boolean {
     if (this.isEmpty(key, now)) return false
     const from = Math.max(now, this.#fullAt.get(key) ?? 0)
-    remember(this.#fullAt, key, from + 1000 / this.#rate.perSecond)
+    this.#fullAt.set(key, from + 1000 / this.#rate.perSecond)
     return true
   }
 }
@@ -38,30 +40,23 @@ export class Buckets {
  */
 export class Guesses {
   readonly #failures = new Buckets(accessLimits.guesses)
-  readonly #tried = new Map<string, true>()
+  readonly #tried = new LruMap<true>(accessLimits.clientsRemembered)
 
   /** Whether the token has to be refused without a look at it, so that the answer tells nothing. */
   isOneTooMany(address: string, token: string, now: number): boolean {
-    return this.#failures.isEmpty(address, now) && !this.#tried.has(keyOf(address, token))
+    return this.#failures.isEmpty(address, now) && !this.#tried.get(keyOf(address, token))
   }
 
   /** Returns whether this was a failed guess. */
   note(address: string, token: string, isRight: boolean, now: number): boolean {
     const key = keyOf(address, token)
-    const isFailure = !isRight && !this.#tried.has(key)
+    const isFailure = !isRight && !this.#tried.get(key)
     if (isFailure) this.#failures.take(address, now)
-    remember(this.#tried, key, true)
+    this.#tried.set(key, true)
     return isFailure
   }
 }
 
 function keyOf(address: string, token: string): string {
   return digestOf(`${address} ${token}`)
-}
-
-/** A full map forgets the key that was set least recently. */
-function remember<T>(map: Map<string, T>, key: string, value: T): void {
-  map.delete(key)
-  map.set(key, value)
-  if (map.size > accessLimits.clientsRemembered) map.delete(map.keys().next().value!)
 }

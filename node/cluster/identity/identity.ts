@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { generateKeyPair, privateKeyFromProtobuf, privateKeyToProtobuf } from '@libp2p/crypto/keys'
 import type { Ed25519PrivateKey } from '@libp2p/interface'
 import { peerIdFromPrivateKey, peerIdFromString } from '@libp2p/peer-id'
+import { FifoMap } from 'toad-cache'
 import type { MemberId } from '../../../protocol/base/id.ts'
 import { packed } from '../../../protocol/base/memory.ts'
 import type { Seal } from '../../../protocol/base/seal.ts'
@@ -79,17 +80,15 @@ export function createSeal(self: MemberId, privateKey: Ed25519PrivateKey): Seal 
  * Keeps decoded public keys, because decoding one takes as long as a verification. Ids without a key are kept too.
  */
 class PublicKeys {
-  readonly #keys = new Map<MemberId, KeyObject | undefined>()
+  readonly #keys = new FifoMap<KeyObject | null>(agentLimits.publicKeys)
 
   get(member: MemberId): KeyObject | undefined {
-    if (!this.#keys.has(member)) this.keep(member, publicKeyOf(member))
-    return this.#keys.get(member)
+    if (this.#keys.get(member) === undefined) this.keep(member, publicKeyOf(member))
+    return this.#keys.get(member) ?? undefined
   }
 
   keep(member: MemberId, key: KeyObject | undefined): void {
-    const [oldest] = this.#keys.keys()
-    if (this.#keys.size >= agentLimits.publicKeys && oldest !== undefined) this.#keys.delete(oldest)
-    this.#keys.set(member, key)
+    this.#keys.set(member, key ?? null)
   }
 }
 

@@ -6,6 +6,7 @@
  * not ours and other agents may share it.
  */
 import { join } from 'node:path'
+import PQueue from 'p-queue'
 import { keyName } from './cluster-key.ts'
 import { type Keyring, readKeyring, writeKeyring } from './keyring.ts'
 
@@ -14,7 +15,7 @@ export class LiveKeyring implements Keyring {
   readonly #listeners: (() => void)[] = []
   #held: Keyring
   #file: string
-  #saved: Promise<unknown> = Promise.resolve()
+  readonly #saves = new PQueue({ concurrency: 1 })
 
   constructor(held: Keyring, { directory, file }: { directory: string; file: string }) {
     this.#held = held
@@ -63,9 +64,7 @@ export class LiveKeyring implements Keyring {
 
   /** Writes happen one after the other, and each writes the newest keys. */
   save(): Promise<void> {
-    const saved = this.#saved.then(() => writeKeyring(ownKeyFile(this.#directory), this.#held))
-    this.#saved = saved.catch(() => {})
-    return saved
+    return this.#saves.add(() => writeKeyring(ownKeyFile(this.#directory), this.#held))
   }
 }
 

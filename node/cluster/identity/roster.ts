@@ -5,6 +5,7 @@
  */
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import PQueue from 'p-queue'
 import type { MemberId, Millis } from '../../../protocol/base/id.ts'
 import { limits } from '../../../protocol/base/limits.ts'
 import { isPresent } from '../../../protocol/base/member-state.ts'
@@ -61,7 +62,7 @@ export class Roster {
   #state: RosterState
   /** These had a certificate in the journal when the agent started. */
   #journaled: ReadonlySet<MemberId> = new Set()
-  #saved: Promise<unknown> = Promise.resolve()
+  readonly #saves = new PQueue({ concurrency: 1 })
 
   constructor(directory: string, state?: RosterState) {
     this.#file = fileIn(directory)
@@ -183,9 +184,7 @@ export class Roster {
 
   /** Writes happen one after the other, and each writes the newest state. */
   save(): Promise<void> {
-    const saved = this.#saved.then(() => writeSecret(this.#file, JSON.stringify(this.#state)))
-    this.#saved = saved.catch(() => {})
-    return saved
+    return this.#saves.add(() => writeSecret(this.#file, JSON.stringify(this.#state)))
   }
 }
 

@@ -1,5 +1,6 @@
 /** Lets other machines join: manages join tokens, admits new nodes, and answers discovery on the LAN. */
 import type { Context, Feature } from '../../api/feature.ts'
+import { Controller } from '../../base/controller/controller.ts'
 import { listenedOn } from '../../cluster/network/wire/address.ts'
 import type { TrustFeature } from '../trust/feature.ts'
 import type { Admissions } from './admissions.ts'
@@ -51,9 +52,12 @@ async function answerOnLan(context: Context, { listen }: JoinSettings): Promise<
     void logger.warn(`others cannot find this agent with lan: ${error.message}`)
   const answer = () =>
     lan.answerOnLan({ cluster: directory.keyring.cluster, host: machine.bind, port }).catch(warn)
-  let socket = answer()
-  machine.follow(() => {
-    socket = socket.then((previous) => previous?.close()).then(answer)
-  })
-  await socket
+  let socket = await answer()
+  const reconcile = async (): Promise<void> => {
+    socket?.close()
+    socket = await answer()
+  }
+  const controller = new Controller({ name: 'lan-discovery', keys: () => [], reconcile })
+  context.controllers.run(controller)
+  machine.follow(() => controller.enqueue())
 }

@@ -6,6 +6,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { rmdir, writeFile } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
+import { backoffMs } from '../../base/backoff.ts'
 import { bytesPerMib, type TaskRef } from './runtime.ts'
 
 export function groupName(ref: TaskRef): string {
@@ -159,7 +160,7 @@ export async function removeGroup(directory: string): Promise<void> {
       (error: NodeJS.ErrnoException) => error.code,
     )
     if (code !== 'EBUSY') return
-    await wait(Math.min(100, 2 ** attempt))
+    await wait(backoffMs({ firstMs: 1, maxMs: 100 }, attempt + 1))
   }
 }
 

@@ -16,6 +16,7 @@ import type { CheckSpec } from '../../../protocol/records/job/check.ts'
 import { durationMs } from '../../../protocol/records/job/duration.ts'
 import type { TaskSpec } from '../../../protocol/records/job/task.ts'
 import type { MeshAddresses } from '../../../protocol/records/mesh.ts'
+import { backoffMs } from '../../base/backoff.ts'
 import { timerMaxMs } from '../../base/timer.ts'
 import type { MachineAddresses } from '../../cluster/machine/addresses.ts'
 import { type CheckResult, type CheckTarget, type Exec, runCheck } from './check.ts'
@@ -189,8 +190,8 @@ export class CheckMonitor {
   #delayMs(check: Watched): number {
     const intervalMs = Math.min(timerMaxMs, durationMs(check.spec.interval))
     const isUp = check.state.passing !== undefined || !isInGrace(check)
-    const earlyDelayMs = firstDelayMs * 2 ** Math.min(check.runs, 20)
-    const delayMs = isUp ? intervalMs : Math.min(intervalMs, earlyDelayMs)
+    const earlyDelayMs = backoffMs({ firstMs: firstDelayMs, maxMs: intervalMs }, check.runs + 1)
+    const delayMs = isUp ? intervalMs : earlyDelayMs
     // The first full interval ends at any moment within it. Later ones are up to 10 % shorter.
     const spread = isUp && check.runs === 0 ? 1 : 0.1
     const heldMs = check.startedAtMs + durationMs(check.spec.delay ?? '0s') - performance.now()

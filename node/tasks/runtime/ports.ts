@@ -9,6 +9,7 @@
  */
 import { createSocket } from 'node:dgram'
 import { createServer } from 'node:net'
+import PQueue from 'p-queue'
 import type { AllocationId } from '../../../protocol/base/id.ts'
 import { within } from '../../base/within.ts'
 import { RuntimeFailure } from './runtime.ts'
@@ -41,8 +42,8 @@ export class PortTable {
   readonly #count: number
   readonly #holders = new Map<number, AllocationId>()
   readonly #ports = new Map<AllocationId, Ports>()
-  /** Settles after the last reservation. Two that test one port at the same time would both find it taken. */
-  #lastReservation: Promise<unknown> = Promise.resolve()
+  /** Two reservations that test one port at the same time would both find it taken. */
+  readonly #reservations = new PQueue({ concurrency: 1 })
   #next: number
 
   constructor(options: PortTableOptions = {}) {
@@ -54,9 +55,7 @@ export class PortTable {
 
   /** Reserves all ports or none. Called again for the same names, it resolves with the same ports. */
   reserve(allocation: AllocationId, wanted: readonly WantedPort[]): Promise<Ports> {
-    const reserving = this.#lastReservation.then(() => this.#reserve(allocation, wanted))
-    this.#lastReservation = reserving.catch(() => undefined)
-    return reserving
+    return this.#reservations.add(() => this.#reserve(allocation, wanted))
   }
 
   async #reserve(allocation: AllocationId, wanted: readonly WantedPort[]): Promise<Ports> {
@@ -107,8 +106,8 @@ export class PortTable {
   /** If something listens on the ports until `freed` settles, the next reservations wait for that. */
   release(allocation: AllocationId, freed?: Promise<void>): void {
     if (freed !== undefined) {
-      const waits = [this.#lastReservation, within(freed, freeingMaxMs, () => undefined)]
-      this.#lastReservation = Promise.allSettled(waits).then(() => undefined)
+      const waiting = within(freed, freeingMaxMs, () => undefined).catch(() => undefined)
+      void this.#reservations.add(() => waiting)
     }
     this.#ports.delete(allocation)
     this.#holdOnly(allocation, [])

@@ -128,6 +128,7 @@ export class Runtimes {
     const found = await Promise.all(checks.map((check) => within(check, limitMs, () => undefined)))
     const late = checks.filter((_, i) => found[i] === undefined)
     const { controllers = new ControllerSet(console) } = this.#options
+    if (this.#lender) controllers.run(this.#lender.controller)
     void this.#awaitLate(late).then(() => controllers.run(this.#controller))
     return found.flatMap((tasks) => tasks ?? [])
   }
@@ -348,6 +349,7 @@ export class Runtimes {
 
   async close(): Promise<void> {
     this.#controller.stop()
+    this.#lender?.controller.stop()
     await Promise.all(this.#entries.map(({ runtime }) => runtime.close()))
   }
 }

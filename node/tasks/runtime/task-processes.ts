@@ -6,6 +6,7 @@
  */
 import { closeSync, openSync, readdirSync, readFileSync } from 'node:fs'
 import { setTimeout as wait } from 'node:timers/promises'
+import { backoffMs } from '../../base/backoff.ts'
 import { lacksDescriptors } from '../../base/errors.ts'
 import type { Cgroup } from './cgroup.ts'
 import { type ProcessIdentity, type ProcessStat, readProcess } from './process-identity.ts'
@@ -117,5 +118,5 @@ export function kill(pid: number, signal: NodeJS.Signals): boolean {
 
 /** 1, 2, 4, 8, 16, then 20 ms. */
 function pauseMs(attempt: number): number {
-  return Math.min(20, 2 ** attempt)
+  return backoffMs({ firstMs: 1, maxMs: 20 }, attempt + 1)
 }

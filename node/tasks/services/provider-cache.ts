@@ -2,6 +2,8 @@
  * Which members provide a service, by the DHT. A lookup asks several members one after the other, and clients ask for
  * the same name often, so each answer is kept for a moment.
  */
+
+import { FifoMap } from 'toad-cache'
 import type { MemberId } from '../../../protocol/base/id.ts'
 import { within } from '../../base/within.ts'
 import type { FoundEndpoint } from './lookup.ts'
@@ -18,7 +20,6 @@ export interface KnownProviders {
 
 interface Entry extends Pick<KnownProviders, 'told'> {
   readonly providers: Promise<MemberId[]>
-  readonly expiresAt: number
 }
 
 const lookupTimeoutMs = 250
@@ -29,7 +30,7 @@ const namesMax = 1024
 
 export class ProviderCache {
   readonly #find: FindProviders
-  readonly #entries = new Map<string, Entry>()
+  readonly #entries = new FifoMap<Entry>(namesMax, keptMs)
 
   constructor(find: FindProviders) {
     this.#find = find
@@ -37,15 +38,12 @@ export class ProviderCache {
 
   /** Never rejects. Resolves with an empty list when the DHT does not answer in time. */
   async get(service: string): Promise<KnownProviders> {
-    const now = Date.now()
     const known = this.#entries.get(service)
-    if (known !== undefined && known.expiresAt > now)
+    if (known !== undefined)
       return { providers: await known.providers, isKept: true, told: known.told }
     const providers = this.#lookUp(service)
-    this.#entries.delete(service)
-    if (this.#entries.size >= namesMax) this.#entries.delete(this.#entries.keys().next().value!)
     const told = new Map()
-    this.#entries.set(service, { providers, expiresAt: now + keptMs, told })
+    this.#entries.set(service, { providers, told })
     return { providers: await providers, isKept: false, told }
   }
 

@@ -4,6 +4,7 @@
  */
 
 import type { Multiaddr } from '@multiformats/multiaddr'
+import { LruMap } from 'toad-cache'
 import { type Condition, raise } from '../../../../protocol/records/condition.ts'
 import { nodeConditions } from '../../../../protocol/records/node-conditions.ts'
 import { toHostPort } from '../wire/address.ts'
@@ -27,7 +28,7 @@ const rememberedMax = 256
 
 export class StrangerReport {
   readonly #report: Report
-  readonly #reportedAt = new Map<string, number>()
+  readonly #reportedAt = new LruMap<number>(rememberedMax)
   /** By host: since when it is refused, and when it was the last time. */
   readonly #refused = new Map<string, { since: number; lastAt: number; explanation: string }>()
 
@@ -76,10 +77,7 @@ export class StrangerReport {
   /** Whether something is to be reported now. If so, it is not due again for a while. */
   isDue(what: string, now = Date.now()): boolean {
     if (now - (this.#reportedAt.get(what) ?? Number.NEGATIVE_INFINITY) < reportAgainMs) return false
-    this.#reportedAt.delete(what)
     this.#reportedAt.set(what, now)
-    const [oldest] = this.#reportedAt.keys()
-    if (this.#reportedAt.size > rememberedMax) this.#reportedAt.delete(oldest!)
     return true
   }
 }

@@ -2,6 +2,8 @@
  * Keeps for each member what it has used of this agent, and its score. Both outlast its connections, so that to dial
  * again gains nothing. docs/security/threat-model.md says why so little counts against the score.
  */
+
+import { LruMap } from 'toad-cache'
 import type { MemberId } from '../../../../protocol/base/id.ts'
 import { peerLimits } from '../../../base/limits.ts'
 import { Allowance } from './allowance.ts'
@@ -17,7 +19,7 @@ export class Peer {
 }
 
 export class Peers {
-  readonly #peers = new Map<MemberId, Peer>()
+  readonly #peers = new LruMap<Peer>(peerLimits.remembered)
   readonly #onShutOut: (member: MemberId) => void
 
   constructor(onShutOut: (member: MemberId) => void = () => {}) {
@@ -26,11 +28,7 @@ export class Peers {
 
   of(member: MemberId): Peer {
     const peer = this.#peers.get(member) ?? new Peer()
-    // The map keeps the order of use, so a full one forgets who has been silent for longest.
-    this.#peers.delete(member)
     this.#peers.set(member, peer)
-    if (this.#peers.size > peerLimits.remembered)
-      this.#peers.delete(this.#peers.keys().next().value!)
     return peer
   }
 

@@ -2,6 +2,7 @@
  * Times of the network layer, in milliseconds. They are not part of the protocol's configuration, because nothing
  * in the protocol depends on them, and the simulator has a network of its own.
  */
+import { backoffMs } from '../../../base/backoff.ts'
 export const timing = {
   /** Time to connect to one address. A lost SYN is sent again after 1 s and 3 s, and busy machines answer late. */
   dialAddressMs: 5000,
@@ -93,6 +94,6 @@ export function backOffMs(
   { minMs, maxMs }: { minMs: number; maxMs: number },
   random: number = Math.random(),
 ): number {
-  const base = Math.min(maxMs, minMs * 2 ** Math.min(attempt, 20))
+  const base = backoffMs({ firstMs: minMs, maxMs }, attempt + 1)
   return Math.round(base * (0.5 + random))
 }

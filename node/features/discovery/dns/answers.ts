@@ -2,6 +2,8 @@
  * Finds what somebody means by a name, and keeps the answer ready to be sent until something in the cluster changes.
  * Most clients ask for the same few names.
  */
+
+import { FifoMap } from 'toad-cache'
 import { domain, folderLabel } from '../../../tasks/services/full-names.ts'
 import { labelsIn, type Query } from './query.ts'
 import { type DnsRecord, pointerRecord, toBytes } from './records.ts'
@@ -34,7 +36,7 @@ const publicDomains: readonly string[] = ['com', 'edu', 'gov', 'int', 'io', 'mil
 export class Answers {
   readonly #table: ZoneTable
   readonly #zone: Zone
-  readonly #kept = new Map<string, PackedRecords>()
+  readonly #kept = new FifoMap<PackedRecords>(keptMax)
   #pointers: ReadonlyMap<string, string> | undefined
 
   constructor(table: ZoneTable) {
@@ -52,7 +54,6 @@ export class Answers {
     const records = this.#lookUp(labelsIn(name), folderLabel(folder))
     if (typeof records === 'string' || 'alias' in records) return records
     const packed = ofType(records, type).map(toBytes)
-    if (this.#kept.size >= keptMax) this.#kept.clear()
     this.#kept.set(key, packed)
     return packed
   }

@@ -1,5 +1,6 @@
 /** Counts what an outlet has sent and lost, and tells the agent's log when its receiver fails and when that is over. */
 import { setTimeout as sleep } from 'node:timers/promises'
+import { backoffMs } from '../../../base/backoff.ts'
 import type { Logger } from '../../../base/logger.ts'
 import { PartialFailure, type SendFailure } from './post.ts'
 
@@ -53,7 +54,7 @@ export class Tally {
 
 /** Doubles from one second on. Up to a quarter is left out by chance, so that agents do not all come back at once. */
 export function backOffMs(failures: number, maxMs: number): number {
-  return Math.min(maxMs, 1000 * 2 ** (failures - 1)) * (1 - Math.random() / 4)
+  return backoffMs({ firstMs: 1000, maxMs }, failures) * (1 - Math.random() / 4)
 }
 
 /** Ends early when the signal aborts. */

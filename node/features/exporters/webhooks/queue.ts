@@ -3,6 +3,7 @@
  * once, so it outlasts a killed agent. There is no fsync: against a power cut, other agents keep the event.
  */
 import { appendFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { FifoMap } from 'toad-cache'
 import { readJson, unlimitedText } from '../../../base/json/shapes.ts'
 import { outletLimits } from '../send/limits.ts'
 import type { Tally } from '../send/tally.ts'
@@ -27,7 +28,7 @@ export class EventQueue {
   readonly #bounds: Bounds
   /** The oldest comes first, in both. */
   readonly #waiting = new Map<string, Waiting>()
-  readonly #settled = new Set<string>()
+  readonly #settled: FifoMap<true>
   #lines = 0
   /** This is set while the file lacks something, because the disk has refused it. */
   #repairAt: number | undefined
@@ -36,6 +37,7 @@ export class EventQueue {
     this.#file = file
     this.#tally = tally
     this.#bounds = bounds
+    this.#settled = new FifoMap(bounds.deliveredIds)
     for (const line of linesOf(file)) {
       const change = changeIn(line)
       if (typeof change === 'string') this.#settle(change)
@@ -59,7 +61,7 @@ export class EventQueue {
 
   /** An event that is known already changes nothing. In a full queue the oldest one makes room. */
   add(event: HookEvent, dueAt: number): void {
-    if (this.#waiting.has(event.id) || this.#settled.has(event.id)) return
+    if (this.#waiting.has(event.id) || this.#settled.get(event.id)) return
     if (this.#waiting.size >= this.#bounds.events) {
       this.settle(this.#waiting.keys().next().value!)
       this.#tally.drop(1, `its oldest events, because ${this.#bounds.events} are already queued`)
@@ -70,16 +72,14 @@ export class EventQueue {
 
   /** The event was delivered, or given up. */
   settle(id: string): void {
-    if (this.#settled.has(id)) return
+    if (this.#settled.get(id)) return
     this.#settle(id)
     this.#append(id)
   }
 
   #settle(id: string): void {
     this.#waiting.delete(id)
-    this.#settled.add(id)
-    if (this.#settled.size > this.#bounds.deliveredIds)
-      this.#settled.delete(this.#settled.values().next().value!)
+    this.#settled.set(id, true)
   }
 
   #append(line: HookEvent | string): void {
@@ -90,7 +90,7 @@ export class EventQueue {
   }
 
   #rewrite(): void {
-    const lines = [...this.#settled, ...[...this.waiting()].map(({ event }) => event)]
+    const lines = [...this.#settled.keys(), ...[...this.waiting()].map(({ event }) => event)]
     const text = lines.map((line) => `${JSON.stringify(line)}\n`).join('')
     writeFileSync(`${this.#file}.new`, text, { mode: 0o600 })
     renameSync(`${this.#file}.new`, this.#file)

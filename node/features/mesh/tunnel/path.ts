@@ -7,6 +7,7 @@
  */
 import type { MemberId } from '../../../../protocol/base/id.ts'
 import type { MeshPath } from '../../../../protocol/contract/mesh.ts'
+import { backoffMs } from '../../../base/backoff.ts'
 import type { Peer } from './plan.ts'
 import type { Probe, ProbeOptions, Probes } from './probes.ts'
 import { isRelayed, type Relay } from './relay.ts'
@@ -28,8 +29,7 @@ const searchPauseMs = 3000
 /** NATs keep a mapping for 30 s or more. */
 const watchEveryMs = 10_000
 const idleMs = 25_000
-const firstUpgradePauseMs = 1000
-const upgradePauseMaxMs = 600_000
+const upgradeBackoff = { firstMs: 1000, maxMs: 600_000 }
 /** An attempt delays the peer's packets for this long at least. */
 const upgradeMinMs = 200
 const keepAliveBytes = 32
@@ -53,7 +53,7 @@ export class Path {
   #receivedAt = Number.NEGATIVE_INFINITY
   #checkedAt = Number.NEGATIVE_INFINITY
   #upgradedAt = Number.NEGATIVE_INFINITY
-  #upgradePauseMs = firstUpgradePauseMs
+  #upgrades = 0
 
   constructor(member: MemberId, peer: Peer, parts: PathParts) {
     this.#member = member
@@ -107,7 +107,7 @@ export class Path {
     } else if (isUnanswered || (watches && sinceCheckMs > watchEveryMs))
       this.#do(() => this.#check())
     else if (isRelayed(stats?.endpoint)) {
-      const isDue = now - this.#upgradedAt > this.#upgradePauseMs
+      const isDue = now - this.#upgradedAt > backoffMs(upgradeBackoff, this.#upgrades + 1)
       if (isDue && (watches || sent + received > inUseBytes)) this.#do(() => this.#upgrade(true))
     } else if (!watches && this.#mayHaveExpired(now)) this.#do(() => this.#take(this.#safeChoice()))
   }
@@ -116,7 +116,7 @@ export class Path {
     // A NAT with random ports shows another one to each relay.
     if (hostOf(isSeenAt) !== hostOf(this.#seenAt)) this.#upgradeSoon()
     this.#seenAt = isSeenAt
-    const isDue = performance.now() - this.#upgradedAt > firstUpgradePauseMs
+    const isDue = performance.now() - this.#upgradedAt > upgradeBackoff.firstMs
     if (punches && isDue && this.#work === undefined) this.#do(() => this.#upgrade(false))
   }
 
@@ -212,7 +212,7 @@ export class Path {
     const { relay } = this.#parts
     if (relay === undefined || !isRelayed(this.#stats?.endpoint)) return
     this.#upgradedAt = performance.now()
-    this.#upgradePauseMs = Math.min(2 * this.#upgradePauseMs, upgradePauseMaxMs)
+    this.#upgrades++
     if (leads && !(await this.#answers(checkMs, { punches: true }))) return await this.#check()
     const waitMs = Math.max(upgradeMinMs, 3 * (this.#latencyMs ?? 0))
     let isDirect = false
@@ -245,7 +245,7 @@ export class Path {
   }
 
   #upgradeSoon(): void {
-    this.#upgradePauseMs = firstUpgradePauseMs
+    this.#upgrades = 0
   }
 
   /** The peer's NAT has forgotten an idle direct path, and the first packets on it would be lost. */

@@ -5,6 +5,7 @@
  */
 import { isIPv4 } from 'node:net'
 import type Docker from 'dockerode'
+import PQueue from 'p-queue'
 import type { AllocationId } from '../../../../protocol/base/id.ts'
 import type { Reason } from '../../../../protocol/records/reasons.ts'
 import { RuntimeFailure, type TaskStart } from '../runtime.ts'
@@ -34,7 +35,7 @@ export class GroupNetworks {
   /** The ids of the holders that run. */
   readonly #holders = new Map<AllocationId, string>()
   /** Tasks start at the same time, so what is done to one network waits for what was begun before. */
-  readonly #turns = new Map<AllocationId, Promise<unknown>>()
+  readonly #queues = new Map<AllocationId, PQueue>()
 
   constructor(docker: Docker, settings: ContainerSettings, images: Images, known: KnownContainers) {
     this.#docker = docker
@@ -148,10 +149,10 @@ export class GroupNetworks {
   }
 
   #inTurn<T>(allocation: AllocationId, act: () => Promise<T>): Promise<T> {
-    const turn = (this.#turns.get(allocation) ?? Promise.resolve()).then(act, act).finally(() => {
-      if (this.#turns.get(allocation) === turn) this.#turns.delete(allocation)
-    })
-    this.#turns.set(allocation, turn)
-    return turn
+    const queue =
+      this.#queues.get(allocation) ??
+      new PQueue({ concurrency: 1 }).once('idle', () => this.#queues.delete(allocation))
+    this.#queues.set(allocation, queue)
+    return queue.add(act)
   }
 }

@@ -4,6 +4,7 @@ import type { Socket } from 'node:net'
 import { type Duplex, PassThrough } from 'node:stream'
 import { fileURLToPath } from 'node:url'
 import type Docker from 'dockerode'
+import PQueue from 'p-queue'
 import { connectTo, firstConnection } from '../../../base/connect.ts'
 import { spawn } from '../../../base/spawn.ts'
 import type { NodePolicy } from '../policy/node-policy.ts'
@@ -90,19 +91,13 @@ async function connect(docker: Docker, task: Container, port: number): Promise<S
   const published = mayEnter ? [] : (NetworkSettings.Ports?.[`${port}/tcp`] ?? [])
   return await firstConnection([
     ...(isLocal(docker) ? addresses : []).map((address) => () => connectTo(address, port)),
-    ...(mayEnter ? [() => connectWithin(Pid, port)] : []),
+    ...(mayEnter ? [() => connectors.add(() => runConnector(Pid, port))] : []),
     ...published.map((each) => () => connectTo(each.HostIp, Number(each.HostPort))),
   ])
 }
 
 /** Each of these programs takes 40 MiB for a moment, so they run one after the other. */
-let lastConnector: Promise<unknown> = Promise.resolve()
-
-function connectWithin(pid: number, port: number): Promise<Socket> {
-  const connected = lastConnector.then(() => runConnector(pid, port))
-  lastConnector = connected.catch(() => undefined)
-  return connected
-}
+const connectors = new PQueue({ concurrency: 1 })
 
 function runConnector(pid: number, port: number): Promise<Socket> {
   const command = [`--net=/proc/${pid}/ns/net`, process.execPath, connector, String(port)]

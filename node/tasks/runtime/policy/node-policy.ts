@@ -5,6 +5,7 @@
  */
 
 import { stat } from 'node:fs/promises'
+import PQueue from 'p-queue'
 import { keysFor } from '../../../../protocol/placement/fit/policy/image-keys.ts'
 import { pathOf } from '../../../../protocol/placement/fit/policy/paths.ts'
 import {
@@ -64,7 +65,7 @@ export class NodePolicy {
   #policy: Policy
   /** The paths of `starling allow` that were read last. */
   #allowed: readonly string[] = []
-  #refreshed: Promise<void> = Promise.resolve()
+  readonly #refreshes = new PQueue({ concurrency: 1 })
   /** What the running tasks with host paths have asked for, by `taskKey`. */
   readonly #withPaths = new Map<string, readonly Wish[]>()
   #trouble: string | undefined
@@ -111,8 +112,7 @@ export class NodePolicy {
 
   /** Applies what `starling allow` has changed. Must not be called before `open`. */
   refresh(): Promise<void> {
-    this.#refreshed = this.#refreshed.then(() => this.#applyAllowed())
-    return this.#refreshed
+    return this.#refreshes.add(() => this.#applyAllowed())
   }
 
   async #applyAllowed(): Promise<void> {

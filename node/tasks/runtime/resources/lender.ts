@@ -1,10 +1,12 @@
 /** Lends GPUs, devices and cores to the tasks of this node, and says what each task gets and what it is kept from. */
 
 import { join } from 'node:path'
+import PQueue from 'p-queue'
 import { type Condition, raise } from '../../../../protocol/records/condition.ts'
 import { ownCores } from '../../../../protocol/records/job/device-amounts.ts'
 import { takenByTask } from '../../../../protocol/records/job/resources.ts'
 import { nodeConditions } from '../../../../protocol/records/node-conditions.ts'
+import { Controller } from '../../../base/controller/controller.ts'
 import { type Lent, RuntimeFailure, type TaskRef, type TaskStart, taskKey } from '../runtime.ts'
 import { canFence } from './fence.ts'
 import { machineCores, type Offer, type Unit } from './offer.ts'
@@ -20,6 +22,11 @@ export interface Borrowers {
 }
 
 export class Lender {
+  readonly controller = new Controller({
+    name: 'devices',
+    keys: () => [],
+    reconcile: () => this.#queue.add(() => this.#reclaim()),
+  })
   readonly #offer: Offer
   readonly #borrowers: Borrowers
   readonly #tables = new Map<string, LoanTable>()
@@ -28,8 +35,7 @@ export class Lender {
   readonly #canFence: boolean
   /** These tasks have their units, and their runtimes cannot say yet that they run. */
   readonly #starting = new Set<Holder>()
-  #isReviewDue = false
-  #last: Promise<unknown> = Promise.resolve()
+  readonly #queue = new PQueue({ concurrency: 1 })
 
   constructor(offer: Offer, dataDir: string, borrowers: Borrowers) {
     this.#offer = offer
@@ -57,7 +63,7 @@ export class Lender {
     const given =
       wanted.length === 0
         ? Promise.resolve(new Map())
-        : this.#inTurn(() => this.#give(task, holder))
+        : this.#queue.add(() => this.#give(task, holder))
     const lent = given.then((units) => this.#describe(task, units))
     lent.catch(() => undefined)
     try {
@@ -71,17 +77,16 @@ export class Lender {
 
   /** Gives the cores of tasks that have ended back to all others. An engine that hangs lets no reviews pile up. */
   review(): void {
+    if (this.#tables.size > 0) this.controller.enqueue()
+  }
+
+  async #reclaim(): Promise<void> {
+    for (const table of this.#tables.values())
+      if (table.withdrawn().length > 0) await table.forgetEnded(this.#mayRun, table.withdrawn())
     const cores = this.#tables.get(ownCores)
-    const reduced = [...this.#tables.values()].filter((table) => table.withdrawn().length > 0)
-    if ((cores === undefined && reduced.length === 0) || this.#isReviewDue) return
-    this.#isReviewDue = true
-    void this.#inTurn(async () => {
-      this.#isReviewDue = false
-      for (const table of reduced) await table.forgetEnded(this.#mayRun, table.withdrawn())
-      if (cores === undefined) return
-      await cores.forgetEnded(this.#mayRun)
-      await this.#pin()
-    })
+    if (cores === undefined) return
+    await cores.forgetEnded(this.#mayRun)
+    await this.#pin()
   }
 
   conditions(hasProcesses = true): Condition[] {
@@ -102,12 +107,6 @@ export class Lender {
 
   forget(allocation: string): void {
     for (const table of this.#tables.values()) table.forget(allocation)
-  }
-
-  #inTurn<T>(act: () => Promise<T>): Promise<T> {
-    const done = this.#last.then(act)
-    this.#last = done.catch(() => undefined)
-    return done
   }
 
   readonly #mayRun: MayRun = async (holder) =>

@@ -5,6 +5,7 @@
  */
 
 import type Docker from 'dockerode'
+import { backoffMs } from '../../../../base/backoff.ts'
 import { having, mapOf, maybe, readJson, unlimitedText } from '../../../../base/json/shapes.ts'
 import type { TaskRef } from '../../runtime.ts'
 import { labelFilter, readLabels } from './labels.ts'
@@ -16,8 +17,7 @@ export interface EngineEventsOptions {
   readonly onConnected: () => void
 }
 
-const retryMinMs = 50
-const retryMaxMs = 5000
+const backoff = { firstMs: 50, maxMs: 5000 }
 
 /** The actor is the container. Its labels are among the attributes. */
 const eventSchema = having({
@@ -35,7 +35,7 @@ export class EngineEvents {
   #state: 'idle' | 'connecting' | 'connected' | 'waiting' | 'closed' = 'idle'
   #stream: (NodeJS.ReadableStream & { destroy?: () => void }) | undefined
   #timer: NodeJS.Timeout | undefined
-  #retryMs = retryMinMs
+  #failures = 0
 
   constructor(options: EngineEventsOptions) {
     this.#options = options
@@ -61,7 +61,7 @@ export class EngineEvents {
       return
     }
     this.#state = 'connected'
-    this.#retryMs = retryMinMs
+    this.#failures = 0
     let rest = ''
     stream.setEncoding('utf8')
     stream.on('data', (text: string) => {
@@ -82,8 +82,7 @@ export class EngineEvents {
   #retry(): void {
     if (this.#state === 'closed') return
     this.#state = 'waiting'
-    this.#timer = setTimeout(() => this.connect(), this.#retryMs).unref()
-    this.#retryMs = Math.min(retryMaxMs, this.#retryMs * 2)
+    this.#timer = setTimeout(() => this.connect(), backoffMs(backoff, ++this.#failures)).unref()
   }
 
   close(): void {

@@ -3,6 +3,7 @@
 import { createReadStream } from 'node:fs'
 import { text } from 'node:stream/consumers'
 import type Docker from 'dockerode'
+import PQueue from 'p-queue'
 import { pack } from 'tar-stream'
 import { registryUnavailable } from '../../../../../protocol/placement/tasks/task-answers.ts'
 import {
@@ -42,7 +43,7 @@ export class Images {
   readonly dataDir: string | undefined
   readonly #docker: Docker
   /** One after the other, since two files can have an image of the same name. */
-  #loading: Promise<unknown> = Promise.resolve()
+  readonly #loads = new PQueue({ concurrency: 1 })
   readonly #pauses = new RegistryPauses()
   readonly #pulling = new Map<string, SharedPull>()
 
@@ -142,13 +143,11 @@ export class Images {
     bring: (name: { repo: string; tag: string }) => Promise<void>,
   ): Promise<string> {
     const [repo = '', tag = ''] = name.split(':')
-    const provided = this.#loading.then(async () => {
+    return this.#loads.add(async () => {
       if (!(await inspectImage(this.#docker, name)))
         await this.brought.note(name, () => bring({ repo, tag }))
       return name
     })
-    this.#loading = provided.catch(() => undefined)
-    return provided
   }
 
   close(): void {

@@ -2,7 +2,10 @@
  * Backs off from a registry that limits requests or is down. All tasks of this node share the pause, so a service with
  * many instances asks no more often than one. Registries count by user, so each login has a pause of its own.
  */
+
+import { LruMap } from 'toad-cache'
 import { registryUnavailable } from '../../../../../protocol/placement/tasks/task-answers.ts'
+import { backoffMs } from '../../../../base/backoff.ts'
 import { RuntimeFailure } from '../../runtime.ts'
 import type { Login } from './login.ts'
 import { registryOf } from './name.ts'
@@ -10,8 +13,8 @@ import { registryOf } from './name.ts'
 export type RegistryTrouble = 'rate-limit' | 'outage'
 
 const delaysMs = {
-  'rate-limit': { first: 30_000, max: 300_000 },
-  outage: { first: 5000, max: 60_000 },
+  'rate-limit': { firstMs: 30_000, maxMs: 300_000 },
+  outage: { firstMs: 5000, maxMs: 60_000 },
 } as const
 const registriesMax = 256
 
@@ -50,7 +53,7 @@ interface Pause {
 }
 
 export class RegistryPauses {
-  readonly #pauses = new Map<string, Pause>()
+  readonly #pauses = new LruMap<Pause>(registriesMax)
   readonly #now: () => number
 
   constructor(now: () => number = () => performance.now()) {
@@ -70,17 +73,14 @@ export class RegistryPauses {
     // Requests that were under way together count once.
     if (held !== undefined && this.#now() < held.until) return failureOf(held)
     const failures = (held?.failures ?? 0) + 1
-    const { first, max } = delaysMs[trouble]
-    const delayMs = Math.min(first * 2 ** (failures - 1), max)
+    const delayMs = backoffMs(delaysMs[trouble], failures)
     const what = trouble === 'outage' ? 'does not answer' : 'limits requests'
     const advice =
       trouble === 'rate-limit' && !login.auth ? '; a login may have a higher limit' : ''
     const registry = registryOf(image) ?? 'docker.io'
     const message = `the registry ${registry} ${what}, and is asked again after ${delayMs / 1000}s${advice}: ${said}`
     const pause = { until: this.#now() + delayMs, failures, message }
-    this.#pauses.delete(key)
     this.#pauses.set(key, pause)
-    if (this.#pauses.size > registriesMax) this.#pauses.delete(this.#pauses.keys().next().value!)
     return failureOf(pause)
   }
 

@@ -8,6 +8,7 @@
  */
 import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs'
 import { open, rename, truncate, writeFile } from 'node:fs/promises'
+import PQueue from 'p-queue'
 
 export type Stream = 'stdout' | 'stderr'
 
@@ -48,7 +49,7 @@ export class Moments {
   #pending: Moment[] = []
   #timer: NodeJS.Timeout | undefined
   /** Reads and writes take turns. */
-  #turn: Promise<unknown> = Promise.resolve()
+  readonly #queue = new PQueue({ concurrency: 1 })
 
   constructor(path: string) {
     this.#path = path
@@ -87,7 +88,7 @@ export class Moments {
   flush(): Promise<void> {
     clearTimeout(this.#timer)
     this.#timer = undefined
-    return this.#inTurn(() => this.#write())
+    return this.#queue.add(() => this.#write())
   }
 
   async #write(): Promise<void> {
@@ -113,7 +114,7 @@ export class Moments {
 
   /** Some of the moments from a place on; none at the end. */
   read(from: Cursor): Promise<{ moments: Moment[]; next: Cursor }> {
-    return this.#inTurn(async () => {
+    return this.#queue.add(async () => {
       const generation = this.#generation
       const index = from.generation === generation ? from.index : 0
       const waiting = index - this.#count
@@ -138,7 +139,7 @@ export class Moments {
 
   /** Removes moments from the beginning. `choose` gets all, and returns those that stay. */
   trim(choose: (moments: readonly Moment[]) => Promise<readonly Moment[]>): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#queue.add(async () => {
       await this.#write()
       if (this.#count === 0) return
       const moments = await choose(await this.#readFrom(0, this.#count))
@@ -155,19 +156,13 @@ export class Moments {
     this.#first = moments[0]
     this.#last = moments.at(-1)!
     this.#pending = []
-    void this.#inTurn(async () => {
+    void this.#queue.add(async () => {
       await truncate(this.#path).catch(() => undefined)
       this.#generation++
       this.#life++
       this.#count = 0
       this.#pending.unshift(...moments)
     })
-  }
-
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const done = this.#turn.then(work)
-    this.#turn = done.catch(() => undefined)
-    return done
   }
 }
 
