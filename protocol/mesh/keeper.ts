@@ -2,10 +2,12 @@
  * What this member writes for the mesh. It claims a block, and claims another if it loses that one. It also records
  * that the tunnels are up. Without a setting it does nothing.
  */
+
 import type { Config } from '../base/config.ts'
 import { earlier } from '../base/deadline.ts'
 import { type MemberId, type Millis, millisOf } from '../base/id.ts'
 import { isPresent } from '../base/member-state.ts'
+import { takeoverMs } from '../base/owner.ts'
 import type { OwnNode } from '../own-node.ts'
 import type { Parts } from '../parts.ts'
 import { meshKey, meshReadyKey } from '../placement/state/mesh.ts'
@@ -107,9 +109,10 @@ export class MeshKeeper {
       this.#turnAt = undefined
       return false
     }
-    const isBefore = (member: MemberId) =>
-      member < replica.self && mesh.servedBlockOf(member) !== undefined
-    this.#turnAt ??= now + turnMs * membership.census.present().filter(isBefore).length
+    const isServed = (member: MemberId): boolean => mesh.servedBlockOf(member) !== undefined
+    this.#turnAt ??=
+      now +
+      takeoverMs(meshReadyKey, replica.self, membership.census.present().filter(isServed), turnMs)
     if (now < this.#turnAt) {
       this.#lookAt = this.#turnAt
       return false
