@@ -248,6 +248,10 @@ export class VolumeChecker implements VolumeWatcher {
     const all = [...slot.volumes, this.#followedBy(volume) ?? volume]
     const others = all.filter((each) => each !== volume)
     volume.knew = new Map(others.map((each) => [each, knowledgeAt(machine, each, body.job)]))
+    if (before !== undefined || body.follows !== undefined) return
+    // It begins anew on the other side of a network partition, after a recovery that could not know of it.
+    for (const [other, { hasRecord }] of volume.knew)
+      if (other.isRecovered && !hasRecord) other.overlooked = [...(other.overlooked ?? []), volume]
   }
 
   /** Also a slot with two sets of data must not go back to one that its host knows to be the worse. */

@@ -75,12 +75,12 @@ export class PlayedFrameworks {
 
   #look(): void {
     const simulator = this.#simulator
+    const away = simulator.machines.filter((machine) => this.#truths.isAway(machine))
     const holders = this.schedulers.flatMap(({ stream }) => stream?.door.machine.index ?? [])
     for (const machine of simulator.machines) {
       const isReached = holders.every((holder) => simulator.network.connects(holder, machine.index))
       this.#truths.look(machine, isReached)
     }
-    const away = simulator.machines.filter(({ isUp, isFrozen }) => !isUp || isFrozen)
     if (simulator.network.hasBarriers || away.length > 1) this.#truths.noteSplit(simulator.nowUs)
     for (const scheduler of this.schedulers) scheduler.look()
     this.#doors.look()

@@ -28,12 +28,16 @@ export class Truths {
     this.#splitUs = nowUs
   }
 
+  /** A restart since the last look counts too, however short it was. */
+  isAway(machine: Machine): boolean {
+    const hasRestarted = (this.#lifeOf.get(machine) ?? machine.life) !== machine.life
+    return !machine.isUp || machine.isFrozen || hasRestarted
+  }
+
   /** `isReached` says whether the machine is connected to the holders of all streams. */
   look(machine: Machine, isReached: boolean): void {
     if (!this.#lifeOf.has(machine)) this.#watch(machine)
-    const isSame = (this.#lifeOf.get(machine) ?? machine.life) === machine.life
-    const isWell = machine.isUp && !machine.isFrozen && isSame && isReached
-    if (!isWell) this.#troubledUs.set(machine.id, machine.nowUs)
+    if (this.isAway(machine) || !isReached) this.#troubledUs.set(machine.id, machine.nowUs)
     this.#lifeOf.set(machine, machine.life)
   }
 
