@@ -201,6 +201,50 @@ tidy('node/ loads node:http in one place, which saves memory', () => {
   )
 })
 
+/** The files of node/ that may call `setInterval`, by their reason. None of them reconciles state. */
+const intervals = {
+  'it runs in a browser': ['console/'],
+  'the heartbeat of one connection or child process': [
+    'api/exec/talk.ts',
+    'compat/kubernetes/streams/spdy.ts',
+    'compat/mesos/executor/session.ts',
+    'compat/mesos/operator/subscribers.ts',
+    'features/discovery/socket-maker.ts',
+    'features/ingress/worker/process.ts',
+    'features/ingress/workers.ts',
+    'http/event-stream.ts',
+  ],
+  'the timeouts of proxied connections': [
+    'features/discovery/datagram-proxy.ts',
+    'features/ingress/proxy/front.ts',
+    'features/ingress/proxy/router.ts',
+  ],
+  'it ends with one request': [
+    'compat/dcos/store/batch.ts',
+    'compat/mesos/scheduler/launch.ts',
+    'features/mesh/tunnel/probes.ts',
+    'tasks/runtime/files.ts',
+  ],
+  'it samples a stream at a fixed rate': [
+    'features/autoscale/traffic/meters.ts',
+    'features/ingress/worker/spool.ts',
+    'tasks/runtime/process/log/watch.ts',
+  ],
+}
+
+tidy('background work in node/ is a controller, and no interval', () => {
+  const allowed = Object.values(intervals).flatMap((files) => files.map((file) => `node/${file}`))
+  const using = product
+    .filter(({ path, text }) => path.startsWith('node/') && /\bsetInterval\b/.test(text))
+    .map(({ path }) => path)
+  none(using.filter((path) => !allowed.some((each) => path.startsWith(each))))
+  none(
+    allowed
+      .filter((each) => !using.some((path) => path.startsWith(each)))
+      .map((each) => `${each} needs no exemption`),
+  )
+})
+
 tidy('the agent and its performer name no feature', () => {
   const generic = product.filter(({ path }) =>
     /^node\/agent\/(agent|perform|feature-set|node-reporter)\.ts$/.test(path),
