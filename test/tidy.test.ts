@@ -220,6 +220,7 @@ const intervals = {
     'features/ingress/proxy/router.ts',
   ],
   'it ends with one request': [
+    'api/job-logs.ts',
     'compat/dcos/store/batch.ts',
     'compat/mesos/scheduler/launch.ts',
     'features/mesh/tunnel/probes.ts',

@@ -329,9 +329,6 @@ export interface Routes {
     input: { query?: { limit?: number; cursor?: string } }
     output: Schemas["CertificateList"]
   }
-  "DELETE /v1/artifacts/{sha256}": { input: { params: { sha256: string } }; output: Schemas["RemovedArtifact"] }
-  "GET /v1/artifacts": { input: { query?: { job?: string } }; output: Schemas["Artifacts"] }
-  "POST /v1/needed-files": { input: { body: Schemas["NeededFiles"] }; output: Schemas["FetchedFiles"] }
   "GET /v1/variables": {
     input: { query?: { limit?: number; cursor?: string; folder?: string } }
     output: Schemas["VariableList"]
@@ -356,6 +353,9 @@ export interface Routes {
     input: { params: { name: string }; query?: { w?: number; quorum?: boolean } }
     output: Schemas["Written"]
   }
+  "DELETE /v1/artifacts/{sha256}": { input: { params: { sha256: string } }; output: Schemas["RemovedArtifact"] }
+  "GET /v1/artifacts": { input: { query?: { job?: string } }; output: Schemas["Artifacts"] }
+  "POST /v1/needed-files": { input: { body: Schemas["NeededFiles"] }; output: Schemas["FetchedFiles"] }
   "GET /v1/jobs/{id}/autoscale": { input: { params: { id: string } }; output: Schemas["Autoscale"] }
   "GET /v1/pools": { input: object; output: Schemas["Pools"] }
   "POST /v1/pools/plan": { input: { body: Schemas["PoolsFile"] }; output: Schemas["Pools"] }
@@ -397,8 +397,6 @@ export interface Routes {
   "GET /v1/upgrade": { input: object; output: Schemas["Upgrade"] }
   "POST /v1/upgrade": { input: { body: Schemas["UpgradeWish"] }; output: Schemas["Upgrade"] }
   "DELETE /v1/upgrade": { input: object; output: Schemas["Upgrade"] }
-  "GET /v1/advice": { input: object; output: Schemas["Advice"] }
-  "POST /v1/jobs/{id}/apply-advice": { input: { params: { id: string } }; output: Schemas["AppliedAdvice"] }
   "GET /v1/backup": { input: object; output: Schemas["Backup"] }
   "GET /v1/backup/versions": { input: { query?: { hashes?: string } }; output: Schemas["RecordVersions"] }
   "POST /v1/restore": { input: { body: Schemas["BackupItem"] }; output: Schemas["Restored"] }
@@ -415,6 +413,18 @@ export interface Routes {
   }
   "GET /v1/doctor": { input: object; output: Schemas["DoctorReport"] }
   "GET /v1/doctor/checkup": { input: object; output: Schemas["Checkup"] }
+  "GET /v1/conflicts": { input: { query?: { job?: string } }; output: Schemas["Conflicts"] }
+  "GET /v1/conflicts/{id}": { input: { params: { id: string } }; output: Schemas["Conflict"] }
+  "DELETE /v1/conflicts/{id}": {
+    input: { params: { id: string }; query?: { w?: number } }
+    output: Schemas["Written"]
+  }
+  "POST /v1/conflicts/{id}/restore": {
+    input: { params: { id: string }; query?: { w?: number } }
+    output: Schemas["Written"]
+  }
+  "GET /v1/advice": { input: object; output: Schemas["Advice"] }
+  "POST /v1/jobs/{id}/apply-advice": { input: { params: { id: string } }; output: Schemas["AppliedAdvice"] }
   "GET /v1/packages": {
     input: { query?: { limit?: number; cursor?: string } }
     output: Schemas["PackageList"]
@@ -442,16 +452,6 @@ export interface Routes {
   }
   "PUT /v1/preemption": {
     input: { query?: { w?: number }; body: Schemas["PreemptionSwitch"] }
-    output: Schemas["Written"]
-  }
-  "GET /v1/conflicts": { input: { query?: { job?: string } }; output: Schemas["Conflicts"] }
-  "GET /v1/conflicts/{id}": { input: { params: { id: string } }; output: Schemas["Conflict"] }
-  "DELETE /v1/conflicts/{id}": {
-    input: { params: { id: string }; query?: { w?: number } }
-    output: Schemas["Written"]
-  }
-  "POST /v1/conflicts/{id}/restore": {
-    input: { params: { id: string }; query?: { w?: number } }
     output: Schemas["Written"]
   }
   "GET /v1/rebalance": { input: object; output: Schemas["Rebalance"] }
@@ -3261,6 +3261,29 @@ export interface Schemas {
     }>
     cursor?: string
   }
+  VariableList: {
+    items: ReadonlyArray<{
+      name: string
+      value: string
+      version: string
+      node: string
+      nodeId: string
+      at: number
+      jobs: ReadonlyArray<string>
+    }>
+    cursor?: string
+  }
+  Variable: {
+    name: string
+    value: string
+    version: string
+    node: string
+    nodeId: string
+    at: number
+    jobs: ReadonlyArray<string>
+  }
+  VariableChanges: Record<string, string | null>
+  VariableValue: { value: string }
   KeptArtifact: { sha256: string; copies: number }
   ArtifactFetch: { source?: string; effort: "kept" | "source" | "anywhere"; asker?: string }
   Artifacts: {
@@ -3306,29 +3329,6 @@ export interface Schemas {
   FetchedFiles: object
   VolumeCopy: { sha256: string }
   ImportedVolume: { id: string }
-  VariableList: {
-    items: ReadonlyArray<{
-      name: string
-      value: string
-      version: string
-      node: string
-      nodeId: string
-      at: number
-      jobs: ReadonlyArray<string>
-    }>
-    cursor?: string
-  }
-  Variable: {
-    name: string
-    value: string
-    version: string
-    node: string
-    nodeId: string
-    at: number
-    jobs: ReadonlyArray<string>
-  }
-  VariableChanges: Record<string, string | null>
-  VariableValue: { value: string }
   Autoscale: {
     job: string
     count: number
@@ -3556,34 +3556,6 @@ export interface Schemas {
     watch?: string
     timeout?: string
     dryRun?: boolean
-  }
-  Advice: {
-    items: ReadonlyArray<{
-      kind: "asks-too-much" | "asks-too-little" | "no-check" | "one-instance" | "uneven-spread" | "limited-node" | "hot-node" | "clock-off" | "flapping-node"
-      job?: string
-      node?: string
-      say: string
-      evidence: string
-      todo: string
-      change?: { count?: number; task?: string; cpu?: number; memory?: number }
-      frees?: { cpu: number; memory: number }
-    }>
-  }
-  AppliedAdvice: {
-    id: string
-    version: string | null
-    copies: number
-    readToken?: string
-    applied: ReadonlyArray<{
-      kind: "asks-too-much" | "asks-too-little" | "no-check" | "one-instance" | "uneven-spread" | "limited-node" | "hot-node" | "clock-off" | "flapping-node"
-      job?: string
-      node?: string
-      say: string
-      evidence: string
-      todo: string
-      change?: { count?: number; task?: string; cpu?: number; memory?: number }
-      frees?: { cpu: number; memory: number }
-    }>
   }
   Backup: {
     format: "starling-backup/1"
@@ -3842,6 +3814,78 @@ export interface Schemas {
       task: "open" | "refused" | "silent" | "no-route"
     }>
   }
+  Conflicts: {
+    items: ReadonlyArray<{
+      id: string
+      kind: "job" | "count" | "variable" | "secret" | "quota" | "document" | "pause" | "drain" | "labels" | "token"
+      name: string
+      job?: string
+      change: "set" | "deleted"
+      node: string
+      nodeId: string
+      at: number
+      winnerChange: "set" | "deleted"
+      winnerNode: string
+      winnerNodeId: string
+      winnerAt: number
+      value?: unknown
+      restorable: boolean
+      obstacle?: {
+        code: "not-kept" | "key-missing" | "parts-missing" | "other-conflict" | "refused"
+        message: string
+      }
+      revival?: "edited" | "unproven"
+    }>
+  }
+  Conflict: {
+    id: string
+    kind: "job" | "count" | "variable" | "secret" | "quota" | "document" | "pause" | "drain" | "labels" | "token"
+    name: string
+    job?: string
+    change: "set" | "deleted"
+    node: string
+    nodeId: string
+    at: number
+    winnerChange: "set" | "deleted"
+    winnerNode: string
+    winnerNodeId: string
+    winnerAt: number
+    value?: unknown
+    restorable: boolean
+    obstacle?: {
+      code: "not-kept" | "key-missing" | "parts-missing" | "other-conflict" | "refused"
+      message: string
+    }
+    revival?: "edited" | "unproven"
+  }
+  Advice: {
+    items: ReadonlyArray<{
+      kind: "asks-too-much" | "asks-too-little" | "no-check" | "one-instance" | "uneven-spread" | "limited-node" | "hot-node" | "clock-off" | "flapping-node"
+      job?: string
+      node?: string
+      say: string
+      evidence: string
+      todo: string
+      change?: { count?: number; task?: string; cpu?: number; memory?: number }
+      frees?: { cpu: number; memory: number }
+    }>
+  }
+  AppliedAdvice: {
+    id: string
+    version: string | null
+    copies: number
+    readToken?: string
+    applied: ReadonlyArray<{
+      kind: "asks-too-much" | "asks-too-little" | "no-check" | "one-instance" | "uneven-spread" | "limited-node" | "hot-node" | "clock-off" | "flapping-node"
+      job?: string
+      node?: string
+      say: string
+      evidence: string
+      todo: string
+      change?: { count?: number; task?: string; cpu?: number; memory?: number }
+      frees?: { cpu: number; memory: number }
+    }>
+  }
   PackageList: {
     items: ReadonlyArray<{
       package: string
@@ -3928,50 +3972,6 @@ export interface Schemas {
     maxPriority?: number
   }
   PreemptionSwitch: { on: boolean }
-  Conflicts: {
-    items: ReadonlyArray<{
-      id: string
-      kind: "job" | "count" | "variable" | "secret" | "quota" | "document" | "pause" | "drain" | "labels" | "token"
-      name: string
-      job?: string
-      change: "set" | "deleted"
-      node: string
-      nodeId: string
-      at: number
-      winnerChange: "set" | "deleted"
-      winnerNode: string
-      winnerNodeId: string
-      winnerAt: number
-      value?: unknown
-      restorable: boolean
-      obstacle?: {
-        code: "not-kept" | "key-missing" | "parts-missing" | "other-conflict" | "refused"
-        message: string
-      }
-      revival?: "edited" | "unproven"
-    }>
-  }
-  Conflict: {
-    id: string
-    kind: "job" | "count" | "variable" | "secret" | "quota" | "document" | "pause" | "drain" | "labels" | "token"
-    name: string
-    job?: string
-    change: "set" | "deleted"
-    node: string
-    nodeId: string
-    at: number
-    winnerChange: "set" | "deleted"
-    winnerNode: string
-    winnerNodeId: string
-    winnerAt: number
-    value?: unknown
-    restorable: boolean
-    obstacle?: {
-      code: "not-kept" | "key-missing" | "parts-missing" | "other-conflict" | "refused"
-      message: string
-    }
-    revival?: "edited" | "unproven"
-  }
   Rebalance: {
     rebalance: {
       id: string

@@ -9,16 +9,13 @@ import { isPresent } from '../../protocol/base/member-state.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import { TaskAccess } from '../api/auth/task-access.ts'
 import type { Context } from '../api/feature.ts'
-import type { ControllerSet } from '../base/controller/controller-set.ts'
 import { AgentError } from '../base/errors.ts'
 import type { Logger } from '../base/logger.ts'
-import type { Driver } from '../cluster/driver.ts'
 import { AccountTokens } from '../cluster/identity/account-token.ts'
-import type { MachineAddresses } from '../cluster/machine/addresses.ts'
 import { createNetwork } from '../cluster/network/libp2p-network.ts'
 import type { DuplicateAgent, KnownNode, Network } from '../cluster/network/network.ts'
 import { receive } from '../cluster/receive.ts'
-import { type DataDirectory, journaledAddresses } from '../data/data-directory.ts'
+import { journaledAddresses } from '../data/data-directory.ts'
 import { findAgents } from '../features/join/find.ts'
 import { agentEngineHost, whyUnsupported } from '../tasks/runtime/docker/engine/host.ts'
 import type { RuntimeFactories } from '../tasks/runtime/factories.ts'
@@ -35,13 +32,9 @@ import { announced, reachableUrl, seekerOf } from './node-description.ts'
 import type { Providers } from './providers.ts'
 import { isApiOpen, type Settings } from './settings.ts'
 
-export interface AdapterInit {
+export interface AdapterInit
+  extends Pick<Context, 'directory' | 'logger' | 'driver' | 'machine' | 'controllers'> {
   readonly settings: Settings
-  readonly directory: DataDirectory
-  readonly logger: Logger
-  readonly driver: Driver
-  readonly machine: MachineAddresses
-  readonly controllers: ControllerSet
 }
 
 export function createRuntimes(

@@ -2,44 +2,36 @@
 
 import type { MemberId } from '../../protocol/base/id.ts'
 import { keysOf } from '../../protocol/commands/rules.ts'
-import type { ClusterView } from '../../protocol/contract/view.ts'
 import type { Condition } from '../../protocol/records/condition.ts'
 import type { DockerSpec } from '../../protocol/records/job/docker.ts'
 import type { TaskAccess } from '../api/auth/task-access.ts'
 import type { Backend } from '../api/backend.ts'
+import type { Context } from '../api/feature.ts'
 import { withImages } from '../api/image-digests.ts'
 import { readTokenFor } from '../api/read-token.ts'
 import { ownCommit } from '../base/commit.ts'
 import { version } from '../base/version.ts'
-import type { Driver } from '../cluster/driver.ts'
 import { apiToken } from '../cluster/identity/cluster-key.ts'
 import type { Network } from '../cluster/network/network.ts'
 import { addressesOf } from '../features/ingress/settings.ts'
 import { readLogins } from '../features/variables/bundles.ts'
 import { checkRecovery } from '../features/volumes/recovery.ts'
 import type { ImageAccess } from '../tasks/runtime/runtime.ts'
-import type { Runtimes } from '../tasks/runtime/runtimes.ts'
-import type { Secrets } from '../tasks/secrets/secrets.ts'
 import type { UsageSampler } from '../tasks/usage/sampler.ts'
 import type { Features } from './features.ts'
 import type { Notifications } from './notifications.ts'
 import type { Settings } from './settings.ts'
 
-export interface BackendInit {
-  readonly self: MemberId
+export interface BackendInit
+  extends Pick<Context, 'self' | 'driver' | 'network' | 'runtimes' | 'secrets' | 'view'> {
   readonly settings: Settings
   /** It is undefined if the API asks for no token. */
   readonly localToken: string | undefined
-  readonly driver: Driver
-  readonly network: Network
-  readonly runtimes: Runtimes
-  readonly secrets: Secrets
   readonly taskAccess: TaskAccess
   readonly usage: UsageSampler
   readonly notifications: Notifications
   /** The features are created after the backend, which they use. */
   features(): Features
-  view(): ClusterView
   ready(): boolean
   conditions(scope?: 'admin'): readonly Condition[]
   api(): string

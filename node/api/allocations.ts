@@ -20,7 +20,7 @@ import { channelProtocol } from '../http/channels.ts'
 import { folder } from '../http/folder-parameter.ts'
 import { compareKeys, type LazyList, lazyPage, listOf, type Page } from '../http/page.ts'
 import { flag, name, oneOf, paging, texts } from '../http/parameter.ts'
-import { problemShape } from '../http/problem.ts'
+import { problemAnswers, problemShape } from '../http/problem.ts'
 import { type Route, route, type Shape } from '../http/route.ts'
 import { viewFor } from './auth/visible.ts'
 import type { Backend } from './backend.ts'
@@ -215,9 +215,7 @@ function execRoute(backend: Backend): Route {
     },
     answers: {
       101: { mediaType: 'application/octet-stream' },
-      ...Object.fromEntries(
-        [404, 426, 502, 503, 504].map((code) => [code, { shape: problemShape }]),
-      ),
+      ...problemAnswers(404, 426, 502, 503, 504),
     },
     endless: true,
     handle({ params, query, request, reply }) {

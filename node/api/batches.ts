@@ -10,19 +10,14 @@ import { checkBody } from '../http/body.ts'
 import { listOf, page } from '../http/page.ts'
 import { copies, paging } from '../http/parameter.ts'
 import { ifMatch, ifMatchOf } from '../http/preconditions.ts'
-import { problemShape } from '../http/problem.ts'
+import { problemAnswers, problemShape } from '../http/problem.ts'
 import { type Route, route, type Shape } from '../http/route.ts'
 import type { Backend } from './backend.ts'
 import { consistencyOf, quorumWrite } from './consistency.ts'
 import { findJob, nodeNames } from './find.ts'
 import { anyText, memberId, reasonSchema, toWritten, whole, writtenShape } from './shapes.ts'
 
-const refused = {
-  404: { shape: problemShape },
-  409: { shape: problemShape },
-  422: { shape: problemShape },
-  503: { shape: problemShape },
-}
+const refused = problemAnswers(404, 409, 422, 503)
 
 const dispatchSchema = object({
   ...givenFields,

@@ -8,7 +8,7 @@ import { folder } from '../http/folder-parameter.ts'
 import { type LazyList, lazyPage, listOf } from '../http/page.ts'
 import { paging } from '../http/parameter.ts'
 import { ifMatch, ifMatchOf } from '../http/preconditions.ts'
-import { problemShape } from '../http/problem.ts'
+import { problemAnswers, problemShape } from '../http/problem.ts'
 import { type Route, route, type Shape } from '../http/route.ts'
 import { viewFor } from './auth/visible.ts'
 import type { Backend } from './backend.ts'
@@ -41,9 +41,7 @@ export type Deployment = ReturnType<typeof shownDeployment>
 
 const notFound = { 404: { shape: problemShape } }
 const refused = {
-  409: { shape: problemShape },
-  422: { shape: problemShape },
-  503: { shape: problemShape },
+  ...problemAnswers(409, 422, 503),
   ...notFound,
 }
 

@@ -2,7 +2,7 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { boolean, list, object } from '../../protocol/base/schema.ts'
 import { flag, name, parameterProblem } from '../http/parameter.ts'
-import { problemShape, RequestProblem } from '../http/problem.ts'
+import { problemAnswers, RequestProblem } from '../http/problem.ts'
 import { type Route, route, type Shape } from '../http/route.ts'
 import { type ContainerEngine, RuntimeFailure } from '../tasks/runtime/runtime.ts'
 import type { Backend } from './backend.ts'
@@ -32,11 +32,7 @@ const imageShape: Shape = {
 }
 
 const deletedShape: Shape = { name: 'DeletedEngineVolume', schema: object({ name: anyText }) }
-const problems = {
-  400: { shape: problemShape },
-  404: { shape: problemShape },
-  502: { shape: problemShape },
-}
+const problems = problemAnswers(400, 404, 502)
 
 interface Asked {
   readonly params: { readonly [name: string]: string | undefined }

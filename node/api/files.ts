@@ -5,7 +5,7 @@ import type { FilesReport } from '../base/archive/task.ts'
 import { httpLimits } from '../base/limits.ts'
 import { archiveType, uploadIn } from '../http/archive.ts'
 import { filePath, name, oneOf } from '../http/parameter.ts'
-import { problemShape, RequestProblem } from '../http/problem.ts'
+import { problemAnswers, RequestProblem } from '../http/problem.ts'
 import { type Route, route, type Shape } from '../http/route.ts'
 import { sendChunks } from '../http/stream.ts'
 import { RuntimeFailure } from '../tasks/runtime/runtime.ts'
@@ -37,7 +37,7 @@ const query = {
 
 const problems = {
   ...elsewhere,
-  ...Object.fromEntries([400, 403, 415, 422, 507].map((code) => [code, { shape: problemShape }])),
+  ...problemAnswers(400, 403, 415, 422, 507),
 }
 
 /** A process has to start first, or a busy engine has to find the file. */

@@ -6,7 +6,7 @@ import type { AllocationView, ClusterView } from '../../protocol/contract/view.t
 import { listenPortOf } from '../../protocol/records/job/service.ts'
 import { httpLimits } from '../base/limits.ts'
 import { name, parameterProblem } from '../http/parameter.ts'
-import { problemShape, RequestProblem } from '../http/problem.ts'
+import { problemAnswers, RequestProblem } from '../http/problem.ts'
 import { type Route, route } from '../http/route.ts'
 import { tunnel, tunnelProtocol } from '../http/tunnel.ts'
 import { acceptWebSocket, requireWebSocket } from '../http/upgrade.ts'
@@ -35,9 +35,7 @@ export function forwardRoute(backend: Backend): Route {
     query: { port: name('The name of a port of the job, or the number at which a task listens.') },
     answers: {
       101: { mediaType: 'application/octet-stream' },
-      ...Object.fromEntries(
-        [404, 426, 502, 503, 504].map((code) => [code, { shape: problemShape }]),
-      ),
+      ...problemAnswers(404, 426, 502, 503, 504),
     },
     endless: true,
     async handle({ params, query, request, reply }) {

@@ -18,6 +18,7 @@ import {
   type ResolvedImages,
 } from '../../protocol/records/job/images.ts'
 import type { JobSpec } from '../../protocol/records/job/job.ts'
+import { attempt } from '../base/attempt.ts'
 import { within } from '../base/within.ts'
 import { name, parameterProblem } from '../http/parameter.ts'
 import { problemShape } from '../http/problem.ts'
@@ -161,17 +162,12 @@ export function digestRoute(backend: Backend): Route {
       400: { shape: problemShape },
     },
     handle({ query }) {
-      const checked = check(dockerSchema, parsed(query.source))
+      const checked = check(
+        dockerSchema,
+        attempt(() => JSON.parse(query.source ?? '')),
+      )
       if (checked.ok) return askOwn(backend, checked.value)
       throw parameterProblem([{ path: '?source', message: 'must be the `docker` of a task' }])
     },
   })
-}
-
-function parsed(source = ''): unknown {
-  try {
-    return JSON.parse(source)
-  } catch {
-    return undefined
-  }
 }

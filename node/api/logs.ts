@@ -3,7 +3,7 @@ import type { FastifyReply } from 'fastify'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import { httpLimits } from '../base/limits.ts'
 import { flag, name, oneOf, parameterProblem, type Values, wholeNumber } from '../http/parameter.ts'
-import { problemShape, RequestProblem } from '../http/problem.ts'
+import { problemAnswers, RequestProblem } from '../http/problem.ts'
 import { type Route, route } from '../http/route.ts'
 import { jsonLinesType, sendChunks, signalOf } from '../http/stream.ts'
 import { time } from '../http/time-parameter.ts'
@@ -18,12 +18,7 @@ import { type Line, lineShape, type Mark, marksHeader, toText } from './lines/li
 import { forward, wasForwarded } from './proxy.ts'
 
 /** The problems of what only one node can answer. */
-export const elsewhere = {
-  404: { shape: problemShape },
-  502: { shape: problemShape },
-  503: { shape: problemShape },
-  504: { shape: problemShape },
-}
+export const elsewhere = problemAnswers(404, 502, 503, 504)
 
 const query = {
   task: name('Only these tasks, separated by commas. Default: all.'),

@@ -28,7 +28,7 @@ import { askedBy } from '../../protocol/routing/wishes.ts'
 import { differences } from '../base/differences.ts'
 import { staleChecksum } from '../http/job-file/stale-checksum.ts'
 import { ifMatch, ifMatchOf } from '../http/preconditions.ts'
-import { fromCore, problemShape } from '../http/problem.ts'
+import { fromCore, problemAnswers } from '../http/problem.ts'
 import { type Route, route, type Shape } from '../http/route.ts'
 import { callerOf, covers, type Received } from './auth/caller.ts'
 import type { Backend } from './backend.ts'
@@ -116,9 +116,7 @@ const planShape: Shape = {
 
 const answers = {
   200: { shape: planShape },
-  400: { shape: problemShape },
-  409: { shape: problemShape },
-  422: { shape: problemShape },
+  ...problemAnswers(400, 409, 422),
 }
 
 export function planRoutes(backend: Backend): Route[] {

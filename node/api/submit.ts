@@ -11,7 +11,7 @@ import { countSchema } from '../../protocol/records/job/job.ts'
 import { checkBody } from '../http/body.ts'
 import { flag } from '../http/parameter.ts'
 import { ifMatch, ifMatchOf, ifNoneMatch, putMode } from '../http/preconditions.ts'
-import { problemShape, RequestProblem } from '../http/problem.ts'
+import { problemAnswers, problemShape, RequestProblem } from '../http/problem.ts'
 import { type Call, type Route, route, type Shape } from '../http/route.ts'
 import type { Backend } from './backend.ts'
 import { consistencyOf, quorumWrite } from './consistency.ts'
@@ -23,15 +23,7 @@ import { toWritten, type Written, writtenShape } from './shapes.ts'
 
 const countShape: Shape = { name: 'Count', schema: countSchema }
 
-const refused = {
-  400: { shape: problemShape },
-  409: { shape: problemShape },
-  413: { shape: problemShape },
-  415: { shape: problemShape },
-  422: { shape: problemShape },
-  503: { shape: problemShape },
-  507: { shape: problemShape },
-}
+const refused = problemAnswers(400, 409, 413, 415, 422, 503, 507)
 const notFound = { 404: { shape: problemShape } }
 const written = { shape: writtenShape }
 
@@ -98,7 +90,7 @@ function deleteRoute(backend: Backend): Route {
     summary: 'Delete a job and stop its instances',
     query: quorumWrite,
     headers: ifMatch,
-    answers: { 200: written, ...notFound, 409: refused[409], 503: refused[503] },
+    answers: { 200: written, ...notFound, ...problemAnswers(409, 503) },
     async handle({ params, query, request }) {
       const seen = ifMatchOf(request.headers)
       const target = { job: params.id!, ifMatch: seen, ...consistencyOf(query) }

@@ -3,9 +3,10 @@
  * its `dist/` outlives commits. A package and a release have it in a file, which `scripts/stamp-commit.ts` writes.
  */
 import { spawnSync } from 'node:child_process'
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { readOrEmpty } from './attempt.ts'
 
 /** The checkout if this runs from the sources, and `dist/` otherwise. */
 const home = resolve(fileURLToPath(import.meta.url), '../../..')
@@ -42,9 +43,5 @@ export function commitOf(checkout: string): string | undefined {
 }
 
 function stampedCommit(): string | undefined {
-  try {
-    return form.exec(readFileSync(join(home, commitFile), 'utf8').trim())?.[0]
-  } catch {
-    return undefined
-  }
+  return form.exec(readOrEmpty(join(home, commitFile)).trim())?.[0]
 }

@@ -1,6 +1,7 @@
 /** Reads the files that people write, up to a size, and decodes them. */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import { decodeText } from '../../protocol/input/text.ts'
+import { readUpTo } from './read-up-to.ts'
 
 export { decodeText }
 
@@ -46,12 +47,5 @@ export function readFileUpTo(file: string, bytesMax: number): Buffer {
 /** Like `readFileUpTo`, but `-` is standard input. */
 export async function readInputUpTo(file: string, bytesMax: number): Promise<Buffer> {
   if (file !== '-') return readFileUpTo(file, bytesMax)
-  const chunks: Buffer[] = []
-  let length = 0
-  for await (const chunk of process.stdin) {
-    length += chunk.length
-    if (length > bytesMax) throw new TooLarge(bytesMax)
-    chunks.push(chunk)
-  }
-  return Buffer.concat(chunks)
+  return await readUpTo(process.stdin, bytesMax, () => new TooLarge(bytesMax))
 }

@@ -1,4 +1,5 @@
 /** Which fields of two values differ, such as those of two versions of a job. */
+import { isPlainObject } from '../../protocol/base/schema.ts'
 
 export interface Change {
   path: string
@@ -15,14 +16,10 @@ export function differences(from: unknown, to: unknown, path: string): Change[] 
     const at = [...Array(Math.max(from.length, to.length)).keys()]
     return at.flatMap((i) => differences(from[i], to[i], `${path}[${i}]`))
   }
-  if (isObject(from) && isObject(to)) {
+  if (isPlainObject(from) && isPlainObject(to)) {
     const names = [...new Set([...Object.keys(from), ...Object.keys(to)])]
     const prefix = path === '' ? '' : `${path}.`
     return names.flatMap((name) => differences(from[name], to[name], prefix + name))
   }
   return [{ path, ...(from !== undefined && { from }), ...(to !== undefined && { to }) }]
-}
-
-function isObject(value: unknown): value is { [name: string]: unknown } {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }

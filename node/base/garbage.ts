@@ -4,9 +4,9 @@
  * as little happens. To collect all of it takes 0.1 to 0.2 s, in which the agent stands still, so a busy agent is left
  * to V8. So is one on a busy machine, where it could take seconds, and others might believe that the agent is dead.
  */
-import { readFileSync } from 'node:fs'
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
+import { readOrEmpty } from './attempt.ts'
 import type { ControllerSpec } from './controller/controller.ts'
 
 function collect(
@@ -104,11 +104,7 @@ export function noteStreamed(bytes: number): void {
 
 /** Linux counts that for the main thread. */
 function readWaitedMs(): number {
-  try {
-    return Number(readFileSync('/proc/self/schedstat', 'latin1').split(' ')[1]) / 1e6
-  } catch {
-    return 0
-  }
+  return Number(readOrEmpty('/proc/self/schedstat').split(' ')[1] ?? 0) / 1e6
 }
 
 /** Buffers are outside of the heap. */

@@ -1,4 +1,6 @@
 /** Downloads sources to learn their checksums, a few at a time. */
+
+import PQueue from 'p-queue'
 import { expectedBy } from '../../protocol/input/artifact-forms.ts'
 import type { Service } from '../api/services.ts'
 import type { Client } from '../client/client.ts'
@@ -26,21 +28,19 @@ export async function digestsOf(
   const findService = (name: string): Promise<Service> =>
     client().get<Service>(pathOf('services', name))
   const machine = { ...thisMachine, findService }
-  const found: Found[] = []
-  const waiting = [...[...Map.groupBy(artifacts, ({ source }) => source)].entries()]
-  const work = async (): Promise<void> => {
-    for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
-      const [i, [source, same]] = next
-      const expected = same.flatMap(({ sha256 }) => expectedBy(sha256) ?? [])
-      const digest = await digestOfSource(source, machine, { bytesMax, expected }).catch(
-        (error: Error) => {
-          const name = /^https?:/.test(source) && URL.canParse(source) ? shown(source) : source
-          throw new CommandFailure(`${name}: ${error.message}`)
-        },
-      )
-      found[i] = { source, ...digest }
-    }
-  }
-  await Promise.all(Array.from({ length: atOnce }, work))
-  return found
+  const downloads = [...Map.groupBy(artifacts, ({ source }) => source)].map(
+    ([source, same]) =>
+      async () => {
+        const expected = same.flatMap(({ sha256 }) => expectedBy(sha256) ?? [])
+        const digest = await digestOfSource(source, machine, { bytesMax, expected }).catch(
+          (error: Error) => {
+            const name = /^https?:/.test(source) && URL.canParse(source) ? shown(source) : source
+            throw new CommandFailure(`${name}: ${error.message}`)
+          },
+        )
+        return { source, ...digest }
+      },
+  )
+  const queue = new PQueue({ concurrency: atOnce })
+  return await queue.addAll(downloads).finally(() => queue.clear())
 }

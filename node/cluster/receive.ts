@@ -2,11 +2,11 @@
 import { weightOf } from '../../protocol/base/memory.ts'
 import { decodeBroadcast, decodeMessage } from '../../protocol/contract/codec.ts'
 import type { Event } from '../../protocol/contract/event.ts'
+import { Allowance } from '../base/allowance.ts'
 import { collectSooner } from '../base/garbage.ts'
 import { agentLimits } from '../base/limits.ts'
 import type { Driver } from './driver.ts'
 import type { Network, NetworkHandlers } from './network/network.ts'
-import { Allowance } from './network/peers/allowance.ts'
 
 type Refusal = Extract<ReturnType<typeof decodeMessage>, { ok: false }>
 

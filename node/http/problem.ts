@@ -8,7 +8,7 @@ import type { Issue } from '../../protocol/base/schema.ts'
 import { described, integer, list, object, optional, text } from '../../protocol/base/schema.ts'
 import type { Problem, ProblemCode } from '../../protocol/contract/request.ts'
 import type { ProblemCause } from '../../protocol/records/problem-cause.ts'
-import type { Shape } from './route.ts'
+import type { Route, Shape } from './route.ts'
 
 export type ApiProblemCode =
   | ProblemCode
@@ -100,6 +100,11 @@ export const problemSchema = object({
 })
 
 export const problemShape: Shape = { name: 'Problem', schema: problemSchema }
+
+/** Declares that a route may answer with a problem of each status. */
+export function problemAnswers(...statuses: number[]): Route['answers'] {
+  return Object.fromEntries(statuses.map((status) => [status, { shape: problemShape }]))
+}
 
 /** What is wrong with a field, and where it is in the YAML that was sent. */
 export interface PlacedIssue extends Issue {

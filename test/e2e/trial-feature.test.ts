@@ -47,11 +47,11 @@ trial.before(async () => {
   symlinkSync(resolve('node_modules'), join(copy, 'node_modules'))
   const page = readFileSync('docs/internals/contributing.md', 'utf8')
   const [[, featureFile, feature], [, listFile, line]] = page.matchAll(
-    /`(node\/\S+)`:\n\n```ts\n(.*?)```/gs,
+    /`(\S+)`:\n\n```ts\n(.*?)```/gs,
   )
   assert.is(line.trim().split('\n').length, 1)
-  mkdirSync(join(copy, featureFile, '..'))
-  writeFileSync(join(copy, featureFile), feature)
+  mkdirSync(join(copy, 'node/features', featureFile, '..'))
+  writeFileSync(join(copy, 'node/features', featureFile), feature)
   appendFileSync(join(copy, listFile), line)
   process.env.NODE_COMPILE_CACHE = join(copy, 'cache')
   cluster = await LocalCluster.start({ agents: 1, program })

@@ -1,36 +1,28 @@
 /** Limits how often clients may do something. All times are milliseconds of a monotonic clock. */
 
 import { LruMap } from 'toad-cache'
+import { Allowance, type Rate } from '../../base/allowance.ts'
 import { accessLimits } from '../../base/limits.ts'
 import { digestOf } from './access-tokens.ts'
-
-export interface Rate {
-  readonly perSecond: number
-  /** So many may come at once after a pause. */
-  readonly burst: number
-}
 
 /** Has a token bucket for each key. */
 export class Buckets {
   readonly #rate: Rate
-  /** When each bucket will be full again. */
-  readonly #fullAt = new LruMap<number>(accessLimits.clientsRemembered)
+  readonly #buckets = new LruMap<Allowance>(accessLimits.clientsRemembered)
 
   constructor(rate: Rate) {
     this.#rate = rate
   }
 
   isEmpty(key: string, now: number): boolean {
-    const { perSecond, burst } = this.#rate
-    return (this.#fullAt.get(key) ?? 0) - now > ((burst - 1) * 1000) / perSecond
+    return this.#buckets.get(key)?.has(1, now) === false
   }
 
   /** Returns false, and takes nothing, if the bucket is empty. */
   take(key: string, now: number): boolean {
-    if (this.isEmpty(key, now)) return false
-    const from = Math.max(now, this.#fullAt.get(key) ?? 0)
-    this.#fullAt.set(key, from + 1000 / this.#rate.perSecond)
-    return true
+    const bucket = this.#buckets.get(key) ?? new Allowance(this.#rate)
+    this.#buckets.set(key, bucket)
+    return bucket.take(1, now)
   }
 }
 

@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto'
 import { isIP } from 'node:net'
 import { p256 } from '@noble/curves/nist.js'
+import ipaddr from 'ipaddr.js'
 
 // Few certificates are made, and the usual table of points would block the event loop for the first one.
 p256.Point.BASE.precompute(3)
@@ -139,12 +140,5 @@ function leafExtensions(hosts: readonly string[]): Buffer[] {
 }
 
 function addressBytes(address: string): Buffer {
-  if (isIP(address) === 4) return Buffer.from(address.split('.').map(Number))
-  // A URL spells every address of IPv6 in hexadecimal groups.
-  const spelled = new URL(`http://[${address.split('%')[0]}]`).hostname.slice(1, -1)
-  const [head = '', tail = ''] = spelled
-    .replace(/[0-9a-f]+/g, (group) => group.padStart(4, '0'))
-    .split('::')
-    .map((half) => half.replaceAll(':', ''))
-  return Buffer.from(head + tail.padStart(32 - head.length, '0'), 'hex')
+  return Buffer.from(ipaddr.parse(address.split('%')[0]!).toByteArray())
 }

@@ -1,7 +1,7 @@
 /** Reads the IP addresses of this machine, and ranks those at which other machines may reach it. */
-import { readFileSync } from 'node:fs'
 import { isIPv4, isIPv6, SocketAddress } from 'node:net'
 import { networkInterfaces } from 'node:os'
+import { readOrEmpty } from '../../base/attempt.ts'
 
 export interface InterfaceAddress {
   /** The name of the interface. */
@@ -79,12 +79,4 @@ function readIPv6(): { address: string; flags: number }[] {
     address: canonical(digits!.match(/.{4}/g)!.join(':')),
     flags: Number.parseInt(flags!, 16),
   }))
-}
-
-function readOrEmpty(file: string): string {
-  try {
-    return readFileSync(file, 'latin1')
-  } catch {
-    return ''
-  }
 }

@@ -3,12 +3,12 @@
  * policies trust the proxies of the machine, so such an endpoint would be a way around them. Other nodes need no such
  * care, because they reach these ports as any outside client does.
  */
-import { readFileSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
 import { byPort, usualNodePorts } from '../../../protocol/commands/node-ports.ts'
 import type { ExternalEndpoint, ServiceView } from '../../../protocol/contract/service.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { isEnded } from '../../../protocol/records/allocation.ts'
+import { readOrEmpty } from '../../base/attempt.ts'
 
 export function withoutOwnPorts(view: ClusterView): ClusterView {
   if (view.writtenServices().length === 0) return view
@@ -47,14 +47,7 @@ function mayBeNodePort(view: ClusterView, port: number): boolean {
 /** Node.js leaves out the interfaces without a carrier, such as an unused bridge. The kernel's table has them. */
 function ownAddresses(): Set<string> {
   const listed = Object.values(networkInterfaces()).flatMap((each) => each ?? [])
-  const routed = [...routingTable().matchAll(/-- ([\d.]+)\n(?:\s+\/.*\n)*?\s+\/32 host LOCAL/g)]
+  const table = readOrEmpty('/proc/net/fib_trie')
+  const routed = [...table.matchAll(/-- ([\d.]+)\n(?:\s+\/.*\n)*?\s+\/32 host LOCAL/g)]
   return new Set([...listed.map(({ address }) => address), ...routed.map(([, ip]) => ip!)])
-}
-
-function routingTable(): string {
-  try {
-    return readFileSync('/proc/net/fib_trie', 'latin1')
-  } catch {
-    return ''
-  }
 }

@@ -30,7 +30,7 @@ export class DiskWatch {
   readonly controller = new Controller({
     name: 'disk',
     startDelayMs: resyncMs,
-    resyncMs: resyncMs,
+    resyncMs,
     reconcile: () => this.reconcile(),
   })
   readonly #journal: Journal

@@ -9,9 +9,9 @@ import { createReadStream } from 'node:fs'
 import { Readable } from 'node:stream'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { MemberId } from '../../../protocol/base/id.ts'
+import { firstOf } from '../../base/first-of.ts'
 import { artifactLimits } from '../../base/limits.ts'
 import type { Progress, Supply, Underway } from './arrival.ts'
-import { firstSuccess } from './first-success.ts'
 import { askPeer, type Cluster, carersOf, type Effort, givePeer, type Wanted } from './peers.ts'
 import { download } from './sources/download.ts'
 import { ArtifactFailure } from './sources/failure.ts'
@@ -215,7 +215,7 @@ export class Artifacts {
         (member) => (signal: AbortSignal) =>
           askPeer(this.#cluster, member, { ...rest, source: undefined }, 'kept', signal),
       )
-    const kept = await firstSuccess(keepers, keeperPauseMs).catch(() => undefined)
+    const kept = await firstOf(keepers, keeperPauseMs).catch(() => undefined)
     if (kept !== undefined) return await this.#take(sha256, kept)
     if (source === undefined) throw neverPushed(sha256)
     return await this.#throughGateway(rest, others)
@@ -233,10 +233,15 @@ export class Artifacts {
     })
     const isFinal = (failure: unknown) => failure instanceof ArtifactFailure && failure.isFinal
     const own = () => this.#search(wanted, 'source')
-    return await firstSuccess([own, ...ways], sourcePauseMs, isFinal).catch((failure: Error) => {
+    let first: Error | undefined
+    const note = (failure: unknown): boolean => {
+      first ??= failure as Error
+      return isFinal(failure)
+    }
+    return await firstOf([own, ...ways], sourcePauseMs, undefined, note).catch((failure: Error) => {
       if (isFinal(failure) || gateways.length === 0) throw failure
-      const message = `${failure.message}, and ${gateways.length} other nodes do not reach it either`
-      throw new ArtifactFailure('artifact-unreachable', message, failure)
+      const message = `${first!.message}, and ${gateways.length} other nodes do not reach it either`
+      throw new ArtifactFailure('artifact-unreachable', message, first)
     })
   }
 

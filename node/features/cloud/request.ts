@@ -5,6 +5,7 @@ import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http'
 import type { Schema } from '../../../protocol/base/schema.ts'
 import { httpFor } from '../../base/http.ts'
 import { readJson } from '../../base/json/shapes.ts'
+import { readUpTo } from '../../base/read-up-to.ts'
 import { JoinFailure } from '../../cluster/network/join/problem.ts'
 
 export interface Service {
@@ -52,10 +53,6 @@ async function send({ isMetadata }: Service, url: string, { method, headers }: R
   const signal = AbortSignal.timeout(isMetadata ? metadataMs : apiMs)
   const sent = client.request(url, { method, headers, agent, signal }).on('error', () => undefined)
   const [answer] = (await once(sent.end(), 'response')) as [IncomingMessage]
-  let body = ''
-  for await (const piece of answer.setEncoding('utf8')) {
-    body += piece
-    if (body.length > answerLength) throw new Error('the answer is too long')
-  }
-  return { status: answer.statusCode, body }
+  const body = await readUpTo(answer, answerLength, () => new Error('the answer is too long'))
+  return { status: answer.statusCode, body: body.toString() }
 }

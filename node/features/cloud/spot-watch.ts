@@ -29,7 +29,7 @@ export class SpotWatch {
   readonly controller = new Controller({
     name: 'spot-drain',
     startDelayMs: resyncMs,
-    resyncMs: resyncMs,
+    resyncMs,
     backoff: { firstMs: resyncMs, maxMs: resyncMs },
     reconcile: () => this.reconcile(),
   })

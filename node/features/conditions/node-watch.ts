@@ -36,7 +36,7 @@ export class NodeWatch {
   readonly kernel = new Controller({
     name: 'kernel-conditions',
     startDelayMs: resyncMs,
-    resyncMs: resyncMs,
+    resyncMs,
     reconcile: () => this.#examineKernel(),
   })
   readonly engine = new Controller({

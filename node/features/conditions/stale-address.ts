@@ -4,9 +4,8 @@ import type { TaskSpec } from '../../../protocol/records/job/task.ts'
 import type { MachineAddresses } from '../../cluster/machine/addresses.ts'
 import { isWildcard } from '../../cluster/machine/interfaces.ts'
 import { hasHostNetwork } from '../../tasks/runtime/environment.ts'
-import { addressIn } from '../../tasks/runtime/isolation/squatters.ts'
 import type { TaskFacts } from '../../tasks/runtime/runtime.ts'
-import { parseSockets, readSockets } from '../../tasks/runtime/sockets.ts'
+import { addressIn, parseSockets, readSockets } from '../../tasks/runtime/sockets.ts'
 
 type Machine = Pick<MachineAddresses, 'bind' | 'advertised' | 'has'>
 

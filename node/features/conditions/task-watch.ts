@@ -43,7 +43,7 @@ export class TaskWatch {
   readonly controller = new Controller({
     name: 'task-conditions',
     startDelayMs: resyncMs,
-    resyncMs: resyncMs,
+    resyncMs,
     concurrency: 2,
     reconcile: (key) => this.#reconcile(key),
   })

@@ -9,6 +9,7 @@ import { once } from 'node:events'
 import { existsSync, openSync, readFileSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import type { AddressRange } from '../../../protocol/discovery/address-range.ts'
+import { overlaps, parseRange } from '../../../protocol/records/mesh-range.ts'
 import { spawn } from '../../base/spawn.ts'
 import type { Footprint } from './footprint.ts'
 
@@ -134,7 +135,8 @@ export function conflictingRoute(routes: string, range: string): string | undefi
   return routes.split('\n').find((route) => {
     const [first = '', second = ''] = route.trim().split(' ')
     const destination = /^[a-z]/.test(first) ? second : first
-    return /^\d/.test(destination) && overlap(destination, range)
+    const routed = parseRange(destination) ?? parseRange(`${destination}/32`)
+    return routed !== undefined && overlaps(routed, parseRange(range)!)
   })
 }
 
@@ -145,16 +147,4 @@ export function conflictingRoute(routes: string, range: string): string | undefi
 export function conflictingResolver(config: string, range: AddressRange): string | undefined {
   const servers = [...config.matchAll(/^[ \t]*nameserver\s+(\d+\.\S+)/gm)].map(([, at]) => at!)
   return servers.find((each) => range.includes(each) && each !== range.resolver)
-}
-
-function overlap(a: string, b: string): boolean {
-  const [[first, bits], [second, otherBits]] = [parse(a), parse(b)]
-  const size = 2 ** (32 - Math.min(bits, otherBits))
-  return bits > 0 && Math.floor(first / size) === Math.floor(second / size)
-}
-
-function parse(network: string): [number, number] {
-  const [address = '', bits = '32'] = network.split('/')
-  const parts = [...address.split('.').map(Number), 0, 0, 0].slice(0, 4)
-  return [parts.reduce((sum, part) => sum * 256 + part, 0), Number(bits)]
 }

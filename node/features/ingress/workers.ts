@@ -16,6 +16,7 @@ import { within } from '../../base/within.ts'
 import type { HostPort } from '../../cluster/network/wire/address.ts'
 import { withoutOurFiles } from '../../tasks/runtime/clean-start.ts'
 import { defaultPath, requireProgram } from '../../tasks/runtime/command.ts'
+import { kill } from '../../tasks/runtime/process-identity.ts'
 import type { Traffic } from '../autoscale/traffic/meters.ts'
 import type { IngressSettings } from './settings.ts'
 import { isWorker, workersOf } from './worker/find.ts'
@@ -175,7 +176,7 @@ export class Workers {
   }
 
   #signalPredecessors(signal: NodeJS.Signals): void {
-    for (const pid of this.#predecessors) if (isWorker(pid, this.#init.data)) send(pid, signal)
+    for (const pid of this.#predecessors) if (isWorker(pid, this.#init.data)) kill(pid, signal)
     this.#predecessors = []
   }
 }
@@ -230,14 +231,6 @@ function leaveAlone(child: ChildProcess): void {
 
 /** A process that was killed has left its HAProxy, which is in its group. */
 function clearAway({ pid }: ChildProcess, directory: string): void {
-  if (pid !== undefined) send(-pid, 'SIGKILL')
+  if (pid !== undefined) kill(-pid, 'SIGKILL')
   rmSync(directory, { recursive: true, force: true })
-}
-
-function send(pid: number, signal: NodeJS.Signals): void {
-  try {
-    process.kill(pid, signal)
-  } catch {
-    // It has ended already.
-  }
 }

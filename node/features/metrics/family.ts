@@ -27,7 +27,7 @@ export function writeFamily<T>(
     const lines = [`# HELP ${name} ${figure.help}`, `# TYPE ${name} ${type}`]
     for (const [labels, alike] of series) {
       const amount = sumOf(alike, figure)
-      if (amount !== undefined) lines.push(`${name}{${labels}} ${amount}`)
+      if (amount !== undefined) lines.push(`${name}${labels && `{${labels}}`} ${amount}`)
     }
     return lines.join('\n')
   })

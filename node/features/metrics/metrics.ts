@@ -3,7 +3,7 @@
  * from the view of the cluster. Only notifications are counted here.
  */
 
-import { Counter, collectDefaultMetrics, Gauge, Registry } from 'prom-client'
+import { collectDefaultMetrics, Registry } from 'prom-client'
 import type { Notification } from '../../../protocol/contract/effect.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import type { Metric } from '../../api/feature.ts'
@@ -20,6 +20,7 @@ import {
 } from '../../tasks/usage/own-usage.ts'
 import { EventLoopLag } from './event-loop.ts'
 import { Families } from './families.ts'
+import { writeFamily } from './family.ts'
 import { readJobs } from './job-figures.ts'
 
 export interface MetricSources {
@@ -38,7 +39,8 @@ const neverMs = 2 ** 31 - 1
 
 export class Metrics {
   readonly #registry = new Registry()
-  readonly #notifications: Counter
+  readonly #metrics: Metric[] = []
+  readonly #notifications: { [type: string]: number } = {}
   readonly #sources: MetricSources
   readonly #families = new Families()
   readonly #lag: EventLoopLag
@@ -46,20 +48,20 @@ export class Metrics {
   constructor(sources: MetricSources) {
     collectDefaultMetrics({ register: this.#registry, eventLoopMonitoringPrecision: neverMs })
     this.#lag = new EventLoopLag(this.#registry, lagPeriodMs)
-    this.#notifications = new Counter({
-      name: 'starling_notifications_total',
-      help: 'Notifications of the core, by type',
-      labelNames: ['type'],
-      registers: [this.#registry],
-    })
+    this.#total(
+      'notifications',
+      'Notifications of the core, by type',
+      () => this.#notifications,
+      'type',
+    )
     this.#sources = sources
     this.#addDriver(sources)
     this.#addNetwork(sources)
     this.#addCluster(sources)
   }
 
-  count(notification: Notification): void {
-    this.#notifications.inc({ type: notification.type })
+  count({ type }: Notification): void {
+    this.#notifications[type] = (this.#notifications[type] ?? 0) + 1
   }
 
   /** What the tasks of this node do is counted from now on. The view has to know already what the journal has told. */
@@ -80,17 +82,14 @@ export class Metrics {
     const uses = await readUsage(runningTasks(view()).slice(0, metricLimits.tasks), read)
     const jobs = await readJobs(view())
     this.look(uses)
-    const families = this.#families.write(view(), jobs, uses)
+    const families = [...this.#metrics.flatMap(write), ...this.#families.write(view(), jobs, uses)]
     this.#lag.fill()
     return `${await this.#registry.metrics()}\n${families.join('\n\n')}\n`
   }
 
   /** Registers the metrics of features. */
   add(metrics: readonly Metric[]): void {
-    for (const { type, name, help, read, label } of metrics) {
-      if (type === 'counter') this.#total(name, help, read, label)
-      else this.#gauge(name, help, read, label)
-    }
+    this.#metrics.push(...metrics)
   }
 
   #addDriver({ driver, journal }: MetricSources): void {
@@ -152,35 +151,24 @@ export class Metrics {
     )
   }
 
-  #gauge(name: string, help: string, samples: Samples, label?: string): void {
-    const gauge: Gauge = new Gauge({
-      ...this.#definition(`starling_${name}`, help, label),
-      collect: () => {
-        gauge.reset()
-        for (const { labels, amount } of labelled(samples(), label)) gauge.set(labels, amount)
-      },
-    })
+  #gauge(name: string, help: string, read: Samples, label?: string): void {
+    this.#metrics.push({ type: 'gauge', name, help, read, label })
   }
 
   /** A counter whose value another part keeps. */
-  #total(name: string, help: string, samples: Samples, label?: string): void {
-    const counter: Counter = new Counter({
-      ...this.#definition(`starling_${name}_total`, help, label),
-      collect: () => {
-        counter.reset()
-        for (const { labels, amount } of labelled(samples(), label)) counter.inc(labels, amount)
-      },
-    })
-  }
-
-  #definition(name: string, help: string, label: string | undefined) {
-    return { name, help, labelNames: label ? [label] : [], registers: [this.#registry] }
+  #total(name: string, help: string, read: Samples, label?: string): void {
+    this.#metrics.push({ type: 'counter', name, help, read, label })
   }
 }
 
-function labelled(samples: ReturnType<Samples>, label = '') {
-  if (typeof samples === 'number') return [{ labels: {}, amount: samples }]
-  return Object.entries(samples).map(([value, amount]) => ({ labels: { [label]: value }, amount }))
+function write({ type, name, help, read, label }: Metric): string[] {
+  const samples = read()
+  const named = type === 'counter' ? { name: `${name}_total`, isCounter: true as const } : { name }
+  return writeFamily(
+    Object.entries(typeof samples === 'number' ? { '': samples } : samples),
+    ([value]) => (label ? { [label]: value } : {}),
+    [{ ...named, help, read: ([, amount]) => amount }],
+  )
 }
 
 function allocationsByState(view: ClusterView): { [state: string]: number } {

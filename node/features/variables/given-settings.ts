@@ -8,14 +8,14 @@
  * Secrets stay sealed there.
  */
 
-import { mkdirSync, renameSync, writeFileSync } from 'node:fs'
+import { mkdirSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { AllocationId } from '../../../protocol/base/id.ts'
 import { optional, refine } from '../../../protocol/base/schema.ts'
 import type { GivenValue, GivenValues } from '../../../protocol/contract/effect.ts'
 import { sealedSchema } from '../../../protocol/records/secret.ts'
-import { readNote } from '../../base/json/note-file.ts'
+import { readNote, writeNote } from '../../base/json/note-file.ts'
 import { having, mapOf, unlimitedText } from '../../base/json/shapes.ts'
 import type { Secrets } from '../../tasks/secrets/secrets.ts'
 
@@ -60,9 +60,7 @@ export class GivenSettings {
 
   #write(allocation: AllocationId, given: GivenValues): void {
     mkdirSync(this.#directory, { recursive: true, mode: 0o700 })
-    const draft = `${this.#pathOf(allocation)}.new`
-    writeFileSync(draft, JSON.stringify(given), { mode: 0o600 })
-    renameSync(draft, this.#pathOf(allocation))
+    writeNote(this.#pathOf(allocation), given)
   }
 
   /** A key of the cluster that was replaced since then opens nothing here afterwards. */

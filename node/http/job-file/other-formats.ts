@@ -3,6 +3,7 @@
  * is the wrong kind of file. So we say what it is, and how to run it.
  */
 import { isMap } from 'yaml'
+import { isPlainObject } from '../../../protocol/base/schema.ts'
 import { parseYamlDocument } from '../../base/yaml.ts'
 import { RequestProblem } from '../problem.ts'
 import { splitDocuments } from './documents.ts'
@@ -21,11 +22,11 @@ const ofMarathon = 'This is a Marathon app, and not a job. Each agent accepts it
 
 /** Throws if this is a file of another program. */
 export function refuseOtherFormats(content: unknown): void {
-  if (!isObject(content)) return
-  const format = formatOf((name) => name in content, isObject(content.services))
+  if (!isPlainObject(content)) return
+  const format = formatOf((name) => name in content, isPlainObject(content.services))
   if (format !== undefined) throw new RequestProblem('invalid', sentences[format])
   if ('tasks' in content) return
-  if (isObject(content.run) && 'cpus' in content.run)
+  if (isPlainObject(content.run) && 'cpus' in content.run)
     throw new RequestProblem('invalid', ofMetronome)
   if ('cpus' in content && 'mem' in content) throw new RequestProblem('invalid', ofMarathon)
 }
@@ -68,8 +69,4 @@ function formatOf(
   if (has('apiVersion') && has('kind')) return 'kubernetes'
   if (has('Job') || has('TaskGroups')) return 'nomad'
   return hasMapOfServices || has('include') ? 'compose' : undefined
-}
-
-function isObject(value: unknown): value is { readonly [field: string]: unknown } {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }

@@ -6,7 +6,9 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { rmdir, writeFile } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
+import { attempt } from '../../base/attempt.ts'
 import { backoffMs } from '../../base/backoff.ts'
+import { kill } from './process-identity.ts'
 import { bytesPerMib, type TaskRef } from './runtime.ts'
 
 export function groupName(ref: TaskRef): string {
@@ -74,12 +76,7 @@ export class Cgroup {
 
   /** Kills the processes that it finds. Those that were forked meanwhile need another call. */
   killAll(): void {
-    for (const pid of this.pids())
-      try {
-        process.kill(pid, 'SIGKILL')
-      } catch {
-        // It has ended by itself.
-      }
+    for (const pid of this.pids()) kill(pid, 'SIGKILL')
   }
 
   outOfMemoryKills(): number {
@@ -165,11 +162,7 @@ export async function removeGroup(directory: string): Promise<void> {
 }
 
 export function readText(directory: string, file: string): string | undefined {
-  try {
-    return readFileSync(join(directory, file), 'latin1')
-  } catch {
-    return undefined
-  }
+  return attempt(() => readFileSync(join(directory, file), 'latin1'))
 }
 
 function pidsIn(directory: string): number[] {

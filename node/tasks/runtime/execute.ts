@@ -3,8 +3,8 @@ import { spawn } from '../../base/spawn.ts'
 import type { Cgroup } from './cgroup.ts'
 import { withoutOurFiles } from './clean-start.ts'
 import type { User } from './command.ts'
+import { kill } from './process-identity.ts'
 import { type ExecResult, RuntimeFailure } from './runtime.ts'
-import { kill } from './task-processes.ts'
 
 /** A check shows the last line of the output, and a person reads a page. */
 export const outputBytesMax = 65_536

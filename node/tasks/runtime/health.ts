@@ -11,6 +11,8 @@
  * People want to know what a failing check answers. That goes into a record of which every member has a copy, so
  * another answer is told only after a while, and each time after twice as long.
  */
+
+import PQueue from 'p-queue'
 import type { AllocationId } from '../../../protocol/base/id.ts'
 import type { CheckSpec } from '../../../protocol/records/job/check.ts'
 import { durationMs } from '../../../protocol/records/job/duration.ts'
@@ -104,11 +106,9 @@ export class CheckMonitor {
   readonly #onChange: (change: CheckChange) => void
   readonly #beforeFailure: CheckMonitorOptions['beforeFailure']
   readonly #machine: Machine | undefined
-  readonly #concurrency: number
+  readonly #queue: PQueue
   readonly #random: () => number
   readonly #watched = new Map<string, Watched[]>()
-  readonly #waiting: Watched[] = []
-  #running = 0
 
   constructor(options: CheckMonitorOptions) {
     this.#exec = options.exec
@@ -117,7 +117,7 @@ export class CheckMonitor {
     this.#onChange = options.onChange
     this.#beforeFailure = options.beforeFailure
     this.#machine = options.machine
-    this.#concurrency = options.concurrency ?? 32
+    this.#queue = new PQueue({ concurrency: options.concurrency ?? 32 })
     this.#random = options.random ?? Math.random
   }
 
@@ -184,7 +184,8 @@ export class CheckMonitor {
 
   #schedule(check: Watched): void {
     if (!check.isWatched) return
-    check.timer = setTimeout(() => this.#enqueue(check), this.#delayMs(check)).unref()
+    const enqueue = () => this.#queue.add(() => this.#run(check))
+    check.timer = setTimeout(enqueue, this.#delayMs(check)).unref()
   }
 
   #delayMs(check: Watched): number {
@@ -199,25 +200,8 @@ export class CheckMonitor {
     return Math.round(delayMs * (1 - spread * this.#random()))
   }
 
-  #enqueue(check: Watched): void {
-    this.#waiting.push(check)
-    this.#runNext()
-  }
-
-  #runNext(): void {
-    while (this.#running < this.#concurrency) {
-      const check = this.#waiting.shift()
-      if (check === undefined) return
-      if (!check.isWatched) continue
-      this.#running++
-      void this.#run(check).finally(() => {
-        this.#running--
-        this.#runNext()
-      })
-    }
-  }
-
   async #run(check: Watched): Promise<void> {
+    if (!check.isWatched) return
     const host = this.#hostOf(check)
     const target = { ref: check.ref, host, port: check.port, engine: this.#engine }
     const result = await runCheck(check.spec, target, this.#exec)

@@ -3,7 +3,8 @@
  * identified by its pid, by its start in clock ticks since the boot (field 22 of `stat` in proc(5)), and by the
  * boot.
  */
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { attempt, readOrEmpty } from '../../base/attempt.ts'
 import { lacksDescriptors } from '../../base/errors.ts'
 
 export interface ProcessIdentity {
@@ -23,11 +24,7 @@ export interface ProcessStat extends ProcessIdentity {
 
 /** Undefined when there is no such process. */
 export function readProcess(pid: number): ProcessStat | undefined {
-  try {
-    return parseStat(readFileSync(`/proc/${pid}/stat`, 'latin1'))
-  } catch {
-    return undefined
-  }
+  return parseStat(readOrEmpty(`/proc/${pid}/stat`))
 }
 
 /** The name of the command may contain blanks and parentheses, so fields are counted from the last `)`. */
@@ -57,6 +54,16 @@ export function isRunning(identity: ProcessIdentity): boolean {
     // A process has not ended because the agent cannot look at it.
     return lacksDescriptors(error) && existsSync(`/proc/${identity.pid}`)
   }
+}
+
+/** Empty on a system without /proc. */
+export function allPids(): number[] {
+  return existsSync('/proc') ? readdirSync('/proc').map(Number).filter(Boolean) : []
+}
+
+/** Returns false if there is no such process. */
+export function kill(pid: number, signal: NodeJS.Signals): boolean {
+  return attempt(() => process.kill(pid, signal)) ?? false
 }
 
 export function readBootId(): string {

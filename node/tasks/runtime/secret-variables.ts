@@ -2,10 +2,10 @@
  * Variables with the value of a secret stay out of the file that a task has for the next agent. That agent reads them
  * from the task's own process, where the kernel keeps them for as long as the task runs.
  */
-import { readFileSync } from 'node:fs'
 import { bundlesOf, mountedTexts } from '../../../protocol/records/job/mount.ts'
 import { documentsIn } from '../../../protocol/records/job/placeholder.ts'
 import type { TaskSpec } from '../../../protocol/records/job/task.ts'
+import { readOrEmpty } from '../../base/attempt.ts'
 import { isRunning, type ProcessIdentity } from './process-identity.ts'
 
 interface Recorded {
@@ -75,11 +75,7 @@ export function withSecrets<R extends Recorded>(record: R): R {
 
 /** Empty where the process has just ended, or where this agent may not look at processes of other users. */
 export function environmentOf(pid: number): { readonly [variable: string]: string } {
-  try {
-    return variablesOf(readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0'))
-  } catch {
-    return {}
-  }
+  return variablesOf(readOrEmpty(`/proc/${pid}/environ`).split('\0').filter(Boolean))
 }
 
 /** Reads a list of variables as the kernel and Docker write them: `NAME=value`. */

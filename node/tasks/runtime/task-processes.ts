@@ -4,12 +4,19 @@
  * environment. A process escapes only if it leaves its session and clears its environment, which does not happen by
  * accident.
  */
-import { closeSync, openSync, readdirSync, readFileSync } from 'node:fs'
+import { closeSync, openSync } from 'node:fs'
 import { setTimeout as wait } from 'node:timers/promises'
+import { readOrEmpty } from '../../base/attempt.ts'
 import { backoffMs } from '../../base/backoff.ts'
 import { lacksDescriptors } from '../../base/errors.ts'
 import type { Cgroup } from './cgroup.ts'
-import { type ProcessIdentity, type ProcessStat, readProcess } from './process-identity.ts'
+import {
+  allPids,
+  kill,
+  type ProcessIdentity,
+  type ProcessStat,
+  readProcess,
+} from './process-identity.ts'
 import type { TaskRef } from './runtime.ts'
 
 export interface TaskProcesses {
@@ -61,25 +68,20 @@ export function scan(task: TaskProcesses): ProcessStat[] {
   const isReused = leader !== undefined && leader.startTicks !== task.wrapper.startTicks
   const wanted = Object.entries(task.markers).map(([name, value]) => `${name}=${value}`)
   const found: ProcessStat[] = []
-  for (const name of readdirSync('/proc')) {
-    if (!/^\d+$/.test(name)) continue
-    const stat = readProcess(Number(name))
+  for (const pid of allPids()) {
+    const stat = readProcess(pid)
     if (stat === undefined || stat.state === 'Z' || stat.state === 'X') continue
     const isInSession = !isReused && stat.session === task.wrapper.pid
-    if (isInSession || hasEnvironment(name, wanted)) found.push(stat)
+    if (isInSession || hasEnvironment(pid, wanted)) found.push(stat)
   }
   return found
 }
 
-function hasEnvironment(pid: string, wanted: readonly string[]): boolean {
+function hasEnvironment(pid: number, wanted: readonly string[]): boolean {
   // Otherwise a task without markers would have all processes of the machine.
   if (wanted.length === 0) return false
-  try {
-    const env = readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0')
-    return wanted.every((entry) => env.includes(entry))
-  } catch {
-    return false
-  }
+  const env = readOrEmpty(`/proc/${pid}/environ`).split('\0')
+  return wanted.every((entry) => env.includes(entry))
 }
 
 /** Waits until all have ended, for `timeoutMs` at most. Resolves with the pids that are left. */
@@ -103,16 +105,6 @@ export async function killProcesses(task: TaskProcesses): Promise<number[]> {
     if (left.length === 0 || performance.now() >= deadline) return left
     for (const pid of left) kill(pid, 'SIGKILL')
     await wait(pauseMs(attempt))
-  }
-}
-
-/** Returns false if there is no such process. */
-export function kill(pid: number, signal: NodeJS.Signals): boolean {
-  try {
-    process.kill(pid, signal)
-    return true
-  } catch {
-    return false
   }
 }
 

@@ -5,8 +5,8 @@
 
 import { LruMap } from 'toad-cache'
 import type { MemberId } from '../../../../protocol/base/id.ts'
+import { Allowance } from '../../../base/allowance.ts'
 import { peerLimits } from '../../../base/limits.ts'
-import { Allowance } from './allowance.ts'
 
 export class Peer {
   readonly messages = new Allowance(peerLimits.messages)

@@ -10,6 +10,7 @@ import type { Connection, Transport } from '@libp2p/interface'
 import { tcp } from '@libp2p/tcp'
 import { Queue } from '@libp2p/utils'
 import type { MemberId } from '../../../../protocol/base/id.ts'
+import { firstOf } from '../../../base/first-of.ts'
 import { relayLimits } from '../../../base/limits.ts'
 import type { DirectStream } from '../direct.ts'
 import type { Node } from '../libp2p.ts'
@@ -18,7 +19,6 @@ import { dialable, type HostPort, listenedOn, toMultiaddr } from '../wire/addres
 import { addressesMax, distinctAddresses, localHosts } from '../wire/distinct-addresses.ts'
 import { backOffMs, timing } from '../wire/timing.ts'
 import type { Circuits } from './circuits.ts'
-import { firstOf } from './first-of.ts'
 
 export interface RoutesInit {
   readonly node: Node

@@ -6,6 +6,7 @@ import { isIP } from 'node:net'
 import { checkServerIdentity, connect, type TLSSocket } from 'node:tls'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { http } from '../../../base/http.ts'
+import { readUpTo } from '../../../base/read-up-to.ts'
 import type { Json } from '../../shared/json.ts'
 import { decodeBody } from '../schema/body.ts'
 import { type Destination, hostOf, isForbiddenAddress, serviceOf } from './destination.ts'
@@ -102,14 +103,8 @@ async function connectToAny(
 
 /** Rejects if the body is longer than that. */
 export async function bodyOf(response: IncomingMessage, bytesMax: number): Promise<Buffer> {
-  const chunks: Buffer[] = []
-  let bytes = 0
-  for await (const chunk of response) {
-    bytes += chunk.length
-    if (bytes > bytesMax) throw new Error(`the response has more than ${bytesMax} bytes`)
-    chunks.push(chunk)
-  }
-  return Buffer.concat(chunks)
+  const tooLarge = () => new Error(`the response has more than ${bytesMax} bytes`)
+  return await readUpTo(response, bytesMax, tooLarge)
 }
 
 /** An answer may have a whole object, in base64. */

@@ -2,6 +2,7 @@
 
 import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http'
 import { httpFor } from '../../../base/http.ts'
+import { readUpTo } from '../../../base/read-up-to.ts'
 import { version } from '../../../base/version.ts'
 import type { Supply } from '../arrival.ts'
 import { ArtifactFailure } from './failure.ts'
@@ -111,15 +112,10 @@ const textBytesMax = 64 * 1024 * 1024
 
 export async function getText(location: Location, env: Environment) {
   const { answer, url } = await get(location, env)
-  const parts: Buffer[] = []
-  let length = 0
-  for await (const part of answer) {
-    length += (part as Buffer).length
-    if (length > textBytesMax)
-      throw new ArtifactFailure('artifact-unreachable', `${shown(location.url)} does not end`)
-    parts.push(part as Buffer)
-  }
-  return { url, text: Buffer.concat(parts).toString(), type: answer.headers['content-type'] ?? '' }
+  const endless = () =>
+    new ArtifactFailure('artifact-unreachable', `${shown(location.url)} does not end`)
+  const body = await readUpTo(answer, textBytesMax, endless)
+  return { url, text: body.toString(), type: answer.headers['content-type'] ?? '' }
 }
 
 /** Without what may be secret in it. */

@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import aws4 from 'aws4'
 import { backoffMs } from '../../../base/backoff.ts'
 import { httpFor } from '../../../base/http.ts'
+import { readUpTo } from '../../../base/read-up-to.ts'
 import { Slices } from '../../../base/slices.ts'
 import { version } from '../../../base/version.ts'
 import { InvalidXml, parseXml, textOf } from '../../artifacts/sources/xml.ts'
@@ -149,15 +150,8 @@ export class Bucket {
     // An error after the headers also fails the response.
     request.on('error', () => undefined).end(body)
     const [response] = (await once(request, 'response')) as [IncomingMessage]
-    const chunks: Buffer[] = []
-    let bytes = 0
-    for await (const chunk of response) {
-      bytes += chunk.length
-      if (bytes > objectBytesMax) throw new Error('the answer is too large')
-      chunks.push(chunk)
-    }
     const region = response.headers['x-amz-bucket-region']?.toString()
-    return { status: response.statusCode!, body: Buffer.concat(chunks), region }
+    return { status: response.statusCode!, body: await readUpTo(response, objectBytesMax), region }
   }
 }
 

@@ -1,10 +1,9 @@
 /** Names by which DNS finds what has an address: `2.1.96.10.in-addr.arpa` stands for 10.96.1.2. */
-import { isIPv4 } from 'node:net'
+import { isIPv4, isIPv6 } from 'node:net'
+import ipaddr from 'ipaddr.js'
 import type { AddressRange } from '../../../../protocol/discovery/address-range.ts'
 import { nodeName, serviceName, slotName } from '../../../tasks/services/full-names.ts'
 import type { ZoneTable } from './zone.ts'
-
-const groups = 8
 
 /** The names of nodes, services and slots, by those of their addresses. */
 export function namesByAddress({ nodes, services, jobs }: ZoneTable): Map<string, string> {
@@ -22,10 +21,9 @@ export function namesByAddress({ nodes, services, jobs }: ZoneTable): Map<string
 
 function reverseName(address: string): string {
   if (isIPv4(address)) return `${address.split('.').reverse().join('.')}.in-addr.arpa`
-  const [head = '', tail] = address.replace(/%.*/, '').split('::')
-  const [before, after] = [head, tail ?? ''].map((part) => part.split(':').filter(Boolean))
-  const zeros = Array<string>(Math.max(0, groups - before!.length - after!.length)).fill('0')
-  const digits = [...before!, ...zeros, ...after!].map((group) => group.padStart(4, '0')).join('')
+  // A node may advertise a name, which no query matches.
+  if (!isIPv6(address)) return ''
+  const digits = Buffer.from(ipaddr.parse(address.split('%')[0]!).toByteArray()).toString('hex')
   return `${[...digits].reverse().join('.')}.ip6.arpa`
 }
 

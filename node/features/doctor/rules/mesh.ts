@@ -1,5 +1,6 @@
 /** These rules judge the mesh: its start, its tunnels, and what is open to the internet without it. */
-import { BlockList, isIP } from 'node:net'
+import { isIP } from 'node:net'
+import ipaddr from 'ipaddr.js'
 import { conditionOf } from '../../../../protocol/records/condition.ts'
 import { describeLacks, lacksFor } from '../../../../protocol/records/mesh.ts'
 import type { NodePath } from '../../../api/network-map.ts'
@@ -76,25 +77,11 @@ function byTarget(facts: Facts, isWanted: (path: NodePath) => boolean) {
   }))
 }
 
-const privateRanges = [
-  '10.0.0.0/8',
-  '172.16.0.0/12',
-  '192.168.0.0/16',
-  '100.64.0.0/10',
-  '127.0.0.0/8',
-  '169.254.0.0/16',
-  '::1/128',
-  'fc00::/7',
-  'fe80::/10',
-]
+const privateRanges = ['private', 'carrierGradeNat', 'loopback', 'linkLocal', 'uniqueLocal']
 
 /** A host name is not looked up. */
 function isPublic(host = ''): boolean {
-  const familyOf = (address: string) => (isIP(address) === 6 ? 'ipv6' : 'ipv4')
-  const inside = new BlockList()
-  for (const [first, bits] of privateRanges.map((range) => range.split('/')))
-    inside.addSubnet(first!, Number(bits), familyOf(first!))
-  return isIP(host) !== 0 && !inside.check(host, familyOf(host))
+  return isIP(host) !== 0 && !privateRanges.includes(ipaddr.process(host.split('%')[0]!).range())
 }
 
 function openPorts(facts: Facts): Finding[] {

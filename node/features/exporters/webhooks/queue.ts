@@ -2,8 +2,9 @@
  * The events that wait for one webhook, and the ids of those that are settled. Each change is appended to a file at
  * once, so it outlasts a killed agent. There is no fsync: against a power cut, other agents keep the event.
  */
-import { appendFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { appendFileSync, renameSync, writeFileSync } from 'node:fs'
 import { FifoMap } from 'toad-cache'
+import { readOrEmpty } from '../../../base/attempt.ts'
 import { readJson, unlimitedText } from '../../../base/json/shapes.ts'
 import { outletLimits } from '../send/limits.ts'
 import type { Tally } from '../send/tally.ts'
@@ -38,7 +39,7 @@ export class EventQueue {
     this.#tally = tally
     this.#bounds = bounds
     this.#settled = new FifoMap(bounds.deliveredIds)
-    for (const line of linesOf(file)) {
+    for (const line of readOrEmpty(file).split('\n')) {
       const change = changeIn(line)
       if (typeof change === 'string') this.#settle(change)
       else if (change) this.#waiting.set(change.id, { event: change, dueAt: 0, tries: 0 })
@@ -105,14 +106,6 @@ export class EventQueue {
       this.#repairAt = performance.now() + repairPauseMs
       this.#tally.warn('disk', `keeps its events only in memory: ${(error as Error).message}`)
     }
-  }
-}
-
-function linesOf(file: string): string[] {
-  try {
-    return readFileSync(file, 'utf8').split('\n')
-  } catch {
-    return []
   }
 }
 

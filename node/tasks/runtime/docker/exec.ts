@@ -1,8 +1,8 @@
 /** Runs a command inside a running container. */
 import type Docker from 'dockerode'
 import { BoundedOutput, outputBytesMax } from '../execute.ts'
+import { kill } from '../process-identity.ts'
 import type { ExecResult } from '../runtime.ts'
-import { kill } from '../task-processes.ts'
 import { ask, inspectExec } from './engine/engine.ts'
 import { isOfContainer } from './first-process.ts'
 import { FrameReader } from './output.ts'

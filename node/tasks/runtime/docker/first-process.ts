@@ -3,8 +3,10 @@
  * engine does not answer. If the engine runs on another machine, the pid means nothing here, so the process must be
  * in the container's control group.
  */
-import { readFileSync } from 'node:fs'
+import { execFile } from 'node:child_process'
+import { promisify } from 'node:util'
 import type { ContainerInspectInfo } from 'dockerode'
+import { readOrEmpty } from '../../../base/attempt.ts'
 import { type ProcessIdentity, readProcess } from '../process-identity.ts'
 
 export function processOf({ Id, State }: ContainerInspectInfo): ProcessIdentity | undefined {
@@ -14,9 +16,11 @@ export function processOf({ Id, State }: ContainerInspectInfo): ProcessIdentity 
 }
 
 export function isOfContainer(pid: number, container: string): boolean {
-  try {
-    return pid > 0 && readFileSync(`/proc/${pid}/cgroup`, 'latin1').includes(container)
-  } catch {
-    return false
-  }
+  return pid > 0 && readOrEmpty(`/proc/${pid}/cgroup`).includes(container)
+}
+
+/** Runs a program of this machine in the network namespace of the process. */
+export function runInNetwork(pid: number, ...command: string[]): Promise<unknown> {
+  const words = [`--net=/proc/${pid}/ns/net`, ...command]
+  return promisify(execFile)('nsenter', words, { timeout: 30_000 })
 }

@@ -2,16 +2,12 @@
  * Connects the loopback of a network group with the cluster, for programs that expect a sidecar proxy there. The
  * kernel translates the addresses, so no process is needed, and connections survive a restart of the agent.
  */
-import { execFile } from 'node:child_process'
-import { promisify } from 'node:util'
 import type { ContainerInspectInfo } from 'dockerode'
 import type { DockerSpec } from '../../../../protocol/records/job/docker.ts'
 import { RuntimeFailure } from '../runtime.ts'
-import { processOf } from './first-process.ts'
+import { processOf, runInNetwork } from './first-process.ts'
 
 type Loopback = NonNullable<DockerSpec['loopback']>
-
-const timeoutMs = 30_000
 
 /** `holder` has the network. Replaces the rules of the task's earlier starts. Rejects if they cannot be set. */
 export async function connectLoopback(
@@ -22,9 +18,7 @@ export async function connectLoopback(
   const pid = holder && processOf(holder)?.pid
   if (pid === undefined) throw failure('its network is not on this machine')
   const inside = (...command: string[]): Promise<unknown> =>
-    promisify(execFile)('nsenter', [`--net=/proc/${pid}/ns/net`, ...command], {
-      timeout: timeoutMs,
-    }).catch((error: Error & { stderr?: string }) => {
+    runInNetwork(pid, ...command).catch((error: Error & { stderr?: string }) => {
       throw failure((error.stderr || error.message).split('\n')[0]!)
     })
   await inside('nft', rulesOf(task, loopback))

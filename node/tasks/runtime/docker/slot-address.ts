@@ -3,12 +3,8 @@
  * their node and a published port, so their packets come for the container's own address. Those for which no program
  * listens there are led on to the address of the slot.
  */
-import { execFile } from 'node:child_process'
-import { promisify } from 'node:util'
 import type { ContainerInspectInfo } from 'dockerode'
-import { processOf } from './first-process.ts'
-
-const timeoutMs = 30_000
+import { processOf, runInNetwork } from './first-process.ts'
 
 /**
  * `holder` runs, and has the network. Never rejects: without root, `nft` or an engine on this machine the address still
@@ -17,15 +13,11 @@ const timeoutMs = 30_000
 export async function addSlotAddress(holder: ContainerInspectInfo, address: string): Promise<void> {
   const pid = processOf(holder)?.pid
   if (pid === undefined) return
-  const inside = (...command: string[]) =>
-    promisify(execFile)('nsenter', [`--net=/proc/${pid}/ns/net`, ...command], {
-      timeout: timeoutMs,
-    })
   const rules = `table ip starling {
     chain coming { type nat hook prerouting priority -100; socket transparent 0 accept; dnat to ${address}; }
     chain going { type nat hook postrouting priority 100; ip saddr ${address} oifname != lo masquerade; }
   }`
-  await inside('nft', rules)
-    .then(() => inside('ip', 'address', 'add', `${address}/32`, 'dev', 'lo'))
+  await runInNetwork(pid, 'nft', rules)
+    .then(() => runInNetwork(pid, 'ip', 'address', 'add', `${address}/32`, 'dev', 'lo'))
     .catch(() => undefined)
 }

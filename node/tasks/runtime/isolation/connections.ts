@@ -1,11 +1,10 @@
 /** Asks the kernel whether a connection to the agent comes from a process of a task. */
 import { readdirSync, readlinkSync } from 'node:fs'
 import type { Socket } from 'node:net'
-import { readProcess } from '../process-identity.ts'
-import { addressIn, linesOf, tables } from './squatters.ts'
+import { attempt } from '../../../base/attempt.ts'
+import { allPids, readProcess } from '../process-identity.ts'
+import { addressIn, socketsIn, tcpTables } from '../sockets.ts'
 
-/** The groups are the local address and port, those of the other end, and the inode. */
-const row = /^ *\d+: (\w+):(\w{4}) (\w+):(\w{4}) \w\w \S+ \S+ \S+ +\d+ +\d+ (\d+)/
 /** No task nests its processes deeper, and pids that are reused meanwhile could lead in a circle. */
 const depthMax = 64
 
@@ -13,12 +12,7 @@ const depthMax = 64
 export function isConnectionOf(pid: number, socket: Socket): boolean {
   const inode = inodeOfOtherEnd(socket)
   if (inode === undefined) return false
-  const all = new Map(
-    readdirSync('/proc').flatMap((name) => {
-      const found = /^\d+$/.test(name) ? readProcess(Number(name)) : undefined
-      return found ? [[found.pid, found] as const] : []
-    }),
-  )
+  const all = new Map(allPids().map((each) => [each, readProcess(each)]))
   const isOfTask = (each: number, depth = 0): boolean => {
     const found = all.get(each)
     if (found === undefined || depth === depthMax) return false
@@ -27,31 +21,24 @@ export function isConnectionOf(pid: number, socket: Socket): boolean {
   return [...all.keys()].some((each) => isOfTask(each) && hasSocket(each, inode))
 }
 
-function inodeOfOtherEnd(socket: Socket): string | undefined {
+function inodeOfOtherEnd(socket: Socket): number | undefined {
   const plain = (address = '') => address.replace(/^::ffff:/, '')
-  const is = (listed: string, port: string, address?: string, number?: number) =>
-    Number.parseInt(port, 16) === number && plain(addressIn(listed)) === plain(address)
-  for (const table of tables)
-    for (const line of linesOf(table)) {
-      const [, own, ownPort, other, otherPort, inode] = row.exec(line) ?? []
-      if (inode === undefined || inode === '0') continue
-      const isFrom = is(own!, ownPort!, socket.remoteAddress, socket.remotePort)
-      if (isFrom && is(other!, otherPort!, socket.localAddress, socket.localPort)) return inode
+  const is = (listed: string, port: number, address?: string, number?: number) =>
+    port === number && plain(addressIn(listed)) === plain(address)
+  for (const table of tcpTables)
+    for (const { address, port, peer, inode } of socketsIn(table)) {
+      if (!inode || !is(address, port, socket.remoteAddress, socket.remotePort)) continue
+      const [other, digits] = peer.split(':')
+      if (is(other!, Number.parseInt(digits!, 16), socket.localAddress, socket.localPort))
+        return inode
     }
   return undefined
 }
 
 /** A process may end and close its files meanwhile, and only root may look at those of other users. */
-function hasSocket(pid: number, inode: string): boolean {
-  const tried = <T>(read: () => T): T | undefined => {
-    try {
-      return read()
-    } catch {
-      return undefined
-    }
-  }
-  const files = tried(() => readdirSync(`/proc/${pid}/fd`)) ?? []
+function hasSocket(pid: number, inode: number): boolean {
+  const files = attempt(() => readdirSync(`/proc/${pid}/fd`)) ?? []
   return files.some(
-    (fd) => tried(() => readlinkSync(`/proc/${pid}/fd/${fd}`)) === `socket:[${inode}]`,
+    (fd) => attempt(() => readlinkSync(`/proc/${pid}/fd/${fd}`)) === `socket:[${inode}]`,
   )
 }

@@ -2,10 +2,10 @@
  * Ends the tasks of an earlier agent that cannot be adopted, because somebody has deleted their directories. They would
  * run on beside their successors, unknown to all. Where there are control groups, those are swept instead.
  */
-import { readdirSync, readlinkSync } from 'node:fs'
+import { readlinkSync } from 'node:fs'
 import { join, sep } from 'node:path'
 import { Cgroup } from '../cgroup.ts'
-import { readProcess } from '../process-identity.ts'
+import { allPids, readProcess } from '../process-identity.ts'
 import { type TaskRef, taskKey } from '../runtime.ts'
 import { environmentOf } from '../secret-variables.ts'
 import { killProcesses, markersIn } from '../task-processes.ts'
@@ -16,7 +16,7 @@ export async function endOrphans(
   ...known: readonly ReadonlyMap<string, unknown>[]
 ): Promise<void> {
   const own = join(dataDir, 'allocations') + sep
-  for (const pid of readdirSync('/proc').map(Number).filter(Boolean)) {
+  for (const pid of allPids()) {
     const env = environmentOf(pid)
     if (!env.STARLING_DIRECTORY?.startsWith(own) || !isBesideUs(pid)) continue
     const ref: TaskRef = {

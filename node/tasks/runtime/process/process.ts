@@ -19,7 +19,7 @@ import { archiveOfTexts, type CopyFrom, type CopyTo } from '../files.ts'
 import { removeIsolatedWork } from '../isolation/own-files.ts'
 import { Cgroups, detectCgroups, type Limits } from '../limits/cgroups.ts'
 import { NodePolicy } from '../policy/node-policy.ts'
-import { isRunning, readBootId } from '../process-identity.ts'
+import { isRunning, kill, readBootId } from '../process-identity.ts'
 import {
   type ExecResult,
   type ExitListener,
@@ -46,7 +46,6 @@ import {
   taskPaths,
   wishesIn,
 } from '../task-directory.ts'
-import { kill } from '../task-processes.ts'
 import { copyFrom, copyTo } from './files.ts'
 import { invocationOf } from './invocation.ts'
 import { readLines } from './log/read.ts'

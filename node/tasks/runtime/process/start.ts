@@ -22,7 +22,7 @@ import { handOver, removeIsolatedWork } from '../isolation/own-files.ts'
 import { boundsOf } from '../limits/bounds.ts'
 import type { Cgroups } from '../limits/cgroups.ts'
 import { overwrite } from '../overwrite.ts'
-import { type ProcessIdentity, readProcess } from '../process-identity.ts'
+import { kill, type ProcessIdentity, readProcess } from '../process-identity.ts'
 import { fenceOf } from '../resources/fence.ts'
 import { RuntimeFailure, type TaskStart } from '../runtime.ts'
 import { executorTokenVariable, secretVariablesOf, tokenVariable } from '../secret-variables.ts'
@@ -33,7 +33,7 @@ import {
   type TaskRecord,
   writeRecord,
 } from '../task-directory.ts'
-import { kill, markers } from '../task-processes.ts'
+import { markers } from '../task-processes.ts'
 import { resolverText } from './invocation.ts'
 import { type Launch, type Launched, launch } from './launch.ts'
 import { canSet, type ReadyShell, type SpareShell } from './spare-shell.ts'

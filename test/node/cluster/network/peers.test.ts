@@ -1,8 +1,8 @@
 /** What one member may use of an agent. The attacks on whole agents are in scripts/trials/peers/. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { Allowance } from '../../../../node/base/allowance.ts'
 import { peerLimits } from '../../../../node/base/limits.ts'
-import { Allowance } from '../../../../node/cluster/network/peers/allowance.ts'
 import { Held } from '../../../../node/cluster/network/peers/dht-guard.ts'
 import { Peers } from '../../../../node/cluster/network/peers/peers.ts'
 import { bytes, introduce, member, until } from '../../../../scripts/testbed/network-members.ts'

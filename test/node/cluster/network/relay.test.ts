@@ -6,8 +6,8 @@ import { randomBytes } from 'node:crypto'
 import { buffer } from 'node:stream/consumers'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { firstOf } from '../../../../node/base/first-of.ts'
 import type { KnownNode, NetworkInit } from '../../../../node/cluster/network/network.ts'
-import { firstOf } from '../../../../node/cluster/network/relay/first-of.ts'
 import type { MemberId } from '../../../../protocol/base/id.ts'
 import {
   bytes,

@@ -22,6 +22,7 @@ import {
 } from 'node:fs'
 import { rm, truncate } from 'node:fs/promises'
 import { promisify } from 'node:util'
+import { attempt } from '../../../../base/attempt.ts'
 import { nextLine } from './find-lines.ts'
 import { interleave } from './interleave.ts'
 import { type Moment, Moments, type Stream } from './moments.ts'
@@ -234,15 +235,6 @@ function restore(path: string): Stats | undefined {
     linkSync(secondName(path), path)
   })
   return stats(path)
-}
-
-/** The log goes on without what fails here: the agent may have no descriptors, or the file system no links. */
-function attempt<T>(act: () => T): T | undefined {
-  try {
-    return act()
-  } catch {
-    return undefined
-  }
 }
 
 /** Reads without waiting, as what was written just now is still in memory. */

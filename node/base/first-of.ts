@@ -4,12 +4,14 @@ export type Attempt<T> = (signal: AbortSignal) => Promise<T>
 
 /**
  * The next attempt begins when one has failed, or after `staggerMs`. When one succeeds, the others are aborted. The
- * winner's signal never aborts, because Node.js would close its socket.
+ * winner's signal never aborts, because Node.js would close its socket. It rejects with the last failure, or at once
+ * with one that `isFinal`.
  */
 export function firstOf<T>(
   attempts: readonly Attempt<T>[],
   staggerMs: number,
-  signal: AbortSignal,
+  signal = new AbortController().signal,
+  isFinal?: (failure: unknown) => boolean,
 ): Promise<T> {
   const { promise, resolve, reject } = Promise.withResolvers<T>()
   const waiting = [...attempts]
@@ -44,7 +46,10 @@ export function firstOf<T>(
       },
       (failure) => {
         running.delete(own)
-        next(failure)
+        own.abort()
+        if (!isFinal?.(failure)) return next(failure)
+        reject(failure)
+        end()
       },
     )
   }

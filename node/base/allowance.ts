@@ -1,4 +1,4 @@
-/** A token bucket: what one member may use of something. Times are milliseconds of a monotonic clock. */
+/** A token bucket: what one member or client may use of something. Times are milliseconds of a monotonic clock. */
 export interface Rate {
   readonly perSecond: number
   /** So much may come at once after a pause. */
@@ -16,20 +16,19 @@ export class Allowance {
 
   /** Takes the amount even if it is not there. Returns the time until the debt is paid, or 0 without a debt. */
   charge(amount: number, now: number): number {
-    this.#fullAt = this.#fullAfter(amount, now)
+    this.#fullAt = Math.max(this.#fullAt, now) + this.#msOf(amount)
     return Math.max(0, this.#fullAt - now - this.#msOf(this.#rate.burst))
+  }
+
+  has(amount: number, now: number): boolean {
+    return this.#fullAt - now <= this.#msOf(this.#rate.burst - amount) && amount <= this.#rate.burst
   }
 
   /** Returns false, and takes nothing, if the amount is not there. */
   take(amount: number, now: number): boolean {
-    const fullAt = this.#fullAfter(amount, now)
-    if (fullAt - now > this.#msOf(this.#rate.burst)) return false
-    this.#fullAt = fullAt
+    if (!this.has(amount, now)) return false
+    this.charge(amount, now)
     return true
-  }
-
-  #fullAfter(amount: number, now: number): number {
-    return Math.max(this.#fullAt, now) + this.#msOf(amount)
   }
 
   #msOf(amount: number): number {
