@@ -13,7 +13,13 @@ import type { Logger } from '../../../base/logger.ts'
 import type { SecureHost } from '../table/table.ts'
 import { failureOf, noteOutcome, reasonOf, retry } from './failures.ts'
 import { RenewalInfo } from './renewal-info.ts'
-import { accountSecret, acmePrefix, type Certificate, StoredCertificates } from './stored.ts'
+import {
+  accountSecret,
+  acmePrefix,
+  type Certificate,
+  parseCertificate,
+  StoredCertificates,
+} from './stored.ts'
 
 interface OrdersInit {
   readonly backend: Backend
@@ -52,6 +58,8 @@ export class Orders {
     reconcile: (_, signal) => this.#reconcile(signal),
   })
   readonly #init: OrdersInit
+  /** By the encrypted value, so that a resync decrypts nothing. */
+  readonly #opened = new WeakMap<object, Certificate>()
   readonly #stored: StoredCertificates
   readonly #renewals: NonNullable<OrdersInit['renewals']>
 
@@ -75,16 +83,23 @@ export class Orders {
   async #askAboutRenewals(): Promise<void> {
     const { backend, hosts } = this.#init
     const leaves = (hosts() ?? []).flatMap((each) => {
-      const held = each.secret === undefined && this.#stored.of(each)
+      const held = each.isAcme && each.secret === undefined && this.#held(each.host)
       return typeof held === 'object' ? [held.leaf] : []
     })
     if (leaves.length > 0) await this.#renewals.refresh(leaves, backend.view().time())
   }
 
+  #held(host: string): Certificate | string {
+    const sealed = this.#init.backend.view().secret(acmePrefix + host)?.sealed ?? {}
+    const held = this.#opened.get(sealed) ?? this.#stored.in(acmePrefix + host)
+    if (typeof held === 'object') this.#opened.set(sealed, held)
+    return held
+  }
+
   #isDue({ host, secret, isAcme }: SecureHost): boolean {
     if (!isAcme || secret !== undefined) return false
     const view = this.#init.backend.view()
-    const held = this.#stored.in(acmePrefix + host)
+    const held = this.#held(host)
     const isWanted =
       typeof held === 'string' ||
       needsRenewal(held, view.time()) ||
@@ -131,9 +146,9 @@ export class Orders {
         await sleep(this.#init.timers, spreadMs)
       },
     })
+    const parsed = parseCertificate(pem)
+    if (typeof parsed === 'string') throw new Error(`the answer of the ACME CA ${parsed}`)
     await this.#setSecret(acmePrefix + host, pem)
-    const kept = this.#stored.in(acmePrefix + host)
-    if (typeof kept === 'string') throw new Error(kept)
   }
 
   #setSecret(name: string, value: string): Promise<void> {

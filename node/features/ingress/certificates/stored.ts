@@ -69,7 +69,7 @@ export class StoredCertificates {
     if (bundle === 'not set' || bundle === 'incomplete')
       return `the secret ${name} is not set, or cannot be decrypted on this node`
     const text = bundle === 'no bundle' ? this.valueOf(name)! : pemIn(bundle)
-    const found = this.#used.get(text) ?? this.#known.get(text) ?? parse(text)
+    const found = this.#used.get(text) ?? this.#known.get(text) ?? parseCertificate(text)
     this.#used.set(text, found)
     return typeof found === 'string' ? `the secret ${name} ${found}` : found
   }
@@ -98,7 +98,8 @@ export function blocksIn(text: string): { chain: string[]; key: string } | strin
   return { chain, key }
 }
 
-function parse(text: string): Certificate | string {
+/** Returns the certificate, or what is wrong with the text. */
+export function parseCertificate(text: string): Certificate | string {
   const blocks = blocksIn(text)
   if (typeof blocks === 'string') return blocks
   const { chain, key } = blocks
