@@ -6,6 +6,7 @@
  * A key is written in hexadecimal or base64url. The file that holds it is described in keyring.ts.
  */
 import { hkdfSync, randomBytes } from 'node:crypto'
+import { remembered } from '../../../protocol/base/remembered.ts'
 
 const keyBytes = 32
 
@@ -21,9 +22,9 @@ export function parseClusterKey(text: string): Uint8Array | undefined {
 }
 
 /** A short name that tells nothing of the key. A cluster is named after the first key that it ever had. */
-export function keyName(key: Uint8Array): string {
-  return derive(key, 'starling/1/cluster', 6).toString('hex')
-}
+export const keyName = remembered((key: Uint8Array): string =>
+  derive(key, 'starling/1/cluster', 6).toString('hex'),
+)
 
 /** The token that the API demands if it listens on an address that other machines can reach. */
 export function apiToken(key: Uint8Array): string {

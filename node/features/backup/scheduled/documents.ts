@@ -93,6 +93,7 @@ class Document<T> {
   readonly #backend: Backend
   readonly #name: string
   readonly #schema: Schema<T>
+  #opened: { readonly text: string; readonly value: T | undefined } | undefined
 
   constructor(backend: Backend, name: string, schema: Schema<T>) {
     this.#backend = backend
@@ -107,8 +108,11 @@ class Document<T> {
   read(): T | undefined {
     const { view, sealer } = this.#backend
     const body = kinds.document.read(view().record(this.#key)?.body ?? null)
+    if (body?.text === this.#opened?.text) return this.#opened?.value
     const json = body?.key && sealer.open(sealedAs(this.#name), { key: body.key, text: body.text })
-    return json ? readStoredJson(this.#name, json, this.#schema) : undefined
+    if (!json) return undefined
+    this.#opened = { text: body.text, value: readStoredJson(this.#name, json, this.#schema) }
+    return this.#opened.value
   }
 
   async readLatest(): Promise<T | undefined> {

@@ -4,6 +4,7 @@
  */
 import { isPresent } from '../../../../protocol/base/member-state.ts'
 import { takeoverMs } from '../../../../protocol/base/owner.ts'
+import { remembered } from '../../../../protocol/base/remembered.ts'
 import { cronTimes } from '../../../../protocol/placement/timetable/cron.ts'
 import { toWritten } from '../../../api/shapes.ts'
 import { backoffMs } from '../../../base/backoff.ts'
@@ -209,6 +210,10 @@ export class BackupScheduler {
   }
 }
 
+const timeAfter = remembered(({ cron, timezone }: Schedule, at: number) =>
+  cronTimes(cron, timezone).after(at),
+)
+
 /** Undefined if the cron expression has no further time. */
 export function nextAt(
   schedule: Schedule,
@@ -218,16 +223,14 @@ export function nextAt(
   // A time in the future comes from a wrong clock, and must not postpone backups.
   if ((last?.startedAt ?? since) > now + takeoverStepMs) return 0
   if (last === undefined) return since
-  const scheduled = cronTimes(schedule.cron, schedule.timezone).after(last.startedAt)
+  const scheduled = timeAfter(schedule, last.startedAt)
   if (failures === 0 || last.endedAt === undefined || last.isCancelled) return scheduled
   return Math.min(scheduled ?? Infinity, last.endedAt + backoffMs(retry, failures))
 }
 
 /** The retry of a manual backup must not displace a scheduled one either. */
-function retriesManual({ cron, timezone }: Schedule, { last }: Status, now: number): boolean {
-  return (
-    last?.isManual === true && now < (cronTimes(cron, timezone).after(last.startedAt) ?? Infinity)
-  )
+function retriesManual(schedule: Schedule, { last }: Status, now: number): boolean {
+  return last?.isManual === true && now < (timeAfter(schedule, last.startedAt) ?? Infinity)
 }
 
 export function noSchedule(): RequestProblem {
