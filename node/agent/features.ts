@@ -40,10 +40,10 @@ export type Features = ReturnType<typeof createFeatures>
 /** A feature needs a variable of its own only if another feature uses it. */
 export function createFeatures(context: Context, settings: Settings, { spot }: InCloud) {
   const deletions = deletionsFeature(context, (entry): Promise<void> => kubernetes.restore(entry))
-  const artifacts = artifactsFeature(context)
-  const volumes = volumesFeature(context, artifacts)
+  const artifacts = artifactsFeature(context, deletions)
+  const volumes = volumesFeature(context, artifacts, deletions)
   const autoscale = autoscaleFeature(context)
-  const trust = trustFeature(context, settings.joinToken)
+  const trust = trustFeature(context, settings.joinToken, deletions)
   const kubernetes = kubernetesFeature(context, deletions.gate)
   const networkPolicy = networkPolicyFeature(
     context,
@@ -68,7 +68,7 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
     artifacts,
     volumes,
     autoscale,
-    pools: poolsFeature(context, settings.pools),
+    pools: poolsFeature(context, settings.pools, deletions, artifacts),
     mesh,
     meshFlag: meshFlagFeature(
       context,

@@ -21,6 +21,7 @@ import { signRecord } from '../../protocol/replication/store/signature.ts'
 import { until } from '../../scripts/cluster/cluster.ts'
 import { Agents } from '../../scripts/testbed/worlds/agents.ts'
 import { toySeal } from '../../scripts/testbed/worlds/replicas.ts'
+import { gateOf } from './gate.ts'
 
 const lies = suite('lying records')
 
@@ -131,6 +132,8 @@ lies('a node with a null byte in its name is a failure of the hook of pools', as
     backend,
     logger: pino({ enabled: false }),
     timers: systemTimers,
+    gate: gateOf(world, backend),
+    evacuate: async () => undefined,
   })
   await until(
     () => scaler.reconcile().then(() => scaler.steps.length > 0),

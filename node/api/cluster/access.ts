@@ -5,7 +5,7 @@ import { type Infer, integer, list, object, text } from '../../../protocol/base/
 import { rangeOf } from '../../../protocol/discovery/address-range.ts'
 import { authorityCertificate, serverCredentials } from '../../cluster/identity/authority.ts'
 import { keyName } from '../../cluster/identity/cluster-key.ts'
-import type { Keyring } from '../../cluster/identity/keyring.ts'
+import { formerMax, type Keyring } from '../../cluster/identity/keyring.ts'
 import type { MachineAddresses } from '../../cluster/machine/addresses.ts'
 import { hostName } from '../../http/auth.ts'
 import { type Route, route } from '../../http/route.ts'
@@ -79,7 +79,7 @@ export async function credentialsOf(
     /^[\w.:-]+$/.test(host),
   )
   const accepted = keys.map(keyName)
-  const earlier = former.filter((key) => !accepted.includes(keyName(key)))
+  const earlier = former.slice(0, formerMax).filter((key) => !accepted.includes(keyName(key)))
   return serverCredentials([...keys, ...earlier], [...new Set(hosts)].slice(0, hostsCertified))
 }
 

@@ -26,8 +26,10 @@ export interface Keyring {
 const header = '# Starling cluster key. Keep it secret.'
 /** An old key, a new one, and as many again for a replacement that was broken off. Each costs a handshake some µs. */
 export const keysMax = 4
-/** After so many replacements nothing is sealed with the oldest key any more. */
+/** So many former keys are always kept. Older agents refuse a file with more, so further ones look like comments. */
 export const formerMax = 8
+/** Further ones stay while something may be encrypted with them. A handover has room for this many. */
+export const formerLimit = 48
 
 export function newKeyring(): Keyring {
   const key = newClusterKey()
@@ -46,7 +48,7 @@ export async function writeKeyring(file: string, keyring: Keyring): Promise<void
 
 export function formatKeyring({ cluster, keys, former }: Keyring): string {
   const hex = (key: Uint8Array) => Buffer.from(key).toString('hex')
-  const formerLines = former.map((key) => `former ${hex(key)}`)
+  const formerLines = former.map((key, i) => `${i < formerMax ? '' : '#+'}former ${hex(key)}`)
   return [header, `cluster ${cluster}`, ...keys.map(hex), ...formerLines, ''].join('\n')
 }
 
@@ -80,10 +82,13 @@ export function parseKeyring(text: string): Keyring | undefined {
   const rest = name === undefined ? written : written.slice(1)
   const isFormer = (line: string) => /^former /i.test(line)
   const keys = parseKeys(rest.filter((line) => !isFormer(line)))
-  const former = parseKeys(rest.filter(isFormer).map((line) => line.slice('former '.length)))
+  const usual = rest.filter(isFormer)
+  const further = lines.filter((line) => line.startsWith('#+former '))
+  const former = parseKeys([...usual, ...further].map((line) => line.replace(/^\S+ /, '')))
   const [key, ...others] = keys ?? []
   if (key === undefined || former === undefined) return undefined
-  if (others.length >= keysMax || former.length > formerMax) return undefined
+  if (others.length >= keysMax || usual.length > formerMax || former.length > formerLimit)
+    return undefined
   if (name === undefined && others.length > 0) return undefined
   return { cluster: name?.toLowerCase() ?? keyName(key), keys: [key, ...others], former }
 }

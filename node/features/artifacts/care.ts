@@ -4,30 +4,29 @@
  * A volume snapshot that a newer one has replaced is removed without waiting for that.
  */
 
-import { statfs } from 'node:fs/promises'
+import type { MemberId } from '../../../protocol/base/id.ts'
 import type { ClusterView, JobSpecs, JobView } from '../../../protocol/contract/view.ts'
-import type { VolumeView } from '../../../protocol/contract/volume-view.ts'
 import { newestVersionOf } from '../../../protocol/placement/job/deployment.ts'
 import { byTerms } from '../../../protocol/placement/state/job-index.ts'
+import { filesOfUpgrade } from '../../../protocol/upgrade/progress.ts'
 import { freeBytes } from '../../base/archive/room.ts'
 import { Controller } from '../../base/controller/controller.ts'
 import { artifactLimits } from '../../base/limits.ts'
 import { filesNeededBy } from '../../http/job-file/needed-files.ts'
-import type { Artifacts } from './artifacts.ts'
-import { type Cluster, isCarer, type Wanted } from './peers.ts'
+import type { Deletion, DeletionGate } from '../deletions/gate.ts'
+import { type Artifacts, keepersAsked } from './artifacts.ts'
+import { type Cluster, carersOf, isCarer, type Wanted } from './peers.ts'
 import type { ArtifactStore, KeptFile } from './store.ts'
 
 export interface Cared {
-  readonly store: ArtifactStore
-  readonly artifacts: Artifacts
-  readonly cluster: Cluster
-  /** All jobs, whether they run or wait. */
-  jobs(): readonly Naming[]
-  /** The SHA-256 of files that make up copies of volumes, and of those that an upgrade needs. */
-  archives?(): readonly string[]
-  volumes?(): readonly Pick<VolumeView, 'id' | 'archives'>[]
-  /** Whether this node reaches more than half of the nodes. */
-  isInMajority?(): boolean
+  readonly store: Pick<ArtifactStore, 'list' | 'describe' | 'remove' | 'room'>
+  readonly artifacts: Pick<Artifacts, 'obtain'>
+  readonly cluster: Pick<Cluster, 'self' | 'members'>
+  readonly gate: DeletionGate
+  view(): ClusterView
+  /** The clock of `usedAt`. */
+  now(): number
+  isKeptBy(member: MemberId, sha256: string): Promise<boolean | undefined>
 }
 
 /** While a new version takes its place, a job also runs the one before. */
@@ -37,6 +36,8 @@ type Naming = Pick<JobView, 'spec' | 'activeSpec'>
 const resyncMs = 60_000
 /** By then all nodes know of the newer snapshot, so no recovery begins with the older one. */
 const replacedKeptMs = 2 * resyncMs
+/** A file arrives before the job or the snapshot record that names it. */
+const newKeptMs = 2 * resyncMs
 
 export class ArtifactCare {
   readonly controller = new Controller({
@@ -49,57 +50,103 @@ export class ArtifactCare {
   readonly #cared: Cared
   /** The files here that were part of a snapshot. One that is missed, as in a restart, goes like any unnamed file. */
   #snapshots = new Map<string, { readonly volume: string; readonly namedAt: number }>()
+  /** The files here that a job has named with a source. They are only a cache. */
+  #downloads = new Set<string>()
 
   constructor(cared: Cared) {
     this.#cared = cared
   }
 
   /** What cannot be had now is looked for again the next time. */
-  async reconcile(now = Date.now()): Promise<void> {
+  async reconcile(): Promise<void> {
     const { artifacts, cluster } = this.#cared
     const members = cluster.members()
-    const named = this.#named()
-    await this.tidy(named).catch(() => undefined)
-    for (const wanted of named.values())
+    await this.tidy()
+    for (const wanted of this.#named().values())
       if (isCarer(cluster.self, wanted.sha256, members, artifactLimits.copies))
         await artifacts.obtain(wanted).catch(() => undefined)
-    await this.#removeReplaced(now).catch(() => undefined)
+    await this.#removeReplaced(this.#cared.now())
+  }
+
+  /** Gets the files that would be lost with the member's machine. Rejects if that fails. */
+  async evacuate(member: MemberId): Promise<void> {
+    const { artifacts, cluster, view, isKeptBy } = this.#cared
+    for (const { sha256, source } of this.#named().values()) {
+      if (source !== undefined || (await isKeptBy(member, sha256)) === false) continue
+      let isSafe = false
+      // A cordoned node may be the next to go.
+      for (const other of carersOf(sha256, cluster.members()).slice(0, keepersAsked))
+        if (other !== member && other !== cluster.self && !view().node(other)?.cordoned)
+          isSafe ||= (await isKeptBy(other, sha256)) === true
+      if (!isSafe) await artifacts.obtain({ sha256 })
+    }
   }
 
   async #removeReplaced(now: number): Promise<void> {
-    const { store, volumes = () => [], isInMajority = () => false } = this.#cared
+    const { store, view, gate } = this.#cared
     const files = await store.list()
-    const copied = volumes().filter(({ archives }) => archives.length > 0)
+    const copied = view()
+      .volumes()
+      .filter(({ archives }) => archives.length > 0)
     for (const { id, archives } of copied)
       for (const sha256 of archives) this.#snapshots.set(sha256, { volume: id, namedAt: now })
     const here = new Set(files.map(({ sha256 }) => sha256))
     this.#snapshots = new Map([...this.#snapshots].filter(([sha256]) => here.has(sha256)))
-    // The other side of a partition knows no newer snapshot, and may have failed over to this one.
-    if (!isInMajority()) return
     const named = this.#named()
     const stillCopied = new Set(copied.map(({ id }) => id))
-    for (const { sha256, usedAt } of files) {
+    const replaced = files.filter(({ sha256, usedAt }) => {
       const was = this.#snapshots.get(sha256)
-      if (was === undefined || named.has(sha256) || !stillCopied.has(was.volume)) continue
-      if (now >= Math.max(was.namedAt, usedAt) + replacedKeptMs) await store.remove(sha256)
-    }
+      if (was === undefined || named.has(sha256) || !stillCopied.has(was.volume)) return false
+      return now >= Math.max(was.namedAt, usedAt) + replacedKeptMs
+    })
+    await gate.delete(
+      replaced.map((file) => this.#deletionOf(file, 'a newer snapshot has replaced it')),
+    )
   }
 
   #named(): Map<string, Wanted> {
-    const { jobs, archives = () => [] } = this.#cared
-    const copies = archives().map((sha256) => [sha256, { sha256 }] as const)
-    return new Map([...namedIn(jobs()), ...copies])
+    const view = this.#cared.view()
+    const others = [...view.volumes().flatMap(({ archives }) => archives), ...filesOfUpgrade(view)]
+    return new Map([
+      ...namedIn(jobsWithFiles(view)),
+      ...others.map((sha256) => [sha256, { sha256 }] as const),
+    ])
   }
 
   /** Removes what no job names, if the disk is short. */
-  async tidy(named: ReadonlyMap<string, Wanted> = this.#named()): Promise<void> {
-    const { store } = this.#cared
+  async tidy(): Promise<void> {
+    const { store, gate, now } = this.#cared
     const files = await store.list()
     if (files.length === 0) return
-    const { bavail, bsize, blocks } = await statfs(store.directory)
-    const room = { free: bavail * bsize, total: blocks * bsize }
-    const others = files.filter(({ sha256 }) => !named.has(sha256))
-    for (const { sha256 } of surplus(others, room)) await store.remove(sha256)
+    const room = await store.room()
+    const named = this.#named()
+    const isDownload = (sha256: string): boolean =>
+      named.has(sha256) ? named.get(sha256)!.source !== undefined : this.#downloads.has(sha256)
+    this.#downloads = new Set(files.map(({ sha256 }) => sha256).filter(isDownload))
+    const deletions: Deletion[] = []
+    for (const file of surplus(
+      files.filter(({ sha256 }) => !named.has(sha256)),
+      room,
+    ))
+      if (this.#downloads.has(file.sha256)) await store.remove(file.sha256)
+      else if (now() >= file.usedAt + newKeptMs)
+        deletions.push(this.#deletionOf(file, 'nothing uses it, and the disk is short'))
+    await gate.delete(deletions)
+  }
+
+  #deletionOf({ sha256, usedAt }: KeptFile, reason: string): Deletion {
+    const { store } = this.#cared
+    return {
+      kind: 'file',
+      name: sha256,
+      reason,
+      isRoutine: true,
+      isStillDue: async () => {
+        const file = await store.describe(sha256).catch(() => undefined)
+        return file?.usedAt === usedAt && !this.#named().has(sha256)
+      },
+      carryOut: () => store.remove(sha256),
+    }
   }
 }
 

@@ -1,5 +1,6 @@
 /** Downloads, stores and shares the files that tasks need. */
 import type { Context, Feature } from '../../api/feature.ts'
+import type { DeletionsFeature } from '../deletions/feature.ts'
 import { holdingRoutes } from './holdings.ts'
 import { neededFilesRoute } from './needed-files.ts'
 import { artifactRoutes } from './routes.ts'
@@ -9,9 +10,9 @@ export interface ArtifactsFeature extends Feature {
   readonly artifacts: TaskArtifacts
 }
 
-export function artifactsFeature(context: Context): ArtifactsFeature {
+export function artifactsFeature(context: Context, { gate }: DeletionsFeature): ArtifactsFeature {
   const { backend, dataDir, runtimes } = context
-  const artifacts = new TaskArtifacts(dataDir, context)
+  const artifacts = new TaskArtifacts(dataDir, context, gate)
   return {
     artifacts,
     taskHooks: {

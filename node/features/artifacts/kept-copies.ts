@@ -4,6 +4,7 @@ import { createReadStream } from 'node:fs'
 import type { Readable } from 'node:stream'
 import { keepersAsked } from './artifacts.ts'
 import { askPeer, type Cluster, carersOf } from './peers.ts'
+import { ArtifactFailure } from './sources/failure.ts'
 import type { ArtifactStore } from './store.ts'
 
 /** A node that sends nothing for so long counts as one that does not have the archive. */
@@ -11,13 +12,24 @@ const silenceMs = 30_000
 
 /** Whether a node other than this one has the archive. Nothing of it is read. */
 export async function isKeptElsewhere(cluster: Cluster, sha256: string): Promise<boolean> {
-  for (const member of keepersOf(cluster, sha256)) {
-    const signal = AbortSignal.timeout(silenceMs)
-    const supply = await askPeer(cluster, member, { sha256 }, 'kept', signal).catch(() => undefined)
-    supply?.content.on('error', () => undefined).destroy()
-    if (supply !== undefined) return true
-  }
+  for (const member of keepersOf(cluster, sha256))
+    if (await isKeptBy(cluster, member, sha256)) return true
   return false
+}
+
+/** Resolves with undefined if the member does not answer. */
+export function isKeptBy(
+  cluster: Cluster,
+  member: string,
+  sha256: string,
+): Promise<boolean | undefined> {
+  return askPeer(cluster, member, { sha256 }, 'kept', AbortSignal.timeout(silenceMs)).then(
+    ({ content }) => {
+      content.on('error', () => undefined).destroy()
+      return true
+    },
+    (error: unknown) => (error instanceof ArtifactFailure ? false : undefined),
+  )
 }
 
 /** Reads all archives of a copy. Resolves with the first that no node has intact, if there is one. */

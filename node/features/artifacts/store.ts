@@ -21,6 +21,7 @@ import {
   readFile,
   rename,
   rm,
+  statfs,
   utimes,
   writeFile,
 } from 'node:fs/promises'
@@ -142,10 +143,16 @@ export class ArtifactStore {
   async list(): Promise<KeptFile[]> {
     await this.#open()
     const names = await readdir(this.#place('files'))
-    return await Promise.all(names.map((sha256) => this.#describe(sha256)))
+    return await Promise.all(names.map((sha256) => this.describe(sha256)))
   }
 
-  async #describe(sha256: string): Promise<KeptFile> {
+  /** The bytes of its disk. */
+  async room(): Promise<{ free: number; total: number }> {
+    const { bavail, bsize, blocks } = await statfs(this.directory)
+    return { free: bavail * bsize, total: blocks * bsize }
+  }
+
+  async describe(sha256: string): Promise<KeptFile> {
     const path = this.#place('files', sha256)
     const { size, atimeMs } = await lstat(path)
     const unpacked = await this.#summaryOf(sha256)

@@ -2,7 +2,6 @@
 import { createReadStream } from 'node:fs'
 import type { FetchFiles } from '../../../protocol/contract/effect.ts'
 import { type ArtifactSpec, isArchiveName } from '../../../protocol/records/job/artifact.ts'
-import { filesOfUpgrade } from '../../../protocol/upgrade/progress.ts'
 import { FilesFailure } from '../../base/archive/failure.ts'
 import { artifactLimits } from '../../base/limits.ts'
 import { filesNeededBy } from '../../http/job-file/needed-files.ts'
@@ -14,9 +13,10 @@ import {
   type TaskStart,
   taskKey,
 } from '../../tasks/runtime/runtime.ts'
+import type { DeletionGate } from '../deletions/gate.ts'
 import { Artifacts } from './artifacts.ts'
-import { ArtifactCare, jobsWithFiles } from './care.ts'
-import { isKeptElsewhere } from './kept-copies.ts'
+import { ArtifactCare } from './care.ts'
+import { isKeptBy, isKeptElsewhere } from './kept-copies.ts'
 import { askToFetch } from './needed-files.ts'
 import { type AgentLinks, type Cluster, clusterOf, isCarer } from './peers.ts'
 import { ArtifactFailure } from './sources/failure.ts'
@@ -37,26 +37,21 @@ export class TaskArtifacts {
   readonly #view: AgentLinks['view']
   readonly #starting = new Map<string, PromiseWithResolvers<never>>()
 
-  constructor(dataDirectory: string, links: AgentLinks) {
+  constructor(dataDirectory: string, links: AgentLinks, gate: DeletionGate) {
     const [store, cluster] = [new ArtifactStore(dataDirectory), clusterOf(links)]
     this.#store = store
     const findService = async (name: string) => links.view().service(name)
     this.artifacts = new Artifacts(store, cluster, { ...thisMachine, findService })
     this.#cluster = cluster
     this.#view = () => links.view()
-    const jobs = () => jobsWithFiles(links.view())
-    const archives = () => {
-      const view = links.view()
-      return [...view.volumes().flatMap((volume) => volume.archives), ...filesOfUpgrade(view)]
-    }
     this.care = new ArtifactCare({
       store,
       cluster,
       artifacts: this.artifacts,
-      jobs,
-      archives,
-      volumes: () => links.view().volumes(),
-      isInMajority: () => links.view().minority() === undefined,
+      gate,
+      now: () => Date.now(),
+      view: this.#view,
+      isKeptBy: (member, sha256) => isKeptBy(cluster, member, sha256),
     })
   }
 

@@ -1,5 +1,6 @@
 /** Asks the operator's hook for machines while slots wait for room, and gives back those that stay empty. */
 import { execFile } from 'node:child_process'
+import type { MemberId } from '../../../protocol/base/id.ts'
 import { PoolKeeper, type PoolStep } from '../../../protocol/placement/pools/keeper.ts'
 import { type PoolsPlan, planPools } from '../../../protocol/placement/pools/plan.ts'
 import { timeOf } from '../../../protocol/placement/pools/pool.ts'
@@ -8,6 +9,8 @@ import { Controller } from '../../base/controller/controller.ts'
 import type { Timers } from '../../base/controller/timers.ts'
 import type { Logger } from '../../base/logger.ts'
 import { withoutOurFiles } from '../../tasks/runtime/clean-start.ts'
+import { absence } from '../deletions/catch-up.ts'
+import type { DeletionGate } from '../deletions/gate.ts'
 import type { PoolsFile } from './config.ts'
 
 export interface TakenStep {
@@ -27,6 +30,9 @@ export interface NodeScalerInit {
   readonly logger: Pick<Logger, 'info' | 'warn'>
   readonly timers: Timers
   readonly runHook?: typeof run
+  readonly gate: DeletionGate
+  /** Resolves when no needed file is only on this member. */
+  evacuate(member: MemberId): Promise<void>
 }
 
 export class NodeScaler {
@@ -38,6 +44,8 @@ export class NodeScaler {
   failures = 0
   readonly #init: NodeScalerInit
   readonly #keeper: PoolKeeper
+  /** The members whose machines the hook has removed, until they have left or are forgotten. */
+  readonly #removed = new Set<MemberId>()
   #planned: { readonly state: string; readonly plan: PoolsPlan } | undefined
 
   constructor(config: PoolsFile, init: NodeScalerInit) {
@@ -50,8 +58,50 @@ export class NodeScaler {
 
   async reconcile(): Promise<void> {
     if (!this.#init.backend.ready()) return
+    await this.#forgetRemoved()
     for (const step of this.#keeper.look(this.#plan(), this.#init.timers.now()))
-      await this.#take(step)
+      if (step.type === 'remove' && !this.config.dryRun) await this.#remove(step)
+      else await this.#take(step)
+  }
+
+  async #remove(step: Exclude<PoolStep, { type: 'grow' }>): Promise<void> {
+    const { backend, gate, evacuate } = this.#init
+    const { id, body } = step.node
+    const isEmpty = (): boolean =>
+      this.#plan().pools.some(({ empty }) =>
+        empty.some((node) => node.id === id && (node.cordoned || node.draining)),
+      )
+    // The proof must cover the node itself. So it may spare a node only if another one is absent.
+    const absent = absence(backend.view(), 'all')
+    try {
+      await gate.delete([
+        {
+          kind: 'machine',
+          name: body!.name,
+          reason: `it was empty for ${this.config.removeAfter} in the pool ${step.pool}`,
+          quorum: absent === undefined ? 'all' : 'all-but-one',
+          isStillDue: async () => {
+            await evacuate(id)
+            return isEmpty() && absence(backend.view(), 'all') === absent
+          },
+          carryOut: async () => (await this.#take(step)) && this.#removed.add(id),
+        },
+      ])
+    } finally {
+      if (!this.#removed.has(id)) await this.#undo(step)
+    }
+  }
+
+  /** A machine that was switched off before its agent could leave would hold up all later deletions. */
+  async #forgetRemoved(): Promise<void> {
+    const { backend } = this.#init
+    for (const member of this.#removed) {
+      const { state = 'left' } = backend.view().node(member) ?? {}
+      if (state === 'left') this.#removed.delete(member)
+      if (state !== 'down' || backend.view().minority() !== undefined) continue
+      const reply = await backend.request({ type: 'forget-node', member, copies: null })
+      if (reply.ok) this.#removed.delete(member)
+    }
   }
 
   /** A step that is still needed is tried again long before its failure is out of date. */
@@ -75,7 +125,8 @@ export class NodeScaler {
     return this.#planned.plan
   }
 
-  async #take(step: PoolStep): Promise<void> {
+  /** Resolves with whether the step has succeeded. */
+  async #take(step: PoolStep): Promise<boolean> {
     const { dryRun } = this.config
     const failure = dryRun ? undefined : await this.#perform(step)
     if (failure !== undefined || step.type === 'grow' || step.type === 'remove') {
@@ -85,8 +136,13 @@ export class NodeScaler {
       if (failure === undefined) this.#init.logger.info(text)
       else this.#init.logger.warn(`${text}, and that has failed: ${failure}`)
     }
-    if (failure === undefined) return
+    if (failure === undefined) return true
     this.failures++
+    await this.#undo(step)
+    return false
+  }
+
+  async #undo(step: PoolStep): Promise<void> {
     for (const back of this.#keeper.onFailed(step, this.#init.timers.now()))
       await this.#perform(back)
   }
@@ -99,6 +155,7 @@ export class NodeScaler {
     const { id: member, body } = step.node
     if (step.type === 'remove')
       return runHook([...hook, 'remove', step.pool, body!.name, body!.host])
+    this.#removed.delete(member)
     const cordoned = step.type === 'cordon'
     const reply = await this.#init.backend.request({
       type: 'cordon-node',

@@ -1,6 +1,7 @@
 /** Node certificates, revocation, and rotation of the cluster key. */
 import type { Context, Feature } from '../../api/feature.ts'
 import { parseHostPort } from '../../cluster/network/wire/address.ts'
+import type { DeletionsFeature } from '../deletions/feature.ts'
 import type { JoinToken } from '../join/token.ts'
 import { trustRoutes } from './routes.ts'
 import { lingerMs, Trust } from './trust.ts'
@@ -9,13 +10,18 @@ export interface TrustFeature extends Feature {
   readonly trust: Trust
 }
 
-export function trustFeature(context: Context, token: JoinToken | undefined): TrustFeature {
+export function trustFeature(
+  context: Context,
+  token: JoinToken | undefined,
+  { gate }: DeletionsFeature,
+): TrustFeature {
   const { backend, directory, driver, network, logger, view } = context
   const trust = new Trust({
     directory,
     network,
     logger,
     view,
+    gate,
     timers: context.controllers.timers,
     data: context.dataDir,
     joinToken: token?.id,
@@ -31,7 +37,7 @@ export function trustFeature(context: Context, token: JoinToken | undefined): Tr
   return {
     trust,
     routes: trustRoutes({ backend, held: directory, decisions: trust.decisions }),
-    controllers: [trust.controller, context.secrets.controller],
+    controllers: [trust.controller, trust.oldKeys, context.secrets.controller],
     conditions: () => trust.conditions(),
   }
 }

@@ -5,7 +5,7 @@
 import type { Millis } from '../../../protocol/base/id.ts'
 import type { Rotation } from '../../../protocol/records/trust.ts'
 import { keyName } from '../../cluster/identity/cluster-key.ts'
-import { formerMax, type Keyring, keysMax } from '../../cluster/identity/keyring.ts'
+import { formerLimit, type Keyring, keysMax } from '../../cluster/identity/keyring.ts'
 
 export type Keys = Pick<Keyring, 'keys' | 'former'>
 
@@ -79,7 +79,7 @@ function using(held: Keys, fresh: Uint8Array): Keys {
 function keeping(held: Keys, keys: Keyring['keys']): Keys {
   const dropped = held.keys.filter((key) => !keys.includes(key))
   const former = distinct([keys[0], ...dropped, ...held.former]).slice(1)
-  return { keys, former: former.slice(0, formerMax) }
+  return { keys, former: former.slice(0, formerLimit) }
 }
 
 function distinct(keys: readonly Uint8Array[]): Uint8Array[] {

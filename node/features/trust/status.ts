@@ -56,7 +56,7 @@ export function keyStatus(view: ClusterView, { keyring, roster }: Held): KeyStat
       .map(({ id, body }) => body?.name ?? id)
   return {
     ...{ cluster: keyring.cluster, isLocked: roster.isLocked, key },
-    rotationsLeft: formerMax - keyring.former.length,
+    rotationsLeft: Math.max(0, formerMax - keyring.former.length),
     ...(hasGrace && { graceUntil }),
     ...{ unfinished: namesOf(true), absent: namesOf(false) },
     unsaved: view

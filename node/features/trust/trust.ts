@@ -16,18 +16,22 @@ import type { AgentError } from '../../base/errors.ts'
 import type { Logger } from '../../base/logger.ts'
 import { keyName } from '../../cluster/identity/cluster-key.ts'
 import type { Handover } from '../../cluster/identity/handover.ts'
+import { formerMax } from '../../cluster/identity/keyring.ts'
 import { ownKeyFile } from '../../cluster/identity/live-keyring.ts'
 import type { RosterNews } from '../../cluster/identity/roster.ts'
 import type { Network } from '../../cluster/network/network.ts'
 import { revokedError } from '../../data/data-directory.ts'
+import type { DeletionGate } from '../deletions/gate.ts'
 import { Decisions } from './decisions.ts'
 import { type Keys, mergedKeys, nextKeys } from './key-steps.ts'
+import { oldKeyDeletions } from './old-keys.ts'
 import { recorded } from './recorded.ts'
 import { Renewal, type RenewalInit } from './renewal.ts'
 import { Repairs } from './repairs.ts'
 
 export interface TrustInit extends Omit<RenewalInit, 'onHandover'> {
   readonly data: string
+  readonly gate: DeletionGate
   /** This is the id of the join token with which the agent was started. */
   readonly joinToken: string | undefined
   readonly network: RenewalInit['network'] & Pick<Network, 'cut'>
@@ -57,6 +61,16 @@ export class Trust {
       return key === 'renewal' ? this.#renewal.reconcile() : this.#repairs.reconcile()
     },
   })
+  readonly oldKeys = new Controller({
+    name: 'old-keys',
+    resyncMs: 60_000,
+    startDelayMs: 60_000,
+    isNeeded: () => this.#init.directory.keyring.former.length > formerMax,
+    reconcile: async () => {
+      const { gate, directory, view } = this.#init
+      await gate.delete(oldKeyDeletions(directory.keyring, view))
+    },
+  })
   readonly decisions: Decisions
   readonly #init: TrustInit
   readonly #renewal: Renewal
@@ -71,6 +85,7 @@ export class Trust {
     this.#steppedAt = init.timers.now()
     init.directory.keyring.follow(() => {
       this.#steppedAt = init.timers.now()
+      this.oldKeys.onRecordsChanged()
     })
     this.decisions = new Decisions({ ...init, learn: (news) => this.#learn(news) })
     this.#repairs = new Repairs({ ...init, decisions: this.decisions })

@@ -1,6 +1,8 @@
 /** The directories of volumes on this node: measures them, takes snapshots, and moves them to other nodes. */
 import type { Context, Feature } from '../../api/feature.ts'
+import { Controller } from '../../base/controller/controller.ts'
 import type { ArtifactsFeature } from '../artifacts/feature.ts'
+import type { DeletionsFeature } from '../deletions/feature.ts'
 import { VolumeCopies } from './copies.ts'
 import { VolumeDirectories } from './directories.ts'
 import { VolumeExports } from './exports.ts'
@@ -9,6 +11,7 @@ import { exportRoute, transferRoutes } from './routes.ts'
 import { VolumeSizes } from './sizes.ts'
 import { volumeHooks } from './task-hooks.ts'
 import { VolumeTransfers } from './transfers.ts'
+import { removeUnclaimed } from './unclaimed.ts'
 
 export interface VolumesFeature extends Feature {
   readonly directories: VolumeDirectories
@@ -16,7 +19,11 @@ export interface VolumesFeature extends Feature {
   readonly exports: VolumeExports
 }
 
-export function volumesFeature(context: Context, { artifacts }: ArtifactsFeature): VolumesFeature {
+export function volumesFeature(
+  context: Context,
+  { artifacts }: ArtifactsFeature,
+  { gate }: DeletionsFeature,
+): VolumesFeature {
   const { backend, self, dataDir, network, runtimes, view, tell } = context
   const { timers } = context.controllers
   const directories = new VolumeDirectories(dataDir, artifacts)
@@ -24,6 +31,12 @@ export function volumesFeature(context: Context, { artifacts }: ArtifactsFeature
   const copies = new VolumeCopies({ self, directories, artifacts, runtimes, view, tell })
   const sizes = new VolumeSizes({ self, directories, dataDir, runtimes, timers, view, tell })
   const exports = new VolumeExports({ backend, directories, transfers, copies })
+  const unclaimed = new Controller({
+    name: 'unclaimed-volumes',
+    startDelayMs: 600_000,
+    resyncMs: 3600_000,
+    reconcile: () => removeUnclaimed(directories, gate, view),
+  })
   return {
     directories,
     transfers,
@@ -35,6 +48,6 @@ export function volumesFeature(context: Context, { artifacts }: ArtifactsFeature
     ],
     taskHooks: volumeHooks(directories),
     open: () => directories.tidy(),
-    controllers: [copies.scheduler, copies.worker, sizes.controller],
+    controllers: [copies.scheduler, copies.worker, sizes.controller, unclaimed],
   }
 }

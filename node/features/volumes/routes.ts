@@ -107,10 +107,10 @@ function receiveRoute(transfers: VolumeTransfers, backend: Backend): Route {
     async handle({ params, request, reply }) {
       const id = params.id!
       const volumes = backend.view().volumes()
-      const known = new Set(volumes.map((volume) => volume.id))
-      if (known.has(id)) throw new RequestProblem('exists', `volume ${id} already exists`)
+      if (volumes.some((volume) => volume.id === id))
+        throw new RequestProblem('exists', `volume ${id} already exists`)
       const archive = uploadIn(request, reply, archiveType)
-      return { sha256: await transfers.receive(id, archive, known).catch(explain) }
+      return { sha256: await transfers.receive(id, archive).catch(explain) }
     },
   })
 }

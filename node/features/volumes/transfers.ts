@@ -23,8 +23,6 @@ import { unreadable } from './snapshot/pax.ts'
 
 /** A slow disk may have gigabytes to write after the last byte has come. */
 const answerMs = 600_000
-/** A move that takes longer begins anew. */
-const unclaimedMs = 24 * 3600_000
 
 /** The code of the failure that a client has to mend. */
 export const damaged = 'archive-damaged'
@@ -81,9 +79,8 @@ export class VolumeTransfers {
     yield* packFiles(directory, { isInUse })
   }
 
-  /** Takes a volume from another node, and resolves with the SHA-256 of the archive. `known` are those with records. */
-  async receive(id: string, archive: Readable, known: ReadonlySet<string>): Promise<string> {
-    await this.#removeUnclaimed(known)
+  /** Takes a volume from another node, and resolves with the SHA-256 of the archive. */
+  async receive(id: string, archive: Readable): Promise<string> {
     return await this.#unpack(id, archive, async (incoming) => {
       await writeFile(join(incoming, unclaimed), '')
     })
@@ -128,16 +125,4 @@ export class VolumeTransfers {
       return sha256
     })
   }
-
-  /** Removes copies that no record has told of for a day, and that no task has used. */
-  async #removeUnclaimed(known: ReadonlySet<string>): Promise<void> {
-    for (const id of await this.#directories.list()) {
-      const directory = this.#directories.directoryOf(id)
-      const found = known.has(id) ? undefined : await stat(join(directory, unclaimed)).catch(no)
-      if (found !== undefined && Date.now() - found.mtimeMs > unclaimedMs)
-        await this.#directories.remove(id)
-    }
-  }
 }
-
-function no(): undefined {}

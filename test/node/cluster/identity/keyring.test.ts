@@ -7,6 +7,9 @@ import type { AgentError } from '../../../../node/base/errors.ts'
 import { apiToken, newClusterKey } from '../../../../node/cluster/identity/cluster-key.ts'
 import {
   formatKeyring,
+  formerLimit,
+  formerMax,
+  keysMax,
   newKeyring,
   parseKeyring,
   readKeyring,
@@ -87,5 +90,17 @@ for (const [what, content] of [
   keyrings(`no key file: ${what}`, () => {
     assert.is(parseKeyring(content), undefined)
   })
+
+keyrings('further former keys are comments for older agents, and fit into a handover', () => {
+  const keysOf = (length: number) => Array.from({ length }, () => newClusterKey())
+  const text = formatKeyring({
+    ...newKeyring(),
+    keys: keysOf(keysMax),
+    former: keysOf(formerLimit),
+  })
+  assert.is(formatKeyring(parseKeyring(text)!), text)
+  assert.is(parseKeyring(text.replace(/^#.*/gm, ''))!.former.length, formerMax)
+  assert.ok(text.length <= 4096)
+})
 
 keyrings.run()

@@ -3,7 +3,11 @@ import fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { keyName } from '../../../../node/cluster/identity/cluster-key.ts'
-import { formatKeyring, parseKeyring } from '../../../../node/cluster/identity/keyring.ts'
+import {
+  formatKeyring,
+  formerLimit,
+  parseKeyring,
+} from '../../../../node/cluster/identity/keyring.ts'
 import {
   accepting,
   type Keys,
@@ -86,19 +90,19 @@ steps(
 steps('the old keys of a node that is behind push out no newer ones', () => {
   const after = (last: number): Keys => ({
     keys: [keyOf(last)],
-    former: Array.from({ length: 8 }, (_, i) => keyOf(last - 1 - i)),
+    former: Array.from({ length: formerLimit }, (_, i) => keyOf(last - 1 - i)),
   })
-  const newest = { key: keyName(keyOf(40)) }
-  assert.equal(mergedKeys(after(40), after(36), newest), after(40))
+  const newest = { key: keyName(keyOf(200)) }
+  assert.equal(mergedKeys(after(200), after(196), newest), after(200))
   assert.equal(
-    mergedKeys(after(36), after(40), newest)
+    mergedKeys(after(196), after(200), newest)
       .former.map(([byte]) => byte)
       .sort(),
-    [32, 33, 34, 35, 36, 37, 38, 39],
+    Array.from({ length: formerLimit }, (_, i) => 200 - formerLimit + i),
   )
   assert.equal(
-    mergedKeys(after(40), after(20), newest).former.slice(1),
-    after(40).former.slice(0, 7),
+    mergedKeys(after(200), after(100), newest).former.slice(1),
+    after(200).former.slice(0, formerLimit - 1),
   )
 })
 

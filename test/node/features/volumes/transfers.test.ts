@@ -23,10 +23,13 @@ import * as assert from 'uvu/assert'
 import { packDirectory } from '../../../../node/features/volumes/archive.ts'
 import { contentOf, VolumeDirectories } from '../../../../node/features/volumes/directories.ts'
 import { VolumeTransfers } from '../../../../node/features/volumes/transfers.ts'
+import { removeUnclaimed } from '../../../../node/features/volumes/unclaimed.ts'
 import { needsRoot, skipIf } from '../../../skip.ts'
+import { TestBackend } from '../../api/backend.ts'
+import { TestCluster } from '../../api/cluster.ts'
+import { gateOf } from '../../gate.ts'
 
 const transfers = suite('node/features/volumes/transfers')
-const none = new Set<string>()
 const all = { recursive: true }
 let folder: string
 let here: VolumeTransfers
@@ -50,7 +53,7 @@ transfers.after.each(() => rm(folder, { recursive: true }))
 const packed = () => Readable.from(here.pack('a.data', false))
 
 transfers('a copy has the files, links and rights, and takes no room for holes', async () => {
-  assert.match(await here.receive('b.data', packed(), none), /^[0-9a-f]{64}$/)
+  assert.match(await here.receive('b.data', packed()), /^[0-9a-f]{64}$/)
   assert.is(await readFile(placeOf('b.data', 'link'), 'utf8'), 'kept')
   assert.is(await readlink(placeOf('b.data', 'link')), 'deep/file')
   assert.is((await stat(placeOf('b.data', 'deep', 'file'))).mode & 0o777, 0o640)
@@ -64,7 +67,7 @@ transfers(
   async () => {
     const { content, done } = await packDirectory(placeOf('a.data'), { isInUse: false })
     while (!content.closed && !(content as Transform).writableFinished) await sleep(5)
-    await here.receive('b.data', content, none)
+    await here.receive('b.data', content)
     await done
     assert.is(await readFile(placeOf('b.data', 'link'), 'utf8'), 'kept')
   },
@@ -72,7 +75,7 @@ transfers(
 
 transfers('a copy has exact times', async () => {
   await utimes(placeOf('a.data', 'hole'), 1000.25, 1000.25)
-  await here.receive('b.data', packed(), none)
+  await here.receive('b.data', packed())
   assert.is((await stat(placeOf('b.data', 'hole'))).mtimeMs, 1_000_250)
 })
 
@@ -88,7 +91,7 @@ const withAttributes = skipIf(
 withAttributes('a copy has extended attributes', async () => {
   const [from, to] = [placeOf('a.data', 'hole'), placeOf('b.data', 'hole')]
   python('os.setxattr(sys.argv[1], "user.k", b"v")', from)
-  await here.receive('b.data', packed(), none)
+  await here.receive('b.data', packed())
   assert.is(String(python('print(os.getxattr(sys.argv[1], "user.k"))', to).stdout), "b'v'\n")
 })
 
@@ -154,21 +157,31 @@ transfers('what an agent had not completed when it ended goes when it starts aga
   await mkdir(data('a.data'), all)
   await directories.tidy()
   assert.is(await readFile(placeOf('d.data', 'link'), 'utf8'), 'kept', 'nothing had replaced it')
-  await here.receive('e.data', Readable.from(here.pack('d.data', false)), none)
+  await here.receive('e.data', Readable.from(here.pack('d.data', false)))
   assert.equal((await directories.list()).sort(), ['a.data', 'c.incoming', 'd.data', 'e.data'])
 })
 
 transfers('a copy goes after a day if no record tells of it and no task has used it', async () => {
   const yesterday = Date.now() / 1000 - 25 * 3600
-  const copies = ['b.data', 'c.data', 'd.data']
-  for (const id of copies) await here.receive(id, packed(), none)
+  const cluster = new TestCluster(['n1', 'n2'])
+  cluster.leaveVolumes('db')
+  const known = cluster.view().volumes()[0]!.id
+  const copies = [known, 'c.data', 'd.data']
+  for (const id of copies) await here.receive(id, packed())
   for (const id of copies)
     await utimes(join(directories.directoryOf(id), 'unclaimed'), yesterday, yesterday)
   const volume = { name: 'data', id: 'd.data', path: '/volumes/data', isUsed: true }
   const task = { name: 'main', process: { command: ['true'] } } as never
   await directories.prepare({ allocation: 'db.0.1', task, volumes: [volume] })
-  await here.receive('e.data', packed(), new Set(['b.data']))
-  assert.equal((await directories.list()).sort(), ['a.data', 'b.data', 'd.data', 'e.data'])
+  await here.receive('e.data', packed())
+  const gate = gateOf(cluster.agents, new TestBackend(cluster, 'n1'))
+  cluster.powerOff('n2')
+  await removeUnclaimed(directories, gate, () => cluster.view())
+  assert.ok((await directories.list()).includes('c.data'), 'the other node may have its record')
+  cluster.start('n2')
+  cluster.settle()
+  await removeUnclaimed(directories, gate, () => cluster.view())
+  assert.equal((await directories.list()).sort(), ['a.data', known, 'd.data', 'e.data'].sort())
 })
 
 transfers.run()

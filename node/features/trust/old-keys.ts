@@ -1,0 +1,36 @@
+/** Drops former keys beyond the usual number, once nothing on any node is encrypted with them. */
+import type { ClusterView } from '../../../protocol/contract/view.ts'
+import { keyName } from '../../cluster/identity/cluster-key.ts'
+import { formerMax } from '../../cluster/identity/keyring.ts'
+import type { LiveKeyring } from '../../cluster/identity/live-keyring.ts'
+import type { Deletion } from '../deletions/gate.ts'
+
+export function oldKeyDeletions(keyring: LiveKeyring, view: () => ClusterView): Deletion[] {
+  const surplus = (): string[] => keyring.former.slice(formerMax).map(keyName)
+  const isUsed = (name: string): boolean =>
+    view()
+      .secrets()
+      .some(({ sealed, before }) => sealed.key === name || before?.sealed.key === name) ||
+    view()
+      .documents()
+      .some(({ body }) => body.key === name) ||
+    view()
+      .nodeBriefs()
+      .some(({ state, body }) => state === 'alive' && body?.keys?.[0] === name)
+  return surplus()
+    .filter((name) => !isUsed(name))
+    .map((name) => ({
+      kind: 'key',
+      name,
+      reason: `it is more than ${formerMax} rotations old, and encrypts nothing`,
+      // A node that is cut off still encrypts with its old key.
+      quorum: 'all',
+      isRoutine: true,
+      isStillDue: () => surplus().includes(name) && !isUsed(name),
+      carryOut: () =>
+        keyring.replace({
+          keys: keyring.keys,
+          former: keyring.former.filter((key) => keyName(key) !== name),
+        }),
+    }))
+}
