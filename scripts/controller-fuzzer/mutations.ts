@@ -5,6 +5,8 @@ export interface Mutation {
   readonly subjects: readonly string[]
   /** The checker that must fail. */
   readonly checker: string
+  /** The test begins its search here, to save time. */
+  readonly seed?: number
   readonly edits: readonly (readonly [file: string, from: string, to: string])[]
 }
 
@@ -15,6 +17,53 @@ const noProof = [
 ] as const
 
 export const mutations: { readonly [name: string]: Mutation } = {
+  'file-proof': { subjects: ['files'], checker: 'S14 files', edits: [noProof] },
+  'snapshot-references': {
+    subjects: ['snapshots'],
+    checker: 'S14 snapshots',
+    edits: [
+      [
+        'artifacts/care.ts',
+        '({ archives }) => archives),',
+        '({ archives }) => archives.slice(-1)),',
+      ],
+    ],
+  },
+  'machine-volumes': {
+    subjects: ['pools'],
+    checker: 'S14 machines',
+    edits: [['pools/plan.ts', '!withVolumes.has(member) &&', '']],
+  },
+  evacuation: {
+    subjects: ['pools'],
+    checker: 'S14 last copies',
+    edits: [['pools/node-scaler.ts', 'await evacuate(id)', '']],
+  },
+  'key-retention': {
+    subjects: ['keys'],
+    checker: 'S14 keys',
+    edits: [['identity/keyring.ts', 'formerLimit = 48', 'formerLimit = formerMax']],
+  },
+  'certificate-check': {
+    subjects: ['certificates'],
+    checker: 'S14 certificates',
+    edits: [['certificates/orders.ts', "typeof parsed === 'string'", 'false']],
+  },
+  'acme-lock': {
+    subjects: ['certificates'],
+    checker: 'ACME lock',
+    edits: [['certificates/orders.ts', 'await this.#lock(due.host, signal)', "'none'"]],
+  },
+  'upgrade-turns': {
+    subjects: ['upgrades'],
+    checker: 'canary',
+    edits: [['upgrade/upgrader.ts', '.next.includes(this.#init.view().self)', '']],
+  },
+  're-encryption': {
+    subjects: ['keys'],
+    checker: 'progress',
+    edits: [['secrets/secrets.ts', 'await this.#renew(secret)', '{}']],
+  },
   'backup-proof': {
     subjects: ['backups'],
     checker: 'S14 backups',

@@ -1,7 +1,19 @@
 /** The subjects of the controller fuzzer. */
 import { Backups } from './subjects/backups.ts'
+import { Certificates } from './subjects/certificates.ts'
+import { Files } from './subjects/files.ts'
+import { Keys } from './subjects/keys.ts'
+import { Pools } from './subjects/pools.ts'
+import { Snapshots } from './subjects/snapshots.ts'
+import { Upgrades } from './subjects/upgrades.ts'
 import type { SubjectClass } from './world/subject.ts'
 
 export const subjects: { readonly [name: string]: SubjectClass } = {
   backups: Backups,
+  files: Files,
+  snapshots: Snapshots,
+  pools: Pools,
+  keys: Keys,
+  certificates: Certificates,
+  upgrades: Upgrades,
 }

@@ -128,6 +128,8 @@ const long = [
   'protocol/wrong-clocks',
   'scripts/day',
   'scripts/demo',
+  'scripts/controller-fuzzer',
+  'scripts/controller-mutations',
   'scripts/fuzz-parsers',
   'scripts/linearizable',
   'scripts/test',

@@ -111,6 +111,10 @@ export class Node {
       this.tell({ type: 'request-received', request, command })
     })
 
+  wallClock(): number {
+    return this.#world.now + this.machine.clockAheadMs
+  }
+
   sleep(ms: number): Promise<void> {
     return sleep(this.timers, ms)
   }

@@ -21,4 +21,4 @@ export interface Subject {
   onEffect?(member: MemberId, effect: Effect): void
 }
 
-export type SubjectClass<T extends Subject = Subject> = new (world: World) => T
+export type SubjectClass<T extends object = Subject> = new (world: World) => T

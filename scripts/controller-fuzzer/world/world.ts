@@ -57,8 +57,8 @@ export class World {
     return this.network.now
   }
 
-  /** Returns the one instance of the subject. A subject may use others in its constructor. */
-  use<T extends Subject>(kind: SubjectClass<T>): T {
+  /** Returns the one instance of a subject or model. A subject may use others in its constructor. */
+  use<T extends object>(kind: SubjectClass<T>): T {
     if (!this.subjects.has(kind)) this.subjects.set(kind, new kind(this))
     return this.subjects.get(kind) as T
   }
@@ -113,7 +113,7 @@ export class World {
     const machine = this.machines.get(member)
     if (machine === undefined || this.network.isRunning(member)) return
     this.#nodes.delete(member)
-    this.agents.start(member)
+    this.agents.start(member, { disk: 100_000 })
     const node = new Node(this, machine)
     this.#nodes.set(member, node)
     node.controllers.run(expiryController(node.gate, node.view))

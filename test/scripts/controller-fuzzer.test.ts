@@ -1,0 +1,30 @@
+/** A slice of the controller fuzzer. */
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { runSeed } from '../../scripts/controller-fuzzer/run.ts'
+import { subjects } from '../../scripts/controller-fuzzer/subjects.ts'
+
+const test = suite('controller fuzzer')
+const members = { membersMin: 3, membersMax: 5 }
+
+test('a seed gives the same trace each time', async () => {
+  const traceOf = async (seed: number): Promise<string[]> =>
+    (await runSeed(seed, { ...members, subjects: Object.keys(subjects) })).trace
+  const first = await traceOf(1)
+  assert.not.equal(await traceOf(2), first)
+  assert.equal(await traceOf(1), first)
+})
+
+test('S14 holds while the controllers delete things of each kind', async () => {
+  const done = new Set<string>()
+  for (let seed = 1; seed <= 50; seed++) {
+    const { findings, counts } = await runSeed(seed, members)
+    assert.equal([...findings], [], `scripts/fuzz --controllers --seeds 1 --seed ${seed}`)
+    for (const what of counts.keys()) done.add(what)
+  }
+  for (const kind of ['backups', 'keys', 'machines', 'pushed files', 'snapshot archives'])
+    assert.ok(done.has(`${kind} deleted`), kind)
+  for (const kind of ['agents', 'certificates']) assert.ok(done.has(`${kind} replaced`), kind)
+})
+
+test.run()
