@@ -32,7 +32,9 @@ export const mutations: { readonly [name: string]: Mutation } = {
   'machine-volumes': {
     subjects: ['pools'],
     checker: 'S14 machines',
-    edits: [['pools/plan.ts', '!withVolumes.has(member) &&', '']],
+    edits: [
+      ['pools/node-scaler.ts', 'planPools(view,', 'planPools({ ...view, volumes: () => [] },'],
+    ],
   },
   evacuation: {
     subjects: ['pools'],
@@ -71,7 +73,7 @@ export const mutations: { readonly [name: string]: Mutation } = {
   },
 }
 
-/** Must be called before the files are imported. */
+/** Must be called before the files are imported. Those of `protocol/` are by then, so they cannot be edited. */
 export function mutate({ edits }: Mutation): void {
   registerHooks({
     load(url, context, next) {

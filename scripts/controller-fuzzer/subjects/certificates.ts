@@ -1,4 +1,4 @@
-/** ACME orders at a model CA. A usable certificate is never replaced by junk, and a healthy cluster orders only once. */
+/** ACME orders at a model CA. A usable certificate is never replaced by junk, and a healthy cluster orders once. */
 import { X509Certificate } from 'node:crypto'
 import { certify, privateKeyPem } from '../../../node/cluster/identity/certificate.ts'
 import type { AccountKey } from '../../../node/features/ingress/certificates/authority.ts'

@@ -23,7 +23,7 @@ export class Keys implements Subject {
 
   constructor(world: World) {
     this.#world = world
-    this.#rotationsLeft = world.random.pick([2, 2, formerMax + 3])!
+    this.#rotationsLeft = world.random.pick([3, 3 * formerMax])!
   }
 
   start(node: Node): void {
@@ -73,7 +73,7 @@ export class Keys implements Subject {
 
   async act(node: Node): Promise<void> {
     const world = this.#world
-    if (world.random.chance(1, 5)) return await this.#rotate(node)
+    if (this.#acknowledged.length > 0 && world.random.chance(1, 4)) return await this.#rotate(node)
     if (this.#acknowledged.length >= secretsMax || world.random.chance(1, 2)) return
     const name = `secret-${world.nextNumber()}`
     const sealed = node.backend.sealer.seal(name, name)
@@ -116,14 +116,15 @@ export class Keys implements Subject {
 
   /** An admin who revokes several nodes rotates many times in a row. */
   async #rotate(node: Node): Promise<void> {
-    while (this.#rotationsLeft > 0 && this.#world.phase === 'faults') {
+    const { random } = this.#world
+    const count = random.pick([1, 2 * formerMax])!
+    for (let i = 0; i < count && this.#rotationsLeft > 0 && this.#world.phase === 'faults'; i++) {
       this.#rotationsLeft--
       await this.#agents
         .get(node)!
         .trust.decisions.rotate({})
         .catch((err: unknown) => node.logger.warn({ err }))
-      if (this.#rotationsLeft <= 1) return
-      await node.sleep(this.#world.random.below(4000))
+      await node.sleep(random.below(i === 0 ? 4000 : 400))
     }
   }
 

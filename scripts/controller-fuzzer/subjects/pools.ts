@@ -16,7 +16,7 @@ const config = poolsFileSchema.read(
   '',
   [],
 )!
-const constraints = [{ attribute: 'pool', operator: '=', value: 'spare' }]
+const constraints = [{ attribute: 'label.pool', operator: '=', value: 'spare' }]
 const jobsMax = 3
 
 export class Pools implements Subject {
@@ -72,6 +72,7 @@ export class Pools implements Subject {
   onEffect(member: MemberId, effect: Effect): void {
     if (effect.type === 'remove-volume') this.#written.delete(effect.volume)
     if (effect.type !== 'start-task') return
+    if (effect.allocation.startsWith('pooled-')) this.#world.count('tasks started in the pool')
     for (const { id } of effect.volumes ?? []) if (id !== null) this.#written.set(id, member)
   }
 
