@@ -49,6 +49,7 @@ export const mutations: { readonly [name: string]: Mutation } = {
   'certificate-check': {
     subjects: ['certificates'],
     checker: 'S14 certificates',
+    seed: 29,
     edits: [['certificates/orders.ts', "typeof parsed === 'string'", 'false']],
   },
   'acme-lock': {

@@ -1,7 +1,8 @@
 /** What an upgrade does to this machine. */
-import { readFileSync, realpathSync } from 'node:fs'
+import { realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { attempt, readOrEmpty } from '../../base/attempt.ts'
 import { spawn } from '../../base/spawn.ts'
 import { version } from '../../base/version.ts'
 import { withoutOurFiles } from '../../tasks/runtime/clean-start.ts'
@@ -72,17 +73,9 @@ function startWatchdog(): { pid: number; kill(): void; begin(brief: Brief): void
 
 /** After a restart of the machine, another program may have the pid. */
 function isWatchdog(pid: number): boolean {
-  try {
-    return readFileSync(`/proc/${pid}/cmdline`, 'latin1').includes('/upgrade/watchdog.')
-  } catch {
-    return false
-  }
+  return readOrEmpty(`/proc/${pid}/cmdline`).includes('/upgrade/watchdog.')
 }
 
 function isCurrent(home: string): boolean {
-  try {
-    return realpathSync('/opt/starling/current') === home
-  } catch {
-    return false
-  }
+  return attempt(() => realpathSync('/opt/starling/current')) === home
 }

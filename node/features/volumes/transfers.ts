@@ -5,7 +5,7 @@
  * A volume that comes here gets its place only when all of it is on the disk. It is used once the protocol has a record
  * of it. One without a record belongs to a move that was given up, and is removed after a day.
  */
-import { stat, writeFile } from 'node:fs/promises'
+import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Readable } from 'node:stream'
 import { json } from 'node:stream/consumers'
@@ -18,7 +18,7 @@ import { archiveType } from '../../http/archive.ts'
 import { RuntimeFailure } from '../../tasks/runtime/runtime.ts'
 import { send } from '../artifacts/peers.ts'
 import { packDirectory, packFiles, uncompressed, unpackInto } from './archive.ts'
-import { contentOf, unclaimed, type VolumeDirectories } from './directories.ts'
+import { contentOf, isThere, unclaimed, type VolumeDirectories } from './directories.ts'
 import { unreadable } from './snapshot/pax.ts'
 
 /** A slow disk may have gigabytes to write after the last byte has come. */
@@ -53,7 +53,7 @@ export class VolumeTransfers {
   async #sendOne(volume: string, to: string, as: string): Promise<void> {
     const content = contentOf(this.#directories.directoryOf(volume))
     // No task has begun with it yet, so there is nothing to copy.
-    if ((await stat(content).catch(() => undefined)) === undefined) return
+    if (!(await isThere(content))) return
     const { signal } = new AbortController()
     const sent = { method: 'PUT', path: `/v1/volume-copies/${as}`, type: archiveType, signal }
     try {

@@ -1,14 +1,11 @@
 /** Reads the settings files of other programs. One that is missing or cannot be read says nothing. */
 import { readFileSync } from 'node:fs'
+import { attempt } from '../../../base/attempt.ts'
 
 export function readSettings(...paths: (string | undefined)[]): string[] {
   return paths.flatMap((path) => {
     if (path === undefined || path === '') return []
-    try {
-      return [readFileSync(path, 'utf8')]
-    } catch {
-      return []
-    }
+    return attempt(() => readFileSync(path, 'utf8')) ?? []
   })
 }
 
