@@ -81,8 +81,11 @@ export class Outlets {
 /** A bug counts as a failure of the receiver, which raises the exporter's condition. */
 function startSender(outlet: Outlet): Controller {
   const reconcile = (_key: string, signal: AbortSignal): Promise<void> => {
-    setMaxListeners(0, signal)
-    return outlet.run(signal)
+    // An outlet may have several loops. After an error in one, the others must end before the next run.
+    const ended = new AbortController()
+    const stop = AbortSignal.any([signal, ended.signal])
+    setMaxListeners(0, stop)
+    return outlet.run(stop).finally(() => ended.abort())
   }
   return runController({ name: outlet.tally.name, reconcile }, (error) =>
     outlet.tally.fail({ message: String(error), retryAfterMs: 0 }),
