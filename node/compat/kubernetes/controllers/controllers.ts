@@ -23,7 +23,7 @@ export function kubernetesControllers(
   const all = [
     routing,
     returnedPods(store),
-    mergedSettings(),
+    mergedSettings(store, gate),
     securityLevels,
     claimUpkeep(store, gate),
     alignment(),

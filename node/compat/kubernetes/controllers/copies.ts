@@ -6,7 +6,7 @@ import type { DeletionLog, Entry, Subject } from '../../../features/deletions/lo
 import { RequestProblem } from '../../../http/problem.ts'
 import { pack, unpack } from '../../shared/documents.ts'
 import { claims } from '../kinds/claims.ts'
-import { writtenPartOf } from '../kinds/deletion.ts'
+import { lacksJob, writtenPartOf } from '../kinds/deletion.ts'
 import { hasNamespace } from '../kinds/namespaces.ts'
 import { type KubeObject, namedBy, without } from '../objects/object.ts'
 import { resourceOfDocument, storedResourceOfKind } from '../server/kinds.ts'
@@ -57,6 +57,13 @@ export function readCopy(log: DeletionLog, entry: Entry): Copy | undefined {
   return unpack(log.copyOf(entry) ?? '', copySchema) as Copy | undefined
 }
 
+/** Returns what somebody has made of a collected workload, at an agent that still had it. */
+export function laterEdit(state: State, document: string, uid: string): KubeObject | undefined {
+  const stored = state.documents.get(document)
+  const object = stored && lacksJob(state, stored) ? stored.content().object : undefined
+  return object?.metadata.uid === uid ? object : undefined
+}
+
 /** Returns the object that has the owner's name now, whatever its uid is. */
 export function findOwner(
   state: State,
@@ -78,8 +85,8 @@ export async function restoreCopy(store: Store, log: DeletionLog, entry: Entry):
   const copy = readCopy(log, entry)
   if (copy === undefined)
     throw refusal('this node lacks a part or the key of its copy: ask another node')
-  const { document, object } = copy
-  const { namespace } = object.metadata
+  const { document } = copy
+  const { namespace, uid } = copy.object.metadata
   await store.catchUp()
   const isWritten = await store
     .inTurn(namespace, () => {
@@ -88,8 +95,12 @@ export async function restoreCopy(store: Store, log: DeletionLog, entry: Entry):
       if (resource?.write === undefined) throw refusal('install its CustomResourceDefinition first')
       if (namespace !== undefined && !hasNamespace(state, namespace))
         throw refusal(`restore or create the namespace ${namespace} first`)
-      if (state.documents.has(document))
+      if (find(state, { resource, ...namedBy(copy.object) }))
         throw refusal('its name is in use: delete that object first')
+      const object = {
+        ...copy.object,
+        metadata: (laterEdit(state, document, uid) ?? copy.object).metadata,
+      }
       const isOwned = ownersOf(object).some((owner) => {
         const present = findOwner(state, owner, namespace)?.metadata
         return present?.uid === owner.uid && !present.deletionTimestamp

@@ -11,10 +11,10 @@ import { catalogOf } from '../custom/catalog.ts'
 import { hasNamespace } from '../kinds/namespaces.ts'
 import { builtInKind, isCustom } from '../objects/groups.ts'
 import { parseDocumentName } from '../store/documents.ts'
-import { deletedAt, jobOfOwner, type OwnerReference } from '../store/owners.ts'
+import { deletedAt, jobOfOwner, type OwnerReference, ownersOf } from '../store/owners.ts'
 import type { State } from '../store/state.ts'
 import type { Store } from '../store/store.ts'
-import { type Copy, findOwner, readCopy, restoreCopy } from './copies.ts'
+import { type Copy, findOwner, laterEdit, readCopy, restoreCopy } from './copies.ts'
 import type { Reconciler } from './reconciler.ts'
 
 /** What is kept in memory of a copy. */
@@ -40,16 +40,25 @@ export function restorer(store: Store, gate: DeletionGate): Reconciler {
       : undefined
     if (collected === undefined) known.delete(id)
     else known.set(id, collected)
-    waiting.note(id, collected ? awaitedBy(collected) : [])
+    waiting.note(id, [])
     return collected
   }
   const workOn = (id: string, state: State): (() => Promise<void>) | undefined => {
     const collected = read(id)
-    if (!collected?.causes.some((cause) => isBack(state, cause, collected))) return undefined
+    if (collected === undefined) return undefined
     const { document, entry, uid } = collected
+    const edited = laterEdit(state, document, uid)
+    const causes = edited ? ownersOf(edited) : collected.causes
+    waiting.note(id, awaitedBy({ ...collected, causes }))
+    if (causes.length > 0 && !causes.some((cause) => isBack(state, cause, collected)))
+      return undefined
     const stored = state.documents.get(document)
-    if (stored === undefined)
-      return hasPlace(state, collected) ? () => restoreCopy(store, gate.log, entry) : undefined
+    if (stored === undefined || edited !== undefined) {
+      const isDeleted = edited ? edited.metadata.deletionTimestamp : wasReplaced(state, collected)
+      return !isDeleted && hasPlace(state, collected)
+        ? () => restoreCopy(store, gate.log, entry)
+        : undefined
+    }
     const { metadata } = stored.content().object
     const hasReturned =
       metadata.uid === uid && !metadata.deletionTimestamp && millisOf(stored.stamp) > entry.at
@@ -93,20 +102,21 @@ function isBack(state: State, cause: OwnerReference, collected: Collected): bool
   const present = findOwner(state, cause, collected.namespace)?.metadata
   if (present === undefined || present.deletionTimestamp) return false
   // The uid of a folder follows from its name, so a new one has it too.
-  if (present.uid === cause.uid) return Date.parse(present.creationTimestamp) <= collected.entry.at
+  if (present.uid === cause.uid)
+    return cause.kind !== 'Namespace' || Date.parse(present.creationTimestamp) <= collected.entry.at
   const definedAt =
     cause.name === collected.definition && catalogOf(state).definitions.get(cause.name)?.definedAt
   return typeof definedAt === 'number' && millisOf(definedAt) < millisOf(collected.stamp)
 }
 
-function hasPlace(
-  state: State,
-  { document, entry, uid, namespace, definition }: Collected,
-): boolean {
+function hasPlace(state: State, { namespace, definition }: Collected): boolean {
   if (namespace !== undefined && !hasNamespace(state, namespace)) return false
   const defined = definition && catalogOf(state).definitions.get(definition)?.held.object.metadata
-  if (definition !== undefined && (!defined || defined.deletionTimestamp)) return false
-  // Somebody has since created and deleted another object of this name.
+  return definition === undefined || (!!defined && !defined.deletionTimestamp)
+}
+
+/** Whether somebody has since created and deleted another object of this name. */
+function wasReplaced(state: State, { document, entry, uid }: Collected): boolean {
   const goneAt = millisOf(deletedAt(state.view, uid))
-  return goneAt < entry.at || millisOf(state.stampOf(kinds.document.key(document))) <= goneAt + 1
+  return goneAt >= entry.at && millisOf(state.stampOf(kinds.document.key(document))) > goneAt + 1
 }

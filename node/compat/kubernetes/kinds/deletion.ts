@@ -1,4 +1,5 @@
 /** Plans the deletion of an object of any kind: finalizers, and what becomes of its dependents. */
+import { belongsToJob } from '../../../../protocol/records/document.ts'
 import { builtInKind } from '../objects/groups.ts'
 import { type KubeObject, timeAt, withMetadata, without } from '../objects/object.ts'
 import { parseDocumentName, type Stored } from '../store/documents.ts'
@@ -22,6 +23,11 @@ export function isNote({ name }: Stored): boolean {
   return notes.includes(parseDocumentName(name)?.plural ?? '')
 }
 
+/** An edit of only the metadata of a workload can outlive the concurrent deletion of its job. It is no object. */
+export function lacksJob({ view }: State, { name }: Stored): boolean {
+  return belongsToJob(name) && view.specs(name) === undefined
+}
+
 /** Returns the dependents that this agent knows of. An object in a namespace owns nothing outside of it. */
 export function dependentsOf(state: State, { metadata: { uid, namespace } }: KubeObject): Stored[] {
   const isInScope = (each: Stored): boolean =>
@@ -29,7 +35,7 @@ export function dependentsOf(state: State, { metadata: { uid, namespace } }: Kub
     (parseDocumentName(each.name) ?? each.content().object.metadata).namespace === namespace
   return state
     .storedWith(ownerTerms.ownedBy + uid)
-    .filter((each) => !isNote(each) && isInScope(each))
+    .filter((each) => !isNote(each) && !lacksJob(state, each) && isInScope(each))
 }
 
 /** An object with finalizers is only marked. The write that takes the last one away deletes it. */

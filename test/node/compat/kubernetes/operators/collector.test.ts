@@ -4,6 +4,8 @@ import { randomBytes, randomUUID } from 'node:crypto'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { Fields } from '../../../../../node/compat/kubernetes/objects/object.ts'
+import { commandOf } from '../../../../../node/compat/shared/commit.ts'
+import { pack } from '../../../../../node/compat/shared/documents.ts'
 import { itemsOf } from '../../../../../node/features/backup/state/items.ts'
 import { restore } from '../../../../../node/features/backup/state/restore.ts'
 import { memberNamed, type TestCluster } from '../../../api/cluster.ts'
@@ -354,6 +356,37 @@ test(
     const [left] = (await api.ok('GET', '/v1/deletions')).items
     await api.ok('DELETE', `/v1/deletions/${left.id}`)
     assert.is((await api.ask('POST', `/v1/deletions/${left.id}/restore`)).status, 404)
+  }),
+)
+
+test(
+  'a collected workload comes back if the other side has given it a new owner',
+  withAgents(3, async ([one, , three], cluster) => {
+    await one.ok('POST', deployments, deployment('web', ownedBy(await configMap(one, 'owner'))))
+    cutOff(cluster, 'n3')
+    await one.ok('DELETE', `${configMaps}/owner`)
+    await one.collect()
+    assert.equal(await one.names(deployments), [])
+    await three.patch(`${deployments}/web`, { metadata: ownedBy(await configMap(three, 'next')) })
+    heal(cluster)
+    await one.collect()
+    assert.is((await one.ok('GET', `${deployments}/web`)).metadata.ownerReferences[0].name, 'next')
+  }),
+)
+
+test(
+  'a ConfigMap that has returned without its variable gets it again',
+  withAgents(1, async ([api], cluster) => {
+    const object = {
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      metadata: { name: 'a', namespace: 'default' },
+      data: { k: 'value' },
+    }
+    const documents = [{ name: 'k8s:configmaps:default:a', body: { text: pack({ object })! } }]
+    cluster.apply(commandOf([{ documents }]))
+    await api.collect()
+    assert.match(cluster.view().variable('a.configmap')!.value, 'value')
   }),
 )
 
