@@ -67,6 +67,24 @@ export const mutations: { readonly [name: string]: Mutation } = {
     checker: 'progress',
     edits: [['secrets/secrets.ts', 'await this.#renew(secret)', '{}']],
   },
+  'reinstalled-definition': {
+    subjects: ['kubernetes'],
+    checker: 'S14 definitions',
+    edits: [
+      ['controllers/garbage.ts', 'if (isOfPresent) return undefined', ''],
+      ['controllers/restorer.ts', "typeof definedAt === 'number'", 'false'],
+    ],
+  },
+  'returned-owner': {
+    subjects: ['kubernetes'],
+    checker: 'S14 owners',
+    edits: [['controllers/controllers.ts', 'restorer(store, gate),', '']],
+  },
+  'claim-proof': {
+    subjects: ['kubernetes'],
+    checker: 'S14 claims',
+    edits: [['controllers/garbage.ts', 'isRestorable(subject) ?', 'true ?']],
+  },
   'backup-proof': {
     subjects: ['backups'],
     checker: 'S14 backups',

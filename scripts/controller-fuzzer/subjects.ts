@@ -3,12 +3,14 @@ import { Backups } from './subjects/backups.ts'
 import { Certificates } from './subjects/certificates.ts'
 import { Files } from './subjects/files.ts'
 import { Keys } from './subjects/keys.ts'
+import { Kubernetes } from './subjects/kubernetes/kubernetes.ts'
 import { Pools } from './subjects/pools.ts'
 import { Snapshots } from './subjects/snapshots.ts'
 import { Upgrades } from './subjects/upgrades.ts'
 import type { SubjectClass } from './world/subject.ts'
 
 export const subjects: { readonly [name: string]: SubjectClass } = {
+  kubernetes: Kubernetes,
   backups: Backups,
   files: Files,
   snapshots: Snapshots,
