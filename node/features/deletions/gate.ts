@@ -2,6 +2,7 @@
  * Every automatic deletion of users' data or machines passes this gate. It proves that this agent's state is current,
  * checks the reason again, and records what went and why. A person's own deletion does not come here.
  */
+import { hash } from 'node:crypto'
 import { FifoMap } from 'toad-cache'
 import type { Requeue } from '../../base/controller/controller.ts'
 import type { Timers } from '../../base/controller/timers.ts'
@@ -51,6 +52,8 @@ export class DeletionGate {
   /** Resolves with the time at which the next proof may begin. */
   #free = Promise.resolve(0)
   readonly #waiting = new FifoMap<Waiting & { readonly at: number }>(waitingMax)
+  /** The ids of the copies whose deletions have failed, by their hashes. The next attempt uses them again. */
+  readonly #unsettled = new FifoMap<string>(waitingMax)
 
   constructor(init: GateInit) {
     this.#init = init
@@ -118,11 +121,16 @@ export class DeletionGate {
   async #carryOut(deletion: Deletion): Promise<void> {
     const { kind, name, reason } = deletion
     const copy = deletion.copy?.()
+    const print = hash('sha256', `${kind} ${name} ${copy}`)
+    const earlier = this.log.entry(this.#unsettled.get(print) ?? '')?.id
+    const kept = copy === undefined ? undefined : (earlier ?? (await this.log.add(deletion, copy)))
     // After an error the outcome is unknown, so the copy stays.
-    const kept = copy === undefined ? undefined : await this.log.add(deletion, copy)
+    if (kept !== undefined) this.#unsettled.set(print, kept)
     const isDue = kept === undefined || (await deletion.isStillDue())
-    if (!isDue || (await deletion.carryOut()) === false) {
-      if (kept !== undefined) await this.log.remove(kept)
+    const isDeleted = isDue && (await deletion.carryOut()) !== false
+    this.#unsettled.delete(print)
+    if (!isDeleted) {
+      if (kept !== undefined && earlier === undefined) await this.log.remove(kept)
       return
     }
     this.#init.logger.info({ kind, object: name, reason }, 'deleted automatically')

@@ -100,6 +100,13 @@ test('a copy is encrypted, and is kept only if its object went', async () => {
   assert.not.match(JSON.stringify(scene.cluster.view().documents()), 'password')
 })
 
+test('a deletion that keeps failing stores one copy', async () => {
+  const scene = new Scene('n1')
+  const failing = { copy: () => 'x', carryOut: () => Promise.reject(new Error('refused')) }
+  for (let i = 0; i < 3; i++) assert.is(await scene.delete(failing).catch(String), 'Error: refused')
+  assert.is(scene.gate.log.ids().length, 1)
+})
+
 test('an entry expires after a day, but a copy waits for a missing node', async () => {
   const scene = new Scene('n1', 'n2')
   const { cluster } = scene

@@ -11,13 +11,15 @@ import { builtInKind } from '../objects/groups.ts'
 import { empty, requireDeletable } from '../server/empty.ts'
 import { reviewDeletion } from '../server/review.ts'
 import { parseDocumentName } from '../store/documents.ts'
-import { ownerTerms, uidInNote } from '../store/owners.ts'
+import { ownersOf, ownerTerms, uidInNote } from '../store/owners.ts'
 import type { State } from '../store/state.ts'
 import type { Store } from '../store/store.ts'
 import type { Plan } from '../store/submit.ts'
 import { packCopy, subjectOf } from './copies.ts'
+import type { Verdict } from './garbage.ts'
 import { type Action, awaitedBy, verdictOn } from './garbage.ts'
 import { commitOrThrow, type Reconciler } from './reconciler.ts'
+import type { Restorer } from './restorer.ts'
 
 /** Policies know the collector of Kubernetes by this name. */
 const requester: Requester = {
@@ -32,7 +34,15 @@ const requester: Requester = {
   isDryRun: false,
 }
 
-export function collector(store: Store, gate: DeletionGate): Reconciler {
+export function collector(store: Store, gate: DeletionGate, restorer: Restorer): Reconciler {
+  /** What cannot be undone waits for an owner that is about to be restored. */
+  const decide = (state: State, name: string): Verdict => {
+    const verdict = verdictOn(state, name)
+    const { quorum, stored } = verdict.action ?? {}
+    const isPostponed =
+      quorum === 'all' && restorer.isReturning(state, ownersOf(stored!.content().object))
+    return isPostponed ? { isWaiting: false, isPostponed } : verdict
+  }
   /** These wait for another object, and are due again after any change. */
   const waiting = new Set<string>()
   const having = (...terms: string[]): string[] => {
@@ -57,21 +67,26 @@ export function collector(store: Store, gate: DeletionGate): Reconciler {
     },
     onChanges: () => waiting,
     plan(name, state) {
-      const { action, isWaiting, isPostponed } = verdictOn(state, name)
+      const { action, isWaiting, isPostponed } = decide(state, name)
       if (isWaiting) waiting.add(name)
       else waiting.delete(name)
-      if (action !== undefined) return () => gate.delete([deletionOf(store, gate, action)])
+      if (action !== undefined) return () => gate.delete([deletionOf(store, gate, action, decide)])
       return isPostponed ? { requeueAfterMs: 5000 } : undefined
     },
   }
 }
 
-function deletionOf(store: Store, gate: DeletionGate, action: Action): Deletion {
+function deletionOf(
+  store: Store,
+  gate: DeletionGate,
+  action: Action,
+  decide: typeof verdictOn,
+): Deletion {
   const { stored, removal, causes, quorum, reason } = action
   const { name, namespace } = stored.content().object.metadata
   const isNamespace = removal !== undefined && builtInKind(removal.resource) === 'Namespace'
   const latest = (): Action | undefined => {
-    const now = verdictOn(store.state(), stored.name).action
+    const now = decide(store.state(), stored.name).action
     const isSame = now?.stored === stored && now.reason === reason && now.quorum === quorum
     return isSame && now.removal?.held.written === removal?.held.written ? now : undefined
   }
@@ -89,7 +104,8 @@ function deletionOf(store: Store, gate: DeletionGate, action: Action): Deletion 
     isRoutine: causes === undefined,
     ...(causes && { copy: () => packCopy(store.state(), stored, causes) }),
     async isStillDue() {
-      if (removal !== undefined && !isReviewed && latest() !== undefined) {
+      // A plan that is refused throws here, before a copy is stored.
+      if (removal !== undefined && !isReviewed && latest()?.plan() !== undefined) {
         await reviewDeletion(store, requester, removal)
         if (isNamespace) await requireDeletable(store, requester, name)
         isReviewed = true

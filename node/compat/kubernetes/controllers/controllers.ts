@@ -20,6 +20,7 @@ export function kubernetesControllers(
   gate: DeletionGate,
   timers: Timers,
 ): Controller[] {
+  const restoring = restorer(store, gate)
   const all = [
     routing,
     returnedPods(store),
@@ -27,8 +28,8 @@ export function kubernetesControllers(
     securityLevels,
     claimUpkeep(store, gate),
     alignment(),
-    collector(store, gate),
-    restorer(store, gate),
+    collector(store, gate, restoring),
+    restoring,
   ].map((reconciler) => ({ reconciler, controller: controllerOf(reconciler, store, timers) }))
   const queue = (keysOf: (reconciler: Reconciler) => Iterable<string> | undefined): void => {
     for (const { reconciler, controller } of all)

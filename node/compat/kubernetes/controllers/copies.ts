@@ -1,6 +1,7 @@
 /** The copy that the log of deletions keeps of a collected object, and how it becomes an object again. */
 
 import type { Stamp } from '../../../../protocol/base/id.ts'
+import { belongsToJob } from '../../../../protocol/records/document.ts'
 import { anyNumber, having, many, maybe, unlimitedText } from '../../../base/json/shapes.ts'
 import type { DeletionLog, Entry, Subject } from '../../../features/deletions/log.ts'
 import { RequestProblem } from '../../../http/problem.ts'
@@ -8,14 +9,15 @@ import { pack, unpack } from '../../shared/documents.ts'
 import { claims } from '../kinds/claims.ts'
 import { lacksJob, writtenPartOf } from '../kinds/deletion.ts'
 import { hasNamespace } from '../kinds/namespaces.ts'
-import { type KubeObject, namedBy, without } from '../objects/object.ts'
+import { type KubeObject, namedBy } from '../objects/object.ts'
 import { resourceOfDocument, storedResourceOfKind } from '../server/kinds.ts'
 import { throwProblem } from '../server/lost-objects.ts'
 import { find } from '../server/read.ts'
 import type { Stored } from '../store/documents.ts'
-import { type OwnerReference, ownersOf } from '../store/owners.ts'
+import { foregroundFinalizer, type OwnerReference, ownersOf } from '../store/owners.ts'
 import type { State } from '../store/state.ts'
 import type { Store } from '../store/store.ts'
+import type { Plan } from '../store/submit.ts'
 import { commitOrThrow } from './reconciler.ts'
 
 export interface Copy {
@@ -80,41 +82,62 @@ export function findOwner(
  * its references to them. Rejects with a RequestProblem.
  */
 export async function restoreCopy(store: Store, log: DeletionLog, entry: Entry): Promise<void> {
-  const refusal = (why: string) =>
-    new RequestProblem('invalid', `${entry.kind} ${entry.name} cannot be restored: ${why}`)
   const copy = readCopy(log, entry)
   if (copy === undefined)
     throw refusal('this node lacks a part or the key of its copy: ask another node')
-  const { document } = copy
-  const { namespace, uid } = copy.object.metadata
   await store.catchUp()
-  const isWritten = await store
-    .inTurn(namespace, () => {
-      const state = store.state()
-      const resource = resourceOfDocument(state, { name: document, content: () => copy })
-      if (resource?.write === undefined) throw refusal('install its CustomResourceDefinition first')
-      if (namespace !== undefined && !hasNamespace(state, namespace))
-        throw refusal(`restore or create the namespace ${namespace} first`)
-      if (find(state, { resource, ...namedBy(copy.object) }))
-        throw refusal('its name is in use: delete that object first')
-      const object = {
-        ...copy.object,
-        metadata: (laterEdit(state, document, uid) ?? copy.object).metadata,
-      }
-      const isOwned = ownersOf(object).some((owner) => {
-        const present = findOwner(state, owner, namespace)?.metadata
-        return present?.uid === owner.uid && !present.deletionTimestamp
-      })
-      const dropped = [
-        'deletionTimestamp',
-        'deletionGracePeriodSeconds',
-        ...(isOwned ? [] : ['ownerReferences']),
-      ]
-      const restored = { ...object, metadata: without(object.metadata, ...dropped) }
-      return commitOrThrow(store, resource.write(state, restored, undefined))
-    })
-    .catch(throwProblem)
-  if (!isWritten)
+  const plan = (): Plan => planRestore(store.state(), copy)
+  const write = async (): Promise<boolean> => {
+    // The core would give a returning job its last document, in the place of one in the same command.
+    if (belongsToJob(copy.document) && !store.state().documents.has(copy.document))
+      await commitOrThrow(store, { documents: plan().documents! })
+    return commitOrThrow(store, plan())
+  }
+  if (!(await store.inTurn(copy.object.metadata.namespace, write).catch(throwProblem)))
     throw new RequestProblem('version-mismatch', 'another write came first: try again')
   await log.remove(entry.id)
+}
+
+/** Whether the object is only marked, and still waits for its dependents. */
+export function awaitsDependents({ metadata }: KubeObject, uid: string): boolean {
+  return (
+    metadata.uid === uid &&
+    !!metadata.deletionTimestamp &&
+    !!metadata.finalizers?.includes(foregroundFinalizer)
+  )
+}
+
+function planRestore(state: State, copy: Copy): Plan {
+  const { namespace, uid } = copy.object.metadata
+  const resource = resourceOfDocument(state, { name: copy.document, content: () => copy })
+  if (resource?.write === undefined) throw refusal('install its CustomResourceDefinition first')
+  if (namespace !== undefined && !hasNamespace(state, namespace))
+    throw refusal(`restore or create the namespace ${namespace} first`)
+  const held = find(state, { resource, ...namedBy(copy.object) })
+  if (held && !awaitsDependents(held.object, uid))
+    throw refusal('its name is in use: delete that object first')
+  const object = held ? writtenPartOf(resource, held) : copy.object
+  const latest = laterEdit(state, copy.document, uid) ?? object
+  const isOwned = ownersOf(latest).some((owner) => {
+    const present = findOwner(state, owner, namespace)?.metadata
+    return present?.uid === owner.uid && !present.deletionTimestamp
+  })
+  const {
+    deletionTimestamp,
+    deletionGracePeriodSeconds,
+    ownerReferences,
+    finalizers = [],
+    ...rest
+  } = latest.metadata
+  const kept = finalizers.filter((each: string) => each !== foregroundFinalizer)
+  const metadata = {
+    ...rest,
+    ...(isOwned && { ownerReferences }),
+    ...(kept.length > 0 && { finalizers: kept }),
+  }
+  return resource.write(state, { ...object, metadata }, held)
+}
+
+function refusal(why: string): RequestProblem {
+  return new RequestProblem('invalid', `the object cannot be restored: ${why}`)
 }

@@ -9,12 +9,19 @@ import type { DeletionGate } from '../../../features/deletions/gate.ts'
 import { type Entry, entryIdOf } from '../../../features/deletions/log.ts'
 import { catalogOf } from '../custom/catalog.ts'
 import { hasNamespace } from '../kinds/namespaces.ts'
-import { builtInKind, isCustom } from '../objects/groups.ts'
+import { isCustom } from '../objects/groups.ts'
 import { parseDocumentName } from '../store/documents.ts'
 import { deletedAt, jobOfOwner, type OwnerReference, ownersOf } from '../store/owners.ts'
 import type { State } from '../store/state.ts'
 import type { Store } from '../store/store.ts'
-import { type Copy, findOwner, laterEdit, readCopy, restoreCopy } from './copies.ts'
+import {
+  awaitsDependents,
+  type Copy,
+  findOwner,
+  laterEdit,
+  readCopy,
+  restoreCopy,
+} from './copies.ts'
 import type { Reconciler } from './reconciler.ts'
 
 /** What is kept in memory of a copy. */
@@ -29,7 +36,12 @@ interface Collected extends Omit<Copy, 'object'> {
 /** These would do their work a second time, so only a person restores them. */
 const runOnce = ['Job', 'Pod']
 
-export function restorer(store: Store, gate: DeletionGate): Reconciler {
+export interface Restorer extends Reconciler {
+  /** Whether one of these deleted owners is due to come back, directly or after its own owners. */
+  isReturning(state: State, owners: readonly OwnerReference[]): boolean
+}
+
+export function restorer(store: Store, gate: DeletionGate): Restorer {
   const known = new Map<string, Collected>()
   /** Finds entries by the names of the objects and jobs that they wait for. */
   const waiting = new TermIndex((names: readonly string[]) => names)
@@ -48,18 +60,19 @@ export function restorer(store: Store, gate: DeletionGate): Reconciler {
     if (collected === undefined) return undefined
     const { document, entry, uid } = collected
     const edited = laterEdit(state, document, uid)
-    const causes = edited ? ownersOf(edited) : collected.causes
+    const causes = causesOf(state, collected)
     waiting.note(id, awaitedBy({ ...collected, causes }))
-    if (causes.length > 0 && !causes.some((cause) => isBack(state, cause, collected)))
-      return undefined
+    if (!isNeeded(state, collected)) return undefined
+    const restore = () => restoreCopy(store, gate.log, entry)
     const stored = state.documents.get(document)
     if (stored === undefined || edited !== undefined) {
-      const isDeleted = edited ? edited.metadata.deletionTimestamp : wasReplaced(state, collected)
-      return !isDeleted && hasPlace(state, collected)
-        ? () => restoreCopy(store, gate.log, entry)
-        : undefined
+      const isDeleted = !edited && wasReplaced(state, collected)
+      const mayRun = !runOnce.includes(entry.kind)
+      return mayRun && !isDeleted && hasPlace(state, collected) ? restore : undefined
     }
-    const { metadata } = stored.content().object
+    const { object } = stored.content()
+    const { metadata } = object
+    if (awaitsDependents(object, uid)) return hasPlace(state, collected) ? restore : undefined
     const hasReturned =
       metadata.uid === uid && !metadata.deletionTimestamp && millisOf(stored.stamp) > entry.at
     return hasReturned ? () => gate.log.remove(id) : undefined
@@ -70,6 +83,17 @@ export function restorer(store: Store, gate: DeletionGate): Reconciler {
     allKeys: () => [...known.keys(), ...gate.log.ids()],
     onDocument: (name) => [entryIdOf(name) ?? waiting.idsWith(shortName(name))].flat(),
     onSpec: (id) => waiting.idsWith(id),
+    isReturning(state, owners) {
+      const all = gate.log.ids().flatMap((id) => known.get(id) ?? read(id) ?? [])
+      const byUid = Map.groupBy(all, ({ uid }) => uid)
+      const uids = new Set(owners.map(({ uid }) => uid))
+      for (const uid of uids)
+        for (const collected of byUid.get(uid) ?? []) {
+          if (isNeeded(state, collected)) return true
+          for (const cause of causesOf(state, collected)) uids.add(cause.uid)
+        }
+      return false
+    },
     plan(id, state) {
       if (workOn(id, state) === undefined) return undefined
       // The entry may have arrived before the deletion of the owner.
@@ -82,7 +106,7 @@ export function restorer(store: Store, gate: DeletionGate): Reconciler {
 }
 
 function collectedOf(entry: Entry, copy: Copy | undefined): Collected | undefined {
-  if (copy === undefined || runOnce.includes(builtInKind(copy.object))) return undefined
+  if (copy === undefined) return undefined
   const { object, ...rest } = copy
   const { uid, namespace, deletionTimestamp } = object.metadata
   const definition = isCustom(object) ? parseDocumentName(copy.document)?.plural : undefined
@@ -96,6 +120,19 @@ function shortName(document: string): string {
 function awaitedBy({ document, causes, namespace = '', definition = '' }: Collected): string[] {
   const owners = causes.map((cause) => jobOfOwner(cause, namespace) ?? cause.name)
   return [...new Set([shortName(document), namespace, definition, ...owners])]
+}
+
+function causesOf(state: State, { document, uid, causes }: Collected): readonly OwnerReference[] {
+  const edited = laterEdit(state, document, uid)
+  return edited ? ownersOf(edited) : causes
+}
+
+function isNeeded(state: State, collected: Collected): boolean {
+  const causes = causesOf(state, collected)
+  const isDeleted = laterEdit(state, collected.document, collected.uid)?.metadata.deletionTimestamp
+  return (
+    !isDeleted && (causes.length === 0 || causes.some((cause) => isBack(state, cause, collected)))
+  )
 }
 
 function isBack(state: State, cause: OwnerReference, collected: Collected): boolean {

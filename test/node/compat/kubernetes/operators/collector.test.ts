@@ -310,7 +310,10 @@ test(
   'a claim with a volume waits for all nodes, and says so',
   withAgents(3, async ([one, , three], cluster) => {
     const claims = '/api/v1/namespaces/default/persistentvolumeclaims'
-    const metadata = { name: 'data', ...ownedBy(await configMap(one, 'owner')) }
+    let owner = await configMap(one, 'owner')
+    // These come back one after the other, and the claim must outlast that.
+    for (const name of 'abcdefghijkl') owner = await configMap(one, name, ownedBy(owner))
+    const metadata = { name: 'data', ...ownedBy(owner) }
     const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } }
     await one.ok('POST', claims, { metadata, spec })
     const containers = [
@@ -387,6 +390,19 @@ test(
     cluster.apply(commandOf([{ documents }]))
     await api.collect()
     assert.match(cluster.view().variable('a.configmap')!.value, 'value')
+  }),
+)
+
+test(
+  'a workload that a person restores is not collected again',
+  withAgents(1, async ([api]) => {
+    await api.ok('POST', deployments, deployment('web', ownedBy(await configMap(api, 'owner'))))
+    await api.ok('DELETE', `${configMaps}/owner`)
+    await api.collect()
+    const [{ id }] = (await api.ok('GET', '/v1/deletions')).items
+    await api.ok('POST', `/v1/deletions/${id}/restore`)
+    await api.collect()
+    assert.is((await api.ok('GET', `${deployments}/web`)).metadata.ownerReferences, undefined)
   }),
 )
 
