@@ -78,7 +78,7 @@ export const mutations: { readonly [name: string]: Mutation } = {
   'returned-owner': {
     subjects: ['kubernetes'],
     checker: 'S14 owners',
-    edits: [['controllers/controllers.ts', 'restorer(store, gate),', '']],
+    edits: [['controllers/controllers.ts', 'restoring,', '']],
   },
   'claim-proof': {
     subjects: ['kubernetes'],

@@ -5,6 +5,7 @@ import type { Backend } from '../../../../node/api/backend.ts'
 import { kubernetesControllers } from '../../../../node/compat/kubernetes/controllers/controllers.ts'
 import {
   planDeletion,
+  planRemoval,
   planWrite,
   writtenPartOf,
 } from '../../../../node/compat/kubernetes/kinds/deletion.ts'
@@ -55,6 +56,7 @@ export class Kubernetes implements Subject {
   }
 
   start(node: Node): void {
+    node.describe({ capacity: { cpu: 4000, memory: 8192, disk: 100_000, gpu: 0 } })
     const request: Backend['request'] = (command) => {
       for (const step of command.type === 'write-together' ? command.steps : []) {
         if (step.type !== 'delete-volume') continue
@@ -88,6 +90,28 @@ export class Kubernetes implements Subject {
     this.#latest = Math.max(this.#latest, node.view().time())
     const store = new Store(node.backend, [])
     for (let i = 0; i < 2; i++) await this.#change(store).catch(ignoreRefusal)
+  }
+
+  /** A claim cannot go while a pod uses it, or may use it on a lost node. So the admin deletes those workloads. */
+  async repair(node: Node): Promise<void> {
+    const store = new Store(node.backend, [])
+    for (; ; await node.sleep(5000)) {
+      const all = targetsIn(store)
+      const lost = node
+        .view()
+        .volumes()
+        .filter(({ state, member }) => state === 'deleted' || this.#world.destroyed.has(member))
+      const blocking = all.find(
+        ({ resource, held }) =>
+          resource.kind === 'Deployment' &&
+          lost.some(({ name }) => name === held.object.metadata.name),
+      )
+      if (blocking === undefined) continue
+      this.#ledger.deleted.add(blocking.held.object.metadata.uid)
+      await store.commit(
+        planRemoval(store.state(), blocking.resource, blocking.held, { isForced: false }),
+      )
+    }
   }
 
   pending(): string | undefined {
