@@ -14,7 +14,8 @@ import { resourceOfDocument, storedResourceOfKind } from '../server/kinds.ts'
 import { throwProblem } from '../server/lost-objects.ts'
 import { find } from '../server/read.ts'
 import type { Stored } from '../store/documents.ts'
-import { foregroundFinalizer, type OwnerReference, ownersOf } from '../store/owners.ts'
+import { originOf } from '../store/marks.ts'
+import { foregroundFinalizer, jobOfOwner, type OwnerReference, ownersOf } from '../store/owners.ts'
 import type { State } from '../store/state.ts'
 import type { Store } from '../store/store.ts'
 import type { Plan } from '../store/submit.ts'
@@ -72,6 +73,11 @@ export function findOwner(
   owner: OwnerReference,
   namespace: string | undefined,
 ): KubeObject | undefined {
+  // A job whose deletion has lost to a change of only its spec runs on without its document.
+  const job = namespace && jobOfOwner(owner, namespace)
+  const spec = job && !state.documents.has(job) && state.view.specs(job)?.spec
+  const { apiVersion, kind, name, uid } = owner
+  if (spec && originOf(spec)?.uid === uid) return { apiVersion, kind, metadata: { name, uid } }
   const resource = storedResourceOfKind(state, owner)
   const scope = resource?.isGlobal ? undefined : namespace
   return resource && find(state, { resource, namespace: scope, name: owner.name })?.object

@@ -406,4 +406,17 @@ test(
   }),
 )
 
+test(
+  'a workload that comes back without its document keeps its dependents',
+  withAgents(3, async ([one, , three], cluster) => {
+    await configMap(one, 'a', ownedBy(await one.ok('POST', deployments, deployment('web'))))
+    cutOff(cluster, 'n3')
+    await three.ok('DELETE', `${deployments}/web`)
+    cluster.submit({ ...cluster.view().specs('web')!.spec, priority: 7 })
+    heal(cluster)
+    await one.collect()
+    assert.equal([cluster.view().jobIds(), await one.names(configMaps)], [['web'], ['a']])
+  }),
+)
+
 test.run()
