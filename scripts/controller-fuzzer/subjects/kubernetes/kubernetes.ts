@@ -1,11 +1,11 @@
 /** The Kubernetes controllers, with clients that create, edit, adopt and delete objects at any agent. */
+
 import { randomUUID } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
 import type { Backend } from '../../../../node/api/backend.ts'
 import { kubernetesControllers } from '../../../../node/compat/kubernetes/controllers/controllers.ts'
 import {
   planDeletion,
-  planRemoval,
   planWrite,
   writtenPartOf,
 } from '../../../../node/compat/kubernetes/kinds/deletion.ts'
@@ -26,6 +26,8 @@ import {
 } from '../../../../node/compat/kubernetes/server/kinds.ts'
 import { find } from '../../../../node/compat/kubernetes/server/read.ts'
 import { alignmentOf } from '../../../../node/compat/kubernetes/store/align.ts'
+import { originOf } from '../../../../node/compat/kubernetes/store/marks.ts'
+import { noteFate } from '../../../../node/compat/kubernetes/store/owners.ts'
 import { secretValue } from '../../../../node/compat/kubernetes/store/parts.ts'
 import { Store } from '../../../../node/compat/kubernetes/store/store.ts'
 import { settingsOf } from '../../../../node/compat/kubernetes/translate/settings.ts'
@@ -70,9 +72,8 @@ export class Kubernetes implements Subject {
       }
       if (command.type === 'write-together') {
         this.#world.count('writes of Kubernetes controllers')
-        this.#world.note(
-          `${node.id} writes ${command.documents.map(({ name, body }) => (body ? name : `-${name}`))} ${command.steps.map(({ type }) => type)}`,
-        )
+        const names = command.documents.map(({ name, body }) => (body ? name : `-${name}`))
+        this.#world.note(`${node.id} writes ${names} ${command.steps.map(({ type }) => type)}`)
       }
       return node.request(command)
     }
@@ -95,23 +96,15 @@ export class Kubernetes implements Subject {
   /** A claim cannot go while a pod uses it, or may use it on a lost node. So the admin deletes those workloads. */
   async repair(node: Node): Promise<void> {
     const store = new Store(node.backend, [])
-    for (; ; await node.sleep(5000)) {
-      const all = targetsIn(store)
-      const lost = node
-        .view()
-        .volumes()
-        .filter(({ state, member }) => state === 'deleted' || this.#world.destroyed.has(member))
-      const blocking = all.find(
-        ({ resource, held }) =>
-          resource.kind === 'Deployment' &&
-          lost.some(({ name }) => name === held.object.metadata.name),
-      )
-      if (blocking === undefined) continue
-      this.#ledger.deleted.add(blocking.held.object.metadata.uid)
-      await store.commit(
-        planRemoval(store.state(), blocking.resource, blocking.held, { isForced: false }),
-      )
-    }
+    for (; ; await node.sleep(5000))
+      for (const { state, member, job } of node.view().volumes()) {
+        const spec = node.view().specs(job)?.spec
+        if (!spec || (state !== 'deleted' && !this.#world.destroyed.has(member))) continue
+        const { uid } = originOf(spec)!
+        this.#ledger.deleted.add(uid)
+        const steps = [{ type: 'delete-job', job, ifMatch: null, copies: null }] as const
+        await store.commit({ documents: [noteFate(uid, 'deleted')], steps })
+      }
   }
 
   pending(): string | undefined {
@@ -155,12 +148,27 @@ export class Kubernetes implements Subject {
     const draw = random.below(12)
     if (defined === undefined && draw < 6) return this.#create(store, definition)
     if (target === undefined || draw < 4) return this.#createAny(store)
-    if (draw === 4) return this.#delete(store, defined!).then(() => this.#create(store, definition))
+    if (draw === 4) return this.#reinstall(store, all)
     if (draw < 7) return this.#delete(store, target)
     const object = writtenPartOf(target.resource, target.held)
     const isAdopted = draw === 7 && target !== defined
     const change = isAdopted ? this.#drawOwners(store, object) : { labels: { edit: random.hex(4) } }
     await this.#write(store, target.resource, withMetadata(object, change), target.held)
+  }
+
+  /** A definition without objects goes at once. One with objects waits for the collector. */
+  async #reinstall(store: Store, all: readonly Target[]): Promise<void> {
+    for (const kind of this.#world.random.chance(1, 2)
+      ? ['Widget', definition.kind]
+      : [definition.kind])
+      for (const {
+        resource,
+        held: { object },
+      } of all) {
+        const held = resource.kind === kind && find(store.state(), { resource, ...namedBy(object) })
+        if (held) await this.#delete(store, { resource, held })
+      }
+    await this.#create(store, definition)
   }
 
   #drawOwners(store: Store, { metadata: { namespace, uid } }: KubeObject): object {
@@ -214,8 +222,9 @@ export class Kubernetes implements Subject {
     const problem = await store.commit(plan)
     version.isAcknowledged = problem === undefined
     const owners = ownerReferences.map((owner: KubeObject) => `${owner.kind} ${owner.name}`)
+    const what = `${object.kind} ${name} in ${namespace}, owned by [${owners}]`
     this.#world.note(
-      `${version.member} ${held ? 'edits' : 'creates'} ${object.kind} ${name} in ${namespace}, owned by [${owners}]: ${problem?.code ?? 'ok'}`,
+      `${version.member} ${held ? 'edits' : 'creates'} ${what}: ${problem?.code ?? 'ok'}`,
     )
     if (problem === undefined) this.#world.count(`writes of a ${object.kind}`)
   }

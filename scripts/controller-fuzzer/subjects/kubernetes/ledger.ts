@@ -2,6 +2,7 @@
 
 import { type KubeObject, namedBy } from '../../../../node/compat/kubernetes/objects/object.ts'
 import { documentOf } from '../../../../node/compat/kubernetes/store/documents.ts'
+import { originOf } from '../../../../node/compat/kubernetes/store/marks.ts'
 import { fateOf, ownersOf } from '../../../../node/compat/kubernetes/store/owners.ts'
 import type { State } from '../../../../node/compat/kubernetes/store/state.ts'
 import type { Entry } from '../../../../node/features/deletions/log.ts'
@@ -44,8 +45,10 @@ export class Ledger {
     const present = new Map([...objectsIn(state).values()].map((each) => [each.metadata.uid, each]))
     const definition = [...present.values()].find(({ kind }) => kind === 'CustomResourceDefinition')
     const definedAt = this.versions.get(definition?.metadata.uid)?.[0]?.at ?? Infinity
+    const running = new Set(state.view.jobs().map(({ spec }) => originOf(spec)?.uid))
     const isOwnerless = (object: KubeObject): boolean =>
-      ownersOf(object).length > 0 && ownersOf(object).every(({ uid }) => !present.has(uid))
+      ownersOf(object).length > 0 &&
+      ownersOf(object).every(({ uid }) => !present.has(uid) && !running.has(uid))
     for (const [uid, versions] of this.versions) {
       const [{ object, at }] = versions as [Version]
       const { namespace, name } = namedBy(object)
@@ -61,7 +64,11 @@ export class Ledger {
       if (this.deleted.has(uid) || object.kind === 'CustomResourceDefinition') continue
       if (live?.kind === 'PersistentVolumeClaim' && this.emptied.has(name))
         yield ['S14 claims', `${what} has lost its volume`]
-      if (live || !versions.some((each) => each.isAcknowledged && !destroyed.has(each.member)))
+      if (
+        live ||
+        running.has(uid) ||
+        !versions.some((each) => each.isAcknowledged && !destroyed.has(each.member))
+      )
         continue
       const hasNamespace =
         ['', 'default'].includes(namespace) ||
@@ -70,12 +77,7 @@ export class Ledger {
       const isNeeded =
         hasNamespace && hasDefinition && !versions.some((each) => isOwnerless(each.object))
       if (isNeeded)
-        yield [
-          object.kind === 'Widget' && ownersOf(object).length === 0
-            ? 'S14 definitions'
-            : 'S14 owners',
-          `${what} is gone`,
-        ]
+        yield [object.kind === 'Widget' ? 'S14 definitions' : 'S14 owners', `${what} is gone`]
       else if (
         copies?.every(
           (each) => each.kind.split('.')[0] !== object.kind || each.name.split('/').at(-1) !== name,
