@@ -2,8 +2,10 @@
  * Reads the files in which a service may have the addresses of others, such as the settings of a proxy. They are among
  * what it mounts, and near the top of what its image is built from.
  */
+
 import { readdirSync, readFileSync, type Stats, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
+import { attempt } from '../../base/attempt.ts'
 
 /** Larger files are data. With 100 of them, 6 MiB are read for a service at most. */
 const fileBytesMax = 64 * 1024
@@ -28,7 +30,7 @@ export function builtSettings(context: string | undefined): string[] {
 }
 
 function filesIn(directory: string, depth: number): string[] {
-  const entries = orNothing(() => readdirSync(directory, { withFileTypes: true })) ?? []
+  const entries = attempt(() => readdirSync(directory, { withFileTypes: true })) ?? []
   const own = entries.filter(({ name }) => !foreign.test(name))
   const paths = (kind: 'isFile' | 'isDirectory') =>
     own.flatMap((each) => (each[kind]() ? join(directory, each.name) : [])).sort()
@@ -40,18 +42,9 @@ function read(paths: readonly string[]): string[] {
   return paths
     .slice(0, filesMax)
     .filter((path) => (statOf(path)?.size ?? 0) <= fileBytesMax)
-    .flatMap((path) => orNothing(() => readFileSync(path, 'utf8')) ?? [])
+    .flatMap((path) => attempt(() => readFileSync(path, 'utf8')) ?? [])
 }
 
 function statOf(path: string): Stats | undefined {
-  return orNothing(() => statSync(path))
-}
-
-/** A path may be on another machine, or belong to another user. */
-function orNothing<T>(look: () => T): T | undefined {
-  try {
-    return look()
-  } catch {
-    return undefined
-  }
+  return attempt(() => statSync(path))
 }
