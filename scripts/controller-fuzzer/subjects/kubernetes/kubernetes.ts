@@ -51,14 +51,16 @@ export class Kubernetes implements Subject {
   readonly #beganAt: number
   /** The latest time that a controller has seen. */
   #latest = 0
+  /** Each deletion of the definition hides what an earlier one has done, so a seed has few. */
+  #uninstalls: number
 
   constructor(world: World) {
     this.#world = world
     this.#beganAt = world.now
+    this.#uninstalls = world.random.pick([1, 1, 4])!
   }
 
   start(node: Node): void {
-    node.describe({ capacity: { cpu: 4000, memory: 8192, disk: 100_000, gpu: 0 } })
     const request: Backend['request'] = (command) => {
       for (const step of command.type === 'write-together' ? command.steps : []) {
         if (step.type !== 'delete-volume') continue
@@ -144,11 +146,16 @@ export class Kubernetes implements Subject {
     const { random } = this.#world
     const all = targetsIn(store)
     const defined = all.find(({ resource }) => resource.kind === definition.kind)
-    const target = random.pick(all)
     const draw = random.below(12)
+    // An edit of what is deleted elsewhere brings it back.
+    const deleted = all.filter(({ held }) => this.#ledger.deleted.has(held.object.metadata.uid))
+    const target = random.pick(draw > 9 && deleted.length > 0 ? deleted : all)
+    const isCutOff = store.state().view.minority() !== undefined
     if (defined === undefined && draw < 6) return this.#create(store, definition)
     if (target === undefined || draw < 4) return this.#createAny(store)
-    if (draw === 4) return this.#reinstall(store, all)
+    const isReinstalled = draw === 4 && isCutOff
+    if ((isReinstalled || (draw < 7 && target === defined)) && this.#uninstalls-- <= 0) return
+    if (isReinstalled) return this.#reinstall(store, all)
     if (draw < 7) return this.#delete(store, target)
     const object = writtenPartOf(target.resource, target.held)
     const isAdopted = draw === 7 && target !== defined
