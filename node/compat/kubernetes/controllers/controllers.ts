@@ -36,7 +36,7 @@ export function kubernetesControllers(
       for (const key of keysOf(reconciler) ?? []) controller.enqueue(key)
   }
   let follower: Follower | undefined
-  /** These documents change again when their last part arrives. */
+  /** These documents change again when their last part or their key arrives. */
   let incomplete: string[] = []
   let isInStep = false
   const feed = new Controller({
@@ -50,10 +50,12 @@ export function kubernetesControllers(
       follower ??= store.state().view.follow()
       const changes = follower.take()
       const isKnown = isInStep && changes !== undefined
-      if (isKnown && changes.keys.size + changes.members.size === 0) return undefined
+      if (isKnown && changes.keys.size + changes.members.size + incomplete.length === 0)
+        return undefined
       isInStep = false
       const late = incomplete.map((name) => kinds.document.key(name))
-      incomplete = store.state().documents.incomplete()
+      const { documents } = store.state()
+      incomplete = [...documents.incomplete(), ...documents.locked()]
       await readDefinitions(store.state())
       if (isKnown) {
         const reading = store.reading()

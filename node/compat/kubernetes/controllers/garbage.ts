@@ -3,7 +3,7 @@
 import { millisOf } from '../../../../protocol/base/id.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import { named } from '../../../base/named.ts'
-import type { Quorum } from '../../../features/deletions/catch-up.ts'
+import { absence, type Quorum } from '../../../features/deletions/catch-up.ts'
 import { definitionsPlural } from '../custom/catalog.ts'
 import { cleanupFinalizer, definitions } from '../custom/definitions.ts'
 import { dependentsOf, isNote, planDeletion, planWrite, writtenPartOf } from '../kinds/deletion.ts'
@@ -196,10 +196,16 @@ function verdictByOwners(subject: Subject): Verdict {
   const isWaiting = standings.includes('leaving')
   const kept = owners.filter((_, i) => standings[i] === 'alive' || standings[i] === 'leaving')
   if (kept.length === owners.length) return { isWaiting }
-  if (kept.length > 0 || standings.includes('orphaned')) {
-    // A deleted owner may come back, and nothing waits for this reference to go.
-    const isAwaited = standings.includes('waiting') || standings.includes('orphaned')
-    return update(subject, 'ownerReferences', kept, isAwaited ? 'all-but-one' : 'all')
+  if (standings.includes('orphaned')) return update(subject, 'ownerReferences', kept)
+  if (kept.length > 0) {
+    // A missing node may bring a deleted owner back. Until then its reference stays, but must not block it.
+    const blocks = owners.some((owner, i) => standings[i] === 'waiting' && owner.blockOwnerDeletion)
+    if (!blocks || absence(state.view, 'all') === undefined)
+      return update(subject, 'ownerReferences', kept, 'all')
+    const unblocked = owners.map((owner) =>
+      kept.includes(owner) ? owner : { ...owner, blockOwnerDeletion: false },
+    )
+    return update(subject, 'ownerReferences', unblocked)
   }
   // Two objects that own each other must not wait for each other.
   const isInCycle = dependentsOf(state, held.object).some((each) =>

@@ -95,6 +95,9 @@ export function restorer(store: Store, gate: DeletionGate): Restorer {
       return false
     },
     plan(id, state) {
+      // The key of a copy arrives without a record.
+      const unread = known.has(id) ? undefined : gate.log.entry(id)
+      if (unread?.bytes && gate.log.copyOf(unread) === undefined) return { requeueAfterMs: 10_000 }
       if (workOn(id, state) === undefined) return undefined
       // The entry may have arrived before the deletion of the owner.
       return async () =>

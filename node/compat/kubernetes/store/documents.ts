@@ -146,6 +146,8 @@ export class Documents {
   readonly #due = new Set<string>()
   /** These wait for their new parts, whose names are the values. Until then they are as they were before. */
   readonly #incomplete = new Map<string, readonly string[]>()
+  /** These have arrived before the cluster key that opens them, whose name is the value. */
+  readonly #locked = new Map<string, string>()
   readonly #all = new Map<string, Stored>()
   /** These cannot be unpacked. They count as missing, and the next write takes their place. */
   readonly #damaged = new WeakSet<Stored>()
@@ -208,6 +210,10 @@ export class Documents {
     return [...this.#incomplete.keys()]
   }
 
+  locked(): string[] {
+    return [...this.#locked.keys()]
+  }
+
   /** Returns the parts that no document on this agent names. */
   unusedParts(view: ClusterView): DocumentView[] {
     const complete = [...this.read(view).#all.values()].flatMap(({ parts }) => parts)
@@ -256,23 +262,31 @@ export class Documents {
       if (belongsToJob(name) || name.startsWith('k8s:')) this.#due.add(name)
       hasNewPart ||= isPart(name)
     }
+    for (const [name, key] of this.#locked) if (this.#hasKey(key)) this.#due.add(name)
     if (hasNewPart) for (const name of this.#incomplete.keys()) this.#due.add(name)
+  }
+
+  #hasKey(key: string): boolean {
+    return this.#sealer.standingOf({ key }) !== 'unknown'
   }
 
   #refresh(view: ClusterView, name: string): void {
     this.#due.delete(name)
     this.#incomplete.delete(name)
+    const wasLocked = this.#locked.delete(name)
     const record = recordOf(view, name)
     if (record === undefined) return this.#keep(name, undefined, [])
     const { stamp, author, body } = record
     const known = this.#all.get(name)
-    if (known?.stamp === stamp && known.author === author) return
+    if (!wasLocked && known?.stamp === stamp && known.author === author) return
     const parts = partsNamedBy(body.text)
     const pieces =
       parts.length === 0 ? [record] : parts.flatMap((part) => recordOf(view, part) ?? [])
     if (pieces.length < parts.length) return void this.#incomplete.set(name, parts)
     // Most documents are never asked for, so what is unpacked here is not kept.
     const text = this.#textOf(pieces)
+    const missing = pieces.find(({ body: { key } }) => key !== undefined && !this.#hasKey(key))
+    if (missing !== undefined) this.#locked.set(name, missing.body.key!)
     const unpacked = text === undefined ? undefined : unpackSized(text, contentSchema)
     const content = unpacked?.content as Content | undefined
     const bytes = unpacked?.bytes ?? 0

@@ -419,4 +419,21 @@ test(
   }),
 )
 
+test(
+  'an object keeps an owner that is deleted in the foreground while a node is missing',
+  withAgents(3, async ([one, , three], cluster) => {
+    await configMap(one, 'shared', ownedBy(await configMap(one, 'a'), await configMap(one, 'b')))
+    cutOff(cluster, 'n3')
+    for (const name of ['a', 'b']) {
+      await one.ok('DELETE', `${configMaps}/${name}?propagationPolicy=Foreground`)
+      await one.collect()
+      assert.not.ok((await one.names(configMaps)).includes(name))
+    }
+    await three.patch(`${configMaps}/a`, label)
+    heal(cluster)
+    await one.collect()
+    assert.equal(await one.names(configMaps), ['a', 'shared'])
+  }),
+)
+
 test.run()
