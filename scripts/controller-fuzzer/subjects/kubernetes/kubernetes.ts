@@ -27,7 +27,7 @@ import {
 import { find } from '../../../../node/compat/kubernetes/server/read.ts'
 import { alignmentOf } from '../../../../node/compat/kubernetes/store/align.ts'
 import { originOf } from '../../../../node/compat/kubernetes/store/marks.ts'
-import { noteFate } from '../../../../node/compat/kubernetes/store/owners.ts'
+import { noteFate, ownersOf } from '../../../../node/compat/kubernetes/store/owners.ts'
 import { secretValue } from '../../../../node/compat/kubernetes/store/parts.ts'
 import { Store } from '../../../../node/compat/kubernetes/store/store.ts'
 import { settingsOf } from '../../../../node/compat/kubernetes/translate/settings.ts'
@@ -101,8 +101,8 @@ export class Kubernetes implements Subject {
     for (; ; await node.sleep(5000))
       for (const { state, member, job } of node.view().volumes()) {
         const spec = node.view().specs(job)?.spec
-        if (!spec || (state !== 'deleted' && !this.#world.destroyed.has(member))) continue
-        const { uid } = originOf(spec)!
+        const uid = spec && originOf(spec)?.uid
+        if (!uid || (state !== 'deleted' && !this.#world.destroyed.has(member))) continue
         this.#ledger.deleted.add(uid)
         const steps = [{ type: 'delete-job', job, ifMatch: null, copies: null }] as const
         await store.commit({ documents: [noteFate(uid, 'deleted')], steps })
@@ -149,8 +149,15 @@ export class Kubernetes implements Subject {
     const draw = random.below(12)
     // An edit of what is deleted elsewhere brings it back.
     const deleted = all.filter(({ held }) => this.#ledger.deleted.has(held.object.metadata.uid))
-    const target = random.pick(draw > 9 && deleted.length > 0 ? deleted : all)
-    const isCutOff = store.state().view.minority() !== undefined
+    const claimOwners = all.flatMap(({ held: { object } }) =>
+      object.kind === 'PersistentVolumeClaim' ? ownersOf(object).map(({ uid }) => uid) : [],
+    )
+    const owning = all.filter(({ held }) => claimOwners.includes(held.object.metadata.uid))
+    const target =
+      random.pick(draw > 8 ? deleted : draw === 5 || draw === 6 ? owning : []) ?? random.pick(all)
+    const isCutOff = this.#world
+      .nodes()
+      .some(({ id }) => !this.#world.reach(store.state().view.self, id))
     if (defined === undefined && draw < 6) return this.#create(store, definition)
     if (target === undefined || draw < 4) return this.#createAny(store)
     const isReinstalled = draw === 4 && isCutOff
@@ -176,6 +183,11 @@ export class Kubernetes implements Subject {
         if (held) await this.#delete(store, { resource, held })
       }
     await this.#create(store, definition)
+    const world = this.#world
+    for (const { backend } of world.nodes()) {
+      const widget = manifestOf('Widget', `o${world.nextNumber()}`, 'default', world.random)
+      world.spawn(this.#create(new Store(backend, []), widget).catch(ignoreRefusal))
+    }
   }
 
   #drawOwners(store: Store, { metadata: { namespace, uid } }: KubeObject): object {
