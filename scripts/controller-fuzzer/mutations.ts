@@ -70,6 +70,7 @@ export const mutations: { readonly [name: string]: Mutation } = {
   'reinstalled-definition': {
     subjects: ['kubernetes'],
     checker: 'S14 definitions',
+    seed: 46,
     edits: [
       ['controllers/garbage.ts', 'if (isOfPresent) return undefined', ''],
       ['controllers/restorer.ts', "typeof definedAt === 'number'", 'false'],
@@ -78,11 +79,13 @@ export const mutations: { readonly [name: string]: Mutation } = {
   'returned-owner': {
     subjects: ['kubernetes'],
     checker: 'S14 owners',
+    seed: 8,
     edits: [['controllers/controllers.ts', 'restoring,', '']],
   },
   'claim-proof': {
     subjects: ['kubernetes'],
     checker: 'S14 claims',
+    seed: 4,
     edits: [['controllers/garbage.ts', 'isRestorable(subject) ?', 'true ?']],
   },
   'backup-proof': {

@@ -119,7 +119,9 @@ function planRestore(state: State, copy: Copy): Plan {
   if (resource?.write === undefined) throw refusal('install its CustomResourceDefinition first')
   if (namespace !== undefined && !hasNamespace(state, namespace))
     throw refusal(`restore or create the namespace ${namespace} first`)
-  const held = find(state, { resource, ...namedBy(copy.object) })
+  const found = find(state, { resource, ...namedBy(copy.object) })
+  // A folder with contents is shown as a namespace that nobody has written.
+  const held = found?.written === 0 ? undefined : found
   if (held && !awaitsDependents(held.object, uid))
     throw refusal('its name is in use: delete that object first')
   const object = held ? writtenPartOf(resource, held) : copy.object

@@ -76,7 +76,9 @@ export class Ledger {
       const hasDefinition = object.kind !== 'Widget' || definedAt < at
       const isNeeded =
         hasNamespace && hasDefinition && !versions.some((each) => isOwnerless(each.object))
-      if (isNeeded)
+      if (isNeeded && object.kind === 'PersistentVolumeClaim' && this.emptied.has(name))
+        yield ['S14 claims', `${what} is gone with its volume`]
+      else if (isNeeded)
         yield [object.kind === 'Widget' ? 'S14 definitions' : 'S14 owners', `${what} is gone`]
       else if (
         copies?.every(

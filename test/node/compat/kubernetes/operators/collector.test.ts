@@ -298,6 +298,7 @@ test(
     await one.collect()
     assert.equal((await read()).filter(Boolean), [])
     assert.equal(cluster.view().conflicts(), [])
+    await three.ok('POST', inShop, deployment('late'))
     await three.patch(`${crds}/widgets.example.com`, label)
     heal(cluster)
     await two.collect()
