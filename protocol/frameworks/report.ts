@@ -12,7 +12,9 @@ export function reporting(view: Documents, task: Task, news: readonly Status[]):
   const all = [...statuses]
   for (const status of news) {
     if (all.some(({ state }) => isTerminal(state))) break
-    all.push({ ...status, uuid: status.uuid ?? uuidOf(`${task.key} ${first + all.length}`) })
+    // After a disk rollback, the same position can get another state.
+    const uuid = status.uuid ?? uuidOf(`${task.key} ${first + all.length} ${status.state}`)
+    all.push({ ...status, uuid })
   }
   // The last acknowledged one stays, because a reconciliation tells of it.
   const cut = Math.max(0, Math.min(task.acknowledged - 1 - first, all.length - 1))

@@ -3,12 +3,14 @@
  * so if the journal is a backup, or if the disk refused writes. A new record would replace the one that says so, and
  * the work of a batch would be done again. So the others get some time to tell of it.
  */
+
 import type { AllocationId, Millis } from '../../base/id.ts'
 import { SparseMap } from '../../base/sparse.ts'
 import { type AllocationBody, isEnded } from '../../records/allocation.ts'
 import { isAlone } from '../state/context.ts'
 import type { AllocationRunner } from './allocation-runner.ts'
 import type { FoundTasks } from './found-tasks.ts'
+import { failedAsLost } from './lost-records.ts'
 import type { OwnAllocationsInit } from './own-allocations.ts'
 import { type RivalSources, rivalsOf } from './rivals.ts'
 
@@ -38,15 +40,22 @@ export class EarlierEnds {
   of(runner: AllocationRunner, now: Millis): AllocationBody | Millis | undefined {
     const { body, mayRun } = runner
     const placed = mayRun ? undefined : this.#init.inventory.allocation(body.id)
-    const hasEnded = placed?.member === this.#init.context.self && isEnded(placed.body.state)
+    const end = placed?.member === this.#init.context.self ? endBy(placed.body, body) : undefined
     const until = this.#awaited.get(body.id)
     if (until !== undefined) {
       // Whoever has taken the slot over knows of no end, and waits to hear whether the old record is true.
-      if (!hasEnded && now < until && rivalsOf(body, this.#init).length === 0) return until
+      if (end === undefined && now < until && rivalsOf(body, this.#init).length === 0) return until
       this.#awaited.delete(body.id)
       // The allocation has to be judged once more before it starts, when its record says that it does not run.
       runner.hold(Math.max(until, now + 1))
     }
-    return hasEnded ? placed.body : undefined
+    return end
   }
+}
+
+/** A try that the journal lacks was lost with the newer disk. It has failed, and counts like any other. */
+function endBy(newest: AllocationBody, journaled: AllocationBody): AllocationBody | undefined {
+  if (isEnded(newest.state)) return newest
+  const hasBegun = newest.tasks.some(({ state }) => state !== 'pending')
+  return hasBegun && (newest.tries ?? 0) > (journaled.tries ?? 0) ? failedAsLost(newest) : undefined
 }

@@ -10,6 +10,12 @@ import { withReason } from '../../records/cause.ts'
 import type { Reason } from '../../records/reasons.ts'
 import type { Orphans } from './orphans.ts'
 
+const recordLost: Reason = { code: 'record-lost', message: 'the node lost its record' }
+
+export function failedAsLost(body: AllocationBody): AllocationBody {
+  return { ...withReason(body, recordLost), state: 'failed', healthy: false }
+}
+
 export class LostRecords {
   readonly #orphans: Pick<Orphans, 'has'>
   readonly #lost = new SparseMap<AllocationId, AllocationBody>()
@@ -36,8 +42,7 @@ export class LostRecords {
   takeFailed(): AllocationBody[] {
     const over = [...this.#lost.values()].filter((body) => !this.#mayRun(body))
     for (const { id } of over) this.#lost.delete(id)
-    const reason: Reason = { code: 'record-lost', message: 'the node lost its record' }
-    return over.map((body) => ({ ...withReason(body, reason), state: 'failed', healthy: false }))
+    return over.map(failedAsLost)
   }
 
   /** Whether an allocation that this node does not run may still have a task. */

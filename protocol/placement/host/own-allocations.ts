@@ -321,7 +321,8 @@ export class OwnAllocations {
     if (typeof earlier === 'number') return this.#deadlines.set(id, earlier)
     if (earlier !== undefined) {
       runner.endAs(earlier, out)
-      this.records.restore(earlier)
+      if (earlier === this.#init.inventory.allocation(id)?.body) this.records.restore(earlier)
+      else this.records.write(earlier, out)
       return this.#remove(runner, now, out)
     }
     if (this.records.isOld(id)) runner.noteReturn()
