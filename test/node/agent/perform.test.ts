@@ -68,7 +68,9 @@ async function create(taskHooks: TaskHooks = {}): Promise<Subject> {
     onChange: () => undefined,
   })
   const taskFiles = new TaskFiles({
-    ...{ node: `perform${process.pid}`, dataDir: folder, runtimes },
+    node: `perform${process.pid}`,
+    dataDir: folder,
+    runtimes,
     view: () => ({ secret: () => undefined, variable: () => undefined }),
     secrets: {
       valueOf: () => 'hunter2',
