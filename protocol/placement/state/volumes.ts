@@ -194,7 +194,7 @@ export class Volumes {
     const isOne = ({ id, member, body }: PlacedVolume) =>
       isOfSlot(body, slot, name) && body.leftBehindAt === undefined && this.isRecovered(member, id)
     const byGeneration = (a: PlacedVolume, b: PlacedVolume) =>
-      generationOf(b.body) - generationOf(a.body) || compare(a, b)
+      generationOf(b.body) - generationOf(a.body) || this.#compare(a, b)
     return [...this.ofJob(job)].filter(isOne).sort(byGeneration)
   }
 
@@ -280,9 +280,8 @@ export class Volumes {
   lastOf(job: JobId, slot: number, name: string): PlacedVolume | undefined {
     const isOne = (placed: PlacedVolume) =>
       placed.body.name === name && mayHaveData(placed.body) && this.#counts(placed)
-    return (
-      [...this.of(job, slot)].filter(isOne).sort(compare)[0] ?? this.recoveredOf(job, slot, name)[0]
-    )
+    const [best] = [...this.of(job, slot)].filter(isOne).sort((a, b) => this.#compare(a, b))
+    return best ?? this.recoveredOf(job, slot, name)[0]
   }
 
   /** The first volume of the slot for which there would be a new one on this member. */
@@ -399,9 +398,24 @@ export class Volumes {
     let best: PlacedVolume | undefined
     for (const each of this.of(job, slot)) {
       if (!this.#counts(each) || names?.includes(each.body.name) === false) continue
-      if (best === undefined || compare(each, best) < 0) best = each
+      if (best === undefined || this.#compare(each, best) < 0) best = each
     }
     return best
+  }
+
+  /** The better volume comes first. The record of an absent node only shows that its volume was in use back then. */
+  #compare(a: PlacedVolume, b: PlacedVolume): number {
+    const isFree = ({ member, body }: PlacedVolume): number =>
+      Number(body.allocation === null || !isPresent(this.#context.stateOf(member)))
+    const isNew = ({ body }: PlacedVolume): number =>
+      Number(!body.isUsed) + Number(!mayHaveData(body))
+    return (
+      isNew(a) - isNew(b) ||
+      generationOf(b.body) - generationOf(a.body) ||
+      isFree(a) - isFree(b) ||
+      b.stamp - a.stamp ||
+      compareText(a.member, b.member)
+    )
   }
 
   #refreshDeletion(key: string): JobId | undefined {
@@ -461,16 +475,4 @@ export class Volumes {
 
 function isOfSlot(body: VolumeBody, slot: number, name: string): boolean {
   return body.slot === slot && body.name === name && !body.isOfNode
-}
-
-function compare(a: PlacedVolume, b: PlacedVolume): number {
-  const isFree = ({ body }: PlacedVolume) => Number(body.allocation === null)
-  const isNew = ({ body }: PlacedVolume) => Number(!body.isUsed) + Number(!mayHaveData(body))
-  return (
-    isNew(a) - isNew(b) ||
-    generationOf(b.body) - generationOf(a.body) ||
-    isFree(a) - isFree(b) ||
-    b.stamp - a.stamp ||
-    compareText(a.member, b.member)
-  )
 }
