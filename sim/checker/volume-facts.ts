@@ -2,7 +2,7 @@
 import type { MemberId } from '../../protocol/base/id.ts'
 import { isPresent } from '../../protocol/base/member-state.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
-import type { VolumeBody } from '../../protocol/records/volume.ts'
+import { generationOf, type VolumeBody } from '../../protocol/records/volume.ts'
 import type { Machine } from '../machine/machine.ts'
 
 export interface Place {
@@ -15,7 +15,7 @@ export interface Knowledge {
   readonly hasRecord: boolean
   /** It knew that an instance was healthy with the volume. */
   readonly wasHealthy: boolean
-  /** It knew that there is data in the volume, or that there was. */
+  /** It knew that there is data in the volume, or that there was. After a move, the new record takes over. */
   readonly hasData: boolean
   /** It knew that an instance was healthy with the volume, and that nobody has given it up or moved it. */
   readonly isProven: boolean
@@ -27,6 +27,7 @@ export interface Knowledge {
   readonly isAway: boolean
   /** The id of the volume whose place this one has taken. */
   readonly follows: string | undefined
+  readonly generation: number
   /** The last archive of the newest copy. */
   readonly copy: string | undefined
 }
@@ -52,19 +53,23 @@ export function knowledgeAt(machine: Machine, place: Place, job: string): Knowle
   const body = volumeAt(machine, place)
   const isRemoved = view.record(kinds.volume.key(place.member, place.id))?.body === null
   const hasData = body?.job === job && (body.isUsed || (body.isPrepared === true && !isTrial(body)))
-  const holder = body?.move && body.move.stage !== 'copying' ? body.move.to : place.member
+  const move = body?.move?.stage === 'copying' ? undefined : body?.move
+  const holder = move?.to ?? place.member
+  const isOldCopy =
+    move !== undefined && view.record(kinds.volume.key(move.to, move.as)) !== undefined
   const deletion = deletionAt(machine, place)
   const copies = [body?.copy, deletion?.copy].filter((each) => each !== undefined)
   const isOfSlot = body?.job === job && body.leftBehindAt === undefined
   return {
     hasRecord: body !== undefined,
     wasHealthy: body?.isUsed === true,
-    hasData: hasData || isRemoved,
+    hasData: (hasData && !isOldCopy) || isRemoved,
     isProven: isOfSlot && body.isUsed && body.move === undefined && deletion === undefined,
     isRecovered: isOfSlot && deletion?.goesOn === true,
     isRecoveryEnded: deletion?.isKept === true && deletion.stopsInstance === true,
     isAway: !isPresent(view.memberState(holder)),
     follows: body?.follows?.volume,
+    generation: body === undefined ? 0 : generationOf(body),
     copy: copies.sort((a, b) => b.at - a.at)[0]?.archives.at(-1),
   }
 }

@@ -13,7 +13,12 @@ import type { AllocationId, MemberId, Stamp } from '../../protocol/base/id.ts'
 import type { StoreWrite } from '../../protocol/contract/effect.ts'
 import type { StopRequest } from '../../protocol/placement/state/message.ts'
 import { kindOf, kinds } from '../../protocol/records/kinds.ts'
-import { isHandedOver, type VolumeBody, type VolumeMove } from '../../protocol/records/volume.ts'
+import {
+  generationOf,
+  isHandedOver,
+  type VolumeBody,
+  type VolumeMove,
+} from '../../protocol/records/volume.ts'
 import type { ReplicaRecord } from '../../protocol/replication/store/record.ts'
 import type { Machine } from '../machine/machine.ts'
 import type { Dataset, Directory, VolumeWatcher } from '../machine/volume-disk.ts'
@@ -85,7 +90,7 @@ export class VolumeChecker implements VolumeWatcher {
   readonly #slots = new Map<string, Slot>()
   /** The data whose place each one was allowed to take. */
   readonly #replaced = new Map<Dataset, Set<Dataset>>()
-  /** The data on trial of which the host did not know when it began each one. */
+  /** The data of which the host did not know when it began each one, until the slot has settled. */
   readonly #unseen = new Map<Dataset, ReadonlySet<Dataset>>()
 
   constructor(simulator: Simulator, violations: string[]) {
@@ -153,7 +158,7 @@ export class VolumeChecker implements VolumeWatcher {
     if (fault !== undefined) this.#complain(fault)
     if (slot.isRolledBack) return
     const { dataset } = directory
-    if (!this.#unseen.has(dataset)) this.#unseen.set(dataset, unseenTrialsOf(volume, slot))
+    if (!this.#unseen.has(dataset)) this.#unseen.set(dataset, unseenBy(volume, slot))
     // A crash on a full disk brings the record of a deleted volume back, until the deletion arrives again.
     if (isMadeAgain && !volume.isDeleted)
       this.#complain(
@@ -167,6 +172,7 @@ export class VolumeChecker implements VolumeWatcher {
       const names = last.map((each) => this.#nameOf(each)).join(', ')
       this.#complain(`${slot.name} starts ${how} in ${this.#nameOf(volume)}, and had ${names}`)
     }
+    this.#checkGeneration(volume, slot)
     if (body.follows === undefined) this.#checkChoice(volume, slot)
     else this.#checkSuccession(volume, slot)
     if (!isTrial(body) || slot.current.size === 0) this.#makeCurrent(dataset, slot)
@@ -254,6 +260,14 @@ export class VolumeChecker implements VolumeWatcher {
       if (other.isRecovered && !hasRecord) other.overlooked = [...(other.overlooked ?? []), volume]
   }
 
+  #checkGeneration(volume: Tracked, slot: Slot): void {
+    for (const [other, { isProven, generation }] of volume.knew ?? [])
+      if (isProven && generation > generationOf(volume.body!))
+        this.#complain(
+          `${slot.name} goes back to ${this.#nameOf(volume)}, which ${this.#nameOf(other)} has replaced`,
+        )
+  }
+
   /** Also a slot with two sets of data must not go back to one that its host knows to be the worse. */
   #checkChoice(volume: Tracked, slot: Slot): void {
     const isAsGood = volume.body!.isUsed || this.#hasProvenSibling(volume)
@@ -320,15 +334,16 @@ export class VolumeChecker implements VolumeWatcher {
     // One side of a network partition may delete a volume that the other side has moved meanwhile.
     const isKnown = (each: Tracked) => !each.isDeleted && knew?.get(each)?.hasData === true
     if (!copies.some(isKnown)) return 'partitioned'
+    // The other side of a network partition began without knowing of this one, and is not known to be better.
+    const isRival = this.#unseen.get(last)?.has(directory!.dataset) === true
+    if (isRival && (body!.isUsed || !known.some(({ wasHealthy }) => wasHealthy)))
+      return 'partitioned'
     // The record of the new volume is what tells people of the loss, unless they have deleted the successor.
     if (body?.follows === undefined) {
       if (holders.some((each) => this.#hasLostSuccessor(each, slot))) return 'deleted'
       const wasDeleted = [...slot.volumes].some((each) => each.isDeleted && each.body?.follows)
       return wasDeleted && known.some((each) => each.isRecoveryEnded) ? 'deleted' : undefined
     }
-    // The other side of a network partition began while this one was on trial, and is not known to have been healthy.
-    const isRival = this.#unseen.get(last)?.has(directory!.dataset) === true
-    if (isRival && !known.some(({ wasHealthy }) => wasHealthy)) return 'partitioned'
     const { source } = directory!.dataset
     // Somebody has recovered a volume and was told which copy that has. It was on trial, or was deleted or given away
     // on the other side of a network partition.
@@ -445,6 +460,7 @@ export class VolumeChecker implements VolumeWatcher {
       this.#complain(
         `${slot.name} has left ${this.#nameOf(missed)} behind, and this is not reported`,
       )
+    this.#unseen.set(dataset, new Set())
     slot.current.clear()
     slot.current.add(dataset)
   }
@@ -499,11 +515,13 @@ function isDataDeleted(holders: readonly Tracked[]): boolean {
   return holders.some(({ isDeleted }) => isDeleted) && !holders.some(isRemaining)
 }
 
-/** The data of the slot's other volumes on trial, of which the host of this one had no record. */
-function unseenTrialsOf(volume: Tracked, { volumes }: Slot): Set<Dataset> {
-  const isUnseen = (each: Tracked): boolean =>
-    each !== volume && isTrial(each.body!) && volume.knew?.get(each)?.hasRecord !== true
-  return new Set([...volumes].filter(isUnseen).flatMap(({ directory }) => directory?.dataset ?? []))
+/** The data of the slot's other volumes, of which the host of this one had no record. */
+function unseenBy(volume: Tracked, { volumes }: Slot): Set<Dataset> {
+  const unseen = new Set([...volumes].flatMap(({ directory }) => directory?.dataset ?? []))
+  for (const each of volumes)
+    if (each.directory && (each === volume || volume.knew?.get(each)?.hasRecord))
+      unseen.delete(each.directory.dataset)
+  return unseen
 }
 
 function overlookedBy(author: Machine, { slot }: Tracked): Tracked[] {
