@@ -1,14 +1,16 @@
 /**
  * `npm test`: runs the test files but the long ones. With `--long` it runs only those, with `--all` both kinds, and
- * with another argument all whose path contains it. A file with real agents that fails runs once more at the end,
+ * with another argument all whose path contains it. A failed file that testing/retries.ts lists runs once more,
  * alone. Ends with the line `N passed, N failed`. As root, all runs in a network namespace without a default route.
  */
+
 import { spawnSync } from 'node:child_process'
 import { globSync, mkdtempSync, rmSync } from 'node:fs'
 import { availableParallelism, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { enterSealedNetwork, isSealed } from './testbed/sealed.ts'
 import { inOrder, isReal, isShared, nextFile } from './testing/plan.ts'
+import { retried } from './testing/retries.ts'
 import { endSharedProcesses, runInSharedProcess } from './testing/shared-process.ts'
 import { cpuSecondsOfEnded, type Result, runTestFile } from './testing/test-file.ts'
 import { isLong } from './testing/tiers.ts'
@@ -84,9 +86,11 @@ if (filter === undefined || filter === '--long') process.env.PROPERTY_SEED ??= '
 const results: Result[] = []
 const toRepeat: Result[] = []
 await runAll(files, (result) => {
-  if (result.failed > 0 && isReal(result.file)) {
+  if (result.failed > 0 && retried.has(result.file)) {
     toRepeat.push(result)
-    process.stdout.write(`     ${result.file} failed, and runs again at the end\n`)
+    process.stdout.write(
+      `     ${result.file} failed, and runs again at the end: ${retried.get(result.file)}\n`,
+    )
   } else {
     results.push(result)
     report(result)

@@ -1,11 +1,21 @@
 /** `npm test` itself, as a process, over test files that are made up: what counts, and which get a second chance. */
+
 import { spawnSync } from 'node:child_process'
-import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { retried } from '../../scripts/testing/retries.ts'
 
 const runner = suite('npm test')
 const root = fileURLToPath(new URL('../..', import.meta.url))
@@ -72,25 +82,32 @@ runner('a shared process runs the exit handlers of its files', () => {
   assert.is(status, 0)
 })
 
-runner('real agents that fail once are flaky: the run passes, and shows the first failure', () => {
-  const { status, out, lastLine } = run({ 'e2e/once.test.ts': fileOf(passes, failsOnce) })
-  assert.equal([status, lastLine], [0, '2 passed, 0 failed, 1 flaky'])
-  assert.match(out, /^flaky: test\/e2e\/once\.test\.ts\n[\s\S]*it fails once/m)
+const listed = [...retried.keys()][0].replace('test/', '')
+
+runner('at most ten files are retried, and each exists', () => {
+  assert.ok(retried.size <= 10)
+  for (const file of retried.keys()) assert.ok(existsSync(join(root, file)), file)
 })
 
-runner('real agents that fail twice have failed', () => {
-  const files = { 'e2e/always.test.ts': fileOf(passes, fails), 'e2e/a.test.ts': fileOf(passes) }
-  const { status, out, lastLine } = run(files)
+runner('a listed file that fails once is flaky: the run passes, and shows the failure', () => {
+  const { status, out, lastLine } = run({ [listed]: fileOf(passes, failsOnce) }, '--all')
+  assert.equal([status, lastLine], [0, '2 passed, 0 failed, 1 flaky'])
+  assert.match(out.split(`flaky: test/${listed}\n`)[1], 'it fails once')
+})
+
+runner('a listed file that fails twice has failed', () => {
+  const files = { [listed]: fileOf(passes, fails), 'e2e/a.test.ts': fileOf(passes) }
+  const { status, out, lastLine } = run(files, '--all')
   assert.equal([status, lastLine], [1, '2 passed, 1 failed'])
-  assert.match(out, /^FAIL test\/e2e\/always\.test\.ts/m)
+  assert.match(out, `FAIL test/${listed}`)
   assert.is(out.match(/^ +Total: /gm)?.length, 2, 'the output of both runs is there')
   assert.not.match(out, /flaky/)
 })
 
-runner('what only computes has one chance', () => {
-  const { status, out, lastLine } = run({ 'protocol/once.test.ts': fileOf(passes, failsOnce) })
+runner('any other file has one try, also with real agents', () => {
+  const { status, out, lastLine } = run({ 'e2e/once.test.ts': fileOf(passes, failsOnce) })
   assert.equal([status, lastLine], [1, '1 passed, 1 failed'])
-  assert.match(out, /^FAIL test\/protocol\/once\.test\.ts[\s\S]*it fails once/m)
+  assert.match(out, /^FAIL test\/e2e\/once\.test\.ts[\s\S]*it fails once/m)
   assert.not.match(out, /flaky/)
 })
 
@@ -140,9 +157,7 @@ runner('long files run with --long, with --all, and by their path', () => {
 })
 
 runner('CI runs each file once, and ends with the totals of both tiers', () => {
-  const { status, out } = runAmong({ ...tiers, 'e2e/joins.test.ts': fileOf(failsOnce) }, [
-    '.ci/run',
-  ])
+  const { status, out } = runAmong({ ...tiers, [listed]: fileOf(failsOnce) }, ['.ci/run'])
   assert.match(out, /\n1 skipped, 1 flaky\n4 passed, 0 failed\n$/)
   assert.is(status, 0)
 })

@@ -1,0 +1,21 @@
+/** The test files that get a second try, each with its reason. Remove a file when its cause is fixed. */
+export const retried: ReadonlyMap<string, string> = new Map([
+  ['test/e2e/backups.test.ts', 'it can hang, probably when rclone is starved of CPU'],
+  [
+    'test/e2e/full-disk.test.ts',
+    'the disk can gain free space during the test, probably by compaction',
+  ],
+  [
+    'test/e2e/jobs/strict-slots.test.ts',
+    'a request can fail under heavy load, for an unknown cause',
+  ],
+  [
+    'test/e2e/machine/machine.test.ts',
+    'a node can print a warning after a restart at another address',
+  ],
+  ['test/e2e/nat.test.ts', 'NAT traversal can fail, and the suspected cause is not confirmed'],
+  [
+    'test/e2e/upgrade/first-release.test.ts',
+    'a task of the released agent can crash before the upgrade',
+  ],
+])
