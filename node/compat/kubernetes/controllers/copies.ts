@@ -9,6 +9,7 @@ import { pack, unpack } from '../../shared/documents.ts'
 import { claims } from '../kinds/claims.ts'
 import { lacksJob, writtenPartOf } from '../kinds/deletion.ts'
 import { hasNamespace } from '../kinds/namespaces.ts'
+import type { Held, Resource } from '../kinds/resource.ts'
 import { type KubeObject, namedBy } from '../objects/object.ts'
 import { resourceOfDocument, storedResourceOfKind } from '../server/kinds.ts'
 import { throwProblem } from '../server/lost-objects.ts'
@@ -67,17 +68,21 @@ export function laterEdit(state: State, document: string, uid: string): KubeObje
   return object?.metadata.uid === uid ? object : undefined
 }
 
+/** A job whose deletion has lost to a change of only its spec runs on without its document. */
+function lacksDocument(state: State, job: string, uid: string): boolean {
+  const spec = !state.documents.has(job) && state.view.specs(job)?.spec
+  return !!spec && originOf(spec)?.uid === uid
+}
+
 /** Returns the object that has the owner's name now, whatever its uid is. */
 export function findOwner(
   state: State,
   owner: OwnerReference,
   namespace: string | undefined,
 ): KubeObject | undefined {
-  // A job whose deletion has lost to a change of only its spec runs on without its document.
   const job = namespace && jobOfOwner(owner, namespace)
-  const spec = job && !state.documents.has(job) && state.view.specs(job)?.spec
   const { apiVersion, kind, name, uid } = owner
-  if (spec && originOf(spec)?.uid === uid) return { apiVersion, kind, metadata: { name, uid } }
+  if (job && lacksDocument(state, job, uid)) return { apiVersion, kind, metadata: { name, uid } }
   const resource = storedResourceOfKind(state, owner)
   const scope = resource?.isGlobal ? undefined : namespace
   return resource && find(state, { resource, namespace: scope, name: owner.name })?.object
@@ -94,9 +99,13 @@ export async function restoreCopy(store: Store, log: DeletionLog, entry: Entry):
   await store.catchUp()
   const plan = (): Plan => planRestore(store.state(), copy)
   const write = async (): Promise<boolean> => {
+    const writeDocument = () => commitOrThrow(store, { documents: plan().documents! })
+    // The job is newer than the copy, so it stays as it is.
+    if (lacksDocument(store.state(), copy.document, copy.object.metadata.uid))
+      return writeDocument()
     // The core would give a returning job its last document, in the place of one in the same command.
     if (belongsToJob(copy.document) && !store.state().documents.has(copy.document))
-      await commitOrThrow(store, { documents: plan().documents! })
+      await writeDocument()
     return commitOrThrow(store, plan())
   }
   if (!(await store.inTurn(copy.object.metadata.namespace, write).catch(throwProblem)))
@@ -113,18 +122,27 @@ export function awaitsDependents({ metadata }: KubeObject, uid: string): boolean
   )
 }
 
-function planRestore(state: State, copy: Copy): Plan {
+/** Returns the kind of the copy and what is left of its object, or else why it cannot be restored now. */
+export function targetOf(state: State, copy: Copy): { resource: Resource; held?: Held } | string {
   const { namespace, uid } = copy.object.metadata
   const resource = resourceOfDocument(state, { name: copy.document, content: () => copy })
-  if (resource?.write === undefined) throw refusal('install its CustomResourceDefinition first')
+  if (resource?.write === undefined) return 'install its CustomResourceDefinition first'
   if (namespace !== undefined && !hasNamespace(state, namespace))
-    throw refusal(`restore or create the namespace ${namespace} first`)
-  const found = find(state, { resource, ...namedBy(copy.object) })
-  // A folder with contents is shown as a namespace that nobody has written.
-  const held = found?.written === 0 ? undefined : found
-  if (held && !awaitsDependents(held.object, uid))
-    throw refusal('its name is in use: delete that object first')
-  const object = held ? writtenPartOf(resource, held) : copy.object
+    return `restore or create the namespace ${namespace} first`
+  const held = find(state, { resource, ...namedBy(copy.object) })
+  if (held && (awaitsDependents(held.object, uid) || lacksDocument(state, copy.document, uid)))
+    return { resource, held }
+  // A folder with contents is shown as a namespace that nobody has written. A job may be shown as another kind.
+  const isTaken = held?.written || state.view.specs(copy.document)
+  return isTaken ? 'its name is in use: delete that object first' : { resource }
+}
+
+function planRestore(state: State, copy: Copy): Plan {
+  const { namespace, uid } = copy.object.metadata
+  const target = targetOf(state, copy)
+  if (typeof target === 'string') throw refusal(target)
+  const { resource, held } = target
+  const object = held?.object.metadata.uid === uid ? writtenPartOf(resource, held!) : copy.object
   const latest = laterEdit(state, copy.document, uid) ?? object
   const isOwned = ownersOf(latest).some((owner) => {
     const present = findOwner(state, owner, namespace)?.metadata
@@ -143,7 +161,7 @@ function planRestore(state: State, copy: Copy): Plan {
     ...(isOwned && { ownerReferences }),
     ...(kept.length > 0 && { finalizers: kept }),
   }
-  return resource.write(state, { ...object, metadata }, held)
+  return resource.write!(state, { ...object, metadata }, held)
 }
 
 function refusal(why: string): RequestProblem {

@@ -68,7 +68,7 @@ export function claimUpkeep(store: Store, gate: DeletionGate): Reconciler {
     plan(key, state) {
       const correction = claimCorrection(state, parseKey(key))
       if (correction === undefined || correction.isRewording) return correction
-      // An outdated agent would delete a new claim of the same name.
+      // These volumes were not deleted with the claim, so they may belong to a new one of the same name.
       const deletion = {
         kind: claims.kind,
         name: key,

@@ -8,7 +8,6 @@ import { kinds } from '../../../../protocol/records/kinds.ts'
 import type { DeletionGate } from '../../../features/deletions/gate.ts'
 import { type Entry, entryIdOf } from '../../../features/deletions/log.ts'
 import { catalogOf } from '../custom/catalog.ts'
-import { hasNamespace } from '../kinds/namespaces.ts'
 import { isCustom } from '../objects/groups.ts'
 import { parseDocumentName } from '../store/documents.ts'
 import { deletedAt, jobOfOwner, type OwnerReference, ownersOf } from '../store/owners.ts'
@@ -21,6 +20,7 @@ import {
   laterEdit,
   readCopy,
   restoreCopy,
+  targetOf,
 } from './copies.ts'
 import type { Reconciler } from './reconciler.ts'
 
@@ -63,16 +63,19 @@ export function restorer(store: Store, gate: DeletionGate): Restorer {
     const causes = causesOf(state, collected)
     waiting.note(id, awaitedBy({ ...collected, causes }))
     if (!isNeeded(state, collected)) return undefined
-    const restore = () => restoreCopy(store, gate.log, entry)
+    const restore = () =>
+      hasPlace(state, collected, readCopy(gate.log, entry))
+        ? () => restoreCopy(store, gate.log, entry)
+        : undefined
     const stored = state.documents.get(document)
     if (stored === undefined || edited !== undefined) {
       const isDeleted = !edited && wasReplaced(state, collected)
       const mayRun = !runOnce.includes(entry.kind)
-      return mayRun && !isDeleted && hasPlace(state, collected) ? restore : undefined
+      return mayRun && !isDeleted ? restore() : undefined
     }
     const { object } = stored.content()
     const { metadata } = object
-    if (awaitsDependents(object, uid)) return hasPlace(state, collected) ? restore : undefined
+    if (awaitsDependents(object, uid)) return restore()
     const hasReturned =
       metadata.uid === uid && !metadata.deletionTimestamp && millisOf(stored.stamp) > entry.at
     return hasReturned ? () => gate.log.remove(id) : undefined
@@ -149,8 +152,8 @@ function isBack(state: State, cause: OwnerReference, collected: Collected): bool
   return typeof definedAt === 'number' && millisOf(definedAt) < millisOf(collected.stamp)
 }
 
-function hasPlace(state: State, { namespace, definition }: Collected): boolean {
-  if (namespace !== undefined && !hasNamespace(state, namespace)) return false
+function hasPlace(state: State, { definition }: Collected, copy: Copy | undefined): boolean {
+  if (copy === undefined || typeof targetOf(state, copy) === 'string') return false
   const defined = definition && catalogOf(state).definitions.get(definition)?.held.object.metadata
   return definition === undefined || (!!defined && !defined.deletionTimestamp)
 }

@@ -218,11 +218,11 @@ function remove(state: State, { stored, volumes, object }: HeldClaim, isForced: 
   const document = documentOf(plural, namedBy(object))
   const isInUse = volumes.some(({ allocation, isNodeHere }) => allocation !== null && isNodeHere)
   if (!isInUse) return { documents: state.put(document, null), steps }
-  if (stored?.content().volumes !== undefined) return { steps }
+  if (stored?.content().volumes !== undefined && !object.metadata.finalizers) return { steps }
   const isOwnVolume = volumes.some(({ id }) => id === object.spec.volumeName)
   const spec = isOwnVolume ? without(object.spec, 'volumeName') : object.spec
   const marked = withMetadata(
-    { ...without(object, 'status'), spec },
+    { ...without(object, 'status'), metadata: without(object.metadata, 'finalizers'), spec },
     { deletionTimestamp: timeAt(state.now) },
   )
   const content = { ...stored?.content(), object: marked, volumes: volumes.map(({ id }) => id) }
@@ -244,8 +244,11 @@ export function claimsAround(state: State, job: JobId): Named[] {
 export function claimCorrection(state: State, claim: Named): Plan | undefined {
   const plans = unboundAt(state, claim).map((held): Plan => {
     const { deletionTimestamp, finalizers } = held.object.metadata
-    if (deletionTimestamp && !finalizers) return remove(state, held, true)
-    return { documents: notesOn(state, held), isRewording: true }
+    if (!deletionTimestamp || finalizers)
+      return { documents: notesOn(state, held), isRewording: true }
+    const plan = remove(state, held, true)
+    // Without volumes only the mark is left. Its removal loses to a new claim of the same name.
+    return { ...plan, isRewording: !plan.steps?.length }
   })
   return plans.find(({ documents, steps }) => documents?.length || steps?.length)
 }

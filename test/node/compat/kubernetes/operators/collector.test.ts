@@ -310,18 +310,11 @@ test(
 test(
   'a claim with a volume waits for all nodes, and says so',
   withAgents(3, async ([one, , three], cluster) => {
-    const claims = '/api/v1/namespaces/default/persistentvolumeclaims'
     let owner = await configMap(one, 'owner')
     // These come back one after the other, and the claim must outlast that.
     for (const name of 'abcdefghijkl') owner = await configMap(one, name, ownedBy(owner))
-    const metadata = { name: 'data', ...ownedBy(owner) }
-    const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } }
-    await one.ok('POST', claims, { metadata, spec })
-    const containers = [
-      { name: 'main', image: 'app', volumeMounts: [{ name: 'data', mountPath: '/d' }] },
-    ]
-    const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }]
-    await one.ok('POST', deployments, deployment('db', {}, { containers, volumes }))
+    await claim(one, ownedBy(owner))
+    await useClaim(one)
     await one.ok('DELETE', `${deployments}/db`)
     cutOff(cluster, 'n3')
     await one.ok('DELETE', `${configMaps}/owner`)
@@ -434,6 +427,76 @@ test(
     heal(cluster)
     await one.collect()
     assert.equal(await one.names(configMaps), ['a', 'shared'])
+  }),
+)
+
+for (const isSame of [true, false])
+  test(
+    `a collected workload whose job ${isSame ? 'is back gets its document' : 'name is taken keeps its copy'}`,
+    withAgents(3, async ([one, , three], cluster) => {
+      const owned = ownedBy(await configMap(one, 'owner'))
+      const { uid } = (await one.ok('POST', deployments, deployment('web', owned))).metadata
+      const { spec } = cluster.view().specs('web')!
+      cutOff(cluster, 'n3')
+      await one.ok('DELETE', `${configMaps}/owner`)
+      await one.collect()
+      await three.patch(`${configMaps}/owner`, label)
+      const job = { ...(isSame ? spec : { id: 'web', tasks: spec.tasks }), priority: 7 }
+      const how = { mode: 'upsert', ifMatch: null, copies: 1 } as const
+      assert.ok(cluster.request({ type: 'submit-job', spec: job, ...how }, 'n3').ok)
+      heal(cluster)
+      await one.collect()
+      assert.is((await one.ok('GET', `${deployments}/web`)).metadata.uid === uid, isSame)
+      assert.is(cluster.view().specs('web')!.spec.priority, 7)
+      assert.is((await one.ok('GET', '/v1/deletions')).items.length, isSame ? 0 : 1)
+    }),
+  )
+
+const claims = '/api/v1/namespaces/default/persistentvolumeclaims'
+
+function claim(api: Agent, metadata: object = {}): Promise<Fields> {
+  const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } }
+  return api.ok('POST', claims, { metadata: { name: 'data', ...metadata }, spec })
+}
+
+function useClaim(api: Agent): Promise<Fields> {
+  const containers = [
+    { name: 'main', image: 'app', volumeMounts: [{ name: 'data', mountPath: '/d' }] },
+  ]
+  const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }]
+  return api.ok('POST', deployments, deployment('db', {}, { containers, volumes }))
+}
+
+test(
+  'a minority finishes the deletion of a claim that was in use, and spares a new one of its name',
+  withAgents(3, async ([one, two], cluster) => {
+    await claim(one)
+    await useClaim(one)
+    await one.ok('DELETE', `${claims}/data`)
+    cutOff(cluster, 'n1')
+    await two.collect()
+    const { uid } = (await claim(two)).metadata
+    await one.collect()
+    assert.equal(await one.names(claims), ['data'])
+    await one.ok('DELETE', `${deployments}/db`)
+    await one.collect()
+    assert.equal(await one.names(claims), [])
+    heal(cluster)
+    await one.collect()
+    assert.is((await one.ok('GET', `${claims}/data`)).metadata.uid, uid)
+  }),
+)
+
+test(
+  'a claim that loses its last finalizer while it is in use goes with its pod',
+  withAgents(1, async ([api]) => {
+    await claim(api, { finalizers: ['example.com/hold'] })
+    await useClaim(api)
+    await api.ok('DELETE', `${claims}/data`)
+    await api.patch(`${claims}/data`, { metadata: { finalizers: null } })
+    await api.ok('DELETE', `${deployments}/db`)
+    await api.collect()
+    assert.equal(await api.names(claims), [])
   }),
 )
 
