@@ -105,6 +105,8 @@ async function recover(world: World): Promise<void> {
   const admin = world.nodes()[0]!
   for (const member of world.destroyed)
     world.spawn(admin.request({ type: 'forget-node', member, copies: null }))
+  for (const member of world.drained)
+    world.spawn(admin.request({ type: 'drain-node', member, draining: false, copies: null }))
   for (const subject of world.subjects.values()) world.spawn(subject.repair?.(admin))
   const end = world.now + recoveryMs
   do await world.advance(stepMs + world.random.below(1000))

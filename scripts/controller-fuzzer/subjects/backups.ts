@@ -18,7 +18,7 @@ export class Backups implements Subject {
   readonly #objects = new Map<string, Buffer>()
   readonly #schedulers = new Map<Node, BackupScheduler>()
   /** The names of variables. None is ever changed or deleted. */
-  readonly #acknowledged: string[] = []
+  #acknowledged: string[] = []
 
   constructor(world: World) {
     this.#world = world
@@ -88,6 +88,12 @@ export class Backups implements Subject {
     const held = await schedule.readLatest()
     if (held && lost.length > 0)
       await schedule.write({ ...held, exclude: lost.map(({ job }) => job) })
+  }
+
+  onRolledBack(): void {
+    this.#acknowledged = this.#acknowledged.filter((name) =>
+      this.#world.isOnTwoNodes((view) => view.variable(name)),
+    )
   }
 
   pending(): string | undefined {

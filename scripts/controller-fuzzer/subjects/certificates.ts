@@ -10,15 +10,16 @@ import type { World } from '../world/world.ts'
 
 const host = 'shop.test'
 const name = `acme.${host}`
-const lifeMs = 120_000
 const holder = { name: host, secretKey: new Uint8Array(32).fill(1) }
 const template = new X509Certificate(certify(holder, holder, [host])).raw.toString('latin1')
 
 export class Certificates implements Subject {
+  lifeMs = 120_000
+  /** The node of each order. */
+  readonly orders: string[] = []
   readonly #world: World
   /** Maps each certificate to its expiry. */
   readonly #issued = new Map<string, number>()
-  #orders = 0
   #hasStored = false
 
   constructor(world: World) {
@@ -70,7 +71,7 @@ export class Certificates implements Subject {
 
   async #order(node: Node, account: AccountKey): Promise<string> {
     const world = this.#world
-    if (++this.#orders > 1 && world.phase === 'set-up')
+    if (this.orders.push(node.id) > 1 && world.phase === 'set-up')
       world.fail('ACME lock', `${node.id} orders what another node has ordered`)
     if (account.key === undefined) await account.keep('account key')
     const pem = await node.callOutside(
@@ -87,9 +88,9 @@ export class Certificates implements Subject {
       new Date(at).toISOString().replace(/\D/g, '').slice(0, 14)
     const der = template
       .replace('700101000000', digits(now).slice(2))
-      .replace('99991231235959', digits(now + lifeMs))
+      .replace('99991231235959', digits(now + this.lifeMs))
     const pem = `${new X509Certificate(Buffer.from(der, 'latin1'))}${privateKeyPem(holder)}`
-    this.#issued.set(pem, now + lifeMs)
+    this.#issued.set(pem, now + this.lifeMs)
     return pem
   }
 }

@@ -43,6 +43,11 @@ export class Files implements Subject {
       await this.#name(node, this.#unnamed.shift()!)
   }
 
+  onRolledBack(): void {
+    for (const [sha256, job] of this.needed)
+      if (!this.#world.isOnTwoNodes((view) => view.specs(job))) this.needed.delete(sha256)
+  }
+
   pending(): string | undefined {
     const wanted = Math.min(3, this.#world.machines.size)
     for (const [sha256, job] of this.needed) {

@@ -8,7 +8,7 @@ import { Trust, type TrustInit } from '../../../node/features/trust/trust.ts'
 import { Secrets } from '../../../node/tasks/secrets/secrets.ts'
 import type { MemberId } from '../../../protocol/base/id.ts'
 import type { Node } from '../world/node.ts'
-import type { Subject } from '../world/subject.ts'
+import { copyEntries, type Subject } from '../world/subject.ts'
 import type { World } from '../world/world.ts'
 
 const secretsMax = 5
@@ -90,6 +90,10 @@ export class Keys implements Subject {
     if (!reply.ok) return
     world.note(`${node.id} acknowledges ${name} with the key ${sealed.key}`)
     this.#acknowledged.push(name)
+  }
+
+  copyDisk(member: MemberId): () => void {
+    return copyEntries(this.#rosterFiles, (id) => id === member)
   }
 
   pending(): string | undefined {

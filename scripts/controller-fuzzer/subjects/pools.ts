@@ -4,7 +4,7 @@ import { NodeScaler } from '../../../node/features/pools/node-scaler.ts'
 import type { MemberId } from '../../../protocol/base/id.ts'
 import type { Effect } from '../../../protocol/contract/effect.ts'
 import type { Node } from '../world/node.ts'
-import type { Subject } from '../world/subject.ts'
+import { copyEntries, type Subject } from '../world/subject.ts'
 import type { World } from '../world/world.ts'
 import { Files } from './files.ts'
 import { deleteJob, submit } from './jobs.ts'
@@ -78,6 +78,10 @@ export class Pools implements Subject {
 
   async repair(node: Node): Promise<void> {
     for (let i = 1; i <= jobsMax; i++) await deleteJob(node, `pooled-${i}`)
+  }
+
+  copyDisk(member: MemberId): () => void {
+    return copyEntries(this.#written, (_, holder) => holder === member)
   }
 
   pending(): string | undefined {

@@ -6,7 +6,7 @@ import type { Manifest } from '../../../node/features/volumes/snapshot/manifest.
 import type { MemberId } from '../../../protocol/base/id.ts'
 import type { Effect } from '../../../protocol/contract/effect.ts'
 import type { Node } from '../world/node.ts'
-import type { Subject } from '../world/subject.ts'
+import { copyEntries, type Subject } from '../world/subject.ts'
 import type { World } from '../world/world.ts'
 import { submit } from './jobs.ts'
 import { Stores } from './stores.ts'
@@ -80,6 +80,10 @@ export class Snapshots implements Subject {
   /** The volume of a deleted record needs no snapshot. */
   onEffect(_member: MemberId, effect: Effect): void {
     if (effect.type === 'remove-volume') this.#history.delete(effect.volume)
+  }
+
+  copyDisk(member: MemberId): () => void {
+    return copyEntries(this.#files, (path) => path.startsWith(`/${member}/`))
   }
 
   pending(): string | undefined {

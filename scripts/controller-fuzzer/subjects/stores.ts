@@ -5,7 +5,7 @@ import type { KeptFile } from '../../../node/features/artifacts/store.ts'
 import type { MemberId } from '../../../protocol/base/id.ts'
 import { isPresent } from '../../../protocol/base/member-state.ts'
 import type { Node } from '../world/node.ts'
-import type { Subject } from '../world/subject.ts'
+import { copyEntries, type Subject } from '../world/subject.ts'
 import type { World } from '../world/world.ts'
 
 const diskBytes = 2 ** 40
@@ -52,6 +52,10 @@ export class Stores implements Subject {
     })
     this.cares.set(node, care)
     node.controllers.run(care.controller)
+  }
+
+  copyDisk(member: MemberId): () => void {
+    return copyEntries(this.#files.get(member)!)
   }
 
   holdersOf(sha256: string): MemberId[] {

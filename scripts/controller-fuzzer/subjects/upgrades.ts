@@ -7,7 +7,7 @@ import type { MemberId } from '../../../protocol/base/id.ts'
 import type { UpgradeBody } from '../../../protocol/records/upgrade.ts'
 import { upgradeOpenMs } from '../../../protocol/upgrade/progress.ts'
 import type { Machine, Node } from '../world/node.ts'
-import type { Subject } from '../world/subject.ts'
+import { copyEntries, type Subject } from '../world/subject.ts'
 import type { World } from '../world/world.ts'
 
 const [oldVersion, newVersion] = ['1.0.0', '2.0.0']
@@ -73,6 +73,10 @@ export class Upgrades implements Subject {
     this.#isAcknowledged = (
       await node.request({ type: 'set-upgrade', upgrade: this.#upgrade, copies: 2 })
     ).ok
+  }
+
+  copyDisk(member: MemberId): () => void {
+    return copyEntries(this.#installed, (id) => id === member)
   }
 
   pending(): string | undefined {

@@ -11,6 +11,25 @@ function some({ random }: World, order: readonly Node[]): string[] {
   return order.slice(0, 1 + random.below(order.length)).map(({ id }) => id)
 }
 
+/** Calls `step` until the faults end. It returns the time until its next call. */
+function repeat(world: World, step: () => number): void {
+  let isOver = false
+  const run = (): void => {
+    if (!isOver) world.network.after(step(), run)
+  }
+  world.repairs.push(() => {
+    isOver = true
+  })
+  run()
+}
+
+/** Ends agents as SIGTERM does. Those that take too long are killed. */
+async function stop(world: World, ids: readonly string[], keepTasks: boolean): Promise<void> {
+  for (const id of ids) world.agents.tell(id, { type: 'leave-requested', keepTasks })
+  for (let i = 0; i < 60 && ids.some((id) => world.node(id)); i++) await world.advance(1000)
+  for (const id of ids) world.agents.kill(id)
+}
+
 export const faults: { readonly [name: string]: Fault } = {
   partition({ network, random, machines }, order) {
     const side = order.slice(0, 1 + random.below(order.length >> 1)).map(({ id }) => id)
@@ -23,6 +42,73 @@ export const faults: { readonly [name: string]: Fault } = {
   'broken-link'({ network }, [one, other]) {
     if (other !== undefined) network.cut(one.id, other.id)
     return `${one.id},${other?.id}`
+  },
+  flap(world, [{ id }, ...others]) {
+    let isCut = false
+    repeat(world, () => {
+      isCut = !isCut
+      for (const other of others) world.network[isCut ? 'cut' : 'heal'](id, other.id)
+      return 500 + world.random.below(20_000)
+    })
+    return id
+  },
+  deafen({ random, oneWayCuts }, [{ id }, ...others]) {
+    const isDeaf = random.chance(1, 2)
+    for (const other of others) oneWayCuts.add(isDeaf ? `${other.id} ${id}` : `${id} ${other.id}`)
+    return `${id} ${isDeaf ? 'hears nobody' : 'is not heard'}`
+  },
+  slow(world, [{ id }]) {
+    repeat(world, () => {
+      const [node, delayMs] = [world.node(id), 50 + world.random.below(2000)]
+      if (node?.isFrozen === false) world.network.after(delayMs, node.freeze())
+      return 2 * delayMs
+    })
+    return id
+  },
+  async 'restart-agent'(world, order) {
+    const struck = some(world, order)
+    await stop(world, struck, true)
+    return struck.join()
+  },
+  /** In half of the cases they return behind a network partition, where the others still take them for stopped. */
+  async 'stop-agent'(world, order) {
+    const struck = some(world, order)
+    await stop(world, struck, false)
+    if (world.random.chance(1, 2)) return struck.join()
+    world.network.partition(
+      struck,
+      [...world.machines.keys()].filter((id) => !struck.includes(id)),
+    )
+    for (const id of struck) world.start(id)
+    return `${struck.join()}, which start again in a partition`
+  },
+  /** All machines are suspended. */
+  async 'skip-time'(world, order) {
+    const minutes = world.random.pick([2, 20, 120])!
+    const resumes = order.map((node) => node.freeze())
+    await world.advance(minutes * 60_000)
+    for (const resume of resumes) resume()
+    return `${minutes} min`
+  },
+  'roll-back-disk'(world, [{ machine }], lastsMs) {
+    if (world.hasLostMachine) return 'none'
+    world.hasLostMachine = true
+    world.network.after(lastsMs, world.copyDisk(machine))
+    return machine.id
+  },
+  drain(world, [{ id: member, request }]) {
+    world.spawn(request({ type: 'drain-node', member, draining: true, copies: null }))
+    world.drained.add(member)
+    return member
+  },
+  'add-member': (world, [sponsor]) => world.addMachine(sponsor.id),
+  'change-address'(world, [node]) {
+    node.describe({ host: `host-${world.nextNumber()}` })
+    return node.id
+  },
+  'fail-starts'({ agents }) {
+    agents.startRefusal = { code: 'start-failed', detail: 'the runtime fails' }
+    return 'all'
   },
   loss(world) {
     world.lossPercent = 5 + world.random.below(30)
@@ -84,6 +170,9 @@ export const faults: { readonly [name: string]: Fault } = {
 export function endFaults(world: World): void {
   const { agents } = world
   world.note('the faults end')
+  for (const repair of world.repairs.splice(0)) repair()
+  agents.startRefusal = undefined
+  world.oneWayCuts.clear()
   world.lossPercent = 0
   world.areModelsFailing = false
   world.network.healAll()

@@ -18,7 +18,24 @@ export interface Subject {
   pending?(): string | undefined
   /** The last check. */
   check?(): void
+  /** Copies what the model keeps on this machine. The returned function puts the copy back. */
+  copyDisk?(member: MemberId): () => void
+  /** The machine has started from its old disk. */
+  onRolledBack?(member: MemberId): void
   onEffect?(member: MemberId, effect: Effect): void
 }
 
 export type SubjectClass<T extends object = Subject> = new (world: World) => T
+
+/** Copies some entries of a model. The returned function puts them back, and removes those that were added. */
+export function copyEntries<V>(
+  map: Map<string, V>,
+  isCopied: (key: string, value: V) => boolean = () => true,
+): () => void {
+  const entries = (): [string, V][] => [...map].filter(([key, value]) => isCopied(key, value))
+  const copy = structuredClone(entries())
+  return () => {
+    for (const [key] of entries()) map.delete(key)
+    for (const [key, value] of copy) map.set(key, value)
+  }
+}

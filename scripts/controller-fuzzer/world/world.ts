@@ -1,10 +1,12 @@
 /** The machines of one run of the controller fuzzer: real cores and real controllers on one virtual clock. */
+
 import { setImmediate as settle } from 'node:timers/promises'
 import { newKeyring } from '../../../node/cluster/identity/keyring.ts'
 import { expiryController } from '../../../node/features/deletions/expiry.ts'
 import type { Config } from '../../../protocol/base/config.ts'
 import type { MemberId } from '../../../protocol/base/id.ts'
 import type { Random } from '../../../protocol/base/random.ts'
+import type { ClusterView } from '../../../protocol/contract/view.ts'
 import type { NodeBody } from '../../../protocol/records/node.ts'
 import { Agents } from '../../testbed/worlds/agents.ts'
 import type { Network } from '../../testbed/worlds/network.ts'
@@ -20,6 +22,8 @@ export class World {
   readonly machines = new Map<MemberId, Machine>()
   /** The machines that are gone with their disks. */
   readonly destroyed = new Set<MemberId>()
+  /** An admin takes these back into use after the faults. */
+  readonly drained = new Set<MemberId>()
   readonly subjects = new Map<SubjectClass, Subject>()
   readonly trace: string[] = []
   /** The first failure of each checker. */
@@ -27,8 +31,12 @@ export class World {
   readonly counts = new Map<string, number>()
   phase: 'set-up' | 'faults' | 'recovery' = 'set-up'
   lossPercent = 0
+  /** Each is `FROM TO`. */
+  readonly oneWayCuts = new Set<string>()
+  /** What `endFaults` has to undo. */
+  readonly repairs: (() => void)[] = []
   areModelsFailing = false
-  /** Whether a fault has destroyed a machine. Writes survive only one such loss. */
+  /** Whether a fault has destroyed or rolled back a disk. Writes survive only one such loss. */
   hasLostMachine = false
   readonly #nodes = new Map<MemberId, Node>()
   #lastNumber = 0
@@ -43,7 +51,8 @@ export class World {
       news: 'all',
       runtimes: ['process', 'docker'],
       nodeOf: (member) => this.machines.get(member)!.description,
-      isLost: () => this.drawLoss(),
+      isLost: (from, to) => this.drawLoss() || this.oneWayCuts.has(`${from} ${to}`),
+      isQuiet: true,
       onStep: (member) => this.#nodes.get(member)?.onStep(),
       onEffect: (member, effect) => {
         this.#nodes.get(member)?.onEffect(effect)
@@ -76,6 +85,8 @@ export class World {
   }
 
   reach(from: MemberId, to: MemberId): Node | undefined {
+    if (this.oneWayCuts.has(`${from} ${to}`) || this.oneWayCuts.has(`${to} ${from}`))
+      return undefined
     const node = this.node(to)
     return node && !node.isFrozen && this.network.connects(from, to) ? node : undefined
   }
@@ -123,6 +134,28 @@ export class World {
   powerOff(member: MemberId): void {
     this.machines.get(member)!.boots++
     this.agents.powerOff(member)
+  }
+
+  /** The returned function reboots the machine from the copy. */
+  copyDisk(machine: Machine): () => void {
+    const { id, keyFile } = machine
+    const subjects = [...this.subjects.values()]
+    const restores = [this.agents, ...subjects].map((each) => each.copyDisk?.(id))
+    return () => {
+      if (this.destroyed.has(id)) return
+      this.note(`${id} reboots from its old disk`)
+      this.count('disks rolled back')
+      this.powerOff(id)
+      machine.keyFile = keyFile
+      for (const restore of restores) restore?.()
+      this.start(id)
+      for (const subject of subjects) subject.onRolledBack?.(id)
+    }
+  }
+
+  /** S14 covers a write only while this holds. */
+  isOnTwoNodes(has: (view: ClusterView) => unknown): boolean {
+    return [...this.machines.keys()].filter((id) => has(this.agents.core(id).view())).length >= 2
   }
 
   destroy(member: MemberId): void {

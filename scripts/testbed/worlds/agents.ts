@@ -69,7 +69,9 @@ export interface AgentsInit {
   onEffect?: (member: MemberId, effect: Effect) => void
   onStep?: (member: MemberId) => void
   /** Draws whether a message or broadcast is lost. */
-  isLost?: () => boolean
+  isLost?: (from: MemberId, to: MemberId) => boolean
+  /** Messages and broadcasts are not logged, which saves time. */
+  isQuiet?: boolean
 }
 
 export class Agents {
@@ -101,6 +103,7 @@ export class Agents {
   readonly #onEffect: AgentsInit['onEffect']
   readonly #onStep: AgentsInit['onStep']
   readonly #isLost: AgentsInit['isLost']
+  readonly #isQuiet: AgentsInit['isQuiet']
 
   constructor(init: AgentsInit = {}) {
     const { seed = 1, config = {}, startMs, diskMs = 2, isOneMachine = false } = init
@@ -111,6 +114,7 @@ export class Agents {
     this.#onEffect = init.onEffect
     this.#onStep = init.onStep
     this.#isLost = init.isLost
+    this.#isQuiet = init.isQuiet
     this.#runtimes = init.runtimes ?? ['process']
     this.#seed = seed * 1000
     this.config = { ...defaultConfig, ...config }
@@ -492,9 +496,9 @@ export class Agents {
   }
 
   #send(from: MemberId, { to, message }: Effect & { type: 'send' }): void {
-    const said = describeMessage(message)
+    const said = this.#isQuiet ? undefined : describeMessage(message)
     if (said !== undefined) this.network.print(`${from} → ${to}: ${said}`)
-    if (this.#isLost?.()) return
+    if (this.#isLost?.(from, to)) return
     const copy = sentAs(message)
     this.network.send(from, to, () =>
       this.tell(to, { type: 'message-received', from, message: copy }),
@@ -503,10 +507,10 @@ export class Agents {
 
   #publish(from: MemberId, { broadcast }: Effect & { type: 'publish' }): void {
     const { records } = broadcast
-    if (records.length > 0)
+    if (records.length > 0 && !this.#isQuiet)
       this.network.print(`${from} → all: ${records.map(describeRecord).join(', ')}`)
     for (const to of this.network.reachableFrom(from))
-      if (!this.#isLost?.())
+      if (!this.#isLost?.(from, to))
         this.network.after(2 * this.network.latencyMs, () =>
           this.tell(to, { type: 'broadcast-received', broadcast }),
         )
