@@ -55,7 +55,13 @@ export const mutations: { readonly [name: string]: Mutation } = {
   'acme-lock': {
     subjects: ['certificates'],
     checker: 'ACME lock',
-    edits: [['certificates/orders.ts', 'await this.#lock(due.host, signal)', "'none'"]],
+    edits: [
+      [
+        'certificates/orders.ts',
+        'if (!backend.ready()) return',
+        'return await this.#order(due.host)',
+      ],
+    ],
   },
   'upgrade-turns': {
     subjects: ['upgrades'],

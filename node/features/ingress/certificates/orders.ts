@@ -1,7 +1,7 @@
 /**
  * Gets certificates from an authority of ACME, and renews them. They are secrets, so every ingress has them. Agents
  * take a lock and note failures in variables, so that the cluster as a whole keeps to the authority's rates.
- * Both sides of a partition may order the same certificate, which does no harm.
+ * The lock is a quorum write. Without a quorum, an agent orders only a certificate that cannot wait.
  */
 
 import type { Command, Condition, Reply } from '../../../../protocol/contract/request.ts'
@@ -41,11 +41,17 @@ const orderMs = 150_000
 const lockMs = 180_000
 /** By then a write has reached the other agents, and their processes. */
 const spreadMs = 2000
+/** An urgent order waits this long for a quorum. */
+const quorumWaitMs = 60_000
 
 /** A certificate is renewed when a third of its life is left. */
-export function needsRenewal({ leaf }: Certificate, now: number): boolean {
+export function needsRenewal(certificate: Certificate, now: number): boolean {
+  return lifeLeft(certificate, now) < 1 / 3
+}
+
+function lifeLeft({ leaf }: Certificate, now: number): number {
   const [from, to] = [leaf.validFromDate.getTime(), leaf.validToDate.getTime()]
-  return to - now < (to - from) / 3
+  return (to - now) / (to - from)
 }
 
 export class Orders {
@@ -62,6 +68,7 @@ export class Orders {
   readonly #opened = new WeakMap<object, Certificate>()
   readonly #stored: StoredCertificates
   readonly #renewals: NonNullable<OrdersInit['renewals']>
+  #noQuorumSince: number | undefined
 
   constructor(init: OrdersInit) {
     this.#init = init
@@ -70,14 +77,28 @@ export class Orders {
   }
 
   async #reconcile(signal: AbortSignal): Promise<void> {
-    const { backend, hosts } = this.#init
-    const due = hosts()?.find((each) => this.#isDue(each))
-    if (due === undefined) return await this.#askAboutRenewals()
-    const version = backend.ready() && (await this.#lock(due.host, signal))
-    if (!version) return
-    // The previous holder may have got the certificate meanwhile.
-    if (this.#isDue(due)) await this.#order(due.host)
-    await this.#writeLock(null, { ifMatch: version })
+    const { backend, hosts, timers } = this.#init
+    const all = hosts()?.filter((each) => this.#isDue(each)) ?? []
+    const urgent = all.find(({ host }) => this.#isUrgent(host))
+    const due = urgent ?? all[0]
+    if (due === undefined) {
+      this.#noQuorumSince = undefined
+      return await this.#askAboutRenewals()
+    }
+    if (!backend.ready()) return
+    if (await this.#orderWithLock(due, 'if-supported', signal)) this.#noQuorumSince = undefined
+    else {
+      this.#noQuorumSince ??= timers.now()
+      if (urgent && timers.now() >= this.#noQuorumSince + quorumWaitMs)
+        await this.#orderWithLock(due, undefined, signal)
+    }
+  }
+
+  /** A due certificate is urgent if it is missing or near its end. So is a young one, which the CA may revoke. */
+  #isUrgent(host: string): boolean {
+    const held = this.#held(host)
+    const left = typeof held === 'string' ? 0 : lifeLeft(held, this.#init.backend.view().time())
+    return left < 1 / 6 || left > 1 / 2
   }
 
   async #askAboutRenewals(): Promise<void> {
@@ -107,23 +128,32 @@ export class Orders {
     return isWanted && view.time() >= (failureOf(view, host)?.dueAt ?? 0)
   }
 
-  /** Takes the lock with a conditional write. Resolves with its version, or with null if another agent has it. */
-  async #lock(host: string, signal: AbortSignal): Promise<string | null> {
+  /** Orders unless another agent has the lock. Resolves with false if no quorum has answered. */
+  async #orderWithLock(
+    due: SecureHost,
+    quorum: Command['quorum'],
+    signal: AbortSignal,
+  ): Promise<boolean> {
     const { backend, timers } = this.#init
+    const write = (value: string | null, condition: Condition): Promise<Reply> => {
+      const changes = { [lockVariable]: value }
+      return backend.request({ type: 'set-variables', changes, ...condition, quorum, copies: 1 })
+    }
     const held = backend.view().variable(lockVariable)
     const now = Math.floor(backend.view().time())
-    if (held && held.setBy !== backend.self && now < held.setAt + lockMs) return null
-    const condition: Condition = held ? { ifMatch: held.version } : { mode: 'create' }
-    const reply = await this.#writeLock(`${host} ${now}`, condition)
-    if (!reply.ok) return null
+    if (held && held.setBy !== backend.self && now < held.setAt + lockMs) return true
+    const reply = await write(
+      `${due.host} ${now}`,
+      held ? { ifMatch: held.version } : { mode: 'create' },
+    )
+    if (!reply.ok) return !['no-quorum', 'outcome-unknown'].includes(reply.problem.code)
     // Older agents write it without a condition, and order if their write has won after this time.
     await sleep(timers, spreadMs, signal)
-    return backend.view().variable(lockVariable)?.version === reply.version ? reply.version : null
-  }
-
-  #writeLock(value: string | null, condition: Condition): Promise<Reply> {
-    const changes = { [lockVariable]: value }
-    return this.#init.backend.request({ type: 'set-variables', changes, ...condition, copies: 1 })
+    if (backend.view().variable(lockVariable)?.version !== reply.version) return true
+    // The previous holder may have got the certificate meanwhile.
+    if (this.#isDue(due)) await this.#order(due.host)
+    await write(null, { ifMatch: reply.version })
+    return true
   }
 
   async #order(host: string): Promise<void> {
