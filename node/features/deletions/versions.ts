@@ -5,7 +5,7 @@ import type { MemberId } from '../../../protocol/base/id.ts'
 import { limits } from '../../../protocol/base/limits.ts'
 import { boolean, type Infer, list, natural, object } from '../../../protocol/base/schema.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
-import { isGoneForGood } from '../../../protocol/placement/state/forgotten.ts'
+import { isGoneForGood, mayReturn } from '../../../protocol/placement/state/forgotten.ts'
 import { kindOf, kinds } from '../../../protocol/records/kinds.ts'
 import { anyText } from '../../api/shapes.ts'
 import { forEachInSlices } from '../../base/slices.ts'
@@ -31,29 +31,60 @@ export const versionsSchema = object(
 export type Version = Infer<typeof versionSchema>
 export type Versions = Infer<typeof versionsSchema>
 
-/** The nodes that may hold an acknowledged write: all that have not left and are not forgotten. */
+/**
+ * The nodes that may hold an acknowledged write. Nodes that were shut down may be back behind a network partition, so
+ * they count unless they were drained or cordoned.
+ */
 export function membersOf(view: ClusterView): MemberId[] {
-  return view
+  const facts = factsOf(view)
+  const listed = view
     .nodeBriefs()
-    .filter(({ id, state }) => state !== 'left' && !isGone(view, id))
-    .map(({ id }) => id)
+    .flatMap(({ id, state }) => (state === 'left' || isGone(view, id) ? [] : id))
+  const stopped = view
+    .keys(kinds.node.prefix)
+    .map((key) => kinds.node.idsOf(key)[0])
+    .filter((id) => mayReturn(facts, id) && !facts.read(kinds.drain.key(id)))
+  return [...new Set([...listed, ...stopped])]
 }
 
 export function isGone(view: ClusterView, member: MemberId): boolean {
-  const read = (key: string) => (view.record(key)?.body ? view.record(key) : undefined)
-  return isGoneForGood({ read, stateOf: (id) => view.memberState(id) }, member)
+  return isGoneForGood(factsOf(view), member)
+}
+
+function factsOf(view: ClusterView): Parameters<typeof mayReturn>[0] {
+  return {
+    read: (key) => (view.record(key)?.body ? view.record(key) : undefined),
+    stateOf: (id) => view.memberState(id),
+  }
 }
 
 export async function hashesOf(view: ClusterView): Promise<string> {
-  return (await groupsOf(view)).map(hashOf).join('')
+  return (await scanOf(view)).map(({ hash }) => hash).join('')
 }
 
 /** `hashes` are those of the asking agent. */
 export async function versionsOf(view: ClusterView, hashes: string): Promise<Versions> {
-  const differing = (await groupsOf(view)).filter(
-    (group, i) => !hashes.startsWith(hashOf(group), i * hashLength),
+  const differing = (await scanOf(view)).filter(
+    ({ hash }, i) => !hashes.startsWith(hash, i * hashLength),
   )
-  return { members: membersOf(view), versions: differing.flat() }
+  return { members: membersOf(view), versions: differing.flatMap(({ versions }) => versions) }
+}
+
+type Scan = Promise<{ readonly hash: string; readonly versions: readonly Version[] }[]>
+
+const scans = new WeakMap<ClusterView, { readonly state: string; readonly scan: WeakRef<Scan> }>()
+
+/** All proofs share a scan until a record changes. It is held weakly, so that an idle agent does not keep it. */
+function scanOf(view: ClusterView): Scan {
+  const state = `${view.revision()} ${view.digest()}`
+  const last = scans.get(view)
+  const scan =
+    (last?.state === state && last.scan.deref()) ||
+    groupsOf(view).then((groups) =>
+      groups.map((versions) => ({ hash: hashOf(versions), versions })),
+    )
+  scans.set(view, { state, scan: new WeakRef(scan) })
+  return scan
 }
 
 async function groupsOf(view: ClusterView): Promise<Version[][]> {

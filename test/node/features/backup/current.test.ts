@@ -9,7 +9,7 @@ import {
   planVolumes,
 } from '../../../../node/features/backup/scheduled/volume-plan.ts'
 import { catchUp } from '../../../../node/features/deletions/catch-up.ts'
-import { versionsOf } from '../../../../node/features/deletions/versions.ts'
+import { hashesOf, versionsOf } from '../../../../node/features/deletions/versions.ts'
 import type { Command } from '../../../../protocol/contract/request.ts'
 import { Agents } from '../../../../scripts/testbed/worlds/agents.ts'
 
@@ -64,6 +64,52 @@ for (const [members, down, isCurrent] of [
       assert.is(await catchUpAt(agents, 'a'), undefined, 'once they are forgotten')
     },
   )
+
+for (const isDrained of [false, true])
+  tests(
+    `stopped nodes ${isDrained ? 'do not count after a drain' : 'count, because they may be back behind a partition'}`,
+    async () => {
+      const agents = clusterOf('abc')
+      for (const member of 'bc') {
+        if (isDrained) write(agents, 'a', { type: 'drain-node', member, draining: true })
+        agents.tell(member, { type: 'leave-requested', keepTasks: false })
+        agents.advance(30_000)
+        assert.is(agents.core('a').view().memberState(member), 'left')
+      }
+      if (isDrained) return assert.is(await catchUpAt(agents, 'a'), undefined)
+      agents.network.partition(['a'], ['b', 'c'])
+      for (const member of 'bc') agents.start(member)
+      agents.advance(30_000)
+      write(agents, 'b', { type: 'set-variables', changes: { x: '1' }, copies: 2 })
+      agents.advance(3000)
+      assert.ok(agents.replies.pop()!.reply.ok)
+      assert.match(String(await catchUpAt(agents, 'a')), 'could not catch up with b, c')
+      for (const member of 'bc') write(agents, 'a', { type: 'forget-node', member })
+      agents.advance(2000)
+      assert.is(await catchUpAt(agents, 'a'), undefined)
+    },
+  )
+
+tests(
+  'a node reads its records once for any number of proofs, until one of them changes',
+  async () => {
+    const agents = clusterOf('a')
+    const real = agents.core('a').view()
+    let reads = 0
+    const records = () => {
+      reads++
+      return real.records()
+    }
+    const view = { ...real, records }
+    const hashes = await hashesOf(view)
+    await Promise.all([1, 2, 3].map(() => versionsOf(view, hashes)))
+    assert.is(reads, 1)
+    write(agents, 'a', { type: 'set-variables', changes: { x: '1' } })
+    agents.advance(1000)
+    const answers = await Promise.all([1, 2, 3].map(() => versionsOf(view, hashes)))
+    assert.equal([reads, answers.map(({ versions }) => versions.length)], [2, [1, 1, 1]])
+  },
+)
 
 tests('a current state has every write that two nodes have acknowledged', async () => {
   const members = [...'abcde']
