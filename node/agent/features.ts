@@ -52,7 +52,7 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
   )
   const ingressPorts = settings.ingress && portsOf(settings.ingress)
   const discovery = discoveryFeature(context, settings, ingressPorts, autoscale)
-  const agent = agentOf(context, artifacts, kubernetes.admitJob)
+  const agent = agentOf(context, artifacts, deletions.gate, kubernetes.admitJob)
   const mesh = meshFeature(context, settings.listen.host, discovery.names, networkPolicy)
   const backup = backupFeature(context, artifacts, volumes, deletions)
   const paths = pathsFeature(context, mesh.paths)

@@ -1,6 +1,7 @@
 /** Finds who answers a request. DC/OS has each service under a path of its own, and some are at the root as well. */
 
 import type { FastifyReply, FastifyRequest } from 'fastify'
+import { Controller } from '../../base/controller/controller.ts'
 import { isRead } from '../../http/auth.ts'
 import type { Agent } from '../shared/agent.ts'
 import { isForwardedWrite, takeForwardedWrite } from '../shared/forwarded-write.ts'
@@ -23,6 +24,7 @@ import { podRoutes } from './marathon/pods.ts'
 import { queueRoutes } from './marathon/queue.ts'
 import { taskRoutes } from './marathon/tasks.ts'
 import { portIndexOf } from './store/port-index.ts'
+import { sweep } from './store/sweep.ts'
 
 const others: Routes = [...adminRoutes, ...cosmosRoutes]
 
@@ -35,6 +37,9 @@ export class Door {
 
   constructor(agent: Agent) {
     this.#agent = agent
+    agent.controllers.run(
+      new Controller({ name: 'dcos-sweep', resyncMs: 600_000, reconcile: () => sweep(agent) }),
+    )
     this.#events = new EventStreams(agent)
     this.#marathon = [
       [/^\/v2\/events$/, { GET: (call) => this.#events.add(call) }],

@@ -6,10 +6,12 @@ import type { Backend } from '../../api/backend.ts'
 import type { Context } from '../../api/feature.ts'
 import { authorityCertificate } from '../../cluster/identity/authority.ts'
 import type { ArtifactsFeature } from '../../features/artifacts/feature.ts'
+import type { DeletionGate } from '../../features/deletions/gate.ts'
 
 export interface Agent {
   readonly backend: Backend
   readonly controllers: Context['controllers']
+  readonly gate: DeletionGate
   /** The name of the cluster. */
   readonly cluster: string
   /** Returns the certificate that clients trust for TLS. */
@@ -24,11 +26,13 @@ export interface Agent {
 export function agentOf(
   { backend, controllers, directory: { keyring }, onError }: Context,
   { artifacts }: ArtifactsFeature,
+  gate: DeletionGate,
   admitJob: Agent['admitJob'],
 ): Agent {
   return {
     backend,
     controllers,
+    gate,
     cluster: keyring.cluster,
     authority: () => authorityCertificate(keyring.keys[0]),
     admitJob,

@@ -13,8 +13,6 @@ import { warn } from '../../shared/warning-headers.ts'
 import type { Call } from '../http/call.ts'
 import { invalid, invalidField } from '../http/refusal.ts'
 import { type Change, noteOfIssue } from './plan.ts'
-import { siteOf } from './site.ts'
-import { sweepOf } from './sweep.ts'
 
 /** One write has at most 256 records, and the deletion of a job takes up to 8. */
 const changesTogether = 24
@@ -45,8 +43,6 @@ export async function commit(call: Call, changes: readonly Change[], isDryRun = 
   )
   const refused = await writeInOrder(call.backend, commands, call.request.headers)
   if (refused !== undefined) throw refusalOf(refused.problem, refused.isFirst)
-  const sweep = sweepOf(siteOf(call))
-  if (sweep !== undefined) await call.backend.request(sweep)
 }
 
 async function authorize(call: Call, changes: readonly Change[]): Promise<void> {

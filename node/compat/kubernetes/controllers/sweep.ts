@@ -43,6 +43,7 @@ export function sweeper(store: Store, gate: DeletionGate): Controller {
         .storedAs('events')
         .filter(({ stamp }) => stamp < stampAt(now - eventsKeptMs))
       const intents = view.documents(intentsPrefix).filter(({ stamp }) => stamp < until)
+      // Both are written with a lifetime, and would pile up in a minority if they waited for the gate.
       await commitAll([...events, ...intents].map(deletionOf))
       let strays = earlier
       let plans: Plan[] = []

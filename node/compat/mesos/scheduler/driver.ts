@@ -9,6 +9,7 @@ import type { Agent } from '../../shared/agent.ts'
 import { Executors } from '../executor/executors.ts'
 import type { EventStream } from '../wire/event-stream.ts'
 import type { SchedulerEvent } from '../wire/messages.ts'
+import { FailoverTimeouts } from './failover.ts'
 import { shownEvent } from './shown.ts'
 
 /** A framework whose stream this agent holds. */
@@ -36,6 +37,7 @@ export class Driver {
   readonly executors: Executors
   readonly #agent: Agent
   readonly #connections = new Map<Holder, Connection>()
+  readonly #timeouts: FailoverTimeouts
   readonly #unsubscribe: () => void
   readonly #controller = new Controller({
     name: 'mesos-frameworks',
@@ -52,7 +54,8 @@ export class Driver {
     this.#unsubscribe = agent.backend.subscribe(({ notification: news }) => {
       if (news.type === 'allocation-changed' && news.member === agent.backend.self) this.wake()
     })
-    agent.controllers.run(this.#controller)
+    this.#timeouts = new FailoverTimeouts(agent)
+    agent.controllers.run(this.#controller, this.#timeouts.controller)
   }
 
   /** The time of the core's view is that of its last step, and a lone agent makes few. This one goes on. */
@@ -90,6 +93,7 @@ export class Driver {
   /** The frameworks have not left, so nothing is written of the end of their streams. */
   close(): void {
     this.#controller.stop()
+    this.#timeouts.controller.stop()
     this.#unsubscribe()
     this.executors.close()
     for (const { stream } of this.#connections.values()) stream.end()
@@ -108,7 +112,8 @@ export class Driver {
     const view = this.view()
     const { events, commands } = this.frameworks.look(view)
     this.executors.look(this.frameworks)
-    if (commands.length > 0) void this.#write(commands)
+    if (commands.length > 0)
+      void this.#write(commands.flatMap((each) => this.#timeouts.divert(each)))
     for (const [holder, event] of events) {
       const stream = this.#connections.get(holder)?.stream
       stream?.send(shownEvent(view, holder.framework, event))

@@ -8,6 +8,7 @@ import { dcosDoor } from '../../../../node/compat/dcos/mount.ts'
 import { apiOf, TestBackend } from '../../api/backend.ts'
 import { TestCluster } from '../../api/cluster.ts'
 import { type Asked, askOf, webJob } from '../../api/fixture.ts'
+import { gateOf } from '../../gate.ts'
 
 const test = suite('DC/OS among many jobs')
 
@@ -20,6 +21,7 @@ async function withApi(run: (cluster: TestCluster, ask: Ask) => Promise<void>): 
   const door = dcosDoor({
     backend,
     controllers: new ControllerSet({ warn: (error) => failures.push(error) }),
+    gate: gateOf(cluster.agents, backend),
     cluster: 'test',
     authority: () => assert.unreachable() as never,
     admitJob: async () => {},

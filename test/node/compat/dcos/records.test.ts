@@ -1,15 +1,17 @@
 /** What the door computes from the records of real cores, over times that are too long for real agents. */
+
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { everything, setCaller } from '../../../../node/api/auth/caller.ts'
 import { wholeSite } from '../../../../node/compat/dcos/marathon/happening.ts'
 import { readDeployments } from '../../../../node/compat/dcos/marathon/progress.ts'
 import { planWrite } from '../../../../node/compat/dcos/store/plan.ts'
-import { sweepOf } from '../../../../node/compat/dcos/store/sweep.ts'
+import { sweep } from '../../../../node/compat/dcos/store/sweep.ts'
 import { appDialect } from '../../../../node/compat/dcos/translate/app.ts'
 import { commandOf } from '../../../../node/compat/shared/commit.ts'
 import type { Command } from '../../../../protocol/contract/request.ts'
 import { Agents } from '../../../../scripts/testbed/worlds/agents.ts'
+import { gateOf } from '../../gate.ts'
 import { appOf } from './translated.ts'
 
 const records = suite('doors/dcos/records')
@@ -58,8 +60,8 @@ records('a scale without room is a deployment for half an hour', async () => {
 })
 
 records(
-  'the document of a stopped job comes back with that job only, and goes after an hour',
-  () => {
+  'the document of a stopped job comes back with that job only, and goes after an hour once the state is current',
+  async () => {
     const { agents, site, ask, entry } = cluster()
     const { spec } = entry()!
     const factorWith = (labels: object) => {
@@ -69,10 +71,28 @@ records(
     }
     assert.equal([factorWith(spec.labels), factorWith({})], [2, 1.15])
     ask({ type: 'delete-job', job: id, ...unguarded }, 59 * 60_000)
-    assert.is(sweepOf(site()), undefined)
+    const request = async (command: Command) => {
+      ask(command)
+      return agents.replies.at(-1)!.reply
+    }
+    const backend = { view: () => site().view, request }
+    const gate = gateOf(agents, backend)
+    const left = async () => {
+      await sweep({ backend, gate })
+      return site().view.documents('dcos:').length
+    }
+    assert.is(await left(), 1)
+    agents.start('b')
     agents.advance(2 * 60_000)
-    ask(sweepOf(site())!)
-    assert.equal(site().view.documents(), [])
+    agents.powerOff('b')
+    assert.is(await left(), 1)
+    agents.start('b')
+    agents.advance(10_000)
+    assert.is(await left(), 0)
+    assert.equal(
+      gate.log.entries().map(({ name }) => name),
+      [id],
+    )
   },
 )
 
