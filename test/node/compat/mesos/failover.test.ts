@@ -21,7 +21,7 @@ const subscription = {
 
 for (const isBack of [true, false])
   test(
-    `a majority waits for two missing nodes, and then ${isBack ? 'keeps a framework that has subscribed there' : 'removes the framework'}`,
+    `it waits for two missing nodes, and ${isBack ? 'keeps a framework that is back' : 'removes the framework'}`,
     withWorld(5, async (world) => {
       const subscribe = async (id: string) => {
         const node = world.node(id)!
