@@ -1,4 +1,5 @@
 /** The packages that can be installed: those that come with Starling, and then those of the repositories. */
+import { attempt } from '../../../base/attempt.ts'
 import type { Package } from '../../../features/packages/package.ts'
 import { listPackages } from '../../../features/packages/sources.ts'
 import { type Json, type JsonObject, own } from '../../shared/json.ts'
@@ -94,12 +95,8 @@ export function renderApp(
   // A package may also have options of this name.
   const resources = { ...(options.resource as JsonObject), ...(resource as JsonObject) }
   const text = fillTemplate(template, { ...options, resource: resources })
-  try {
-    const app = JSON.parse(text)
-    if (own(app, 'id') !== undefined) return app
-  } catch {
-    // What follows says so.
-  }
+  const app = attempt(() => JSON.parse(text))
+  if (own(app, 'id') !== undefined) return app
   throw new PackageRefusal(
     'MarathonTemplateMustBeJsonObject',
     `With these options [${name}] does not render a JSON app definition.`,

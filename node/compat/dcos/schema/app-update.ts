@@ -31,30 +31,19 @@ export function contradictionIn(update: AppUpdate): [older: string, newer: strin
   const differ = (older: readonly unknown[] = [], newer: readonly unknown[] = []) =>
     older.length > 0 && newer.length > 0 && JSON.stringify(older) !== JSON.stringify(newer)
   const mode = network === undefined || network === 'NONE' ? [] : [modes[network]]
-  if (
-    differ(
-      ports,
-      portDefinitions?.map(({ port }) => port),
-    )
-  )
-    return ['ports', 'portDefinitions']
-  if (
-    differ(
-      uris,
-      fetch?.map(({ uri }) => uri),
-    )
-  )
-    return ['uris', 'fetch']
-  if (differ(portMappings, container?.portMappings))
-    return ['container.docker.portMappings', 'container.portMappings']
-  if (
-    differ(
-      mode,
-      networks?.slice(0, 1).map((each) => each.mode),
-    )
-  )
-    return ['container.docker.network', 'networks']
-  return undefined
+  const pairs = [
+    ['ports', 'portDefinitions', ports, portDefinitions?.map(({ port }) => port)],
+    ['uris', 'fetch', uris, fetch?.map(({ uri }) => uri)],
+    [
+      'container.docker.portMappings',
+      'container.portMappings',
+      portMappings,
+      container?.portMappings,
+    ],
+    ['container.docker.network', 'networks', mode, networks?.slice(0, 1).map((each) => each.mode)],
+  ] as const
+  const found = pairs.find(([, , older, newer]) => differ(older, newer))
+  return found && [found[0], found[1]]
 }
 
 function defaultsFor({ container }: AppUpdate): AppUpdate {

@@ -1,4 +1,5 @@
 /** The jobs of Metronome and of Chronos. A field without a default stays away, since strict clients know only some. */
+
 import {
   anything,
   boolean,
@@ -26,6 +27,7 @@ import {
   longText,
   mebibytes,
   off,
+  preprocess,
   seconds,
   secrets,
   word,
@@ -57,10 +59,7 @@ const schedule = fields({
 })
 
 /** The later `dcos`, which is written in Go, sends an empty text or 0 for what its user has left out. */
-export const scheduleSchema: typeof schedule = {
-  ...schedule,
-  read: (value, path, issues) => schedule.read(withoutEmpty(value), path, issues),
-}
+export const scheduleSchema = preprocess(schedule, withoutEmpty)
 
 function withoutEmpty(value: unknown): unknown {
   if (!isObject(value)) return value
@@ -137,11 +136,7 @@ export const chronosCounts = {
 /** The examples of Chronos have numbers in quotes. */
 function evenQuoted(number: Schema<number>): Schema<number> {
   const isQuoted = (value: unknown) => typeof value === 'string' && /^\d+(\.\d+)?$/.test(value)
-  return {
-    ...number,
-    read: (value, path, issues) =>
-      number.read(isQuoted(value) ? Number(value) : value, path, issues),
-  }
+  return preprocess(number, (value) => (isQuoted(value) ? Number(value) : value))
 }
 
 export const chronosSchema = fields({

@@ -17,16 +17,16 @@ import {
 } from '../../../../protocol/base/schema.ts'
 import { isObject } from '../../shared/json.ts'
 
+/** Changes the value before the schema reads it. */
+export function preprocess<T>(schema: Schema<T>, change: (value: unknown) => unknown): Schema<T> {
+  return { ...schema, read: (value, path, issues) => schema.read(change(value), path, issues) }
+}
+
 export function fields<F extends { [name: string]: Schema<unknown> }>(all: F): Schema<ObjectOf<F>> {
-  const strict = object(all)
   const isTaken = ([name, value]: [string, unknown]) => value !== null && Object.hasOwn(all, name)
-  return {
-    ...strict,
-    read(value, path, issues) {
-      const known = isObject(value) && Object.fromEntries(Object.entries(value).filter(isTaken))
-      return strict.read(known || value, path, issues)
-    },
-  }
+  return preprocess(object(all), (value) =>
+    isObject(value) ? Object.fromEntries(Object.entries(value).filter(isTaken)) : value,
+  )
 }
 
 /** Each of the fields may be left out, as in an update. */
@@ -57,11 +57,9 @@ export function textOr<A, B>(ofText: Schema<A>, other: Schema<B>): Schema<A | B>
 
 /** Marathon takes the words of these in any case. */
 export function anyCase<T>(ofCapitals: Schema<T>): Schema<T> {
-  return {
-    ...ofCapitals,
-    read: (value, path, issues) =>
-      ofCapitals.read(typeof value === 'string' ? value.toUpperCase() : value, path, issues),
-  }
+  return preprocess(ofCapitals, (value) =>
+    typeof value === 'string' ? value.toUpperCase() : value,
+  )
 }
 
 export const word = text({ max: 1024 })

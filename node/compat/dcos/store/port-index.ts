@@ -1,6 +1,9 @@
 /** Finds apps by their service ports. It reads again only the documents that have changed. */
+
+import { remembered } from '../../../../protocol/base/remembered.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { TermIndex } from '../../../../protocol/placement/state/job-index.ts'
+import { attempt } from '../../../base/attempt.ts'
 import { forEachInSlices } from '../../../base/slices.ts'
 import { DocumentFeed } from '../../shared/document-feed.ts'
 import type { App } from '../schema/app.ts'
@@ -8,12 +11,7 @@ import { portsOf } from '../translate/app.ts'
 import { type Content, nameOf, storedAs } from './documents.ts'
 
 const prefix = nameOf('app', '')
-const indexes = new WeakMap<ClusterView, PortIndex>()
-
-export function portIndexOf(view: ClusterView): PortIndex {
-  if (!indexes.has(view)) indexes.set(view, new PortIndex(view))
-  return indexes.get(view)!
-}
+export const portIndexOf = remembered((view: ClusterView) => new PortIndex(view))
 
 class PortIndex {
   readonly #view: ClusterView
@@ -56,9 +54,5 @@ class PortIndex {
 
 /** Another member may have stored fields of any type, and that must not fail the writes of other apps. */
 function servicePortsOf(app: App): number[] {
-  try {
-    return portsOf(app).map(({ service }) => service)
-  } catch {
-    return []
-  }
+  return attempt(() => portsOf(app).map(({ service }) => service)) ?? []
 }

@@ -1,5 +1,7 @@
 /** The values of CEL: how they are made of JSON, and when two are equal. */
+
 import { evaluate, Optional } from '@marcbachmann/cel-js'
+import { attempt } from '../../../base/attempt.ts'
 import { isObject, type Json } from '../../shared/json.ts'
 import { anything, declaredField, type Schema } from '../schema/structural.ts'
 import type { Budget } from './budget.ts'
@@ -65,11 +67,7 @@ function stringIn(format: string | undefined, text: string): unknown {
   if (format === 'date' || format === 'date-time')
     return Number.isNaN(Date.parse(text)) ? text : new Date(text)
   if (format !== 'duration' || text.length > 64) return text
-  try {
-    return evaluate('duration(text)', { text })
-  } catch {
-    return text
-  }
+  return attempt(() => evaluate('duration(text)', { text })) ?? text
 }
 
 export function areEqual(a: unknown, b: unknown, budget: Budget): boolean {

@@ -1,5 +1,8 @@
 /** The custom kinds that the stored CustomResourceDefinitions define. Every agent computes the same from them. */
+
 import type { Stamp } from '../../../../protocol/base/id.ts'
+import { remembered } from '../../../../protocol/base/remembered.ts'
+import { attempt } from '../../../base/attempt.ts'
 import { forEachInSlices } from '../../../base/slices.ts'
 import type { Held, Resource } from '../kinds/resource.ts'
 import { heldIn } from '../kinds/resource.ts'
@@ -26,18 +29,8 @@ export interface Definition {
   readonly storage: Resource
 }
 
-const definitions = new WeakMap<Stored, Definition | undefined>()
-
 /** Returns undefined for a document that is no definition. Any member can write one. */
-function definitionIn(stored: Stored): Definition | undefined {
-  if (!definitions.has(stored))
-    try {
-      definitions.set(stored, readDefinition(stored))
-    } catch {
-      definitions.set(stored, undefined)
-    }
-  return definitions.get(stored)
-}
+const definitionIn = remembered((stored: Stored) => attempt(() => readDefinition(stored)))
 
 function readDefinition(stored: Stored): Definition {
   const { object, schemas = {}, definedAt = 0 } = stored.content()

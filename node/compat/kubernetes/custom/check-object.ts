@@ -1,4 +1,5 @@
 /** Validates a custom resource against its schema, with the messages of Kubernetes. */
+import { join } from '../../../../protocol/base/schema.ts'
 import { isEqual, isObject, type Json, type JsonObject, own } from '../../shared/json.ts'
 import { Budget, OverBudget } from '../cel/budget.ts'
 import { isMatch } from '../cel/pattern.ts'
@@ -8,7 +9,7 @@ import { hasFormat } from '../schema/formats.ts'
 import { declaredField, type Schema } from '../schema/structural.ts'
 import type { Remark } from '../translate/fields.ts'
 import { type Place, Rules } from './check-rules.ts'
-import { collect, type Findings, fieldPath, quoted, unsupported, when } from './findings.ts'
+import { collect, type Findings, quoted, tooMany, unsupported, when } from './findings.ts'
 import { parseJsonPath } from './json-path.ts'
 
 const unitsPerValue = 20
@@ -131,11 +132,7 @@ class Walk {
     const { minProperties = 0, maxProperties = Infinity, required = [] } = schema
     const { length } = Object.keys(object)
     this.#spend(length)
-    yield when(
-      length > maxProperties,
-      path,
-      `Too many: ${length}: must have at most ${maxProperties} items`,
-    )
+    yield tooMany(path, { length }, maxProperties)
     yield violation(
       length < minProperties,
       place,
@@ -146,7 +143,7 @@ class Walk {
     for (const key of new Set([...required, ...ofResource])) {
       if (Object.hasOwn(object, key)) continue
       this.isMalformed = true
-      yield { path: fieldPath(path, key), message: 'Required value' }
+      yield { path: join(path, key), message: 'Required value' }
     }
   }
 
@@ -182,7 +179,7 @@ class Walk {
   *#visitFields(parent: Place, object: JsonObject): Findings {
     for (const [key, value] of Object.entries(object)) {
       const schema = declaredField(parent.schema, key)
-      const [path, old] = [fieldPath(parent.path, key), own(parent.old, key)]
+      const [path, old] = [join(parent.path, key), own(parent.old, key)]
       const isUnchanged = parent.isUnchanged || isEqual(value, old)
       if (schema === undefined) this.#spend(1)
       else yield* this.visit({ path, value, old, schema, isUnchanged })
@@ -228,7 +225,7 @@ function* listFindings(place: Place, items: readonly Json[]): Findings {
   const { path, schema } = place
   const { minItems = 0, maxItems = Infinity } = schema
   const { length } = items
-  yield when(length > maxItems, path, `Too many: ${length}: must have at most ${maxItems} items`)
+  yield tooMany(path, { length }, maxItems)
   yield violation(length < minItems, place, `should have at least ${minItems} items`)
   if ((schema['x-kubernetes-list-type'] ?? 'atomic') === 'atomic') return
   const seen = new Set<string>()

@@ -28,10 +28,6 @@ export function when(isWrong: unknown, path: string, message: string): Remark | 
   return isWrong ? { path, message } : undefined
 }
 
-export function fieldPath(parent: string, key: string): string {
-  return parent === '' ? key : `${parent}.${key}`
-}
-
 /** Returns a value as a message shows it. */
 export function quoted(value: unknown): string {
   const text = JSON.stringify(value) ?? '""'
@@ -54,7 +50,7 @@ export function oneOf(
 
 export function tooMany(
   path: string,
-  { length }: readonly unknown[],
+  { length }: { readonly length: number },
   most: number,
 ): Remark | undefined {
   return when(length > most, path, `Too many: ${length}: must have at most ${most} items`)

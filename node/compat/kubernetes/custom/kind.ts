@@ -1,4 +1,5 @@
 /** One version of a custom kind. All versions are the same documents. conversion.ts adds a conversion webhook. */
+import { attempt } from '../../../base/attempt.ts'
 import type { Json } from '../../shared/json.ts'
 import { loadCel } from '../cel/load.ts'
 import { age, since } from '../kinds/columns.ts'
@@ -90,11 +91,11 @@ function withDefaults(object: KubeObject, schema: Schema): KubeObject {
 
 /** An object that does not fit the schema at all must still be listed, so that it can be fixed or deleted. */
 function converted(resource: Resource, object: KubeObject): KubeObject {
-  try {
-    return resource.withDefaults!(checkFields(resource, object, 'Ignore').object as KubeObject)
-  } catch {
-    return object
-  }
+  return (
+    attempt(() =>
+      resource.withDefaults!(checkFields(resource, object, 'Ignore').object as KubeObject),
+    ) ?? object
+  )
 }
 
 function deprecationOf(apiVersion: string, kind: string, { deprecationWarning }: Fields): string {

@@ -5,6 +5,7 @@
  */
 
 import { isObject, type Json, type JsonObject, own } from '../../shared/json.ts'
+import { lastApplied } from '../objects/object.ts'
 import { checkApplied, checkFields } from '../schema/check.ts'
 import { badRequest, StatusError } from '../schema/status-error.ts'
 import { type KindName, shapeOf } from '../schema/types.ts'
@@ -25,7 +26,6 @@ import { afterUpdate, emptyObject } from './update.ts'
 
 export type { Writer }
 
-const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration'
 /** A message with more would not be read. */
 const conflictsTold = 100
 

@@ -1,4 +1,5 @@
 /** Who owns which fields of an object: `metadata.managedFields`, read and written. */
+import { attempt } from '../../../base/attempt.ts'
 import { isEqual, isObject, type Json, type JsonObject, own } from '../../shared/json.ts'
 import type { KindName } from '../schema/types.ts'
 import { type FieldSet, type Path, pathTo, stepsOf } from './fields.ts'
@@ -53,11 +54,7 @@ function pathsIn(tree: Json | undefined, path: Path): Path[] {
 /** Go escapes more characters in JSON than we do, and one field must have one path. */
 function respell(step: string): string {
   if (step.startsWith('f:') || !step.includes('\\')) return step
-  try {
-    return step.slice(0, 2) + JSON.stringify(JSON.parse(step.slice(2)))
-  } catch {
-    return step
-  }
+  return attempt(() => step.slice(0, 2) + JSON.stringify(JSON.parse(step.slice(2)))) ?? step
 }
 
 function treeOf(fields: FieldSet): JsonObject {

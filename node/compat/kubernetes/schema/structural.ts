@@ -1,4 +1,5 @@
 /** The structural schema of a custom resource: which fields it keeps, and their defaults. */
+import { remembered } from '../../../../protocol/base/remembered.ts'
 import { isObject, type Json, type JsonObject } from '../../shared/json.ts'
 
 export interface ValidationRule {
@@ -121,12 +122,6 @@ function defaultOf(schema: Schema, meter: Meter): Json {
   return defaulted(schema.default!, schema, meter)
 }
 
-const fieldsWithDefaults = new WeakMap<Schema, [string, Schema][]>()
-
-function defaultsIn(schema: Schema): [string, Schema][] {
-  const fields =
-    fieldsWithDefaults.get(schema) ??
-    Object.entries(schema.properties ?? {}).filter(([, field]) => field.default !== undefined)
-  fieldsWithDefaults.set(schema, fields)
-  return fields
-}
+const defaultsIn = remembered(({ properties = {} }: Schema) =>
+  Object.entries(properties).filter(([, field]) => field.default !== undefined),
+)

@@ -1,4 +1,5 @@
 /** Puts requests before the admission webhooks and policies. Their code is loaded when a rule names the resource. */
+
 import { callerOf } from '../../../api/auth/caller.ts'
 import type { Json } from '../../shared/json.ts'
 import type { Admission } from '../admission/admission.ts'
@@ -11,7 +12,7 @@ import { groupsOf } from '../rbac/bindings.ts'
 import type { State } from '../store/state.ts'
 import type { Store } from '../store/store.ts'
 import { userNameOf } from './authorize.ts'
-import { type Call, isDryRun, objectIn, warn } from './call.ts'
+import { type Call, isDryRun, isSet, objectIn, warn } from './call.ts'
 import { type Draft, redrafted, validated } from './draft.ts'
 import { resourceOfKind } from './kinds.ts'
 import { findOrRefuse, shown } from './read.ts'
@@ -142,10 +143,9 @@ export async function reviewAction(call: Call, kind: Fields | undefined): Promis
   warn(call, await reviewAsItIs(store, attempt))
 }
 
-function connectionOptions({ query }: Call): Fields {
-  const flags = ['stdin', 'stdout', 'stderr', 'tty'].filter((name) =>
-    /^(true|1)$/i.test(query.get(name) ?? ''),
-  )
+function connectionOptions(call: Call): Fields {
+  const { query } = call
+  const flags = ['stdin', 'stdout', 'stderr', 'tty'].filter((name) => isSet(call, name))
   return {
     ...Object.fromEntries(flags.map((name) => [name, true])),
     ...(query.has('container') && { container: query.get('container') }),

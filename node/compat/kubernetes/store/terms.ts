@@ -1,4 +1,5 @@
 /** The terms by which documents are indexed, so that no request has to look at all objects of a kind. */
+import { attempt } from '../../../base/attempt.ts'
 import { listedAddresses, serviceListedBy } from '../objects/endpoints.ts'
 import { type Fields, type KubeObject, type Labels, templateIn } from '../objects/object.ts'
 import { scaledBy } from '../translate/autoscaler.ts'
@@ -67,11 +68,11 @@ export function templateLabels({ object, revisions = [] }: Content): Labels[] {
 
 /** Another member may have stored fields of any type. Such a document has no terms. */
 export function termsOfContent(content: Content, namespace: string): string[] {
-  try {
-    return [...new Set([...termsOf(content, namespace), ...termsOfOwners(content, namespace)])]
-  } catch {
-    return []
-  }
+  return (
+    attempt(() => [
+      ...new Set([...termsOf(content, namespace), ...termsOfOwners(content, namespace)]),
+    ]) ?? []
+  )
 }
 
 function termsOf(content: Content, namespace: string): string[] {

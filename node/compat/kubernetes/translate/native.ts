@@ -2,12 +2,14 @@
  * The way back: shows a native job as a workload, for `kubectl get` and `describe`. It is a picture of the job, and
  * lacks what Kubernetes has no field for.
  */
+
 import type { CheckSpec } from '../../../../protocol/records/job/check.ts'
 import { durationMs } from '../../../../protocol/records/job/duration.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import { isAhead } from '../../../../protocol/records/job/role.ts'
 import { limitsOf, type TaskSpec } from '../../../../protocol/records/job/task.ts'
 import type { JsonObject } from '../../shared/json.ts'
+import { asJson } from '../../shared/json.ts'
 import { unlessEmpty } from './draft.ts'
 import { extendedResourcesOf } from './resources.ts'
 
@@ -25,7 +27,7 @@ export function workloadOf(job: JobSpec): ShownWorkload {
   const shown = (apiVersion: string, kind: string, spec: object) => ({
     apiVersion,
     kind,
-    spec: toJson(spec),
+    spec: asJson(spec),
   })
   if (type === 'system') {
     const updateStrategy = {
@@ -108,7 +110,7 @@ export function podTemplateOf(job: JobSpec): JsonObject {
     restartPolicy: type === 'batch' ? 'OnFailure' : 'Always',
     terminationGracePeriodSeconds: Math.max(...tasks.map(({ stopGrace }) => secondsOf(stopGrace))),
   }
-  return toJson({ metadata: { labels: labelsOfJob(job) }, spec })
+  return asJson({ metadata: { labels: labelsOfJob(job) }, spec })
 }
 
 /** A process has no image, and is shown with the word `process` in its place. */
@@ -188,9 +190,4 @@ function probeOf(check: CheckSpec, { ports }: TaskSpec) {
 
 function secondsOf(duration: string): number {
   return Math.ceil(durationMs(duration) / 1000)
-}
-
-/** Leaves out what is undefined. */
-function toJson(value: object): JsonObject {
-  return JSON.parse(JSON.stringify(value))
 }

@@ -1,5 +1,6 @@
 /** Drives `protocol/frameworks/` in an agent: it looks often, sends the events and writes the commands. */
 
+import { remembered } from '../../../../protocol/base/remembered.ts'
 import type { Command } from '../../../../protocol/contract/request.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { Frameworks } from '../../../../protocol/frameworks/frameworks.ts'
@@ -24,13 +25,8 @@ const idleMs = 1000
 /** A look is followed by a pause of nine times its length, so many tasks never take more than a tenth of a core. */
 const pauseFactor = 9
 
-const drivers = new WeakMap<Agent, Driver>()
-
 /** The first call starts it. */
-export function driverOf(agent: Agent): Driver {
-  if (!drivers.has(agent)) drivers.set(agent, new Driver(agent))
-  return drivers.get(agent)!
-}
+export const driverOf = remembered((agent: Agent): Driver => new Driver(agent))
 
 export class Driver {
   readonly frameworks: Frameworks

@@ -7,7 +7,7 @@ import { type Status, stateFor } from '../../../../protocol/frameworks/status.ts
 import type { Update } from '../../../../protocol/frameworks/updates.ts'
 import { shownOperation, shownRoom } from '../translate/reserved.ts'
 import { placeOf } from '../wire/cluster.ts'
-import type { Offer, SchedulerEvent, TaskReason, TaskStatus } from '../wire/messages.ts'
+import type { Offer, SchedulerEvent, TaskStatus } from '../wire/messages.ts'
 
 function shownOffer(view: ClusterView, framework: Framework, offer: OwnOffer): Offer {
   const node = view.node(offer.member)!.body!
@@ -51,7 +51,7 @@ export function shownStatus(
     ...(task.member !== undefined && { agent_id: { value: task.member } }),
     ...(isOnAgent && { executor_id: { value: task.executor?.id ?? task.id } }),
     ...(uuid !== undefined && { uuid: Buffer.from(uuid, 'hex').toString('base64') }),
-    ...(reason !== undefined && { reason: reason as TaskReason }),
+    ...(reason !== undefined && { reason }),
     ...(message !== undefined && { message }),
     ...(healthy !== undefined && { healthy }),
     ...(state === 'TASK_UNREACHABLE' && { unreachable_time: { nanoseconds: at * 1e6 } }),

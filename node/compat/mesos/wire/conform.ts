@@ -2,7 +2,9 @@
  * Checks a value of JSON against a message of the schema, as leniently as Mesos does. A null, a field that is not known
  * and a name that an enum does not have all count as absent. Numbers and truth values may be written as texts.
  */
+
 import protobuf, { type Field, type Type } from 'protobufjs/light.js'
+import { isObject } from '../../shared/json.ts'
 
 export class Misfit extends Error {
   override name = 'Misfit'
@@ -29,10 +31,6 @@ interface Place {
 }
 
 type Fields = { readonly [name: string]: unknown }
-
-function isObject(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
-}
 
 function messageOf(type: Type, given: Fields, { path, depth, missing }: Place): object {
   if (depth > depthMax) throw new Misfit('The message is nested too deeply')

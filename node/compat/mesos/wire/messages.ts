@@ -1,7 +1,9 @@
 /**
  * The messages of Mesos' API v1, in the form that they have in JSON: an enum is its name, bytes are base64, and a
  * number of 64 bits is a number. A field that was not sent is absent, even if it is a list or has a default.
+ * They name what Starling reads or writes. schema.json has all fields.
  */
+import type { Status, TaskState } from '../../../../protocol/frameworks/status.ts'
 
 // The small messages that all others are made of.
 
@@ -64,7 +66,6 @@ export interface Url {
   address: Address
   path?: string
   query?: Parameter[]
-  fragment?: string
 }
 
 export interface Attribute {
@@ -93,7 +94,6 @@ export interface Credential {
 
 export interface Image {
   type: 'APPC' | 'DOCKER'
-  appc?: { name: string; id?: string; labels?: Labels }
   docker?: { name: string; credential?: Credential; config?: Secret }
   cached?: boolean
 }
@@ -111,18 +111,7 @@ export interface FrameworkInfo {
   hostname?: string
   principal?: string
   webui_url?: string
-  capabilities?: {
-    type?:
-      | 'UNKNOWN'
-      | 'REVOCABLE_RESOURCES'
-      | 'TASK_KILLING_STATE'
-      | 'GPU_RESOURCES'
-      | 'SHARED_RESOURCES'
-      | 'PARTITION_AWARE'
-      | 'MULTI_ROLE'
-      | 'RESERVATION_REFINEMENT'
-      | 'REGION_AWARE'
-  }[]
+  capabilities?: { type?: string }[]
   labels?: Labels
   offer_filters?: { [name: string]: OfferFilters }
 }
@@ -151,7 +140,6 @@ export interface MasterInfo {
 // Resources, the offers of them, and what a framework does with an offer.
 
 export interface Resource {
-  provider_id?: Id
   name: string
   type: 'SCALAR' | 'RANGES' | 'SET' | 'TEXT'
   scalar?: Scalar
@@ -212,7 +200,6 @@ export interface Offer {
   resources?: Resource[]
   attributes?: Attribute[]
   executor_ids?: Id[]
-  unavailability?: Unread
   allocation_info?: AllocationInfo
 }
 
@@ -236,10 +223,6 @@ export interface OfferOperation {
   unreserve?: { resources?: Resource[] }
   create?: { volumes?: Resource[] }
   destroy?: { volumes?: Resource[] }
-  grow_volume?: { volume: Resource; addition: Resource }
-  shrink_volume?: { volume: Resource; subtract: Scalar }
-  create_disk?: Unread
-  destroy_disk?: Unread
 }
 
 export interface Filters {
@@ -248,11 +231,6 @@ export interface Filters {
 
 export interface OfferFilters {
   min_allocatable_resources?: { quantities?: { quantities?: { [name: string]: Scalar } }[] }
-}
-
-export interface Request {
-  agent_id?: Id
-  resources?: Resource[]
 }
 
 // What a framework asks to run.
@@ -266,7 +244,7 @@ export interface TaskInfo {
   command?: CommandInfo
   container?: ContainerInfo
   health_check?: HealthCheck
-  check?: CheckInfo
+  check?: Unread
   kill_policy?: KillPolicy
   data?: Base64
   labels?: Labels
@@ -370,16 +348,6 @@ export interface HealthCheck {
   tcp?: { protocol?: 'IPv4' | 'IPv6'; port: number }
 }
 
-export interface CheckInfo {
-  type?: 'UNKNOWN' | 'COMMAND' | 'HTTP' | 'TCP'
-  command?: { command: CommandInfo }
-  http?: { port: number; path?: string }
-  tcp?: { port: number }
-  delay_seconds?: number
-  interval_seconds?: number
-  timeout_seconds?: number
-}
-
 export interface KillPolicy {
   grace_period?: DurationInfo
 }
@@ -402,7 +370,6 @@ export interface Port {
   number: number
   name?: string
   protocol?: string
-  visibility?: 'FRAMEWORK' | 'CLUSTER' | 'EXTERNAL'
   labels?: Labels
 }
 
@@ -412,8 +379,8 @@ export interface TaskStatus {
   task_id: Id
   state: TaskState
   message?: string
-  source?: TaskSource
-  reason?: TaskReason
+  source?: Status['source']
+  reason?: string
   data?: Base64
   agent_id?: Id
   executor_id?: Id
@@ -424,63 +391,9 @@ export interface TaskStatus {
   labels?: Labels
   container_status?: ContainerStatus
   unreachable_time?: TimeInfo
-  limitation?: TaskResourceLimitation
 }
 
-export type TaskState =
-  | 'TASK_STAGING'
-  | 'TASK_STARTING'
-  | 'TASK_RUNNING'
-  | 'TASK_KILLING'
-  | 'TASK_FINISHED'
-  | 'TASK_FAILED'
-  | 'TASK_KILLED'
-  | 'TASK_ERROR'
-  | 'TASK_LOST'
-  | 'TASK_DROPPED'
-  | 'TASK_UNREACHABLE'
-  | 'TASK_GONE'
-  | 'TASK_GONE_BY_OPERATOR'
-  | 'TASK_UNKNOWN'
-
-export type TaskSource = 'SOURCE_MASTER' | 'SOURCE_AGENT' | 'SOURCE_EXECUTOR'
-
-export type TaskReason =
-  | 'REASON_COMMAND_EXECUTOR_FAILED'
-  | 'REASON_CONTAINER_LAUNCH_FAILED'
-  | 'REASON_CONTAINER_LIMITATION'
-  | 'REASON_CONTAINER_LIMITATION_DISK'
-  | 'REASON_CONTAINER_LIMITATION_MEMORY'
-  | 'REASON_CONTAINER_PREEMPTED'
-  | 'REASON_CONTAINER_UPDATE_FAILED'
-  | 'REASON_MAX_COMPLETION_TIME_REACHED'
-  | 'REASON_EXECUTOR_REGISTRATION_TIMEOUT'
-  | 'REASON_EXECUTOR_REREGISTRATION_TIMEOUT'
-  | 'REASON_EXECUTOR_TERMINATED'
-  | 'REASON_EXECUTOR_UNREGISTERED'
-  | 'REASON_FRAMEWORK_REMOVED'
-  | 'REASON_GC_ERROR'
-  | 'REASON_INVALID_FRAMEWORKID'
-  | 'REASON_INVALID_OFFERS'
-  | 'REASON_IO_SWITCHBOARD_EXITED'
-  | 'REASON_MASTER_DISCONNECTED'
-  | 'REASON_RECONCILIATION'
-  | 'REASON_RESOURCES_UNKNOWN'
-  | 'REASON_AGENT_DISCONNECTED'
-  | 'REASON_AGENT_DRAINING'
-  | 'REASON_AGENT_REMOVED'
-  | 'REASON_AGENT_REMOVED_BY_OPERATOR'
-  | 'REASON_AGENT_REREGISTERED'
-  | 'REASON_AGENT_RESTARTED'
-  | 'REASON_AGENT_UNKNOWN'
-  | 'REASON_TASK_KILLED_DURING_LAUNCH'
-  | 'REASON_TASK_CHECK_STATUS_UPDATED'
-  | 'REASON_TASK_HEALTH_CHECK_STATUS_UPDATED'
-  | 'REASON_TASK_GROUP_INVALID'
-  | 'REASON_TASK_GROUP_UNAUTHORIZED'
-  | 'REASON_TASK_INVALID'
-  | 'REASON_TASK_UNAUTHORIZED'
-  | 'REASON_TASK_UNKNOWN'
+export type { TaskState }
 
 export interface CheckStatusInfo {
   type?: 'UNKNOWN' | 'COMMAND' | 'HTTP' | 'TCP'
@@ -492,17 +405,10 @@ export interface CheckStatusInfo {
 export interface ContainerStatus {
   container_id?: ContainerId
   network_infos?: NetworkInfo[]
-  cgroup_info?: Unread
-  executor_pid?: number
 }
 
 export interface ContainerId {
   value: string
-  parent?: ContainerId
-}
-
-export interface TaskResourceLimitation {
-  resources?: Resource[]
 }
 
 export interface Task {
@@ -514,8 +420,6 @@ export interface Task {
   state: TaskState
   resources?: Resource[]
   statuses?: TaskStatus[]
-  status_update_state?: TaskState
-  status_update_uuid?: Base64
   labels?: Labels
   discovery?: DiscoveryInfo
   container?: ContainerInfo
@@ -532,7 +436,6 @@ export interface OperationStatus {
   converted_resources?: Resource[]
   uuid?: Uuid
   agent_id?: Id
-  resource_provider_id?: Id
 }
 
 export type OperationState =
@@ -624,34 +527,9 @@ export interface SchedulerCall {
     operations?: { operation_id: Id; agent_id?: Id; resource_provider_id?: Id }[]
   }
   message?: { agent_id: Id; executor_id: Id; data: Base64 }
-  request?: { requests?: Request[] }
+  request?: Unread
   suppress?: { roles?: string[] }
-  update_framework?: {
-    framework_info: FrameworkInfo
-    suppressed_roles?: string[]
-    offer_constraints?: {
-      role_constraints?: {
-        [name: string]: {
-          groups?: {
-            attribute_constraints?: {
-              selector: {
-                pseudoattribute_type?: 'UNKNOWN' | 'HOSTNAME' | 'REGION' | 'ZONE'
-                attribute_name?: string
-              }
-              predicate: {
-                exists?: Unread
-                not_exists?: Unread
-                text_equals?: { value: string }
-                text_not_equals?: { value: string }
-                text_matches?: { regex: string }
-                text_not_matches?: { regex: string }
-              }
-            }[]
-          }[]
-        }
-      }
-    }
-  }
+  update_framework?: SchedulerCall['subscribe']
 }
 
 export interface SchedulerEvent {
@@ -670,9 +548,7 @@ export interface SchedulerEvent {
     | 'HEARTBEAT'
   subscribed?: { framework_id: Id; heartbeat_interval_seconds?: number; master_info?: MasterInfo }
   offers?: { offers?: Offer[] }
-  inverse_offers?: { inverse_offers?: Unread[] }
   rescind?: { offer_id: Id }
-  rescind_inverse_offer?: { inverse_offer_id: Id }
   update?: { status: TaskStatus }
   update_operation_status?: { status: OperationStatus }
   message?: { agent_id: Id; executor_id: Id; data: Base64 }
