@@ -254,14 +254,36 @@ function fateOfJob(
   return record?.body === null && record.stamp > dependent.stamp ? ('deleted' as const) : undefined
 }
 
+/** Returns the dependents that an object waits for while it is deleted in the foreground. */
+function blockersOf(state: State, object: KubeObject): Stored[] {
+  if (!hasFinalizer(object, foregroundFinalizer)) return []
+  return dependentsOf(state, object).filter((each) =>
+    ownersOf(each.content().object).some(
+      (owner) => owner.uid === object.metadata.uid && owner.blockOwnerDeletion,
+    ),
+  )
+}
+
+/** An owner must not wait for a dependent that waits for it in turn, directly or through others. */
+function waitsFor(state: State, dependent: Stored, uid: string): boolean {
+  const reached = new Set([dependent])
+  for (const each of reached) {
+    const { object } = each.content()
+    if (object.metadata.uid === uid) return true
+    for (const next of blockersOf(state, object)) reached.add(next)
+  }
+  return false
+}
+
 function verdictByFinalizers(subject: Subject): Verdict {
   const { state, held } = subject
   const { uid, name, finalizers = [], deletionTimestamp } = held.object.metadata
-  const isBlocking = (each: Stored): boolean =>
-    ownersOf(each.content().object).some((owner) => owner.uid === uid && owner.blockOwnerDeletion)
   const conditions = new Map([
     [orphanFinalizer, () => dependentsOf(state, held.object).length === 0],
-    [foregroundFinalizer, () => !dependentsOf(state, held.object).some(isBlocking)],
+    [
+      foregroundFinalizer,
+      () => blockersOf(state, held.object).every((each) => waitsFor(state, each, uid)),
+    ],
     [cleanupFinalizer, () => state.documents.keysOf(name).length === 0],
     [volumeProtection, () => !isBound(state, name)],
   ])

@@ -500,4 +500,18 @@ test(
   }),
 )
 
+test(
+  'objects in a cycle of owners go if all are deleted in the foreground',
+  withAgents(1, async ([api]) => {
+    for (const names of ['a', 'ab', 'abc']) {
+      let last: Fields | undefined
+      for (const name of names) last = await configMap(api, name, last && ownedBy(last))
+      await api.patch(`${configMaps}/a`, { metadata: ownedBy(last!) })
+      await api.ok('DELETE', `${configMaps}?propagationPolicy=Foreground`)
+      await api.collect()
+      assert.equal(await api.names(configMaps), [])
+    }
+  }),
+)
+
 test.run()
