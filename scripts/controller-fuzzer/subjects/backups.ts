@@ -91,8 +91,8 @@ export class Backups implements Subject {
   }
 
   onRolledBack(): void {
-    this.#acknowledged = this.#acknowledged.filter((name) =>
-      this.#world.isOnTwoNodes((view) => view.variable(name)),
+    this.#acknowledged = this.#acknowledged.filter(
+      (name) => this.#world.copies((view) => view.variable(name)) >= 2,
     )
   }
 

@@ -45,7 +45,7 @@ export class Files implements Subject {
 
   onRolledBack(): void {
     for (const [sha256, job] of this.needed)
-      if (!this.#world.isOnTwoNodes((view) => view.specs(job))) this.needed.delete(sha256)
+      if (this.#world.copies((view) => view.specs(job)) < 2) this.needed.delete(sha256)
   }
 
   pending(): string | undefined {

@@ -153,9 +153,9 @@ export class World {
     }
   }
 
-  /** S14 covers a write only while this holds. */
-  isOnTwoNodes(has: (view: ClusterView) => unknown): boolean {
-    return [...this.machines.keys()].filter((id) => has(this.agents.core(id).view())).length >= 2
+  /** Counts the machines that have a write. S14 covers it only while there are two. */
+  copies(has: (view: ClusterView) => unknown): number {
+    return [...this.machines.keys()].filter((id) => has(this.agents.core(id).view())).length
   }
 
   destroy(member: MemberId): void {

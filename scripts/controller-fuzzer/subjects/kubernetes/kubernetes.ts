@@ -19,6 +19,7 @@ import {
   withMetadata,
 } from '../../../../node/compat/kubernetes/objects/object.ts'
 import { StatusError } from '../../../../node/compat/kubernetes/schema/status-error.ts'
+import { documentIn } from '../../../../node/compat/kubernetes/server/consistency.ts'
 import { empty } from '../../../../node/compat/kubernetes/server/empty.ts'
 import {
   resourceOfDocument,
@@ -31,7 +32,9 @@ import { noteFate, ownersOf } from '../../../../node/compat/kubernetes/store/own
 import { secretValue } from '../../../../node/compat/kubernetes/store/parts.ts'
 import { Store } from '../../../../node/compat/kubernetes/store/store.ts'
 import { settingsOf } from '../../../../node/compat/kubernetes/translate/settings.ts'
+import type { MemberId } from '../../../../protocol/base/id.ts'
 import { readBundle } from '../../../../protocol/records/bundle.ts'
+import { kinds } from '../../../../protocol/records/kinds.ts'
 import type { Node } from '../../world/node.ts'
 import type { Subject } from '../../world/subject.ts'
 import type { World } from '../../world/world.ts'
@@ -107,6 +110,13 @@ export class Kubernetes implements Subject {
         const steps = [{ type: 'delete-job', job, ifMatch: null, copies: null }] as const
         await store.commit({ documents: [noteFate(uid, 'deleted')], steps })
       }
+  }
+
+  /** A lone node acknowledges a write with one copy. No controller is to blame if that is lost with its disk. */
+  onRolledBack(member: MemberId): void {
+    for (const version of [...this.#ledger.versions.values()].flat())
+      if (version.member === member && this.#world.copies((view) => view.record(version.key)) === 0)
+        version.isAcknowledged = false
   }
 
   pending(): string | undefined {
@@ -236,7 +246,8 @@ export class Kubernetes implements Subject {
     const state = store.state()
     const { uid, name, namespace, ownerReferences = [] } = object.metadata
     const plan = planWrite(state, resource, object, held)
-    const version = { object, member: state.view.self, at: state.now, isAcknowledged: false }
+    const key = kinds.document.key(documentIn({ resource, namespace }, name))
+    const version = { object, key, member: state.view.self, at: state.now, isAcknowledged: false }
     this.#ledger.versions.set(uid, [...(this.#ledger.versions.get(uid) ?? []), version])
     const problem = await store.commit(plan)
     version.isAcknowledged = problem === undefined

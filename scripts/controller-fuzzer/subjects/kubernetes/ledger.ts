@@ -10,6 +10,8 @@ import type { MemberId, Millis } from '../../../../protocol/base/id.ts'
 
 export interface Version {
   readonly object: KubeObject
+  /** The key of its document. */
+  readonly key: string
   readonly member: MemberId
   /** In the cluster's time, which orders concurrent writes. */
   readonly at: Millis
