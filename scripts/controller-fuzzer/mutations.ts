@@ -39,6 +39,7 @@ export const mutations: { readonly [name: string]: Mutation } = {
   evacuation: {
     subjects: ['pools'],
     checker: 'S14 last copies',
+    seed: 305,
     edits: [['pools/node-scaler.ts', 'await evacuate(id)', '']],
   },
   'key-retention': {
@@ -49,7 +50,7 @@ export const mutations: { readonly [name: string]: Mutation } = {
   'certificate-check': {
     subjects: ['certificates'],
     checker: 'S14 certificates',
-    seed: 29,
+    seed: 50,
     edits: [['certificates/orders.ts', "typeof parsed === 'string'", 'false']],
   },
   'acme-lock': {
@@ -76,7 +77,7 @@ export const mutations: { readonly [name: string]: Mutation } = {
   'reinstalled-definition': {
     subjects: ['kubernetes'],
     checker: 'S14 definitions',
-    seed: 46,
+    seed: 26,
     edits: [
       ['controllers/garbage.ts', 'if (isOfPresent) return undefined', ''],
       ['controllers/restorer.ts', "typeof definedAt === 'number'", 'false'],
@@ -85,13 +86,13 @@ export const mutations: { readonly [name: string]: Mutation } = {
   'returned-owner': {
     subjects: ['kubernetes'],
     checker: 'S14 owners',
-    seed: 8,
+    seed: 66,
     edits: [['controllers/controllers.ts', 'restoring,', '']],
   },
   'claim-proof': {
     subjects: ['kubernetes'],
     checker: 'S14 claims',
-    seed: 4,
+    seed: 21,
     edits: [['controllers/garbage.ts', 'isRestorable(subject) ?', 'true ?']],
   },
   'backup-proof': {
