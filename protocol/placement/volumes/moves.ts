@@ -90,6 +90,9 @@ export class VolumeMoves {
   /** It is known by now which tasks run on this node. */
   review(now: Millis, out: EffectSink): void {
     this.#isTouched = false
+    // The end of an agent interrupts a transfer. The move starts again below, if it is still wanted.
+    for (const volume of this.#init.own.all())
+      if (volume.body.move?.stage === 'copying' && !this.#isUnderWay([volume])) this.#keep([volume])
     const slots = new Map<string, OwnVolume[]>()
     for (const volume of this.#init.own.all()) {
       const { job, slot, isOfNode, move } = volume.body
@@ -101,7 +104,9 @@ export class VolumeMoves {
     for (const volumes of slots.values()) {
       const gone = volumes.filter(({ body }) => isHandedOver(body))
       if (gone.length === 0) this.#reviewSlot(volumes, now, out)
-      else if (now >= (this.#repeatAt.get(gone[0]!.id) ?? 0)) this.#offer(gone, now, out)
+      // An old disk can have handovers to several nodes.
+      for (const offer of Map.groupBy(gone, ({ body }) => body.move!.to).values())
+        if (now >= (this.#repeatAt.get(offer[0]!.id) ?? 0)) this.#offer(offer, now, out)
     }
   }
 
@@ -149,14 +154,11 @@ export class VolumeMoves {
 
   #reviewSlot(volumes: readonly OwnVolume[], now: Millis, out: EffectSink): void {
     const { known, context, findPlace } = this.#init
-    const { job, slot, move } = volumes[0]!.body
+    const { job, slot } = volumes[0]!.body
     if (this.#isUnderWay(volumes)) return
     const wish = known.wishFor(context.self, job, slot)
     const isWanted = wish !== undefined || known.areDrained(context.self)
-    if (!isWanted || volumes.some(({ body }) => body.isRolledBack)) {
-      if (move !== undefined) this.#keep(volumes)
-      return
-    }
+    if (!isWanted || volumes.some(({ body }) => body.isRolledBack)) return
     const holder = known.holderOf(job, slot)
     // Volumes that are apart from the others of their slot may join them.
     const isLast = ({ id, body }: OwnVolume): boolean =>
@@ -164,7 +166,6 @@ export class VolumeMoves {
     const isJoining = wish !== undefined && wish === holder && volumes.every(isLast)
     if (holder !== context.self && !isJoining) {
       if (wish !== undefined) this.#giveUpOutdated(volumes, now)
-      else if (move !== undefined) this.#keep(volumes)
       return
     }
     const isUsed = volumes.some(({ body }) => body.allocation !== null)
@@ -172,10 +173,7 @@ export class VolumeMoves {
     const { to, refusal } = findPlace({ job, slot, isUsed, avoids }, now)
     if (refusal !== undefined) this.#giveUp(volumes, refusal, now)
     else if (to !== undefined && !isUsed) this.#copy(volumes, to, now, out)
-    else {
-      if (move !== undefined) this.#keep(volumes)
-      this.#deadlines.setEarliest('look', now + lookMs)
-    }
+    else this.#deadlines.setEarliest('look', now + lookMs)
   }
 
   #isUnderWay(volumes: readonly OwnVolume[]): boolean {
