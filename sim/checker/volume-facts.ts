@@ -21,8 +21,8 @@ export interface Knowledge {
   readonly isProven: boolean
   /** It knew that the slot is to continue from a copy of the volume. */
   readonly isRecovered: boolean
-  /** It knew that somebody has deleted the volume's successor, and so has ended its recovery. */
-  readonly isRecoveryEnded: boolean
+  /** It knew that the volume is kept, and that the slot continues neither with it nor with its snapshot. */
+  readonly isSetAside: boolean
   /** It took the node of the volume for gone. */
   readonly isAway: boolean
   /** The id of the volume whose place this one has taken. */
@@ -66,7 +66,7 @@ export function knowledgeAt(machine: Machine, place: Place, job: string): Knowle
     hasData: (hasData && !isOldCopy) || isRemoved,
     isProven: isOfSlot && body.isUsed && body.move === undefined && deletion === undefined,
     isRecovered: isOfSlot && deletion?.goesOn === true,
-    isRecoveryEnded: deletion?.isKept === true && deletion.stopsInstance === true,
+    isSetAside: body?.leftBehindAt !== undefined || (deletion?.isKept === true && !deletion.goesOn),
     isAway: !isPresent(view.memberState(holder)),
     follows: body?.follows?.volume,
     generation: body === undefined ? 0 : generationOf(body),

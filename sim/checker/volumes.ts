@@ -63,6 +63,10 @@ interface Tracked {
   deletionStamp?: Stamp
   isDeleted?: boolean
   isRecovered?: boolean
+  /** The newest of those records is a recovery. */
+  isRecovering?: boolean
+  /** Somebody has deleted its successor, and so has ended its recovery. */
+  isRecoveryEnded?: boolean
   /** The last archive of the snapshot that the recovery named. */
   recoveredCopy?: string | undefined
   /** The slot's volumes that had begun anew, and that were not proven for the agent that recovered this one. */
@@ -211,12 +215,14 @@ export class VolumeChecker implements VolumeWatcher {
     const volume = this.#track(...kinds.volumeDeletion.idsOf(record.key))
     if (record.stamp > (volume.deletionStamp ?? 0)) {
       volume.deletionStamp = record.stamp
+      volume.isRecovering = deletion.goesOn === true
       if (deletion.goesOn) volume.recoveredCopy = deletion.copy?.archives.at(-1)
       const author = record.author === at ? this.#simulator.byId.get(at) : undefined
       const fault = author && faultOfDeletion(author, record, batch)
       if (fault) this.#complain(fault)
       if (author && deletion.goesOn) volume.overlooked = overlookedBy(author, volume)
     }
+    if (deletion.isKept && !deletion.goesOn) volume.isRecoveryEnded = true
     if (deletion.goesOn || deletion.isKept) volume.isRecovered = true
     else {
       volume.isDeleted = true
@@ -256,8 +262,9 @@ export class VolumeChecker implements VolumeWatcher {
     volume.knew = new Map(others.map((each) => [each, knowledgeAt(machine, each, body.job)]))
     if (before !== undefined || body.follows !== undefined) return
     // It begins anew on the other side of a network partition, after a recovery that could not know of it.
-    for (const [other, { hasRecord }] of volume.knew)
-      if (other.isRecovered && !hasRecord) other.overlooked = [...(other.overlooked ?? []), volume]
+    for (const [other, { isRecovered }] of volume.knew)
+      if (other.isRecovering && !isRecovered)
+        other.overlooked = [...(other.overlooked ?? []), volume]
   }
 
   #checkGeneration(volume: Tracked, slot: Slot): void {
@@ -342,7 +349,8 @@ export class VolumeChecker implements VolumeWatcher {
     if (body?.follows === undefined) {
       if (holders.some((each) => this.#hasLostSuccessor(each, slot))) return 'deleted'
       const wasDeleted = [...slot.volumes].some((each) => each.isDeleted && each.body?.follows)
-      return wasDeleted && known.some((each) => each.isRecoveryEnded) ? 'deleted' : undefined
+      const isEnded = copies.some((each) => each.isRecoveryEnded && knew?.get(each)?.isSetAside)
+      return wasDeleted && isEnded ? 'deleted' : undefined
     }
     const { source } = directory!.dataset
     // Somebody has recovered a volume and was told which copy that has. It was on trial, or was deleted or given away
