@@ -9,7 +9,7 @@ import { autoChecksum, sourceSchema } from '../../protocol/records/job/artifact.
 import { idProblem } from '../../protocol/records/job/job-id.ts'
 import type { Job } from '../api/jobs.ts'
 import type { Client } from '../client/client.ts'
-import { CommandFailure } from '../client/failure.ts'
+import { ignoreStatus } from '../client/failure.ts'
 import type { WrittenJob } from './job-file.ts'
 import { jobPath } from './names.ts'
 
@@ -79,17 +79,12 @@ function standIn({ source }: Open): string {
 /** An artifact without a source, such as a repository, is known by its place. */
 async function checksumsOfJob(client: Client, id: unknown): Promise<Map<string, string>> {
   if (typeof id !== 'string' || idProblem(id) !== undefined) return new Map()
-  try {
-    const { spec } = await client.get<Job>(jobPath(id))
-    return new Map(
-      spec.tasks.flatMap(({ name, artifacts = [] }) =>
-        artifacts.map(({ source, sha256 }, i) => [source ?? `${name} ${i}`, sha256] as const),
-      ),
-    )
-  } catch (error) {
-    if (error instanceof CommandFailure && error.status === 404) return new Map()
-    throw error
-  }
+  const job = await client.get<Job>(jobPath(id)).catch(ignoreStatus(404))
+  return new Map(
+    job?.spec.tasks.flatMap(({ name, artifacts = [] }) =>
+      artifacts.map(({ source, sha256 }, i) => [source ?? `${name} ${i}`, sha256] as const),
+    ),
+  )
 }
 
 function openArtifactsOf(job: Fields): Open[] {

@@ -96,5 +96,5 @@ async function change(client: Client, id: string, options: Options): Promise<voi
 async function plan(client: Client, file: string): Promise<ShownPools> {
   const { readYamlFile } = await import('../base/yaml-file.ts')
   const { value: body } = readYamlFile(file, (why) => new CommandFailure(`${file}: ${why}`))
-  return (await client.ask({ method: 'POST', path: '/v1/pools/plan', body })).body as ShownPools
+  return await client.post<ShownPools>('/v1/pools/plan', body)
 }

@@ -1,7 +1,7 @@
 /** `conflicts`: the acknowledged changes that lost to concurrent ones. */
 import { Argument, type Command } from 'commander'
 import type { Client } from '../client/client.ts'
-import { CommandFailure } from '../client/failure.ts'
+import { CommandFailure, ignoreStatus } from '../client/failure.ts'
 import { pathOf } from '../client/requests.ts'
 import type { Conflict } from '../features/conflicts/routes.ts'
 import { type CommonOptions, clientOf, print, printJson, reading } from './command.ts'
@@ -41,14 +41,10 @@ async function list(client: Client, { json }: CommonOptions): Promise<void> {
 }
 
 async function show(client: Client, id: string): Promise<void> {
-  const conflict = await client
-    .get<Conflict>(pathOf('conflicts', id))
-    .catch(async (error: unknown) => {
-      // An agent of an earlier release has only the list.
-      const status = error instanceof CommandFailure ? error.status : undefined
-      if (status !== 404 && status !== 405) throw error
-      return (await readConflicts(client)).find((each) => each.id === id)
-    })
+  // An agent of an earlier release has only the list.
+  const conflict =
+    (await client.get<Conflict>(pathOf('conflicts', id)).catch(ignoreStatus(404, 405))) ??
+    (await readConflicts(client)).find((each) => each.id === id)
   if (conflict === undefined) throw new CommandFailure(`no conflict ${id}`)
   printJson(conflict)
 }

@@ -47,13 +47,13 @@ function addDecision(program: Command, verb: keyof typeof done, description: str
   command.action(async (job: string, options: DecisionOptions, own: Command) => {
     const client = clientOf(options, own)
     const isEarly = verb === 'promote' && (await isUntried(client, job))
-    const { body } = await client.ask({
-      method: 'POST',
-      path: `${jobPath(job)}/${verb}`,
-      query: quorumQuery(options),
-    })
+    const answer = await client.post<Written>(
+      `${jobPath(job)}/${verb}`,
+      undefined,
+      quorumQuery(options),
+    )
     const note = isEarly ? ', though not all of its canaries are healthy yet' : ''
-    print(`${job}: version ${(body as Written).version} ${done[verb]}${note}\n`)
+    print(`${job}: version ${answer.version} ${done[verb]}${note}\n`)
     if (options.wait) await waitForJob(client, job, options)
   })
 }
@@ -74,13 +74,8 @@ function addRollback(program: Command): void {
   ).action(async (job: string, version: string | undefined, options: DecisionOptions, own) => {
     const client = clientOf(options, own)
     const path = `${jobPath(job)}/rollback`
-    const { body } = await client.ask({
-      method: 'POST',
-      path,
-      body: { version },
-      query: quorumQuery(options),
-    })
-    print(`${job} is rolled back: version ${(body as Written).version}\n`)
+    const answer = await client.post<Written>(path, { version }, quorumQuery(options))
+    print(`${job} is rolled back: version ${answer.version}\n`)
     if (options.wait) await waitForJob(client, job, options)
   })
 }

@@ -11,7 +11,7 @@ import type { Failures } from '../api/cluster/failure-counts.ts'
 import { printable } from '../base/printable.ts'
 import type { Client } from '../client/client.ts'
 import { describeEvent } from '../client/event-words.ts'
-import { CommandFailure, Unauthorized } from '../client/failure.ts'
+import { CommandFailure, ignoreStatus, Unauthorized } from '../client/failure.ts'
 import { describeGap, lastLinesOf } from '../client/history-words.ts'
 import type { Query } from '../client/requests.ts'
 import { readEvents } from '../client/streams.ts'
@@ -95,12 +95,7 @@ async function showEvents(client: Client, options: EventsOptions): Promise<void>
 
 /** Resolves with undefined if the agent is too old to have a history. */
 async function readHistory(client: Client, query: Query): Promise<History | undefined> {
-  try {
-    return await client.get<History>('/v1/history', query)
-  } catch (error) {
-    if (error instanceof CommandFailure && error.status === 404) return undefined
-    throw error
-  }
+  return await client.get<History>('/v1/history', query).catch(ignoreStatus(404))
 }
 
 /** Without a range of time, nobody has asked about the time before the first event. */

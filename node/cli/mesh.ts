@@ -58,7 +58,7 @@ export function addMesh(program: Command): void {
 async function switchTo(on: boolean, client: Client, options: MeshOptions): Promise<void> {
   const { cidr, mtu, tunnel, force, json, wait } = options
   const body = { on, cidr, mtu, tunnel, force }
-  const written = (await client.ask({ method: 'PUT', path: '/v1/mesh', body })).body as Written
+  const written = await client.put<Written>('/v1/mesh', body)
   if (wait) await waitUntilSettled(client, options)
   if (json) return printJson(written)
   const status = await client.get<MeshStatus>('/v1/mesh')

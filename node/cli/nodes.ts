@@ -71,7 +71,7 @@ export function addNodes(program: Command): void {
       const draining = options.off !== true
       const body = { draining, ...(deadline !== undefined && { deadline }), ...moveVolumes }
       for (const node of nodes) {
-        await client.ask({ method: 'POST', path: `${pathOf('nodes', node)}/drain`, body })
+        await client.post(`${pathOf('nodes', node)}/drain`, body)
         print(`${node} ${options.off ? 'is schedulable again' : 'drains'}\n`)
         if (draining) print(await whatStaysOn(client, node, Boolean(moveVolumes)))
       }
@@ -84,7 +84,7 @@ export function addNodes(program: Command): void {
     async (node: string, changes: string[], options: CommonOptions, command: Command) => {
       const body = readLabels(changes)
       const path = `${pathOf('nodes', node)}/labels`
-      await clientOf(options, command).ask({ method: 'POST', path, body })
+      await clientOf(options, command).post(path, body)
       print(`${node} labelled; instances whose constraints no longer match will move\n`)
     },
   )
@@ -114,7 +114,7 @@ async function forget(client: Client, nodes: string[], { yes }: ForgetOptions) {
     'if it still runs, a singleton may run twice, and quorum writes may be lost.\n'
   if (!yes && !(await isConfirmed(effect, `Forget ${names}?`))) return
   for (const node of nodes) {
-    await client.ask({ method: 'POST', path: `${pathOf('nodes', node)}/forget` })
+    await client.post(`${pathOf('nodes', node)}/forget`)
     print(`${node} is forgotten\n`)
   }
 }
@@ -128,7 +128,7 @@ function addCordon(program: Command, verb: 'cordon' | 'uncordon', description: s
         ? 'is cordoned; its instances keep running'
         : 'is schedulable again'
       for (const node of nodes) {
-        await client.ask({ method: 'POST', path: `${pathOf('nodes', node)}/cordon`, body })
+        await client.post(`${pathOf('nodes', node)}/cordon`, body)
         print(`${node} ${outcome}\n`)
       }
     },

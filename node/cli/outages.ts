@@ -5,6 +5,7 @@ import type { Node } from '../api/nodes.ts'
 import { named } from '../base/named.ts'
 import { printable } from '../base/printable.ts'
 import type { Client } from '../client/client.ts'
+import { ignoreStatus } from '../client/failure.ts'
 import { counted } from '../client/units.ts'
 import { jobPath, readFolder } from './names.ts'
 
@@ -61,13 +62,9 @@ async function readCandidates(client: Client, scope: string | undefined): Promis
     )
     return (await Promise.all(lists)).flat()
   }
-  try {
-    return [await client.get<BriefJob>(jobPath(scope))]
-  } catch (error) {
-    // A stopped job still has allocations for a while.
-    if ((error as { status?: number }).status === 404) return []
-    throw error
-  }
+  // A stopped job still has allocations for a while.
+  const job = await client.get<BriefJob>(jobPath(scope)).catch(ignoreStatus(404))
+  return job ? [job] : []
 }
 
 export function showOutages(jobs: readonly BriefJob[], downNodes: readonly Node[] = []): string {

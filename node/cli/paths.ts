@@ -2,7 +2,7 @@
 import type { NetworkMap, NodePath } from '../api/network-map.ts'
 import type { Node } from '../api/nodes.ts'
 import type { Client } from '../client/client.ts'
-import { CommandFailure } from '../client/failure.ts'
+import { ignoreStatus } from '../client/failure.ts'
 import { describeWay, mainWay, namesIn, notesOn, sortPaths } from '../client/path-words.ts'
 import { type CommonOptions, print, printJson } from './command.ts'
 import { table } from './text/table.ts'
@@ -27,11 +27,8 @@ export async function pathCells(
   client: Client,
   nodes: readonly Node[],
 ): Promise<Map<string, string> | undefined> {
-  const { items } = await client.get<{ items: NodePath[] }>('/v1/network/paths').catch((error) => {
-    if (error instanceof CommandFailure && [403, 404].includes(error.status ?? 0))
-      return { items: [] }
-    throw error
-  })
+  const asked = client.get<{ items: NodePath[] }>('/v1/network/paths')
+  const items = (await asked.catch(ignoreStatus(403, 404)))?.items ?? []
   const isOfNote = ({ agent, tunnel }: NodePath) => tunnel !== undefined || agent.kind === 'relayed'
   const hasRelays = items.length > 0 && nodes.some(({ relays }) => relays !== undefined)
   if (!hasRelays && !items.some(isOfNote)) return undefined

@@ -4,7 +4,7 @@ import { Argument, type Command, InvalidArgumentError } from 'commander'
 import { defaultQuota } from '../../protocol/records/quota.ts'
 import type { Written } from '../api/shapes.ts'
 import type { Client } from '../client/client.ts'
-import { CommandFailure } from '../client/failure.ts'
+import { CommandFailure, ignoreStatus } from '../client/failure.ts'
 import { pathOf } from '../client/requests.ts'
 import { compactBytes } from '../client/units.ts'
 import type { Quotas, ShownQuota } from '../features/quotas/routes.ts'
@@ -69,8 +69,8 @@ export function addQuotas(program: Command): void {
         return options.json ? printJson({ on }) : print(preemptionIs(on))
       }
       const body = { on: state === 'on' }
-      const answer = await client.ask({ method: 'PUT', path: '/v1/preemption', body })
-      tell(answer.body as Written, `preemption is ${state}`, options)
+      const answer = await client.put<Written>('/v1/preemption', body)
+      tell(answer, `preemption is ${state}`, options)
     })
 }
 
@@ -160,10 +160,7 @@ async function heldQuota(
     return (await client.get<Quotas>('/v1/quotas')).items.find((each) => each.folder === folder)
   return await client
     .get<ShownQuota>(pathOf('quotas', folder), quorumQuery(options))
-    .catch((error) => {
-      if (error instanceof CommandFailure && error.status === 404) return undefined
-      throw error
-    })
+    .catch(ignoreStatus(404))
 }
 
 function tell(written: Written, what: string, { json }: CommonOptions): void {

@@ -19,12 +19,7 @@ export function addScale(program: Command): void {
     const client = clientOf(options, command)
     const body = { count: readArgument('count', count) }
     const before = await client.get<Job>(jobPath(job), quorumQuery(options))
-    await client.ask({
-      method: 'POST',
-      path: `${jobPath(job)}/scale`,
-      body,
-      query: quorumQuery(options),
-    })
+    await client.post(`${jobPath(job)}/scale`, body, quorumQuery(options))
     print(`${job} scaled to ${count}\n`)
     if (hasVolumesOf('slot', before.spec)) print(aboutVolumes(before, body.count))
     if (!options.wait) return

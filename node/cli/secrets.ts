@@ -70,9 +70,8 @@ async function set(client: Client, name: string, options: SecretOptions): Promis
   const path = secretPath(name)
   const query = { w: options.copies, ...quorumQuery(options) }
   const value = await readValue(name, options.file)
-  const { body } = await client.ask({ method: 'PUT', path, query, body: { value } })
-  if (options.json) return printJson(body)
-  const written = body as SetSecret
+  const written = await client.put<SetSecret>(path, { value }, query)
+  if (options.json) return printJson(written)
   const notes = lineBreakNote(name, value, options) + usersNote(written)
   print(`${name} set, ${knownTo(written)}\n${notes}`)
 }
@@ -95,9 +94,8 @@ function lineBreakNote(name: string, value: string, { file }: SecretOptions): st
 
 async function remove(client: Client, name: string, options: SecretOptions): Promise<void> {
   const query = { w: options.copies, ...quorumQuery(options) }
-  const { body } = await client.ask({ method: 'DELETE', path: secretPath(name), query })
-  if (options.json) return printJson(body)
-  const deleted = body as DeletedSecret
+  const deleted = await client.delete<DeletedSecret>(secretPath(name), query)
+  if (options.json) return printJson(deleted)
   print(`${name} deleted, ${knownTo(deleted)}\n${warning(deleted)}`)
 }
 

@@ -10,7 +10,7 @@ import type { StoppedJob, StoppedJobWithSpec } from '../api/past-jobs.ts'
 import type { Written } from '../api/shapes.ts'
 import { named } from '../base/named.ts'
 import type { Client } from '../client/client.ts'
-import { CommandFailure } from '../client/failure.ts'
+import { CommandFailure, ignoreStatus } from '../client/failure.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, talking } from './command.ts'
 import { isConfirmed } from './confirm.ts'
 import { jobPath, pathOf, readFolder } from './names.ts'
@@ -78,11 +78,7 @@ function addCancel(program: Command): void {
   ).action(
     async (id: string, options: CommonOptions & WaitOptions & QuorumOptions, command: Command) => {
       const client = clientOf(options, command)
-      await client.ask({
-        method: 'POST',
-        path: `${jobPath(id)}/cancel`,
-        query: quorumQuery(options),
-      })
+      await client.post(`${jobPath(id)}/cancel`, undefined, quorumQuery(options))
       print(`${id} is cancelled\n`)
       if (options.wait) await waitUntilStopped(client, id, [id], options.timeout)
     },
@@ -99,14 +95,9 @@ function addStart(program: Command): void {
     if (id === undefined) refuseQuorum(options, 'a list')
     if (id === undefined) return listStopped(client, options)
     const { spec } = await client.get<StoppedJobWithSpec>(pathOf('stopped-jobs', id))
-    const { body } = await client.ask({
-      method: 'POST',
-      path: '/v1/jobs',
-      body: spec,
-      query: quorumQuery(options),
-    })
-    if (options.json) printJson(body)
-    else print(`${id} is started again: version ${(body as Written).version}\n`)
+    const answer = await client.post<Written>('/v1/jobs', spec, quorumQuery(options))
+    if (options.json) printJson(answer)
+    else print(`${id} is started again: version ${answer.version}\n`)
     if (options.wait) await waitForJob(client, id, options)
   })
 }
@@ -130,7 +121,7 @@ async function stopAllocations(
   { kill }: StopOptions,
 ): Promise<void> {
   for (const id of ids) {
-    await client.ask({ method: 'POST', path: `${pathOf('allocations', id)}/stop`, query: { kill } })
+    await client.post(`${pathOf('allocations', id)}/stop`, undefined, { kill })
     print(`${id} is ${kill ? 'killed' : 'told to stop'}\n`)
   }
 }
@@ -199,10 +190,7 @@ async function isStopping(client: Client, job: string): Promise<boolean> {
 
 /** The runs of the job that have not ended, if it has runs. */
 async function runsUnderWay(client: Client, job: string): Promise<string[]> {
-  const runs = await client.list<Run>(`${jobPath(job)}/runs`).catch((error) => {
-    // A job that the agent cannot read has no list, and can still be deleted.
-    if (error instanceof CommandFailure && error.status === 404) return []
-    throw error
-  })
+  // A job that the agent cannot read has no list, and can still be deleted.
+  const runs = (await client.list<Run>(`${jobPath(job)}/runs`).catch(ignoreStatus(404))) ?? []
   return runs.filter(({ state }) => state === 'pending' || state === 'running').map(({ id }) => id)
 }

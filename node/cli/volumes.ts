@@ -11,7 +11,7 @@ import type { Job } from '../api/jobs.ts'
 import type { Volume } from '../api/volumes.ts'
 import { writeWholeFile } from '../base/whole-file.ts'
 import type { Client } from '../client/client.ts'
-import { CommandFailure } from '../client/failure.ts'
+import { CommandFailure, ignoreStatus } from '../client/failure.ts'
 import { compactDuration } from '../client/units.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, talking } from './command.ts'
 import { isConfirmed } from './confirm.ts'
@@ -103,7 +103,7 @@ async function move(
   options: VolumeOptions,
 ): Promise<void> {
   const { id, job } = moved
-  await client.ask({ method: 'POST', path: `${pathOf('volumes', id)}/move`, body: { to } })
+  await client.post(`${pathOf('volumes', id)}/move`, { to })
   if (!options.wait)
     return print(
       `${id} goes to ${to}, and gets another id there; \`starling volumes\` shows when it is there\n`,
@@ -133,7 +133,7 @@ async function move(
 const movingMs = 24 * 3600_000
 
 async function give(client: Client, { id }: Volume, job: string): Promise<void> {
-  await client.ask({ method: 'POST', path: `${pathOf('volumes', id)}/give`, body: { job } })
+  await client.post(`${pathOf('volumes', id)}/give`, { job })
   print(`${id} belongs to ${job} now\n`)
 }
 
@@ -202,7 +202,7 @@ async function recover(
   options: VolumeOptions,
 ): Promise<void> {
   const { id, job, slot, copiedAt } = lost
-  await client.ask({ method: 'POST', path: `${pathOf('volumes', id)}/recover` })
+  await client.post(`${pathOf('volumes', id)}/recover`)
   print(`the instance of ${id} continues elsewhere from its newest snapshot\n`)
   if (copiedAt !== null)
     print(
@@ -235,7 +235,7 @@ async function accept(
   const effect = `${id} will keep its old data, and its next snapshot will replace any newer one.\n`
   if (isRolledBack && !yes && !(await isConfirmed(effect, 'Accept the old data?')))
     throw new CommandFailure('nothing was changed')
-  await client.ask({ method: 'POST', path: `${pathOf('volumes', id)}/accept` })
+  await client.post(`${pathOf('volumes', id)}/accept`)
   print(`${id} continues with its old data\n`)
 }
 
@@ -245,10 +245,7 @@ function isCurrent({ state }: Volume): boolean {
 
 async function waitForRecovery(client: Client, lost: Volume, options: WaitOptions): Promise<void> {
   const { id, job, slot } = lost
-  const found = await client.get<Job>(jobPath(job)).catch((error: unknown) => {
-    if ((error as { status?: number }).status === 404) return undefined
-    throw error
-  })
+  const found = await client.get<Job>(jobPath(job)).catch(ignoreStatus(404))
   if (found === undefined || slot >= found.count)
     return print(
       `the instance does not run now: it gets the snapshot when ${job} starts it again\n`,
@@ -281,7 +278,7 @@ async function remove(
   const { id } = volume
   if (!yes) await agreeToLose(volume, 'Delete it?')
   const query = { force }
-  await client.ask({ method: 'DELETE', path: pathOf('volumes', id), query })
+  await client.delete(pathOf('volumes', id), query)
   print(`${id} deleted\n`)
 }
 

@@ -99,6 +99,18 @@ export class Client {
     return (await this.ask({ path, query })).body as T
   }
 
+  async post<T>(path: string, body?: unknown, query: Query = {}): Promise<T> {
+    return (await this.ask({ method: 'POST', path, body, query })).body as T
+  }
+
+  async put<T>(path: string, body?: unknown, query: Query = {}): Promise<T> {
+    return (await this.ask({ method: 'PUT', path, body, query })).body as T
+  }
+
+  async delete<T>(path: string, query: Query = {}): Promise<T> {
+    return (await this.ask({ method: 'DELETE', path, query })).body as T
+  }
+
   /** All items of a list, which is read page by page. */
   async list<T>(path: string, query: Query = {}): Promise<T[]> {
     return await listAll<T>(withQuery(path, query), (page) => this.get(page))

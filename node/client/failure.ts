@@ -76,3 +76,10 @@ export class Unreachable extends CommandFailure {
     this.reason = reason
   }
 }
+
+/** For `catch`: turns an agent's answer with one of these statuses into undefined. */
+export function ignoreStatus(...statuses: number[]): (error: unknown) => undefined {
+  return (error) => {
+    if (!(error instanceof CommandFailure && statuses.includes(error.status ?? 0))) throw error
+  }
+}

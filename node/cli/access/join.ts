@@ -30,8 +30,7 @@ export function addJoin(program: Command): void {
 
 /** Only the line goes to standard output, so that a script can pass it on. */
 async function create(client: Client, { ttl, uses, json }: JoinOptions): Promise<void> {
-  const made = (await client.ask({ method: 'POST', path, body: { ttl, uses } }))
-    .body as NewJoinToken
+  const made = await client.post<NewJoinToken>(path, { ttl, uses })
   const command = joinLine(made)
   if (json) return printJson({ ...made, command })
   print(`${command}\n`)
@@ -71,9 +70,9 @@ async function revoke(client: Client, given: string | undefined, { json }: Commo
   if (given === undefined) throw new InvalidArgumentError('write `starling join-tokens revoke ID`')
   // The id is the third part of a whole token.
   const id = given.split('.')[2] ?? given
-  const { body } = await client.ask({ method: 'DELETE', path: `${path}/${encodeURIComponent(id)}` })
-  if (json) return printJson(body)
-  const { copies } = body as Written
+  const answer = await client.delete<Written>(`${path}/${encodeURIComponent(id)}`)
+  if (json) return printJson(answer)
+  const { copies } = answer
   print(
     `join token ${id} revoked, known to ${copies === 1 ? 'one node only' : `${copies} nodes`}\n`,
   )

@@ -61,8 +61,7 @@ async function effectOf(client: Client, nodes: readonly string[]): Promise<strin
 }
 
 async function askToRotate(client: Client, body: object, { json }: Options): Promise<void> {
-  const answer = await client.ask({ method: 'POST', path: '/v1/keyring/rotate', body })
-  const rotated = answer.body as Rotated
+  const rotated = await client.post<Rotated>('/v1/keyring/rotate', body)
   if (json) printJson(rotated)
   else print(showRevoked(rotated) + showStatus(rotated.status) + afterRotation)
   if (rotated.status.unfinished.length > 0)
@@ -117,8 +116,8 @@ function showStatus(status: KeyStatus): string {
 }
 
 export async function lockCluster(client: Client, isLocked: boolean, { json }: Options) {
-  const { body } = await client.ask({ method: 'PUT', path: '/v1/keyring/lock', body: { isLocked } })
-  if (json) printJson(body)
+  const answer = await client.put('/v1/keyring/lock', { isLocked })
+  if (json) printJson(answer)
   else print(`${lockText(isLocked)}\n`)
 }
 

@@ -106,7 +106,7 @@ async function create(asked: Client, options: TokenOptions): Promise<void> {
   const folders = options.folder?.map((folder) => folder.replace(/\/$/, ''))
   const ttl = options.ttl && normalizeDuration(options.ttl)
   const body = { role, folders, name, ttl, hostAccess, groups: options.group }
-  printNew((await client.ask({ method: 'POST', path, body })).body as NewToken, options)
+  printNew(await client.post<NewToken>(path, body), options)
 }
 
 /** RFC 8628 asks for this much more patience after each `slow_down`. */
@@ -114,8 +114,7 @@ const slowerMs = 5000
 
 /** It asks until the provider says yes or no. The provider also ends a login that nobody answers. */
 async function logIn(client: Client, { role, hostAccess, json }: TokenOptions): Promise<void> {
-  const begun = await client.ask({ method: 'POST', path: '/v1/login/device' })
-  let { url, userCode, deviceCode, everyMs } = begun.body as DeviceLogin
+  let { url, userCode, deviceCode, everyMs } = await client.post<DeviceLogin>('/v1/login/device')
   process.stderr.write(`${printable(`Open ${url} and confirm the code ${userCode}`)}\n`)
   for (;;) {
     await sleep(everyMs)
@@ -166,8 +165,8 @@ async function revoke(client: Client, given: string | undefined, { json }: Commo
     throw new InvalidArgumentError(
       `give the id of the token; ${given} has ${named.map((each) => each.id).join(', ')}`,
     )
-  const { body } = await client.ask({ method: 'DELETE', path: `${path}/${encodeURIComponent(id)}` })
-  if (json) return printJson(body)
-  const { copies } = body as Written
+  const answer = await client.delete<Written>(`${path}/${encodeURIComponent(id)}`)
+  if (json) return printJson(answer)
+  const { copies } = answer
   print(`token ${id} revoked, known to ${copies === 1 ? 'one node only' : `${copies} nodes`}\n`)
 }

@@ -30,9 +30,9 @@ export function addArtifacts(program: Command): void {
           `${found ? `${others.length + 1} files begin` : 'no file begins'} with ${digest}`,
         )
       const path = `/v1/artifacts/${found.sha256}`
-      const { body } = await client.ask({ method: 'DELETE', path })
-      if (options.json) return printJson(body)
-      const { nodes, missing } = body as RemovedArtifact
+      const answer = await client.delete<RemovedArtifact>(path)
+      if (options.json) return printJson(answer)
+      const { nodes, missing } = answer
       print(`${nameOf(found)} is removed from ${named(nodes)}\n`)
       for (const { node, reason } of missing) print(`${node} may still have it: ${reason}\n`)
     })

@@ -104,7 +104,7 @@ async function set(client: Client, url: string | undefined, options: Options): P
   const recipient = key === undefined ? undefined : await recipientOf(key)
   const exclude = options.exclude?.split(',').flatMap((each) => each.trim() || [])
   const body = { ...location, recipient, cron, timezone, keep, exclude }
-  await client.ask({ method: 'PUT', path, body })
+  await client.put(path, body)
   if (url !== undefined) warnOfTemporaryCredentials()
   await (options.wait ? awaitBackup(client, '', options) : showStatus(client, options))
 }
@@ -120,9 +120,7 @@ function warnOfTemporaryCredentials(): void {
 }
 
 async function cancel(client: Client, { json }: Options): Promise<void> {
-  const { id } = (await client.ask({ method: 'POST', path: '/v1/backups/cancel' })).body as {
-    id: string
-  }
+  const { id } = await client.post<{ id: string }>('/v1/backups/cancel')
   if (json) printJson({ id })
   else print(`the backup ${id} is cancelled\n`)
 }
@@ -143,7 +141,7 @@ async function verifyBackup(
 async function start(client: Client, options: Options): Promise<void> {
   const isRunning = options.wait && (await client.get<ShownBackups>(path)).last?.state === 'running'
   if (isRunning) await untilEnded(client, '', options)
-  const { id } = (await client.ask({ method: 'POST', path: '/v1/backups' })).body as { id: string }
+  const { id } = await client.post<{ id: string }>('/v1/backups')
   if (options.wait) await awaitBackup(client, id, options)
   else if (options.json) printJson({ id })
   else print(`the backup ${id} has started\n`)
@@ -171,7 +169,7 @@ async function awaitBackup(client: Client, id: string, options: Options): Promis
 }
 
 async function switchOff(client: Client, options: Options): Promise<void> {
-  await client.ask({ method: 'DELETE', path })
+  await client.delete(path)
   await showStatus(client, options)
 }
 

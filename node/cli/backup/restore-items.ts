@@ -55,8 +55,8 @@ export async function restoreItems(
   const restore = async (saved: Restorable): Promise<void> => {
     const { item, notes } = await startable(saved, around)
     await prepare?.(item)
-    const { body } = await client.ask({ method: 'POST', path: '/v1/restore', body: item })
-    if (!(body as { restored: boolean }).restored) return void kept.push(saved)
+    const answer = await client.post('/v1/restore', item)
+    if (!(answer as { restored: boolean }).restored) return void kept.push(saved)
     restored.push(saved)
     for (const note of notes) print(`${printable(note)}\n`)
   }

@@ -96,7 +96,7 @@ export class VolumeRestorer {
 
   /** Plans as if the instances did not wait for each other or for other jobs. */
   async #plan({ needs, after, firstStart, ...body }: JobSpec): Promise<Plan> {
-    return (await this.#client.ask({ method: 'POST', path: '/v1/plan', body })).body as Plan
+    return await this.#client.post<Plan>('/v1/plan', body)
   }
 
   /** Finds nodes for the instances above the job's count, as far as they fit. */

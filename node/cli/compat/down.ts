@@ -92,7 +92,7 @@ async function stopInOrder(
     // Jobs from the two sides of a partition can wait for each other.
     const ids = (free.length > 0 ? free : left).map(({ id }) => id)
     for (const id of ids) {
-      await client.ask({ method: 'DELETE', path: jobPath(id) })
+      await client.delete(jobPath(id))
       print(`${id} is stopped\n`)
     }
     if (options.wait !== false || options.volumes)
@@ -131,7 +131,7 @@ async function deleteVolumes(client: Client, own: readonly Volume[], shared: Rem
     ),
   ]
   for (const [i, line] of describe(own, shared).entries()) {
-    await client.ask({ method: 'DELETE', path: paths[i]! })
+    await client.delete(paths[i]!)
     print(`${line} is deleted\n`)
   }
 }
@@ -141,5 +141,5 @@ async function deleteSecrets(client: Client, stack: Target): Promise<void> {
   for (const { name, jobs } of await client.list<Secret>('/v1/secrets', {
     folder: ownFolder(stack),
   }))
-    if (jobs.length === 0) await client.ask({ method: 'DELETE', path: secretPath(name) })
+    if (jobs.length === 0) await client.delete(secretPath(name))
 }

@@ -41,8 +41,7 @@ export async function remember(
   const changes = Object.entries(valuesOf(now)).filter(
     ([name, value]) => valuesOf(before)[name] !== value,
   )
-  if (changes.length > 0)
-    await client.ask({ method: 'POST', path: '/v1/variables', body: Object.fromEntries(changes) })
+  if (changes.length > 0) await client.post('/v1/variables', Object.fromEntries(changes))
 }
 
 export interface Home {

@@ -117,7 +117,7 @@ async function fromNode({ name, pull }: WantedImage, { client, node, present }: 
   try {
     const path = `${pathOf('nodes', node)}/images`
     const query = { image: name, pull: pull !== 'never' }
-    return (await client.ask({ method: 'POST', path, query })).body as ImageFacts
+    return await client.post<ImageFacts>(path, undefined, query)
   } catch (error) {
     if (!(error instanceof CommandFailure)) throw error
     // The jobs that run would lose the ports and the volumes that they have from the image.

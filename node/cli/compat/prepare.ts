@@ -3,7 +3,7 @@ import type { Cluster } from '../../api/cluster.ts'
 import type { Job } from '../../api/jobs.ts'
 import type { Node } from '../../api/nodes.ts'
 import type { Client } from '../../client/client.ts'
-import { CommandFailure } from '../../client/failure.ts'
+import { CommandFailure, ignoreStatus } from '../../client/failure.ts'
 import type { Project } from '../../compat/compose/project/project.ts'
 import { folderOfProject, serviceLabel, stackLabel } from '../../compat/compose/stack.ts'
 import {
@@ -158,12 +158,10 @@ function toSubmit(
 
 /** Agents of earlier releases do not have this route. */
 async function isMeshOn(client: Client): Promise<boolean> {
-  try {
-    return (await client.get<NetworkPolicies>('/v1/network-policies')).enforced
-  } catch (error) {
-    if (error instanceof CommandFailure && error.status === 404) return false
-    throw error
-  }
+  const policies = await client
+    .get<NetworkPolicies>('/v1/network-policies')
+    .catch(ignoreStatus(404))
+  return policies?.enforced ?? false
 }
 
 /** The image of a service that was not asked for may name a port of one that was. */

@@ -89,7 +89,7 @@ async function apply(
   const outdated = await setSecrets(client, stack)
   // An orphan may hold a port that a service with a new name needs.
   for (const id of stack.orphans) {
-    await client.ask({ method: 'DELETE', path: jobPath(id) })
+    await client.delete(jobPath(id))
     say(`${id} is stopped`)
   }
   await giveVolumes(client, stack.gifts, options.timeout)
@@ -107,14 +107,14 @@ async function apply(
     await submit(client, given, isRepeated ? await planAnew(client, given) : plan, options)
     const isForced = options.forceRecreate && plan.effect !== 'create' && !isRepeated
     if (!(isForced || outdated.includes(plan.job)) || plan.replaces || isRepeated) continue
-    await client.ask({ method: 'POST', path: `${jobPath(plan.job)}/restart` })
+    await client.post(`${jobPath(plan.job)}/restart`)
     say(`${plan.job} is restarted${isForced ? '' : ', since one of its secrets has changed'}`)
   }
 }
 
 /** The same batch is new work only after a stop. */
 async function planAnew(client: Client, given: PreparedStack['jobs'][number]): Promise<Plan> {
-  await client.ask({ method: 'DELETE', path: jobPath(String(given.job.id)) })
+  await client.delete(jobPath(String(given.job.id)))
   return inStack((await askPlans(client, [given]))[0]!, given)
 }
 
@@ -160,8 +160,8 @@ async function settleIn(client: Client, { project, jobs, home, remembered }: Pre
 async function setSecrets(client: Client, { jobs }: PreparedStack): Promise<string[]> {
   const outdated: string[] = []
   for (const [name, value] of new Map(jobs.flatMap(({ secrets }) => [...secrets]))) {
-    const { body } = await client.ask({ method: 'PUT', path: secretPath(name), body: { value } })
-    outdated.push(...(body as SetSecret).outdated)
+    const answer = await client.put<SetSecret>(secretPath(name), { value })
+    outdated.push(...answer.outdated)
   }
   return outdated
 }

@@ -124,10 +124,6 @@ function requireUnshared({ id, name }: Volume, { project, jobs, home }: Change):
 export async function giveVolumes(client: Client, gifts: readonly Gift[], timeoutMs?: number) {
   for (const { volume, job } of gifts) {
     await waitUntilStopped(client, volume.job, [volume.job], timeoutMs)
-    await client.ask({
-      method: 'POST',
-      path: `${pathOf('volumes', volume.id)}/give`,
-      body: { job },
-    })
+    await client.post(`${pathOf('volumes', volume.id)}/give`, { job })
   }
 }

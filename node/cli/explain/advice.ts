@@ -32,9 +32,9 @@ export function addAdvice(program: Command): void {
 
 async function apply(client: Client, job: string | undefined, { json }: AdviceOptions) {
   if (job === undefined) throw new InvalidArgumentError('name the job: starling advice JOB --apply')
-  const { body } = await client.ask({ method: 'POST', path: `${jobPath(job)}/apply-advice` })
-  if (json) return printJson(body)
-  const { applied } = body as { applied: Advice[] }
+  const answer = await client.post(`${jobPath(job)}/apply-advice`)
+  if (json) return printJson(answer)
+  const { applied } = answer as { applied: Advice[] }
   const lines = applied.map(({ say, todo }) => `${say} ${todo.replace(/^Ask/, 'It now asks')}\n`)
   print(`${lines.join('')}Its instances are replaced; \`starling rollback ${job}\` undoes that.\n`)
 }

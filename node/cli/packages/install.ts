@@ -131,7 +131,7 @@ async function agreeToLose(dropped: readonly string[], { yes }: InstallOptions):
 }
 
 async function stop(client: Client, job: string): Promise<void> {
-  await client.ask({ method: 'DELETE', path: jobPath(job) })
+  await client.delete(jobPath(job))
   print(`${job} is stopped\n`)
 }
 

@@ -39,7 +39,7 @@ async function uninstall(client: Client, name: string, options: UninstallOptions
   const earlier = await leftBefore(client, name, all)
   if (options.volumes && !options.yes) await agreeToDelete(await volumesOf(client, ids), earlier)
   for (const id of ids) {
-    await client.ask({ method: 'DELETE', path: jobPath(id) })
+    await client.delete(jobPath(id))
     print(`${id} is stopped\n`)
   }
   for (const { id, spec } of all) if (ids.includes(spec.run?.job ?? '')) await deleteRun(client, id)
@@ -52,7 +52,7 @@ async function uninstall(client: Client, name: string, options: UninstallOptions
   if (!options.volumes && volumes.length > 0) return tellOf(name, volumes, secrets)
   await deleteAll(client, volumes)
   for (const secret of secrets) {
-    await client.ask({ method: 'DELETE', path: secretPath(secret) })
+    await client.delete(secretPath(secret))
     print(`the secret ${secret} is deleted\n`)
   }
 }
@@ -118,7 +118,7 @@ function tellOf(name: string, left: readonly Volume[], secrets: readonly string[
 
 async function deleteAll(client: Client, volumes: readonly Volume[]): Promise<void> {
   for (const { id, job, slot, node } of volumes) {
-    await client.ask({ method: 'DELETE', path: pathOf('volumes', id) })
+    await client.delete(pathOf('volumes', id))
     print(`the volume ${id} of ${job}/${slot} on ${node} is deleted\n`)
   }
 }

@@ -99,21 +99,20 @@ async function begin(client: Client, wish: object, options: Options): Promise<vo
     throw new CommandFailure(last.summary, [
       '`starling rebalance --wait` follows it, and --cancel ends it',
     ])
-  const plan = (await client.ask({ method: 'POST', path: `${path}/plan`, body: wish })).body as Plan
+  const plan = await client.post<Plan>(`${path}/plan`, wish)
   if (options.plan || plan.moves.length === 0)
     return options.json ? printJson(plan) : print(planText(plan))
   if (options.yes) process.stderr.write(planText(plan, rowsAsked))
   else if (!(await isConfirmed(planText(plan, rowsAsked), 'Move them?'))) return
   const moves = plan.moves.map(({ allocation, toId: to, aim }) => ({ allocation, to, aim }))
-  const answer = await client.ask({ method: 'POST', path, body: { ...wish, moves } })
-  const begun = answer.body as RebalanceStatus
+  const begun = await client.post<RebalanceStatus>(path, { ...wish, moves })
   if (!options.detach) return await follow(client, begun.rebalance?.id, options)
   if (options.json) printJson(begun)
   else print('The rebalance has begun. `starling rebalance --status` shows how far it is.\n')
 }
 
 async function cancel(client: Client, options: Options): Promise<void> {
-  const status = (await client.ask({ method: 'DELETE', path })).body as RebalanceStatus
+  const status = await client.delete<RebalanceStatus>(path)
   if (options.json) return printJson(status)
   print('No further move begins. Those that are under way are finished.\n')
   if (status.automatic !== null)

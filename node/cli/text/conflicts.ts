@@ -2,7 +2,7 @@
 
 import type { Client } from '../../client/client.ts'
 import { describeLoss } from '../../client/conflict-words.ts'
-import { CommandFailure } from '../../client/failure.ts'
+import { ignoreStatus } from '../../client/failure.ts'
 import { counted } from '../../client/units.ts'
 import type { Conflict, Conflicts } from '../../features/conflicts/routes.ts'
 import { clockTime, table } from './table.ts'
@@ -19,13 +19,7 @@ export async function readKnownConflicts(
   client: Client,
   job?: string,
 ): Promise<readonly Conflict[]> {
-  try {
-    return await readConflicts(client, job)
-  } catch (error) {
-    const status = error instanceof CommandFailure ? error.answer?.status : undefined
-    if (status === 404 || status === 403) return []
-    throw error
-  }
+  return (await readConflicts(client, job).catch(ignoreStatus(403, 404))) ?? []
 }
 
 export function showConflicts(items: readonly Conflict[]): string {

@@ -70,7 +70,7 @@ async function look(client: Client, options: Options): Promise<void> {
 }
 
 async function cancel(client: Client, options: Options): Promise<void> {
-  show((await client.ask({ method: 'DELETE', path })).body as UpgradeStatus, options)
+  show(await client.delete<UpgradeStatus>(path), options)
 }
 
 async function begin(client: Client, version: string, options: Options): Promise<void> {
@@ -81,7 +81,7 @@ async function begin(client: Client, version: string, options: Options): Promise
   const post = async (some: typeof local, dryRun: boolean) => {
     const files = Object.fromEntries(some.map(({ arch, sha256 }) => [arch, { sha256 }]))
     const body = { ...wish, files, dryRun }
-    return (await client.ask({ method: 'POST', path, body })).body as UpgradeStatus
+    return await client.post<UpgradeStatus>(path, body)
   }
   const plan = await post(local, true)
   if (options.json && (options.dryRun || plan.upgrade === null)) return printJson(plan)
