@@ -8,7 +8,7 @@ import { CommandFailure } from '../client/failure.ts'
 import { stackLabel } from '../compat/compose/stack.ts'
 import type { Autoscale } from '../features/autoscale/routes.ts'
 import type { ShownPools } from '../features/pools/routes.ts'
-import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from './command.ts'
+import { type CommonOptions, print, printJson, reading, readNumber } from './command.ts'
 import { specOf } from './jobs.ts'
 import { jobPath } from './names.ts'
 import { showAutoscale, showPools } from './text/autoscale.ts'
@@ -39,8 +39,7 @@ function addPolicy(program: Command): void {
     )
     .option('--cooldown <time>', 'the delay before scaling down')
     .option('--off', 'disable autoscaling, and keep the current count')
-    .action(async (id: string, options: Options, command: Command) => {
-      const client = clientOf(options, command)
+    .act(async (client, id: string, options: Options) => {
       const isChange = fields.some((field) => options[field] !== undefined)
       if (isChange && options.off) throw new InvalidArgumentError('--off takes no other option')
       if (isChange || options.off) await change(client, id, options)
@@ -55,8 +54,7 @@ function addPolicy(program: Command): void {
 function addPools(program: Command): void {
   reading(program, 'pools', 'Show the state of node autoscaling')
     .option('--plan <file>', 'show what the pools of this file would do; nothing is changed')
-    .action(async (options: CommonOptions & { plan?: string }, command: Command) => {
-      const client = clientOf(options, command)
+    .act(async (client, options: CommonOptions & { plan?: string }) => {
       const pools = options.plan
         ? await plan(client, options.plan)
         : await client.get<ShownPools>('/v1/pools')

@@ -10,9 +10,19 @@ export interface CommonOptions {
   json?: boolean
 }
 
+export interface ClientCommand extends Command {
+  /** Like `action`, but `run` gets the client first, then the arguments and the options. */
+  act<A extends unknown[]>(run: (client: Client, ...given: A) => Promise<void> | void): void
+}
+
 /** A command that talks to an agent. `form` is the verb with its arguments, such as `logs <target>`. */
-export function talking(program: Command, form: string, description: string): Command {
-  return addTargetOptions(program.command(form).description(description))
+export function talking(program: Command, form: string, description: string): ClientCommand {
+  const command = addTargetOptions(program.command(form).description(description)) as ClientCommand
+  command.act = (run) =>
+    command.action((...given) =>
+      run(clientOf(command.opts(), command), ...(given.slice(0, -1) as never)),
+    )
+  return command
 }
 
 export function addTargetOptions(command: Command): Command {
@@ -28,7 +38,7 @@ export function addTargetOptions(command: Command): Command {
     )
 }
 
-export function reading(program: Command, form: string, description: string): Command {
+export function reading(program: Command, form: string, description: string): ClientCommand {
   return talking(program, form, description).option('--json', 'print JSON')
 }
 

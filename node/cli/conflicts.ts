@@ -4,7 +4,7 @@ import type { Client } from '../client/client.ts'
 import { CommandFailure, ignoreStatus } from '../client/failure.ts'
 import { pathOf } from '../client/requests.ts'
 import type { Conflict } from '../features/conflicts/routes.ts'
-import { type CommonOptions, clientOf, print, printJson, reading } from './command.ts'
+import { type CommonOptions, print, printJson, reading } from './command.ts'
 import { readConflicts, showConflicts } from './text/conflicts.ts'
 
 const examples = `
@@ -21,8 +21,7 @@ export function addConflicts(program: Command): void {
     )
     .argument('[id]')
     .addHelpText('after', examples)
-    .action(async (action: string, id: string | undefined, options: CommonOptions, command) => {
-      const client = clientOf(options, command)
+    .act(async (client, action: string, id: string | undefined, options: CommonOptions) => {
       if (action === 'ls') return list(client, options)
       if (!id) throw new CommandFailure(`write \`starling conflicts ${action} ID\``)
       if (action === 'show') return show(client, id)

@@ -3,7 +3,7 @@ import { Argument, type Command } from 'commander'
 import { CommandFailure } from '../client/failure.ts'
 import { pathOf } from '../client/requests.ts'
 import type { Deletions, ShownDeletion } from '../features/deletions/routes.ts'
-import { type CommonOptions, clientOf, print, printJson, reading } from './command.ts'
+import { type CommonOptions, print, printJson, reading } from './command.ts'
 import { clockTime, table } from './text/table.ts'
 
 const examples = `
@@ -17,8 +17,7 @@ export function addDeletions(program: Command): void {
     .addArgument(new Argument('[action]').choices(['ls', 'restore', 'discard']).default('ls'))
     .argument('[id]')
     .addHelpText('after', examples)
-    .action(async (action: string, id: string | undefined, options: CommonOptions, command) => {
-      const client = clientOf(options, command)
+    .act(async (client, action: string, id: string | undefined, options: CommonOptions) => {
       if (action === 'ls') {
         const deletions = await client.get<Deletions>('/v1/deletions')
         return options.json ? printJson(deletions) : print(show(deletions))

@@ -4,7 +4,7 @@ import type { Deployment } from '../api/deployments.ts'
 import type { Job } from '../api/jobs.ts'
 import type { Written } from '../api/shapes.ts'
 import type { Client } from '../client/client.ts'
-import { type CommonOptions, clientOf, print, printJson, reading, talking } from './command.ts'
+import { type CommonOptions, print, printJson, reading, talking } from './command.ts'
 import { jobPath, readFolder } from './names.ts'
 import { type QuorumOptions, quorumOption, quorumQuery } from './quorum.ts'
 import { stateCell } from './text/colour.ts'
@@ -15,10 +15,9 @@ import { waitForJob } from './wait-job.ts'
 type DecisionOptions = CommonOptions & WaitOptions & QuorumOptions
 
 export function addDeployments(program: Command): void {
-  reading(program, 'deployments [job]', 'Show the progress of rolling updates').action(
-    async (job: string | undefined, options: CommonOptions, command: Command) => {
+  reading(program, 'deployments [job]', 'Show the progress of rolling updates').act(
+    async (client, job: string | undefined, options: CommonOptions) => {
       const isJob = job !== undefined && !job.endsWith('/')
-      const client = clientOf(options, command)
       const items = isJob
         ? await client.list<Deployment>(`${jobPath(job)}/deployments`)
         : await client.list<Deployment>('/v1/deployments', { folder: job && readFolder(job) })
@@ -44,8 +43,7 @@ const done = {
 function addDecision(program: Command, verb: keyof typeof done, description: string): void {
   const command = talking(program, `${verb} <job>`, description).addOption(quorumOption())
   if (verb !== 'pause') addWaiting(command, 'wait until the job is stable')
-  command.action(async (job: string, options: DecisionOptions, own: Command) => {
-    const client = clientOf(options, own)
+  command.act(async (client, job: string, options: DecisionOptions) => {
     const isEarly = verb === 'promote' && (await isUntried(client, job))
     const answer = await client.post<Written>(
       `${jobPath(job)}/${verb}`,
@@ -71,8 +69,7 @@ function addRollback(program: Command): void {
       'Roll back to the last healthy version, or to a given one',
     ).addOption(quorumOption()),
     'wait until the job is stable',
-  ).action(async (job: string, version: string | undefined, options: DecisionOptions, own) => {
-    const client = clientOf(options, own)
+  ).act(async (client, job: string, version: string | undefined, options: DecisionOptions) => {
     const path = `${jobPath(job)}/rollback`
     const answer = await client.post<Written>(path, { version }, quorumQuery(options))
     print(`${job} is rolled back: version ${answer.version}\n`)

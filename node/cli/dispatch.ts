@@ -8,7 +8,7 @@ import type { Written } from '../api/shapes.ts'
 import { readInputUpTo, TooLarge } from '../base/decode-text.ts'
 import type { Client } from '../client/client.ts'
 import { CommandFailure } from '../client/failure.ts'
-import { type CommonOptions, clientOf, collect, print, printJson, reading } from './command.ts'
+import { type CommonOptions, collect, print, printJson, reading } from './command.ts'
 import { jobPath } from './names.ts'
 import { showRuns } from './text/runs.ts'
 import { addWaiting, type WaitOptions } from './wait.ts'
@@ -28,8 +28,7 @@ export function addDispatch(program: Command): void {
     .option('--param <name=value>', 'a parameter; may be repeated', collect)
     .option('--payload <file>', 'a file for the run, of up to 16 KiB; - is standard input')
     .option('--idempotency-token <text>', 'a repeated request with this token starts no second run')
-    .action(async (job: string, options: DispatchOptions, command: Command) => {
-      const client = clientOf(options, command)
+    .act(async (client, job: string, options: DispatchOptions) => {
       const { param = [], payload, idempotencyToken } = options
       const body = {
         parameters: Object.fromEntries(param.map(readParameter)),
@@ -42,9 +41,8 @@ export function addDispatch(program: Command): void {
       else print(`${run.id} ${answer.status === 201 ? 'started' : 'was started before'}\n`)
       if (options.wait) await waitForJob(client, run.id, options)
     })
-  reading(program, 'runs <job>', 'List the recent runs of a parameterized or scheduled job').action(
-    async (job: string, options: CommonOptions, command: Command) => {
-      const client = clientOf(options, command)
+  reading(program, 'runs <job>', 'List the recent runs of a parameterized or scheduled job').act(
+    async (client, job: string, options: CommonOptions) => {
       const items = await client.list<Run>(`${jobPath(job)}/runs`)
       if (options.json) printJson({ items })
       else print(items.length > 0 ? showRuns(items, Date.now()) : await whyNoRuns(client, job))

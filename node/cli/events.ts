@@ -65,8 +65,8 @@ export function addEvents(program: Command): void {
       'since this time, or this long ago (default: 24h, at most 7d)',
       readTime,
     )
-    .action(async (options: CommonOptions & { since?: string }, command: Command) => {
-      const failures = await clientOf(options, command).get<Failures>('/v1/failures', {
+    .act(async (client, options: CommonOptions & { since?: string }) => {
+      const failures = await client.get<Failures>('/v1/failures', {
         since: options.since,
       })
       if (options.json) printJson(failures)

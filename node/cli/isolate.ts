@@ -5,7 +5,7 @@ import { CommandFailure } from '../client/failure.ts'
 import { describeMatch, describeRules } from '../client/network-words.ts'
 import { pathOf } from '../client/requests.ts'
 import type { NetworkPolicies } from '../features/network-policy/routes.ts'
-import { type CommonOptions, clientOf, print, printJson, reading } from './command.ts'
+import { type CommonOptions, print, printJson, reading } from './command.ts'
 import { readFolder } from './names.ts'
 import { table } from './text/table.ts'
 
@@ -35,8 +35,7 @@ export function addIsolate(program: Command): void {
     )
     .option('--off', 'end the isolation')
     .addHelpText('after', examples)
-    .action(async (name: string | undefined, options: Options, command: Command) => {
-      const client = clientOf(options, command)
+    .act(async (client, name: string | undefined, options: Options) => {
       if (options.off && options.allow) throw new CommandFailure('write either --allow or --off')
       if (name !== undefined) return await set(client, folderIn(name), options)
       if (options.off || options.allow)

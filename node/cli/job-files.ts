@@ -22,7 +22,7 @@ export interface JobFile {
   readonly text: string
 }
 
-export function addValues(verb: Command): Command {
+export function addValues<C extends Command>(verb: C): C {
   return verb
     .option('--var <name=value>', 'a value for an option of the job file; may be repeated', collect)
     .option(

@@ -5,16 +5,15 @@ import type { BriefJob, Job } from '../api/jobs.ts'
 import type { Change } from '../api/past-jobs.ts'
 import type { Client } from '../client/client.ts'
 import { CommandFailure } from '../client/failure.ts'
-import { type CommonOptions, clientOf, print, printJson, reading } from './command.ts'
+import { type CommonOptions, print, printJson, reading } from './command.ts'
 import { jobPath, readFolder } from './names.ts'
 import { stateCell } from './text/colour.ts'
 import { followed } from './text/runs.ts'
 import { type Cell, clockTime, table, zonedTime } from './text/table.ts'
 
 export function addJobs(program: Command): void {
-  reading(program, 'jobs [jobs...]', 'List jobs').action(
-    async (names: string[], options: CommonOptions, command: Command) => {
-      const client = clientOf(options, command)
+  reading(program, 'jobs [jobs...]', 'List jobs').act(
+    async (client, names: string[], options: CommonOptions) => {
       const items: BriefJob[] = []
       for (const name of names.length === 0 ? [undefined] : names)
         items.push(...(await listJobs(client, name, options.json !== true)))
@@ -29,9 +28,9 @@ export function addJobs(program: Command): void {
         )
     },
   )
-  reading(program, 'history <job>', 'List the versions of a job').action(
-    async (job: string, options: CommonOptions, command: Command) => {
-      const items = await clientOf(options, command).list<Change>(`${jobPath(job)}/history`)
+  reading(program, 'history <job>', 'List the versions of a job').act(
+    async (client, job: string, options: CommonOptions) => {
+      const items = await client.list<Change>(`${jobPath(job)}/history`)
       if (options.json) printJson({ items })
       else print(showHistory(items))
     },
@@ -40,18 +39,15 @@ export function addJobs(program: Command): void {
     program,
     'export <job> [version]',
     'Print a job, or an earlier version of it, as a job file',
-  ).action(
-    async (job: string, wanted: string | undefined, options: CommonOptions, command: Command) => {
-      const client = clientOf(options, command)
-      if (wanted !== undefined) return await exportVersion(client, job, wanted, options)
-      const { spec, version, deployment } = await client.get<Job>(jobPath(job))
-      const runs = deployment?.runs
-      if (runs !== undefined)
-        process.stderr.write(`version ${version} has failed, so this is ${runs}, which runs\n`)
-      if (options.json) printJson(runs === undefined ? spec : await specOf(client, job, runs))
-      else print(String((await client.ask({ path: `${jobPath(job)}/file` })).body))
-    },
-  )
+  ).act(async (client, job: string, wanted: string | undefined, options: CommonOptions) => {
+    if (wanted !== undefined) return await exportVersion(client, job, wanted, options)
+    const { spec, version, deployment } = await client.get<Job>(jobPath(job))
+    const runs = deployment?.runs
+    if (runs !== undefined)
+      process.stderr.write(`version ${version} has failed, so this is ${runs}, which runs\n`)
+    if (options.json) printJson(runs === undefined ? spec : await specOf(client, job, runs))
+    else print(String((await client.ask({ path: `${jobPath(job)}/file` })).body))
+  })
 }
 
 /** `wanted` is a version or its number. Like a rollback, the result has the job's current count. */

@@ -6,7 +6,7 @@ import type { Written } from '../api/shapes.ts'
 import type { Client } from '../client/client.ts'
 import { CommandFailure } from '../client/failure.ts'
 import { describeMesh, describeMeshNode, describeSetting } from '../client/mesh-words.ts'
-import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from './command.ts'
+import { type CommonOptions, print, printJson, reading, readNumber } from './command.ts'
 import { showPaths } from './paths.ts'
 import { table } from './text/table.ts'
 import { addWaiting, defaultTimeoutMs, type WaitOptions, waitFor } from './wait.ts'
@@ -41,8 +41,7 @@ export function addMesh(program: Command): void {
     .option('--force', 'do it although some nodes cannot run it, or are cut off behind NAT')
   addWaiting(mesh, 'wait until all instances have their new addresses')
     .addHelpText('after', examples)
-    .action(async (action: string, options: MeshOptions, command: Command) => {
-      const client = clientOf(options, command)
+    .act(async (client, action: string, options: MeshOptions) => {
       const { cidr, mtu, tunnel, force } = options
       if (action !== 'on' && (cidr ?? mtu ?? tunnel) !== undefined)
         throw new CommandFailure('--cidr, --mtu and --tunnel go with `starling mesh on`')

@@ -10,7 +10,7 @@ import { conditionsIn } from '../base/conditions.ts'
 import { named } from '../base/named.ts'
 import type { Client } from '../client/client.ts'
 import { compactBytes, compactCores } from '../client/units.ts'
-import { type CommonOptions, clientOf, print, printJson, reading, talking } from './command.ts'
+import { type CommonOptions, print, printJson, reading, talking } from './command.ts'
 import { isConfirmed } from './confirm.ts'
 import { pathOf } from './names.ts'
 import { pathCells } from './paths.ts'
@@ -34,8 +34,7 @@ export function addNodes(program: Command): void {
     .argument('[nodes...]', 'the nodes to revoke or forget')
     .option('-y, --yes', 'revoke or forget without confirmation')
     .addHelpText('after', actionsHelp)
-    .action(async (action, nodes: string[], options: ForgetOptions, command: Command) => {
-      const client = clientOf(options, command)
+    .act(async (client, action, nodes: string[], options: ForgetOptions) => {
       if (action !== undefined) return await act(client, action, nodes, options)
       const items = await client.list<Node>('/v1/nodes')
       if (options.json) printJson({ items })
@@ -46,10 +45,10 @@ export function addNodes(program: Command): void {
             showKeys(items),
         )
     })
-  reading(program, 'watchers <node>', 'Show which nodes probe a node, and their results').action(
-    async (node: string, options: CommonOptions, command: Command) => {
+  reading(program, 'watchers <node>', 'Show which nodes probe a node, and their results').act(
+    async (client, node: string, options: CommonOptions) => {
       const path = `${pathOf('nodes', node)}/watchers`
-      const { items } = (await clientOf(options, command).get(path)) as { items: Watcher[] }
+      const { items } = (await client.get(path)) as { items: Watcher[] }
       if (options.json) printJson({ items })
       else print(showWatchers(items))
     },
@@ -64,8 +63,7 @@ export function addNodes(program: Command): void {
       'after this time, stop all remaining instances, including batch jobs',
     )
     .option('--move-volumes', 'also move persistent volumes, with their instances')
-    .action(async (nodes: string[], options: DrainOptions, command: Command) => {
-      const client = clientOf(options, command)
+    .act(async (client, nodes: string[], options: DrainOptions) => {
       const { deadline } = options
       const moveVolumes = options.moveVolumes && { moveVolumes: true }
       const draining = options.off !== true
@@ -80,11 +78,11 @@ export function addNodes(program: Command): void {
     })
   addCordon(program, 'cordon', 'Mark nodes unschedulable, and keep their instances')
   addCordon(program, 'uncordon', 'Mark nodes schedulable again')
-  talking(program, 'label <node> <changes...>', 'Set or remove the labels of a node').action(
-    async (node: string, changes: string[], options: CommonOptions, command: Command) => {
+  talking(program, 'label <node> <changes...>', 'Set or remove the labels of a node').act(
+    async (client, node: string, changes: string[]) => {
       const body = readLabels(changes)
       const path = `${pathOf('nodes', node)}/labels`
-      await clientOf(options, command).post(path, body)
+      await client.post(path, body)
       print(`${node} labelled; instances whose constraints no longer match will move\n`)
     },
   )
@@ -120,19 +118,16 @@ async function forget(client: Client, nodes: string[], { yes }: ForgetOptions) {
 }
 
 function addCordon(program: Command, verb: 'cordon' | 'uncordon', description: string): void {
-  talking(program, `${verb} <nodes...>`, description).action(
-    async (nodes: string[], options: CommonOptions, command: Command) => {
-      const client = clientOf(options, command)
-      const body = { cordoned: verb === 'cordon' }
-      const outcome = body.cordoned
-        ? 'is cordoned; its instances keep running'
-        : 'is schedulable again'
-      for (const node of nodes) {
-        await client.post(`${pathOf('nodes', node)}/cordon`, body)
-        print(`${node} ${outcome}\n`)
-      }
-    },
-  )
+  talking(program, `${verb} <nodes...>`, description).act(async (client, nodes: string[]) => {
+    const body = { cordoned: verb === 'cordon' }
+    const outcome = body.cordoned
+      ? 'is cordoned; its instances keep running'
+      : 'is schedulable again'
+    for (const node of nodes) {
+      await client.post(`${pathOf('nodes', node)}/cordon`, body)
+      print(`${node} ${outcome}\n`)
+    }
+  })
 }
 
 /** `disk=ssd` sets a label, and `disk-` takes it away. */

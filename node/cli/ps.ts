@@ -5,7 +5,7 @@ import type { Allocation } from '../api/allocations.ts'
 import type { BriefJob } from '../api/jobs.ts'
 import type { Client } from '../client/client.ts'
 import { compactDuration } from '../client/units.ts'
-import { type CommonOptions, clientOf, print, printJson, reading } from './command.ts'
+import { type CommonOptions, print, printJson, reading } from './command.ts'
 import { jobPath, readFolder } from './names.ts'
 import { readOutages, showOutages } from './outages.ts'
 import { stateCell } from './text/colour.ts'
@@ -19,8 +19,7 @@ interface PsOptions extends CommonOptions {
 export function addPs(program: Command): void {
   reading(program, 'ps [job]', 'List running instances')
     .option('-a, --all', 'include instances that have ended')
-    .action(async (job: string | undefined, options: PsOptions, command: Command) => {
-      const client = clientOf(options, command)
+    .act(async (client, job: string | undefined, options: PsOptions) => {
       const found = job?.endsWith('/')
         ? await client.list<Allocation>('/v1/allocations', { folder: readFolder(job) })
         : await client.list<Allocation>(

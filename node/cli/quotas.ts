@@ -9,7 +9,7 @@ import { pathOf } from '../client/requests.ts'
 import { compactBytes } from '../client/units.ts'
 import type { Quotas, ShownQuota } from '../features/quotas/routes.ts'
 import { readAmount, readTotalCpu } from './amounts.ts'
-import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from './command.ts'
+import { type CommonOptions, print, printJson, reading, readNumber } from './command.ts'
 import { readFolder } from './names.ts'
 import { type QuorumOptions, quorumOption, quorumQuery, refuseQuorum } from './quorum.ts'
 import { table } from './text/table.ts'
@@ -51,8 +51,7 @@ export function addQuotas(program: Command): void {
     .option('--max-priority <number>', 'the highest effective priority', orNone(readNumber))
     .addOption(quorumOption())
     .addHelpText('after', examples)
-    .action(async (action: string, name: string | undefined, options: SetOptions, command) => {
-      const client = clientOf(options, command)
+    .act(async (client, action: string, name: string | undefined, options: SetOptions) => {
       const folder = name && readFolder(name).replace(/\/$/, '')
       if (action === 'ls') refuseQuorum(options, 'a list')
       if (action === 'ls') return show(client, folder, options)
@@ -62,8 +61,7 @@ export function addQuotas(program: Command): void {
     })
   reading(program, 'preemption', 'Show, enable or disable preemption')
     .addArgument(new Argument('[state]').choices(['on', 'off']))
-    .action(async (state: string | undefined, options: CommonOptions, command: Command) => {
-      const client = clientOf(options, command)
+    .act(async (client, state: string | undefined, options: CommonOptions) => {
       if (state === undefined) {
         const { preemption: on } = await client.get<Quotas>('/v1/quotas')
         return options.json ? printJson({ on }) : print(preemptionIs(on))

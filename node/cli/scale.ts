@@ -2,7 +2,7 @@
 import type { Command } from 'commander'
 import { hasVolumesOf } from '../../protocol/records/job/volume.ts'
 import type { Job } from '../api/jobs.ts'
-import { type CommonOptions, clientOf, print, readArgument, talking } from './command.ts'
+import { type CommonOptions, print, readArgument, talking } from './command.ts'
 import { jobPath } from './names.ts'
 import { type QuorumOptions, quorumOption, quorumQuery } from './quorum.ts'
 import { addWaiting, type WaitOptions } from './wait.ts'
@@ -15,8 +15,7 @@ export function addScale(program: Command): void {
       quorumOption(),
     ),
     'wait until all instances are stable, or until a batch job has ended',
-  ).action(async (job: string, count: string, options: ScaleOptions, command: Command) => {
-    const client = clientOf(options, command)
+  ).act(async (client, job: string, count: string, options: ScaleOptions) => {
     const body = { count: readArgument('count', count) }
     const before = await client.get<Job>(jobPath(job), quorumQuery(options))
     await client.post(`${jobPath(job)}/scale`, body, quorumQuery(options))

@@ -3,15 +3,14 @@ import type { Command } from 'commander'
 import type { Cluster } from '../api/cluster.ts'
 import type { Service } from '../api/services.ts'
 import type { Client } from '../client/client.ts'
-import { type CommonOptions, clientOf, print, printJson, reading } from './command.ts'
+import { type CommonOptions, print, printJson, reading } from './command.ts'
 import { pathOf, readFolder } from './names.ts'
 import { showServicePath } from './text/cluster.ts'
 import { table } from './text/table.ts'
 
 export function addServices(program: Command): void {
-  reading(program, 'services [name]', 'List services, or the endpoints of one service').action(
-    async (name: string | undefined, options: CommonOptions, command: Command) => {
-      const client = clientOf(options, command)
+  reading(program, 'services [name]', 'List services, or the endpoints of one service').act(
+    async (client, name: string | undefined, options: CommonOptions) => {
       if (name === undefined || name.endsWith('/')) {
         const folder = name && readFolder(name)
         const items = await client.list<Service>('/v1/services', { folder })

@@ -17,7 +17,7 @@ import type { Client } from '../client/client.ts'
 import { compactDuration } from '../client/units.ts'
 import type { Autoscale } from '../features/autoscale/routes.ts'
 import type { Conflict } from '../features/conflicts/routes.ts'
-import { type CommonOptions, clientOf, print, printJson, reading } from './command.ts'
+import { type CommonOptions, print, printJson, reading } from './command.ts'
 import { showDeployments } from './deployments.ts'
 import { Downloads } from './downloads.ts'
 import { jobPath, pathOf } from './names.ts'
@@ -59,8 +59,7 @@ export function addStatus(program: Command): void {
     program,
     'status [job]',
     'Show the state of a job or of the cluster, with failures and advice',
-  ).action(async (id: string | undefined, options: CommonOptions, command: Command) => {
-    const client = clientOf(options, command)
+  ).act(async (client, id: string | undefined, options: CommonOptions) => {
     if (id === undefined) {
       const cluster = await client.get<Cluster>('/v1/cluster')
       const conflicts = await readKnownConflicts(client)

@@ -11,7 +11,7 @@ import type { Written } from '../api/shapes.ts'
 import { named } from '../base/named.ts'
 import type { Client } from '../client/client.ts'
 import { CommandFailure, ignoreStatus } from '../client/failure.ts'
-import { type CommonOptions, clientOf, print, printJson, reading, talking } from './command.ts'
+import { type CommonOptions, print, printJson, reading, talking } from './command.ts'
 import { isConfirmed } from './confirm.ts'
 import { jobPath, pathOf, readFolder } from './names.ts'
 import { hasEnded } from './ps.ts'
@@ -42,8 +42,7 @@ function addDelete(program: Command): void {
     .option('--kill', 'kill the tasks without a grace period, even if they are already stopping')
     .option('-y, --yes', 'delete the jobs of a folder without confirmation')
     .addOption(quorumOption())
-    .action(async (names: string[], options: StopOptions, command: Command) => {
-      const client = clientOf(options, command)
+    .act(async (client, names: string[], options: StopOptions) => {
       if (options.allocation) refuseQuorum(options, '--allocation')
       if (options.allocation) await stopAllocations(client, names, options)
       else await stopJobs(client, names, options)
@@ -75,14 +74,11 @@ function addCancel(program: Command): void {
       quorumOption(),
     ),
     'wait until all instances have stopped',
-  ).action(
-    async (id: string, options: CommonOptions & WaitOptions & QuorumOptions, command: Command) => {
-      const client = clientOf(options, command)
-      await client.post(`${jobPath(id)}/cancel`, undefined, quorumQuery(options))
-      print(`${id} is cancelled\n`)
-      if (options.wait) await waitUntilStopped(client, id, [id], options.timeout)
-    },
-  )
+  ).act(async (client, id: string, options: CommonOptions & WaitOptions & QuorumOptions) => {
+    await client.post(`${jobPath(id)}/cancel`, undefined, quorumQuery(options))
+    print(`${id} is cancelled\n`)
+    if (options.wait) await waitUntilStopped(client, id, [id], options.timeout)
+  })
 }
 
 function addStart(program: Command): void {
@@ -90,8 +86,7 @@ function addStart(program: Command): void {
   addWaiting(
     reading(program, 'start [job]', what).addOption(quorumOption()),
     'wait until the job is stable, or until a batch job has ended',
-  ).action(async (id: string | undefined, options: StartOptions, command: Command) => {
-    const client = clientOf(options, command)
+  ).act(async (client, id: string | undefined, options: StartOptions) => {
     if (id === undefined) refuseQuorum(options, 'a list')
     if (id === undefined) return listStopped(client, options)
     const { spec } = await client.get<StoppedJobWithSpec>(pathOf('stopped-jobs', id))

@@ -5,7 +5,7 @@ import type { Ask, Client } from '../client/client.ts'
 import { CommandFailure } from '../client/failure.ts'
 import { shownValue, withoutParts } from '../client/object-parts.ts'
 import type { Variable } from '../features/variables/routes.ts'
-import { type CommonOptions, clientOf, print, printJson, reading } from './command.ts'
+import { type CommonOptions, print, printJson, reading } from './command.ts'
 import { readFolder, variablePath } from './names.ts'
 import { type QuorumOptions, quorumOption, quorumQuery, refuseQuorum } from './quorum.ts'
 import { clockTime, table } from './text/table.ts'
@@ -36,8 +36,8 @@ export function addVariables(program: Command): void {
       'change one variable only if it has this version; 0 for a new one',
     )
     .addHelpText('after', examples)
-    .action(async (action: string, words: string[], options: Options, command: Command) => {
-      await actions[action]!(clientOf(options, command), words, options)
+    .act(async (client, action: string, words: string[], options: Options) => {
+      await actions[action]!(client, words, options)
     })
 }
 

@@ -24,7 +24,7 @@ export interface WaitOptions {
 export const defaultTimeoutMs = 300_000
 
 /** Adds `--wait` and `--timeout` to a verb whose effect takes time. */
-export function addWaiting(command: Command, what: string): Command {
+export function addWaiting<C extends Command>(command: C, what: string): C {
   return command
     .option('--wait', what)
     .addOption(

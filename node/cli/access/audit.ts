@@ -3,15 +3,7 @@ import type { Command } from 'commander'
 import type { ApiAccess } from '../../api/cluster/access.ts'
 import { printable } from '../../base/printable.ts'
 import type { Audit } from '../../features/access/audit.ts'
-import {
-  type CommonOptions,
-  clientOf,
-  print,
-  printJson,
-  reading,
-  readNumber,
-  talking,
-} from '../command.ts'
+import { type CommonOptions, print, printJson, reading, readNumber, talking } from '../command.ts'
 import { table, zonedTime } from '../text/table.ts'
 
 interface AuditOptions extends CommonOptions {
@@ -31,16 +23,15 @@ export function addAudit(program: Command): void {
     .option('--who <token>', 'only those of the token with this name or id')
     .option('--folder <folder>', 'only those about this folder')
     .option('--node <node>', 'only requests to this node')
-    .action(async (options: AuditOptions, command: Command) => {
+    .act(async (client, options: AuditOptions) => {
       const { tail, since, until, who, folder, node } = options
       const query = { tail, since, until, who, folder, node }
-      const audit = await clientOf(options, command).get<Audit>('/v1/audit', query)
+      const audit = await client.get<Audit>('/v1/audit', query)
       if (options.json) printJson(audit)
       else show(audit)
     })
-  talking(program, 'authority', "Print the cluster's CA certificate, for TLS clients").action(
-    async (options: CommonOptions, command: Command) =>
-      print((await clientOf(options, command).get<ApiAccess>('/v1/cluster/access')).authority),
+  talking(program, 'authority', "Print the cluster's CA certificate, for TLS clients").act(
+    async (client) => print((await client.get<ApiAccess>('/v1/cluster/access')).authority),
   )
 }
 

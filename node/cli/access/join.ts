@@ -4,7 +4,7 @@ import type { Written } from '../../api/shapes.ts'
 import type { Client } from '../../client/client.ts'
 import { isOnlyLocal, joinLine } from '../../features/join/line.ts'
 import type { ListedJoinToken, NewJoinToken } from '../../features/join/routes.ts'
-import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from '../command.ts'
+import { type CommonOptions, print, printJson, reading, readNumber } from '../command.ts'
 import { clockTime, table, zonedTime } from '../text/table.ts'
 
 const path = '/v1/join-tokens'
@@ -18,12 +18,11 @@ export function addJoin(program: Command): void {
   reading(program, 'join-command', 'Print the command that adds a node to the cluster')
     .option('--ttl <time>', 'how long the join token is valid', '1h')
     .option('--uses <count>', 'how many nodes can join with it', readNumber, 1)
-    .action((options: JoinOptions, command: Command) => create(clientOf(options, command), options))
+    .act(create)
   reading(program, 'join-tokens', 'List or revoke join tokens')
     .addArgument(new Argument('[action]').choices(['ls', 'revoke']).default('ls'))
     .argument('[id]', 'the token to revoke: its id, or the whole token')
-    .action((action: string, id: string | undefined, options: CommonOptions, command: Command) => {
-      const client = clientOf(options, command)
+    .act((client, action: string, id: string | undefined, options: CommonOptions) => {
       return action === 'ls' ? show(client, options) : revoke(client, id, options)
     })
 }

@@ -6,7 +6,7 @@ import type { Client } from '../../client/client.ts'
 import { CommandFailure } from '../../client/failure.ts'
 import type { Rotated } from '../../features/trust/routes.ts'
 import type { Certificate, KeyStatus } from '../../features/trust/status.ts'
-import { type CommonOptions, clientOf, print, printJson, reading } from '../command.ts'
+import { type CommonOptions, print, printJson, reading } from '../command.ts'
 import { isConfirmed } from '../confirm.ts'
 import { clockTime, table, zonedTime } from '../text/table.ts'
 
@@ -20,8 +20,7 @@ export function addKeyring(program: Command): void {
     .addArgument(new Argument('[action]').choices(['rotate']))
     .option('--grace <time>', 'how long the old cluster token and join tokens stay valid')
     .option('-y, --yes', 'rotate without confirmation')
-    .action(async (action: string | undefined, options: Options, command: Command) => {
-      const client = clientOf(options, command)
+    .act(async (client, action: string | undefined, options: Options) => {
       if (action !== undefined) return await rotate(client, options)
       if (options.grace !== undefined)
         throw new InvalidArgumentError('--grace belongs to `starling keyring rotate`')

@@ -11,7 +11,7 @@ import { apiToken } from '../../cluster/identity/cluster-key.ts'
 import { readKeyring } from '../../cluster/identity/keyring.ts'
 import type { ShownCaller } from '../../features/access/tokens.ts'
 import { hostName, isLoopback } from '../../http/auth.ts'
-import { type CommonOptions, clientOf, print, talking } from '../command.ts'
+import { type CommonOptions, print, talking } from '../command.ts'
 
 interface Options extends CommonOptions {
   readonly hosts?: boolean
@@ -22,8 +22,7 @@ export function addKubeconfig(program: Command): void {
   talking(program, 'kubeconfig', 'Print a kubeconfig for kubectl and helm')
     .option('--hosts', "print /etc/hosts entries, for a machine without Starling's DNS")
     .option('--direct', 'connect directly to this agent, without DNS')
-    .action(async (options: Options, command: Command) => {
-      const client = clientOf(options, command)
+    .act(async (client, options: Options) => {
       const access = await client.get<ApiAccess>('/v1/cluster/access')
       if (options.hosts) return print(await hostsLines(access))
       const isDirect = options.direct || agentsOnPort(access).length === 0 || isLocal(access)

@@ -62,8 +62,7 @@ export function addTokens(program: Command): void {
   reading(program, 'tokens', 'List or revoke access tokens')
     .addArgument(new Argument('[action]').choices(['ls', 'revoke']).default('ls'))
     .argument('[id]', 'the token to revoke: its id, or the whole token')
-    .action((action: string, id: string | undefined, options: CommonOptions, command: Command) => {
-      const client = clientOf(options, command)
+    .act((client, action: string, id: string | undefined, options: CommonOptions) => {
       return action === 'ls' ? show(client, options) : revoke(client, id, options)
     })
   reading(program, 'login', 'Log in with OpenID Connect, and print an access token')
@@ -71,10 +70,10 @@ export function addTokens(program: Command): void {
       new Option('--role <role>', 'request a lower role than your highest').choices(accessRoles),
     )
     .option('--host-access', 'only the folders in which you have host access')
-    .action((options: TokenOptions, command: Command) => logIn(clientOf(options, command), options))
-  reading(program, 'whoami', 'Show the permissions of your token').action(
-    async (options: CommonOptions, command: Command) => {
-      const caller = await clientOf(options, command).get<ShownCaller>('/v1/whoami')
+    .act(logIn)
+  reading(program, 'whoami', 'Show the permissions of your token').act(
+    async (client, options: CommonOptions) => {
+      const caller = await client.get<ShownCaller>('/v1/whoami')
       if (options.json) printJson(caller)
       else print(`${caller.name}: ${grantText(caller)}\n`)
     },

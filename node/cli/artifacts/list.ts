@@ -3,14 +3,14 @@ import { Argument, type Command } from 'commander'
 import { named } from '../../base/named.ts'
 import { CommandFailure } from '../../client/failure.ts'
 import type { Holding, Holdings, RemovedArtifact } from '../../features/artifacts/holdings.ts'
-import { type CommonOptions, clientOf, print, printJson, reading } from '../command.ts'
+import { type CommonOptions, print, printJson, reading } from '../command.ts'
 import { sentenceOnPulls } from '../downloads.ts'
 import { table } from '../text/table.ts'
 
 export function addArtifacts(program: Command): void {
-  reading(program, 'artifacts [job]', 'List the artifacts that nodes store').action(
-    async (job: string | undefined, options: CommonOptions, command: Command) => {
-      const found = await clientOf(options, command).get<Holdings>('/v1/artifacts', { job })
+  reading(program, 'artifacts [job]', 'List the artifacts that nodes store').act(
+    async (client, job: string | undefined, options: CommonOptions) => {
+      const found = await client.get<Holdings>('/v1/artifacts', { job })
       if (options.json) return printJson(found)
       print(showHoldings(found.items))
       for (const pull of found.pulls ?? []) print(`${sentenceOnPulls([pull])}\n`)
@@ -21,8 +21,7 @@ export function addArtifacts(program: Command): void {
   reading(program, 'artifact', 'Delete an unused artifact from all nodes')
     .addArgument(new Argument('<action>').choices(['delete']))
     .argument('<digest>', 'the beginning of its SHA-256, as `starling artifacts` shows it')
-    .action(async (_action: string, digest: string, options: CommonOptions, command: Command) => {
-      const client = clientOf(options, command)
+    .act(async (client, _action: string, digest: string, options: CommonOptions) => {
       const { items } = await client.get<Holdings>('/v1/artifacts')
       const [found, ...others] = items.filter(({ sha256 }) => sha256.startsWith(digest))
       if (found === undefined || others.length > 0)

@@ -36,7 +36,7 @@ export function addBackup(program: Command): void {
     })
 }
 
-export function addBucketOptions(command: Command): Command {
+export function addBucketOptions<C extends Command>(command: C): C {
   return command
     .option('--key <file>', 'the key of the backups in the bucket')
     .option('--endpoint <url>', 'an S3-compatible server (default: AWS_ENDPOINT_URL, or Amazon S3)')

@@ -9,7 +9,7 @@ import type { Client } from '../../client/client.ts'
 import { CommandFailure } from '../../client/failure.ts'
 import { projectName } from '../../compat/compose/project/project.ts'
 import { folderOfProject, jobOfService, ownFolder, stackLabel } from '../../compat/compose/stack.ts'
-import { type CommonOptions, clientOf, print, talking } from '../command.ts'
+import { type CommonOptions, print, talking } from '../command.ts'
 import { canAsk, isConfirmed } from '../confirm.ts'
 import { jobPath, pathOf, secretPath } from '../names.ts'
 import { findStopped } from '../packages/installed.ts'
@@ -40,9 +40,7 @@ export function addDown(program: Command): void {
     .option('-v, --volumes', 'also delete its volumes and their data')
     .option('-y, --yes', 'delete the volumes without asking')
     .addOption(new Option('--remove-orphans').hideHelp())
-    .action(async (options: DownOptions, command: Command) =>
-      down(clientOf(options, command), await targetOf(options), options),
-    )
+    .act(async (client, options: DownOptions) => down(client, await targetOf(options), options))
 }
 
 /** A stack that is named needs no file. */

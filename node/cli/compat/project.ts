@@ -16,10 +16,10 @@ export interface ProjectFlags {
   readonly input?: string | undefined
 }
 
-export function withProjectFlags(
-  command: Command,
+export function withProjectFlags<C extends Command>(
+  command: C,
   file = 'the Compose file, instead of the default ones',
-): Command {
+): C {
   return command
     .option('-f, --file <file>', `${file}; may be repeated`, collect)
     .option('-p, --project-name <name>', 'the project name (default: the name of the directory)')

@@ -11,7 +11,7 @@ import type { SetSecret } from '../../api/secrets.ts'
 import type { Client } from '../../client/client.ts'
 import { CommandFailure } from '../../client/failure.ts'
 import type { StackJob } from '../../compat/compose/translate.ts'
-import { clientOf, print, printJson, reading } from '../command.ts'
+import { print, printJson, reading } from '../command.ts'
 import { canAsk, isConfirmed } from '../confirm.ts'
 import { jobPath, secretPath } from '../names.ts'
 import { askPlans, type SubmitOptions, submit } from '../run.ts'
@@ -51,8 +51,8 @@ export function addUp(program: Command): void {
     )
     .option('--force-recreate', 'also restart unchanged services, and run batch jobs again')
     .option('-d, --detach', 'wait only until each service has started')
-    .action((services: string[], options: UpOptions, command: Command) =>
-      up(clientOf(options, command), { ...options, wait: options.wait ?? true }, services),
+    .act((client, services: string[], options: UpOptions) =>
+      up(client, { ...options, wait: options.wait ?? true }, services),
     )
 }
 

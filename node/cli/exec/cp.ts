@@ -13,7 +13,7 @@ import { unpackFiles } from '../../base/archive/unpack.ts'
 import { printable } from '../../base/printable.ts'
 import type { Client } from '../../client/client.ts'
 import { CommandFailure, Ended } from '../../client/failure.ts'
-import { type CommonOptions, clientOf, talking } from '../command.ts'
+import { type CommonOptions, talking } from '../command.ts'
 import { pathOf } from '../names.ts'
 import { findInstance } from './instance.ts'
 
@@ -36,9 +36,8 @@ export function addCopy(program: Command): void {
   talking(program, 'cp <source> <target>', 'Copy files to or from a running task')
     .option('--task <name>', 'the task (default: the first one)')
     .addHelpText('after', help)
-    .action(async (source: string, target: string, options: CopyOptions, command: Command) => {
+    .act(async (client, source: string, target: string, options: CopyOptions) => {
       const [from, to] = [readPlace(source), readPlace(target)]
-      const client = clientOf(options, command)
       if (from !== undefined && to === undefined) await download(client, from, target, options)
       else if (from === undefined && to !== undefined) await upload(client, source, to, options)
       else throw new InvalidArgumentError(from === undefined ? noTask : twoTasks)

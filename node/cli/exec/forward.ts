@@ -4,7 +4,7 @@ import { type AddressInfo, createServer, type Server, type Socket } from 'node:n
 import { type Command, InvalidArgumentError } from 'commander'
 import { CommandFailure } from '../../client/failure.ts'
 import { tunnel } from '../../http/tunnel.ts'
-import { type CommonOptions, clientOf, print, readNumber, talking } from '../command.ts'
+import { type CommonOptions, print, readNumber, talking } from '../command.ts'
 import { Destination, isPassing } from './destination.ts'
 
 interface ForwardOptions extends CommonOptions {
@@ -35,9 +35,9 @@ export function addForward(program: Command): void {
     .option('--slot <number>', 'only the instance with this index', readNumber)
     .option('--address <host>', 'the address to listen on; its clients need no token', '127.0.0.1')
     .addHelpText('after', examples)
-    .action(async (target: string, ports: string[], options: ForwardOptions, command: Command) => {
+    .act(async (client, target: string, ports: string[], options: ForwardOptions) => {
       const mappings = ports.map(readMapping)
-      const destination = new Destination(clientOf(options, command), target, options.slot, tell)
+      const destination = new Destination(client, target, options.slot, tell)
       for (const { remote } of mappings) await destination.check(remote)
       await forward(destination, mappings, options.address)
     })

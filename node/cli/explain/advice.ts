@@ -2,7 +2,7 @@
 import { type Command, InvalidArgumentError } from 'commander'
 import type { Client } from '../../client/client.ts'
 import type { Advice } from '../../features/advice/advice.ts'
-import { type CommonOptions, clientOf, print, printJson, reading } from '../command.ts'
+import { type CommonOptions, print, printJson, reading } from '../command.ts'
 import { jobPath } from '../names.ts'
 
 interface AdviceOptions extends CommonOptions {
@@ -12,8 +12,7 @@ interface AdviceOptions extends CommonOptions {
 export function addAdvice(program: Command): void {
   reading(program, 'advice [job]', 'Recommend changes for better capacity and resilience')
     .option('--apply', "set the job's CPU and memory to its observed usage")
-    .action(async (job: string | undefined, options: AdviceOptions, command: Command) => {
-      const client = clientOf(options, command)
+    .act(async (client, job: string | undefined, options: AdviceOptions) => {
       if (options.apply) return await apply(client, job, options)
       if (job !== undefined && !job.endsWith('/')) await client.get(jobPath(job))
       const all = await client.get<{ items: Advice[] }>('/v1/advice')

@@ -40,8 +40,8 @@ export function addWhy(program: Command): void {
   reading(program, 'graph [job]', 'Show the dependencies between jobs')
     .option('--dot', 'for Graphviz')
     .option('--mermaid', 'for Mermaid')
-    .action(async (name: string | undefined, options: GraphOptions, command: Command) => {
-      const jobs = await readGraph(clientOf(options, command), name)
+    .act(async (client, name: string | undefined, options: GraphOptions) => {
+      const jobs = await readGraph(client, name)
       if (options.json) return printJson({ edges: edgesOf(jobs) })
       const draw = options.dot ? asDot : options.mermaid ? asMermaid : asTrees
       print(draw(jobs) || 'no job waits for another; `needs` and `after` in a job say so\n')

@@ -5,15 +5,15 @@ import { CommandFailure } from '../../client/failure.ts'
 import { optionsIn } from '../../features/packages/labels.ts'
 import type { Package } from '../../features/packages/package.ts'
 import { findPackage, listPackages } from '../../features/packages/sources.ts'
-import { type CommonOptions, clientOf, print, printJson, reading } from '../command.ts'
+import { type CommonOptions, print, printJson, reading } from '../command.ts'
 import { table } from '../text/table.ts'
 import { explained, type InstalledJob, installedJobs } from './installed.ts'
 
 export function addPackages(program: Command): void {
-  reading(program, 'packages', 'List the available and the installed packages').action(
-    async (options: CommonOptions, command: Command) => {
+  reading(program, 'packages', 'List the available and the installed packages').act(
+    async (client, options: CommonOptions) => {
       const packages = await listPackages()
-      const installed = await installedJobs(clientOf(options, command))
+      const installed = await installedJobs(client)
       const namesOf = (of: string) => [
         ...new Set(installed.filter((each) => each.package === of).map(({ name }) => name)),
       ]

@@ -9,7 +9,7 @@ import type { Client } from '../../client/client.ts'
 import { CommandFailure, Refusal } from '../../client/failure.ts'
 import { pathOf } from '../../client/requests.ts'
 import { installationOf, secretsIn } from '../../features/packages/labels.ts'
-import { type CommonOptions, clientOf, print, talking } from '../command.ts'
+import { type CommonOptions, print, talking } from '../command.ts'
 import { canAsk, isConfirmed } from '../confirm.ts'
 import { jobPath, secretPath } from '../names.ts'
 import { addWaiting, type WaitOptions, waitUntilStopped } from '../wait.ts'
@@ -25,9 +25,7 @@ export function addUninstall(program: Command): void {
   addWaiting(talking(program, 'uninstall <name>', what), 'wait until all instances have stopped')
     .option('--volumes', 'also delete its volumes and their data')
     .option('-y, --yes', 'delete the volumes without asking')
-    .action((name: string, options: UninstallOptions, command: Command) =>
-      uninstall(clientOf(options, command), name, options),
-    )
+    .act(uninstall)
 }
 
 async function uninstall(client: Client, name: string, options: UninstallOptions): Promise<void> {

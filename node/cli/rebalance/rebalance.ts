@@ -5,7 +5,7 @@ import type { Client } from '../../client/client.ts'
 import { CommandFailure, Unreachable } from '../../client/failure.ts'
 import { automaticSentence } from '../../client/rebalance-words.ts'
 import type { Plan, RebalanceStatus } from '../../features/rebalance/shapes.ts'
-import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from '../command.ts'
+import { type CommonOptions, print, printJson, reading, readNumber } from '../command.ts'
 import { isConfirmed } from '../confirm.ts'
 import { waitFor } from '../wait.ts'
 import { movesTable, planText, rowsAsked, statusText } from './text.ts'
@@ -66,9 +66,7 @@ export function addRebalance(program: Command): void {
       ]),
     )
     .option('--every <duration>', 'with --auto on: how often to check the balance (default: 5m)')
-    .action((jobs: string[], options: Options, command: Command) =>
-      perform(clientOf(options, command), jobs, options),
-    )
+    .act(perform)
 }
 
 async function perform(client: Client, jobs: string[], options: Options): Promise<void> {

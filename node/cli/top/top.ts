@@ -5,7 +5,7 @@ import type { Node } from '../../api/nodes.ts'
 import type { Usage } from '../../api/usage.ts'
 import type { Client } from '../../client/client.ts'
 import { Unreachable } from '../../client/failure.ts'
-import { type CommonOptions, clientOf, print, printJson, reading } from '../command.ts'
+import { type CommonOptions, print, printJson, reading } from '../command.ts'
 import { jobPath, readFolder } from '../names.ts'
 import { type Load, loadOf } from './load.ts'
 import { showLoad } from './show.ts'
@@ -19,8 +19,7 @@ const refreshMs = 2000
 export function addTop(program: Command): void {
   reading(program, 'top [job]', 'Show the live resource usage of jobs')
     .option('--once', 'print once and exit (default in a pipe)')
-    .action(async (job: string | undefined, options: TopOptions, command: Command) => {
-      const client = clientOf(options, command)
+    .act(async (client, job: string | undefined, options: TopOptions) => {
       const load = await read(client, job)
       if (options.json) printJson(load)
       else if (options.once || !process.stdout.isTTY) print(showLoad(load))

@@ -8,7 +8,7 @@ import type { Client } from '../../client/client.ts'
 import { CommandFailure } from '../../client/failure.ts'
 import { compactDuration } from '../../client/units.ts'
 import type { UpgradeStatus } from '../../features/upgrade/status.ts'
-import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from '../command.ts'
+import { type CommonOptions, print, printJson, reading, readNumber } from '../command.ts'
 import { isConfirmed } from '../confirm.ts'
 import { stateCell } from '../text/colour.ts'
 import { table } from '../text/table.ts'
@@ -47,8 +47,7 @@ export function addUpgrade(program: Command): void {
     .option('-y, --yes', 'begin without confirmation')
     .option('--wait', 'without a version: wait for the end of the upgrade that is under way')
     .option('--cancel', 'upgrade no further nodes')
-    .action((version: string | undefined, options: Options, command: Command) => {
-      const client = clientOf(options, command)
+    .act((client, version: string | undefined, options: Options) => {
       if (options.cancel) return cancel(client, options)
       if (version !== undefined) return begin(client, readVersion(version), options)
       if (options.from !== undefined)
