@@ -1,7 +1,6 @@
 /** Lists names in a sentence, which stays short however many there are. */
-const namedMax = 5
 
-export function named(names: readonly string[]): string {
-  const rest = names.length > namedMax ? ` and ${names.length - namedMax} more` : ''
-  return `${names.slice(0, namedMax).join(', ')}${rest}`
+export function named(names: readonly string[], max = 5): string {
+  const rest = names.length > max ? ` and ${names.length - max} more` : ''
+  return `${names.slice(0, max).join(', ')}${rest}`
 }

@@ -30,6 +30,11 @@ export async function isConfirmed(
   return /^\s*y(es)?\s*$/i.test(answer)
 }
 
+/** Like `isConfirmed`, but the command fails unless the answer is yes. */
+export async function requireConsent(plan: string, question: string): Promise<void> {
+  if (!(await isConfirmed(plan, question))) throw new CommandFailure('nothing was changed')
+}
+
 /** A question needs a terminal on which it is shown and answered. */
 export function canAsk({ input, output } = ownTerminal()): boolean {
   return input.isTTY === true && output.isTTY === true

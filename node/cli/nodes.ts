@@ -34,17 +34,24 @@ export function addNodes(program: Command): void {
     .argument('[nodes...]', 'the nodes to revoke or forget')
     .option('-y, --yes', 'revoke or forget without confirmation')
     .addHelpText('after', actionsHelp)
-    .act(async (client, action, nodes: string[], options: ForgetOptions) => {
-      if (action !== undefined) return await act(client, action, nodes, options)
-      const items = await client.list<Node>('/v1/nodes')
-      if (options.json) printJson({ items })
-      else
-        print(
-          showNodes(items, await pathCells(client, items)) +
-            showConditions(items) +
-            showKeys(items),
-        )
-    })
+    .act(
+      async (
+        client,
+        action: (typeof actions)[number] | undefined,
+        nodes: string[],
+        options: ForgetOptions,
+      ) => {
+        if (action !== undefined) return await act(client, action, nodes, options)
+        const items = await client.list<Node>('/v1/nodes')
+        if (options.json) printJson({ items })
+        else
+          print(
+            showNodes(items, await pathCells(client, items)) +
+              showConditions(items) +
+              showKeys(items),
+          )
+      },
+    )
   reading(program, 'watchers <node>', 'Show which nodes probe a node, and their results').act(
     async (client, node: string, options: CommonOptions) => {
       const path = `${pathOf('nodes', node)}/watchers`

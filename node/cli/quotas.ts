@@ -6,7 +6,7 @@ import type { Written } from '../api/shapes.ts'
 import type { Client } from '../client/client.ts'
 import { CommandFailure, ignoreStatus } from '../client/failure.ts'
 import { pathOf } from '../client/requests.ts'
-import { compactBytes } from '../client/units.ts'
+import { compactBytes, nodeCount } from '../client/units.ts'
 import type { Quotas, ShownQuota } from '../features/quotas/routes.ts'
 import { readAmount, readTotalCpu } from './amounts.ts'
 import { type CommonOptions, print, printJson, reading, readNumber } from './command.ts'
@@ -163,7 +163,7 @@ async function heldQuota(
 
 function tell(written: Written, what: string, { json }: CommonOptions): void {
   if (json) return printJson(written)
-  print(`${what}, known to ${written.copies === 1 ? 'one node only' : `${written.copies} nodes`}\n`)
+  print(`${what}, known to ${nodeCount(written.copies)}\n`)
 }
 
 function preemptionIs(isOn: boolean): string {

@@ -11,8 +11,9 @@ import type { Job } from '../api/jobs.ts'
 import type { Plan } from '../api/plan.ts'
 import type { Written } from '../api/shapes.ts'
 import type { Client } from '../client/client.ts'
-import { CommandFailure, Refusal } from '../client/failure.ts'
+import { Refusal } from '../client/failure.ts'
 import { pauseEnds, reasonsToWait } from '../client/plan-words.ts'
+import { nodeCount } from '../client/units.ts'
 import { exampleNamed, exampleNames } from '../http/job-file/examples.ts'
 import { formatOfText } from '../http/job-file/other-formats.ts'
 import { type QuickOptions, quickJob, quickOptions } from '../http/job-file/quick-job.ts'
@@ -27,7 +28,7 @@ import {
   reading,
   readNumber,
 } from './command.ts'
-import { isConfirmed } from './confirm.ts'
+import { requireConsent } from './confirm.ts'
 import { askAbout, type WrittenJob } from './job-file.ts'
 import {
   addValues,
@@ -192,8 +193,7 @@ export async function submitAll(
   const changed = plans.filter(({ effect }) => effect === 'change')
   if (changed.length > 0 && !options.yes && !options.replace) {
     const question = changed.length === 1 ? 'Change it?' : `Change these ${changed.length} jobs?`
-    if (!(await isConfirmed(changed.map(showPlan).join('\n'), question)))
-      throw new CommandFailure('nothing was changed')
+    await requireConsent(changed.map(showPlan).join('\n'), question)
   }
   await prepare?.()
   for (const [i, job] of jobs.entries()) {
@@ -220,7 +220,7 @@ export async function submit(
   const written = body as Written
   if (options.json) return printJson(written)
   const made = { create: 'submitted', change: 'changed', none: 'is in place, nothing changes' }
-  const where = written.copies === 1 ? 'one node only' : `${written.copies} nodes`
+  const where = nodeCount(written.copies)
   print(`${written.id} ${made[effect]}: version ${written.version}, held by ${where}\n`)
   if (plan.endsPause) print(`${pauseEnds(plan)}\n`)
   // Whoever was asked about a change has seen the notes with the plan.

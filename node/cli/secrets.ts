@@ -4,12 +4,13 @@ import { createInterface } from 'node:readline/promises'
 import { Writable } from 'node:stream'
 import { Argument, type Command } from 'commander'
 import type { DeletedSecret, Secret, SetSecret } from '../api/secrets.ts'
-import type { Written } from '../api/shapes.ts'
 import { readInputUpTo, TooLarge } from '../base/decode-text.ts'
 import { httpLimits } from '../base/limits.ts'
+import { named } from '../base/named.ts'
 import type { Client } from '../client/client.ts'
 import { CommandFailure } from '../client/failure.ts'
 import { withoutParts } from '../client/object-parts.ts'
+import { nodeCount } from '../client/units.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from './command.ts'
 import { readFolder, secretPath } from './names.ts'
 import { type QuorumOptions, quorumOption, quorumQuery, refuseQuorum } from './quorum.ts'
@@ -73,7 +74,7 @@ async function set(client: Client, name: string, options: SecretOptions): Promis
   const written = await client.put<SetSecret>(path, { value }, query)
   if (options.json) return printJson(written)
   const notes = lineBreakNote(name, value, options) + usersNote(written)
-  print(`${name} set, ${knownTo(written)}\n${notes}`)
+  print(`${name} set, known to ${nodeCount(written.copies)}\n${notes}`)
 }
 
 /** Says which instances have the old value, and how they get the new one. */
@@ -81,8 +82,10 @@ function usersNote({ rollOuts = [], outdated = [] }: Partial<SetSecret>): string
   const [first] = outdated
   const restart = first && `\`starling restart ${outdated.length === 1 ? first : 'JOB'}\``
   return [
-    rollOuts.length === 0 ? '' : `a rollout brings it to ${listed(rollOuts)}\n`,
-    first === undefined ? '' : `${listed(outdated)}: until ${restart} the old value is in use\n`,
+    rollOuts.length === 0 ? '' : `a rollout brings it to ${named(rollOuts, usersShown)}\n`,
+    first === undefined
+      ? ''
+      : `${named(outdated, usersShown)}: until ${restart} the old value is in use\n`,
   ].join('')
 }
 
@@ -96,7 +99,7 @@ async function remove(client: Client, name: string, options: SecretOptions): Pro
   const query = { w: options.copies, ...quorumQuery(options) }
   const deleted = await client.delete<DeletedSecret>(secretPath(name), query)
   if (options.json) return printJson(deleted)
-  print(`${name} deleted, ${knownTo(deleted)}\n${warning(deleted)}`)
+  print(`${name} deleted, known to ${nodeCount(deleted.copies)}\n${warning(deleted)}`)
 }
 
 /** People who know other programs may use the words of those. */
@@ -106,20 +109,11 @@ const actions: { readonly [word: string]: Action | typeof show } = {
   ...{ delete: remove, rm: remove },
 }
 
-function knownTo({ copies }: Written): string {
-  return `known to ${copies === 1 ? 'one node only' : `${copies} nodes`}`
-}
-
 const usersShown = 10
 
 function warning({ jobs }: DeletedSecret): string {
   if (jobs.length === 0) return ''
-  return `warning: these jobs name it, and none of their tasks starts until it is set again: ${listed(jobs)}\n`
-}
-
-function listed(jobs: readonly string[]): string {
-  const more = jobs.length > usersShown ? ` and ${jobs.length - usersShown} more` : ''
-  return `${jobs.slice(0, usersShown).join(', ')}${more}`
+  return `warning: these jobs name it, and none of their tasks starts until it is set again: ${named(jobs, usersShown)}\n`
 }
 
 /** A file is taken as it is. From standard input one line break at the end is left out, as `echo` adds it. */

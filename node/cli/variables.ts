@@ -4,6 +4,7 @@ import type { Written } from '../api/shapes.ts'
 import type { Ask, Client } from '../client/client.ts'
 import { CommandFailure } from '../client/failure.ts'
 import { shownValue, withoutParts } from '../client/object-parts.ts'
+import { nodeCount } from '../client/units.ts'
 import type { Variable } from '../features/variables/routes.ts'
 import { type CommonOptions, print, printJson, reading } from './command.ts'
 import { readFolder, variablePath } from './names.ts'
@@ -103,7 +104,7 @@ async function change(client: Client, changes: object, what: string, options: Op
   })
   const { id, copies } = body as Written
   if (options.json) return printJson(body)
-  print(`${id} ${what}, known to ${copies === 1 ? 'one node only' : `${copies} nodes`}\n`)
+  print(`${id} ${what}, known to ${nodeCount(copies)}\n`)
 }
 
 function requestFor(changes: object, { checkVersion }: Options): Ask {

@@ -14,7 +14,7 @@ import type { Client } from '../client/client.ts'
 import { CommandFailure, ignoreStatus } from '../client/failure.ts'
 import { compactDuration } from '../client/units.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, talking } from './command.ts'
-import { isConfirmed } from './confirm.ts'
+import { isConfirmed, requireConsent } from './confirm.ts'
 import { jobPath, pathOf, readFolder } from './names.ts'
 import { table } from './text/table.ts'
 import { fullNameOf, requireVolume, volumesNamed } from './volume-names.ts'
@@ -192,7 +192,7 @@ async function agreeToLose(volume: Volume, question: string): Promise<void> {
   const { id, job, slot, isOfNode, node, used } = volume
   const owner = isOfNode ? job : `${job}/${slot}`
   const effect = `All data in ${id} of ${owner} on ${node} will be lost: ${used} MiB.\n`
-  if (!(await isConfirmed(effect, question))) throw new CommandFailure('nothing was changed')
+  await requireConsent(effect, question)
 }
 
 async function recover(

@@ -77,3 +77,8 @@ export function compactDuration(ms: number): string {
   }
   return text || '0s'
 }
+
+/** Says how many nodes have stored a write. */
+export function nodeCount(copies: number): string {
+  return copies === 1 ? 'one node only' : `${copies} nodes`
+}

@@ -2,6 +2,7 @@
 import { Argument, type Command, InvalidArgumentError } from 'commander'
 import type { Written } from '../../api/shapes.ts'
 import type { Client } from '../../client/client.ts'
+import { nodeCount } from '../../client/units.ts'
 import { isOnlyLocal, joinLine } from '../../features/join/line.ts'
 import type { ListedJoinToken, NewJoinToken } from '../../features/join/routes.ts'
 import { type CommonOptions, print, printJson, reading, readNumber } from '../command.ts'
@@ -71,8 +72,5 @@ async function revoke(client: Client, given: string | undefined, { json }: Commo
   const id = given.split('.')[2] ?? given
   const answer = await client.delete<Written>(`${path}/${encodeURIComponent(id)}`)
   if (json) return printJson(answer)
-  const { copies } = answer
-  print(
-    `join token ${id} revoked, known to ${copies === 1 ? 'one node only' : `${copies} nodes`}\n`,
-  )
+  print(`join token ${id} revoked, known to ${nodeCount(answer.copies)}\n`)
 }

@@ -9,6 +9,7 @@ import type { Written } from '../../api/shapes.ts'
 import { AgentError } from '../../base/errors.ts'
 import { printable } from '../../base/printable.ts'
 import type { Client } from '../../client/client.ts'
+import { nodeCount } from '../../client/units.ts'
 import { apiToken } from '../../cluster/identity/cluster-key.ts'
 import { readKeyring } from '../../cluster/identity/keyring.ts'
 import type { DeviceLogin, Waiting } from '../../features/access/login.ts'
@@ -117,8 +118,8 @@ async function logIn(client: Client, { role, hostAccess, json }: TokenOptions): 
   process.stderr.write(`${printable(`Open ${url} and confirm the code ${userCode}`)}\n`)
   for (;;) {
     await sleep(everyMs)
-    const poll = { path: '/v1/login/device/token', body: { deviceCode, role, hostAccess } }
-    const said = (await client.ask({ method: 'POST', ...poll })).body as NewToken | Waiting
+    const poll = { deviceCode, role, hostAccess }
+    const said = await client.post<NewToken | Waiting>('/v1/login/device/token', poll)
     if (!('waiting' in said)) return printNew(said, { json })
     if (said.waiting === 'slow_down') everyMs += slowerMs
   }
@@ -166,6 +167,5 @@ async function revoke(client: Client, given: string | undefined, { json }: Commo
     )
   const answer = await client.delete<Written>(`${path}/${encodeURIComponent(id)}`)
   if (json) return printJson(answer)
-  const { copies } = answer
-  print(`token ${id} revoked, known to ${copies === 1 ? 'one node only' : `${copies} nodes`}\n`)
+  print(`token ${id} revoked, known to ${nodeCount(answer.copies)}\n`)
 }

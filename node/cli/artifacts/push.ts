@@ -12,6 +12,7 @@ import { isArchiveName } from '../../../protocol/records/job/artifact.ts'
 import type { Node } from '../../api/nodes.ts'
 import type { Client } from '../../client/client.ts'
 import { CommandFailure } from '../../client/failure.ts'
+import { nodeCount } from '../../client/units.ts'
 import type { KeptArtifact } from '../../features/artifacts/routes.ts'
 import { engineHost } from '../../tasks/runtime/docker/engine/host.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from '../command.ts'
@@ -41,7 +42,7 @@ export function addPush(program: Command): void {
           ? await pushFile(client, file!, options)
           : await pushImage(client, image, options)
       if (json) return printJson(kept)
-      const nodes = kept.copies === 1 ? 'one node only' : `${kept.copies} nodes`
+      const nodes = nodeCount(kept.copies)
       const entry = image === undefined ? entryFor(file!, kept) : imageEntry(image, kept)
       print(`${file ?? image} is on ${nodes}. A task gets it with\n  ${entry}\n`)
       if (options.copies !== undefined && kept.copies < options.copies)

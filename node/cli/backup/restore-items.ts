@@ -55,8 +55,8 @@ export async function restoreItems(
   const restore = async (saved: Restorable): Promise<void> => {
     const { item, notes } = await startable(saved, around)
     await prepare?.(item)
-    const answer = await client.post('/v1/restore', item)
-    if (!(answer as { restored: boolean }).restored) return void kept.push(saved)
+    const answer = await client.post<{ restored: boolean }>('/v1/restore', item)
+    if (!answer.restored) return void kept.push(saved)
     restored.push(saved)
     for (const note of notes) print(`${printable(note)}\n`)
   }

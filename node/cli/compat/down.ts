@@ -10,7 +10,7 @@ import { CommandFailure } from '../../client/failure.ts'
 import { projectName } from '../../compat/compose/project/project.ts'
 import { folderOfProject, jobOfService, ownFolder, stackLabel } from '../../compat/compose/stack.ts'
 import { type CommonOptions, print, talking } from '../command.ts'
-import { canAsk, isConfirmed } from '../confirm.ts'
+import { canAsk, requireConsent } from '../confirm.ts'
 import { jobPath, pathOf, secretPath } from '../names.ts'
 import { findStopped } from '../packages/installed.ts'
 import { addWaiting, type WaitOptions, waitUntilStopped } from '../wait.ts'
@@ -73,8 +73,7 @@ async function down(client: Client, stack: Target, options: DownOptions): Promis
 /** A person is always asked. As in Compose, a script that says `--volumes` means it. */
 async function agreeToDelete(lines: readonly string[]): Promise<void> {
   if (lines.length === 0 || !canAsk()) return
-  if (!(await isConfirmed(`${lines.join('\n')}\n`, 'Delete them with all their data?')))
-    throw new CommandFailure('nothing was changed')
+  await requireConsent(`${lines.join('\n')}\n`, 'Delete them with all their data?')
 }
 
 /** A service may need its database to end well, so that stops after it. */

@@ -12,7 +12,7 @@ import type { Client } from '../../client/client.ts'
 import { CommandFailure } from '../../client/failure.ts'
 import type { StackJob } from '../../compat/compose/translate.ts'
 import { print, printJson, reading } from '../command.ts'
-import { canAsk, isConfirmed } from '../confirm.ts'
+import { canAsk, requireConsent } from '../confirm.ts'
 import { jobPath, secretPath } from '../names.ts'
 import { askPlans, type SubmitOptions, submit } from '../run.ts'
 import { showPlan } from '../text/plan.ts'
@@ -69,8 +69,7 @@ export async function up(client: Client, options: UpOptions, services: readonly 
   const isOpen =
     (changed.length > 0 && canAsk()) || (stack.orphans.length > 0 && !options.removeOrphans)
   const needsConsent = isOpen && !options.yes && !options.replace
-  if (needsConsent && !(await isConfirmed(planOf(changed, stack), 'Change the stack?')))
-    throw new CommandFailure('nothing was changed')
+  if (needsConsent) await requireConsent(planOf(changed, stack), 'Change the stack?')
   await apply(client, stack, plans, options)
   if (!options.wait) return
   for (const plan of plans) await waitForService(client, plan, stack, options)

@@ -14,7 +14,7 @@ import type { Rendered } from '../../features/packages/render.ts'
 import { findPackage } from '../../features/packages/sources.ts'
 import { readOption, type Values } from '../../features/packages/values.ts'
 import { type CommonOptions, clientOf, collect, print, reading } from '../command.ts'
-import { isConfirmed } from '../confirm.ts'
+import { requireConsent } from '../confirm.ts'
 import type { WrittenJob } from '../job-file.ts'
 import { jobPath, secretPath } from '../names.ts'
 import { submitAll } from '../run.ts'
@@ -121,13 +121,10 @@ function tellKept(name: string, kept: Values): void {
 async function agreeToLose(dropped: readonly string[], { yes }: InstallOptions): Promise<void> {
   if (dropped.length === 0 || yes) return
   const names = dropped.join(', ')
-  if (
-    !(await isConfirmed(
-      `This version has no ${names} any more.\n`,
-      'Stop the jobs that it no longer has?',
-    ))
+  await requireConsent(
+    `This version has no ${names} any more.\n`,
+    'Stop the jobs that it no longer has?',
   )
-    throw new CommandFailure('nothing was changed')
 }
 
 async function stop(client: Client, job: string): Promise<void> {

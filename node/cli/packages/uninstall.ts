@@ -6,11 +6,11 @@ import type { Job } from '../../api/jobs.ts'
 import type { Secret } from '../../api/secrets.ts'
 import type { Volume } from '../../api/volumes.ts'
 import type { Client } from '../../client/client.ts'
-import { CommandFailure, Refusal } from '../../client/failure.ts'
+import { Refusal } from '../../client/failure.ts'
 import { pathOf } from '../../client/requests.ts'
 import { installationOf, secretsIn } from '../../features/packages/labels.ts'
 import { type CommonOptions, print, talking } from '../command.ts'
-import { canAsk, isConfirmed } from '../confirm.ts'
+import { canAsk, requireConsent } from '../confirm.ts'
 import { jobPath, secretPath } from '../names.ts'
 import { addWaiting, type WaitOptions, waitUntilStopped } from '../wait.ts'
 import { findStopped, installedAmong, notInstalled } from './installed.ts'
@@ -104,8 +104,7 @@ async function agreeToDelete(own: readonly Volume[], earlier: readonly Volume[])
   const plan =
     listed('These volumes are of its jobs', own) +
     listed('These volumes are of jobs that have stopped before', earlier)
-  if (!(await isConfirmed(plan, 'Delete them with all their data?')))
-    throw new CommandFailure('nothing was changed')
+  await requireConsent(plan, 'Delete them with all their data?')
 }
 
 function tellOf(name: string, left: readonly Volume[], secrets: readonly string[]): void {

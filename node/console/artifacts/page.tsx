@@ -1,4 +1,6 @@
 /** The files that nodes keep for tasks: how large they are, where they are, and who needs them. */
+
+import { named } from '../../base/named.ts'
 import { pathOf } from '../../client/requests.ts'
 import { bytes, counted } from '../../client/units.ts'
 import type { Arriving, Holding, Holdings } from '../../features/artifacts/holdings.ts'
@@ -56,11 +58,6 @@ function sentenceOn(items: readonly Holding[]): string {
 /** So many nodes and jobs are named. */
 const namedMax = 3
 
-function named(names: readonly string[]): string {
-  const rest = names.length - namedMax
-  return `${names.slice(0, namedMax).join(', ')}${rest > 0 ? ` and ${rest} more` : ''}`
-}
-
 function Row({ holding }: { holding: Holding }) {
   const { sha256, name = sha256.slice(0, 12), bytes: size, nodes, arriving, jobs } = holding
   const remove = async () => {
@@ -74,7 +71,7 @@ function Row({ holding }: { holding: Holding }) {
       </td>
       <td>{size > 0 && bytes(size / mib)}</td>
       <td class="wide">
-        {named(nodes)}
+        {named(nodes, namedMax)}
         {arriving.map((each) => (
           <small key={each.node} class="working">
             {nodes.length > 0 && ' '}
