@@ -3,6 +3,7 @@ import type { Audit } from '../../features/access/audit.ts'
 import { ask } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
 import { Section } from '../parts/section.tsx'
+import { Rows } from '../parts/table.tsx'
 
 /** Each reading asks all nodes, so it is rare. */
 const audit = live(() => ask<Audit>('/v1/audit?tail=100'), { everyMs: 30_000 })
@@ -13,24 +14,22 @@ export function AuditLog() {
   return (
     <Section title="Audit log" note="These are the last 100 entries. starling audit finds others.">
       {silent !== '' && <p class="failing">The entries of {silent} are missing.</p>}
-      <table>
-        <tbody>
-          {items.toReversed().map(({ at, who, node, status, method, path, names }, i) => (
-            <tr key={`${at} ${i}`}>
-              <td class="quiet">{new Date(at).toLocaleString()}</td>
-              <td>{who}</td>
-              <td class={status >= 400 ? 'failing' : undefined}>{outcomeOf(status)}</td>
-              <td class="wide">
-                <span class="mono">
-                  {method} {path}
-                </span>{' '}
-                {names.join(', ')}
-              </td>
-              <td class="quiet">{node}</td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
+      <Rows>
+        {items.toReversed().map(({ at, who, node, status, method, path, names }, i) => (
+          <tr key={`${at} ${i}`}>
+            <td class="quiet">{new Date(at).toLocaleString()}</td>
+            <td>{who}</td>
+            <td class={status >= 400 ? 'failing' : undefined}>{outcomeOf(status)}</td>
+            <td class="wide">
+              <span class="mono">
+                {method} {path}
+              </span>{' '}
+              {names.join(', ')}
+            </td>
+            <td class="quiet">{node}</td>
+          </tr>
+        ))}
+      </Rows>
     </Section>
   )
 }

@@ -7,7 +7,9 @@ import { accessRoles } from '../data/caller.ts'
 import { ask, list } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
 import { Action } from '../parts/action.tsx'
+import { Select } from '../parts/controls.tsx'
 import { Section } from '../parts/section.tsx'
+import { Rows } from '../parts/table.tsx'
 import { TextField } from '../parts/text-field.tsx'
 
 const tokens = live(() => list<ListedToken>('/v1/tokens'))
@@ -23,31 +25,28 @@ export function Tokens() {
     ask(pathOf('tokens', id), { method: 'DELETE' }).then(tokens.refresh)
   return (
     <Section title="Tokens" note={valid.length === 0 ? 'None is valid.' : undefined}>
-      <table>
-        <tbody>
-          {sorted.map((each) => (
-            <tr key={each.id}>
-              <td>{each.name}</td>
-              <td class="wide">
-                It has the role {each.role} in {foldersText(each)}
-                {each.hostAccess && ', with host access'}, until{' '}
-                {new Date(each.expiresAt).toLocaleString()}.{' '}
-                <span class="mono quiet">{each.id}</span>
-              </td>
-              <td class="r">
-                <Action
-                  look="btn small"
-                  label={`Revoke ${each.name}`}
-                  warning="Revoke it permanently"
-                  run={() => revoke(each.id)}
-                >
-                  Revoke
-                </Action>
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
+      <Rows>
+        {sorted.map((each) => (
+          <tr key={each.id}>
+            <td>{each.name}</td>
+            <td class="wide">
+              It has the role {each.role} in {foldersText(each)}
+              {each.hostAccess && ', with host access'}, until{' '}
+              {new Date(each.expiresAt).toLocaleString()}. <span class="mono quiet">{each.id}</span>
+            </td>
+            <td class="r">
+              <Action
+                look="btn small"
+                label={`Revoke ${each.name}`}
+                warning="Revoke it permanently"
+                run={() => revoke(each.id)}
+              >
+                Revoke
+              </Action>
+            </td>
+          </tr>
+        ))}
+      </Rows>
     </Section>
   )
 }
@@ -75,13 +74,14 @@ export function NewTokenForm({ own }: { own: ShownCaller }) {
     <Section title="Make a token" note="Host access is given only by starling token --host-access.">
       <form class="setting-form" onSubmit={(event) => event.preventDefault()}>
         <TextField label="Name" example="alice" value={name} onChange={setName} />
-        <label>
+        <label for="token-role">
           Role
-          <select value={role} onChange={({ currentTarget }) => setRole(currentTarget.value)}>
-            {roles.map((each) => (
-              <option key={each}>{each}</option>
-            ))}
-          </select>
+          <Select
+            value={role}
+            options={roles.map((each) => [each, each])}
+            onChange={setRole}
+            id="token-role"
+          />
         </label>
         <TextField label="Folders" example="all" value={folders} onChange={setFolders} />
         <TextField label="Valid for" example="720h" value={ttl} onChange={setTtl} />

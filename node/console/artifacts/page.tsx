@@ -4,14 +4,15 @@ import { named } from '../../base/named.ts'
 import { pathOf } from '../../client/requests.ts'
 import { bytes, counted } from '../../client/units.ts'
 import type { Arriving, Holding, Holdings } from '../../features/artifacts/holdings.ts'
-import { linkTo } from '../data/address.ts'
 import { percent } from '../data/amounts.ts'
 import { ask } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
 import { Action } from '../parts/action.tsx'
+import { JobLinks } from '../parts/job-name.tsx'
 import { Reading } from '../parts/reading.tsx'
 import { RowsInView } from '../parts/rows-in-view.tsx'
 import { Opening } from '../parts/section.tsx'
+import { Heads } from '../parts/table.tsx'
 
 const artifacts = live(() => ask<Holdings>('/v1/artifacts'), { on: ['job-changed'], everyMs: 3000 })
 
@@ -31,15 +32,13 @@ export function ArtifactsPage() {
       </Opening>
       {items.length > 0 && (
         <table>
-          <thead>
-            <tr>
-              <th>File</th>
-              <th>Size</th>
-              <th class="wide">Nodes</th>
-              <th class="wide">Needed by</th>
-              <td />
-            </tr>
-          </thead>
+          <Heads>
+            <th>File</th>
+            <th>Size</th>
+            <th class="wide">Nodes</th>
+            <th class="wide">Needed by</th>
+            <td />
+          </Heads>
           <RowsInView items={items} row={(each) => <Row key={each.sha256} holding={each} />} />
         </table>
       )}
@@ -80,13 +79,7 @@ function Row({ holding }: { holding: Holding }) {
         ))}
       </td>
       <td class="wide">
-        {jobs.slice(0, namedMax).map((job, i) => (
-          <span key={job}>
-            {i > 0 && ', '}
-            <a href={linkTo('jobs', job)}>{job}</a>
-          </span>
-        ))}
-        {jobs.length > namedMax && ` and ${jobs.length - namedMax} more`}
+        <JobLinks jobs={jobs} max={namedMax} />
       </td>
       <td class="r">
         {jobs.length === 0 && (

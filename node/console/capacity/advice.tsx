@@ -4,6 +4,7 @@ import type { Advice } from '../../features/advice/advice.ts'
 import { linkTo } from '../data/address.ts'
 import { amount } from '../data/amounts.ts'
 import { useLive } from '../data/live.ts'
+import { Button } from '../parts/controls.tsx'
 import { Section } from '../parts/section.tsx'
 import { advice } from './advice-list.ts'
 
@@ -34,9 +35,9 @@ export function AdviceList() {
         ))}
       </ul>
       {shown.length < all.length && (
-        <button type="button" class="btn" onClick={() => (isWhole.value = true)}>
+        <Button onClick={() => (isWhole.value = true)}>
           Show {all.length - shown.length} more
-        </button>
+        </Button>
       )}
     </Section>
   )

@@ -11,6 +11,7 @@ import { ask } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
 import { Action } from '../parts/action.tsx'
 import { Section } from '../parts/section.tsx'
+import { Rows } from '../parts/table.tsx'
 import { TextField } from '../parts/text-field.tsx'
 
 type Amounts = NonNullable<ShownQuota['limit']>
@@ -47,13 +48,11 @@ export function QuotaList() {
       {items.length === 0 ? (
         <p class="quiet">No folder has a quota.</p>
       ) : (
-        <table>
-          <tbody>
-            {items.map((each) => (
-              <QuotaRow key={each.folder} quota={each} onEdit={() => setEdited(each)} />
-            ))}
-          </tbody>
-        </table>
+        <Rows>
+          {items.map((each) => (
+            <QuotaRow key={each.folder} quota={each} onEdit={() => setEdited(each)} />
+          ))}
+        </Rows>
       )}
       {may(needs) && <QuotaForm key={edited?.folder} held={edited} all={items} />}
     </Section>

@@ -13,7 +13,9 @@ import { linkTo } from '../data/address.ts'
 import { ask } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
 import { Action } from '../parts/action.tsx'
+import { Select } from '../parts/controls.tsx'
 import { Section } from '../parts/section.tsx'
+import { Rows } from '../parts/table.tsx'
 
 const path = '/v1/rebalance'
 const status = live(() => ask<RebalanceStatus>(path), {
@@ -85,20 +87,15 @@ function Planner() {
   return (
     <>
       <p class="rebalance-choice">
-        <select
-          aria-label="What may move"
-          value={reach}
-          onChange={({ currentTarget }) => {
-            setReach(Number(currentTarget.value))
+        <Select
+          label="What may move"
+          value={String(reach)}
+          options={reaches.map(([text], i) => [String(i), text])}
+          onChange={(value) => {
+            setReach(Number(value))
             setPlan(undefined)
           }}
-        >
-          {reaches.map(([text], i) => (
-            <option key={text} value={i}>
-              {text}
-            </option>
-          ))}
-        </select>
+        />
         <Action needs="read everywhere" run={look}>
           Show the plan
         </Action>
@@ -132,23 +129,21 @@ function PlanView({ plan }: { plan: Plan }) {
 function Moves({ moves }: { moves: readonly (Plan['moves'][number] & { note: string })[] }) {
   if (moves.length === 0) return null
   return (
-    <table>
-      <tbody>
-        {moves.slice(0, rowsMax).map(({ allocation, job, slot, from, to, note }) => (
-          <tr key={allocation}>
-            <td>
-              <a href={linkTo('jobs', job)}>{job}</a> {slot}
-            </td>
-            <td>
-              from <a href={linkTo('nodes', from)}>{from}</a>
-            </td>
-            <td>
-              to <a href={linkTo('nodes', to)}>{to}</a>
-            </td>
-            <td class="wide quiet">{note}</td>
-          </tr>
-        ))}
-      </tbody>
-    </table>
+    <Rows>
+      {moves.slice(0, rowsMax).map(({ allocation, job, slot, from, to, note }) => (
+        <tr key={allocation}>
+          <td>
+            <a href={linkTo('jobs', job)}>{job}</a> {slot}
+          </td>
+          <td>
+            from <a href={linkTo('nodes', from)}>{from}</a>
+          </td>
+          <td>
+            to <a href={linkTo('nodes', to)}>{to}</a>
+          </td>
+          <td class="wide quiet">{note}</td>
+        </tr>
+      ))}
+    </Rows>
   )
 }

@@ -10,7 +10,8 @@ import { ask } from '../data/client.ts'
 import { sayRefusals } from '../jobs/refusals.ts'
 import { JobName } from '../parts/job-name.tsx'
 import { Section } from '../parts/section.tsx'
-import { StateShape } from '../parts/state.tsx'
+import { StateCell } from '../parts/state.tsx'
+import { Rows } from '../parts/table.tsx'
 
 /** Each costs a request, since only this job's steward knows the reasons. */
 const shownMax = 8
@@ -30,13 +31,11 @@ export function Waiting({ jobs }: { jobs: readonly BriefJob[] }) {
       note={`${counted(instances, 'instance')} of ${counted(waiting.length, 'job')}`}
       more={waiting.length > shownMax && <a href={linkTo('jobs')}>All jobs</a>}
     >
-      <table>
-        <tbody>
-          {waiting.slice(0, shownMax).map((job) => (
-            <WaitingJob key={job.id} job={job} />
-          ))}
-        </tbody>
-      </table>
+      <Rows>
+        {waiting.slice(0, shownMax).map((job) => (
+          <WaitingJob key={job.id} job={job} />
+        ))}
+      </Rows>
     </Section>
   )
 }
@@ -54,9 +53,7 @@ function WaitingJob({ job: { id, waiting, count } }: { job: BriefJob }) {
   const reasons = useComputed(() => (why.value === undefined ? '' : reasonsOf(why.value)))
   return (
     <tr>
-      <td class="shape">
-        <StateShape state="waiting" />
-      </td>
+      <StateCell state="waiting" />
       <td class="wraps">
         <JobName id={id} />
         <small class="narrow quiet">{reasons}</small>

@@ -10,6 +10,7 @@ import { Opening, Section } from '../parts/section.tsx'
 import { StateShape } from '../parts/state.tsx'
 import './events.css'
 import { time } from '../../http/time-parameter.ts'
+import { Button, Select } from '../parts/controls.tsx'
 import { useHistory } from './history.ts'
 import { EventList } from './list.tsx'
 import { summaryOf, summaryOfRange } from './opening.ts'
@@ -25,6 +26,7 @@ const ranges = new Map([
   ['1d', '24 hours'],
   ['7d', '7 days'],
 ])
+const lastRanges = [...ranges].map(([value, words]) => [value, `Last ${words}`] as const)
 
 export function EventsPage() {
   const [shown, setShown] = useState(step)
@@ -77,9 +79,9 @@ export function EventsPage() {
         <p class="quiet none">None of {counted(told.length, 'event')} matches.</p>
       )}
       {found.length > shown && (
-        <button type="button" class="btn" onClick={() => setShown(shown + step)}>
+        <Button onClick={() => setShown(shown + step)}>
           Show {Math.min(step, found.length - shown)} older
-        </button>
+        </Button>
       )}
     </>
   )
@@ -93,13 +95,9 @@ function Earlier({ until }: { readonly until: number }) {
   return (
     <p class="filters quiet">
       Only the newest events of this time are shown.
-      <button
-        type="button"
-        class="btn"
-        onClick={() => setQuery({ until: new Date(until).toISOString() })}
-      >
+      <Button onClick={() => setQuery({ until: new Date(until).toISOString() })}>
         Go further back
-      </button>
+      </Button>
     </p>
   )
 }
@@ -114,30 +112,23 @@ function Filters({ text, topic, onlyTrouble, range }: Wanted & { readonly range:
         value={text}
         onInput={({ currentTarget }) => setQuery({ text: currentTarget.value })}
       />
-      <select
-        aria-label="What the events are about"
+      <Select
+        label="What the events are about"
         value={topic}
-        onChange={({ currentTarget }) => setQuery({ about: currentTarget.value })}
-      >
-        <option value="">Everything</option>
-        {Object.keys(topics).map((each) => (
-          <option key={each} value={each}>
-            {each[0]!.toUpperCase() + each.slice(1)}
-          </option>
-        ))}
-      </select>
-      <select
-        aria-label="Time range"
+        options={[
+          ['', 'Everything'],
+          ...Object.keys(topics).map(
+            (each) => [each, each[0]!.toUpperCase() + each.slice(1)] as const,
+          ),
+        ]}
+        onChange={(about) => setQuery({ about })}
+      />
+      <Select
+        label="Time range"
         value={range}
-        onChange={({ currentTarget }) => setQuery({ since: currentTarget.value, until: '' })}
-      >
-        {range === '' && <option value="">Selected time</option>}
-        {[...ranges].map(([value, words]) => (
-          <option key={value} value={value}>
-            Last {words}
-          </option>
-        ))}
-      </select>
+        options={range === '' ? [['', 'Selected time'], ...lastRanges] : lastRanges}
+        onChange={(since) => setQuery({ since, until: '' })}
+      />
       <label>
         <input
           type="checkbox"

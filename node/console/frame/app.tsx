@@ -11,6 +11,7 @@ import { instead } from '../data/instead.ts'
 import { staleMs } from '../data/link.ts'
 import { useLive } from '../data/live.ts'
 import { linkAt, nextAgent, otherAgents } from '../data/next-agent.ts'
+import { Button } from '../parts/controls.tsx'
 import { StateShape } from '../parts/state.tsx'
 import { Sidebar, Tabs } from './navigation.tsx'
 import { CurrentPage } from './pages.tsx'
@@ -33,9 +34,9 @@ export function App() {
   }, [page, id])
   return (
     <div class={age === undefined ? 'app' : 'app stale'}>
-      <button type="button" class="btn skip" onClick={focusContent}>
+      <Button class="btn skip" onClick={focusContent}>
         Go to the content
-      </button>
+      </Button>
       <Sidebar />
       <main id="content" tabIndex={-1}>
         <TopBar />

@@ -2,6 +2,7 @@
 import type { ComponentChildren } from 'preact'
 import { useEffect, useErrorBoundary, useState } from 'preact/hooks'
 import { address, linkTo } from '../data/address.ts'
+import { Button } from '../parts/controls.tsx'
 import { Opening } from '../parts/section.tsx'
 import { type PageComponent, placeOf, places } from './places.ts'
 
@@ -48,9 +49,9 @@ function Unfit() {
     <Opening
       more="The agent may have another version since the console was loaded."
       actions={
-        <button type="button" class="btn main" onClick={() => location.reload()}>
+        <Button class="btn main" onClick={() => location.reload()}>
           Load the console again
-        </button>
+        </Button>
       }
     >
       This page cannot be shown.

@@ -51,78 +51,26 @@ export const places: readonly Place[] = [
     isHidden: true,
     load: async () => (await import('../submit/page.tsx')).SubmitPage,
   },
-  {
-    page: 'packages',
-    word: 'Packages',
-    load: async () => (await import('./small-pages.ts')).PackagesPage,
-  },
-  {
-    page: 'services',
-    word: 'Services',
-    load: async () => (await import('./small-pages.ts')).ServicesPage,
-  },
-  {
-    page: 'routes',
-    word: 'Routes',
-    load: async () => (await import('./small-pages.ts')).RoutesPage,
-  },
-  {
-    page: 'network',
-    word: 'Network',
-    load: async () => (await import('./small-pages.ts')).NetworkPage,
-  },
-  {
-    page: 'schedules',
-    word: 'Schedules',
-    load: async () => (await import('./small-pages.ts')).SchedulesPage,
-  },
-  {
-    page: 'frameworks',
-    word: 'Frameworks',
-    load: async () => (await import('./small-pages.ts')).FrameworksPage,
-  },
-  {
-    page: 'resources',
-    word: 'Custom resources',
-    load: async () => (await import('./small-pages.ts')).ResourcesPage,
-  },
-  {
-    page: 'volumes',
-    word: 'Volumes',
-    load: async () => (await import('./small-pages.ts')).VolumesPage,
-  },
-  {
-    page: 'artifacts',
-    word: 'Artifacts',
-    load: async () => (await import('./small-pages.ts')).ArtifactsPage,
-  },
-  {
-    page: 'secrets',
-    word: 'Secrets',
-    load: async () => (await import('./small-pages.ts')).SecretsPage,
-  },
-  {
-    page: 'events',
-    word: 'Events',
-    load: async () => (await import('./small-pages.ts')).EventsPage,
-  },
-  {
-    page: 'access',
-    word: 'Access',
-    load: async () => (await import('./small-pages.ts')).AccessPage,
-  },
-  {
-    page: 'simulations',
-    word: 'Simulations',
-    load: async () => (await import('./small-pages.ts')).SimulationsPage,
-  },
-  {
-    page: 'settings',
-    word: 'Settings',
-    load: async () => (await import('./small-pages.ts')).SettingsPage,
-  },
+  { page: 'packages', word: 'Packages', load: small('PackagesPage') },
+  { page: 'services', word: 'Services', load: small('ServicesPage') },
+  { page: 'routes', word: 'Routes', load: small('RoutesPage') },
+  { page: 'network', word: 'Network', load: small('NetworkPage') },
+  { page: 'schedules', word: 'Schedules', load: small('SchedulesPage') },
+  { page: 'frameworks', word: 'Frameworks', load: small('FrameworksPage') },
+  { page: 'resources', word: 'Custom resources', load: small('ResourcesPage') },
+  { page: 'volumes', word: 'Volumes', load: small('VolumesPage') },
+  { page: 'artifacts', word: 'Artifacts', load: small('ArtifactsPage') },
+  { page: 'secrets', word: 'Secrets', load: small('SecretsPage') },
+  { page: 'events', word: 'Events', load: small('EventsPage') },
+  { page: 'access', word: 'Access', load: small('AccessPage') },
+  { page: 'simulations', word: 'Simulations', load: small('SimulationsPage') },
+  { page: 'settings', word: 'Settings', load: small('SettingsPage') },
 ]
 
 export function placeOf(page: string): Place | undefined {
   return places.find((place) => place.page === page)
+}
+
+function small(name: keyof typeof import('./small-pages.ts')): () => Promise<PageComponent> {
+  return async () => (await import('./small-pages.ts'))[name]
 }

@@ -4,6 +4,7 @@ import type { LoginOffer } from '../../features/access/login.ts'
 import { ask, isTokenExposed, setToken, token } from '../data/client.ts'
 import { cluster, jobs, nodes } from '../data/cluster.ts'
 import { beginLogin, loginFailure } from '../data/login.ts'
+import { Alert, Button } from '../parts/controls.tsx'
 import { Opening } from '../parts/section.tsx'
 
 export function TokenForm() {
@@ -44,12 +45,12 @@ export function TokenForm() {
 function PlainWarning() {
   if (isSecureContext) return null
   return (
-    <small class="failing" role="alert">
+    <Alert>
       {isTokenExposed.value
         ? 'That token was refused, because everybody on the network could read it. Have it revoked, and use '
         : 'Everybody on the network can read a token that you enter here. Use '}
       <a href={location.href.replace('http:', 'https:')}>this page with TLS</a>.
-    </small>
+    </Alert>
   )
 }
 
@@ -65,14 +66,10 @@ function Login() {
   if (issuer === null) return null
   return (
     <>
-      <button type="button" class="btn main" onClick={beginLogin}>
+      <Button class="btn main" onClick={beginLogin}>
         Log in at {new URL(issuer).host}
-      </button>
-      {loginFailure.value && (
-        <small class="failing" role="alert">
-          {loginFailure.value}
-        </small>
-      )}
+      </Button>
+      <Alert>{loginFailure.value}</Alert>
     </>
   )
 }

@@ -8,6 +8,7 @@ import { Reading } from '../parts/reading.tsx'
 import { RowsInView } from '../parts/rows-in-view.tsx'
 import { Opening } from '../parts/section.tsx'
 import { StateShape } from '../parts/state.tsx'
+import { Heads } from '../parts/table.tsx'
 
 interface Framework {
   readonly id: string
@@ -40,15 +41,13 @@ export function FrameworksPage() {
       <Opening more={more}>{sentenceOn(all)}</Opening>
       {all.length > 0 && (
         <table>
-          <thead>
-            <tr>
-              <th>Framework</th>
-              <th>Running</th>
-              <th class="wide">Takes</th>
-              <th class="wide">Jobs</th>
-              <td />
-            </tr>
-          </thead>
+          <Heads>
+            <th>Framework</th>
+            <th>Running</th>
+            <th class="wide">Takes</th>
+            <th class="wide">Jobs</th>
+            <td />
+          </Heads>
           <RowsInView items={all} row={(each) => <Row key={each.id} framework={each} />} />
         </table>
       )}

@@ -11,6 +11,7 @@ import { second } from '../data/link.ts'
 import { live, useLive } from '../data/live.ts'
 import { harmless } from '../data/outside-text.ts'
 import { Action } from '../parts/action.tsx'
+import { Button } from '../parts/controls.tsx'
 import { Section } from '../parts/section.tsx'
 import { Sparkline } from '../parts/sparkline.tsx'
 import type { Instance } from './instances.ts'
@@ -43,13 +44,12 @@ export function InstanceDetails({ job, instance, refresh }: InstanceDetailsProps
       more={
         allocation && (
           <span class="buttons">
-            <button
-              type="button"
+            <Button
               class="plain link"
               onClick={() => setQuery({ panel: 'log', only: 'one', instance: instance.id })}
             >
               Log
-            </button>
+            </Button>
             {isLive && (
               <Action look="plain link" run={replace}>
                 Replace

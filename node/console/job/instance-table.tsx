@@ -9,9 +9,11 @@ import { may } from '../data/caller.ts'
 import { second } from '../data/link.ts'
 import { harmless } from '../data/outside-text.ts'
 import { versionNumber } from '../jobs/condition.ts'
+import { Button } from '../parts/controls.tsx'
 import { RowsInView } from '../parts/rows-in-view.tsx'
 import { Section } from '../parts/section.tsx'
-import { StateShape } from '../parts/state.tsx'
+import { StateCell } from '../parts/state.tsx'
+import { Heads } from '../parts/table.tsx'
 import type { Instance } from './instances.ts'
 import { Scale } from './scale.tsx'
 
@@ -61,17 +63,15 @@ export function InstanceTable(props: InstanceTableProps) {
       more={uses && <Total uses={uses} running={job.running} />}
     >
       <table class="instances dense">
-        <thead>
-          <tr>
-            <td class="shape" />
-            {!isSystem && <th class="slot">No.</th>}
-            <th>Node</th>
-            <th class="r wide">Since</th>
-            <th class="r wide">Cores</th>
-            <th class="r wide">Memory</th>
-            <th class="r">Restarts</th>
-          </tr>
-        </thead>
+        <Heads>
+          <td class="shape" />
+          {!isSystem && <th class="slot">No.</th>}
+          <th>Node</th>
+          <th class="r wide">Since</th>
+          <th class="r wide">Cores</th>
+          <th class="r wide">Memory</th>
+          <th class="r">Restarts</th>
+        </Heads>
         <RowsInView items={rowsOf(instances)} row={draw} />
       </table>
     </Section>
@@ -103,20 +103,17 @@ function InstanceRow({ instance, use, isChosen, choose, isSystem }: InstanceRowP
   const label = isSystem ? name : `Instance ${name}`
   return (
     <tr class={isChosen ? 'on' : ''} onClick={() => choose(instance)}>
-      <td class="shape">
-        <StateShape state={state} />
-      </td>
+      <StateCell state={state} />
       {!isSystem && (
         <td class="slot">
-          <button
-            type="button"
+          <Button
             class="plain"
             aria-label={label}
             aria-pressed={isChosen}
             onClick={() => choose(instance)}
           >
             {name}
-          </button>
+          </Button>
         </td>
       )}
       <td class="place">{node && <a href={linkTo('nodes', node)}>{node}</a>}</td>

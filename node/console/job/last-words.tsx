@@ -6,6 +6,7 @@ import { pathOf } from '../../client/requests.ts'
 import { setQuery } from '../data/address.ts'
 import { send } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
+import { Button } from '../parts/controls.tsx'
 import { lastOf } from './failure.ts'
 
 const linesRead = 20
@@ -19,13 +20,9 @@ export function LastWords({ failed }: { failed: Allocation }) {
     <section class="last-words" aria-label="Its last output">
       <p class="quiet small">
         What instance {slot} wrote last on {node}.{' '}
-        <button
-          type="button"
-          class="plain link"
-          onClick={() => setQuery({ panel: 'log', only: 'failed' })}
-        >
+        <Button class="plain link" onClick={() => setQuery({ panel: 'log', only: 'failed' })}>
           See all of it
-        </button>
+        </Button>
       </p>
       <pre class="own-words failing">{lines.join('\n')}</pre>
     </section>

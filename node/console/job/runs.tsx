@@ -14,8 +14,9 @@ import { live, useLive } from '../data/live.ts'
 import { harmless } from '../data/outside-text.ts'
 import { runMoment, runTimes } from '../data/run-times.ts'
 import { Section } from '../parts/section.tsx'
-import { StateShape } from '../parts/state.tsx'
+import { StateCell } from '../parts/state.tsx'
 import type { State } from '../parts/states.ts'
+import { Rows } from '../parts/table.tsx'
 
 /** The states of runs in the terms of the console. */
 export const statesOfRuns: { readonly [state in Run['state']]: State } = {
@@ -41,28 +42,24 @@ export function Runs({ job }: { job: Job }) {
     <Section title="Runs" note={times}>
       {next.length > 0 && <p class="next-times quiet">Next {runTimes(next, timetable)}</p>}
       {all?.length === 0 && <p class="quiet">It has not run yet.</p>}
-      <table class="dense">
-        <tbody>
-          {all?.map((run) => (
-            <tr key={run.id}>
-              <td class="shape">
-                <StateShape state={statesOfRuns[run.state]} />
-              </td>
-              <td>
-                <a href={linkTo('jobs', run.id)}>
-                  <b>{runMoment(run.scheduledAt ?? run.begunAt, timetable)}</b>
-                </a>{' '}
-                {run.scheduledAt === undefined && <span class="quiet small">dispatched</span>}
-              </td>
-              <td class={`cut ${run.state === 'complete' ? 'quiet' : statesOfRuns[run.state]}`}>
-                {run.reason === undefined ? run.state : harmless(run.reason, 200)}
-              </td>
-              <td class="wide quiet">{run.node}</td>
-              <td class="r quiet">{tookOf(run)}</td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
+      <Rows class="dense">
+        {all?.map((run) => (
+          <tr key={run.id}>
+            <StateCell state={statesOfRuns[run.state]} />
+            <td>
+              <a href={linkTo('jobs', run.id)}>
+                <b>{runMoment(run.scheduledAt ?? run.begunAt, timetable)}</b>
+              </a>{' '}
+              {run.scheduledAt === undefined && <span class="quiet small">dispatched</span>}
+            </td>
+            <td class={`cut ${run.state === 'complete' ? 'quiet' : statesOfRuns[run.state]}`}>
+              {run.reason === undefined ? run.state : harmless(run.reason, 200)}
+            </td>
+            <td class="wide quiet">{run.node}</td>
+            <td class="r quiet">{tookOf(run)}</td>
+          </tr>
+        ))}
+      </Rows>
     </Section>
   )
 }

@@ -6,6 +6,7 @@ import type { Plan } from '../../api/plan.ts'
 import { pathOf } from '../../client/requests.ts'
 import { counted, whole } from '../../client/units.ts'
 import { ask } from '../data/client.ts'
+import { Alert } from '../parts/controls.tsx'
 import { countMax, readCount } from './instances.ts'
 
 /** A plan for thousands of instances takes the agent a while, so it is asked for once somebody has stopped typing. */
@@ -50,11 +51,7 @@ export function Scale({ job, refresh }: { job: Job; refresh: () => void }) {
           Scale to {whole(count)}
         </button>
       )}
-      {mistake !== '' && (
-        <small class="failing" role="alert">
-          {mistake}
-        </small>
-      )}
+      <Alert>{mistake}</Alert>
       {isChange && waiting > 0 && mistake === '' && (
         <small class="waiting" role="status">
           {counted(waiting, 'instance')} would wait for capacity.

@@ -1,5 +1,6 @@
 /** A shell beside a task of one instance. It stays with that instance, whichever is chosen on the page meanwhile. */
 import { useEffect, useRef, useState } from 'preact/hooks'
+import { Button, Select } from '../parts/controls.tsx'
 import { shellWanted } from '../terminal/shell-wanted.ts'
 import { type Instance, successorOf } from './instances.ts'
 
@@ -43,23 +44,14 @@ export function TerminalPanel({ instances, chosen }: TerminalPanelProps) {
           Instance {opened!.name} on {node}
         </span>
         {tasks.length > 1 && (
-          <select
-            aria-label="Which task"
+          <Select
+            label="Which task"
             value={task}
-            onChange={({ currentTarget }) => setTask(currentTarget.value)}
-          >
-            {tasks.map(({ name }, i) => (
-              <option key={name} value={i === 0 ? '' : name}>
-                {name}
-              </option>
-            ))}
-          </select>
+            options={tasks.map(({ name }, i) => [i === 0 ? '' : name, name])}
+            onChange={setTask}
+          />
         )}
-        {isOther && (
-          <button type="button" class="btn" onClick={() => setOpened(chosen)}>
-            Go to instance {chosen.name}
-          </button>
-        )}
+        {isOther && <Button onClick={() => setOpened(chosen)}>Go to instance {chosen.name}</Button>}
         <label class="small">
           <input
             type="checkbox"

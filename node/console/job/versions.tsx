@@ -13,6 +13,7 @@ import { live, useLive } from '../data/live.ts'
 import { harmless } from '../data/outside-text.ts'
 import { versionNumber } from '../jobs/condition.ts'
 import { Action } from '../parts/action.tsx'
+import { Button } from '../parts/controls.tsx'
 import { Section } from '../parts/section.tsx'
 import type { Facts } from './facts.ts'
 
@@ -66,17 +67,12 @@ export function Versions({ facts, refresh }: VersionsProps) {
           const isOpen = version === shown
           return (
             <li key={version}>
-              <button
-                type="button"
-                class="plain"
-                aria-expanded={isOpen}
-                onClick={() => setOpened(version)}
-              >
+              <Button class="plain" aria-expanded={isOpen} onClick={() => setOpened(version)}>
                 <b>{versionNumber(version)}</b>
                 <span class="quiet small">
                   {wordOf(item)}, {clockTime(at)} at {node}
                 </span>
-              </button>
+              </Button>
               {isOpen && <Changes from={specs[i + 1]} to={item} />}
               {isOpen && version !== runs && (
                 <GoBack job={job} version={version} refresh={refresh} />

@@ -6,7 +6,9 @@ import { linkTo } from '../data/address.ts'
 import { percent } from '../data/amounts.ts'
 import { harmless } from '../data/outside-text.ts'
 import { findingsOf, type Slot } from '../jobs/refusals.ts'
+import { Button } from '../parts/controls.tsx'
 import { Section } from '../parts/section.tsx'
+import { Heads } from '../parts/table.tsx'
 
 const listedMax = 100
 
@@ -21,14 +23,9 @@ export function WhyThere({ slot, name }: { slot: Slot; name: string }) {
       title={node === undefined ? `Why ${name} waits` : 'Why this node'}
       note={counted(candidates.length, 'candidate')}
       more={
-        <button
-          type="button"
-          class="plain link"
-          aria-expanded={isWhole}
-          onClick={() => setWhole(!isWhole)}
-        >
+        <Button class="plain link" aria-expanded={isWhole} onClick={() => setWhole(!isWhole)}>
           {isWhole ? 'In short' : 'Each node'}
-        </button>
+        </Button>
       }
     >
       {isWhole ? <Candidates slot={slot} /> : <Findings slot={slot} />}
@@ -58,13 +55,11 @@ function Candidates({ slot: { candidates } }: { slot: Slot }) {
   return (
     <>
       <table class="dense">
-        <thead>
-          <tr>
-            <th>Node</th>
-            <th class="r">Score, lowest first</th>
-            <th>Why it does not fit</th>
-          </tr>
-        </thead>
+        <Heads>
+          <th>Node</th>
+          <th class="r">Score, lowest first</th>
+          <th>Why it does not fit</th>
+        </Heads>
         <tbody>
           {candidates.slice(0, listedMax).map(({ node, nodeId, score, refusal }) => (
             <tr key={nodeId}>

@@ -1,6 +1,7 @@
 /** What the list of jobs is narrowed by: a text, a state and a type. */
 import { counted, whole } from '../../client/units.ts'
 import { setQuery } from '../data/address.ts'
+import { Button, Select } from '../parts/controls.tsx'
 import { Icon } from '../parts/icon.tsx'
 import { StateShape } from '../parts/state.tsx'
 import { states } from '../parts/states.ts'
@@ -23,16 +24,12 @@ export function Filters({ filter, listing }: { filter: Filter; listing: Listing 
           onInput={({ currentTarget }) => setQuery({ text: currentTarget.value })}
         />
       </label>
-      <select
-        aria-label="Only jobs of this type"
+      <Select
+        label="Only jobs of this type"
         value={type ?? ''}
-        onChange={({ currentTarget }) => setQuery({ type: currentTarget.value })}
-      >
-        <option value="">All types</option>
-        {types.map((each) => (
-          <option key={each}>{each}</option>
-        ))}
-      </select>
+        options={[['', 'All types'], ...types.map((each) => [each, each] as const)]}
+        onChange={(type) => setQuery({ type })}
+      />
       <div class="choices">
         {shown.map((each) => (
           <button
@@ -46,14 +43,13 @@ export function Filters({ filter, listing }: { filter: Filter; listing: Listing 
         ))}
       </div>
       {listing.ended > 0 && (
-        <button
-          type="button"
+        <Button
           class="plain link quiet"
           onClick={() => setQuery({ ended: withEnded ? '' : 'true' })}
         >
           {withEnded ? 'Hide' : 'Show'} {counted(listing.ended, 'run')} that{' '}
           {listing.ended === 1 ? 'has' : 'have'} ended
-        </button>
+        </Button>
       )}
     </search>
   )

@@ -5,12 +5,14 @@ import { bytes, cores, counted, whole } from '../../client/units.ts'
 import './jobs.css'
 import { address, linkTo, setQuery } from '../data/address.ts'
 import { jobs } from '../data/cluster.ts'
+import { Button } from '../parts/controls.tsx'
 import { onceDrawn } from '../parts/once-drawn.ts'
 import { RowsInView } from '../parts/rows-in-view.tsx'
 import { Opening } from '../parts/section.tsx'
-import { StateShape } from '../parts/state.tsx'
+import { StateCell, StateShape } from '../parts/state.tsx'
 import { states } from '../parts/states.ts'
 import { type InstanceCounts, Strip } from '../parts/strip.tsx'
+import { Heads } from '../parts/table.tsx'
 import { calmWordOf, conditionOf, instancesOf } from './condition.ts'
 import { Filters } from './filters.tsx'
 import { type Filter, type Folder, type Listed, listingOf, type Row, rowsOf } from './folders.ts'
@@ -42,16 +44,14 @@ export function JobList() {
         <NothingFits />
       ) : (
         <table class="jobs">
-          <thead>
-            <tr>
-              <td class="shape" />
-              <th>Job</th>
-              <th class="wide">State</th>
-              <th class="wide">Instances</th>
-              <th class="r">Healthy or done</th>
-              <th class="r wide">Allocated</th>
-            </tr>
-          </thead>
+          <Heads>
+            <td class="shape" />
+            <th>Job</th>
+            <th class="wide">State</th>
+            <th class="wide">Instances</th>
+            <th class="r">Healthy or done</th>
+            <th class="r wide">Allocated</th>
+          </Heads>
           <RowsInView items={rows} row={drawRow} />
         </table>
       )}
@@ -86,9 +86,9 @@ function FolderRow({ name, jobs, instances, asked }: Folder) {
         {name === '' ? (
           <b>In no folder</b>
         ) : (
-          <button type="button" class="plain" onClick={() => setQuery({ text: name })}>
+          <Button class="plain" onClick={() => setQuery({ text: name })}>
             <b>{name}</b>
-          </button>
+          </Button>
         )}{' '}
         <span class="quiet small">{counted(jobs.length, 'job')}</span>
       </td>
@@ -106,9 +106,7 @@ const JobRow = onceDrawn(({ job }: Pick<Listed, 'job'>) => {
   const look = state === 'healthy' ? 'quiet' : state
   return (
     <tr>
-      <td class="shape">
-        <StateShape state={state} />
-      </td>
+      <StateCell state={state} />
       <td class="name">
         <a href={linkTo('jobs', id)}>{id.slice(id.lastIndexOf('/') + 1)}</a>
         <small class={`narrow ${look}`}>{word}</small>
@@ -153,9 +151,9 @@ function NothingFits() {
   return (
     <p class="nothing">
       No job matches.{' '}
-      <button type="button" class="link plain" onClick={clear}>
+      <Button class="link plain" onClick={clear}>
         Show all
-      </button>
+      </Button>
     </p>
   )
 }

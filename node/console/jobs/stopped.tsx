@@ -5,7 +5,8 @@ import { whenIs } from '../data/amounts.ts'
 import { stoppedJobs } from '../data/cluster.ts'
 import { useLive } from '../data/live.ts'
 import { Section } from '../parts/section.tsx'
-import { StateShape } from '../parts/state.tsx'
+import { StateCell } from '../parts/state.tsx'
+import { Rows } from '../parts/table.tsx'
 
 const shownMax = 20
 
@@ -16,23 +17,19 @@ export function StoppedLately({ text }: { text: string }) {
   if (all.length === 0) return null
   return (
     <Section title="Recently stopped" note="kept for about an hour">
-      <table class="stopped-jobs">
-        <tbody>
-          {all.slice(0, shownMax).map(({ id, stoppedAt, node }) => (
-            <tr key={id}>
-              <td class="shape">
-                <StateShape state="gone" label="stopped" />
-              </td>
-              <td>
-                <a href={linkTo('jobs', id)}>{id}</a>
-              </td>
-              <td class="r quiet">
-                stopped {whenIs(stoppedAt)} at {node}
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
+      <Rows class="stopped-jobs">
+        {all.slice(0, shownMax).map(({ id, stoppedAt, node }) => (
+          <tr key={id}>
+            <StateCell state="gone" label="stopped" />
+            <td>
+              <a href={linkTo('jobs', id)}>{id}</a>
+            </td>
+            <td class="r quiet">
+              stopped {whenIs(stoppedAt)} at {node}
+            </td>
+          </tr>
+        ))}
+      </Rows>
       {all.length > shownMax && (
         <p class="quiet small">and {counted(all.length - shownMax, 'more job')}</p>
       )}

@@ -3,6 +3,7 @@
  * scrolling back to its end.
  */
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { Button } from '../parts/controls.tsx'
 import { type KeptLine, splitAt } from './kept-lines.ts'
 
 const rowHeight = 20
@@ -90,9 +91,9 @@ function WholeLine({ line, close }: { line: KeptLine; close: () => void }) {
   return (
     <div class="whole-line">
       <pre>{line.text}</pre>
-      <button type="button" class="btn small" onClick={close}>
+      <Button class="btn small" onClick={close}>
         Close
-      </button>
+      </Button>
     </div>
   )
 }

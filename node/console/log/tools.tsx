@@ -1,5 +1,6 @@
 /** Which lines of a log are shown: of which instances, since when, and with which text. */
 import { address, setQuery } from '../data/address.ts'
+import { Button, Select } from '../parts/controls.tsx'
 
 const spans = { '': 'Last lines', '5m': '5 minutes', '1h': '1 hour', '1d': '1 day' }
 
@@ -33,17 +34,12 @@ export function LogTools(props: LogToolsProps) {
         {only && <option value="one">{only}</option>}
         {hasFailed && <option value="failed">What has failed</option>}
       </select>
-      <select
-        aria-label="Since when"
+      <Select
+        label="Since when"
         value={since}
-        onChange={({ currentTarget }) => setSince(currentTarget.value)}
-      >
-        {Object.entries(spans).map(([value, word]) => (
-          <option key={value} value={value}>
-            {word}
-          </option>
-        ))}
-      </select>
+        options={Object.entries(spans)}
+        onChange={setSince}
+      />
       <input
         type="search"
         placeholder="Only lines with"
@@ -51,14 +47,13 @@ export function LogTools(props: LogToolsProps) {
         value={sought}
         onInput={({ currentTarget }) => setSought(currentTarget.value)}
       />
-      <button
-        type="button"
+      <Button
         class={isPaused ? 'btn main' : 'btn'}
         aria-pressed={isPaused}
         onClick={() => pause(!isPaused)}
       >
         {isPaused ? 'Follow' : 'Pause'}
-      </button>
+      </Button>
       <span class="quiet small" role="status">
         {say}
       </span>

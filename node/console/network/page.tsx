@@ -22,6 +22,7 @@ import { Reading } from '../parts/reading.tsx'
 import { RowsInView } from '../parts/rows-in-view.tsx'
 import { Opening, Section } from '../parts/section.tsx'
 import { type State, StateShape } from '../parts/state.tsx'
+import { Heads } from '../parts/table.tsx'
 import { Drawing } from './map.tsx'
 import './network.css'
 
@@ -101,14 +102,12 @@ function Lists({ nodes, paths, mesh, nameOf }: ListsProps) {
       {paths.length > 0 && (
         <Section title="Paths" note={rest}>
           <table class="network-table">
-            <thead>
-              <tr>
-                <th>From</th>
-                <th>To</th>
-                <th>Mesh</th>
-                <th class="wide">Agents</th>
-              </tr>
-            </thead>
+            <Heads>
+              <th>From</th>
+              <th>To</th>
+              <th>Mesh</th>
+              <th class="wide">Agents</th>
+            </Heads>
             <tbody>
               {sortPaths(paths, nameOf)
                 .slice(0, pathsShown)
@@ -121,15 +120,13 @@ function Lists({ nodes, paths, mesh, nameOf }: ListsProps) {
       )}
       <Section title="Nodes">
         <table class="network-table">
-          <thead>
-            <tr>
-              <th>Node</th>
-              <th class="wide">Site</th>
-              <th class="wide">Block</th>
-              <th>Mesh</th>
-              <th class="wide">Reached</th>
-            </tr>
-          </thead>
+          <Heads>
+            <th>Node</th>
+            <th class="wide">Site</th>
+            <th class="wide">Block</th>
+            <th>Mesh</th>
+            <th class="wide">Reached</th>
+          </Heads>
           <RowsInView
             items={nodes.toSorted((a, b) => Number(isWell(a)) - Number(isWell(b)))}
             row={(node) => (

@@ -7,6 +7,7 @@ import { may } from '../data/caller.ts'
 import { ask } from '../data/client.ts'
 import { nodes } from '../data/cluster.ts'
 import { Action } from '../parts/action.tsx'
+import { Select } from '../parts/controls.tsx'
 
 /** When what is still on the node is stopped. Without a time the node waits for as long as it takes. */
 const deadlines = [
@@ -51,17 +52,12 @@ function Drain({ id }: { id: string }) {
   return (
     <>
       <Action run={() => change(id, 'drain', drainWith(deadline))}>Drain</Action>
-      <select
-        aria-label="What becomes of work that cannot move"
+      <Select
+        label="What becomes of work that cannot move"
         value={deadline}
-        onChange={({ currentTarget }) => setDeadline(currentTarget.value)}
-      >
-        {deadlines.map(([value, text]) => (
-          <option key={value} value={value}>
-            {text}
-          </option>
-        ))}
-      </select>
+        options={deadlines}
+        onChange={setDeadline}
+      />
     </>
   )
 }

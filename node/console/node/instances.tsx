@@ -10,7 +10,8 @@ import { stateOfInstance } from '../nodes/marked-job.ts'
 import { JobName } from '../parts/job-name.tsx'
 import { RowsInView } from '../parts/rows-in-view.tsx'
 import { Section } from '../parts/section.tsx'
-import { compareStates, StateShape } from '../parts/state.tsx'
+import { compareStates, StateCell } from '../parts/state.tsx'
+import { Heads } from '../parts/table.tsx'
 
 interface InstanceTableProps {
   readonly instances: readonly Allocation[]
@@ -29,16 +30,14 @@ export function InstanceTable({ instances, uses }: InstanceTableProps) {
   return (
     <Section title="Instances" note="worst first">
       <table class="dense on-node">
-        <thead>
-          <tr>
-            <td class="shape" />
-            <th>Job</th>
-            <th class="r slot">No.</th>
-            <th class="wide">CPU</th>
-            <th class="wide">Memory</th>
-            <th class="r since">Runs for</th>
-          </tr>
-        </thead>
+        <Heads>
+          <td class="shape" />
+          <th>Job</th>
+          <th class="r slot">No.</th>
+          <th class="wide">CPU</th>
+          <th class="wide">Memory</th>
+          <th class="r since">Runs for</th>
+        </Heads>
         <RowsInView
           items={rows}
           row={({ instance, state }) => {
@@ -46,9 +45,7 @@ export function InstanceTable({ instances, uses }: InstanceTableProps) {
             const use = useOf.get(id)
             return (
               <tr key={id}>
-                <td class="shape">
-                  <StateShape state={state} />
-                </td>
+                <StateCell state={state} />
                 <td class="name">
                   <JobName id={job} />
                   <span class={state}>{harmless(trouble ?? reason ?? '', textMax)}</span>

@@ -6,6 +6,7 @@ import { pathOf } from '../../client/requests.ts'
 import { may } from '../data/caller.ts'
 import { ask } from '../data/client.ts'
 import { nodes } from '../data/cluster.ts'
+import { Alert, Button } from '../parts/controls.tsx'
 import { Icon } from '../parts/icon.tsx'
 
 interface Change {
@@ -51,17 +52,13 @@ export function Labels({ node: { id, labels } }: { node: Node }) {
           </li>
         )}
       </ul>
-      {refusal !== '' && (
-        <small class="failing" role="alert">
-          {refusal}
-        </small>
-      )}
+      <Alert>{refusal}</Alert>
       {last && refusal === '' && (
         <small class="quiet" role="status">
           {last.label} is changed. Instances whose constraints no longer match will move.{' '}
-          <button type="button" class="plain link" onClick={() => set(last.label, last.before)}>
+          <Button class="plain link" onClick={() => set(last.label, last.before)}>
             Undo
-          </button>
+          </Button>
         </small>
       )}
     </>

@@ -13,6 +13,7 @@ import { groupingOf } from './grouping.ts'
 import { NodeMap } from './map.tsx'
 import { liveInstances, type Marked, markedNodes } from './marked-job.ts'
 import './nodes.css'
+import { FillKey } from '../parts/quantity.tsx'
 import { openingOf } from './opening.ts'
 import { matcherOf } from './order.ts'
 import { Ring } from './ring.tsx'
@@ -138,19 +139,6 @@ function HealthKey() {
         <i class="is-waiting" />
         needs attention
       </span>
-    </>
-  )
-}
-
-function FillKey() {
-  return (
-    <>
-      {(['used', 'alloc', 'free'] as const).map((name) => (
-        <span key={name}>
-          <i class={`fill-${name}`} />
-          {name === 'alloc' ? 'allocated' : name}
-        </span>
-      ))}
     </>
   )
 }

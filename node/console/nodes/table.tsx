@@ -10,7 +10,8 @@ import { onceDrawn } from '../parts/once-drawn.ts'
 import { Bar } from '../parts/quantity.tsx'
 import { RowsInView } from '../parts/rows-in-view.tsx'
 import { Section } from '../parts/section.tsx'
-import { StateShape } from '../parts/state.tsx'
+import { StateCell } from '../parts/state.tsx'
+import { Heads } from '../parts/table.tsx'
 import { clockInWords } from './clock.ts'
 import { conditionOf } from './condition.ts'
 import { matcherOf, type Sorting, sortingOf, sortNodes } from './order.ts'
@@ -31,30 +32,28 @@ export function NodeTable({ nodes }: { nodes: readonly Node[] }) {
       more={<Find text={text} />}
     >
       <table class="dense nodes" aria-rowcount={rows.length}>
-        <thead>
-          <tr>
-            <Head by="worst" now={by} class="shape" label="State" />
-            <Head by="name" now={by}>
-              Node
-            </Head>
-            <Head by="memory" now={by} class="amount">
-              Memory
-            </Head>
-            <Head by="cpu" now={by} class="amount wide">
-              CPU
-            </Head>
-            <Head by="disk" now={by} class="amount wide">
-              Disk
-            </Head>
-            {hasGpus && <th class="amount wide">GPU</th>}
-            <Head by="instances" now={by} class="r wide count">
-              Instances
-            </Head>
-            <Head by="clock" now={by} class="r wide clock">
-              Clock
-            </Head>
-          </tr>
-        </thead>
+        <Heads>
+          <Head by="worst" now={by} class="shape" label="State" />
+          <Head by="name" now={by}>
+            Node
+          </Head>
+          <Head by="memory" now={by} class="amount">
+            Memory
+          </Head>
+          <Head by="cpu" now={by} class="amount wide">
+            CPU
+          </Head>
+          <Head by="disk" now={by} class="amount wide">
+            Disk
+          </Head>
+          {hasGpus && <th class="amount wide">GPU</th>}
+          <Head by="instances" now={by} class="r wide count">
+            Instances
+          </Head>
+          <Head by="clock" now={by} class="r wide clock">
+            Clock
+          </Head>
+        </Heads>
         <RowsInView
           items={rows}
           row={({ node }) => <Row key={node.id} node={node} hasGpus={hasGpus} />}
@@ -109,9 +108,7 @@ const Row = onceDrawn(({ node, hasGpus }: { node: Node; hasGpus: boolean }) => {
   const { state, text } = conditionOf(node)
   return (
     <tr>
-      <td class="shape">
-        <StateShape state={state} />
-      </td>
+      <StateCell state={state} />
       <td class="name">
         <a href={linkTo('nodes', node.name)}>
           <b>{node.name}</b>

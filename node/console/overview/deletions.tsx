@@ -5,6 +5,7 @@ import { ask } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
 import { Action } from '../parts/action.tsx'
 import { Section } from '../parts/section.tsx'
+import { Rows } from '../parts/table.tsx'
 
 const deletions = live(() => ask<Deletions>('/v1/deletions'))
 const shownMax = 20
@@ -24,24 +25,22 @@ export function DeletionList() {
           {waiting.length} waiting: {waiting[0].waitsFor}.
         </p>
       )}
-      <table>
-        <tbody>
-          {items.slice(0, shownMax).map(({ id, kind, name, reason, restorable }) => (
-            <tr key={id}>
-              <td class="wide wraps">
-                {kind} <b>{name}</b> <span class="quiet">{reason}</span>
-              </td>
-              <td class="r">
-                {restorable && (
-                  <Action look="btn small" needs="admin everywhere" run={() => restore(id)}>
-                    Restore
-                  </Action>
-                )}
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
+      <Rows>
+        {items.slice(0, shownMax).map(({ id, kind, name, reason, restorable }) => (
+          <tr key={id}>
+            <td class="wide wraps">
+              {kind} <b>{name}</b> <span class="quiet">{reason}</span>
+            </td>
+            <td class="r">
+              {restorable && (
+                <Action look="btn small" needs="admin everywhere" run={() => restore(id)}>
+                  Restore
+                </Action>
+              )}
+            </td>
+          </tr>
+        ))}
+      </Rows>
       {items.length > shownMax && (
         <p class="quiet">
           <code>starling deletions</code> lists all {items.length}.

@@ -6,8 +6,9 @@ import { linkTo } from '../data/address.ts'
 import { calmWordOf, conditionOf, instancesOf } from '../jobs/condition.ts'
 import { JobName } from '../parts/job-name.tsx'
 import { Section } from '../parts/section.tsx'
-import { compareStates, StateShape } from '../parts/state.tsx'
+import { compareStates, StateCell } from '../parts/state.tsx'
 import { Strip } from '../parts/strip.tsx'
+import { Rows } from '../parts/table.tsx'
 
 const shownMax = 8
 
@@ -22,33 +23,29 @@ export function WorstJobs({ jobs }: { jobs: readonly Job[] }) {
       note="worst first"
       more={<a href={linkTo('jobs')}>All {whole(jobs.length)}</a>}
     >
-      <table>
-        <tbody>
-          {worst.map(({ job, state, text }) => (
-            <tr key={job.id}>
-              <td class="shape">
-                <StateShape state={state} />
-              </td>
-              <td class="wraps">
-                <JobName id={job.id} />
-                <small class={`narrow ${wordClass(state)}`}>{text || calmWordOf(job)}</small>
-              </td>
-              <td class={`cut wide ${wordClass(state)}`}>{text || calmWordOf(job)}</td>
-              <td class="wide">
-                <Strip counts={instancesOf(job)} />
-              </td>
-              <td class="r">
-                {job.count > 0 && (
-                  <>
-                    {job.type === 'batch' ? job.complete : job.healthy}
-                    <span class="quiet"> of {job.count}</span>
-                  </>
-                )}
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
+      <Rows>
+        {worst.map(({ job, state, text }) => (
+          <tr key={job.id}>
+            <StateCell state={state} />
+            <td class="wraps">
+              <JobName id={job.id} />
+              <small class={`narrow ${wordClass(state)}`}>{text || calmWordOf(job)}</small>
+            </td>
+            <td class={`cut wide ${wordClass(state)}`}>{text || calmWordOf(job)}</td>
+            <td class="wide">
+              <Strip counts={instancesOf(job)} />
+            </td>
+            <td class="r">
+              {job.count > 0 && (
+                <>
+                  {job.type === 'batch' ? job.complete : job.healthy}
+                  <span class="quiet"> of {job.count}</span>
+                </>
+              )}
+            </td>
+          </tr>
+        ))}
+      </Rows>
     </Section>
   )
 }

@@ -9,7 +9,8 @@ import { jobs } from '../data/cluster.ts'
 import { conditionOf } from '../jobs/condition.ts'
 import { Action } from '../parts/action.tsx'
 import { Opening, Section } from '../parts/section.tsx'
-import { StateShape } from '../parts/state.tsx'
+import { StateCell, StateShape } from '../parts/state.tsx'
+import { Rows } from '../parts/table.tsx'
 import { type Installed, sentenceOn, stateOf } from './installations.ts'
 import { UpgradeForm } from './one-package.tsx'
 
@@ -42,21 +43,17 @@ export function InstalledPage({ installed, found }: InstalledPageProps) {
       <div class="stack">
         {state === 'healthy' && found && <Ready installed={installed} />}
         <Section title="Jobs">
-          <table>
-            <tbody>
-              {installed.jobs.map((job) => (
-                <tr key={job.id}>
-                  <td class="shape">
-                    <StateShape state={conditionOf(job).state} />
-                  </td>
-                  <td>
-                    <a href={linkTo('jobs', job.id)}>{job.id}</a>
-                  </td>
-                  <td class="cut quiet">{conditionOf(job).text}</td>
-                </tr>
-              ))}
-            </tbody>
-          </table>
+          <Rows>
+            {installed.jobs.map((job) => (
+              <tr key={job.id}>
+                <StateCell state={conditionOf(job).state} />
+                <td>
+                  <a href={linkTo('jobs', job.id)}>{job.id}</a>
+                </td>
+                <td class="cut quiet">{conditionOf(job).text}</td>
+              </tr>
+            ))}
+          </Rows>
         </Section>
         {found && (
           <UpgradeForm

@@ -7,6 +7,7 @@ import { Action } from '../parts/action.tsx'
 import { Opening, Section } from '../parts/section.tsx'
 import { PlanView } from '../submit/plan.tsx'
 import '../submit/submit.css'
+import { Button } from '../parts/controls.tsx'
 import type { Installed } from './installations.ts'
 import { OptionFields } from './option-fields.tsx'
 import { type Options, Order, type Review } from './order.ts'
@@ -148,9 +149,9 @@ function Submit({ review: { isCurrent, plans, refusal }, word, run }: SubmitProp
   return (
     <>
       <small class="quiet">{reason || 'Making a plan'}</small>
-      <button type="button" class="btn main" disabled>
+      <Button class="btn main" disabled>
         {word}
-      </button>
+      </Button>
     </>
   )
 }

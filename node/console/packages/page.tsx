@@ -7,8 +7,9 @@ import { jobs } from '../data/cluster.ts'
 import { live, useLive } from '../data/live.ts'
 import { Reading } from '../parts/reading.tsx'
 import { Opening, Section } from '../parts/section.tsx'
-import { StateShape } from '../parts/state.tsx'
+import { StateCell } from '../parts/state.tsx'
 import { compareStates } from '../parts/states.ts'
+import { Rows } from '../parts/table.tsx'
 import {
   type Installed,
   installationsAmong,
@@ -54,33 +55,29 @@ function AllPackages({ known, installed }: AllPackagesProps) {
       <div class="stack">
         {installed.length > 0 && (
           <Section title="Installed">
-            <table>
-              <tbody>
-                {installed
-                  .toSorted((a, b) => compareStates(stateOf(a), stateOf(b)))
-                  .map((each) => (
-                    <InstalledRow key={each.name} installed={each} />
-                  ))}
-              </tbody>
-            </table>
+            <Rows>
+              {installed
+                .toSorted((a, b) => compareStates(stateOf(a), stateOf(b)))
+                .map((each) => (
+                  <InstalledRow key={each.name} installed={each} />
+                ))}
+            </Rows>
           </Section>
         )}
         <Section title="Built-in packages">
-          <table>
-            <tbody>
-              {known.map(({ package: name, version, description }) => (
-                <tr key={name}>
-                  <td>
-                    <a href={linkTo('packages', name)}>
-                      <b>{name}</b>
-                    </a>
-                  </td>
-                  <td class="wide quiet">{version}</td>
-                  <td class="wraps">{description}</td>
-                </tr>
-              ))}
-            </tbody>
-          </table>
+          <Rows>
+            {known.map(({ package: name, version, description }) => (
+              <tr key={name}>
+                <td>
+                  <a href={linkTo('packages', name)}>
+                    <b>{name}</b>
+                  </a>
+                </td>
+                <td class="wide quiet">{version}</td>
+                <td class="wraps">{description}</td>
+              </tr>
+            ))}
+          </Rows>
         </Section>
         <Section title="Packages of your own">
           <pre class="cmd">{'starling install ./mine.yaml'}</pre>
@@ -102,9 +99,7 @@ function InstalledRow({ installed }: { installed: Installed }) {
   const { name, package: of, version } = installed
   return (
     <tr>
-      <td class="shape">
-        <StateShape state={stateOf(installed)} />
-      </td>
+      <StateCell state={stateOf(installed)} />
       <td>
         <a href={linkTo('packages', of, { as: name })}>
           <b>{name}</b>

@@ -11,6 +11,7 @@ interface ActionProps {
   readonly look?: string
   /** What would happen, for what cannot be undone at once. The button says so after the first press, and needs another. */
   readonly warning?: string | undefined
+  readonly disabled?: boolean
   /** Without it there is no button. @default submit */
   readonly needs?: Right
   /** Rejects with the reason, if the agent refuses. */
@@ -22,6 +23,7 @@ export function Action({
   label,
   look = 'btn',
   warning,
+  disabled,
   needs = 'submit',
   run,
 }: ActionProps) {
@@ -47,7 +49,7 @@ export function Action({
         type="button"
         class={isWarned ? `${look} warned` : look}
         aria-label={isWarned ? warning : label}
-        disabled={isBusy}
+        disabled={disabled || isBusy}
         onClick={act}
         onBlur={() => setWarned(false)}
       >

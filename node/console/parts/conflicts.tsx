@@ -7,6 +7,7 @@ import { ask } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
 import { Action } from './action.tsx'
 import { Section } from './section.tsx'
+import { Rows } from './table.tsx'
 
 const conflicts = live(() => ask<Conflicts>('/v1/conflicts'), { on: ['write-lost'] })
 
@@ -42,41 +43,39 @@ export function ConflictList({ job }: { job?: string }) {
   if (!items?.length) return null
   return (
     <Section title="Lost changes">
-      <table>
-        <tbody>
-          {items.map((each) => (
-            <tr key={each.id}>
-              <td class="wide wraps">
-                <b>{each.name}</b> {describeLoss(each)}. <LostValue conflict={each} />
-                {each.obstacle && (
-                  <div class="quiet">It cannot be restored: {each.obstacle.message}.</div>
-                )}
-              </td>
-              <td class="r">
-                {each.restorable && (
-                  <Action
-                    look="btn small"
-                    needs={rightFor(each)}
-                    warning={
-                      each.revival ? `Delete this ${each.kind}?` : 'Overwrite the change that won?'
-                    }
-                    run={() => resolve(pathOf('conflicts', each.id, 'restore'), 'POST')}
-                  >
-                    {each.revival ? 'Delete' : 'Restore'}
-                  </Action>
-                )}{' '}
+      <Rows>
+        {items.map((each) => (
+          <tr key={each.id}>
+            <td class="wide wraps">
+              <b>{each.name}</b> {describeLoss(each)}. <LostValue conflict={each} />
+              {each.obstacle && (
+                <div class="quiet">It cannot be restored: {each.obstacle.message}.</div>
+              )}
+            </td>
+            <td class="r">
+              {each.restorable && (
                 <Action
                   look="btn small"
                   needs={rightFor(each)}
-                  run={() => resolve(pathOf('conflicts', each.id), 'DELETE')}
+                  warning={
+                    each.revival ? `Delete this ${each.kind}?` : 'Overwrite the change that won?'
+                  }
+                  run={() => resolve(pathOf('conflicts', each.id, 'restore'), 'POST')}
                 >
-                  Dismiss
+                  {each.revival ? 'Delete' : 'Restore'}
                 </Action>
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
+              )}{' '}
+              <Action
+                look="btn small"
+                needs={rightFor(each)}
+                run={() => resolve(pathOf('conflicts', each.id), 'DELETE')}
+              >
+                Dismiss
+              </Action>
+            </td>
+          </tr>
+        ))}
+      </Rows>
     </Section>
   )
 }

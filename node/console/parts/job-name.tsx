@@ -10,3 +10,18 @@ export function JobName({ id }: { id: string }) {
     </a>
   )
 }
+
+/** Links to the first `max` jobs, and counts the others. */
+export function JobLinks({ jobs, max }: { jobs: readonly string[]; max: number }) {
+  return (
+    <>
+      {jobs.slice(0, max).map((job, i) => (
+        <span key={job}>
+          {i > 0 && ', '}
+          <a href={linkTo('jobs', job)}>{job}</a>
+        </span>
+      ))}
+      {jobs.length > max && ` and ${jobs.length - max} more`}
+    </>
+  )
+}

@@ -16,15 +16,19 @@ export function Bar(quantity: Quantity) {
   return <div class="q" style={fill(quantity)} role="img" aria-label={label} />
 }
 
+export function FillKey() {
+  return (['used', 'alloc', 'free'] as const).map((name) => (
+    <span key={name}>
+      <i class={`fill-${name}`} />
+      {name === 'alloc' ? 'allocated' : name}
+    </span>
+  ))
+}
+
 export function Key() {
   return (
     <span class="key">
-      {(['used', 'alloc', 'free'] as const).map((name) => (
-        <span key={name}>
-          <i class={`fill-${name}`} />
-          {name === 'alloc' ? 'allocated' : name}
-        </span>
-      ))}
+      <FillKey />
     </span>
   )
 }

@@ -28,3 +28,12 @@ export function StateShape({ state, label }: { state: State; label?: string }) {
     </svg>
   )
 }
+
+/** The first cell of a row. */
+export function StateCell(shape: { state: State; label?: string }) {
+  return (
+    <td class="shape">
+      <StateShape {...shape} />
+    </td>
+  )
+}

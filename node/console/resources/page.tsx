@@ -6,6 +6,7 @@ import { linkTo } from '../data/address.ts'
 import { type Live, live, useLive } from '../data/live.ts'
 import { Reading } from '../parts/reading.tsx'
 import { Opening } from '../parts/section.tsx'
+import { Heads, Rows } from '../parts/table.tsx'
 import {
   definitions,
   type Kind,
@@ -47,25 +48,23 @@ function Kinds() {
           ? 'There is no custom resource.'
           : `The cluster has ${counted(names.length, 'custom kind')}.`}
       </Opening>
-      <table>
-        <tbody>
-          {names.map((name) => (
-            <tr key={name}>
-              <td>
-                {kinds[name] ? (
-                  <a href={linkTo('resources', name)}>{kinds[name].kind}</a>
-                ) : (
-                  'not served'
-                )}
-              </td>
-              <td class="wide quiet">{kinds[name]?.apiVersion}</td>
-              <td class="cut">
-                <a href={linkTo('resources', `${definitions}/${name}`)}>{name}</a>
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
+      <Rows>
+        {names.map((name) => (
+          <tr key={name}>
+            <td>
+              {kinds[name] ? (
+                <a href={linkTo('resources', name)}>{kinds[name].kind}</a>
+              ) : (
+                'not served'
+              )}
+            </td>
+            <td class="wide quiet">{kinds[name]?.apiVersion}</td>
+            <td class="cut">
+              <a href={linkTo('resources', `${definitions}/${name}`)}>{name}</a>
+            </td>
+          </tr>
+        ))}
+      </Rows>
     </>
   )
 }
@@ -89,16 +88,14 @@ function Objects({ name }: { name: string }) {
       </Opening>
       {rows.length > 0 && (
         <table>
-          <thead>
-            <tr>
-              <th>Name</th>
-              {columns.map(({ name, at, look }) => (
-                <th key={at} class={look}>
-                  {name}
-                </th>
-              ))}
-            </tr>
-          </thead>
+          <Heads>
+            <th>Name</th>
+            {columns.map(({ name, at, look }) => (
+              <th key={at} class={look}>
+                {name}
+              </th>
+            ))}
+          </Heads>
           <tbody>
             {rows.map(({ cells, object: { metadata } }) => {
               const place = [metadata.namespace, metadata.name].filter(Boolean).join('/')

@@ -8,7 +8,8 @@ import { useLive } from '../data/live.ts'
 import { routes } from '../data/routes.ts'
 import { Reading } from '../parts/reading.tsx'
 import { Opening, Section } from '../parts/section.tsx'
-import { StateShape } from '../parts/state.tsx'
+import { StateCell } from '../parts/state.tsx'
+import { Heads } from '../parts/table.tsx'
 import { type Certificate, certificatesOf, stateOf } from './condition.ts'
 import { Omitted, RouteTable, rowsMax } from './table.tsx'
 
@@ -62,20 +63,16 @@ function Certificates({ items }: { items: readonly Certificate[] }): JSX.Element
   return (
     <Section title="Certificates">
       <table>
-        <thead>
-          <tr>
-            <td class="shape" />
-            <th>Host</th>
-            <th>Validity</th>
-            <th class="wide">Source</th>
-          </tr>
-        </thead>
+        <Heads>
+          <td class="shape" />
+          <th>Host</th>
+          <th>Validity</th>
+          <th class="wide">Source</th>
+        </Heads>
         <tbody>
           {items.slice(0, rowsMax).map(({ host, source, state, text }) => (
             <tr key={host}>
-              <td class="shape">
-                <StateShape state={state} label={text} />
-              </td>
+              <StateCell state={state} label={text} />
               <td class="wraps">
                 <a href={linkTo('routes', host)}>
                   <b>{host}</b>

@@ -8,7 +8,8 @@ import { harmless } from '../data/outside-text.ts'
 import { routes } from '../data/routes.ts'
 import { JobName } from '../parts/job-name.tsx'
 import { Section } from '../parts/section.tsx'
-import { StateShape } from '../parts/state.tsx'
+import { StateCell } from '../parts/state.tsx'
+import { Heads } from '../parts/table.tsx'
 import { nameOf, stateOf, worstFirst } from './condition.ts'
 
 export const rowsMax = 200
@@ -32,16 +33,14 @@ export function RouteTable({ items }: { items: readonly ShownRoute[] }): JSX.Ele
   return (
     <>
       <table>
-        <thead>
-          <tr>
-            <td class="shape" />
-            <th>Route</th>
-            <th>Service</th>
-            <th class="wide route-origin">Defined by</th>
-            <th class="wide r">Healthy</th>
-            <th class="wide r">Traffic</th>
-          </tr>
-        </thead>
+        <Heads>
+          <td class="shape" />
+          <th>Route</th>
+          <th>Service</th>
+          <th class="wide route-origin">Defined by</th>
+          <th class="wide r">Healthy</th>
+          <th class="wide r">Traffic</th>
+        </Heads>
         <tbody>
           {worstFirst(items)
             .slice(0, rowsMax)
@@ -70,9 +69,7 @@ function Row({ item }: { item: ShownRoute }): JSX.Element {
   const notes = [route?.tls && 'HTTPS', route?.exact && 'exact path'].filter(Boolean)
   return (
     <tr>
-      <td class="shape">
-        <StateShape state={stateOf(item)} />
-      </td>
+      <StateCell state={stateOf(item)} />
       <td class="wraps">
         {place === undefined ? title : <a href={linkTo('routes', place)}>{title}</a>}{' '}
         <small class="quiet">{notes.join(', ')}</small>

@@ -10,10 +10,12 @@ import { jobs } from '../data/cluster.ts'
 import { second } from '../data/link.ts'
 import { runTimes } from '../data/run-times.ts'
 import { Action } from '../parts/action.tsx'
+import { Button } from '../parts/controls.tsx'
 import { JobName } from '../parts/job-name.tsx'
 import { Reading } from '../parts/reading.tsx'
 import { Opening, Section } from '../parts/section.tsx'
-import { StateShape } from '../parts/state.tsx'
+import { StateCell } from '../parts/state.tsx'
+import { Heads, Rows } from '../parts/table.tsx'
 import { ruleOf, type Scheduled, scheduledAmong, sentenceOn, stateOf } from './order.ts'
 import { RunForm } from './run-form.tsx'
 import { Runs } from './runs.tsx'
@@ -47,16 +49,14 @@ function Schedules({ all }: { all: readonly Scheduled[] }) {
         {sentenceOn(all, second.value)}
       </Opening>
       <table class="schedules">
-        <thead>
-          <tr>
-            <td class="shape" />
-            <th>Job</th>
-            <th class="wide">When</th>
-            <th>Next run</th>
-            <th>Last run</th>
-            <td />
-          </tr>
-        </thead>
+        <Heads>
+          <td class="shape" />
+          <th>Job</th>
+          <th class="wide">When</th>
+          <th>Next run</th>
+          <th>Last run</th>
+          <td />
+        </Heads>
         {all.map((job) => (
           <Row key={job.id} job={job} isOpen={address.value.query.get('runs') === job.id} />
         ))}
@@ -70,22 +70,20 @@ function OnDemand({ jobs }: { jobs: readonly BriefJob[] }) {
   return (
     <div class="on-demand">
       <Section title="On demand" note="they run when somebody asks">
-        <table>
-          <tbody>
-            {jobs.map(({ id }) => (
-              <tr key={id}>
-                <td>
-                  <JobName id={id} />
-                </td>
-                <td class="r">
-                  <a class="btn small" href={linkTo('schedules', id)} aria-label={`Run ${id}`}>
-                    Run
-                  </a>
-                </td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
+        <Rows>
+          {jobs.map(({ id }) => (
+            <tr key={id}>
+              <td>
+                <JobName id={id} />
+              </td>
+              <td class="r">
+                <a class="btn small" href={linkTo('schedules', id)} aria-label={`Run ${id}`}>
+                  Run
+                </a>
+              </td>
+            </tr>
+          ))}
+        </Rows>
       </Section>
     </div>
   )
@@ -117,9 +115,7 @@ function Row({ job, isOpen }: { job: Scheduled; isOpen: boolean }) {
   return (
     <tbody>
       <tr>
-        <td class="shape">
-          <StateShape state={stateOf(job)} />
-        </td>
+        <StateCell state={stateOf(job)} />
         <td>
           <JobName id={id} />
         </td>
@@ -130,14 +126,13 @@ function Row({ job, isOpen }: { job: Scheduled; isOpen: boolean }) {
         </td>
         <td>
           {last && <span class="narrow-word">last </span>}
-          <button
-            type="button"
+          <Button
             class="link plain"
             aria-expanded={isOpen}
             onClick={() => setQuery({ runs: isOpen ? '' : id })}
           >
             {active > 0 ? `${active} in progress` : last === undefined ? 'none yet' : last.state}
-          </button>{' '}
+          </Button>{' '}
           {active === 0 && last && (
             <span class="quiet">{fromNow(last.endedAt ?? last.begunAt, now)}</span>
           )}

@@ -7,6 +7,7 @@ import { pathOf } from '../../client/requests.ts'
 import { goTo, linkTo } from '../data/address.ts'
 import { ask } from '../data/client.ts'
 import { Action } from '../parts/action.tsx'
+import { Button } from '../parts/controls.tsx'
 import { Opening } from '../parts/section.tsx'
 
 type Values = { readonly [name: string]: string }
@@ -74,9 +75,9 @@ function Form({ job: { id, spec } }: { job: Job }) {
             </Action>
           ) : (
             <>
-              <button type="button" class="btn main" disabled>
+              <Button class="btn main" disabled>
                 Run
-              </button>
+              </Button>
               <small class="quiet">needs {missing.join(' and ')}</small>
             </>
           )}

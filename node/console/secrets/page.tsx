@@ -5,15 +5,17 @@ import type { DeletedSecret, Secret } from '../../api/secrets.ts'
 import { withoutParts } from '../../client/object-parts.ts'
 import { pathOf } from '../../client/requests.ts'
 import { counted } from '../../client/units.ts'
-import { linkTo } from '../data/address.ts'
 import { fromNow } from '../data/amounts.ts'
 import { may } from '../data/caller.ts'
 import { ask, list } from '../data/client.ts'
 import { second } from '../data/link.ts'
 import { live, useLive } from '../data/live.ts'
 import { Action } from '../parts/action.tsx'
+import { Button } from '../parts/controls.tsx'
+import { JobLinks } from '../parts/job-name.tsx'
 import { Reading } from '../parts/reading.tsx'
 import { Opening, Section } from '../parts/section.tsx'
+import { Rows } from '../parts/table.tsx'
 import { SecretForm } from './secret-form.tsx'
 import { Variables } from './variables.tsx'
 import './secrets.css'
@@ -35,13 +37,11 @@ export function SecretsPage() {
       <div class="stack">
         {known.length > 0 && (
           <Section title="Names">
-            <table>
-              <tbody>
-                {known.map((secret) => (
-                  <Row key={secret.name} secret={secret} />
-                ))}
-              </tbody>
-            </table>
+            <Rows>
+              {known.map((secret) => (
+                <Row key={secret.name} secret={secret} />
+              ))}
+            </Rows>
           </Section>
         )}
         {may('submit') && (
@@ -59,7 +59,6 @@ export function SecretsPage() {
 const usersMax = 3
 
 function Row({ secret: { name, at, node, jobs, standing } }: { secret: Secret }) {
-  const rest = jobs.length - usersMax
   return (
     <tr>
       <td>
@@ -76,13 +75,7 @@ function Row({ secret: { name, at, node, jobs, standing } }: { secret: Secret })
       </td>
       <td class="wide">
         <span class="quiet">{jobs.length === 0 ? 'no job uses it' : 'used by '}</span>
-        {jobs.slice(0, usersMax).map((job, i) => (
-          <span key={job}>
-            {i > 0 && ', '}
-            <a href={linkTo('jobs', job)}>{job}</a>
-          </span>
-        ))}
-        {rest > 0 && ` and ${rest} more`}
+        <JobLinks jobs={jobs} max={usersMax} />
       </td>
       <td class="r">
         <Delete name={name} users={jobs.length} />
@@ -101,14 +94,9 @@ function Delete({ name, users }: { name: string; users: number }) {
   if (!may('submit')) return null
   if (!isAsked)
     return (
-      <button
-        type="button"
-        class="btn small"
-        aria-label={`Delete ${name}`}
-        onClick={() => setAsked(true)}
-      >
+      <Button class="btn small" aria-label={`Delete ${name}`} onClick={() => setAsked(true)}>
         Delete
-      </button>
+      </Button>
     )
   return (
     <span class="buttons">
@@ -117,9 +105,9 @@ function Delete({ name, users }: { name: string; users: number }) {
           ? 'Its value is lost.'
           : `${counted(users, 'job')} ${users === 1 ? 'names' : 'name'} it.`}
       </small>
-      <button type="button" class="btn small" onClick={() => setAsked(false)}>
+      <Button class="btn small" onClick={() => setAsked(false)}>
         Keep it
-      </button>
+      </Button>
       <Action look="btn small main" label={`Delete ${name} permanently`} run={remove}>
         Delete permanently
       </Action>

@@ -10,6 +10,7 @@ export function SecretForm({ onSet }: { onSet: () => void }) {
   const [name, setName] = useState('')
   const [value, setValue] = useState('')
   const [done, setDone] = useState('')
+  const isIncomplete = name.trim() === '' || value === ''
   const set = async () => {
     await ask(pathOf('secrets', name.trim()), { method: 'PUT', body: { value } })
     setDone(name.trim())
@@ -29,18 +30,12 @@ export function SecretForm({ onSet }: { onSet: () => void }) {
           onInput={({ currentTarget }) => setValue(currentTarget.value)}
         />
       </label>
-      {name.trim() === '' || value === '' ? (
-        <span class="buttons">
-          <button type="button" class="btn" disabled>
-            Set
-          </button>
-          <small class="quiet">needs a name and a value</small>
-        </span>
-      ) : (
-        <span class="buttons">
-          <Action run={set}>Set</Action>
-        </span>
-      )}
+      <span class="buttons">
+        <Action disabled={isIncomplete} run={set}>
+          Set
+        </Action>
+        {isIncomplete && <small class="quiet">needs a name and a value</small>}
+      </span>
       {done !== '' && <p role="status">{done} is set. A task gets it with:</p>}
       <pre class="cmd">
         {`env:\n  DB_PASSWORD: { secret: ${done || name.trim() || 'shop/db'} }`}

@@ -9,6 +9,7 @@ import { ask, list } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
 import { Action } from '../parts/action.tsx'
 import { Section } from '../parts/section.tsx'
+import { Rows } from '../parts/table.tsx'
 import { TextField } from '../parts/text-field.tsx'
 
 const variables = live(() => list<Variable>('/v1/variables').then(withoutParts), {
@@ -25,30 +26,28 @@ export function Variables() {
   return (
     <Section title="Variables">
       {known.length > 0 && (
-        <table>
-          <tbody>
-            {known.map(({ name, value, jobs }) => (
-              <tr key={name}>
-                <td>
-                  <b>{name}</b>{' '}
-                  <small class="quiet">
-                    {jobs.length === 0 ? 'no job uses it' : counted(jobs.length, 'user')}
-                  </small>
-                </td>
-                <td class="wide">{shownValue({ name, value })}</td>
-                <td class="r">
-                  <Action
-                    look="btn small"
-                    label={`Delete ${name}`}
-                    run={() => change({ [name]: null })}
-                  >
-                    Delete
-                  </Action>
-                </td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
+        <Rows>
+          {known.map(({ name, value, jobs }) => (
+            <tr key={name}>
+              <td>
+                <b>{name}</b>{' '}
+                <small class="quiet">
+                  {jobs.length === 0 ? 'no job uses it' : counted(jobs.length, 'user')}
+                </small>
+              </td>
+              <td class="wide">{shownValue({ name, value })}</td>
+              <td class="r">
+                <Action
+                  look="btn small"
+                  label={`Delete ${name}`}
+                  run={() => change({ [name]: null })}
+                >
+                  Delete
+                </Action>
+              </td>
+            </tr>
+          ))}
+        </Rows>
       )}
       {may('submit') && <VariableForm />}
     </Section>
@@ -67,13 +66,9 @@ function VariableForm() {
         <input value={value} onInput={({ currentTarget }) => setValue(currentTarget.value)} />
       </label>
       <span class="buttons">
-        {wanted === '' ? (
-          <button type="button" class="btn" disabled>
-            Set
-          </button>
-        ) : (
-          <Action run={() => change({ [wanted]: value })}>Set</Action>
-        )}
+        <Action disabled={wanted === ''} run={() => change({ [wanted]: value })}>
+          Set
+        </Action>
       </span>
       <pre class="cmd">{`env:\n  LIMIT: '{starling.var.${wanted || 'shop/limit'}}'`}</pre>
     </form>

@@ -9,7 +9,8 @@ import { cluster, jobEvents } from '../data/cluster.ts'
 import { live, useLive } from '../data/live.ts'
 import { JobName } from '../parts/job-name.tsx'
 import { Opening, Section } from '../parts/section.tsx'
-import { StateShape } from '../parts/state.tsx'
+import { StateCell, StateShape } from '../parts/state.tsx'
+import { Rows } from '../parts/table.tsx'
 import { RoutesSection } from '../routes/table.tsx'
 import { healthyOf, type Service, stateOf } from './health.ts'
 
@@ -50,15 +51,13 @@ export function OneService({ name }: { name: string }) {
         )}
         <RoutesSection matches={(route) => route.service === name} />
         <Section title="Instances">
-          <table>
-            <tbody>
-              {known.endpoints
-                .toSorted((a, b) => Number(a.healthy) - Number(b.healthy))
-                .map((endpoint) => (
-                  <Row key={`${endpoint.allocation} ${endpoint.port}`} endpoint={endpoint} />
-                ))}
-            </tbody>
-          </table>
+          <Rows>
+            {known.endpoints
+              .toSorted((a, b) => Number(a.healthy) - Number(b.healthy))
+              .map((endpoint) => (
+                <Row key={`${endpoint.allocation} ${endpoint.port}`} endpoint={endpoint} />
+              ))}
+          </Rows>
         </Section>
         <Section title="How others find it">
           <pre class="cmd">starling services {name}</pre>
@@ -75,9 +74,7 @@ function Row({ endpoint }: { endpoint: Service['endpoints'][number] }) {
   const state = isWell ? 'healthy' : 'waiting'
   return (
     <tr>
-      <td class="shape">
-        <StateShape state={state} />
-      </td>
+      <StateCell state={state} />
       <td class="mono">
         {host}:{port}
       </td>

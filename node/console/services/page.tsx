@@ -7,8 +7,9 @@ import { live, useLive } from '../data/live.ts'
 import { Reading } from '../parts/reading.tsx'
 import { RowsInView } from '../parts/rows-in-view.tsx'
 import { Opening } from '../parts/section.tsx'
-import { StateShape } from '../parts/state.tsx'
+import { StateCell } from '../parts/state.tsx'
 import { compareStates } from '../parts/states.ts'
+import { Heads } from '../parts/table.tsx'
 import { healthyOf, type Service, stateOf, wordOn } from './health.ts'
 import { OneService } from './one-service.tsx'
 import { Policies } from './policies.tsx'
@@ -39,15 +40,13 @@ function AllServices() {
     <>
       <Opening more={`${counted(all.length, 'service')}.`}>{sentenceOn(all)}</Opening>
       <table>
-        <thead>
-          <tr>
-            <td class="shape" />
-            <th>Service</th>
-            <th>Healthy</th>
-            <th class="wide">Address</th>
-            <th class="wide">Instances</th>
-          </tr>
-        </thead>
+        <Heads>
+          <td class="shape" />
+          <th>Service</th>
+          <th>Healthy</th>
+          <th class="wide">Address</th>
+          <th class="wide">Instances</th>
+        </Heads>
         <RowsInView items={all} row={(service) => <Row key={service.name} service={service} />} />
       </table>
       <Policies />
@@ -69,9 +68,7 @@ function Row({ service }: { service: Service }) {
   const rest = healthy.length - addressesMax
   return (
     <tr>
-      <td class="shape">
-        <StateShape state={state} />
-      </td>
+      <StateCell state={state} />
       <td>
         <a href={linkTo('services', name)}>
           <b>{name}</b>

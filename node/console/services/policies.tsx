@@ -8,6 +8,7 @@ import { ask } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
 import { Action } from '../parts/action.tsx'
 import { Section } from '../parts/section.tsx'
+import { Rows } from '../parts/table.tsx'
 import { TextField } from '../parts/text-field.tsx'
 import './policies.css'
 
@@ -32,16 +33,14 @@ export function Policies() {
       {isolated.length + policies.length === 0 ? (
         <p class="quiet">No folder is isolated, and there are no network policies.</p>
       ) : (
-        <table>
-          <tbody>
-            {isolated.map((each) => (
-              <IsolatedRow key={each.folder} {...each} />
-            ))}
-            {policies.map((each) => (
-              <PolicyRow key={`${each.folder}/${each.name}`} {...each} />
-            ))}
-          </tbody>
-        </table>
+        <Rows>
+          {isolated.map((each) => (
+            <IsolatedRow key={each.folder} {...each} />
+          ))}
+          {policies.map((each) => (
+            <PolicyRow key={`${each.folder}/${each.name}`} {...each} />
+          ))}
+        </Rows>
       )}
       {enforced && may(needs) && <IsolationForm />}
     </Section>

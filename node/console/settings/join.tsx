@@ -6,6 +6,7 @@ import { ask, list } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
 import { Action } from '../parts/action.tsx'
 import { Section } from '../parts/section.tsx'
+import { Rows } from '../parts/table.tsx'
 import { TextField } from '../parts/text-field.tsx'
 
 const path = '/v1/join-tokens'
@@ -43,22 +44,20 @@ function Tokens() {
   const revoke = (id: string) => ask(`${path}/${id}`, { method: 'DELETE' }).then(tokens.refresh)
   if (valid.length === 0) return null
   return (
-    <table>
-      <tbody>
-        {valid.map(({ id, uses, admitted, expiresAt }) => (
-          <tr key={id}>
-            <td class="mono">{id}</td>
-            <td class="wide">
-              It admits {uses - admitted.length} more until {new Date(expiresAt).toLocaleString()}.
-            </td>
-            <td class="r">
-              <Action look="btn small" label={`Revoke ${id}`} run={() => revoke(id)}>
-                Revoke
-              </Action>
-            </td>
-          </tr>
-        ))}
-      </tbody>
-    </table>
+    <Rows>
+      {valid.map(({ id, uses, admitted, expiresAt }) => (
+        <tr key={id}>
+          <td class="mono">{id}</td>
+          <td class="wide">
+            It admits {uses - admitted.length} more until {new Date(expiresAt).toLocaleString()}.
+          </td>
+          <td class="r">
+            <Action look="btn small" label={`Revoke ${id}`} run={() => revoke(id)}>
+              Revoke
+            </Action>
+          </td>
+        </tr>
+      ))}
+    </Rows>
   )
 }

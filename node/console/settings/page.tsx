@@ -8,6 +8,7 @@ import { cluster } from '../data/cluster.ts'
 import { live, useLive } from '../data/live.ts'
 import { type Theme, theme, themes } from '../data/theme.ts'
 import { versionInWords } from '../nodes/version.ts'
+import { Button } from '../parts/controls.tsx'
 import { Opening, Section } from '../parts/section.tsx'
 import { AddMachines } from './join.tsx'
 import { Upgrade } from './upgrade.tsx'
@@ -86,9 +87,9 @@ function TokenState() {
   return (
     <>
       This tab has one, until you close it.{' '}
-      <button type="button" class="btn small" onClick={forgetToken}>
+      <Button class="btn small" onClick={forgetToken}>
         Forget it
-      </button>
+      </Button>
     </>
   )
 }

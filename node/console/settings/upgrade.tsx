@@ -6,6 +6,7 @@ import { ask } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
 import { Action } from '../parts/action.tsx'
 import { Section } from '../parts/section.tsx'
+import { Rows } from '../parts/table.tsx'
 import { TextField } from '../parts/text-field.tsx'
 
 const path = '/v1/upgrade'
@@ -22,20 +23,18 @@ export function Upgrade() {
     <Section title="Upgrade" note="Tasks keep running, and an unhealthy node is rolled back.">
       {upgrade && <p role="status">{upgrade.summary}</p>}
       {open.length > 0 && (
-        <table>
-          <tbody>
-            {open.slice(0, rowsMax).map(({ id, name, version, step, reason }) => (
-              <tr key={id}>
-                <td>
-                  <a href={linkTo('nodes', name)}>{name}</a>
-                </td>
-                <td class="mono">{version}</td>
-                <td class={step === 'failed' ? 'failing' : ''}>{step}</td>
-                <td class="wide quiet">{reason}</td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
+        <Rows>
+          {open.slice(0, rowsMax).map(({ id, name, version, step, reason }) => (
+            <tr key={id}>
+              <td>
+                <a href={linkTo('nodes', name)}>{name}</a>
+              </td>
+              <td class="mono">{version}</td>
+              <td class={step === 'failed' ? 'failing' : ''}>{step}</td>
+              <td class="wide quiet">{reason}</td>
+            </tr>
+          ))}
+        </Rows>
       )}
       {upgrade?.state === 'running' ? <Action run={cancel}>Cancel</Action> : <UpgradeForm />}
     </Section>

@@ -3,6 +3,7 @@ import { effect, signal } from '@preact/signals'
 import { linkTo } from '../data/address.ts'
 import { type Instead, instead } from '../data/instead.ts'
 import { harmless } from '../data/outside-text.ts'
+import { Button } from '../parts/controls.tsx'
 import { StateShape } from '../parts/state.tsx'
 import { answerOf } from './answers.ts'
 import type { Moment, Timeline } from './timeline.ts'
@@ -68,9 +69,9 @@ function Notice() {
         <StateShape state="working" /> <b>Simulated:</b>{' '}
         <a href={linkTo('simulations')}>{harmless(run.head.name)}</a>
       </span>
-      <button type="button" class="btn small" onClick={play}>
+      <Button class="btn small" onClick={play}>
         {isPlaying.value ? 'Pause' : 'Play'}
-      </button>
+      </Button>
       <input
         type="range"
         aria-label="Time in the simulated run"
@@ -86,9 +87,9 @@ function Notice() {
       <span class="at">
         {seconds(moment.atMs)} of {seconds(run.moments[last]!.atMs)}
       </span>
-      <button type="button" class="btn small back" onClick={close}>
+      <Button class="btn small back" onClick={close}>
         Back to the real cluster
-      </button>
+      </Button>
     </div>
   )
 }

@@ -1,6 +1,7 @@
 /** Says which text the editor has opened, and offers the others. */
 import { address, linkTo } from '../data/address.ts'
 import { versionNumber } from '../jobs/condition.ts'
+import { Button } from '../parts/controls.tsx'
 import { exampleNames } from './examples.ts'
 
 /** The newest version, which has failed. */
@@ -90,9 +91,9 @@ function Kept({ startOver }: { startOver: () => void }) {
   return (
     <p class="begin">
       This is what you wrote before.{' '}
-      <button type="button" class="link plain" onClick={startOver}>
+      <Button class="link plain" onClick={startOver}>
         Start over
-      </button>
+      </Button>
     </p>
   )
 }

@@ -3,6 +3,7 @@ import { useEffect, useRef } from 'preact/hooks'
 import { fromNow } from '../data/amounts.ts'
 import { second } from '../data/link.ts'
 import { Action } from '../parts/action.tsx'
+import { Button } from '../parts/controls.tsx'
 import type { OthersChange } from './others-change.ts'
 import { Changes } from './plan.tsx'
 
@@ -33,9 +34,7 @@ export function Overtaken({ job, theirs, submit, startOver }: OvertakenProps) {
             <Changes changes={theirs.changes} />
           )}
           <span class="buttons">
-            <button type="button" class="btn" onClick={startOver}>
-              Start over with their version
-            </button>
+            <Button onClick={startOver}>Start over with their version</Button>
             <Action run={submit}>Replace their change</Action>
           </span>
         </>

@@ -1,6 +1,7 @@
 /** The button that submits. If it cannot be pressed, the reason is beside it. */
 import { goTo, linkTo } from '../data/address.ts'
 import { Action } from '../parts/action.tsx'
+import { Button } from '../parts/controls.tsx'
 import type { Draft, Review } from './draft.ts'
 
 interface SubmitProps {
@@ -29,12 +30,12 @@ export function Submit({ id, draft, review, goToLine }: SubmitProps) {
     const count = mistakes.length === 1 ? 'One mistake' : `${mistakes.length} mistakes, the first`
     return (
       <>
-        <button type="button" class="plain link mistakes" onClick={() => goToLine(first.line)}>
+        <Button class="plain link mistakes" onClick={() => goToLine(first.line)}>
           {count} on line {first.line}
-        </button>
-        <button type="button" class="btn main" disabled>
+        </Button>
+        <Button class="btn main" disabled>
           {word}
-        </button>
+        </Button>
       </>
     )
   }
@@ -49,9 +50,9 @@ export function Submit({ id, draft, review, goToLine }: SubmitProps) {
               ? 'Nothing would change'
               : 'Making a plan'}
         </span>
-        <button type="button" class="btn main" disabled>
+        <Button class="btn main" disabled>
           {word}
-        </button>
+        </Button>
       </>
     )
   if (isOvertaken)

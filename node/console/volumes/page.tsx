@@ -13,8 +13,9 @@ import { Action } from '../parts/action.tsx'
 import { Reading } from '../parts/reading.tsx'
 import { RowsInView } from '../parts/rows-in-view.tsx'
 import { Opening } from '../parts/section.tsx'
-import { StateShape } from '../parts/state.tsx'
+import { StateCell } from '../parts/state.tsx'
 import { compareStates, type State } from '../parts/states.ts'
+import { Heads } from '../parts/table.tsx'
 import { Backups } from './backups.tsx'
 import './volumes.css'
 
@@ -31,18 +32,16 @@ export function VolumesPage() {
       </Opening>
       {all.length > 0 && (
         <table>
-          <thead>
-            <tr>
-              <td class="shape" />
-              <th>Of</th>
-              <th class="wide">Name</th>
-              <th class="wide">Size</th>
-              <th>Node</th>
-              <th class="wide">State</th>
-              <th class="wide">Snapshot</th>
-              <td />
-            </tr>
-          </thead>
+          <Heads>
+            <td class="shape" />
+            <th>Of</th>
+            <th class="wide">Name</th>
+            <th class="wide">Size</th>
+            <th>Node</th>
+            <th class="wide">State</th>
+            <th class="wide">Snapshot</th>
+            <td />
+          </Heads>
           <RowsInView items={all} row={(volume) => <Row key={volume.id} volume={volume} />} />
         </table>
       )}
@@ -107,9 +106,7 @@ function Row({ volume }: { volume: Volume }) {
   }
   return (
     <tr>
-      <td class="shape">
-        <StateShape state={condition.state} />
-      </td>
+      <StateCell state={condition.state} />
       <td>
         <a href={linkTo('jobs', job)}>{job}</a> {slot}
       </td>

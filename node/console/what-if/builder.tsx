@@ -8,6 +8,7 @@ import { counted } from '../../client/units.ts'
 import { jobs, nodes } from '../data/cluster.ts'
 import { groupingLabels } from '../nodes/grouping.ts'
 import { groupBy } from '../nodes/totals.ts'
+import { Select } from '../parts/controls.tsx'
 import { changes, setChanges } from './prediction.ts'
 import { sayChange } from './words.ts'
 
@@ -38,34 +39,24 @@ export function Builder() {
           if (change) setChanges([...changes.value, change])
         }}
       >
-        <select
-          aria-label="What happens"
+        <Select
+          label="What happens"
           value={kind}
-          onChange={({ currentTarget }) => {
-            setKind(currentTarget.value as Kind)
+          options={Object.entries(kinds)}
+          onChange={(value) => {
+            setKind(value as Kind)
             setChosen('')
           }}
-        >
-          {Object.entries(kinds).map(([value, word]) => (
-            <option key={value} value={value}>
-              {word}
-            </option>
-          ))}
-        </select>
+        />
         {kind === 'add' && <Count value={count} onChange={setCount} />}
         {kind === 'add' && <span>like</span>}
-        <select
-          aria-label="To what"
+        <Select
+          label="To what"
           class="what"
           value={chosen || known[0]?.value}
-          onChange={({ currentTarget }) => setChosen(currentTarget.value)}
-        >
-          {known.map(({ value, word }) => (
-            <option key={value} value={value}>
-              {word}
-            </option>
-          ))}
-        </select>
+          options={known.map(({ value, word }) => [value, word])}
+          onChange={setChosen}
+        />
         {kind === 'scale' && <span>to</span>}
         {kind === 'scale' && <Count value={count} onChange={setCount} />}
         <button type="submit" class="btn" disabled={change === undefined}>

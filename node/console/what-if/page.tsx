@@ -17,6 +17,7 @@ import {
 } from './prediction.ts'
 import { Result } from './result.tsx'
 import './what-if.css'
+import { Button } from '../parts/controls.tsx'
 import { sayPrediction, sayRest } from './words.ts'
 
 export function WhatIfPage() {
@@ -63,19 +64,14 @@ function useAskedNode(): void {
 }
 
 function Predict() {
-  if (isRunning.value)
-    return (
-      <button type="button" class="btn" onClick={cancel}>
-        Cancel
-      </button>
-    )
+  if (isRunning.value) return <Button onClick={cancel}>Cancel</Button>
   const isEmpty = changes.value.length === 0
   return (
     <>
       {isEmpty && <span class="quiet small">Add a change first</span>}
-      <button type="button" class="btn main" disabled={isEmpty} onClick={predict}>
+      <Button class="btn main" disabled={isEmpty} onClick={predict}>
         Predict
-      </button>
+      </Button>
     </>
   )
 }

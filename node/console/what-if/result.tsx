@@ -6,10 +6,12 @@ import type { Prediction } from '../../features/what-if/shapes.ts'
 import { dimensionNames, dimensions, share } from '../data/amounts.ts'
 import { jobs } from '../data/cluster.ts'
 import { quantityOf, type Totals } from '../nodes/totals.ts'
+import { Button } from '../parts/controls.tsx'
 import { JobName } from '../parts/job-name.tsx'
 import { Bar } from '../parts/quantity.tsx'
 import { Section } from '../parts/section.tsx'
 import { StateShape } from '../parts/state.tsx'
+import { Rows } from '../parts/table.tsx'
 
 export function Result({ prediction }: { prediction: Prediction }) {
   return (
@@ -98,27 +100,21 @@ function Moves({ prediction: { moves, runs } }: { prediction: Prediction }) {
   const shown = isWhole ? moves : moves.slice(0, shownMax)
   return (
     <Section title="Moves" note={counted(moves.length, 'instance')}>
-      <table class="dense">
-        <tbody>
-          {shown.map(({ job, slot, from, to, runs: seen }) => (
-            <tr key={`${job} ${slot}`}>
-              <td class="wraps">
-                <JobName id={job} /> <span class="quiet">{slot}</span>
-              </td>
-              <td>
-                {from === to ? `${to}, started again` : `${from ?? 'nowhere'} → ${to ?? 'nowhere'}`}
-              </td>
-              <td class="quiet small r">
-                {seen < runs && `in ${seen} of ${counted(runs, 'run')}`}
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
+      <Rows class="dense">
+        {shown.map(({ job, slot, from, to, runs: seen }) => (
+          <tr key={`${job} ${slot}`}>
+            <td class="wraps">
+              <JobName id={job} /> <span class="quiet">{slot}</span>
+            </td>
+            <td>
+              {from === to ? `${to}, started again` : `${from ?? 'nowhere'} → ${to ?? 'nowhere'}`}
+            </td>
+            <td class="quiet small r">{seen < runs && `in ${seen} of ${counted(runs, 'run')}`}</td>
+          </tr>
+        ))}
+      </Rows>
       {shown.length < moves.length && (
-        <button type="button" class="btn" onClick={() => setWhole(true)}>
-          Show {moves.length - shown.length} more
-        </button>
+        <Button onClick={() => setWhole(true)}>Show {moves.length - shown.length} more</Button>
       )}
     </Section>
   )
