@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks'
 import { pathOf } from '../../client/requests.ts'
 import type { ListedToken, NewToken, ShownCaller } from '../../features/access/tokens.ts'
 import { accessRoles } from '../data/caller.ts'
-import { ask, list } from '../data/client.ts'
+import { list } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
 import { Action } from '../parts/action.tsx'
 import { Select } from '../parts/controls.tsx'
@@ -21,8 +21,7 @@ export function foldersText({ folders }: Pick<ShownCaller, 'folders'>): string {
 export function Tokens() {
   const valid = (useLive(tokens) ?? []).filter(({ state }) => state === 'valid')
   const sorted = valid.toSorted((a, b) => a.name.localeCompare(b.name))
-  const revoke = (id: string) =>
-    ask(pathOf('tokens', id), { method: 'DELETE' }).then(tokens.refresh)
+  const revoke = (id: string) => tokens.write('DELETE', pathOf('tokens', id))
   return (
     <Section title="Tokens" note={valid.length === 0 ? 'None is valid.' : undefined}>
       <Rows>
@@ -65,8 +64,7 @@ export function NewTokenForm({ own }: { own: ShownCaller }) {
       folders: named,
       ttl: ttl.trim() || undefined,
     }
-    setMade(await ask<NewToken>('/v1/tokens', { method: 'POST', body }))
-    tokens.refresh()
+    setMade(await tokens.write<NewToken>('POST', '/v1/tokens', body))
   }
   // A token makes no admins.
   const roles = accessRoles.filter((each) => each !== 'admin' || own.id === undefined)

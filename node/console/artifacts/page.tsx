@@ -59,10 +59,7 @@ const namedMax = 3
 
 function Row({ holding }: { holding: Holding }) {
   const { sha256, name = sha256.slice(0, 12), bytes: size, nodes, arriving, jobs } = holding
-  const remove = async () => {
-    await ask(pathOf('artifacts', sha256), { method: 'DELETE' })
-    artifacts.refresh()
-  }
+  const remove = () => artifacts.write('DELETE', pathOf('artifacts', sha256))
   return (
     <tr>
       <td class="cut" title={`SHA-256 ${sha256}`}>

@@ -19,12 +19,6 @@ type Amounts = NonNullable<ShownQuota['limit']>
 const quotas = live(() => ask<Quotas>('/v1/quotas'), { everyMs: 5000 })
 const needs = 'admin everywhere'
 
-async function change(path: string, method: 'PUT' | 'DELETE', body?: object): Promise<Written> {
-  const answer = await ask<Written>(path, { method, body })
-  quotas.refresh()
-  return answer
-}
-
 export function QuotaList() {
   const known = useLive(quotas)
   const [edited, setEdited] = useState<ShownQuota>()
@@ -40,7 +34,7 @@ export function QuotaList() {
           look="btn small"
           needs={needs}
           warning={preemption ? undefined : 'Instances may be stopped. Turn it on?'}
-          run={() => change('/v1/preemption', 'PUT', { on: !preemption })}
+          run={() => quotas.write('PUT', '/v1/preemption', { on: !preemption })}
         >
           Turn it {preemption ? 'off' : 'on'}
         </Action>
@@ -92,7 +86,7 @@ function QuotaRow({ quota, onEdit }: { quota: ShownQuota; onEdit: () => void }) 
           label={`Delete the quota of ${folder}`}
           needs={needs}
           warning="Delete this quota?"
-          run={() => change(pathOf('quotas', folder), 'DELETE')}
+          run={() => quotas.write('DELETE', pathOf('quotas', folder))}
         >
           Delete
         </Action>
@@ -132,7 +126,7 @@ function QuotaForm({ held, all }: { held: ShownQuota | undefined; all: readonly 
   const set = async () => {
     if (name === '') throw new Error('Name a folder.')
     const body = Object.fromEntries(fields.map(([field], i) => [field, read(texts[i]!)]))
-    setWarnings((await change(pathOf('quotas', name), 'PUT', body)).warnings ?? [])
+    setWarnings((await quotas.write<Written>('PUT', pathOf('quotas', name), body)).warnings ?? [])
   }
   return (
     <form class="fields note quota" onSubmit={(event) => event.preventDefault()}>

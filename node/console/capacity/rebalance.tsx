@@ -36,9 +36,8 @@ const reaches = [
 export function RebalanceSection() {
   const { rebalance = null, automatic = null } = useLive(status) ?? {}
   const isOn = rebalance?.state === 'running' || rebalance?.state === 'cancelling'
-  const cancel = () => ask(path, { method: 'DELETE' }).then(status.refresh)
-  const automate = () =>
-    ask(`${path}/automatic`, { method: automatic ? 'DELETE' : 'PUT' }).then(status.refresh)
+  const cancel = () => status.write('DELETE', path)
+  const automate = () => status.write(automatic ? 'DELETE' : 'PUT', `${path}/automatic`)
   const toggle = (
     <Action needs={needs} run={automate}>
       {automatic ? 'Turn that off' : 'Let it rebalance by itself'}
@@ -80,9 +79,8 @@ function Planner() {
     setPlan(await ask<Plan>(`${path}/plan`, { method: 'POST', body: options }))
   const begin = async () => {
     const moves = plan!.moves.map(({ allocation, toId: to, aim }) => ({ allocation, to, aim }))
-    await ask(path, { method: 'POST', body: { ...options, moves } })
+    await status.write('POST', path, { ...options, moves })
     setPlan(undefined)
-    status.refresh()
   }
   return (
     <>

@@ -7,6 +7,7 @@ import { type Signal, signal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
 import type { PublicEvent } from '../../api/cluster/event-feed.ts'
 import { ApiError } from '../../client/api-error.ts'
+import { type Ask, ask } from './client.ts'
 import { onEvent } from './events.ts'
 import { instead } from './instead.ts'
 import { askForSign, noteAnswer, noteSilence } from './link.ts'
@@ -19,6 +20,8 @@ export interface Live<T> {
   readonly error: Signal<ApiError | undefined>
   /** Reads it again at once, as after a change that this page has made. */
   refresh(): void
+  /** Sends a change to the agent, and then refreshes. Resolves with the agent's answer. */
+  write<A>(method: 'POST' | 'PUT' | 'DELETE', path: string, body?: unknown): Promise<A>
   /** Keeps it up to date until the returned function is called. */
   use(): () => void
 }
@@ -96,6 +99,7 @@ export function live<T>(
     value,
     error,
     refresh,
+    write: (method, path, body) => writeThen(refresh, path, { method, body }),
     use() {
       users += 1
       if (users === 1) stops = follow()
@@ -107,6 +111,12 @@ export function live<T>(
       }
     },
   }
+}
+
+async function writeThen<A>(refresh: () => void, path: string, request: Ask): Promise<A> {
+  const answer = await ask<A>(path, request)
+  refresh()
+  return answer
 }
 
 /** Returns the answer, and how long it took. While it is late, the agent is asked for a sign of life. */

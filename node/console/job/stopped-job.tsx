@@ -29,8 +29,7 @@ export function StoppedJob({ id, onStart }: { id: string; onStart: () => void })
   }
   const { version, count, type, stoppedAt, node } = stopped
   const start = async () => {
-    await ask('/v1/jobs', { method: 'POST', body: stopped.spec })
-    stoppedJobs.refresh()
+    await stoppedJobs.write('POST', '/v1/jobs', stopped.spec)
     onStart()
   }
   const size = type === 'system' ? '' : ` with ${counted(count, 'instance')}`

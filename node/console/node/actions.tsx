@@ -4,7 +4,6 @@ import { useState } from 'preact/hooks'
 import type { Node } from '../../api/nodes.ts'
 import { pathOf } from '../../client/requests.ts'
 import { may } from '../data/caller.ts'
-import { ask } from '../data/client.ts'
 import { nodes } from '../data/cluster.ts'
 import { Action } from '../parts/action.tsx'
 import { Select } from '../parts/controls.tsx'
@@ -72,6 +71,5 @@ async function change(
   what: 'drain' | 'cordon' | 'forget',
   body: unknown,
 ): Promise<void> {
-  await ask(pathOf('nodes', id, what), { method: 'POST', body })
-  nodes.refresh()
+  await nodes.write('POST', pathOf('nodes', id, what), body)
 }

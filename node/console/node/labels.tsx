@@ -4,7 +4,6 @@ import { useState } from 'preact/hooks'
 import type { Node } from '../../api/nodes.ts'
 import { pathOf } from '../../client/requests.ts'
 import { may } from '../data/caller.ts'
-import { ask } from '../data/client.ts'
 import { nodes } from '../data/cluster.ts'
 import { Alert, Button } from '../parts/controls.tsx'
 import { Icon } from '../parts/icon.tsx'
@@ -21,10 +20,9 @@ export function Labels({ node: { id, labels } }: { node: Node }) {
   const mayChange = may('operate everywhere')
   const set = async (label: string, value: string | null) => {
     try {
-      await ask(pathOf('nodes', id, 'labels'), { method: 'POST', body: { [label]: value } })
+      await nodes.write('POST', pathOf('nodes', id, 'labels'), { [label]: value })
       setRefusal('')
       setLast({ label, before: labels[label] ?? null })
-      nodes.refresh()
       return true
     } catch (error) {
       setRefusal((error as Error).message)

@@ -11,8 +11,7 @@ const deletions = live(() => ask<Deletions>('/v1/deletions'))
 const shownMax = 20
 
 async function restore(id: string): Promise<void> {
-  await ask(pathOf('deletions', id, 'restore'), { method: 'POST' })
-  deletions.refresh()
+  await deletions.write('POST', pathOf('deletions', id, 'restore'))
 }
 
 export function DeletionList() {

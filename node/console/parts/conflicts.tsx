@@ -17,8 +17,7 @@ function rightFor({ kind }: Conflict): Right {
 }
 
 async function resolve(path: string, method: 'POST' | 'DELETE'): Promise<void> {
-  await ask(path, { method })
-  conflicts.refresh()
+  await conflicts.write(method, path)
 }
 
 /** `starling conflicts show` prints a longer value, and a job's spec. */

@@ -5,7 +5,6 @@ import { pathOf } from '../../client/requests.ts'
 import { address, linkTo, setQuery } from '../data/address.ts'
 import { fromNow } from '../data/amounts.ts'
 import { may } from '../data/caller.ts'
-import { ask } from '../data/client.ts'
 import { jobs } from '../data/cluster.ts'
 import { second } from '../data/link.ts'
 import { runTimes } from '../data/run-times.ts'
@@ -155,10 +154,7 @@ function Row({ job, isOpen }: { job: Scheduled; isOpen: boolean }) {
 
 function Buttons({ job: { id, state } }: { job: Scheduled }) {
   const verb = state === 'paused' ? 'resume' : 'pause'
-  const tell = async (path: string) => {
-    await ask(path, { method: 'POST' })
-    jobs.refresh()
-  }
+  const tell = (path: string) => jobs.write('POST', path)
   return (
     <span class="buttons">
       <Action

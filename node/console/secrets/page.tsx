@@ -7,7 +7,7 @@ import { pathOf } from '../../client/requests.ts'
 import { counted } from '../../client/units.ts'
 import { fromNow } from '../data/amounts.ts'
 import { may } from '../data/caller.ts'
-import { ask, list } from '../data/client.ts'
+import { list } from '../data/client.ts'
 import { second } from '../data/link.ts'
 import { live, useLive } from '../data/live.ts'
 import { Action } from '../parts/action.tsx'
@@ -87,10 +87,7 @@ function Row({ secret: { name, at, node, jobs, standing } }: { secret: Secret })
 /** A deleted value is gone, so the button asks once more, and says who would be hit. */
 function Delete({ name, users }: { name: string; users: number }) {
   const [isAsked, setAsked] = useState(false)
-  const remove = async () => {
-    await ask<DeletedSecret>(pathOf('secrets', name), { method: 'DELETE' })
-    secrets.refresh()
-  }
+  const remove = () => secrets.write<DeletedSecret>('DELETE', pathOf('secrets', name))
   if (!may('submit')) return null
   if (!isAsked)
     return (

@@ -5,7 +5,7 @@ import { shownValue, withoutParts } from '../../client/object-parts.ts'
 import { counted } from '../../client/units.ts'
 import type { Variable } from '../../features/variables/routes.ts'
 import { may } from '../data/caller.ts'
-import { ask, list } from '../data/client.ts'
+import { list } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
 import { Action } from '../parts/action.tsx'
 import { Section } from '../parts/section.tsx'
@@ -16,10 +16,8 @@ const variables = live(() => list<Variable>('/v1/variables').then(withoutParts),
   on: ['variable-changed', 'job-changed'],
 })
 
-const change = async (changes: { readonly [name: string]: string | null }) => {
-  await ask('/v1/variables', { method: 'POST', body: changes })
-  variables.refresh()
-}
+const change = (changes: { readonly [name: string]: string | null }) =>
+  variables.write('POST', '/v1/variables', changes)
 
 export function Variables() {
   const known = useLive(variables) ?? []

@@ -2,7 +2,7 @@
 import { useState } from 'preact/hooks'
 import { isOnlyLocal, joinLine } from '../../features/join/line.ts'
 import type { ListedJoinToken, NewJoinToken } from '../../features/join/routes.ts'
-import { ask, list } from '../data/client.ts'
+import { list } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
 import { Action } from '../parts/action.tsx'
 import { Section } from '../parts/section.tsx'
@@ -18,8 +18,7 @@ export function AddMachines() {
   const [made, setMade] = useState<NewJoinToken>()
   const make = async () => {
     const body = { uses: Number(uses || 1), ttl: ttl.trim() || '1h' }
-    setMade(await ask<NewJoinToken>(path, { method: 'POST', body }))
-    tokens.refresh()
+    setMade(await tokens.write<NewJoinToken>('POST', path, body))
   }
   return (
     <Section title="Add machines" note="Anyone with the command can join, so keep it secret.">
@@ -41,7 +40,7 @@ export function AddMachines() {
 
 function Tokens() {
   const valid = (useLive(tokens) ?? []).filter(({ state }) => state === 'valid')
-  const revoke = (id: string) => ask(`${path}/${id}`, { method: 'DELETE' }).then(tokens.refresh)
+  const revoke = (id: string) => tokens.write('DELETE', `${path}/${id}`)
   if (valid.length === 0) return null
   return (
     <Rows>

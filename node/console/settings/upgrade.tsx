@@ -18,7 +18,7 @@ const rowsMax = 50
 export function Upgrade() {
   const { upgrade, nodes = [] } = useLive(status) ?? {}
   const open = nodes.filter(({ step }) => step !== undefined && step !== 'done')
-  const cancel = () => ask(path, { method: 'DELETE' }).then(status.refresh)
+  const cancel = () => status.write('DELETE', path)
   return (
     <Section title="Upgrade" note="Tasks keep running, and an unhealthy node is rolled back.">
       {upgrade && <p role="status">{upgrade.summary}</p>}

@@ -9,13 +9,11 @@ import { Section } from '../parts/section.tsx'
 const backups = live(() => ask<ShownBackups>('/v1/backup-schedule'), { everyMs: 3000 })
 
 async function backUp(): Promise<void> {
-  await ask('/v1/backups', { method: 'POST' })
-  backups.refresh()
+  await backups.write('POST', '/v1/backups')
 }
 
 async function cancel(): Promise<void> {
-  await ask('/v1/backups/cancel', { method: 'POST' })
-  backups.refresh()
+  await backups.write('POST', '/v1/backups/cancel')
 }
 
 export function Backups() {

@@ -6,7 +6,7 @@ import { bytes, counted } from '../../client/units.ts'
 import { linkTo } from '../data/address.ts'
 import { fromNow } from '../data/amounts.ts'
 import { may } from '../data/caller.ts'
-import { ask, list } from '../data/client.ts'
+import { list } from '../data/client.ts'
 import { jobEvents } from '../data/cluster.ts'
 import { live, useLive } from '../data/live.ts'
 import { Action } from '../parts/action.tsx'
@@ -101,8 +101,7 @@ function Row({ volume }: { volume: Volume }) {
   const condition = conditionOf(volume)
   const remove = async () => {
     const path = `${pathOf('volumes', id)}${isNodeHere ? '' : '?force=true'}`
-    await ask(path, { method: 'DELETE' })
-    volumes.refresh()
+    await volumes.write('DELETE', path)
   }
   return (
     <tr>
