@@ -43,7 +43,7 @@ export function JobList() {
       {rows.length === 0 ? (
         <NothingFits />
       ) : (
-        <table class="jobs">
+        <table class="fixed jobs">
           <Heads>
             <td class="shape" />
             <th>Job</th>

@@ -101,7 +101,7 @@ function Lists({ nodes, paths, mesh, nameOf }: ListsProps) {
     <>
       {paths.length > 0 && (
         <Section title="Paths" note={rest}>
-          <table class="network-table">
+          <table class="fixed">
             <Heads>
               <th>From</th>
               <th>To</th>
@@ -119,7 +119,7 @@ function Lists({ nodes, paths, mesh, nameOf }: ListsProps) {
         </Section>
       )}
       <Section title="Nodes">
-        <table class="network-table">
+        <table class="fixed">
           <Heads>
             <th>Node</th>
             <th class="wide">Site</th>

@@ -29,7 +29,7 @@ export function InstanceTable({ instances, uses }: InstanceTableProps) {
     .sort((a, b) => compareStates(a.state, b.state))
   return (
     <Section title="Instances" note="worst first">
-      <table class="dense on-node">
+      <table class="fixed dense on-node">
         <Heads>
           <td class="shape" />
           <th>Job</th>

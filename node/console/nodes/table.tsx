@@ -31,7 +31,7 @@ export function NodeTable({ nodes }: { nodes: readonly Node[] }) {
       note={by === 'worst' ? 'worst first' : undefined}
       more={<Find text={text} />}
     >
-      <table class="dense nodes" aria-rowcount={rows.length}>
+      <table class="fixed dense nodes" aria-rowcount={rows.length}>
         <Heads>
           <Head by="worst" now={by} class="shape" label="State" />
           <Head by="name" now={by}>
