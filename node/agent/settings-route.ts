@@ -1,28 +1,25 @@
 /** Tells with which settings the agent runs. The values of keys and tokens are not among them, only names of files. */
 import { list, object, text } from '../../protocol/base/schema.ts'
 import { isOfIngress } from '../features/ingress/settings.ts'
-import { type Route, route } from '../http/route.ts'
+import { objectShape, type Route, route } from '../http/route.ts'
 import { isOfPolicy, showPolicySetting } from '../tasks/runtime/policy/settings.ts'
 import { showOffer } from '../tasks/runtime/resources/settings.ts'
 import { type SettingName, type Settings, settingTable } from './settings.ts'
 
 const short = text({ max: 4096 })
 
-const settingsShape = {
-  name: 'Settings',
-  schema: object({
-    items: list(
-      object({
-        /** As in `--name`. */
-        name: short,
-        /** What it is, or if nobody has set it, what that means. */
-        value: short,
-        help: short,
-      }),
-      128,
-    ),
-  }),
-}
+const settingsShape = objectShape('Settings', {
+  items: list(
+    object({
+      /** As in `--name`. */
+      name: short,
+      /** What it is, or if nobody has set it, what that means. */
+      value: short,
+      help: short,
+    }),
+    128,
+  ),
+})
 
 export type ShownSetting = ReturnType<typeof showSettings>[number]
 

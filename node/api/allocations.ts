@@ -20,8 +20,8 @@ import { channelProtocol } from '../http/channels.ts'
 import { folder } from '../http/folder-parameter.ts'
 import { compareKeys, type LazyList, lazyPage, listOf, type Page } from '../http/page.ts'
 import { flag, name, oneOf, paging, texts } from '../http/parameter.ts'
-import { problemAnswers, problemShape } from '../http/problem.ts'
-import { type Route, route, type Shape } from '../http/route.ts'
+import { problemAnswers } from '../http/problem.ts'
+import { objectShape, type Route, route } from '../http/route.ts'
 import { viewFor } from './auth/visible.ts'
 import type { Backend } from './backend.ts'
 import { answerExec } from './exec/answer.ts'
@@ -64,48 +64,45 @@ const taskSchema = object({
   conditions: optional(conditionsSchema),
 })
 
-export const allocationShape: Shape = {
-  name: 'Allocation',
-  schema: object({
-    id: anyText,
-    job: anyText,
-    slot: whole,
-    node: anyText,
-    nodeId: memberId,
-    /** Where its ports are reached. With the mesh on, that is the mesh address of its node. */
-    host: nullable(anyText),
-    /** Its own address on the mesh. */
-    meshAddress: optional(anyText),
-    /** The slot's own, which stays while the slot moves. Only a job with `slotAddresses` has them. */
-    address: optional(anyText),
-    version: anyText,
-    /** Whether it does what its job asks for now, or what an earlier version asked for. */
-    current: boolean(),
-    state: literal(...states),
-    healthy: boolean(),
-    /** A check for `service` says that no service leads to it now. */
-    standby: optional(boolean()),
-    /** It has never been healthy, but still has time for that, so its `trouble` may pass by itself. */
-    comingUp: boolean(),
-    /** Whether it has been healthy for `update.minHealthyTime`, and so may take the place of another. */
-    proven: boolean(),
-    /** The job that gets its room. An instance of a batch is `failed` then, but has used up no attempt. */
-    preemptedFor: optional(anyText),
-    resources,
-    ports: wholeByName,
-    tasks: list(taskSchema, 64),
-    createdAt: whole,
-    runningSince: optional(whole),
-    failures: integer(0, 1_000_000),
-    /** Why it ended, or what it waits for. */
-    reason: optional(anyText),
-    cause: optional(reasonSchema),
-    /** What a failing check answers, and how its program last ended, until it is proven. */
-    trouble: optional(anyText),
-    /** What runs before or after its main tasks: `init: migrate runs`. */
-    stage: optional(anyText),
-  }),
-}
+export const allocationShape = objectShape('Allocation', {
+  id: anyText,
+  job: anyText,
+  slot: whole,
+  node: anyText,
+  nodeId: memberId,
+  /** Where its ports are reached. With the mesh on, that is the mesh address of its node. */
+  host: nullable(anyText),
+  /** Its own address on the mesh. */
+  meshAddress: optional(anyText),
+  /** The slot's own, which stays while the slot moves. Only a job with `slotAddresses` has them. */
+  address: optional(anyText),
+  version: anyText,
+  /** Whether it does what its job asks for now, or what an earlier version asked for. */
+  current: boolean(),
+  state: literal(...states),
+  healthy: boolean(),
+  /** A check for `service` says that no service leads to it now. */
+  standby: optional(boolean()),
+  /** It has never been healthy, but still has time for that, so its `trouble` may pass by itself. */
+  comingUp: boolean(),
+  /** Whether it has been healthy for `update.minHealthyTime`, and so may take the place of another. */
+  proven: boolean(),
+  /** The job that gets its room. An instance of a batch is `failed` then, but has used up no attempt. */
+  preemptedFor: optional(anyText),
+  resources,
+  ports: wholeByName,
+  tasks: list(taskSchema, 64),
+  createdAt: whole,
+  runningSince: optional(whole),
+  failures: integer(0, 1_000_000),
+  /** Why it ended, or what it waits for. */
+  reason: optional(anyText),
+  cause: optional(reasonSchema),
+  /** What a failing check answers, and how its program last ended, until it is proven. */
+  trouble: optional(anyText),
+  /** What runs before or after its main tasks: `init: migrate runs`. */
+  stage: optional(anyText),
+})
 
 export type Allocation = ReturnType<typeof shownAllocation>
 
@@ -156,7 +153,7 @@ function keyOf({ member, body }: AllocationView): (string | number)[] {
 }
 
 export function allocationRoutes(backend: Backend): Route[] {
-  const notFound = { 404: { shape: problemShape } }
+  const notFound = problemAnswers(404)
   return [
     route({
       method: 'GET',

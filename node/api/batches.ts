@@ -10,7 +10,7 @@ import { checkBody } from '../http/body.ts'
 import { listOf, page } from '../http/page.ts'
 import { copies, paging } from '../http/parameter.ts'
 import { ifMatch, ifMatchOf } from '../http/preconditions.ts'
-import { problemAnswers, problemShape } from '../http/problem.ts'
+import { problemAnswers } from '../http/problem.ts'
 import { type Route, route, type Shape } from '../http/route.ts'
 import type { Backend } from './backend.ts'
 import { consistencyOf, quorumWrite } from './consistency.ts'
@@ -40,8 +40,8 @@ function dispatchRoute(backend: Backend): Route {
     answers: {
       200: { shape: writtenShape },
       201: { shape: writtenShape },
-      400: { shape: problemShape },
       ...refused,
+      ...problemAnswers(400),
     },
     async handle({ params, query, body, reply }) {
       const checked = checkBody('dispatch', dispatchSchema, body ?? {})
@@ -119,7 +119,7 @@ function runsRoute(backend: Backend): Route {
     need: { role: 'read', subject: 'name' },
     summary: 'List the recent runs of a scheduled or parameterized job, newest first',
     query: paging,
-    answers: { 200: { shape: listOf(runShape) }, 404: { shape: problemShape } },
+    answers: { 200: { shape: listOf(runShape) }, ...problemAnswers(404) },
     handle({ params, query }) {
       const view = backend.view()
       const { id } = findJob(view, params.id!)

@@ -16,8 +16,8 @@ import type { Grant } from '../../protocol/records/access-token.ts'
 import { conditionsSchema } from '../../protocol/records/condition.ts'
 import { messagesOf, mostUrgent } from '../base/conditions.ts'
 import { listOf } from '../http/page.ts'
-import { problemShape, RequestProblem } from '../http/problem.ts'
-import { type Route, route, type Shape } from '../http/route.ts'
+import { problemAnswers, RequestProblem } from '../http/problem.ts'
+import { objectShape, type Route, route, type Shape } from '../http/route.ts'
 import { time } from '../http/time-parameter.ts'
 import { callerOf, covers } from './auth/caller.ts'
 import { visibleMetrics } from './auth/visible.ts'
@@ -72,54 +72,47 @@ export type Cluster = Infer<typeof clusterSchema>
 
 const clusterShape: Shape = { name: 'Cluster', schema: clusterSchema }
 
-const otherAgentShape: Shape = {
-  name: 'OtherAgent',
-  schema: object({ node: anyText, nodeId: memberId, api: anyText, needsToken: boolean() }),
-}
+const otherAgentShape = objectShape('OtherAgent', {
+  node: anyText,
+  nodeId: memberId,
+  api: anyText,
+  needsToken: boolean(),
+})
 
 const jobFailures = object({ job: anyText, failures: whole })
 
-const failuresShape: Shape = {
-  name: 'Failures',
-  schema: object({
-    /** When the counts begin. */
-    since: whole,
-    /** The oldest first. The last one is not over yet. */
-    periods: list(
-      object({
-        from: whole,
-        failures: whole,
-        /** Those that failed most, the worst first. */
-        jobs: list(jobFailures, worstJobs),
-      }),
-      periodsKept,
-    ),
-  }),
-}
+const failuresShape = objectShape('Failures', {
+  /** When the counts begin. */
+  since: whole,
+  /** The oldest first. The last one is not over yet. */
+  periods: list(
+    object({
+      from: whole,
+      failures: whole,
+      /** Those that failed most, the worst first. */
+      jobs: list(jobFailures, worstJobs),
+    }),
+    periodsKept,
+  ),
+})
 
-const healthShape: Shape = {
-  name: 'Health',
-  schema: object({
-    status: literal('ok'),
-    /** The port for other agents: whoever gives the port of the API to `--join` is told of it. */
-    peerPort: optional(whole),
-  }),
-}
+const healthShape = objectShape('Health', {
+  status: literal('ok'),
+  /** The port for other agents: whoever gives the port of the API to `--join` is told of it. */
+  peerPort: optional(whole),
+})
 
 /**
  * A degraded agent takes requests, but it cannot run all that it should, or it was told to join others and is alone.
  * It counts as ready, because after a power cut each agent comes up alone and has its jobs to run. Also, where
  * machines are started one after the other, the next one may wait until this one is ready.
  */
-const readinessShape: Shape = {
-  name: 'Readiness',
-  schema: object({
-    status: literal('ok', 'degraded'),
-    /** The messages of the conditions. */
-    troubles: optional(list(anyText, troublesMax)),
-    conditions: optional(conditionsSchema),
-  }),
-}
+const readinessShape = objectShape('Readiness', {
+  status: literal('ok', 'degraded'),
+  /** The messages of the conditions. */
+  troubles: optional(list(anyText, troublesMax)),
+  conditions: optional(conditionsSchema),
+})
 
 export interface ClusterSources {
   failures(periods: number): Failures | Promise<Failures>
@@ -227,7 +220,7 @@ function monitoringRoutes(backend: Backend): Route[] {
       method: 'GET',
       path: '/readyz',
       summary: 'Readiness check: the agent has its state and accepts requests',
-      answers: { 200: { shape: readinessShape }, 503: { shape: problemShape } },
+      answers: { 200: { shape: readinessShape }, ...problemAnswers(503) },
       open: true,
       handle() {
         const conditions = mostUrgent(backend.conditions())

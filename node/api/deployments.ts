@@ -8,7 +8,7 @@ import { folder } from '../http/folder-parameter.ts'
 import { type LazyList, lazyPage, listOf } from '../http/page.ts'
 import { paging } from '../http/parameter.ts'
 import { ifMatch, ifMatchOf } from '../http/preconditions.ts'
-import { problemAnswers, problemShape } from '../http/problem.ts'
+import { problemAnswers } from '../http/problem.ts'
 import { type Route, route, type Shape } from '../http/route.ts'
 import { viewFor } from './auth/visible.ts'
 import type { Backend } from './backend.ts'
@@ -39,11 +39,7 @@ const deploymentShape: Shape = { name: 'Deployment', schema: deploymentSchema }
 
 export type Deployment = ReturnType<typeof shownDeployment>
 
-const notFound = { 404: { shape: problemShape } }
-const refused = {
-  ...problemAnswers(409, 422, 503),
-  ...notFound,
-}
+const refused = problemAnswers(404, 409, 422, 503)
 
 export function deploymentRoutes(backend: Backend): Route[] {
   return [...readingRoutes(backend), ...decisionRoutes(backend), rollbackRoute(backend)]
@@ -74,7 +70,7 @@ function readingRoutes(backend: Backend): Route[] {
       path: '/v1/jobs/:id/deployments',
       need: { role: 'read', subject: 'name' },
       summary: 'List the recent rolling updates of a service, newest first',
-      answers: { 200: { shape: listOf(deploymentShape) }, ...notFound },
+      answers: { 200: { shape: listOf(deploymentShape) }, ...problemAnswers(404) },
       handle({ params }) {
         const view = backend.view()
         const { id } = findJob(view, params.id!)
@@ -130,7 +126,7 @@ function rollbackRoute(backend: Backend): Route {
     query: quorumWrite,
     headers: ifMatch,
     body: { name: 'Rollback', schema: rollbackSchema },
-    answers: { 200: { shape: writtenShape }, 400: { shape: problemShape }, ...refused },
+    answers: { 200: { shape: writtenShape }, ...refused, ...problemAnswers(400) },
     async handle({ params, query, body, request }) {
       const { version = null } = checkBody('rollback', rollbackSchema, body ?? {})
       const seen = ifMatchOf(request.headers)

@@ -1,9 +1,9 @@
 /** What `starling up` and `down` ask of the Docker engine of a node: what an image is, and to delete a volume. */
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import { boolean, list, object } from '../../protocol/base/schema.ts'
+import { boolean, list } from '../../protocol/base/schema.ts'
 import { flag, name, parameterProblem } from '../http/parameter.ts'
 import { problemAnswers, RequestProblem } from '../http/problem.ts'
-import { type Route, route, type Shape } from '../http/route.ts'
+import { objectShape, type Route, route } from '../http/route.ts'
 import { type ContainerEngine, RuntimeFailure } from '../tasks/runtime/runtime.ts'
 import type { Backend } from './backend.ts'
 import { findNode } from './find.ts'
@@ -15,23 +15,20 @@ const pullTimeoutMs = 30 * 60_000
 /** The engine deletes the files before it answers. */
 const deleteTimeoutMs = 10 * 60_000
 
-const imageShape: Shape = {
-  name: 'Image',
-  schema: object({
-    id: anyText,
-    /** Those of EXPOSE, such as `5432/tcp`. */
-    ports: list(anyText, 65_536),
-    /** The paths of VOLUME. */
-    volumes: list(anyText, 1024),
-    /** Its ENTRYPOINT and its CMD. */
-    command: list(anyText, 65_536),
-    env: textByName,
-    hasHealthcheck: boolean(),
-    isFromRegistry: boolean(),
-  }),
-}
+const imageShape = objectShape('Image', {
+  id: anyText,
+  /** Those of EXPOSE, such as `5432/tcp`. */
+  ports: list(anyText, 65_536),
+  /** The paths of VOLUME. */
+  volumes: list(anyText, 1024),
+  /** Its ENTRYPOINT and its CMD. */
+  command: list(anyText, 65_536),
+  env: textByName,
+  hasHealthcheck: boolean(),
+  isFromRegistry: boolean(),
+})
 
-const deletedShape: Shape = { name: 'DeletedEngineVolume', schema: object({ name: anyText }) }
+const deletedShape = objectShape('DeletedEngineVolume', { name: anyText })
 const problems = problemAnswers(400, 404, 502)
 
 interface Asked {

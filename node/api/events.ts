@@ -7,7 +7,7 @@ import { jobOfRun } from '../../protocol/records/job/job-id.ts'
 import { httpLimits } from '../base/limits.ts'
 import { beginEvents } from '../http/event-stream.ts'
 import { flag, name, oneOf, wholeNumber } from '../http/parameter.ts'
-import { problemShape, RequestProblem } from '../http/problem.ts'
+import { problemAnswers, RequestProblem } from '../http/problem.ts'
 import { type Route, route, type Shape } from '../http/route.ts'
 import { callerOf } from './auth/caller.ts'
 import { seesEvent } from './auth/visible.ts'
@@ -99,7 +99,7 @@ export function eventRoutes(backend: Backend, feed: EventFeed): Route[] {
       },
       answers: {
         200: { mediaType: 'text/event-stream', data: eventShape },
-        503: { shape: problemShape },
+        ...problemAnswers(503),
       },
       endless: true,
       handle({ query, request, reply }) {

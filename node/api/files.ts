@@ -1,12 +1,12 @@
 /** Copies of files, from and to running tasks. They are tar archives, and come from the node that runs the task. */
 
-import { list, object } from '../../protocol/base/schema.ts'
+import { list } from '../../protocol/base/schema.ts'
 import type { FilesReport } from '../base/archive/task.ts'
 import { httpLimits } from '../base/limits.ts'
 import { archiveType, uploadIn } from '../http/archive.ts'
 import { filePath, name, oneOf } from '../http/parameter.ts'
 import { problemAnswers, RequestProblem } from '../http/problem.ts'
-import { type Route, route, type Shape } from '../http/route.ts'
+import { objectShape, type Route, route } from '../http/route.ts'
 import { sendChunks } from '../http/stream.ts'
 import { RuntimeFailure } from '../tasks/runtime/runtime.ts'
 import type { Backend } from './backend.ts'
@@ -18,15 +18,12 @@ import { anyText, whole } from './shapes.ts'
 /** Comes behind the archive, and says what is missing in it: the JSON of a report, in base64. */
 export const reportTrailer = 'x-starling-left-out'
 
-const reportShape: Shape = {
-  name: 'CopyReport',
-  schema: object({
-    /** How many files could not be copied. */
-    leftOut: whole,
-    /** The first of them, with the reasons. */
-    left: list(anyText, 64),
-  }),
-}
+const reportShape = objectShape('CopyReport', {
+  /** How many files could not be copied. */
+  leftOut: whole,
+  /** The first of them, with the reasons. */
+  left: list(anyText, 64),
+})
 
 const query = {
   path: filePath(

@@ -21,7 +21,7 @@ import type { JobSpec } from '../../protocol/records/job/job.ts'
 import { attempt } from '../base/attempt.ts'
 import { within } from '../base/within.ts'
 import { name, parameterProblem } from '../http/parameter.ts'
-import { problemShape } from '../http/problem.ts'
+import { problemAnswers } from '../http/problem.ts'
 import { type Route, route } from '../http/route.ts'
 import type { Backend } from './backend.ts'
 import { ask } from './proxy.ts'
@@ -159,7 +159,7 @@ export function digestRoute(backend: Backend): Route {
     query: { source: name('The fields image, pull, credentials and logins of a task, as JSON.') },
     answers: {
       200: { shape: { name: 'ImageDigest', schema: answerSchema } },
-      400: { shape: problemShape },
+      ...problemAnswers(400),
     },
     handle({ query }) {
       const checked = check(

@@ -12,8 +12,8 @@ import { folder } from '../http/folder-parameter.ts'
 import { advised, jobFileOf } from '../http/job-file/written.ts'
 import { type LazyList, lazyPage, listOf } from '../http/page.ts'
 import { flag, name, oneOf, paging, wholeNumber } from '../http/parameter.ts'
-import { problemShape, RequestProblem } from '../http/problem.ts'
-import { type Route, route, type Shape } from '../http/route.ts'
+import { problemAnswers, RequestProblem } from '../http/problem.ts'
+import { objectShape, type Route, route } from '../http/route.ts'
 import { allocationShape, presentAllocations, stateFilter } from './allocations.ts'
 import { viewFor } from './auth/visible.ts'
 import type { Backend } from './backend.ts'
@@ -102,15 +102,9 @@ const jobFields = {
   resources,
 }
 
-export const jobShape: Shape = {
-  name: 'Job',
-  schema: object({ ...jobFields, spec: jobSchema }),
-}
+export const jobShape = objectShape('Job', { ...jobFields, spec: jobSchema })
 
-const listedJobShape: Shape = {
-  name: 'ListedJob',
-  schema: object({ ...jobFields, spec: optional(jobSchema) }),
-}
+const listedJobShape = objectShape('ListedJob', { ...jobFields, spec: optional(jobSchema) })
 
 /** The spec has the count that a scale has set, so that a client that changes the spec and puts it back keeps it. */
 export function specWithCount({ spec, count }: Pick<JobView, 'spec' | 'count'>): JobSpec {
@@ -135,43 +129,40 @@ const slotStates = [
   'backing-off',
 ] as const
 
-const whyShape: Shape = {
-  name: 'Why',
-  schema: object({
-    job: anyText,
-    steward: nullable(object({ node: anyText, nodeId: memberId })),
-    /** Why the roll-out does not go on. */
-    note: optional(anyText),
-    cause: optional(reasonSchema),
-    /** It is there while the job waits because this node reaches too few others. Unix time at which that ends. */
-    isolatedUntil: optional(whole),
-    slots: list(
-      object({
-        slot: whole,
-        state: literal(...slotStates),
-        node: optional(anyText),
-        nodeId: optional(memberId),
-        /** How the slot has failed, or why its node is waited for. */
-        reason: optional(anyText),
-        cause: optional(reasonSchema),
-        /** Unix time at which the slot is tried again. */
-        until: optional(whole),
-        candidates: list(
-          object({
-            node: anyText,
-            nodeId: memberId,
-            score: optional(measured),
-            refusal: optional(anyText),
-            cause: optional(reasonSchema),
-            trouble: optional(anyText),
-          }),
-          100_000,
-        ),
-      }),
-      10_000,
-    ),
-  }),
-}
+const whyShape = objectShape('Why', {
+  job: anyText,
+  steward: nullable(object({ node: anyText, nodeId: memberId })),
+  /** Why the roll-out does not go on. */
+  note: optional(anyText),
+  cause: optional(reasonSchema),
+  /** It is there while the job waits because this node reaches too few others. Unix time at which that ends. */
+  isolatedUntil: optional(whole),
+  slots: list(
+    object({
+      slot: whole,
+      state: literal(...slotStates),
+      node: optional(anyText),
+      nodeId: optional(memberId),
+      /** How the slot has failed, or why its node is waited for. */
+      reason: optional(anyText),
+      cause: optional(reasonSchema),
+      /** Unix time at which the slot is tried again. */
+      until: optional(whole),
+      candidates: list(
+        object({
+          node: anyText,
+          nodeId: memberId,
+          score: optional(measured),
+          refusal: optional(anyText),
+          cause: optional(reasonSchema),
+          trouble: optional(anyText),
+        }),
+        100_000,
+      ),
+    }),
+    10_000,
+  ),
+})
 
 export type Why = ReturnType<typeof toWhy>
 
@@ -206,8 +197,6 @@ export function toWhy(
 
 const jobStates = oneOf([...states], 'Only jobs in this state.')
 const jobTypes = oneOf(['service', 'batch', 'system'], 'Only jobs of this type.')
-
-const notFound = { 404: { shape: problemShape } }
 
 export function jobRoutes(backend: Backend): Route[] {
   return [...stateRoutes(backend), fileRoute(backend), ...explainingRoutes(backend)]
@@ -244,7 +233,7 @@ function stateRoutes(backend: Backend): Route[] {
       forTasks: true,
       summary: 'Get a job. The ETag, for If-Match, covers its version and its count',
       query: quorumRead,
-      answers: { 200: { shape: jobShape }, ...notFound, 503: { shape: problemShape } },
+      answers: { 200: { shape: jobShape }, ...problemAnswers(404, 503) },
       async handle({ params, query, reply }) {
         if (query.quorum) await readByQuorum(backend, kinds.spec.key(params.id!))
         const view = backend.view()
@@ -259,7 +248,7 @@ function stateRoutes(backend: Backend): Route[] {
       need: { role: 'read', subject: 'name' },
       summary: 'List the allocations of a job, including recently ended ones',
       query: { ...paging, ...stateFilter, node: name('Only those on this node.') },
-      answers: { 200: { shape: listOf(allocationShape) }, ...notFound },
+      answers: { 200: { shape: listOf(allocationShape) }, ...problemAnswers(404) },
       handle({ params, query }) {
         const view = backend.view()
         const filter = { ...query, job: params.id! }
@@ -288,7 +277,7 @@ function fileRoute(backend: Backend): Route {
         'Set the memory request of that task, in MiB. Its hard limit is not lowered.',
       ),
     },
-    answers: { 200: { mediaType: 'application/yaml' }, ...notFound },
+    answers: { 200: { mediaType: 'application/yaml' }, ...problemAnswers(404) },
     handle({ params, query, reply }) {
       const view = backend.view()
       const job = findJob(view, params.id!)
@@ -324,7 +313,7 @@ function explainingRoutes(backend: Backend): Route[] {
           'List candidate nodes only for the instance with this index.',
         ),
       },
-      answers: { 200: { shape: whyShape }, ...notFound },
+      answers: { 200: { shape: whyShape }, ...problemAnswers(404) },
       handle({ params, query: { slot } }) {
         const view = backend.view()
         const why = view.why(params.id!, slot)

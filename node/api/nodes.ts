@@ -25,8 +25,8 @@ import { conditionsOfNode, mergeConditions, messagesOf, mostUrgent } from '../ba
 import { checkBody } from '../http/body.ts'
 import { listOf, page } from '../http/page.ts'
 import { copies, oneOf, paging } from '../http/parameter.ts'
-import { problemShape } from '../http/problem.ts'
-import { type Route, route, type Shape } from '../http/route.ts'
+import { problemAnswers } from '../http/problem.ts'
+import { objectShape, type Route, route, type Shape } from '../http/route.ts'
 import { signalOf } from '../http/stream.ts'
 import type { Backend } from './backend.ts'
 import { findingIn } from './cluster/answers.ts'
@@ -45,57 +45,54 @@ import {
   writtenShape,
 } from './shapes.ts'
 
-export const nodeShape: Shape = {
-  name: 'Node',
-  schema: object({
-    id: memberId,
-    name: anyText,
-    state: literal('alive', 'suspect', 'down', 'left'),
-    incarnation: whole,
-    draining: boolean(),
-    /** It keeps what it runs, and gets no more. */
-    cordoned: boolean(),
-    /** When what is still on it is stopped, in a drain with a deadline. */
-    drainUntil: optional(whole),
-    /** How many live allocations it has. */
-    instances: whole,
-    address: anyText,
-    addresses: list(anyText, 64),
-    /** Present if other nodes cannot dial it: the ids of the nodes that relay for it. */
-    relays: optional(list(anyText, 8)),
-    labels: textByName,
-    runtimes: list(literal('process', 'docker'), 2),
-    /** The messages of its conditions. */
-    troubles: list(anyText, troublesMax),
-    /** Left out if there are none. */
-    conditions: optional(conditionsSchema),
-    /** Where its tasks listen, if that is not `address`, as behind a NAT. */
-    bindAddress: optional(anyText),
-    /** The settings of its policy that somebody has set. Left out for an agent that has no policy yet. */
-    policy: optional(policySchema),
-    /** How far its clock is ahead of most others. Negative when it is behind, left out while it is right. */
-    clockAheadMs: optional(integer(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER)),
-    /** It counts when strict slots need more than half of the nodes. Left out if it does not. */
-    votes: optional(boolean()),
-    /** An admin has thrown it out. Left out otherwise. */
-    revoked: optional(boolean()),
-    /** It is down, and the cluster keeps looking for it until it is forgotten. Left out otherwise. */
-    missing: optional(boolean()),
-    /** The names of the cluster keys that its agent accepts, first the one in use. */
-    keys: list(anyText, 16),
-    capacity: resources,
-    /** The millicores that it really has. Left out unless it over-commits its CPU. */
-    realCpu: optional(whole),
-    committed: resources,
-    used: resources,
-    version: anyText,
-    /** The commit that its agent was built from. Left out if it is not known. */
-    commit: optional(anyText),
-    /** Such as `linux/amd64`. Older agents leave it out. */
-    platform: optional(anyText),
-    awayUntil: optional(whole),
-  }),
-}
+export const nodeShape = objectShape('Node', {
+  id: memberId,
+  name: anyText,
+  state: literal('alive', 'suspect', 'down', 'left'),
+  incarnation: whole,
+  draining: boolean(),
+  /** It keeps what it runs, and gets no more. */
+  cordoned: boolean(),
+  /** When what is still on it is stopped, in a drain with a deadline. */
+  drainUntil: optional(whole),
+  /** How many live allocations it has. */
+  instances: whole,
+  address: anyText,
+  addresses: list(anyText, 64),
+  /** Present if other nodes cannot dial it: the ids of the nodes that relay for it. */
+  relays: optional(list(anyText, 8)),
+  labels: textByName,
+  runtimes: list(literal('process', 'docker'), 2),
+  /** The messages of its conditions. */
+  troubles: list(anyText, troublesMax),
+  /** Left out if there are none. */
+  conditions: optional(conditionsSchema),
+  /** Where its tasks listen, if that is not `address`, as behind a NAT. */
+  bindAddress: optional(anyText),
+  /** The settings of its policy that somebody has set. Left out for an agent that has no policy yet. */
+  policy: optional(policySchema),
+  /** How far its clock is ahead of most others. Negative when it is behind, left out while it is right. */
+  clockAheadMs: optional(integer(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER)),
+  /** It counts when strict slots need more than half of the nodes. Left out if it does not. */
+  votes: optional(boolean()),
+  /** An admin has thrown it out. Left out otherwise. */
+  revoked: optional(boolean()),
+  /** It is down, and the cluster keeps looking for it until it is forgotten. Left out otherwise. */
+  missing: optional(boolean()),
+  /** The names of the cluster keys that its agent accepts, first the one in use. */
+  keys: list(anyText, 16),
+  capacity: resources,
+  /** The millicores that it really has. Left out unless it over-commits its CPU. */
+  realCpu: optional(whole),
+  committed: resources,
+  used: resources,
+  version: anyText,
+  /** The commit that its agent was built from. Left out if it is not known. */
+  commit: optional(anyText),
+  /** Such as `linux/amd64`. Older agents leave it out. */
+  platform: optional(anyText),
+  awayUntil: optional(whole),
+})
 
 /** A node's record arrives a moment after the node. Until then, what it would tell is empty or zero. */
 export type Node = ReturnType<typeof toNode>
@@ -114,21 +111,18 @@ function withConditions(view: NodeView, all: readonly Condition[]) {
   }
 }
 
-const watcherShape: Shape = {
-  name: 'Watcher',
-  schema: object({
-    node: anyText,
-    nodeId: memberId,
-    /**
-     * `silent`: the node did not answer it, and the other watchers are asked. `suspect`: the node counts as down after
-     * `deadInMs`, unless somebody hears of it before. Left out if the watcher itself does not answer.
-     */
-    state: optional(literal('answers', 'silent', 'suspect')),
-    /** For how long nothing has come from the node to this watcher. */
-    silentMs: optional(whole),
-    deadInMs: optional(whole),
-  }),
-}
+const watcherShape = objectShape('Watcher', {
+  node: anyText,
+  nodeId: memberId,
+  /**
+   * `silent`: the node did not answer it, and the other watchers are asked. `suspect`: the node counts as down after
+   * `deadInMs`, unless somebody hears of it before. Left out if the watcher itself does not answer.
+   */
+  state: optional(literal('answers', 'silent', 'suspect')),
+  /** For how long nothing has come from the node to this watcher. */
+  silentMs: optional(whole),
+  deadInMs: optional(whole),
+})
 
 const nodeStates = oneOf(['alive', 'suspect', 'down', 'left'], 'Only nodes in this state.')
 export function nodeRoutes(backend: Backend): Route[] {
@@ -165,7 +159,7 @@ export function nodeRoutes(backend: Backend): Route[] {
       need: { role: 'read', subject: 'shared' },
       forTasks: true,
       summary: 'Get a node by its id, its name, or a unique part of its id',
-      answers: { 200: { shape: nodeShape }, 404: { shape: problemShape } },
+      answers: { 200: { shape: nodeShape }, ...problemAnswers(404) },
       handle: ({ params }) => present(findNode(backend.view(), params.id!)),
     }),
     route({
@@ -174,7 +168,7 @@ export function nodeRoutes(backend: Backend): Route[] {
       need: { role: 'read', subject: 'shared' },
       summary:
         'Show which nodes probe a node, and their results. A node that is down is not probed',
-      answers: { 200: { shape: listOf(watcherShape) }, 404: { shape: problemShape } },
+      answers: { 200: { shape: listOf(watcherShape) }, ...problemAnswers(404) },
       async handle({ params, request, reply }) {
         const view = backend.view()
         const { id } = findNode(view, params.id!)
@@ -230,7 +224,7 @@ export function nodeChangeRoutes(backend: Backend): Route[] {
       query: copies,
       body: drainShape,
       bodyIsOptional: true,
-      answers: { 200: { shape: writtenShape }, 404: { shape: problemShape } },
+      answers: { 200: { shape: writtenShape }, ...problemAnswers(404) },
       async handle({ params, query, body }) {
         const member = findNode(backend.view(), params.id!).id
         const { draining, deadline, moveVolumes } = checkBody('drain', drainSchema, body ?? {})
@@ -249,7 +243,7 @@ export function nodeChangeRoutes(backend: Backend): Route[] {
       query: copies,
       body: cordonShape,
       bodyIsOptional: true,
-      answers: { 200: { shape: writtenShape }, 404: { shape: problemShape } },
+      answers: { 200: { shape: writtenShape }, ...problemAnswers(404) },
       async handle({ params, query, body }) {
         const member = findNode(backend.view(), params.id!).id
         const { cordoned } = checkBody('cordon', cordonSchema, body ?? {})
@@ -264,11 +258,7 @@ export function nodeChangeRoutes(backend: Backend): Route[] {
       summary:
         'Stop seeking a lost node, and remove it from the voters. If it still runs, a singleton could run twice',
       query: copies,
-      answers: {
-        200: { shape: writtenShape },
-        404: { shape: problemShape },
-        409: { shape: problemShape },
-      },
+      answers: { 200: { shape: writtenShape }, ...problemAnswers(404, 409) },
       handle: ({ params, query }) => forget(backend, params.id!, query.w ?? null),
     }),
     route({
@@ -279,7 +269,7 @@ export function nodeChangeRoutes(backend: Backend): Route[] {
         'Set labels of a node; null removes one. Instances whose constraints no longer hold are moved',
       query: copies,
       body: labelsShape,
-      answers: { 200: { shape: writtenShape }, 404: { shape: problemShape } },
+      answers: { 200: { shape: writtenShape }, ...problemAnswers(404) },
       async handle({ params, query, body }) {
         const member = findNode(backend.view(), params.id!).id
         const labels = checkBody('change of labels', labelChangesSchema, body)

@@ -1,32 +1,29 @@
 /** Jobs as they were: the versions of each, and those that somebody has stopped lately. */
 
-import { anything, boolean, literal, object } from '../../protocol/base/schema.ts'
+import { anything, boolean, literal } from '../../protocol/base/schema.ts'
 import type { HistoryEntry, StoppedJobView } from '../../protocol/contract/past-jobs.ts'
 import { frameworkLabel } from '../../protocol/frameworks/launch.ts'
 import { jobSchema } from '../../protocol/records/job/job.ts'
 import { httpLimits } from '../base/limits.ts'
 import { listOf, page } from '../http/page.ts'
 import { paging } from '../http/parameter.ts'
-import { problemShape, RequestProblem } from '../http/problem.ts'
-import { type Route, route, type Shape } from '../http/route.ts'
+import { problemAnswers, RequestProblem } from '../http/problem.ts'
+import { objectShape, type Route, route } from '../http/route.ts'
 import { viewFor } from './auth/visible.ts'
 import type { Backend } from './backend.ts'
 import { nodeNames, noJob } from './find.ts'
 import { anyText, memberId, whole } from './shapes.ts'
 
-const historyShape: Shape = {
-  name: 'JobChange',
-  schema: object({
-    field: literal('spec', 'count'),
-    version: anyText,
-    node: anyText,
-    nodeId: memberId,
-    at: whole,
-    outcome: literal('current', 'replaced', 'lost'),
-    deleted: boolean(),
-    value: anything(),
-  }),
-}
+const historyShape = objectShape('JobChange', {
+  field: literal('spec', 'count'),
+  version: anyText,
+  node: anyText,
+  nodeId: memberId,
+  at: whole,
+  outcome: literal('current', 'replaced', 'lost'),
+  deleted: boolean(),
+  value: anything(),
+})
 
 export type Change = ReturnType<typeof toChange>
 
@@ -47,11 +44,8 @@ const stoppedFields = {
   nodeId: memberId,
 }
 
-const stoppedShape: Shape = { name: 'StoppedJob', schema: object(stoppedFields) }
-const wholeShape: Shape = {
-  name: 'StoppedJobWithSpec',
-  schema: object({ ...stoppedFields, spec: jobSchema }),
-}
+const stoppedShape = objectShape('StoppedJob', stoppedFields)
+const wholeShape = objectShape('StoppedJobWithSpec', { ...stoppedFields, spec: jobSchema })
 
 export type StoppedJob = ReturnType<typeof toStoppedJob>
 export type StoppedJobWithSpec = StoppedJob & Pick<StoppedJobView, 'spec'>
@@ -62,8 +56,6 @@ function toStoppedJob(job: StoppedJobView, nameOf: (member: string) => string) {
   return { id, type, count, version, stoppedAt, node: nameOf(stoppedBy), nodeId: stoppedBy }
 }
 
-const notFound = { 404: { shape: problemShape } }
-
 export function pastJobRoutes(backend: Backend): Route[] {
   return [
     route({
@@ -72,7 +64,7 @@ export function pastJobRoutes(backend: Backend): Route[] {
       need: { role: 'read', subject: 'name' },
       summary:
         'List the versions of a job, newest first, including those that lost a concurrent update',
-      answers: { 200: { shape: listOf(historyShape) }, ...notFound },
+      answers: { 200: { shape: listOf(historyShape) }, ...problemAnswers(404) },
       handle({ params }) {
         const view = backend.view()
         const entries = view.history(params.id!)
@@ -107,7 +99,7 @@ export function pastJobRoutes(backend: Backend): Route[] {
       path: '/v1/stopped-jobs/:id',
       need: { role: 'read', subject: 'name' },
       summary: 'Get a stopped job with its last spec',
-      answers: { 200: { shape: wholeShape }, ...notFound },
+      answers: { 200: { shape: wholeShape }, ...problemAnswers(404) },
       handle({ params }) {
         const view = backend.view()
         const job = view.stoppedJob(params.id!)

@@ -29,7 +29,7 @@ import { differences } from '../base/differences.ts'
 import { staleChecksum } from '../http/job-file/stale-checksum.ts'
 import { ifMatch, ifMatchOf } from '../http/preconditions.ts'
 import { fromCore, problemAnswers } from '../http/problem.ts'
-import { type Route, route, type Shape } from '../http/route.ts'
+import { objectShape, type Route, route } from '../http/route.ts'
 import { callerOf, covers, type Received } from './auth/caller.ts'
 import type { Backend } from './backend.ts'
 import { nodeNames } from './find.ts'
@@ -74,45 +74,42 @@ const slotSchema = object({
   ),
 })
 
-const planShape: Shape = {
-  name: 'Plan',
-  schema: object({
-    job: anyText,
-    type: literal('service', 'batch', 'system'),
-    effect: literal('create', 'none', 'change'),
-    /** The version that runs, which would be replaced; null for a new job. */
-    version: nullable(anyText),
-    /** The newest version, if it has failed and an earlier one runs again. */
-    takenBack: optional(anyText),
-    /** What is there now, for If-Match; null for a new job. */
-    revision: nullable(anyText),
-    changes: list(
-      object({ path: anyText, from: optional(anything()), to: optional(anything()) }),
-      changesMax,
-    ),
-    /** Whether instances that run would be replaced. */
-    replaces: boolean(),
-    /** How many instances there are of each action. */
-    allocations: object({
-      added: whole,
-      removed: whole,
-      replaced: whole,
-      changed: whole,
-      kept: whole,
-      /** Those of them that would wait. */
-      waiting: whole,
-    }),
-    slots: list(slotSchema, 2 * limits.slotsPerJob),
-    /** Whether the roll-out of the version that is replaced is paused. That of the new one is not. */
-    endsPause: boolean(),
-    /** The next times of a job with a schedule. */
-    nextTimes: optional(list(whole, 8)),
-    /** The time zone in which they are written. */
-    timezone: optional(anyText),
-    /** Which count is kept, and how the instances would be replaced, for a person. */
-    notes: list(anyText, 32),
+const planShape = objectShape('Plan', {
+  job: anyText,
+  type: literal('service', 'batch', 'system'),
+  effect: literal('create', 'none', 'change'),
+  /** The version that runs, which would be replaced; null for a new job. */
+  version: nullable(anyText),
+  /** The newest version, if it has failed and an earlier one runs again. */
+  takenBack: optional(anyText),
+  /** What is there now, for If-Match; null for a new job. */
+  revision: nullable(anyText),
+  changes: list(
+    object({ path: anyText, from: optional(anything()), to: optional(anything()) }),
+    changesMax,
+  ),
+  /** Whether instances that run would be replaced. */
+  replaces: boolean(),
+  /** How many instances there are of each action. */
+  allocations: object({
+    added: whole,
+    removed: whole,
+    replaced: whole,
+    changed: whole,
+    kept: whole,
+    /** Those of them that would wait. */
+    waiting: whole,
   }),
-}
+  slots: list(slotSchema, 2 * limits.slotsPerJob),
+  /** Whether the roll-out of the version that is replaced is paused. That of the new one is not. */
+  endsPause: boolean(),
+  /** The next times of a job with a schedule. */
+  nextTimes: optional(list(whole, 8)),
+  /** The time zone in which they are written. */
+  timezone: optional(anyText),
+  /** Which count is kept, and how the instances would be replaced, for a person. */
+  notes: list(anyText, 32),
+})
 
 const answers = {
   200: { shape: planShape },

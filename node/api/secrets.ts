@@ -21,8 +21,8 @@ import { folder } from '../http/folder-parameter.ts'
 import { listOf, page } from '../http/page.ts'
 import { paging } from '../http/parameter.ts'
 import { ifMatch, ifMatchOf, ifNoneMatch, putMode } from '../http/preconditions.ts'
-import { problemShape, RequestProblem } from '../http/problem.ts'
-import { type Route, route, type Shape } from '../http/route.ts'
+import { problemAnswers, RequestProblem } from '../http/problem.ts'
+import { objectShape, type Route, route, type Shape } from '../http/route.ts'
 import { keyStandings } from '../tasks/secrets/sealer.ts'
 import { viewFor } from './auth/visible.ts'
 import type { Backend } from './backend.ts'
@@ -47,27 +47,24 @@ const secretValueShape: Shape = {
   limit: `a secret may have at most ${httpLimits.secretBytes} bytes`,
 }
 
-const secretShape: Shape = {
-  name: 'Secret',
-  schema: object({
-    name: anyText,
-    /** Another one after each write, also after one that only seals the value with another key. */
-    version: anyText,
-    /** The node that took the value, and when. */
-    node: anyText,
-    nodeId: memberId,
-    at: whole,
-    /**
-     * The name of the cluster key that the value is sealed with, and what it is to the node that answers. `current` is
-     * the key in use. What a `former` one has sealed is soon sealed again. A `next` one is not used there yet, and an
-     * `unknown` one does not open the value there.
-     */
-    key: anyText,
-    standing: literal(...keyStandings),
-    /** The jobs that name it. */
-    jobs: list(anyText, 100_000),
-  }),
-}
+const secretShape = objectShape('Secret', {
+  name: anyText,
+  /** Another one after each write, also after one that only seals the value with another key. */
+  version: anyText,
+  /** The node that took the value, and when. */
+  node: anyText,
+  nodeId: memberId,
+  at: whole,
+  /**
+   * The name of the cluster key that the value is sealed with, and what it is to the node that answers. `current` is
+   * the key in use. What a `former` one has sealed is soon sealed again. A `next` one is not used there yet, and an
+   * `unknown` one does not open the value there.
+   */
+  key: anyText,
+  standing: literal(...keyStandings),
+  /** The jobs that name it. */
+  jobs: list(anyText, 100_000),
+})
 
 export type Secret = ReturnType<typeof toSecret>
 
@@ -106,33 +103,26 @@ function usersIn(view: ClusterView): (secret: string) => string[] {
   return (secret) => view.index(bySecret).idsWith(secret).filter(isVisible)
 }
 
-const setShape: Shape = {
-  name: 'SetSecret',
-  schema: object({
-    ...writtenFields,
-    /** The jobs to whose instances the new value comes by a roll-out. */
-    rollOuts: list(anyText, 100_000),
-    /** The jobs whose instances keep the old value until they are started again. */
-    outdated: list(anyText, 100_000),
-  }),
-}
+const setShape = objectShape('SetSecret', {
+  ...writtenFields,
+  /** The jobs to whose instances the new value comes by a roll-out. */
+  rollOuts: list(anyText, 100_000),
+  /** The jobs whose instances keep the old value until they are started again. */
+  outdated: list(anyText, 100_000),
+})
 
 export type SetSecret = Written & { rollOuts: string[]; outdated: string[] }
 
-const deletedShape: Shape = {
-  name: 'DeletedSecret',
-  schema: object({
-    ...writtenFields,
-    /** The jobs that name the secret. None of their tasks starts until it is set again. */
-    jobs: list(anyText, 100_000),
-  }),
-}
+const deletedShape = objectShape('DeletedSecret', {
+  ...writtenFields,
+  /** The jobs that name the secret. None of their tasks starts until it is set again. */
+  jobs: list(anyText, 100_000),
+})
 
 export type DeletedSecret = Written & { jobs: string[] }
 
-const problem = { shape: problemShape }
 const written = { shape: setShape }
-const unwritten = { 400: problem, 409: problem, 503: problem, 507: problem }
+const unwritten = problemAnswers(400, 409, 503, 507)
 
 export function secretRoutes(backend: Backend): Route[] {
   return [...readingRoutes(backend), setRoute(backend), deleteRoute(backend)]
@@ -166,7 +156,7 @@ function readingRoutes(backend: Backend): Route[] {
       need: { role: 'read', subject: 'name' },
       summary: 'Get the metadata of a secret. The ETag is its version, for If-Match',
       query: quorumRead,
-      answers: { 200: { shape: secretShape }, 404: problem, 503: problem },
+      answers: { 200: { shape: secretShape }, ...problemAnswers(404, 503) },
       async handle({ params, query, request, reply }) {
         if (query.quorum) await readByQuorum(backend, kinds.secret.key(params.name!))
         const view = viewFor(backend, request)
@@ -188,15 +178,7 @@ function setRoute(backend: Backend): Route {
     query: quorumWrite,
     headers: { ...ifMatch, ...ifNoneMatch },
     body: secretValueShape,
-    answers: {
-      200: written,
-      201: written,
-      ...unwritten,
-      404: problem,
-      413: problem,
-      415: problem,
-      422: problem,
-    },
+    answers: { 200: written, 201: written, ...unwritten, ...problemAnswers(404, 413, 415, 422) },
     async handle({ params, query, body, request, reply }): Promise<SetSecret> {
       const { headers } = request
       const name = params.name!
@@ -248,7 +230,7 @@ function deleteRoute(backend: Backend): Route {
       'Delete a secret. Running tasks keep its value, and new tasks that need it do not start',
     query: quorumWrite,
     headers: ifMatch,
-    answers: { 200: { shape: deletedShape }, ...unwritten, 404: problem },
+    answers: { 200: { shape: deletedShape }, ...unwritten, ...problemAnswers(404) },
     async handle({ params, query, request }): Promise<DeletedSecret> {
       const name = params.name!
       const seen = ifMatchOf(request.headers)

@@ -11,7 +11,7 @@ import { readBytes } from '../http/body.ts'
 import { folder } from '../http/folder-parameter.ts'
 import { type LazyList, lazyPage, listOf } from '../http/page.ts'
 import { flag, paging } from '../http/parameter.ts'
-import { problemShape } from '../http/problem.ts'
+import { problemAnswers } from '../http/problem.ts'
 import { type Route, route, type Shape } from '../http/route.ts'
 import { serviceName } from '../tasks/services/full-names.ts'
 import { type FoundEndpoint, ServiceLookup } from '../tasks/services/lookup.ts'
@@ -169,11 +169,7 @@ function serviceRoute(backend: Backend): Route {
         'Send it as a server-sent event, and again after each change, until the client disconnects.',
       ),
     },
-    answers: {
-      200: { shape: serviceShape, events: true },
-      404: { shape: problemShape },
-      503: { shape: problemShape },
-    },
+    answers: { 200: { shape: serviceShape, events: true }, ...problemAnswers(404, 503) },
     endless: true,
     async handle({ params, query, request, reply }) {
       const view = viewFor(backend, request)

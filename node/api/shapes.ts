@@ -14,7 +14,7 @@ import {
 import type { Reply } from '../../protocol/contract/request.ts'
 import { factSchemas } from '../../protocol/records/reason-facts.ts'
 import { fromCore } from '../http/problem.ts'
-import type { Shape } from '../http/route.ts'
+import { objectShape } from '../http/route.ts'
 
 export const anyText = text({ max: 16_384 })
 export const whole = integer(0, Number.MAX_SAFE_INTEGER)
@@ -54,10 +54,10 @@ export const writtenFields = {
 }
 
 /** The answer to a write. */
-export const writtenShape: Shape = {
-  name: 'Written',
-  schema: object({ ...writtenFields, warnings: optional(list(anyText, 64)) }),
-}
+export const writtenShape = objectShape('Written', {
+  ...writtenFields,
+  warnings: optional(list(anyText, 64)),
+})
 
 export interface Written {
   id: string

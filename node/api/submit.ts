@@ -11,7 +11,7 @@ import { countSchema } from '../../protocol/records/job/job.ts'
 import { checkBody } from '../http/body.ts'
 import { flag } from '../http/parameter.ts'
 import { ifMatch, ifMatchOf, ifNoneMatch, putMode } from '../http/preconditions.ts'
-import { problemAnswers, problemShape, RequestProblem } from '../http/problem.ts'
+import { problemAnswers, RequestProblem } from '../http/problem.ts'
 import { type Call, type Route, route, type Shape } from '../http/route.ts'
 import type { Backend } from './backend.ts'
 import { consistencyOf, quorumWrite } from './consistency.ts'
@@ -24,7 +24,6 @@ import { toWritten, type Written, writtenShape } from './shapes.ts'
 const countShape: Shape = { name: 'Count', schema: countSchema }
 
 const refused = problemAnswers(400, 409, 413, 415, 422, 503, 507)
-const notFound = { 404: { shape: problemShape } }
 const written = { shape: writtenShape }
 
 /** The core checks the count. */
@@ -71,7 +70,7 @@ function replaceRoute(backend: Backend): Route {
     query: { ...quorumWrite, ...optionValues },
     headers: { ...ifMatch, ...ifNoneMatch },
     body: jobBody(backend),
-    answers: { 200: written, 201: written, ...refused, ...notFound },
+    answers: { 200: written, 201: written, ...refused, ...problemAnswers(404) },
     async handle({ params, query, body, request, reply }) {
       const { headers } = request
       const mode = putMode(headers, 'replace')
@@ -90,7 +89,7 @@ function deleteRoute(backend: Backend): Route {
     summary: 'Delete a job and stop its instances',
     query: quorumWrite,
     headers: ifMatch,
-    answers: { 200: written, ...notFound, ...problemAnswers(409, 503) },
+    answers: { 200: written, ...problemAnswers(404, 409, 503) },
     async handle({ params, query, request }) {
       const seen = ifMatchOf(request.headers)
       const target = { job: params.id!, ifMatch: seen, ...consistencyOf(query) }
@@ -134,7 +133,7 @@ function scaleRoute(backend: Backend): Route {
     query: quorumWrite,
     headers: ifMatch,
     body: countShape,
-    answers: { 200: written, ...refused, ...notFound },
+    answers: { 200: written, ...refused, ...problemAnswers(404) },
     async handle({ params, query, body, request }) {
       const { count } = checkBody('count', scaleSchema, needBody(body))
       const seen = ifMatchOf(request.headers)

@@ -10,8 +10,8 @@ import { isWithin } from '../../protocol/records/job/job-id.ts'
 import { usageLimits } from '../base/limits.ts'
 import { folder } from '../http/folder-parameter.ts'
 import { name } from '../http/parameter.ts'
-import { problemShape } from '../http/problem.ts'
-import { type Route, route, type Shape } from '../http/route.ts'
+import { problemAnswers } from '../http/problem.ts'
+import { objectShape, type Route, route } from '../http/route.ts'
 import { signalOf } from '../http/stream.ts'
 import { time } from '../http/time-parameter.ts'
 import { taskKey } from '../tasks/runtime/runtime.ts'
@@ -28,26 +28,20 @@ import { allAllocations, prefixOf } from './whole-cluster.ts'
 const taskFields = { name: anyText, cpu: measured, memory: measured }
 const sample = object({ at: whole, task: anyText, cpu: measured, memory: measured })
 
-const statsShape: Shape = {
-  name: 'Stats',
-  schema: object({
-    allocation: anyText,
-    /** The tasks that run now, with millicores and MiB. */
-    tasks: list(object(taskFields), 64),
-    /** What was noted every 30 s, the oldest first. */
-    samples: optional(list(sample, 200_000)),
-  }),
-}
+const statsShape = objectShape('Stats', {
+  allocation: anyText,
+  /** The tasks that run now, with millicores and MiB. */
+  tasks: list(object(taskFields), 64),
+  /** What was noted every 30 s, the oldest first. */
+  samples: optional(list(sample, 200_000)),
+})
 
-const courseShape: Shape = {
-  name: 'NodeUsage',
-  schema: object({
-    /** How long each step is. */
-    stepMs: whole,
-    /** The average of each step, in millicores and MiB. Steps in which no task ran are left out. */
-    samples: list(object({ at: whole, cpu: measured, memory: measured }), usageLimits.steps + 1),
-  }),
-}
+const courseShape = objectShape('NodeUsage', {
+  /** How long each step is. */
+  stepMs: whole,
+  /** The average of each step, in millicores and MiB. Steps in which no task ran are left out. */
+  samples: list(object({ at: whole, cpu: measured, memory: measured }), usageLimits.steps + 1),
+})
 
 const peak = object({ cpu: measured, memory: measured, since: whole })
 
@@ -67,14 +61,11 @@ const use = object({
   most: optional(peak),
 })
 
-const usageShape: Shape = {
-  name: 'Usage',
-  schema: object({
-    items: list(use, 100_000),
-    /** Nodes of which nothing is known now, and why. */
-    missing: list(object({ node: anyText, reason: anyText }), 100_000),
-  }),
-}
+const usageShape = objectShape('Usage', {
+  items: list(use, 100_000),
+  /** Nodes of which nothing is known now, and why. */
+  missing: list(object({ node: anyText, reason: anyText }), 100_000),
+})
 
 export type Use = ReturnType<typeof toUse> & {
   readonly tasks?: readonly (Amounts & { readonly name: string; readonly most?: Peak })[]
@@ -120,7 +111,7 @@ export function usageRoutes(backend: Backend): Route[] {
         node: name('Only those on this node.'),
         since: time('Also return the peak usage of each since this time, for a day at most.'),
       },
-      answers: { 200: { shape: usageShape }, 404: { shape: problemShape } },
+      answers: { 200: { shape: usageShape }, ...problemAnswers(404) },
       async handle({ query, request, reply }) {
         const view = viewFor(backend, request)
         const since = query.since?.(view.time())

@@ -20,8 +20,8 @@ import { checkBody } from '../http/body.ts'
 import { folder } from '../http/folder-parameter.ts'
 import { listOf, page } from '../http/page.ts'
 import { copies, flag, name, paging } from '../http/parameter.ts'
-import { problemShape, RequestProblem } from '../http/problem.ts'
-import { type Route, route, type Shape } from '../http/route.ts'
+import { problemAnswers, RequestProblem } from '../http/problem.ts'
+import { objectShape, type Route, route } from '../http/route.ts'
 import { signalOf } from '../http/stream.ts'
 import { viewFor } from './auth/visible.ts'
 import type { Backend } from './backend.ts'
@@ -29,50 +29,47 @@ import { findNode, nodeNames } from './find.ts'
 import { forward } from './proxy.ts'
 import { anyText, memberId, toWritten, whole, writtenShape } from './shapes.ts'
 
-const volumeShape: Shape = {
-  name: 'Volume',
-  schema: object({
-    id: anyText,
-    job: anyText,
-    slot: integer(0, 100_000),
-    /** Any slot of the job may use it that runs on the node. `slot` has used it last. */
-    isOfNode: boolean(),
-    name: anyText,
-    /** MiB. */
-    size: whole,
-    /** How much is in it, in MiB, as last measured. It may be more than its size. */
-    used: whole,
-    node: anyText,
-    nodeId: memberId,
-    /**
-     * `in-use`; `free`, and the slot gets it when it runs again; `moving`, while it is copied to another node;
-     * `left-behind`, since the slot has another one now or is being recovered from a copy; or `deleted`, while its
-     * node still has it.
-     */
-    state: literal('in-use', 'free', 'moving', 'left-behind', 'deleted'),
-    /** When the newest copy on other nodes was begun, in milliseconds of Unix time. */
-    copiedAt: nullable(whole),
-    /** Why it could not be copied when that was last tried. */
-    copyFailure: nullable(anyText),
-    /** The SHA-256 of the archives that make up the newest copy. */
-    archives: list(anyText, 16),
-    /** What the slot had before, whose node was lost, and when the copy of it was begun with which this one began. */
-    follows: nullable(
-      object({ volume: anyText, node: anyText, at: whole, copiedAt: nullable(whole) }),
-    ),
-    /** The node to which it goes, or has gone. */
-    movesTo: nullable(anyText),
-    /** Why it could not be moved when that was last tried. */
-    moveFailure: nullable(anyText),
-    /** The stable ports of its slot, by name. */
-    ports: dictionary(integer(1, 65_535), 1024),
-    /** The allocation that uses it. */
-    allocation: nullable(anyText),
-    isNodeHere: boolean(),
-    /** Its data is older than the cluster knows. Its instance waits until it is recovered, restored or accepted. */
-    isRolledBack: optional(boolean()),
-  }),
-}
+const volumeShape = objectShape('Volume', {
+  id: anyText,
+  job: anyText,
+  slot: integer(0, 100_000),
+  /** Any slot of the job may use it that runs on the node. `slot` has used it last. */
+  isOfNode: boolean(),
+  name: anyText,
+  /** MiB. */
+  size: whole,
+  /** How much is in it, in MiB, as last measured. It may be more than its size. */
+  used: whole,
+  node: anyText,
+  nodeId: memberId,
+  /**
+   * `in-use`; `free`, and the slot gets it when it runs again; `moving`, while it is copied to another node;
+   * `left-behind`, since the slot has another one now or is being recovered from a copy; or `deleted`, while its
+   * node still has it.
+   */
+  state: literal('in-use', 'free', 'moving', 'left-behind', 'deleted'),
+  /** When the newest copy on other nodes was begun, in milliseconds of Unix time. */
+  copiedAt: nullable(whole),
+  /** Why it could not be copied when that was last tried. */
+  copyFailure: nullable(anyText),
+  /** The SHA-256 of the archives that make up the newest copy. */
+  archives: list(anyText, 16),
+  /** What the slot had before, whose node was lost, and when the copy of it was begun with which this one began. */
+  follows: nullable(
+    object({ volume: anyText, node: anyText, at: whole, copiedAt: nullable(whole) }),
+  ),
+  /** The node to which it goes, or has gone. */
+  movesTo: nullable(anyText),
+  /** Why it could not be moved when that was last tried. */
+  moveFailure: nullable(anyText),
+  /** The stable ports of its slot, by name. */
+  ports: dictionary(integer(1, 65_535), 1024),
+  /** The allocation that uses it. */
+  allocation: nullable(anyText),
+  isNodeHere: boolean(),
+  /** Its data is older than the cluster knows. Its instance waits until it is recovered, restored or accepted. */
+  isRolledBack: optional(boolean()),
+})
 
 export type Volume = ReturnType<typeof toVolume>
 
@@ -91,8 +88,6 @@ function toVolume(
   const followed = follows && shownFollowed(follows, nameOf)
   return { ...volume, node: nameOf(member), nodeId: member, movesTo: to, follows: followed }
 }
-
-const problem = { shape: problemShape }
 
 export function volumeRoutes(backend: Backend): Route[] {
   return [
@@ -141,7 +136,7 @@ function moveRoute(backend: Backend): Route {
     summary: 'Move all volumes of an instance to another node. The instance restarts there',
     query: copies,
     body: { name: 'VolumeMove', schema: moveSchema },
-    answers: { 200: { shape: writtenShape }, 404: problem, 409: problem, 503: problem },
+    answers: { 200: { shape: writtenShape }, ...problemAnswers(404, 409, 503) },
     async handle({ params, query, body }) {
       const view = backend.view()
       const { id: volume, member, state } = findVolume(params.id!, view)
@@ -167,13 +162,7 @@ function giveRoute(backend: Backend): Route {
     summary:
       'Reassign an unused volume to the same instance index of another job, which need not exist yet',
     body: { name: 'VolumeGift', schema: giftSchema },
-    answers: {
-      200: { shape: writtenShape },
-      404: problem,
-      409: problem,
-      503: problem,
-      504: problem,
-    },
+    answers: { 200: { shape: writtenShape }, ...problemAnswers(404, 409, 503, 504) },
     async handle({ params, body }) {
       const { job } = checkBody('gift', giftSchema, body)
       return toWritten(await giveVolume(backend, findVolume(params.id!, backend.view()), job))
@@ -230,13 +219,7 @@ function recoverRoute(backend: Backend): Route {
     need: { role: 'operate', subject: 'volume' },
     summary: 'Recover a lost volume from its newest snapshot, if that is intact',
     query: copies,
-    answers: {
-      200: { shape: writtenShape },
-      404: problem,
-      409: problem,
-      502: problem,
-      503: problem,
-    },
+    answers: { 200: { shape: writtenShape }, ...problemAnswers(404, 409, 502, 503) },
     async handle({ params, query, request, reply }) {
       const volume = findVolume(params.id!, backend.view())
       // Only its own agent can tell whether the directory is gone.
@@ -257,7 +240,7 @@ function acceptRoute(backend: Backend): Route {
     need: { role: 'operate', subject: 'volume' },
     summary: 'Continue with the old data of a volume whose disk was rolled back',
     query: copies,
-    answers: { 200: { shape: writtenShape }, 404: problem, 409: problem, 503: problem },
+    answers: { 200: { shape: writtenShape }, ...problemAnswers(404, 409, 503) },
     async handle({ params, query }) {
       const { id: volume, member } = findVolume(params.id!, backend.view())
       const command = { type: 'accept-volume', volume, member, copies: query.w ?? null } as const
@@ -276,10 +259,7 @@ function deleteRoute(backend: Backend): Route {
       ...copies,
       force: flag('Also if its node is gone, and an instance may still use it there.'),
     },
-    answers: {
-      200: { shape: writtenShape },
-      ...{ 400: problem, 404: problem, 409: problem, 503: problem, 507: problem },
-    },
+    answers: { 200: { shape: writtenShape }, ...problemAnswers(400, 404, 409, 503, 507) },
     async handle({ params, query }) {
       const { id: volume, member, state } = findVolume(params.id!, backend.view())
       const isForced = query.force ?? state === 'left-behind'

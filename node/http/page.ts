@@ -23,11 +23,11 @@ interface PageRequest {
 }
 
 /** `items` must be in the order of their keys. Only those of the page are passed to `present`. */
-export function page<T, U>(
+export function page<T, U = T>(
   items: readonly T[],
   keyOf: (item: T) => SortKey,
   { limit = httpLimits.pageItems, cursor }: PageRequest,
-  present: (item: T) => U,
+  present = (item: T) => item as unknown as U,
 ): Page<U> {
   const start = cursor === undefined ? 0 : firstAfter(items, keyOf, readCursor(cursor))
   const shown = items.slice(start, start + limit)
@@ -77,13 +77,7 @@ export function listOf(shape: Shape): Shape {
 }
 
 function firstAfter<T>(items: readonly T[], keyOf: (item: T) => SortKey, key: SortKey): number {
-  let [low, high] = [0, items.length]
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if (compareKeys(keyOf(items[middle] as T), key) > 0) high = middle
-    else low = middle + 1
-  }
-  return low
+  return lowerBound(items, (item) => compareKeys(keyOf(item), key) <= 0)
 }
 
 export function compareKeys(a: SortKey, b: SortKey): number {

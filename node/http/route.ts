@@ -4,7 +4,7 @@
  */
 
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import type { Schema } from '../../protocol/base/schema.ts'
+import { object, type Schema } from '../../protocol/base/schema.ts'
 import type { Input } from '../../protocol/input/normalize.ts'
 import type { UploadType } from './archive.ts'
 import type { Need } from './need.ts'
@@ -18,6 +18,13 @@ export interface Shape {
   readonly limit?: string
   /** Converts a body into the form of the schema. By default, only CPU, sizes and durations are converted. */
   readonly normalize?: (input: Input, request: FastifyRequest) => unknown
+}
+
+export function objectShape<F extends { [name: string]: Schema<unknown> }>(
+  name: string,
+  fields: F,
+) {
+  return { name, schema: object(fields) } satisfies Shape
 }
 
 /** The body that comes with a status: JSON of a shape, or text of a media type. */

@@ -1,13 +1,6 @@
 /** A line that an instance of a job has written, as text and as JSON. */
-import {
-  integer,
-  literal,
-  nullable,
-  object,
-  optional,
-  text,
-} from '../../../protocol/base/schema.ts'
-import type { Shape } from '../../http/route.ts'
+import { integer, literal, nullable, optional, text } from '../../../protocol/base/schema.ts'
+import { objectShape } from '../../http/route.ts'
 
 const name = text({ max: 256 })
 const whole = integer(0, Number.MAX_SAFE_INTEGER)
@@ -28,20 +21,17 @@ export interface Line {
   readonly text: string
 }
 
-export const lineShape: Shape = {
-  name: 'LogLine',
-  schema: object({
-    at: nullable(whole),
-    allocation: name,
-    run: optional(name),
-    slot: whole,
-    node: name,
-    task: name,
-    stream: literal('stdout', 'stderr', 'notice'),
-    position: name,
-    text: text({ max: 1_100_000 }),
-  }),
-}
+export const lineShape = objectShape('LogLine', {
+  at: nullable(whole),
+  allocation: name,
+  run: optional(name),
+  slot: whole,
+  node: name,
+  task: name,
+  stream: literal('stdout', 'stderr', 'notice'),
+  position: name,
+  text: text({ max: 1_100_000 }),
+})
 
 /** Whether a task has written both to the same stream. */
 export function isSameOrigin(a: Line, b: Line): boolean {

@@ -10,8 +10,8 @@ import { askNodes, type Missing, wasForwarded } from '../../api/proxy.ts'
 import { anyText, whole } from '../../api/shapes.ts'
 import { folder } from '../../http/folder-parameter.ts'
 import { name, wholeNumber } from '../../http/parameter.ts'
-import { problemShape } from '../../http/problem.ts'
-import { type Route, route, type Shape } from '../../http/route.ts'
+import { problemAnswers } from '../../http/problem.ts'
+import { objectShape, type Route, route } from '../../http/route.ts'
 import { signalOf } from '../../http/stream.ts'
 import { time } from '../../http/time-parameter.ts'
 
@@ -24,14 +24,11 @@ const entrySchema = object({
   ...{ method: anyText, path: anyText, names: list(anyText, 8), status: whole },
 })
 
-const auditShape: Shape = {
-  name: 'Audit',
-  schema: object({
-    items: list(entrySchema, tailMax),
-    /** The nodes whose entries are not among them, and why. */
-    missing: list(object({ node: anyText, reason: anyText }), 100_000),
-  }),
-}
+const auditShape = objectShape('Audit', {
+  items: list(entrySchema, tailMax),
+  /** The nodes whose entries are not among them, and why. */
+  missing: list(object({ node: anyText, reason: anyText }), 100_000),
+})
 
 export interface Audit {
   readonly items: readonly (AuditEntry & { readonly node: string })[]
@@ -52,7 +49,7 @@ export function auditRoute(backend: Backend, log: AuditLog): Route {
       folder,
       node: name('Only requests that this node received.'),
     },
-    answers: { 200: { shape: auditShape }, 404: { shape: problemShape } },
+    answers: { 200: { shape: auditShape }, ...problemAnswers(404) },
     async handle({ query, request, reply }): Promise<Audit> {
       const view = backend.view()
       const { tail = tailDefault, who, folder } = query

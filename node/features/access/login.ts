@@ -22,7 +22,7 @@ import { anyText, whole } from '../../api/shapes.ts'
 import { accessLimits } from '../../base/limits.ts'
 import { printable } from '../../base/printable.ts'
 import { checkBody } from '../../http/body.ts'
-import { problemShape, RequestProblem } from '../../http/problem.ts'
+import { problemAnswers, RequestProblem } from '../../http/problem.ts'
 import { type Route, route } from '../../http/route.ts'
 import { issueToken, type NewToken, newTokenShape } from './tokens.ts'
 
@@ -131,8 +131,7 @@ class Logins {
   }
 }
 
-const problem = { shape: problemShape }
-const problems = { 403: problem, 404: problem, 422: problem, 429: problem, 502: problem }
+const problems = problemAnswers(403, 404, 422, 429, 502)
 const common = { method: 'POST', open: true, isLogin: true } as const
 
 export function loginRoutes(backend: Source, audit: AuditLog, settings?: LoginSettings): Route[] {

@@ -44,7 +44,7 @@ import { anyText, toWritten, whole, writtenShape } from '../../api/shapes.ts'
 import { checkBody } from '../../http/body.ts'
 import { listOf, page } from '../../http/page.ts'
 import { copies, paging } from '../../http/parameter.ts'
-import { problemShape, RequestProblem } from '../../http/problem.ts'
+import { problemAnswers, RequestProblem } from '../../http/problem.ts'
 import { type Route, route } from '../../http/route.ts'
 
 const wishSchema = object({
@@ -77,8 +77,6 @@ export type ShownCaller = Infer<typeof callerSchema>
 
 type Source = Pick<Backend, 'view' | 'request'>
 
-const problem = { shape: problemShape }
-
 export function tokenRoutes(backend: Source): Route[] {
   return [
     createRoute(backend),
@@ -102,7 +100,7 @@ export function tokenRoutes(backend: Source): Route[] {
       need: { role: 'admin', subject: 'own' },
       summary: 'Revoke an access token, and all tokens that were created with it',
       query: copies,
-      answers: { 200: { shape: writtenShape }, 404: problem, 503: problem, 507: problem },
+      answers: { 200: { shape: writtenShape }, ...problemAnswers(404, 503, 507) },
       async handle({ params, query, request }) {
         const known = findAccessToken(backend.view(), params.id!)
         if (known === undefined || !isUnder(callerOf(request), known))
@@ -134,10 +132,7 @@ function createRoute(backend: Source): Route {
       'Create an access token for some folders or the whole cluster. Its value is returned only once',
     query: copies,
     body: { name: 'TokenWish', schema: wishSchema },
-    answers: {
-      201: { shape: newTokenShape },
-      ...{ 400: problem, 403: problem, 415: problem, 422: problem, 503: problem, 507: problem },
-    },
+    answers: { 201: { shape: newTokenShape }, ...problemAnswers(400, 403, 415, 422, 503, 507) },
     async handle({ query, body, request, reply }): Promise<NewToken> {
       const { role, folders = null, ttl, ...wish } = checkBody('token', wishSchema, body ?? {})
       const grant = { name: wish.name ?? role, role, folders, hostAccess: wish.hostAccess }

@@ -14,7 +14,7 @@ import { allAllocations, jobAsList } from '../../api/whole-cluster.ts'
 import { flatMapInSlices } from '../../base/slices.ts'
 import { advised } from '../../http/job-file/written.ts'
 import { problemShape, RequestProblem } from '../../http/problem.ts'
-import { type Route, route, type Shape } from '../../http/route.ts'
+import { objectShape, type Route, route } from '../../http/route.ts'
 import { signalOf } from '../../http/stream.ts'
 import type { Advice, Observed } from './advice.ts'
 import { adviseOnJobs } from './jobs.ts'
@@ -53,11 +53,8 @@ const oneAdvice = object({
 })
 const adviceList = list(oneAdvice, 100_000)
 
-const adviceShape: Shape = { name: 'Advice', schema: object({ items: adviceList }) }
-const appliedShape: Shape = {
-  name: 'AppliedAdvice',
-  schema: object({ ...writtenFields, applied: adviceList }),
-}
+const adviceShape = objectShape('Advice', { items: adviceList })
+const appliedShape = objectShape('AppliedAdvice', { ...writtenFields, applied: adviceList })
 
 const dayMs = 24 * 60 * 60_000
 

@@ -15,7 +15,7 @@ import { findJob, nodeName } from '../../api/find.ts'
 import { ask, wasForwarded } from '../../api/proxy.ts'
 import { anyText, measured, whole } from '../../api/shapes.ts'
 import { having, many, readJson } from '../../base/json/shapes.ts'
-import { problemShape, RequestProblem } from '../../http/problem.ts'
+import { problemAnswers, RequestProblem } from '../../http/problem.ts'
 import { type Route, route } from '../../http/route.ts'
 
 const countFields = {
@@ -66,7 +66,7 @@ export function autoscaleRoute(backend: Backend): Route {
     summary: 'Get the load and bounds of an autoscaled job, and the reason for its last change',
     answers: {
       200: { shape: { name: 'Autoscale', schema: autoscaleSchema } },
-      404: { shape: problemShape },
+      ...problemAnswers(404),
     },
     async handle({ params, request }) {
       const { id } = findJob(backend.view(), params.id!)

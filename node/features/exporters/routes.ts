@@ -1,7 +1,7 @@
 /** The route by which agents give each other the events of webhooks. */
 import { callerOf } from '../../api/auth/caller.ts'
 import { checkBody } from '../../http/body.ts'
-import { problemShape, RequestProblem } from '../../http/problem.ts'
+import { problemAnswers, RequestProblem } from '../../http/problem.ts'
 import { type Route, route } from '../../http/route.ts'
 import { offerShape, settledShape } from './webhooks/offer.ts'
 import type { Webhook } from './webhooks/webhook.ts'
@@ -13,7 +13,7 @@ export function webhookRoute(webhooks: () => readonly Webhook[]): Route {
     need: { role: 'admin', subject: 'cluster' },
     summary: 'Internal: store the events of a webhook, and report which are settled',
     body: offerShape,
-    answers: { 200: { shape: settledShape }, 404: { shape: problemShape } },
+    answers: { 200: { shape: settledShape }, ...problemAnswers(404) },
     handle: ({ params, body, request }) => {
       // What is taken here gets our signature.
       if (callerOf(request).kind !== 'agent')

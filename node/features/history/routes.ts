@@ -1,11 +1,9 @@
-/** The routes of the event history: one for clients, and two between agents. */
-import { object } from '../../../protocol/base/schema.ts'
 import { callerOf, type Received } from '../../api/auth/caller.ts'
 import { eventFilters } from '../../api/events.ts'
 import { checkBody } from '../../http/body.ts'
 import { flag, parameterProblem, texts, type Values, wholeNumber } from '../../http/parameter.ts'
-import { problemShape, RequestProblem } from '../../http/problem.ts'
-import { type Route, route } from '../../http/route.ts'
+import { problemAnswers, RequestProblem } from '../../http/problem.ts'
+import { objectShape, type Route, route } from '../../http/route.ts'
 import { time } from '../../http/time-parameter.ts'
 import { storedPath } from './archives.ts'
 import type { Filter } from './filter.ts'
@@ -50,7 +48,7 @@ export function historyRoutes(source: HistorySource): Route[] {
       query: parameters,
       answers: {
         200: { shape: { name: 'EventHistory', schema: historySchema } },
-        503: { shape: problemShape },
+        ...problemAnswers(503),
       },
       handle({ query, request }) {
         const folder = callerOf(request).folders ?? undefined
@@ -72,7 +70,7 @@ function agentRoutes(source: HistorySource): Route[] {
       query: { ...parameters, folder: texts('Only what a token for these folders may see.') },
       answers: {
         200: { shape: { name: 'StoredEvents', schema: partSchema } },
-        503: { shape: problemShape },
+        ...problemAnswers(503),
       },
       handle: ({ query }) =>
         forAgents(() => source.readOwn({ ...filterOf(query, source.now()), folder: query.folder })),
@@ -83,7 +81,7 @@ function agentRoutes(source: HistorySource): Route[] {
       need: { role: 'admin', subject: 'cluster' },
       summary: 'Internal: store events that only another agent has seen',
       body: { name: 'EventBatch', schema: batchSchema },
-      answers: { 200: { shape: { name: 'EventBatchStored', schema: object({}) } } },
+      answers: { 200: { shape: objectShape('EventBatchStored', {}) } },
       handle({ body, request }) {
         requireAgent(request)
         for (const entry of checkBody('batch', batchSchema, body).entries) source.receive(entry)

@@ -24,7 +24,7 @@ import { toHostPort } from '../../cluster/network/wire/address.ts'
 import { checkBody } from '../../http/body.ts'
 import { listOf, page } from '../../http/page.ts'
 import { copies, paging } from '../../http/parameter.ts'
-import { problemShape, RequestProblem } from '../../http/problem.ts'
+import { problemAnswers, RequestProblem } from '../../http/problem.ts'
 import { type Route, route } from '../../http/route.ts'
 import { digestOf, formatJoinToken, pinOf } from './token.ts'
 
@@ -69,8 +69,6 @@ export type ListedJoinToken = Infer<typeof listedSchema>
 
 type Source = Pick<Backend, 'view' | 'request'>
 
-const problem = { shape: problemShape }
-
 /** `keys` are those whose join tokens count, the newest first. */
 type Keys = { readonly cluster: string; readonly keys: readonly Uint8Array[] }
 
@@ -86,7 +84,7 @@ export function joinTokenRoutes(backend: Source, keys: () => Keys): Route[] {
       bodyIsOptional: true,
       answers: {
         201: { shape: { name: 'NewJoinToken', schema: newSchema } },
-        ...{ 400: problem, 415: problem, 422: problem, 503: problem, 507: problem },
+        ...problemAnswers(400, 415, 422, 503, 507),
       },
       async handle({ query, body, request, reply }) {
         const wish = checkBody('join token', wishSchema, body ?? {})
@@ -106,13 +104,7 @@ export function joinTokenRoutes(backend: Source, keys: () => Keys): Route[] {
       summary: 'List join tokens, with the nodes that used them',
       query: paging,
       answers: { 200: { shape: listOf({ name: 'JoinToken', schema: listedSchema }) } },
-      handle: ({ query }) =>
-        page(
-          listed(backend.view(), keys()),
-          ({ id }) => [id],
-          query,
-          (each) => each,
-        ),
+      handle: ({ query }) => page(listed(backend.view(), keys()), ({ id }) => [id], query),
     }),
     route({
       method: 'DELETE',
@@ -120,7 +112,7 @@ export function joinTokenRoutes(backend: Source, keys: () => Keys): Route[] {
       need: { role: 'admin', subject: 'cluster' },
       summary: 'Revoke a join token. Nodes that used it stay in the cluster',
       query: copies,
-      answers: { 200: { shape: writtenShape }, 404: problem, 503: problem, 507: problem },
+      answers: { 200: { shape: writtenShape }, ...problemAnswers(404, 503, 507) },
       async handle({ params, query }) {
         const target = { id: params.id!, copies: query.w ?? null }
         return toWritten(await backend.request({ type: 'revoke-join-token', ...target }))

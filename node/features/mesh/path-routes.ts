@@ -3,24 +3,21 @@ import { boolean, list, literal, object, optional } from '../../../protocol/base
 import type { MeshPath, MeshPaths } from '../../../protocol/contract/mesh.ts'
 import { anyText, measured } from '../../api/shapes.ts'
 import { flag } from '../../http/parameter.ts'
-import { type Route, route, type Shape } from '../../http/route.ts'
+import { objectShape, type Route, route } from '../../http/route.ts'
 
-const pathsShape: Shape = {
-  name: 'MeshPaths',
-  schema: object({
-    paths: list(
-      object({
-        node: anyText,
-        kind: literal('direct', 'relayed', 'none', 'idle'),
-        via: optional(anyText),
-        endpoint: optional(anyText),
-        latencyMs: optional(measured),
-        isMtuFaulty: optional(boolean()),
-      }),
-      65_536,
-    ),
-  }),
-}
+const pathsShape = objectShape('MeshPaths', {
+  paths: list(
+    object({
+      node: anyText,
+      kind: literal('direct', 'relayed', 'none', 'idle'),
+      via: optional(anyText),
+      endpoint: optional(anyText),
+      latencyMs: optional(measured),
+      isMtuFaulty: optional(boolean()),
+    }),
+    65_536,
+  ),
+})
 
 export function pathRoutes(pathsOf: (measures: boolean) => Promise<readonly MeshPath[]>): Route[] {
   return [

@@ -1,7 +1,6 @@
 /** The setting of the mesh and its status. Only an admin of the whole cluster changes the setting. */
 import {
   boolean,
-  check,
   described,
   literal,
   object,
@@ -12,8 +11,9 @@ import { meshDefaults, mtuSchema, tunnelKinds } from '../../../protocol/records/
 import type { Backend } from '../../api/backend.ts'
 import { meshStatus, statusSchema } from '../../api/mesh-status.ts'
 import { toWritten, writtenShape } from '../../api/shapes.ts'
+import { checkBody } from '../../http/body.ts'
 import { copies } from '../../http/parameter.ts'
-import { problemShape, RequestProblem } from '../../http/problem.ts'
+import { problemAnswers, RequestProblem } from '../../http/problem.ts'
 import { type Route, route } from '../../http/route.ts'
 
 const switchSchema = object({
@@ -32,8 +32,6 @@ const switchSchema = object({
     optional(boolean()),
   ),
 })
-
-const problem = { shape: problemShape }
 
 export function meshRoutes(backend: Backend): Route[] {
   return [
@@ -54,13 +52,7 @@ export function meshRoutes(backend: Backend): Route[] {
       body: { name: 'MeshSwitch', schema: switchSchema },
       answers: {
         200: { shape: writtenShape },
-        400: problem,
-        409: problem,
-        413: problem,
-        415: problem,
-        422: problem,
-        503: problem,
-        507: problem,
+        ...problemAnswers(400, 409, 413, 415, 422, 503, 507),
       },
       async handle({ query, body }) {
         const command = { type: 'set-mesh', ...readSwitch(body), copies: query.w ?? null } as const
@@ -71,10 +63,7 @@ export function meshRoutes(backend: Backend): Route[] {
 }
 
 function readSwitch(body: unknown) {
-  const checked = check(switchSchema, body ?? {})
-  if (!checked.ok)
-    throw new RequestProblem('invalid', 'the mesh is not valid', { issues: checked.issues })
-  const { on: isOn, force: isForced, ...values } = checked.value
+  const { on: isOn, force: isForced, ...values } = checkBody('mesh', switchSchema, body ?? {})
   if (!isOn && Object.values(values).some((value) => value !== undefined))
     throw new RequestProblem('invalid', 'cidr, mtu and tunnel only go with "on": true')
   return { isOn, isForced, ...values }

@@ -10,11 +10,9 @@ import type { Backend } from '../../api/backend.ts'
 import { findNode } from '../../api/find.ts'
 import { answerTimeoutMs, ask, forward } from '../../api/proxy.ts'
 import { targetGroupsShape } from '../../api/services/prometheus.ts'
-import { problemShape } from '../../http/problem.ts'
+import { problemAnswers } from '../../http/problem.ts'
 import { type Route, route } from '../../http/route.ts'
 import { signalOf } from '../../http/stream.ts'
-
-const problem = { shape: problemShape }
 
 export function metricsRoutes(backend: Backend): Route[] {
   return [
@@ -42,7 +40,7 @@ export function metricsRoutes(backend: Backend): Route[] {
       need: { role: 'read', subject: 'own' },
       forTasks: true,
       summary: 'Get the Prometheus metrics of another node',
-      answers: { 200: { mediaType: 'text/plain' }, 404: problem, 502: problem },
+      answers: { 200: { mediaType: 'text/plain' }, ...problemAnswers(404, 502) },
       async handle({ params, request, reply }) {
         const member = findNode(backend.view(), params.id!).id
         const [caller, isOwn] = [callerOf(request), member === backend.self]

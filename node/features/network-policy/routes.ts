@@ -17,8 +17,8 @@ import { type Caller, callerOf, covers } from '../../api/auth/caller.ts'
 import type { Backend } from '../../api/backend.ts'
 import { anyText, toWritten, writtenShape } from '../../api/shapes.ts'
 import { copies } from '../../http/parameter.ts'
-import { problemShape } from '../../http/problem.ts'
-import { type Route, route, type Shape } from '../../http/route.ts'
+import { problemAnswers } from '../../http/problem.ts'
+import { objectShape, type Route, route } from '../../http/route.ts'
 
 export interface NetworkPolicies {
   /** The mesh is on. Otherwise jobs under a policy do not run. */
@@ -32,20 +32,16 @@ export interface NetworkPolicies {
   }[]
 }
 
-const shape: Shape = {
-  name: 'NetworkPolicies',
-  schema: object({
-    enforced: boolean(),
-    isolated: list(object({ folder: anyText, allow: list(anyText, 64) }), limits.networkPolicies),
-    policies: list(
-      object({ folder: anyText, name: anyText, rules: networkPolicySchema }),
-      limits.networkPolicies,
-    ),
-  }),
-}
+const shape = objectShape('NetworkPolicies', {
+  enforced: boolean(),
+  isolated: list(object({ folder: anyText, allow: list(anyText, 64) }), limits.networkPolicies),
+  policies: list(
+    object({ folder: anyText, name: anyText, rules: networkPolicySchema }),
+    limits.networkPolicies,
+  ),
+})
 
-const problem = { shape: problemShape }
-const written = { 200: { shape: writtenShape }, 422: problem, 503: problem, 507: problem }
+const written = { 200: { shape: writtenShape }, ...problemAnswers(422, 503, 507) }
 
 export function networkPolicyRoutes(backend: Backend): Route[] {
   const set = async (folder: string, isolation: unknown, copies: number | null) =>
@@ -67,7 +63,7 @@ export function networkPolicyRoutes(backend: Backend): Route[] {
         'Isolate a folder: only its own jobs, and those of the folders in `allow`, may connect to its jobs',
       query: copies,
       body: { name: 'Isolation', schema: isolationSchema },
-      answers: { ...written, 400: problem, 413: problem, 415: problem },
+      answers: { ...written, ...problemAnswers(400, 413, 415) },
       handle: ({ params, query, body }) => set(params.name!, body ?? {}, query.w ?? null),
     }),
     route({
@@ -76,7 +72,7 @@ export function networkPolicyRoutes(backend: Backend): Route[] {
       need: { role: 'admin', subject: 'cluster' },
       summary: 'End the isolation of a folder',
       query: copies,
-      answers: { ...written, 404: problem },
+      answers: { ...written, ...problemAnswers(404) },
       handle: ({ params, query }) => set(params.name!, null, query.w ?? null),
     }),
   ]

@@ -17,22 +17,19 @@ import { anyText } from '../../api/shapes.ts'
 import { checkBody } from '../../http/body.ts'
 import { listOf, page } from '../../http/page.ts'
 import { paging } from '../../http/parameter.ts'
-import { problemShape, RequestProblem } from '../../http/problem.ts'
-import { type Route, route, type Shape } from '../../http/route.ts'
+import { problemAnswers, RequestProblem } from '../../http/problem.ts'
+import { objectShape, type Route, route, type Shape } from '../../http/route.ts'
 import { planInstallation } from './installation.ts'
 import { type OptionValue, optionShape, type Package, PackageFailure } from './package.ts'
 import { findOwnPackage, listPackages } from './sources.ts'
 
-const packageShape: Shape = {
-  name: 'Package',
-  schema: object({
-    package: anyText,
-    version: anyText,
-    description: anyText,
-    licence: optional(anyText),
-    options: dictionary(optionShape, 64),
-  }),
-}
+const packageShape = objectShape('Package', {
+  package: anyText,
+  version: anyText,
+  description: anyText,
+  licence: optional(anyText),
+  options: dictionary(optionShape, 64),
+})
 
 /** A package without its jobs. */
 export type ListedPackage = Pick<
@@ -49,19 +46,16 @@ const orderSchema = object({
 })
 const orderShape: Shape = { name: 'PackageOrder', schema: orderSchema }
 
-const installingShape: Shape = {
-  name: 'PackagePlan',
-  schema: object({
-    /** The jobs to submit, in this order. */
-    jobs: list(anything(), 32),
-    /** The secrets to set before, each with a random value. Those that are there are left out. */
-    secrets: list(anyText, 16),
-    /** The jobs of the version before that this one has no more. */
-    dropped: list(anyText, 100_000),
-    /** What a person reads once all of it is up. */
-    ready: optional(anyText),
-  }),
-}
+const installingShape = objectShape('PackagePlan', {
+  /** The jobs to submit, in this order. */
+  jobs: list(anything(), 32),
+  /** The secrets to set before, each with a random value. Those that are there are left out. */
+  secrets: list(anyText, 16),
+  /** The jobs of the version before that this one has no more. */
+  dropped: list(anyText, 100_000),
+  /** What a person reads once all of it is up. */
+  ready: optional(anyText),
+})
 
 export interface PackagePlan {
   readonly jobs: readonly { readonly id: string }[]
@@ -69,8 +63,6 @@ export interface PackagePlan {
   readonly dropped: readonly string[]
   readonly ready?: string
 }
-
-const problem = { shape: problemShape }
 
 export function packageRoutes(backend: Backend): Route[] {
   return [
@@ -92,7 +84,7 @@ export function packageRoutes(backend: Backend): Route[] {
       summary: 'Render the jobs of a package with these options (dry run)',
       body: orderShape,
       bodyIsOptional: true,
-      answers: { 200: { shape: installingShape }, 400: problem, 404: problem, 422: problem },
+      answers: { 200: { shape: installingShape }, ...problemAnswers(400, 404, 422) },
       async handle({ params, body, request }) {
         const order = checkBody('order', orderSchema, body ?? {})
         const found = await findOwnPackage(params.name!).catch(explain('not-found'))

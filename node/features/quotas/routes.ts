@@ -14,8 +14,8 @@ import { anyText, toWritten, whole, writtenShape } from '../../api/shapes.ts'
 import { asWritten } from '../../http/body.ts'
 import { copies } from '../../http/parameter.ts'
 import { ifMatch, ifMatchOf, ifNoneMatch, putMode } from '../../http/preconditions.ts'
-import { problemShape, RequestProblem } from '../../http/problem.ts'
-import { type Route, route, type Shape } from '../../http/route.ts'
+import { problemAnswers, RequestProblem } from '../../http/problem.ts'
+import { objectShape, type Route, route } from '../../http/route.ts'
 
 const fraction: Schema<unknown> = { json: { type: 'number' }, read: (value) => value }
 const amounts = { cpu: whole, memory: whole, disk: whole, gpu: whole, instances: whole }
@@ -23,25 +23,22 @@ const someAmounts = object(
   Object.fromEntries(Object.entries(amounts).map(([name, each]) => [name, optional(each)])),
 )
 
-const quotaShape: Shape = {
-  name: 'Quota',
-  schema: object({
-    folder: anyText,
-    /** For If-Match. */
-    version: anyText,
-    ...{ limit: optional(someAmounts), share: optional(someAmounts) },
-    ...{ weight: optional(whole), maxPriority: optional(whole) },
-    /** What the folder and those within it take, as it counts against the limit. */
-    used: object({ ...amounts, gpu: fraction }),
-    /** It runs more than its share. */
-    borrowing: boolean(),
-  }),
-}
+const quotaShape = objectShape('Quota', {
+  folder: anyText,
+  /** For If-Match. */
+  version: anyText,
+  ...{ limit: optional(someAmounts), share: optional(someAmounts) },
+  ...{ weight: optional(whole), maxPriority: optional(whole) },
+  /** What the folder and those within it take, as it counts against the limit. */
+  used: object({ ...amounts, gpu: fraction }),
+  /** It runs more than its share. */
+  borrowing: boolean(),
+})
 
-const quotasShape: Shape = {
-  name: 'Quotas',
-  schema: object({ preemption: boolean(), items: list(quotaShape.schema, 4096) }),
-}
+const quotasShape = objectShape('Quotas', {
+  preemption: boolean(),
+  items: list(quotaShape.schema, 4096),
+})
 
 export type ShownQuota = ReturnType<typeof shown>
 export interface Quotas {
@@ -55,9 +52,8 @@ function shown(quota: QuotaView, backend: Backend) {
   return { folder, version, limit, share, weight, maxPriority, used, borrowing: isBorrowing }
 }
 
-const problem = { shape: problemShape }
-const written = { 200: { shape: writtenShape }, 422: problem, 503: problem, 507: problem }
-const withBody = { ...written, 400: problem, 413: problem, 415: problem }
+const written = { 200: { shape: writtenShape }, ...problemAnswers(422, 503, 507) }
+const withBody = { ...written, ...problemAnswers(400, 413, 415) }
 const switchSchema = object({ on: boolean() })
 
 export function quotaRoutes(backend: Backend): Route[] {
@@ -83,7 +79,7 @@ function readingRoutes(backend: Backend): Route[] {
       need: { role: 'read', subject: 'own' },
       summary: 'Get the quota of a folder. The ETag is its version, for If-Match',
       query: quorumRead,
-      answers: { 200: { shape: quotaShape }, 404: problem, 503: problem },
+      answers: { 200: { shape: quotaShape }, ...problemAnswers(404, 503) },
       async handle({ params, query, request, reply }) {
         const key = kinds.quota.key(params.name!)
         if (query.quorum) await readByQuorum(backend, key)
@@ -123,7 +119,7 @@ function writingRoutes(backend: Backend): Route[] {
         schema: submittedQuotaSchema,
         normalize: asWritten('quota', submittedQuotaSchema),
       },
-      answers: { ...withBody, 404: problem, 409: problem },
+      answers: { ...withBody, ...problemAnswers(404, 409) },
       handle({ params, query, body, request }) {
         if (body === undefined || body === null)
           throw new RequestProblem('malformed', 'the body is empty')
@@ -137,7 +133,7 @@ function writingRoutes(backend: Backend): Route[] {
       summary: 'Delete the quota of a folder',
       query: quorumWrite,
       headers: ifMatch,
-      answers: { ...written, 404: problem, 409: problem },
+      answers: { ...written, ...problemAnswers(404, 409) },
       handle: ({ params, query, request }) => set(params.name!, null, query, request.headers),
     }),
     route({

@@ -11,13 +11,12 @@ import type { Backend } from '../../api/backend.ts'
 import { findAllocation, findNode, nodeName, noJob } from '../../api/find.ts'
 import { toWritten } from '../../api/shapes.ts'
 import { checkBody } from '../../http/body.ts'
-import { problemShape, RequestProblem } from '../../http/problem.ts'
+import { problemAnswers, RequestProblem } from '../../http/problem.ts'
 import { type Route, route } from '../../http/route.ts'
 import { planSchema, policySchema, statusSchema, toPlan, toStatus, wishSchema } from './shapes.ts'
 
 type Source = Pick<Backend, 'view' | 'request'>
 
-const problem = { shape: problemShape }
 const status = { shape: { name: 'Rebalance', schema: statusSchema } }
 
 export function rebalanceRoutes(backend: Source): Route[] {
@@ -39,7 +38,7 @@ export function rebalanceRoutes(backend: Source): Route[] {
       bodyIsOptional: true,
       answers: {
         200: { shape: { name: 'RebalancePlan', schema: planSchema } },
-        ...{ 404: problem, 422: problem },
+        ...problemAnswers(404, 422),
       },
       handle({ body }) {
         const view = backend.view()
@@ -53,7 +52,7 @@ export function rebalanceRoutes(backend: Source): Route[] {
       summary: 'Start a rebalance. `rebalance` is null if nothing has to move',
       body: { name: 'RebalanceWish', schema: wishSchema },
       bodyIsOptional: true,
-      answers: { 200: status, 404: problem, 409: problem, 422: problem, 503: problem },
+      answers: { 200: status, ...problemAnswers(404, 409, 422, 503) },
       handle: ({ body }) => begin(backend, checkBody('rebalance', wishSchema, body ?? {})),
     }),
     route({
@@ -61,7 +60,7 @@ export function rebalanceRoutes(backend: Source): Route[] {
       path: '/v1/rebalance',
       need: { role: 'operate', subject: 'cluster' },
       summary: 'Cancel the rebalance. Moves in progress are completed',
-      answers: { 200: status, 404: problem, 503: problem },
+      answers: { 200: status, ...problemAnswers(404, 503) },
       handle: () => write(backend, { type: 'cancel-rebalance', copies: null }),
     }),
     ...automaticRoutes(backend),
@@ -78,7 +77,7 @@ function automaticRoutes(backend: Source): Route[] {
       summary: 'Enable automatic rebalancing with these options',
       body: { name: 'AutomaticRebalance', schema: policySchema },
       bodyIsOptional: true,
-      answers: { 200: status, 422: problem, 503: problem },
+      answers: { 200: status, ...problemAnswers(422, 503) },
       handle: ({ body }) =>
         write(backend, { ...automate, policy: checkBody('rebalance', policySchema, body ?? {}) }),
     }),
@@ -87,7 +86,7 @@ function automaticRoutes(backend: Source): Route[] {
       path: '/v1/rebalance/automatic',
       need: { role: 'operate', subject: 'cluster' },
       summary: 'Disable automatic rebalancing',
-      answers: { 200: status, 503: problem },
+      answers: { 200: status, ...problemAnswers(503) },
       handle: () => write(backend, { ...automate, policy: null }),
     }),
   ]

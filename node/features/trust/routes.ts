@@ -17,7 +17,7 @@ import type { DataDirectory } from '../../data/data-directory.ts'
 import { checkBody } from '../../http/body.ts'
 import { listOf, page } from '../../http/page.ts'
 import { paging } from '../../http/parameter.ts'
-import { problemShape, RequestProblem } from '../../http/problem.ts'
+import { problemAnswers, RequestProblem } from '../../http/problem.ts'
 import { type Route, route } from '../../http/route.ts'
 import type { Decisions } from './decisions.ts'
 import {
@@ -55,8 +55,7 @@ const rotatedSchema = object({
 export type Rotated = Infer<typeof rotatedSchema>
 
 const lockSchema = object({ isLocked: boolean() })
-const problem = { shape: problemShape }
-const problems = { 400: problem, 409: problem, 415: problem, 422: problem, 503: problem }
+const problems = problemAnswers(400, 409, 415, 422, 503)
 
 export function trustRoutes(sources: Sources): Route[] {
   const { backend, held, decisions } = sources
@@ -78,7 +77,8 @@ export function trustRoutes(sources: Sources): Route[] {
       bodyIsOptional: true,
       answers: {
         200: { shape: { name: 'Rotated', schema: rotatedSchema } },
-        ...{ ...problems, 404: problem, 507: problem },
+        ...problems,
+        ...problemAnswers(404, 507),
       },
       handle({ body, request }) {
         const wish = checkBody('rotation', wishSchema, body ?? {})
@@ -95,7 +95,7 @@ export function trustRoutes(sources: Sources): Route[] {
       need: { role: 'admin', subject: 'cluster' },
       summary: 'Set whether a node needs a certificate in addition to the cluster key',
       body: { name: 'Lock', schema: lockSchema },
-      answers: { 200: { shape: writtenShape }, ...problems, 507: problem },
+      answers: { 200: { shape: writtenShape }, ...problems, ...problemAnswers(507) },
       async handle({ body }) {
         const { isLocked } = checkBody('lock', lockSchema, body)
         if (isLocked) requireRelease(backend.view(), held.roster.revoked)
@@ -110,12 +110,7 @@ export function trustRoutes(sources: Sources): Route[] {
       query: paging,
       answers: { 200: { shape: listOf({ name: 'Certificate', schema: certificateSchema }) } },
       handle: ({ query }) =>
-        page(
-          listCertificates(backend.view(), held),
-          ({ node, nodeId }) => [node, nodeId],
-          query,
-          (each) => each,
-        ),
+        page(listCertificates(backend.view(), held), ({ node, nodeId }) => [node, nodeId], query),
     }),
   ]
 }

@@ -8,7 +8,7 @@ import type { Backend } from '../../api/backend.ts'
 import { findNode } from '../../api/find.ts'
 import { toWritten } from '../../api/shapes.ts'
 import { checkBody } from '../../http/body.ts'
-import { problemShape, RequestProblem } from '../../http/problem.ts'
+import { problemAnswers, RequestProblem } from '../../http/problem.ts'
 import { type Route, route } from '../../http/route.ts'
 import { getText, shown } from '../artifacts/sources/download.ts'
 import { planUpgrade, type Wish, wishSchema } from './plan.ts'
@@ -18,7 +18,6 @@ import type { UnreadableJobs } from './unreadable-jobs.ts'
 
 type Source = Pick<Backend, 'view' | 'request'>
 
-const problem = { shape: problemShape }
 const status = { shape: { name: 'Upgrade', schema: statusSchema } }
 
 export function upgradeRoutes(backend: Source, unreadable: Pick<UnreadableJobs, 'ids'>): Route[] {
@@ -41,7 +40,7 @@ export function upgradeRoutes(backend: Source, unreadable: Pick<UnreadableJobs, 
       need: { role: 'admin', subject: 'cluster' },
       summary: 'Upgrade all agents. `upgrade` is null if all reachable agents have that version',
       body: { name: 'UpgradeWish', schema: wishSchema },
-      answers: { 200: status, 404: problem, 409: problem, 422: problem, 503: problem },
+      answers: { 200: status, ...problemAnswers(404, 409, 422, 503) },
       handle: async ({ body }) =>
         present(await begin(backend, checkBody('upgrade', wishSchema, body))),
     }),
@@ -50,7 +49,7 @@ export function upgradeRoutes(backend: Source, unreadable: Pick<UnreadableJobs, 
       path: '/v1/upgrade',
       need: { role: 'admin', subject: 'cluster' },
       summary: 'Cancel the upgrade. Nodes that have started it complete it',
-      answers: { 200: status, 404: problem, 503: problem },
+      answers: { 200: status, ...problemAnswers(404, 503) },
       async handle() {
         const upgrade = upgradeIn(backend.view())
         if (upgrade === undefined) throw new RequestProblem('not-found', 'there is no upgrade')

@@ -18,24 +18,21 @@ import { folder } from '../../http/folder-parameter.ts'
 import { listOf, page } from '../../http/page.ts'
 import { paging } from '../../http/parameter.ts'
 import { ifMatch, ifMatchOf, ifNoneMatch, putMode } from '../../http/preconditions.ts'
-import { problemShape, RequestProblem } from '../../http/problem.ts'
-import { type Route, route, type Shape } from '../../http/route.ts'
+import { problemAnswers, RequestProblem } from '../../http/problem.ts'
+import { objectShape, type Route, route, type Shape } from '../../http/route.ts'
 
-const variableShape: Shape = {
-  name: 'Variable',
-  schema: object({
-    name: anyText,
-    value: anyText,
-    /** For `If-Match`. */
-    version: anyText,
-    /** The node that took the value, and when. */
-    node: anyText,
-    nodeId: memberId,
-    at: whole,
-    /** The jobs that name it. */
-    jobs: list(anyText, 100_000),
-  }),
-}
+const variableShape = objectShape('Variable', {
+  name: anyText,
+  value: anyText,
+  /** For `If-Match`. */
+  version: anyText,
+  /** The node that took the value, and when. */
+  node: anyText,
+  nodeId: memberId,
+  at: whole,
+  /** The jobs that name it. */
+  jobs: list(anyText, 100_000),
+})
 
 export type Variable = ReturnType<ReturnType<typeof presentIn>>
 
@@ -58,12 +55,11 @@ function presentIn(view: ClusterView) {
 }
 
 const changesShape: Shape = { name: 'VariableChanges', schema: variableChangesSchema }
-const problem = { shape: problemShape }
 
 const valueSchema = object({ value: anyText })
 const written = { shape: writtenShape }
-const refused = { 400: problem, 404: problem, 422: problem, 503: problem, 507: problem }
-const refusedBody = { ...refused, 413: problem, 415: problem }
+const refused = problemAnswers(400, 404, 422, 503, 507)
+const refusedBody = { ...refused, ...problemAnswers(413, 415) }
 
 export function variableRoutes(backend: Backend): Route[] {
   return [...readingRoutes(backend), ...writingRoutes(backend)]
@@ -92,7 +88,7 @@ function readingRoutes(backend: Backend): Route[] {
       need: { role: 'read', subject: 'name' },
       summary: 'Get a variable. The ETag is its version, for If-Match',
       query: quorumRead,
-      answers: { 200: { shape: variableShape }, 404: problem, 503: problem },
+      answers: { 200: { shape: variableShape }, ...problemAnswers(404, 503) },
       async handle({ params, query, request, reply }) {
         if (query.quorum) await readByQuorum(backend, kinds.variable.key(params.name!))
         const view = viewFor(backend, request)
@@ -130,7 +126,7 @@ function writingRoutes(backend: Backend): Route[] {
       query: quorumWrite,
       headers: { ...ifMatch, ...ifNoneMatch },
       body: { name: 'VariableValue', schema: valueSchema },
-      answers: { 200: written, 201: written, ...refusedBody, 409: problem },
+      answers: { 200: written, 201: written, ...refusedBody, ...problemAnswers(409) },
       async handle({ params, query, body, request, reply }) {
         if (body === undefined) throw new RequestProblem('malformed', 'the body is empty')
         const answer = await backend.request({
@@ -151,7 +147,7 @@ function writingRoutes(backend: Backend): Route[] {
       summary: 'Delete one variable',
       query: quorumWrite,
       headers: ifMatch,
-      answers: { 200: written, ...refused, 409: problem },
+      answers: { 200: written, ...refused, ...problemAnswers(409) },
       async handle({ params, query, request }) {
         const answer = await backend.request({
           type: 'set-variables',

@@ -7,7 +7,7 @@ import { type WhatIf, whatIfSchema } from '../../../protocol/contract/what-if.ts
 import type { Backend } from '../../api/backend.ts'
 import { writeSnapshot } from '../../api/snapshot.ts'
 import { asWritten, checkBody } from '../../http/body.ts'
-import { bodyOf, problemShape, RequestProblem } from '../../http/problem.ts'
+import { bodyOf, problemAnswers, RequestProblem } from '../../http/problem.ts'
 import { type Route, route, type Shape } from '../../http/route.ts'
 import { jsonLinesType, sendChunks, signalOf } from '../../http/stream.ts'
 import { predictionLineShape } from './shapes.ts'
@@ -32,10 +32,7 @@ export function whatIfRoutes(backend: Backend): Route[] {
       body: whatIfShape,
       answers: {
         200: { mediaType: jsonLinesType, lines: predictionLineShape },
-        400: { shape: problemShape },
-        422: { shape: problemShape },
-        503: { shape: problemShape },
-        507: { shape: problemShape },
+        ...problemAnswers(400, 422, 503, 507),
       },
       endless: true,
       async handle({ body, reply }) {
