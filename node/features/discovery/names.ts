@@ -20,10 +20,9 @@ import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
 import { Controller, type Result } from '../../base/controller/controller.ts'
 import type { ControllerSet } from '../../base/controller/controller-set.ts'
 import type { Logger } from '../../base/logger.ts'
-import { spawn } from '../../base/spawn.ts'
 import { version } from '../../base/version.ts'
 import { within } from '../../base/within.ts'
-import { withoutOurFiles } from '../../tasks/runtime/clean-start.ts'
+import { spawnDetached } from '../../tasks/runtime/clean-start.ts'
 import { defaultPath, requireProgram } from '../../tasks/runtime/command.ts'
 import type { ServicePath } from '../../tasks/services/service-path.ts'
 import type { FromTunnel, ToTunnel } from '../mesh/tunnel/plan.ts'
@@ -296,11 +295,8 @@ export class Names {
 
   /** Resolves with a connection to it, or with undefined if it cannot serve. */
   async #startProcess(): Promise<Socket | undefined> {
-    const [first, ...rest] = withoutOurFiles(this.#command)
     const { PATH = defaultPath, NODE_COMPILE_CACHE, MALLOC_ARENA_MAX } = process.env
-    const child = spawn(first, rest, {
-      cwd: '/',
-      detached: true,
+    const child = spawnDetached(this.#command, {
       env: {
         PATH,
         ...(NODE_COMPILE_CACHE && { NODE_COMPILE_CACHE }),
@@ -308,7 +304,7 @@ export class Names {
       },
       stdio: ['ignore', 'ignore', 'pipe'],
     })
-    const ended = Promise.all([text(child.stderr), once(child, 'exit')])
+    const ended = Promise.all([text(child.stderr!), once(child, 'exit')])
     let complaint: string | undefined
     ended.then(
       ([said]) => {
@@ -325,7 +321,7 @@ export class Names {
     while (!this.#isClosed && mayServe()) {
       const socket = await reach(footprintOf(this.#init.range).socket)
       if (socket !== undefined) {
-        child.stderr.destroy()
+        child.stderr!.destroy()
         return socket
       }
       await pause(performance.now() < until ? lookMs : slowLookMs, undefined, { ref: false })

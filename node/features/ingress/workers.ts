@@ -11,10 +11,9 @@ import { Controller } from '../../base/controller/controller.ts'
 import { AgentError } from '../../base/errors.ts'
 import { LogFile } from '../../base/log-file.ts'
 import type { Logger } from '../../base/logger.ts'
-import { spawn } from '../../base/spawn.ts'
 import { within } from '../../base/within.ts'
 import type { HostPort } from '../../cluster/network/wire/address.ts'
-import { withoutOurFiles } from '../../tasks/runtime/clean-start.ts'
+import { spawnDetached } from '../../tasks/runtime/clean-start.ts'
 import { defaultPath, requireProgram } from '../../tasks/runtime/command.ts'
 import { kill } from '../../tasks/runtime/process-identity.ts'
 import type { Traffic } from '../autoscale/traffic/meters.ts'
@@ -125,15 +124,8 @@ export class Workers {
     const { http, https, logs, proxy } = settings
     const haproxy = proxy === 'haproxy' ? mkdtempSync('/dev/shm/starling-ingress-') : undefined
     const options: WorkerOptions = { data, http, https, logs, haproxy }
-    const [first, ...rest] = withoutOurFiles([
-      process.execPath,
-      '--no-warnings',
-      program,
-      JSON.stringify(options),
-    ])
-    const child = spawn(first, rest, {
-      cwd: '/',
-      detached: true,
+    const command = [process.execPath, '--no-warnings', program, JSON.stringify(options)]
+    const child = spawnDetached(command, {
       env: { PATH: searchPath() },
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
       // The access log is full of quotes, which JSON would have to escape.

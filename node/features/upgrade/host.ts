@@ -3,9 +3,8 @@ import { realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { attempt, readOrEmpty } from '../../base/attempt.ts'
-import { spawn } from '../../base/spawn.ts'
 import { version } from '../../base/version.ts'
-import { withoutOurFiles } from '../../tasks/runtime/clean-start.ts'
+import { spawnDetached } from '../../tasks/runtime/clean-start.ts'
 import { defaultPath } from '../../tasks/runtime/command.ts'
 import {
   canReplaceItself,
@@ -58,16 +57,15 @@ async function install(wanted: string, path: string | undefined): Promise<string
 }
 
 function startWatchdog(): { pid: number; kill(): void; begin(brief: Brief): void } {
-  const [first, ...rest] = withoutOurFiles([process.execPath, '--no-warnings', program])
+  const command = [process.execPath, '--no-warnings', program]
   const env = { PATH: process.env.PATH ?? defaultPath }
-  const stdio = ['pipe', 'ignore', 'inherit'] as const
-  const watchdog = spawn(first, rest, { cwd: '/', env, detached: true, stdio: [...stdio] })
+  const watchdog = spawnDetached(command, { env, stdio: ['pipe', 'ignore', 'inherit'] })
   // If it does not start or ends early, the next reconcile finds that it is not there.
-  for (const each of [watchdog, watchdog.stdin]) each.on('error', () => undefined)
+  for (const each of [watchdog, watchdog.stdin!]) each.on('error', () => undefined)
   return {
     pid: watchdog.pid ?? 0,
     kill: () => watchdog.kill(),
-    begin: (brief) => watchdog.stdin.end(JSON.stringify(brief)),
+    begin: (brief) => watchdog.stdin!.end(JSON.stringify(brief)),
   }
 }
 

@@ -6,7 +6,11 @@
  *
  * A machine without bash, such as one with Alpine Linux, starts its tasks without this. The README says so.
  */
+
+import type { ChildProcess, SpawnOptions } from 'node:child_process'
 import { existsSync } from 'node:fs'
+import { spawn } from '../../base/spawn.ts'
+import { defaultPath } from './command.ts'
 
 const bash = '/bin/bash'
 let hasBash: boolean | undefined
@@ -25,4 +29,10 @@ export function withoutOurFiles(command: readonly string[]): [string, ...string[
   if (!hasBash) return command as [string, ...string[]]
   // Without these options bash runs files of the user when it starts.
   return [bash, '--posix', '--norc', '-c', script, 'starling', ...command]
+}
+
+/** Starts a program in its own session, so it outlives the agent. It inherits no directory or variable. */
+export function spawnDetached(command: readonly string[], options: SpawnOptions): ChildProcess {
+  const [program, ...rest] = withoutOurFiles(command)
+  return spawn(program, rest, { cwd: '/', env: { PATH: defaultPath }, detached: true, ...options })
 }

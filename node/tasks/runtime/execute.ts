@@ -1,7 +1,5 @@
-/** Runs a short command beside a task, with the task's environment, working directory, user and resource limits. */
-import { spawn } from '../../base/spawn.ts'
 import type { Cgroup } from './cgroup.ts'
-import { withoutOurFiles } from './clean-start.ts'
+import { spawnDetached } from './clean-start.ts'
 import type { User } from './command.ts'
 import { kill } from './process-identity.ts'
 import { type ExecResult, RuntimeFailure } from './runtime.ts'
@@ -28,17 +26,15 @@ export interface Execution extends Invocation {
 
 export function execute(execution: Execution): Promise<ExecResult> {
   const { command, env, directory, user, cgroup, timeoutMs, taskEnd, signal } = execution
-  const [program, ...rest] = withoutOurFiles(command)
-  const child = spawn(program, rest, {
+  const child = spawnDetached(command, {
     cwd: directory,
     env: { ...env },
-    detached: true,
     stdio: ['ignore', 'pipe', 'pipe'],
     ...(user && { uid: user.uid, gid: user.gid }),
   })
   const output = new BoundedOutput(outputBytesMax)
-  child.stdout.on('data', (bytes: Buffer) => output.push(bytes))
-  child.stderr.on('data', (bytes: Buffer) => output.push(bytes))
+  child.stdout!.on('data', (bytes: Buffer) => output.push(bytes))
+  child.stderr!.on('data', (bytes: Buffer) => output.push(bytes))
   // This fails when the command has ended already, and then it does not matter.
   if (child.pid !== undefined) cgroup.join(child.pid).catch(() => undefined)
   return new Promise((resolve, reject) => {
@@ -50,8 +46,8 @@ export function execute(execution: Execution): Promise<ExecResult> {
     const finish = (exitCode: number | null, note = ''): void => {
       release()
       if (child.pid !== undefined) kill(-child.pid, 'SIGKILL')
-      child.stdout.destroy()
-      child.stderr.destroy()
+      child.stdout!.destroy()
+      child.stderr!.destroy()
       resolve({ exitCode, output: output.text() + note })
     }
     const timer = setTimeout(() => finish(null, `timed out after ${timeoutMs} ms`), timeoutMs)

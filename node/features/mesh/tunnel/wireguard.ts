@@ -2,8 +2,7 @@
 import { once } from 'node:events'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { run } from '../../../base/run.ts'
-import { spawn } from '../../../base/spawn.ts'
-import { withoutOurFiles } from '../../../tasks/runtime/clean-start.ts'
+import { spawnDetached } from '../../../tasks/runtime/clean-start.ts'
 import type { Peer, Setup } from './plan.ts'
 
 export interface PeerStats {
@@ -81,10 +80,8 @@ export class WireGuard {
 
   /** The program ends when its interface is deleted. */
   async #startProgram(): Promise<void> {
-    const [program, ...rest] = withoutOurFiles(['wireguard-go', '--foreground', this.name])
-    const child = spawn(program, rest, {
-      cwd: '/',
-      detached: true,
+    const command = ['wireguard-go', '--foreground', this.name]
+    const child = spawnDetached(command, {
       env: { PATH: process.env.PATH, LOG_LEVEL: 'silent' },
       stdio: 'ignore',
     })

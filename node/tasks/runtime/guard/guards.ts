@@ -11,8 +11,7 @@ import { defaultConfig } from '../../../../protocol/base/config.ts'
 import type { AllocationId } from '../../../../protocol/base/id.ts'
 import type { Clock } from '../../../base/clock.ts'
 import type { Logger } from '../../../base/logger.ts'
-import { spawn } from '../../../base/spawn.ts'
-import { withoutOurFiles } from '../clean-start.ts'
+import { spawnDetached } from '../clean-start.ts'
 import { defaultPath } from '../command.ts'
 import { RuntimeFailure, type TaskRef } from '../runtime.ts'
 import { guardScript } from './script.ts'
@@ -157,19 +156,16 @@ async function startGuard(task: GuardedTask, directory: string, name: string): P
   const ending = engine === undefined ? [] : [process.execPath, JSON.stringify(engine)]
   const words = [...by, ...files, ...ending]
   const command = ['/bin/sh', '-c', guardScript, 'starling-guard', ...words]
-  const [program, ...rest] = withoutOurFiles(command)
-  const guard = spawn(program, rest, {
-    cwd: '/',
+  const guard = spawnDetached(command, {
     env: { PATH: process.env.PATH ?? defaultPath },
-    detached: true,
     stdio: ['ignore', 'pipe', 'ignore'],
   })
   guard.unref()
   const isReady = await Promise.race([
-    once(guard.stdout, 'data').then(() => true),
+    once(guard.stdout!, 'data').then(() => true),
     once(guard, 'exit').then(() => false),
   ])
-  guard.stdout.destroy()
+  guard.stdout!.destroy()
   if (!isReady)
     throw new RuntimeFailure('guard-failed', 'its lease watchdog could not be started', true)
 }

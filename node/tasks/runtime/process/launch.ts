@@ -28,8 +28,7 @@
  */
 import type { ChildProcess } from 'node:child_process'
 import type { Socket } from 'node:net'
-import { spawn } from '../../../base/spawn.ts'
-import { withoutOurFiles } from '../clean-start.ts'
+import { spawnDetached } from '../clean-start.ts'
 import { RuntimeFailure } from '../runtime.ts'
 import { invocationOf, type Surroundings } from './invocation.ts'
 import type { ReadyShell } from './spare-shell.ts'
@@ -108,11 +107,9 @@ function startWrapper(options: Launch): ChildProcess {
     shell.become({ command, env, directory, ...paths })
     return shell.process
   }
-  const [program, ...rest] = withoutOurFiles(command)
-  return spawn(program, rest, {
+  return spawnDetached(command, {
     cwd: directory,
     env: { ...env },
-    detached: true,
     stdio: ['ignore', stdout.fd, stderr.fd, 'pipe', exit.fd],
     ...(user && { uid: user.uid, gid: user.gid }),
   })

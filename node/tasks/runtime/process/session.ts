@@ -15,7 +15,7 @@ import type { Readable } from 'node:stream'
 import { spawn } from '../../../base/spawn.ts'
 import type { TerminalSize } from '../../../base/terminal-size.ts'
 import type { Cgroup } from '../cgroup.ts'
-import { withoutOurFiles } from '../clean-start.ts'
+import { spawnDetached } from '../clean-start.ts'
 import { defaultPath, requireProgram, type User } from '../command.ts'
 import { readProcess } from '../process-identity.ts'
 import { RuntimeFailure } from '../runtime.ts'
@@ -46,11 +46,9 @@ export async function converse(session: Session, beside: Beside): Promise<number
     ...beside,
     env: { ...(session.terminal && { TERM: 'xterm' }), ...env, ...marker },
   })
-  const [program, ...rest] = withoutOurFiles(command)
-  const child = spawn(program, rest, {
+  const child = spawnDetached(command, {
     cwd: place.directory,
     env: { ...place.env },
-    detached: true,
     stdio: ['pipe', 'pipe', 'pipe', 'pipe'],
     ...(user && { uid: user.uid, gid: user.gid }),
   })

@@ -11,10 +11,8 @@ import type { ChildProcess } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import type { Socket } from 'node:net'
-import { spawn } from '../../../base/spawn.ts'
 import type { Cgroup } from '../cgroup.ts'
-import { withoutOurFiles } from '../clean-start.ts'
-import { defaultPath } from '../command.ts'
+import { spawnDetached } from '../clean-start.ts'
 import type { Cgroups } from '../limits/cgroups.ts'
 
 const bash = '/bin/bash'
@@ -157,13 +155,8 @@ export class SpareShell {
 
 /** Returns undefined if the machine has no room for another process. */
 function startShell(): Shell | undefined {
-  const [program, ...rest] = withoutOurFiles([bash, '--norc', '-c', script, 'starling'])
-  const shell = spawn(program, rest, {
-    cwd: '/',
-    env: { PATH: defaultPath },
-    detached: true,
-    stdio: ['ignore', 'ignore', 'ignore', 'pipe', 'ignore'],
-  })
+  const command = [bash, '--norc', '-c', script, 'starling']
+  const shell = spawnDetached(command, { stdio: ['ignore', 'ignore', 'ignore', 'pipe', 'ignore'] })
   shell.once('error', () => undefined)
   if (shell.pid === undefined) return undefined
   shell.unref()

@@ -9,9 +9,7 @@ import type { ChildProcess } from 'node:child_process'
 import { existsSync, writeFileSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import { join } from 'node:path'
-import { spawn } from '../../../../base/spawn.ts'
-import { withoutOurFiles } from '../../clean-start.ts'
-import { defaultPath } from '../../command.ts'
+import { spawnDetached } from '../../clean-start.ts'
 
 const script = `most=$2 kept=$3
 cd "$1" || exit 2
@@ -99,13 +97,7 @@ export class LogKeeper {
     const { dataDir, bytesMax, bytesKept } = this.#limit
     const words = ['-c', script, 'starling-log-keeper', dataDir, `${bytesMax}`, `${bytesKept}`]
     const command = existsSync(bash) ? [bash, '--norc', ...words] : ['/bin/sh', ...words]
-    const [program, ...rest] = withoutOurFiles(command)
-    const shell = spawn(program, rest, {
-      cwd: '/',
-      env: { PATH: defaultPath },
-      detached: true,
-      stdio: ['pipe', 'ignore', 'ignore'],
-    })
+    const shell = spawnDetached(command, { stdio: ['pipe', 'ignore', 'ignore'] })
     shell.once('error', () => undefined)
     if (shell.pid === undefined) return undefined
     notePid(dataDir, shell.pid)
