@@ -1,4 +1,4 @@
-/** For reads whose failure is an answer, as that of a file in /proc whose process has ended. */
+/** For work whose failure is expected, such as reading a file in /proc whose process has ended. */
 import { readFileSync } from 'node:fs'
 
 /** Returns undefined if the function throws. */
@@ -8,6 +8,13 @@ export function attempt<T>(act: () => T): T | undefined {
   } catch {
     return undefined
   }
+}
+
+export function succeeds(work: Promise<unknown>): Promise<boolean> {
+  return work.then(
+    () => true,
+    () => false,
+  )
 }
 
 export function readOrEmpty(file: string): string {

@@ -18,9 +18,5 @@ export async function makeDirectory(directory: string, mode = 0o777): Promise<vo
 }
 
 async function isDirectory(path: string): Promise<boolean> {
-  try {
-    return (await stat(path)).isDirectory()
-  } catch {
-    return false
-  }
+  return (await stat(path).catch(() => undefined))?.isDirectory() ?? false
 }

@@ -5,6 +5,7 @@ import { normalizeJob } from '../../protocol/input/job.ts'
 import { declaredOptions, type GivenValues } from '../../protocol/input/job-options.ts'
 import type { Input } from '../../protocol/input/normalize.ts'
 import type { JobSpec } from '../../protocol/records/job/job.ts'
+import { attempt } from '../base/attempt.ts'
 import { decodeText, readInputUpTo, textFileBytesMax } from '../base/decode-text.ts'
 import { httpLimits } from '../base/limits.ts'
 import { CommandFailure, describeIssue, Refusal } from '../client/failure.ts'
@@ -127,10 +128,5 @@ function parse(name: string, { text, firstLine }: YamlDocument, isJsonFile: bool
 /** A text that begins with a brace may be YAML too. */
 function isJson(content: string): boolean {
   if (!content.trimStart().startsWith('{')) return false
-  try {
-    JSON.parse(content)
-    return true
-  } catch {
-    return false
-  }
+  return attempt(() => JSON.parse(content)) !== undefined
 }

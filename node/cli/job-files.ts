@@ -4,6 +4,7 @@ import { basename, join, resolve } from 'node:path'
 import { type Command, InvalidArgumentError } from 'commander'
 import { isPlainObject } from '../../protocol/base/schema.ts'
 import type { GivenValues } from '../../protocol/input/job-options.ts'
+import { attempt } from '../base/attempt.ts'
 import { CommandFailure } from '../client/failure.ts'
 import { readEnvFile } from '../compat/compose/project/env-file.ts'
 import { UnreadableFile } from '../compat/shared/conversion.ts'
@@ -48,12 +49,8 @@ function tooMany(): CommandFailure {
 }
 
 function isDirectory(path: string): boolean {
-  try {
-    return path !== '-' && statSync(path).isDirectory()
-  } catch {
-    // Reading the file reports the cause.
-    return false
-  }
+  // If this fails, reading the file reports the cause.
+  return attempt(() => path !== '-' && statSync(path).isDirectory()) ?? false
 }
 
 function filesIn(directory: string, valueFiles: readonly string[]): string[] {

@@ -8,6 +8,7 @@ import type { Run } from '../api/batches.ts'
 import type { BriefJob } from '../api/jobs.ts'
 import type { StoppedJob, StoppedJobWithSpec } from '../api/past-jobs.ts'
 import type { Written } from '../api/shapes.ts'
+import { succeeds } from '../base/attempt.ts'
 import { named } from '../base/named.ts'
 import type { Client } from '../client/client.ts'
 import { CommandFailure, ignoreStatus } from '../client/failure.ts'
@@ -175,11 +176,7 @@ async function deleteJobs(
 
 /** Whether the job is gone, but not yet all that ran of it. */
 async function isStopping(client: Client, job: string): Promise<boolean> {
-  const isThere = await client.get(jobPath(job)).then(
-    () => true,
-    () => false,
-  )
-  if (isThere) return false
+  if (await succeeds(client.get(jobPath(job)))) return false
   return !(await client.list<Allocation>('/v1/allocations', { job })).every(hasEnded)
 }
 

@@ -1,6 +1,7 @@
 /** Keeps what a client has learned about its cluster for the next command. It holds no token. */
 import { hashText } from '../../protocol/base/hash.ts'
 import { type Infer, list, natural, object, optional, text } from '../../protocol/base/schema.ts'
+import { attempt } from '../base/attempt.ts'
 import { readNote } from '../base/json/note-file.ts'
 import { userFile, writeUserFile } from './user-files.ts'
 
@@ -47,11 +48,8 @@ export class AgentCache {
     const entries = all.filter(({ key }) => key !== this.#key)
     if (this.#file === undefined || (learned === undefined && entries.length === all.length)) return
     if (learned !== undefined) entries.unshift({ key: this.#key, learned })
-    try {
-      writeUserFile(this.#file, entries.slice(0, entriesMax))
-    } catch {
-      // Commands must work with a full or read-only home.
-    }
+    // Commands must work with a full or read-only home.
+    attempt(() => writeUserFile(this.#file!, entries.slice(0, entriesMax)))
   }
 
   #entries(): Infer<typeof cacheSchema> {

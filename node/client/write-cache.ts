@@ -1,5 +1,6 @@
 /** Keeps the read tokens of the last writes, so that the next command sees them at any agent. */
 import { type Infer, list, natural, object, text } from '../../protocol/base/schema.ts'
+import { attempt } from '../base/attempt.ts'
 import { readNote } from '../base/json/note-file.ts'
 import { readTokenKeptMs } from '../http/read-token-header.ts'
 import { userFile, writeUserFile } from './user-files.ts'
@@ -29,10 +30,7 @@ export class WriteCache {
     if (this.#file === undefined) return
     const others = this.recent().filter((each) => each.readToken !== readToken)
     const writes = [{ cluster, readToken, at: Date.now() }, ...others]
-    try {
-      writeUserFile(this.#file, writes.slice(0, writesMax))
-    } catch {
-      // Commands must work with a full or read-only home.
-    }
+    // Commands must work with a full or read-only home.
+    attempt(() => writeUserFile(this.#file!, writes.slice(0, writesMax)))
   }
 }

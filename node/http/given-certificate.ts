@@ -2,6 +2,7 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { readFileSync, statSync } from 'node:fs'
 import type { SecureContext } from 'node:tls'
+import { attempt } from '../base/attempt.ts'
 import { AgentError } from '../base/errors.ts'
 
 export interface CertificateFiles {
@@ -56,11 +57,11 @@ export class GivenCertificate {
   }
 
   #versionNow(): string {
-    try {
-      return String([this.#files.cert, this.#files.key].map((file) => statSync(file).ctimeMs))
-    } catch {
-      return 'unreadable'
-    }
+    return (
+      attempt(() =>
+        String([this.#files.cert, this.#files.key].map((file) => statSync(file).ctimeMs)),
+      ) ?? 'unreadable'
+    )
   }
 }
 

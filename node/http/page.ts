@@ -5,6 +5,7 @@
  */
 import { lowerBound } from '../../protocol/base/list.ts'
 import { list, object, optional, text } from '../../protocol/base/schema.ts'
+import { attempt } from '../base/attempt.ts'
 import { httpLimits } from '../base/limits.ts'
 import { Slices } from '../base/slices.ts'
 import { parameterProblem } from './parameter.ts'
@@ -93,12 +94,8 @@ function writeCursor(key: SortKey): string {
 }
 
 function readCursor(cursor: string): SortKey {
-  try {
-    const key: unknown = JSON.parse(Buffer.from(cursor, 'base64url').toString())
-    const isPart = (part: unknown) => typeof part === 'string' || typeof part === 'number'
-    if (Array.isArray(key) && key.every(isPart)) return key
-  } catch {
-    // The problem below says so.
-  }
+  const key: unknown = attempt(() => JSON.parse(Buffer.from(cursor, 'base64url').toString()))
+  const isPart = (part: unknown) => typeof part === 'string' || typeof part === 'number'
+  if (Array.isArray(key) && key.every(isPart)) return key
   throw parameterProblem([{ path: '?cursor', message: 'is not a cursor of this list' }])
 }

@@ -2,6 +2,7 @@
 import { channel } from 'node:diagnostics_channel'
 import { readFileSync, renameSync, writeFileSync } from 'node:fs'
 import type { Schema } from '../../../protocol/base/schema.ts'
+import { attempt } from '../attempt.ts'
 import { readJson } from './shapes.ts'
 
 const unreadable = channel('starling.unreadable-file')
@@ -20,11 +21,7 @@ export function readStoredJson<T>(file: string, json: string, schema: Schema<T>)
 
 /** Returns undefined if the file is missing or damaged, as it can be after a power cut. */
 export function readNote<T>(file: string, schema: Schema<T>): T | undefined {
-  try {
-    return readStoredJson(file, readFileSync(file, 'utf8'), schema)
-  } catch {
-    return undefined
-  }
+  return attempt(() => readStoredJson(file, readFileSync(file, 'utf8'), schema))
 }
 
 /** An agent that is killed meanwhile leaves the earlier note. */

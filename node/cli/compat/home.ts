@@ -6,6 +6,7 @@ import { mkdirSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
 import type { Cluster } from '../../api/cluster.ts'
 import type { Node } from '../../api/nodes.ts'
+import { attempt } from '../../base/attempt.ts'
 import type { Client } from '../../client/client.ts'
 import { CommandFailure } from '../../client/failure.ts'
 import type { Project } from '../../compat/compose/project/project.ts'
@@ -88,10 +89,6 @@ export function findHome(
 
 /** Compose makes a directory that is to be mounted and is missing. Engines before Docker 23 do not. */
 export function makeHostPaths(paths: readonly string[]): void {
-  for (const path of paths)
-    try {
-      mkdirSync(path, { recursive: true })
-    } catch {
-      // It is a file, or only the engine may make it. If that fails, too, the status of the job says so.
-    }
+  // It may be a file, or only the engine may make it. If that fails, too, the status of the job says so.
+  for (const path of paths) attempt(() => mkdirSync(path, { recursive: true }))
 }

@@ -1,6 +1,7 @@
 /** Finds out why no agent answers, from a knock at its port and from its data directory. */
 import { access, constants, statfs } from 'node:fs/promises'
 import { dataDirectories } from '../../api/auth/local-token.ts'
+import { succeeds } from '../../base/attempt.ts'
 import { isUnanswered, type Knocked, knock } from '../../cluster/network/knock.ts'
 import { type LastEnd, readLastEnd } from '../../features/doctor/last-end.ts'
 import type { Finding } from '../../features/doctor/rules/facts.ts'
@@ -40,13 +41,7 @@ export async function lookForAgent(api: URL, failure: string | undefined): Promi
 /** An agent with a wrong setting ends before it knows its directory, and so leaves no note. */
 async function findWrongSetting(): Promise<string | undefined> {
   const config = '/etc/starling/agent.yaml'
-  if (
-    !(await access(config, constants.R_OK).then(
-      () => true,
-      () => false,
-    ))
-  )
-    return undefined
+  if (!(await succeeds(access(config, constants.R_OK)))) return undefined
   try {
     return void (await import('../../agent/settings.ts')).readSettings({ config }, {})
   } catch (error) {

@@ -4,6 +4,7 @@
  */
 import type { AllocationId, MemberId, Millis } from '../../../protocol/base/id.ts'
 import type { Seal } from '../../../protocol/base/seal.ts'
+import { attempt } from '../../base/attempt.ts'
 
 export interface Account {
   readonly namespace: string
@@ -100,9 +101,5 @@ interface Payload {
 }
 
 function decoded(payload: string): Payload {
-  try {
-    return JSON.parse(Buffer.from(payload, 'base64url').toString()) ?? {}
-  } catch {
-    return {}
-  }
+  return attempt(() => JSON.parse(Buffer.from(payload, 'base64url').toString())) ?? {}
 }

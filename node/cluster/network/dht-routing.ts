@@ -10,6 +10,7 @@ import type { PeerId } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
 import type { MemberId } from '../../../protocol/base/id.ts'
 import { lowerBound } from '../../../protocol/base/list.ts'
+import { attempt } from '../../base/attempt.ts'
 import { networkLimits } from '../../base/limits.ts'
 import type { Node } from './libp2p.ts'
 import { dialable } from './wire/address.ts'
@@ -110,9 +111,5 @@ function placeOf(key: Uint8Array): number {
 
 /** The id comes from another member, and may be nonsense. */
 function peerOf(member: MemberId): PeerId | undefined {
-  try {
-    return peerIdFromString(member)
-  } catch {
-    return undefined
-  }
+  return attempt(() => peerIdFromString(member))
 }

@@ -4,6 +4,7 @@
  * exiting accepts a connection and then closes it.
  */
 import { connect } from 'node:net'
+import { succeeds } from '../../base/attempt.ts'
 import { type HostPort, listenedOn } from './wire/address.ts'
 import { addressesMax, distinctAddresses, localHosts } from './wire/distinct-addresses.ts'
 import { timing } from './wire/timing.ts'
@@ -11,10 +12,7 @@ import { timing } from './wire/timing.ts'
 /** `addresses` are the member's multiaddrs, and `own` is where this agent listens. Never rejects. */
 export async function isRunning(addresses: readonly string[], own: HostPort): Promise<boolean> {
   const tried = distinctAddresses(listenedOn(addresses), own, localHosts()).slice(0, addressesMax)
-  return await Promise.any(tried.map(holdConnection)).then(
-    () => true,
-    () => false,
-  )
+  return await succeeds(Promise.any(tried.map(holdConnection)))
 }
 
 /** Resolves when the other side sends something or keeps the connection open. */

@@ -9,6 +9,7 @@ import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { type Condition, raise } from '../../../protocol/records/condition.ts'
 import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
 import { type Suspect, suspectsOf } from '../../../protocol/replication/set-aside.ts'
+import { attempt } from '../../base/attempt.ts'
 import { readNote, writeNote } from '../../base/json/note-file.ts'
 import { agentLimits } from '../../base/limits.ts'
 import { named } from '../../base/named.ts'
@@ -50,11 +51,8 @@ export class SetAside {
     })
     const others = kept.filter((each) => !suspects.some((suspect) => isSame(each, suspect)))
     const records = [...others, ...noted].slice(-agentLimits.suspects)
-    try {
-      writeNote(this.#file, { version, records })
-    } catch {
-      // The log names the records, too.
-    }
+    // If this fails, the log still names the records.
+    attempt(() => writeNote(this.#file, { version, records }))
   }
 
   /** Returns the keys of those that no later write has replaced. */

@@ -14,6 +14,7 @@ import type { NodeBody } from '../../../protocol/records/node.ts'
 import { all, type Policy, policyLimits, usual } from '../../../protocol/records/policy.ts'
 import { journaledRecords } from '../../../protocol/replication/journaled-records.ts'
 import { compareRecords, type ReplicaRecord } from '../../../protocol/replication/store/record.ts'
+import { succeeds } from '../../base/attempt.ts'
 import { NodePolicy } from '../../tasks/runtime/policy/node-policy.ts'
 import type { Inherited } from './data-format.ts'
 import { dependsOnFormat, fingerprintOf } from './format-1-tasks.ts'
@@ -114,8 +115,5 @@ async function allows(
 ): Promise<boolean> {
   const node = new NodePolicy({ policy, own })
   await node.open()
-  return await node.require(wishes).then(
-    () => true,
-    () => false,
-  )
+  return await succeeds(node.require(wishes))
 }

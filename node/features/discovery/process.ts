@@ -5,6 +5,7 @@
  */
 
 import { rangeOf } from '../../../protocol/discovery/address-range.ts'
+import { attempt } from '../../base/attempt.ts'
 import { proxyGroup } from '../../base/proxied.ts'
 import { footprintOf } from './footprint.ts'
 import { forbiddenExitCode } from './messages.ts'
@@ -15,11 +16,8 @@ import { Predecessor } from './succession.ts'
 // A signal for the agent's whole group is not for this process, which outlives the agent.
 for (const signal of ['SIGINT', 'SIGHUP'] as const) process.on(signal, () => undefined)
 process.stderr.on('error', () => undefined)
-try {
-  process.setgid?.(proxyGroup)
-} catch {
-  // A user namespace may lack the group. Network policies on other nodes then deny this proxy.
-}
+// A user namespace may lack the group. Network policies on other nodes then deny this proxy.
+attempt(() => process.setgid?.(proxyGroup))
 try {
   const predecessor = Predecessor.find()
   const footprint = footprintOf(rangeOf({ serviceCidr: process.argv[2] }))

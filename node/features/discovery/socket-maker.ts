@@ -7,6 +7,7 @@ import type { SendHandle } from 'node:child_process'
 import { createSocket } from 'node:dgram'
 import { writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
+import { attempt } from '../../base/attempt.ts'
 import { backlog } from './backlog.ts'
 
 /** `udp` needs an address, since Node.js does not tell to which one a packet was sent. */
@@ -41,12 +42,9 @@ function make({ type, port, address }: WantedSocket, index: number): void {
   }
 }
 
-try {
-  // The setting belongs to this network namespace alone.
-  writeFileSync('/proc/sys/net/core/somaxconn', String(backlog))
-} catch {
-  // In a container /proc/sys may be read-only.
-}
+// The setting belongs to this network namespace alone.
+// In a container /proc/sys may be read-only.
+attempt(() => writeFileSync('/proc/sys/net/core/somaxconn', String(backlog)))
 process.once('message', (wanted: readonly WantedSocket[]) => wanted.forEach(make))
 // While this program had them open, too, the system would give it every second connection.
 process.once('disconnect', () => process.exit())

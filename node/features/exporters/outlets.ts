@@ -3,6 +3,7 @@ import { setMaxListeners } from 'node:events'
 import { mkdirSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Backend } from '../../api/backend.ts'
+import { attempt } from '../../base/attempt.ts'
 import { Controller } from '../../base/controller/controller.ts'
 import { runController } from '../../base/controller/run-controller.ts'
 import { type OutletsConfig, readOutlets } from './config.ts'
@@ -42,11 +43,8 @@ export class Outlets {
   /** Throws an AgentError if the file is not valid. */
   constructor(file: string, around: Surroundings) {
     const config: OutletsConfig = readOutlets(file)
-    try {
-      mkdirSync(around.directory, { recursive: true, mode: 0o700 })
-    } catch {
-      // An agent whose disk is full has to start all the same. Each outlet says that it cannot write.
-    }
+    // An agent whose disk is full has to start all the same. Each outlet says that it cannot write.
+    attempt(() => mkdirSync(around.directory, { recursive: true, mode: 0o700 }))
     this.webhooks = new Webhooks(config.webhooks, around)
     const shippers = config.logs.map((each) => new LogShipper(each, around))
     this.tracer = config.traces && new Tracer(config.traces, around)

@@ -8,6 +8,7 @@ import { once } from 'node:events'
 import { networkInterfaces } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { decode, encode } from '@dnsquery/dns-packet'
+import { attempt } from '../../base/attempt.ts'
 import { JoinFailure } from '../../cluster/network/join/problem.ts'
 import type { HostPort } from '../../cluster/network/wire/address.ts'
 import type { Seeker } from './find.ts'
@@ -93,10 +94,6 @@ function questionOf(cluster: string): Buffer {
 }
 
 export function portsIn(packet: Buffer): number[] {
-  try {
-    const [first] = decode(packet).answers ?? []
-    return first?.type === 'SRV' && first.data.port ? [first.data.port] : []
-  } catch {
-    return []
-  }
+  const [first] = attempt(() => decode(packet))?.answers ?? []
+  return first?.type === 'SRV' && first.data.port ? [first.data.port] : []
 }

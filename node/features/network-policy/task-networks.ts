@@ -14,6 +14,7 @@ import { type Condition, raise } from '../../../protocol/records/condition.ts'
 import type { MeshBody } from '../../../protocol/records/mesh.ts'
 import { blockAround, parseRange } from '../../../protocol/records/mesh-range.ts'
 import type { Context } from '../../api/feature.ts'
+import { succeeds } from '../../base/attempt.ts'
 import { Controller, type Result } from '../../base/controller/controller.ts'
 import { run } from '../../base/run.ts'
 import { forEachInSlices } from '../../base/slices.ts'
@@ -319,12 +320,7 @@ export class TaskNetworks {
   async #removeBridges(kept: readonly string[]): Promise<boolean> {
     const { runtimes } = this.#init
     if (!runtimes.kinds().includes('docker')) return true
-    const removing = this.#links
-      .add(() => runtimes.engine!.removeBridges(kept))
-      .then(
-        () => true,
-        () => false,
-      )
+    const removing = succeeds(this.#links.add(() => runtimes.engine!.removeBridges(kept)))
     return await within(removing, engineMs, () => false)
   }
 

@@ -24,6 +24,7 @@ import {
 } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import type { TaskSpec } from '../../../protocol/records/job/task.ts'
+import { attempt } from '../../base/attempt.ts'
 import { mapOf, readJson, unlimitedText } from '../../base/json/shapes.ts'
 import { requireUser, type User } from '../../tasks/runtime/command.ts'
 import {
@@ -114,11 +115,8 @@ export class SecretFiles {
   remove(ref: TaskRef): void {
     this.#noted.delete(this.#directoryOf(ref))
     rmSync(this.#directoryOf(ref), { recursive: true, force: true })
-    try {
-      rmdirSync(this.#root)
-    } catch {
-      // Other tasks have files there.
-    }
+    // This fails while other tasks have files there.
+    attempt(() => rmdirSync(this.#root))
   }
 
   /** Removes what an earlier agent has left of tasks that have ended. */
@@ -138,11 +136,7 @@ export class SecretFiles {
   }
 
   isInMemory(): boolean {
-    try {
-      return statfsSync(this.#memory).type === tmpfs
-    } catch {
-      return false
-    }
+    return attempt(() => statfsSync(this.#memory).type === tmpfs) ?? false
   }
 
   #makeRoot(): void {

@@ -19,6 +19,7 @@ import {
   mountedTexts,
 } from '../../../protocol/records/job/mount.ts'
 import { documentsIn, type OwnValues } from '../../../protocol/records/job/placeholder.ts'
+import { attempt } from '../../base/attempt.ts'
 import { Controller, type Result } from '../../base/controller/controller.ts'
 import { accountIn, audiencesOf } from '../../cluster/identity/account-bundle.ts'
 import { type PlacedTask, textsOf } from '../../tasks/runtime/environment.ts'
@@ -194,11 +195,7 @@ export class TaskFiles {
   }
 
   #secretsNow(placed: PlacedTask): OwnValues {
-    try {
-      return secretsIn(this.complete(placed))
-    } catch {
-      return {}
-    }
+    return attempt(() => secretsIn(this.complete(placed))) ?? {}
   }
 
   /** Something has happened in the cluster. */
@@ -277,11 +274,10 @@ function digestsOf(texts: readonly FileSpec[]): { readonly [path: string]: strin
 
 function valuesInJson(text: string): string[] {
   const values: string[] = []
-  try {
-    JSON.parse(text, (_, value) => void (typeof value === 'string' && values.push(value)))
-  } catch {
-    // It is no JSON.
-  }
+  // The text need not be JSON.
+  attempt(() =>
+    JSON.parse(text, (_, value) => void (typeof value === 'string' && values.push(value))),
+  )
   return values
 }
 

@@ -1,5 +1,6 @@
 /** Finds out why the simulator has ended without a prediction, and what its user can do. */
 import type { PredictionFailure } from '../../../protocol/contract/what-if.ts'
+import { attempt } from '../../base/attempt.ts'
 import { whatIfLimits as limits } from '../../base/limits.ts'
 import { RequestProblem } from '../../http/problem.ts'
 
@@ -16,12 +17,8 @@ export function whyThereIsNone(
 
 function failureIn(complaint: string): PredictionFailure | undefined {
   const line = complaint.split('\n').find((each) => each.startsWith('{"failure":'))
-  try {
-    return line === undefined ? undefined : JSON.parse(line).failure
-  } catch {
-    // The simulator was killed while it wrote the line.
-    return undefined
-  }
+  // The simulator may have been killed while it wrote the line.
+  return attempt(() => (line === undefined ? undefined : JSON.parse(line).failure))
 }
 
 function reasonFor(code: number | null | undefined, complaint: string, isTooLate: boolean): string {

@@ -14,6 +14,7 @@ import { text } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
 import { fileURLToPath } from 'node:url'
 import type { WhatIf } from '../../../protocol/contract/what-if.ts'
+import { attempt } from '../../base/attempt.ts'
 import { whatIfLimits as limits } from '../../base/limits.ts'
 import { spawn } from '../../base/spawn.ts'
 import { RequestProblem } from '../../http/problem.ts'
@@ -78,11 +79,8 @@ function startSimulator(files: readonly FileHandle[], signal: AbortSignal): Chil
 
 /** The agent and its tasks go first. If the machine has too little memory, this process is the one that is ended. */
 function giveWay(pid: number): void {
-  try {
-    setPriority(pid, constants.priority.PRIORITY_LOW)
-  } catch {
-    // It has ended already.
-  }
+  // It may have ended already.
+  attempt(() => setPriority(pid, constants.priority.PRIORITY_LOW))
   void writeFile(`/proc/${pid}/oom_score_adj`, '1000').catch(() => undefined)
 }
 

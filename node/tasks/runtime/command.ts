@@ -5,6 +5,7 @@
 import { constants } from 'node:fs'
 import { access, readFile, stat } from 'node:fs/promises'
 import { isAbsolute, join, resolve } from 'node:path'
+import { succeeds } from '../../base/attempt.ts'
 import { RuntimeFailure } from './runtime.ts'
 
 export const defaultPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
@@ -33,10 +34,7 @@ async function lookAt(place: string): Promise<'program' | 'file' | 'nothing'> {
 }
 
 function isExecutable(file: string): Promise<boolean> {
-  return access(file, constants.X_OK).then(
-    () => true,
-    () => false,
-  )
+  return succeeds(access(file, constants.X_OK))
 }
 
 export async function requireDirectory(directory: string): Promise<void> {

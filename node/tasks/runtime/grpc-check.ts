@@ -4,6 +4,7 @@
  */
 import { type ClientHttp2Stream, connect, type IncomingHttpHeaders } from 'node:http2'
 import { connect as connectSocket } from 'node:net'
+import { attempt } from '../../base/attempt.ts'
 import type { CheckResult, CheckTarget } from './check.ts'
 
 const answers = ['UNKNOWN', 'SERVING', 'NOT_SERVING', 'SERVICE_UNKNOWN']
@@ -71,11 +72,7 @@ export function describeAnswer(headers: IncomingHttpHeaders, answer: Buffer): st
 
 /** Servers encode blanks and much else as in a URL. */
 function decode(message: string | string[] = ''): string {
-  try {
-    return decodeURIComponent(String(message))
-  } catch {
-    return String(message)
-  }
+  return attempt(() => decodeURIComponent(String(message))) ?? String(message)
 }
 
 /** The name of the service is field 1, a text. No name means the whole server. */

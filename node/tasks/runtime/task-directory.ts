@@ -18,12 +18,12 @@
  * writes the new record over them. A blank file, too, belongs to a task that never ran.
  */
 
-import { readFileSync } from 'node:fs'
 import { readdir, readFile, stat, truncate } from 'node:fs/promises'
 import { join } from 'node:path'
 import { integer, nullable, text } from '../../../protocol/base/schema.ts'
 import { agentUser, type Wish } from '../../../protocol/placement/fit/policy/rules.ts'
 import { canBeIsolated } from '../../../protocol/placement/fit/policy/wishes.ts'
+import { readOrEmpty } from '../../base/attempt.ts'
 import { readStoredJson } from '../../base/json/note-file.ts'
 import {
   anyNumber,
@@ -207,13 +207,6 @@ async function list(directory: string): Promise<string[]> {
 
 /** Returns undefined while the task runs. A line without its end is still being written. */
 export function readExit(paths: TaskPaths): { code: number; isInterrupted: boolean } | undefined {
-  try {
-    const [, code, note] =
-      /^(\d{1,3})( interrupted)?\n$/.exec(readFileSync(paths.exit, 'latin1')) ?? []
-    return code === undefined
-      ? undefined
-      : { code: Number(code), isInterrupted: note !== undefined }
-  } catch {
-    return undefined
-  }
+  const [, code, note] = /^(\d{1,3})( interrupted)?\n$/.exec(readOrEmpty(paths.exit)) ?? []
+  return code === undefined ? undefined : { code: Number(code), isInterrupted: note !== undefined }
 }

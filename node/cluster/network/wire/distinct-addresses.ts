@@ -1,5 +1,6 @@
 /** Chooses the addresses of a member that are worth a connection from this machine. */
 import { networkInterfaces } from 'node:os'
+import { attempt } from '../../../base/attempt.ts'
 import type { HostPort } from './address.ts'
 
 /** Addresses of one agent that are tried. */
@@ -23,10 +24,10 @@ export function distinctAddresses(
 }
 
 export function localHosts(): string[] {
-  try {
-    return Object.values(networkInterfaces()).flatMap((all = []) => all.map((each) => each.address))
-  } catch {
-    // The call needs a file descriptor. Without one, the knock fails too.
-    return []
-  }
+  // The call needs a file descriptor. Without one, the knock fails too.
+  return (
+    attempt(() =>
+      Object.values(networkInterfaces()).flatMap((all = []) => all.map((each) => each.address)),
+    ) ?? []
+  )
 }

@@ -1,4 +1,6 @@
 /** Reads the tables of LevelDB: blocks of sorted keys, an index of the blocks, and a footer that points to that. */
+
+import { attempt } from '../../../base/attempt.ts'
 import { Cursor, checksumOf, prefixLength, unsnappy, type Version } from './bytes.ts'
 
 const footerBytes = 48
@@ -28,11 +30,7 @@ export function* blockVersions(block: Buffer): Generator<Version> {
 
 function blocksOfFooter(file: Buffer): (Buffer | undefined)[] {
   const footer = new Cursor(file.subarray(-footerBytes))
-  try {
-    return [blockAt(file, footer), blockAt(file, footer)]
-  } catch {
-    return []
-  }
+  return attempt(() => [blockAt(file, footer), blockAt(file, footer)]) ?? []
 }
 
 /** Finds the blocks of a table that has lost its index: each ends where its own checksum follows. */

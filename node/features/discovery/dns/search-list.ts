@@ -3,7 +3,8 @@
  * `files.example.com` by `files`, and its tasks are to find it, too. They have no search list of their own, because
  * musl and Node.js do not follow one.
  */
-import { decode, encode, type Packet } from '@dnsquery/dns-packet'
+import { decode, encode } from '@dnsquery/dns-packet'
+import { attempt } from '../../../base/attempt.ts'
 import type { PackedRecords } from './answers.ts'
 import type { Forwarder } from './forwarder.ts'
 import { labelsIn, type Query } from './query.ts'
@@ -35,18 +36,10 @@ export async function askFor(
   // The library only takes types that it knows by name.
   query.writeUInt16BE(type, query.length - 4)
   const reply = await forwarder.ask(query, true)
-  const packet = reply && read(reply)
+  const packet = reply && attempt(() => decode(reply))
   if (packet?.rcode !== 'NOERROR') return undefined
   const wanted = packet.questions?.[0]?.type
   return (packet.answers ?? [])
     .filter((each) => each.type === wanted)
     .map((each) => toBytes(each as DnsRecord))
-}
-
-function read(reply: Buffer): Packet | undefined {
-  try {
-    return decode(reply)
-  } catch {
-    return undefined
-  }
 }

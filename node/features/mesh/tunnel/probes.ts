@@ -7,7 +7,6 @@ import { once } from 'node:events'
 import type { MemberId } from '../../../../protocol/base/id.ts'
 import {
   boolean,
-  check,
   natural,
   object,
   optional,
@@ -15,6 +14,7 @@ import {
   text,
 } from '../../../../protocol/base/schema.ts'
 import { nodeAddressIn, parseAddress } from '../../../../protocol/records/mesh-range.ts'
+import { readJson } from '../../../base/json/shapes.ts'
 import { within } from '../../../base/within.ts'
 import { isEndpoint } from './endpoint.ts'
 import type { Peers } from './peers.ts'
@@ -63,15 +63,9 @@ const repeatMs = 250
 
 /** Returns undefined for anything that is not a probe. */
 export function decodeProbe(bytes: Buffer): Probe | undefined {
-  try {
-    const checked = check(probeSchema, JSON.parse(bytes.toString()))
-    if (!checked.ok) return undefined
-    const { sees, isSeenAt } = checked.value
-    const isValid = [sees, isSeenAt].every((each) => each === undefined || isEndpoint(each))
-    return isValid ? checked.value : undefined
-  } catch {
-    return undefined
-  }
+  const probe = readJson(bytes.toString(), probeSchema)
+  const endpoints = [probe?.sees, probe?.isSeenAt]
+  return endpoints.every((each) => each === undefined || isEndpoint(each)) ? probe : undefined
 }
 
 export class Probes {

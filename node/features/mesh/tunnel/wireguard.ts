@@ -1,6 +1,7 @@
 /** A WireGuard interface: the kernel's, or else one of `wireguard-go`. Either stays when this process ends. */
 import { once } from 'node:events'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { succeeds } from '../../../base/attempt.ts'
 import { run } from '../../../base/run.ts'
 import { spawnDetached } from '../../../tasks/runtime/clean-start.ts'
 import type { Peer, Setup } from './plan.ts'
@@ -64,10 +65,7 @@ export class WireGuard {
   }
 
   #exists(): Promise<boolean> {
-    return this.#dump().then(
-      () => true,
-      () => false,
-    )
+    return succeeds(this.#dump())
   }
 
   async #create(): Promise<void> {

@@ -4,6 +4,7 @@
  */
 import { readlinkSync } from 'node:fs'
 import { join, sep } from 'node:path'
+import { attempt } from '../../../base/attempt.ts'
 import { Cgroup } from '../cgroup.ts'
 import { allPids, readProcess } from '../process-identity.ts'
 import { type TaskRef, taskKey } from '../runtime.ts'
@@ -31,9 +32,8 @@ export async function endOrphans(
 
 /** An agent in a container may have a data directory of the same name. */
 function isBesideUs(pid: number): boolean {
-  try {
-    return readlinkSync(`/proc/${pid}/ns/pid`) === readlinkSync('/proc/self/ns/pid')
-  } catch {
-    return false
-  }
+  return (
+    attempt(() => readlinkSync(`/proc/${pid}/ns/pid`) === readlinkSync('/proc/self/ns/pid')) ??
+    false
+  )
 }

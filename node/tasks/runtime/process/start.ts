@@ -8,6 +8,7 @@ import { limitsOf } from '../../../../protocol/records/job/task.ts'
 import type { FilesFailure } from '../../../base/archive/failure.ts'
 import { shareFiles } from '../../../base/archive/share.ts'
 import { openWay } from '../../../base/archive/way-in.ts'
+import { succeeds } from '../../../base/attempt.ts'
 import { makeDirectory } from '../../../base/directory.ts'
 import { type Cgroup, groupName } from '../cgroup.ts'
 import {
@@ -120,10 +121,7 @@ async function prepare(task: TaskStart, settings: StartSettings): Promise<Prepar
     (spec.user === undefined ? undefined : await requireUser(spec.user))
   await (isolation ? isolation.clear(paths) : removeIsolatedWork(paths))
   // Most programs are on the machine. One that is not may come with the files of the task.
-  const isProgramThere = requireProgram(command[0]!, env.PATH, directory).then(
-    () => true,
-    () => false,
-  )
+  const isProgramThere = succeeds(requireProgram(command[0]!, env.PATH, directory))
   const [, mounted = []] = await Promise.all([
     prepareFiles(paths, user, task.payload),
     task.volumes,

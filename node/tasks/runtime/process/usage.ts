@@ -1,5 +1,4 @@
-/** What the processes of a task use. Without a control group, the children of its wrapper are added up. */
-import { readFileSync } from 'node:fs'
+import { readOrEmpty } from '../../../base/attempt.ts'
 import type { Cgroup } from '../cgroup.ts'
 import { CpuMeter } from '../cpu-meter.ts'
 import { readProcess } from '../process-identity.ts'
@@ -49,10 +48,6 @@ function measureTree(root: number): Omit<TaskStats, 'cpu'> {
 }
 
 function children(pid: number): number[] {
-  try {
-    const list = readFileSync(`/proc/${pid}/task/${pid}/children`, 'latin1').trim()
-    return list === '' ? [] : list.split(' ').map(Number)
-  } catch {
-    return []
-  }
+  const list = readOrEmpty(`/proc/${pid}/task/${pid}/children`).trim()
+  return list === '' ? [] : list.split(' ').map(Number)
 }

@@ -4,6 +4,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import type { Schema } from '../../../../../protocol/base/schema.ts'
+import { attempt } from '../../../../base/attempt.ts'
 import { having, readJson, unlimitedText } from '../../../../base/json/shapes.ts'
 
 export const usualSocket = '/var/run/docker.sock'
@@ -40,14 +41,12 @@ export function whyUnsupported(host: string): string | undefined {
 
 function hostOfContext(env: NodeJS.ProcessEnv): string | undefined {
   const read = <T>(file: string, schema: Schema<T>): T | undefined => {
-    try {
-      return readJson(
+    return attempt(() =>
+      readJson(
         readFileSync(join(env.DOCKER_CONFIG || join(homedir(), '.docker'), file), 'utf8'),
         schema,
-      )
-    } catch {
-      return undefined
-    }
+      ),
+    )
   }
   const name = env.DOCKER_CONTEXT || read('config.json', configSchema)?.currentContext
   return (

@@ -3,6 +3,7 @@
  * agents that share one engine leave each other's containers alone.
  */
 import { isPlainObject } from '../../../../../protocol/base/schema.ts'
+import { attempt } from '../../../../base/attempt.ts'
 import type { TaskRef } from '../../runtime.ts'
 
 export interface Labelled extends TaskRef {
@@ -44,14 +45,10 @@ export function readLabels(
 }
 
 function readPorts(text: string | undefined): { [name: string]: number } {
-  try {
-    const ports: unknown = JSON.parse(text ?? '{}')
-    if (!isPlainObject(ports)) return {}
-    const entries = Object.entries(ports).filter(([, port]) => Number.isSafeInteger(port))
-    return Object.fromEntries(entries) as { [name: string]: number }
-  } catch {
-    return {}
-  }
+  const ports: unknown = attempt(() => JSON.parse(text ?? '{}'))
+  if (!isPlainObject(ports)) return {}
+  const entries = Object.entries(ports).filter(([, port]) => Number.isSafeInteger(port))
+  return Object.fromEntries(entries) as { [name: string]: number }
 }
 
 /** The filter with which the engine lists only the containers of this node. */

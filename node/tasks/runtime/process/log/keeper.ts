@@ -9,6 +9,7 @@ import type { ChildProcess } from 'node:child_process'
 import { existsSync, writeFileSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import { join } from 'node:path'
+import { attempt } from '../../../../base/attempt.ts'
 import { spawnDetached } from '../../clean-start.ts'
 
 const script = `most=$2 kept=$3
@@ -113,9 +114,6 @@ export class LogKeeper {
 
 /** The agent writes this, because a keeper may start only after the agent has closed and its directory is removed. */
 function notePid(dataDir: string, pid: number): void {
-  try {
-    writeFileSync(join(dataDir, 'log-keeper.pid'), `${pid}\n`)
-  } catch {
-    // The disk is full. An earlier keeper then goes on beside this one, which does no harm.
-  }
+  // On a full disk an earlier keeper goes on beside this one, which does no harm.
+  attempt(() => writeFileSync(join(dataDir, 'log-keeper.pid'), `${pid}\n`))
 }

@@ -9,6 +9,7 @@
 import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs'
 import { open, rename, truncate, writeFile } from 'node:fs/promises'
 import PQueue from 'p-queue'
+import { attempt } from '../../../../base/attempt.ts'
 
 export type Stream = 'stdout' | 'stderr'
 
@@ -201,12 +202,8 @@ function isSize(bytes: number): boolean {
 
 /** Undefined if there is no file, or nothing whole in it. */
 function readEnds(path: string): { first: Moment; last: Moment; count: number } | undefined {
-  let file: number
-  try {
-    file = openSync(path, 'r')
-  } catch {
-    return undefined
-  }
+  const file = attempt(() => openSync(path, 'r'))
+  if (file === undefined) return undefined
   try {
     const count = Math.floor(fstatSync(file).size / momentBytes)
     const bytes = Buffer.alloc(2 * momentBytes)
