@@ -1,8 +1,9 @@
-/** Connections to the ports of tasks. */
+/** TCP connections with a time limit. */
 import { once } from 'node:events'
-import { connect, type Socket } from 'node:net'
+import { connect, type NetConnectOpts, type Socket } from 'node:net'
+import { after } from './timer.ts'
 
-/** All addresses are on this machine, which answers at once or never. */
+/** The ports of tasks are on this machine, which answers at once or never. */
 const connectMs = 2000
 
 /** Tries one way after the other. Rejects with the failure of the first. */
@@ -24,4 +25,18 @@ export async function connectTo(host: string, port: number): Promise<Socket> {
   const timer = setTimeout(giveUp, connectMs)
   await once(socket, 'connect').finally(() => clearTimeout(timer))
   return socket
+}
+
+/** The socket closes unless it connects in time. */
+export function connectWithin(options: NetConnectOpts, timeoutMs: number): Socket {
+  const socket = connect(options)
+  const cancel = socketTimer(socket, timeoutMs, () => socket.connecting && socket.destroy())
+  return socket.once('connect', cancel)
+}
+
+/** The timer ends with the socket. If this process was stalled, what has arrived meanwhile is read before `run`. */
+export function socketTimer(socket: Socket, delayMs: number, run: () => void): () => void {
+  const cancel = after(delayMs, () => setImmediate(run))
+  socket.once('close', cancel)
+  return cancel
 }

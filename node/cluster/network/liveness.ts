@@ -1,10 +1,5 @@
-/**
- * The knock of the failure detector: whether the process of a silent member still runs. A wrong yes delays a failover,
- * so an accepted connection is not enough. This machine may have the same address, and a proxy or a process that is
- * exiting accepts a connection and then closes it.
- */
-import { connect } from 'node:net'
 import { succeeds } from '../../base/attempt.ts'
+import { connectWithin, socketTimer } from '../../base/connect.ts'
 import { type HostPort, listenedOn } from './wire/address.ts'
 import { addressesMax, distinctAddresses, localHosts } from './wire/distinct-addresses.ts'
 import { timing } from './wire/timing.ts'
@@ -18,25 +13,14 @@ export async function isRunning(addresses: readonly string[], own: HostPort): Pr
 /** Resolves when the other side sends something or keeps the connection open. */
 function holdConnection({ host, port }: HostPort): Promise<void> {
   return new Promise<void>((resolve, reject) => {
-    const socket = connect({ host, port })
+    const socket = connectWithin({ host, port }, timing.knockMs)
     const accept = (): void => {
       resolve()
       socket.destroy()
     }
-    // If this process was stalled, what has arrived meanwhile is read before the next immediate.
-    let timer = setTimeout(
-      () => setImmediate(() => socket.connecting && socket.destroy()),
-      timing.knockMs,
-    )
-    socket.once('connect', () => {
-      clearTimeout(timer)
-      timer = setTimeout(() => setImmediate(accept), timing.knockHoldMs)
-    })
+    socket.once('connect', () => socketTimer(socket, timing.knockHoldMs, accept))
     socket.once('data', accept)
     for (const event of ['end', 'error', 'close'])
-      socket.on(event, () => {
-        clearTimeout(timer)
-        reject(new Error('no process holds the connection'))
-      })
+      socket.on(event, () => reject(new Error('no process holds the connection')))
   })
 }

@@ -1,6 +1,7 @@
 /** Connects the proxy to an instance. */
 import { lookup } from 'node:dns/promises'
-import { connect, isIP, type Socket } from 'node:net'
+import { isIP, type Socket } from 'node:net'
+import { connectWithin } from '../../base/connect.ts'
 import { proxySource } from '../../base/proxied.ts'
 import type { Instance } from './table.ts'
 
@@ -22,18 +23,10 @@ export async function dial({
   if (address === '' || address === '::1' || address.startsWith('::ffff:')) return undefined
   const source = address.startsWith('127.') && { localAddress: proxySource }
   return new Promise((resolve) => {
-    const socket = connect({ host: address, port, noDelay: true, allowHalfOpen: true, ...source })
-    // If this process was busy, the instance has answered and that is not read yet.
-    const end = () => setImmediate(() => socket.connecting && socket.destroy())
-    const timer = setTimeout(end, connectTimeoutMs)
-    socket.once('connect', () => {
-      clearTimeout(timer)
-      resolve(socket.pause())
-    })
+    const options = { host: address, port, noDelay: true, allowHalfOpen: true, ...source }
+    const socket = connectWithin(options, connectTimeoutMs)
+    socket.once('connect', () => resolve(socket.pause()))
     socket.once('error', () => socket.destroy())
-    socket.once('close', () => {
-      clearTimeout(timer)
-      resolve(undefined)
-    })
+    socket.once('close', () => resolve(undefined))
   })
 }

@@ -1,8 +1,4 @@
-/**
- * Tests whether a member can be dialled. An open port is not enough, because another machine may have the same private
- * address here. So the greeting of the agent there must have the member's identity (wire/life.ts).
- */
-import { connect } from 'node:net'
+import { connectWithin, socketTimer } from '../../../base/connect.ts'
 import { type HostPort, listenedOn } from '../wire/address.ts'
 import { addressesMax } from '../wire/distinct-addresses.ts'
 import { nonceBytes, type OwnLife } from '../wire/life.ts'
@@ -25,26 +21,15 @@ export function findAgent(
 
 function greetingAt(address: HostPort): Promise<Buffer> {
   return new Promise((resolve, reject) => {
-    const socket = connect(address)
+    const socket = connectWithin(address, timing.dialBackMs)
     let greeting = Buffer.of()
-    // If this process was stalled, what has arrived meanwhile is read before the next immediate.
-    let timer = setTimeout(
-      () => setImmediate(() => socket.connecting && socket.destroy()),
-      timing.dialBackMs,
-    )
-    socket.once('connect', () => {
-      clearTimeout(timer)
-      timer = setTimeout(() => setImmediate(() => socket.destroy()), timing.handshakeMs)
-    })
+    socket.once('connect', () => socketTimer(socket, timing.handshakeMs, () => socket.destroy()))
     socket.on('data', (piece: Buffer) => {
       greeting = Buffer.concat([greeting, piece])
       if (greeting.length <= nonceBytes) return
       resolve(greeting)
       socket.destroy()
     })
-    socket.on('error', reject).on('close', () => {
-      clearTimeout(timer)
-      reject(new Error('no agent greets there'))
-    })
+    socket.on('error', reject).on('close', () => reject(new Error('no agent greets there')))
   })
 }
