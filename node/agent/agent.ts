@@ -386,7 +386,7 @@ export class Agent {
     setImmediate(() => {
       this.#isTellingOfRecords = false
       this.#revision = this.view().revision()
-      this.#featureSet.onRecordsChanged()
+      this.#featureSet.onChange()
       this.#controllers.onRecordsChanged()
     })
   }

@@ -98,10 +98,12 @@ export class FeatureSet {
   onEvent(event: AgentEvent): void {
     for (const [name, feature] of this.#all)
       if (feature.onEvent) this.#guard(name, () => feature.onEvent?.(event))
+    this.onChange()
   }
 
-  onRecordsChanged(): void {
-    for (const [name, feature] of this.#all) this.#guard(name, () => feature.onRecordsChanged?.())
+  onChange(): void {
+    for (const [name, feature] of this.#all)
+      if (feature.onChange) this.#guard(name, () => feature.onChange?.())
   }
 
   async #endAll(end: (feature: Feature) => Promise<void> | void): Promise<void> {

@@ -49,12 +49,10 @@ export interface Feature {
   close?(keepsTasks: boolean): Promise<void> | void
   /** Is called every five seconds and for each `/readyz`, also before `open`, so it must be cheap. */
   conditions?(): readonly Condition[]
+  /** For a feature that records or counts events. Many changes have no event, so state must follow `onChange`. */
   onEvent?(event: AgentEvent): void
-  /**
-   * Is called after any records have changed. Many changes have no event, such as those from before the agent's start.
-   * So whatever is derived from the view has to follow this, too.
-   */
-  onRecordsChanged?(): void
+  /** Is called when the view may have changed: after each event, and after any records have changed. */
+  onChange?(): void
 }
 
 /** Another system's API. It shares the access control of routes, but has its own bodies and errors. */

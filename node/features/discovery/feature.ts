@@ -41,8 +41,7 @@ export function discoveryFeature(
     init: () => names.open(),
     close: (keepsTasks) => names.close(keepsTasks),
     start: () => names.start(),
-    onEvent: () => names.follow(),
-    onRecordsChanged: () => names.follow(),
+    onChange: () => names.follow(),
     conditions: () => names.conditions(),
   }
 }

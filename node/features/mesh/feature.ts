@@ -24,8 +24,7 @@ export function meshFeature(
   return {
     routes: [...meshRoutes(context.backend), ...pathRoutes((measures) => node.paths(measures))],
     start: () => node.load(),
-    onEvent: () => node.load(),
-    onRecordsChanged: () => node.load(),
+    onChange: () => node.load(),
     conditions: () => node.conditions(),
     stop: () => node.stop(),
     paths: (measures) => node.paths(measures),

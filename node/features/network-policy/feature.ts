@@ -45,8 +45,7 @@ export function networkPolicyFeature(
       isRunning = false
       await (await loading)?.close(context.keepsTasks)
     },
-    onEvent: follow,
-    onRecordsChanged: follow,
+    onChange: follow,
     conditions() {
       if (networks === undefined) follow()
       return networks?.conditions() ?? []

@@ -12,7 +12,6 @@ export function variablesFeature(context: Context): Feature {
     taskHooks: fileHooks(taskFiles),
     routes: variableRoutes(backend),
     controllers: [taskFiles.controller],
-    onEvent: () => taskFiles.onChange(),
-    onRecordsChanged: () => taskFiles.onChange(),
+    onChange: () => taskFiles.onChange(),
   }
 }
