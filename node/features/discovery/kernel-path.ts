@@ -1,9 +1,5 @@
-/**
- * Lets the kernel pass connections on, where it can: that takes half of the time, and none of this process. The
- * rules are in a table of our own. If somebody removes it, the connections go to the proxy until it is there again.
- */
-import { spawnSync } from 'node:child_process'
 import { runController } from '../../base/controller/run-controller.ts'
+import { OwnedTable, removeTable } from '../../base/nftables.ts'
 import { run } from '../../base/run.ts'
 import type { Footprint } from './footprint.ts'
 import {
@@ -22,8 +18,7 @@ export class KernelPath {
   readonly #footprint: Footprint
   /** Resolves with false if this machine lacks what it takes. */
   readonly isWorking: Promise<boolean>
-  /** Undefined if the table may not be there. */
-  #applied: Rules | undefined
+  readonly #table: OwnedTable<Rules>
   #wanted: Rules = new Map()
   #hosts: ReadonlyMap<string, string> = new Map()
   /** The addresses whose connections are ended after the next change of the rules. */
@@ -38,12 +33,13 @@ export class KernelPath {
       reconcile: (key) => this.#reconcile(key === 'verify'),
     },
     () => {
-      this.#applied = undefined
+      this.#table.applied = undefined
     },
   )
 
   constructor(footprint: Footprint) {
     this.#footprint = footprint
+    this.#table = new OwnedTable(`ip ${footprint.table}`, commandsFor.bind(null, footprint))
     this.isWorking = prepare(footprint)
   }
 
@@ -85,24 +81,17 @@ export class KernelPath {
     if (this.#controller.isStopped) return
     this.release()
     endAllConnections(this.#footprint.range)
-    removeTable(this.#footprint)
+    removeTable(`ip ${this.#footprint.table}`)
   }
 
   async #reconcile(verifies: boolean): Promise<void> {
     if (!(await this.isWorking)) return this.#gone.clear()
-    if (verifies) {
-      const tables = await run(['nft', 'list', 'tables', 'ip'])
-      if (!tables.split('\n').includes(`table ip ${this.#footprint.table}`))
-        this.#applied = undefined
-    }
+    if (verifies) await this.#table.verify()
     if (this.#controller.isStopped) return
-    const wanted = this.#wanted
     const gone = this.#gone
     this.#gone = new Set()
     try {
-      const commands = commandsFor(this.#footprint, this.#applied, wanted)
-      if (commands !== '') await run(['nft', '-f', '-'], commands)
-      this.#applied = wanted
+      await this.#table.apply(this.#wanted)
     } finally {
       if (gone.size > 0) await endConnectionsTo(gone, this.#footprint.range)
     }
@@ -113,10 +102,6 @@ async function prepare(footprint: Footprint): Promise<boolean> {
   // There may be no `nft`, and the kernel may not know what the rules need.
   const hasRules = run(['nft', '-f', '-'], commandsFor(footprint, undefined, new Map()))
   const isWorking = await hasRules.then(canEndConnections).catch(() => false)
-  if (!isWorking) removeTable(footprint)
+  if (!isWorking) removeTable(`ip ${footprint.table}`)
   return isWorking
-}
-
-function removeTable({ table }: Footprint): void {
-  spawnSync('nft', ['delete', 'table', 'ip', table], { stdio: 'ignore' })
 }

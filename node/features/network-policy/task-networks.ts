@@ -16,6 +16,7 @@ import { blockAround, parseRange } from '../../../protocol/records/mesh-range.ts
 import type { Context } from '../../api/feature.ts'
 import { succeeds } from '../../base/attempt.ts'
 import { Controller, type Result } from '../../base/controller/controller.ts'
+import { OwnedTable } from '../../base/nftables.ts'
 import { run } from '../../base/run.ts'
 import { forEachInSlices } from '../../base/slices.ts'
 import { within } from '../../base/within.ts'
@@ -71,8 +72,7 @@ export class TaskNetworks {
   #setup: Setup | undefined
   /** Undefined if it has to be compiled again. */
   #wanted: NftTable | undefined
-  /** Undefined if the table may be missing or different. */
-  #applied: NftTable | undefined
+  readonly #table: OwnedTable<NftTable>
   /** The addresses of the local instances, and what they were when leftovers were last removed. */
   #addresses: ReadonlySet<string> = new Set()
   #tidied: ReadonlySet<string> | undefined
@@ -91,6 +91,8 @@ export class TaskNetworks {
   constructor(init: TaskNetworksInit) {
     this.#init = init
     this.#names = new Names(init.self)
+    const { table } = this.#names
+    this.#table = new OwnedTable(`inet ${table}`, commandsFor.bind(null, table))
     this.#workloads = new Workloads(init.view(), init.loadFolderLabels)
   }
 
@@ -124,7 +126,7 @@ export class TaskNetworks {
       await this.#rules.add(async () => {
         this.#verifyAt = 0
         await this.#update()
-        if (this.#applied === undefined || !this.#addresses.has(address))
+        if (this.#table.applied === undefined || !this.#addresses.has(address))
           throw new Error(this.#failure ?? `this node has no rules for ${address}`)
         if (!this.#possible.enforcesPolicy && this.#unenforced.includes(job))
           throw new Error('this node cannot enforce its network policy')
@@ -155,7 +157,7 @@ export class TaskNetworks {
       .add(async () => {
         this.#isClosed = true
         this.#workloads.close()
-        if (keepsTasks || this.#applied === undefined || this.#ownBlocks().length > 0) return
+        if (keepsTasks || this.#table.applied === undefined || this.#ownBlocks().length > 0) return
         await this.#removeAll()
       })
       .catch(() => undefined)
@@ -169,7 +171,7 @@ export class TaskNetworks {
       if (process.getuid?.() === 0) await this.#reconcile()
       else this.#abilities = noAbilities
     } catch (error) {
-      this.#applied = undefined
+      this.#table.applied = undefined
       this.#abilities ??= noAbilities
       const isNeeded = this.#abilities.hasAddresses || this.#addresses.size > 0
       this.#verifyAt = performance.now() + (isNeeded ? verifyMs : tidyMs)
@@ -198,7 +200,7 @@ export class TaskNetworks {
       await this.#probe()
     const wasLost = performance.now() >= this.#verifyAt && !(await this.#verify())
     // After a failure, the next attempt waits for the next check of the table.
-    if (this.#applied === undefined && !wasLost && !isNew) return
+    if (this.#table.applied === undefined && !wasLost && !isNew) return
     if (this.#wanted === undefined) {
       const began = performance.now()
       this.#wanted = await this.#compile(setup)
@@ -282,26 +284,21 @@ export class TaskNetworks {
     return !isLocal || !hasNetwork || (address !== undefined && this.#possible.enforcesPolicy)
   }
 
-  /** Resolves with whether the table is as this agent has left it. */
+  /** Resolves with whether the table is as this agent has left it. Unlike `OwnedTable.verify`, it notices a flush. */
   async #verify(): Promise<boolean> {
     this.#verifyAt = performance.now() + verifyMs
-    if (this.#applied === undefined) return false
+    if (this.#table.applied === undefined) return false
     const command = ['nft', '--terse', 'list', 'chain', 'inet', this.#names.table, markerChain]
-    if (!(await run(command).catch(() => '')).includes('return')) this.#applied = undefined
-    return this.#applied !== undefined
+    if (!(await run(command).catch(() => '')).includes('return')) this.#table.applied = undefined
+    return this.#table.applied !== undefined
   }
 
   async #apply(wanted: NftTable): Promise<void> {
-    const applied = this.#applied
-    const load = async (before: NftTable | undefined): Promise<void> => {
-      await setImmediate()
-      const commands = commandsFor(this.#names.table, before, wanted)
-      if (commands !== '') await run(['nft', '-f', '-'], commands)
-    }
+    const { applied } = this.#table
+    const load = (): Promise<void> => setImmediate().then(() => this.#table.apply(wanted))
     // An update fails if somebody has removed the table since it was checked.
-    if (applied === undefined) await load(undefined)
-    else if (applied !== wanted) await load(applied).catch(() => load(undefined))
-    this.#applied = wanted
+    if (applied === undefined) await load()
+    else if (applied !== wanted) await load().catch(load)
     this.#abilities = this.#possible
     this.#failure = undefined
   }
@@ -325,7 +322,7 @@ export class TaskNetworks {
   }
 
   async #removeAll(): Promise<void> {
-    this.#applied = undefined
+    this.#table.applied = undefined
     this.#failure = undefined
     this.#addresses = new Set()
     this.#unenforced = []

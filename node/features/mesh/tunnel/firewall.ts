@@ -1,51 +1,29 @@
-/** The nftables rules that keep other machines out of the mesh, and away from the host ports of its instances. */
-import { spawnSync } from 'node:child_process'
 import { nodeAddressIn } from '../../../../protocol/records/mesh-range.ts'
-import { run } from '../../../base/run.ts'
+import { OwnedTable } from '../../../base/nftables.ts'
 import type { HostPort, Ports, Setup } from './plan.ts'
 
 /** The tunnel, the link to service addresses, the links to instances, and the default bridges of the engines. */
 const insideInterfaces = ['lo', 'starling*', 'stv*', 'docker0', 'podman0']
 const portSets = ['closed', 'forwarded'] as const
 
-export class Firewall {
-  readonly #table: string
-  /** It is undefined if the table may be missing. */
-  #applied: Ports | undefined
+export function tableName(suffix: string): string {
+  return `inet starling_mesh_${suffix}`
+}
 
-  constructor(suffix: string) {
-    this.#table = `inet starling_mesh_${suffix}`
-  }
-
-  /** Each change is one transaction, so no packet sees half of it. */
-  async apply(setup: Setup, ports: Ports): Promise<void> {
-    const before = this.#applied
-    const lines = before === undefined ? [emptyTable(this.#table, setup)] : []
+export function firewallFor(suffix: string, setup: Setup): OwnedTable<Ports> {
+  const table = tableName(suffix)
+  return new OwnedTable(table, (before, ports) => {
+    const lines = before === undefined ? [emptyTable(table, setup)] : []
     for (const name of portSets) {
       const had = new Set(before?.[name].map(toElement))
       const wanted = new Set(ports[name].map(toElement))
       for (const element of had)
-        if (!wanted.has(element)) lines.push(`delete element ${this.#table} ${name} { ${element} }`)
+        if (!wanted.has(element)) lines.push(`delete element ${table} ${name} { ${element} }`)
       for (const element of wanted)
-        if (!had.has(element)) lines.push(`add element ${this.#table} ${name} { ${element} }`)
+        if (!had.has(element)) lines.push(`add element ${table} ${name} { ${element} }`)
     }
-    if (lines.length === 0) return
-    this.#applied = undefined
-    await run(['nft', '-f', '-'], `${lines.join('\n')}\n`)
-    this.#applied = ports
-  }
-
-  /** Returns false if another program has removed the table. The next `apply` then restores it. */
-  async isThere(): Promise<boolean> {
-    const tables = await run(['nft', 'list', 'tables', 'inet'])
-    if (!tables.split('\n').includes(`table ${this.#table}`)) this.#applied = undefined
-    return this.#applied !== undefined
-  }
-
-  remove(): void {
-    this.#applied = undefined
-    spawnSync('nft', ['delete', 'table', ...this.#table.split(' ')], { stdio: 'ignore' })
-  }
+    return lines.map((line) => `${line}\n`).join('')
+  })
 }
 
 function toElement({ protocol, port }: HostPort): string {

@@ -3,10 +3,11 @@ import type { MemberId } from '../../../../protocol/base/id.ts'
 import type { MeshPath } from '../../../../protocol/contract/mesh.ts'
 import { nodeAddressIn } from '../../../../protocol/records/mesh-range.ts'
 import { runController } from '../../../base/controller/run-controller.ts'
+import { type OwnedTable, removeTable } from '../../../base/nftables.ts'
 import { within } from '../../../base/within.ts'
-import { Firewall } from './firewall.ts'
+import { firewallFor, tableName } from './firewall.ts'
 import { Paths } from './paths.ts'
-import type { FromTunnel, Peer, Plan, Setup } from './plan.ts'
+import type { FromTunnel, Peer, Plan, Ports, Setup } from './plan.ts'
 import {
   addOwnRoutes,
   gatewayOf,
@@ -31,14 +32,14 @@ export function interfaceName(suffix: string): string {
 /** Removes what a tunnel has made, also that of an earlier process. */
 export function removeTunnel(suffix: string): void {
   removeRoutes(interfaceName(suffix))
-  new Firewall(suffix).remove()
+  removeTable(tableName(suffix))
 }
 
 export class Tunnel {
   readonly setup: Setup
   readonly #name: string
   readonly #device: WireGuard | undefined
-  readonly #firewall: Firewall
+  readonly #firewall: OwnedTable<Ports>
   readonly #paths: Paths
   readonly #tell: (message: FromTunnel) => void
   readonly #peers = new Map<MemberId, Peer>()
@@ -77,7 +78,7 @@ export class Tunnel {
     this.#plan = plan
     this.#name = interfaceName(suffix)
     this.#device = setup.kind === 'wireguard' ? new WireGuard(this.#name) : undefined
-    this.#firewall = new Firewall(suffix)
+    this.#firewall = firewallFor(suffix, setup)
     this.#paths = new Paths(setup, this.#device)
     this.#tell = tell
     this.#controller.enqueue('leftovers')
@@ -113,7 +114,7 @@ export class Tunnel {
     const isRepairDue = ++this.#ticks % ticksPerRepair === 0
     if (isRepairDue && !(await hasOwnRoutes(this.setup, this.#name, this.#routed.size)))
       this.#isStale = true
-    const lacksRules = isRepairDue && !(await this.#firewall.isThere())
+    const lacksRules = isRepairDue && !(await this.#firewall.verify())
     // What has failed is tried again less often.
     const isDue = this.#trouble === undefined ? this.#isStale : isRepairDue
     if (lacksRules || isDue) await this.#apply()
@@ -135,7 +136,7 @@ export class Tunnel {
     this.#isStale = true
     try {
       if (isWhole) await refuseConflict(this.setup.cidr)
-      await this.#firewall.apply(this.setup, ports)
+      await this.#firewall.apply(ports)
       if (isWhole) await this.#build()
       else await this.#change(changed)
       this.#isStale = false
