@@ -1,5 +1,6 @@
 /** Finds what the path of a request names. Throws a problem where there is no such thing. */
 
+import type { MemberId } from '../../protocol/base/id.ts'
 import type {
   AllocationView,
   ClusterView,
@@ -156,4 +157,8 @@ export function findTask(
   const names = body.tasks.map(({ name }) => name)
   if (names.includes(asked)) return asked
   throw parameterProblem([{ path: '?task', message: `must be one of ${names.join(', ')}` }])
+}
+
+export function aliveMembers(view: ClusterView): MemberId[] {
+  return view.nodeBriefs().flatMap(({ id, state }) => (state === 'alive' ? id : []))
 }

@@ -7,6 +7,7 @@ import { takeoverMs } from '../../../protocol/base/owner.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
 import { isLaterRotation } from '../../../protocol/records/trust.ts'
+import { aliveMembers } from '../../api/find.ts'
 import type { Timers } from '../../base/controller/timers.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { Network } from '../../cluster/network/network.ts'
@@ -73,8 +74,7 @@ export class Repairs {
 
   #takeoverMs(): number {
     const view = this.#init.view()
-    const alive = view.nodeBriefs().flatMap(({ id, state }) => (state === 'alive' ? id : []))
-    return takeoverMs('key-repairs/', view.self, alive, turnMs)
+    return takeoverMs('key-repairs/', view.self, aliveMembers(view), turnMs)
   }
 }
 

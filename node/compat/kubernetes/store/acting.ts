@@ -1,18 +1,13 @@
-/** Decides which agents run the Kubernetes controllers. Every agent loads this file, so it imports little. */
-import type { MemberId } from '../../../../protocol/base/id.ts'
 import { rankOf } from '../../../../protocol/base/owner.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { belongsToJob } from '../../../../protocol/records/document.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
+import { aliveMembers } from '../../../api/find.ts'
 
 /** All controllers have one owner, so that their deletions share proofs. */
 export const controllersKey = 'kubernetes/'
 /** The owner, and one agent that is ready to take over. */
 const runners = 2
-
-export function aliveMembers(view: ClusterView): MemberId[] {
-  return view.nodeBriefs().flatMap(({ id, state }) => (state === 'alive' ? id : []))
-}
 
 /** An author runs them too, because the owner may have an earlier release, and only an author deletes its parts. */
 export function mustRunControllers(view: ClusterView): boolean {

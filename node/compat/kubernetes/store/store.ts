@@ -1,11 +1,11 @@
 /** Where requests get the state of the cluster, and have their changes written. */
 
-import PQueue from 'p-queue'
 import type { Command, Problem } from '../../../../protocol/contract/request.ts'
 import { byService } from '../../../../protocol/views/service.ts'
 import type { Backend } from '../../../api/backend.ts'
 import { giveVolume } from '../../../api/volumes.ts'
 import { buildIndexes } from '../../../api/whole-cluster.ts'
+import { KeyedQueue } from '../../../base/keyed-queue.ts'
 import { type Changes, commandOf, foresee, writeInOrder } from '../../shared/commit.ts'
 import { Reading } from '../../shared/reading.ts'
 import { documentsOf } from './documents.ts'
@@ -20,7 +20,7 @@ export class Store {
   readonly #backend: Backend
   readonly #served: Served
   /** The namespaces that have a change under way. */
-  readonly #queues = new Map<string, PQueue>()
+  readonly #queues = new KeyedQueue()
   #indexed: Promise<void> | undefined
 
   constructor(backend: Backend, served: Served) {
@@ -49,12 +49,7 @@ export class Store {
    * has left. No more can wait than the API has connections.
    */
   inTurn<T>(namespace: string | undefined, change: () => Promise<T>): Promise<T> {
-    const key = namespace ?? ''
-    const queue =
-      this.#queues.get(key) ??
-      new PQueue({ concurrency: 1 }).on('idle', () => this.#queues.delete(key))
-    this.#queues.set(key, queue)
-    return queue.add(change)
+    return this.#queues.add(namespace ?? '', change)
   }
 
   /**

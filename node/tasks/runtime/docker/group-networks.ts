@@ -5,9 +5,9 @@
  */
 import { isIPv4 } from 'node:net'
 import type Docker from 'dockerode'
-import PQueue from 'p-queue'
 import type { AllocationId } from '../../../../protocol/base/id.ts'
 import type { Reason } from '../../../../protocol/records/reasons.ts'
+import { KeyedQueue } from '../../../base/keyed-queue.ts'
 import { RuntimeFailure, type TaskStart } from '../runtime.ts'
 import { isOn } from './bridges.ts'
 import { type ContainerSettings, holderOptions } from './container.ts'
@@ -35,7 +35,7 @@ export class GroupNetworks {
   /** The ids of the holders that run. */
   readonly #holders = new Map<AllocationId, string>()
   /** Tasks start at the same time, so what is done to one network waits for what was begun before. */
-  readonly #queues = new Map<AllocationId, PQueue>()
+  readonly #queues = new KeyedQueue()
 
   constructor(docker: Docker, settings: ContainerSettings, images: Images, known: KnownContainers) {
     this.#docker = docker
@@ -56,7 +56,7 @@ export class GroupNetworks {
       task.mesh === undefined
         ? hasAddresses(holder, this.#settings.hostIp)
         : bridge === undefined || isOn(holder, bridge)
-    return await this.#inTurn(task.allocation, async () => {
+    return await this.#queues.add(task.allocation, async () => {
       const name = holderName(task.allocation)
       let found = await inspect(this.#docker, name)
       if (found && found.Config.Labels['starling.node'] !== this.#settings.node)
@@ -97,7 +97,7 @@ export class GroupNetworks {
 
   /** Frees the ports of an allocation of which no task runs. Its holder is removed with its other containers. */
   async close(allocation: AllocationId): Promise<void> {
-    await this.#inTurn(allocation, async () => {
+    await this.#queues.add(allocation, async () => {
       const id = this.#holders.get(allocation)
       if (id !== undefined) await stopContainer(this.#docker, id, 0)
       this.#holders.delete(allocation)
@@ -108,7 +108,7 @@ export class GroupNetworks {
   onEnded(id: string): void {
     for (const [allocation, holder] of this.#holders)
       if (holder === id)
-        this.#inTurn(allocation, () => this.#endTasksOf(allocation)).catch(() => undefined)
+        this.#queues.add(allocation, () => this.#endTasksOf(allocation)).catch(() => undefined)
   }
 
   /** Finds out which holders have ended while no events were received. */
@@ -146,13 +146,5 @@ export class GroupNetworks {
       message: 'killed, because the container that held its network had ended',
     }
     await Promise.all(cutOff.map((id) => this.#known.kill(id, reason)))
-  }
-
-  #inTurn<T>(allocation: AllocationId, act: () => Promise<T>): Promise<T> {
-    const queue =
-      this.#queues.get(allocation) ??
-      new PQueue({ concurrency: 1 }).once('idle', () => this.#queues.delete(allocation))
-    this.#queues.set(allocation, queue)
-    return queue.add(act)
   }
 }
