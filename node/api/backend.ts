@@ -9,23 +9,16 @@ import type { ClusterView } from '../../protocol/contract/view.ts'
 import type { VolumeView } from '../../protocol/contract/volume-view.ts'
 import type { Condition } from '../../protocol/records/condition.ts'
 import type { DockerSpec } from '../../protocol/records/job/docker.ts'
-import type { FilesReport } from '../base/archive/task.ts'
-import type { CopyFrom, CopyTo } from '../tasks/runtime/files.ts'
-import type {
-  ContainerEngine,
-  LogLine,
-  LogOptions,
-  Runtime,
-  TaskRef,
-  TaskStats,
-} from '../tasks/runtime/runtime.ts'
-import type { Session } from '../tasks/runtime/session.ts'
+import type { ContainerEngine, Runtime, TaskRef } from '../tasks/runtime/runtime.ts'
 import type { Sealer } from '../tasks/secrets/sealer.ts'
 import type { ServicePath } from '../tasks/services/service-path.ts'
 import type { Course, Peak, Sample } from '../tasks/usage/history.ts'
 import type { TokenSources } from './auth/identify.ts'
 
-export interface Backend extends TokenSources {
+/** Access to the tasks of this node. */
+type OwnTasks = Pick<Runtime, 'logs' | 'converse' | 'copyFrom' | 'copyTo' | 'stats'>
+
+export interface Backend extends TokenSources, OwnTasks {
   readonly self: MemberId
   readonly version: string
   readonly commit?: string | undefined
@@ -37,18 +30,10 @@ export interface Backend extends TokenSources {
   view(): ClusterView
   /** `headers` are those of the client's request, which may say that it is part of a trace. */
   request(command: Command, headers?: TraceHeaders): Promise<Reply>
-  /** What a task of this node has written. */
-  logs(ref: TaskRef, options: LogOptions): AsyncIterable<readonly LogLine[]>
-  /** Runs a command beside a task of this node, for somebody who talks with it. Resolves with its exit code. */
-  converse(ref: TaskRef, session: Session): Promise<number>
   /** Undefined if this node is not set up to run containers. */
   readonly engine?: ContainerEngine | undefined
   /** Asks this node's engine, with the logins that the task names. Resolves with null for a local image. */
   digestOf?(docker: DockerSpec): Promise<string | null> | undefined
-  /** A tar archive of what is at a path of a task of this node. */
-  copyFrom(ref: TaskRef, from: CopyFrom): AsyncIterable<Uint8Array>
-  copyTo(ref: TaskRef, to: CopyTo): Promise<FilesReport>
-  stats(ref: TaskRef): Promise<TaskStats | undefined>
   /** Gives a task of this node the weight and the limits of this request. */
   resize?: Runtime['resize']
   /** What was noted of a task of this node since then. */

@@ -1,34 +1,31 @@
 /** A line that an instance of a job has written, as text and as JSON. */
-import { integer, literal, nullable, optional, text } from '../../../protocol/base/schema.ts'
+import {
+  type Infer,
+  integer,
+  literal,
+  nullable,
+  optional,
+  text,
+} from '../../../protocol/base/schema.ts'
 import { objectShape } from '../../http/route.ts'
 
 const name = text({ max: 256 })
 const whole = integer(0, Number.MAX_SAFE_INTEGER)
 
-export interface Line {
-  /** Unix time in milliseconds. null if it comes from an agent that is too old to know. */
-  readonly at: number | null
-  readonly allocation: string
-  /** The run that it belongs to, if somebody asked for those of a job that has only runs. */
-  readonly run?: string
-  readonly slot: number
-  readonly node: string
-  readonly task: string
-  /** A notice is not from the task. It says what is missing here. */
-  readonly stream: 'stdout' | 'stderr' | 'notice'
-  /** Orders the lines of a stream, as text. It is empty for a notice, and if the agent is too old to know. */
-  readonly position: string
-  readonly text: string
-}
+export type Line = Readonly<Infer<typeof lineShape.schema>>
 
 export const lineShape = objectShape('LogLine', {
+  /** Unix time in milliseconds. null if it comes from an agent that is too old to know. */
   at: nullable(whole),
   allocation: name,
+  /** The run that it belongs to, if somebody asked for those of a job that has only runs. */
   run: optional(name),
   slot: whole,
   node: name,
   task: name,
+  /** A notice is not from the task. It says what is missing here. */
   stream: literal('stdout', 'stderr', 'notice'),
+  /** Orders the lines of a stream, as text. It is empty for a notice, and if the agent is too old to know. */
   position: name,
   text: text({ max: 1_100_000 }),
 })

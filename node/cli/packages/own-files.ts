@@ -7,17 +7,13 @@ import { existsSync } from 'node:fs'
 import { basename, resolve } from 'node:path'
 import type { Client } from '../../client/client.ts'
 import { CommandFailure } from '../../client/failure.ts'
+import type { TaskRef } from '../../tasks/runtime/runtime.ts'
 import { copyAs } from '../exec/cp.ts'
-
-interface Target {
-  readonly allocation: string
-  readonly task: string
-}
 
 /** Returns the script with its words as they are to run in the task, after all files have been copied. */
 export async function withOwnFiles(
   client: Client,
-  target: Target,
+  target: TaskRef,
   script: string,
   words: readonly string[],
 ): Promise<string[]> {

@@ -1,28 +1,10 @@
-/** What most pages show: the cluster as a whole, its nodes, its jobs and its allocations. */
-import type { QuorumView } from '../../../protocol/contract/view.ts'
 import type { Allocation } from '../../api/allocations.ts'
+import type { Cluster } from '../../api/cluster.ts'
 import type { BriefJob } from '../../api/jobs.ts'
 import type { Node } from '../../api/nodes.ts'
 import type { StoppedJob } from '../../api/past-jobs.ts'
 import { ask, list } from './client.ts'
 import { live } from './live.ts'
-
-/** What the agent says of itself and of the cluster. */
-export interface Cluster {
-  readonly quorum?: QuorumView
-  readonly self: string
-  readonly name: string
-  readonly version: string
-  readonly digest: string
-  readonly apartMs: number | null
-  readonly spread?: { readonly halfMs: number; readonly mostMs: number }
-  readonly troubles: readonly string[]
-  /** How programs on the agent's machine reach services, and why only so. */
-  readonly servicePath?: string
-  readonly servicePathReason?: string
-  /** The addresses of the agent's ingress, if it has one. */
-  readonly ingress?: readonly string[]
-}
 
 /** What says that something about a job has changed. */
 export const jobEvents = ['job-changed', 'deployment-changed', 'allocation-changed', 'slot-waiting']

@@ -9,19 +9,8 @@ import { forgetDraft } from '../data/drafts.ts'
 import { Opening } from '../parts/section.tsx'
 import type { FieldSchema } from './editor/fields.ts'
 import { exampleNamed } from './examples.ts'
-import type { Failed } from './origin.tsx'
 import './submit.css'
-import { Workshop } from './workshop.tsx'
-
-interface Beginning {
-  /** The job as it is, or an example. */
-  readonly original: string
-  /** The job as the address of the page asks for it, which is how advice is taken. */
-  readonly proposed: string | undefined
-  readonly schema: FieldSchema
-  /** The newest version, if it has failed. */
-  readonly failed: Failed | undefined
-}
+import { type Beginning, Workshop } from './workshop.tsx'
 
 async function readNew(example: string): Promise<Omit<Beginning, 'schema'>> {
   const file = exampleNamed(example, await list<BriefJob>('/v1/jobs?brief=true'))

@@ -10,17 +10,21 @@ import { Overtaken } from './overtaken.tsx'
 import { PlanView } from './plan.tsx'
 import { Submit, submitAndShow } from './submit-button.tsx'
 
-interface WorkshopProps {
+export interface Beginning {
+  /** The job as it is, or an example. */
+  readonly original: string
+  /** The text to begin with, if the address of the page asks for a change. That is how advice is taken. */
+  readonly proposed: string | undefined
+  readonly schema: FieldSchema
+  /** The newest version, if it has failed. */
+  readonly failed: Failed | undefined
+}
+
+interface WorkshopProps extends Beginning {
   /** The job that is changed. Empty for a new one. */
   readonly id: string
   /** Under which the text is kept. */
   readonly name: string
-  /** The job as it is, or an example. */
-  readonly original: string
-  /** The text to begin with, if it is not the original. */
-  readonly proposed: string | undefined
-  readonly schema: FieldSchema
-  readonly failed: Failed | undefined
   readonly startOver: () => void
 }
 

@@ -32,15 +32,20 @@ const kinds = [
   'hot-node',
   'clock-off',
   'flapping-node',
-] as const satisfies readonly Advice['kind'][]
+] as const
 
-const oneAdvice = object({
+export const adviceSchema = object({
   kind: literal(...kinds),
+  /** What it is about. One of them is there. */
   job: optional(anyText),
   node: optional(anyText),
+  /** One sentence. */
   say: anyText,
+  /** The figures behind it. */
   evidence: anyText,
+  /** What to do. */
   todo: anyText,
+  /** What the job would have instead. CPU and memory are in millicores and MiB. A job with several tasks names one. */
   change: optional(
     object({
       count: optional(whole),
@@ -49,9 +54,10 @@ const oneAdvice = object({
       memory: optional(whole),
     }),
   ),
+  /** What would come free in the whole cluster, in millicores and MiB. */
   frees: optional(object({ cpu: measured, memory: measured })),
 })
-const adviceList = list(oneAdvice, 100_000)
+const adviceList = list(adviceSchema, 100_000)
 
 const adviceShape = objectShape('Advice', { items: adviceList })
 const appliedShape = objectShape('AppliedAdvice', { ...writtenFields, applied: adviceList })

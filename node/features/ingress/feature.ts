@@ -7,11 +7,12 @@ import type { IngressSettings } from './settings.ts'
 import type { LoadRouteSource } from './table/read.ts'
 
 export function ingressFeature(
-  { backend, logger, controllers, keepsTasks }: Context,
+  context: Context,
   settings: IngressSettings | undefined,
   loadRouteSource: LoadRouteSource,
   { onTraffic }: AutoscaleFeature,
 ): Feature {
+  const { backend } = context
   const routes = ingressRoutes(backend, settings, loadRouteSource)
   if (settings === undefined) return { routes }
   let ingress: Ingress | undefined
@@ -20,15 +21,7 @@ export function ingressFeature(
     async open() {
       const { Ingress } = await import('./ingress.ts')
       const routeSource = await loadRouteSource(backend)
-      ingress = new Ingress({
-        backend,
-        logger,
-        controllers,
-        settings,
-        routeSource,
-        keepsTasks,
-        onTraffic,
-      })
+      ingress = new Ingress({ ...context, settings, routeSource, onTraffic })
       await ingress.open()
     },
     start: () => ingress?.start(),

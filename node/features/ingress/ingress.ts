@@ -3,10 +3,8 @@
 import { isDeepStrictEqual } from 'node:util'
 import { type Condition, raise } from '../../../protocol/records/condition.ts'
 import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
-import type { Backend } from '../../api/backend.ts'
+import type { Context } from '../../api/feature.ts'
 import { Controller, type Result } from '../../base/controller/controller.ts'
-import type { ControllerSet } from '../../base/controller/controller-set.ts'
-import type { Logger } from '../../base/logger.ts'
 import { localView } from '../../cluster/machine/local-view.ts'
 import { knowsHosts } from '../discovery/names.ts'
 import { Orders } from './certificates/orders.ts'
@@ -16,12 +14,11 @@ import { type RouteSource, readRoutingTable } from './table/read.ts'
 import type { RoutingTable } from './table/table.ts'
 import { Workers, type WorkersInit } from './workers.ts'
 
-export interface IngressInit extends Pick<WorkersInit, 'onTraffic'> {
-  readonly backend: Backend
+export interface IngressInit
+  extends Pick<WorkersInit, 'onTraffic'>,
+    Pick<Context, 'backend' | 'logger' | 'controllers'> {
   readonly settings: IngressSettings
   readonly routeSource: RouteSource
-  readonly logger: Logger
-  readonly controllers: ControllerSet
   /** Tasks go on when the agent stops, and so does the ingress for a while. */
   readonly keepsTasks: boolean
 }

@@ -14,16 +14,13 @@ export function upgradeFeature(
   upgrades: 'auto' | 'off',
   { artifacts }: ArtifactsFeature,
 ): UpgradeFeature {
-  const { backend, directory, logger, view, isReady, onChanged } = context
+  const { backend, directory } = context
   const upgrader = new Upgrader({
+    ...context,
     data: context.dataDir,
     host: systemHost(context.dataDir),
     isAllowed: upgrades === 'auto',
     setAside: directory.setAside,
-    logger,
-    view,
-    isReady,
-    onChanged,
     api: context.apiUrl,
     fetch: (sha256, source, signal) => artifacts.fetch(sha256, source, signal),
   })

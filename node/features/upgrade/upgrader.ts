@@ -3,11 +3,10 @@
  * (watchdog.ts). Then it tells the cluster what the watchdog has noted, whichever version it is by then.
  */
 
-import type { ClusterView } from '../../../protocol/contract/view.ts'
 import type { Installation, UpgradeBody } from '../../../protocol/records/upgrade.ts'
 import { openUpgradeIn, progressOf } from '../../../protocol/upgrade/progress.ts'
+import type { Context } from '../../api/feature.ts'
 import { Controller } from '../../base/controller/controller.ts'
-import type { Logger } from '../../base/logger.ts'
 import type { SetAside } from '../../cluster/storage/set-aside.ts'
 import { steadyAllocations } from './health.ts'
 import type { UpgradeHost } from './host.ts'
@@ -15,21 +14,15 @@ import { failed, type Note } from './note.ts'
 import { UnreadableJobs } from './unreadable-jobs.ts'
 import type { Brief } from './watchdog.ts'
 
-export interface UpgraderInit {
+export interface UpgraderInit extends Pick<Context, 'logger' | 'view' | 'isReady' | 'onChanged'> {
   readonly setAside?: Pick<SetAside, 'keysIn'>
   readonly data: string
   readonly host: UpgradeHost
   /** This is false if the operator keeps the node out of upgrades. */
   readonly isAllowed: boolean
-  readonly logger: Logger
-  view(): ClusterView
-  /** There is no view before this is true. */
-  isReady(): boolean
   api(): string
   /** Resolves with the path of the file once this node has it. */
   fetch(sha256: string, source: string | undefined, signal: AbortSignal): Promise<string>
-  /** What the node's record has to say has changed. */
-  onChanged(): void
 }
 
 const resyncMs = 1000

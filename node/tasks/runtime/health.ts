@@ -100,23 +100,13 @@ interface Watched {
 }
 
 export class CheckMonitor {
-  readonly #exec: Exec
-  readonly #engine: CheckTarget['engine']
-  readonly #environment: Runtime['environment']
-  readonly #onChange: (change: CheckChange) => void
-  readonly #beforeFailure: CheckMonitorOptions['beforeFailure']
-  readonly #machine: Machine | undefined
+  readonly #options: CheckMonitorOptions
   readonly #queue: PQueue
   readonly #random: () => number
   readonly #watched = new Map<string, Watched[]>()
 
   constructor(options: CheckMonitorOptions) {
-    this.#exec = options.exec
-    this.#engine = options.engine
-    this.#environment = options.environment
-    this.#onChange = options.onChange
-    this.#beforeFailure = options.beforeFailure
-    this.#machine = options.machine
+    this.#options = options
     this.#queue = new PQueue({ concurrency: options.concurrency ?? 32 })
     this.#random = options.random ?? Math.random
   }
@@ -203,12 +193,12 @@ export class CheckMonitor {
   async #run(check: Watched): Promise<void> {
     if (!check.isWatched) return
     const host = this.#hostOf(check)
-    const target = { ref: check.ref, host, port: check.port, engine: this.#engine }
-    const result = await runCheck(check.spec, target, this.#exec)
+    const target = { ref: check.ref, host, port: check.port, engine: this.#options.engine }
+    const result = await runCheck(check.spec, target, this.#options.exec)
     if (!check.isWatched) return
     check.runs++
     // The address may have changed a moment ago, and that is no failure of the task.
-    if (check.state.passing && result?.passing === false) this.#machine?.refresh()
+    if (check.state.passing && result?.passing === false) this.#options.machine?.refresh()
     if (result !== undefined && host === this.#hostOf(check)) await this.#count(check, result)
     if (!isOver(check)) return this.#schedule(check)
     const all = this.#watched.get(taskKey(check.ref)) ?? []
@@ -217,7 +207,9 @@ export class CheckMonitor {
 
   #hostOf({ spec, host }: Watched): string {
     if (host !== undefined) return host
-    return spec.loopback || this.#machine === undefined ? '127.0.0.1' : this.#machine.bind
+    return spec.loopback || this.#options.machine === undefined
+      ? '127.0.0.1'
+      : this.#options.machine.bind
   }
 
   async #count(check: Watched, result: CheckResult): Promise<void> {
@@ -231,7 +223,7 @@ export class CheckMonitor {
     if (passing) {
       if (isTurn) this.#tell(check, passing, '')
     } else if (isTurn || isPatienceOver(check)) {
-      if (isTurn) await this.#beforeFailure?.(check.ref)
+      if (isTurn) await this.#options.beforeFailure?.(check.ref)
       const output = await this.#shown(check, result)
       if (check.isWatched && (isTurn || output !== check.told)) this.#tell(check, passing, output)
     }
@@ -241,13 +233,13 @@ export class CheckMonitor {
     check.told = output
     check.patienceMs = passing ? patienceMs : check.patienceMs * 2
     check.patientSinceMs = performance.now()
-    this.#onChange({ ...check.ref, check: check.index, passing, output })
+    this.#options.onChange({ ...check.ref, check: check.index, passing, output })
   }
 
   /** Without the values of the task's secrets nobody knows what to hide, so nothing is shown. */
   async #shown({ ref, secretVariables }: Watched, result: CheckResult): Promise<string> {
     if (secretVariables.length === 0) return describe(result)
-    const env = await this.#environment(ref).catch(() => ({}))
+    const env = await this.#options.environment(ref).catch(() => ({}))
     const isKnown = secretVariables.every((variable) => Object.hasOwn(env, variable))
     return isKnown ? describe(result, (text) => hideSecrets(text, { env, secretVariables })) : ''
   }

@@ -4,6 +4,7 @@
  */
 import { hash, randomUUID } from 'node:crypto'
 import type { MemberId } from '../../../../protocol/base/id.ts'
+import type { Infer } from '../../../../protocol/base/schema.ts'
 import type { Notification } from '../../../../protocol/contract/effect.ts'
 import { shownEvent } from '../../../../protocol/contract/shown.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
@@ -13,20 +14,10 @@ import { shortened } from '../../../../protocol/records/cause.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import { dotName } from '../../../../protocol/replication/store/record.ts'
 import { outletLimits } from '../send/limits.ts'
+import type { hookEventSchema } from './offer.ts'
 
 /** This is what agents store, and offer to each other. */
-export interface HookEvent {
-  readonly id: string
-  /** Unix time in milliseconds. */
-  readonly at: number
-  /** This member sends it, as long as it is there. Without one, the first of the keepers does. */
-  readonly first: MemberId | null
-  /** This is set if the event says that this member is down. */
-  readonly deathOf?: MemberId
-  /** That member has said that it would be back by then. So the event waits, and is dropped at its return. */
-  readonly excusedUntil?: number
-  readonly body: string
-}
+export type HookEvent = Readonly<Infer<typeof hookEventSchema>>
 
 export interface Identity {
   /** This tells the event from all others of its type. */

@@ -22,9 +22,13 @@ const ids = list(id, outletLimits.offeredEvents)
 export const hookEventSchema = object(
   {
     id,
+    /** Unix time in milliseconds. */
     at: natural,
+    /** This member sends it, as long as it is there. Without one, the first of the keepers does. */
     first: nullable(member),
+    /** This is set if the event says that this member is down. */
     deathOf: optional(member),
+    /** That member has said that it would be back by then. So the event waits, and is dropped at its return. */
     excusedUntil: optional(natural),
     body: text({ max: 16_384 }),
   },

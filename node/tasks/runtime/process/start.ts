@@ -35,7 +35,7 @@ import {
   writeRecord,
 } from '../task-directory.ts'
 import { markers } from '../task-processes.ts'
-import { resolverText } from './invocation.ts'
+import { resolverText, type Surroundings } from './invocation.ts'
 import { type Launch, type Launched, launch } from './launch.ts'
 import { canSet, type ReadyShell, type SpareShell } from './spare-shell.ts'
 import { writeTexts } from './text-files.ts'
@@ -52,15 +52,9 @@ export interface StartSettings {
   readonly isolation: Isolation | undefined
 }
 
-interface Prepared {
+interface Prepared extends Omit<Surroundings, 'wrapper'> {
   readonly command: readonly string[]
-  readonly env: { readonly [name: string]: string }
-  readonly directory: string
   readonly user: User | undefined
-  readonly resolverFile: string | undefined
-  readonly mounts: readonly string[] | undefined
-  readonly fence: readonly string[] | undefined
-  readonly namespace: string | undefined
 }
 
 export interface Started {
