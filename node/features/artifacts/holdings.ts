@@ -13,8 +13,8 @@ import { findJob, nodeName } from '../../api/find.ts'
 import { askNodes, type Missing, wasForwarded } from '../../api/proxy.ts'
 import { anyText, whole } from '../../api/shapes.ts'
 import { name } from '../../http/parameter.ts'
-import { problemShape, RequestProblem } from '../../http/problem.ts'
-import { type Route, route, type Shape } from '../../http/route.ts'
+import { problemAnswers, RequestProblem } from '../../http/problem.ts'
+import { objectShape, type Route, route } from '../../http/route.ts'
 import { signalOf } from '../../http/stream.ts'
 import type { ContainerEngine, PullProgress } from '../../tasks/runtime/runtime.ts'
 import type { Artifacts } from './artifacts.ts'
@@ -60,15 +60,13 @@ const pull = object({
   isUnpacking: boolean(),
 })
 
-const holdingsShape: Shape = {
-  name: 'Artifacts',
-  schema: object({ items: list(holding, 100_000), pulls: optional(list(pull, 100_000)), missing }),
-}
+const holdingsShape = objectShape('Artifacts', {
+  items: list(holding, 100_000),
+  pulls: optional(list(pull, 100_000)),
+  missing,
+})
 
-const removedShape: Shape = {
-  name: 'RemovedArtifact',
-  schema: object({ nodes: list(anyText, 100_000), missing }),
-}
+const removedShape = objectShape('RemovedArtifact', { nodes: list(anyText, 100_000), missing })
 
 export interface Arriving {
   readonly node: string
@@ -119,7 +117,7 @@ function listRoute(backend: Backend, artifacts: Artifacts, engine?: ContainerEng
     need: { role: 'read', subject: 'own' },
     summary: 'List stored artifacts, and the files and images that are being downloaded',
     query: { job: name('Only those of this job, on the nodes that have instances of it.') },
-    answers: { 200: { shape: holdingsShape }, 404: { shape: problemShape } },
+    answers: { 200: { shape: holdingsShape }, ...problemAnswers(404) },
     async handle({ query: { job }, request, reply }): Promise<Holdings> {
       const own = await holdingsHere(backend, artifacts)
       const view = viewFor(backend, request)
@@ -222,7 +220,7 @@ function removeRoute(backend: Backend, artifacts: Artifacts): Route {
     path: '/v1/artifacts/:sha256',
     need: { role: 'operate', subject: 'cluster' },
     summary: 'Delete an artifact from all nodes, unless a job or a volume snapshot uses it',
-    answers: { 200: { shape: removedShape }, 409: { shape: problemShape } },
+    answers: { 200: { shape: removedShape }, ...problemAnswers(409) },
     async handle({ params, request, reply }): Promise<RemovedArtifact> {
       const view = backend.view()
       const sha256 = params.sha256!

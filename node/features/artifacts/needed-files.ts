@@ -3,23 +3,21 @@ import { Readable } from 'node:stream'
 import { text as textOf } from 'node:stream/consumers'
 import type { MemberId } from '../../../protocol/base/id.ts'
 import { limits } from '../../../protocol/base/limits.ts'
-import { list, object } from '../../../protocol/base/schema.ts'
+import { list } from '../../../protocol/base/schema.ts'
 import { type ArtifactSpec, artifactSchema } from '../../../protocol/records/job/artifact.ts'
 import { checkBody } from '../../http/body.ts'
-import { problemShape, RequestProblem } from '../../http/problem.ts'
-import { type Route, route, type Shape } from '../../http/route.ts'
+import { problemAnswers, RequestProblem } from '../../http/problem.ts'
+import { objectShape, type Route, route } from '../../http/route.ts'
 import { type Cluster, send } from './peers.ts'
 
 /** After this time the instance moves all the same. */
 const patienceMs = 600_000
 const path = '/v1/needed-files'
 
-const neededShape: Shape = {
-  name: 'NeededFiles',
-  schema: object({ artifacts: list(artifactSchema, limits.tasksPerJob * limits.artifactsPerTask) }),
-}
-const fetchedShape: Shape = { name: 'FetchedFiles', schema: object({}) }
-const problem = { shape: problemShape }
+const neededShape = objectShape('NeededFiles', {
+  artifacts: list(artifactSchema, limits.tasksPerJob * limits.artifactsPerTask),
+})
+const fetchedShape = objectShape('FetchedFiles', {})
 
 export interface FetchesFiles {
   fetchAll(artifacts: readonly ArtifactSpec[]): Promise<void>
@@ -32,7 +30,7 @@ export function neededFilesRoute(files: FetchesFiles): Route {
     need: { role: 'submit', subject: 'shared' },
     summary: 'Prefetch, verify and unpack the artifacts of a task on this node',
     body: neededShape,
-    answers: { 200: { shape: fetchedShape }, 422: problem, 502: problem },
+    answers: { 200: { shape: fetchedShape }, ...problemAnswers(422, 502) },
     endless: true,
     async handle({ body }) {
       const { artifacts } = checkBody('list', neededShape.schema, body) as {

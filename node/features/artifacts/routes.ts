@@ -9,37 +9,31 @@ import { FilesFailure } from '../../base/archive/failure.ts'
 import { fileType, uploadIn } from '../../http/archive.ts'
 import { checkBody } from '../../http/body.ts'
 import { copies } from '../../http/parameter.ts'
-import { problemShape, RequestProblem } from '../../http/problem.ts'
-import { type Route, route, type Shape } from '../../http/route.ts'
+import { problemAnswers, RequestProblem } from '../../http/problem.ts'
+import { objectShape, type Route, route } from '../../http/route.ts'
 import { sendChunks, signalOf } from '../../http/stream.ts'
 import type { Artifacts } from './artifacts.ts'
 import { behindHeader, type Effort, insteadHeader, problemHeader, sizeHeader } from './peers.ts'
 import { ArtifactFailure, type ArtifactProblem } from './sources/failure.ts'
 import { Uploads } from './uploads.ts'
 
-const fetchShape: Shape = {
-  name: 'ArtifactFetch',
-  schema: object({
-    /** Where the file comes from, as a job names it. A file that was pushed has no source. */
-    source: optional(sourceSchema),
-    /**
-     * What the node may do if it does not have the file. `kept`: nothing. `source`: download it. `anywhere`: also ask
-     * other nodes.
-     */
-    effort: literal('kept', 'source', 'anywhere'),
-    /** The id of the node that asks. It may be sent to another one. */
-    asker: optional(text({ max: limits.memberIdLength })),
-  }),
-}
+const fetchShape = objectShape('ArtifactFetch', {
+  /** Where the file comes from, as a job names it. A file that was pushed has no source. */
+  source: optional(sourceSchema),
+  /**
+   * What the node may do if it does not have the file. `kept`: nothing. `source`: download it. `anywhere`: also ask
+   * other nodes.
+   */
+  effort: literal('kept', 'source', 'anywhere'),
+  /** The id of the node that asks. It may be sent to another one. */
+  asker: optional(text({ max: limits.memberIdLength })),
+})
 
-const keptShape: Shape = {
-  name: 'KeptArtifact',
-  schema: object({
-    sha256: digestSchema,
-    /** How many nodes have it. */
-    copies: integer(1, 100_000),
-  }),
-}
+const keptShape = objectShape('KeptArtifact', {
+  sha256: digestSchema,
+  /** How many nodes have it. */
+  copies: integer(1, 100_000),
+})
 
 export interface KeptArtifact {
   readonly sha256: string
@@ -47,7 +41,6 @@ export interface KeptArtifact {
 }
 
 const copiesWanted = 2
-const problem = { shape: problemShape }
 
 export function artifactRoutes(artifacts: Artifacts): Route[] {
   const uploads = new Uploads()
@@ -59,7 +52,7 @@ export function artifactRoutes(artifacts: Artifacts): Route[] {
       summary: 'Upload an artifact. Tasks refer to it by its SHA-256',
       query: copies,
       upload: fileType,
-      answers: { 200: { shape: keptShape }, 415: problem, 422: problem, 507: problem },
+      answers: { 200: { shape: keptShape }, ...problemAnswers(415, 422, 507) },
       endless: true,
       async handle({ params, query, request, reply }): Promise<KeptArtifact> {
         const { sha256 } = digestIn(params)
@@ -78,13 +71,7 @@ export function artifactRoutes(artifacts: Artifacts): Route[] {
       need: { role: 'operate', subject: 'cluster' },
       summary: 'Download an artifact. The node fetches and streams it if it has no copy',
       body: fetchShape,
-      answers: {
-        200: { mediaType: fileType },
-        404: problem,
-        422: problem,
-        502: problem,
-        507: problem,
-      },
+      answers: { 200: { mediaType: fileType }, ...problemAnswers(404, 422, 502, 507) },
       endless: true,
       async handle({ params, body, request, reply }) {
         const { source, effort, asker } = checkBody('fetch', fetchShape.schema, body) as {

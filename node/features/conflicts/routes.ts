@@ -27,8 +27,8 @@ import { nodeName } from '../../api/find.ts'
 import { anyText, memberId, toWritten, whole, writtenShape } from '../../api/shapes.ts'
 import { flatMapInSlices } from '../../base/slices.ts'
 import { copies, name, parameterProblem } from '../../http/parameter.ts'
-import { problemShape, RequestProblem } from '../../http/problem.ts'
-import { type Route, route } from '../../http/route.ts'
+import { problemAnswers, RequestProblem } from '../../http/problem.ts'
+import { objectShape, type Route, route } from '../../http/route.ts'
 import {
   type FindLostObjects,
   type LostObject,
@@ -73,12 +73,8 @@ export interface Conflicts {
   readonly items: readonly Conflict[]
 }
 
-const conflictsShape = {
-  name: 'Conflicts',
-  schema: object({ items: list(conflictSchema, listedMax) }),
-}
-const problem = { shape: problemShape }
-const written = { 200: { shape: writtenShape }, 404: problem, 503: problem, 507: problem }
+const conflictsShape = objectShape('Conflicts', { items: list(conflictSchema, listedMax) })
+const written = { 200: { shape: writtenShape }, ...problemAnswers(404, 503, 507) }
 
 /** Without `findObjects`, no object of a compatibility API can be restored. */
 export function conflictRoutes(backend: Source, findObjects?: FindLostObjects): Route[] {
@@ -113,7 +109,7 @@ export function conflictRoutes(backend: Source, findObjects?: FindLostObjects): 
       need: { role: 'submit', subject: 'own' },
       summary: 'Make the lost change again, and remove the conflict',
       query: copies,
-      answers: { ...written, 409: problem, 422: problem },
+      answers: { ...written, ...problemAnswers(409, 422) },
       async handle({ request, reply, params, query }) {
         const object = (await lostObjects()).get(params.id!)
         const conflict = findChangeable(backend, request, params.id!)
@@ -155,7 +151,10 @@ function showRoute(
     path: '/v1/conflicts/:id',
     need: { role: 'read', subject: 'own' },
     summary: 'Get a conflict, with the whole value of a large ConfigMap',
-    answers: { 200: { shape: { name: 'Conflict', schema: conflictSchema } }, 404: problem },
+    answers: {
+      200: { shape: { name: 'Conflict', schema: conflictSchema } },
+      ...problemAnswers(404),
+    },
     async handle({ request, params }): Promise<Conflict> {
       const object = (await lostObjects()).get(params.id!)
       const view = viewFor(backend, request)

@@ -4,7 +4,7 @@ import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { nodeName } from '../../api/find.ts'
 import { anyText, whole } from '../../api/shapes.ts'
 import { allRights } from '../../http/need.ts'
-import { problemShape, RequestProblem } from '../../http/problem.ts'
+import { problemAnswers, RequestProblem } from '../../http/problem.ts'
 import { type Route, route } from '../../http/route.ts'
 import { type DeletionGate, waitingMax } from './gate.ts'
 import { type Entry, entriesMax } from './log.ts'
@@ -29,12 +29,9 @@ const deletionsSchema = object({
 export type ShownDeletion = Infer<typeof deletionSchema>
 export type Deletions = Infer<typeof deletionsSchema>
 
-const problem = { shape: problemShape }
 const answers = {
   200: { shape: { name: 'Deletion', schema: deletionSchema } },
-  404: problem,
-  503: problem,
-  507: problem,
+  ...problemAnswers(404, 503, 507),
 }
 
 export function deletionRoutes(
@@ -67,7 +64,7 @@ export function deletionRoutes(
       path: '/v1/deletions/:id/restore',
       need: allRights,
       summary: 'Restore an object that was deleted automatically',
-      answers: { ...answers, 409: problem, 422: problem },
+      answers: { ...answers, ...problemAnswers(409, 422) },
       async handle({ params }) {
         const entry = find(params.id!)
         if (entry.bytes === 0)

@@ -6,7 +6,7 @@ import { type Pool, poolsMax } from '../../../protocol/placement/pools/pool.ts'
 import type { Backend } from '../../api/backend.ts'
 import { anyText, whole } from '../../api/shapes.ts'
 import { asWritten, checkBody } from '../../http/body.ts'
-import { problemShape } from '../../http/problem.ts'
+import { problemAnswers } from '../../http/problem.ts'
 import { type Route, route } from '../../http/route.ts'
 import { poolsFileFields } from './config.ts'
 import { type NodeScaler, stepsKept } from './node-scaler.ts'
@@ -67,7 +67,7 @@ export function poolRoutes(backend: Backend, scaler: NodeScaler | undefined): Ro
       need: { role: 'read', subject: 'cluster' },
       summary: 'Dry run for the node pools of a file',
       body: fileShape,
-      answers: { 200: { shape }, 422: { shape: problemShape } },
+      answers: { 200: { shape }, ...problemAnswers(422) },
       handle: ({ body }): ShownPools => {
         const { pools } = checkBody('pools file', fileShape.schema, body ?? {})
         return { dryRun: true, ...shownPlan(backend.view(), pools), steps: [] }

@@ -12,8 +12,8 @@ import { having, many } from '../../base/json/shapes.ts'
 import { archiveType, uploadIn } from '../../http/archive.ts'
 import { allRights } from '../../http/need.ts'
 import { flag, name, parameterProblem, wholeNumber } from '../../http/parameter.ts'
-import { problemShape, RequestProblem } from '../../http/problem.ts'
-import { type Route, route } from '../../http/route.ts'
+import { problemAnswers, RequestProblem } from '../../http/problem.ts'
+import { objectShape, type Route, route } from '../../http/route.ts'
 import { explain } from './routes.ts'
 import type { VolumeTransfers } from './transfers.ts'
 
@@ -27,7 +27,6 @@ const ownerSchema = object({
   size: integer(0, sizeMax),
   tag: text({ max: 4, pattern: /^[0-9a-f]*$/, hint: 'must be hexadecimal' }),
 })
-const problem = { shape: problemShape }
 
 export function importRoute(transfers: VolumeTransfers, backend: Backend): Route {
   return route({
@@ -46,13 +45,8 @@ export function importRoute(transfers: VolumeTransfers, backend: Backend): Route
     },
     upload: archiveType,
     answers: {
-      200: { shape: { name: 'ImportedVolume', schema: object({ id: anyText }) } },
-      409: problem,
-      415: problem,
-      422: problem,
-      502: problem,
-      504: problem,
-      507: problem,
+      200: { shape: objectShape('ImportedVolume', { id: anyText }) },
+      ...problemAnswers(409, 415, 422, 502, 504, 507),
     },
     endless: true,
     async handle({ query, request, reply }) {

@@ -8,7 +8,7 @@ import { findVolume } from '../../api/volumes.ts'
 import { FilesFailure } from '../../base/archive/failure.ts'
 import { archiveType, uploadIn } from '../../http/archive.ts'
 import { flag } from '../../http/parameter.ts'
-import { problemShape, RequestProblem } from '../../http/problem.ts'
+import { problemAnswers, RequestProblem } from '../../http/problem.ts'
 import { type Route, route, type Shape } from '../../http/route.ts'
 import { sendChunks, signalOf } from '../../http/stream.ts'
 import { RuntimeFailure } from '../../tasks/runtime/runtime.ts'
@@ -21,8 +21,7 @@ const copyShape: Shape = {
   schema: object({ sha256: digestSchema }),
 }
 
-const problem = { shape: problemShape }
-const problems = { 404: problem, 409: problem, 422: problem, 502: problem, 507: problem }
+const problems = problemAnswers(404, 409, 422, 502, 507)
 
 export function transferRoutes(transfers: VolumeTransfers, backend: Backend): Route[] {
   return [
@@ -71,7 +70,7 @@ function restoreRoute(transfers: VolumeTransfers, backend: Backend): Route {
     need: { role: 'operate', subject: 'volume' },
     summary: 'Replace the data of an unused volume with a tar archive, plain or gzip',
     upload: archiveType,
-    answers: { 200: { shape: copyShape }, 415: problem, ...problems },
+    answers: { 200: { shape: copyShape }, ...problems, ...problemAnswers(415) },
     endless: true,
     async handle({ params, request, reply }) {
       const volume = findVolume(params.id!, backend.view())
@@ -102,7 +101,7 @@ function receiveRoute(transfers: VolumeTransfers, backend: Backend): Route {
     need: { role: 'admin', subject: 'cluster' },
     summary: 'Internal: receive a volume that moves to this node',
     upload: archiveType,
-    answers: { 200: { shape: copyShape }, 415: problem, ...problems },
+    answers: { 200: { shape: copyShape }, ...problems, ...problemAnswers(415) },
     endless: true,
     async handle({ params, request, reply }) {
       const id = params.id!

@@ -15,8 +15,8 @@ import type { Backend } from '../../../api/backend.ts'
 import { anyText, toWritten, type Written, whole, writtenShape } from '../../../api/shapes.ts'
 import { checkBody } from '../../../http/body.ts'
 import { allRights } from '../../../http/need.ts'
-import { problemShape, RequestProblem } from '../../../http/problem.ts'
-import { type Route, route } from '../../../http/route.ts'
+import { problemAnswers, RequestProblem } from '../../../http/problem.ts'
+import { objectShape, type Route, route } from '../../../http/route.ts'
 import {
   attemptSchema,
   scheduleFields as fields,
@@ -72,8 +72,7 @@ const listedSchema = object({
   state: literal('complete', 'partial', 'unfinished'),
   isManual: boolean(),
 })
-const problem = { shape: problemShape }
-const written = { 200: { shape: writtenShape }, 409: problem, 503: problem }
+const written = { 200: { shape: writtenShape }, ...problemAnswers(409, 503) }
 
 export function scheduleRoutes(backend: Backend, scheduler: BackupScheduler): Route[] {
   const path = '/v1/backup-schedule'
@@ -92,7 +91,7 @@ export function scheduleRoutes(backend: Backend, scheduler: BackupScheduler): Ro
       need: allRights,
       summary: 'Schedule backups to an S3-compatible store. Omitted fields keep their values',
       body: { name: 'BackupScheduleChange', schema: changeSchema },
-      answers: { ...written, 400: problem, 413: problem, 415: problem, 422: problem },
+      answers: { ...written, ...problemAnswers(400, 413, 415, 422) },
       handle: ({ body }) => change(backend, scheduler, checkBody('schedule', changeSchema, body)),
     }),
     route({
@@ -100,7 +99,7 @@ export function scheduleRoutes(backend: Backend, scheduler: BackupScheduler): Ro
       path,
       need: allRights,
       summary: 'Stop scheduled backups. Those in the bucket stay',
-      answers: { ...written, 404: problem },
+      answers: { ...written, ...problemAnswers(404) },
       async handle() {
         if ((await scheduler.documents.schedule.readLatest()) === undefined) throw noSchedule()
         return toWritten(await scheduler.documents.schedule.write(undefined))
@@ -112,15 +111,15 @@ export function scheduleRoutes(backend: Backend, scheduler: BackupScheduler): Ro
 
 function bucketRoutes(scheduler: BackupScheduler): Route[] {
   const { documents } = scheduler
-  const listShape = { name: 'BackupList', schema: object({ items: list(listedSchema, listedMax) }) }
-  const startedShape = { name: 'StartedBackup', schema: object({ id: anyText }) }
+  const listShape = objectShape('BackupList', { items: list(listedSchema, listedMax) })
+  const startedShape = objectShape('StartedBackup', { id: anyText })
   return [
     route({
       method: 'GET',
       path: '/v1/backups',
       need: allRights,
       summary: 'List the backups in the bucket, the newest first',
-      answers: { 200: { shape: listShape }, 404: problem, 502: problem },
+      answers: { 200: { shape: listShape }, ...problemAnswers(404, 502) },
       async handle() {
         const schedule = documents.schedule.read()
         if (schedule === undefined) throw noSchedule()
@@ -136,7 +135,7 @@ function bucketRoutes(scheduler: BackupScheduler): Route[] {
       path: '/v1/backups',
       need: { role: 'operate', subject: 'cluster' },
       summary: 'Start a backup to the bucket now',
-      answers: { 200: { shape: startedShape }, 404: problem, 409: problem, 503: problem },
+      answers: { 200: { shape: startedShape }, ...problemAnswers(404, 409, 503) },
       async handle() {
         await Promise.all([documents.schedule.readLatest(), documents.status.readLatest()])
         return { id: await scheduler.begin(true) }
@@ -147,7 +146,7 @@ function bucketRoutes(scheduler: BackupScheduler): Route[] {
       path: '/v1/backups/cancel',
       need: { role: 'operate', subject: 'cluster' },
       summary: 'Cancel the running backup',
-      answers: { 200: { shape: startedShape }, 404: problem, 409: problem, 503: problem },
+      answers: { 200: { shape: startedShape }, ...problemAnswers(404, 409, 503) },
       handle: async () => ({ id: await scheduler.cancel() }),
     }),
   ]

@@ -5,8 +5,8 @@ import type { Backend } from '../../../api/backend.ts'
 import { anyText, whole } from '../../../api/shapes.ts'
 import { checkBody } from '../../../http/body.ts'
 import { name } from '../../../http/parameter.ts'
-import { problemShape } from '../../../http/problem.ts'
-import { type Route, route } from '../../../http/route.ts'
+import { problemAnswers } from '../../../http/problem.ts'
+import { objectShape, type Route, route } from '../../../http/route.ts'
 import { signalOf } from '../../../http/stream.ts'
 import { catchUp, peersOf } from '../../deletions/catch-up.ts'
 import { versionsOf, versionsPath, versionsSchema } from '../../deletions/versions.ts'
@@ -33,7 +33,6 @@ const backupSchema = object({
   items: list(itemSchema, limits.records),
   warning: optional(anyText),
 })
-const problem = { shape: problemShape }
 
 export function backupRoutes(backend: Backend): Route[] {
   return [
@@ -67,9 +66,8 @@ export function backupRoutes(backend: Backend): Route[] {
       summary: 'Restore one item of a backup, unless its name exists',
       body: { name: 'BackupItem', schema: restorableSchema },
       answers: {
-        200: { shape: { name: 'Restored', schema: object({ restored: boolean() }) } },
-        ...{ 400: problem, 409: problem, 413: problem, 415: problem, 422: problem },
-        ...{ 503: problem, 507: problem },
+        200: { shape: objectShape('Restored', { restored: boolean() }) },
+        ...problemAnswers(400, 409, 413, 415, 422, 503, 507),
       },
       handle: async ({ body }) => ({
         restored: await restore(checkBody('item', restorableSchema, body), backend),
