@@ -113,7 +113,8 @@ const usersShown = 10
 
 function warning({ jobs }: DeletedSecret): string {
   if (jobs.length === 0) return ''
-  return `warning: these jobs name it, and none of their tasks starts until it is set again: ${named(jobs, usersShown)}\n`
+  const users = named(jobs, usersShown)
+  return `warning: these jobs name it, and none of their tasks starts until it is set again: ${users}\n`
 }
 
 /** A file is taken as it is. From standard input one line break at the end is left out, as `echo` adds it. */

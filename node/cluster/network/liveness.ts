@@ -1,3 +1,8 @@
+/**
+ * The knock of the failure detector: whether the process of a silent member still runs. A wrong yes delays a failover,
+ * so an accepted connection is not enough. This machine may have the same address, and a proxy or a process that is
+ * exiting accepts a connection and then closes it.
+ */
 import { succeeds } from '../../base/attempt.ts'
 import { connectWithin, socketTimer } from '../../base/connect.ts'
 import { type HostPort, listenedOn } from './wire/address.ts'

@@ -1,3 +1,4 @@
+/** What most pages show: the cluster as a whole, its nodes, its jobs and its allocations. */
 import type { Allocation } from '../../api/allocations.ts'
 import type { Cluster } from '../../api/cluster.ts'
 import type { BriefJob } from '../../api/jobs.ts'

@@ -101,11 +101,9 @@ export function live<T>(
     refresh,
     write: (method, path, body) => writeThen(refresh, path, { method, body }),
     use() {
-      users += 1
-      if (users === 1) stops = follow()
+      if (++users === 1) stops = follow()
       return () => {
-        users -= 1
-        if (users > 0) return
+        if (--users > 0) return
         clearTimeout(timer)
         for (const stop of stops) stop()
       }

@@ -1,3 +1,7 @@
+/**
+ * Lets the kernel pass connections on, where it can: that takes half of the time, and none of this process. The
+ * rules are in a table of our own. If somebody removes it, the connections go to the proxy until it is there again.
+ */
 import { runController } from '../../base/controller/run-controller.ts'
 import { OwnedTable, removeTable } from '../../base/nftables.ts'
 import { run } from '../../base/run.ts'

@@ -1,3 +1,4 @@
+/** The routes of the event history: one for clients, and two between agents. */
 import { callerOf, type Received } from '../../api/auth/caller.ts'
 import { eventFilters } from '../../api/events.ts'
 import { checkBody } from '../../http/body.ts'

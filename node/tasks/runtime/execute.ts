@@ -1,3 +1,4 @@
+/** Runs a short command beside a task, with the task's environment, working directory, user and resource limits. */
 import type { Cgroup } from './cgroup.ts'
 import { spawnDetached } from './clean-start.ts'
 import type { User } from './command.ts'

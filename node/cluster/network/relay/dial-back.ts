@@ -1,3 +1,7 @@
+/**
+ * Tests whether a member can be dialled. An open port is not enough, because another machine may have the same private
+ * address here. So the greeting of the agent there must have the member's identity (wire/life.ts).
+ */
 import { connectWithin, socketTimer } from '../../../base/connect.ts'
 import { type HostPort, listenedOn } from '../wire/address.ts'
 import { addressesMax } from '../wire/distinct-addresses.ts'

@@ -1,3 +1,4 @@
+/** Decides which agents run the Kubernetes controllers. Every agent loads this file, so it imports little. */
 import { rankOf } from '../../../../protocol/base/owner.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { belongsToJob } from '../../../../protocol/records/document.ts'

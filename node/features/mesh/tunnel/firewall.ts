@@ -1,3 +1,4 @@
+/** The nftables rules that keep other machines out of the mesh, and away from the host ports of its instances. */
 import { nodeAddressIn } from '../../../../protocol/records/mesh-range.ts'
 import { OwnedTable } from '../../../base/nftables.ts'
 import type { HostPort, Ports, Setup } from './plan.ts'

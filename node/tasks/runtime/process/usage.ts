@@ -1,3 +1,4 @@
+/** What the processes of a task use. Without a control group, the children of its wrapper are added up. */
 import { readOrEmpty } from '../../../base/attempt.ts'
 import type { Cgroup } from '../cgroup.ts'
 import { CpuMeter } from '../cpu-meter.ts'
