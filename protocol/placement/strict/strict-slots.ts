@@ -123,10 +123,15 @@ export class StrictSlots {
 
   /** Returns the allocations of this member whose leases have to be reviewed, because the voters have changed. */
   onRecordsChanged(keys: readonly string[], now: Millis): readonly AllocationId[] {
-    const isAboutVoters = (key: string): boolean =>
-      key === votersKey || key === quorumUseKey || kinds.forgotten.isKindOf(key)
-    if (!keys.some(isAboutVoters)) return []
-    this.keeper.onListChanged(now)
+    const isAboutList = keys.includes(votersKey) || keys.includes(quorumUseKey)
+    const forgotten = keys
+      .filter((key) => kinds.forgotten.isKindOf(key))
+      .map((key) => kinds.forgotten.idsOf(key)[0])
+    if (!isAboutList && forgotten.length === 0) return []
+    // Forgetting a node that has no vote must not cancel an attempt, or a repeated command would starve it.
+    if (isAboutList || forgotten.some((member) => this.voters.dependsOn(member)))
+      this.keeper.onListChanged(now)
+    else this.keeper.onMembersChanged(forgotten, now)
     return this.leases.allocations()
   }
 

@@ -56,6 +56,13 @@ export class Voters {
     return this.current()?.members
   }
 
+  /** Whether forgetting the member can change who votes. Without a list, every member may be a candidate. */
+  dependsOn(member: MemberId): boolean {
+    const list = this.current()
+    if (list === undefined || list.members.length === 0) return true
+    return kinds.voters.read(list.record.body)!.members.includes(member)
+  }
+
   /** Whether one of the last few lists has the member. */
   hasVoted(member: MemberId): boolean {
     const versions = [...(this.#context.versions?.(votersKey) ?? [])]
