@@ -263,7 +263,8 @@ export class Documents {
       hasNewPart ||= isPart(name)
     }
     for (const [name, key] of this.#locked) if (this.#hasKey(key)) this.#due.add(name)
-    if (hasNewPart) for (const name of this.#incomplete.keys()) this.#due.add(name)
+    // A part is also written when it is encrypted with a new key.
+    if (hasNewPart) for (const name of [...this.incomplete(), ...this.locked()]) this.#due.add(name)
   }
 
   #hasKey(key: string): boolean {
@@ -290,7 +291,7 @@ export class Documents {
     const unpacked = text === undefined ? undefined : unpackSized(text, contentSchema)
     const content = unpacked?.content as Content | undefined
     const bytes = unpacked?.bytes ?? 0
-    const lazy = this.#lazyContent(name, pieces, bytes)
+    const lazy = this.#lazyContent(view, name, pieces, bytes)
     const stored = { name, stamp, author, bytes, parts, content: lazy }
     if (text !== undefined && content === undefined) this.#damaged.add(stored)
     const namespace = parseDocumentName(name)?.namespace ?? content?.object.metadata.namespace
@@ -313,8 +314,18 @@ export class Documents {
     else this.#shelves.delete(named.plural)
   }
 
-  #lazyContent(name: string, pieces: readonly DocumentView[], bytes: number): () => Content {
-    return this.#unpacked.lazily(bytes, () => this.#unpack(name, pieces))
+  #lazyContent(
+    view: ClusterView,
+    name: string,
+    pieces: readonly DocumentView[],
+    bytes: number,
+  ): () => Content {
+    // The key of a part is dropped some time after the part was encrypted with a newer one.
+    const readable = (piece: DocumentView): DocumentView =>
+      isPart(piece.name) && piece.body.key && !this.#hasKey(piece.body.key)
+        ? (recordOf(view, piece.name) ?? piece)
+        : piece
+    return this.#unpacked.lazily(bytes, () => this.#unpack(name, pieces.map(readable)))
   }
 
   /** Returns undefined if no key of this agent opens it. */

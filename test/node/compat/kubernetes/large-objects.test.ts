@@ -6,8 +6,10 @@ import { runInNewContext } from 'node:vm'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { choose } from '../../../../node/cli/backup/restore-items.ts'
+import { newKeyring } from '../../../../node/cluster/identity/keyring.ts'
 import { secrets } from '../../../../node/compat/kubernetes/kinds/settings.ts'
 import { TouchedFeed } from '../../../../node/compat/kubernetes/server/touched.ts'
+import { Documents } from '../../../../node/compat/kubernetes/store/documents.ts'
 import { phasesOf, secretValue } from '../../../../node/compat/kubernetes/store/parts.ts'
 import { Store } from '../../../../node/compat/kubernetes/store/store.ts'
 import { Unpacked } from '../../../../node/compat/kubernetes/store/unpacked.ts'
@@ -15,8 +17,11 @@ import { commandOf } from '../../../../node/compat/shared/commit.ts'
 import { itemsOf } from '../../../../node/features/backup/state/items.ts'
 import { restore } from '../../../../node/features/backup/state/restore.ts'
 import { toText } from '../../../../node/features/variables/bundles.ts'
+import { Sealer } from '../../../../node/tasks/secrets/sealer.ts'
+import { Secrets } from '../../../../node/tasks/secrets/secrets.ts'
 import { readBundle } from '../../../../protocol/records/bundle.ts'
 import { TestBackend } from '../../api/backend.ts'
+import { TestCluster } from '../../api/cluster.ts'
 import { TestControllers } from './operators/controllers.ts'
 import { World } from './world.ts'
 
@@ -201,5 +206,24 @@ test('large contents leave the memory unless they are recent or in use', async (
   assert.equal(counts, [1, 2, 1, 1])
   assert.is(readers[0]().object, watched)
 })
+
+for (const hadKey of [false, true])
+  test(`a re-encrypted Secret opens if a node ${hadKey ? 'drops' : 'never had'} its old key`, async () => {
+    const cluster = new TestCluster(['n1'])
+    const [old, fresh] = [newKeyring(), newKeyring()]
+    const [name, object] = ['k8s:secrets:default:big', secret('a', 100_000)]
+    const documents = new Documents(new Sealer(old)).changes(name, { object }, undefined)
+    cluster.apply(commandOf([{ documents }]))
+    const keyring = { ...fresh, former: hadKey ? old.keys : [] }
+    const reader = new Documents(new Sealer(keyring)).read(cluster.view())
+    await new Secrets({
+      keyring: { ...fresh, former: old.keys },
+      view: () => cluster.view(),
+      request: async (command) => cluster.request(command),
+    }).renewSeals(true)
+    keyring.former = []
+    keyring.keys = [...fresh.keys]
+    assert.equal(reader.read(cluster.view()).get(name)!.content().object, object)
+  })
 
 test.run()
