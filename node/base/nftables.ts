@@ -20,9 +20,13 @@ export class OwnedTable<T> {
   /** Each change is one transaction, so no packet sees half of it. */
   async apply(wanted: T): Promise<void> {
     const commands = this.#changes(this.applied, wanted)
-    this.applied = undefined
-    if (commands !== '') await run(['nft', '-f', '-'], commands)
-    this.applied = wanted
+    try {
+      if (commands !== '') await run(['nft', '-f', '-'], commands)
+      this.applied = wanted
+    } catch (error) {
+      this.applied = undefined
+      throw error
+    }
   }
 
   /** Resolves with false if the table has to be applied again. */
