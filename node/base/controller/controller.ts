@@ -178,7 +178,8 @@ export class Controller {
           if (!this.#failures.has(key) && (this.#hasChanged || !this.#running.has(key)))
             this.#due.add(key)
         this.#hasChanged = false
-        if (spec.resyncMs !== undefined) this.#delay(resync, spec.resyncMs)
+        if (spec.resyncMs !== undefined)
+          this.#delay(resync, this.#environment!.timers.coalesce?.(spec.resyncMs) ?? spec.resyncMs)
       }
       this.#failures.delete(resync)
     } catch (error) {

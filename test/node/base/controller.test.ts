@@ -2,6 +2,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { Controller } from '../../../node/base/controller/controller.ts'
 import { ControllerSet } from '../../../node/base/controller/controller-set.ts'
+import { delayToTick } from '../../../node/base/controller/timers.ts'
 import { controllersFeature } from '../../../node/features/controllers/feature.ts'
 import { VirtualTimers } from '../../../scripts/testbed/worlds/virtual-timers.ts'
 
@@ -30,6 +31,15 @@ tests('resyncs all keys at the start and then periodically', async () => {
   const { timers, runs } = started({ keys: () => ['a', 'b'], resyncMs: 100, startDelayMs: 5 })
   await timers.advance(110)
   assert.equal(runs, ['a@5', 'b@5', 'a@105', 'b@105'])
+})
+
+tests('resyncs of different phases share a wake-up, and keep their intervals', async () => {
+  const { timers, set, runs } = started({ resyncMs: 1000, startDelayMs: 130 })
+  timers.coalesce = (intervalMs) => delayToTick(timers.now(), intervalMs)
+  const reconcile = () => void runs.push(`other@${timers.now()}`)
+  set.run(new Controller({ name: 'other', resyncMs: 1500, startDelayMs: 499, reconcile }))
+  await timers.advance(2100)
+  assert.equal(runs, ['@130', 'other@499', '@1000', 'other@2000', '@2000'])
 })
 
 tests('a key that is queued while it runs is run once more, and never twice at once', async () => {
