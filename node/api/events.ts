@@ -1,9 +1,10 @@
 /** What happens in the cluster, as server-sent events. */
 
-import { object, optional } from '../../protocol/base/schema.ts'
+import { optional } from '../../protocol/base/schema.ts'
 import type { Notification } from '../../protocol/contract/effect.ts'
 import { shownEvent } from '../../protocol/contract/shown.ts'
 import { jobOfRun } from '../../protocol/records/job/job-id.ts'
+import { having } from '../base/json/shapes.ts'
 import { httpLimits } from '../base/limits.ts'
 import { beginEvents } from '../http/event-stream.ts'
 import { flag, name, oneOf, wholeNumber } from '../http/parameter.ts'
@@ -43,17 +44,14 @@ const eventTypes: { readonly [type in Notification['type']]: true } = {
 /** Each type has further fields. */
 const eventShape: Shape = {
   name: 'Event',
-  schema: object(
-    {
-      id: optional(anyText),
-      at: optional(whole),
-      type: anyText,
-      job: optional(anyText),
-      node: optional(anyText),
-      nodeId: optional(anyText),
-    },
-    { keepUnknown: true },
-  ),
+  schema: having({
+    id: optional(anyText),
+    at: optional(whole),
+    type: anyText,
+    job: optional(anyText),
+    node: optional(anyText),
+    nodeId: optional(anyText),
+  }),
 }
 
 export const eventFilters = {

@@ -1,40 +1,34 @@
 /** The paths between nodes as the API shows them: the links of the agents, and the tunnels of the mesh. */
 import { boolean, type Infer, list, literal, object, optional } from '../../protocol/base/schema.ts'
+import { having } from '../base/json/shapes.ts'
 import { anyText, measured, memberId, whole } from './shapes.ts'
 
 /** So many agents are asked, each about the others: 992 paths at most. */
 export const askedMax = 32
 
 const nodesMax = 100_000
-const open = { keepUnknown: true }
 
-const waySchema = object(
-  {
-    /** `idle`: it has not been used lately, and was not tested. */
-    kind: literal('direct', 'relayed', 'none', 'idle'),
-    /** The node that relays. */
-    via: optional(memberId),
-    /** The round-trip time. */
-    latencyMs: optional(measured),
-    /** Small packets arrive, and those of the full MTU do not. */
-    isMtuFaulty: optional(boolean()),
-  },
-  open,
-)
+const waySchema = having({
+  /** `idle`: it has not been used lately, and was not tested. */
+  kind: literal('direct', 'relayed', 'none', 'idle'),
+  /** The node that relays. */
+  via: optional(memberId),
+  /** The round-trip time. */
+  latencyMs: optional(measured),
+  /** Small packets arrive, and those of the full MTU do not. */
+  isMtuFaulty: optional(boolean()),
+})
 
-const pathSchema = object(
-  {
-    from: memberId,
-    to: memberId,
-    /** How the agents reach each other. */
-    agent: waySchema,
-    /** How the tasks do. It is left out unless both nodes are on the mesh. */
-    tunnel: optional(waySchema),
-  },
-  open,
-)
+const pathSchema = having({
+  from: memberId,
+  to: memberId,
+  /** How the agents reach each other. */
+  agent: waySchema,
+  /** How the tasks do. It is left out unless both nodes are on the mesh. */
+  tunnel: optional(waySchema),
+})
 
-export const pathsSchema = object({ items: list(pathSchema, nodesMax) }, open)
+export const pathsSchema = having({ items: list(pathSchema, nodesMax) })
 
 const nodeSchema = object({
   id: memberId,

@@ -13,6 +13,7 @@ import {
 } from '../../protocol/base/schema.ts'
 import type { Reply } from '../../protocol/contract/request.ts'
 import { factSchemas } from '../../protocol/records/reason-facts.ts'
+import { having } from '../base/json/shapes.ts'
 import { fromCore } from '../http/problem.ts'
 import { objectShape } from '../http/route.ts'
 
@@ -75,10 +76,7 @@ export function toWritten(reply: Reply): Written {
 }
 
 /** A reason with its code and facts. docs/reference/codes.md lists them. */
-export const reasonSchema = object(
-  { code: anyText, message: anyText, ...factSchemas },
-  { keepUnknown: true },
-)
+export const reasonSchema = having({ code: anyText, message: anyText, ...factSchemas })
 
 export const quorumSchema = object({
   /** While it is false, the numbers are those of the nodes that elect the first voters. */

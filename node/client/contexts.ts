@@ -1,27 +1,24 @@
 /** Named contexts: the addresses, the token and the CA of each cluster that a user works with. */
 import { existsSync, readFileSync } from 'node:fs'
-import { list, object, optional, text } from '../../protocol/base/schema.ts'
-import { readJson } from '../base/json/shapes.ts'
+import { list, optional, text } from '../../protocol/base/schema.ts'
+import { having, readJson } from '../base/json/shapes.ts'
 import { CommandFailure } from './failure.ts'
 import { userFile, writeUserFile } from './user-files.ts'
 
 export const addressesMax = 32
 const contextsMax = 256
 
-const contextSchema = object(
-  {
-    name: text({ max: 64 }),
-    api: list(text({ max: 512 }), addressesMax),
-    token: optional(text({ max: 16_384 })),
-    ca: optional(text({ max: 16_384 })),
-  },
-  { keepUnknown: true },
-)
+const contextSchema = having({
+  name: text({ max: 64 }),
+  api: list(text({ max: 512 }), addressesMax),
+  token: optional(text({ max: 16_384 })),
+  ca: optional(text({ max: 16_384 })),
+})
 
-export const contextsSchema = object(
-  { current: optional(text({ max: 64 })), contexts: list(contextSchema, contextsMax) },
-  { keepUnknown: true },
-)
+export const contextsSchema = having({
+  current: optional(text({ max: 64 })),
+  contexts: list(contextSchema, contextsMax),
+})
 
 export interface NamedContext {
   readonly name: string

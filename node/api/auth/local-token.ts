@@ -8,18 +8,16 @@
 import { existsSync, rmSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { type Infer, list, object, text } from '../../../protocol/base/schema.ts'
+import { type Infer, list, text } from '../../../protocol/base/schema.ts'
 import { readNote, writeNote } from '../../base/json/note-file.ts'
+import { having } from '../../base/json/shapes.ts'
 
-export const noteSchema = object(
-  {
-    token: text({ max: 256 }),
-    /** Each is a `HOST:PORT` at which the agent itself listens. The token is sent to no other. */
-    hosts: list(text({ max: 512 }), 4),
-    keyFile: text({ max: 4096 }),
-  },
-  { keepUnknown: true },
-)
+export const noteSchema = having({
+  token: text({ max: 256 }),
+  /** Each is a `HOST:PORT` at which the agent itself listens. The token is sent to no other. */
+  hosts: list(text({ max: 512 }), 4),
+  keyFile: text({ max: 4096 }),
+})
 
 export type LocalAccess = Infer<typeof noteSchema>
 

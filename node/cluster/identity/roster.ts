@@ -9,15 +9,7 @@ import PQueue from 'p-queue'
 import type { MemberId, Millis } from '../../../protocol/base/id.ts'
 import { limits } from '../../../protocol/base/limits.ts'
 import { isPresent } from '../../../protocol/base/member-state.ts'
-import {
-  boolean,
-  check,
-  type Infer,
-  list,
-  object,
-  optional,
-  text,
-} from '../../../protocol/base/schema.ts'
+import { boolean, check, type Infer, list, optional, text } from '../../../protocol/base/schema.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
 import {
@@ -28,6 +20,7 @@ import {
   rotationSchema,
 } from '../../../protocol/records/trust.ts'
 import { AgentError } from '../../base/errors.ts'
+import { having } from '../../base/json/shapes.ts'
 import { writeSecret } from '../../base/secret-file.ts'
 import { keyName } from './cluster-key.ts'
 import type { Keyring } from './keyring.ts'
@@ -35,19 +28,16 @@ import type { Keyring } from './keyring.ts'
 /** One link is enough to learn of all other members. So many ids take 2 KiB. */
 const introducedMax = 32
 
-export const rosterSchema = object(
-  {
-    isLocked: boolean(),
-    /** The agent that has given us the key has named these as members. */
-    introduced: list(text({ max: limits.memberIdLength }), introducedMax),
-    /** It has all that any rotation has named, also one that has lost. */
-    revoked: revokedSchema,
-    rotation: optional(rotationSchema),
-    /** This node has been a member while it had the join token with this id. */
-    spentToken: optional(text({ max: 8 })),
-  },
-  { keepUnknown: true },
-)
+export const rosterSchema = having({
+  isLocked: boolean(),
+  /** The agent that has given us the key has named these as members. */
+  introduced: list(text({ max: limits.memberIdLength }), introducedMax),
+  /** It has all that any rotation has named, also one that has lost. */
+  revoked: revokedSchema,
+  rotation: optional(rotationSchema),
+  /** This node has been a member while it had the join token with this id. */
+  spentToken: optional(text({ max: 8 })),
+})
 
 export type RosterState = Infer<typeof rosterSchema>
 

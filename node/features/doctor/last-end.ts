@@ -1,16 +1,18 @@
 /** An agent that ends by itself notes why in its data directory, so that the doctor can tell when none answers. */
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Infer, integer, object, text } from '../../../protocol/base/schema.ts'
+import { type Infer, integer, text } from '../../../protocol/base/schema.ts'
 import { readNote, writeNote } from '../../base/json/note-file.ts'
+import { having } from '../../base/json/shapes.ts'
 
 const messageMax = 4096
 
-export const endSchema = object(
+export const endSchema = having({
   /** `code` is that of an AgentError, or `bug`. */
-  { at: integer(0, 8.64e15), code: text({ max: 64 }), message: text({ max: messageMax }) },
-  { keepUnknown: true },
-)
+  at: integer(0, 8.64e15),
+  code: text({ max: 64 }),
+  message: text({ max: messageMax }),
+})
 
 export type LastEnd = Infer<typeof endSchema>
 

@@ -8,49 +8,43 @@ import {
   list,
   literal,
   natural,
-  object,
   optional,
   text,
 } from '../../../protocol/base/schema.ts'
 import type { Value } from '../../../protocol/base/value.ts'
 import { snapshotFormat } from '../../../protocol/contract/snapshot.ts'
 import { nodeSchema } from '../../../protocol/records/node.ts'
+import { having } from '../../base/json/shapes.ts'
 import { diagnose } from './diagnose.ts'
 import { nameOf, type Report, trustFacts } from './rules/facts.ts'
 
-const open = { keepUnknown: true }
 const memberId = text({ max: limits.memberIdLength })
 const lastDate = 8.64e15
 
-const patientSchema = object(
-  {
-    id: memberId,
-    state: literal('alive', 'suspect', 'down', 'left'),
-    isRevoked: optional(boolean()),
-    cordoned: boolean(),
-    draining: boolean(),
-    clockAheadMs: integer(-Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER),
-    body: optional(nodeSchema),
-  },
-  open,
-)
+const patientSchema = having({
+  id: memberId,
+  state: literal('alive', 'suspect', 'down', 'left'),
+  isRevoked: optional(boolean()),
+  cordoned: boolean(),
+  draining: boolean(),
+  clockAheadMs: integer(-Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER),
+  body: optional(nodeSchema),
+})
 
-const recordSchema = object(
-  { key: text({ max: limits.keyLength }), stamp: natural, body: anything() },
-  open,
-)
+const recordSchema = having({
+  key: text({ max: limits.keyLength }),
+  stamp: natural,
+  body: anything(),
+})
 
 /** The rest of the file is not checked, so that the doctor also reads a snapshot in which a job is damaged. */
-const readSchema = object(
-  {
-    format: literal(snapshotFormat),
-    at: integer(0, lastDate),
-    self: memberId,
-    nodes: list(patientSchema, limits.members, 1),
-    records: list(recordSchema, limits.records),
-  },
-  open,
-)
+const readSchema = having({
+  format: literal(snapshotFormat),
+  at: integer(0, lastDate),
+  self: memberId,
+  nodes: list(patientSchema, limits.members, 1),
+  records: list(recordSchema, limits.records),
+})
 
 /** Takes the parsed JSON of a file. If that is no snapshot, it returns what is wrong. */
 export function examineSnapshot(content: unknown): Report | { readonly wrong: string } {

@@ -18,45 +18,39 @@ import {
   type Infer,
   integer,
   literal,
-  object,
   optional,
   type Schema,
   text,
   union,
 } from '../../../protocol/base/schema.ts'
+import { having } from '../../base/json/shapes.ts'
 import { rosterSchema } from '../../cluster/identity/roster.ts'
-
-/** A later release may add fields. */
-const open = { keepUnknown: true }
 
 const member = text({ max: limits.memberIdLength })
 /** It is in hexadecimal. */
 const signature = text({ max: 128 })
 
-export const requestSchema = object(
-  {
-    id: text({ max: 8 }),
-    secret: text({ max: 32 }),
-    member,
-    /** The member signs `bindingOf`, because otherwise anybody could claim its earlier use. */
-    signature,
-    name: text({ max: 256, pattern: /^[!-~]+$/ }),
-    /** Other agents will reach the newcomer there. */
-    host: text({ max: 256, pattern: /^[\w.:-]+$/ }),
-    port: integer(1, 65_535),
-    /** It checks certificates. Earlier releases leave this out. */
-    hasRoster: optional(boolean()),
-    /** It can be reached through relays. Earlier releases leave this out. */
-    dialsRelays: optional(boolean()),
-  },
-  open,
-)
+export const requestSchema = having({
+  id: text({ max: 8 }),
+  secret: text({ max: 32 }),
+  member,
+  /** The member signs `bindingOf`, because otherwise anybody could claim its earlier use. */
+  signature,
+  name: text({ max: 256, pattern: /^[!-~]+$/ }),
+  /** Other agents will reach the newcomer there. */
+  host: text({ max: 256, pattern: /^[\w.:-]+$/ }),
+  port: integer(1, 65_535),
+  /** It checks certificates. Earlier releases leave this out. */
+  hasRoster: optional(boolean()),
+  /** It can be reached through relays. Earlier releases leave this out. */
+  dialsRelays: optional(boolean()),
+})
 
 export type JoinRequest = Infer<typeof requestSchema>
 
 export const memberName = 'member'
 
-export const memberRequestSchema = object({ member, signature }, open)
+export const memberRequestSchema = having({ member, signature })
 
 export type MemberRequest = Infer<typeof memberRequestSchema>
 
@@ -66,30 +60,24 @@ const signed = { member: optional(member), signature: optional(signature) }
 
 export const answerSchema = union('type', {
   /** `keyring` is the text of the key file. */
-  admitted: object(
-    {
-      type: literal('admitted'),
-      keyring: text({ max: 4096 }),
-      roster: optional(rosterSchema),
-      /** The agent could not dial the newcomer. */
-      needsRelay: optional(boolean()),
-      ...signed,
-    },
-    open,
-  ),
+  admitted: having({
+    type: literal('admitted'),
+    keyring: text({ max: 4096 }),
+    roster: optional(rosterSchema),
+    /** The agent could not dial the newcomer. */
+    needsRelay: optional(boolean()),
+    ...signed,
+  }),
   /** A final refusal is one that neither waiting nor another agent would change. */
-  refused: object(
-    {
-      type: literal('refused'),
-      reason: sentence,
-      advice: sentence,
-      isFinal: boolean(),
-      isRevoked: optional(boolean()),
-      lacksCertificate: optional(boolean()),
-      ...signed,
-    },
-    open,
-  ),
+  refused: having({
+    type: literal('refused'),
+    reason: sentence,
+    advice: sentence,
+    isFinal: boolean(),
+    isRevoked: optional(boolean()),
+    lacksCertificate: optional(boolean()),
+    ...signed,
+  }),
 })
 
 export type JoinAnswer = Infer<typeof answerSchema>

@@ -1,19 +1,17 @@
 /** The note by which two versions of the agent and the watchdog tell each other how an attempt goes. */
 import { join } from 'node:path'
-import { type Infer, natural, object, optional, text } from '../../../protocol/base/schema.ts'
+import { type Infer, natural, optional, text } from '../../../protocol/base/schema.ts'
 import { attemptSchema } from '../../../protocol/records/upgrade.ts'
 import { readNote, writeNote } from '../../base/json/note-file.ts'
+import { having } from '../../base/json/shapes.ts'
 
 const path = text({ max: 4096 })
 
-export const noteSchema = object(
-  {
-    attempt: attemptSchema,
-    /** This is there while a version is tried. `from` and `to` are the directories of the two versions. */
-    trial: optional(object({ watchdog: natural, from: path, to: path }, { keepUnknown: true })),
-  },
-  { keepUnknown: true },
-)
+export const noteSchema = having({
+  attempt: attemptSchema,
+  /** This is there while a version is tried. `from` and `to` are the directories of the two versions. */
+  trial: optional(having({ watchdog: natural, from: path, to: path })),
+})
 
 export type Note = Infer<typeof noteSchema>
 

@@ -7,46 +7,39 @@ import {
   check,
   type Infer,
   literal,
-  object,
   optional,
   type Schema,
   text,
   union,
 } from '../../../../protocol/base/schema.ts'
+import { having } from '../../../base/json/shapes.ts'
 import { toDuplex } from '../wire/stream.ts'
 import { timing } from '../wire/timing.ts'
 
-const open = { keepUnknown: true }
 const bytesMax = 1024
 
 const questionSchema = union('type', {
   /** Does a connection to the addresses in my record reach me? */
-  'dial-back': object(
-    {
-      type: literal('dial-back'),
-      /** The fingerprint of those addresses. An agent with another version of the record cannot tell. */
-      addresses: optional(text({ max: 16 })),
-    },
-    open,
-  ),
+  'dial-back': having({
+    type: literal('dial-back'),
+    /** The fingerprint of those addresses. An agent with another version of the record cannot tell. */
+    addresses: optional(text({ max: 16 })),
+  }),
   /** Do you have a direct connection to this member? */
-  'is-connected': object(
-    { type: literal('is-connected'), member: text({ max: limits.memberIdLength }) },
-    open,
-  ),
+  'is-connected': having({
+    type: literal('is-connected'),
+    member: text({ max: limits.memberIdLength }),
+  }),
 })
 
-const answerSchema = object(
-  {
-    /** Left out if the agent cannot tell. */
-    isSo: optional(boolean()),
-    /** The IP address from which the question came. */
-    seenAt: optional(text({ max: 64, pattern: /^[\da-f.:]*$/ })),
-    /** The asker does answer at that address, so a NAT forwards its port. */
-    isForwarded: optional(boolean()),
-  },
-  open,
-)
+const answerSchema = having({
+  /** Left out if the agent cannot tell. */
+  isSo: optional(boolean()),
+  /** The IP address from which the question came. */
+  seenAt: optional(text({ max: 64, pattern: /^[\da-f.:]*$/ })),
+  /** The asker does answer at that address, so a NAT forwards its port. */
+  isForwarded: optional(boolean()),
+})
 
 export type Question = Infer<typeof questionSchema>
 export type Answer = Infer<typeof answerSchema>

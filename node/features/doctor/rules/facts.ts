@@ -27,6 +27,7 @@ import { wholeCluster } from '../../../../protocol/records/trust.ts'
 import type { ReplicaRecord } from '../../../../protocol/replication/store/record.ts'
 import type { NodePath } from '../../../api/network-map.ts'
 import { quorumSchema } from '../../../api/shapes.ts'
+import { having } from '../../../base/json/shapes.ts'
 import type { Backups } from '../../../client/backup-words.ts'
 import { knockResults } from '../../../cluster/network/knock.ts'
 
@@ -40,58 +41,48 @@ export const checkupConditionsMax = 64
 /** A rule about jobs names at most this many. */
 export const findingsMax = 32
 
-const open = { keepUnknown: true }
 const words = text({ max: 8192 })
 const knocked = literal(...knockResults)
 const range = list(natural, 2, 2)
 
-const knockSchema = object(
-  {
-    nodeId: text({ max: limits.memberIdLength }),
-    agent: knocked,
-    /** This is the last port of the knocker's own range for tasks. A machine that refuses it has no firewall there. */
-    taskPort: natural,
-    task: knocked,
-  },
-  open,
-)
+const knockSchema = having({
+  nodeId: text({ max: limits.memberIdLength }),
+  agent: knocked,
+  /** This is the last port of the knocker's own range for tasks. A machine that refuses it has no firewall there. */
+  taskPort: natural,
+  task: knocked,
+})
 
 /** What one agent finds on its machine, and from there. */
-export const checkupSchema = object(
-  {
-    /** The messages of the conditions, for released agents. */
-    troubles: list(words, checkupConditionsMax),
-    conditions: optional(list(conditionSchema, checkupConditionsMax)),
-    /** The running tasks of the node that have conditions. */
-    tasks: optional(
-      list(
-        object({ job: words, allocation: words, task: words, conditions: conditionsSchema }, open),
-        tasksToldMax,
-      ),
+export const checkupSchema = having({
+  /** The messages of the conditions, for released agents. */
+  troubles: list(words, checkupConditionsMax),
+  conditions: optional(list(conditionSchema, checkupConditionsMax)),
+  /** The running tasks of the node that have conditions. */
+  tasks: optional(
+    list(
+      having({ job: words, allocation: words, task: words, conditions: conditionsSchema }),
+      tasksToldMax,
     ),
-    digest: words,
-    /** For so long a neighbour has held other records. It is null if none has ever held the same. */
-    apartMs: nullable(natural),
-    upMs: natural,
-    config: dictionary(natural, 256),
-    /** It is false if the node tells others an IP address that no interface of its machine has. */
-    hasItsAddress: boolean(),
-    taskPorts: range,
-    /** The kernel gives these ports to outgoing connections. It is left out if the ports of tasks are reserved. */
-    outgoingPorts: optional(range),
-    /** Why services have no addresses there, although the agent was not told to go without. */
-    namesLack: optional(words),
-    /** It is left out where services have no addresses. `upstream` is the machine's own DNS. */
-    dns: optional(
-      object(
-        { address: words, isReached: boolean(), answers: boolean(), upstream: boolean() },
-        open,
-      ),
-    ),
-    knocks: list(knockSchema, examinedMax),
-  },
-  open,
-)
+  ),
+  digest: words,
+  /** For so long a neighbour has held other records. It is null if none has ever held the same. */
+  apartMs: nullable(natural),
+  upMs: natural,
+  config: dictionary(natural, 256),
+  /** It is false if the node tells others an IP address that no interface of its machine has. */
+  hasItsAddress: boolean(),
+  taskPorts: range,
+  /** The kernel gives these ports to outgoing connections. It is left out if the ports of tasks are reserved. */
+  outgoingPorts: optional(range),
+  /** Why services have no addresses there, although the agent was not told to go without. */
+  namesLack: optional(words),
+  /** It is left out where services have no addresses. `upstream` is the machine's own DNS. */
+  dns: optional(
+    having({ address: words, isReached: boolean(), answers: boolean(), upstream: boolean() }),
+  ),
+  knocks: list(knockSchema, examinedMax),
+})
 
 export type Checkup = Infer<typeof checkupSchema>
 export type Knock = Infer<typeof knockSchema>

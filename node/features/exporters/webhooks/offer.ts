@@ -8,10 +8,10 @@ import {
   list,
   natural,
   nullable,
-  object,
   optional,
   text,
 } from '../../../../protocol/base/schema.ts'
+import { having } from '../../../base/json/shapes.ts'
 import { outletLimits } from '../send/limits.ts'
 
 const id = text({ min: 1, max: 64 })
@@ -19,33 +19,27 @@ const id = text({ min: 1, max: 64 })
 const member = text({ max: 256 })
 const ids = list(id, outletLimits.offeredEvents)
 
-export const hookEventSchema = object(
-  {
-    id,
-    /** Unix time in milliseconds. */
-    at: natural,
-    /** This member sends it, as long as it is there. Without one, the first of the keepers does. */
-    first: nullable(member),
-    /** This is set if the event says that this member is down. */
-    deathOf: optional(member),
-    /** That member has said that it would be back by then. So the event waits, and is dropped at its return. */
-    excusedUntil: optional(natural),
-    body: text({ max: 16_384 }),
-  },
-  { keepUnknown: true },
-)
+export const hookEventSchema = having({
+  id,
+  /** Unix time in milliseconds. */
+  at: natural,
+  /** This member sends it, as long as it is there. Without one, the first of the keepers does. */
+  first: nullable(member),
+  /** This is set if the event says that this member is down. */
+  deathOf: optional(member),
+  /** That member has said that it would be back by then. So the event waits, and is dropped at its return. */
+  excusedUntil: optional(natural),
+  body: text({ max: 16_384 }),
+})
 
 export const offerShape = {
   name: 'OfferedEvents',
-  schema: object(
-    { events: list(hookEventSchema, outletLimits.offeredEvents), settled: ids },
-    { keepUnknown: true },
-  ),
+  schema: having({ events: list(hookEventSchema, outletLimits.offeredEvents), settled: ids }),
 }
 
 export type Offer = Infer<typeof offerShape.schema>
 
 export const settledShape = {
   name: 'SettledEvents',
-  schema: object({ settled: ids }, { keepUnknown: true }),
+  schema: having({ settled: ids }),
 }

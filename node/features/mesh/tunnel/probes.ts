@@ -5,16 +5,9 @@
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram'
 import { once } from 'node:events'
 import type { MemberId } from '../../../../protocol/base/id.ts'
-import {
-  boolean,
-  natural,
-  object,
-  optional,
-  type Schema,
-  text,
-} from '../../../../protocol/base/schema.ts'
+import { boolean, natural, optional, type Schema, text } from '../../../../protocol/base/schema.ts'
 import { nodeAddressIn, parseAddress } from '../../../../protocol/records/mesh-range.ts'
-import { readJson } from '../../../base/json/shapes.ts'
+import { having, readJson } from '../../../base/json/shapes.ts'
 import { within } from '../../../base/within.ts'
 import { isEndpoint } from './endpoint.ts'
 import type { Peers } from './peers.ts'
@@ -31,16 +24,13 @@ export interface Probe {
   readonly isSeenAt?: string | undefined
 }
 
-const probeSchema: Schema<Probe> = object(
-  {
-    id: natural,
-    isAnswer: boolean(),
-    punches: optional(boolean()),
-    sees: optional(text({ max: 64 })),
-    isSeenAt: optional(text({ max: 64 })),
-  },
-  { keepUnknown: true },
-)
+const probeSchema: Schema<Probe> = having({
+  id: natural,
+  isAnswer: boolean(),
+  punches: optional(boolean()),
+  sees: optional(text({ max: 64 })),
+  isSeenAt: optional(text({ max: 64 })),
+})
 
 export type ProbeNews = Pick<Probe, 'sees' | 'isSeenAt'>
 

@@ -4,9 +4,10 @@
  */
 import { lchown, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { list, object, text } from '../../../../protocol/base/schema.ts'
+import { list, text } from '../../../../protocol/base/schema.ts'
 import { type Policy, policyLimits, usual } from '../../../../protocol/records/policy.ts'
 import { readNote } from '../../../base/json/note-file.ts'
+import { having } from '../../../base/json/shapes.ts'
 import { writeWholeFile } from '../../../base/whole-file.ts'
 import { policySettings } from './settings.ts'
 
@@ -15,10 +16,9 @@ export const allowedPathsMax = policyLimits.entries - 1
 
 const [pattern] = policySettings['host-paths'].entry
 
-export const allowedPathsSchema = object(
-  { paths: list(text({ max: 4096, pattern }), allowedPathsMax) },
-  { keepUnknown: true },
-)
+export const allowedPathsSchema = having({
+  paths: list(text({ max: 4096, pattern }), allowedPathsMax),
+})
 
 function fileIn(data: string): string {
   return join(data, 'allowed-paths.json')
