@@ -195,31 +195,27 @@ export function allocationRoutes(backend: Backend): Route[] {
         return toWritten(await backend.request({ type: 'stop-allocation', allocation, isKill }))
       },
     }),
-    execRoute(backend),
+    route({
+      method: 'GET',
+      path: '/v1/allocations/:id/exec',
+      need: { role: 'operate', subject: 'inside' },
+      summary: `Run a command in a task, over a WebSocket with the protocol ${channelProtocol}`,
+      query: {
+        task: name('Default: the first task.'),
+        command: texts('The command and its arguments, in order. Default: a shell.'),
+        tty: flag('Give the command a terminal.'),
+      },
+      answers: {
+        101: { mediaType: 'application/octet-stream' },
+        ...problemAnswers(404, 426, 502, 503, 504),
+      },
+      endless: true,
+      handle({ params, query, request, reply }) {
+        const { member, body } = findAllocation(backend.view(), params.id!)
+        if (member !== backend.self) return forwardUpgrade(backend, member, request, reply)
+        const task = findTask(backend.view(), body, query.task)
+        return answerExec(backend, { allocation: body.id, task }, query, { request, reply })
+      },
+    }),
   ]
-}
-
-function execRoute(backend: Backend): Route {
-  return route({
-    method: 'GET',
-    path: '/v1/allocations/:id/exec',
-    need: { role: 'operate', subject: 'inside' },
-    summary: `Run a command in a task, over a WebSocket with the protocol ${channelProtocol}`,
-    query: {
-      task: name('Default: the first task.'),
-      command: texts('The command and its arguments, in order. Default: a shell.'),
-      tty: flag('Give the command a terminal.'),
-    },
-    answers: {
-      101: { mediaType: 'application/octet-stream' },
-      ...problemAnswers(404, 426, 502, 503, 504),
-    },
-    endless: true,
-    handle({ params, query, request, reply }) {
-      const { member, body } = findAllocation(backend.view(), params.id!)
-      if (member !== backend.self) return forwardUpgrade(backend, member, request, reply)
-      const task = findTask(backend.view(), body, query.task)
-      return answerExec(backend, { allocation: body.id, task }, query, { request, reply })
-    },
-  })
 }

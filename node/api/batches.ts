@@ -25,54 +25,6 @@ const dispatchSchema = object({
   idempotencyToken: optional(text({ min: 1, max: 256 })),
 })
 
-export function batchRoutes(backend: Backend): Route[] {
-  return [runsRoute(backend), dispatchRoute(backend), cancelRoute(backend)]
-}
-
-function dispatchRoute(backend: Backend): Route {
-  return route({
-    method: 'POST',
-    path: '/v1/jobs/:id/dispatch',
-    need: { role: 'submit', subject: 'name' },
-    summary: 'Start a run of a scheduled or parameterized job. The run is a job of its own',
-    query: copies,
-    body: { name: 'Dispatch', schema: dispatchSchema },
-    answers: {
-      200: { shape: writtenShape },
-      201: { shape: writtenShape },
-      ...refused,
-      ...problemAnswers(400),
-    },
-    async handle({ params, query, body, reply }) {
-      const checked = checkBody('dispatch', dispatchSchema, body ?? {})
-      const { idempotencyToken: token = randomUUID(), ...given } = checked
-      const target = { job: params.id!, token, given, copies: query.w ?? null }
-      const answer = await backend.request({ type: 'dispatch-job', ...target })
-      const run = toWritten(answer)
-      if (answer.ok && answer.created)
-        reply.code(201).header('location', `/v1/jobs/${encodeURIComponent(run.id)}`)
-      return run
-    },
-  })
-}
-
-function cancelRoute(backend: Backend): Route {
-  return route({
-    method: 'POST',
-    path: '/v1/jobs/:id/cancel',
-    need: { role: 'submit', subject: 'name' },
-    summary: 'Cancel a batch job, and keep its results and logs',
-    query: quorumWrite,
-    headers: ifMatch,
-    answers: { 200: { shape: writtenShape }, ...refused },
-    async handle({ params, query, request }) {
-      const seen = ifMatchOf(request.headers)
-      const target = { job: params.id!, ifMatch: seen, ...consistencyOf(query) }
-      return toWritten(await backend.request({ type: 'cancel-job', ...target }))
-    },
-  })
-}
-
 const runSchema = object({
   id: anyText,
   begunAt: whole,
@@ -112,20 +64,60 @@ const runShape: Shape = { name: 'Run', schema: runSchema }
 
 export type Run = ReturnType<typeof shownRun>
 
-function runsRoute(backend: Backend): Route {
-  return route({
-    method: 'GET',
-    path: '/v1/jobs/:id/runs',
-    need: { role: 'read', subject: 'name' },
-    summary: 'List the recent runs of a scheduled or parameterized job, newest first',
-    query: paging,
-    answers: { 200: { shape: listOf(runShape) }, ...problemAnswers(404) },
-    handle({ params, query }) {
-      const view = backend.view()
-      const { id } = findJob(view, params.id!)
-      const nameOf = nodeNames(view)
-      const keyOf = (run: RunView) => [-run.begunAt, run.id]
-      return page(view.runs(id, true), keyOf, query, (run) => shownRun(run, nameOf))
-    },
-  })
+export function batchRoutes(backend: Backend): Route[] {
+  return [
+    route({
+      method: 'GET',
+      path: '/v1/jobs/:id/runs',
+      need: { role: 'read', subject: 'name' },
+      summary: 'List the recent runs of a scheduled or parameterized job, newest first',
+      query: paging,
+      answers: { 200: { shape: listOf(runShape) }, ...problemAnswers(404) },
+      handle({ params, query }) {
+        const view = backend.view()
+        const { id } = findJob(view, params.id!)
+        const nameOf = nodeNames(view)
+        const keyOf = (run: RunView) => [-run.begunAt, run.id]
+        return page(view.runs(id, true), keyOf, query, (run) => shownRun(run, nameOf))
+      },
+    }),
+    route({
+      method: 'POST',
+      path: '/v1/jobs/:id/dispatch',
+      need: { role: 'submit', subject: 'name' },
+      summary: 'Start a run of a scheduled or parameterized job. The run is a job of its own',
+      query: copies,
+      body: { name: 'Dispatch', schema: dispatchSchema },
+      answers: {
+        200: { shape: writtenShape },
+        201: { shape: writtenShape },
+        ...refused,
+        ...problemAnswers(400),
+      },
+      async handle({ params, query, body, reply }) {
+        const checked = checkBody('dispatch', dispatchSchema, body ?? {})
+        const { idempotencyToken: token = randomUUID(), ...given } = checked
+        const target = { job: params.id!, token, given, copies: query.w ?? null }
+        const answer = await backend.request({ type: 'dispatch-job', ...target })
+        const run = toWritten(answer)
+        if (answer.ok && answer.created)
+          reply.code(201).header('location', `/v1/jobs/${encodeURIComponent(run.id)}`)
+        return run
+      },
+    }),
+    route({
+      method: 'POST',
+      path: '/v1/jobs/:id/cancel',
+      need: { role: 'submit', subject: 'name' },
+      summary: 'Cancel a batch job, and keep its results and logs',
+      query: quorumWrite,
+      headers: ifMatch,
+      answers: { 200: { shape: writtenShape }, ...refused },
+      async handle({ params, query, request }) {
+        const seen = ifMatchOf(request.headers)
+        const target = { job: params.id!, ifMatch: seen, ...consistencyOf(query) }
+        return toWritten(await backend.request({ type: 'cancel-job', ...target }))
+      },
+    }),
+  ]
 }

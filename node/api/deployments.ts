@@ -41,11 +41,19 @@ export type Deployment = ReturnType<typeof shownDeployment>
 
 const refused = problemAnswers(404, 409, 422, 503)
 
-export function deploymentRoutes(backend: Backend): Route[] {
-  return [...readingRoutes(backend), ...decisionRoutes(backend), rollbackRoute(backend)]
-}
+const decisions = [
+  ['promote', 'Promote the canary version to all instances'],
+  ['pause', 'Pause a rolling update or a schedule'],
+  ['resume', 'Resume a paused rolling update or schedule'],
+  ['restart', 'Replace all instances in a rolling restart'],
+] as const
 
-function readingRoutes(backend: Backend): Route[] {
+const rollbackSchema = object({
+  /** The version to go back to, or the number in front of it. By default the last other one that was healthy. */
+  version: optional(text({ min: 1, max: 32 })),
+})
+
+export function deploymentRoutes(backend: Backend): Route[] {
   return [
     route({
       method: 'GET',
@@ -78,60 +86,42 @@ function readingRoutes(backend: Backend): Route[] {
         return { items: view.deployments(id).map((each) => shownDeployment(each, nameOf)) }
       },
     }),
-  ]
-}
-
-const decisions = [
-  ['promote', 'Promote the canary version to all instances'],
-  ['pause', 'Pause a rolling update or a schedule'],
-  ['resume', 'Resume a paused rolling update or schedule'],
-  ['restart', 'Replace all instances in a rolling restart'],
-] as const
-
-function decisionRoutes(backend: Backend): Route[] {
-  return decisions.map(([verb, summary]) =>
+    ...decisions.map(([verb, summary]) =>
+      route({
+        method: 'POST',
+        path: `/v1/jobs/:id/${verb}`,
+        need: { role: 'submit', subject: 'name' },
+        summary,
+        query: quorumWrite,
+        headers: ifMatch,
+        answers: { 200: { shape: writtenShape }, ...refused },
+        async handle({ params, query, request }) {
+          const seen = ifMatchOf(request.headers)
+          const target = { job: params.id!, ifMatch: seen, ...consistencyOf(query) }
+          if (verb === 'promote')
+            return toWritten(await backend.request({ type: 'promote-job', ...target }))
+          if (verb === 'restart')
+            return toWritten(await backend.request({ type: 'restart-job', ...target }))
+          const paused = verb === 'pause'
+          return toWritten(await backend.request({ type: 'pause-job', ...target, paused }))
+        },
+      }),
+    ),
     route({
       method: 'POST',
-      path: `/v1/jobs/:id/${verb}`,
-      need: { role: 'submit', subject: 'name' },
-      summary,
+      path: '/v1/jobs/:id/rollback',
+      need: { role: 'submit', subject: 'rollback' },
+      summary: 'Roll back to an earlier version, and keep the current count',
       query: quorumWrite,
       headers: ifMatch,
-      answers: { 200: { shape: writtenShape }, ...refused },
-      async handle({ params, query, request }) {
+      body: { name: 'Rollback', schema: rollbackSchema },
+      answers: { 200: { shape: writtenShape }, ...refused, ...problemAnswers(400) },
+      async handle({ params, query, body, request }) {
+        const { version = null } = checkBody('rollback', rollbackSchema, body ?? {})
         const seen = ifMatchOf(request.headers)
-        const target = { job: params.id!, ifMatch: seen, ...consistencyOf(query) }
-        if (verb === 'promote')
-          return toWritten(await backend.request({ type: 'promote-job', ...target }))
-        if (verb === 'restart')
-          return toWritten(await backend.request({ type: 'restart-job', ...target }))
-        const paused = verb === 'pause'
-        return toWritten(await backend.request({ type: 'pause-job', ...target, paused }))
+        const target = { job: params.id!, version, ifMatch: seen, ...consistencyOf(query) }
+        return toWritten(await backend.request({ type: 'roll-back-job', ...target }))
       },
     }),
-  )
-}
-
-const rollbackSchema = object({
-  /** The version to go back to, or the number in front of it. By default the last other one that was healthy. */
-  version: optional(text({ min: 1, max: 32 })),
-})
-
-function rollbackRoute(backend: Backend): Route {
-  return route({
-    method: 'POST',
-    path: '/v1/jobs/:id/rollback',
-    need: { role: 'submit', subject: 'rollback' },
-    summary: 'Roll back to an earlier version, and keep the current count',
-    query: quorumWrite,
-    headers: ifMatch,
-    body: { name: 'Rollback', schema: rollbackSchema },
-    answers: { 200: { shape: writtenShape }, ...refused, ...problemAnswers(400) },
-    async handle({ params, query, body, request }) {
-      const { version = null } = checkBody('rollback', rollbackSchema, body ?? {})
-      const seen = ifMatchOf(request.headers)
-      const target = { job: params.id!, version, ifMatch: seen, ...consistencyOf(query) }
-      return toWritten(await backend.request({ type: 'roll-back-job', ...target }))
-    },
-  })
+  ]
 }

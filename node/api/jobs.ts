@@ -199,10 +199,6 @@ const jobStates = oneOf([...states], 'Only jobs in this state.')
 const jobTypes = oneOf(['service', 'batch', 'system'], 'Only jobs of this type.')
 
 export function jobRoutes(backend: Backend): Route[] {
-  return [...stateRoutes(backend), fileRoute(backend), ...explainingRoutes(backend)]
-}
-
-function stateRoutes(backend: Backend): Route[] {
   return [
     route({
       method: 'GET',
@@ -257,49 +253,30 @@ function stateRoutes(backend: Backend): Route[] {
         return presentAllocations(view, filter)
       },
     }),
-  ]
-}
-
-function fileRoute(backend: Backend): Route {
-  return route({
-    method: 'GET',
-    path: '/v1/jobs/:id/file',
-    need: { role: 'read', subject: 'name' },
-    summary: 'Export a job as YAML, without default values',
-    query: {
-      version: name('This version, instead of the running one.'),
-      count: wholeNumber(0, limits.slotsPerJob, 'Set the instance count.'),
-      task: name('The task that `cpu` and `memory` apply to. Default: the first task.'),
-      cpu: wholeNumber(1, 1_000_000, 'Set the CPU request of that task, in millicores.'),
-      memory: wholeNumber(
-        1,
-        16_777_216,
-        'Set the memory request of that task, in MiB. Its hard limit is not lowered.',
-      ),
-    },
-    answers: { 200: { mediaType: 'application/yaml' }, ...problemAnswers(404) },
-    handle({ params, query, reply }) {
-      const view = backend.view()
-      const job = findJob(view, params.id!)
-      reply.type('application/yaml; charset=utf-8').header('etag', `"${job.revision}"`)
-      return jobFileOf(advised(specOfVersion(view, job, query.version), query))
-    },
-  })
-}
-
-/** Without a name, it is what runs: a version that has failed is given only to whoever asks for it. */
-function specOfVersion(view: ClusterView, job: JobView, version: string | undefined): JobSpec {
-  if (version === undefined) return specWithCount({ spec: job.activeSpec, count: job.count })
-  const found = view
-    .history(job.id)
-    .find((each) => each.field === 'spec' && each.version === version && each.value !== null)
-  if (found === undefined)
-    throw new RequestProblem('not-found', `${job.id} no longer has version ${version}`)
-  return specWithCount({ spec: found.value as JobSpec, count: job.count })
-}
-
-function explainingRoutes(backend: Backend): Route[] {
-  return [
+    route({
+      method: 'GET',
+      path: '/v1/jobs/:id/file',
+      need: { role: 'read', subject: 'name' },
+      summary: 'Export a job as YAML, without default values',
+      query: {
+        version: name('This version, instead of the running one.'),
+        count: wholeNumber(0, limits.slotsPerJob, 'Set the instance count.'),
+        task: name('The task that `cpu` and `memory` apply to. Default: the first task.'),
+        cpu: wholeNumber(1, 1_000_000, 'Set the CPU request of that task, in millicores.'),
+        memory: wholeNumber(
+          1,
+          16_777_216,
+          'Set the memory request of that task, in MiB. Its hard limit is not lowered.',
+        ),
+      },
+      answers: { 200: { mediaType: 'application/yaml' }, ...problemAnswers(404) },
+      handle({ params, query, reply }) {
+        const view = backend.view()
+        const job = findJob(view, params.id!)
+        reply.type('application/yaml; charset=utf-8').header('etag', `"${job.revision}"`)
+        return jobFileOf(advised(specOfVersion(view, job, query.version), query))
+      },
+    }),
     route({
       method: 'GET',
       path: '/v1/jobs/:id/why',
@@ -322,6 +299,17 @@ function explainingRoutes(backend: Backend): Route[] {
       },
     }),
   ]
+}
+
+/** Without a name, it is what runs: a version that has failed is given only to whoever asks for it. */
+function specOfVersion(view: ClusterView, job: JobView, version: string | undefined): JobSpec {
+  if (version === undefined) return specWithCount({ spec: job.activeSpec, count: job.count })
+  const found = view
+    .history(job.id)
+    .find((each) => each.field === 'spec' && each.version === version && each.value !== null)
+  if (found === undefined)
+    throw new RequestProblem('not-found', `${job.id} no longer has version ${version}`)
+  return specWithCount({ spec: found.value as JobSpec, count: job.count })
 }
 
 interface JobFilter {

@@ -125,7 +125,63 @@ const written = { shape: setShape }
 const unwritten = problemAnswers(400, 409, 503, 507)
 
 export function secretRoutes(backend: Backend): Route[] {
-  return [...readingRoutes(backend), setRoute(backend), deleteRoute(backend)]
+  return [
+    ...readingRoutes(backend),
+    route({
+      method: 'PUT',
+      path: '/v1/secrets/:name',
+      need: { role: 'submit', subject: 'name' },
+      summary: 'Set a secret. Running tasks keep the value that they started with',
+      query: quorumWrite,
+      headers: { ...ifMatch, ...ifNoneMatch },
+      body: secretValueShape,
+      answers: { 200: written, 201: written, ...unwritten, ...problemAnswers(404, 413, 415, 422) },
+      async handle({ params, query, body, request, reply }): Promise<SetSecret> {
+        const { headers } = request
+        const name = params.name!
+        if (body === undefined) throw new RequestProblem('malformed', 'the body is empty')
+        const { value } = checkBody('secret', secretValueShape.schema, body) as { value: string }
+        const view = viewFor(backend, request)
+        const held = view.secret(name)
+        const valueId = backend.sealer.nameOf(name, value, held)
+        const isNews = held === undefined || valueIdOf(held) !== valueId
+        // Tasks that wait for a new secret have no old value. Those that run have the value of a deleted one.
+        const started = held === undefined ? runningUsers(view, name) : undefined
+        const answer = await backend.request({
+          type: 'set-secret',
+          name,
+          sealed: backend.sealer.seal(name, value),
+          valueId,
+          mode: putMode(headers, 'upsert'),
+          ifMatch: ifMatchOf(headers),
+          ...consistencyOf(query),
+        })
+        if (answer.ok) reply.code(answer.created ? 201 : 200).header('etag', `"${answer.version}"`)
+        const users = isNews ? await liveUsers(view, name) : []
+        const idsOf = (way: 'roll-out' | 'restart') =>
+          users.filter(({ spec }) => wayOfSecret(spec, name) === way).map(({ id }) => id)
+        const outdated = idsOf('restart').filter((id) => started?.has(id) ?? true)
+        return { ...toWritten(answer), rollOuts: idsOf('roll-out'), outdated }
+      },
+    }),
+    route({
+      method: 'DELETE',
+      path: '/v1/secrets/:name',
+      need: { role: 'submit', subject: 'name' },
+      summary:
+        'Delete a secret. Running tasks keep its value, and new tasks that need it do not start',
+      query: quorumWrite,
+      headers: ifMatch,
+      answers: { 200: { shape: deletedShape }, ...unwritten, ...problemAnswers(404) },
+      async handle({ params, query, request }): Promise<DeletedSecret> {
+        const name = params.name!
+        const seen = ifMatchOf(request.headers)
+        const target = { name, ifMatch: seen, ...consistencyOf(query) }
+        const written = toWritten(await backend.request({ type: 'delete-secret', ...target }))
+        return { ...written, jobs: usersIn(viewFor(backend, request))(name) }
+      },
+    }),
+  ]
 }
 
 function readingRoutes(backend: Backend): Route[] {
@@ -169,46 +225,6 @@ function readingRoutes(backend: Backend): Route[] {
   ]
 }
 
-function setRoute(backend: Backend): Route {
-  return route({
-    method: 'PUT',
-    path: '/v1/secrets/:name',
-    need: { role: 'submit', subject: 'name' },
-    summary: 'Set a secret. Running tasks keep the value that they started with',
-    query: quorumWrite,
-    headers: { ...ifMatch, ...ifNoneMatch },
-    body: secretValueShape,
-    answers: { 200: written, 201: written, ...unwritten, ...problemAnswers(404, 413, 415, 422) },
-    async handle({ params, query, body, request, reply }): Promise<SetSecret> {
-      const { headers } = request
-      const name = params.name!
-      if (body === undefined) throw new RequestProblem('malformed', 'the body is empty')
-      const { value } = checkBody('secret', secretValueShape.schema, body) as { value: string }
-      const view = viewFor(backend, request)
-      const held = view.secret(name)
-      const valueId = backend.sealer.nameOf(name, value, held)
-      const isNews = held === undefined || valueIdOf(held) !== valueId
-      // Tasks that wait for a new secret have no old value. Those that run have the value of a deleted one.
-      const started = held === undefined ? runningUsers(view, name) : undefined
-      const answer = await backend.request({
-        type: 'set-secret',
-        name,
-        sealed: backend.sealer.seal(name, value),
-        valueId,
-        mode: putMode(headers, 'upsert'),
-        ifMatch: ifMatchOf(headers),
-        ...consistencyOf(query),
-      })
-      if (answer.ok) reply.code(answer.created ? 201 : 200).header('etag', `"${answer.version}"`)
-      const users = isNews ? await liveUsers(view, name) : []
-      const idsOf = (way: 'roll-out' | 'restart') =>
-        users.filter(({ spec }) => wayOfSecret(spec, name) === way).map(({ id }) => id)
-      const outdated = idsOf('restart').filter((id) => started?.has(id) ?? true)
-      return { ...toWritten(answer), rollOuts: idsOf('roll-out'), outdated }
-    },
-  })
-}
-
 async function liveUsers(view: ClusterView, secret: string): Promise<JobView[]> {
   return flatMapInSlices(view.index(byReceivedSecret).idsWith(secret), (id) =>
     jobAsList(view, id).filter(({ live }) => live > 0),
@@ -219,24 +235,4 @@ function runningUsers(view: ClusterView, secret: string): Set<string> {
   const runs = (job: string): boolean =>
     view.allocations({ job }).some(({ state, body }) => state === 'running' && body.reason === null)
   return new Set(usersIn(view)(secret).filter(runs))
-}
-
-function deleteRoute(backend: Backend): Route {
-  return route({
-    method: 'DELETE',
-    path: '/v1/secrets/:name',
-    need: { role: 'submit', subject: 'name' },
-    summary:
-      'Delete a secret. Running tasks keep its value, and new tasks that need it do not start',
-    query: quorumWrite,
-    headers: ifMatch,
-    answers: { 200: { shape: deletedShape }, ...unwritten, ...problemAnswers(404) },
-    async handle({ params, query, request }): Promise<DeletedSecret> {
-      const name = params.name!
-      const seen = ifMatchOf(request.headers)
-      const target = { name, ifMatch: seen, ...consistencyOf(query) }
-      const written = toWritten(await backend.request({ type: 'delete-secret', ...target }))
-      return { ...written, jobs: usersIn(viewFor(backend, request))(name) }
-    },
-  })
 }

@@ -30,78 +30,90 @@ const written = { shape: writtenShape }
 const scaleSchema = object({ count: anything() })
 
 export function submitRoutes(backend: Backend): Route[] {
-  return [createRoute(backend), replaceRoute(backend), deleteRoute(backend), scaleRoute(backend)]
-}
-
-function createRoute(backend: Backend): Route {
-  return route({
-    method: 'POST',
-    path: '/v1/jobs',
-    need: { role: 'submit', subject: 'spec' },
-    summary: 'Submit a job. A different job with the same id is a 409, unless ?upsert=true',
-    query: {
-      ...quorumWrite,
-      ...optionValues,
-      upsert: flag('Replace the job if it exists with a different spec.'),
-    },
-    headers: ifMatch,
-    body: jobBody(backend),
-    answers: { 200: written, 201: written, ...refused },
-    async handle({ query, body, request, reply }) {
-      const mode = query.upsert ? 'upsert' : 'create'
-      const seen = ifMatchOf(request.headers)
-      const command = {
-        spec: needBody(body),
-        mode,
-        ifMatch: seen,
-        ...consistencyOf(query),
-      } as const
-      return submit(backend, command, reply)
-    },
-  })
-}
-
-function replaceRoute(backend: Backend): Route {
-  return route({
-    method: 'PUT',
-    path: '/v1/jobs/:id',
-    need: { role: 'submit', subject: 'spec' },
-    summary: 'Replace a job. With If-Match, only that version is replaced',
-    query: { ...quorumWrite, ...optionValues },
-    headers: { ...ifMatch, ...ifNoneMatch },
-    body: jobBody(backend),
-    answers: { 200: written, 201: written, ...refused, ...problemAnswers(404) },
-    async handle({ params, query, body, request, reply }) {
-      const { headers } = request
-      const mode = putMode(headers, 'replace')
-      const spec = specOf(params.id!, needBody(body))
-      const command = { spec, mode, ifMatch: ifMatchOf(headers), ...consistencyOf(query) }
-      return submit(backend, command, reply)
-    },
-  })
-}
-
-function deleteRoute(backend: Backend): Route {
-  return route({
-    method: 'DELETE',
-    path: '/v1/jobs/:id',
-    need: { role: 'submit', subject: 'name' },
-    summary: 'Delete a job and stop its instances',
-    query: quorumWrite,
-    headers: ifMatch,
-    answers: { 200: written, ...problemAnswers(404, 409, 503) },
-    async handle({ params, query, request }) {
-      const seen = ifMatchOf(request.headers)
-      const target = { job: params.id!, ifMatch: seen, ...consistencyOf(query) }
-      const deleted = writtenJob(
-        backend,
-        target.job,
-        await backend.request({ type: 'delete-job', ...target }),
-      )
-      await cancelRuns(backend, target.job)
-      return deleted
-    },
-  })
+  return [
+    route({
+      method: 'POST',
+      path: '/v1/jobs',
+      need: { role: 'submit', subject: 'spec' },
+      summary: 'Submit a job. A different job with the same id is a 409, unless ?upsert=true',
+      query: {
+        ...quorumWrite,
+        ...optionValues,
+        upsert: flag('Replace the job if it exists with a different spec.'),
+      },
+      headers: ifMatch,
+      body: jobBody(backend),
+      answers: { 200: written, 201: written, ...refused },
+      async handle({ query, body, request, reply }) {
+        const mode = query.upsert ? 'upsert' : 'create'
+        const seen = ifMatchOf(request.headers)
+        const command = {
+          spec: needBody(body),
+          mode,
+          ifMatch: seen,
+          ...consistencyOf(query),
+        } as const
+        return submit(backend, command, reply)
+      },
+    }),
+    route({
+      method: 'PUT',
+      path: '/v1/jobs/:id',
+      need: { role: 'submit', subject: 'spec' },
+      summary: 'Replace a job. With If-Match, only that version is replaced',
+      query: { ...quorumWrite, ...optionValues },
+      headers: { ...ifMatch, ...ifNoneMatch },
+      body: jobBody(backend),
+      answers: { 200: written, 201: written, ...refused, ...problemAnswers(404) },
+      async handle({ params, query, body, request, reply }) {
+        const { headers } = request
+        const mode = putMode(headers, 'replace')
+        const spec = specOf(params.id!, needBody(body))
+        const command = { spec, mode, ifMatch: ifMatchOf(headers), ...consistencyOf(query) }
+        return submit(backend, command, reply)
+      },
+    }),
+    route({
+      method: 'DELETE',
+      path: '/v1/jobs/:id',
+      need: { role: 'submit', subject: 'name' },
+      summary: 'Delete a job and stop its instances',
+      query: quorumWrite,
+      headers: ifMatch,
+      answers: { 200: written, ...problemAnswers(404, 409, 503) },
+      async handle({ params, query, request }) {
+        const seen = ifMatchOf(request.headers)
+        const target = { job: params.id!, ifMatch: seen, ...consistencyOf(query) }
+        const deleted = writtenJob(
+          backend,
+          target.job,
+          await backend.request({ type: 'delete-job', ...target }),
+        )
+        await cancelRuns(backend, target.job)
+        return deleted
+      },
+    }),
+    route({
+      method: 'POST',
+      path: '/v1/jobs/:id/scale',
+      need: { role: 'submit', subject: 'name' },
+      summary: 'Set the number of instances of a job',
+      query: quorumWrite,
+      headers: ifMatch,
+      body: countShape,
+      answers: { 200: written, ...refused, ...problemAnswers(404) },
+      async handle({ params, query, body, request }) {
+        const { count } = checkBody('count', scaleSchema, needBody(body))
+        const seen = ifMatchOf(request.headers)
+        const target = { job: params.id!, count, ifMatch: seen, ...consistencyOf(query) }
+        return writtenJob(
+          backend,
+          target.job,
+          await backend.request({ type: 'scale-job', ...target }, request.headers),
+        )
+      },
+    }),
+  ]
 }
 
 /** So many runs are cancelled at the same time, which leaves room for other writes. */
@@ -122,29 +134,6 @@ async function cancelRuns(backend: Backend, job: string): Promise<void> {
           backend.request({ type: 'cancel-job', job: id, ifMatch: null, copies: null }),
         ),
     )
-}
-
-function scaleRoute(backend: Backend): Route {
-  return route({
-    method: 'POST',
-    path: '/v1/jobs/:id/scale',
-    need: { role: 'submit', subject: 'name' },
-    summary: 'Set the number of instances of a job',
-    query: quorumWrite,
-    headers: ifMatch,
-    body: countShape,
-    answers: { 200: written, ...refused, ...problemAnswers(404) },
-    async handle({ params, query, body, request }) {
-      const { count } = checkBody('count', scaleSchema, needBody(body))
-      const seen = ifMatchOf(request.headers)
-      const target = { job: params.id!, count, ifMatch: seen, ...consistencyOf(query) }
-      return writtenJob(
-        backend,
-        target.job,
-        await backend.request({ type: 'scale-job', ...target }, request.headers),
-      )
-    },
-  })
 }
 
 async function submit(

@@ -89,86 +89,13 @@ function toVolume(
   return { ...volume, node: nameOf(member), nodeId: member, movesTo: to, follows: followed }
 }
 
-export function volumeRoutes(backend: Backend): Route[] {
-  return [
-    listRoute(backend),
-    moveRoute(backend),
-    giveRoute(backend),
-    recoverRoute(backend),
-    acceptRoute(backend),
-    deleteRoute(backend),
-  ]
-}
-
-function listRoute(backend: Backend): Route {
-  return route({
-    method: 'GET',
-    path: '/v1/volumes',
-    need: { role: 'read', subject: 'own' },
-    summary: 'List volumes',
-    query: { ...paging, folder, job: name('Only those of this job.') },
-    answers: { 200: { shape: listOf(volumeShape) } },
-    handle({ query, request }) {
-      const view = viewFor(backend, request)
-      const { folder, job } = query
-      const isWanted = (volume: VolumeView) =>
-        (job === undefined || volume.job === job) &&
-        (folder === undefined || isWithin(folder, volume.job))
-      const nameOf = nodeNames(view)
-      return page(view.volumes(job).filter(isWanted), keyOf, query, (each) =>
-        toVolume(each, nameOf),
-      )
-    },
-  })
-}
-
 function keyOf({ job, slot, name, id }: VolumeView) {
   return [job, slot, name, id]
 }
 
 const moveSchema = object({ to: anyText })
 
-function moveRoute(backend: Backend): Route {
-  return route({
-    method: 'POST',
-    path: '/v1/volumes/:id/move',
-    need: { role: 'operate', subject: 'volume' },
-    summary: 'Move all volumes of an instance to another node. The instance restarts there',
-    query: copies,
-    body: { name: 'VolumeMove', schema: moveSchema },
-    answers: { 200: { shape: writtenShape }, ...problemAnswers(404, 409, 503) },
-    async handle({ params, query, body }) {
-      const view = backend.view()
-      const { id: volume, member, state } = findVolume(params.id!, view)
-      if (state === 'left-behind')
-        throw new RequestProblem(
-          'exists',
-          `volume ${volume} is stale: its instance now uses another volume`,
-        )
-      const to = findNode(view, checkBody('move', moveSchema, body).to).id
-      const command = { type: 'move-volume', volume, member, to, copies: query.w ?? null } as const
-      return toWritten(await backend.request(command))
-    },
-  })
-}
-
 const giftSchema = object({ job: anyText })
-
-function giveRoute(backend: Backend): Route {
-  return route({
-    method: 'POST',
-    path: '/v1/volumes/:id/give',
-    need: { role: 'submit', subject: 'gift' },
-    summary:
-      'Reassign an unused volume to the same instance index of another job, which need not exist yet',
-    body: { name: 'VolumeGift', schema: giftSchema },
-    answers: { 200: { shape: writtenShape }, ...problemAnswers(404, 409, 503, 504) },
-    async handle({ params, body }) {
-      const { job } = checkBody('gift', giftSchema, body)
-      return toWritten(await giveVolume(backend, findVolume(params.id!, backend.view()), job))
-    },
-  })
-}
 
 /** The node of the volume answers within milliseconds, unless it is very busy. */
 const patienceMs = 15_000
@@ -212,61 +139,118 @@ export async function giveVolume(backend: Backend, volume: VolumeView, job: JobI
 /** All of a copy is read before the answer comes. */
 const verifyingMs = 24 * 3600_000
 
-function recoverRoute(backend: Backend): Route {
-  return route({
-    method: 'POST',
-    path: '/v1/volumes/:id/recover',
-    need: { role: 'operate', subject: 'volume' },
-    summary: 'Recover a lost volume from its newest snapshot, if that is intact',
-    query: copies,
-    answers: { 200: { shape: writtenShape }, ...problemAnswers(404, 409, 502, 503) },
-    async handle({ params, query, request, reply }) {
-      const volume = findVolume(params.id!, backend.view())
-      // Only its own agent can tell whether the directory is gone.
-      if (volume.isNodeHere && volume.member !== backend.self)
-        return forward(backend, volume.member, request, reply, { timeoutMs: verifyingMs })
-      const found = await backend.checkRecovery?.(volume, signalOf(reply))
-      const how = { isForced: true, goesOn: true, ...found, copies: query.w ?? null }
-      const { id, member } = volume
-      return toWritten(await backend.request({ type: 'delete-volume', volume: id, member, ...how }))
-    },
-  })
-}
-
-function acceptRoute(backend: Backend): Route {
-  return route({
-    method: 'POST',
-    path: '/v1/volumes/:id/accept',
-    need: { role: 'operate', subject: 'volume' },
-    summary: 'Continue with the old data of a volume whose disk was rolled back',
-    query: copies,
-    answers: { 200: { shape: writtenShape }, ...problemAnswers(404, 409, 503) },
-    async handle({ params, query }) {
-      const { id: volume, member } = findVolume(params.id!, backend.view())
-      const command = { type: 'accept-volume', volume, member, copies: query.w ?? null } as const
-      return toWritten(await backend.request(command))
-    },
-  })
-}
-
-function deleteRoute(backend: Backend): Route {
-  return route({
-    method: 'DELETE',
-    path: '/v1/volumes/:id',
-    need: { role: 'submit', subject: 'volume' },
-    summary: 'Delete an unused volume and its data',
-    query: {
-      ...copies,
-      force: flag('Also if its node is gone, and an instance may still use it there.'),
-    },
-    answers: { 200: { shape: writtenShape }, ...problemAnswers(400, 404, 409, 503, 507) },
-    async handle({ params, query }) {
-      const { id: volume, member, state } = findVolume(params.id!, backend.view())
-      const isForced = query.force ?? state === 'left-behind'
-      const command = { volume, member, isForced, copies: query.w ?? null }
-      return toWritten(await backend.request({ type: 'delete-volume', ...command }))
-    },
-  })
+export function volumeRoutes(backend: Backend): Route[] {
+  return [
+    route({
+      method: 'GET',
+      path: '/v1/volumes',
+      need: { role: 'read', subject: 'own' },
+      summary: 'List volumes',
+      query: { ...paging, folder, job: name('Only those of this job.') },
+      answers: { 200: { shape: listOf(volumeShape) } },
+      handle({ query, request }) {
+        const view = viewFor(backend, request)
+        const { folder, job } = query
+        const isWanted = (volume: VolumeView) =>
+          (job === undefined || volume.job === job) &&
+          (folder === undefined || isWithin(folder, volume.job))
+        const nameOf = nodeNames(view)
+        return page(view.volumes(job).filter(isWanted), keyOf, query, (each) =>
+          toVolume(each, nameOf),
+        )
+      },
+    }),
+    route({
+      method: 'POST',
+      path: '/v1/volumes/:id/move',
+      need: { role: 'operate', subject: 'volume' },
+      summary: 'Move all volumes of an instance to another node. The instance restarts there',
+      query: copies,
+      body: { name: 'VolumeMove', schema: moveSchema },
+      answers: { 200: { shape: writtenShape }, ...problemAnswers(404, 409, 503) },
+      async handle({ params, query, body }) {
+        const view = backend.view()
+        const { id: volume, member, state } = findVolume(params.id!, view)
+        if (state === 'left-behind')
+          throw new RequestProblem(
+            'exists',
+            `volume ${volume} is stale: its instance now uses another volume`,
+          )
+        const to = findNode(view, checkBody('move', moveSchema, body).to).id
+        const command = {
+          type: 'move-volume',
+          volume,
+          member,
+          to,
+          copies: query.w ?? null,
+        } as const
+        return toWritten(await backend.request(command))
+      },
+    }),
+    route({
+      method: 'POST',
+      path: '/v1/volumes/:id/give',
+      need: { role: 'submit', subject: 'gift' },
+      summary:
+        'Reassign an unused volume to the same instance index of another job, which need not exist yet',
+      body: { name: 'VolumeGift', schema: giftSchema },
+      answers: { 200: { shape: writtenShape }, ...problemAnswers(404, 409, 503, 504) },
+      async handle({ params, body }) {
+        const { job } = checkBody('gift', giftSchema, body)
+        return toWritten(await giveVolume(backend, findVolume(params.id!, backend.view()), job))
+      },
+    }),
+    route({
+      method: 'POST',
+      path: '/v1/volumes/:id/recover',
+      need: { role: 'operate', subject: 'volume' },
+      summary: 'Recover a lost volume from its newest snapshot, if that is intact',
+      query: copies,
+      answers: { 200: { shape: writtenShape }, ...problemAnswers(404, 409, 502, 503) },
+      async handle({ params, query, request, reply }) {
+        const volume = findVolume(params.id!, backend.view())
+        // Only its own agent can tell whether the directory is gone.
+        if (volume.isNodeHere && volume.member !== backend.self)
+          return forward(backend, volume.member, request, reply, { timeoutMs: verifyingMs })
+        const found = await backend.checkRecovery?.(volume, signalOf(reply))
+        const how = { isForced: true, goesOn: true, ...found, copies: query.w ?? null }
+        const { id, member } = volume
+        return toWritten(
+          await backend.request({ type: 'delete-volume', volume: id, member, ...how }),
+        )
+      },
+    }),
+    route({
+      method: 'POST',
+      path: '/v1/volumes/:id/accept',
+      need: { role: 'operate', subject: 'volume' },
+      summary: 'Continue with the old data of a volume whose disk was rolled back',
+      query: copies,
+      answers: { 200: { shape: writtenShape }, ...problemAnswers(404, 409, 503) },
+      async handle({ params, query }) {
+        const { id: volume, member } = findVolume(params.id!, backend.view())
+        const command = { type: 'accept-volume', volume, member, copies: query.w ?? null } as const
+        return toWritten(await backend.request(command))
+      },
+    }),
+    route({
+      method: 'DELETE',
+      path: '/v1/volumes/:id',
+      need: { role: 'submit', subject: 'volume' },
+      summary: 'Delete an unused volume and its data',
+      query: {
+        ...copies,
+        force: flag('Also if its node is gone, and an instance may still use it there.'),
+      },
+      answers: { 200: { shape: writtenShape }, ...problemAnswers(400, 404, 409, 503, 507) },
+      async handle({ params, query }) {
+        const { id: volume, member, state } = findVolume(params.id!, backend.view())
+        const isForced = query.force ?? state === 'left-behind'
+        const command = { volume, member, isForced, copies: query.w ?? null }
+        return toWritten(await backend.request({ type: 'delete-volume', ...command }))
+      },
+    }),
+  ]
 }
 
 export function findVolume(id: string, view: ClusterView): VolumeView {

@@ -144,11 +144,8 @@ export function loginRoutes(backend: Source, audit: AuditLog, settings?: LoginSe
     answers: { 200: { shape: { name: 'LoginOffer', schema: offerSchema } } },
     handle: (): LoginOffer => ({ issuer: settings?.issuer ?? null }),
   })
-  return [offer, ...browserRoutes(logins), ...deviceRoutes(logins)]
-}
-
-function browserRoutes(logins: Logins): Route[] {
   return [
+    offer,
     route({
       ...common,
       path: '/v1/login/browser',
@@ -173,11 +170,6 @@ function browserRoutes(logins: Logins): Route[] {
         )
       },
     }),
-  ]
-}
-
-function deviceRoutes(logins: Logins): Route[] {
-  return [
     route({
       ...common,
       path: '/v1/login/device',

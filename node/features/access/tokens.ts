@@ -79,7 +79,31 @@ type Source = Pick<Backend, 'view' | 'request'>
 
 export function tokenRoutes(backend: Source): Route[] {
   return [
-    createRoute(backend),
+    route({
+      method: 'POST',
+      path: '/v1/tokens',
+      need: { role: 'admin', subject: 'own' },
+      summary:
+        'Create an access token for some folders or the whole cluster. Its value is returned only once',
+      query: copies,
+      body: { name: 'TokenWish', schema: wishSchema },
+      answers: { 201: { shape: newTokenShape }, ...problemAnswers(400, 403, 415, 422, 503, 507) },
+      async handle({ query, body, request, reply }): Promise<NewToken> {
+        const { role, folders = null, ttl, ...wish } = checkBody('token', wishSchema, body ?? {})
+        const grant = { name: wish.name ?? role, role, folders, hostAccess: wish.hostAccess }
+        const caller = callerOf(request)
+        requireGivable(caller, grant)
+        const parent = caller.kind === 'token' ? caller.id! : null
+        const terms = { ttl, parent, copies: query.w ?? null }
+        const made = await issueToken(backend, { ...grant, ...identityOf(caller, wish) }, terms)
+        noteSubjects(request, [
+          `token ${made.id} (${role})`,
+          ...(folders ?? []).map((each) => `${each}/`),
+        ])
+        reply.code(201)
+        return made
+      },
+    }),
     route({
       method: 'GET',
       path: '/v1/tokens',
@@ -121,34 +145,6 @@ export function tokenRoutes(backend: Source): Route[] {
       },
     }),
   ]
-}
-
-function createRoute(backend: Source): Route {
-  return route({
-    method: 'POST',
-    path: '/v1/tokens',
-    need: { role: 'admin', subject: 'own' },
-    summary:
-      'Create an access token for some folders or the whole cluster. Its value is returned only once',
-    query: copies,
-    body: { name: 'TokenWish', schema: wishSchema },
-    answers: { 201: { shape: newTokenShape }, ...problemAnswers(400, 403, 415, 422, 503, 507) },
-    async handle({ query, body, request, reply }): Promise<NewToken> {
-      const { role, folders = null, ttl, ...wish } = checkBody('token', wishSchema, body ?? {})
-      const grant = { name: wish.name ?? role, role, folders, hostAccess: wish.hostAccess }
-      const caller = callerOf(request)
-      requireGivable(caller, grant)
-      const parent = caller.kind === 'token' ? caller.id! : null
-      const terms = { ttl, parent, copies: query.w ?? null }
-      const made = await issueToken(backend, { ...grant, ...identityOf(caller, wish) }, terms)
-      noteSubjects(request, [
-        `token ${made.id} (${role})`,
-        ...(folders ?? []).map((each) => `${each}/`),
-      ])
-      reply.code(201)
-      return made
-    },
-  })
 }
 
 interface Terms {

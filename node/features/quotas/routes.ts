@@ -57,10 +57,6 @@ const withBody = { ...written, ...problemAnswers(400, 413, 415) }
 const switchSchema = object({ on: boolean() })
 
 export function quotaRoutes(backend: Backend): Route[] {
-  return [...readingRoutes(backend), ...writingRoutes(backend)]
-}
-
-function readingRoutes(backend: Backend): Route[] {
   return [
     route({
       method: 'GET',
@@ -90,6 +86,7 @@ function readingRoutes(backend: Backend): Route[] {
         return shown(quota, backend)
       },
     }),
+    ...writingRoutes(backend),
   ]
 }
 

@@ -62,10 +62,6 @@ const refused = problemAnswers(400, 404, 422, 503, 507)
 const refusedBody = { ...refused, ...problemAnswers(413, 415) }
 
 export function variableRoutes(backend: Backend): Route[] {
-  return [...readingRoutes(backend), ...writingRoutes(backend)]
-}
-
-function readingRoutes(backend: Backend): Route[] {
   return [
     route({
       method: 'GET',
@@ -99,11 +95,6 @@ function readingRoutes(backend: Backend): Route[] {
         return presentIn(view)(variable)
       },
     }),
-  ]
-}
-
-function writingRoutes(backend: Backend): Route[] {
-  return [
     route({
       method: 'POST',
       path: '/v1/variables',
