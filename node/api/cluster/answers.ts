@@ -25,14 +25,12 @@ export const usageAnswer = having({ items: many(use), missing })
 
 const progress = { node: text, received: number, size: optional(number), bytesPerSecond: number }
 const holding = having({
-  ...{
-    sha256: text,
-    name: optional(text),
-    bytes: number,
-    usedAt: number,
-    nodes: texts,
-    jobs: texts,
-  },
+  sha256: text,
+  name: optional(text),
+  bytes: number,
+  usedAt: number,
+  nodes: texts,
+  jobs: texts,
   arriving: many(having({ ...progress, from: text })),
 })
 const pull = having({ ...progress, image: text, jobs: texts, isUnpacking: boolean() })

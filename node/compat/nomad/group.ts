@@ -38,12 +38,10 @@ export function jobOfGroup(job: Field, group: Field, id: string) {
   checkVault(group, tasks)
   for (const task of tasks) checkVault(task, [task])
   const fields = pruned({
-    ...{
-      id,
-      type,
-      count: type === 'system' ? undefined : count,
-      priority: job.get('priority')?.number(),
-    },
+    id,
+    type,
+    count: type === 'system' ? undefined : count,
+    priority: job.get('priority')?.number(),
     autoscale: autoscaleOf(block(group, 'scaling'), count),
     labels: { ...Object.fromEntries(meta), ...(usesConnect(group) && connectLabels) },
     ...made,

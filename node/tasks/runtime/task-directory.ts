@@ -93,28 +93,22 @@ const identitySchema = having({ pid: integer(2, 2 ** 31), startTicks: anyNumber 
 
 /** It asks for little, because a task whose record is refused gets ended. */
 const recordSchema = having({
-  ...{
-    format: integer(1, 1),
-    allocation: name,
-    task: name,
-    bootId: unlimitedText,
-    directory: unlimitedText,
-  },
+  format: integer(1, 1),
+  allocation: name,
+  task: name,
+  bootId: unlimitedText,
+  directory: unlimitedText,
   ...{ wrapper: identitySchema, command: identitySchema, cgroups: texts },
-  ...{
-    ports: mapOf(anyNumber),
-    env: mapOf(unlimitedText),
-    memory: anyNumber,
-    startedAt: anyNumber,
-  },
+  ports: mapOf(anyNumber),
+  env: mapOf(unlimitedText),
+  memory: anyNumber,
+  startedAt: anyNumber,
   user: nullable(having({ uid: anyNumber, gid: anyNumber })),
   ...{ secretVariables: maybe(texts), mounts: maybe(texts), fence: maybe(texts) },
-  ...{
-    userName: maybe(unlimitedText),
-    resolverFile: maybe(unlimitedText),
-    namespace: maybe(unlimitedText),
-    stopSignal: maybe(unlimitedText),
-  },
+  userName: maybe(unlimitedText),
+  resolverFile: maybe(unlimitedText),
+  namespace: maybe(unlimitedText),
+  stopSignal: maybe(unlimitedText),
 })
 
 /** What a task that runs has, in the terms of a policy. */

@@ -87,11 +87,9 @@ export class Front {
 
   #createSecure() {
     const server = createTlsServer({
-      ...{
-        noDelay: true,
-        ALPNProtocols: protocols,
-        handshakeTimeout: ingressLimits.headMs,
-      },
+      noDelay: true,
+      ALPNProtocols: protocols,
+      handshakeTimeout: ingressLimits.headMs,
       SNICallback: (name, done) => done(null, this.#contextFor(name.toLowerCase())),
     })
     server.on('tlsClientError', (_, socket) => socket.destroy())
