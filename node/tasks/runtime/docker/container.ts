@@ -18,7 +18,6 @@ import {
   type TaskStart,
   type VolumeMount,
 } from '../runtime.ts'
-import { payloadPath } from './archive.ts'
 import type { EngineInfo } from './engine/answers.ts'
 import { boundLabel, containerName, holderName, labelsOf } from './engine/labels.ts'
 import { idleCommand } from './images/images.ts'
@@ -42,6 +41,8 @@ export interface Attachments {
   readonly bridge?: TaskNetwork['bridge']
 }
 
+/** Where a container finds the payload of its run. */
+export const payloadPath = '/starling-payload'
 /** Docker refuses a lower limit. */
 const memoryMinBytes = 6 * bytesPerMib
 /** The devices that a job names itself never have these, so an agent that finds the container can tell them apart. */

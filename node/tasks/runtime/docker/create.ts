@@ -9,9 +9,13 @@ import { archiveOfTexts } from '../files.ts'
 import type { NodePolicy } from '../policy/node-policy.ts'
 import { RuntimeFailure, type TaskStart, type VolumeMount } from '../runtime.ts'
 import { secretVariablesOf } from '../secret-variables.ts'
-import { archiveOf, payloadPath } from './archive.ts'
 import { isOn, resolverMount } from './bridges.ts'
-import { type Attachments, type ContainerSettings, containerOptions } from './container.ts'
+import {
+  type Attachments,
+  type ContainerSettings,
+  containerOptions,
+  payloadPath,
+} from './container.ts'
 import { ask, infoOf, inspect, inspectImage, removeContainer } from './engine/engine.ts'
 import { statusOf } from './engine/failure.ts'
 import { containerName, previousName, readLabels } from './engine/labels.ts'
@@ -210,9 +214,7 @@ export class ContainerCreator {
 
   /** Writes the files that come from texts in the job. The engine makes the directories that are missing. */
   async #writeTexts(container: string, { texts = [], links }: TaskStart): Promise<void> {
-    const target = this.#docker.getContainer(container)
-    if (texts.length > 0)
-      await ask('create-failed', target.putArchive(archiveOfTexts(texts), { path: '/' }))
+    if (texts.length > 0) await this.#put(container, archiveOfTexts(texts))
     const linked = (await links) ?? []
     if (linked.length === 0) return
     const archive = pack()
@@ -221,15 +223,18 @@ export class ContainerCreator {
       archive.entry({ name: path.slice(1), type: 'symlink', linkname })
     }
     archive.finalize()
-    await ask('create-failed', target.putArchive(archive, { path: '/' }))
+    await this.#put(container, archive)
   }
 
   async #addPayload(container: string, payload: Buffer): Promise<void> {
-    const archive = archiveOf(payloadPath.slice(1), payload)
-    await ask(
-      'create-failed',
-      this.#docker.getContainer(container).putArchive(archive, { path: '/' }),
-    )
+    const archive = pack()
+    archive.entry({ name: payloadPath.slice(1), mode: 0o444, mtime: new Date(0) }, payload)
+    archive.finalize()
+    await this.#put(container, archive)
+  }
+
+  async #put(id: string, archive: NodeJS.ReadableStream): Promise<void> {
+    await ask('create-failed', this.#docker.getContainer(id).putArchive(archive, { path: '/' }))
   }
 
   /** Resolves with undefined if the container that was there has made way. */

@@ -6,7 +6,7 @@ import { Cgroup } from '../cgroup.ts'
 import type { EngineBridge, TaskFacts } from '../runtime.ts'
 import { variablesOf } from '../secret-variables.ts'
 import { ask, inspect, isLocal } from './engine/engine.ts'
-import { statusOf } from './engine/failure.ts'
+import { ignoreStatus } from './engine/failure.ts'
 import { boundLabel } from './engine/labels.ts'
 import type { KnownContainer } from './known-containers.ts'
 import { groupsIn, groupsOf } from './usage.ts'
@@ -64,12 +64,7 @@ export function publishedAt({ HostConfig, Config }: Docker.ContainerInspectInfo)
 /** Undefined if the engine has no bridge, or runs on another machine. */
 export async function bridgeOf(docker: Docker): Promise<EngineBridge | undefined> {
   if (!isLocal(docker)) return undefined
-  const asked = docker
-    .getNetwork('bridge')
-    .inspect()
-    .catch((error) => {
-      if (statusOf(error) !== 404) throw error
-    })
+  const asked = docker.getNetwork('bridge').inspect().catch(ignoreStatus(404))
   const options: { [name: string]: string | undefined } =
     (await ask('inspect-failed', asked))?.Options ?? {}
   const name = options['com.docker.network.bridge.name']

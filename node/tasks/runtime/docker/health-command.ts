@@ -4,11 +4,10 @@
  */
 import type Docker from 'dockerode'
 import { RuntimeFailure } from '../runtime.ts'
-import { inspect, inspectImage } from './engine/engine.ts'
+import { inspectExisting, inspectImage } from './engine/engine.ts'
 
 export async function healthCommandOf(docker: Docker, container: string): Promise<string[]> {
-  const found = await inspect(docker, container)
-  if (!found) throw new RuntimeFailure('not-running', 'its container was removed', true)
+  const found = await inspectExisting(docker, container)
   const [form, ...command] = found.Config.Healthcheck?.Test ?? []
   if (form === 'CMD') return command
   if (form === 'CMD-SHELL') {

@@ -13,7 +13,7 @@ import { boundsOf } from '../limits/bounds.ts'
 import { isRunning, type ProcessIdentity } from '../process-identity.ts'
 import { type ExitListener, type TaskExit, type TaskRef, taskKey } from '../runtime.ts'
 import { ask, exitOf, inspect, inspectEnding, isRunningState, listOurs } from './engine/engine.ts'
-import { statusOf } from './engine/failure.ts'
+import { ignoreStatus } from './engine/failure.ts'
 import { containerName, readLabels } from './engine/labels.ts'
 import { processOf } from './first-process.ts'
 import { ContainerUsage } from './usage.ts'
@@ -152,12 +152,7 @@ export class KnownContainers {
   /** It gets no stop signal, because a batch that then ended with 0 would count as complete. */
   async kill(id: string, reason: Reason): Promise<void> {
     for (const known of this.#known.values()) if (known.id === id) known.killedFor = reason
-    const killed = this.#docker
-      .getContainer(id)
-      .kill()
-      .catch((error) => {
-        if (statusOf(error) !== 404 && statusOf(error) !== 409) throw error
-      })
+    const killed = this.#docker.getContainer(id).kill().catch(ignoreStatus(404, 409))
     await ask('stop-failed', killed)
   }
 

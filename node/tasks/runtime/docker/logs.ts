@@ -2,7 +2,7 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import type Docker from 'dockerode'
 import type { LogLine, LogOptions, TaskRef } from '../runtime.ts'
-import { ask } from './engine/engine.ts'
+import { dial } from './engine/engine.ts'
 import { engineFailure, statusOf } from './engine/failure.ts'
 import { containerName, previousName } from './engine/labels.ts'
 import { LineAssembler } from './lines.ts'
@@ -133,7 +133,7 @@ async function* linesOf(output: LogStream): AsyncGenerator<readonly LogLine[], v
 /** Sends the request itself, because the client's own method keeps whole logs in memory unless it follows them. */
 function openLogs(docker: Docker, name: string, request: Request): Promise<LogStream> {
   const { stream, follow, tail, since } = request
-  const dialled = {
+  return dial(docker, 'logs-failed', {
     path: `/containers/${name}/logs?`,
     method: 'GET',
     options: {
@@ -146,12 +146,5 @@ function openLogs(docker: Docker, name: string, request: Request): Promise<LogSt
     },
     isStream: true,
     statusCodes: { 200: true, 404: 'no such container', 500: 'server error' },
-  }
-  const opened = new Promise<LogStream>((resolve, reject) => {
-    docker.modem.dial(dialled, (error, opened) => {
-      if (error) reject(error)
-      else resolve(opened as LogStream)
-    })
   })
-  return ask('logs-failed', opened)
 }

@@ -8,9 +8,9 @@ import PQueue from 'p-queue'
 import { connectTo, firstConnection } from '../../../base/connect.ts'
 import { spawn } from '../../../base/spawn.ts'
 import type { NodePolicy } from '../policy/node-policy.ts'
-import { type ContainerEngine, RuntimeFailure, type TaskRef } from '../runtime.ts'
+import type { ContainerEngine, TaskRef } from '../runtime.ts'
 import { type Client, Terminal } from '../session.ts'
-import { ask, inspect, isLocal } from './engine/engine.ts'
+import { dial, inspectExisting, isLocal } from './engine/engine.ts'
 import { isOfContainer } from './first-process.ts'
 import { followSize, passOn } from './session.ts'
 
@@ -25,7 +25,7 @@ export function reachInto(
   runningId: (ref: TaskRef) => Promise<string>,
   policy: NodePolicy,
 ): Pick<ContainerEngine, 'attach' | 'connect' | 'restartedAt'> {
-  const find = async (ref: TaskRef) => await existing(docker, await runningId(ref))
+  const find = async (ref: TaskRef) => await inspectExisting(docker, await runningId(ref))
   return {
     async attach(ref, client) {
       policy.requireEntry(ref)
@@ -39,12 +39,6 @@ export function reachInto(
       return ended > 0 ? (ended + started) / 2 : undefined
     },
   }
-}
-
-async function existing(docker: Docker, id: string): Promise<Container> {
-  const found = await inspect(docker, id)
-  if (found !== undefined) return found
-  throw new RuntimeFailure('not-running', 'its container was removed', true)
 }
 
 async function attach(docker: Docker, { Id, Config }: Container, client: Client): Promise<void> {
@@ -63,18 +57,12 @@ async function attach(docker: Docker, { Id, Config }: Container, client: Client)
 
 /** Sends the request itself, because the client's own method writes its options into the container's input. */
 function openStreams(docker: Docker, id: string, stdin: boolean): Promise<Duplex> {
-  const dialled = {
+  return dial(docker, 'attach-failed', {
     path: `/containers/${id}/attach?stream=1&stdout=1&stderr=1&stdin=${Number(stdin)}&`,
     method: 'POST',
     ...{ isStream: true, hijack: true, file: Buffer.alloc(0) },
     statusCodes: { 200: true, 404: 'no such container', 500: 'server error' },
-  }
-  const opened = new Promise<Duplex>((resolve, reject) => {
-    docker.modem.dial(dialled, (error, stream) =>
-      error ? reject(error) : resolve(stream as Duplex),
-    )
   })
-  return ask('attach-failed', opened)
 }
 
 /**
@@ -83,7 +71,7 @@ function openStreams(docker: Docker, id: string, stdin: boolean): Promise<Duplex
  */
 async function connect(docker: Docker, task: Container, port: number): Promise<Socket> {
   const [mode, holder] = (task.HostConfig.NetworkMode ?? '').split(':')
-  const { NetworkSettings } = mode === 'container' ? await existing(docker, holder!) : task
+  const { NetworkSettings } = mode === 'container' ? await inspectExisting(docker, holder!) : task
   const own = Object.values(NetworkSettings.Networks).flatMap(({ IPAddress }) => IPAddress || [])
   const addresses = mode === 'host' ? ['localhost'] : own
   const { Pid } = task.State

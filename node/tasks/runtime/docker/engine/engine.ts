@@ -2,6 +2,7 @@
 
 import type { Agent } from 'node:http'
 import { setTimeout as delay } from 'node:timers/promises'
+import { promisify } from 'node:util'
 import Docker from 'dockerode'
 import { http } from '../../../../base/http.ts'
 import { describeExit, killedCode } from '../../exit.ts'
@@ -15,7 +16,7 @@ import {
   readImage,
   readInfo,
 } from './answers.ts'
-import { engineFailure, statusOf, withinTime } from './failure.ts'
+import { engineFailure, ignoreStatus, withinTime } from './failure.ts'
 import { usualSocket, whyUnsupported } from './host.ts'
 import { labelFilter } from './labels.ts'
 
@@ -30,6 +31,8 @@ const pingTimeoutMs = 2000
  * follows to some host of the network and throws where nobody can catch it.
  */
 export const imageName = /^(?!.*\.\.)\w[\w.:@-]*(\/\w[\w.:@-]*)*$/
+
+type Request = Parameters<Docker['modem']['dial']>[0]
 
 export interface EngineAddress {
   /** @default '/var/run/docker.sock', unless there is a host */
@@ -90,6 +93,11 @@ export async function ask<T>(
   }
 }
 
+/** Sends a request for which the client has no fitting method. */
+export function dial<T>({ modem }: Docker, refusal: string, request: Request): Promise<T> {
+  return ask(refusal, promisify(modem.dial).call(modem, request) as Promise<T>)
+}
+
 /** Pings the engine. Resolves with the reason, for a person, when it does not answer. */
 export async function whyNoAnswer(docker: Docker): Promise<RuntimeFailure | undefined> {
   return await withinTime(docker.ping(), pingTimeoutMs).then(
@@ -112,7 +120,13 @@ export async function inspect(
   idOrName: string,
 ): Promise<Docker.ContainerInspectInfo | undefined> {
   const answer = docker.getContainer(idOrName).inspect()
-  return await ask('inspect-failed', answer.then(readContainer, unlessMissing))
+  return await ask('inspect-failed', answer.then(readContainer, ignoreStatus(404)))
+}
+
+export async function inspectExisting(docker: Docker, id: string) {
+  const found = await inspect(docker, id)
+  if (found !== undefined) return found
+  throw new RuntimeFailure('not-running', 'its container was removed', true)
 }
 
 /** Undefined when there is no such image. */
@@ -123,12 +137,8 @@ export async function inspectImage(
   if (!imageName.test(idOrName)) return undefined
   return await ask(
     'inspect-failed',
-    docker.getImage(idOrName).inspect().then(readImage, unlessMissing),
+    docker.getImage(idOrName).inspect().then(readImage, ignoreStatus(404)),
   )
-}
-
-function unlessMissing(error: unknown): undefined {
-  if (statusOf(error) !== 404) throw error
 }
 
 /**
@@ -190,9 +200,7 @@ export async function stopContainer(docker: Docker, id: string, graceMs: number)
     .getContainer(id)
     // The engine counts in whole seconds.
     .stop({ t: Math.ceil(graceMs / 1000) })
-    .catch((error) => {
-      if (statusOf(error) !== 304 && statusOf(error) !== 404) throw error
-    })
+    .catch(ignoreStatus(304, 404))
   await ask('stop-failed', answer, graceMs + stopMarginMs).catch((failure: RuntimeFailure) => {
     throw failure.asIndefinite()
   })
@@ -203,8 +211,6 @@ export async function removeContainer(docker: Docker, id: string): Promise<void>
   const answer = docker
     .getContainer(id)
     .remove({ force: true, v: true })
-    .catch((error) => {
-      if (statusOf(error) !== 404 && statusOf(error) !== 409) throw error
-    })
+    .catch(ignoreStatus(404, 409))
   await ask('remove-failed', answer)
 }

@@ -15,6 +15,13 @@ export function statusOf(error: unknown): number | undefined {
   return (error as EngineError | undefined)?.statusCode
 }
 
+/** For `catch`: turns an answer with one of these statuses into undefined. */
+export function ignoreStatus(...statuses: number[]): (error: unknown) => undefined {
+  return (error) => {
+    if (!statuses.includes(statusOf(error) ?? 0)) throw error
+  }
+}
+
 function engineMessage(error: unknown): string {
   const { json, message } = error as EngineError
   return (typeof json?.message === 'string' ? json.message : message).trim()

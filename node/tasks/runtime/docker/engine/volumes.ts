@@ -10,7 +10,7 @@ import {
 import { RuntimeFailure, type VolumeMount } from '../../runtime.ts'
 import { type EngineVolume, readVolume } from './answers.ts'
 import { ask, infoOf, isRunningState, listOurs, removeContainer } from './engine.ts'
-import { statusOf } from './failure.ts'
+import { ignoreStatus, statusOf } from './failure.ts'
 
 /** 10 GB at 20 MB/s. */
 const filesTimeoutMs = 10 * 60_000
@@ -66,12 +66,7 @@ export async function removeVolume(docker: Docker, node: string, name: string): 
   for (const { Id, State, Mounts } of await listOurs(docker, node))
     if (!isRunningState(State) && Mounts.some(({ Name }) => Name === name))
       await removeContainer(docker, Id)
-  const removed = docker
-    .getVolume(name)
-    .remove()
-    .catch((error) => {
-      if (statusOf(error) !== 404) throw error
-    })
+  const removed = docker.getVolume(name).remove().catch(ignoreStatus(404))
   await ask('remove-failed', removed, filesTimeoutMs)
 }
 

@@ -1,11 +1,10 @@
 /** Reads an image of an engine as a file that other engines can load. */
 
 import type { Readable } from 'node:stream'
-import { promisify } from 'node:util'
 import type Docker from 'dockerode'
 import { RuntimeFailure } from '../../runtime.ts'
 import { type EngineImage, type Platform, readImage } from '../engine/answers.ts'
-import { ask, connectDocker, imageName } from '../engine/engine.ts'
+import { connectDocker, dial, imageName } from '../engine/engine.ts'
 
 export interface SavedImage {
   readonly content: Readable
@@ -49,7 +48,7 @@ export async function saveImage(
 function get(docker: Docker, path: string, options: object, isStream = false): Promise<unknown> {
   const statusCodes = { 200: true, 404: 'no such image' }
   const request = { method: 'GET', path: `/images/${path}?`, options, isStream, statusCodes }
-  return ask('image-missing', promisify(docker.modem.dial).call(docker.modem, request))
+  return dial(docker, 'image-missing', request)
 }
 
 function platformsOf({ Manifests, Os, Architecture }: EngineImage): Platform[] {
