@@ -7,7 +7,7 @@ import type { Duplex } from 'node:stream'
 import type { MemberId } from '../../protocol/base/id.ts'
 import { isPresent } from '../../protocol/base/member-state.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
-import { TaskAccess } from '../api/auth/task-access.ts'
+import { TaskAccess, type TaskAccessInit } from '../api/auth/task-access.ts'
 import type { Context } from '../api/feature.ts'
 import { AgentError } from '../base/errors.ts'
 import type { Logger } from '../base/logger.ts'
@@ -121,17 +121,10 @@ export function createSecrets(
   })
 }
 
-export interface TaskAccessHooks {
-  view(): ClusterView
-  /** Returns the URL at which the API listens. */
-  api(): string
-  /** Returns the virtual IP of the API, if this machine serves virtual IPs. */
-  apiAddress(): string | undefined
-}
-
+/** `api` returns the URL at which the API listens. */
 export function createTaskAccess(
   { settings, machine, directory: { identity, keyring, roster } }: AdapterInit,
-  { view, api, apiAddress }: TaskAccessHooks,
+  { view, api, apiAddress }: Pick<Context, 'view'> & Pick<TaskAccessInit, 'api' | 'apiAddress'>,
 ): TaskAccess {
   return new TaskAccess({
     seal: identity.seal,

@@ -2,7 +2,6 @@
 
 import type { MemberId } from '../../protocol/base/id.ts'
 import { keysOf } from '../../protocol/commands/rules.ts'
-import type { Condition } from '../../protocol/records/condition.ts'
 import type { DockerSpec } from '../../protocol/records/job/docker.ts'
 import type { TaskAccess } from '../api/auth/task-access.ts'
 import type { Backend } from '../api/backend.ts'
@@ -23,7 +22,8 @@ import type { Notifications } from './notifications.ts'
 import type { Settings } from './settings.ts'
 
 export interface BackendInit
-  extends Pick<Context, 'self' | 'driver' | 'network' | 'runtimes' | 'secrets' | 'view'> {
+  extends Pick<Context, 'self' | 'driver' | 'network' | 'runtimes' | 'secrets' | 'view'>,
+    Required<Pick<Backend, 'ready' | 'conditions' | 'api' | 'peerPort'>> {
   readonly settings: Settings
   /** It is undefined if the API asks for no token. */
   readonly localToken: string | undefined
@@ -32,10 +32,6 @@ export interface BackendInit
   readonly notifications: Notifications
   /** The features are created after the backend, which they use. */
   features(): Features
-  ready(): boolean
-  conditions(scope?: 'admin'): readonly Condition[]
-  api(): string
-  peerPort(): number
 }
 
 export function createBackend(init: BackendInit): Backend {

@@ -6,6 +6,7 @@ import type { Resources } from '../../protocol/records/job/resources.ts'
 import type { NodeBody } from '../../protocol/records/node.ts'
 import type { Context } from '../api/feature.ts'
 import { Controller } from '../base/controller/controller.ts'
+import { machineCapacity } from '../tasks/runtime/machine.ts'
 import { cpuOf } from '../tasks/runtime/resources/settings.ts'
 import type { UsageSampler } from '../tasks/usage/sampler.ts'
 import { describeNode } from './node-description.ts'
@@ -40,8 +41,8 @@ export class NodeReporter {
   }
 
   async readCapacity(): Promise<void> {
-    const { context, settings } = this.#init
-    this.#capacity = await context.runtimes.capacity({
+    const { settings } = this.#init
+    this.#capacity = await machineCapacity(settings.data, {
       cpu: cpuOf(settings).offered,
       memory: settings.memory,
       gpu: settings.offer.get('gpu')?.length,

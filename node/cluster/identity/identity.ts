@@ -29,10 +29,6 @@ export async function loadIdentity(directory: string): Promise<Identity> {
     throw new AgentError('data-unusable', `${file} cannot be read: ${error.message}`, error)
   })
   const privateKey = encoded === undefined ? await makeKey(file) : readKey(file, encoded)
-  return identityOf(privateKey)
-}
-
-function identityOf(privateKey: Ed25519PrivateKey): Identity {
   const self = peerIdFromPrivateKey(privateKey).toString()
   return { self, privateKey, seal: createSeal(self, privateKey) }
 }
@@ -65,30 +61,16 @@ function isPair(key: Ed25519PrivateKey): boolean {
 
 export function createSeal(self: MemberId, privateKey: Ed25519PrivateKey): Seal {
   const secret = createPrivateKey({ key: privateJwk(privateKey), format: 'jwk' })
-  const keys = new PublicKeys()
-  keys.keep(self, publicKeyOf(self))
+  // Decoding a public key takes as long as a verification. Ids without a key are kept too.
+  const keys = new FifoMap<KeyObject | null>(agentLimits.publicKeys)
+  keys.set(self, publicKeyOf(self) ?? null)
   return {
     sign: (bytes) => packed(sign(null, bytes, secret)),
     verify(author, bytes, signature) {
-      const key = keys.get(author)
-      return key !== undefined && signature.length === 64 && verify(null, bytes, key, signature)
+      if (keys.get(author) === undefined) keys.set(author, publicKeyOf(author) ?? null)
+      const key = keys.get(author) ?? null
+      return key !== null && signature.length === 64 && verify(null, bytes, key, signature)
     },
-  }
-}
-
-/**
- * Keeps decoded public keys, because decoding one takes as long as a verification. Ids without a key are kept too.
- */
-class PublicKeys {
-  readonly #keys = new FifoMap<KeyObject | null>(agentLimits.publicKeys)
-
-  get(member: MemberId): KeyObject | undefined {
-    if (this.#keys.get(member) === undefined) this.keep(member, publicKeyOf(member))
-    return this.#keys.get(member) ?? undefined
-  }
-
-  keep(member: MemberId, key: KeyObject | undefined): void {
-    this.#keys.set(member, key ?? null)
   }
 }
 

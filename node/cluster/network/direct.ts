@@ -66,11 +66,7 @@ export class DirectStream {
   /** When the link last carried a message. Pings do not count. */
   usedAt = performance.now()
   readonly #stream: Stream
-  readonly #ourHello: Uint8Array
-  readonly #theirHellos: readonly Uint8Array[]
-  readonly #counters: Counters
-  readonly #owner: DirectOwner
-  readonly #peer: Peer | undefined
+  readonly #init: DirectInit
   readonly #patience: Patience
   readonly #decoder: FrameDecoder
   readonly #queue = new SendQueue()
@@ -87,11 +83,7 @@ export class DirectStream {
     this.connection = init.connection
     this.relay = relayIn(init.connection.remoteAddr)
     this.#stream = init.stream
-    this.#ourHello = init.ourHello
-    this.#theirHellos = init.theirHellos
-    this.#counters = init.counters
-    this.#owner = init.owner
-    this.#peer = init.peer
+    this.#init = init
     this.#patience = init.patience ?? new Patience()
     // The side that was dialled may send a notice instead of its proof, which says why it refuses us.
     const isDialler = init.connection.direction === 'outbound'
@@ -137,7 +129,7 @@ export class DirectStream {
   }
 
   sayHello(): void {
-    this.#write([this.#ourHello])
+    this.#write([this.#init.ourHello])
   }
 
   /** Sends a notice from our network layer to the other one, before the messages that are queued. */
@@ -153,7 +145,7 @@ export class DirectStream {
   /** Queues a message. If the queue is full, the message is dropped and counted. */
   send(bytes: Uint8Array): void {
     if (!this.#queue.push(bytes)) {
-      this.#counters.drop('queue-full')
+      this.#init.counters.drop('queue-full')
       return
     }
     this.usedAt = performance.now()
@@ -197,7 +189,7 @@ export class DirectStream {
   /** Closes the whole connection, as its other streams are of no use without this one. */
   abort(reason?: DropReason): void {
     if (this.#state === 'closed') return
-    if (reason !== undefined) this.#counters.drop(reason)
+    if (reason !== undefined) this.#init.counters.drop(reason)
     this.connection.abort(new Error(reason ?? 'given up'))
     this.#onClose()
   }
@@ -206,8 +198,8 @@ export class DirectStream {
     this.#flushing = false
     while (!this.#blocked && this.#state === 'proven' && this.#queue.length > 0) {
       const batch = this.#queue.takeBatch()
-      this.#counters.sent += batch.length
-      for (const message of batch) this.#counters.bytesSent += message.length
+      this.#init.counters.sent += batch.length
+      for (const message of batch) this.#init.counters.bytesSent += message.length
       this.#write(batch)
     }
     if (!this.#blocked) this.#onDrained?.()
@@ -244,13 +236,13 @@ export class DirectStream {
 
   /** A member that has used up its allowance is not read for a while. So it has to wait, and loses nothing. */
   #charge(bytes: number): void {
-    if (this.#peer === undefined) return
+    if (this.#init.peer === undefined) return
     const now = this.receivedAt
-    const { messages, bytes: volume } = this.#peer
+    const { messages, bytes: volume } = this.#init.peer
     const waitMs = Math.max(messages.charge(this.#frames, now), volume.charge(bytes, now))
     this.#frames = 0
     if (waitMs === 0 || this.#state === 'closed' || this.#pause !== undefined) return
-    this.#counters.drop('slowed')
+    this.#init.counters.drop('slowed')
     // `resume()` may have called this, and would undo a pause that is made before it returns.
     queueMicrotask(() => this.#stream.readStatus === 'readable' && this.#stream.pause())
     this.#pause = setTimeout(() => {
@@ -261,7 +253,7 @@ export class DirectStream {
 
   #onFrame(message: Uint8Array): boolean {
     this.#frames++
-    if (isNotice(message) && this.#owner.onNotice?.(message)) return true
+    if (isNotice(message) && this.#init.owner.onNotice?.(message)) return true
     if (this.#state === 'proven') {
       if (message.length > 0) this.#onMessage(message)
       else this.#onPing()
@@ -278,21 +270,21 @@ export class DirectStream {
 
   #onMessage(message: Uint8Array): void {
     this.usedAt = this.receivedAt
-    this.#counters.received++
-    this.#counters.bytesReceived += message.length
-    this.#owner.onMessage(this, message)
+    this.#init.counters.received++
+    this.#init.counters.bytesReceived += message.length
+    this.#init.owner.onMessage(this, message)
   }
 
   #onHello(message: Uint8Array): void {
-    if (message.length !== helloBytes || message[0] !== this.#theirHellos[0]![0]) {
+    if (message.length !== helloBytes || message[0] !== this.#init.theirHellos[0]![0]) {
       this.abort('malformed')
       return
     }
-    if (!this.#theirHellos.some((expected) => isHello(message, expected))) {
+    if (!this.#init.theirHellos.some((expected) => isHello(message, expected))) {
       this.abort('handshake-refused')
       return
     }
-    const admitted = this.#owner.admits?.(this) ?? true
+    const admitted = this.#init.owner.admits?.(this) ?? true
     if (admitted === true) return this.#prove()
     this.#state = 'held'
     void admitted.then((isAdmitted) => {
@@ -304,15 +296,15 @@ export class DirectStream {
     this.#state = 'proven'
     this.#decoder.maxBytes = limits.messageBytes
     if (this.connection.direction === 'inbound') this.sayHello()
-    this.#owner.onProven(this)
+    this.#init.owner.onProven(this)
   }
 
   #onClose(): void {
     if (this.#state === 'closed') return
     this.#state = 'closed'
     clearTimeout(this.#pause)
-    this.#counters.drop('unreachable', this.#queue.clear())
+    this.#init.counters.drop('unreachable', this.#queue.clear())
     this.#onDrained?.()
-    this.#owner.onClosed(this)
+    this.#init.owner.onClosed(this)
   }
 }

@@ -56,7 +56,9 @@ export function checkNetworks(stack: Stack): void {
   const declared: Entries = stack.document.get('networks')?.entries() ?? new Map()
   const members = membersOf(stack)
   const used = new Set(members.flatMap(([, field]) => [...joinedBy(field).keys()]))
-  for (const [name, network] of declared) (used.has(name) ? readNetwork : ignore)(network)
+  for (const [name, network] of declared)
+    if (used.has(name)) readNetwork(network)
+    else network.accept()
   const internal = [...used].filter((name) => declared.get(name)?.get('internal')?.flag())
   for (const [name, field] of members) {
     const joined = joinedBy(field)
@@ -142,10 +144,6 @@ export function networkRulesOf(
 function isExternal(network: Field): boolean {
   const external = network.get('external')
   return external?.isMap || external?.flag() === true
-}
-
-function ignore(network: Field): void {
-  network.accept()
 }
 
 function readNetwork(network: Field): void {

@@ -9,50 +9,40 @@ import { type Labels, writeFamily } from './family.ts'
 import { jobFigures, labelsOfJob, type ReadJobs } from './job-figures.ts'
 import { nodeFigures } from './node-figures.ts'
 import { labelsOfTotal, labelsOfUse, totalFigures, useFigures } from './task-figures.ts'
-import { TaskTotals } from './task-totals.ts'
+import type { TaskTotal } from './task-totals.ts'
 
-export class Families {
-  readonly #taskTotals = new TaskTotals()
-
-  /** What the tasks do is counted from now on. */
-  begin(view: ClusterView): void {
-    this.#taskTotals.begin(view)
+/** Returns the lines of each metric as one text. */
+export function writeFamilies(
+  view: ClusterView,
+  { jobs, leftOut }: ReadJobs,
+  uses: readonly TaskUse[],
+  totals: readonly TaskTotal[],
+): string[] {
+  const self = view.node(view.self)
+  const node = self === undefined ? '' : nameOf(self)
+  const labelsOfNode = (each: NodeBrief): Labels => ({ node: nameOf(each) })
+  const down = missedNodes(view.nodeBriefs()).slice(0, metricLimits.nodesDown)
+  const omitted = {
+    jobs: leftOut,
+    tasks: Math.max(0, runningTasks(view).length - metricLimits.tasks),
   }
-
-  /** Counts what the tasks have done since the look before. */
-  look(view: ClusterView, uses: readonly TaskUse[]): void {
-    this.#taskTotals.look(view, uses)
-  }
-
-  /** Returns the lines of each metric as one text. */
-  write(view: ClusterView, { jobs, leftOut }: ReadJobs, uses: readonly TaskUse[]): string[] {
-    const self = view.node(view.self)
-    const node = self === undefined ? '' : nameOf(self)
-    const labelsOfNode = (each: NodeBrief): Labels => ({ node: nameOf(each) })
-    const down = missedNodes(view.nodeBriefs()).slice(0, metricLimits.nodesDown)
-    const totals = this.#taskTotals.tell()
-    const omitted = {
-      jobs: leftOut,
-      tasks: Math.max(0, runningTasks(view).length - metricLimits.tasks),
-    }
-    return [
-      ...writeFamily(jobs, labelsOfJob, jobFigures),
-      ...writeFamily(totals, (total) => labelsOfTotal({ ...total, node }), totalFigures),
-      ...writeFamily(uses, (use) => labelsOfUse({ ...use, node }), useFigures),
-      ...writeFamily<NodeView>(self === undefined ? [] : [self], labelsOfNode, nodeFigures),
-      ...writeFamily(down, labelsOfNode, [
-        { name: 'node_down', help: '1 for each node that is down', read: () => 1 },
-      ]),
-      ...writeConditions(node, self === undefined ? [] : conditionsOfNode(self), uses),
-      ...writeFamily(Object.entries(omitted), ([what]) => ({ what }), [
-        {
-          name: 'left_out',
-          help: 'Series that are omitted because there are too many',
-          read: ([, amount]) => amount,
-        },
-      ]),
-    ]
-  }
+  return [
+    ...writeFamily(jobs, labelsOfJob, jobFigures),
+    ...writeFamily(totals, (total) => labelsOfTotal({ ...total, node }), totalFigures),
+    ...writeFamily(uses, (use) => labelsOfUse({ ...use, node }), useFigures),
+    ...writeFamily<NodeView>(self === undefined ? [] : [self], labelsOfNode, nodeFigures),
+    ...writeFamily(down, labelsOfNode, [
+      { name: 'node_down', help: '1 for each node that is down', read: () => 1 },
+    ]),
+    ...writeConditions(node, self === undefined ? [] : conditionsOfNode(self), uses),
+    ...writeFamily(Object.entries(omitted), ([what]) => ({ what }), [
+      {
+        name: 'left_out',
+        help: 'Series that are omitted because there are too many',
+        read: ([, amount]) => amount,
+      },
+    ]),
+  ]
 }
 
 /** A machine that was set up anew has its old name, and nobody misses the node that it was before. */

@@ -19,9 +19,10 @@ import {
   type TaskUse,
 } from '../../tasks/usage/own-usage.ts'
 import { EventLoopLag } from './event-loop.ts'
-import { Families } from './families.ts'
+import { writeFamilies } from './families.ts'
 import { writeFamily } from './family.ts'
 import { readJobs } from './job-figures.ts'
+import { TaskTotals } from './task-totals.ts'
 
 export interface MetricSources {
   readonly driver: Driver
@@ -42,7 +43,7 @@ export class Metrics {
   readonly #metrics: Metric[] = []
   readonly #notifications: { [type: string]: number } = {}
   readonly #sources: MetricSources
-  readonly #families = new Families()
+  readonly #totals = new TaskTotals()
   readonly #lag: EventLoopLag
 
   constructor(sources: MetricSources) {
@@ -66,7 +67,7 @@ export class Metrics {
 
   /** What the tasks of this node do is counted from now on. The view has to know already what the journal has told. */
   begin(): void {
-    this.#families.begin(this.#sources.view())
+    this.#totals.begin(this.#sources.view())
   }
 
   /**
@@ -74,7 +75,7 @@ export class Metrics {
    * of what has ended are forgotten.
    */
   look(uses: readonly TaskUse[]): void {
-    this.#families.look(this.#sources.view(), uses)
+    this.#totals.look(this.#sources.view(), uses)
   }
 
   async text(): Promise<string> {
@@ -82,7 +83,8 @@ export class Metrics {
     const uses = await readUsage(runningTasks(view()).slice(0, metricLimits.tasks), read)
     const jobs = await readJobs(view())
     this.look(uses)
-    const families = [...this.#metrics.flatMap(write), ...this.#families.write(view(), jobs, uses)]
+    const totals = this.#totals.tell()
+    const families = [...this.#metrics.flatMap(write), ...writeFamilies(view(), jobs, uses, totals)]
     this.#lag.fill()
     return `${await this.#registry.metrics()}\n${families.join('\n\n')}\n`
   }

@@ -5,7 +5,13 @@ import { durationMs } from '../../../protocol/records/job/duration.ts'
 import { timerMaxMs } from '../../base/timer.ts'
 import { checkGrpc } from './grpc-check.ts'
 import { checkHttp } from './http-check.ts'
-import { type ContainerEngine, type Runtime, RuntimeFailure, type TaskRef } from './runtime.ts'
+import {
+  type ContainerEngine,
+  type ExecResult,
+  type Runtime,
+  RuntimeFailure,
+  type TaskRef,
+} from './runtime.ts'
 
 export interface CheckResult {
   readonly passing: boolean
@@ -31,43 +37,29 @@ export async function runCheck(
   target: CheckTarget,
   exec: Exec,
 ): Promise<CheckResult | undefined> {
+  const { ref } = target
   const timeoutMs = Math.min(timerMaxMs, Math.max(1, durationMs(spec.timeout)))
   try {
-    return await runOne(spec, target, exec, timeoutMs)
+    switch (spec.type) {
+      case 'command':
+        return resultOf(await exec(ref, spec.command ?? [], timeoutMs))
+      case 'image':
+        return resultOf(await exec(ref, await target.engine!.healthCommand(ref), timeoutMs))
+      case 'http':
+        return await checkHttp(spec, target, timeoutMs)
+      case 'grpc':
+        return await checkGrpc(spec.service ?? '', target, timeoutMs)
+      default:
+        return await runTcp(target, timeoutMs)
+    }
   } catch (error) {
     if (error instanceof RuntimeFailure && error.code === 'engine-unavailable') return undefined
     return { passing: false, output: (error as Error).message }
   }
 }
 
-async function runOne(
-  spec: CheckSpec,
-  target: CheckTarget,
-  exec: Exec,
-  timeoutMs: number,
-): Promise<CheckResult> {
-  switch (spec.type) {
-    case 'command':
-      return runCommand(spec.command ?? [], target, exec, timeoutMs)
-    case 'image':
-      return runCommand(await target.engine!.healthCommand(target.ref), target, exec, timeoutMs)
-    case 'http':
-      return checkHttp(spec, target, timeoutMs)
-    case 'grpc':
-      return checkGrpc(spec.service ?? '', target, timeoutMs)
-    default:
-      return runTcp(target, timeoutMs)
-  }
-}
-
 /** The last line of the output usually says what is wrong. */
-async function runCommand(
-  command: readonly string[],
-  target: CheckTarget,
-  exec: Exec,
-  timeoutMs: number,
-): Promise<CheckResult> {
-  const { exitCode, output } = await exec(target.ref, command, timeoutMs)
+function resultOf({ exitCode, output }: ExecResult): CheckResult {
   const last = output.trim().split('\n').at(-1)
   const how = exitCode === null ? [] : [`exited with ${exitCode}`]
   return { passing: exitCode === 0, output: [...how, ...(last ? [last] : [])].join(': ') }

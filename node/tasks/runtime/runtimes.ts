@@ -6,7 +6,6 @@
 import type { AllocationId } from '../../../protocol/base/id.ts'
 import type { ObservedTask } from '../../../protocol/contract/event.ts'
 import { type Condition, raise } from '../../../protocol/records/condition.ts'
-import type { Resources } from '../../../protocol/records/job/resources.ts'
 import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
 import type { FilesReport } from '../../base/archive/task.ts'
 import { Controller } from '../../base/controller/controller.ts'
@@ -14,7 +13,7 @@ import { ControllerSet } from '../../base/controller/controller-set.ts'
 import { within } from '../../base/within.ts'
 import { wasNotRunning } from './exit.ts'
 import type { CopyFrom, CopyTo } from './files.ts'
-import { type CapacitySettings, DiskUsage, machineCapacity } from './machine.ts'
+import { DiskUsage } from './machine.ts'
 import type { NodePolicy } from './policy/node-policy.ts'
 import type { Borrowers, Lender } from './resources/lender.ts'
 import type { Holder } from './resources/table.ts'
@@ -341,10 +340,6 @@ export class Runtimes {
   /** What has been taken of the disk since the agent began, in MiB. */
   usedDisk(): Promise<number> {
     return this.#disk.measure()
-  }
-
-  capacity(settings: CapacitySettings = {}): Promise<Resources> {
-    return machineCapacity(this.#options.dataDir, settings)
   }
 
   async close(): Promise<void> {

@@ -85,12 +85,17 @@ function hasEnvironment(pid: number, wanted: readonly string[]): boolean {
 }
 
 /** Waits until all have ended, for `timeoutMs` at most. Resolves with the pids that are left. */
-export async function awaitEnd(task: TaskProcesses, timeoutMs: number): Promise<number[]> {
+export async function awaitEnd(
+  task: TaskProcesses,
+  timeoutMs: number,
+  signal?: NodeJS.Signals,
+): Promise<number[]> {
   const deadline = performance.now() + timeoutMs
   for (let attempt = 0; ; attempt++) {
     const left = await findProcesses(task)
     if (left.length === 0 || performance.now() >= deadline) return left
-    await wait(pauseMs(attempt))
+    if (signal) for (const pid of left) kill(pid, signal)
+    await wait(backoffMs({ firstMs: 1, maxMs: 20 }, attempt + 1))
   }
 }
 
@@ -99,16 +104,5 @@ const killTimeoutMs = 10_000
 
 /** Kills until none is left, as a process may fork while it is being killed. Resolves with those that did not die. */
 export async function killProcesses(task: TaskProcesses): Promise<number[]> {
-  const deadline = performance.now() + killTimeoutMs
-  for (let attempt = 0; ; attempt++) {
-    const left = await findProcesses(task)
-    if (left.length === 0 || performance.now() >= deadline) return left
-    for (const pid of left) kill(pid, 'SIGKILL')
-    await wait(pauseMs(attempt))
-  }
-}
-
-/** 1, 2, 4, 8, 16, then 20 ms. */
-function pauseMs(attempt: number): number {
-  return backoffMs({ firstMs: 1, maxMs: 20 }, attempt + 1)
+  return await awaitEnd(task, killTimeoutMs, 'SIGKILL')
 }

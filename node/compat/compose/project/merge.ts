@@ -15,18 +15,15 @@ export function normalized(service: Field): Field {
   if (!service.isMap) return service
   const entries = [...(service.value as Entries)].map(([name, field]): [string, Field] => {
     const isText = typeof field.value === 'string'
-    if (name === 'build' && isText) return [name, wrapped(field, new Map([['context', field]]))]
+    if (name === 'build' && isText)
+      return [name, new Field(field.origin, new Map([['context', field]]))]
     if (name === 'build' || name === 'deploy') return [name, normalized(field)]
-    if (textsForLists.includes(name) && isText) return [name, wrapped(field, [field])]
+    if (textsForLists.includes(name) && isText) return [name, new Field(field.origin, [field])]
     if (!Object.hasOwn(listsForMaps, name) || !field.isList) return [name, field]
     const pairs = childrenOf(field).map((item) => toPair(item, listsForMaps[name]!))
     return [name, field.with(new Map(pairs))]
   })
   return service.with(new Map(entries))
-}
-
-function wrapped({ origin }: Field, value: Entries | Field[]): Field {
-  return new Field(origin, value)
 }
 
 function toPair(item: Field, sign: RegExp | null): [string, Field] {

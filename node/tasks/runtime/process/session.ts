@@ -9,6 +9,7 @@
  * inherit the terminal, and which blocks the whole agent when a program does not read what is typed.
  */
 import type { ChildProcess } from 'node:child_process'
+import { once } from 'node:events'
 import type { Socket } from 'node:net'
 import { constants } from 'node:os'
 import type { Readable } from 'node:stream'
@@ -52,7 +53,10 @@ export async function converse(session: Session, beside: Beside): Promise<number
     stdio: ['pipe', 'pipe', 'pipe', 'pipe'],
     ...(user && { uid: user.uid, gid: user.gid }),
   })
-  const pid = await pidOf(child)
+  await once(child, 'spawn').catch(({ message }: Error) => {
+    throw new RuntimeFailure('exec-failed', `could not be run: ${message}`, true)
+  })
+  const pid = child.pid!
   const first = readProcess(pid)
   const gate = child.stdio[3] as Socket
   gate.on('error', () => undefined)
@@ -94,15 +98,6 @@ function scriptOf({ command, terminal }: Session, env: Surroundings['env']): str
 /** `script` takes the command as a text for a shell. Between single quotes, a shell changes nothing. */
 function quote(word: string): string {
   return `'${word.replaceAll("'", "'\\''")}'`
-}
-
-function pidOf(child: ChildProcess): Promise<number> {
-  return new Promise((resolve, reject) => {
-    child.once('spawn', () => resolve(child.pid!))
-    child.once('error', ({ message }) =>
-      reject(new RuntimeFailure('exec-failed', `could not be run: ${message}`, true)),
-    )
-  })
 }
 
 /** If a signal has ended the command, the exit code is 128 plus its number, as in a shell. */

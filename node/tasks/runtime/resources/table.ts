@@ -56,7 +56,7 @@ export class LoanTable {
   /** Resolves with the unit that running tasks with this number have, or with an unused one if none runs. */
   async share(holder: Holder, number: number, mayRun: MayRun): Promise<string[]> {
     let unit: string | undefined
-    for (const loan of this.#loans())
+    for (const loan of this.lent())
       if (unit === undefined && loan.shared === String(number) && !isOf(loan, holder))
         if (await mayRun(loan.holder)) unit = loan.unit
     if (unit === undefined) {
@@ -70,8 +70,8 @@ export class LoanTable {
   }
 
   /** The units that somebody has or had last, each with that task. */
-  lent(): { readonly unit: string; readonly holder: Holder }[] {
-    return this.#loans()
+  lent(): Loan[] {
+    return this.#allLoans().filter(({ unit }) => this.#units.includes(unit))
   }
 
   /** The loans of units that the node no longer offers. */
@@ -79,7 +79,7 @@ export class LoanTable {
     return this.#allLoans().filter(({ unit }) => !this.#units.includes(unit))
   }
 
-  async forgetEnded(mayRun: MayRun, loans = this.#loans()): Promise<void> {
+  async forgetEnded(mayRun: MayRun, loans = this.lent()): Promise<void> {
     for (const { key, holder } of loans) if (!(await mayRun(holder))) this.#holders.delete(key)
   }
 
@@ -89,7 +89,7 @@ export class LoanTable {
   }
 
   async #unused(holder: Holder, count: number, mayRun: MayRun): Promise<string[]> {
-    const loans = Map.groupBy(this.#loans(), ({ unit }) => unit)
+    const loans = Map.groupBy(this.lent(), ({ unit }) => unit)
     const rank = (unit: string) =>
       loans.has(unit) ? (loans.get(unit)!.some((loan) => isOf(loan, holder)) ? 0 : 2) : 1
     const chosen: string[] = []
@@ -107,10 +107,6 @@ export class LoanTable {
     throw new RuntimeFailure('devices-taken', message, true)
   }
 
-  #loans(): Loan[] {
-    return this.#allLoans().filter(({ unit }) => this.#units.includes(unit))
-  }
-
   #allLoans(): Loan[] {
     return [...this.#holders].map(([key, holder]) => {
       const [unit = '', shared] = key.split('\n')
@@ -119,7 +115,7 @@ export class LoanTable {
   }
 
   #drop(isOver: (loan: Loan) => boolean): void {
-    for (const loan of this.#loans()) if (isOver(loan)) this.#holders.delete(loan.key)
+    for (const loan of this.lent()) if (isOver(loan)) this.#holders.delete(loan.key)
   }
 
   #save(): void {
