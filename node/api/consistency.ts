@@ -1,6 +1,6 @@
 /** The query parameter by which a client asks for a linearizable read or write. */
 import type { Command } from '../../protocol/contract/request.ts'
-import { copies, flag } from '../http/parameter.ts'
+import { copies, flag, type Values } from '../http/parameter.ts'
 import { fromCore } from '../http/problem.ts'
 import type { Backend } from './backend.ts'
 
@@ -13,10 +13,7 @@ export const quorumRead = {
   quorum: flag('Read the latest quorum write. Without a quorum of the voters it is a 503.'),
 }
 
-interface Asked {
-  readonly w?: number | undefined
-  readonly quorum?: boolean | undefined
-}
+type Asked = Partial<Values<typeof quorumWrite>>
 
 /** Returns the fields of a command that the query decides. */
 export function consistencyOf({ w, quorum }: Asked): Pick<Command, 'quorum'> & {

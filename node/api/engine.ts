@@ -1,9 +1,7 @@
-/** What `starling up` and `down` ask of the Docker engine of a node: what an image is, and to delete a volume. */
-import type { FastifyReply, FastifyRequest } from 'fastify'
 import { boolean, list } from '../../protocol/base/schema.ts'
-import { flag, name, parameterProblem } from '../http/parameter.ts'
+import { flag, name, type ParametersOf, parameterProblem } from '../http/parameter.ts'
 import { problemAnswers, RequestProblem } from '../http/problem.ts'
-import { objectShape, type Route, route } from '../http/route.ts'
+import { type Call, objectShape, type Route, route } from '../http/route.ts'
 import { type ContainerEngine, RuntimeFailure } from '../tasks/runtime/runtime.ts'
 import type { Backend } from './backend.ts'
 import { findNode } from './find.ts'
@@ -31,11 +29,7 @@ const imageShape = objectShape('Image', {
 const deletedShape = objectShape('DeletedEngineVolume', { name: anyText })
 const problems = problemAnswers(400, 404, 502)
 
-interface Asked {
-  readonly params: { readonly [name: string]: string | undefined }
-  readonly request: FastifyRequest
-  readonly reply: FastifyReply
-}
+type Asked = Pick<Call<ParametersOf>, 'params' | 'request' | 'reply'>
 
 export function engineRoutes(backend: Backend): Route[] {
   async function atNode<T>(

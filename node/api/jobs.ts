@@ -11,7 +11,7 @@ import { kinds } from '../../protocol/records/kinds.ts'
 import { folder } from '../http/folder-parameter.ts'
 import { advised, jobFileOf } from '../http/job-file/written.ts'
 import { type LazyList, lazyPage, listOf } from '../http/page.ts'
-import { flag, name, oneOf, paging, wholeNumber } from '../http/parameter.ts'
+import { flag, name, oneOf, paging, type Values, wholeNumber } from '../http/parameter.ts'
 import { problemAnswers, RequestProblem } from '../http/problem.ts'
 import { objectShape, type Route, route } from '../http/route.ts'
 import { allocationShape, presentAllocations, stateFilter } from './allocations.ts'
@@ -195,8 +195,14 @@ export function toWhy(
   }
 }
 
-const jobStates = oneOf([...states], 'Only jobs in this state.')
-const jobTypes = oneOf(['service', 'batch', 'system'], 'Only jobs of this type.')
+const listQuery = {
+  ...paging,
+  folder,
+  state: oneOf([...states], 'Only jobs in this state.'),
+  type: oneOf(['service', 'batch', 'system'], 'Only jobs of this type.'),
+  node: name('Only jobs with instances on this node.'),
+  brief: flag('Omit the specs, which make up most of a long list.'),
+}
 
 export function jobRoutes(backend: Backend): Route[] {
   return [
@@ -206,14 +212,7 @@ export function jobRoutes(backend: Backend): Route[] {
       need: { role: 'read', subject: 'own' },
       forTasks: true,
       summary: 'List jobs',
-      query: {
-        ...paging,
-        folder,
-        state: jobStates,
-        type: jobTypes,
-        node: name('Only jobs with instances on this node.'),
-        brief: flag('Omit the specs, which make up most of a long list.'),
-      },
+      query: listQuery,
       answers: { 200: { shape: listOf(listedJobShape) } },
       handle({ query, request }) {
         const view = viewFor(backend, request)
@@ -312,14 +311,7 @@ function specOfVersion(view: ClusterView, job: JobView, version: string | undefi
   return specWithCount({ spec: found.value as JobSpec, count: job.count })
 }
 
-interface JobFilter {
-  readonly folder: string | undefined
-  readonly state: JobView['state'] | undefined
-  readonly type: JobView['spec']['type'] | undefined
-  readonly node: string | undefined
-}
-
-function selectJobs(view: ClusterView, filter: JobFilter): LazyList<JobView> {
+function selectJobs(view: ClusterView, filter: Values<typeof listQuery>): LazyList<JobView> {
   const { folder, state, type, node } = filter
   const prefix = prefixOf(folder)
   const isWanted = (job: JobView): boolean =>

@@ -3,6 +3,7 @@ import { limits } from '../../protocol/base/limits.ts'
 import {
   boolean,
   dictionary,
+  type Infer,
   integer,
   list,
   nullable,
@@ -57,17 +58,11 @@ export const writtenFields = {
 /** The answer to a write. */
 export const writtenShape = objectShape('Written', {
   ...writtenFields,
+  /** Of a submitted job: the images whose digests are not known. */
   warnings: optional(list(anyText, 64)),
 })
 
-export interface Written {
-  id: string
-  version: string | null
-  copies: number
-  readToken?: string
-  /** Of a submitted job: the images whose digests are not known. */
-  warnings?: readonly string[]
-}
+export type Written = Infer<typeof writtenShape.schema>
 
 export function toWritten(reply: Reply): Written {
   if (!reply.ok) throw fromCore(reply.problem)

@@ -4,7 +4,7 @@
  */
 
 import type { MemberId } from '../../protocol/base/id.ts'
-import { list, object, optional } from '../../protocol/base/schema.ts'
+import { type Infer, list, object, optional } from '../../protocol/base/schema.ts'
 import type { AllocationView, ClusterView } from '../../protocol/contract/view.ts'
 import { isWithin } from '../../protocol/records/job/job-id.ts'
 import { usageLimits } from '../base/limits.ts'
@@ -67,12 +67,7 @@ const usageShape = objectShape('Usage', {
   missing: list(object({ node: anyText, reason: anyText }), 100_000),
 })
 
-export type Use = ReturnType<typeof toUse> & {
-  readonly tasks?: readonly (Amounts & { readonly name: string; readonly most?: Peak })[]
-  readonly most?: Peak
-}
-
-type Peak = Amounts & { readonly since: number }
+export type Use = Readonly<Infer<typeof use>>
 
 export interface Usage {
   readonly items: readonly Use[]

@@ -1,6 +1,6 @@
 /** Named contexts: the addresses, the token and the CA of each cluster that a user works with. */
 import { existsSync, readFileSync } from 'node:fs'
-import { list, optional, text } from '../../protocol/base/schema.ts'
+import { type Infer, list, optional, text } from '../../protocol/base/schema.ts'
 import { having, readJson } from '../base/json/shapes.ts'
 import { CommandFailure } from './failure.ts'
 import { userFile, writeUserFile } from './user-files.ts'
@@ -20,17 +20,9 @@ export const contextsSchema = having({
   contexts: list(contextSchema, contextsMax),
 })
 
-export interface NamedContext {
-  readonly name: string
-  readonly api: readonly string[]
-  readonly token?: string | undefined
-  readonly ca?: string | undefined
-}
+export type NamedContext = Readonly<Infer<typeof contextSchema>>
 
-export interface Contexts {
-  readonly current?: string | undefined
-  readonly contexts: readonly NamedContext[]
-}
+export type Contexts = Readonly<Infer<typeof contextsSchema>>
 
 const fileName = 'contexts.json'
 

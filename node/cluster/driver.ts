@@ -27,16 +27,6 @@ export interface DriverInit {
   readonly onBug: (error: unknown) => void
 }
 
-export interface DriverCounters {
-  steps: number
-  effects: number
-  /** Time spent in the core and the performer. */
-  busySeconds: number
-  /** Messages that were dropped, and requests that were refused, because the queue was full. */
-  overloaded: number
-  lateTicks: number
-}
-
 /** Sockets wait for the core for about this long at most. */
 const sliceMs = 8
 /** If a timer fires later than this, the process was blocked, and the core must not blame the network. */
@@ -45,10 +35,12 @@ const lateMs = 50
 const stalledMs = 1000
 
 export class Driver {
-  readonly counters: DriverCounters = {
+  readonly counters = {
     steps: 0,
     effects: 0,
+    /** Time spent in the core and the performer. */
     busySeconds: 0,
+    /** Messages that were dropped, and requests that were refused, because the queue was full. */
     overloaded: 0,
     lateTicks: 0,
   }

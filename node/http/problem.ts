@@ -10,27 +10,7 @@ import type { Problem, ProblemCode } from '../../protocol/contract/request.ts'
 import type { ProblemCause } from '../../protocol/records/problem-cause.ts'
 import type { Route, Shape } from './route.ts'
 
-export type ApiProblemCode =
-  | ProblemCode
-  | 'malformed'
-  | 'bad-parameter'
-  | 'ambiguous'
-  | 'unauthorized'
-  | 'cross-site'
-  | 'forbidden'
-  | 'not-permitted'
-  | 'method-not-allowed'
-  | 'too-large'
-  | 'unsupported-media-type'
-  | 'upgrade-required'
-  | 'request-timeout'
-  | 'too-many-requests'
-  | 'unreachable'
-  | 'timed-out'
-  | 'not-ready'
-  | 'runtime-failed'
-  | 'prediction-failed'
-  | 'internal'
+export type ApiProblemCode = keyof typeof meanings
 
 interface Meaning {
   readonly status: number
@@ -38,7 +18,7 @@ interface Meaning {
   readonly retryAfterSeconds?: number
 }
 
-export const problems: { readonly [code in ApiProblemCode]: Meaning } = {
+const meanings = {
   malformed: { status: 400, title: 'The body cannot be read' },
   'bad-parameter': { status: 400, title: 'A parameter is not valid' },
   ambiguous: { status: 400, title: 'The name fits more than one' },
@@ -69,6 +49,8 @@ export const problems: { readonly [code in ApiProblemCode]: Meaning } = {
   'timed-out': { status: 504, title: 'Another agent did not answer in time' },
   'storage-failed': { status: 507, title: 'The write cannot be stored' },
 }
+
+export const problems: { readonly [code in ApiProblemCode | ProblemCode]: Meaning } = meanings
 
 export const problemType = 'application/problem+json'
 
@@ -114,7 +96,7 @@ export interface PlacedIssue extends Issue {
 
 interface Extras {
   cause?: ProblemCause | undefined
-  issues?: readonly PlacedIssue[]
+  issues?: readonly PlacedIssue[] | undefined
   copies?: number | undefined
   headers?: { readonly [name: string]: string }
 }
@@ -142,11 +124,8 @@ export class RequestProblem extends Error {
   }
 }
 
-export function fromCore(problem: Problem): RequestProblem {
-  return new RequestProblem(problem.code, problem.detail, {
-    ...(problem.issues && { issues: problem.issues }),
-    ...(problem.copies !== undefined && { copies: problem.copies }),
-  })
+export function fromCore({ code, detail, issues, copies }: Problem): RequestProblem {
+  return new RequestProblem(code, detail, { issues, copies })
 }
 
 export function headersOf(problem: RequestProblem): { [name: string]: string } {

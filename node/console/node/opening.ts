@@ -3,17 +3,11 @@
 import type { Node } from '../../api/nodes.ts'
 import { counted, verb } from '../../client/units.ts'
 import { clockTime } from '../data/amounts.ts'
+import type { Summary } from '../jobs/summary.ts'
 import { conditionOf } from '../nodes/condition.ts'
 import { sayMove } from '../nodes/watching.ts'
-import type { State } from '../parts/states.ts'
 
-export interface Opening {
-  readonly state: State
-  readonly say: string
-  readonly more: string
-}
-
-export function openingOf(node: Node): Opening {
+export function openingOf(node: Node): Summary {
   const { state, text } = conditionOf(node)
   const { name, cordoned, draining, instances } = node
   if (node.state === 'down') return { state, ...sayGone(node) }
@@ -31,7 +25,7 @@ export function openingOf(node: Node): Opening {
     : { state, say: `${name} needs attention.`, more: `${text}. ${runs}` }
 }
 
-type Sentences = Omit<Opening, 'state'>
+type Sentences = Omit<Summary, 'state'>
 
 function sayGone({ name, awayUntil, missing }: Node): Sentences {
   const sought = missing ? ' It is missing, and the cluster keeps looking for it.' : ''

@@ -3,8 +3,6 @@
  * no memory of what it has told, so it also finds what happened while no agent ran.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import type { Event } from '../../../protocol/contract/event.ts'
-import type { ClusterView } from '../../../protocol/contract/view.ts'
 import {
   areSameConditions,
   type Condition,
@@ -12,21 +10,16 @@ import {
 } from '../../../protocol/records/condition.ts'
 import type { JobSpec } from '../../../protocol/records/job/job.ts'
 import type { TaskSpec } from '../../../protocol/records/job/task.ts'
+import type { Context } from '../../api/feature.ts'
 import { Controller } from '../../base/controller/controller.ts'
 import { within } from '../../base/within.ts'
-import type { MachineAddresses } from '../../cluster/machine/addresses.ts'
 import { readProcess } from '../../tasks/runtime/process-identity.ts'
-import type { Runtime, TaskFacts, TaskRef } from '../../tasks/runtime/runtime.ts'
+import type { TaskFacts, TaskRef } from '../../tasks/runtime/runtime.ts'
 import { type RunningTask, runningTasks } from '../../tasks/usage/own-usage.ts'
 import { reachedFileLimit } from './file-limit.ts'
 import { staleAddressOf } from './stale-address.ts'
 
-export interface TaskWatchInit {
-  readonly machine: MachineAddresses
-  readonly runtimes: Pick<Runtime, 'examine'>
-  view(): ClusterView
-  tell(event: Event): void
-}
+export type TaskWatchInit = Pick<Context, 'machine' | 'runtimes' | 'view' | 'tell'>
 
 const resyncMs = 5000
 /** On a node with more tasks they take turns. */

@@ -1,14 +1,12 @@
 /** Isolated folders, which only an admin of the whole cluster changes, and the list of network policies. */
 
 import { limits } from '../../../protocol/base/limits.ts'
-import { boolean, list, object } from '../../../protocol/base/schema.ts'
+import { boolean, type Infer, list, object } from '../../../protocol/base/schema.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { isWithin } from '../../../protocol/records/job/job-id.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
 import {
-  type Isolation,
   isolationSchema,
-  type NetworkPolicy,
   networkPolicySchema,
   topFolder,
   unreadablePolicy,
@@ -20,21 +18,13 @@ import { copies } from '../../http/parameter.ts'
 import { problemAnswers } from '../../http/problem.ts'
 import { objectShape, type Route, route } from '../../http/route.ts'
 
-export interface NetworkPolicies {
-  /** The mesh is on. Otherwise jobs under a policy do not run. */
-  readonly enforced: boolean
-  readonly isolated: readonly ({ readonly folder: string } & Isolation)[]
-  readonly policies: readonly {
-    /** Empty for the jobs that are in no folder. */
-    readonly folder: string
-    readonly name: string
-    readonly rules: NetworkPolicy
-  }[]
-}
+export type NetworkPolicies = Infer<typeof shape.schema>
 
 const shape = objectShape('NetworkPolicies', {
+  /** The mesh is on. Otherwise jobs under a policy do not run. */
   enforced: boolean(),
   isolated: list(object({ folder: anyText, allow: list(anyText, 64) }), limits.networkPolicies),
+  /** `folder` is empty for the jobs that are in no folder. */
   policies: list(
     object({ folder: anyText, name: anyText, rules: networkPolicySchema }),
     limits.networkPolicies,

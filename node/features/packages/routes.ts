@@ -4,6 +4,7 @@ import {
   anything,
   boolean,
   dictionary,
+  type Infer,
   list,
   object,
   optional,
@@ -57,11 +58,8 @@ const installingShape = objectShape('PackagePlan', {
   ready: optional(anyText),
 })
 
-export interface PackagePlan {
+export type PackagePlan = Omit<Infer<typeof installingShape.schema>, 'jobs'> & {
   readonly jobs: readonly { readonly id: string }[]
-  readonly secrets: readonly string[]
-  readonly dropped: readonly string[]
-  readonly ready?: string
 }
 
 export function packageRoutes(backend: Backend): Route[] {

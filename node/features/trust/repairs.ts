@@ -4,26 +4,19 @@
  */
 
 import { takeoverMs } from '../../../protocol/base/owner.ts'
-import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
 import { isLaterRotation } from '../../../protocol/records/trust.ts'
 import { aliveMembers } from '../../api/find.ts'
-import type { Timers } from '../../base/controller/timers.ts'
 import type { Logger } from '../../base/logger.ts'
-import type { Network } from '../../cluster/network/network.ts'
-import type { DataDirectory } from '../../data/data-directory.ts'
 import type { Decisions } from './decisions.ts'
 import { findKey } from './key-steps.ts'
 import { recorded } from './recorded.ts'
-import { holdersOf } from './renewal.ts'
+import { holdersOf, type RenewalInit } from './renewal.ts'
 
-export interface RepairsInit {
-  readonly directory: Pick<DataDirectory, 'keyring' | 'roster'>
+export interface RepairsInit
+  extends Pick<RenewalInit, 'directory' | 'network' | 'timers' | 'view'> {
   readonly decisions: Decisions
-  readonly network: Pick<Network, 'counters'>
   readonly logger: Pick<Logger, 'info'>
-  readonly timers: Timers
-  view(): ClusterView
 }
 
 interface Fault {

@@ -11,19 +11,14 @@ import { createSocket } from 'node:dgram'
 import { createServer } from 'node:net'
 import PQueue from 'p-queue'
 import type { AllocationId } from '../../../protocol/base/id.ts'
+import type { Effect } from '../../../protocol/contract/effect.ts'
 import { within } from '../../base/within.ts'
 import { RuntimeFailure } from './runtime.ts'
 
 /** The first and the last port for tasks, unless the operator names others. */
 export const usualPorts = [20_000, 29_999] as const
 
-export interface WantedPort {
-  readonly name: string
-  /** null for any free port. */
-  readonly host: number | null
-  /** Left out for TCP. */
-  readonly protocol?: 'udp'
-}
+export type WantedPort = Extract<Effect, { type: 'reserve-ports' }>['ports'][number]
 
 export interface PortTableOptions {
   /** The first and the last port. @default [20000, 29999] */

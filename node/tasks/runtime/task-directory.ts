@@ -40,18 +40,7 @@ import type { ProcessIdentity } from './process-identity.ts'
 import { RuntimeFailure, type TaskRef } from './runtime.ts'
 import { withoutSecrets, withSecrets } from './secret-variables.ts'
 
-export interface TaskPaths {
-  readonly work: string
-  readonly stdout: string
-  readonly stderr: string
-  readonly times: string
-  readonly state: string
-  readonly exit: string
-  readonly resolver: string
-  readonly tmp: string
-  readonly passwd: string
-  readonly group: string
-}
+export type TaskPaths = Readonly<ReturnType<typeof taskPathsIn>>
 
 export interface TaskRecord extends TaskRef {
   readonly format: 1
@@ -135,7 +124,7 @@ export function taskPaths(dataDir: string, ref: TaskRef): TaskPaths {
   return taskPathsIn(join(allocationDirectory(dataDir, ref.allocation), ref.task))
 }
 
-export function taskPathsIn(root: string): TaskPaths {
+export function taskPathsIn(root: string) {
   return {
     work: join(root, 'work'),
     stdout: join(root, 'stdout.log'),

@@ -7,12 +7,10 @@ import { nodeConditions } from '../../../../protocol/records/node-conditions.ts'
 import { relayLimits } from '../../../base/limits.ts'
 import { within } from '../../../base/within.ts'
 import type { DirectStream } from '../direct.ts'
-import type { Node } from '../libp2p.ts'
-import type { Links } from '../links.ts'
+import type { Links, LinksInit } from '../links.ts'
 import type { NetworkInit, RelayState } from '../network.ts'
 import { hostIn, listenedOn, toMultiaddr } from '../wire/address.ts'
-import { circuitProtocols, networkKey, type ProtocolIds } from '../wire/cluster.ts'
-import type { Counters } from '../wire/counters.ts'
+import { circuitProtocols, networkKey } from '../wire/cluster.ts'
 import { localHosts } from '../wire/distinct-addresses.ts'
 import { OwnLife } from '../wire/life.ts'
 import { timing } from '../wire/timing.ts'
@@ -26,13 +24,9 @@ import { Repair } from './repair.ts'
 import { Routes } from './routes.ts'
 
 export interface RelayingInit
-  extends Pick<NetworkInit, 'listen' | 'announce' | 'relay' | 'relays' | 'handlers'> {
-  readonly node: Node
+  extends Pick<NetworkInit, 'listen' | 'announce' | 'relay' | 'relays' | 'handlers'>,
+    Pick<LinksInit, 'node' | 'self' | 'protocols' | 'counters' | 'keys'> {
   readonly links: Links
-  readonly self: MemberId
-  readonly protocols: ProtocolIds
-  readonly counters: Counters
-  keys(): readonly Uint8Array[]
   /** Knocks at these multiaddrs. */
   isRunning(addresses: readonly string[]): Promise<boolean>
   onRelaysChanged(): void

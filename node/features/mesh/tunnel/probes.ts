@@ -5,7 +5,7 @@
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram'
 import { once } from 'node:events'
 import type { MemberId } from '../../../../protocol/base/id.ts'
-import { boolean, natural, optional, type Schema, text } from '../../../../protocol/base/schema.ts'
+import { boolean, type Infer, natural, optional, text } from '../../../../protocol/base/schema.ts'
 import { nodeAddressIn, parseAddress } from '../../../../protocol/records/mesh-range.ts'
 import { having, readJson } from '../../../base/json/shapes.ts'
 import { within } from '../../../base/within.ts'
@@ -13,22 +13,16 @@ import { isEndpoint } from './endpoint.ts'
 import type { Peers } from './peers.ts'
 import type { Setup } from './plan.ts'
 
-export interface Probe {
-  readonly id: number
-  readonly isAnswer: boolean
-  /** The sender is about to try a direct path. NATs let that through only if the receiver tries too. */
-  readonly punches?: boolean | undefined
-  /** Where the sender sees the receiver's WireGuard. */
-  readonly sees?: string | undefined
-  /** Where other nodes see the sender's. */
-  readonly isSeenAt?: string | undefined
-}
+export type Probe = Readonly<Infer<typeof probeSchema>>
 
-const probeSchema: Schema<Probe> = having({
+const probeSchema = having({
   id: natural,
   isAnswer: boolean(),
+  /** The sender is about to try a direct path. NATs let that through only if the receiver tries too. */
   punches: optional(boolean()),
+  /** Where the sender sees the receiver's WireGuard. */
   sees: optional(text({ max: 64 })),
+  /** Where other nodes see the sender's. */
   isSeenAt: optional(text({ max: 64 })),
 })
 
