@@ -5,8 +5,8 @@ import { conditionOf } from '../../../../protocol/records/condition.ts'
 import { describeLacks, lacksFor } from '../../../../protocol/records/mesh.ts'
 import type { NodePath } from '../../../api/network-map.ts'
 import { named } from '../../../base/named.ts'
-import { type Facts, type Finding, findingsMax, nameOf } from './facts.ts'
-import { forEach, living, problem, type Rule, warning } from './rule.ts'
+import { type Facts, findingsMax, nameOf } from './facts.ts'
+import { type Findings, forEach, living, problem, type Rule, warning } from './rule.ts'
 
 /** Tunnels usually come up within a few seconds. */
 const startMs = 30_000
@@ -14,7 +14,7 @@ const startMs = 30_000
 export const meshRules: readonly Rule[] = [unableNodes, lateStart, noPaths, mtuFaults, openPorts]
 
 /** An agent that knows the mesh reports this as a condition of its own. */
-function unableNodes(facts: Facts): Finding[] {
+function unableNodes(facts: Facts): Findings {
   const { mesh } = facts
   if (!mesh?.isOn) return []
   return forEach(living, ({ body }, name) => {
@@ -28,22 +28,20 @@ function unableNodes(facts: Facts): Finding[] {
   })(facts)
 }
 
-function lateStart({ mesh, nodes }: Facts): Finding[] {
+function lateStart({ mesh, nodes }: Facts): Findings {
   const awaited = new Set(mesh?.awaited)
   if (mesh === undefined || awaited.size === 0 || mesh.ageMs < startMs) return []
   const names = named(nodes.filter(({ id }) => awaited.has(id)).map(nameOf))
-  return [
-    problem(
-      'mesh-starting',
-      `The mesh waits for the tunnels of ${names}, and new jobs with ports do not start until then.`,
-      mesh.isForced
-        ? 'It stops waiting 30 s after --force. Repair those nodes, or they take no job that has ports.'
-        : 'Repair or stop those nodes. Or run `starling mesh on --force`, or `starling mesh off`.',
-    ),
-  ]
+  return problem(
+    'mesh-starting',
+    `The mesh waits for the tunnels of ${names}, and new jobs with ports do not start until then.`,
+    mesh.isForced
+      ? 'It stops waiting 30 s after --force. Repair those nodes, or they take no job that has ports.'
+      : 'Repair or stop those nodes. Or run `starling mesh on --force`, or `starling mesh off`.',
+  )
 }
 
-function noPaths(facts: Facts): Finding[] {
+function noPaths(facts: Facts): Findings {
   const todo =
     facts.mesh?.tunnel === 'none'
       ? 'Without a tunnel the nodes must be in one network that passes any source address. Or use WireGuard.'
@@ -54,7 +52,7 @@ function noPaths(facts: Facts): Finding[] {
   }))
 }
 
-function mtuFaults(facts: Facts): Finding[] {
+function mtuFaults(facts: Facts): Findings {
   return byTarget(facts, ({ tunnel }) => tunnel?.isMtuFaulty === true).map(({ node, from }) => ({
     ...problem(
       'mesh-mtu',
@@ -84,7 +82,7 @@ function isPublic(host = ''): boolean {
   return isIP(host) !== 0 && !privateRanges.includes(ipaddr.process(host.split('%')[0]!).range())
 }
 
-function openPorts(facts: Facts): Finding[] {
+function openPorts(facts: Facts): Findings {
   if (facts.mesh?.isOn) return []
   const nodes = living(facts).filter(
     ({ id, body }) => facts.unpublished?.has(id) && isPublic(body?.host),
@@ -92,11 +90,9 @@ function openPorts(facts: Facts): Finding[] {
   if (nodes.length === 0) return []
   const names = named(nodes.map(nameOf))
   const jobs = [...new Set(nodes.flatMap(({ id }) => facts.unpublished!.get(id)!))].sort()
-  return [
-    warning(
-      'public-task-ports',
-      `Ports of ${named(jobs)} are not published, but listen on the public address of ${names}.`,
-      'Run `starling mesh on`, which closes them, unless a firewall does that already.',
-    ),
-  ]
+  return warning(
+    'public-task-ports',
+    `Ports of ${named(jobs)} are not published, but listen on the public address of ${names}.`,
+    'Run `starling mesh on`, which closes them, unless a firewall does that already.',
+  )
 }

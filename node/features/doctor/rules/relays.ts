@@ -2,7 +2,7 @@
 import { nodeConditions } from '../../../../protocol/records/node-conditions.ts'
 import { named } from '../../../base/named.ts'
 import { type Facts, type Finding, nameOf, type Patient } from './facts.ts'
-import { forEach, living, problem, type Rule, warning } from './rule.ts'
+import { type Findings, forEach, living, problem, type Rule, warning } from './rule.ts'
 
 const relayed = (facts: Facts): Patient[] => living(facts).filter(({ body }) => body?.relays)
 
@@ -15,7 +15,7 @@ function has({ body }: Patient, { code }: { readonly code: string }): boolean {
 const addRelay =
   'Add a node that all others can dial, or forward the agent port to one. It must not run with --relay off.'
 
-function fewRelays(facts: Facts): Finding[] {
+function fewRelays(facts: Facts): Findings {
   const alive = new Map(living(facts).map((node) => [node.id, nameOf(node)]))
   const relaysOf = ({ body }: Patient) => body!.relays!.flatMap((id) => alive.get(id) ?? [])
   const few = relayed(facts).filter(
@@ -31,18 +31,16 @@ function fewRelays(facts: Facts): Finding[] {
 }
 
 /** Relays carry only the traffic of agents. */
-function withoutMesh(facts: Facts): Finding[] {
+function withoutMesh(facts: Facts): Findings {
   const nodes = relayed(facts).filter(
     (node) => node.body!.mesh?.serves === undefined && !has(node, nodeConditions.notDialable),
   )
   if (nodes.length === 0) return []
-  return [
-    warning(
-      'behind-nat',
-      `Tasks on ${named(nodes.map(nameOf))} are behind NAT, so nodes in other networks cannot reach their services.`,
-      'Run `starling mesh on`, or keep services that others call off these nodes.',
-    ),
-  ]
+  return warning(
+    'behind-nat',
+    `Tasks on ${named(nodes.map(nameOf))} are behind NAT, so nodes in other networks cannot reach their services.`,
+    'Run `starling mesh on`, or keep services that others call off these nodes.',
+  )
 }
 
 function wrongAddress(node: Patient, name: string): Finding | undefined {

@@ -2,7 +2,8 @@
 import { isPresent } from '../../../../protocol/base/member-state.ts'
 import { type Facts, type Finding, nameOf, type Patient } from './facts.ts'
 
-export type Rule = (facts: Facts) => Finding[]
+export type Findings = Finding | Finding[]
+export type Rule = (facts: Facts) => Findings
 
 export function problem(cause: string, say: string, todo: string): Finding {
   return { cause, severity: 'problem', say, todo }
