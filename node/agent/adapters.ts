@@ -9,7 +9,7 @@ import { isPresent } from '../../protocol/base/member-state.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import { TaskAccess, type TaskAccessInit } from '../api/auth/task-access.ts'
 import type { Context } from '../api/feature.ts'
-import { AgentError } from '../base/errors.ts'
+import { invalidSetting } from '../base/errors.ts'
 import type { Logger } from '../base/logger.ts'
 import { AccountTokens } from '../cluster/identity/account-token.ts'
 import { createNetwork } from '../cluster/network/libp2p-network.ts'
@@ -67,7 +67,7 @@ export function createRuntimes(
     )
   const host = agentEngineHost()
   const unsupported = createDockerRuntime && whyUnsupported(host)
-  if (unsupported && runtime === 'docker') throw new AgentError('setting-invalid', unsupported)
+  if (unsupported && runtime === 'docker') throw invalidSetting(unsupported)
   if (unsupported) logger.warn(`this node runs no containers: ${unsupported}`)
   else if (createDockerRuntime !== undefined)
     runtimes.push(

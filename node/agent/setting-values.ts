@@ -5,7 +5,7 @@ import { type Config, defaultConfig } from '../../protocol/base/config.ts'
 import { type AmountUnit, normalizeDuration, parseAmount } from '../../protocol/base/quantity.ts'
 import { check, isPlainObject } from '../../protocol/base/schema.ts'
 import { duration } from '../../protocol/records/job/duration.ts'
-import { AgentError } from '../base/errors.ts'
+import { invalidSetting as invalid } from '../base/errors.ts'
 import type { Given } from '../base/given.ts'
 import { dialable, type HostPort, parseHostPort, toDial } from '../cluster/network/wire/address.ts'
 import {
@@ -150,10 +150,6 @@ export function protocolConfig(given: unknown): Config {
 function listOf(given: Given | undefined): string[] {
   const items = (given?.text ?? '').split(',').map((each) => each.trim())
   return items.filter((each) => each !== '')
-}
-
-export function invalid(message: string): AgentError {
-  return new AgentError('setting-invalid', message)
 }
 
 /** Takes a value of the settings file. */

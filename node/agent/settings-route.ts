@@ -65,30 +65,22 @@ function textOf(settings: Settings, name: SettingName): string {
         .join(', ')
     case 'ports':
       return ports?.join('-') ?? ''
-    case 'cpu-overcommit':
-      return String(settings.cpuOvercommit)
     case 'cores':
     case 'devices':
       return showOffer(settings.offer, name)
-    case 'keep-images':
-      return settings.keepImages
-    case 'engine-free':
-      return String(settings.engineFree)
-    case 'log-level':
-      return settings.logLevel
-    case 'service-cidr':
-      return settings.serviceCidr
     case 'mesh':
       return settings.mesh ? 'on' : ''
     case 'mesh-cidr':
       return settings.mesh?.cidr ?? ''
     case 'mesh-tunnel':
       return settings.mesh?.tunnel ?? ''
-    case 'cluster-token':
-      return settings.clusterToken
-    case 'on-stop':
-      return settings.onStop
     default:
-      return String(settings[name] ?? '')
+      return String(settings[camelCase(name)] ?? '')
   }
+}
+
+type CamelCase<S> = S extends `${infer A}-${infer B}` ? `${A}${Capitalize<B>}` : S
+
+function camelCase<S extends string>(name: S): CamelCase<S> {
+  return name.replace(/-(.)/, (_, letter) => letter.toUpperCase()) as CamelCase<S>
 }

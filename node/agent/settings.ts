@@ -11,6 +11,7 @@ import type { Config } from '../../protocol/base/config.ts'
 import { cidrs, usualRange } from '../../protocol/discovery/address-range.ts'
 import { isIsolating } from '../../protocol/placement/fit/policy/rules.ts'
 import type { Policy } from '../../protocol/records/policy.ts'
+import { invalidSetting as invalid } from '../base/errors.ts'
 import type { Given } from '../base/given.ts'
 import { isInstalled } from '../base/version.ts'
 import { readYamlFile } from '../base/yaml-file.ts'
@@ -32,7 +33,6 @@ import {
   address,
   defaultPort,
   givenIn,
-  invalid,
   joinAddresses,
   joinToken,
   labels,

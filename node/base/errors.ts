@@ -62,3 +62,7 @@ export function lacksDescriptors(error: unknown): boolean {
   const { code } = error as NodeJS.ErrnoException
   return code === 'EMFILE' || code === 'ENFILE'
 }
+
+export function invalidSetting(message: string): AgentError {
+  return new AgentError('setting-invalid', message)
+}

@@ -16,7 +16,7 @@ import {
   withDefault,
 } from '../../../protocol/base/schema.ts'
 import { folderSchema } from '../../api/auth/access-tokens.ts'
-import { AgentError } from '../../base/errors.ts'
+import { invalidSetting } from '../../base/errors.ts'
 import { readCheckedFile } from '../../base/yaml-file.ts'
 import { outletLimits } from './send/limits.ts'
 import { eventTypes } from './webhooks/event.ts'
@@ -116,7 +116,7 @@ export type LogsConfig = Infer<typeof logsSchema>
 
 /** Throws an AgentError that names what is wrong. */
 export function readOutlets(file: string): OutletsConfig {
-  const refuse = (why: string) => new AgentError('setting-invalid', `--exporters ${file}: ${why}`)
+  const refuse = (why: string) => invalidSetting(`--exporters ${file}: ${why}`)
   const { webhooks, logs, traces } = readCheckedFile(file, outletsSchema, refuse)
   const trust = <T extends { ca?: string | undefined }>(outlet: T): T => {
     if (outlet.ca === undefined) return outlet

@@ -1,6 +1,6 @@
 /** The settings of an agent's ingress. */
 import { idProblem } from '../../../protocol/records/job/job-id.ts'
-import { AgentError } from '../../base/errors.ts'
+import { invalidSetting } from '../../base/errors.ts'
 import type { HostPort } from '../../cluster/network/wire/address.ts'
 
 export const ingressSettings = {
@@ -130,7 +130,7 @@ export function checkIngress(
     [processes === 0, '--ingress-processes: at least 1 is expected'],
   ]
   const [, problem] = problems.find(([isSo]) => isSo) ?? []
-  if (problem !== undefined) throw new AgentError('setting-invalid', problem)
+  if (problem !== undefined) throw invalidSetting(problem)
   return settings
 }
 

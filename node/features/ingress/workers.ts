@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { isDeepStrictEqual } from 'node:util'
 import { Controller } from '../../base/controller/controller.ts'
-import { AgentError } from '../../base/errors.ts'
+import { AgentError, invalidSetting } from '../../base/errors.ts'
 import { LogFile } from '../../base/log-file.ts'
 import type { Logger } from '../../base/logger.ts'
 import { within } from '../../base/within.ts'
@@ -196,8 +196,7 @@ function searchPath(): string {
 
 export function requireHaproxy(): Promise<void> {
   return requireProgram('haproxy', searchPath(), '/').catch(() => {
-    throw new AgentError(
-      'setting-invalid',
+    throw invalidSetting(
       '--ingress-proxy: there is no program haproxy; install HAProxy 2.6 or later',
     )
   })

@@ -8,7 +8,7 @@
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { AgentError } from '../../base/errors.ts'
+import { AgentError, invalidSetting } from '../../base/errors.ts'
 import type { Logger } from '../../base/logger.ts'
 import { printable } from '../../base/printable.ts'
 import { type Handover, parseHandover } from '../../cluster/identity/handover.ts'
@@ -34,10 +34,7 @@ const roundsPerReport = 60
 /** Rejects with an AgentError after a final refusal, and with the system's error if it cannot listen. */
 export async function fetchKey(init: FetchInit): Promise<Handover> {
   if (init.join.length === 0)
-    throw new AgentError(
-      'setting-invalid',
-      '--join-token needs --join, the address of an agent to join',
-    )
+    throw invalidSetting('--join-token needs --join, the address of an agent to join')
   // The agent that is asked connects to this port, and so finds out whether a firewall is in the way.
   const server = createServer((socket) => socket.destroy()).listen(init.listen)
   await once(server, 'listening')

@@ -7,7 +7,7 @@ import { type Condition, raise } from '../../../protocol/records/condition.ts'
 import { describeLacks, lacksFor } from '../../../protocol/records/mesh.ts'
 import type { Context, Feature } from '../../api/feature.ts'
 import { Controller, type Result } from '../../base/controller/controller.ts'
-import { AgentError } from '../../base/errors.ts'
+import { invalidSetting } from '../../base/errors.ts'
 import { findLacks } from '../mesh/lacks.ts'
 import { conditions } from './conditions.ts'
 import type { MeshWish } from './settings.ts'
@@ -54,7 +54,7 @@ function requireAbility({ view, self }: Context, { tunnel }: MeshWish): void {
   const lacks = isNew ? lacksFor({ lacks: findLacks() }, tunnel) : []
   if (lacks.length === 0) return
   const cure = 'provide that, or start the agent without --mesh'
-  throw new AgentError('setting-invalid', `--mesh needs ${describeLacks(lacks)}: ${cure}`)
+  throw invalidSetting(`--mesh needs ${describeLacks(lacks)}: ${cure}`)
 }
 
 /** Whether this node has described its mesh, and would know of a setting. */

@@ -1,7 +1,7 @@
 /** The agent's settings that switch the mesh on in a new cluster. */
 import { rangeProblem } from '../../../protocol/mesh/range.ts'
 import { meshDefaults, type TunnelKind, tunnelKinds } from '../../../protocol/records/mesh.ts'
-import { AgentError } from '../../base/errors.ts'
+import { type AgentError, invalidSetting } from '../../base/errors.ts'
 import type { Given } from '../../base/given.ts'
 
 export interface MeshWish {
@@ -42,5 +42,5 @@ export function readMeshWish(
 }
 
 function invalid({ from }: Given, why: string): AgentError {
-  return new AgentError('setting-invalid', `${from}: ${why}`)
+  return invalidSetting(`${from}: ${why}`)
 }

@@ -21,7 +21,7 @@ import {
   subjectName,
 } from '../../../../protocol/records/access-token.ts'
 import { isWithin } from '../../../../protocol/records/job/job-id.ts'
-import { AgentError } from '../../../base/errors.ts'
+import { invalidSetting } from '../../../base/errors.ts'
 import { readCheckedFile } from '../../../base/yaml-file.ts'
 import { hostName, isLoopback } from '../../../http/auth.ts'
 import { RequestProblem } from '../../../http/problem.ts'
@@ -69,7 +69,7 @@ export type Claims = { readonly [name: string]: unknown }
 
 /** Throws an AgentError that names what is wrong. */
 export function readLoginSettings(file: string): LoginSettings {
-  const refuse = (why: string) => new AgentError('setting-invalid', `--oidc ${file}: ${why}`)
+  const refuse = (why: string) => invalidSetting(`--oidc ${file}: ${why}`)
   return readCheckedFile(file, loginSchema, refuse)
 }
 

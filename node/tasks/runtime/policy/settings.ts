@@ -8,7 +8,7 @@ import {
   policyLimits,
   usual,
 } from '../../../../protocol/records/policy.ts'
-import { AgentError } from '../../../base/errors.ts'
+import { invalidSetting as invalid } from '../../../base/errors.ts'
 import type { Given } from '../../../base/given.ts'
 
 interface Setting {
@@ -177,8 +177,4 @@ export function describePolicy(policy: Policy | undefined): string {
   const why = (policy.unisolated ?? []).map((reason) => `, because ${reason}`).join('')
   const processes = isPlain ? [`processes are not isolated${why}`] : []
   return [...(flags.length > 0 ? flags : ['the default']), ...processes].join('; ')
-}
-
-function invalid(message: string): AgentError {
-  return new AgentError('setting-invalid', message)
 }

@@ -11,7 +11,7 @@ import {
 } from '../../../../protocol/records/job/device-amounts.ts'
 import { millicoresPerCore } from '../../../../protocol/records/job/resources.ts'
 import { nodeConditions } from '../../../../protocol/records/node-conditions.ts'
-import { AgentError } from '../../../base/errors.ts'
+import { invalidSetting as invalid } from '../../../base/errors.ts'
 import type { Given } from '../../../base/given.ts'
 import { coresIn, machineCores, type Offer, parseCores, type Unit } from './offer.ts'
 
@@ -143,10 +143,6 @@ function unitsOf(value: string, first: number, from: string): Unit[] {
     if (wrong !== undefined) throw invalid(`${from}: ${wrong} is not a device file`)
     return { name: each, files }
   })
-}
-
-function invalid(message: string): AgentError {
-  return new AgentError('setting-invalid', message)
 }
 
 function isThere({ files }: Unit): boolean {
