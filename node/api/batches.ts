@@ -9,11 +9,11 @@ import { givenFields } from '../../protocol/records/job/parameters.ts'
 import { checkBody } from '../http/body.ts'
 import { listOf, page } from '../http/page.ts'
 import { copies, paging } from '../http/parameter.ts'
-import { ifMatch, ifMatchOf } from '../http/preconditions.ts'
+import { ifMatch } from '../http/preconditions.ts'
 import { problemAnswers } from '../http/problem.ts'
 import { type Route, route, type Shape } from '../http/route.ts'
 import type { Backend } from './backend.ts'
-import { consistencyOf, quorumWrite } from './consistency.ts'
+import { quorumWrite, writeOptions } from './consistency.ts'
 import { findJob, nodeNames } from './find.ts'
 import { anyText, memberId, reasonSchema, toWritten, whole, writtenShape } from './shapes.ts'
 
@@ -114,8 +114,7 @@ export function batchRoutes(backend: Backend): Route[] {
       headers: ifMatch,
       answers: { 200: { shape: writtenShape }, ...refused },
       async handle({ params, query, request }) {
-        const seen = ifMatchOf(request.headers)
-        const target = { job: params.id!, ifMatch: seen, ...consistencyOf(query) }
+        const target = { job: params.id!, ...writeOptions(query, request) }
         return toWritten(await backend.request({ type: 'cancel-job', ...target }))
       },
     }),

@@ -1,6 +1,9 @@
 /** The query parameter by which a client asks for a linearizable read or write. */
+
+import type { IncomingHttpHeaders } from 'node:http'
 import type { Command } from '../../protocol/contract/request.ts'
 import { copies, flag, type Values } from '../http/parameter.ts'
+import { ifMatchOf } from '../http/preconditions.ts'
 import { fromCore } from '../http/problem.ts'
 import type { Backend } from './backend.ts'
 
@@ -20,6 +23,11 @@ export function consistencyOf({ w, quorum }: Asked): Pick<Command, 'quorum'> & {
   readonly copies: number | null
 } {
   return quorum ? { copies: w ?? null, quorum: 'required' } : { copies: w ?? null }
+}
+
+/** The same for a write that may name the version that it replaces. */
+export function writeOptions(query: Asked, { headers }: { headers: IncomingHttpHeaders }) {
+  return { ifMatch: ifMatchOf(headers), ...consistencyOf(query) }
 }
 
 /** Resolves when the view has every quorum write of the key that was acknowledged before. */

@@ -7,12 +7,12 @@ import { checkBody } from '../http/body.ts'
 import { folder } from '../http/folder-parameter.ts'
 import { type LazyList, lazyPage, listOf } from '../http/page.ts'
 import { paging } from '../http/parameter.ts'
-import { ifMatch, ifMatchOf } from '../http/preconditions.ts'
+import { ifMatch } from '../http/preconditions.ts'
 import { problemAnswers } from '../http/problem.ts'
 import { type Route, route, type Shape } from '../http/route.ts'
 import { viewFor } from './auth/visible.ts'
 import type { Backend } from './backend.ts'
-import { consistencyOf, quorumWrite } from './consistency.ts'
+import { quorumWrite, writeOptions } from './consistency.ts'
 import { findJob, nodeNames } from './find.ts'
 import { anyText, memberId, reasonSchema, toWritten, whole, writtenShape } from './shapes.ts'
 import { prefixOf } from './whole-cluster.ts'
@@ -96,8 +96,7 @@ export function deploymentRoutes(backend: Backend): Route[] {
         headers: ifMatch,
         answers: { 200: { shape: writtenShape }, ...refused },
         async handle({ params, query, request }) {
-          const seen = ifMatchOf(request.headers)
-          const target = { job: params.id!, ifMatch: seen, ...consistencyOf(query) }
+          const target = { job: params.id!, ...writeOptions(query, request) }
           if (verb === 'promote')
             return toWritten(await backend.request({ type: 'promote-job', ...target }))
           if (verb === 'restart')
@@ -118,8 +117,7 @@ export function deploymentRoutes(backend: Backend): Route[] {
       answers: { 200: { shape: writtenShape }, ...refused, ...problemAnswers(400) },
       async handle({ params, query, body, request }) {
         const { version = null } = checkBody('rollback', rollbackSchema, body ?? {})
-        const seen = ifMatchOf(request.headers)
-        const target = { job: params.id!, version, ifMatch: seen, ...consistencyOf(query) }
+        const target = { job: params.id!, version, ...writeOptions(query, request) }
         return toWritten(await backend.request({ type: 'roll-back-job', ...target }))
       },
     }),

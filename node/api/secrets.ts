@@ -20,13 +20,13 @@ import { checkBody } from '../http/body.ts'
 import { folder } from '../http/folder-parameter.ts'
 import { listOf, page } from '../http/page.ts'
 import { paging } from '../http/parameter.ts'
-import { ifMatch, ifMatchOf, ifNoneMatch, putMode } from '../http/preconditions.ts'
+import { ifMatch, ifNoneMatch, putMode } from '../http/preconditions.ts'
 import { problemAnswers, RequestProblem } from '../http/problem.ts'
 import { objectShape, type Route, route, type Shape } from '../http/route.ts'
 import { keyStandings } from '../tasks/secrets/sealer.ts'
 import { viewFor } from './auth/visible.ts'
 import type { Backend } from './backend.ts'
-import { consistencyOf, quorumRead, quorumWrite, readByQuorum } from './consistency.ts'
+import { quorumRead, quorumWrite, readByQuorum, writeOptions } from './consistency.ts'
 import { nodeNames } from './find.ts'
 import { anyText, memberId, toWritten, type Written, whole, writtenFields } from './shapes.ts'
 import { jobAsList } from './whole-cluster.ts'
@@ -153,8 +153,7 @@ export function secretRoutes(backend: Backend): Route[] {
           sealed: backend.sealer.seal(name, value),
           valueId,
           mode: putMode(headers, 'upsert'),
-          ifMatch: ifMatchOf(headers),
-          ...consistencyOf(query),
+          ...writeOptions(query, request),
         })
         if (answer.ok) reply.code(answer.created ? 201 : 200).header('etag', `"${answer.version}"`)
         const users = isNews ? await liveUsers(view, name) : []
@@ -175,8 +174,7 @@ export function secretRoutes(backend: Backend): Route[] {
       answers: { 200: { shape: deletedShape }, ...unwritten, ...problemAnswers(404) },
       async handle({ params, query, request }): Promise<DeletedSecret> {
         const name = params.name!
-        const seen = ifMatchOf(request.headers)
-        const target = { name, ifMatch: seen, ...consistencyOf(query) }
+        const target = { name, ...writeOptions(query, request) }
         const written = toWritten(await backend.request({ type: 'delete-secret', ...target }))
         return { ...written, jobs: usersIn(viewFor(backend, request))(name) }
       },

@@ -10,11 +10,11 @@ import type { Command, Reply } from '../../protocol/contract/request.ts'
 import { countSchema } from '../../protocol/records/job/job.ts'
 import { checkBody } from '../http/body.ts'
 import { flag } from '../http/parameter.ts'
-import { ifMatch, ifMatchOf, ifNoneMatch, putMode } from '../http/preconditions.ts'
+import { ifMatch, ifNoneMatch, putMode } from '../http/preconditions.ts'
 import { problemAnswers, RequestProblem } from '../http/problem.ts'
 import { type Call, type Route, route, type Shape } from '../http/route.ts'
 import type { Backend } from './backend.ts'
-import { consistencyOf, quorumWrite } from './consistency.ts'
+import { quorumWrite, writeOptions } from './consistency.ts'
 import { noJob } from './find.ts'
 import { resolveImages } from './image-digests.ts'
 import { jobBody, optionValues } from './job-body.ts'
@@ -46,14 +46,8 @@ export function submitRoutes(backend: Backend): Route[] {
       answers: { 200: written, 201: written, ...refused },
       async handle({ query, body, request, reply }) {
         const mode = query.upsert ? 'upsert' : 'create'
-        const seen = ifMatchOf(request.headers)
-        const command = {
-          spec: needBody(body),
-          mode,
-          ifMatch: seen,
-          ...consistencyOf(query),
-        } as const
-        return submit(backend, command, reply)
+        const spec = needBody(body)
+        return submit(backend, { spec, mode, ...writeOptions(query, request) }, reply)
       },
     }),
     route({
@@ -66,10 +60,9 @@ export function submitRoutes(backend: Backend): Route[] {
       body: jobBody(backend),
       answers: { 200: written, 201: written, ...refused, ...problemAnswers(404) },
       async handle({ params, query, body, request, reply }) {
-        const { headers } = request
-        const mode = putMode(headers, 'replace')
+        const mode = putMode(request.headers, 'replace')
         const spec = specOf(params.id!, needBody(body))
-        const command = { spec, mode, ifMatch: ifMatchOf(headers), ...consistencyOf(query) }
+        const command = { spec, mode, ...writeOptions(query, request) }
         return submit(backend, command, reply)
       },
     }),
@@ -82,8 +75,7 @@ export function submitRoutes(backend: Backend): Route[] {
       headers: ifMatch,
       answers: { 200: written, ...problemAnswers(404, 409, 503) },
       async handle({ params, query, request }) {
-        const seen = ifMatchOf(request.headers)
-        const target = { job: params.id!, ifMatch: seen, ...consistencyOf(query) }
+        const target = { job: params.id!, ...writeOptions(query, request) }
         const deleted = writtenJob(
           backend,
           target.job,
@@ -104,8 +96,7 @@ export function submitRoutes(backend: Backend): Route[] {
       answers: { 200: written, ...refused, ...problemAnswers(404) },
       async handle({ params, query, body, request }) {
         const { count } = checkBody('count', scaleSchema, needBody(body))
-        const seen = ifMatchOf(request.headers)
-        const target = { job: params.id!, count, ifMatch: seen, ...consistencyOf(query) }
+        const target = { job: params.id!, count, ...writeOptions(query, request) }
         return writtenJob(
           backend,
           target.job,

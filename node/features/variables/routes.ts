@@ -10,14 +10,20 @@ import { kinds } from '../../../protocol/records/kinds.ts'
 import { variableChangesSchema } from '../../../protocol/records/variable.ts'
 import { viewFor } from '../../api/auth/visible.ts'
 import type { Backend } from '../../api/backend.ts'
-import { consistencyOf, quorumRead, quorumWrite, readByQuorum } from '../../api/consistency.ts'
+import {
+  consistencyOf,
+  quorumRead,
+  quorumWrite,
+  readByQuorum,
+  writeOptions,
+} from '../../api/consistency.ts'
 import { nodeNames } from '../../api/find.ts'
 import { anyText, memberId, toWritten, whole, writtenShape } from '../../api/shapes.ts'
 import { checkBody } from '../../http/body.ts'
 import { folder } from '../../http/folder-parameter.ts'
 import { listOf, page } from '../../http/page.ts'
 import { paging } from '../../http/parameter.ts'
-import { ifMatch, ifMatchOf, ifNoneMatch, putMode } from '../../http/preconditions.ts'
+import { ifMatch, ifNoneMatch, putMode } from '../../http/preconditions.ts'
 import { problemAnswers, RequestProblem } from '../../http/problem.ts'
 import { objectShape, type Route, route, type Shape } from '../../http/route.ts'
 
@@ -124,8 +130,7 @@ export function variableRoutes(backend: Backend): Route[] {
           type: 'set-variables',
           changes: { [params.name!]: checkBody('variable', valueSchema, body).value },
           mode: putMode(request.headers, 'upsert'),
-          ifMatch: ifMatchOf(request.headers),
-          ...consistencyOf(query),
+          ...writeOptions(query, request),
         })
         if (answer.ok) reply.code(answer.created ? 201 : 200).header('etag', `"${answer.version}"`)
         return toWritten(answer)
@@ -143,8 +148,7 @@ export function variableRoutes(backend: Backend): Route[] {
         const answer = await backend.request({
           type: 'set-variables',
           changes: { [params.name!]: null },
-          ifMatch: ifMatchOf(request.headers),
-          ...consistencyOf(query),
+          ...writeOptions(query, request),
         })
         return toWritten(answer)
       },
