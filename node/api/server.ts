@@ -299,18 +299,14 @@ function createServer(routes: readonly Route[], options: ApiOptions): FastifyIns
   app.setErrorHandler(fail)
   app.setNotFoundHandler((request, reply) => answerUnknown(routes, request, reply))
   app.removeAllContentTypeParsers()
-  app.addContentTypeParser(jsonTypes, (request: FastifyRequest, body: IncomingMessage) =>
+  const parser = (parse: typeof parseYamlOf) => (request: FastifyRequest, body: IncomingMessage) =>
     readBody(request.headers, body, {
-      parse: (text) => normalized(request, parseJsonInput(text)),
-      limit: limitOf(request),
-    }),
-  )
-  app.addContentTypeParser(yamlTypes, (request: FastifyRequest, body: IncomingMessage) =>
-    readBody(request.headers, body, {
-      parse: (text) => normalized(request, parseYamlOf(request, text)),
-      limit: limitOf(request),
-    }),
-  )
+      parse: (text) => normalized(request, parse(request, text)),
+      limit: (request.routeOptions.config as RouteConfig).body?.limit,
+    })
+  const jsonParser = parser((_, text) => parseJsonInput(text))
+  app.addContentTypeParser(jsonTypes, jsonParser)
+  app.addContentTypeParser(yamlTypes, parser(parseYamlOf))
   for (const type of [archiveType, fileType])
     app.addContentTypeParser(type, (request: FastifyRequest, body, done) => {
       const { upload } = request.routeOptions.config as RouteConfig
@@ -323,10 +319,6 @@ interface RouteConfig extends Access {
   readonly upload?: string | undefined
   readonly endless?: boolean
   readonly body?: Shape | undefined
-}
-
-function limitOf(request: FastifyRequest): string | undefined {
-  return (request.routeOptions.config as RouteConfig).body?.limit
 }
 
 function normalized(request: FastifyRequest, input: Input): unknown {

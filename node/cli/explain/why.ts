@@ -99,13 +99,8 @@ function showReason({ reason, until }: Slot, now: number): string {
 
 /** Groups the slots that wait for the same reasons, so that these are shown once. */
 function alike(slots: readonly Slot[]): Slot[][] {
-  const groups = new Map<string, Slot[]>()
-  for (const slot of slots) {
-    if (slot.candidates.length === 0) continue
-    const key = JSON.stringify(slot.candidates)
-    groups.set(key, [...(groups.get(key) ?? []), slot])
-  }
-  return [...groups.values()]
+  const ranked = slots.filter(({ candidates }) => candidates.length > 0)
+  return [...Map.groupBy(ranked, ({ candidates }) => JSON.stringify(candidates)).values()]
 }
 
 function showCandidates(slots: readonly Slot[]): string {

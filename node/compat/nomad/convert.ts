@@ -148,12 +148,9 @@ function namesIn(document: Field, { variables = new Map() }: NomadSource): Map<s
 /** The text becomes part of a job, which is far smaller. */
 const includedBytesMax = 1024 * 1024
 
-function fileAt({ file, directory }: NomadSource, path: string): Field | undefined {
+function fileAt(source: NomadSource, path: string): Field | undefined {
   try {
-    return new Field(
-      { file, directory, path, line: 1 },
-      readTextFile(resolve(directory, path), includedBytesMax),
-    )
+    return constantOf(source, path, readTextFile(resolve(source.directory, path), includedBytesMax))
   } catch (error) {
     if (error instanceof TooLarge || error instanceof EncodingError)
       throw new UnreadableFile(`${path} cannot be read: ${error.message}`)

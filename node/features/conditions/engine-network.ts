@@ -56,9 +56,7 @@ async function areRulesMissing(): Promise<boolean> {
   try {
     if (await areInNftables()) return false
     if (!/^nat$/m.test(legacyTables)) return true
-    return !(await run(['iptables-legacy', '-w', '2', '-t', 'nat', '-S', 'PREROUTING'])).includes(
-      '-j DOCKER',
-    )
+    return !(await areInIptables('iptables-legacy'))
   } catch {
     return false
   }
@@ -66,12 +64,13 @@ async function areRulesMissing(): Promise<boolean> {
 
 async function areInNftables(): Promise<boolean> {
   const chains = await run(['nft', 'list', 'chains', 'ip']).catch(() => undefined)
-  if (chains === undefined)
-    return (await run(['iptables', '-w', '2', '-t', 'nat', '-S', 'PREROUTING'])).includes(
-      '-j DOCKER',
-    )
+  if (chains === undefined) return await areInIptables('iptables')
   if (chains.includes('table ip docker-bridges')) return true
   const nat = chains.split(/^table /m).find((table) => table.startsWith('ip nat '))
   if (!nat?.includes('chain PREROUTING ')) return false
   return (await run(['nft', 'list', 'chain', 'ip', 'nat', 'PREROUTING'])).includes('jump DOCKER')
+}
+
+async function areInIptables(program: string): Promise<boolean> {
+  return (await run([program, '-w', '2', '-t', 'nat', '-S', 'PREROUTING'])).includes('-j DOCKER')
 }

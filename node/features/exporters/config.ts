@@ -1,6 +1,5 @@
 /** The file of `--outlets`: where this agent sends events, the logs of its tasks, and traces. */
 import { X509Certificate } from 'node:crypto'
-import { readFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import {
   boolean,
@@ -16,6 +15,7 @@ import {
   withDefault,
 } from '../../../protocol/base/schema.ts'
 import { folderSchema } from '../../api/auth/access-tokens.ts'
+import { attempt, readOrEmpty } from '../../base/attempt.ts'
 import { invalidSetting } from '../../base/errors.ts'
 import { readCheckedFile } from '../../base/yaml-file.ts'
 import { outletLimits } from './send/limits.ts'
@@ -120,22 +120,14 @@ export function readOutlets(file: string): OutletsConfig {
   const { webhooks, logs, traces } = readCheckedFile(file, outletsSchema, refuse)
   const trust = <T extends { ca?: string | undefined }>(outlet: T): T => {
     if (outlet.ca === undefined) return outlet
-    const ca = readCertificates(resolve(dirname(file), outlet.ca))
-    if (ca === undefined) throw refuse(`ca ${outlet.ca} must be a file of certificates in PEM`)
+    const ca = readOrEmpty(resolve(dirname(file), outlet.ca))
+    if (!attempt(() => new X509Certificate(ca)))
+      throw refuse(`ca ${outlet.ca} must be a file of certificates in PEM`)
     return { ...outlet, ca }
   }
   return {
     webhooks: webhooks.map(trust),
     logs: logs.map(trust),
     ...(traces && { traces: trust(traces) }),
-  }
-}
-
-function readCertificates(file: string): string | undefined {
-  try {
-    const pem = readFileSync(file, 'utf8')
-    return new X509Certificate(pem) && pem
-  } catch {
-    return undefined
   }
 }

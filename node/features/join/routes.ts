@@ -8,13 +8,12 @@ import {
   list,
   literal,
   object,
-  refine,
   withDefault,
 } from '../../../protocol/base/schema.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
-import { duration, durationMs } from '../../../protocol/records/job/duration.ts'
+import { durationMs } from '../../../protocol/records/job/duration.ts'
 import { joinTokenState, joinTokenStates } from '../../../protocol/records/join-token.ts'
-import { findAccessToken, hasMakerEnded } from '../../api/auth/access-tokens.ts'
+import { findAccessToken, hasMakerEnded, ttlSchema } from '../../api/auth/access-tokens.ts'
 import { callerOf } from '../../api/auth/caller.ts'
 import type { Backend } from '../../api/backend.ts'
 import { anyText, toWritten, whole, writtenShape } from '../../api/shapes.ts'
@@ -28,14 +27,8 @@ import { problemAnswers, RequestProblem } from '../../http/problem.ts'
 import { type Route, route } from '../../http/route.ts'
 import { digestOf, formatJoinToken, pinOf } from './token.ts'
 
-const ttlMax = '8760h'
 /** A line has the addresses of so many agents, so it still works when one or two have gone. */
 const addressesTold = 3
-
-const ttlSchema = refine(duration, (ttl, path, complain) => {
-  if (durationMs(ttl) < 1000 || durationMs(ttl) > durationMs(ttlMax))
-    complain(path, `must be from 1s to ${ttlMax}`)
-})
 
 const wishSchema = object({
   ttl: withDefault(ttlSchema, '1h'),
