@@ -1,6 +1,7 @@
 /** Named contexts: the addresses, the token and the CA of each cluster that a user works with. */
 import { existsSync, readFileSync } from 'node:fs'
-import { type Infer, list, optional, text } from '../../protocol/base/schema.ts'
+import { list, optional, text } from '../../protocol/base/schema.ts'
+import type { Unwritten } from '../base/json/shapes.ts'
 import { having, readJson } from '../base/json/shapes.ts'
 import { CommandFailure } from './failure.ts'
 import { userFile, writeUserFile } from './user-files.ts'
@@ -20,9 +21,12 @@ export const contextsSchema = having({
   contexts: list(contextSchema, contextsMax),
 })
 
-export type NamedContext = Readonly<Infer<typeof contextSchema>>
+export type NamedContext = Unwritten<typeof contextSchema>
 
-export type Contexts = Readonly<Infer<typeof contextsSchema>>
+export interface Contexts {
+  readonly current?: string | undefined
+  readonly contexts: readonly NamedContext[]
+}
 
 const fileName = 'contexts.json'
 

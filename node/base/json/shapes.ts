@@ -2,6 +2,8 @@
  * Schemas for the JSON of other programs, and of other versions of the agent. They name only the fields that we read,
  * and set no limits of their own, because whoever has read the text has limited its size.
  */
+
+import type { Infer } from '../../../protocol/base/schema.ts'
 import {
   check,
   dictionary,
@@ -12,12 +14,15 @@ import {
   type Schema,
   text,
 } from '../../../protocol/base/schema.ts'
-import { attempt } from '../attempt.ts'
 
 /** Returns undefined if the text is no JSON, or has another shape. */
 export function readJson<T>(json: string, schema: Schema<T>): T | undefined {
-  const value: unknown = attempt(() => JSON.parse(json))
-  if (value === undefined) return undefined
+  let value: unknown
+  try {
+    value = JSON.parse(json)
+  } catch {
+    return undefined
+  }
   const checked = check(schema, value)
   return checked.ok ? checked.value : undefined
 }
@@ -67,4 +72,9 @@ export function orElse<T, const F>(schema: Schema<T>, fallback: F): Schema<T | F
 
 export function maybe<T>(schema: Schema<T>): Schema<T | undefined> {
   return orElse(schema, undefined)
+}
+
+/** A value of an object schema before it is written, when an optional field may also be undefined. */
+export type Unwritten<S, T = Infer<S>> = {
+  readonly [name in keyof T]: undefined extends T[name] ? T[name] | undefined : T[name]
 }

@@ -2,8 +2,8 @@
 
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isPartOf } from '../../../protocol/records/bundle.ts'
-import type { JobSpec } from '../../../protocol/records/job/job.ts'
 import { folderOf, foldersOf } from '../../../protocol/records/job/job-id.ts'
+import type { Job } from '../../api/jobs.ts'
 import { printable } from '../../base/printable.ts'
 import type { Client } from '../../client/client.ts'
 import { CommandFailure, Refusal } from '../../client/failure.ts'
@@ -17,13 +17,6 @@ import { type Surroundings, startable } from './startable.ts'
 
 const startMs = 120_000
 const pollMs = 500
-
-interface ShownJob {
-  readonly state: string
-  readonly spec: JobSpec
-  readonly count: number
-  readonly healthy: number
-}
 
 export interface Selection {
   readonly all: readonly Restorable[]
@@ -78,7 +71,7 @@ export async function restoreItems(
 /** A batch job, such as a migration, may use a service with volumes without naming it in `needs`. */
 async function awaitDatabases(client: Client, restored: readonly Restorable[]): Promise<void> {
   const endsAt = performance.now() + startMs
-  const isStarting = (job: ShownJob | undefined): boolean =>
+  const isStarting = (job: Job | undefined): boolean =>
     job?.spec.type === 'service' && job.spec.volumes !== undefined && job.healthy < job.count
   for (const { name } of restored.filter((each) => each.kind === 'job' && !each.isWaiting))
     for (let round = 0; isStarting(await findJob(client, name)); round++) {
@@ -88,9 +81,9 @@ async function awaitDatabases(client: Client, restored: readonly Restorable[]): 
     }
 }
 
-function findJob(client: Client, id: string): Promise<ShownJob | undefined> {
+function findJob(client: Client, id: string): Promise<Job | undefined> {
   return client
-    .get<ShownJob>(jobPath(id))
+    .get<Job>(jobPath(id))
     .catch((error) => (error instanceof Refusal ? undefined : Promise.reject(error)))
 }
 

@@ -1,6 +1,7 @@
 /** Puts the volumes of a backup on the nodes where their instances are going to run. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { JobSpec } from '../../../protocol/records/job/job.ts'
+import type { Node } from '../../api/nodes.ts'
 import type { Plan } from '../../api/plan.ts'
 import type { Volume } from '../../api/volumes.ts'
 import { printable } from '../../base/printable.ts'
@@ -13,12 +14,6 @@ import { type OpenBackup, sendBlob } from './open-bucket.ts'
 
 const placementMs = 60_000
 const pollMs = 200
-
-interface Node {
-  readonly id: string
-  readonly name: string
-  readonly state: string
-}
 
 interface Placing {
   readonly spec: JobSpec | undefined

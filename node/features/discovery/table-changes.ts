@@ -10,14 +10,7 @@ interface Entries {
 }
 
 /** The parts of a table that change, each by the names of its entries. */
-interface Parts {
-  readonly services: Entries
-  readonly slots: Entries
-  readonly resolvers: Entries
-  readonly nodes: Entries
-  readonly jobs: Entries
-  readonly aliases: Entries
-}
+type Parts = { readonly [part in keyof TableParts]-?: Entries }
 
 /** The entries that are new or different. Those that are gone are null. */
 export type TableChanges = { readonly [part in keyof Parts]: Entries }

@@ -35,19 +35,7 @@ export type DropReason =
   /** A reservation, a circuit or its buffer beyond the limits of this relay. */
   | 'relay-full'
 
-export interface NetworkCounters {
-  links: number
-  sent: number
-  received: number
-  bytesSent: number
-  bytesReceived: number
-  published: number
-  /** How many copies of them were sent to neighbours. */
-  publishedCopies: number
-  gossipReceived: number
-  /** What was dropped, by reason: `queue-full`, `too-large`, `unreachable`, `handshake-refused`, … */
-  dropped: { [reason: string]: number }
-}
+export type NetworkCounters = ReturnType<Counters['snapshot']>
 
 export class Counters {
   sent = 0
@@ -55,6 +43,7 @@ export class Counters {
   bytesSent = 0
   bytesReceived = 0
   published = 0
+  /** How many copies of them were sent to neighbours. */
   publishedCopies = 0
   gossipReceived = 0
   readonly #dropped = new Map<DropReason, number>()
@@ -63,7 +52,7 @@ export class Counters {
     if (count > 0) this.#dropped.set(reason, (this.#dropped.get(reason) ?? 0) + count)
   }
 
-  snapshot(links: number): NetworkCounters {
+  snapshot(links: number) {
     return {
       links,
       sent: this.sent,

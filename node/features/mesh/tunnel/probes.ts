@@ -5,15 +5,16 @@
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram'
 import { once } from 'node:events'
 import type { MemberId } from '../../../../protocol/base/id.ts'
-import { boolean, type Infer, natural, optional, text } from '../../../../protocol/base/schema.ts'
+import { boolean, natural, optional, text } from '../../../../protocol/base/schema.ts'
 import { nodeAddressIn, parseAddress } from '../../../../protocol/records/mesh-range.ts'
+import type { Unwritten } from '../../../base/json/shapes.ts'
 import { having, readJson } from '../../../base/json/shapes.ts'
 import { within } from '../../../base/within.ts'
 import { isEndpoint } from './endpoint.ts'
 import type { Peers } from './peers.ts'
 import type { Setup } from './plan.ts'
 
-export type Probe = Readonly<Infer<typeof probeSchema>>
+export type Probe = Unwritten<typeof probeSchema>
 
 const probeSchema = having({
   id: natural,
