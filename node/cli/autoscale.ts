@@ -21,11 +21,6 @@ type Options = CommonOptions & { off?: boolean } & {
 }
 
 export function addAutoscale(program: Command): void {
-  addPolicy(program)
-  addPools(program)
-}
-
-function addPolicy(program: Command): void {
   reading(program, 'autoscale <job>', 'Configure or show the autoscaling of a service')
     .option('--min <count>', 'the minimum number of instances; 0 enables scale to zero', readNumber)
     .option('--max <count>', 'the maximum number of instances', readNumber)
@@ -49,9 +44,6 @@ function addPolicy(program: Command): void {
       if (options.json) printJson(autoscale)
       else print(showAutoscale(autoscale, Date.now()))
     })
-}
-
-function addPools(program: Command): void {
   reading(program, 'pools', 'Show the state of node autoscaling')
     .option('--plan <file>', 'show what the pools of this file would do; nothing is changed')
     .act(async (client, options: CommonOptions & { plan?: string }) => {

@@ -24,11 +24,8 @@ export function addDeletions(program: Command): void {
       }
       if (!id) throw new CommandFailure(`write \`starling deletions ${action} ID\``)
       const isRestore = action === 'restore'
-      const path = isRestore ? pathOf('deletions', id, 'restore') : pathOf('deletions', id)
-      const { body } = await client.ask({
-        method: isRestore ? 'POST' : 'DELETE',
-        path,
-      })
+      const path = pathOf('deletions', id)
+      const body = await (isRestore ? client.post(`${path}/restore`) : client.delete(path))
       const { kind, name } = body as ShownDeletion
       if (options.json) printJson(body)
       else print(`${isRestore ? 'restored' : 'discarded'}: ${kind} ${name}\n`)

@@ -1,6 +1,6 @@
 /** `dispatch` and `runs`: the runs of a batch that has parameters or a schedule. */
 
-import { type Command, InvalidArgumentError } from 'commander'
+import type { Command } from 'commander'
 import { payloadBytesMax } from '../../protocol/records/job/parameters.ts'
 import type { Run } from '../api/batches.ts'
 import type { Job } from '../api/jobs.ts'
@@ -8,6 +8,7 @@ import type { Written } from '../api/shapes.ts'
 import { readInputUpTo, TooLarge } from '../base/decode-text.ts'
 import type { Client } from '../client/client.ts'
 import { CommandFailure } from '../client/failure.ts'
+import { splitPair } from '../http/job-file/quick-job.ts'
 import { type CommonOptions, collect, print, printJson, reading } from './command.ts'
 import { jobPath } from './names.ts'
 import { showRuns } from './text/runs.ts'
@@ -31,7 +32,9 @@ export function addDispatch(program: Command): void {
     .act(async (client, job: string, options: DispatchOptions) => {
       const { param = [], payload, idempotencyToken } = options
       const body = {
-        parameters: Object.fromEntries(param.map(readParameter)),
+        parameters: Object.fromEntries(
+          param.map((each) => splitPair(each, '--param', 'name=value')),
+        ),
         ...(payload !== undefined && { payload: (await readPayload(payload)).toString('base64') }),
         ...(idempotencyToken !== undefined && { idempotencyToken }),
       }
@@ -54,12 +57,6 @@ async function whyNoRuns(client: Client, job: string): Promise<string> {
   const { schedule, parameters } = (await client.get<Job>(jobPath(job))).spec
   if (schedule !== undefined || parameters !== undefined) return `${job} has not run yet\n`
   return `${job} has neither a schedule nor parameters, so it is its only run: see starling status ${job}\n`
-}
-
-function readParameter(given: string): [string, string] {
-  const at = given.indexOf('=')
-  if (at <= 0) throw new InvalidArgumentError(`--param ${given}: must be name=value`)
-  return [given.slice(0, at), given.slice(at + 1)]
 }
 
 async function readPayload(file: string): Promise<Buffer> {

@@ -114,10 +114,8 @@ function readOutputs(
   allocations: readonly Allocation[],
 ): Promise<LastOutput[]> {
   return lastOutputs(
-    async (allocation, query) => {
-      const path = `${pathOf('allocations', allocation)}/logs`
-      return String((await client.ask({ path, query })).body)
-    },
+    (allocation, query) =>
+      client.get(`${pathOf('allocations', allocation)}/logs`, query).then(String),
     presentFailures(allocations, job),
   )
 }

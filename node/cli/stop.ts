@@ -30,12 +30,6 @@ interface StopOptions extends CommonOptions, QuorumOptions, WaitOptions {
 type StartOptions = CommonOptions & WaitOptions & QuorumOptions
 
 export function addStop(program: Command): void {
-  addDelete(program)
-  addCancel(program)
-  addStart(program)
-}
-
-function addDelete(program: Command): void {
   const what = 'Stop and delete jobs'
   const verb = talking(program, 'stop <jobs...>', what)
   addWaiting(verb, 'wait until all instances have stopped')
@@ -48,6 +42,8 @@ function addDelete(program: Command): void {
       if (options.allocation) await stopAllocations(client, names, options)
       else await stopJobs(client, names, options)
     })
+  addCancel(program)
+  addStart(program)
 }
 
 async function stopJobs(

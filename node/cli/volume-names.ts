@@ -6,10 +6,14 @@ import { CommandFailure } from '../client/failure.ts'
 export function volumesNamed(word: string, all: readonly Volume[]): Volume[] {
   const exact = all.find(({ id }) => id === word)
   if (exact !== undefined) return [exact]
-  return all.filter(({ job, slot, name, state }) => {
+  return all.filter(isCurrent).filter(({ job, slot, name }) => {
     const names = [job, `${job}/${slot}`].flatMap((owner) => [owner, `${owner}:${name}`])
-    return names.includes(word) && state !== 'left-behind' && state !== 'deleted'
+    return names.includes(word)
   })
+}
+
+export function isCurrent({ state }: Volume): boolean {
+  return state !== 'deleted' && state !== 'left-behind'
 }
 
 export function fullNameOf({ job, slot, name }: Volume): string {

@@ -14,10 +14,10 @@ import type { Client } from '../client/client.ts'
 import { CommandFailure, ignoreStatus } from '../client/failure.ts'
 import { compactDuration } from '../client/units.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, talking } from './command.ts'
-import { isConfirmed, requireConsent } from './confirm.ts'
+import { requireConsent } from './confirm.ts'
 import { jobPath, pathOf, readFolder } from './names.ts'
 import { table } from './text/table.ts'
-import { fullNameOf, requireVolume, volumesNamed } from './volume-names.ts'
+import { fullNameOf, isCurrent, requireVolume, volumesNamed } from './volume-names.ts'
 import { addWaiting, defaultTimeoutMs, type WaitOptions, waitFor } from './wait.ts'
 import { waitForJob } from './wait-job.ts'
 
@@ -39,10 +39,10 @@ An id changes when the volume moves. Except for delete, the job can stand in its
 What is in a volume that is in use may change while it is archived. A database has a command of its own for that.`
 
 export function addVolumes(program: Command): void {
-  reading(program, 'volumes [jobs]', 'List persistent volumes').action(
-    async (of: string | undefined, options: CommonOptions, command: Command) => {
+  reading(program, 'volumes [jobs]', 'List persistent volumes').act(
+    async (client, of: string | undefined, options: CommonOptions) => {
       const query = of?.endsWith('/') ? { folder: readFolder(of) } : { job: of }
-      const items = await clientOf(options, command).list<Volume>('/v1/volumes', query)
+      const items = await client.list<Volume>('/v1/volumes', query)
       return options.json ? printJson({ items }) : print(showVolumes(items))
     },
   )
@@ -233,14 +233,9 @@ async function accept(
   { yes }: VolumeOptions,
 ): Promise<void> {
   const effect = `${id} will keep its old data, and its next snapshot will replace any newer one.\n`
-  if (isRolledBack && !yes && !(await isConfirmed(effect, 'Accept the old data?')))
-    throw new CommandFailure('nothing was changed')
+  if (isRolledBack && !yes) await requireConsent(effect, 'Accept the old data?')
   await client.post(`${pathOf('volumes', id)}/accept`)
   print(`${id} continues with its old data\n`)
-}
-
-function isCurrent({ state }: Volume): boolean {
-  return state !== 'deleted' && state !== 'left-behind'
 }
 
 async function waitForRecovery(client: Client, lost: Volume, options: WaitOptions): Promise<void> {
@@ -301,11 +296,12 @@ function showVolumes(volumes: readonly Volume[]): string {
 }
 
 function notesOn(volume: Volume, all: readonly Volume[]): string {
-  const { id, state, size, used, moveFailure, copyFailure } = volume
-  const isCopied = state !== 'left-behind' && state !== 'deleted'
+  const { id, size, used, moveFailure, copyFailure } = volume
   return [
     moveFailure === null ? '' : `${id} was not moved: ${moveFailure}\n`,
-    copyFailure === null || !isCopied ? '' : `the snapshot of ${id} failed: ${copyFailure}\n`,
+    copyFailure === null || !isCurrent(volume)
+      ? ''
+      : `the snapshot of ${id} failed: ${copyFailure}\n`,
     volume.isRolledBack ? `${rollbackReason(id, volume.copiedAt !== null).message}\n` : '',
     lossText(volume, all),
     size > 0 && used > size

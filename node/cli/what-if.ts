@@ -68,31 +68,22 @@ async function read(given: Given, options: ValueOptions, client: Client): Promis
 
 async function ask(client: Client, changes: readonly unknown[]): Promise<Prediction> {
   const answer = await client.open({ method: 'POST', path: '/v1/what-if', body: { changes } })
-  const line = new ProgressLine()
   try {
     for await (const text of createInterface({ input: answer })) {
       const { progress, result, problem }: PredictionLine = JSON.parse(text)
       if (problem) throw new Refusal(problem.detail, problem.errors ?? [])
       if (result) return result
-      if (progress) line.show(`${Math.round(100 * progress.done)} %: ${progress.what}`)
+      if (progress) showProgress(`${Math.round(100 * progress.done)} %: ${progress.what}`)
     }
   } finally {
-    line.clear()
+    showProgress('')
   }
   throw new CommandFailure(
     'the prediction broke off: the agent stopped, or the connection was lost',
   )
 }
 
-/** A line that is there only while somebody waits at a terminal. */
-class ProgressLine {
-  readonly #isShown = process.stderr.isTTY === true
-
-  show(text: string): void {
-    if (this.#isShown) process.stderr.write(`\r\x1b[2K${printable(text)}`)
-  }
-
-  clear(): void {
-    if (this.#isShown) process.stderr.write('\r\x1b[2K')
-  }
+/** The line is there only while somebody waits at a terminal. */
+function showProgress(text: string): void {
+  if (process.stderr.isTTY) process.stderr.write(`\r\x1b[2K${printable(text)}`)
 }

@@ -83,3 +83,8 @@ export function ignoreStatus(...statuses: number[]): (error: unknown) => undefin
     if (!(error instanceof CommandFailure && statuses.includes(error.status ?? 0))) throw error
   }
 }
+
+/** For `catch`: a refusal becomes undefined. */
+export function ignoreRefusal(error: unknown): undefined {
+  if (!(error instanceof Refusal)) throw error
+}

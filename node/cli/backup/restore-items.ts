@@ -6,7 +6,7 @@ import { folderOf, foldersOf } from '../../../protocol/records/job/job-id.ts'
 import type { Job } from '../../api/jobs.ts'
 import { printable } from '../../base/printable.ts'
 import type { Client } from '../../client/client.ts'
-import { CommandFailure, Refusal } from '../../client/failure.ts'
+import { CommandFailure, ignoreRefusal, Refusal } from '../../client/failure.ts'
 import { documentsFor } from '../../compat/kubernetes/store/restored.ts'
 import { format1Prefix } from '../../data/formats/format-1-tasks.ts'
 import { isNamedBy, type Restorable } from '../../features/backup/state/items.ts'
@@ -82,9 +82,7 @@ async function awaitDatabases(client: Client, restored: readonly Restorable[]): 
 }
 
 function findJob(client: Client, id: string): Promise<Job | undefined> {
-  return client
-    .get<Job>(jobPath(id))
-    .catch((error) => (error instanceof Refusal ? undefined : Promise.reject(error)))
+  return client.get<Job>(jobPath(id)).catch(ignoreRefusal)
 }
 
 function runsOnce(item: Restorable): boolean {

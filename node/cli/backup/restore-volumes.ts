@@ -10,6 +10,7 @@ import { Refusal } from '../../client/failure.ts'
 import { nameOfVolume, type SavedVolume } from '../../features/backup/bucket/index-file.ts'
 import { print } from '../command.ts'
 import { jobPath } from '../names.ts'
+import { isCurrent } from '../volume-names.ts'
 import { type OpenBackup, sendBlob } from './open-bucket.ts'
 
 const placementMs = 60_000
@@ -107,8 +108,7 @@ export class VolumeRestorer {
   }
 
   async #volumesOf(job: string): Promise<Volume[]> {
-    const all = await this.#client.list<Volume>('/v1/volumes', { job })
-    return all.filter(({ state }) => state !== 'left-behind' && state !== 'deleted')
+    return (await this.#client.list<Volume>('/v1/volumes', { job })).filter(isCurrent)
   }
 
   async #import(volume: SavedVolume, node: Node): Promise<void> {

@@ -15,6 +15,7 @@ import { toName } from '../../compat/shared/values.ts'
 import { connectDocker } from '../../tasks/runtime/docker/engine/engine.ts'
 import { engineHost, whyUnsupported } from '../../tasks/runtime/docker/engine/host.ts'
 import { pathOf } from '../names.ts'
+import { isCurrent } from '../volume-names.ts'
 import { waitUntilStopped } from '../wait.ts'
 import { mountsOf } from './running.ts'
 
@@ -40,11 +41,7 @@ export async function heldVolumes(client: Client, project: Project): Promise<Vol
   const [folder, named] = [folderOfProject(project.name), declaredIn(project).map(toName)]
   const all = named.length === 0 ? [] : await client.list<Volume>('/v1/volumes', { folder })
   return all.filter(
-    ({ job, name, state }) =>
-      folderOf(job) === folder &&
-      named.includes(name) &&
-      state !== 'left-behind' &&
-      state !== 'deleted',
+    (each) => folderOf(each.job) === folder && named.includes(each.name) && isCurrent(each),
   )
 }
 

@@ -2,7 +2,7 @@
 import type { Job } from '../../api/jobs.ts'
 import type { StoppedJobWithSpec } from '../../api/past-jobs.ts'
 import type { Client } from '../../client/client.ts'
-import { CommandFailure, Refusal } from '../../client/failure.ts'
+import { CommandFailure, ignoreRefusal } from '../../client/failure.ts'
 import { type Installation, installationOf } from '../../features/packages/labels.ts'
 import { PackageFailure } from '../../features/packages/package.ts'
 import { pathOf } from '../names.ts'
@@ -27,12 +27,7 @@ export async function findStopped(
   client: Client,
   name: string,
 ): Promise<StoppedJobWithSpec | undefined> {
-  return await client
-    .get<StoppedJobWithSpec>(pathOf('stopped-jobs', name))
-    .catch((error: unknown) => {
-      if (error instanceof Refusal) return undefined
-      throw error
-    })
+  return await client.get<StoppedJobWithSpec>(pathOf('stopped-jobs', name)).catch(ignoreRefusal)
 }
 
 export function notInstalled(name: string): CommandFailure {

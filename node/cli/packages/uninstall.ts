@@ -6,7 +6,7 @@ import type { Job } from '../../api/jobs.ts'
 import type { Secret } from '../../api/secrets.ts'
 import type { Volume } from '../../api/volumes.ts'
 import type { Client } from '../../client/client.ts'
-import { Refusal } from '../../client/failure.ts'
+import { ignoreRefusal } from '../../client/failure.ts'
 import { pathOf } from '../../client/requests.ts'
 import { installationOf, secretsIn } from '../../features/packages/labels.ts'
 import { type CommonOptions, print, talking } from '../command.ts'
@@ -57,9 +57,7 @@ async function uninstall(client: Client, name: string, options: UninstallOptions
 
 /** A run that somebody has dispatched would outlast its job by a day. One of a schedule has gone with its job. */
 async function deleteRun(client: Client, id: string): Promise<void> {
-  await client.ask({ method: 'DELETE', path: jobPath(id) }).catch((error: unknown) => {
-    if (!(error instanceof Refusal)) throw error
-  })
+  await client.delete(jobPath(id)).catch(ignoreRefusal)
 }
 
 /** A secret stays as long as any other job names it. */

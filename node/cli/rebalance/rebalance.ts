@@ -82,10 +82,9 @@ async function perform(client: Client, jobs: string[], options: Options): Promis
   if (options.wait) return await follow(client, undefined, options)
   if (options.cancel) return await cancel(client, options)
   if (auto === undefined) return await begin(client, wish, options)
-  const method = auto === 'on' ? 'PUT' : 'DELETE'
-  const body = auto === 'on' ? { ...wish, every } : undefined
-  const answer = await client.ask({ method, path: `${path}/automatic`, body })
-  const status = answer.body as RebalanceStatus
+  const status = await (auto === 'on'
+    ? client.put<RebalanceStatus>(`${path}/automatic`, { ...wish, every })
+    : client.delete<RebalanceStatus>(`${path}/automatic`))
   if (options.json) printJson(status)
   else print(`${automaticSentence(status.automatic)}\n`)
 }

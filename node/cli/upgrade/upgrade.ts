@@ -47,12 +47,14 @@ export function addUpgrade(program: Command): void {
     .option('-y, --yes', 'begin without confirmation')
     .option('--wait', 'without a version: wait for the end of the upgrade that is under way')
     .option('--cancel', 'upgrade no further nodes')
-    .act((client, version: string | undefined, options: Options) => {
-      if (options.cancel) return cancel(client, options)
+    .act(async (client, version: string | undefined, options: Options) => {
+      if (options.cancel) return show(await client.delete<UpgradeStatus>(path), options)
       if (version !== undefined) return begin(client, readVersion(version), options)
       if (options.from !== undefined)
         throw new InvalidArgumentError('name the version: starling upgrade VERSION --from …')
-      return options.wait ? follow(client, options) : look(client, options)
+      return options.wait
+        ? follow(client, options)
+        : show(await client.get<UpgradeStatus>(path), options)
     })
 }
 
@@ -62,14 +64,6 @@ function readVersion(given: string): string {
   throw new InvalidArgumentError(
     `${given} is not a version such as 1.2.3. A package is upgraded by \`starling install NAME --upgrade\``,
   )
-}
-
-async function look(client: Client, options: Options): Promise<void> {
-  show(await client.get<UpgradeStatus>(path), options)
-}
-
-async function cancel(client: Client, options: Options): Promise<void> {
-  show(await client.delete<UpgradeStatus>(path), options)
 }
 
 async function begin(client: Client, version: string, options: Options): Promise<void> {

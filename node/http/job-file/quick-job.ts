@@ -44,15 +44,15 @@ export function quickJob(
 }
 
 function readVariables({ env = [], secret = [] }: QuickOptions): [string, unknown][] {
-  const plain = env.map((given) => split(given, '--env', 'NAME=value'))
-  const secrets = secret.map((given) => split(given, '--secret', 'NAME=secret'))
+  const plain = env.map((given) => splitPair(given, '--env', 'NAME=value'))
+  const secrets = secret.map((given) => splitPair(given, '--secret', 'NAME=secret'))
   const twice = secrets.find(([name]) => plain.some(([other]) => other === name))
   if (twice !== undefined)
     throw new InvalidArgumentError(`${twice[0]} is given by --env and by --secret: leave one out`)
   return [...plain, ...secrets.map(([name, from]): [string, unknown] => [name, { secret: from }])]
 }
 
-function split(given: string, option: string, form: string): [string, string] {
+export function splitPair(given: string, option: string, form: string): [string, string] {
   const at = given.indexOf('=')
   if (at <= 0) throw new InvalidArgumentError(`${option} ${given}: must be ${form}`)
   return [given.slice(0, at), given.slice(at + 1)]
