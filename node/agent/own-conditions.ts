@@ -4,11 +4,13 @@ import type { Condition } from '../../protocol/records/condition.ts'
 import type { Context } from '../api/feature.ts'
 import { coreConditions, mostUrgent } from '../base/conditions.ts'
 import { storageConditions } from '../cluster/storage/disk-watch.ts'
+import { MixedFormats } from '../data/formats/mixed-formats.ts'
 import { deviceConditions } from '../tasks/runtime/resources/settings.ts'
 import type { FeatureSet } from './feature-set.ts'
 import type { Settings } from './settings.ts'
 
 export class OwnConditions {
+  readonly #mixedFormats = new MixedFormats()
   readonly #context: Context
   readonly #settings: Settings
   readonly #features: FeatureSet
@@ -47,7 +49,8 @@ export class OwnConditions {
     const view = this.#view()
     return [
       ...storageConditions(directory, view),
-      ...directory.formats.conditions(view),
+      ...directory.unreadable.conditions(view),
+      ...this.#mixedFormats.conditions(view),
       ...machine.conditions(),
       ...runtimes.conditions(),
       ...deviceConditions(this.#settings),

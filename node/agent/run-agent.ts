@@ -94,7 +94,7 @@ async function startAgent(
       { damage, kept: directory.entries.length },
       'the journal was damaged: the intact records were kept, and the rest is fetched from other nodes',
     )
-  directory.formats.unreadable.log(logger)
+  directory.unreadable.log(logger)
   const { api, listen, ingress } = settings
   const ports = [api, listen, ingress?.http, ingress?.https].flatMap((each) => each?.port || [])
   for (const eviction of evictSquatters(settings.data, ports)) logger.warn(eviction)

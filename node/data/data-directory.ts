@@ -21,8 +21,8 @@ import { SetAside } from '../cluster/storage/set-aside.ts'
 import { StoreFailure } from '../cluster/storage/store.ts'
 import { detectCopy } from './copied-directory.ts'
 import { type Inherited, readFormat } from './formats/data-format.ts'
-import { FormatConditions } from './formats/format-conditions.ts'
 import { openFormat } from './formats/open-format.ts'
+import { UnreadableRecords } from './formats/unreadable-records.ts'
 
 export interface DataDirectorySettings {
   readonly data: string
@@ -42,7 +42,7 @@ export interface DataDirectory {
   readonly keyring: LiveKeyring
   readonly roster: Roster
   readonly setAside: SetAside
-  readonly formats: FormatConditions
+  readonly unreadable: UnreadableRecords
   /** Undefined unless the directory once had format 1. */
   readonly inherited: Inherited | undefined
   /** Name for the control groups of its tasks. */
@@ -82,7 +82,7 @@ export async function openDataDirectory(
     roster.noteJournaled(journaledCertificates(entries))
     const groups = await detectCopy(settings.data, identity.self)
     const setAside = new SetAside(settings.data)
-    const formats = new FormatConditions(entries)
+    const unreadable = new UnreadableRecords(entries)
     const own = { data: settings.data, key: settings.key }
     const inherited = await openFormat(stated, { self: identity.self, entries, own })
     return {
@@ -94,7 +94,7 @@ export async function openDataDirectory(
       groups,
       setAside,
       inherited,
-      formats,
+      unreadable,
       needsRelay,
     }
   } catch (error) {

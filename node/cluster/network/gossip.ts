@@ -23,37 +23,33 @@ interface Frame {
   readonly byteLength: number
 }
 
+interface GossipInit {
+  readonly node: Node
+  readonly topic: string
+  readonly counters: Counters
+  readonly peers: Peers
+  onGossip(bytes: Uint8Array): void
+}
+
 export class Gossip {
-  readonly #node: Node
-  readonly #topic: string
-  readonly #counters: Counters
-  readonly #peers: Peers
+  readonly #init: GossipInit
   /** The stream that each member has opened last. */
   readonly #streams = new WeakMap<PeerId, Stream>()
   #turnAt: number | undefined
 
-  constructor(init: {
-    node: Node
-    topic: string
-    counters: Counters
-    peers: Peers
-    onGossip: (bytes: Uint8Array) => void
-  }) {
-    this.#node = init.node
-    this.#topic = init.topic
-    this.#counters = init.counters
-    this.#peers = init.peers
+  constructor(init: GossipInit) {
+    this.#init = init
     const { pubsub } = init.node.services
     this.#guardStreams()
     pubsub.topicValidators.set(init.topic, (_, message) => this.#validate(message))
     pubsub.addEventListener('message', ({ detail }) => {
-      this.#counters.gossipReceived++
+      this.#init.counters.gossipReceived++
       init.onGossip(detail.data)
     })
   }
 
   start(): void {
-    this.#node.services.pubsub.subscribe(this.#topic)
+    this.#init.node.services.pubsub.subscribe(this.#init.topic)
   }
 
   /** Gossipsub does not clear the timer of its next heartbeat, which would keep the process from ending. */
@@ -68,15 +64,15 @@ export class Gossip {
 
   publish(bytes: Uint8Array): void {
     if (bytes.length > limits.broadcastBytes) {
-      this.#counters.drop('too-large')
+      this.#init.counters.drop('too-large')
       return
     }
-    this.#counters.published++
-    this.#internals.publish(this.#topic, bytes).then(
+    this.#init.counters.published++
+    this.#internals.publish(this.#init.topic, bytes).then(
       ({ recipients }) => {
-        this.#counters.publishedCopies += recipients.length
+        this.#init.counters.publishedCopies += recipients.length
       },
-      () => this.#counters.drop('publish-failed'),
+      () => this.#init.counters.drop('publish-failed'),
     )
   }
 
@@ -95,19 +91,19 @@ export class Gossip {
     const handle = internals.handleReceivedRpc
     internals.handleReceivedRpc = (peer, rpc) => {
       // A frame has up to 256 broadcasts. The next frames pay for those that were too many.
-      this.#peers.of(peer.toString()).gossipItems.charge(rpc.messages.length, this.#now())
+      this.#init.peers.of(peer.toString()).gossipItems.charge(rpc.messages.length, this.#now())
       return handle.call(internals, peer, rpc)
     }
   }
 
   /** Leaves out the frames that are beyond the member's allowance, before they are decoded. */
   async *#allowed(peer: PeerId, stream: Stream, frames: AsyncIterable<Frame>) {
-    const { gossipItems, gossipBytes } = this.#peers.of(peer.toString())
+    const { gossipItems, gossipBytes } = this.#init.peers.of(peer.toString())
     try {
       for await (const frame of frames) {
         const now = this.#now()
         if (gossipItems.take(1, now) && gossipBytes.take(frame.byteLength, now)) yield frame
-        else this.#counters.drop('over-allowance')
+        else this.#init.counters.drop('over-allowance')
       }
     } catch (error) {
       // Gossipsub would only close its own half, and the member could go on sending.
@@ -130,12 +126,12 @@ export class Gossip {
   }
 
   get #internals(): GossipsubInternals {
-    return this.#node.services.pubsub as unknown as GossipsubInternals
+    return this.#init.node.services.pubsub as unknown as GossipsubInternals
   }
 
   #validate(message: Message): TopicValidatorResult {
     if (message.data.length <= limits.broadcastBytes) return TopicValidatorResult.Accept
-    this.#counters.drop('too-large')
+    this.#init.counters.drop('too-large')
     return TopicValidatorResult.Reject
   }
 }

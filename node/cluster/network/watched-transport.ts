@@ -4,10 +4,6 @@
  * too.
  */
 import {
-  type Connection,
-  type CreateListenerOptions,
-  type DialTransportOptions,
-  type Listener,
   type MultiaddrConnection,
   type Transport,
   transportSymbol,
@@ -30,38 +26,20 @@ export function watched<Components>(
   counters: Counters,
   onHandshake: OnHandshake = () => {},
 ): (components: Components) => Transport {
-  return (components) => new WatchedTransport(create(components), counters, onHandshake)
-}
-
-class WatchedTransport implements Transport {
-  readonly [transportSymbol] = true as const
-  readonly [Symbol.toStringTag] = 'starling/watched-transport'
-  readonly #transport: Transport
-  readonly #counters: Counters
-  readonly #onHandshake: OnHandshake
-
-  constructor(transport: Transport, counters: Counters, onHandshake: OnHandshake) {
-    this.#transport = transport
-    this.#counters = counters
-    this.#onHandshake = onHandshake
-  }
-
-  dial(address: Multiaddr, options: DialTransportOptions): Promise<Connection> {
-    const upgrader = watchedUpgrader(options.upgrader, this.#counters, this.#onHandshake)
-    return this.#transport.dial(address, { ...options, upgrader })
-  }
-
-  createListener(options: CreateListenerOptions): Listener {
-    const upgrader = watchedUpgrader(options.upgrader, this.#counters, this.#onHandshake)
-    return this.#transport.createListener({ ...options, upgrader })
-  }
-
-  listenFilter(addresses: Multiaddr[]): Multiaddr[] {
-    return this.#transport.listenFilter(addresses)
-  }
-
-  dialFilter(addresses: Multiaddr[]): Multiaddr[] {
-    return this.#transport.dialFilter(addresses)
+  const watch = <O extends { upgrader: Upgrader }>(options: O): O => ({
+    ...options,
+    upgrader: watchedUpgrader(options.upgrader, counters, onHandshake),
+  })
+  return (components) => {
+    const transport = create(components)
+    return {
+      [transportSymbol]: true,
+      [Symbol.toStringTag]: 'starling/watched-transport',
+      dial: (address, options) => transport.dial(address, watch(options)),
+      createListener: (options) => transport.createListener(watch(options)),
+      listenFilter: (addresses) => transport.listenFilter(addresses),
+      dialFilter: (addresses) => transport.dialFilter(addresses),
+    }
   }
 }
 
