@@ -7,6 +7,7 @@ import type { MemberId } from '../../protocol/base/id.ts'
 import { type Infer, list, object, optional } from '../../protocol/base/schema.ts'
 import type { AllocationView, ClusterView } from '../../protocol/contract/view.ts'
 import { isWithin } from '../../protocol/records/job/job-id.ts'
+import { type Amounts, sumAmounts } from '../base/amounts.ts'
 import { usageLimits } from '../base/limits.ts'
 import { folder } from '../http/folder-parameter.ts'
 import { name } from '../http/parameter.ts'
@@ -205,28 +206,18 @@ async function readOwn(
   const uses = await readUsage(tasks, (ref) => backend.stats(ref))
   const peaks = since === undefined ? undefined : backend.peaks(since)
   return [...Map.groupBy(uses, ({ allocation }) => allocation.id)].map(([id, all]) => {
-    const now = sum(all.flatMap(({ stats }) => stats ?? []))
+    const now = sumAmounts(all.flatMap(({ stats }) => stats ?? []))
     const peakOf = (task: string) => peaks?.get(taskKey({ allocation: id, task }))
     const highest = all.flatMap(({ task }) => peakOf(task.name) ?? [])
-    const most = { ...sum(highest), since: Math.min(...highest.map(({ at }) => at)) }
+    const most = { ...sumAmounts(highest), since: Math.min(...highest.map(({ at }) => at)) }
     const tasks = all.flatMap(({ task: { name }, stats }) => {
       const own = peakOf(name)
-      const seen = own && { most: { ...sum([own]), since: own.at } }
+      const seen = own && { most: { ...sumAmounts([own]), since: own.at } }
       return stats ? { name, cpu: stats.cpu, memory: stats.memory, ...seen } : []
     })
     const use = { ...toUse(own.get(id)!, nodeName(view, view.self), now), tasks }
     return highest.length === 0 ? use : { ...use, most }
   })
-}
-
-interface Amounts {
-  readonly cpu: number
-  readonly memory: number
-}
-
-function sum(all: readonly Amounts[]): Amounts {
-  const total = (of: keyof Amounts) => all.reduce((total, each) => total + each[of], 0)
-  return { cpu: total('cpu'), memory: total('memory') }
 }
 
 function toUse({ member, body }: AllocationView, node: string, { cpu, memory }: Amounts) {

@@ -1,13 +1,7 @@
 /** What nodes, jobs and allocations use, with the greatest use of CPU first. */
 import type { Node } from '../../api/nodes.ts'
 import type { Usage, Use } from '../../api/usage.ts'
-
-export interface Amounts {
-  /** Millicores. */
-  readonly cpu: number
-  /** MiB. */
-  readonly memory: number
-}
+import { type Amounts, sumAmounts } from '../../base/amounts.ts'
 
 export interface Load {
   readonly nodes: readonly (Amounts & { readonly node: string; readonly capacity: Amounts })[]
@@ -24,8 +18,8 @@ export function loadOf(nodes: readonly Node[], { items, missing }: Usage): Load 
   const jobs = [...Map.groupBy(items, ({ job }) => job)].map(([job, all]) => ({
     job,
     instances: all.length,
-    ...sum(all),
-    asked: sum(all.map(({ asked }) => asked)),
+    ...sumAmounts(all),
+    asked: sumAmounts(all.map(({ asked }) => asked)),
   }))
   const present = nodes
     .filter(({ state }) => state === 'alive')
@@ -40,11 +34,6 @@ export function loadOf(nodes: readonly Node[], { items, missing }: Usage): Load 
 
 function amountsOf({ cpu, memory }: Amounts): Amounts {
   return { cpu, memory }
-}
-
-function sum(all: readonly Amounts[]): Amounts {
-  const total = (of: keyof Amounts) => all.reduce((total, each) => total + each[of], 0)
-  return { cpu: total('cpu'), memory: total('memory') }
 }
 
 function byUse(a: Amounts, b: Amounts): number {

@@ -1,7 +1,9 @@
 /** The tables of `top`. On a terminal each has the rows for which there is room. */
+
+import type { Amounts } from '../../base/amounts.ts'
 import { compactBytes, compactCores } from '../../client/units.ts'
 import { table } from '../text/table.ts'
-import type { Amounts, Load } from './load.ts'
+import type { Load } from './load.ts'
 
 /** `rows` is the height of the terminal. */
 export function showLoad({ nodes, jobs, allocations, missing }: Load, rows = Infinity): string {

@@ -2,6 +2,7 @@
 import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
 import type { Node } from '../../api/nodes.ts'
 import type { Use } from '../../api/usage.ts'
+import { sumAmounts } from '../../base/amounts.ts'
 import type { Advice, Observed } from './advice.ts'
 
 /** A machine that is fuller slows down, or ends tasks to get memory. */
@@ -36,11 +37,7 @@ function adviseOnConditions({ name, conditions = [] }: Node): Advice[] {
 function adviseOnHeat(node: Node, uses: readonly Use[]): Advice[] {
   const { name, used } = node
   const capacity = { ...node.capacity, cpu: node.realCpu ?? node.capacity.cpu }
-  const inUse = {
-    cpu: uses.reduce((sum, { cpu }) => sum + cpu, 0),
-    memory: uses.reduce((sum, { memory }) => sum + memory, 0),
-    disk: used.disk,
-  }
+  const inUse = { ...sumAmounts(uses), disk: used.disk }
   const hot = (['cpu', 'memory', 'disk'] as const).filter(
     (each) => capacity[each] > 0 && (100 * inUse[each]) / capacity[each] >= hotPercent,
   )

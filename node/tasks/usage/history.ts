@@ -2,14 +2,13 @@
  * What the tasks of this node have used in the last day. All samples share one ring, whichever task they are of, so the
  * memory is bounded however many tasks come and go. The system gives memory to it only as it fills.
  */
+
+import type { Amounts } from '../../base/amounts.ts'
 import { usageLimits } from '../../base/limits.ts'
 
-export interface Sample {
+export interface Sample extends Amounts {
   /** Unix time in milliseconds, a whole second. */
   readonly at: number
-  /** Millicores, and MiB. */
-  readonly cpu: number
-  readonly memory: number
 }
 
 /** The most that a task has used, and since when that is known. */

@@ -1,5 +1,6 @@
 /** Notes every half a minute what each task of this node uses. */
 import type { ClusterView } from '../../../protocol/contract/view.ts'
+import { type Amounts, sumAmounts } from '../../base/amounts.ts'
 import { Controller } from '../../base/controller/controller.ts'
 import { usageLimits } from '../../base/limits.ts'
 import { type TaskRef, taskKey } from '../runtime/runtime.ts'
@@ -37,16 +38,13 @@ export class UsageSampler {
       const key = taskKey({ allocation: allocation.id, task: task.name })
       return stats === undefined ? [] : [{ key, cpu: stats.cpu, memory: stats.memory }]
     })
-    this.#total = {
-      cpu: samples.reduce((sum, { cpu }) => sum + cpu, 0),
-      memory: samples.reduce((sum, { memory }) => sum + memory, 0),
-    }
+    this.#total = sumAmounts(samples)
     this.#history.add(view().time(), samples)
     this.#init.onRead?.(uses)
   }
 
   /** What all tasks together used when they were last looked at, in millicores and MiB. */
-  total(): { readonly cpu: number; readonly memory: number } {
+  total(): Amounts {
     return this.#total
   }
 
