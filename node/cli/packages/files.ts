@@ -7,7 +7,7 @@ import type { JobSpec } from '../../../protocol/records/job/job.ts'
 import type { Job } from '../../api/jobs.ts'
 import { within } from '../../base/within.ts'
 import type { Client } from '../../client/client.ts'
-import { CommandFailure, Refusal } from '../../client/failure.ts'
+import { CommandFailure, ignoreRefusal } from '../../client/failure.ts'
 import type { Holdings } from '../../features/artifacts/holdings.ts'
 import { fileNameOf } from '../../features/artifacts/sources/sources.ts'
 import { filesNeededBy } from '../../http/job-file/needed-files.ts'
@@ -67,11 +67,8 @@ async function fetchAll(
 
 async function progressOf(client: Client, files: readonly ArtifactSpec[]): Promise<string> {
   const names = new Map(files.map(({ sha256, source }) => [sha256, source && fileNameOf(source)]))
-  const held = await client.get<Holdings>('/v1/artifacts').catch((error: unknown) => {
-    // An agent does not ask all nodes of a large cluster.
-    if (error instanceof Refusal) return undefined
-    throw error
-  })
+  // An agent does not ask all nodes of a large cluster.
+  const held = await client.get<Holdings>('/v1/artifacts').catch(ignoreRefusal)
   if (held === undefined) return 'its files are on their way'
   const own = held.items.filter(({ sha256 }) => names.has(sha256))
   const there = own.filter(({ nodes }) => nodes.length > 0).length

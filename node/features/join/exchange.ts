@@ -30,6 +30,7 @@ const member = text({ max: limits.memberIdLength })
 /** It is in hexadecimal. */
 const signature = text({ max: 128 })
 
+/** A later release may add fields, here and to the answers. */
 export const requestSchema = having({
   id: text({ max: 8 }),
   secret: text({ max: 32 }),
