@@ -177,6 +177,34 @@ export function clusterRoutes(backend: Backend, { failures, agents }: ClusterSou
         )
       },
     }),
+    ...monitoringRoutes(backend),
+  ]
+}
+
+/** Only the jobs that failed most are kept for each period, so the sum for some folders can be too low. */
+function visibleFailures(grant: Grant, all: Failures): Failures {
+  if (grant.folders === null) return all
+  const periods = all.periods.map(({ from, jobs: worst }) => {
+    const jobs = worst.filter(({ job }) => covers(grant, job))
+    return { from, failures: jobs.reduce((sum, { failures }) => sum + failures, 0), jobs }
+  })
+  return { ...all, periods }
+}
+
+function agreementOf(view: ClusterView) {
+  const apartMs = view.apartMs()
+  const times = view.travelTimes()
+  const below = (share: number) => times[Math.floor(times.length * share)]!
+  return {
+    apartMs: Number.isFinite(apartMs) ? apartMs : null,
+    ...(times.length > 0 && {
+      spread: { changes: times.length, halfMs: below(0.5), mostMs: below(0.95) },
+    }),
+  }
+}
+
+function monitoringRoutes(backend: Backend): Route[] {
+  return [
     route({
       method: 'GET',
       path: '/healthz',
@@ -220,28 +248,6 @@ export function clusterRoutes(backend: Backend, { failures, agents }: ClusterSou
       },
     }),
   ]
-}
-
-/** Only the jobs that failed most are kept for each period, so the sum for some folders can be too low. */
-function visibleFailures(grant: Grant, all: Failures): Failures {
-  if (grant.folders === null) return all
-  const periods = all.periods.map(({ from, jobs: worst }) => {
-    const jobs = worst.filter(({ job }) => covers(grant, job))
-    return { from, failures: jobs.reduce((sum, { failures }) => sum + failures, 0), jobs }
-  })
-  return { ...all, periods }
-}
-
-function agreementOf(view: ClusterView) {
-  const apartMs = view.apartMs()
-  const times = view.travelTimes()
-  const below = (share: number) => times[Math.floor(times.length * share)]!
-  return {
-    apartMs: Number.isFinite(apartMs) ? apartMs : null,
-    ...(times.length > 0 && {
-      spread: { changes: times.length, halfMs: below(0.5), mostMs: below(0.95) },
-    }),
-  }
 }
 
 /** An agent on a fast network answers within milliseconds. Nobody waits for the others. */

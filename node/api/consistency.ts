@@ -1,5 +1,4 @@
 /** The query parameter by which a client asks for a linearizable read or write. */
-
 import type { IncomingHttpHeaders } from 'node:http'
 import type { Command } from '../../protocol/contract/request.ts'
 import { copies, flag, type Values } from '../http/parameter.ts'

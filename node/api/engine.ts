@@ -1,3 +1,4 @@
+/** What `starling up` and `down` ask of the Docker engine of a node: what an image is, and to delete a volume. */
 import { boolean, list } from '../../protocol/base/schema.ts'
 import { flag, name, type ParametersOf, parameterProblem } from '../http/parameter.ts'
 import { problemAnswers, RequestProblem } from '../http/problem.ts'

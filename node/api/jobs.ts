@@ -252,6 +252,12 @@ export function jobRoutes(backend: Backend): Route[] {
         return presentAllocations(view, filter)
       },
     }),
+    ...explainingRoutes(backend),
+  ]
+}
+
+function explainingRoutes(backend: Backend): Route[] {
+  return [
     route({
       method: 'GET',
       path: '/v1/jobs/:id/file',

@@ -66,6 +66,12 @@ export function submitRoutes(backend: Backend): Route[] {
         return submit(backend, command, reply)
       },
     }),
+    ...changingRoutes(backend),
+  ]
+}
+
+function changingRoutes(backend: Backend): Route[] {
+  return [
     route({
       method: 'DELETE',
       path: '/v1/jobs/:id',

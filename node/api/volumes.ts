@@ -200,6 +200,12 @@ export function volumeRoutes(backend: Backend): Route[] {
         return toWritten(await giveVolume(backend, findVolume(params.id!, backend.view()), job))
       },
     }),
+    ...lossRoutes(backend),
+  ]
+}
+
+function lossRoutes(backend: Backend): Route[] {
+  return [
     route({
       method: 'POST',
       path: '/v1/volumes/:id/recover',

@@ -16,7 +16,6 @@ import {
   reading,
   readNumber,
 } from './command.ts'
-import { isAllocationId } from './exec/instance.ts'
 import { jobPath, pathOf, readFolder } from './names.ts'
 import { paint } from './text/colour.ts'
 import { readTime } from './time-option.ts'
@@ -91,7 +90,9 @@ async function show(
   const task = options.task?.join()
   const stream =
     options.stdout === options.stderr ? options.stream : options.stdout ? 'stdout' : 'stderr'
-  const path = isAllocationId(target) ? pathOf('allocations', target) : jobPath(target)
+  // An id of an allocation ends with a slot and eight digits.
+  const isAllocation = /\.[0-9]+\.[0-9a-f]{8}$/.test(target)
+  const path = isAllocation ? pathOf('allocations', target) : jobPath(target)
   const query = { task, follow, tail, since, stream, slot, format: 'json' }
   const missing: string[] = []
   const toJson = jsonWriter()

@@ -1,9 +1,29 @@
 /** Describes the scheduled backups, for the CLI and the console. */
-
-import type { ShownBackups } from '../features/backup/scheduled/routes.ts'
 import { compactBytes, compactDuration } from './units.ts'
 
-export type Backups = ShownBackups
+export interface Backups {
+  readonly schedule: {
+    readonly url: string
+    readonly endpoint?: string
+    readonly region?: string
+    readonly addressing?: string
+    readonly cron: string
+    readonly timezone: string
+    readonly keep: number
+    readonly exclude: readonly string[]
+  } | null
+  readonly last?: {
+    readonly state: string
+    readonly startedAt: number
+    readonly bytes: number
+    readonly problems: readonly string[]
+    readonly live: readonly string[]
+    readonly waitsFor?: { readonly step: string; readonly since: number }
+  }
+  readonly restorable?: { readonly backup: string; readonly volumes: readonly string[] }
+  readonly completeAt?: number
+  readonly nextAt?: number
+}
 
 export function describeBackups(
   { schedule, last, completeAt, nextAt }: Backups,

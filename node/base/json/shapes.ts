@@ -2,7 +2,6 @@
  * Schemas for the JSON of other programs, and of other versions of the agent. They name only the fields that we read,
  * and set no limits of their own, because whoever has read the text has limited its size.
  */
-
 import type { Infer } from '../../../protocol/base/schema.ts'
 import {
   check,

@@ -1,5 +1,4 @@
 /** The tables of `top`. On a terminal each has the rows for which there is room. */
-
 import type { Amounts } from '../../base/amounts.ts'
 import { compactBytes, compactCores } from '../../client/units.ts'
 import { table } from '../text/table.ts'

@@ -10,20 +10,14 @@ import { kinds } from '../../../protocol/records/kinds.ts'
 import { variableChangesSchema } from '../../../protocol/records/variable.ts'
 import { viewFor } from '../../api/auth/visible.ts'
 import type { Backend } from '../../api/backend.ts'
-import {
-  consistencyOf,
-  quorumRead,
-  quorumWrite,
-  readByQuorum,
-  writeOptions,
-} from '../../api/consistency.ts'
+import { consistencyOf, quorumRead, quorumWrite, readByQuorum } from '../../api/consistency.ts'
 import { nodeNames } from '../../api/find.ts'
 import { anyText, memberId, toWritten, whole, writtenShape } from '../../api/shapes.ts'
 import { checkBody } from '../../http/body.ts'
 import { folder } from '../../http/folder-parameter.ts'
 import { listOf, page } from '../../http/page.ts'
 import { paging } from '../../http/parameter.ts'
-import { ifMatch, ifNoneMatch, putMode } from '../../http/preconditions.ts'
+import { ifMatch, ifMatchOf, ifNoneMatch, putMode } from '../../http/preconditions.ts'
 import { problemAnswers, RequestProblem } from '../../http/problem.ts'
 import { objectShape, type Route, route, type Shape } from '../../http/route.ts'
 
@@ -68,6 +62,10 @@ const refused = problemAnswers(400, 404, 422, 503, 507)
 const refusedBody = { ...refused, ...problemAnswers(413, 415) }
 
 export function variableRoutes(backend: Backend): Route[] {
+  return [...readingRoutes(backend), ...writingRoutes(backend)]
+}
+
+function readingRoutes(backend: Backend): Route[] {
   return [
     route({
       method: 'GET',
@@ -101,6 +99,11 @@ export function variableRoutes(backend: Backend): Route[] {
         return presentIn(view)(variable)
       },
     }),
+  ]
+}
+
+function writingRoutes(backend: Backend): Route[] {
+  return [
     route({
       method: 'POST',
       path: '/v1/variables',
@@ -130,7 +133,8 @@ export function variableRoutes(backend: Backend): Route[] {
           type: 'set-variables',
           changes: { [params.name!]: checkBody('variable', valueSchema, body).value },
           mode: putMode(request.headers, 'upsert'),
-          ...writeOptions(query, request),
+          ifMatch: ifMatchOf(request.headers),
+          ...consistencyOf(query),
         })
         if (answer.ok) reply.code(answer.created ? 201 : 200).header('etag', `"${answer.version}"`)
         return toWritten(answer)
@@ -148,7 +152,8 @@ export function variableRoutes(backend: Backend): Route[] {
         const answer = await backend.request({
           type: 'set-variables',
           changes: { [params.name!]: null },
-          ...writeOptions(query, request),
+          ifMatch: ifMatchOf(request.headers),
+          ...consistencyOf(query),
         })
         return toWritten(answer)
       },

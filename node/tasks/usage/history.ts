@@ -2,7 +2,6 @@
  * What the tasks of this node have used in the last day. All samples share one ring, whichever task they are of, so the
  * memory is bounded however many tasks come and go. The system gives memory to it only as it fills.
  */
-
 import type { Amounts } from '../../base/amounts.ts'
 import { usageLimits } from '../../base/limits.ts'
 
