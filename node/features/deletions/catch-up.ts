@@ -7,6 +7,7 @@ import type { MemberId } from '../../../protocol/base/id.ts'
 import { isPresent } from '../../../protocol/base/member-state.ts'
 import type { Schema } from '../../../protocol/base/schema.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
+import { hasLeft } from '../../../protocol/placement/state/forgotten.ts'
 import { compareRecords } from '../../../protocol/replication/store/record.ts'
 import type { Backend } from '../../api/backend.ts'
 import { nodeName } from '../../api/find.ts'
@@ -16,6 +17,7 @@ import { having, readJson, unlimitedText } from '../../base/json/shapes.ts'
 import { usageLimits } from '../../base/limits.ts'
 import { named } from '../../base/named.ts'
 import {
+  factsOf,
   hashesOf,
   isGone,
   membersOf,
@@ -63,7 +65,10 @@ export async function catchUp(
   }
   const unconfirmed = (): MemberId[] => members().filter((id) => lacking.get(id)?.length !== 0)
   const toAsk = (): MemberId[] => unconfirmed().filter((id) => isPresent(view().memberState(id)))
-  const spared = (): number => (quorum === 'all-but-one' && members().length > 2 ? 1 : 0)
+  // One node of two has every write with two copies, and is no minority if the other was shut down.
+  const maySpare = (): boolean =>
+    members().length > 2 || unconfirmed().every((id) => hasLeft(factsOf(view()), id))
+  const spared = (): number => (quorum === 'all-but-one' && maySpare() ? 1 : 0)
   for (let asked = toAsk(); asked.length > 0; asked = toAsk()) {
     const hashes = await hashesOf(view())
     const { nodesAskedAtOnce } = usageLimits

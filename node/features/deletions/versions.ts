@@ -51,7 +51,7 @@ export function isGone(view: ClusterView, member: MemberId): boolean {
   return isGoneForGood(factsOf(view), member)
 }
 
-function factsOf(view: ClusterView): Parameters<typeof mayReturn>[0] {
+export function factsOf(view: ClusterView): Parameters<typeof mayReturn>[0] {
   return {
     read: (key) => (view.record(key)?.body ? view.record(key) : undefined),
     stateOf: (id) => view.memberState(id),

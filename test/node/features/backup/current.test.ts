@@ -111,6 +111,13 @@ tests(
   },
 )
 
+tests('one node of two is current after the other was shut down', async () => {
+  const agents = clusterOf('ab')
+  agents.tell('b', { type: 'leave-requested', keepTasks: false })
+  agents.advance(30_000)
+  assert.is(await catchUpAt(agents, 'a'), undefined)
+})
+
 tests('a current state has every write that two nodes have acknowledged', async () => {
   const members = [...'abcde']
   const verdicts = new Set<boolean>()
