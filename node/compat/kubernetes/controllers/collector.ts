@@ -95,14 +95,17 @@ function deletionOf(
     const content = state.documents.get(document)
     if (content === undefined) return
     const subject = subjectOf(content, `its namespace ${name} was collected`)
-    await gate.log.add(subject, packCopy(state, content, causes!))
+    await gate.log.add(
+      subject,
+      packCopy(state, content, { causes: causes!, isWithNamespace: true }),
+    )
   }
   let isReviewed = false
   return {
     ...subjectOf(stored, reason),
     quorum,
     isRoutine: causes === undefined,
-    ...(causes && { copy: () => packCopy(store.state(), stored, causes) }),
+    ...(causes && { copy: () => packCopy(store.state(), stored, { causes }) }),
     async isStillDue() {
       // A plan that is refused throws here, before a copy is stored.
       if (removal !== undefined && !isReviewed && latest()?.plan() !== undefined) {

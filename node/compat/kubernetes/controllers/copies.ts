@@ -1,6 +1,7 @@
 /** The copy that the log of deletions keeps of a collected object, and how it becomes an object again. */
 
 import type { Stamp } from '../../../../protocol/base/id.ts'
+import { boolean } from '../../../../protocol/base/schema.ts'
 import { belongsToJob } from '../../../../protocol/records/document.ts'
 import { anyNumber, having, many, maybe, unlimitedText } from '../../../base/json/shapes.ts'
 import type { DeletionLog, Entry, Subject } from '../../../features/deletions/log.ts'
@@ -27,6 +28,8 @@ export interface Copy {
   readonly stamp: Stamp
   /** The deletion was right only as long as all of these are gone. One may be the object's definition. */
   readonly causes: readonly OwnerReference[]
+  /** It was deleted as part of its namespace, and has the causes of that. */
+  readonly isWithNamespace?: boolean
   readonly object: KubeObject
 }
 
@@ -35,6 +38,7 @@ const copySchema = having({
   document: text,
   stamp: anyNumber,
   causes: many(having({ apiVersion: text, kind: text, name: text, uid: text })),
+  isWithNamespace: maybe(boolean()),
   object: having({
     apiVersion: text,
     kind: text,
@@ -47,14 +51,18 @@ export function subjectOf(stored: Stored, reason: string): Subject {
   return { kind, name: [metadata.namespace ?? [], metadata.name].flat().join('/'), reason }
 }
 
-export function packCopy(state: State, stored: Stored, causes: Copy['causes']): string {
+export function packCopy(
+  state: State,
+  stored: Stored,
+  why: Pick<Copy, 'causes' | 'isWithNamespace'>,
+): string {
   const { object: asStored } = stored.content()
   const resource = resourceOfDocument(state, stored)
   // A claim shows the name of its volume, which goes with it.
   const held =
     resource && resource.plural !== claims.plural && find(state, { resource, ...namedBy(asStored) })
   const object = held ? writtenPartOf(resource, held) : asStored
-  return pack({ document: stored.name, stamp: stored.stamp, causes, object } satisfies Copy) ?? ''
+  return pack({ document: stored.name, stamp: stored.stamp, ...why, object } satisfies Copy) ?? ''
 }
 
 export function readCopy(log: DeletionLog, entry: Entry): Copy | undefined {
@@ -134,7 +142,15 @@ export function targetOf(state: State, copy: Copy): { resource: Resource; held?:
     return { resource, held }
   // A folder with contents is shown as a namespace that nobody has written. A job may be shown as another kind.
   const isTaken = held?.written || state.view.specs(copy.document)
-  return isTaken ? 'its name is in use: delete that object first' : { resource }
+  if (!isTaken) return { resource }
+  const isTerminating = held?.object.metadata.deletionTimestamp !== undefined
+  if (resource.plural !== claims.plural)
+    return isTerminating
+      ? 'it is still terminating'
+      : 'its name is in use: delete that object first'
+  return isTerminating
+    ? 'it is still terminating: save its data with `starling volume archive` before its pod stops'
+    : 'its name is in use, and the copy of a claim has no data'
 }
 
 function planRestore(state: State, copy: Copy): Plan {

@@ -9,7 +9,7 @@ import type { DeletionGate } from '../../../features/deletions/gate.ts'
 import { type Entry, entryIdOf } from '../../../features/deletions/log.ts'
 import { catalogOf } from '../custom/catalog.ts'
 import { isCustom } from '../objects/groups.ts'
-import { parseDocumentName } from '../store/documents.ts'
+import { documentOf, parseDocumentName } from '../store/documents.ts'
 import { deletedAt, jobOfOwner, type OwnerReference, ownersOf } from '../store/owners.ts'
 import type { State } from '../store/state.ts'
 import type { Store } from '../store/store.ts'
@@ -136,9 +136,18 @@ function causesOf(state: State, { document, uid, causes }: Collected): readonly 
 function isNeeded(state: State, collected: Collected): boolean {
   const causes = causesOf(state, collected)
   const isDeleted = laterEdit(state, collected.document, collected.uid)?.metadata.deletionTimestamp
-  return (
-    !isDeleted && (causes.length === 0 || causes.some((cause) => isBack(state, cause, collected)))
-  )
+  if (isDeleted) return false
+  if (collected.isWithNamespace && isNamespaceRestored(state, collected)) return true
+  return causes.length === 0 || causes.some((cause) => isBack(state, cause, collected))
+}
+
+/** A namespace that a person has restored has its former age, and no owners. */
+function isNamespaceRestored(state: State, { namespace: name = '', entry }: Collected): boolean {
+  const object = state.documents
+    .get(documentOf('namespaces', { namespace: '', name }))
+    ?.content().object
+  if (object === undefined || object.metadata.deletionTimestamp) return false
+  return ownersOf(object).length === 0 && Date.parse(object.metadata.creationTimestamp) <= entry.at
 }
 
 function isBack(state: State, cause: OwnerReference, collected: Collected): boolean {

@@ -514,4 +514,38 @@ test(
   }),
 )
 
+for (const isRestored of [true, false])
+  test(
+    `a ${isRestored ? 'restored namespace gets' : 'new namespace does not get'} the collected contents`,
+    withAgents(1, async ([api], cluster) => {
+      const namespaces = '/api/v1/namespaces'
+      const owned = ownedBy(await api.ok('POST', crds, definition()))
+      await api.ok('POST', namespaces, { metadata: { name: 'shop', ...owned } })
+      const inShop = deployments.replace('default', 'shop')
+      await api.ok('POST', inShop, deployment('inner'))
+      await api.ok('DELETE', `${crds}/widgets.example.com`)
+      await api.collect()
+      assert.equal(await api.names(inShop), [])
+      cluster.agents.advance(2000)
+      const { items } = await api.ok('GET', '/v1/deletions')
+      const { id } = items.find(({ kind }) => kind === 'Namespace')
+      if (isRestored) await api.ok('POST', `/v1/deletions/${id}/restore`)
+      else await api.ok('POST', namespaces, { metadata: { name: 'shop' } })
+      await api.collect()
+      assert.equal(await api.names(inShop), isRestored ? ['inner'] : [])
+    }),
+  )
+
+test(
+  'the restore of a claim that is still in use says how to save its data',
+  withAgents(1, async ([api]) => {
+    await claim(api, ownedBy(await configMap(api, 'owner')))
+    await useClaim(api)
+    await api.ok('DELETE', `${configMaps}/owner`)
+    await api.collect()
+    const [{ id }] = (await api.ok('GET', '/v1/deletions')).items
+    assert.match((await api.ask('POST', `/v1/deletions/${id}/restore`)).text, 'volume archive')
+  }),
+)
+
 test.run()
