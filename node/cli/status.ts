@@ -297,7 +297,9 @@ function adviceOn({ job, deployments, outputs, why }: Status): string[] {
 function adviceOnVolumes({ job, volumes = [], backups }: Status): string[] {
   if (job.waiting === 0) return []
   return volumes
-    .filter(({ state, isNodeHere }) => !isNodeHere && (state === 'in-use' || state === 'free'))
+    .filter(
+      ({ state, isNodeHere }) => !isNodeHere && state !== 'left-behind' && state !== 'deleted',
+    )
     .filter(({ copiedAt, isOfNode, slot }) => copiedAt !== null || (!isOfNode && slot < job.count))
     .map(({ id, node, copiedAt }) => {
       const way =
