@@ -1,8 +1,10 @@
 /** A backup that is taken at a bad moment still brings the application up, and an outdated node does it no harm. */
+
 import { existsSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { readProcess, isRunning as runs } from '../../node/tasks/runtime/process-identity.ts'
 import { LocalCluster, until } from '../../scripts/cluster/cluster.ts'
 import { run } from '../../scripts/testbed/client/command-line.ts'
 import { agree, isRunning } from '../../scripts/testbed/client/shapes.ts'
@@ -87,6 +89,22 @@ e2e('a stuck backup names its volume, and any agent can cancel it with its comma
   await cli('backups cancel', 0, host)
   await until(() => !existsSync(command), 'the command has ended', boundMs)
   assert.match((await last()).problems[0], 'cancelled while it waited for volume db/1:data')
+})
+
+e2e('the snapshot command of a killed agent does not write into the next backup', async () => {
+  const { items } = await agent().get('/v1/volumes')
+  const host = cluster.agents.find(({ name }) => name === items.find(({ slot }) => slot === 1).node)
+  writeFileSync(hold, '')
+  await cli('backups now')
+  await until(() => readFileSync(hold, 'utf8') !== '', 'the command runs', boundMs)
+  const command = readProcess(Number(readFileSync(hold, 'utf8')))
+  await host.kill()
+  rmSync(hold)
+  assert.ok(runs(command))
+  host.start()
+  await cluster.whole()
+  await cli('backups now --wait')
+  assert.not.ok(runs(command))
 })
 
 e2e(

@@ -10,6 +10,7 @@
  *   manifest     the archives of the newest copy, and the files in them
  *   at-rest      the newest copy has all that is in it. It is removed when a task begins
  *   copying/     the next archive, and the next versions of these two
+ *   command      the tag of a snapshot command that may still run
  * ```
  * A restore replaces this whole directory. So a copy that is under way loses `copying/`, and cannot be taken for a copy
  * of the new content.
@@ -44,7 +45,7 @@ import {
   temporaryName,
   type VolumeDirectories,
 } from './directories.ts'
-import { takePrepared } from './prepared.ts'
+import { runSnapshotCommand, takePrepared } from './prepared.ts'
 import { type Archive, type Manifest, readManifest, writeManifest } from './snapshot/manifest.ts'
 import { takeSnapshot } from './take-snapshot.ts'
 
@@ -313,14 +314,11 @@ export class VolumeCopies {
     const tasks = this.#specOf(job)?.tasks ?? []
     const ref = { allocation, task: tasks.find((each) => roleOf(each) === 'main')!.name }
     const limitMs = Math.min(snapshotRounds * durationMs(every), snapshotMaxMs)
-    const { exitCode, output } = await this.#init.runtimes.exec(ref, snapshot, limitMs, signal)
-    const isPrepared = await takePrepared(this.#init.directories, id, aside)
-    if (exitCode === 0) return isPrepared
-    // A later snapshot must not take what a failed command has left.
-    await this.#init.directories.remove(aside).catch(() => undefined)
-    const said = output.trim().split('\n').at(-1) ?? ''
-    const how = exitCode === null ? 'was killed' : `ended with ${exitCode}`
-    throw new Error(`its snapshot command ${how}${said && `: ${said}`}`)
+    const { runtimes, directories } = this.#init
+    await runSnapshotCommand(directories, id, (tag) =>
+      runtimes.exec(ref, snapshot, limitMs, { signal, tag }),
+    )
+    return await takePrepared(directories, id, aside)
   }
 }
 

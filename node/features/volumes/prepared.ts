@@ -2,11 +2,41 @@
  * A `snapshot` command can leave a consistent copy of its data in the directory `.starling-backup`. Snapshots and
  * backups then have that directory in place of the volume.
  */
-import { lstat, mkdir, rename, unlink } from 'node:fs/promises'
+import { randomUUID } from 'node:crypto'
+import { lstat, mkdir, rename, rm, unlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { contentOf, type VolumeDirectories } from './directories.ts'
+import { readOrEmpty } from '../../base/attempt.ts'
+import { killTagged } from '../../tasks/runtime/exec-tag.ts'
+import type { ExecResult } from '../../tasks/runtime/runtime.ts'
+import { contentOf, temporaryName, type VolumeDirectories } from './directories.ts'
 
 const preparedName = '.starling-backup'
+
+/** A run that has failed, or that an earlier agent has left, is killed, and its output is removed. */
+export async function runSnapshotCommand(
+  directories: VolumeDirectories,
+  id: string,
+  exec: (tag: string) => Promise<ExecResult>,
+): Promise<void> {
+  const tagFile = join(directories.directoryOf(id), 'command')
+  const discard = async (tag: string): Promise<void> => {
+    await killTagged(tag)
+    const aside = temporaryName(id)
+    if (await takePrepared(directories, id, aside)) await directories.remove(aside)
+  }
+  const earlier = readOrEmpty(tagFile)
+  if (earlier !== '') await discard(earlier)
+  const tag = randomUUID()
+  // A volume on a full disk still needs its backup.
+  await writeFile(tagFile, tag).catch(() => undefined)
+  const { exitCode, output } = await exec(tag)
+  if (exitCode !== 0) await discard(tag)
+  await rm(tagFile, { force: true })
+  if (exitCode === 0) return
+  const said = output.trim().split('\n').at(-1) ?? ''
+  const how = exitCode === null ? 'was killed' : `ended with ${exitCode}`
+  throw new Error(`its snapshot command ${how}${said && `: ${said}`}`)
+}
 
 /**
  * Moves it to the temporary volume `aside`, and returns false if there is none. It is checked after the move, so that

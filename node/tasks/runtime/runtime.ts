@@ -188,12 +188,12 @@ export interface Runtime {
   examine(ref: TaskRef): Promise<TaskFacts | undefined>
   /** The variables that a running task was started with, secrets included. */
   environment(ref: TaskRef): Promise<{ readonly [name: string]: string }>
-  /** Runs a command with the task's environment and limits. The signal kills it. */
+  /** Runs a command with the task's environment and limits. */
   exec(
     ref: TaskRef,
     command: readonly string[],
     timeoutMs: number,
-    signal?: AbortSignal,
+    options?: ExecOptions,
   ): Promise<ExecResult>
   /**
    * Runs a command for somebody who talks with it. Resolves with its exit code when nothing of it runs any more.
@@ -307,6 +307,13 @@ export interface ExecResult {
   /** null when the command was killed, for instance because it took too long. */
   readonly exitCode: number | null
   readonly output: string
+}
+
+export interface ExecOptions {
+  /** Kills the command. */
+  readonly signal?: AbortSignal | undefined
+  /** For a command that must not overlap with an interrupted run of itself. See exec-tag.ts. */
+  readonly tag?: string
 }
 
 export interface LogOptions {

@@ -300,13 +300,8 @@ export class Runtimes {
     return await this.#runtimeOf(ref).environment(ref)
   }
 
-  async exec(
-    ref: TaskRef,
-    command: readonly string[],
-    timeoutMs: number,
-    signal?: AbortSignal,
-  ): Promise<ExecResult> {
-    return await this.#runtimeOf(ref).exec(ref, command, timeoutMs, signal)
+  async exec(...[ref, ...rest]: Parameters<Runtime['exec']>): Promise<ExecResult> {
+    return await this.#runtimeOf(ref).exec(ref, ...rest)
   }
 
   async converse(ref: TaskRef, session: Session): Promise<number> {

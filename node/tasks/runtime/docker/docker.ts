@@ -331,13 +331,8 @@ class DockerRuntime implements Runtime {
     return variablesOf(found?.Config.Env ?? [])
   }
 
-  async exec(
-    ref: TaskRef,
-    command: readonly string[],
-    timeoutMs: number,
-    signal?: AbortSignal,
-  ): Promise<ExecResult> {
-    return await executeInside(this.#docker, await this.#runningId(ref), command, timeoutMs, signal)
+  async exec(...[ref, ...rest]: Parameters<Runtime['exec']>): Promise<ExecResult> {
+    return await executeInside(this.#docker, await this.#runningId(ref), ...rest)
   }
 
   async converse(ref: TaskRef, session: Session): Promise<number> {

@@ -1,20 +1,35 @@
 /** Runs a command inside a running container. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { isDeepStrictEqual } from 'node:util'
 import type Docker from 'dockerode'
+import { tagVariable } from '../exec-tag.ts'
 import { BoundedOutput, outputBytesMax } from '../execute.ts'
 import { kill } from '../process-identity.ts'
-import type { ExecResult } from '../runtime.ts'
-import { ask, inspectExec } from './engine/engine.ts'
+import { type ExecOptions, type ExecResult, RuntimeFailure } from '../runtime.ts'
+import { readExec } from './engine/answers.ts'
+import { ask, inspect, inspectExec } from './engine/engine.ts'
+import { ignoreStatus } from './engine/failure.ts'
 import { isOfContainer } from './first-process.ts'
 import { FrameReader } from './output.ts'
+
+const pollMs = 500
 
 export async function executeInside(
   docker: Docker,
   container: string,
   command: readonly string[],
   timeoutMs: number,
-  signal?: AbortSignal,
+  { signal, tag }: ExecOptions = {},
 ): Promise<ExecResult> {
-  const options = { Cmd: [...command], AttachStdout: true, AttachStderr: true }
+  // An agent that is not root, or that runs in a container, cannot kill an interrupted command.
+  const deadline = performance.now() + timeoutMs
+  while (tag !== undefined && (await runsInside(docker, container, command))) {
+    if (performance.now() > deadline)
+      throw new RuntimeFailure('exec-failed', 'an earlier run of the command has not ended', true)
+    await sleep(pollMs, undefined, { signal })
+  }
+  const Env = tag === undefined ? [] : [`${tagVariable}=${tag}`]
+  const options = { Cmd: [...command], Env, AttachStdout: true, AttachStderr: true }
   const exec = await ask('exec-failed', docker.getContainer(container).exec(options))
   const stream = await ask('exec-failed', exec.start({}))
   const output = new BoundedOutput(outputBytesMax)
@@ -27,6 +42,22 @@ export async function executeInside(
   if (isOfContainer(Pid, container)) kill(Pid, 'SIGKILL')
   const why = signal?.aborted ? 'cancelled' : `timed out after ${timeoutMs} ms`
   return { exitCode: null, output: output.text() + why }
+}
+
+async function runsInside(
+  docker: Docker,
+  container: string,
+  command: readonly string[],
+): Promise<boolean> {
+  for (const id of (await inspect(docker, container))?.ExecIDs ?? []) {
+    const exec = await ask(
+      'exec-failed',
+      docker.getExec(id).inspect().then(readExec, ignoreStatus(404)),
+    )
+    const words = [exec?.ProcessConfig?.entrypoint, exec?.ProcessConfig?.arguments ?? []].flat()
+    if (exec?.Running && isDeepStrictEqual(words, command)) return true
+  }
+  return false
 }
 
 /** Resolves with false when the command takes longer than `timeoutMs`, or is cancelled. */

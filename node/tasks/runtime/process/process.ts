@@ -3,6 +3,7 @@
  * task.ts for how they end, cgroups.ts for how they are limited, and task-directory.ts for what they have on the
  * disk.
  */
+
 import { readdir, rm } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import type { AllocationId } from '../../../../protocol/base/id.ts'
@@ -13,6 +14,7 @@ import { Controller } from '../../../base/controller/controller.ts'
 import { ControllerSet } from '../../../base/controller/controller-set.ts'
 import { groupName } from '../cgroup.ts'
 import { defaultPath, requireProgram } from '../command.ts'
+import { tagVariable } from '../exec-tag.ts'
 import { execute } from '../execute.ts'
 import { killedCode, wasNotRunning } from '../exit.ts'
 import { archiveOfTexts, type CopyFrom, type CopyTo } from '../files.ts'
@@ -21,6 +23,7 @@ import { Cgroups, detectCgroups, type Limits } from '../limits/cgroups.ts'
 import { NodePolicy } from '../policy/node-policy.ts'
 import { isRunning, kill, readBootId } from '../process-identity.ts'
 import {
+  type ExecOptions,
   type ExecResult,
   type ExitListener,
   type LogLine,
@@ -334,11 +337,13 @@ class LocalProcesses implements ProcessRuntime {
     ref: TaskRef,
     command: readonly string[],
     timeoutMs: number,
-    signal?: AbortSignal,
+    { signal, tag }: ExecOptions = {},
   ): Promise<ExecResult> {
     const { record, cgroup, end: taskEnd } = await this.#running(ref)
     await requireProgram(command[0] ?? '', record.env.PATH ?? defaultPath, record.directory)
-    return await execute({ ...invocationOf(command, record), cgroup, timeoutMs, taskEnd, signal })
+    const env = { ...record.env, ...(tag && { [tagVariable]: tag }) }
+    const invocation = invocationOf(command, { ...record, env })
+    return await execute({ ...invocation, cgroup, timeoutMs, taskEnd, signal })
   }
 
   async converse(ref: TaskRef, session: Session): Promise<number> {

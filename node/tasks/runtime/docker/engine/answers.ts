@@ -26,6 +26,7 @@ const Healthcheck = maybe(having({ Test: texts }))
 
 const containerSchema = having({
   Id: unlimitedText,
+  ExecIDs: texts,
   State: having({
     ...{ Running: boolean(), OOMKilled: flag, Pid: number, ExitCode: anyNumber },
     ...{ StartedAt: text, FinishedAt: text },
@@ -85,6 +86,7 @@ const volumeSchema = having({ Driver: text, Labels: textMap, Options: textMap })
 /** A command has no exit code while it runs. */
 const execSchema = having({
   Running: flag,
+  ProcessConfig: maybe(having({ entrypoint: text, arguments: texts })),
   ExitCode: orElse(anyNumber, null),
   Pid: orElse(anyNumber, 0),
 })

@@ -1,10 +1,12 @@
 /** The Docker runtime: containers start, end, are stopped and measured, in an engine that is there. */
+
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as assert from 'uvu/assert'
+import { killTagged } from '../../../../../node/tasks/runtime/exec-tag.ts'
 import { Guards } from '../../../../../node/tasks/runtime/guard/guards.ts'
 import type { Runtime } from '../../../../../node/tasks/runtime/runtime.ts'
 import { image, startEngine } from '../../../../../scripts/testbed/docker-engine.ts'
@@ -209,6 +211,24 @@ testDocker(
     assert.is(await runtime.stats(main('b')), undefined)
     assert.is((await failureOf(runtime.exec(main('b'), ['true'], 100))).code, 'not-running')
     assert.equal(told, [])
+  }),
+)
+
+testDocker(
+  'a tagged command does not overlap with itself, and is killed with its children',
+  withAgent(async ({ runtime }) => {
+    await runtime.start(containerStart({ allocation: 'a', args: ['sleep', '1000'] }))
+    const tag = crypto.randomUUID()
+    const command = ['sh', '-c', 'setsid sleep 777 & env -i /bin/sleep 777 & wait']
+    const count = async () =>
+      (await runtime.exec(main('a'), ['ps'], 30_000)).output.match(/sleep 777$/gm)?.length ?? 0
+    const first = runtime.exec(main('a'), command, 120_000, { tag })
+    await until(async () => (await count()) === 2, 'both children run')
+    const second = await failureOf(runtime.exec(main('a'), command, 1, { tag: 'next' }))
+    assert.match(second.message, 'an earlier run')
+    await killTagged(tag)
+    assert.is((await first).exitCode, 137)
+    await until(async () => (await count()) === 0, 'both children have ended')
   }),
 )
 
