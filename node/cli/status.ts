@@ -36,6 +36,7 @@ import {
 } from './text/failures.ts'
 import { followed, showRuns } from './text/runs.ts'
 import { type Cell, table, zonedTime } from './text/table.ts'
+import { isCurrent } from './volume-names.ts'
 
 interface Status {
   readonly job: Job
@@ -297,9 +298,7 @@ function adviceOn({ job, deployments, outputs, why }: Status): string[] {
 function adviceOnVolumes({ job, volumes = [], backups }: Status): string[] {
   if (job.waiting === 0) return []
   return volumes
-    .filter(
-      ({ state, isNodeHere }) => !isNodeHere && state !== 'left-behind' && state !== 'deleted',
-    )
+    .filter((each) => !each.isNodeHere && isCurrent(each))
     .filter(({ copiedAt, isOfNode, slot }) => copiedAt !== null || (!isOfNode && slot < job.count))
     .map(({ id, node, copiedAt }) => {
       const way =

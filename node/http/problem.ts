@@ -96,7 +96,7 @@ export interface PlacedIssue extends Issue {
 
 interface Extras {
   cause?: ProblemCause | undefined
-  issues?: readonly PlacedIssue[] | undefined | undefined
+  issues?: readonly PlacedIssue[] | undefined
   copies?: number | undefined
   headers?: { readonly [name: string]: string }
 }
