@@ -50,6 +50,8 @@ export async function offersNamed(call: Call, name: string, version?: string): P
   throw new PackageRefusal('PackageNotFound', [`${what} not found.`, ...troubles].join(' '))
 }
 
+const publisher = { packagingVersion: '4.0', maintainer: 'Starling' }
+
 function section(properties: object) {
   return { type: 'object', additionalProperties: false, properties }
 }
@@ -67,14 +69,11 @@ function definitionOf({ package: name, version, description, options, jobs }: Pa
   })
   const template = Buffer.from(JSON.stringify({ jobs })).toString('base64')
   return {
-    ...{
-      packagingVersion: '4.0',
-      maintainer: 'Starling',
-      name,
-      version,
-      releaseVersion: 0,
-      description,
-    },
+    ...publisher,
+    name,
+    version,
+    releaseVersion: 0,
+    description,
     ...{ tags: [], framework: false, selected: false, config },
     marathon: { v2AppMustacheTemplate: template },
     postInstallNotes: 'Its jobs are starting. `starling jobs` shows their progress.',

@@ -57,12 +57,10 @@ function shownJob(site: Site, { id, definition, job }: Entry<ChronosJob>) {
   const last = ([run]: readonly { endedAt: number }[]) => (run ? timeText(run.endedAt) : '')
   return {
     ...{ ...definition, disabled: job.state === 'paused' },
-    ...{
-      successCount: good.length,
-      errorCount: bad.length,
-      lastSuccess: last(good),
-      lastError: last(bad),
-    },
+    successCount: good.length,
+    errorCount: bad.length,
+    lastSuccess: last(good),
+    lastError: last(bad),
     errorsSinceLastSuccess: good.length > 0 ? ended.indexOf(good[0]!) : bad.length,
   }
 }
@@ -83,11 +81,9 @@ function summaryOf(site: Site, { id, definition, job }: Entry<ChronosJob>) {
   const active = site.view.runs(id).filter(isActive)
   const isRunning = active.some(({ state }) => state === 'running')
   return {
-    ...{
-      name: definition.name,
-      schedule: definition.schedule ?? '',
-      parents: definition.parents ?? [],
-    },
+    name: definition.name,
+    schedule: definition.schedule ?? '',
+    parents: definition.parents ?? [],
     status: last === undefined ? 'fresh' : last.state === 'complete' ? 'success' : 'failure',
     state: isRunning ? 'running' : active.length > 0 ? 'queued' : 'idle',
     disabled: job.state === 'paused',

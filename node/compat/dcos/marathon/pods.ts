@@ -109,7 +109,9 @@ function statusOf(site: Site, entry: Entry<Pod>) {
 }
 
 const instanceStates: { readonly [state: string]: string } = {
-  ...{ TASK_STAGING: 'STAGING', TASK_STARTING: 'STAGING', TASK_KILLING: 'TERMINAL' },
+  TASK_STAGING: 'STAGING',
+  TASK_STARTING: 'STAGING',
+  TASK_KILLING: 'TERMINAL',
 }
 
 function instanceOf(site: Site, entry: Entry<Pod>, allocation: AllocationView) {
@@ -120,12 +122,10 @@ function instanceOf(site: Site, entry: Entry<Pod>, allocation: AllocationView) {
   return {
     ...{ id: body.id, message: troubleOf(body), role: entry.definition.role },
     status: instanceStates[stateOf(allocation)] ?? (isStable ? 'STABLE' : 'DEGRADED'),
-    ...{
-      agentHostname: host,
-      agentId: member,
-      agentRegion: labels?.region,
-      agentZone: labels?.zone,
-    },
+    agentHostname: host,
+    agentId: member,
+    agentRegion: labels?.region,
+    agentZone: labels?.zone,
     resources: { cpus: cpu / 1000, mem: memory, disk, gpus: gpu },
     networks: [{ addresses: addressesOf(site, allocation).map(({ ipAddress }) => ipAddress) }],
     containers: body.tasks.map((task) => containerOf(entry, allocation, task)),

@@ -84,10 +84,8 @@ function itemOf(site: Site, entry: Entry<object>, withOffers: boolean) {
   return [
     {
       ...{ ...what, count: waiting.length, since: timeText(entry.changedAt) },
-      ...{
-        delay: { timeLeftSeconds, overdue: timeLeftSeconds === 0 && !delayed.has(first.slot) },
-        processedOffersSummary,
-      },
+      delay: { timeLeftSeconds, overdue: timeLeftSeconds === 0 && !delayed.has(first.slot) },
+      processedOffersSummary,
       lastUnusedOffers: withOffers ? refused.map((each) => offerOf(site, each)) : undefined,
     },
   ]

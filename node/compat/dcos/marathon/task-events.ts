@@ -59,12 +59,10 @@ export class TaskEvents {
     const ofTask = { taskId: body.id, appId: path, version }
     const ports = entry ? shownTask(site, entry, allocation).ports : Object.values(body.ports)
     const status = {
-      ...{
-        ...ofTask,
-        slaveId: member,
-        taskStatus: state,
-        message: body.reason ?? troubleOf(body) ?? '',
-      },
+      ...ofTask,
+      slaveId: member,
+      taskStatus: state,
+      message: body.reason ?? troubleOf(body) ?? '',
       ...{ host, ports, ipAddresses: addressesOf(site, allocation) },
     }
     const instance = { ...ofInstance, condition: conditions[state], agentId: member, host }

@@ -69,18 +69,14 @@ function withoutEmpty(value: unknown): unknown {
 const constraint = fields({ attribute: word, operator: word, value: optional(word) })
 
 const run = fields({
-  ...{
-    cpus: cores,
-    mem: mebibytes,
-    disk: withDefault(mebibytes, 0),
-    gpus: optional(integer(0, 1024)),
-  },
+  cpus: cores,
+  mem: mebibytes,
+  disk: withDefault(mebibytes, 0),
+  gpus: optional(integer(0, 1024)),
   ...{ cmd: optional(longText), args: optional(commandWords), user: optional(word) },
-  ...{
-    env: withDefault(environment, {}),
-    secrets: optional(secrets),
-    networks: optional(networks),
-  },
+  env: withDefault(environment, {}),
+  secrets: optional(secrets),
+  networks: optional(networks),
   docker: optional(
     fields({
       image: word,
@@ -145,20 +141,14 @@ export const chronosSchema = fields({
   ...{ shell: withDefault(boolean(), true), runAsUser: optional(word) },
   ...{ schedule: optional(word), scheduleTimeZone: optional(word), epsilon: optional(word) },
   ...{ parents: optional(list(chronosName, 32)), disabled: off, concurrent: off },
-  ...{
-    retries: withDefault(evenQuoted(integer(0, 1000)), 2),
-    maxCompletionTime: optional(seconds),
-  },
-  ...{
-    description: withDefault(longText, ''),
-    owner: withDefault(word, ''),
-    ownerName: withDefault(word, ''),
-  },
-  ...{
-    cpus: withDefault(evenQuoted(cores), 0.1),
-    mem: withDefault(evenQuoted(mebibytes), 128),
-    disk: withDefault(evenQuoted(mebibytes), 256),
-  },
+  retries: withDefault(evenQuoted(integer(0, 1000)), 2),
+  maxCompletionTime: optional(seconds),
+  description: withDefault(longText, ''),
+  owner: withDefault(word, ''),
+  ownerName: withDefault(word, ''),
+  cpus: withDefault(evenQuoted(cores), 0.1),
+  mem: withDefault(evenQuoted(mebibytes), 128),
+  disk: withDefault(evenQuoted(mebibytes), 256),
   ...{ uris: withDefault(words, []), fetch: withDefault(list(fetched, 32), []) },
   environmentVariables: withDefault(list(fields({ name: word, value: longText }), 256), []),
   constraints: withDefault(list(list(word, 3, 3), 32), []),

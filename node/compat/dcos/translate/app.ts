@@ -147,10 +147,8 @@ function readinessOf(
   return {
     // Marathon asks only until the task is ready, and waits for that without an end.
     ...{ type: 'http', for: 'startup', grace: never, port: check.portName, path: check.path },
-    ...{
-      tls: check.protocol === 'HTTPS' || undefined,
-      status: from === to ? from : `${from}-${to}`,
-    },
+    tls: check.protocol === 'HTTPS' || undefined,
+    status: from === to ? from : `${from}-${to}`,
     interval: durationOfSeconds(Math.max(1, check.intervalSeconds)),
     timeout: durationOfSeconds(check.timeoutSeconds),
   }

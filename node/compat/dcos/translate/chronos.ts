@@ -112,20 +112,16 @@ function picture(job: JobSpec): Partial<ChronosJob> {
   const network = task.docker?.network === 'host' ? 'HOST' : 'BRIDGE'
   const shown = {
     ...{ command: cmd ?? program, arguments: rest, shell: cmd !== undefined, runAsUser: user },
-    ...{
-      schedule: every ?? cron,
-      scheduleTimeZone: timezone,
-      parents: unlessEmpty(after.map(nameOfId)),
-    },
+    schedule: every ?? cron,
+    scheduleTimeZone: timezone,
+    parents: unlessEmpty(after.map(nameOfId)),
     epsilon: startDeadline && `PT${secondsOf(startDeadline)}S`,
-    ...{
-      concurrent: concurrency !== 'forbid',
-      retries: job.restart.attempts,
-      cpus,
-      mem,
-      disk,
-      fetch,
-    },
+    concurrent: concurrency !== 'forbid',
+    retries: job.restart.attempts,
+    cpus,
+    mem,
+    disk,
+    fetch,
     maxCompletionTime: job.batch?.deadline && secondsOf(job.batch.deadline),
     environmentVariables: variables.map(([name, value]) => ({ name, value })),
     constraints: pictureOfConstraints(job.constraints).map((each) =>

@@ -107,10 +107,8 @@ function picture(job: JobSpec): Partial<MetronomeJob> {
   const { timezone = 'UTC', concurrency = 'allow', startDeadline = '15m' } = schedule ?? {}
   const times = {
     ...{ id: 'default', cron, timezone, enabled: true },
-    ...{
-      concurrencyPolicy: concurrency.toUpperCase(),
-      startingDeadlineSeconds: secondsOf(startDeadline),
-    },
+    concurrencyPolicy: concurrency.toUpperCase(),
+    startingDeadlineSeconds: secondsOf(startDeadline),
   }
   const dependencies = unlessEmpty((schedule?.after ?? []).map((id) => ({ id: nameOfId(id) })))
   const schedules = cron ? [times] : []

@@ -98,11 +98,9 @@ function programOf(pod: Pod, i: number, isOnHost: boolean, notes: Notes): Progra
 function portsOf({ endpoints }: PodContainer, i: number, isOnHost: boolean): Port[] {
   return endpoints.map(({ name, hostPort = 0, containerPort = 0, protocol, labels }, k) => ({
     ...{ path: `containers[${i}].endpoints[${k}]`, name: toName(name), labels, service: 0 },
-    ...{
-      host: hostPort,
-      container: isOnHost ? 0 : containerPort,
-      protocols: transportsOf(protocol),
-    },
+    host: hostPort,
+    container: isOnHost ? 0 : containerPort,
+    protocols: transportsOf(protocol),
   }))
 }
 

@@ -155,13 +155,11 @@ function ofStatefulSet(state: State, volume: VolumeView): HeldClaim[] {
   if (name === undefined || (set !== undefined && template === undefined)) return []
   const written = stampOfVolume(state, volume)
   const metadata = {
-    ...{
-      ...template?.metadata,
-      name,
-      namespace,
-      uid: uidOf(volume.id),
-      creationTimestamp: timeOf(written),
-    },
+    ...template?.metadata,
+    name,
+    namespace,
+    uid: uidOf(volume.id),
+    creationTimestamp: timeOf(written),
     labels: { ...template?.metadata.labels, ...set?.selector.matchLabels },
   }
   const spec = template?.spec ?? {

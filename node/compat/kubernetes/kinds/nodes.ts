@@ -160,18 +160,14 @@ function statusOf({ id, state, body }: NodeView, since: string): Fields {
     daemonEndpoints: { kubeletEndpoint: { Port: body!.apiPort ?? 0 } },
     // The Python client refuses a node that lacks one of these.
     nodeInfo: {
-      ...{
-        machineID: id,
-        systemUUID: uidOf(id),
-        bootID: '',
-        kernelVersion: '',
-        kubeProxyVersion: '',
-      },
-      ...{
-        operatingSystem: labels.os ?? 'linux',
-        architecture: labels.arch ?? '',
-        osImage: `Starling ${version}`,
-      },
+      machineID: id,
+      systemUUID: uidOf(id),
+      bootID: '',
+      kernelVersion: '',
+      kubeProxyVersion: '',
+      operatingSystem: labels.os ?? 'linux',
+      architecture: labels.arch ?? '',
+      osImage: `Starling ${version}`,
       ...{ kubeletVersion: release.gitVersion, containerRuntimeVersion: listed(runtimes) },
     },
   }

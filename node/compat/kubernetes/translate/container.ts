@@ -45,11 +45,9 @@ export function readContainer(container: Fields, { pod, ports, volumes }: Shared
   return {
     ...{ name: container.required('name'), ...roleOf(container, spec), docker },
     env: unlessEmpty({ ...env, ...awaitedBy(pod) }),
-    ...{
-      withoutEnv: withoutEnv(spec),
-      resources,
-      checks: unlessEmpty(readProbes(container, ports)),
-    },
+    withoutEnv: withoutEnv(spec),
+    resources,
+    checks: unlessEmpty(readProbes(container, ports)),
     ...readLifecycle(
       container.child('lifecycle'),
       spec.integer('terminationGracePeriodSeconds') ?? 30,

@@ -24,13 +24,11 @@ const restricting =
 const misleading =
   /^canary-by-|^ssl-passthrough$|^server-ssl$|^path-rewrite$|-redirect-code$|^(permanent|temporal)-redirect$/
 const known = [
-  ...[
-    'backend-protocol',
-    'ssl-redirect',
-    'force-ssl-redirect',
-    'proxy-body-size',
-    'proxy-read-timeout',
-  ],
+  'backend-protocol',
+  'ssl-redirect',
+  'force-ssl-redirect',
+  'proxy-body-size',
+  'proxy-read-timeout',
   ...['canary', 'canary-weight', 'canary-weight-total', 'rewrite-target', 'use-regex'],
 ]
 const askingForAcme = [

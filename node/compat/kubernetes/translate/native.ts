@@ -46,21 +46,17 @@ export function workloadOf(job: JobSpec): ShownWorkload {
     return shown('apps/v1', 'Deployment', { replicas: count, selector, template, strategy })
   }
   const run = {
-    ...{
-      completions: count,
-      parallelism: job.batch?.parallelism ?? count,
-      backoffLimit: job.restart.attempts,
-    },
+    completions: count,
+    parallelism: job.batch?.parallelism ?? count,
+    backoffLimit: job.restart.attempts,
     ...{ activeDeadlineSeconds: job.batch?.deadline && secondsOf(job.batch.deadline), template },
   }
   if (schedule === undefined) return shown('batch/v1', 'Job', { ...run, selector })
   const { cron, every, after, timezone, concurrency = 'allow' } = schedule
   return shown('batch/v1', 'CronJob', {
     ...{ schedule: cron ?? (every ? `@every ${every}` : `@after ${after}`), timeZone: timezone },
-    ...{
-      concurrencyPolicy: { allow: 'Allow', forbid: 'Forbid', replace: 'Replace' }[concurrency],
-      jobTemplate: { spec: run },
-    },
+    concurrencyPolicy: { allow: 'Allow', forbid: 'Forbid', replace: 'Replace' }[concurrency],
+    jobTemplate: { spec: run },
   })
 }
 
@@ -148,11 +144,9 @@ function containerOf(task: TaskSpec, { volumes = [] }: JobSpec) {
     volumeMounts: unlessEmpty(
       mounts.map(({ target, ...mount }) => ({ ...mount, mountPath: target })),
     ),
-    ...{
-      startupProbe: probe('startup'),
-      livenessProbe: probe('liveness'),
-      readinessProbe: probe('readiness'),
-    },
+    startupProbe: probe('startup'),
+    livenessProbe: probe('liveness'),
+    readinessProbe: probe('readiness'),
   }
 }
 

@@ -21,11 +21,9 @@ export function readRollout(pod: Pod, isExclusive: boolean): Update {
     ...strategy,
     ...(staysPut(pod) && { rebalance: false }),
     minHealthyTime: seconds(owner.integer('minReadySeconds') ?? 0),
-    ...{
-      healthyDeadline: forEver,
-      progressDeadline: seconds(deadline) ?? forEver,
-      autoRevert: false,
-    },
+    healthyDeadline: forEver,
+    progressDeadline: seconds(deadline) ?? forEver,
+    autoRevert: false,
   }
 }
 

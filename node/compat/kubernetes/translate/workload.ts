@@ -78,11 +78,9 @@ function podOf(
     ...{ ...names, podName: podNamePattern(kind, name, hash), hash, spec, owner, around, earlier },
     labels: { ...plain(metadata.labels('labels')), ...added },
     annotations: { ...plain(metadata.labels('annotations')), ...indexIn(added) },
-    ...{
-      type: job.type,
-      count: job.count ?? 1,
-      needs: { hasSlotAddresses: false, hasOwnAddress: false, awaited: [] },
-    },
+    type: job.type,
+    count: job.count ?? 1,
+    needs: { hasSlotAddresses: false, hasOwnAddress: false, awaited: [] },
   }
 }
 

@@ -40,10 +40,8 @@ async function send(
   if (at === backend.self) return deliver(driver, envelope, data)
   const sent = {
     ...{ method: 'POST', path: `${path}?${new URLSearchParams(envelope)}` },
-    ...{
-      headers: { 'content-type': 'application/octet-stream' },
-      body: Buffer.from(data, 'base64'),
-    },
+    headers: { 'content-type': 'application/octet-stream' },
+    body: Buffer.from(data, 'base64'),
   }
   const answer = await askIfThere(backend, at, sent, patience).catch(() => undefined)
   answer?.resume()

@@ -85,10 +85,8 @@ function agentOf(node: NodeView, reserved: readonly Resource[]): ListedAgent[] {
   const agent = {
     ...{ agent_info, version: mesosVersion, pid: `slave(1)@${body.host}:${agent_info.port}` },
     ...{ active: isPresent(state), deactivated: cordoned || draining },
-    ...{
-      total_resources: [...unreserved, ...reserved],
-      allocated_resources: resourcesOf(committed),
-    },
+    total_resources: [...unreserved, ...reserved],
+    allocated_resources: resourcesOf(committed),
     ...(draining && { drain_info }),
   }
   return [agent]

@@ -111,22 +111,16 @@ function frameworkOf(
   return {
     ...summaryOf(framework),
     ...{ user, failover_timeout, checkpoint, principal, ...(roles ? { roles } : { role }) },
-    ...{
-      registered_time: secondsOf(registered_time),
-      unregistered_time: secondsOf(unregistered_time),
-    },
+    registered_time: secondsOf(registered_time),
+    unregistered_time: secondsOf(unregistered_time),
     reregistered_time: reregistered_time && secondsOf(reregistered_time),
-    ...{
-      resources: roomOf(framework.allocated_resources),
-      labels: labels?.labels,
-      executors,
-      offers: [],
-    },
-    ...{
-      tasks: listed('tasks'),
-      unreachable_tasks: listed('unreachable_tasks'),
-      completed_tasks: listed('completed_tasks'),
-    },
+    resources: roomOf(framework.allocated_resources),
+    labels: labels?.labels,
+    executors,
+    offers: [],
+    tasks: listed('tasks'),
+    unreachable_tasks: listed('unreachable_tasks'),
+    completed_tasks: listed('completed_tasks'),
   }
 }
 
@@ -163,16 +157,14 @@ export async function masterState(call: Call) {
   const { id, pid, hostname, domain } = leader_info
   const { active, inactive, unreachable } = agentCountsOf(picture)
   return {
-    ...{
-      version: mesosVersion,
-      cluster: call.cluster,
-      id,
-      pid,
-      hostname,
-      domain,
-      leader: pid,
-      leader_info,
-    },
+    version: mesosVersion,
+    cluster: call.cluster,
+    id,
+    pid,
+    hostname,
+    domain,
+    leader: pid,
+    leader_info,
     ...{ start_time: startTime(), elected_time: startTime(), flags: flagsOf(call) },
     ...{ activated_slaves: active, deactivated_slaves: inactive, unreachable_slaves: unreachable },
     ...{ slaves: picture.agents.map(slaveOf), recovered_slaves: [], orphan_tasks: [] },

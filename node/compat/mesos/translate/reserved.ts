@@ -57,11 +57,9 @@ export function shownOperation(view: ClusterView, operation: Operation): Operati
   const uuid = { value: Buffer.from(uuidOfOperation(operation), 'hex').toString('base64') }
   const isDone = outcome?.state === 'OPERATION_FINISHED'
   return {
-    ...{
-      operation_id: { value: id },
-      agent_id: { value: member },
-      state: stateOf(view, operation),
-    },
+    operation_id: { value: id },
+    agent_id: { value: member },
+    state: stateOf(view, operation),
     ...(outcome && { uuid }),
     ...(outcome?.message && { message: outcome.message }),
     ...(isDone && { converted_resources: converted as Resource[] }),

@@ -48,14 +48,12 @@ export function masterInfoOf(backend: Pick<Backend, 'self' | 'view' | 'api'>): M
   // Mesos has the four bytes of the address in the order of the network, read as a number of a little-endian machine.
   const ip = isIPv4(hostname) ? Buffer.from(hostname.split('.').map(Number)).readUInt32LE() : 0
   return {
-    ...{
-      id: backend.self,
-      ip,
-      port,
-      hostname,
-      pid: `master@${hostname}:${port}`,
-      version: mesosVersion,
-    },
+    id: backend.self,
+    ip,
+    port,
+    hostname,
+    pid: `master@${hostname}:${port}`,
+    version: mesosVersion,
     ...{ address: { hostname, ip: hostname, port }, ...(domain && { domain }) },
   }
 }
