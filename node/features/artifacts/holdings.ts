@@ -12,6 +12,7 @@ import { holdingsAnswer, removalAnswer } from '../../api/cluster/answers.ts'
 import { findJob, nodeName } from '../../api/find.ts'
 import { askNodes, type Missing, wasForwarded } from '../../api/proxy.ts'
 import { anyText, whole } from '../../api/shapes.ts'
+import type { Unwritten } from '../../base/json/shapes.ts'
 import { name } from '../../http/parameter.ts'
 import { problemAnswers, RequestProblem } from '../../http/problem.ts'
 import { objectShape, type Route, route } from '../../http/route.ts'
@@ -68,22 +69,10 @@ const holdingsShape = objectShape('Artifacts', {
 
 const removedShape = objectShape('RemovedArtifact', { nodes: list(anyText, 100_000), missing })
 
-export interface Arriving {
-  readonly node: string
-  readonly from: string
-  readonly received: number
-  readonly size?: number | undefined
-  readonly bytesPerSecond: number
-}
+export type Arriving = Unwritten<typeof arriving>
 
-export interface Holding {
-  readonly sha256: string
-  readonly name?: string | undefined
-  readonly bytes: number
-  readonly usedAt: number
-  readonly nodes: readonly string[]
+export interface Holding extends Omit<Unwritten<typeof holding>, 'arriving'> {
   readonly arriving: readonly Arriving[]
-  readonly jobs: readonly string[]
 }
 
 export interface NodePull extends PullProgress {
@@ -127,12 +116,7 @@ function listRoute(backend: Backend, artifacts: Artifacts, engine?: ContainerEng
       const path = '/v1/artifacts'
       const question = { path, schema: holdingsAnswer, instead: 'name a job' }
       const others = membersFor(view, job).filter((member) => member !== backend.self)
-      const { answers, missing } = await askNodes<Holdings>(
-        backend,
-        others,
-        question,
-        signalOf(reply),
-      )
+      const { answers, missing } = await askNodes(backend, others, question, signalOf(reply))
       const items = merge([...own, ...answers.flatMap((each) => each.items)], backend.view())
       const wanted = job === undefined ? undefined : filesOf(view, job)
       const isWanted = ({ sha256 }: Holding) => wanted === undefined || wanted.has(sha256)
@@ -245,12 +229,7 @@ function removeRoute(backend: Backend, artifacts: Artifacts): Route {
         instead: 'ask each node',
       } as const
       const others = membersFor(view, undefined).filter((member) => member !== backend.self)
-      const { answers, missing } = await askNodes<RemovedArtifact>(
-        backend,
-        others,
-        question,
-        signalOf(reply),
-      )
+      const { answers, missing } = await askNodes(backend, others, question, signalOf(reply))
       return { nodes: [...own, ...answers.flatMap(({ nodes }) => nodes)].sort(), missing }
     },
   })

@@ -33,9 +33,7 @@ export function neededFilesRoute(files: FetchesFiles): Route {
     answers: { 200: { shape: fetchedShape }, ...problemAnswers(422, 502) },
     endless: true,
     async handle({ body }) {
-      const { artifacts } = checkBody('list', neededShape.schema, body) as {
-        artifacts: ArtifactSpec[]
-      }
+      const { artifacts } = checkBody('list', neededShape.schema, body)
       await files.fetchAll(artifacts).catch((error: Error) => {
         throw new RequestProblem('unreachable', error.message)
       })

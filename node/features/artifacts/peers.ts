@@ -118,7 +118,7 @@ export async function askPeer(
   return { size, behind: Number(answer.headers[behindHeader] ?? 0), content: answer, from }
 }
 
-interface GivenFile {
+export interface GivenFile {
   readonly sha256: string
   readonly path: string
   readonly size: number

@@ -1,9 +1,15 @@
 /** Files that tasks need: what this node keeps of them, and how agents get them from each other. */
 
 import { Readable } from 'node:stream'
-import type { MemberId } from '../../../protocol/base/id.ts'
 import { limits } from '../../../protocol/base/limits.ts'
-import { integer, literal, object, optional, text } from '../../../protocol/base/schema.ts'
+import {
+  type Infer,
+  integer,
+  literal,
+  object,
+  optional,
+  text,
+} from '../../../protocol/base/schema.ts'
 import { digestSchema, sourceSchema } from '../../../protocol/records/job/artifact.ts'
 import { FilesFailure } from '../../base/archive/failure.ts'
 import { fileType, uploadIn } from '../../http/archive.ts'
@@ -13,7 +19,7 @@ import { problemAnswers, RequestProblem } from '../../http/problem.ts'
 import { objectShape, type Route, route } from '../../http/route.ts'
 import { sendChunks, signalOf } from '../../http/stream.ts'
 import type { Artifacts } from './artifacts.ts'
-import { behindHeader, type Effort, insteadHeader, problemHeader, sizeHeader } from './peers.ts'
+import { behindHeader, insteadHeader, problemHeader, sizeHeader } from './peers.ts'
 import { ArtifactFailure, type ArtifactProblem } from './sources/failure.ts'
 import { Uploads } from './uploads.ts'
 
@@ -35,10 +41,7 @@ const keptShape = objectShape('KeptArtifact', {
   copies: integer(1, 100_000),
 })
 
-export interface KeptArtifact {
-  readonly sha256: string
-  readonly copies: number
-}
+export type KeptArtifact = Infer<typeof keptShape.schema>
 
 const copiesWanted = 2
 
@@ -74,11 +77,7 @@ export function artifactRoutes(artifacts: Artifacts): Route[] {
       answers: { 200: { mediaType: fileType }, ...problemAnswers(404, 422, 502, 507) },
       endless: true,
       async handle({ params, body, request, reply }) {
-        const { source, effort, asker } = checkBody('fetch', fetchShape.schema, body) as {
-          source?: string
-          effort: Effort
-          asker?: MemberId
-        }
+        const { source, effort, asker } = checkBody('fetch', fetchShape.schema, body)
         const { sha256 } = digestIn(params)
         const signal = signalOf(reply)
         const other = asker && uploads.admit(sha256, asker, signal)

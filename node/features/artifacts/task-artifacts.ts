@@ -18,16 +18,10 @@ import { Artifacts } from './artifacts.ts'
 import { ArtifactCare } from './care.ts'
 import { isKeptBy, isKeptElsewhere } from './kept-copies.ts'
 import { askToFetch } from './needed-files.ts'
-import { type AgentLinks, type Cluster, clusterOf, isCarer } from './peers.ts'
+import { type AgentLinks, type Cluster, clusterOf, type GivenFile, isCarer } from './peers.ts'
 import { ArtifactFailure } from './sources/failure.ts'
 import { fileNameOf, thisMachine } from './sources/sources.ts'
 import { ArtifactStore } from './store.ts'
-
-interface KeptElsewhere {
-  readonly sha256: string
-  readonly path: string
-  readonly size: number
-}
 
 export class TaskArtifacts {
   readonly artifacts: Artifacts
@@ -56,7 +50,7 @@ export class TaskArtifacts {
   }
 
   /** Gives a file to so many other nodes. It stays here, too, if this node is one of those that care for it. */
-  async keepElsewhere({ sha256, path, size }: KeptElsewhere, copies: number): Promise<void> {
+  async keepElsewhere({ sha256, path, size }: GivenFile, copies: number): Promise<void> {
     await this.artifacts.accept(sha256, {
       size,
       content: createReadStream(path),

@@ -1,5 +1,4 @@
 /** What is in volumes: copies for other nodes, and archives for people. */
-import { object } from '../../../protocol/base/schema.ts'
 import type { VolumeView } from '../../../protocol/contract/volume-view.ts'
 import { digestSchema } from '../../../protocol/records/job/artifact.ts'
 import type { Backend } from '../../api/backend.ts'
@@ -9,17 +8,14 @@ import { FilesFailure } from '../../base/archive/failure.ts'
 import { archiveType, uploadIn } from '../../http/archive.ts'
 import { flag } from '../../http/parameter.ts'
 import { problemAnswers, RequestProblem } from '../../http/problem.ts'
-import { type Route, route, type Shape } from '../../http/route.ts'
+import { objectShape, type Route, route } from '../../http/route.ts'
 import { sendChunks, signalOf } from '../../http/stream.ts'
 import { RuntimeFailure } from '../../tasks/runtime/runtime.ts'
 import type { VolumeExports } from './exports.ts'
 import { damaged, type VolumeTransfers } from './transfers.ts'
 
-const copyShape: Shape = {
-  name: 'VolumeCopy',
-  /** The copy is named by the digest of its archive. */
-  schema: object({ sha256: digestSchema }),
-}
+/** The copy is named by the digest of its archive. */
+const copyShape = objectShape('VolumeCopy', { sha256: digestSchema })
 
 const problems = problemAnswers(404, 409, 422, 502, 507)
 

@@ -15,6 +15,7 @@ import {
   withDefault,
 } from '../../../../protocol/base/schema.ts'
 import { callerOf, requireRole, requireWholeCluster } from '../../../api/auth/caller.ts'
+import { having } from '../../../base/json/shapes.ts'
 import { shown } from '../../../features/artifacts/sources/download.ts'
 import { readBytes } from '../../../http/body.ts'
 import { commandOf } from '../../shared/commit.ts'
@@ -95,17 +96,14 @@ async function change(call: Call, next: (all: readonly Repository[]) => Reposito
   return listRepositories(call)
 }
 
-const definitionSchema = object(
-  {
-    ...{ name: word, version: word, releaseVersion: withDefault(natural, 0) },
-    ...{ description: withDefault(longText, ''), tags: withDefault(words, []) },
-    ...{ framework: withDefault(boolean(), false), selected: withDefault(boolean(), false) },
-    ...{ config: optional(anything()), resource: optional(anything()) },
-    marathon: optional(object({ v2AppMustacheTemplate: longText })),
-    ...{ postInstallNotes: optional(longText), postUninstallNotes: optional(longText) },
-  },
-  { keepUnknown: true },
-)
+const definitionSchema = having({
+  ...{ name: word, version: word, releaseVersion: withDefault(natural, 0) },
+  ...{ description: withDefault(longText, ''), tags: withDefault(words, []) },
+  ...{ framework: withDefault(boolean(), false), selected: withDefault(boolean(), false) },
+  ...{ config: optional(anything()), resource: optional(anything()) },
+  marathon: optional(object({ v2AppMustacheTemplate: longText })),
+  ...{ postInstallNotes: optional(longText), postUninstallNotes: optional(longText) },
+})
 
 export type Definition = Infer<typeof definitionSchema>
 

@@ -8,6 +8,7 @@ import { slotResources } from '../../../../protocol/records/job/job.ts'
 import { noResources } from '../../../../protocol/records/job/resources.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import type { Backend } from '../../../api/backend.ts'
+import type { Amounts } from '../../../base/amounts.ts'
 import { type Autoscale, knownHere, readAutoscale } from '../../../features/autoscale/routes.ts'
 import { withDefaults } from '../objects/defaults.ts'
 import { type Fields, type KubeObject, timeAt, without } from '../objects/object.ts'
@@ -188,11 +189,7 @@ function sourceField({ type = '' }: Fields): string {
 }
 
 /** They are in the order of the spec, by which kubectl pairs them. One that is not known has no type. */
-function currentMetrics(
-  object: KubeObject,
-  requested: { cpu: number; memory: number },
-  load: Load,
-): Fields[] {
+function currentMetrics(object: KubeObject, requested: Amounts, load: Load): Fields[] {
   const { metrics } = readAutoscaler(object, requested)
   return metricsOf(object).map((each) => {
     const name =
@@ -205,12 +202,7 @@ function currentMetrics(
   })
 }
 
-function currentOf(
-  metric: Metric,
-  value: number,
-  requested: { cpu: number; memory: number },
-  count: number,
-) {
+function currentOf(metric: Metric, value: number, requested: Amounts, count: number) {
   const amount = (number: number, unit: string) => canonicalQuantity(`${Math.round(number)}${unit}`)
   if (metric !== 'cpu' && metric !== 'memory')
     return { averageValue: amount((1000 * value) / Math.max(1, count), 'm') }

@@ -2,7 +2,7 @@
 import { badRequest } from '../schema/status-error.ts'
 import type { Fields, KubeObject, Labels } from './object.ts'
 
-interface Requirement {
+export interface Requirement {
   readonly key: string
   readonly operator: string
   readonly values?: readonly string[]

@@ -1,6 +1,7 @@
 /** What a HorizontalPodAutoscaler becomes: the field `autoscale` of the job that it names. */
 import { limits } from '../../../../protocol/base/limits.ts'
 import type { AutoscaleSpec } from '../../../../protocol/records/job/autoscale.ts'
+import type { Amounts } from '../../../base/amounts.ts'
 import type { JsonObject } from '../../shared/json.ts'
 import { forEver, seconds } from './draft.ts'
 import { Fields, noRemarks, type Remarks } from './fields.ts'
@@ -34,10 +35,7 @@ export function scaledBy(autoscaler: JsonObject): string | undefined {
 }
 
 /** `requested` is what one pod asks for, in millicores and MiB. The object may be of either version. */
-export function readAutoscaler(
-  autoscaler: JsonObject,
-  requested: { readonly cpu: number; readonly memory: number },
-): ReadAutoscaler {
+export function readAutoscaler(autoscaler: JsonObject, requested: Amounts): ReadAutoscaler {
   const remarks = noRemarks()
   const object = new Fields(autoscaler, remarks)
   const spec = object.child('spec')
@@ -87,11 +85,7 @@ const unreadable =
   'cannot be read, so no pod is ever stopped: Starling knows cpu, memory, an AverageValue of requests-per-second, ' +
   `and one External metric with an AverageValue if the annotation ${prometheusAnnotation} names a Service`
 
-function targetsOf(
-  metric: Fields,
-  object: Fields,
-  requested: { readonly cpu: number; readonly memory: number },
-): Targets | undefined {
+function targetsOf(metric: Fields, object: Fields, requested: Amounts): Targets | undefined {
   const type = metric.text('type') ?? ''
   const source = metric.child(type.charAt(0).toLowerCase() + type.slice(1))
   const average = amountOf(source.child('target'), 'averageValue')

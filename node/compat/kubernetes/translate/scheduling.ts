@@ -1,5 +1,6 @@
 /** Reads on which nodes the pods of a workload may run, which they prefer, and how urgent they are. */
 import type { Constraint } from '../../../../protocol/records/job/constraint.ts'
+import type { Requirement as LabelRequirement } from '../objects/selectors.ts'
 import { type JobDraft, unlessEmpty } from './draft.ts'
 import type { Fields } from './fields.ts'
 import { nameOf, objectsOf, type Pod, selects } from './pod.ts'
@@ -53,11 +54,7 @@ export function readScheduling(pod: Pod): JobDraft {
   }
 }
 
-interface Requirement {
-  readonly key: string
-  readonly operator: string
-  readonly values: readonly string[]
-}
+type Requirement = Required<LabelRequirement>
 
 function requirementsOf(term: Fields): Requirement[] {
   return [...term.list('matchExpressions'), ...term.list('matchFields')].map((each) => ({

@@ -7,7 +7,7 @@ import type { Status, TaskState } from '../../../../protocol/frameworks/status.t
 
 // The small messages that all others are made of.
 
-/** Frameworks, offers, agents, tasks, executors and operations all have ids of this form. */
+/** Frameworks, offers, agents, tasks, executors, containers and operations all have ids of this form. */
 export interface Id {
   value: string
 }
@@ -139,12 +139,7 @@ export interface MasterInfo {
 
 // Resources, the offers of them, and what a framework does with an offer.
 
-export interface Resource {
-  name: string
-  type: 'SCALAR' | 'RANGES' | 'SET' | 'TEXT'
-  scalar?: Scalar
-  ranges?: Ranges
-  set?: { item?: string[] }
+export interface Resource extends Omit<Attribute, 'text'> {
   role?: string
   allocation_info?: AllocationInfo
   reservation?: ReservationInfo
@@ -235,22 +230,26 @@ export interface OfferFilters {
 
 // What a framework asks to run.
 
-export interface TaskInfo {
+/** The fields that a task has both in its launch and in the state. */
+interface TaskFields {
   name: string
   task_id: Id
   agent_id: Id
   resources?: Resource[]
-  executor?: ExecutorInfo
-  command?: CommandInfo
   container?: ContainerInfo
   health_check?: HealthCheck
-  check?: Unread
   kill_policy?: KillPolicy
-  data?: Base64
   labels?: Labels
   discovery?: DiscoveryInfo
-  max_completion_time?: DurationInfo
   limits?: { [name: string]: Scalar }
+}
+
+export interface TaskInfo extends TaskFields {
+  executor?: ExecutorInfo
+  command?: CommandInfo
+  check?: Unread
+  data?: Base64
+  max_completion_time?: DurationInfo
 }
 
 export interface TaskGroupInfo {
@@ -403,30 +402,16 @@ export interface CheckStatusInfo {
 }
 
 export interface ContainerStatus {
-  container_id?: ContainerId
+  container_id?: Id
   network_infos?: NetworkInfo[]
 }
 
-export interface ContainerId {
-  value: string
-}
-
-export interface Task {
-  name: string
-  task_id: Id
+export interface Task extends TaskFields {
   framework_id: Id
   executor_id?: Id
-  agent_id: Id
   state: TaskState
-  resources?: Resource[]
   statuses?: TaskStatus[]
-  labels?: Labels
-  discovery?: DiscoveryInfo
-  container?: ContainerInfo
-  health_check?: HealthCheck
-  kill_policy?: KillPolicy
   user?: string
-  limits?: { [name: string]: Scalar }
 }
 
 export interface OperationStatus {
@@ -586,7 +571,7 @@ export interface ExecutorEvent {
     executor_info: ExecutorInfo
     framework_info: FrameworkInfo
     agent_info: AgentInfo
-    container_id?: ContainerId
+    container_id?: Id
   }
   acknowledged?: { task_id: Id; uuid: Base64 }
   launch?: { task: TaskInfo }

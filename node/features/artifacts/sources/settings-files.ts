@@ -1,6 +1,7 @@
 /** Reads the settings files of other programs. One that is missing or cannot be read says nothing. */
 import { readFileSync } from 'node:fs'
 import { attempt } from '../../../base/attempt.ts'
+import type { Environment } from './download.ts'
 
 export function readSettings(...paths: (string | undefined)[]): string[] {
   return paths.flatMap((path) => {
@@ -20,10 +21,7 @@ export function valueIn(text: string, name: string): string | undefined {
 }
 
 /** Fills in variables, as npm does with `${NAME}` and Maven with `${env.NAME}`. */
-export function fillVariables(
-  text: string,
-  env: { readonly [name: string]: string | undefined },
-): string {
+export function fillVariables(text: string, env: Environment): string {
   return text.replace(/\$\{(?:env\.)?([A-Za-z_][A-Za-z0-9_]*)\}/g, (all, name) => env[name] ?? all)
 }
 

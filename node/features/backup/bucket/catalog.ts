@@ -4,19 +4,23 @@
  * An object `ID.manual` marks a backup that somebody has started.
  */
 import { randomBytes } from 'node:crypto'
+import { boolean, type Infer, literal, object } from '../../../../protocol/base/schema.ts'
+import { anyText, whole } from '../../../api/shapes.ts'
 import type { WritableBucket } from './bucket.ts'
 
 /** A backup is given up after this time. */
 export const backupMaxMs = 24 * 3600_000
 
-export interface Listed {
-  readonly id: string
-  readonly at: number
+export const listedSchema = object({
+  id: anyText,
+  at: whole,
   /** It identifies the cluster, so that no cluster deletes the backups of another. */
-  readonly series: string
-  readonly state: 'complete' | 'partial' | 'unfinished'
-  readonly isManual: boolean
-}
+  series: anyText,
+  state: literal('complete', 'partial', 'unfinished'),
+  isManual: boolean(),
+})
+
+export type Listed = Infer<typeof listedSchema>
 
 const namePattern =
   /^((\d{8}T\d{9}Z)-([0-9a-f]{8})-[0-9a-f]{4})(?:\/|\.manual|\.(complete|partial))$/

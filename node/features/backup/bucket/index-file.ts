@@ -6,59 +6,45 @@ import {
   list,
   literal,
   natural,
-  object,
   optional,
   text,
 } from '../../../../protocol/base/schema.ts'
 import { digestSchema } from '../../../../protocol/records/job/artifact.ts'
 import { anyText } from '../../../api/shapes.ts'
+import { having } from '../../../base/json/shapes.ts'
 import { restorableSchema } from '../state/items.ts'
 
-const open = { keepUnknown: true }
-
 /** `bytes` and `sha256` are those of the encrypted data. */
-const blobSchema = object(
-  {
-    key: text({ max: 256, pattern: /^[\w-]+\/\w[\w.-]*$/, hint: 'must be a key of the backup' }),
-    parts: natural,
-    bytes: natural,
-    sha256: digestSchema,
-  },
-  open,
-)
+const blobSchema = having({
+  key: text({ max: 256, pattern: /^[\w-]+\/\w[\w.-]*$/, hint: 'must be a key of the backup' }),
+  parts: natural,
+  bytes: natural,
+  sha256: digestSchema,
+})
 
-const volumeSchema = object(
-  {
-    job: anyText,
-    slot: natural,
-    name: anyText,
-    /** MiB. */
-    size: natural,
-    isOfNode: boolean(),
-    node: anyText,
-    /** It is left out if the volume could not be read. */
-    blob: optional(blobSchema),
-  },
-  open,
-)
+const volumeSchema = having({
+  job: anyText,
+  slot: natural,
+  name: anyText,
+  /** MiB. */
+  size: natural,
+  isOfNode: boolean(),
+  node: anyText,
+  /** It is left out if the volume could not be read. */
+  blob: optional(blobSchema),
+})
 
-export const indexSchema = object(
-  {
-    format: literal('starling-bucket-backup/1'),
-    id: anyText,
-    items: list(restorableSchema, limits.records),
-    files: list(
-      object({ sha256: digestSchema, size: natural, blob: blobSchema }, open),
-      limits.records,
-    ),
-    volumes: list(volumeSchema, limits.records),
-    /** Why it is partial. */
-    problems: optional(list(anyText, limits.records)),
-    /** Set if its agent could not catch up with a quorum. It knew of no complete backup after this time. */
-    knownUntil: optional(natural),
-  },
-  open,
-)
+export const indexSchema = having({
+  format: literal('starling-bucket-backup/1'),
+  id: anyText,
+  items: list(restorableSchema, limits.records),
+  files: list(having({ sha256: digestSchema, size: natural, blob: blobSchema }), limits.records),
+  volumes: list(volumeSchema, limits.records),
+  /** Why it is partial. */
+  problems: optional(list(anyText, limits.records)),
+  /** Set if its agent could not catch up with a quorum. It knew of no complete backup after this time. */
+  knownUntil: optional(natural),
+})
 
 export type Blob = Infer<typeof blobSchema>
 export type SavedVolume = Infer<typeof volumeSchema>

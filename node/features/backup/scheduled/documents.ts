@@ -6,7 +6,6 @@ import {
   list,
   literal,
   natural,
-  object,
   optional,
   type Schema,
   text,
@@ -16,6 +15,7 @@ import { kinds } from '../../../../protocol/records/kinds.ts'
 import type { Backend } from '../../../api/backend.ts'
 import { anyText } from '../../../api/shapes.ts'
 import { readStoredJson } from '../../../base/json/note-file.ts'
+import { having } from '../../../base/json/shapes.ts'
 import { sealedAs } from '../../../tasks/secrets/sealer.ts'
 import { locationFields } from '../bucket/location.ts'
 import { ownDocuments } from '../state/items.ts'
@@ -24,7 +24,6 @@ export const notesMax = 16
 export const noteLength = 512
 export const savedVolumesMax = 2000
 const notes = list(text({ max: noteLength }), notesMax)
-const open = { keepUnknown: true }
 
 export const scheduleFields = {
   ...locationFields,
@@ -37,53 +36,45 @@ export const scheduleFields = {
   exclude: list(text({ min: 1, max: 256 }), 64),
 }
 
-export const scheduleSchema = object(scheduleFields, open)
+export const scheduleSchema = having(scheduleFields)
 
-export const attemptSchema = object(
-  {
-    id: anyText,
-    member: anyText,
-    startedAt: natural,
-    endedAt: optional(natural),
-    state: literal('running', 'complete', 'partial', 'failed'),
-    bytes: natural,
-    problems: notes,
-    /** Volumes that were copied while in use, without a snapshot command. */
-    live: notes,
-    /** Somebody has started it, or it retries such a backup. */
-    isManual: optional(boolean()),
-    isCancelled: optional(boolean()),
-    /** Set while it runs and no data moves. */
-    waitsFor: optional(object({ step: text({ max: noteLength }), since: natural }, open)),
-  },
-  open,
-)
+export const attemptSchema = having({
+  id: anyText,
+  member: anyText,
+  startedAt: natural,
+  endedAt: optional(natural),
+  state: literal('running', 'complete', 'partial', 'failed'),
+  bytes: natural,
+  problems: notes,
+  /** Volumes that were copied while in use, without a snapshot command. */
+  live: notes,
+  /** Somebody has started it, or it retries such a backup. */
+  isManual: optional(boolean()),
+  isCancelled: optional(boolean()),
+  /** Set while it runs and no data moves. */
+  waitsFor: optional(having({ step: text({ max: noteLength }), since: natural })),
+})
 
-const statusSchema = object(
-  {
-    series: anyText,
-    /** When backups were switched on, or got another location or key. */
-    since: natural,
-    last: optional(attemptSchema),
-    /** When the newest complete backup began. */
-    completeAt: optional(natural),
-    /** Attempts since the newest complete backup. */
-    failures: natural,
-    /** The newest complete backup, with hashes of the names of its volumes. */
-    complete: optional(
-      object({ id: anyText, at: natural, volumes: list(natural, savedVolumesMax) }, open),
-    ),
-    /** The member that had the first problem since the last success. */
-    reporter: optional(anyText),
-  },
-  open,
-)
+const statusSchema = having({
+  series: anyText,
+  /** When backups were switched on, or got another location or key. */
+  since: natural,
+  last: optional(attemptSchema),
+  /** When the newest complete backup began. */
+  completeAt: optional(natural),
+  /** Attempts since the newest complete backup. */
+  failures: natural,
+  /** The newest complete backup, with hashes of the names of its volumes. */
+  complete: optional(having({ id: anyText, at: natural, volumes: list(natural, savedVolumesMax) })),
+  /** The member that had the first problem since the last success. */
+  reporter: optional(anyText),
+})
 
 /**
  * When the newest backup with a current state began. The minority side of a network partition writes the status too,
  * but never this.
  */
-const witnessSchema = object({ at: natural }, open)
+const witnessSchema = having({ at: natural })
 
 export type Schedule = Infer<typeof scheduleSchema>
 export type Attempt = Infer<typeof attemptSchema>

@@ -1,14 +1,6 @@
 /** The routes of scheduled backups. */
 import { randomBytes } from 'node:crypto'
-import {
-  boolean,
-  type Infer,
-  list,
-  literal,
-  nullable,
-  object,
-  optional,
-} from '../../../../protocol/base/schema.ts'
+import { type Infer, list, nullable, object, optional } from '../../../../protocol/base/schema.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { cronTimes } from '../../../../protocol/placement/timetable/cron.ts'
 import type { Backend } from '../../../api/backend.ts'
@@ -17,6 +9,7 @@ import { checkBody } from '../../../http/body.ts'
 import { allRights } from '../../../http/need.ts'
 import { problemAnswers, RequestProblem } from '../../../http/problem.ts'
 import { objectShape, type Route, route } from '../../../http/route.ts'
+import { listedSchema } from '../bucket/catalog.ts'
 import {
   attemptSchema,
   scheduleFields as fields,
@@ -30,13 +23,13 @@ import { restorableVolumes } from './status.ts'
 const defaults = { cron: '0 3 * * *', timezone: 'UTC', keep: 14, exclude: [] }
 const listedMax = 10_000
 
+const { credentials, recipient, ...shownFields } = fields
+
 const changeSchema = object({
+  ...fields,
   url: optional(fields.url),
-  endpoint: fields.endpoint,
-  region: fields.region,
-  addressing: fields.addressing,
-  credentials: optional(fields.credentials),
-  recipient: optional(fields.recipient),
+  credentials: optional(credentials),
+  recipient: optional(recipient),
   cron: optional(fields.cron),
   timezone: optional(fields.timezone),
   keep: optional(fields.keep),
@@ -44,18 +37,7 @@ const changeSchema = object({
 })
 
 const shownSchema = object({
-  schedule: nullable(
-    object({
-      url: fields.url,
-      endpoint: fields.endpoint,
-      region: fields.region,
-      addressing: fields.addressing,
-      cron: fields.cron,
-      timezone: fields.timezone,
-      keep: fields.keep,
-      exclude: fields.exclude,
-    }),
-  ),
+  schedule: nullable(object(shownFields)),
   last: optional(attemptSchema),
   completeAt: optional(whole),
   nextAt: optional(whole),
@@ -65,13 +47,6 @@ const shownSchema = object({
 
 export type ShownBackups = Infer<typeof shownSchema>
 
-const listedSchema = object({
-  id: anyText,
-  at: whole,
-  series: anyText,
-  state: literal('complete', 'partial', 'unfinished'),
-  isManual: boolean(),
-})
 const written = { 200: { shape: writtenShape }, ...problemAnswers(409, 503) }
 
 export function scheduleRoutes(backend: Backend, scheduler: BackupScheduler): Route[] {
