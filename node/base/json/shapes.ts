@@ -13,15 +13,12 @@ import {
   type Schema,
   text,
 } from '../../../protocol/base/schema.ts'
+import { attempt } from '../attempt.ts'
 
 /** Returns undefined if the text is no JSON, or has another shape. */
 export function readJson<T>(json: string, schema: Schema<T>): T | undefined {
-  let value: unknown
-  try {
-    value = JSON.parse(json)
-  } catch {
-    return undefined
-  }
+  const value: unknown = attempt(() => JSON.parse(json))
+  if (value === undefined) return undefined
   const checked = check(schema, value)
   return checked.ok ? checked.value : undefined
 }

@@ -4,6 +4,7 @@
  */
 import { constants, deflateRawSync, inflateRawSync } from 'node:zlib'
 import { check, type Schema } from '../../../protocol/base/schema.ts'
+import { attempt } from '../../base/attempt.ts'
 
 /** A request of Kubernetes has up to 3 MiB, and its object may be in a document twice. */
 const unpackedBytesMax = 7 * 1024 * 1024
@@ -39,15 +40,13 @@ export function unpackSized(
   text: string,
   schema: Schema<unknown>,
 ): { content: unknown; bytes: number } | undefined {
-  try {
+  return attempt(() => {
     const json = inflateRawSync(Buffer.from(text, 'base64'), { maxOutputLength: unpackedBytesMax })
     if (hasTooManyValues(json)) return undefined
     // The check's own copy would have the fields in another order.
     const content: unknown = JSON.parse(json.toString())
     return check(schema, content).ok ? { content, bytes: json.length } : undefined
-  } catch {
-    return undefined
-  }
+  })
 }
 
 const [quote, backslash, comma, bracket, brace] = Buffer.from('"\\,[{')

@@ -3,7 +3,6 @@
 import {
   anything,
   boolean,
-  check,
   type Infer,
   list,
   literal,
@@ -26,6 +25,7 @@ import type { Backend } from '../../api/backend.ts'
 import { nodeName } from '../../api/find.ts'
 import { anyText, memberId, toWritten, whole, writtenShape } from '../../api/shapes.ts'
 import { flatMapInSlices } from '../../base/slices.ts'
+import { checkBody } from '../../http/body.ts'
 import { copies, name, parameterProblem } from '../../http/parameter.ts'
 import { problemAnswers, RequestProblem } from '../../http/problem.ts'
 import { objectShape, type Route, route } from '../../http/route.ts'
@@ -235,9 +235,6 @@ function allowedRestoration(backend: Source, conflict: ConflictView, request: Re
   const step = restorationOf(conflict, backend)
   if ('code' in step) throw notRestorable(conflict.id, step)
   if (step.type !== 'submit-job') return step
-  const checked = check(submittedJobSchema, step.spec)
-  if (!checked.ok)
-    throw new RequestProblem('invalid', 'the job is not valid', { issues: checked.issues })
-  requireJobAllowed(callerOf(request), checked.value)
+  requireJobAllowed(callerOf(request), checkBody('job', submittedJobSchema, step.spec))
   return step
 }

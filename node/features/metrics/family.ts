@@ -42,7 +42,7 @@ function sumOf<T>(things: readonly T[], figure: Figure<T>): number | undefined {
   return sum
 }
 
-function writeLabels(labels: Labels): string {
+export function writeLabels(labels: Labels): string {
   const escaped = (value: string): string => value.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n')
   return Object.entries(labels)
     .map(([name, value]) => `${name}="${escaped(String(value))}"`)

@@ -2,6 +2,7 @@
 import { chmod, constants, lstat, mkdir, open } from 'node:fs/promises'
 import { join } from 'node:path'
 import { plainPathOf } from '../../../protocol/records/job/file.ts'
+import { succeeds } from '../../base/attempt.ts'
 import { RuntimeFailure } from '../../tasks/runtime/runtime.ts'
 
 /** Leaves alone what has that name already. A task that runs may put a link there at any time. */
@@ -25,10 +26,7 @@ export async function prepareSubPath(volume: string, subPath: string): Promise<s
   let path = volume
   for (const part of plainPathOf(subPath).split('/')) {
     path = join(path, part)
-    const isNew = await mkdir(path).then(
-      () => true,
-      () => false,
-    )
+    const isNew = await succeeds(mkdir(path))
     if ((await lstat(path)).isSymbolicLink()) {
       const message = `the subPath ${subPath} goes through a symlink: use the target of the link`
       throw new RuntimeFailure('volume-failed', message, true)

@@ -1,6 +1,7 @@
 /** Keeps the zone that Mesos-DNS answers from. A request reads again only what has changed since the last one. */
 import PQueue from 'p-queue'
 import { LruMap } from 'toad-cache'
+import { remembered } from '../../../../protocol/base/remembered.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { rangeOf } from '../../../../protocol/discovery/address-range.ts'
 import type { Grant } from '../../../../protocol/records/access-token.ts'
@@ -15,15 +16,13 @@ export interface KnownZone {
   readonly nodes: ZoneTable['nodes']
 }
 
-const zonesOfViews = new WeakMap<ClusterView, Zones>()
+const zonesOf = remembered((view: ClusterView) => new Zones(view))
 /** A zone is kept for so many different sets of folders. */
 const zonesMax = 16
 
 /** Resolves with the names in the folders of the caller. */
 export function zoneFor(backend: Backend, caller: Grant): Promise<KnownZone> {
-  const view = backend.view()
-  if (!zonesOfViews.has(view)) zonesOfViews.set(view, new Zones(view))
-  return zonesOfViews.get(view)!.of(caller, backend.api())
+  return zonesOf(backend.view()).of(caller, backend.api())
 }
 
 class Zones {

@@ -4,6 +4,7 @@
  */
 import { createHash } from 'node:crypto'
 import { p256 } from '@noble/curves/nist.js'
+import { remembered } from '../../../../protocol/base/remembered.ts'
 import type { Backend } from '../../../api/backend.ts'
 import { certify, type Holder, privateKeyPem } from '../../../cluster/identity/certificate.ts'
 import { uidOf } from '../../shared/uid.ts'
@@ -21,34 +22,28 @@ const clientName = 'front-proxy-client'
 const settings = { namespace: 'kube-system', name: 'extension-apiserver-authentication' }
 
 interface Credentials {
-  readonly keyName: string
   readonly authority: string
   readonly cert: string
   readonly key: string
 }
 
-const made = new WeakMap<Backend['sealer'], Credentials>()
-
 export function proxyCredentials(sealer: Backend['sealer']): Credentials {
-  const known = made.get(sealer)
-  if (known?.keyName === sealer.key) return known
-  const seed = createHash('sha384')
-    .update(sealer.macOf('front proxy authority', sealer.key)!)
-    .digest()
+  return credentialsOf(sealer, sealer.key)
+}
+
+const credentialsOf = remembered((sealer: Backend['sealer'], key: string): Credentials => {
+  const seed = createHash('sha384').update(sealer.macOf('front proxy authority', key)!).digest()
   const issuer: Holder = {
     name: 'Starling front proxy',
     secretKey: p256.utils.randomSecretKey(seed),
   }
   const client: Holder = { name: clientName, secretKey: p256.utils.randomSecretKey() }
-  const credentials = {
-    keyName: sealer.key,
+  return {
     authority: certify(issuer, issuer),
     cert: certify(client, issuer, []),
     key: privateKeyPem(client),
   }
-  made.set(sealer, credentials)
-  return credentials
-}
+})
 
 /** The ConfigMap is there while an APIService is. */
 function settingsIn(state: State): Held[] {

@@ -31,13 +31,14 @@ import { jobsNaming } from '../store/relations.ts'
 import { namespaceOf, type State } from '../store/state.ts'
 import { sortedStems } from '../store/stems.ts'
 import { type Plan, sentenceOf } from '../store/submit.ts'
-import { claimsNamedBy, terms } from '../store/terms.ts'
+import { claimsNamedBy } from '../store/terms.ts'
 import { workloadById } from '../store/workloads.ts'
 import { readClaim } from '../translate/claims.ts'
 import { noRemarks, Fields as ReadFields } from '../translate/fields.ts'
 import { claimsOfJob } from '../translate/native.ts'
 import { age } from './columns.ts'
 import { type Held, heldIn, type Resource, storedKind, storedObjects } from './resource.ts'
+import { isBound } from './stored-only.ts'
 
 interface HeldClaim extends Held {
   readonly stored?: Stored
@@ -109,8 +110,7 @@ function freeVolumeFor(state: State, { storageClassName }: Fields): string | und
   if (!storageClassName) return undefined
   return storedObjects(state, 'persistentvolumes', undefined).find(
     ({ metadata, spec }) =>
-      spec.storageClassName === storageClassName &&
-      state.documents.index.countWith(terms.boundTo(metadata.name)) === 0,
+      spec.storageClassName === storageClassName && !isBound(state, metadata.name),
   )?.metadata.name
 }
 

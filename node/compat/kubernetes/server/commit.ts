@@ -4,6 +4,7 @@
  */
 
 import { minorityWarnings } from '../../../api/minority.ts'
+import { attempt } from '../../../base/attempt.ts'
 import { Overtaken, retryOvertaken } from '../../shared/overtaken.ts'
 import type { Held } from '../kinds/resource.ts'
 import { builtInKind } from '../objects/groups.ts'
@@ -62,7 +63,7 @@ export function writeObject<Answer, Reviewed>(
     if (plan !== undefined) warn(call, [...warnings, ...(await commit(call, plan, isDryRun))])
     return answer()
   }
-  const attempt = async (round: number): Promise<Answer> => {
+  const tryOnce = async (round: number): Promise<Answer> => {
     if (review === undefined) {
       const local = round === 0 && write.isOptimistic && !isDryRun && decideLocally(call, decide)
       if (round === 0 && !local) await readLatest(call)
@@ -75,7 +76,7 @@ export function writeObject<Answer, Reviewed>(
   }
   // Reviewed changes of one object wait for each other, so that they need no second review.
   return store.inTurn(review ? `review ${documentIn(call, name)}` : queue, () =>
-    retryOvertaken(attempt, refusal),
+    retryOvertaken(tryOnce, refusal),
   )
 }
 
@@ -83,13 +84,9 @@ function decideLocally<Answer>(
   call: Call,
   decide: () => Decision<Answer>,
 ): Decision<Answer> | undefined {
-  try {
-    const decision = decide()
-    return rejectsStale(call, decision.plan ?? {}) ? decision : undefined
-  } catch {
-    // The replica may be stale. Otherwise the next decision throws the same.
-    return undefined
-  }
+  // The replica may be stale. Otherwise the next decision throws the same.
+  const decision = attempt(decide)
+  return decision && rejectsStale(call, decision.plan ?? {}) ? decision : undefined
 }
 
 /** Resolves with warnings about jobs that could not follow. Throws what the core has refused. */

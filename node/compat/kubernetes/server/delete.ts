@@ -10,9 +10,8 @@ import type { Held } from '../kinds/resource.ts'
 import { currentResources } from '../kinds/resources.ts'
 import { builtInKind } from '../objects/groups.ts'
 import type { Fields } from '../objects/object.ts'
-import { groupOf, invalid, notAllowed, notFound } from '../objects/refusals.ts'
+import { groupOf, invalid, notAllowed, notFound, withCode } from '../objects/refusals.ts'
 import { checkFields } from '../schema/check.ts'
-import { StatusError } from '../schema/status-error.ts'
 import { documentOf } from '../store/documents.ts'
 import type { State } from '../store/state.ts'
 import { bodyOf, type Call, isDryRun, numberOf, objectIn, success, warn } from './call.ts'
@@ -126,8 +125,7 @@ export function evict(call: Call): Promise<Fields> {
       return { ...removal(call, state, held, options, requireBudget(state, held.object)), answer }
     },
     // `kubectl drain` retries only after a 429.
-    refusal: () =>
-      new StatusError(429, 'TooManyRequests', 'Other evictions are in progress. Try again.'),
+    refusal: () => withCode(429, 'Other evictions are in progress. Try again.'),
   })
 }
 

@@ -8,6 +8,7 @@ import type { Grant } from '../../../../protocol/records/access-token.ts'
 import { callerOf } from '../../../api/auth/caller.ts'
 import { visibleMetrics } from '../../../api/auth/visible.ts'
 import { answerTimeoutMs, ask } from '../../../api/proxy.ts'
+import { writeLabels } from '../../../features/metrics/family.ts'
 import { signalOf } from '../../../http/stream.ts'
 import type { HeldNode } from '../kinds/nodes.ts'
 import { noSuchPath, withCode } from '../objects/refusals.ts'
@@ -65,7 +66,7 @@ async function containerMetrics(state: State): Promise<string> {
     .flatMap(({ namespace, name: pod, job, allocation }) =>
       job.tasks.map(({ name: container, docker }) => ({
         ref: { allocation: allocation!.body.id, task: container },
-        labels: labelsText({ namespace, pod, container, image: docker?.image ?? 'process' }),
+        labels: writeLabels({ namespace, pod, container, image: docker?.image ?? 'process' }),
       })),
     )
   const read = containers.map(async ({ ref, labels }) => {
@@ -75,7 +76,7 @@ async function containerMetrics(state: State): Promise<string> {
   const measured = (await Promise.all(read)).flat()
   const family = (name: string, type: string, amountOf: (of: (typeof measured)[0]) => number) => [
     `# TYPE ${name} ${type}`,
-    ...measured.map((each) => `${name}${each.labels} ${amountOf(each)}`),
+    ...measured.map((each) => `${name}{${each.labels}} ${amountOf(each)}`),
   ]
   const lines = [
     ...family('container_cpu_usage_seconds_total', 'counter', (it) => it.cpuSeconds),
@@ -84,9 +85,4 @@ async function containerMetrics(state: State): Promise<string> {
     ),
   ]
   return `${lines.join('\n')}\n`
-}
-
-function labelsText(labels: { readonly [name: string]: string }): string {
-  const escaped = (value: string) => value.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n')
-  return `{${Object.entries(labels).map(([name, value]) => `${name}="${escaped(value)}"`)}}`
 }

@@ -12,6 +12,7 @@ import { Unconverted } from '../custom/conversion.ts'
 import type { Held } from '../kinds/resource.ts'
 import type { OnError } from '../mount.ts'
 import type { Fields } from '../objects/object.ts'
+import { withCode } from '../objects/refusals.ts'
 import { StatusError } from '../schema/status-error.ts'
 import { authorize } from './authorize.ts'
 import { type Call, isSet, numberOf } from './call.ts'
@@ -69,11 +70,7 @@ export class Watches {
 
   async add(call: Call): Promise<void> {
     if (this.#watchers.size + this.#opening >= watchesMax)
-      throw new StatusError(
-        429,
-        'TooManyRequests',
-        `this agent already serves ${watchesMax} watches: ask another one`,
-      )
+      throw withCode(429, `this agent already serves ${watchesMax} watches: ask another one`)
     const [look, selection] = [new Look(call.store, this.#listings), selectionOf(call)]
     const version = numberOf(call, 'resourceVersion')
     const endsAt =
