@@ -2,13 +2,14 @@
 
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import type { JsonObject } from '../../shared/json.ts'
+import { asJson } from '../../shared/json.ts'
 import { fromFirstAutoscaler, toFirstAutoscaler } from '../kinds/autoscalers.ts'
 import { fromNewEvent, toNewEvent } from '../kinds/new-events.ts'
 import type { Resource } from '../kinds/resource.ts'
 import { withDefaults } from '../objects/defaults.ts'
 import { builtInKind } from '../objects/groups.ts'
 import type { Fields, KubeObject } from '../objects/object.ts'
-import { groupOf } from '../objects/refusals.ts'
+import { groupOf, partsOf } from '../objects/refusals.ts'
 import { selects } from '../objects/selectors.ts'
 import { has } from '../rbac/rules.ts'
 import { groupVersionKind } from '../schema/definitions.ts'
@@ -23,10 +24,6 @@ export type FindKind = (state: State, kind: KindName) => Resource | undefined
 export interface Context {
   readonly state: State
   readonly findKind: FindKind
-}
-
-function versionOf(apiVersion: string): string {
-  return apiVersion.split('/').at(-1)!
 }
 
 export function namespaceObject(state: State, name: string): KubeObject {
@@ -61,7 +58,7 @@ export function wantedVersion(
     .filter((rule) => has(rule.operations, operation) && namesResource(rule, resource, subresource))
     .filter(({ resourceNames = [name] }) => resourceNames.includes(name))
   const names = (rule: Rule, apiVersion: string): boolean =>
-    has(rule.apiGroups, groupOf(apiVersion)) && has(rule.apiVersions, versionOf(apiVersion))
+    has(rule.apiGroups, groupOf(apiVersion)) && has(rule.apiVersions, partsOf(apiVersion).version)
   if (naming.some((rule) => names(rule, resource.apiVersion))) return resource.apiVersion
   if (matchPolicy === 'Exact') return undefined
   for (const rule of naming)
@@ -109,11 +106,7 @@ export async function requestOf(
   const inVersion = (each: KubeObject | null) =>
     each && carriesResource(attempt) ? converted(view, resource, each, apiVersion) : each
   const [object, oldObject] = [await inVersion(attempt.object), await inVersion(attempt.oldObject)]
-  const resourceIn = (of: string) => ({
-    group: groupOf(of),
-    version: versionOf(of),
-    resource: resource.plural,
-  })
+  const resourceIn = (of: string) => ({ ...partsOf(of), resource: resource.plural })
   const optionsKind = `${operation[0]}${operation.slice(1).toLowerCase()}Options`
   return {
     kind: groupVersionKind((object ?? oldObject)!),
@@ -132,8 +125,6 @@ export async function requestOf(
     options:
       operation === 'CONNECT'
         ? null
-        : JSON.parse(
-            JSON.stringify({ apiVersion: 'meta.k8s.io/v1', kind: optionsKind, ...options }),
-          ),
+        : asJson({ apiVersion: 'meta.k8s.io/v1', kind: optionsKind, ...options }),
   }
 }

@@ -2,7 +2,7 @@
 import { belongsToJob } from '../../../../protocol/records/document.ts'
 import { builtInKind } from '../objects/groups.ts'
 import { type KubeObject, timeAt, withMetadata, without } from '../objects/object.ts'
-import { parseDocumentName, type Stored } from '../store/documents.ts'
+import { notePlurals, parseDocumentName, type Stored } from '../store/documents.ts'
 import { foregroundFinalizer, noteFate, orphanFinalizer, ownerTerms } from '../store/owners.ts'
 import type { State } from '../store/state.ts'
 import type { Plan } from '../store/submit.ts'
@@ -11,8 +11,6 @@ import type { Deletion, Held, Resource } from './resource.ts'
 
 /** The finalizer `orphan` goes before the object does. This stays, for dependents that arrive later. */
 const orphaningAnnotation = 'starling/orphans-dependents'
-/** These documents only add to objects that are computed from jobs, and go with those. */
-const notes = ['pods', 'runs']
 
 /** Returns the object as clients write it: without a status that is computed. */
 export function writtenPartOf(resource: Resource, { object }: Held): KubeObject {
@@ -20,7 +18,7 @@ export function writtenPartOf(resource: Resource, { object }: Held): KubeObject 
 }
 
 export function isNote({ name }: Stored): boolean {
-  return notes.includes(parseDocumentName(name)?.plural ?? '')
+  return notePlurals.includes(parseDocumentName(name)?.plural ?? '')
 }
 
 /** An edit of only the metadata of a workload can outlive the concurrent deletion of its job. It is no object. */

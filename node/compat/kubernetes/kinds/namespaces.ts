@@ -5,7 +5,7 @@ import { kinds } from '../../../../protocol/records/kinds.ts'
 import { uidOf } from '../../shared/uid.ts'
 import { withDefaults } from '../objects/defaults.ts'
 import { timeOf } from '../objects/object.ts'
-import { documentOf, statusSuffix } from '../store/documents.ts'
+import { documentOf, notePlurals, statusSuffix } from '../store/documents.ts'
 import { admitLevels, enforcing } from '../store/pod-security.ts'
 import { namespaceOf, type Scope, type State } from '../store/state.ts'
 import { jobIdsIn, jobStems, namespacesIn, type Stems, sortedStems } from '../store/stems.ts'
@@ -51,12 +51,10 @@ export const namespaces: Resource = {
 }
 
 /** Notes about pods and runs are left for a while when their folder is emptied. */
-const notes = ['pods', 'runs']
-
 function pluralsOf({ documents }: State): string[] {
   return documents
     .plurals()
-    .filter((plural) => !notes.includes(plural) && !plural.endsWith(statusSuffix))
+    .filter((plural) => !notePlurals.includes(plural) && !plural.endsWith(statusSuffix))
 }
 
 function contentsOf(state: State, scope: Scope): Stems[] {

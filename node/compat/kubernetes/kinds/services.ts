@@ -71,7 +71,8 @@ export const services: Resource = {
     const { clusterIP } = object.spec
     const written = withNodePorts(state, object, held?.object)
     const spec = clusterIP === 'None' ? written : without(written, 'clusterIP', 'clusterIPs')
-    const { refusals, warnings } = checkService({ ...object, spec })
+    const next = { ...object, spec }
+    const { refusals, warnings } = checkService(next)
     if (refusals.length > 0) throw invalid(services, object.metadata.name, refusals)
     const address = addressOf(state, namedBy(object))
     const isOther = ![undefined, 'None', address].includes(clusterIP)
@@ -79,18 +80,8 @@ export const services: Resource = {
       ? [`spec.clusterIP is ignored: the address is derived from the name, and is ${address}`]
       : []
     const had = new Set(portsOf(held?.object).map(({ nodePort }) => nodePort))
-    const added = portsOf({ ...object, spec }).filter(
-      ({ nodePort }) => nodePort && !had.has(nodePort),
-    )
-    const plan = withRouting(
-      state,
-      stored.write(state, { ...object, spec }, held),
-      namedBy(object),
-      {
-        ...object,
-        spec,
-      },
-    )
+    const added = portsOf(next).filter(({ nodePort }) => nodePort && !had.has(nodePort))
+    const plan = withRouting(state, stored.write(state, next, held), namedBy(object), next)
     // Clients list the addresses of a Service without a selector.
     const remarks = warnings.filter(({ path }) => path !== 'spec.selector')
     return {

@@ -15,6 +15,10 @@ export function groupOf(apiVersion: string): string {
   return apiVersion.slice(0, Math.max(0, apiVersion.indexOf('/')))
 }
 
+export function partsOf(apiVersion: string): { group: string; version: string } {
+  return { group: groupOf(apiVersion), version: apiVersion.slice(apiVersion.indexOf('/') + 1) }
+}
+
 function inGroup(word: string, apiVersion: string): string {
   return [word, groupOf(apiVersion)].filter(Boolean).join('.')
 }

@@ -5,20 +5,14 @@ import { catalogOf } from '../custom/catalog.ts'
 import type { Resource } from '../kinds/resource.ts'
 import { compareVersions } from '../objects/groups.ts'
 import type { Fields } from '../objects/object.ts'
-import { groupOf } from '../objects/refusals.ts'
+import { groupOf, partsOf } from '../objects/refusals.ts'
 import type { State } from '../store/state.ts'
 import { type Extension, extensions } from './extensions.ts'
 import { builtInResources } from './kinds.ts'
-import { subresourcesOf } from './subresources.ts'
+import { subresourcesOf, verbOfMethod } from './subresources.ts'
 
 /** The entries of an APIResourceList by `apiVersion`. They are undefined for an extension API that does not answer. */
 export type Listings = ReadonlyMap<string, readonly Fields[] | undefined>
-
-const verbOfMethod: Fields = { GET: 'get', POST: 'create', PUT: 'update', PATCH: 'patch' }
-
-function partsOf(apiVersion: string) {
-  return { group: groupOf(apiVersion), version: apiVersion.slice(apiVersion.indexOf('/') + 1) }
-}
 
 function entryOf(of: Extension & Partial<Resource>): Fields {
   const { plural, kind, singular = kind.toLowerCase(), verbs, shortNames } = of

@@ -43,7 +43,7 @@ import { create, patch, replace } from './write.ts'
 
 export class Door {
   readonly #backend: Backend
-  readonly #store: Store
+  readonly store: Store
   readonly #listings = new Listings()
   readonly #watches: Watches
   readonly #descriptions: Descriptions
@@ -51,14 +51,10 @@ export class Door {
 
   constructor(backend: Backend, onError: OnError) {
     this.#backend = backend
-    this.#store = new Store(backend, servedWishes)
+    this.store = new Store(backend, servedWishes)
     this.#watches = new Watches(this.#listings, onError)
-    this.#descriptions = new Descriptions(this.#store)
+    this.#descriptions = new Descriptions(this.store)
     this.controllers = [this.#watches.controller, this.#listings.controller]
-  }
-
-  get store(): Store {
-    return this.#store
   }
 
   close(): void {
@@ -68,8 +64,8 @@ export class Door {
 
   /** This is for the agent's own API, where a job can name a service account or a `nodePort`. Throws a problem. */
   async admitJob(grant: Grant, job: JobSpec): Promise<void> {
-    await this.#store.catchUp()
-    const state = this.#store.state()
+    await this.store.catchUp()
+    const state = this.store.state()
     const issues = takenNodePorts(state, job)
     if (issues.length > 0) throw new RequestProblem('invalid', 'the job is not valid', { issues })
     try {
@@ -81,14 +77,14 @@ export class Door {
 
   /** This is for the agent's own routes of conflicts. */
   async lostObjects(conflicts: readonly ConflictView[]): Promise<Map<string, LostObject>> {
-    await this.#store.catchUp()
-    return findLostObjects(this.#store, conflicts)
+    await this.store.catchUp()
+    return findLostObjects(this.store, conflicts)
   }
 
   /** This is for the agent's own `/metrics`. */
   async mayReadMetrics(grant: Grant): Promise<boolean> {
-    await this.#store.catchUp()
-    return mayReadMetrics(this.#store.state(), grant)
+    await this.store.catchUp()
+    return mayReadMetrics(this.store.state(), grant)
   }
 
   /** Returns the body of the answer, or `reply` if it has answered by itself. Throws a StatusError. */
@@ -100,14 +96,14 @@ export class Door {
     // An agent that has not read its journal would say that everything is gone.
     if (!this.#backend.ready())
       throw withCode(503, 'this agent is starting or leaving: try again, or ask another one')
-    await this.#store.catchUp()
+    await this.store.catchUp()
     if (path === cadvisorPath)
-      return byMethod(request, { GET: answerCadvisor })(this.#store.state(), request, reply)
+      return byMethod(request, { GET: answerCadvisor })(this.store.state(), request, reply)
     const isOfCustomKinds = place === undefined || isCustom(place)
     if (place !== undefined && isOfCustomKinds) await this.#fetchDefinition(place)
     if (isOfCustomKinds || place?.plural === definitionsPlural)
-      await readDefinitions(this.#store.state())
-    const state = this.#store.state()
+      await readDefinitions(this.store.state())
+    const state = this.store.state()
     const api =
       isOfCustomKinds && proxiedApis(state).find((each) => apiVersionOf(each) === place?.apiVersion)
     if (place === undefined || (place.plural === undefined && !api)) {
@@ -122,7 +118,7 @@ export class Door {
       reply,
       query,
       backend: this.#backend,
-      store: this.#store,
+      store: this.store,
     }
     return api ? proxy(asked, api, state) : this.#serve(asked, state)
   }
@@ -144,12 +140,12 @@ export class Door {
     if (resource.warning !== undefined) warn(call, [resource.warning])
     const isWrite = request.method !== 'GET' && !wantsUpgrade(request) && subresource !== 'token'
     if (isWrite) return orderedWithEarlierAgents(call, handle)
-    return resource.prepare?.(this.#store, namespace, name).then(handle) ?? handle()
+    return resource.prepare?.(this.store, namespace, name).then(handle) ?? handle()
   }
 
   /** A definition that a client asks for may have just been written at another agent. */
   async #fetchDefinition(place: Place): Promise<void> {
-    const state = this.#store.state()
+    const state = this.store.state()
     const name = `${place.plural}.${groupOf(place.apiVersion)}`
     const document = documentOf(definitionsPlural, { namespace: '', name })
     const isProxied = proxiedApis(state).some((each) => apiVersionOf(each) === place.apiVersion)

@@ -8,9 +8,7 @@ import { rbacGroup, readVerbs, type Wish, writeVerbs } from '../rbac/rules.ts'
 import type { State } from '../store/state.ts'
 import { extensions } from './extensions.ts'
 import { builtInResources } from './kinds.ts'
-import { subresourcesOf } from './subresources.ts'
-
-const verbOfMethod: Fields = { GET: 'get', POST: 'create', PUT: 'update', PATCH: 'patch' }
+import { subresourcesOf, verbOfMethod } from './subresources.ts'
 
 const computed = new WeakMap<Catalog, readonly Wish[]>()
 

@@ -32,6 +32,8 @@ export interface Subresource {
   readonly handlers: { readonly [method: string]: Handler }
 }
 
+export const verbOfMethod: Fields = { GET: 'get', POST: 'create', PUT: 'update', PATCH: 'patch' }
+
 const scale: Subresource = {
   name: 'scale',
   of: scalableKinds,
@@ -69,13 +71,11 @@ const subresources: readonly Subresource[] = [
 ]
 
 export function subresourcesOf(resource: Resource): Subresource[] {
-  const own = [
+  return [
     ...(resource.status === 'subresource' ? [storedStatus] : []),
     ...(resource.scale === undefined ? [] : [scale]),
+    ...subresources.filter(({ of }) => of.includes(builtInKind(resource))),
   ]
-  const isOwn = ({ name }: Subresource): boolean => own.some((each) => each.name === name)
-  const ofKind = subresources.filter(({ of }) => of.includes(builtInKind(resource)))
-  return [...own, ...ofKind.filter((each) => !isOwn(each))]
 }
 
 export function get(call: Call): Fields {

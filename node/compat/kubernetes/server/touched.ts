@@ -9,7 +9,7 @@ import { instancePrefix, subjectOf } from '../../../../protocol/records/service-
 import type { Reading } from '../../shared/reading.ts'
 import type { Resource } from '../kinds/resource.ts'
 import type { Named } from '../objects/object.ts'
-import { parseDocumentName, statusPluralOf } from '../store/documents.ts'
+import { notePlurals, parseDocumentName, statusPluralOf } from '../store/documents.ts'
 import { lastPartOf, namespaceOf, type State } from '../store/state.ts'
 import { parseKey, possibleStems, stemOfJob } from '../store/stems.ts'
 import type { Store } from '../store/store.ts'
@@ -81,9 +81,6 @@ async function jobsIn({ keys, jobs, members }: Changes, reading: Reading<State>)
   return [...jobs, ...written, ...hosted].map(jobOfRun)
 }
 
-/** Clients write these beside the pods and runs of a job. */
-const notes = ['pods', 'runs']
-
 /** The kind must have a `source`. */
 export async function stemsTouched(
   { plural, storedAs = plural, source }: Resource,
@@ -103,7 +100,7 @@ export async function stemsTouched(
       ...(await reading.flatMap(jobs, servicesOf)),
       ...(await reading.flatMap(rerouted, servicesAround)),
     ]
-  const noted = documents.filter((each) => notes.includes(each.plural)).flatMap(possibleStems)
+  const noted = documents.filter((each) => notePlurals.includes(each.plural)).flatMap(possibleStems)
   return [...own, ...noted, ...(await reading.map(jobs, stemOfJob))]
 }
 

@@ -97,6 +97,9 @@ export function statusPluralOf(plural: string): string {
   return `${plural}${statusSuffix}`
 }
 
+/** These documents only add to objects that are computed from jobs, and go with those. */
+export const notePlurals = ['pods', 'runs']
+
 export const statusSuffix = '_status'
 
 export function parseDocumentName(document: string): (Named & { plural: string }) | undefined {

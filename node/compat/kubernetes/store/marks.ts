@@ -2,19 +2,11 @@
  * The labels by which a job says which object it was made from. They also tell whether somebody has changed it from
  * another side since, because one of them is a fingerprint of the rest of the job.
  */
-import { fingerprint } from '../../../../protocol/base/hash.ts'
 import { remembered } from '../../../../protocol/base/remembered.ts'
 import { autoscalerLabel } from '../../../../protocol/contract/autoscale.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
-import { isObject } from '../../shared/json.ts'
-import {
-  type Fields,
-  type KubeObject,
-  type Labels,
-  templateIn,
-  without,
-} from '../objects/object.ts'
-import { jobIdOf } from '../translate/names.ts'
+import { type KubeObject, type Labels, templateIn, without } from '../objects/object.ts'
+import { jobIdOf, printOfValue } from '../translate/names.ts'
 import { namespaceOf } from './state.ts'
 
 const [ofObject, ofTemplate, ofJob] = ['kubernetes.object', 'kubernetes.template', 'kubernetes.job']
@@ -71,11 +63,4 @@ export const hashOf = remembered((job: JobSpec): string => {
 function printOf(job: JobSpec): string {
   const labels = without(job.labels, ofJob, autoscalerLabel)
   return printOfValue({ ...job, count: 0, autoscale: undefined, labels })
-}
-
-/** The order of fields does not count, because a record that has travelled has another one. */
-export function printOfValue(value: unknown): string {
-  const sorted = (fields: Fields) =>
-    Object.fromEntries(Object.entries(fields).sort(([a], [b]) => (a < b ? -1 : 1)))
-  return fingerprint(JSON.stringify(value, (_, each) => (isObject(each) ? sorted(each) : each)))
 }

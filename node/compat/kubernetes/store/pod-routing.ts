@@ -26,20 +26,11 @@ import {
 import type { State } from './state.ts'
 
 /** `labels` is undefined if no client has written any. */
-export function routePod(state: State, pod: Instance, labels: Labels | undefined): Routing {
-  return route(state, pod, labels, false)
-}
-
-/** Takes a pod on an unreachable node out of all Services, and makes it lose against its replacement. */
-export function routeDeletedPod(state: State, pod: Instance): Routing {
-  return route(state, pod, {}, true)
-}
-
-function route(
+export function routePod(
   state: State,
   pod: Instance,
   labels: Labels | undefined,
-  isDeleted: boolean,
+  isDeleted = false,
 ): Routing {
   if (pod.allocation === undefined) return { documents: [], warnings: [] }
   const initial = initialLabels(state, pod)
@@ -69,6 +60,11 @@ function route(
       ...(isPlain ? [] : olderAgentsWarning(state, 'the labels of single pods')),
     ],
   }
+}
+
+/** Takes a pod on an unreachable node out of all Services, and makes it lose against its replacement. */
+export function routeDeletedPod(state: State, pod: Instance): Routing {
+  return routePod(state, pod, {}, true)
 }
 
 function joinOf(state: State, pod: Instance, service: KubeObject): InstanceDocument['joins'][0] {

@@ -35,11 +35,7 @@ export function jobIdOf(kind: string, namespace: string, name: string): string {
 
 /** Ten hexadecimal digits, which change with anything in the template but the order of its keys. */
 export function templateHash(template: Json | undefined): string {
-  const sorted = (_: string, value: unknown) =>
-    isObject(value)
-      ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
-      : value
-  return fingerprint(JSON.stringify(template ?? {}, sorted)).slice(0, 10)
+  return printOfValue(template ?? {}).slice(0, 10)
 }
 
 interface Instance {
@@ -75,4 +71,11 @@ export function podNameOf({ id, tasks }: JobSpec, instance: Instance): string | 
   const kind = workloadKinds.find((each) => last.endsWith(`.${each.toLowerCase()}`))
   const name = kind === undefined ? last : last.slice(0, -kind.length - 1)
   return podName(kind ?? 'Deployment', name, hash, instance)
+}
+
+/** The order of fields does not count, because a record that has travelled has another one. */
+export function printOfValue(value: unknown): string {
+  const sorted = (fields: object) =>
+    Object.fromEntries(Object.entries(fields).sort(([a], [b]) => (a < b ? -1 : 1)))
+  return fingerprint(JSON.stringify(value, (_, each) => (isObject(each) ? sorted(each) : each)))
 }
