@@ -34,6 +34,12 @@ export function existing<T extends object>(site: Site, dialect: Dialect<T>, id: 
   throw new Refusal(404, `${dialect.kind === 'pod' ? 'Pod' : 'App'} '/${id}' does not exist`)
 }
 
+/** Returns the app or the pod that the path names. */
+export function entryIn<T extends object>(call: Call, dialect: Dialect<T>): [Site, Entry<T>] {
+  const site = siteOf(call, idIn(call))
+  return [site, existing(site, dialect, idIn(call))]
+}
+
 export function versionNamed<T extends object>(site: Site, entry: Entry<T>, version: string) {
   const found = versionsOf(site, entry).find(({ at }) => at === Date.parse(version))
   if (found !== undefined) return found
@@ -54,21 +60,16 @@ async function listApps(call: Call) {
 }
 
 function get(call: Call) {
-  const site = siteOf(call, idIn(call))
   const embeds = embedsOf(call, 'tasks', 'lastTaskFailure', 'readiness')
-  return { app: shownApp(site, existing(site, appDialect, idIn(call)), embeds) }
+  return { app: shownApp(...entryIn(call, appDialect), embeds) }
 }
 
 function listVersions(call: Call) {
-  const site = siteOf(call, idIn(call))
-  const versions = versionsOf(site, existing(site, appDialect, idIn(call)))
-  return { versions: versions.map(({ at }) => timeText(at)) }
+  return { versions: versionsOf(...entryIn(call, appDialect)).map(({ at }) => timeText(at)) }
 }
 
 function getVersion(call: Call) {
-  const site = siteOf(call, idIn(call))
-  const entry = existing(site, appDialect, idIn(call))
-  const { definition, at } = versionNamed(site, entry, call.params[1]!)
+  const { definition, at } = versionNamed(...entryIn(call, appDialect), call.params[1]!)
   return shownDefinition(definition, at)
 }
 

@@ -12,7 +12,7 @@ import { planAction, planWrite } from '../store/plan.ts'
 import { type Entry, readEntries, type Site, siteOf } from '../store/site.ts'
 import { versionsOf } from '../store/versions.ts'
 import { podDialect } from '../translate/pod.ts'
-import { existing, versionNamed } from './apps.ts'
+import { entryIn, existing, versionNamed } from './apps.ts'
 import { deploy, isDryRun } from './deploy.ts'
 import { idIn, requireUsable, resolved } from './ids.ts'
 import { presentOf, versionOf } from './shown-tasks.ts'
@@ -32,8 +32,7 @@ export const podRoutes: Routes = [
 ]
 
 function podIn(call: Call): [Site, Entry<Pod>] {
-  const site = siteOf(call, idIn(call))
-  return [site, existing(site, podDialect, idIn(call))]
+  return entryIn(call, podDialect)
 }
 
 export function shownPod({ definition, changedAt }: Entry<Pod>) {

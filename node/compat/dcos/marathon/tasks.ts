@@ -12,7 +12,7 @@ import { request } from '../store/commit.ts'
 import { planWrite } from '../store/plan.ts'
 import { type Entry, readEntries, type Site, siteOf } from '../store/site.ts'
 import { appDialect, portsOf } from '../translate/app.ts'
-import { existing } from './apps.ts'
+import { entryIn, existing } from './apps.ts'
 import { deploy, isDryRun } from './deploy.ts'
 import { idIn } from './ids.ts'
 import { presentOf, shownTask } from './shown-tasks.ts'
@@ -46,8 +46,7 @@ function listOfGroup(call: Call) {
 }
 
 function listOfApp(call: Call) {
-  const site = siteOf(call, idIn(call))
-  return listed(call, async (show) => show(site, existing(site, appDialect, idIn(call))))
+  return listed(call, async (show) => show(...entryIn(call, appDialect)))
 }
 
 async function listed(call: Call, readApps: ReadApps) {

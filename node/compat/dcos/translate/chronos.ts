@@ -6,8 +6,8 @@ import { durationOfSeconds, unlessEmpty } from '../../shared/mesos/program.ts'
 import type { ChronosJob } from '../schema/cron.ts'
 import { constraintsOf, pictureOfConstraints } from './constraints.ts'
 import { type Dialect, fromJson, markLabel, type Surroundings } from './dialect.ts'
-import { mainTaskOf, pictureOfTask, secondsOf } from './picture.ts'
-import { mountsOfRun, nameOfId, pictureOfMounts, runsOf } from './runs.ts'
+import { mainTaskOf, pictureOfMounts, pictureOfTask, secondsOf } from './picture.ts'
+import { mountsOfRun, nameOfId, runsOf } from './runs.ts'
 import { plainZone } from './times.ts'
 
 const unsaid = {

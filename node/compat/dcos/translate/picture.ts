@@ -101,9 +101,8 @@ function environmentOf({ env }: TaskSpec, { labels }: JobSpec) {
   return shown
 }
 
-function volumesOf({ volumes = [] }: JobSpec, { docker }: TaskSpec) {
-  const modeOf = (readOnly: boolean | undefined) => (readOnly ? 'RO' : 'RW')
-  const kept = volumes.filter(({ keep = 'slot' }) => keep === 'slot')
+function volumesOf(job: JobSpec, { docker }: TaskSpec) {
+  const kept = (job.volumes ?? []).filter(({ keep = 'slot' }) => keep === 'slot')
   const persistent = kept.flatMap(({ name, size, path = `/volumes/${name}` }) => {
     const seen = docker?.volumes?.filter((each) => each.name === name) ?? [{ target: path }]
     const mounts = docker === undefined ? [] : seen
@@ -114,11 +113,14 @@ function volumesOf({ volumes = [] }: JobSpec, { docker }: TaskSpec) {
         .map(({ target }) => ({ containerPath: target, hostPath: name, mode: 'RW' })),
     ]
   })
-  const ofNode = (docker?.mounts ?? []).map(({ source, target, readOnly }) => ({
+  return [...persistent, ...pictureOfMounts(job)]
+}
+
+export function pictureOfMounts(job: JobSpec) {
+  return (mainTaskOf(job).docker?.mounts ?? []).map(({ source, target, readOnly }) => ({
     ...{ containerPath: target, hostPath: source },
-    mode: modeOf(readOnly),
+    mode: readOnly ? 'RO' : 'RW',
   }))
-  return [...persistent, ...ofNode]
 }
 
 function healthCheckOf(check: CheckSpec, task: TaskSpec): HealthCheck[] {

@@ -1,6 +1,5 @@
 /** What the jobs of Metronome and Chronos have in common: each is a batch that runs only at its times, or on demand. */
 
-import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import type { Notes } from '../../shared/conversion.ts'
 import type { Mount } from '../../shared/mesos/mounts.ts'
 import { type Program, taskOf } from '../../shared/mesos/program.ts'
@@ -45,11 +44,4 @@ export function mountsOfRun(volumes: readonly Volume[], path: string, notes: Not
       return [{ path: at, target, readOnly: mode === 'RO', hostPath, secret }]
     return notes.refuse(at, 'A run can have only paths of its node, and secrets.') ?? []
   })
-}
-
-export function pictureOfMounts(job: JobSpec) {
-  return (mainTaskOf(job).docker?.mounts ?? []).map(({ source, target, readOnly }) => ({
-    ...{ containerPath: target, hostPath: source },
-    mode: readOnly ? 'RO' : 'RW',
-  }))
 }

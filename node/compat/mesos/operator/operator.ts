@@ -7,22 +7,14 @@ import type { CallerView } from '../../shared/caller-view.ts'
 import { mesosVersion } from '../../shared/mesos/version.ts'
 import { Refusal } from '../../shared/refusal.ts'
 import { shownOperation } from '../translate/reserved.ts'
-import { masterInfoOf } from '../wire/cluster.ts'
+import { masterInfoOf, scalarsOf } from '../wire/cluster.ts'
 import { codecOf } from '../wire/codec.ts'
 import type { Operation } from '../wire/messages.ts'
 import { acceptedBy, readCall } from '../wire/negotiate.ts'
 import { type Call, siteOf } from './call.ts'
 import type { OperatorCall } from './messages.ts'
 import { metricsAt } from './metrics.ts'
-import {
-  agentsAt,
-  frameworksAt,
-  isRemoved,
-  type Picture,
-  pictureOf,
-  scalarsOf,
-  timeOf,
-} from './picture.ts'
+import { agentsAt, frameworksAt, isRemoved, type Picture, pictureOf, timeOf } from './picture.ts'
 import { quotaStatusOf, rolesAt, weightsOf } from './roles.ts'
 import { filesIn, readBytes } from './sandbox.ts'
 import { flagsOf, startTime } from './state.ts'

@@ -9,7 +9,7 @@ import type { CallerView } from '../../shared/caller-view.ts'
 import { mesosVersion } from '../../shared/mesos/version.ts'
 import { builtInFrameworks } from '../translate/framework.ts'
 import { reservedOn, shownRoom } from '../translate/reserved.ts'
-import { agentInfoOf, resourcesOf } from '../wire/cluster.ts'
+import { agentInfoOf, resourcesOf, scalarsOf } from '../wire/cluster.ts'
 import type { ExecutorInfo, Resource, TimeInfo } from '../wire/messages.ts'
 import type { ListedAgent, ListedExecutor, ListedFramework } from './messages.ts'
 import { type ListedTask, readTasks } from './tasks.ts'
@@ -122,11 +122,6 @@ export function amountsOf(resources: readonly Resource[] = []): Amounts {
   return Object.fromEntries(
     scalarNames.map((name) => [name, Math.round(1000 * sum(name)) / 1000]),
   ) as Amounts
-}
-
-export function scalarsOf(amounts: Amounts): Resource[] {
-  const some = Object.entries(amounts).filter(([, value]) => value > 0)
-  return some.map(([name, value]) => ({ name, type: 'SCALAR', scalar: { value } }))
 }
 
 interface Taker {

@@ -64,15 +64,11 @@ export function readBytes(call: Call, path: string, offset: number, length: numb
 async function bytesOf(call: Call, log: Log, offset: number, length: number) {
   const parts: Buffer[] = []
   let size = 0
-  try {
-    for await (const text of textsOf(call, log)) {
-      const bytes = Buffer.from(text)
-      const part = bytes.subarray(Math.max(0, offset - size), Math.max(0, offset + length - size))
-      if (part.length > 0) parts.push(part)
-      size += bytes.length
-    }
-  } catch (error) {
-    explain(error)
+  for await (const text of textsOf(call, log)) {
+    const bytes = Buffer.from(text)
+    const part = bytes.subarray(Math.max(0, offset - size), Math.max(0, offset + length - size))
+    if (part.length > 0) parts.push(part)
+    size += bytes.length
   }
   return { data: Buffer.concat(parts), size }
 }
@@ -81,31 +77,34 @@ async function bytesOf(call: Call, log: Log, offset: number, length: number) {
 export async function readText(call: Call, path: string, offset: number, length: number) {
   const until = offset + Math.min(length, lengthMax)
   let [data, end] = ['', 0]
-  try {
-    for await (const read of textsOf(call, logAt(call, path))) {
-      // Languages count these signs in different ways.
-      const text = read.replace(/[\u{10000}-\u{10ffff}]/gu, '\ufffd')
-      data += text.slice(Math.max(0, offset - end), Math.max(0, until - end))
-      end += text.length
-      if (end >= until) break
-    }
-  } catch (error) {
-    explain(error)
+  for await (const read of textsOf(call, logAt(call, path))) {
+    // Languages count these signs in different ways.
+    const text = read.replace(/[\u{10000}-\u{10ffff}]/gu, '\ufffd')
+    data += text.slice(Math.max(0, offset - end), Math.max(0, until - end))
+    end += text.length
+    if (end >= until) break
   }
   return { data, offset: Math.min(offset, end) }
 }
 
 async function* textsOf({ backend, reply }: Call, { allocation, task, stream }: Log) {
   const signal = signalOf(reply)
-  if (allocation.member === backend.self) {
-    const query = { stream, follow: false, tasks: [task] }
-    for await (const lines of readInstance(backend, allocation, query, signal))
-      yield lines.map(({ text }) => `${text}\n`).join('')
-    return
+  try {
+    if (allocation.member === backend.self) {
+      const query = { stream, follow: false, tasks: [task] }
+      for await (const lines of readInstance(backend, allocation, query, signal))
+        yield lines.map(({ text }) => `${text}\n`).join('')
+      return
+    }
+    const path = `/v1/allocations/${allocation.body.id}/logs?${new URLSearchParams({ task, stream })}`
+    const answer = await ask(backend, allocation.member, path, signal, answerTimeoutMs)
+    if (answer.statusCode === 200) return yield* answer.setEncoding('utf8') as AsyncIterable<string>
+    answer.resume()
+    throw new Refusal(
+      answer.statusCode === 404 ? 404 : 502,
+      'The node of the task has no such log.',
+    )
+  } catch (error) {
+    explain(error)
   }
-  const path = `/v1/allocations/${allocation.body.id}/logs?${new URLSearchParams({ task, stream })}`
-  const answer = await ask(backend, allocation.member, path, signal, answerTimeoutMs)
-  if (answer.statusCode === 200) return yield* answer.setEncoding('utf8') as AsyncIterable<string>
-  answer.resume()
-  throw new Refusal(answer.statusCode === 404 ? 404 : 502, 'The node of the task has no such log.')
 }

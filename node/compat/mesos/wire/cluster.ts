@@ -7,9 +7,13 @@ import type { Backend } from '../../../api/backend.ts'
 import { mesosVersion } from '../../shared/mesos/version.ts'
 import type { AgentInfo, Attribute, Id, MasterInfo, Resource } from './messages.ts'
 
-/** Mesos lists no resource of which there is none. */
 export function resourcesOf({ cpu, memory, disk, gpu }: Resources): Resource[] {
-  return Object.entries({ cpus: cpu / 1000, mem: memory, disk, gpus: gpu })
+  return scalarsOf({ cpus: cpu / 1000, mem: memory, disk, gpus: gpu })
+}
+
+/** Mesos lists no resource of which there is none. */
+export function scalarsOf(amounts: { readonly [name: string]: number }): Resource[] {
+  return Object.entries(amounts)
     .filter(([, value]) => value > 0)
     .map(([name, value]) => ({ name, type: 'SCALAR', scalar: { value } }))
 }
