@@ -43,10 +43,6 @@ export interface Parameter {
   value: string
 }
 
-export interface Parameters {
-  parameter?: Parameter[]
-}
-
 export interface DurationInfo {
   nanoseconds: number
 }
@@ -65,7 +61,6 @@ export interface Url {
   scheme: string
   address: Address
   path?: string
-  query?: Parameter[]
 }
 
 export interface Attribute {
@@ -73,7 +68,6 @@ export interface Attribute {
   type: 'SCALAR' | 'RANGES' | 'SET' | 'TEXT'
   scalar?: Scalar
   ranges?: Ranges
-  set?: { item?: string[] }
   text?: { value: string }
 }
 
@@ -87,14 +81,9 @@ export interface Secret {
   value?: { data: Base64 }
 }
 
-export interface Credential {
-  principal: string
-  secret?: string
-}
-
 export interface Image {
   type: 'APPC' | 'DOCKER'
-  docker?: { name: string; credential?: Credential; config?: Secret }
+  docker?: { name: string; credential?: Unread; config?: Secret }
   cached?: boolean
 }
 
@@ -134,7 +123,6 @@ export interface MasterInfo {
   version?: string
   address?: Address
   domain?: DomainInfo
-  capabilities?: { type?: 'UNKNOWN' | 'AGENT_UPDATE' | 'AGENT_DRAINING' }[]
 }
 
 // Resources, the offers of them, and what a framework does with an offer.
@@ -173,16 +161,11 @@ export interface Volume {
   image?: Image
   source?: {
     type?: 'UNKNOWN' | 'DOCKER_VOLUME' | 'HOST_PATH' | 'SANDBOX_PATH' | 'SECRET' | 'CSI_VOLUME'
-    docker_volume?: { driver?: string; name: string; driver_options?: Parameters }
-    host_path?: { path: string; mount_propagation?: MountPropagation }
+    docker_volume?: { driver?: string; name: string }
+    host_path?: { path: string }
     sandbox_path?: { type?: 'UNKNOWN' | 'SELF' | 'PARENT'; path: string }
     secret?: Secret
-    csi_volume?: Unread
   }
-}
-
-export interface MountPropagation {
-  mode?: 'UNKNOWN' | 'HOST_TO_CONTAINER' | 'BIDIRECTIONAL'
 }
 
 export interface Offer {
@@ -240,7 +223,7 @@ interface TaskFields {
   health_check?: HealthCheck
   kill_policy?: KillPolicy
   labels?: Labels
-  discovery?: DiscoveryInfo
+  discovery?: Unread
   limits?: { [name: string]: Scalar }
 }
 
@@ -264,9 +247,8 @@ export interface ExecutorInfo {
   container?: ContainerInfo
   resources?: Resource[]
   name?: string
-  source?: string
   data?: Base64
-  discovery?: DiscoveryInfo
+  discovery?: Unread
   shutdown_grace_period?: DurationInfo
   labels?: Labels
 }
@@ -324,7 +306,6 @@ export interface DockerInfo {
 export interface NetworkInfo {
   ip_addresses?: { protocol?: 'IPv4' | 'IPv6'; ip_address?: string }[]
   name?: string
-  groups?: string[]
   labels?: Labels
   port_mappings?: { host_port: number; container_port: number; protocol?: string }[]
 }
@@ -342,34 +323,12 @@ export interface HealthCheck {
     scheme?: string
     port: number
     path?: string
-    statuses?: number[]
   }
   tcp?: { protocol?: 'IPv4' | 'IPv6'; port: number }
 }
 
 export interface KillPolicy {
   grace_period?: DurationInfo
-}
-
-export interface DiscoveryInfo {
-  visibility: 'FRAMEWORK' | 'CLUSTER' | 'EXTERNAL'
-  name?: string
-  environment?: string
-  location?: string
-  version?: string
-  ports?: Ports
-  labels?: Labels
-}
-
-export interface Ports {
-  ports?: Port[]
-}
-
-export interface Port {
-  number: number
-  name?: string
-  protocol?: string
-  labels?: Labels
 }
 
 // What has become of tasks and operations.
@@ -386,20 +345,12 @@ export interface TaskStatus {
   timestamp?: number
   uuid?: Base64
   healthy?: boolean
-  check_status?: CheckStatusInfo
   labels?: Labels
   container_status?: ContainerStatus
   unreachable_time?: TimeInfo
 }
 
 export type { TaskState }
-
-export interface CheckStatusInfo {
-  type?: 'UNKNOWN' | 'COMMAND' | 'HTTP' | 'TCP'
-  command?: { exit_code?: number }
-  http?: { status_code?: number }
-  tcp?: { succeeded?: boolean }
-}
 
 export interface ContainerStatus {
   container_id?: Id
@@ -424,7 +375,6 @@ export interface OperationStatus {
 }
 
 export type OperationState =
-  | 'OPERATION_UNSUPPORTED'
   | 'OPERATION_PENDING'
   | 'OPERATION_FINISHED'
   | 'OPERATION_FAILED'
@@ -432,7 +382,6 @@ export type OperationState =
   | 'OPERATION_DROPPED'
   | 'OPERATION_UNREACHABLE'
   | 'OPERATION_GONE_BY_OPERATOR'
-  | 'OPERATION_RECOVERING'
   | 'OPERATION_UNKNOWN'
 
 export interface Operation {
@@ -440,7 +389,6 @@ export interface Operation {
   agent_id?: Id
   info: OfferOperation
   latest_status: OperationStatus
-  statuses?: OperationStatus[]
   uuid: Uuid
 }
 
@@ -484,8 +432,6 @@ export interface SchedulerCall {
                 not_exists?: Unread
                 text_equals?: { value: string }
                 text_not_equals?: { value: string }
-                text_matches?: { regex: string }
-                text_not_matches?: { regex: string }
               }
             }[]
           }[]
@@ -495,36 +441,29 @@ export interface SchedulerCall {
   }
   accept?: { offer_ids?: Id[]; operations?: OfferOperation[]; filters?: Filters }
   decline?: { offer_ids?: Id[]; filters?: Filters }
-  accept_inverse_offers?: { inverse_offer_ids?: Id[]; filters?: Filters }
-  decline_inverse_offers?: { inverse_offer_ids?: Id[]; filters?: Filters }
   revive?: { roles?: string[] }
   kill?: { task_id: Id; agent_id?: Id; kill_policy?: KillPolicy }
   shutdown?: { executor_id: Id; agent_id: Id }
   acknowledge?: { agent_id: Id; task_id: Id; uuid: Base64 }
   acknowledge_operation_status?: {
     agent_id?: Id
-    resource_provider_id?: Id
     uuid: Base64
     operation_id: Id
   }
   reconcile?: { tasks?: { task_id: Id; agent_id?: Id }[] }
   reconcile_operations?: {
-    operations?: { operation_id: Id; agent_id?: Id; resource_provider_id?: Id }[]
+    operations?: { operation_id: Id; agent_id?: Id }[]
   }
   message?: { agent_id: Id; executor_id: Id; data: Base64 }
-  request?: Unread
   suppress?: { roles?: string[] }
   update_framework?: SchedulerCall['subscribe']
 }
 
 export interface SchedulerEvent {
   type?:
-    | 'UNKNOWN'
     | 'SUBSCRIBED'
     | 'OFFERS'
-    | 'INVERSE_OFFERS'
     | 'RESCIND'
-    | 'RESCIND_INVERSE_OFFER'
     | 'UPDATE'
     | 'UPDATE_OPERATION_STATUS'
     | 'MESSAGE'
@@ -557,7 +496,6 @@ export interface ExecutorCall {
 
 export interface ExecutorEvent {
   type?:
-    | 'UNKNOWN'
     | 'SUBSCRIBED'
     | 'LAUNCH'
     | 'LAUNCH_GROUP'
