@@ -12,10 +12,11 @@ import type { Deployment } from '../api/deployments.ts'
 import type { Job, Why } from '../api/jobs.ts'
 import type { Volume } from '../api/volumes.ts'
 import { named } from '../base/named.ts'
-import { type Backups, restoreAdvice } from '../client/backup-words.ts'
 import type { Client } from '../client/client.ts'
 import { compactDuration } from '../client/units.ts'
 import type { Autoscale } from '../features/autoscale/routes.ts'
+import type { ShownBackups } from '../features/backup/scheduled/routes.ts'
+import { restoreAdvice } from '../features/backup/words.ts'
 import type { Conflict } from '../features/conflicts/routes.ts'
 import { type CommonOptions, print, printJson, reading } from './command.ts'
 import { showDeployments } from './deployments.ts'
@@ -50,7 +51,7 @@ interface Status {
   /** How far the files and images are for which instances wait. */
   readonly download?: string | undefined
   readonly volumes?: readonly Volume[]
-  readonly backups?: Backups | undefined
+  readonly backups?: ShownBackups | undefined
   readonly autoscale?: Autoscale | undefined
   readonly conflicts?: readonly Conflict[]
 }
@@ -98,7 +99,7 @@ export function addStatus(program: Command): void {
       volumes,
       // A token for some folders may not read the backups.
       backups: volumes?.some(({ isNodeHere }) => !isNodeHere)
-        ? await client.get<Backups>('/v1/backup-schedule').catch(() => undefined)
+        ? await client.get<ShownBackups>('/v1/backup-schedule').catch(() => undefined)
         : undefined,
       autoscale,
       conflicts: await readKnownConflicts(client, job.id),

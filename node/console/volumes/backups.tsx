@@ -1,6 +1,6 @@
 /** The scheduled backups of the cluster. A token for some folders does not see them. */
-import { describeBackups } from '../../client/backup-words.ts'
 import type { ShownBackups } from '../../features/backup/scheduled/routes.ts'
+import { describeBackups } from '../../features/backup/words.ts'
 import { ask } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
 import { Action } from '../parts/action.tsx'

@@ -9,6 +9,7 @@ import { checkBody } from '../../http/body.ts'
 import { problemAnswers, RequestProblem } from '../../http/problem.ts'
 import { objectShape, type Route, route } from '../../http/route.ts'
 import { type Cluster, send } from './peers.ts'
+import type { TaskArtifacts } from './task-artifacts.ts'
 
 /** After this time the instance moves all the same. */
 const patienceMs = 600_000
@@ -19,11 +20,7 @@ const neededShape = objectShape('NeededFiles', {
 })
 const fetchedShape = objectShape('FetchedFiles', {})
 
-export interface FetchesFiles {
-  fetchAll(artifacts: readonly ArtifactSpec[]): Promise<void>
-}
-
-export function neededFilesRoute(files: FetchesFiles): Route {
+export function neededFilesRoute(files: Pick<TaskArtifacts, 'fetchAll'>): Route {
   return route({
     method: 'POST',
     path,

@@ -69,9 +69,7 @@ const conflictSchema = object({
 
 export type Conflict = Infer<typeof conflictSchema>
 
-export interface Conflicts {
-  readonly items: readonly Conflict[]
-}
+export type Conflicts = Infer<typeof conflictsShape.schema>
 
 const conflictsShape = objectShape('Conflicts', { items: list(conflictSchema, listedMax) })
 const written = { 200: { shape: writtenShape }, ...problemAnswers(404, 503, 507) }

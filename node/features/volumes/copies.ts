@@ -20,8 +20,6 @@ import { mkdir, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import PQueue from 'p-queue'
-import type { MemberId } from '../../../protocol/base/id.ts'
-import type { Event } from '../../../protocol/contract/event.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import type { VolumeView } from '../../../protocol/contract/volume-view.ts'
 import { durationMs } from '../../../protocol/records/job/duration.ts'
@@ -33,6 +31,7 @@ import {
   type VolumeSpec,
 } from '../../../protocol/records/job/volume.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
+import type { Context } from '../../api/feature.ts'
 import { Controller } from '../../base/controller/controller.ts'
 import type { Runtime } from '../../tasks/runtime/runtime.ts'
 import type { TaskArtifacts } from '../artifacts/task-artifacts.ts'
@@ -78,15 +77,12 @@ const systemDisk = {
 }
 export type SnapshotDisk = typeof systemDisk
 
-export interface VolumeCopiesInit {
+export interface VolumeCopiesInit extends Pick<Context, 'self' | 'view' | 'tell'> {
   readonly disk?: SnapshotDisk
-  readonly self: MemberId
   readonly directories: VolumeDirectories
   readonly artifacts: Pick<TaskArtifacts, 'keepElsewhere'> &
     Partial<Pick<TaskArtifacts, 'firstLostElsewhere'>>
   readonly runtimes: Pick<Runtime, 'exec'>
-  view(): ClusterView
-  tell(event: Event): void
 }
 
 interface Attempt {

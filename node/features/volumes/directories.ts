@@ -23,6 +23,7 @@ import type { TaskSpec } from '../../../protocol/records/job/task.ts'
 import { requireUser } from '../../tasks/runtime/command.ts'
 import { removeIfIsolated } from '../../tasks/runtime/isolation/own-files.ts'
 import { type NodeFile, RuntimeFailure, type VolumeMount } from '../../tasks/runtime/runtime.ts'
+import type { TaskArtifacts } from '../artifacts/task-artifacts.ts'
 import { copyIn, copyToMount } from './artifact-copy.ts'
 import { mountMemory, unmountMemory } from './memory.ts'
 import { restoreSnapshot, type StoredArchive } from './restore-snapshot.ts'
@@ -64,10 +65,7 @@ export function temporaryName(volume: string): string {
 const safeName = /^[A-Za-z0-9][A-Za-z0-9._-]*$/
 
 /** The archives of copies. */
-export interface Archives {
-  /** Resolves with the path of the file once this node has it. */
-  fetch(sha256: string): Promise<string>
-}
+export type Archives = Pick<TaskArtifacts, 'fetch'>
 
 export class VolumeDirectories {
   readonly #dataDir: string

@@ -4,11 +4,9 @@
  */
 import { stat, statfs } from 'node:fs/promises'
 import { text } from 'node:stream/consumers'
-import type { MemberId } from '../../../protocol/base/id.ts'
-import type { Event } from '../../../protocol/contract/event.ts'
-import type { ClusterView } from '../../../protocol/contract/view.ts'
 import type { VolumeView } from '../../../protocol/contract/volume-view.ts'
 import { roleOf } from '../../../protocol/records/job/role.ts'
+import type { Context } from '../../api/feature.ts'
 import { freeBytes } from '../../base/archive/room.ts'
 import { backoffMs } from '../../base/backoff.ts'
 import { Controller } from '../../base/controller/controller.ts'
@@ -25,16 +23,13 @@ const pauses = { firstMs: resyncMs / 2, maxMs: 300_000 }
 const busyShare = 1 / 20
 const execMs = 60_000
 
-export interface VolumeSizesInit {
-  readonly self: MemberId
+export interface VolumeSizesInit extends Pick<Context, 'self' | 'view' | 'tell'> {
   readonly directories: VolumeDirectories
   /** On the disk that has the volumes. */
   readonly dataDir: string
   /** An agent that is not root cannot read all that containers write, and asks them. */
   readonly runtimes?: Pick<Runtime, 'exec'>
   readonly timers: Timers
-  view(): ClusterView
-  tell(event: Event): void
 }
 
 interface Turn {

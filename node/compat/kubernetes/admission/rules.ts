@@ -5,7 +5,7 @@ import { storedObjects } from '../kinds/resource.ts'
 import { builtInKind } from '../objects/groups.ts'
 import type { Fields, KubeObject } from '../objects/object.ts'
 import { groupOf } from '../objects/refusals.ts'
-import { has } from '../rbac/rules.ts'
+import { has, type Rule as RoleRule } from '../rbac/rules.ts'
 import type { State } from '../store/state.ts'
 
 export const admissionVersion = 'admissionregistration.k8s.io/v1'
@@ -34,12 +34,9 @@ export interface Attempt extends Requester {
   readonly oldObject: KubeObject | null
 }
 
-export interface Rule {
+export interface Rule extends Pick<RoleRule, 'apiGroups' | 'resources' | 'resourceNames'> {
   readonly operations?: readonly string[]
-  readonly apiGroups?: readonly string[]
   readonly apiVersions?: readonly string[]
-  readonly resources?: readonly string[]
-  readonly resourceNames?: readonly string[]
   readonly scope?: string
 }
 

@@ -4,6 +4,7 @@ import { rangeOf } from '../../../../protocol/discovery/address-range.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import { uidOf } from '../../shared/uid.ts'
 import { withDefaults } from '../objects/defaults.ts'
+import type { ListedAddress } from '../objects/endpoints.ts'
 import { type Fields, keyOf, type Named, timeAt } from '../objects/object.ts'
 import { builtInServices } from '../store/service-routing.ts'
 import type { State } from '../store/state.ts'
@@ -40,10 +41,7 @@ export function builtInService(state: State, named: Named, stored?: Held): Built
   return { object, written: stored?.written ?? 0, changed, isBuiltIn: true }
 }
 
-export interface BuiltInEndpoint {
-  readonly ip: string
-  readonly ports: readonly Fields[]
-}
+export type BuiltInEndpoint = Pick<ListedAddress, 'ip' | 'ports'>
 
 /** The API is at each agent that other machines reach. Where there is none, the address of the Service is listed. */
 export function builtInEndpoints(state: State, { object }: Held): BuiltInEndpoint[] {

@@ -3,6 +3,7 @@ import type { Stamp } from '../../../../protocol/base/id.ts'
 import { type EndpointView, writtenTag } from '../../../../protocol/contract/service.ts'
 import { instanceOf } from '../../../../protocol/network-policy/read-workload.ts'
 import { uidOf } from '../../shared/uid.ts'
+import type { ListedAddress } from '../objects/endpoints.ts'
 import { type Fields, type KubeObject, namedBy } from '../objects/object.ts'
 import { podOfAllocation } from '../store/instances.ts'
 import { hasSelector } from '../store/service-routing.ts'
@@ -13,13 +14,9 @@ import { nodeNameOf } from './pods.ts'
 import type { Held } from './resource.ts'
 
 /** One address of a Service, with the ports that it has there. */
-export interface Target {
+export interface Target extends Omit<ListedAddress, 'path'> {
   /** It tells the targets of a Service apart. */
   readonly uid: string
-  readonly ip: string
-  readonly isReady: boolean
-  readonly about: Fields
-  readonly ports: readonly Fields[]
 }
 
 export interface Selected {

@@ -1,12 +1,10 @@
 /** Where a webhook or an extension API is reached, and where an agent never sends a request. */
 import { isIP, SocketAddress } from 'node:net'
 import { specialUseOf } from '../../../../protocol/discovery/external-address.ts'
-import type { Fields } from '../objects/object.ts'
+import type { Fields, Named } from '../objects/object.ts'
 import type { Remark } from '../translate/fields.ts'
 
-export interface ServiceName {
-  readonly namespace: string
-  readonly name: string
+export interface ServiceName extends Named {
   readonly port?: number
   readonly path?: string
 }

@@ -1,12 +1,10 @@
 /** Finds the instances of a Service that an agent may send a request to. */
+import type { EndpointView } from '../../../../protocol/contract/service.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { nativeNameOf } from '../translate/names.ts'
 import type { ServiceName } from './destination.ts'
 
-export interface Endpoint {
-  readonly host: string
-  readonly port: number
-}
+export type Endpoint = Pick<EndpointView, 'host' | 'port'>
 
 /**
  * Returns only ports of tasks. Addresses that somebody has written into Endpoints do not count, or whoever may write in

@@ -1,6 +1,7 @@
 /** What is served beside the objects: questions that are answered and not stored. Discovery lists this table. */
 
 import { type Caller, callerOf } from '../../../api/auth/caller.ts'
+import type { Resource } from '../kinds/resource.ts'
 import type { Fields } from '../objects/object.ts'
 import { checkFields } from '../schema/check.ts'
 import type { State } from '../store/state.ts'
@@ -9,12 +10,8 @@ import { localReview, subjectReview, tokenReview } from './delegated-reviews.ts'
 import { metrics } from './metrics.ts'
 import { accessReview, rulesReview, selfReview } from './reviews.ts'
 
-export interface Extension {
-  readonly apiVersion: string
-  readonly kind: string
-  readonly plural: string
-  readonly isGlobal?: boolean
-  readonly shortNames?: readonly string[]
+export interface Extension
+  extends Pick<Resource, 'apiVersion' | 'kind' | 'plural' | 'isGlobal' | 'shortNames'> {
   readonly verbs: readonly string[]
   /** The key is the HTTP method. Each handler returns the body of the answer. */
   readonly handlers: { readonly [method: string]: (asked: Asked) => unknown }

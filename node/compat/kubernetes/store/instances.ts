@@ -203,10 +203,7 @@ function versionOf(state: State, owner: Workload | undefined, { isCurrent, body 
   return job ?? owner?.job.activeSpec ?? state.view.stoppedJob(id)?.spec
 }
 
-interface Place {
-  readonly id: string
-  readonly slot: number
-}
+type Place = Pick<AllocationView['body'], 'id' | 'slot'>
 
 function withNote(state: State, owner: Workload | undefined, job: JobSpec, place: Place) {
   const named = nameOf(job, place)

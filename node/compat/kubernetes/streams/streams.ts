@@ -3,15 +3,15 @@
  * the bytes of both sides.
  */
 
-import type { FastifyReply, FastifyRequest } from 'fastify'
+import type { FastifyReply } from 'fastify'
 import { callerOf } from '../../../api/auth/caller.ts'
 import { requireEntryAllowed } from '../../../api/auth/job-reach.ts'
-import type { Backend } from '../../../api/backend.ts'
 import { findAllocation } from '../../../api/find.ts'
 import { explain } from '../../../api/logs.ts'
 import { forward, forwardUpgrade } from '../../../api/proxy.ts'
 import { wantsUpgrade } from '../../../http/upgrade.ts'
 import type { TaskRef } from '../../../tasks/runtime/runtime.ts'
+import type { ContainerCall } from './call.ts'
 import { attach, exec } from './exec.ts'
 import { log } from './log.ts'
 import { portForward } from './port-forward.ts'
@@ -20,10 +20,7 @@ const streams = { log, exec, attach, portforward: portForward }
 
 export type StreamName = keyof typeof streams
 
-export interface StreamRequest {
-  readonly backend: Backend
-  readonly request: FastifyRequest
-  readonly reply: FastifyReply
+export interface StreamRequest extends Pick<ContainerCall, 'backend' | 'request' | 'reply'> {
   readonly pod: string
   /** For `portforward` this is any container of the pod. */
   readonly ref: TaskRef

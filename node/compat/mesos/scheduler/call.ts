@@ -18,12 +18,10 @@ export interface Call extends Connection {
   readonly body: SchedulerCall
 }
 
+export type End = Pick<Status, 'state' | 'reason' | 'message'>
+
 /** Sends the end of a task that has never been written. As in Mesos, that is sent once and is not acknowledged. */
-export function tellEnd(
-  call: Call,
-  task: Update['task'],
-  end: Pick<Status, 'state' | 'reason' | 'message'>,
-) {
+export function tellEnd(call: Call, task: Update['task'], end: End) {
   const view = call.agent.backend.view()
   const status = { ...end, source: 'SOURCE_MASTER', at: view.time() } as const
   call.stream.send(shownEvent(view, call.holder.framework, { type: 'update', task, status }))

@@ -3,6 +3,7 @@ import { digestOfSource } from '../../../features/artifacts/sources/digest.ts'
 import { shown } from '../../../features/artifacts/sources/download.ts'
 import { thisMachine } from '../../../features/artifacts/sources/sources.ts'
 import type { Agent } from '../../shared/agent.ts'
+import type { CommandUri } from '../wire/messages.ts'
 
 const bytesMax = 8 * 1024 ** 3
 const fetchMs = 600_000
@@ -17,11 +18,6 @@ export class Unfetched extends Error {
   override name = 'Unfetched'
 }
 
-interface Uri {
-  readonly value: string
-  readonly cache?: boolean | undefined
-}
-
 export class Digests {
   readonly #agent: Pick<Agent, 'keepFile'>
   /** The key is the URI. A space is added if it may be cached, so a launch without `cache` never gets an old read. */
@@ -32,7 +28,7 @@ export class Digests {
   }
 
   /** Leaves out what is no URL of http or https. Rejects with `Unfetched`. */
-  async of(uris: readonly Uri[]): Promise<Map<string, string>> {
+  async of(uris: readonly CommandUri[]): Promise<Map<string, string>> {
     const digests = new Map<string, string>()
     for (const { value, cache = false } of uris) {
       const uri = value.trim()

@@ -4,17 +4,15 @@ import { type Change, commandOf } from '../../../../protocol/frameworks/changes.
 import { type Executor, executorName } from '../../../../protocol/frameworks/executors.ts'
 import { launching } from '../../../../protocol/frameworks/launch.ts'
 import { put, type Task, taskName } from '../../../../protocol/frameworks/records.ts'
-import { type Status, uuidOf } from '../../../../protocol/frameworks/status.ts'
+import { uuidOf } from '../../../../protocol/frameworks/status.ts'
 import { byMaster } from '../../../../protocol/frameworks/updates.ts'
 import { callerOf, forbidden } from '../../../api/auth/caller.ts'
 import { RequestProblem } from '../../../http/problem.ts'
 import { Invalid } from '../translate/resources.ts'
 import type { ExecutorInfo } from '../wire/messages.ts'
-import { type Call, tellEnd, write } from './call.ts'
+import { type Call, type End, tellEnd, write } from './call.ts'
 import { Unfetched } from './digests.ts'
 import { executorJobOf, issuesText, type Launch, roomJobOf, tasksJobOf } from './jobs.ts'
-
-type End = Pick<Status, 'state' | 'reason' | 'message'>
 
 /** A task's document grows by its kill and its verdict. */
 const growthBytes = 4096

@@ -28,8 +28,8 @@ import type { ReplicaRecord } from '../../../../protocol/replication/store/recor
 import type { NodePath } from '../../../api/network-map.ts'
 import { quorumSchema } from '../../../api/shapes.ts'
 import { having } from '../../../base/json/shapes.ts'
-import type { Backups } from '../../../client/backup-words.ts'
 import { knockResults } from '../../../cluster/network/knock.ts'
+import type { ShownBackups } from '../../backup/scheduled/routes.ts'
 
 /** So many agents are examined, and each knocks at so many nodes: 32 × 32 × 5 = 5,120 short connections at most. */
 export const examinedMax = 32
@@ -110,7 +110,7 @@ export interface Facts {
   /** A snapshot has none, because their state depends on who is alive. */
   readonly jobs?: readonly JobView[]
   readonly volumes?: readonly VolumeView[]
-  readonly backups?: Backups
+  readonly backups?: ShownBackups
   /** The instances that are placed and have not started. */
   readonly pending?: readonly AllocationView[]
   /** Undefined if the mesh has never been on. `ageMs` counts from when it was switched on. */

@@ -5,15 +5,13 @@
 import { createReadStream, createWriteStream } from 'node:fs'
 import { pipeline } from 'node:stream/promises'
 import { createGunzip, createGzip } from 'node:zlib'
+import type { Infer } from '../../../../protocol/base/schema.ts'
 import { anyNumber, having, many, readJson, unlimitedText } from '../../../base/json/shapes.ts'
 import { splitAt } from './split.ts'
 
 const filesPerLine = 1000
 
-export interface Archive {
-  readonly sha256: string
-  readonly bytes: number
-}
+export type Archive = Infer<typeof chainSchema>[number]
 
 export interface SavedFile {
   /** Covers the metadata and the content. */

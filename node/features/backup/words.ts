@@ -1,32 +1,9 @@
 /** Describes the scheduled backups, for the CLI and the console. */
-import { compactBytes, compactDuration } from './units.ts'
-
-export interface Backups {
-  readonly schedule: {
-    readonly url: string
-    readonly endpoint?: string
-    readonly region?: string
-    readonly addressing?: string
-    readonly cron: string
-    readonly timezone: string
-    readonly keep: number
-    readonly exclude: readonly string[]
-  } | null
-  readonly last?: {
-    readonly state: string
-    readonly startedAt: number
-    readonly bytes: number
-    readonly problems: readonly string[]
-    readonly live: readonly string[]
-    readonly waitsFor?: { readonly step: string; readonly since: number }
-  }
-  readonly restorable?: { readonly backup: string; readonly volumes: readonly string[] }
-  readonly completeAt?: number
-  readonly nextAt?: number
-}
+import { compactBytes, compactDuration } from '../../client/units.ts'
+import type { ShownBackups } from './scheduled/routes.ts'
 
 export function describeBackups(
-  { schedule, last, completeAt, nextAt }: Backups,
+  { schedule, last, completeAt, nextAt }: ShownBackups,
   now: number,
 ): string[] {
   if (schedule === null) return ['No backups are scheduled. `starling backups set` schedules them.']
@@ -62,7 +39,7 @@ export function describeBackups(
 
 /** Says how to get back a volume whose node is down. Undefined unless the newest complete backup has it. */
 export function restoreAdvice(
-  backups: Backups | undefined,
+  backups: ShownBackups | undefined,
   { id, job }: { readonly id: string; readonly job: string },
   now: number,
 ): string | undefined {
