@@ -1,6 +1,5 @@
 /** A TLS connection between two nodes that carries WireGuard packets. Like UDP, it drops what it cannot send. */
 import type { TLSSocket } from 'node:tls'
-import type { MemberId } from '../../../../protocol/base/id.ts'
 
 /** `from` and `to` are the mesh addresses of nodes, as numbers. */
 export interface Packet {
@@ -42,7 +41,6 @@ export function decodePackets(bytes: Buffer): { packets: Packet[]; rest: Buffer 
 }
 
 export class RelayLink {
-  readonly member: MemberId
   readonly #socket: TLSSocket
   #queue: Buffer[] = []
   #queuedBytes = 0
@@ -51,8 +49,7 @@ export class RelayLink {
   #silentTicks = 0
   #unusedTicks = 0
 
-  constructor(member: MemberId, socket: TLSSocket) {
-    this.member = member
+  constructor(socket: TLSSocket) {
     this.#socket = socket
     socket.setNoDelay(true)
     socket.on('error', () => socket.destroy())

@@ -123,7 +123,7 @@ export class RelayLinks {
   }
 
   #add(member: MemberId, socket: TLSSocket): RelayLink {
-    const link = new RelayLink(member, socket)
+    const link = new RelayLink(socket)
     const links = [...(this.#links.get(member) ?? []), link]
     if (links.length > linksPerMember) links.shift()!.close()
     this.#links.set(member, links)

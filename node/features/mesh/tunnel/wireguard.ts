@@ -7,7 +7,6 @@ import { spawnDetached } from '../../../tasks/runtime/clean-start.ts'
 import type { Peer, Setup } from './plan.ts'
 
 export interface PeerStats {
-  readonly block: string
   /** WireGuard changes it to wherever the last authentic packet came from. */
   readonly endpoint: string | undefined
   readonly receivedBytes: number
@@ -43,9 +42,8 @@ export class WireGuard {
   async stats(): Promise<Map<string, PeerStats>> {
     const peers = new Map<string, PeerStats>()
     for (const line of (await this.#dump()).trim().split('\n').slice(1)) {
-      const [key, , endpoint, block, , received, sent] = line.split('\t')
+      const [key, , endpoint, , , received, sent] = line.split('\t')
       peers.set(key!, {
-        block: block!,
         endpoint: endpoint === '(none)' ? undefined : endpoint,
         receivedBytes: Number(received),
         sentBytes: Number(sent),
