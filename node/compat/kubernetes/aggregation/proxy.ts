@@ -3,13 +3,14 @@ import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http'
 import { pipeline } from 'node:stream/promises'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Backend } from '../../../api/backend.ts'
+import { readUpTo } from '../../../base/read-up-to.ts'
 import { signalOf } from '../../../http/stream.ts'
 import { wantsUpgrade } from '../../../http/upgrade.ts'
 import { isObject } from '../../shared/json.ts'
 import type { Requester } from '../admission/rules.ts'
 import type { Fields, KubeObject } from '../objects/object.ts'
 import { withCode } from '../objects/refusals.ts'
-import { bodyOf, type Outgoing, send } from '../outbound/request.ts'
+import { type Outgoing, send } from '../outbound/request.ts'
 import { decodeBody } from '../schema/body.ts'
 import { apiVersionOf } from './api-services.ts'
 import { groupHeader, proxyCredentials, userHeader } from './authority.ts'
@@ -91,7 +92,7 @@ export async function discover(backend: Backend, api: KubeObject): Promise<Field
       headers: { accept: 'application/json' },
       signal: AbortSignal.timeout(discoveryMs),
     })
-    const list = decodeBody(await bodyOf(response, discoveryBytesMax), 'application/json')
+    const list = decodeBody(await readUpTo(response, discoveryBytesMax), 'application/json')
     if (response.statusCode !== 200 || !isObject(list)) return undefined
     return ((list.resources ?? []) as Fields[]).filter((each) => typeof each?.name === 'string')
   } catch {

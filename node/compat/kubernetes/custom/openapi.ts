@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto'
 import { forEachInSlices } from '../../../base/slices.ts'
-import { definitionsFrom, groupVersionKind, referenceTo } from '../schema/definitions.ts'
+import { definitionsOf, groupVersionKind, referenceTo } from '../schema/definitions.ts'
 import { info, type OpenApiAnswer, pathsOf } from '../schema/openapi.ts'
 import { metadataShape } from '../schema/types.ts'
 import type { Version } from './catalog.ts'
@@ -18,7 +18,7 @@ export function hashOfVersions(versions: Iterable<Version>): string {
 
 export async function documentOfVersions(versions: readonly Version[]): Promise<OpenApiAnswer> {
   const kinds = versions.map(({ resource }) => ({ ...resource, namespaced: !resource.isGlobal }))
-  const shared = definitionsFrom([metadataShape.type], [], 'v3')
+  const shared = definitionsOf([], 'v3', [metadataShape.type])
   const outline = {
     openapi: '3.0.0',
     info,

@@ -6,7 +6,7 @@
 import { stampAt } from '../../../../protocol/base/id.ts'
 import type { TaskStatus } from '../../../../protocol/records/allocation.ts'
 import { uidOf } from '../../shared/uid.ts'
-import { type KubeObject, referenceTo, timeOf } from '../objects/object.ts'
+import { type KubeObject, referenceTo, timeOf, without } from '../objects/object.ts'
 import { withCode } from '../objects/refusals.ts'
 import type { State } from '../store/state.ts'
 import type { Plan } from '../store/submit.ts'
@@ -16,7 +16,7 @@ import { type HeldPod, isTerminating, pods, podsAt } from './pods.ts'
 import { type Held, type Resource, storedKind } from './resource.ts'
 
 const stored = storedKind('v1', 'Event', 'events')
-const { stems, objectsAt, remove } = stored
+const { stems, objectsAt } = stored
 
 /** As in Kubernetes. */
 export const eventsKeptMs = 3_600_000
@@ -30,12 +30,9 @@ function write(state: State, event: KubeObject, held: Held | undefined): Plan {
 }
 
 export const events: Resource = {
-  apiVersion: 'v1',
-  kind: 'Event',
-  plural: 'events',
+  ...without(stored, 'gone'),
   shortNames: ['ev'],
   write,
-  remove,
   fields: [
     ...['kind', 'name', 'namespace', 'uid', 'apiVersion', 'fieldPath'].map(
       (field) => `involvedObject.${field}`,

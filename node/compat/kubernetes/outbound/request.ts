@@ -101,12 +101,6 @@ async function connectToAny(
   }
 }
 
-/** Rejects if the body is longer than that. */
-export async function bodyOf(response: IncomingMessage, bytesMax: number): Promise<Buffer> {
-  const tooLarge = () => new Error(`the response has more than ${bytesMax} bytes`)
-  return await readUpTo(response, bytesMax, tooLarge)
-}
-
 /** An answer may have a whole object, in base64. */
 const answerBytesMax = 3 * 1024 * 1024
 
@@ -127,7 +121,8 @@ export async function postJson(
       body: Buffer.from(JSON.stringify(review)),
       signal: deadline ? AbortSignal.any([timeout, deadline]) : timeout,
     })
-    const body = await bodyOf(response, answerBytesMax)
+    const tooLarge = () => new Error(`the response has more than ${answerBytesMax} bytes`)
+    const body = await readUpTo(response, answerBytesMax, tooLarge)
     // The body is not shown, because the URL may be that of a server which the client has no access to.
     if (response.statusCode! >= 300)
       throw new Error(`it answered with status ${response.statusCode}`)

@@ -46,15 +46,6 @@ export function referenceTo(type: string, dialect: Dialect): JsonObject {
   return { $ref: `#/${dialect === 'v2' ? 'definitions' : 'components/schemas'}/${fullName(type)}` }
 }
 
-/** The schemas of these kinds and of all that they use, by their full names. */
-export function definitionsOf(kinds: readonly KindName[], dialect: Dialect): JsonObject {
-  return definitionsFrom(
-    kinds.map((kind) => findType(kind)!),
-    kinds,
-    dialect,
-  )
-}
-
 let lastRead: WeakRef<Descriptions> | undefined
 
 /** A client asks for all groups at once, and then for none. */
@@ -65,10 +56,11 @@ function readDescriptions(): Descriptions {
   return descriptions
 }
 
-export function definitionsFrom(
-  roots: readonly string[],
+/** The schemas of these kinds, or of other root types, and of all that they use, by their full names. */
+export function definitionsOf(
   kinds: readonly KindName[],
   dialect: Dialect,
+  roots: readonly string[] = kinds.map((kind) => findType(kind)!),
 ): JsonObject {
   const descriptions = readDescriptions()
   const types = new Set(roots)

@@ -15,10 +15,9 @@ import { requireJobAllowed } from '../../../api/auth/job-reach.ts'
 import { Refusal } from '../../shared/refusal.ts'
 import { toDuration, toName } from '../../shared/values.ts'
 import { toExecutor } from '../executor/messages.ts'
-import { idError } from '../translate/framework.ts'
 import { splitOf } from '../translate/lots.ts'
 import { roomText, totalOf } from '../translate/resources.ts'
-import { demand, within } from '../translate/validation.ts'
+import { checkIds, demand, within } from '../translate/validation.ts'
 import type { ExecutorInfo, Id, TaskInfo } from '../wire/messages.ts'
 import { type Call, write } from './call.ts'
 
@@ -52,15 +51,10 @@ export function executorFor(call: Call, { member, role }: Offer, given: Executor
 }
 
 function check(info: ExecutorInfo & { framework_id: Id }, type: string, framework: string): void {
-  const { executor_id, framework_id, command, shutdown_grace_period: grace } = info
+  const { command, shutdown_grace_period: grace } = info
   demand(type === 'CUSTOM', "'ExecutorInfo.type' must be 'CUSTOM'")
   demand(command, "'ExecutorInfo.command' must be set")
-  const wrongId = idError(executor_id.value)
-  demand(wrongId === undefined, wrongId!)
-  demand(
-    framework_id.value === framework,
-    `ExecutorInfo has an invalid FrameworkID (Actual: ${framework_id.value} vs Expected: ${framework})`,
-  )
+  checkIds(info, framework)
   demand(
     (grace?.nanoseconds ?? 0) >= 0,
     "ExecutorInfo's 'shutdown_grace_period' must be non-negative",

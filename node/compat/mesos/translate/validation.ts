@@ -58,15 +58,10 @@ export function checkAlone({ command, executor }: TaskInfo): void {
 }
 
 export function checkGroup(executor: ExecutorInfo, tasks: readonly TaskInfo[], framework: string) {
-  const { type, command, container, framework_id, executor_id } = executor
+  const { type, command, container } = executor
   demand(type !== undefined, "'ExecutorInfo.type' must be set")
   demand(type !== 'UNKNOWN', 'Unknown executor type')
-  const wrongId = idError(executor_id.value)
-  demand(wrongId === undefined, wrongId!)
-  demand(
-    (framework_id?.value ?? framework) === framework,
-    `ExecutorInfo has an invalid FrameworkID (Actual: ${framework_id?.value} vs Expected: ${framework})`,
-  )
+  checkIds(executor, framework)
   demand(container?.type !== 'DOCKER', 'Docker ContainerInfo is not supported on the executor')
   for (const { task_id, container } of tasks)
     demand(
@@ -82,5 +77,14 @@ export function checkGroup(executor: ExecutorInfo, tasks: readonly TaskInfo[], f
   demand(
     !container?.network_infos?.length,
     "A task group has the network of its node in Starling: leave out the executor's 'network_infos'",
+  )
+}
+
+export function checkIds({ executor_id, framework_id }: ExecutorInfo, framework: string): void {
+  const wrongId = idError(executor_id.value)
+  demand(wrongId === undefined, wrongId!)
+  demand(
+    (framework_id?.value ?? framework) === framework,
+    `ExecutorInfo has an invalid FrameworkID (Actual: ${framework_id?.value} vs Expected: ${framework})`,
   )
 }
