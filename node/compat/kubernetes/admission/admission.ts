@@ -2,7 +2,6 @@
 import { Slices } from '../../../base/slices.ts'
 import { isEqual, type Json } from '../../shared/json.ts'
 import { pods } from '../kinds/pods.ts'
-import { storedObjects } from '../kinds/resource.ts'
 import { withDefaults } from '../objects/defaults.ts'
 import { type Fields, type KubeObject, templateIn, withTemplate } from '../objects/object.ts'
 import { invalid, withCode } from '../objects/refusals.ts'
@@ -126,9 +125,10 @@ export class Admission {
 
   /** They are in the order of the names of their configurations. */
   #webhooks(plural: string): Fields[] {
-    return storedObjects(this.#store.state(), plural, undefined).flatMap(
-      ({ webhooks = [] }) => webhooks,
-    )
+    return this.#store
+      .state()
+      .objects(plural)
+      .flatMap(({ webhooks = [] }) => webhooks)
   }
 
   /** Resolves with undefined if the webhook was not called. */

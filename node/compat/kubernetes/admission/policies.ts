@@ -3,7 +3,6 @@ import { Slices } from '../../../base/slices.ts'
 import { Budget, OverBudget } from '../cel/budget.ts'
 import { compile, messageOf, type Outcome, type Variables } from '../cel/expression.ts'
 import { Converter } from '../cel/values.ts'
-import { storedObjects } from '../kinds/resource.ts'
 import type { Fields, KubeObject } from '../objects/object.ts'
 import { forbidden } from '../objects/refusals.ts'
 import { selects } from '../objects/selectors.ts'
@@ -36,7 +35,7 @@ export async function enforcePolicies(
 ): Promise<string[]> {
   const [slices, converter] = [new Slices(), new Converter()]
   const warnings: string[] = []
-  for (const binding of storedObjects(contextNow().state, plurals.bindings, undefined)) {
+  for (const binding of contextNow().state.objects(plurals.bindings)) {
     const { policyName: name, validationActions } = binding.spec
     const context = contextNow()
     const document = documentOf(plurals.policies, { namespace: '', name })

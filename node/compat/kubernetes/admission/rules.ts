@@ -1,7 +1,6 @@
 /** Which requests the rules of a webhook or a policy name. This is all that other requests pay for admission. */
 
 import type { Resource } from '../kinds/resource.ts'
-import { storedObjects } from '../kinds/resource.ts'
 import { builtInKind } from '../objects/groups.ts'
 import type { Fields, KubeObject } from '../objects/object.ts'
 import { groupOf } from '../objects/refusals.ts'
@@ -73,7 +72,7 @@ export function rulesIn({ webhooks = [], spec }: KubeObject): Rule[] {
 export function hasRulesFor(state: State, resource: Resource, subresource?: string): boolean {
   const rules = state.once('admission rules', () =>
     [plurals.mutating, plurals.validating, plurals.policies]
-      .flatMap((plural) => storedObjects(state, plural, undefined))
+      .flatMap((plural) => state.objects(plural))
       .flatMap(rulesIn),
   )
   return (

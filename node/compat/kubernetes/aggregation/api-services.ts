@@ -1,6 +1,6 @@
 /** APIServices as objects. Each hands one version of a group to a Service, and proxy.ts forwards the requests. */
 import { age } from '../kinds/columns.ts'
-import { type Resource, storedKind, storedObjects, withStatus } from '../kinds/resource.ts'
+import { type Resource, storedKind, withStatus } from '../kinds/resource.ts'
 import { isCustom } from '../objects/groups.ts'
 import { condition, type Fields, type KubeObject } from '../objects/object.ts'
 import { invalid } from '../objects/refusals.ts'
@@ -60,7 +60,7 @@ function isProxied(object: KubeObject): boolean {
 }
 
 export function proxiedApis(state: State): KubeObject[] {
-  return storedObjects(state, stored.plural, undefined).filter(isProxied)
+  return state.objects(stored.plural).filter(isProxied)
 }
 
 function availabilityOf(state: State, object: KubeObject): Fields {

@@ -37,7 +37,7 @@ import { readClaim } from '../translate/claims.ts'
 import { noRemarks, Fields as ReadFields } from '../translate/fields.ts'
 import { claimsOfJob } from '../translate/native.ts'
 import { age } from './columns.ts'
-import { type Held, heldIn, type Resource, storedKind, storedObjects } from './resource.ts'
+import { type Held, heldIn, type Resource, storedKind } from './resource.ts'
 import { isBound } from './stored-only.ts'
 
 interface HeldClaim extends Held {
@@ -108,10 +108,12 @@ function write(state: State, object: KubeObject, held: HeldClaim | undefined): P
 /** Returns the name of a PersistentVolume of the claim's class that no other claim has. */
 function freeVolumeFor(state: State, { storageClassName }: Fields): string | undefined {
   if (!storageClassName) return undefined
-  return storedObjects(state, 'persistentvolumes', undefined).find(
-    ({ metadata, spec }) =>
-      spec.storageClassName === storageClassName && !isBound(state, metadata.name),
-  )?.metadata.name
+  return state
+    .objects('persistentvolumes')
+    .find(
+      ({ metadata, spec }) =>
+        spec.storageClassName === storageClassName && !isBound(state, metadata.name),
+    )?.metadata.name
 }
 
 /** The jobs that name the claim now. */

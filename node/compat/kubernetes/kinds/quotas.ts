@@ -10,7 +10,7 @@ import { folderOf } from '../translate/names.ts'
 import { amountOf, inUnits, mib } from '../translate/resources.ts'
 import { priorityOfValue } from '../translate/scheduling.ts'
 import { age } from './columns.ts'
-import { type Resource, storedKind, storedObjects, withStatus } from './resource.ts'
+import { type Resource, storedKind, withStatus } from './resource.ts'
 
 type Limit = NonNullable<Quota['limit']>
 
@@ -77,9 +77,9 @@ function stepsFor(state: State, next: KubeObject | undefined, before: KubeObject
   if (namesIn(next).length + namesIn(before).length === 0) return []
   const folder = folderOf(namespace!)
   const held = state.view.quotas().quotas.find((each) => each.folder === folder)
-  const others = storedObjects(state, stored.plural, namespace).filter(
-    ({ metadata }) => metadata.name !== own,
-  )
+  const others = state
+    .objects(stored.plural, namespace)
+    .filter(({ metadata }) => metadata.name !== own)
   const limit: Limit = {}
   for (const object of [...others, ...(next ? [next] : [])])
     for (const [measure, amount] of amountsIn(object))
@@ -153,9 +153,9 @@ export const priorityClasses: Resource = {
   write(state, object) {
     const { metadata, value = 0, preemptionPolicy } = object
     const priority = priorityOfValue(value)
-    const alike = storedObjects(state, classes.plural, undefined).find(
-      (other) => other.metadata.name !== metadata.name && isAlike(other.value ?? 0, value),
-    )
+    const alike = state
+      .objects(classes.plural)
+      .find((other) => other.metadata.name !== metadata.name && isAlike(other.value ?? 0, value))
     const isIdle = !state.view.quotas().isPreempting && preemptionPolicy !== 'Never' && value > 0
     const warnings = [
       alike &&

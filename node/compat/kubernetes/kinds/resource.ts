@@ -141,10 +141,6 @@ export function storedKind(apiVersion: string, kind: string, plural: string, war
   }
 }
 
-export function storedObjects(state: State, plural: string, scope: Scope): KubeObject[] {
-  return state.stored(plural, scope).map((each) => each.content().object)
-}
-
 export function withStatus(held: Held, status: object): Held {
   return { ...held, object: { ...held.object, status } }
 }

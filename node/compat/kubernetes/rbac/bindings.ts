@@ -26,14 +26,10 @@ export function groupsOf({ user, groups = [] }: Identity): string[] {
   return [...new Set([...groups, ...ofAccount, everybody])]
 }
 
-function objectsOf(state: State, plural: string, scope: Scope): KubeObject[] {
-  return state.stored(plural, scope).map((each) => each.content().object)
-}
-
 /** A stored role that has the name of a built-in one is of an earlier release, and does not count. */
 export function clusterRoles(state: State): ReadonlyMap<string, KubeObject> {
   return state.once('cluster roles', () => {
-    const all = [...objectsOf(state, 'clusterroles', undefined), ...builtInRoles]
+    const all = [...state.objects('clusterroles'), ...builtInRoles]
     return new Map(all.map((role) => [role.metadata.name, role]))
   })
 }
@@ -63,8 +59,8 @@ export function rulesOfBinding(state: State, binding: KubeObject): Rule[] | unde
 
 /** Returns the bindings that count in the namespace, or those of the whole cluster if none is given. */
 function bindingsIn(state: State, namespace: Scope): KubeObject[] {
-  const own = namespace === undefined ? [] : objectsOf(state, 'rolebindings', namespace)
-  return [...builtInBindings, ...objectsOf(state, 'clusterrolebindings', undefined), ...own]
+  const own = namespace === undefined ? [] : state.objects('rolebindings', namespace)
+  return [...builtInBindings, ...state.objects('clusterrolebindings'), ...own]
 }
 
 /** Returns the service account that a subject of the binding names. A group of accounts has no name. */
@@ -100,7 +96,7 @@ export function rulesFor(state: State, identity: Identity, namespace: Scope): Ru
 
 /** Returns the bindings that give the account something outside of its namespace. It need not exist. */
 export function outerBindings(state: State, account: Account): KubeObject[] {
-  const all = [...bindingsIn(state, undefined), ...objectsOf(state, 'rolebindings', undefined)]
+  const all = [...bindingsIn(state, undefined), ...state.objects('rolebindings')]
   return all.filter((binding) => {
     const { namespace } = binding.metadata
     const identity = { user: userOfAccount(account) }

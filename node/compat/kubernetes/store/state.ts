@@ -17,6 +17,7 @@ import { kinds } from '../../../../protocol/records/kinds.ts'
 import type { NodeBody } from '../../../../protocol/records/node.ts'
 import type { Backend } from '../../../api/backend.ts'
 import { isEqual } from '../../shared/json.ts'
+import type { KubeObject } from '../objects/object.ts'
 import type { Wish } from '../rbac/rules.ts'
 import type { Content, Documents, Stored } from './documents.ts'
 
@@ -55,6 +56,10 @@ export class State {
 
   stored(plural: string, scope: Scope): Stored[] {
     return this.documents.storedAs(plural, scope)
+  }
+
+  objects(plural: string, scope?: Scope): KubeObject[] {
+    return this.stored(plural, scope).map((each) => each.content().object)
   }
 
   /** Returns the documents that have a term of terms.ts, sorted by name. */
