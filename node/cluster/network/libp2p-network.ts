@@ -406,14 +406,13 @@ class Libp2pNetwork implements Network {
   /** Tells our own parts of links too. After the stop, nobody is told anything. */
   #whileRunning(handlers: NetworkHandlers): NetworkHandlers {
     return {
-      addressesOf: (member) => handlers.addressesOf(member),
+      ...handlers,
       onMessage: (from, bytes) => {
         if (this.#parts !== undefined) handlers.onMessage(from, bytes)
       },
       onGossip: (bytes) => {
         if (this.#parts !== undefined) handlers.onGossip(bytes)
       },
-      onStream: (from, stream) => handlers.onStream(from, stream),
       onLinkOpened: (member) => {
         this.#parts?.index.onLinkOpened()
         if (this.#parts !== undefined) handlers.onLinkOpened(member)
