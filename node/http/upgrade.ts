@@ -6,7 +6,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
-import { type WebSocket, WebSocketServer } from 'ws'
+import type { WebSocket } from 'ws'
 import { http } from '../base/http.ts'
 import { httpLimits } from '../base/limits.ts'
 import { RequestProblem } from './problem.ts'
@@ -37,12 +37,14 @@ export function routeUpgrades(app: FastifyInstance): void {
 }
 
 /** Makes the request a WebSocket that speaks this protocol, which the client has offered. */
-export function acceptWebSocket(
+export async function acceptWebSocket(
   request: FastifyRequest,
   reply: FastifyReply,
   protocol: string,
   onOpen: (socket: WebSocket) => void,
-): FastifyReply {
+): Promise<FastifyReply> {
+  // Most agents never get a WebSocket, so they do not load the library.
+  const { WebSocketServer } = await import('ws')
   const options = {
     noServer: true,
     clientTracking: false,

@@ -22,7 +22,7 @@ export function answerExec(
   ref: TaskRef,
   { command = shell, tty = false }: ExecQuery,
   { request, reply }: Pick<Call<ParametersOf>, 'request' | 'reply'>,
-): FastifyReply {
+): Promise<FastifyReply> {
   requireWebSocket(request, channelProtocol)
   admitSession(request.raw.socket)
   return acceptWebSocket(request, reply, channelProtocol, (socket) => {

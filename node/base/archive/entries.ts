@@ -2,6 +2,7 @@
 import type { Readable, Writable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { extract, type Headers } from 'tar-stream'
+import { partsOf } from './entry-name.ts'
 import { FilesFailure } from './failure.ts'
 
 /** The rights that a copy keeps. Without the others nobody runs a program with the rights of who has copied it. */
@@ -44,14 +45,6 @@ function isReadable({ type, pax }: Headers & { pax?: object }): boolean {
 function unreadable({ name }: Headers): FilesFailure {
   const message = `the archive has ${name} in a format that is not supported; create it without --sparse`
   return new FilesFailure('copy-impossible', message)
-}
-
-/** The parts of a name in an archive. Nobody who means well names a place outside of the archive. */
-export function partsOf(name: string): string[] {
-  const parts = name.split('/').filter((part) => part !== '' && part !== '.')
-  if (name.startsWith('/') || parts.includes('..'))
-    throw new FilesFailure('copy-impossible', `the archive has ${name}, which is outside of it`)
-  return parts
 }
 
 /** An archive of one thing: its first entry, such as `logs/`. All others are in that. */

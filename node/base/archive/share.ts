@@ -19,7 +19,7 @@ import {
   utimes,
 } from 'node:fs/promises'
 import { join, relative } from 'node:path'
-import { partsOf } from './entries.ts'
+import { partsOf } from './entry-name.ts'
 import { FilesFailure, failureOf } from './failure.ts'
 import type { Owner } from './readdress.ts'
 

@@ -6,7 +6,6 @@ import { join } from 'node:path'
 import { PassThrough, type Readable, type Writable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
-import { pack } from 'tar-stream'
 import type { FilesReport, FilesTask } from '../../base/archive/task.ts'
 import { spawn } from '../../base/spawn.ts'
 import { withoutOurFiles } from './clean-start.ts'
@@ -28,7 +27,8 @@ export interface CopyTo {
   readonly archive: Readable
 }
 
-export function archiveOfTexts(texts: readonly TextFile[]): Readable {
+export async function archiveOfTexts(texts: readonly TextFile[]): Promise<Readable> {
+  const { pack } = await import('tar-stream')
   const archive = pack()
   for (const { path, text, executable } of texts)
     archive.entry({ name: path.replace(/^\//, ''), mode: executable ? 0o755 : 0o644 }, text)

@@ -40,7 +40,10 @@ export interface Protocols {
 }
 
 /** Switches to a protocol that the client offers. Throws a 400 if there is none. */
-export function upgrade({ request, reply }: ContainerCall, protocols: Protocols): FastifyReply {
+export async function upgrade(
+  { request, reply }: ContainerCall,
+  protocols: Protocols,
+): Promise<FastifyReply> {
   const { headers, socket } = request.raw
   const chosen = protocols.webSocket.find((each) => offeredProtocols(request).includes(each))
   const offered = String(headers['x-stream-protocol-version']).split(/, */)

@@ -13,13 +13,13 @@ const version4 = 'v4.channel.k8s.io'
 /** So long Kubernetes waits for a client to open its streams. */
 const streamsMs = 30_000
 
-export function exec(call: ContainerCall): FastifyReply {
+export function exec(call: ContainerCall): Promise<FastifyReply> {
   const command = call.query.getAll('command')
   if (command.length === 0) throw badRequest('you must specify at least one command')
   return talk(call, (client) => call.backend.converse(call.ref, { ...client, command }))
 }
 
-export function attach(call: ContainerCall): FastifyReply {
+export function attach(call: ContainerCall): Promise<FastifyReply> {
   const { engine } = call.backend
   if (engine === undefined || taskOf(call)?.containerId === null)
     throw badRequest(
@@ -29,7 +29,10 @@ export function attach(call: ContainerCall): FastifyReply {
   return talk(call, (client) => engine.attach(call.ref, client).then(() => 0))
 }
 
-function talk(call: ContainerCall, run: (client: Client) => Promise<number>): FastifyReply {
+function talk(
+  call: ContainerCall,
+  run: (client: Client) => Promise<number>,
+): Promise<FastifyReply> {
   if (taskOf(call)?.state !== 'running') throw badRequest(`${call.title} is not running`)
   const tty = isSet(call.query, 'tty')
   const asked = ['stdin', 'stdout', ...(tty ? [] : ['stderr'])].filter((name) =>

@@ -21,7 +21,7 @@ const portsLimit = 32
 
 type Connect = (port: number) => Promise<Socket>
 
-export function portForward(call: ContainerCall): FastifyReply {
+export function portForward(call: ContainerCall): Promise<FastifyReply> {
   const offered = offeredProtocols(call.request)
   const ports = offered.length === 0 || offered.includes(tunnel) ? [] : portsIn(call.query)
   const connect = (port: number) => connectToTask(call.backend, call.ref, port)

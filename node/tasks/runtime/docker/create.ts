@@ -214,7 +214,7 @@ export class ContainerCreator {
 
   /** Writes the files that come from texts in the job. The engine makes the directories that are missing. */
   async #writeTexts(container: string, { texts = [], links }: TaskStart): Promise<void> {
-    if (texts.length > 0) await this.#put(container, archiveOfTexts(texts))
+    if (texts.length > 0) await this.#put(container, await archiveOfTexts(texts))
     const linked = (await links) ?? []
     if (linked.length === 0) return
     const archive = pack()

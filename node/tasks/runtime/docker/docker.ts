@@ -260,7 +260,7 @@ class DockerRuntime implements Runtime {
 
   async writeTexts(ref: TaskRef, texts: readonly TextFile[]): Promise<void> {
     const container = this.#docker.getContainer(await this.#runningId(ref))
-    await ask('copy-failed', container.putArchive(archiveOfTexts(texts), { path: '/' }))
+    await ask('copy-failed', container.putArchive(await archiveOfTexts(texts), { path: '/' }))
   }
 
   async observe(): Promise<ObservedTask[]> {

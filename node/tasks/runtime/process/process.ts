@@ -251,7 +251,7 @@ class LocalProcesses implements ProcessRuntime {
   async writeTexts(ref: TaskRef, texts: readonly TextFile[]): Promise<void> {
     const { record, paths, exit } = await this.#running(ref)
     const own = { record: { ...record, directory: paths.work }, exit }
-    await copyTo(ref, own, { path: '.', as: 'into', archive: archiveOfTexts(texts) })
+    await copyTo(ref, own, { path: '.', as: 'into', archive: await archiveOfTexts(texts) })
   }
 
   async observe(): Promise<ObservedTask[]> {
