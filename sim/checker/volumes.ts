@@ -322,6 +322,9 @@ export class VolumeChecker implements VolumeWatcher {
       this.changes[reason]++
       if (reason === 'partitioned') isFork = true
       else replaced.add(last)
+      // After the deletion of a successor, the next one takes the place of the same lost volume.
+      const lost = followed?.directory?.dataset
+      if (reason === 'deleted' && lost && this.#replaced.get(last)?.has(lost)) replaced.add(lost)
     }
     // Also a volume on trial is one of the slot's two from now on.
     if (isFork) slot.current.add(dataset)
