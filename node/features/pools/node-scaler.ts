@@ -26,7 +26,7 @@ const failureShownMs = 600_000
 const resyncMaxMs = 5000
 
 export interface NodeScalerInit {
-  readonly backend: Pick<Backend, 'self' | 'view' | 'request' | 'ready'>
+  readonly backend: Pick<Backend, 'self' | 'view' | 'request' | 'ready' | 'sealer'>
   readonly logger: Pick<Logger, 'info' | 'warn'>
   readonly timers: Timers
   readonly runHook?: typeof run
@@ -82,6 +82,7 @@ export class NodeScaler {
           quorum: absent === undefined ? 'all' : 'all-but-one',
           isStillDue: async () => {
             await evacuate(id)
+            this.#requireAllKeys()
             return isEmpty() && absence(backend.view(), 'all') === absent
           },
           carryOut: async () => (await this.#take(step)) && this.#removed.add(id),
@@ -90,6 +91,19 @@ export class NodeScaler {
     } finally {
       if (!this.#removed.has(id)) await this.#undo(step)
     }
+  }
+
+  /** After a rotation on each side of a network partition, the machine may have the only copy of a key. */
+  #requireAllKeys(): void {
+    const { backend } = this.#init
+    const view = backend.view()
+    const keys = [
+      ...view.secrets().map(({ sealed }) => sealed.key),
+      ...view.documents().flatMap(({ body }) => body.key ?? []),
+    ]
+    const missing = keys.find((key) => backend.sealer.standingOf({ key }) === 'unknown')
+    if (missing !== undefined)
+      throw new Error(`no machine is removed while this node lacks the key ${missing} of a secret`)
   }
 
   /** A machine that was switched off before its agent could leave would hold up all later deletions. */

@@ -33,7 +33,10 @@ export interface SecretsInit {
   readonly keyring: Keyring
   /** It is needed only for tasks that name a service account. */
   readonly accounts?: AccountTokens
-  readonly view: () => Pick<ClusterView, 'self' | 'nodes' | 'secret' | 'secrets' | 'documents'>
+  readonly view: () => Pick<
+    ClusterView,
+    'self' | 'nodes' | 'secret' | 'secrets' | 'documents' | 'minority'
+  >
   readonly request: (command: Command) => Promise<Reply>
 }
 
@@ -101,7 +104,8 @@ export class Secrets {
   async renewSeals(isForced = false): Promise<void> {
     const { sealer } = this
     const { view, keyring } = this.#init
-    if (keyring.former.length === 0) return
+    // The key of a minority may be on only one disk.
+    if (keyring.former.length === 0 || view().minority() !== undefined) return
     const alive = view()
       .nodes()
       .filter(({ state }) => state === 'alive')

@@ -42,6 +42,7 @@ function agent(
     view: () => ({
       self,
       nodes: () => nodes,
+      minority: () => undefined,
       secrets: () => [secret],
       documents: () => documents,
       secret: (wanted) => (wanted === name ? secret : undefined),

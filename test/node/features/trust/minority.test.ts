@@ -1,0 +1,57 @@
+/** A key that only one machine has, on real cores in virtual time. */
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { newKeyring } from '../../../../node/cluster/identity/keyring.ts'
+import { Secrets } from '../../../../node/tasks/secrets/secrets.ts'
+import { Pools } from '../../../../scripts/controller-fuzzer/subjects/pools.ts'
+import { withWorld } from '../../world.ts'
+
+const test = suite('keys of a minority')
+
+async function setSecret(world, { request, backend: { sealer } }) {
+  const secret = { name: 'db', sealed: sealer.seal('db', 'pw'), valueId: sealer.nameOf('db', 'pw') }
+  const reply = request({ type: 'set-secret', ...secret, mode: 'upsert', ifMatch: null, copies: 2 })
+  await world.advance(1000)
+  assert.ok((await reply).ok)
+}
+
+async function replaceKey(world, { keyring }) {
+  world.spawn(keyring.replace({ keys: newKeyring().keys, former: keyring.keys }))
+  await world.advance(1000)
+}
+
+test(
+  'a node that rotates alone leaves the secrets readable for the others',
+  withWorld(3, async (world) => {
+    const [one, , lone] = world.nodes()
+    await setSecret(world, one)
+    world.network.partition(['n1', 'n2'], ['n3'])
+    await world.advance(60_000)
+    await replaceKey(world, lone)
+    world.spawn(new Secrets(lone).renewSeals(true))
+    await world.advance(5000)
+    assert.is(one.backend.sealer.open('db', lone.view().secret('db').sealed), 'pw')
+  }),
+)
+
+test(
+  'a pool keeps an empty machine while it has the only key of a secret',
+  withWorld(3, async (world) => {
+    const [one] = world.nodes()
+    const pools = world.use(Pools)
+    for (const subject of world.subjects.values())
+      for (const node of world.nodes()) subject.start?.(node)
+    await pools.setUp(one)
+    await world.advance(3000)
+    const spare = world.nodes().at(-1)
+    await replaceKey(world, spare)
+    await setSecret(world, spare)
+    await world.advance(120_000)
+    assert.equal([...world.destroyed], [])
+    await setSecret(world, one)
+    await world.advance(180_000)
+    assert.ok(world.destroyed.has(spare.id))
+  }),
+)
+
+test.run()
