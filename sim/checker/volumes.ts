@@ -73,6 +73,8 @@ interface Tracked {
   overlooked?: readonly Tracked[]
   /** The members that have stored its deletion. */
   deletionAt?: Set<MemberId>
+  /** The id under which it was handed over. */
+  movedAs?: string
   /** Somebody has put data into it. */
   isRestored?: boolean
   /** What its host knew when it admitted the last instance. */
@@ -431,6 +433,9 @@ export class VolumeChecker implements VolumeWatcher {
   }
 
   #onHandover(volume: Tracked, { to, as }: VolumeMove): void {
+    // A node with an old disk learns of its own handover again.
+    if (volume.movedAs === as) return
+    volume.movedAs = as
     // The copy with which it begins was chosen before the move.
     if (volume.directory === undefined && volume.knew !== undefined)
       Object.assign(this.#track(to, as), { knew: volume.knew, onLost: volume.onLost })
