@@ -107,13 +107,18 @@ export class LocalAgent {
     return [...new Set(taskProcesses(this.data).map(({ allocation }) => allocation))]
   }
 
-  async get<T>(path: string): Promise<T> {
-    // After a long freeze, an agent closes its idle connections, and one of them may be in use again by then.
+  /** Asks again where a real client would. */
+  async get<T>(path: string, triesLeft = 8): Promise<T> {
+    // After a long freeze, an agent closes all its idle connections, and several may be in use again by then.
     const answer = await this.request('GET', path).catch((error) => {
-      if (!['ECONNRESET', 'UND_ERR_SOCKET'].includes(error.cause?.code)) throw error
-      return this.request('GET', path)
+      if (triesLeft === 0 || !['ECONNRESET', 'EPIPE', 'UND_ERR_SOCKET'].includes(error.cause?.code))
+        throw error
     })
-    return answer.json() as Promise<T>
+    if (!answer) return await this.get(path, triesLeft - 1)
+    const body = (await answer.json()) as T & { cause?: { code: string } }
+    // An agent sees its peers before it has caught up with them. It holds each request for a few seconds.
+    const isStarting = answer.status === 503 && body.cause?.code === 'starting'
+    return isStarting && triesLeft > 0 ? await this.get(path, triesLeft - 1) : body
   }
 
   request(method: string, path: string, body?: unknown): Promise<Response> {

@@ -3,11 +3,11 @@ export const retried: ReadonlyMap<string, string> = new Map([
   ['test/e2e/backups.test.ts', 'it can hang, probably when rclone is starved of CPU'],
   [
     'test/e2e/full-disk.test.ts',
-    'the disk can gain free space during the test, probably by compaction',
+    'a read can be refused after a restart, probably while the agent catches up',
   ],
   [
     'test/e2e/jobs/strict-slots.test.ts',
-    'a request can fail under heavy load, for an unknown cause',
+    'a request to a thawed agent can fail, probably on a closed idle connection',
   ],
   [
     'test/e2e/machine/machine.test.ts',
