@@ -27,8 +27,10 @@ const quotaShape = objectShape('Quota', {
   folder: anyText,
   /** For If-Match. */
   version: anyText,
-  ...{ limit: optional(someAmounts), share: optional(someAmounts) },
-  ...{ weight: optional(whole), maxPriority: optional(whole) },
+  limit: optional(someAmounts),
+  share: optional(someAmounts),
+  weight: optional(whole),
+  maxPriority: optional(whole),
   /** What the folder and those within it take, as it counts against the limit. */
   used: object({ ...amounts, gpu: fraction }),
   /** It runs more than its share. */

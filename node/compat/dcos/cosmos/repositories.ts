@@ -97,12 +97,18 @@ async function change(call: Call, next: (all: readonly Repository[]) => Reposito
 }
 
 const definitionSchema = having({
-  ...{ name: word, version: word, releaseVersion: withDefault(natural, 0) },
-  ...{ description: withDefault(longText, ''), tags: withDefault(words, []) },
-  ...{ framework: withDefault(boolean(), false), selected: withDefault(boolean(), false) },
-  ...{ config: optional(anything()), resource: optional(anything()) },
+  name: word,
+  version: word,
+  releaseVersion: withDefault(natural, 0),
+  description: withDefault(longText, ''),
+  tags: withDefault(words, []),
+  framework: withDefault(boolean(), false),
+  selected: withDefault(boolean(), false),
+  config: optional(anything()),
+  resource: optional(anything()),
   marathon: optional(object({ v2AppMustacheTemplate: longText })),
-  ...{ postInstallNotes: optional(longText), postUninstallNotes: optional(longText) },
+  postInstallNotes: optional(longText),
+  postUninstallNotes: optional(longText),
 })
 
 export type Definition = Infer<typeof definitionSchema>
