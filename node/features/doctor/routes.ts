@@ -14,7 +14,6 @@ import type { BackupFeature } from '../backup/feature.ts'
 import type { LoadRouteSource } from '../ingress/table/read.ts'
 import type { PathsFeature } from '../paths/feature.ts'
 import { byUrgency, checkUp, type OwnSettings } from './checkup.ts'
-import { diagnose } from './diagnose.ts'
 import { meshFacts } from './mesh-facts.ts'
 import {
   checkupSchema,
@@ -82,6 +81,7 @@ async function examine(
   const overview = new Overview(backend, settings.ingress, await loadRouteSource(backend))
   await overview.prepare()
   const allocations = await allAllocations(view)
+  const { diagnose } = await import('./diagnose.ts')
   const findings = diagnose({
     nodes: nodes.map((node) => ({
       ...node,

@@ -3,7 +3,6 @@
  * from the view of the cluster. Only notifications are counted here.
  */
 
-import { collectDefaultMetrics, Registry } from 'prom-client'
 import type { Notification } from '../../../protocol/contract/effect.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import type { Metric } from '../../api/feature.ts'
@@ -18,7 +17,6 @@ import {
   runningTasks,
   type TaskUse,
 } from '../../tasks/usage/own-usage.ts'
-import { EventLoopLag } from './event-loop.ts'
 import { writeFamilies } from './families.ts'
 import { writeFamily } from './family.ts'
 import { readJobs } from './job-figures.ts'
@@ -34,21 +32,13 @@ export interface MetricSources {
 
 type Samples = Metric['read']
 
-/** The usual 10 ms wake the process a hundred times a second, which was half of the CPU time of an idle agent. */
-const lagPeriodMs = 1000
-const neverMs = 2 ** 31 - 1
-
 export class Metrics {
-  readonly #registry = new Registry()
   readonly #metrics: Metric[] = []
   readonly #notifications: { [type: string]: number } = {}
   readonly #sources: MetricSources
   readonly #totals = new TaskTotals()
-  readonly #lag: EventLoopLag
 
   constructor(sources: MetricSources) {
-    collectDefaultMetrics({ register: this.#registry, eventLoopMonitoringPrecision: neverMs })
-    this.#lag = new EventLoopLag(this.#registry, lagPeriodMs)
     this.#total(
       'notifications',
       'Notifications of the core, by type',
@@ -85,8 +75,8 @@ export class Metrics {
     this.look(uses)
     const totals = this.#totals.tell()
     const families = [...this.#metrics.flatMap(write), ...writeFamilies(view(), jobs, uses, totals)]
-    this.#lag.fill()
-    return `${await this.#registry.metrics()}\n${families.join('\n\n')}\n`
+    const { processMetrics } = await import('./process.ts')
+    return `${await processMetrics()}\n${families.join('\n\n')}\n`
   }
 
   /** Registers the metrics of features. */
