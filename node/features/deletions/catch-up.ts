@@ -48,15 +48,14 @@ export async function catchUp(
   const mentioned = new Set<MemberId>()
   /** What each member had at its first answer, and this agent still lacks. */
   const lacking = new Map<MemberId, Version[]>([[view().self, []]])
+  const lacks = (version: Version): boolean => compareOwn(view(), version) < 0
   const compare = async (member: MemberId, hashes: string): Promise<void> => {
     const answer = await versionsAt(member, hashes)
     if (answer === undefined) return
     for (const each of answer.members) mentioned.add(each)
-    const listed =
-      quorum === 'all' ? answer.versions.filter((each) => !isSame(view(), each)) : answer.versions
+    const listed = answer.versions.filter((each) => quorum !== 'all' || compareOwn(view(), each))
     const differing = new Set(listed.map(({ key }) => key))
-    const isOpen = (each: Version): boolean =>
-      differing.has(each.key) && (quorum === 'all' || !has(view(), each))
+    const isOpen = (each: Version) => differing.has(each.key) && (quorum === 'all' || lacks(each))
     lacking.set(member, (lacking.get(member) ?? listed).filter(isOpen))
   }
   const members = (): MemberId[] => {
@@ -65,10 +64,6 @@ export async function catchUp(
   }
   const unconfirmed = (): MemberId[] => members().filter((id) => lacking.get(id)?.length !== 0)
   const toAsk = (): MemberId[] => unconfirmed().filter((id) => isPresent(view().memberState(id)))
-  // One node of two has every write with two copies, and is no minority if the other was shut down.
-  const maySpare = (): boolean =>
-    members().length > 2 || unconfirmed().every((id) => hasLeft(factsOf(view()), id))
-  const spared = (): number => (quorum === 'all-but-one' && maySpare() ? 1 : 0)
   for (let asked = toAsk(); asked.length > 0; asked = toAsk()) {
     const hashes = await hashesOf(view())
     const { nodesAskedAtOnce } = usageLimits
@@ -78,28 +73,27 @@ export async function catchUp(
     if (left > 0 && !(await pause(left < asked.length))) break
   }
   const missing = unconfirmed()
-  const isAhead = missing.some((id) => lacking.get(id)?.some((each) => !has(view(), each)))
-  if (missing.length <= (isAhead ? 0 : spared())) return undefined
-  return describe(view(), missing)
+  const isAhead = missing.some((id) => lacking.get(id)?.some(lacks))
+  return doubtAbout(view(), members(), missing, isAhead ? 'all' : quorum)
 }
 
-function has(view: ClusterView, version: Version): boolean {
+/** Negative if this agent's version is older. A tombstone that it lacks makes no difference. */
+function compareOwn(view: ClusterView, version: Version): number {
   const own = view.record(version.key)
-  return own === undefined ? version.isDeleted : compareRecords(own, version) >= 0
-}
-
-function isSame(view: ClusterView, version: Version): boolean {
-  const own = view.record(version.key)
-  return own === undefined ? version.isDeleted : compareRecords(own, version) === 0
+  return own === undefined ? (version.isDeleted ? 0 : -1) : compareRecords(own, version)
 }
 
 /** Tells without a message why no proof can succeed now, if that is so. */
 export function absence(view: ClusterView, quorum: Quorum): string | undefined {
-  const absent = membersOf(view).filter((id) => !isPresent(view.memberState(id)))
-  return absent.length > (quorum === 'all' ? 0 : 1) ? describe(view, absent) : undefined
+  const members = membersOf(view)
+  const absent = members.filter((id) => !isPresent(view.memberState(id)))
+  return doubtAbout(view, members, absent, quorum)
 }
 
-function describe(view: ClusterView, missing: readonly MemberId[]): string {
+function doubtAbout(view: ClusterView, members: MemberId[], missing: MemberId[], quorum: Quorum) {
+  // One node of two has every write with two copies, and is no minority if the other was shut down.
+  const maySpare = members.length > 2 || missing.every((id) => hasLeft(factsOf(view), id))
+  if (missing.length <= (quorum === 'all-but-one' && maySpare ? 1 : 0)) return undefined
   const names = named(missing.map((id) => nodeName(view, id)))
   return (
     `the cluster state may be outdated, because ${nodeName(view, view.self)} could not catch up with ${names}. ` +

@@ -1,6 +1,6 @@
 /**
  * Every automatic deletion of users' data or machines passes this gate. It proves that this agent's state is current,
- * checks the reason again, and records what went and why. A person's own deletion does not come here.
+ * checks the reason again, and records what went and why. A person's own deletion needs no proof (`none`).
  */
 import { hash } from 'node:crypto'
 import { FifoMap } from 'toad-cache'
@@ -12,7 +12,7 @@ import { DeletionLog, type LogSource, type Subject } from './log.ts'
 
 export interface Deletion extends Subject {
   /** The default is `all-but-one`. Use `all` if a write at a lone node may need what cannot be restored. */
-  readonly quorum?: Quorum
+  readonly quorum?: Quorum | 'none'
   /** Only the agent's log records it. This is for frequent deletions of what has been superseded. */
   readonly isRoutine?: boolean
   /** Decides again from the current state. It is called after the proof, and may be called twice. */
@@ -66,10 +66,10 @@ export class DeletionGate {
    */
   async delete(deletions: readonly Deletion[]): Promise<Requeue | undefined> {
     const { timers } = this.#init
-    const quorum = deletions.find((each) => each.quorum === 'all')?.quorum
+    const quorum = deletions.some((each) => each.quorum === 'all') ? 'all' : 'all-but-one'
     let provenAt = -Infinity
     for (const [i, deletion] of deletions.entries()) {
-      if (timers.now() > provenAt + proofLastsMs) {
+      if (deletion.quorum !== 'none' && timers.now() > provenAt + proofLastsMs) {
         const doubt = await this.doubt(quorum)
         if (doubt !== undefined) return this.#postpone(deletions.slice(i), doubt)
         provenAt = timers.now()

@@ -16,8 +16,7 @@ import type { State } from '../store/state.ts'
 import type { Store } from '../store/store.ts'
 import type { Plan } from '../store/submit.ts'
 import { packCopy, subjectOf } from './copies.ts'
-import type { Verdict } from './garbage.ts'
-import { type Action, awaitedBy, verdictOn } from './garbage.ts'
+import { type Action, awaitedBy, type Verdict, verdictOn } from './garbage.ts'
 import { commitOrThrow, type Reconciler } from './reconciler.ts'
 import type { Restorer } from './restorer.ts'
 
@@ -41,7 +40,7 @@ export function collector(store: Store, gate: DeletionGate, restorer: Restorer):
     const { quorum, stored } = verdict.action ?? {}
     const isPostponed =
       quorum === 'all' && restorer.isReturning(state, ownersOf(stored!.content().object))
-    return isPostponed ? { isWaiting: false, isPostponed } : verdict
+    return isPostponed ? { isPostponed } : verdict
   }
   /** These wait for another object, and are due again after any change. */
   const waiting = new Set<string>()

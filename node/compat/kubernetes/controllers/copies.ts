@@ -122,12 +122,12 @@ export async function restoreCopy(store: Store, log: DeletionLog, entry: Entry):
 }
 
 /** Whether the object is only marked, and still waits for its dependents. */
-export function awaitsDependents({ metadata }: KubeObject, uid: string): boolean {
-  return (
-    metadata.uid === uid &&
-    !!metadata.deletionTimestamp &&
-    !!metadata.finalizers?.includes(foregroundFinalizer)
-  )
+export function awaitsDependents(object: KubeObject, uid: string): boolean {
+  return object.metadata.uid === uid && hasFinalizer(object, foregroundFinalizer)
+}
+
+export function hasFinalizer({ metadata }: KubeObject, finalizer: string): boolean {
+  return !!metadata.deletionTimestamp && !!metadata.finalizers?.includes(finalizer)
 }
 
 /** Returns the kind of the copy and what is left of its object, or else why it cannot be restored now. */

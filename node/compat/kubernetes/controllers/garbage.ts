@@ -32,11 +32,11 @@ import {
 import { namespaceOf, type State } from '../store/state.ts'
 import { jobIdsIn } from '../store/stems.ts'
 import type { Plan } from '../store/submit.ts'
-import { findOwner } from './copies.ts'
+import { findOwner, hasFinalizer } from './copies.ts'
 
 export interface Verdict {
   /** A change of another object may give it something to do. */
-  readonly isWaiting: boolean
+  readonly isWaiting?: boolean | undefined
   /** Time alone may give it something to do. */
   readonly isPostponed?: boolean
   readonly action?: Action
@@ -45,7 +45,7 @@ export interface Verdict {
 export interface Action {
   readonly stored: Stored
   readonly reason: string
-  readonly quorum: Quorum
+  readonly quorum: Quorum | 'none'
   /** Set if the object is deleted: the owners or the definition that it follows. */
   readonly causes?: readonly OwnerReference[]
   /** Set if an API still serves the object that is deleted. */
@@ -66,46 +66,41 @@ interface Subject {
  */
 type Standing = 'alive' | 'leaving' | 'waiting' | 'deleted' | 'orphaned'
 
-const nothing: Verdict = { isWaiting: false }
+const nothing: Verdict = {}
+const requestLastsMs = 5 * 60_000
 
 export function verdictOn(state: State, name: string): Verdict {
   const stored = state.documents.get(name)
-  if (stored === undefined || isNote(stored) || !isConcerned(state, name)) return nothing
+  if (!stored || isNote(stored) || !hasTerm(state, name, ...Object.values(ownerTerms)))
+    return nothing
   const { object, definition } = stored.content()
   const owners = [...ownersOf(object).map(({ uid }) => uid), ...(definition ? [definition] : [])]
   if (
     !object.metadata.deletionTimestamp &&
     owners.some((uid) => awaitsRestore(state.view, stored, uid))
   )
-    return { isWaiting: false, isPostponed: true }
-  const ofDefinition = definition === undefined ? undefined : verdictByDefinition(state, stored)
-  if (ofDefinition !== undefined) return ofDefinition
+    return { isPostponed: true }
   const resource = resourceOfDocument(state, stored)
   const held = resource?.remove && find(state, { resource, ...namedBy(object) })
-  if (held === undefined) return nothing
-  const subject = { state, stored, resource: resource!, held }
+  const subject = held && { state, stored, resource: resource!, held }
+  const ofDefinition = definition ? verdictByDefinition(state, stored, subject) : undefined
+  if (ofDefinition !== undefined || subject === undefined) return ofDefinition ?? nothing
   const [byOwners, byFinalizers] = [verdictByOwners(subject), verdictByFinalizers(subject)]
-  const action = byOwners.action ?? byFinalizers.action
+  const actions = [byOwners.action, byFinalizers.action].filter((each) => each !== undefined)
+  const action = actions.find(({ quorum }) => quorum === 'none') ?? actions[0]
   return { isWaiting: byOwners.isWaiting || byFinalizers.isWaiting, ...(action && { action }) }
 }
 
 /** The index tells this, so that other documents are not unpacked. */
-function isConcerned({ documents }: State, name: string): boolean {
-  const prefixes = Object.values(ownerTerms)
-  return documents.index
-    .termsOf(name)
-    .some((term) => prefixes.some((each) => term.startsWith(each)))
+function hasTerm({ documents: { index } }: State, name: string, ...prefixes: string[]): boolean {
+  return index.termsOf(name).some((term) => prefixes.some((each) => term.startsWith(each)))
 }
 
 /** Returns the dependents that a deleted object waits for. */
 export function awaitedBy(state: State, name: string): Stored[] {
-  return isFinalizing(state, name)
+  return hasTerm(state, name, ownerTerms.finalizing)
     ? dependentsOf(state, state.documents.get(name)!.content().object)
     : []
-}
-
-function isFinalizing({ documents }: State, name: string): boolean {
-  return documents.index.termsOf(name).some((term) => term.startsWith(ownerTerms.finalizing))
 }
 
 function reasonOf(causes: readonly OwnerReference[]): string {
@@ -119,12 +114,29 @@ function deletion(
 ): Verdict {
   const { state, stored, resource, held } = subject
   const plan = () => planDeletion(state, resource, held, { isForced: false, isForeground })
-  const quorum = isRestorable(subject) ? 'all-but-one' : 'all'
+  const proof = isRestorable(subject) ? 'all-but-one' : 'all'
+  const quorum = causes.some(({ uid }) => isCovered(subject, uid)) ? 'none' : proof
   const removal = { resource, held }
-  return {
-    isWaiting: false,
-    action: { stored, reason: reasonOf(causes), quorum, causes, removal, plan },
-  }
+  return { action: { stored, reason: reasonOf(causes), quorum, causes, removal, plan } }
+}
+
+/**
+ * Returns the terminating object if this agent finishes its deletion without a proof, because it can get none. It must
+ * have just marked the object itself. Otherwise the other nodes may have finished long ago, and used the names again.
+ */
+function ownRequest(state: State, uid: string): Stored | undefined {
+  const [marked] = state.storedWith(ownerTerms.finalizing + uid)
+  if (marked?.author !== state.view.self) return undefined
+  const ageMs = state.now - Date.parse(marked.content().object.metadata.deletionTimestamp)
+  return ageMs < requestLastsMs && absence(state.view, 'all-but-one') ? marked : undefined
+}
+
+/** Whether it is part of a person's deletion of `uid`. Claims and namespaces may have volumes that are unknown here. */
+function isCovered({ state, stored, resource }: Subject, uid: string): boolean {
+  const marked = ownRequest(state, uid)
+  if (!marked || ['PersistentVolumeClaim', 'Namespace'].includes(builtInKind(resource)))
+    return false
+  return stored.stamp < marked.stamp || stored.content().definition === uid
 }
 
 /** A copy has neither volumes nor native jobs. */
@@ -141,7 +153,7 @@ function update(
   { state, stored, resource, held }: Subject,
   field: string,
   kept: readonly unknown[],
-  quorum: Quorum = 'all-but-one',
+  quorum: Action['quorum'] = 'all-but-one',
 ): Verdict {
   const live = writtenPartOf(resource, held)
   const object =
@@ -149,18 +161,15 @@ function update(
       ? withMetadata(live, { [field]: kept })
       : { ...live, metadata: without(live.metadata, field) }
   const plan = () => planWrite(state, resource, object, held)
-  return {
-    isWaiting: false,
-    action: { stored, reason: `only its obsolete ${field}`, quorum, plan },
-  }
+  return { action: { stored, reason: `only its obsolete ${field}`, quorum, plan } }
 }
 
 /** Returns undefined unless a custom object has to follow its deleted definition. */
-function verdictByDefinition(state: State, stored: Stored): Verdict | undefined {
+function verdictByDefinition(state: State, stored: Stored, served?: Subject): Verdict | undefined {
   const { object, definition: uid = '' } = stored.content()
   const name = parseDocumentName(stored.name)!.plural
   const document = documentOf(definitionsPlural, { namespace: '', name })
-  const isEnding = isFinalizing(state, document)
+  const isEnding = hasTerm(state, document, ownerTerms.finalizing)
   if (!isEnding && fateOf(state.view, uid) === undefined) return undefined
   const present = state.documents.get(document)?.content()
   if (present !== undefined && !isEnding) {
@@ -173,20 +182,12 @@ function verdictByDefinition(state: State, stored: Stored): Verdict | undefined 
   }
   const { apiVersion, kind } = definitions
   const causes = [{ apiVersion, kind, name, uid: isEnding ? present!.object.metadata.uid : uid }]
-  const resource = resourceOfDocument(state, stored)
-  const held = resource && find(state, { resource, ...namedBy(object) })
-  if (held !== undefined)
-    return object.metadata.deletionTimestamp
-      ? undefined
-      : deletion({ state, stored, resource: resource!, held }, causes)
+  if (served) return object.metadata.deletionTimestamp ? undefined : deletion(served, causes)
   // No API serves it any more, so nobody could remove its finalizers.
   const plan = () => ({
     documents: [...state.put(stored.name, null), noteFate(object.metadata.uid, 'deleted')],
   })
-  return {
-    isWaiting: false,
-    action: { stored, reason: reasonOf(causes), quorum: 'all-but-one', causes, plan },
-  }
+  return { action: { stored, reason: reasonOf(causes), quorum: 'all-but-one', causes, plan } }
 }
 
 function verdictByOwners(subject: Subject): Verdict {
@@ -213,12 +214,6 @@ function verdictByOwners(subject: Subject): Verdict {
   )
   if (held.object.metadata.deletionTimestamp) return nothing
   return deletion(subject, owners, standings.includes('waiting') && !isInCycle)
-}
-
-function hasFinalizer({ metadata }: KubeObject, finalizer: string): boolean {
-  return (
-    metadata.deletionTimestamp !== undefined && metadata.finalizers?.includes(finalizer) === true
-  )
 }
 
 function standingOf({ state, stored, held }: Subject, owner: OwnerReference): Standing {
@@ -278,16 +273,26 @@ function waitsFor(state: State, dependent: Stored, uid: string): boolean {
 function verdictByFinalizers(subject: Subject): Verdict {
   const { state, held } = subject
   const { uid, name, finalizers = [], deletionTimestamp } = held.object.metadata
+  if (!deletionTimestamp) return nothing
+  // Such a deletion does not wait for dependents that need a proof. They follow the noted fate later.
+  const isOwn = ownRequest(state, uid) !== undefined
+  const dependents = dependentsOf(state, held.object)
+  const isMarked = (each: Stored) => each.content().object.metadata.deletionTimestamp
+  const isNext = (each: Stored) =>
+    isOwn && !isMarked(each) && verdictOn(state, each.name).action?.quorum === 'none'
+  const blocks = (each: Stored) => (!isOwn || isMarked(each)) && !waitsFor(state, each, uid)
   const conditions = new Map([
-    [orphanFinalizer, () => dependentsOf(state, held.object).length === 0],
+    [orphanFinalizer, () => isOwn || dependents.length === 0],
     [
       foregroundFinalizer,
-      () => blockersOf(state, held.object).every((each) => waitsFor(state, each, uid)),
+      () => !dependents.some(isNext) && !blockersOf(state, held.object).some(blocks),
     ],
     [cleanupFinalizer, () => state.documents.keysOf(name).length === 0],
     [volumeProtection, () => !isBound(state, name)],
   ])
-  if (!deletionTimestamp || !finalizers.some((each: string) => conditions.has(each))) return nothing
+  if (!finalizers.some((each: string) => conditions.has(each))) return nothing
   const kept = finalizers.filter((each: string) => conditions.get(each)?.() !== true)
-  return kept.length < finalizers.length ? update(subject, 'finalizers', kept) : { isWaiting: true }
+  if (kept.length === finalizers.length) return { isWaiting: true }
+  const needsProof = !isOwn || finalizers.includes(volumeProtection)
+  return update(subject, 'finalizers', kept, needsProof ? 'all-but-one' : 'none')
 }

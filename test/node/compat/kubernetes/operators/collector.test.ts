@@ -308,6 +308,90 @@ test(
 )
 
 test(
+  'a foreground deletion completes in a minority, and leaves to the gate what it does not cover',
+  withAgents(3, async ([one, , three], cluster) => {
+    const owner = await configMap(one, 'owner')
+    await configMap(one, 'bottom', ownedBy(await configMap(one, 'middle', ownedBy(owner))))
+    await configMap(one, 'shared', ownedBy(owner, await configMap(one, 'other')))
+    await claim(one, ownedBy(owner))
+    cutOff(cluster, 'n3')
+    await configMap(one, 'unknown', ownedBy(owner))
+    await three.ok('DELETE', `${configMaps}/owner`, { propagationPolicy: 'Foreground' })
+    await configMap(three, 'late', ownedBy(owner))
+    await three.collect()
+    assert.equal(await three.names(configMaps), ['late', 'other', 'shared'])
+    assert.equal(await three.names(claims), ['data'])
+    const { items } = await three.ok('GET', '/v1/deletions')
+    assert.equal(
+      items.map(({ name }) => name),
+      ['default/bottom', 'default/middle'],
+    )
+    await three.ok('POST', `/v1/deletions/${items[0].id}/restore`)
+    heal(cluster)
+    await one.collect()
+    assert.equal(await one.names(configMaps), ['bottom', 'other', 'shared'])
+    assert.equal(await one.names(claims), [])
+  }),
+)
+
+test(
+  'an orphan deletion completes in a minority, and costs no dependent and no edit',
+  withAgents(3, async ([one, , three], cluster) => {
+    const owner = await configMap(one, 'owner')
+    await configMap(one, 'known', ownedBy(owner))
+    cutOff(cluster, 'n3')
+    await configMap(one, 'unknown', ownedBy(owner))
+    await one.patch(`${configMaps}/known`, { data: { k: 'new' } })
+    await three.ok('DELETE', `${configMaps}/owner`, { propagationPolicy: 'Orphan' })
+    await three.collect()
+    assert.equal(await three.names(configMaps), ['known'])
+    heal(cluster)
+    await one.collect()
+    const { items } = await one.ok('GET', configMaps)
+    assert.equal(
+      items.map(({ metadata, data }) => [metadata.name, metadata.ownerReferences, data?.k]),
+      [
+        ['known', undefined, 'new'],
+        ['unknown', undefined, undefined],
+      ],
+    )
+  }),
+)
+
+test(
+  'a definition is deleted in a minority, and its objects return if that deletion loses',
+  withAgents(3, async ([one, , three], cluster) => {
+    await one.ok('POST', crds, definition())
+    await one.ok('POST', widgets, widget('a'))
+    cutOff(cluster, 'n3')
+    await three.ok('DELETE', `${crds}/widgets.example.com`)
+    await three.collect()
+    assert.equal(await three.names(crds), [])
+    await one.patch(`${crds}/widgets.example.com`, label)
+    heal(cluster)
+    await one.collect()
+    assert.equal(await one.names(widgets), ['a'])
+  }),
+)
+
+for (const isOld of [false, true])
+  test(
+    `a minority does not repeat ${isOld ? 'an old deletion' : 'the deletion of another node'}`,
+    withAgents(3, async ([one, , three], cluster) => {
+      await configMap(one, 'child', ownedBy(await configMap(one, 'owner')))
+      const asked = isOld ? three : one
+      await asked.ok('DELETE', `${configMaps}/owner`, { propagationPolicy: 'Foreground' })
+      cutOff(cluster, 'n3')
+      await one.collect()
+      for (const name of ['child', 'owner']) await configMap(one, name)
+      if (isOld) cluster.agents.network.advance(6 * 60_000)
+      await three.collect()
+      heal(cluster)
+      assert.equal(await one.names(configMaps), ['child', 'owner'])
+    }),
+  )
+
+test(
   'a claim with a volume waits for all nodes, and says so',
   withAgents(3, async ([one, , three], cluster) => {
     let owner = await configMap(one, 'owner')
