@@ -5,7 +5,7 @@ import type { MemberId } from '../../../protocol/base/id.ts'
 import { limits } from '../../../protocol/base/limits.ts'
 import { boolean, type Infer, list, natural, object } from '../../../protocol/base/schema.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
-import { isGoneForGood, mayReturn } from '../../../protocol/placement/state/forgotten.ts'
+import { isGoneForGood, isMissing } from '../../../protocol/placement/state/forgotten.ts'
 import { kindOf, kinds } from '../../../protocol/records/kinds.ts'
 import { anyText } from '../../api/shapes.ts'
 import { forEachInSlices } from '../../base/slices.ts'
@@ -33,25 +33,25 @@ export type Versions = Infer<typeof versionsSchema>
 
 /**
  * The nodes that may hold an acknowledged write. Nodes that were shut down may be back behind a network partition, so
- * they count unless they were drained or cordoned.
+ * they count as if they were down.
  */
 export function membersOf(view: ClusterView): MemberId[] {
-  const facts = factsOf(view)
+  const asIfDown = { ...factsOf(view), stateOf: () => 'down' as const }
   const listed = view
     .nodeBriefs()
     .flatMap(({ id, state }) => (state === 'left' || isGone(view, id) ? [] : id))
-  const stopped = view
+  const recorded = view
     .keys(kinds.node.prefix)
     .map((key) => kinds.node.idsOf(key)[0])
-    .filter((id) => mayReturn(facts, id) && !facts.read(kinds.drain.key(id)))
-  return [...new Set([...listed, ...stopped])]
+    .filter((id) => isMissing(asIfDown, id))
+  return [...new Set([...listed, ...recorded])]
 }
 
 export function isGone(view: ClusterView, member: MemberId): boolean {
   return isGoneForGood(factsOf(view), member)
 }
 
-export function factsOf(view: ClusterView): Parameters<typeof mayReturn>[0] {
+export function factsOf(view: ClusterView): Parameters<typeof isMissing>[0] {
   return {
     read: (key) => (view.record(key)?.body ? view.record(key) : undefined),
     stateOf: (id) => view.memberState(id),

@@ -1,9 +1,11 @@
 /** Asks the operator's hook for machines while slots wait for room, and gives back those that stay empty. */
 import { execFile } from 'node:child_process'
-import type { MemberId } from '../../../protocol/base/id.ts'
+import { type MemberId, millisOf } from '../../../protocol/base/id.ts'
+import { isPresent } from '../../../protocol/base/member-state.ts'
 import { PoolKeeper, type PoolStep } from '../../../protocol/placement/pools/keeper.ts'
 import { type PoolsPlan, planPools } from '../../../protocol/placement/pools/plan.ts'
 import { timeOf } from '../../../protocol/placement/pools/pool.ts'
+import { kinds } from '../../../protocol/records/kinds.ts'
 import type { Backend } from '../../api/backend.ts'
 import { Controller } from '../../base/controller/controller.ts'
 import type { Timers } from '../../base/controller/timers.ts'
@@ -11,6 +13,8 @@ import type { Logger } from '../../base/logger.ts'
 import { withoutOurFiles } from '../../tasks/runtime/clean-start.ts'
 import { absence } from '../deletions/catch-up.ts'
 import type { DeletionGate } from '../deletions/gate.ts'
+import { isGone } from '../deletions/versions.ts'
+import { keysInUse } from '../trust/old-keys.ts'
 import type { PoolsFile } from './config.ts'
 
 export interface TakenStep {
@@ -44,8 +48,6 @@ export class NodeScaler {
   failures = 0
   readonly #init: NodeScalerInit
   readonly #keeper: PoolKeeper
-  /** The members whose machines the hook has removed, until they have left or are forgotten. */
-  readonly #removed = new Set<MemberId>()
   #planned: { readonly state: string; readonly plan: PoolsPlan } | undefined
 
   constructor(config: PoolsFile, init: NodeScalerInit) {
@@ -73,6 +75,7 @@ export class NodeScaler {
       )
     // The proof must cover the node itself. So it may spare a node only if another one is absent.
     const absent = absence(backend.view(), 'all')
+    let isRemoved = false
     try {
       await gate.delete([
         {
@@ -85,36 +88,33 @@ export class NodeScaler {
             this.#requireAllKeys()
             return isEmpty() && absence(backend.view(), 'all') === absent
           },
-          carryOut: async () => (await this.#take(step)) && this.#removed.add(id),
+          carryOut: async () => (isRemoved = await this.#take(step)),
         },
       ])
     } finally {
-      if (!this.#removed.has(id)) await this.#undo(step)
+      if (!isRemoved) await this.#undo(step)
     }
   }
 
   /** After a rotation on each side of a network partition, the machine may have the only copy of a key. */
   #requireAllKeys(): void {
     const { backend } = this.#init
-    const view = backend.view()
-    const keys = [
-      ...view.secrets().map(({ sealed }) => sealed.key),
-      ...view.documents().flatMap(({ body }) => body.key ?? []),
-    ]
+    const keys = keysInUse(backend.view())
     const missing = keys.find((key) => backend.sealer.standingOf({ key }) === 'unknown')
     if (missing !== undefined)
       throw new Error(`no machine is removed while this node lacks the key ${missing} of a secret`)
   }
 
-  /** A machine that was switched off before its agent could leave would hold up all later deletions. */
+  /** A removed machine would hold up later deletions. The log names it, also after a restart of this agent. */
   async #forgetRemoved(): Promise<void> {
-    const { backend } = this.#init
-    for (const member of this.#removed) {
-      const { state = 'left' } = backend.view().node(member) ?? {}
-      if (state === 'left') this.#removed.delete(member)
-      if (state !== 'down' || backend.view().minority() !== undefined) continue
-      const reply = await backend.request({ type: 'forget-node', member, copies: null })
-      if (reply.ok) this.#removed.delete(member)
+    const { backend, gate } = this.#init
+    const view = backend.view()
+    for (const { id: member, state, body } of view.nodeBriefs()) {
+      const cordon = isPresent(state) ? undefined : view.record(kinds.drain.key(member))
+      if (!cordon?.body || isGone(view, member) || view.minority() !== undefined) continue
+      const since = gate.log.entries().filter(({ at }) => at >= millisOf(cordon.stamp))
+      if (since.some(({ kind, name }) => kind === 'machine' && name === body?.name))
+        await backend.request({ type: 'forget-node', member, copies: null })
     }
   }
 
@@ -169,7 +169,6 @@ export class NodeScaler {
     const { id: member, body } = step.node
     if (step.type === 'remove')
       return runHook([...hook, 'remove', step.pool, body!.name, body!.host])
-    this.#removed.delete(member)
     const cordoned = step.type === 'cordon'
     const reply = await this.#init.backend.request({
       type: 'cordon-node',

@@ -5,15 +5,17 @@ import { formerMax } from '../../cluster/identity/keyring.ts'
 import type { LiveKeyring } from '../../cluster/identity/live-keyring.ts'
 import type { Deletion } from '../deletions/gate.ts'
 
+/** Returns the names of the keys that encrypt a secret, its previous value or a document. */
+export function keysInUse(view: ClusterView): string[] {
+  const ofSecrets = view.secrets().flatMap(({ sealed, before }) => [sealed, before?.sealed])
+  const ofDocuments = view.documents().map(({ body }) => body)
+  return [...ofSecrets, ...ofDocuments].flatMap((each) => each?.key ?? [])
+}
+
 export function oldKeyDeletions(keyring: LiveKeyring, view: () => ClusterView): Deletion[] {
   const surplus = (): string[] => keyring.former.slice(formerMax).map(keyName)
   const isUsed = (name: string): boolean =>
-    view()
-      .secrets()
-      .some(({ sealed, before }) => sealed.key === name || before?.sealed.key === name) ||
-    view()
-      .documents()
-      .some(({ body }) => body.key === name) ||
+    keysInUse(view()).includes(name) ||
     view()
       .nodeBriefs()
       .some(({ state, body }) => state === 'alive' && body?.keys?.[0] === name)

@@ -65,18 +65,21 @@ for (const [members, down, isCurrent] of [
     },
   )
 
-for (const isDrained of [false, true])
+for (const [how, command] of Object.entries({
+  'in use': undefined,
+  drained: { type: 'drain-node', draining: true },
+  cordoned: { type: 'cordon-node', cordoned: true },
+}))
   tests(
-    `stopped nodes ${isDrained ? 'do not count after a drain' : 'count, because they may be back behind a partition'}`,
+    `nodes that were stopped while ${how} count, because they may be back behind a partition`,
     async () => {
       const agents = clusterOf('abc')
       for (const member of 'bc') {
-        if (isDrained) write(agents, 'a', { type: 'drain-node', member, draining: true })
+        if (command) write(agents, 'a', { ...command, member })
         agents.tell(member, { type: 'leave-requested', keepTasks: false })
         agents.advance(30_000)
         assert.is(agents.core('a').view().memberState(member), 'left')
       }
-      if (isDrained) return assert.is(await catchUpAt(agents, 'a'), undefined)
       agents.network.partition(['a'], ['b', 'c'])
       for (const member of 'bc') agents.start(member)
       agents.advance(30_000)

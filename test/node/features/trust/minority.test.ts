@@ -3,13 +3,18 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { newKeyring } from '../../../../node/cluster/identity/keyring.ts'
 import { Secrets } from '../../../../node/tasks/secrets/secrets.ts'
+import { submit } from '../../../../scripts/controller-fuzzer/subjects/jobs.ts'
 import { Pools } from '../../../../scripts/controller-fuzzer/subjects/pools.ts'
 import { withWorld } from '../../world.ts'
 
 const test = suite('keys of a minority')
 
-async function setSecret(world, { request, backend: { sealer } }) {
-  const secret = { name: 'db', sealed: sealer.seal('db', 'pw'), valueId: sealer.nameOf('db', 'pw') }
+async function setSecret(world, { request, backend: { sealer } }, value = 'pw') {
+  const secret = {
+    name: 'db',
+    sealed: sealer.seal('db', value),
+    valueId: sealer.nameOf('db', value),
+  }
   const reply = request({ type: 'set-secret', ...secret, mode: 'upsert', ifMatch: null, copies: 2 })
   await world.advance(1000)
   assert.ok((await reply).ok)
@@ -46,9 +51,17 @@ test(
     const spare = world.nodes().at(-1)
     await replaceKey(world, spare)
     await setSecret(world, spare)
+    // The previous value is kept for a job that has run with it.
+    const constraints = [{ attribute: 'node.id', operator: '=', value: one.id }]
+    const files = [{ path: 'db', text: '{starling.secret.db}', onChange: 'restart' }]
+    world.spawn(submit(one, { id: 'user', constraints }, { files }))
     await world.advance(120_000)
     assert.equal([...world.destroyed], [])
-    await setSecret(world, one)
+    await setSecret(world, one, 'second')
+    assert.ok(one.view().secret('db').before)
+    await world.advance(180_000)
+    assert.equal([...world.destroyed], [], 'the previous value needs the key too')
+    await setSecret(world, one, 'third')
     await world.advance(180_000)
     assert.ok(world.destroyed.has(spare.id))
   }),
