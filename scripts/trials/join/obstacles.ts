@@ -11,6 +11,8 @@ const firewall =
   "add rule ip wall input tcp dport 4601 drop'"
 const noFirewall = 'nft delete table ip wall'
 const firstLine = 'starling agent --listen 0.0.0.0:4601 --join lan'
+/** Nothing listens on this port of the machine. */
+const noMetadata = 'AWS_EC2_METADATA_SERVICE_ENDPOINT=http://127.0.0.1:8169'
 
 export async function tryObstacles(machines: readonly Machine[]): Promise<void> {
   const [first, second, other] = machines as [Machine, Machine, Machine]
@@ -43,7 +45,12 @@ async function tryRefusals(first: Machine, second: Machine, other: Machine): Pro
     ['a name that is taken', `${line} --name ${first.name}`, /already has the name m1/, 0, first],
     ['no --listen', line.replace(/--listen \S+/, ''), /only on its loopback address/, 0, first],
     ['another cluster', line.replace(first.host, other.host), /another cluster/, 0, other],
-    ['no cloud', `${line} --cloud aws`, /AWS metadata service cannot be reached/, 1],
+    [
+      'no cloud',
+      `env ${noMetadata} ${line} --cloud aws`,
+      /AWS metadata service cannot be reached/,
+      1,
+    ],
   ]
   for (const [what, typed, reason, exitCode, asked] of cases) {
     second.start(typed)
