@@ -4,8 +4,9 @@
  * time. Independent ones may run at the same time, and those of a chain cannot. So a chain keeps up only if the next
  * job begins as fast as the cluster gets through one.
  */
-import { setTimeout as sleep } from 'node:timers/promises'
+
 import { type LocalAgent, LocalCluster } from '../cluster/cluster.ts'
+import { untilPrecisely } from '../cluster/wait.ts'
 import { atMost, type Figure } from './figure.ts'
 
 type Shape = 'independent' | 'fan' | 'chain'
@@ -50,10 +51,7 @@ async function secondsFor(
     i === 0 || shape === 'independent' ? undefined : ids[shape === 'fan' ? 0 : i - 1]
   const startedAt = performance.now()
   await forEach(ids, (id, i) => submit(agents[i % agents.length]!, id, awaited(i)))
-  while (!(await areComplete(agents[0]!, ids))) {
-    if (performance.now() - startedAt > patienceMs) throw new Error(`${folder} did not end`)
-    await sleep(250)
-  }
+  await untilPrecisely(() => areComplete(agents[0]!, ids), `${folder} ends`, patienceMs, 250)
   return (performance.now() - startedAt) / 1000
 }
 

@@ -1,15 +1,16 @@
 /** Runs in an empty network: starts both servers with 1,000 names, asks them in turn, and prints the rounds. */
+
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { Resolver } from 'node:dns/promises'
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { setTimeout as pause } from 'node:timers/promises'
 import { version } from '../../node/base/version.ts'
 import { footprintOf } from '../../node/features/discovery/footprint.ts'
 import { toLine } from '../../node/features/discovery/messages.ts'
 import { usualRange } from '../../protocol/discovery/address-range.ts'
+import { until, untilSucceeds } from '../cluster/wait.ts'
 import type { Round } from './dns.ts'
 import { percentile } from './figure.ts'
 
@@ -42,7 +43,7 @@ async function startNames(): Promise<number> {
     stdio: ['ignore', 'ignore', 'inherit'],
   })
   children.push(child)
-  while (!existsSync(controlSocket)) await pause(50)
+  await until(() => existsSync(controlSocket), 'the control socket exists', 60_000)
   const table = { services, slots: [], resolvers: { '': resolver }, nodes: {}, jobs: {} }
   const agent = connect(controlSocket)
   agent.write(toLine({ type: 'hello', cluster: 'bench', version }))
@@ -67,7 +68,7 @@ function startUnbound(): number {
 async function answers(address: string): Promise<void> {
   const resolver = new Resolver({ timeout: 500, tries: 1 })
   resolver.setServers([address])
-  while (!(await resolver.resolve4('web0.service.starling').catch(() => undefined))) await pause(50)
+  await untilSucceeds(() => resolver.resolve4('web0.service.starling'), 'DNS answers', 60_000)
 }
 
 function cpuSeconds(pid: number): number {

@@ -2,14 +2,14 @@
  * A file that five machines need and only one of them can download. The server gives 10 MB a second, so this says how
  * much longer the file takes to all of them than to the first.
  */
-import { spawn } from 'node:child_process'
+
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
-import { LocalCluster } from '../cluster/cluster.ts'
+import { untilPrecisely } from '../cluster/wait.ts'
 import { digestOfKnownFile } from '../testbed/known-file.ts'
-import { NetBed, whyNoNetBed } from '../testbed/netbed.ts'
+import { whyNoNetBed } from '../testbed/netbed.ts'
+import { TestBed } from '../testbed/test-bed.ts'
 import { atMost, type Figure, median } from './figure.ts'
 
 const server = new URL('../testbed/slow-server.ts', import.meta.url).pathname
@@ -23,13 +23,12 @@ export async function benchDownloads(rounds: number): Promise<Figure[]> {
     process.stderr.write(`skipped: ${missing}\n`)
     return []
   }
-  const bed = new NetBed(machines)
-  let cluster: LocalCluster | undefined
+  const bed = new TestBed({ agents: machines, staggerMs })
   try {
-    cluster = await LocalCluster.start({ agents: machines, staggerMs, ...bed.options })
+    await bed.start()
     const measured: Spread[] = []
     // Each round has a file of its own.
-    for (let i = 0; i < rounds; i++) measured.push(await spread(bed, cluster, 100_000_000 + i))
+    for (let i = 0; i < rounds; i++) measured.push(await spread(bed, 100_000_000 + i))
     const ratio = median(measured.map(({ first, last }) => last / first))
     const times = measured.map(({ first, last }) => `${first.toFixed(1)} and ${last.toFixed(1)} s`)
     return [
@@ -41,8 +40,7 @@ export async function benchDownloads(rounds: number): Promise<Figure[]> {
       }),
     ]
   } finally {
-    await cluster?.stop()
-    bed.down()
+    await bed.stop()
   }
 }
 
@@ -52,10 +50,11 @@ interface Spread {
   readonly last: number
 }
 
-async function spread(bed: NetBed, cluster: LocalCluster, size: number): Promise<Spread> {
-  const [command, ...words] = [...bed.options.wrap(0), process.execPath, '--no-warnings', server]
-  const child = spawn(command!, [...words, `${port}`, `${size}`, `${rate}`])
-  await once(child.stdout, 'data')
+async function spread(bed: TestBed, size: number): Promise<Spread> {
+  const { cluster } = bed
+  const command = [process.execPath, '--no-warnings', server, `${port}`, `${size}`, `${rate}`]
+  const child = bed.spawnOn(0, command, { stdio: 'pipe' })
+  await once(child.stdout!, 'data')
   const sha256 = digestOfKnownFile(size)
   const artifacts = [{ source: `http://127.0.0.1:${port}/file`, sha256 }]
   const task = { name: 'main', process: { command: ['sleep', '1000'] }, artifacts, stopGrace: '1s' }
@@ -67,11 +66,12 @@ async function spread(bed: NetBed, cluster: LocalCluster, size: number): Promise
   const answer = await cluster.agents[1]!.request('POST', '/v1/jobs', job)
   if (answer.status !== 201) throw new Error(await answer.text())
   const had = new Map<string, number>()
-  while (had.size < places.length) {
+  const allHaveIt = (): boolean => {
     for (const place of places)
       if (!had.has(place) && existsSync(place)) had.set(place, (performance.now() - begunAt) / 1000)
-    await sleep(10)
+    return had.size === places.length
   }
+  await untilPrecisely(allHaveIt, 'all machines have the file', 600_000, 10)
   child.kill()
   await cluster.agents[1]!.request('DELETE', `/v1/jobs/${job.id}`)
   const times = [...had.values()]

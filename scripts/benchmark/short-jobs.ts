@@ -2,9 +2,11 @@
  * What jobs that are over cost: five agents run short jobs that are submitted, end and are deleted, and the resident
  * memory of each agent is compared with what it was after the first of them.
  */
+
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type LocalAgent, LocalCluster } from '../cluster/cluster.ts'
 import { residentMiB } from '../cluster/resident.ts'
+import { untilPrecisely } from '../cluster/wait.ts'
 import { atMost, type Figure } from './figure.ts'
 
 /** Jobs that fill the caches and the young generation of the heap. They do not count. */
@@ -52,11 +54,9 @@ async function runAll(agents: readonly LocalAgent[], first: number, end: number)
 async function runOne(agent: LocalAgent, id: string): Promise<void> {
   const tasks = [{ name: 'main', process: { command: ['true'] } }]
   await expectOk(agent.request('POST', '/v1/jobs', { id, type: 'batch', tasks }))
-  const until = performance.now() + patienceMs
-  while ((await agent.get<{ state: string }>(`/v1/jobs/${id}`)).state !== 'complete') {
-    if (performance.now() > until) throw new Error(`${id} did not end`)
-    await sleep(100)
-  }
+  const isComplete = async () =>
+    (await agent.get<{ state: string }>(`/v1/jobs/${id}`)).state === 'complete'
+  await untilPrecisely(isComplete, `${id} ends`, patienceMs, 100)
   await expectOk(agent.request('DELETE', `/v1/jobs/${id}`))
 }
 

@@ -1,6 +1,7 @@
 /** Measures the time from submitting a job with one process until it is seen running, with five agents. */
-import { setTimeout as sleep } from 'node:timers/promises'
+
 import { LocalCluster, until } from '../cluster/cluster.ts'
+import { untilPrecisely } from '../cluster/wait.ts'
 import { atMost, type Figure, percentile } from './figure.ts'
 
 export async function benchStart(times: number): Promise<Figure[]> {
@@ -18,7 +19,7 @@ export async function benchStart(times: number): Promise<Figure[]> {
         const job = await agent.get<{ running: number }>(`/v1/jobs/start-${i}`)
         return job.running === 1
       }
-      while (!(await isRunning())) await sleep(2)
+      await untilPrecisely(isRunning, `start-${i} runs`, 60_000, 2)
       // The first three warm up the code.
       if (i >= 3) took.push(performance.now() - startedAt)
       await agent.request('DELETE', `/v1/jobs/start-${i}`)

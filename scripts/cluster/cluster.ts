@@ -8,7 +8,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { LocalAgent } from './agent.ts'
+import { type AgentInit, LocalAgent } from './agent.ts'
 import { program } from './checkout.ts'
 import { endNamesProcesses, namesProcesses } from './names-processes.ts'
 import { freePorts } from './ports.ts'
@@ -60,39 +60,54 @@ export class LocalCluster {
   static async start(options: ClusterOptions): Promise<LocalCluster> {
     const cluster = new LocalCluster(options)
     try {
-      for (let i = 0; i < options.agents; i++) {
-        await cluster.add()
-        await sleep(options.staggerMs ?? 150)
-      }
-      await cluster.whole()
+      await cluster.fill()
       return cluster
     } catch (error) {
-      const logs = cluster.agents
-        .slice(0, 5)
-        .map((agent) => `${agent.name} ends with: ${agent.log().slice(-500)}`)
       await cluster.stop()
-      throw new Error([(error as Error).message, ...logs].join('\n'), { cause: error })
+      throw error
     }
   }
 
+  /** Starts the missing agents, and waits until each sees all others. An error has the ends of their logs. */
+  async fill(add = (): Promise<LocalAgent> => this.add()): Promise<void> {
+    while (this.agents.length < this.#options.agents) {
+      await add()
+      await sleep(this.#options.staggerMs ?? 150)
+    }
+    await this.whole().catch((cause: Error) => {
+      const logs = this.agents
+        .slice(0, 5)
+        .map((agent) => `${agent.name} ends with: ${agent.log().slice(-500)}`)
+      throw new Error([cause.message, ...logs].join('\n'), { cause })
+    })
+  }
+
   /** Starts one more agent, which joins the others. It may not be ready when this returns. */
-  async add(
+  add(
     flags: readonly string[] = [],
     env: NodeJS.ProcessEnv = {},
     ofAgent = this.#options.program,
   ): Promise<LocalAgent> {
+    return this.addWith({ flags, env, program: ofAgent })
+  }
+
+  /** Like `add`, for an agent with its own name, address, key or seeds. */
+  async addWith(init: Partial<Omit<AgentInit, 'apiPort'>>): Promise<LocalAgent> {
     const index = this.agents.length
-    const host = this.#options.hostOf?.(index) ?? '127.0.0.1'
+    const { name = `n${index + 1}`, flags = [] } = init
     const [apiPort, peerPort] = await freePorts(2)
     const agent = new LocalAgent({
-      name: `n${index + 1}`,
-      data: join(this.directory, `n${index + 1}`),
+      name,
+      data: join(this.directory, name),
       keyFile: this.keyFile,
-      host,
+      host: this.#options.hostOf?.(index) ?? '127.0.0.1',
       apiPort: apiPort!,
       peerPort: peerPort!,
       join: this.agents.slice(0, 3).map((other) => other.peer),
       wrap: this.#options.wrap?.(index) ?? [],
+      env: {},
+      program: this.#options.program,
+      ...init,
       flags: [
         ...['--cpu', String(this.#options.cpu ?? 4000)],
         ...['--memory', String(this.#options.memory ?? 4096)],
@@ -100,8 +115,6 @@ export class LocalCluster {
         ...(this.#options.flags ?? []),
         ...flags,
       ],
-      env,
-      program: ofAgent,
     })
     this.agents.push(agent)
     await this.#options.reach?.(index, apiPort!)
@@ -118,8 +131,7 @@ export class LocalCluster {
    * all the time would hardly get there. If an agent ends meanwhile, for example because its port was taken, this fails
    * at once.
    */
-  async whole(withinMs = 180_000): Promise<void> {
-    const running = this.running
+  async whole(withinMs = 180_000, running = this.running): Promise<void> {
     const isWhole = async () => {
       const ended = running.find((agent) => !agent.isRunning)
       if (ended !== undefined) throw new Error(`${ended.name} ended: ${ended.log().slice(-500)}`)
@@ -150,7 +162,7 @@ export class LocalCluster {
 
   #remove(): void {
     unstopped.delete(this)
-    rmSync(this.directory, { recursive: true, force: true })
+    rmSync(this.directory, { recursive: true, force: true, maxRetries: 3 })
   }
 }
 

@@ -7,18 +7,37 @@ type Condition = () => Promise<boolean> | boolean
  * Checks the condition again and again until it holds. Returns the milliseconds that it took, right to 10 %: the
  * longer it takes, the longer are the pauses, since every check costs the agents something.
  */
-export async function until(
+export function until(
   condition: Condition,
   what: string,
   withinMs: number,
   everyMs = 50,
+): Promise<number> {
+  return poll(condition, what, withinMs, (waitedMs) => Math.max(everyMs, waitedMs / 10))
+}
+
+/** Like `until`, but the pauses do not grow. Use it where the time is a measurement. */
+export function untilPrecisely(
+  condition: Condition,
+  what: string,
+  withinMs: number,
+  everyMs: number,
+): Promise<number> {
+  return poll(condition, what, withinMs, () => everyMs)
+}
+
+async function poll(
+  condition: Condition,
+  what: string,
+  withinMs: number,
+  pauseMs: (waitedMs: number) => number,
 ): Promise<number> {
   const startedAt = performance.now()
   for (;;) {
     if (await condition()) return performance.now() - startedAt
     const waitedMs = performance.now() - startedAt
     if (waitedMs > withinMs) throw new Error(`not within ${withinMs} ms: ${what}`)
-    await sleep(Math.max(everyMs, waitedMs / 10))
+    await sleep(pauseMs(waitedMs))
   }
 }
 
@@ -47,4 +66,27 @@ export async function untilAnswer<T>(
     throw new Error(`${cause.message}; the last answer was ${JSON.stringify(last)}`, { cause })
   })
   return last as T
+}
+
+/** Repeats the action until it does not throw, and returns its result. The error of a timeout has the last error. */
+export async function untilSucceeds<T>(
+  act: () => Promise<T>,
+  what: string,
+  withinMs: number,
+): Promise<T> {
+  let result: T | undefined
+  let lastError: unknown
+  const succeeds = async (): Promise<boolean> => {
+    try {
+      result = await act()
+      return true
+    } catch (error) {
+      lastError = error
+      return false
+    }
+  }
+  await until(succeeds, what, withinMs).catch(({ message }: Error) => {
+    throw new Error(`${message}; the last error was ${lastError}`, { cause: lastError })
+  })
+  return result as T
 }

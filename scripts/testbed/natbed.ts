@@ -1,13 +1,9 @@
 /** Agents in several places, on public addresses and behind NAT. natbed.sh lists the hosts and their addresses. */
 import { type ChildProcess, spawnSync } from 'node:child_process'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { NewJoinToken } from '../../node/features/join/routes.ts'
-import { LocalAgent } from '../cluster/agent.ts'
 import { program } from '../cluster/checkout.ts'
-import { until } from '../cluster/cluster.ts'
-import { freePorts } from '../cluster/ports.ts'
+import { type LocalAgent, LocalCluster, until } from '../cluster/cluster.ts'
 import { forwardPort, whyNoNetBed } from './netbed.ts'
 import { testbed } from './shell-scripts.ts'
 
@@ -30,18 +26,23 @@ const firstPort = 4601
 const patienceMs = 60_000
 
 export class NatBed {
-  readonly agents: LocalAgent[] = []
-  readonly directory = mkdtempSync(join(tmpdir(), 'starling-natbed-'))
+  readonly cluster = new LocalCluster({
+    agents: 0,
+    wrap: (index) => this.wrap(this.#hosts[index]!),
+    hostOf: () => '0.0.0.0',
+    reach: async (index, port) => {
+      this.#forwarders.push(await forwardPort(this.wrap(this.#hosts[index]!), port))
+    },
+  })
+  readonly agents = this.cluster.agents
+  readonly directory = this.cluster.directory
   readonly #name = process.pid.toString(36)
   readonly #forwarders: ChildProcess[] = []
   readonly #hosts: NatHost[] = []
 
   constructor() {
-    process.env.STARLING_DISCOVER ??= 'off'
     this.#run('up')
     process.once('exit', this.down)
-    for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
-      process.once(signal, () => process.exit(1))
   }
 
   /** The words that run a command on the host. */
@@ -58,43 +59,22 @@ export class NatBed {
     const made = await this.#joinToken()
     const keyFile = join(this.directory, `${name}.key`)
     if (made === undefined) spawnSync(options.program ?? program, ['init', keyFile])
-    const [apiPort] = await freePorts(1)
-    const agent = new LocalAgent({
+    const peerPort = firstPort + this.#hosts.filter((each) => each === host).length
+    this.#hosts.push(host)
+    return await this.cluster.addWith({
       name,
       keyFile,
       env,
       program: options.program,
-      data: join(this.directory, name),
-      host: '0.0.0.0',
-      apiPort: apiPort!,
-      peerPort: firstPort + this.#hosts.filter((each) => each === host).length,
+      peerPort,
       join: made?.join ?? [],
-      wrap: this.wrap(host),
-      flags: [
-        '--cpu',
-        '4000',
-        '--memory',
-        '4096',
-        '--runtime',
-        'process',
-        ...(made === undefined ? [] : ['--join-token', made.token]),
-        ...flags,
-      ],
+      flags: [...(made === undefined ? [] : ['--join-token', made.token]), ...flags],
     })
-    this.agents.push(agent)
-    this.#hosts.push(host)
-    this.#forwarders.push(await forwardPort(this.wrap(host), apiPort!))
-    agent.start()
-    return agent
   }
 
   /** Waits until each of these agents sees exactly so many alive. */
-  async whole(agents = this.agents.filter(({ isRunning }) => isRunning)): Promise<void> {
-    const isWhole = async (): Promise<boolean> => {
-      for (const agent of agents) if ((await agent.aliveCount()) !== agents.length) return false
-      return true
-    }
-    await until(isWhole, `${agents.map(({ name }) => name)} see each other`, patienceMs)
+  whole(agents = this.cluster.running): Promise<void> {
+    return this.cluster.whole(patienceMs, agents)
   }
 
   /** With `hard` the router takes a random source port for each flow. */
@@ -120,14 +100,12 @@ export class NatBed {
   readonly down = (): void => {
     process.off('exit', this.down)
     for (const child of this.#forwarders) child.kill('SIGKILL')
-    for (const agent of this.agents) agent.child?.kill('SIGKILL')
-    for (const agent of this.agents) agent.killTasks()
+    this.cluster.endAtOnce()
     this.#run('down')
-    rmSync(this.directory, { recursive: true, force: true, maxRetries: 3 })
   }
 
   async #joinToken(): Promise<NewJoinToken | undefined> {
-    const first = this.agents.find(({ isRunning }) => isRunning)
+    const [first] = this.cluster.running
     if (first === undefined) return undefined
     await until(async () => (await first.aliveCount()) > 0, `${first.name} is up`, patienceMs)
     const answer = await first.request('POST', '/v1/join-tokens', {})

@@ -1,10 +1,12 @@
 /** The test bed of tests and trials: machines in network namespaces, with an agent and optionally a Docker engine. */
-import { type ChildProcess, execFile, spawn } from 'node:child_process'
+
+import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process'
 import { copyFileSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { type ClusterOptions, type LocalAgent, LocalCluster } from '../cluster/cluster.ts'
 import type { Ended } from './client/command-line.ts'
 import { type EngineOptions, startEngine, type TestEngine } from './docker-engine.ts'
+import { type ExecOptions, exec, outputOf } from './exec.ts'
 import { NetBed } from './netbed.ts'
 
 export interface TestBedOptions extends Omit<ClusterOptions, 'hostOf' | 'reach'> {
@@ -14,25 +16,16 @@ export interface TestBedOptions extends Omit<ClusterOptions, 'hostOf' | 'reach'>
   readonly engineOf?: (machine: number) => EngineOptions | undefined
 }
 
-export interface ExecOptions {
-  readonly env?: NodeJS.ProcessEnv
-  readonly cwd?: string
-  readonly input?: string
-  readonly timeout?: number
-}
-
 /** Machines are counted from 0. */
 export class TestBed {
   readonly network: NetBed
   readonly cluster: LocalCluster
   readonly engines: readonly (TestEngine | undefined)[]
-  readonly #agents: number
   readonly #children: ChildProcess[] = []
 
   /** `options.wrap` runs inside the machine's network. */
   constructor(options: TestBedOptions) {
     const { machines = options.agents, engineOf, wrap } = options
-    this.#agents = options.agents
     this.network = new NetBed(machines)
     this.engines = Array.from({ length: machines }, (_, machine) => {
       const engine = engineOf?.(machine)
@@ -48,17 +41,16 @@ export class TestBed {
 
   /** Starts the agents, and waits until each sees all others. */
   async start(): Promise<void> {
-    while (this.cluster.agents.length < this.#agents) await this.addAgent()
-    await this.cluster.whole()
+    await this.cluster.fill(() => this.addAgent())
   }
 
   /** Starts the agent of the next machine, with that machine's engine. */
-  async addAgent(): Promise<LocalAgent> {
+  async addAgent(flags: readonly string[] = []): Promise<LocalAgent> {
     const machine = this.cluster.agents.length
-    if (this.engines[machine] === undefined) return await this.cluster.add()
+    if (this.engines[machine] === undefined) return await this.cluster.add(flags)
     // Only an engine with a firewall does this by itself.
     await this.outputOn(machine, ['sh', '-c', 'echo 1 >/proc/sys/net/ipv4/ip_forward'])
-    return await this.cluster.add([], { DOCKER_HOST: this.engineOf(machine) })
+    return await this.cluster.add(flags, { DOCKER_HOST: this.engineOf(machine) })
   }
 
   /** Returns the machine's `DOCKER_HOST`. */
@@ -66,36 +58,25 @@ export class TestBed {
     return `unix://${this.engines[machine]!.socketPath}`
   }
 
+  /** Returns the command line that runs the command on a machine. */
+  commandOn(machine: number, command: readonly string[]): string[] {
+    return [...this.network.options.wrap(machine), ...command]
+  }
+
   /** Runs a program on a machine. Never rejects. */
-  execOn(
-    machine: number,
-    command: readonly string[],
-    { input, ...options }: ExecOptions = {},
-  ): Promise<Ended> {
-    const [first, ...rest] = [...this.network.options.wrap(machine), ...command]
-    return new Promise((resolve) => {
-      const child = execFile(first!, rest, { ...options, maxBuffer: 2 ** 26 }, (_, out, err) =>
-        resolve({ code: child.exitCode, out, err }),
-      )
-      child.stdin!.on('error', () => undefined).end(input)
-    })
+  execOn(machine: number, command: readonly string[], options?: ExecOptions): Promise<Ended> {
+    return exec(this.commandOn(machine, command), options)
   }
 
   /** Resolves with what the program prints, and rejects if it fails. */
-  async outputOn(
-    machine: number,
-    command: readonly string[],
-    options?: ExecOptions,
-  ): Promise<string> {
-    const { code, out, err } = await this.execOn(machine, command, options)
-    if (code !== 0) throw new Error(`${command.join(' ')} ended with ${code}:\n${out}${err}`)
-    return out
+  outputOn(machine: number, command: readonly string[], options?: ExecOptions): Promise<string> {
+    return outputOf(this.commandOn(machine, command), options)
   }
 
   /** Starts a program that runs until it is killed or the test bed stops. */
-  spawnOn(machine: number, command: readonly string[]): ChildProcess {
-    const [first, ...rest] = [...this.network.options.wrap(machine), ...command]
-    const child = spawn(first!, rest, { stdio: 'inherit' })
+  spawnOn(machine: number, command: readonly string[], options?: SpawnOptions): ChildProcess {
+    const [first, ...rest] = this.commandOn(machine, command)
+    const child = spawn(first!, rest, { stdio: 'inherit', ...options })
     this.#children.push(child)
     return child
   }

@@ -2,16 +2,18 @@
  * Installs each helm chart in $CHARTS with its default values, on two agents with the mesh on. No image is pulled, so
  * helm neither waits nor runs hooks; the hooks get a dry run instead. Then the cost of two large charts is measured.
  */
+
 import { execFile } from 'node:child_process'
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { atMost, type Figure, table } from '../benchmark/figure.ts'
-import { type LocalAgent, LocalCluster, until } from '../cluster/cluster.ts'
+import { type LocalAgent, type LocalCluster, until } from '../cluster/cluster.ts'
 import { said } from '../testbed/client/command-line.ts'
 import { kubernetesProgram, whyNoKubernetesPrograms } from '../testbed/kubernetes-programs.ts'
-import { NetBed, whyNoNetBed } from '../testbed/netbed.ts'
+import { whyNoNetBed } from '../testbed/netbed.ts'
+import { TestBed } from '../testbed/test-bed.ts'
 
 const { CHARTS: charts, ONLY: only = '', WARNINGS: showsWarnings } = process.env
 const largeCharts = ['kube-prometheus-stack', 'argo-cd']
@@ -32,9 +34,10 @@ export async function tryCharts(): Promise<boolean> {
 }
 
 async function withCluster<T>(use: (cluster: LocalCluster) => Promise<T>): Promise<T> {
-  const network = new NetBed(2)
-  const cluster = await LocalCluster.start({ agents: 2, ...network.options })
+  const bed = new TestBed({ agents: 2 })
+  const { cluster } = bed
   try {
+    await bed.start()
     await said(cluster.agents[0]!, 'mesh on --tunnel none')
     const clusters = [{ name: 'trial', cluster: { server: cluster.agents[0]!.api } }]
     const contexts = [{ name: 'trial', context: { cluster: 'trial' } }]
@@ -42,8 +45,7 @@ async function withCluster<T>(use: (cluster: LocalCluster) => Promise<T>): Promi
     writeFileSync(join(cluster.directory, 'kubeconfig'), config, { mode: 0o600 })
     return await use(cluster)
   } finally {
-    await cluster.stop()
-    network.down()
+    await bed.stop()
   }
 }
 

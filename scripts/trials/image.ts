@@ -1,27 +1,25 @@
 /** An image that one machine has built runs on all of them, without a registry. Each has an engine of its own. */
 
-import { LocalCluster, until } from '../cluster/cluster.ts'
+import { until } from '../cluster/cluster.ts'
 import { said } from '../testbed/client/command-line.ts'
-import { image, startEngine, whyNoEngine } from '../testbed/docker-engine.ts'
-import { NetBed, whyNoNetBed } from '../testbed/netbed.ts'
+import { image, whyNoEngine } from '../testbed/docker-engine.ts'
+import { whyNoNetBed } from '../testbed/netbed.ts'
+import { TestBed } from '../testbed/test-bed.ts'
 
 const machines = 5
 
 export async function tryImage(): Promise<boolean> {
   const missing = whyNoNetBed() ?? whyNoEngine()
   if (missing !== undefined) throw new Error(missing)
-  const bed = new NetBed(machines)
-  const engines = Array.from({ length: machines }, (_, i) => startEngine({ isEmpty: i > 0 }))
-  const hostOf = (i: number) => `DOCKER_HOST=unix://${engines[i]!.socketPath}`
-  const cluster = await LocalCluster.start({
-    ...bed.options,
+  const bed = new TestBed({
     agents: machines,
     runtime: 'docker',
-    wrap: (i) => [...bed.options.wrap(i), 'env', hostOf(i)],
+    engineOf: (machine) => ({ isEmpty: machine > 0 }),
   })
-  const [first, second] = [cluster.agents[0]!, cluster.agents[1]!]
   try {
-    process.env.DOCKER_HOST = hostOf(0).slice('DOCKER_HOST='.length)
+    await bed.start()
+    const [first, second] = [bed.cluster.agents[0]!, bed.cluster.agents[1]!]
+    process.env.DOCKER_HOST = bed.engineOf(0)
     const told = await said(first, `push --image ${image}`)
     const archive = /archive: ([0-9a-f]{64})/.exec(told)![1]!
     const docker = { image, archive, args: ['sh', '-c', 'echo it runs; sleep 1000'] }
@@ -36,8 +34,6 @@ export async function tryImage(): Promise<boolean> {
     process.stdout.write(`ok   an image of one machine runs on ${machines}\n`)
     return true
   } finally {
-    await cluster.stop()
-    for (const engine of engines) engine.down()
-    bed.down()
+    await bed.stop()
   }
 }

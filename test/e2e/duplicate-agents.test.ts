@@ -2,13 +2,15 @@
  * Two agents with one identity, because a data directory was copied, on one machine and on several. One goes on with
  * its tasks. The other one ends, and its log says what to do. An agent that is started again is not taken for two.
  */
+
 import { cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
 import { agree, isRunning, nodes, sleeper } from '../../scripts/testbed/client/shapes.ts'
-import { NetBed, whyNoNetBed } from '../../scripts/testbed/netbed.ts'
+import { whyNoNetBed } from '../../scripts/testbed/netbed.ts'
+import { TestBed } from '../../scripts/testbed/test-bed.ts'
 import { type Obstacle, skipIf } from '../skip.ts'
 
 const patienceMs = 180_000
@@ -16,7 +18,7 @@ const whatToDo =
   /another agent at .+ has this identity.+remove .+identity\.key.+journal.+allocations/
 
 /** The hosts of the cluster that runs now, if it has any. */
-let bed: NetBed | undefined
+let bed: TestBed | undefined
 
 /** `second` is the agent with the identity that is copied. `first` is the only other member that runs. */
 type Test = (first: LocalAgent, second: LocalAgent, cluster: LocalCluster) => Promise<void>
@@ -26,17 +28,18 @@ function runOnOneCluster(
   name: string,
   tests: { readonly [what: string]: Test },
   obstacle?: Obstacle,
-  makeBed?: () => NetBed,
+  machines?: number,
 ): void {
   const duplicates = skipIf(obstacle, suite(`e2e/duplicate-agents/${name}`))
   let cluster: LocalCluster | undefined
   duplicates.before(async () => {
-    bed = makeBed?.()
-    cluster = await LocalCluster.start({ agents: 2, cpu: 2000, memory: 2048, ...bed?.options })
+    const options = { agents: 2, cpu: 2000, memory: 2048 }
+    bed = machines === undefined ? undefined : new TestBed({ ...options, machines })
+    cluster = bed?.cluster ?? new LocalCluster(options)
+    await cluster.fill()
   })
   duplicates.after(async () => {
-    await cluster?.stop()
-    bed?.down()
+    await (bed ?? cluster)?.stop()
   })
   for (const [what, test] of Object.entries(tests))
     duplicates(what, async () => {
@@ -149,7 +152,7 @@ function theyMeet(isCopySenior: boolean): Test {
   return async (first, second, cluster) => {
     await second.kill()
     copyForNext(cluster, second)
-    bed!.part(cluster.agents.length + 1)
+    bed!.network.part(cluster.agents.length + 1)
     if (!isCopySenior) {
       second.start()
       await seesTwo(second)
@@ -163,7 +166,7 @@ function theyMeet(isCopySenior: boolean): Test {
       await each.request('POST', '/v1/jobs', sleeper(`${copy.name}-on-${each.name}`, 2))
       await until(() => each.taskPids().length > 0, `${each.name} runs something`, patienceMs)
     }
-    bed!.heal()
+    bed!.network.heal()
     await endsItself(ends)
     assert.equal(ends.taskPids(), [])
     await seesTwo(first)
@@ -175,9 +178,9 @@ function theyMeet(isCopySenior: boolean): Test {
 const onHosts: { [what: string]: Test } = {
   'an agent that was killed while its machine was cut off is one agent, though nobody saw its links close':
     async (first, second) => {
-      bed!.part(2)
+      bed!.network.part(2)
       await second.kill()
-      bed!.heal()
+      bed!.network.heal()
       second.start()
       await seesTwo(second)
       assert.not.match(first.log() + second.log(), /identity/)
@@ -208,4 +211,4 @@ const onHosts: { [what: string]: Test } = {
   },
 }
 // Two members and, one after the other, six copies of the second.
-runOnOneCluster('hosts of their own', onHosts, whyNoNetBed(), () => new NetBed(8))
+runOnOneCluster('hosts of their own', onHosts, whyNoNetBed(), 8)

@@ -2,9 +2,10 @@
  * Five real agents on hosts of their own: the network breaks in halves, around one of them, and in one direction
  * of one link, and mends. In order, on one cluster.
  */
+
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
+import { type LocalAgent, type LocalCluster, until } from '../../scripts/cluster/cluster.ts'
 import {
   agree,
   type ClusterShape,
@@ -14,21 +15,21 @@ import {
   settles,
   sleeper,
 } from '../../scripts/testbed/client/shapes.ts'
-import { NetBed, whyNoNetBed } from '../../scripts/testbed/netbed.ts'
+import { whyNoNetBed } from '../../scripts/testbed/netbed.ts'
+import { TestBed } from '../../scripts/testbed/test-bed.ts'
 import { skipIf } from '../skip.ts'
 
 const partition = skipIf(whyNoNetBed(), suite('e2e/partition'))
-let bed: NetBed
+let bed: TestBed
 let cluster: LocalCluster
 /** What there should be, job by job. */
 const wanted: { [job: string]: number } = {}
 
 partition.after(async () => {
-  await cluster?.stop()
-  bed?.down()
+  await bed?.stop()
 })
 
-partition.after.each(() => bed?.heal())
+partition.after.each(() => bed?.network.heal())
 
 const agent = (i: number) => cluster.agents[i - 1]!
 
@@ -75,8 +76,9 @@ const history = async (of: LocalAgent, id: string) =>
   (await of.get<{ items: Change[] }>(`/v1/jobs/${id}/history`)).items
 
 partition('five agents on hosts of their own make one cluster', async () => {
-  bed = new NetBed(5)
-  cluster = await LocalCluster.start({ agents: 5, cpu: 4000, memory: 4096, ...bed.options })
+  bed = new TestBed({ agents: 5, cpu: 4000, memory: 4096 })
+  cluster = bed.cluster
+  await bed.start()
   await until(() => agree(cluster.agents), 'each knows what the others have', 30_000)
 })
 
@@ -92,7 +94,7 @@ partition('halves go on by themselves for 30 s, and are one again within 15 s', 
   for (const id of Object.keys(before))
     await until(() => isRolledOut(agent(4), id), `${id} has proved itself`, 60_000)
 
-  bed.part(1, 2)
+  bed.network.part(1, 2)
   const cutAt = performance.now()
   await Promise.all([seeEachOther(...left), seeEachOther(...right)])
   const [one, other] = [agent(2), agent(4)]
@@ -123,7 +125,7 @@ partition('halves go on by themselves for 30 s, and are one again within 15 s', 
   await Promise.all([stop(one, 'left-brief'), stop(other, 'right-brief')])
   await new Promise((resolve) => setTimeout(resolve, cutAt + 30_000 - performance.now()))
 
-  bed.heal()
+  bed.network.heal()
   Object.assign(wanted, { grows: 6, shrinks: 1, stays: 5, edited: 2 })
   Object.assign(wanted, { 'left-new': 3, 'right-new': 3, 'of-both': 4 })
   const tookMs = await settles(cluster.agents, wanted, 15_000)
@@ -150,7 +152,7 @@ partition(
   async () => {
     const alone = agent(5)
     const rest = cluster.agents.slice(0, 4)
-    bed.part(5)
+    bed.network.part(5)
     const early = await alone.request('POST', '/v1/jobs?w=1', sleeper('early', 1, { cpu: 50 }))
     assert.is(early.status, 201)
     assert.is(((await early.json()) as Written).copies, 1)
@@ -164,7 +166,7 @@ partition(
       (await isRunning(agent(1), 'stays', 5))
     await until(isWorking, 'either side runs what it knows', 20_000)
 
-    bed.heal()
+    bed.network.heal()
     Object.assign(wanted, { early: 1, lonely: 2, 'left-new': 2 })
     delete wanted['right-new']
     await settles(cluster.agents, wanted, 60_000)
@@ -176,7 +178,7 @@ partition('one direction of one link lost: nobody is declared dead', async () =>
     (await nodes(agent(3))).map(({ name, incarnation }) => [name, incarnation])
   await seeEachOther(...cluster.agents)
   const before = await incarnations()
-  bed.mute(1, 2)
+  bed.network.mute(1, 2)
   const mutedAt = performance.now()
   for (const [i, id] of ['one', 'two', 'three'].entries()) {
     assert.is((await submit(agent(i + 1), id, 5)).copies, 2)
@@ -196,7 +198,7 @@ partition('one direction of one link lost: nobody is declared dead', async () =>
     'long enough to give the link up',
     30_000,
   )
-  bed.unmute(1, 2)
+  bed.network.unmute(1, 2)
   await settles(cluster.agents, wanted, 60_000)
   // Whoever is declared dead, and is not, comes back with another.
   assert.equal(await incarnations(), before)

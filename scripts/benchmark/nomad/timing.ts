@@ -1,5 +1,5 @@
 /** Times actions, and waits for conditions. */
-import { setTimeout as sleep } from 'node:timers/promises'
+import { untilPrecisely } from '../../cluster/wait.ts'
 
 /** Returns a function that gives the seconds since this call. */
 export function stopwatch(): () => number {
@@ -18,25 +18,23 @@ export async function timeEach(times: number, action: (i: number) => unknown): P
   return took
 }
 
-/**
- * Checks at a fixed interval until the condition holds. The growing interval of `until` would add up to a tenth to a
- * long measurement. An error counts as "not yet", because an agent that starts refuses requests.
- */
+/** Waits for a measured condition. An error counts as "not yet", because an agent that starts refuses requests. */
 export async function poll(
   what: string,
   condition: () => Promise<boolean> | boolean,
   everyMs = 50,
   withinSeconds = 150,
 ): Promise<void> {
-  const elapsed = stopwatch()
   let lastError = ''
-  while (elapsed() < withinSeconds) {
+  const holds = async (): Promise<boolean> => {
     try {
-      if (await condition()) return
+      return await condition()
     } catch (error) {
       lastError = ` (${(error as Error).message})`
+      return false
     }
-    await sleep(everyMs)
   }
-  throw new Error(`not within ${withinSeconds} s: ${what}${lastError}`)
+  await untilPrecisely(holds, what, 1000 * withinSeconds, everyMs).catch(({ message }: Error) => {
+    throw new Error(message + lastError)
+  })
 }

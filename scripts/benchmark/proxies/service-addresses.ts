@@ -3,15 +3,17 @@
  * cores of this machine. So only ratios say something, and each round measures everything in turn. All programs run
  * with real-time priority, and leave the machine to others for a second between the measurements.
  */
+
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
 import { mkdtempSync, rmSync, statSync } from 'node:fs'
 import { connect, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { setTimeout as pause } from 'node:timers/promises'
 import { version } from '../../../node/base/version.ts'
 import { readMessages, type ToAgent, toLine } from '../../../node/features/discovery/messages.ts'
 import type { NameTable } from '../../../node/features/discovery/table.ts'
+import { until, untilSucceeds } from '../../cluster/wait.ts'
 import { atLeast, type Figure, median } from '../figure.ts'
 import { cpuSeconds, hasPrograms, nginxSettings, requestsIn, written } from './programs.ts'
 
@@ -123,19 +125,18 @@ async function feed(): Promise<Socket> {
     readMessages<ToAgent>(agent, ({ usesKernel }) => usesKernel && resolve()),
   )
   await isReady
-  while (!onFirst(['nft', 'list', 'ruleset']).includes(byKernel)) await pause(100)
+  const hasRules = () => onFirst(['nft', 'list', 'ruleset']).includes(byKernel)
+  await until(hasRules, 'the kernel has the rules', 60_000, 100)
   return agent
 }
 
 async function reach(path: string): Promise<Socket> {
-  for (;;) {
+  const open = async (): Promise<Socket> => {
     const socket = connect(path)
-    const isOpen = await new Promise<boolean>((resolve) => {
-      socket.once('connect', () => resolve(true)).once('error', () => resolve(false))
-    })
-    if (isOpen) return socket
-    await pause(100)
+    await once(socket, 'connect')
+    return socket.on('error', () => undefined)
   }
+  return await untilSucceeds(open, `${path} accepts connections`, 60_000)
 }
 
 /** A second. The machine has as long for its other work before. */

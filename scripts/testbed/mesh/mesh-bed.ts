@@ -1,13 +1,15 @@
 /** Agents in several sites with the mesh on. Each node runs one service, which is named after it. */
-import { execFile, spawnSync } from 'node:child_process'
+
+import { spawnSync } from 'node:child_process'
 import { chmodSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { promisify } from 'node:util'
 import { findLacks } from '../../../node/features/mesh/lacks.ts'
 import type { MeshPath, MeshPaths } from '../../../protocol/contract/mesh.ts'
 import { describeLacks } from '../../../protocol/records/mesh.ts'
 import { type LocalAgent, until } from '../../cluster/cluster.ts'
+import { untilAnswer } from '../../cluster/wait.ts'
 import { type AllocationShape, nodes, runningOf } from '../client/shapes.ts'
+import { outputOf } from '../exec.ts'
 import { NatBed, type NatHost, whyNoNatBed } from '../natbed.ts'
 import { HeldConnection } from './held-connection.ts'
 
@@ -47,8 +49,7 @@ export class MeshBed {
 
   /** Resolves with what the command prints. */
   async on(host: NatHost, ...command: string[]): Promise<string> {
-    const [program, ...rest] = [...this.net.wrap(host), ...command]
-    return (await promisify(execFile)(program!, rest, { timeout: 300_000 })).stdout
+    return await outputOf([...this.net.wrap(host), ...command], { timeout: 300_000 })
   }
 
   /** `http` goes into its HTTP port, and `service` into its HTTP service. */
@@ -82,16 +83,13 @@ export class MeshBed {
 
   /** Waits until the job has one instance, which is healthy and meets the condition. */
   async instance(job: string, meets = (_instance: Instance): boolean => true): Promise<Instance> {
-    let found: Instance[] = []
-    const isThere = async (): Promise<boolean> => {
-      found = (await runningOf(
-        this.net.agents.find(({ isRunning }) => isRunning)!,
-        job,
-      )) as Instance[]
-      return found.length === 1 && found[0]!.healthy && meets(found[0]!)
-    }
-    await until(isThere, `${job} has its instance`, patienceMs)
-    return found[0]!
+    const [found] = await untilAnswer(
+      async () => (await runningOf(this.net.cluster.running[0]!, job)) as Instance[],
+      (all) => all.length === 1 && all[0]!.healthy && meets(all[0]!),
+      `${job} has its instance`,
+      patienceMs,
+    )
+    return found!
   }
 
   async addressOf(service: string): Promise<string> {

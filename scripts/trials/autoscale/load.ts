@@ -1,12 +1,12 @@
 /** Real requests against three agents: from 10 a second to 1,000 and back, and then to a job that sleeps. */
-import { execFileSync, spawn } from 'node:child_process'
+
 import { once } from 'node:events'
 import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import * as assert from 'uvu/assert'
 import type { Job } from '../../../node/api/jobs.ts'
-import { type LocalAgent, LocalCluster, until } from '../../cluster/cluster.ts'
-import { NetBed } from '../../testbed/netbed.ts'
+import { type LocalAgent, until } from '../../cluster/cluster.ts'
+import { TestBed } from '../../testbed/test-bed.ts'
 import { patienceMs, say, web, write } from '../ingress/bed.ts'
 import type { Tally } from './client.ts'
 
@@ -37,8 +37,8 @@ function job(min: number) {
  * client is on the last one, so no request can leave them.
  */
 export async function tryLoad(way: string): Promise<void> {
-  const bed = new NetBed(3)
-  const cluster = new LocalCluster({ agents: 3, ...bed.options })
+  const bed = new TestBed({ agents: 3 })
+  const { cluster } = bed
   try {
     const ingress = [
       '--ingress',
@@ -55,44 +55,28 @@ export async function tryLoad(way: string): Promise<void> {
     await until(async () => (await jobAt(agent)).proven === 1, 'it runs', patienceMs)
     const { address } = await agent.get<{ address: string }>('/v1/services/web')
     // The client has only 28,000 ports, and each closed connection would keep its own for a minute.
-    const [enter, ...host] = bed.options.wrap(2)
-    execFileSync(enter!, [...host, 'sh', '-c', 'echo 1 > /proc/sys/net/ipv4/tcp_tw_reuse'])
+    await bed.outputOn(2, ['sh', '-c', 'echo 1 > /proc/sys/net/ipv4/tcp_tw_reuse'])
     const place =
       way === 'address'
         ? [address, '80', process.env.CONNECTIONS ?? 'kept']
         : ['127.0.0.1', '8080', 'kept']
-    await withClient(
-      [...bed.options.wrap(2), process.execPath, program, ...place],
-      async (setRate) => {
-        const followed = await spike(agent, setRate)
-        await write(agent, 'PUT', '/v1/jobs/web', job(0))
-        await wakings(agent, setRate)
-        judge(followed)
-      },
-    )
+    const client = bed.spawnOn(2, [process.execPath, program, ...place], {
+      stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+    })
+    const setRate: SetRate = async (rate) => {
+      client.send(rate)
+      return (await once(client, 'message'))[0]
+    }
+    const followed = await spike(agent, setRate)
+    await write(agent, 'PUT', '/v1/jobs/web', job(0))
+    await wakings(agent, setRate)
+    judge(followed)
   } finally {
-    await cluster.stop()
-    bed.down()
+    await bed.stop()
   }
 }
 
 type SetRate = (rate: number) => Promise<Tally>
-
-async function withClient(
-  [first, ...rest]: string[],
-  work: (setRate: SetRate) => Promise<void>,
-): Promise<void> {
-  const client = spawn(first!, rest, { stdio: ['ignore', 'ignore', 'inherit', 'ipc'] })
-  const setRate: SetRate = async (rate) => {
-    client.send(rate)
-    return (await once(client, 'message'))[0]
-  }
-  try {
-    await work(setRate)
-  } finally {
-    client.kill()
-  }
-}
 
 function jobAt(agent: LocalAgent): Promise<Job> {
   return agent.get<Job>('/v1/jobs/web')

@@ -1,5 +1,5 @@
 /** Three machines whose APIs other machines reach, and clients that know them only by `starling kubeconfig`. */
-import { execFileSync, spawn } from 'node:child_process'
+import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -86,18 +86,17 @@ export class ClientBed {
 
   /** Starts a script of bash on the first machine, with the kubeconfig and an `/etc/hosts` of its own. */
   begin(script: string) {
-    const { directory, network } = this.machines
-    const [enter, ...machine] = network.options.wrap(0)
+    const { directory } = this.machines
     const shell = ['bash', '-ec', `mount --bind hosts /etc/hosts; chmod 600 kubeconfig; ${script}`]
     const limit = ['timeout', String((2 * patienceMs) / 1000)]
     const PATH = [...this.path, process.env.PATH].join(':')
-    const child = spawn(enter!, [...machine, 'unshare', '--mount', ...limit, ...shell], {
+    const child = this.machines.spawnOn(0, ['unshare', '--mount', ...limit, ...shell], {
       cwd: directory,
       env: { PATH, HOME: directory, KUBECONFIG: join(directory, 'kubeconfig') },
       stdio: ['ignore', 'pipe', 'pipe'],
     })
     let said = ''
-    for (const stream of [child.stdout, child.stderr])
+    for (const stream of [child.stdout!, child.stderr!])
       stream.on('data', (bytes) => {
         said += bytes
       })

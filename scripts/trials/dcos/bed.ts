@@ -1,9 +1,11 @@
 /** Two agents, of which the second asks for tokens, and the clients of DC/OS in a directory to work in. */
-import { type ChildProcess, execFile, execFileSync, spawn } from 'node:child_process'
+
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { program } from '../../cluster/checkout.ts'
 import { LocalCluster, until } from '../../cluster/cluster.ts'
+import { outputOf } from '../../testbed/exec.ts'
 import { installed } from '../clients/bed.ts'
 
 export const patienceMs = 120_000
@@ -56,7 +58,7 @@ export class DcosBed {
     this.write({ 'sitecustomize.py': shim })
     const first = await this.cluster.add()
     const second = await this.cluster.add(['--auth', 'always'])
-    await until(async () => (await first.aliveCount()) === 2, 'both agents are up', patienceMs)
+    await this.cluster.whole(patienceMs)
     this.#env = {
       PATH: [join(python, 'bin'), dirname(program), process.env.PATH].join(':'),
       ...{ HOME: directory, LANG: 'C.UTF-8', PYTHONPATH: directory, PYTHONWARNINGS: 'ignore' },
@@ -78,12 +80,7 @@ export class DcosBed {
   /** Resolves with all that the script of bash prints, and rejects if it fails. */
   shell(script: string): Promise<string> {
     const options = { cwd: this.directory, env: this.#env, timeout: 3 * patienceMs }
-    return new Promise((resolve, reject) => {
-      const whole = `exec 2>&1 </dev/null; set -eo pipefail; ${script}`
-      execFile('bash', ['-c', whole], options, (error, said) =>
-        error ? reject(new Error(`${script}\n${said.slice(-3000)}`)) : resolve(said),
-      )
-    })
+    return outputOf(['bash', '-c', `exec 2>&1 </dev/null; set -eo pipefail; ${script}`], options)
   }
 
   /** Starts a program that runs until the trial ends. */

@@ -3,16 +3,15 @@
  * first has the ingress and no instance. Half of the roll-outs are to containers, on an engine of each host.
  * A node that dies is cut off first, so that nothing tells of its death.
  */
-import { execFileSync, spawn } from 'node:child_process'
+
 import { once } from 'node:events'
 import { readFileSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import * as assert from 'uvu/assert'
-import { type LocalAgent, LocalCluster, until } from '../../cluster/cluster.ts'
+import { type LocalAgent, until } from '../../cluster/cluster.ts'
 import { type AllocationShape, runningOf } from '../../testbed/client/shapes.ts'
-import { startEngine, type TestEngine } from '../../testbed/docker-engine.ts'
-import { NetBed } from '../../testbed/netbed.ts'
+import { TestBed } from '../../testbed/test-bed.ts'
 import { inContainer, mountedPaths, patienceMs, say, step, web, write } from './bed.ts'
 import type { Outcome } from './client.ts'
 
@@ -27,10 +26,9 @@ const client = fileURLToPath(new URL('./client.ts', import.meta.url))
 const constraints = [{ attribute: 'node.name', operator: '!=', value: 'n1' }]
 
 class Site {
-  readonly bed = new NetBed(4)
-  readonly cluster = new LocalCluster({ agents: 0, ...this.bed.options })
+  readonly bed = new TestBed({ agents: 4, engineOf: (machine) => (machine > 0 ? {} : undefined) })
+  readonly cluster = this.bed.cluster
   readonly deaths: Death[] = []
-  readonly engines: TestEngine[] = []
   rounds = 0
 
   get first(): LocalAgent {
@@ -45,13 +43,7 @@ class Site {
       '--host-paths',
       mountedPaths.map((path) => realpathSync(path)).join(),
     ]
-    for (let i = 1; i < 4; i++) {
-      const [enter, ...host] = this.bed.options.wrap(i)
-      execFileSync(enter!, [...host, 'sysctl', '-q', 'net.ipv4.ip_forward=1'])
-      const engine = startEngine({ within: this.bed.namespaceOf(i) })
-      this.engines.push(engine)
-      await this.cluster.add(flags, { DOCKER_HOST: `unix://${engine.socketPath}` })
-    }
+    for (let i = 1; i < 4; i++) await this.bed.addAgent(flags)
     await this.cluster.whole()
     await this.rollOut()
   }
@@ -75,11 +67,11 @@ class Site {
   async kill(): Promise<void> {
     const victim = await this.#victim()
     const at = Date.now()
-    this.bed.part(this.cluster.agents.indexOf(victim) + 1)
+    this.bed.network.part(this.cluster.agents.indexOf(victim) + 1)
     await victim.killMachine()
     await this.#settle(({ node }) => node !== victim.name)
     this.deaths.push({ at, host: victim.peer.split(':')[0]!, mendedAt: Date.now() })
-    this.bed.heal()
+    this.bed.network.heal()
     victim.start()
     await this.cluster.whole()
   }
@@ -109,15 +101,8 @@ export async function tryLoad(proxy: string, minutes: number, rate: number): Pro
     `${proxy}: roll-outs, drains and deaths for ${minutes} minutes, at ${rate} requests a second`,
     async () => {
       await site.start(proxy)
-      const [command, ...rest] = [
-        ...site.bed.options.wrap(0),
-        process.execPath,
-        '--no-warnings',
-        client,
-        '80',
-        `${rate}`,
-      ]
-      const child = spawn(command!, rest, { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] })
+      const command = [process.execPath, '--no-warnings', client, '80', `${rate}`]
+      const child = site.bed.spawnOn(0, command, { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] })
       const ended = once(child, 'exit')
       child.on('message', (outcome: Outcome) => outcomes.push(outcome))
       try {
@@ -139,9 +124,7 @@ export async function tryLoad(proxy: string, minutes: number, rate: number): Pro
   )
   await site.first.terminate()
   await judge(proxy, site, outcomes)
-  await site.cluster.stop()
-  for (const engine of site.engines) engine.down()
-  site.bed.down()
+  await site.bed.stop()
 }
 
 async function judge(

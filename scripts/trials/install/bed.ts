@@ -1,11 +1,12 @@
 /** What the trial of the installation works with: two releases, and fresh machines. */
-import { spawn, spawnSync } from 'node:child_process'
+
+import { spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { root } from '../../cluster/checkout.ts'
 import { until } from '../../cluster/cluster.ts'
-import { NetBed } from '../../testbed/netbed.ts'
+import { TestBed } from '../../testbed/test-bed.ts'
 
 /** The roots of the systems stay here for the next trial. */
 const home = join(root, '.starling/install')
@@ -75,13 +76,12 @@ export async function withMachines(
   use: (directory: string) => void | Promise<void>,
   system?: System,
 ): Promise<void> {
-  const bed = new NetBed(count)
+  const bed = new TestBed({ agents: 0, machines: count })
   await inDirectory(async (directory) => {
     const roots = Array.from({ length: count }, (_, i) => freshRoot(directory, `m${i + 1}`, system))
-    const ends = roots.map((path, i) => {
-      const [program, ...words] = [...bed.options.wrap(i), machineScript, 'container', path, files]
-      return once(spawn(program!, words, { stdio: 'inherit' }), 'exit')
-    })
+    const ends = roots.map((path, i) =>
+      once(bed.spawnOn(i, [machineScript, 'container', path, files]), 'exit'),
+    )
     const systemctl = (path: string, verb: string) =>
       spawnSync(machineScript, ['enter', path, 'systemctl', verb], { encoding: 'utf8' }).stdout
     const hasBooted = (path: string) =>
@@ -93,5 +93,5 @@ export async function withMachines(
       for (const path of roots) systemctl(path, 'poweroff')
       await Promise.all(ends)
     }
-  }).finally(bed.down)
+  }).finally(() => bed.stop())
 }

@@ -1,13 +1,12 @@
 /** Makes machines in network namespaces to type commands on. Each has its own host name and home directory. */
-import { type ChildProcess, execFile, spawn } from 'node:child_process'
+
+import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { promisify } from 'node:util'
 import { program } from '../../cluster/checkout.ts'
 import { until } from '../../cluster/cluster.ts'
-import { NetBed } from '../../testbed/netbed.ts'
+import { TestBed } from '../../testbed/test-bed.ts'
 
 export class Machine {
   readonly name: string
@@ -16,26 +15,31 @@ export class Machine {
   /** Its last agent has written this. */
   log = ''
   agent: ChildProcess | undefined
-  readonly #enter: readonly string[]
+  readonly #bed: TestBed
+  readonly #index: number
 
-  constructor(bed: NetBed, index: number, directory: string) {
+  constructor(bed: TestBed, index: number) {
     this.name = `m${index + 1}`
-    this.host = bed.options.hostOf(index)
-    this.home = join(directory, this.name)
-    this.#enter = bed.options.wrap(index)
+    this.host = bed.network.options.hostOf(index)
+    this.home = join(bed.cluster.directory, this.name)
+    this.#bed = bed
+    this.#index = index
     mkdirSync(this.home)
   }
 
   /** Resolves with what the command prints. */
   async type(line: string): Promise<string> {
-    return (await promisify(execFile)(...this.#shell(line))).stdout.trim()
+    return (await this.#bed.outputOn(this.#index, this.#shell(line), this.#options)).trim()
   }
 
   /** Starts a line that runs an agent. */
   start(line: string): void {
     this.log = ''
-    const agent = spawn(...this.#shell(`exec ${line}`))
-    for (const output of [agent.stdout, agent.stderr])
+    const agent = this.#bed.spawnOn(this.#index, this.#shell(`exec ${line}`), {
+      ...this.#options,
+      stdio: 'pipe',
+    })
+    for (const output of [agent.stdout!, agent.stderr!])
       output.on('data', (text) => {
         this.log += text
       })
@@ -66,14 +70,19 @@ export class Machine {
     return agent?.exitCode ?? null
   }
 
-  #shell(line: string): [string, string[], { env: NodeJS.ProcessEnv; cwd: string }] {
-    const [command, ...words] = this.#enter
+  #shell(line: string): string[] {
+    return ['unshare', '--uts', 'sh', '-c', `hostname ${this.name} && ${line}`]
+  }
+
+  get #options(): { env: NodeJS.ProcessEnv; cwd: string } {
     const env = {
-      ...{ PATH: `${dirname(program)}:${process.env.PATH}`, HOME: this.home },
-      ...{ STARLING_NAMES: 'off', STARLING_RUNTIME: 'process', STARLING_LOG: 'pretty' },
+      PATH: `${dirname(program)}:${process.env.PATH}`,
+      HOME: this.home,
+      STARLING_NAMES: 'off',
+      STARLING_RUNTIME: 'process',
+      STARLING_LOG: 'pretty',
     }
-    const shell = ['unshare', '--uts', 'sh', '-c', `hostname ${this.name} && ${line}`]
-    return [command!, [...words, ...shell], { env, cwd: this.home }]
+    return { env, cwd: this.home }
   }
 }
 
@@ -82,15 +91,13 @@ export async function withMachines(
   count: number,
   story: (machines: Machine[]) => Promise<void>,
 ): Promise<void> {
-  const bed = new NetBed(count)
-  const directory = mkdtempSync(join(tmpdir(), 'starling-join-'))
-  const machines = Array.from({ length: count }, (_, i) => new Machine(bed, i, directory))
+  const bed = new TestBed({ agents: 0, machines: count })
+  const machines = Array.from({ length: count }, (_, i) => new Machine(bed, i))
   try {
     await story(machines)
   } finally {
     await Promise.all(machines.map((machine) => machine.ended('SIGTERM')))
-    bed.down()
-    rmSync(directory, { recursive: true, force: true })
+    await bed.stop()
   }
 }
 

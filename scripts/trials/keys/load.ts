@@ -5,13 +5,14 @@
  * One in ten requests comes on a new connection. The service is asked over bare sockets, because the HTTP client of
  * Node.js would need most of a slow core for that.
  */
+
 import { readFileSync } from 'node:fs'
 import type { IncomingMessage } from 'node:http'
 import https from 'node:https'
 import { connect, type Socket } from 'node:net'
 import { text } from 'node:stream/consumers'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { createSecureContext } from 'node:tls'
+import { until } from '../../cluster/wait.ts'
 
 export interface Counts {
   seconds: number
@@ -113,6 +114,6 @@ const timer = setInterval(() => {
 
 await text(process.stdin)
 clearInterval(timer)
-while (open > 0) await sleep(10)
+await until(() => open === 0, 'all requests have ended', 120_000, 10)
 counts.seconds = (performance.now() - startedAt) / 1000
 process.stdout.write(JSON.stringify(counts), () => process.exit(0))

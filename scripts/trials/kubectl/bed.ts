@@ -1,9 +1,10 @@
 /** Agents that share a Docker engine with stand-in images, and a shell in which `kubectl` talks to them. */
-import { execFile } from 'node:child_process'
+
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { program } from '../../cluster/checkout.ts'
 import { type LocalAgent, LocalCluster } from '../../cluster/cluster.ts'
+import { exec } from '../../testbed/exec.ts'
 import type { EngineBed } from '../../testbed/inside-engine.ts'
 
 /** It serves its own name at port 80 if that is free, counts in its log, and repeats what it is told. */
@@ -59,7 +60,7 @@ export class KubectlBed {
   /**
    * In the script, `k` is kubectl and `starling` is our own program. Both talk to this server. It ends at a failure.
    */
-  run(script: string, server: LocalAgent, namespace: string): Promise<Outcome> {
+  async run(script: string, server: LocalAgent, namespace: string): Promise<Outcome> {
     const { directory } = this.cluster
     const config = join(directory, `kubeconfig-${new URL(server.api).port}`)
     const context = { name: 'trial', context: { cluster: 'trial', namespace } }
@@ -80,12 +81,8 @@ export class KubectlBed {
       cwd: directory,
       env: { ...process.env, ...own },
       timeout: 180_000,
-      maxBuffer: 2 ** 24,
     }
-    return new Promise((resolve) =>
-      execFile('bash', ['-c', whole], options, (error, text) =>
-        resolve({ code: error === null ? 0 : Number(error.code ?? -1), text }),
-      ),
-    )
+    const { code, out } = await exec(['bash', '-c', whole], options)
+    return { code: code ?? -1, text: out }
   }
 }

@@ -1,7 +1,9 @@
 /** One agent, and short ways to run jobs on it. */
+
 import assert from 'node:assert/strict'
 import type { Allocation } from '../../../node/api/allocations.ts'
 import { type LocalAgent, until } from '../../cluster/cluster.ts'
+import { untilAnswer } from '../../cluster/wait.ts'
 
 export const patienceMs = 120_000
 
@@ -17,11 +19,14 @@ async function liveOf(agent: LocalAgent, job: string): Promise<Allocation[]> {
 }
 
 export async function healthy(agent: LocalAgent, job: string): Promise<Allocation> {
-  const find = async () => (await liveOf(agent, job)).find((each) => each.healthy)
-  await until(async () => (await find()) !== undefined, `${job} is healthy`, patienceMs).catch(
-    async () => assert.fail(`${job} does not run: ${JSON.stringify(await liveOf(agent, job))}`),
+  const isHealthy = (each: Allocation) => each.healthy
+  const live = await untilAnswer(
+    () => liveOf(agent, job),
+    (all) => all.some(isHealthy),
+    `${job} is healthy`,
+    patienceMs,
   )
-  return (await find())!
+  return live.find(isHealthy)!
 }
 
 export async function remove(agent: LocalAgent, ...jobs: string[]): Promise<void> {

@@ -1,5 +1,7 @@
 /** One agent, and a client of its door for DC/OS. */
+
 import { LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
+import { untilAnswer } from '../../../scripts/cluster/wait.ts'
 
 // biome-ignore lint/suspicious/noExplicitAny: tests read answers of every shape.
 export type Any = any
@@ -57,15 +59,12 @@ export class Bed {
 
   /** Resolves with the body once it fits. */
   async until(line: string, fits: (body: Any) => unknown): Promise<Any> {
-    let body: Any
-    const isThere = async () => {
-      body = await this.must(line)
-      return Boolean(fits(body))
-    }
-    await until(isThere, `${line} ${fits}`, patienceMs).catch((error: Error) => {
-      throw new Error(`${error.message}: ${JSON.stringify(body)}`)
-    })
-    return body
+    return await untilAnswer(
+      () => this.must(line),
+      (body) => Boolean(fits(body)),
+      `${line} ${fits}`,
+      patienceMs,
+    )
   }
 
   /** Writes, and waits for the end of the deployment. Resolves with its id. */

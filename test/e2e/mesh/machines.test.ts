@@ -6,6 +6,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { program } from '../../../scripts/cluster/checkout.ts'
 import { until } from '../../../scripts/cluster/cluster.ts'
+import { exec } from '../../../scripts/testbed/exec.ts'
 import { MeshBed, patienceMs, whyNoMeshBed } from '../../../scripts/testbed/mesh/mesh-bed.ts'
 import type { NatHost } from '../../../scripts/testbed/natbed.ts'
 import { skipIf } from '../../skip.ts'
@@ -91,9 +92,9 @@ machines('a first agent that lacks something refuses --mesh', async () => {
   const data = join(bed.net.directory, 'first')
   const path = `PATH=${programsWithoutWg('first-programs')}`
   const words = ['env', path, program, 'agent', '--mesh', '--data', data, '--runtime', 'process']
-  const failure = await bed.on('p3', ...words).catch((error) => error)
+  const failure = await exec([...bed.net.wrap('p3'), ...words], { timeout: 300_000 })
   assert.is(failure.code, 2)
-  assert.match(failure.stdout + failure.stderr, '--mesh needs the wg program')
+  assert.match(failure.out + failure.err, '--mesh needs the wg program')
 })
 
 machines('a path that drops large packets is found', async () => {

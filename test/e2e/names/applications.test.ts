@@ -2,7 +2,8 @@
  * Ordinary applications on three hosts: a shop of ten services, and PostgreSQL with its own client. The services have
  * their addresses in another range than the usual one. In order, on one cluster.
  */
-import { type ChildProcessByStdio, spawn } from 'node:child_process'
+
+import type { ChildProcessByStdio } from 'node:child_process'
 import { chmodSync, globSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -10,14 +11,15 @@ import type { Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
+import { type LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
 import { type JobShape, runningOf } from '../../../scripts/testbed/client/shapes.ts'
-import { NetBed, whyNoNetBed } from '../../../scripts/testbed/netbed.ts'
+import { whyNoNetBed } from '../../../scripts/testbed/netbed.ts'
+import { TestBed } from '../../../scripts/testbed/test-bed.ts'
 import { skipIf } from '../../skip.ts'
 import { shop } from './shop.ts'
 
 const applications = skipIf(whyNoNetBed(), suite('e2e/names/applications'))
-let bed: NetBed
+let bed: TestBed
 let cluster: LocalCluster
 const boundMs = 180_000
 /** They have two instances each. */
@@ -30,8 +32,7 @@ const [program, caller] = ['./shop.ts', '../beds/caller.ts'].map(
 )
 
 applications.after(async () => {
-  await cluster?.stop()
-  bed?.down()
+  await bed?.stop()
   if (databases) rmSync(databases, { recursive: true })
 })
 
@@ -63,8 +64,7 @@ async function isHealthy(): Promise<boolean> {
 /** Runs a program on the first host that calls the page of the shop. */
 async function call(verb: string): Promise<ChildProcessByStdio<null, Readable, null>> {
   const command = [process.execPath, '--no-warnings', caller!, verb, await page()]
-  const [first, ...rest] = [...bed.options.wrap(0), ...command]
-  return spawn(first!, rest, { stdio: ['ignore', 'pipe', 'inherit'] })
+  return bed.spawnOn(0, command, { stdio: ['ignore', 'pipe', 'inherit'] })
 }
 
 /** Asks for the page all the time. Resolves with the answers once `meanwhile` has ended. */
@@ -89,9 +89,10 @@ const isOn = async (node: string, name: string) =>
   (await runningOf(agent(1), `shop/${name}`)).some((each) => each.node === node)
 
 applications('ten services call each other by names that are compiled in', async () => {
-  bed = new NetBed(3)
   const flags = ['--names', 'auto', '--service-cidr', '100.64.0.0/12']
-  cluster = await LocalCluster.start({ agents: 3, flags, ...bed.options })
+  bed = new TestBed({ agents: 3, flags })
+  cluster = bed.cluster
+  await bed.start()
   for (const name of shop) {
     const listen = name === 'redis' ? 6379 : 8080
     const command = [process.execPath, '--no-warnings', program!, name]

@@ -2,14 +2,16 @@
  * Three agents on hosts of their own. Programs on every host reach a service at one address, while its instances move.
  * In order, on one cluster.
  */
-import { spawn, spawnSync } from 'node:child_process'
+
+import { spawnSync } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import { isDeepStrictEqual } from 'node:util'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { type LocalAgent, LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
+import { type LocalAgent, type LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
 import { isRunning, nodes, runningOf } from '../../../scripts/testbed/client/shapes.ts'
-import { NetBed, whyNoNetBed } from '../../../scripts/testbed/netbed.ts'
+import { whyNoNetBed } from '../../../scripts/testbed/netbed.ts'
+import { TestBed } from '../../../scripts/testbed/test-bed.ts'
 import { pairsOfOneAddress } from '../../protocol/worlds/same-address.ts'
 import { skipIf } from '../../skip.ts'
 import { hasNft, needsNft, strictFirewall } from '../beds/firewall.ts'
@@ -17,13 +19,12 @@ import { clientNames, lookUps, whyNoClient } from './clients.ts'
 import { web } from './web.ts'
 
 const names = skipIf(whyNoNetBed(), suite('e2e/names/hosts'))
-let bed: NetBed
+let bed: TestBed
 let cluster: LocalCluster
 const boundMs = 180_000
 
 names.after(async () => {
-  await cluster?.stop()
-  bed?.down()
+  await bed?.stop()
 })
 
 const agent = (i: number) => cluster.agents[i - 1]!
@@ -35,7 +36,7 @@ async function submit(job: object, to = agent(1)): Promise<void> {
 
 /** Runs a program on host `i`. */
 function onHost(i: number, command: readonly string[]): string {
-  const [first, ...rest] = [...bed.options.wrap(i - 1), ...command]
+  const [first, ...rest] = bed.commandOn(i - 1, command)
   const { stdout, stderr } = spawnSync(first!, rest, { encoding: 'utf8', timeout: 20_000 })
   return (stdout + stderr).trim()
 }
@@ -69,9 +70,9 @@ async function addressOf(service: string, asked: LocalAgent): Promise<string | u
 }
 
 names('every host reaches the service at the same address', async () => {
-  bed = new NetBed(3)
+  bed = new TestBed({ agents: 3, flags: ['--names', 'auto'] })
   if (hasNft) onHost(1, strictFirewall)
-  cluster = new LocalCluster({ agents: 3, flags: ['--names', 'auto'], ...bed.options })
+  cluster = bed.cluster
   for (const onStop of ['stop', 'keep', 'stop']) await cluster.add([], { STARLING_ON_STOP: onStop })
   await cluster.whole()
   await submit(web(1, 'n2'))
@@ -129,10 +130,9 @@ const bothWays = ['web', 'sticky-web']
 
 /** Starts a program on `n1`, and returns the lines that it has written so far. */
 function start(...words: string[]): string[] {
-  const [first, ...rest] = [...bed.options.wrap(0), ...call(...words)]
-  const program = spawn(first!, rest, { stdio: ['ignore', 'pipe', 'inherit'] })
+  const program = bed.spawnOn(0, call(...words), { stdio: ['ignore', 'pipe', 'inherit'] })
   const lines: string[] = []
-  createInterface({ input: program.stdout }).on('line', (line) => lines.push(line))
+  createInterface({ input: program.stdout! }).on('line', (line) => lines.push(line))
   return lines
 }
 
@@ -202,7 +202,7 @@ names('connections to a dead node end, and new ones go to an instance that lives
   polled = addresses.map((each) => start('poll', `http://${each}`))
   assert.equal([...new Set(await next(10))], ['n2'])
   assert.equal(held, [['open'], ['open']])
-  bed.part(2)
+  bed.network.part(2)
   await until(() => polled.every((each) => each.at(-1) === 'n3'), 'n3 answers', boundMs)
   assert.equal([...new Set(await next(50))], ['n3'])
   const haveEnded = () => held.every((each) => each.at(-1) === 'ended')
@@ -216,7 +216,7 @@ names('two services that would have one address each get their own after a parti
   await submit(web(0, 'n2', younger), agent(2))
   const wanted = await addressOf(older, agent(1))
   assert.is(await addressOf(younger, agent(2)), wanted)
-  bed.heal()
+  bed.network.heal()
   const addresses = (of: LocalAgent) =>
     Promise.all([older, younger, 'web'].map((name) => addressOf(name, of)))
   const areTold = async () => {

@@ -1,6 +1,7 @@
 /** Sends requests to one server, and fills in what that server has said before. */
-import { setTimeout } from 'node:timers/promises'
+
 import { type Dispatcher, fetch } from 'undici'
+import { untilAnswer } from '../../../../scripts/cluster/wait.ts'
 
 export interface Request {
   readonly method: string
@@ -39,15 +40,20 @@ export class Client {
 
   /** The body of a watch is its first event. */
   async send(request: Request): Promise<{ status: number; body }> {
-    const endsAt = performance.now() + 60_000
-    for (; ; await setTimeout(100)) {
-      const answer = await this.#sendOnce(await this.#withObject(request))
+    const isDone = ({ status, body }): boolean => {
       // A controller has changed the object meanwhile.
-      if (request.body === 'OBJECT' && answer.status === 409 && performance.now() < endsAt) continue
-      const { until = answer.status } = request
-      const isDone = until === 'allowed' ? answer.body.status?.allowed : until === answer.status
-      if (isDone || performance.now() > endsAt) return answer
+      if (request.body === 'OBJECT' && status === 409) return false
+      const { until = status } = request
+      return until === 'allowed' ? body.status?.allowed : until === status
     }
+    const ask = async () => await this.#sendOnce(await this.#withObject(request))
+    return await untilAnswer(
+      ask,
+      isDone,
+      `${this.#url} answers ${JSON.stringify(request)}`,
+      60_000,
+      100,
+    )
   }
 
   /** An update sends back what the server has, as clients do. */

@@ -2,14 +2,15 @@
  * The same requests go to Starling and to a real kube-apiserver. Each difference must be listed in
  * docs/compatibility/kubernetes.md, and nothing else may be listed there.
  */
+
 import { readFileSync } from 'node:fs'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { resources } from '../../../../node/compat/kubernetes/kinds/resources.ts'
-import { LocalCluster } from '../../../../scripts/cluster/cluster.ts'
 import { said } from '../../../../scripts/testbed/client/command-line.ts'
 import { whyNoKubernetesPrograms } from '../../../../scripts/testbed/kubernetes-programs.ts'
-import { NetBed, whyNoNetBed } from '../../../../scripts/testbed/netbed.ts'
+import { whyNoNetBed } from '../../../../scripts/testbed/netbed.ts'
+import { TestBed } from '../../../../scripts/testbed/test-bed.ts'
 import { skipIf } from '../../../skip.ts'
 import { differences, essenceOf } from './answers.ts'
 import { Client } from './client.ts'
@@ -21,22 +22,20 @@ const test = skipIf(
   suite('e2e/kubernetes/differential'),
 )
 
-let network: NetBed
-let cluster: LocalCluster
+let bed: TestBed
 let reference: Reference
 
 test.after(async () => {
   await reference?.stop()
-  await cluster?.stop()
-  network?.down()
+  await bed?.stop()
 })
 
 /** Network policies need the mesh, and the mesh needs its own network namespace. */
 async function startStarling(): Promise<Client> {
-  network = new NetBed(1)
-  cluster = await LocalCluster.start({ agents: 1, ...network.options })
-  await said(cluster.agents[0]!, 'mesh on --tunnel none')
-  return new Client(cluster.agents[0]!.api, 'none')
+  bed = new TestBed({ agents: 1 })
+  await bed.start()
+  await said(bed.cluster.agents[0]!, 'mesh on --tunnel none')
+  return new Client(bed.cluster.agents[0]!.api, 'none')
 }
 
 async function answersOf(client: Client): Promise<Map<Case, unknown>> {

@@ -9,6 +9,7 @@ import * as assert from 'uvu/assert'
 import { type Journal, openJournal } from '../../../../node/cluster/storage/journal.ts'
 import { StoreFailure } from '../../../../node/cluster/storage/store.ts'
 import type { Value } from '../../../../protocol/base/value.ts'
+import { untilSucceeds } from '../../../../scripts/cluster/wait.ts'
 import { skipIf } from '../../../skip.ts'
 
 const journals = suite('journal')
@@ -275,15 +276,7 @@ onFullDisk('nothing is lost if room is made by deleting the log of the journal',
 
 /** The store looks at the disk again only now and then. */
 async function untilWritten(write: () => Promise<void>): Promise<void> {
-  const giveUpAt = performance.now() + 10_000
-  for (;;) {
-    try {
-      return await write()
-    } catch (error) {
-      if (performance.now() > giveUpAt) throw error
-      await new Promise((resolve) => setTimeout(resolve, 50))
-    }
-  }
+  await untilSucceeds(write, 'the store writes again', 10_000)
 }
 
 journals.run()

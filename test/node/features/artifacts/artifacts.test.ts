@@ -105,7 +105,7 @@ artifacts('a download that stands still ends when nobody wants the file any more
   }
   const stop = new AbortController()
   const obtained = own.obtain({ sha256: source.sha256, source: source.url }, stop.signal)
-  while ((await own.arriving()).size === 0) await sleep(5)
+  await until(async () => (await own.arriving()).size > 0, 'the file begins to arrive')
   stop.abort()
   assert.is(await obtained.catch((error) => error.name), 'AbortError')
   await closed.promise

@@ -1,4 +1,5 @@
 /** Copies of a volume on other nodes, for which a directory stands here, and a slot that goes on with one. */
+
 import {
   copyFile,
   mkdir,
@@ -12,7 +13,6 @@ import {
 } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { ControllerSet } from '../../../../node/base/controller/controller-set.ts'
@@ -23,6 +23,7 @@ import type { Event } from '../../../../protocol/contract/event.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import type { VolumeView } from '../../../../protocol/contract/volume-view.ts'
 import type { VolumeSpec } from '../../../../protocol/records/job/volume.ts'
+import { until } from '../../../../scripts/cluster/wait.ts'
 
 const suiteOfCopies = suite('node/features/volumes/copies')
 const minute = 60_000
@@ -91,7 +92,7 @@ class Bed {
   /** Resolves when no copy of the volume is under way any more. */
   async look(volume = 'a.data'): Promise<void> {
     await this.copies.schedule()
-    while (this.copies.isCopying(volume)) await sleep(5)
+    await until(() => !this.copies.isCopying(volume), 'the copy ends', 60_000, 5)
   }
 
   restore(text: string): Promise<void> {

@@ -1,4 +1,5 @@
 /** Volumes that go from one data directory to another, as between two agents. */
+
 import { execFileSync, spawnSync } from 'node:child_process'
 import {
   mkdir,
@@ -16,7 +17,6 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Readable, type Transform } from 'node:stream'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { gzipSync } from 'node:zlib'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
@@ -24,6 +24,7 @@ import { packDirectory } from '../../../../node/features/volumes/archive.ts'
 import { contentOf, VolumeDirectories } from '../../../../node/features/volumes/directories.ts'
 import { VolumeTransfers } from '../../../../node/features/volumes/transfers.ts'
 import { removeUnclaimed } from '../../../../node/features/volumes/unclaimed.ts'
+import { until } from '../../../../scripts/cluster/wait.ts'
 import { needsRoot, skipIf } from '../../../skip.ts'
 import { TestBackend } from '../../api/backend.ts'
 import { TestCluster } from '../../api/cluster.ts'
@@ -66,7 +67,8 @@ transfers(
   'an archive is whole, also when tar has ended long before somebody reads it',
   async () => {
     const { content, done } = await packDirectory(placeOf('a.data'), { isInUse: false })
-    while (!content.closed && !(content as Transform).writableFinished) await sleep(5)
+    const hasEnded = () => content.closed || (content as Transform).writableFinished
+    await until(hasEnded, 'the content ends', 60_000, 5)
     await here.receive('b.data', content)
     await done
     assert.is(await readFile(placeOf('b.data', 'link'), 'utf8'), 'kept')
