@@ -136,10 +136,8 @@ export function testReservations(door: Test, bedOf: () => Bed): void {
     for (const { id } of (await bed.must('GET /v1/volumes')).items.filter(isOfRole))
       await bed.must(`DELETE /v1/volumes/${encodeURIComponent(id)}`)
     await bed.until('GET /v1/volumes', ({ items }) => !items.some(isOfRole))
-    assert.is(
-      (await create('late', operation('more', 'RESERVE', [disk]))).state,
-      'OPERATION_FINISHED',
-    )
+    const late = await create('late', operation('more', 'RESERVE', [disk]))
+    assert.is(late.state, 'OPERATION_FINISHED', late.message)
     await stopAll()
     await framework.call('TEARDOWN')
   })
