@@ -30,6 +30,24 @@ async function stop(world: World, ids: readonly string[], keepTasks: boolean): P
   for (const id of ids) world.agents.kill(id)
 }
 
+/** With a short retention the cluster would soon remove a drained node, and S14 does not cover its writes then. */
+async function takeOutOfUse(
+  world: World,
+  { request }: Node,
+  ids: readonly string[],
+): Promise<void> {
+  const isDrain = world.config.memberRetentionMs === undefined && world.random.chance(1, 2)
+  const command = isDrain
+    ? ({ type: 'drain-node', draining: true } as const)
+    : ({ type: 'cordon-node', cordoned: true } as const)
+  for (const member of ids) {
+    world.spawn(request({ ...command, member, copies: null }))
+    world.drained.add(member)
+    world.count(`shutdowns after ${command.type}`)
+  }
+  await world.advance(2000)
+}
+
 export const faults: { readonly [name: string]: Fault } = {
   partition({ network, random, machines }, order) {
     const side = order.slice(0, 1 + random.below(order.length >> 1)).map(({ id }) => id)
@@ -70,11 +88,14 @@ export const faults: { readonly [name: string]: Fault } = {
     await stop(world, struck, true)
     return struck.join()
   },
-  /** In half of the cases they return behind a network partition, where the others still take them for stopped. */
+  /** In most cases they return behind a network partition, where the others still take them for stopped. */
   async 'stop-agent'(world, order) {
-    const struck = some(world, order)
+    // Nodes that look retired matter most if they are enough to acknowledge writes.
+    const looksRetired = order.length > 2 && world.random.chance(1, 2)
+    const struck = looksRetired ? order.slice(1).map(({ id }) => id) : some(world, order)
+    if (looksRetired) await takeOutOfUse(world, order[0], struck)
     await stop(world, struck, false)
-    if (world.random.chance(1, 2)) return struck.join()
+    if (!looksRetired && world.random.chance(1, 2)) return struck.join()
     world.network.partition(
       struck,
       [...world.machines.keys()].filter((id) => !struck.includes(id)),

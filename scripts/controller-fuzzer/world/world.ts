@@ -17,6 +17,7 @@ const startMs = Date.UTC(2030, 0)
 
 export class World {
   readonly random: Random
+  readonly config: Partial<Config>
   readonly agents: Agents
   readonly network: Network
   readonly machines = new Map<MemberId, Machine>()
@@ -43,6 +44,7 @@ export class World {
 
   constructor(random: Random, config: Partial<Config>) {
     this.random = random
+    this.config = config
     this.agents = new Agents({
       seed: random.below(1_000_000),
       config,
