@@ -17,6 +17,7 @@ import { discoveryFeature } from '../features/discovery/feature.ts'
 import { doctorFeature } from '../features/doctor/feature.ts'
 import { exportersFeature } from '../features/exporters/feature.ts'
 import { historyFeature } from '../features/history/feature.ts'
+import { hostStateFeature } from '../features/host-state/feature.ts'
 import { ingressFeature } from '../features/ingress/feature.ts'
 import { portsOf } from '../features/ingress/settings.ts'
 import { joinFeature } from '../features/join/feature.ts'
@@ -45,13 +46,15 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
   const autoscale = autoscaleFeature(context)
   const trust = trustFeature(context, settings.joinToken, deletions)
   const kubernetes = kubernetesFeature(context, deletions.gate)
+  const hostState = hostStateFeature(context)
   const networkPolicy = networkPolicyFeature(
     context,
     settings.serviceCidr,
     kubernetes.loadFolderLabels,
+    hostState.host,
   )
   const ingressPorts = settings.ingress && portsOf(settings.ingress)
-  const discovery = discoveryFeature(context, settings, ingressPorts, autoscale)
+  const discovery = discoveryFeature(context, settings, ingressPorts, autoscale, hostState.host)
   const agent = agentOf(context, artifacts, deletions.gate, kubernetes.admitJob)
   const mesh = meshFeature(context, settings.listen.host, discovery.names, networkPolicy)
   const backup = backupFeature(context, artifacts, volumes, deletions)
@@ -75,6 +78,7 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
       settings.mesh,
       settings.join.some((entry) => entry !== 'lan'),
     ),
+    hostState,
     networkPolicy,
     discovery,
     exporters: exportersFeature(context, settings.outlets),

@@ -48,6 +48,7 @@ const long = [
   'e2e/names/hosts',
   'e2e/nat',
   'e2e/network-policy/connections',
+  'e2e/network-policy/host-state',
   'e2e/old-volumes',
   'e2e/trial-feature',
   'e2e/operations',

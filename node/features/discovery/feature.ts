@@ -20,6 +20,7 @@ export function discoveryFeature(
   settings: DiscoverySettings,
   ingressPorts: NamesInit['ingressPorts'],
   autoscale: AutoscaleFeature,
+  host: NamesInit['host'],
 ): DiscoveryFeature {
   const { directory, machine, logger, view, apiUrl, onChanged } = context
   const names = new Names({
@@ -30,6 +31,7 @@ export function discoveryFeature(
     view: () => localView(view()),
     api: apiUrl,
     ingressPorts,
+    host,
     logger,
     controllers: context.controllers,
     onChanged,

@@ -11,13 +11,14 @@ import { dirname } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { version } from '../../base/version.ts'
 import type { Traffic } from '../autoscale/traffic/meters.ts'
+import { serveHost } from '../host-state/serve.ts'
 import type { FromTunnel, ToTunnel } from '../mesh/tunnel/plan.ts'
 import { removeDeadSockets } from './dead-sockets.ts'
 import { type FromAgent, readMessages, type ToAgent, toLine } from './messages.ts'
 import type { NameTable } from './table.ts'
 import { withChanges } from './table-changes.ts'
 
-const abilities = { takesChanges: true, hostsTunnel: true } as const
+const abilities = { takesChanges: true, hostsTunnel: true, keepsHostState: true } as const
 
 type State = Omit<ToAgent, 'isServing' | keyof typeof abilities>
 
@@ -30,6 +31,7 @@ interface Feeder {
 export interface FeederHooks {
   onTable(table: NameTable): void
   onTunnel(message: ToTunnel, answer: (message: FromTunnel) => void): void
+  onTakeover(suffix: string): void
   /** No agent is there to tell what changes. */
   onSilence(): void
   /** The last agent has said goodbye. */
@@ -115,6 +117,9 @@ export class Feeders {
       this.#note(feeder, withChanges(feeder.table!, message.changes))
     else if (message.type === 'tunnel')
       this.#hooks.onTunnel(message.message, (tunnel) => feeder.socket.write(toLine({ tunnel })))
+    else if (message.type === 'host')
+      serveHost(message.message, feeder.socket, (host) => feeder.socket.write(toLine({ host })))
+    else if (message.type === 'takeover') this.#hooks.onTakeover(message.suffix)
     else {
       this.#part(feeder)
       feeder.socket.end()

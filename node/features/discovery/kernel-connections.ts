@@ -57,8 +57,8 @@ export async function endConnectionsTo(
   while (names.length > 0) await end(names.splice(0, endedAtOnce).join(' or '))
 }
 
-export function endAllConnections({ cidr }: AddressRange): void {
-  spawnSync('ss', commandFor(`dst ${cidr}`), { stdio: 'ignore' })
+export function endAllConnections(linkAddress: string): void {
+  spawnSync('ss', commandFor(`src ${linkAddress}`), { stdio: 'ignore' })
 }
 
 /** Not every kernel remembers where it has sent connections, and can end them. */

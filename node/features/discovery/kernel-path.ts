@@ -2,9 +2,10 @@
  * Lets the kernel pass connections on, where it can: that takes half of the time, and none of this process. The
  * rules are in a table of our own. If somebody removes it, the connections go to the proxy until it is there again.
  */
+
 import { runController } from '../../base/controller/run-controller.ts'
-import { OwnedTable, removeTable } from '../../base/nftables.ts'
-import { run } from '../../base/run.ts'
+import { hostState } from '../host-state/host-state.ts'
+import { removeTable } from '../host-state/nftables.ts'
 import type { Footprint } from './footprint.ts'
 import {
   canEndConnections,
@@ -12,38 +13,27 @@ import {
   endAllConnections,
   endConnectionsTo,
 } from './kernel-connections.ts'
-import { commandsFor, type Rules, rulesFor } from './kernel-rules.ts'
+import { type Rules, rulesFor, tableFor } from './kernel-rules.ts'
 import type { NameTable } from './table.ts'
 
-/** Other programs may empty the firewall, such as a `systemctl restart nftables`. */
-const resyncMs = 5000
+const itemName = 'service-rules'
 
 export class KernelPath {
   readonly #footprint: Footprint
   /** Resolves with false if this machine lacks what it takes. */
   readonly isWorking: Promise<boolean>
-  readonly #table: OwnedTable<Rules>
   #wanted: Rules = new Map()
   #hosts: ReadonlyMap<string, string> = new Map()
   /** The addresses whose connections are ended after the next change of the rules. */
   #gone = new Set<string>()
+  /** Errors of the rules are reported as host state. */
   readonly #controller = runController(
-    {
-      name: 'kernel-path',
-      startDelayMs: resyncMs,
-      resyncMs,
-      backoff: { firstMs: 100, maxMs: resyncMs },
-      keys: () => ['verify'],
-      reconcile: (key) => this.#reconcile(key === 'verify'),
-    },
-    () => {
-      this.#table.applied = undefined
-    },
+    { name: 'kernel-path', reconcile: () => this.#reconcile() },
+    () => undefined,
   )
 
   constructor(footprint: Footprint) {
     this.#footprint = footprint
-    this.#table = new OwnedTable(`ip ${footprint.table}`, commandsFor.bind(null, footprint))
     this.isWorking = prepare(footprint)
   }
 
@@ -79,33 +69,39 @@ export class KernelPath {
   /** Leaves the table to the next process. */
   release(): void {
     this.#controller.stop()
+    void hostState.release(itemName)
   }
 
   close(): void {
     if (this.#controller.isStopped) return
     this.release()
-    endAllConnections(this.#footprint.range)
+    endAllConnections(this.#footprint.linkAddress)
     removeTable(`ip ${this.#footprint.table}`)
   }
 
-  async #reconcile(verifies: boolean): Promise<void> {
+  async #reconcile(): Promise<void> {
     if (!(await this.isWorking)) return this.#gone.clear()
-    if (verifies) await this.#table.verify()
     if (this.#controller.isStopped) return
     const gone = this.#gone
     this.#gone = new Set()
     try {
-      await this.#table.apply(this.#wanted)
+      await apply(this.#footprint, this.#wanted)
     } finally {
       if (gone.size > 0) await endConnectionsTo(gone, this.#footprint.range)
     }
   }
 }
 
+function apply(footprint: Footprint, rules: Rules): Promise<void> {
+  const content = tableFor(footprint, rules)
+  return hostState.set(itemName, { kind: 'nftables', table: `ip ${footprint.table}`, content })
+}
+
 async function prepare(footprint: Footprint): Promise<boolean> {
   // There may be no `nft`, and the kernel may not know what the rules need.
-  const hasRules = run(['nft', '-f', '-'], commandsFor(footprint, undefined, new Map()))
-  const isWorking = await hasRules.then(canEndConnections).catch(() => false)
-  if (!isWorking) removeTable(`ip ${footprint.table}`)
-  return isWorking
+  const hasRules = apply(footprint, new Map())
+  if (await hasRules.then(canEndConnections).catch(() => false)) return true
+  await hostState.release(itemName)
+  removeTable(`ip ${footprint.table}`)
+  return false
 }

@@ -8,7 +8,9 @@
  * machine asks again a second later, as if the answer had been lost. From then on it is the proxy's turn for a while,
  * which tries all instances.
  */
+
 import { isIPv4 } from 'node:net'
+import type { NftChain, NftTable } from '../host-state/nft-table.ts'
 import { distance, preferred } from './balancer.ts'
 import type { Footprint } from './footprint.ts'
 import type { Instance, NameTable } from './table.ts'
@@ -45,32 +47,6 @@ function destination(instances: readonly Instance[]): string {
   return `dnat ip to numgen random mod ${sum} map { ${shares.join(', ')} }`
 }
 
-/**
- * Returns the commands for `nft` that lead from the rules before to these. They take effect all at once. Without
- * `before` the whole table is made anew.
- */
-export function commandsFor(footprint: Footprint, before: Rules | undefined, after: Rules): string {
-  const table = `ip ${footprint.table}`
-  const lines = before === undefined ? [emptyTable(footprint)] : []
-  for (const key of before?.keys() ?? [])
-    if (!after.has(key))
-      lines.push(
-        `delete element ${table} services { ${key} }`,
-        `flush chain ${table} ${chainOf(key)}`,
-        `delete chain ${table} ${chainOf(key)}`,
-      )
-  for (const [key, rule] of after) {
-    const known = before?.get(key)
-    if (known === rule) continue
-    const chain = `${table} ${chainOf(key)}`
-    lines.push(known === undefined ? `add chain ${chain}` : `flush chain ${chain}`)
-    lines.push(`add rule ${chain} meta l4proto tcp ${rule}`)
-    if (known === undefined)
-      lines.push(`add element ${table} services { ${key} : goto ${chainOf(key)} }`)
-  }
-  return lines.map((line) => `${line}\n`).join('')
-}
-
 function chainOf(key: string): string {
   return `to-${key.replace(' . ', '-')}`
 }
@@ -79,8 +55,7 @@ function chainOf(key: string): string {
 const silentSeconds = 5
 
 /**
- * To declare the table before it is deleted makes this work whether it is there or not. What leaves by another way than
- * the link to the proxy must not have the address of that link as its source.
+ * What leaves by another way than the link to the proxy must not have the address of that link as its source.
  *
  * The kernel chooses an instance for a connection that it does not remember. So it has to forget one that nobody has
  * answered before the client's machine asks again, a second later and with the same sequence number. It forgets by
@@ -90,38 +65,56 @@ const silentSeconds = 5
  * Only the first packet of a connection may be sent elsewhere. While somebody has emptied the firewall, the kernel
  * remembers no connections. Those that the proxy has begun to serve meanwhile look new to it once the rules are back.
  */
-const emptyTable = ({ table, range, linkAddress }: Footprint) => `table ip ${table}
-delete table ip ${table}
-table ip ${table} {
-  map services { type ipv4_addr . inet_service : verdict; }
-  set silent { type ipv4_addr . inet_service; size 65535; flags dynamic,timeout; timeout ${silentSeconds}s; }
-  set asked { typeof tcp sequence; size 65535; flags dynamic,timeout; timeout 2s; }
-  ct timeout unanswered { protocol tcp; l3proto ip; policy = { syn_sent : 1 }; }
-  chain begin {
-    type filter hook output priority -150; policy accept;
-    ip daddr ${range.cidr} tcp flags & (syn | ack) == syn jump ask
+export function tableFor({ range, link, linkAddress }: Footprint, rules: Rules): NftTable {
+  const isFirst = `ip daddr ${range.cidr} tcp flags & (syn | ack) == syn`
+  const fixed = [
+    `set silent { type ipv4_addr . inet_service; size 65535; flags dynamic,timeout; timeout ${silentSeconds}s; }`,
+    'set asked { typeof tcp sequence; size 65535; flags dynamic,timeout; timeout 2s; }',
+    'ct timeout unanswered { protocol tcp; l3proto ip; policy = { syn_sent : 1 }; }',
+  ]
+  const common = {
+    begin: {
+      hook: 'filter hook output priority -150',
+      rules: [`${isFirst} oifname "${link}" jump ask`],
+    },
+    ask: {
+      rules: [
+        'ct timeout set "unanswered"',
+        'tcp sequence @asked update @silent { ip daddr . tcp dport }',
+        'update @asked { tcp sequence }',
+      ],
+    },
+    output: {
+      hook: 'nat hook output priority -105',
+      rules: [
+        'ip daddr . tcp dport @silent accept',
+        `${isFirst} ip daddr . tcp dport vmap @services`,
+      ],
+    },
+    answer: {
+      hook: 'filter hook prerouting priority -150',
+      rules: [
+        'tcp flags & (syn | ack | rst) == ack | rst tcp sequence 0 jump refuse',
+        'icmp type destination-unreachable icmp code != 4 ct state related jump refuse',
+      ],
+    },
+    refuse: {
+      rules: [
+        `ct status dnat ct protocol tcp ct original ip daddr ${range.cidr} ` +
+          'update @silent { ct original ip daddr . ct original proto-dst } drop',
+      ],
+    },
+    postrouting: {
+      hook: 'nat hook postrouting priority 95',
+      rules: [`ip saddr ${linkAddress} ct status dnat masquerade`],
+    },
   }
-  chain ask {
-    ct timeout set "unanswered"
-    tcp sequence @asked update @silent { ip daddr . tcp dport }
-    update @asked { tcp sequence }
+  const chains = new Map<string, NftChain>(Object.entries(common))
+  const elements = new Map<string, string>()
+  for (const [key, rule] of rules) {
+    chains.set(chainOf(key), { rules: [`meta l4proto tcp ${rule}`] })
+    elements.set(key, `goto ${chainOf(key)}`)
   }
-  chain output {
-    type nat hook output priority -105; policy accept;
-    ip daddr . tcp dport @silent accept
-    ip daddr ${range.cidr} tcp flags & (syn | ack) == syn ip daddr . tcp dport vmap @services
-  }
-  chain answer {
-    type filter hook prerouting priority -150; policy accept;
-    tcp flags & (syn | ack | rst) == ack | rst tcp sequence 0 jump refuse
-    icmp type destination-unreachable icmp code != 4 ct state related jump refuse
-  }
-  chain refuse {
-    ct status dnat ct protocol tcp ct original ip daddr ${range.cidr} \\
-      update @silent { ct original ip daddr . ct original proto-dst } drop
-  }
-  chain postrouting {
-    type nat hook postrouting priority 95; policy accept;
-    ip saddr ${linkAddress} ct status dnat masquerade
-  }
-}`
+  const type = 'ipv4_addr . inet_service : verdict'
+  return { fixed, chains, sets: new Map([['services', { kind: 'map', type, elements }]]) }
+}

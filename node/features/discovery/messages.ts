@@ -3,6 +3,7 @@
 import { createInterface } from 'node:readline'
 import type { Readable } from 'node:stream'
 import type { Traffic } from '../autoscale/traffic/meters.ts'
+import type { FromHost, ToHost } from '../host-state/messages.ts'
 import type { FromTunnel, ToTunnel } from '../mesh/tunnel/plan.ts'
 import type { NameTable } from './table.ts'
 import type { TableChanges } from './table-changes.ts'
@@ -23,6 +24,10 @@ export type FromAgent =
   | { readonly type: 'changes'; readonly changes: TableChanges }
   /** It may be sent only to a process that `hostsTunnel`. */
   | { readonly type: 'tunnel'; readonly message: ToTunnel }
+  /** It may be sent only to a process that `keepsHostState`. */
+  | { readonly type: 'host'; readonly message: ToHost }
+  /** Another process keeps the tunnel and the rules of this node from now on. It needs no `hello`. */
+  | { readonly type: 'takeover'; readonly suffix: string }
   /** The agent ends, and so does what it runs. */
   | { readonly type: 'goodbye' }
 
@@ -37,6 +42,7 @@ export interface ToAgent {
   readonly takesChanges?: boolean
   /** It can run the tunnel of the mesh. Processes of older releases cannot. */
   readonly hostsTunnel?: boolean
+  readonly keepsHostState?: boolean
   /** Only the agent whose table counts is told. */
   readonly traffic?: Traffic
 }
@@ -46,7 +52,12 @@ export interface TunnelNews {
   readonly tunnel: FromTunnel
 }
 
-export function toLine(message: FromAgent | ToAgent | TunnelNews): string {
+/** Only an agent that has sent a `host` message gets these. */
+export interface HostNews {
+  readonly host: FromHost
+}
+
+export function toLine(message: FromAgent | ToAgent | TunnelNews | HostNews): string {
   return `${JSON.stringify(message)}\n`
 }
 

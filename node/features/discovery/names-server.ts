@@ -8,6 +8,7 @@ import { runController } from '../../base/controller/run-controller.ts'
 import { lacksDescriptors } from '../../base/errors.ts'
 import { leadsToSquatter } from '../../tasks/runtime/isolation/squatters.ts'
 import { Meters } from '../autoscale/traffic/meters.ts'
+import { hostState } from '../host-state/host-state.ts'
 import type { FromTunnel, ToTunnel } from '../mesh/tunnel/plan.ts'
 import type { TunnelHost } from '../mesh/tunnel/tunnel-host.ts'
 import { apiService } from './api-service.ts'
@@ -20,7 +21,7 @@ import type { Footprint } from './footprint.ts'
 import { KernelPath } from './kernel-path.ts'
 import { Listeners, nodePortServices, type Served } from './listeners.ts'
 import { ServiceProxy } from './proxy.ts'
-import { mendRoute } from './service-network.ts'
+import { ServiceRoutes } from './service-routes.ts'
 import { SilenceWatch } from './silence.ts'
 import { socketsIn } from './sockets.ts'
 import { type Predecessor, startSuccessor } from './succession.ts'
@@ -29,7 +30,7 @@ import type { NamedNode, NameTable } from './table.ts'
 /** Connections that are open after an upgrade have so much time. Clients of databases keep theirs for good. */
 const successionMs = 3_600_000
 const lookMs = 1000
-const mendMs = 2000
+const retryMs = 2000
 
 /** Without a descriptor the check cannot be made, and then the connection is not used. */
 function mayBeSquatter(server: Socket): boolean {
@@ -56,11 +57,13 @@ export class NamesServer {
   readonly #datagrams = new DatagramProxy(this.#balancer, this.#meters)
   readonly #dns: DnsServer
   readonly #listeners: Listeners
+  readonly #routes: ServiceRoutes
   #kernel: KernelPath | undefined
   #tunnelCode: Promise<{ readonly TunnelHost: typeof TunnelHost }> | undefined
   #tunnel: TunnelHost | undefined
   /** What the agents have told last. Undefined once a successor serves. */
   #table: NameTable | undefined
+  #routed: Promise<void> | undefined
   #served: Served | undefined
   #hasSuccessor = false
   readonly #sockets = runController({ name: 'sockets', reconcile: () => this.#listen() }, (error) =>
@@ -79,6 +82,10 @@ export class NamesServer {
   readonly #feeders = new Feeders({
     onTable: (table) => this.#follow(table),
     onTunnel: (message, answer) => void this.#tellTunnel(message, answer),
+    onTakeover: (suffix) => {
+      this.#tunnel?.release(suffix)
+      void hostState.releaseAll(suffix)
+    },
     onSilence: () => this.#kernel?.pause(),
     onEnd: () => this.end(),
     onUpgrade: (command) => this.#giveWay(command),
@@ -88,6 +95,7 @@ export class NamesServer {
     this.#footprint = footprint
     this.#dns = new DnsServer(new Forwarder(footprint.range))
     this.#network = network
+    this.#routes = new ServiceRoutes(footprint, network)
     this.#predecessor = predecessor
     const make = socketsIn(network)
     const servers = {
@@ -99,22 +107,11 @@ export class NamesServer {
   }
 
   async open(): Promise<void> {
+    if (this.#predecessor !== undefined) await this.#routes.adopt()
     await this.#feeders.listen(this.#footprint.socket)
     // The last agent may have said goodbye to the predecessor meanwhile.
     if (this.#predecessor?.isThere === false) return this.end()
     this.#predecessor?.say({ type: 'reachable' })
-    // Without the link nobody reaches this process. The agents start another one, or say why that cannot be.
-    const endUnlessOverloaded = (error: unknown) => lacksDescriptors(error) || this.end()
-    runController(
-      {
-        name: 'route',
-        startDelayMs: mendMs,
-        resyncMs: mendMs,
-        backoff: { firstMs: mendMs, maxMs: mendMs },
-        reconcile: () => mendRoute(this.#footprint),
-      },
-      endUnlessOverloaded,
-    )
   }
 
   end(): void {
@@ -151,7 +148,8 @@ export class NamesServer {
     this.#balancer.update({ ...called, services: [...called.services, ...outside] })
     this.#datagrams.endLost()
     this.#endLost(Object.keys(table.nodes))
-    this.#dns.update(table)
+    // A name must not resolve before its address has a route.
+    this.#routed = this.#routes.update(table).then(() => this.#dns.update(table))
     this.#kernel ??= new KernelPath(this.#footprint)
     this.#kernel.update(called)
     this.#served = { ...called, outside }
@@ -160,13 +158,15 @@ export class NamesServer {
 
   /** A quiet cluster sends no new table, so what has failed is tried again without one. */
   async #listen(): Promise<Result> {
-    if (this.#served === undefined || this.#hasSuccessor) return
-    const trouble = await this.#listeners.update(this.#served).then(
+    const served = this.#served
+    await this.#routed
+    if (served === undefined || this.#hasSuccessor) return
+    const trouble = await this.#listeners.update(served).then(
       () => undefined,
       (error: Error) => error.message,
     )
     this.#feeders.tell({ trouble, usesKernel: await this.#kernel!.isWorking })
-    if (trouble !== undefined) return { requeueAfterMs: mendMs }
+    if (trouble !== undefined) return { requeueAfterMs: retryMs }
   }
 
   #endLost(nodes: readonly string[]): void {
@@ -186,6 +186,7 @@ export class NamesServer {
         this.#table = undefined
         this.#kernel?.release()
         this.#tunnel?.close(true)
+        void hostState.releaseAll()
         this.#hasSuccessor = true
         this.#feeders.close()
       },

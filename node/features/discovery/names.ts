@@ -12,7 +12,7 @@ import { fileURLToPath } from 'node:url'
 import { isDeepStrictEqual } from 'node:util'
 import type { JobId } from '../../../protocol/base/id.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
-import type { AddressRange } from '../../../protocol/discovery/address-range.ts'
+import { AddressRange, cidrs } from '../../../protocol/discovery/address-range.ts'
 import { resolverOf } from '../../../protocol/discovery/service-addresses.ts'
 import { type Condition, raise } from '../../../protocol/records/condition.ts'
 import { folderOf } from '../../../protocol/records/job/job-id.ts'
@@ -25,11 +25,13 @@ import { within } from '../../base/within.ts'
 import { spawnDetached } from '../../tasks/runtime/clean-start.ts'
 import { defaultPath, requireProgram } from '../../tasks/runtime/command.ts'
 import type { ServicePath } from '../../tasks/services/service-path.ts'
+import type { HostClient } from '../host-state/client.ts'
 import type { FromTunnel, ToTunnel } from '../mesh/tunnel/plan.ts'
 import { footprintOf } from './footprint.ts'
 import {
   type FromAgent,
   forbiddenExitCode,
+  type HostNews,
   readMessages,
   type ToAgent,
   type TunnelNews,
@@ -51,6 +53,7 @@ export interface NamesInit {
   /** The URL at which the agent's API listens. */
   readonly api: () => string
   readonly ingressPorts?: NameTable['ingressPorts']
+  readonly host: Pick<HostClient, 'connect' | 'take'>
   readonly logger: Logger
   readonly controllers: ControllerSet
   /** Called when the conditions may have changed. */
@@ -167,6 +170,17 @@ export class Names {
     if (this.#hostsTunnel) this.#socket?.write(toLine({ type: 'tunnel', message }))
   }
 
+  /** After a change of the agent's flags, a process that it no longer uses would go on restoring old rules. */
+  takeOver(suffix: string): void {
+    if (process.platform !== 'linux') return
+    for (const cidr of cidrs) {
+      if (this.isExpected && cidr === this.#init.range.cidr) continue
+      void reach(footprintOf(new AddressRange(cidr)).socket).then((socket) =>
+        socket?.unref().end(toLine({ type: 'takeover', suffix })),
+      )
+    }
+  }
+
   /** Must be called when something in the cluster has changed. */
   follow(): void {
     if (this.#socket !== undefined) this.#table.resync(gatherMs)
@@ -266,15 +280,24 @@ export class Names {
     this.#hostsTunnel = false
     this.#answering.clear()
     socket.on('error', () => socket.destroy())
-    readMessages<ToAgent | TunnelNews>(socket, (message) =>
-      'tunnel' in message ? this.onTunnel?.(message.tunnel) : this.#note(message),
-    )
+    const { host } = this.#init
+    let keepsHostState = false
+    readMessages<ToAgent | TunnelNews | HostNews>(socket, (news) => {
+      if ('tunnel' in news) return this.onTunnel?.(news.tunnel)
+      if ('host' in news) return host.take(news.host)
+      if (news.keepsHostState && !keepsHostState) {
+        keepsHostState = true
+        host.connect((message) => socket.write(toLine({ type: 'host', message })))
+      }
+      this.#note(news)
+    })
     socket.write(
       toLine({ type: 'hello', cluster: this.#init.cluster, version, command: this.#command }),
     )
     this.follow()
     socket.once('close', () => {
       this.#socket = undefined
+      if (keepsHostState && !this.#isClosed) host.connect(undefined)
       if (this.#process.isStopped) return
       this.#init.logger.warn('the service discovery process has exited, and is being restarted')
       this.#process.enqueue()

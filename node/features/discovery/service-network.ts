@@ -1,13 +1,12 @@
 /**
- * The network in which the addresses of services are local: a network namespace with one link to the machine, and one
- * route of the machine into it. So a service takes no port from the machine, and no firewall has to be told of it. The
- * namespace has no name. It is there as long as this process is, and the link and the route go with it, even after a
+ * The network in which the addresses of services are local: a network namespace with one link to the machine, and
+ * routes of the machine into it. So a service takes no port from the machine, and no firewall has to be told of it. The
+ * namespace has no name. It is there as long as this process is, and the link and the routes go with it, even after a
  * `kill -9`.
  */
 import { spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, openSync, readFileSync } from 'node:fs'
-import { readFile } from 'node:fs/promises'
 import type { AddressRange } from '../../../protocol/discovery/address-range.ts'
 import { overlaps, parseRange } from '../../../protocol/records/mesh-range.ts'
 import { spawn } from '../../base/spawn.ts'
@@ -34,29 +33,10 @@ export async function openServiceNetwork(footprint: Footprint): Promise<number> 
     const network = openSync(`/proc/${holder.pid}/ns/net`, 'r')
     addLink(footprint, holder.pid!)
     run(within(['ip', '-batch', '-']), { network, input: farSide(footprint) })
-    joinLink(footprint)
     return network
   } finally {
     holder.stdin.end()
   }
-}
-
-/**
- * Other programs may take the link down, or the route away, as some do when the machine's network restarts. Rejects if
- * the link itself is gone.
- */
-export async function mendRoute(footprint: Footprint): Promise<void> {
-  const routes = await readFile('/proc/net/route', 'utf8')
-  if (routes.includes(ownRoute(footprint))) return
-  refuseConflict(footprint)
-  joinLink(footprint)
-}
-
-/** How `/proc/net/route` writes the route: the bytes of the address are in reverse, and in hexadecimal. */
-export function ownRoute({ link, range }: Pick<Footprint, 'link' | 'range'>): string {
-  const bytes = Buffer.alloc(4)
-  bytes.writeUInt32LE(range.first)
-  return `${link}\t${bytes.toString('hex').toUpperCase()}\t`
 }
 
 /** Throws if programs of the machine reach something else in the range. */
@@ -87,13 +67,6 @@ function addLink({ link: name }: Footprint, pid: number): void {
   } catch (error) {
     throw (error as Error).message.includes('File exists') ? new AlreadyServed() : error
   }
-}
-
-/** Connects the machine with the link. That does no harm if a part of it is done already. */
-function joinLink({ link, linkAddress, farAddress, range }: Footprint): void {
-  run(['ip', 'addr', 'replace', `${linkAddress}/30`, 'dev', link])
-  run(['ip', 'link', 'set', link, 'up'])
-  run(['ip', 'route', 'replace', range.cidr, 'via', farAddress])
 }
 
 const farSide = ({

@@ -58,6 +58,7 @@ export class Planner {
     this.#suffix = digestOf(self, 6)
     this.#credentials = credentialsOf(directory.identity.privateKey.raw)
     this.#channel = new TunnelChannel(init.names, (message) => this.#onMessage(message))
+    init.names.takeOver(this.#suffix)
     this.#follower = view().follow()
   }
 

@@ -1,7 +1,9 @@
 /** Gives instances their own addresses, and enforces network policies. It is loaded once the mesh is on. */
+
 import { AddressRange } from '../../../protocol/discovery/address-range.ts'
 import type { Context, Feature } from '../../api/feature.ts'
 import type { TaskNetwork, TaskStart } from '../../tasks/runtime/runtime.ts'
+import type { Host } from '../host-state/item.ts'
 import { networkPolicyRoutes } from './routes.ts'
 import type { Abilities, TaskNetworks } from './task-networks.ts'
 import type { FolderLabels } from './workloads.ts'
@@ -17,6 +19,7 @@ export function networkPolicyFeature(
   context: Context,
   serviceCidr: string,
   loadFolderLabels: () => Promise<FolderLabels>,
+  host: Host,
 ): NetworkPolicyFeature {
   let loading: Promise<TaskNetworks> | undefined
   let networks: TaskNetworks | undefined
@@ -24,7 +27,7 @@ export function networkPolicyFeature(
   const load = (): Promise<TaskNetworks> => {
     loading ??= import('./task-networks.ts').then(({ TaskNetworks }) => {
       const services = new AddressRange(serviceCidr)
-      networks = new TaskNetworks({ ...context, services, loadFolderLabels })
+      networks = new TaskNetworks({ ...context, services, loadFolderLabels, host })
       context.controllers.run(networks.controller)
       return networks
     })

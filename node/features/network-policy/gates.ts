@@ -5,11 +5,14 @@
  */
 import { remembered } from '../../../protocol/base/remembered.ts'
 import type { Clause, Filter, Gate } from '../../../protocol/network-policy/filter.ts'
+import { type NftChain, type NftSet, type NftTable, setOf } from '../host-state/nft-table.ts'
 import { digestOf } from './names.ts'
-import type { NftChain, NftSet, NftTable } from './table.ts'
 
 const destinationType = 'ipv4_addr . inet_proto . inet_service'
 export const destination = 'ip daddr . meta l4proto . th dport'
+
+/** An open connection gets here only when it is checked again. */
+const denial = ['ct state established meta l4proto tcp reject with tcp reset', 'drop']
 
 /** Which address of a packet is the other end. */
 type Side = 'saddr' | 'daddr'
@@ -42,7 +45,9 @@ export function gatesOf(filter: Filter, proxied: string): NftTable {
   }
   const addMap = (name: string, type: string, gates: ReadonlyMap<string, Gate>, side: Side) => {
     const verdictOf = remembered((gate: Gate): string => {
-      const layers = gate.map((layer) => chainOf([...layer.map((it) => ruleOf(it, side)), 'drop']))
+      const layers = gate.map((layer) =>
+        chainOf([...layer.map((it) => ruleOf(it, side)), ...denial]),
+      )
       const jumps = [...new Set(layers)].map((chain) => `jump ${chain}`)
       return jumps.length === 1 ? jumps[0]! : `jump ${chainOf(jumps)}`
     })
@@ -56,10 +61,6 @@ export function gatesOf(filter: Filter, proxied: string): NftTable {
   addMap('services', destinationType, filter.services, 'saddr')
   addMap('host_ports', 'inet_proto . inet_service', filter.hostPorts, 'saddr')
   return { sets, chains }
-}
-
-export function setOf(type: string, elements: readonly string[]): NftSet {
-  return { kind: 'set', type, elements: new Map(elements.map((each) => [each, ''])) }
 }
 
 function rangeOf(first: number, last: number): string {

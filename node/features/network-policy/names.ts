@@ -8,17 +8,20 @@ export function digestOf(text: string, digits: number): string {
 }
 
 export class Names {
-  /** The table of nftables. */
+  /** The table of nftables, with its family. */
   readonly table: string
   /** All of its links begin with this. The name of a link has at most 15 characters. */
   readonly links: string
   /** Its network namespaces begin with this, and its rules in iptables have it as their comment. */
   readonly tag: string
+  /** The interface of the node's tunnel. */
+  readonly tunnel: string
 
   constructor(self: MemberId) {
     const digits = digestOf(self, 6)
-    this.table = `starling_tasks_${digits}`
+    this.table = `inet starling_tasks_${digits}`
     this.links = `stv${digits}`
+    this.tunnel = `starling-${digits}`
     this.tag = `starling-tasks-${digits}`
   }
 

@@ -6,18 +6,29 @@
  * their group. Towards other nodes their connections get the address `.0` of the block, which receivers trust. So a
  * node without rules sends nothing that is trusted. Root reaches the local instances, for their health checks.
  */
+
 import { type AddressRange, rangeSize } from '../../../protocol/discovery/address-range.ts'
 import type { Filter } from '../../../protocol/network-policy/filter.ts'
 import type { Instance } from '../../../protocol/network-policy/workload.ts'
 import type { MeshBody } from '../../../protocol/records/mesh.ts'
 import { addressIn, nodeAddressIn } from '../../../protocol/records/mesh-range.ts'
 import { proxyGroup } from '../../base/proxied.ts'
-import { destination, gatesOf, setOf } from './gates.ts'
-import type { NftChain, NftSet, NftTable } from './table.ts'
+import { firstEphemeralPort, recheckedMax, recheckSets } from '../host-state/flows.ts'
+import {
+  blockSet,
+  inBlocks,
+  type NftChain,
+  type NftSet,
+  type NftTable,
+  setOf,
+} from '../host-state/nft-table.ts'
+import { destination, gatesOf } from './gates.ts'
 
 export interface RulesInput {
   readonly mesh: Pick<MeshBody, 'cidr'>
   readonly block: string
+  /** The blocks that nodes hold. The rest of the range may belong to other machines. */
+  readonly blocks: readonly string[]
   readonly services: AddressRange
   /** What the names of the links to instances begin with. */
   readonly links: string
@@ -32,10 +43,11 @@ export interface RulesInput {
   readonly processes: readonly Instance[]
 }
 
-/** Its rule shows that nobody has flushed the table. */
-export const markerChain = 'marker'
-
-const isKnown = 'ct state established,related accept'
+const fixed = Object.values(recheckSets).map(
+  (name) => `set ${name} { type ipv4_addr . inet_service; size ${recheckedMax}; flags dynamic; }`,
+)
+const isReversed = `tcp sport < ${firstEphemeralPort} tcp dport >= ${firstEphemeralPort}`
+const isKnown = 'jump known'
 const isProxy = `meta skgid ${proxyGroup}`
 const isRoot = 'meta skuid 0'
 const hostPort = 'meta l4proto . th dport'
@@ -48,14 +60,14 @@ export function tableFor(input: RulesInput): NftTable {
   const sets = new Map([
     ...gates.sets,
     ...forwardingSets(processes),
+    ['blocks', blockSet([input.block, ...input.blocks])],
     ['resolvers', setOf('ipv4_addr', resolvers)],
   ])
   const chains = {
-    [markerChain]: { rules: ['return'] },
     ...translation(input),
     ...(input.isRestricting && { ...identities(input), ...policy(input) }),
   }
-  return { sets, chains: new Map([...gates.chains, ...Object.entries(chains)]) }
+  return { fixed, sets, chains: new Map([...gates.chains, ...Object.entries(chains)]) }
 }
 
 type Chains = { readonly [name: string]: NftChain }
@@ -78,7 +90,7 @@ function forwardingSets(processes: readonly Instance[]): [string, NftSet][] {
   ]
 }
 
-function translation({ mesh, block, services }: RulesInput): Chains {
+function translation({ block, services }: RulesInput): Chains {
   const node = nodeAddressIn(block)
   const rules = [
     `ip daddr ${node} dnat ip to ${hostPort} map @process_ports`,
@@ -92,7 +104,9 @@ function translation({ mesh, block, services }: RulesInput): Chains {
       hook: 'nat hook postrouting priority 80',
       rules: [
         `ip saddr . ip daddr @loops snat ip to ${node}`,
-        `${isOfInstance} ip daddr != ${mesh.cidr} ip daddr != ${services.cidr} masquerade`,
+        `${inBlocks('daddr')} return`,
+        `ip daddr ${services.cidr} oifname "starling*" return`,
+        `${isOfInstance} masquerade`,
       ],
     },
   }
@@ -102,7 +116,7 @@ function translation({ mesh, block, services }: RulesInput): Chains {
 function identities({ mesh, block, links, probePort }: RulesInput): Chains {
   const isForged = 'fib saddr . iif oif missing drop'
   const ofInstance = `iifname "${links}*"`
-  const toOtherBlock = `ip daddr ${mesh.cidr} ip daddr != ${block} ${isTcpOrUdp}`
+  const toOtherBlock = `${inBlocks('daddr')} ip daddr != ${block} ${isTcpOrUdp}`
   return {
     origins: {
       hook: 'filter hook prerouting priority -300',
@@ -123,8 +137,17 @@ function identities({ mesh, block, links, probePort }: RulesInput): Chains {
   }
 }
 
+/** Accepts the packets of open connections, unless they may have begun without the right rules. */
+const known = [
+  `ct state new tcp flags & syn == 0 ${isReversed} add @${recheckSets.reversed} { ip daddr . tcp dport }`,
+  'ct state related accept',
+  `ct direction original ${isTcpOrUdp} ip saddr . th sport @${recheckSets.original} return`,
+  `ct direction reply ip saddr . tcp sport @${recheckSets.reversed} return`,
+  'ct state established accept',
+]
+
 function policy({ mesh, links }: RulesInput): Chains {
-  const isTrustedNode = `ip saddr ${mesh.cidr} ip saddr & 0.0.0.255 == 0.0.0.0 accept`
+  const isTrustedNode = `${inBlocks('saddr')} ip saddr & 0.0.0.255 == 0.0.0.0 accept`
   const leaving = `iifname "${links}*" ip saddr vmap @outgoing`
   const toService = `${destination} vmap @services`
   const toInstance = 'ip daddr vmap @incoming'
@@ -133,6 +156,7 @@ function policy({ mesh, links }: RulesInput): Chains {
   const toEngine = `ct status dnat ip daddr != ${mesh.cidr} ${isTcpOrUdp} meta l4proto . ct original proto-dst`
   const toResolver = `ip daddr @resolvers ${isTcpOrUdp} th dport 53 accept`
   return {
+    known: { rules: known },
     forwarded: {
       hook: 'filter hook forward priority -10',
       rules: [
@@ -157,9 +181,12 @@ function policy({ mesh, links }: RulesInput): Chains {
         isKnown,
         `${isProxy} accept`,
         `${isRoot} accept`,
-        toInstance,
-        `fib daddr type local ${toHostPort}`,
+        'meta skuid != 0 goto sent_by_users',
+        // The last packets of a closed socket have no user.
+        'ct state established accept',
+        'goto sent_by_users',
       ],
     },
+    sent_by_users: { rules: [toInstance, `fib daddr type local ${toHostPort}`] },
   }
 }

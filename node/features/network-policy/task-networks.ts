@@ -2,6 +2,8 @@
  * Keeps the networks of this node's tasks in line with the cluster's records: the nftables table, Docker's bridge and
  * the namespaces of processes. All of it stays while the agent is down, and goes when nothing needs it.
  */
+
+import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { setImmediate } from 'node:timers/promises'
 import PQueue from 'p-queue'
@@ -12,21 +14,22 @@ import type { Folder, Instance } from '../../../protocol/network-policy/workload
 import { isEnded } from '../../../protocol/records/allocation.ts'
 import { type Condition, raise } from '../../../protocol/records/condition.ts'
 import type { MeshBody } from '../../../protocol/records/mesh.ts'
-import { blockAround, parseRange } from '../../../protocol/records/mesh-range.ts'
+import { blockAround, nodeAddressIn, parseRange } from '../../../protocol/records/mesh-range.ts'
 import type { Context } from '../../api/feature.ts'
 import { succeeds } from '../../base/attempt.ts'
 import { Controller, type Result } from '../../base/controller/controller.ts'
-import { OwnedTable } from '../../base/nftables.ts'
 import { run } from '../../base/run.ts'
 import { forEachInSlices } from '../../base/slices.ts'
 import { within } from '../../base/within.ts'
 import { RuntimeFailure, type TaskNetwork, type TaskStart } from '../../tasks/runtime/runtime.ts'
+import { footprintOf } from '../discovery/footprint.ts'
+import type { Host, Item } from '../host-state/item.ts'
+import type { NftTable } from '../host-state/nft-table.ts'
 import { conditions } from './conditions.ts'
-import { canFilterBridges, enableForwarding, prepareBridge, setExceptions } from './forwarding.ts'
+import { bridgeFilter, exceptionsFor, linksFor, sysctlsFor, udpForwardsOf } from './host-items.ts'
 import { Names } from './names.ts'
-import { openNamespace, removeNamespaces } from './namespaces.ts'
-import { markerChain, tableFor } from './rules.ts'
-import { commandsFor, type NftTable, removalOf } from './table.ts'
+import { addNamespace, namespaceAddresses, namespaceFile, removeNamespace } from './namespaces.ts'
+import { tableFor } from './rules.ts'
 import { type FolderLabels, Workloads } from './workloads.ts'
 
 export interface Abilities {
@@ -39,16 +42,19 @@ const noAbilities: Abilities = { hasAddresses: false, enforcesPolicy: false }
 export interface TaskNetworksInit
   extends Pick<Context, 'self' | 'view' | 'runtimes' | 'logger' | 'onChanged'> {
   readonly services: AddressRange
+  readonly host: Host
   loadFolderLabels(): Promise<FolderLabels>
 }
 
-/** Other programs may flush the firewall, such as `systemctl restart nftables`. */
-const verifyMs = 2000
-/** What is outside of the table is checked less often, because that takes several programs. */
+const resyncMs = 2000
+/** The machine's abilities and the engine's networks are checked less often. */
 const tidyMs = 30_000
 /** In a large cluster, the node rests so many times as long as it took to compile its rules. A start does not wait. */
 const restFactor = 10
 const engineMs = 5000
+
+const parts = ['rules', 'exceptions', 'flows', 'links', 'sysctls'] as const
+type Part = (typeof parts)[number]
 
 interface Setup {
   readonly mesh: MeshBody
@@ -62,6 +68,7 @@ export class TaskNetworks {
   readonly #workloads: Workloads
   readonly controller = new Controller({
     name: 'task-networks',
+    resyncMs,
     reconcile: () => this.#updateIfRested(),
   })
   #abilities: Abilities | undefined
@@ -70,20 +77,22 @@ export class TaskNetworks {
   #isEngineHere = false
   /** Undefined while nothing needs the table. */
   #setup: Setup | undefined
-  /** Undefined if it has to be compiled again. */
-  #wanted: NftTable | undefined
-  readonly #table: OwnedTable<NftTable>
-  /** The addresses of the local instances, and what they were when leftovers were last removed. */
-  #addresses: ReadonlySet<string> = new Set()
-  #tidied: ReadonlySet<string> | undefined
+  /** Whether the kernel has the rules for the current records. */
+  #isApplied = false
+  /** The local instances that have their own address. */
+  #instances: ReadonlyMap<string, Instance> = new Map()
+  /** The small items as they were last set, in JSON. */
+  readonly #sent = new Map<Part, string>()
   #unenforced: readonly string[] = []
   #failure: string | undefined
   #restUntil = 0
-  #verifyAt = 0
+  #retryAt = 0
   #tidyAt = 0
   #isClosed = false
   #isRemoved = false
   #hasEngine = false
+  /** The block whose bridge the engine is creating. */
+  #opening: string | undefined
   /** Changes of links have their own queue, so that a busy engine does not hold up the rules. */
   readonly #rules = new PQueue({ concurrency: 1 })
   readonly #links = new PQueue({ concurrency: 1 })
@@ -91,8 +100,6 @@ export class TaskNetworks {
   constructor(init: TaskNetworksInit) {
     this.#init = init
     this.#names = new Names(init.self)
-    const { table } = this.#names
-    this.#table = new OwnedTable(`inet ${table}`, commandsFor.bind(null, table))
     this.#workloads = new Workloads(init.view(), init.loadFolderLabels)
   }
 
@@ -114,8 +121,6 @@ export class TaskNetworks {
     const restMs = this.#restUntil - performance.now()
     if (restMs > 0) return { requeueAfterMs: restMs }
     await this.#rules.add(() => this.#update())
-    const leftMs = this.#verifyAt - performance.now()
-    return { requeueAfterMs: leftMs > 0 ? Math.min(leftMs, verifyMs) : verifyMs }
   }
 
   /** Resolves when the rules for the task are in place, and its network is ready. */
@@ -124,14 +129,21 @@ export class TaskNetworks {
     if (address === undefined) return {}
     try {
       await this.#rules.add(async () => {
-        this.#verifyAt = 0
+        this.#retryAt = 0
         await this.#update()
-        if (this.#table.applied === undefined || !this.#addresses.has(address))
+        if (!this.#isApplied || !this.#instances.has(address))
           throw new Error(this.#failure ?? `this node has no rules for ${address}`)
         if (!this.#possible.enforcesPolicy && this.#unenforced.includes(job))
           throw new Error('this node cannot enforce its network policy')
       })
-      return await this.#links.add(() => this.#connect(address, spec.docker !== undefined))
+      const network = await this.#links.add(() => this.#connect(address, spec.docker !== undefined))
+      await this.#rules.add(() => {
+        // The engine may have replaced its bridge.
+        this.#sent.delete('links')
+        this.#sent.delete('sysctls')
+        return this.#attach(this.#setup!)
+      })
+      return network
     } catch (error) {
       if (error instanceof RuntimeFailure) throw error
       const message = `its network could not be set up: ${(error as Error).message}`
@@ -141,14 +153,19 @@ export class TaskNetworks {
 
   async #connect(address: string, isContainer: boolean): Promise<TaskNetwork> {
     const { mtu } = this.#setup!.mesh
-    await enableForwarding()
-    if (!isContainer) return { namespace: await openNamespace(this.#names, address, mtu) }
+    if (!isContainer) {
+      await this.#rules.add(() => addNamespace(this.#names, address))
+      return { namespace: namespaceFile(this.#names, address) }
+    }
     const block = blockAround(address)
     const bridge = this.#names.bridgeOf(block)
-    const network = await this.#init.runtimes.engine?.openBridge({ block, bridge, mtu })
-    if (network === undefined) return {}
-    await prepareBridge(bridge, this.#possible.enforcesPolicy)
-    return { bridge: { ...network, address } }
+    if (!hasLink(bridge)) this.#opening = block
+    try {
+      const network = await this.#init.runtimes.engine?.openBridge({ block, bridge, mtu })
+      return network === undefined ? {} : { bridge: { ...network, address } }
+    } finally {
+      this.#opening = undefined
+    }
   }
 
   /** Leaves everything in place while an instance needs it, or while the service proxy goes on without the agent. */
@@ -157,8 +174,9 @@ export class TaskNetworks {
       .add(async () => {
         this.#isClosed = true
         this.#workloads.close()
-        if (keepsTasks || this.#table.applied === undefined || this.#ownBlocks().length > 0) return
-        await this.#removeAll()
+        if (keepsTasks || this.#ownBlocks().length > 0) return
+        if (this.#setup !== undefined) await this.#removeAll()
+        for (const part of parts) await this.#set(part, undefined)
       })
       .catch(() => undefined)
   }
@@ -171,10 +189,11 @@ export class TaskNetworks {
       if (process.getuid?.() === 0) await this.#reconcile()
       else this.#abilities = noAbilities
     } catch (error) {
-      this.#table.applied = undefined
+      this.#isApplied = false
       this.#abilities ??= noAbilities
-      const isNeeded = this.#abilities.hasAddresses || this.#addresses.size > 0
-      this.#verifyAt = performance.now() + (isNeeded ? verifyMs : tidyMs)
+      const isNeeded = this.#abilities.hasAddresses || this.#instances.size > 0
+      this.#retryAt = performance.now() + (isNeeded ? resyncMs : tidyMs)
+      if (!isNeeded) await this.#set('rules', undefined)
       const failure = `the rules of its tasks cannot be updated: ${firstLineOf(error)}`
       // A node that has never had the rules only reports that it lacks the abilities.
       if (isNeeded) this.#failure = failure
@@ -189,7 +208,7 @@ export class TaskNetworks {
     const isNew = JSON.stringify(setup) !== JSON.stringify(this.#setup)
     const isDue = isNew || performance.now() >= this.#tidyAt
     this.#setup = setup
-    if (hasChanged || isNew) this.#wanted = undefined
+    if (hasChanged || isNew) this.#isApplied = false
     if (isDue) this.#tidyAt = performance.now() + tidyMs
     if (setup === undefined) {
       if (isDue && !this.#isRemoved) await this.#removeAll()
@@ -198,17 +217,9 @@ export class TaskNetworks {
     this.#isRemoved = false
     if (isDue || this.#hasEngine !== this.#init.runtimes.kinds().includes('docker'))
       await this.#probe()
-    const wasLost = performance.now() >= this.#verifyAt && !(await this.#verify())
-    // After a failure, the next attempt waits for the next check of the table.
-    if (this.#table.applied === undefined && !wasLost && !isNew) return
-    if (this.#wanted === undefined) {
-      const began = performance.now()
-      this.#wanted = await this.#compile(setup)
-      const now = performance.now()
-      this.#restUntil = now + Math.min(verifyMs, restFactor * (now - began))
-    }
-    await this.#apply(this.#wanted)
-    await this.#tidy(setup, isDue || wasLost).catch((error) =>
+    if (this.#isApplied ? !isDue : !isNew && performance.now() < this.#retryAt) return
+    if (!this.#isApplied) await this.#apply(setup)
+    await this.#tidy(setup, isDue).catch((error) =>
       this.#init.logger.warn(`the networks of tasks could not be updated: ${firstLineOf(error)}`),
     )
   }
@@ -248,7 +259,7 @@ export class TaskNetworks {
     const hasAddresses = !this.#hasEngine || this.#isEngineHere
     const enforcesPolicy = hasAddresses && (!this.#hasEngine || (await canFilterBridges()))
     this.#possible = { hasAddresses, enforcesPolicy }
-    if (before !== enforcesPolicy) this.#wanted = undefined
+    if (before !== enforcesPolicy) this.#isApplied = false
   }
 
   async #compile({ mesh, block, probePort }: Setup): Promise<NftTable> {
@@ -256,7 +267,7 @@ export class TaskNetworks {
     const folders = this.#workloads.folders()
     const withLocal = folders.filter((folder) => localInstancesOf(folder).length > 0)
     const addressed = withLocal.flatMap(localInstancesOf).filter(({ address }) => address)
-    this.#addresses = new Set(addressed.map(({ address }) => address!))
+    this.#instances = new Map(addressed.map((each) => [each.address!, each]))
     this.#unenforced = withLocal
       .flatMap(({ workloads }) => workloads)
       .filter(({ restrictions: { ingress, egress } }) => ingress.length + egress.length > 0)
@@ -268,6 +279,7 @@ export class TaskNetworks {
     return tableFor({
       mesh,
       block,
+      blocks: this.#workloads.blocks.all(),
       services,
       links: this.#names.links,
       probePort,
@@ -284,33 +296,70 @@ export class TaskNetworks {
     return !isLocal || !hasNetwork || (address !== undefined && this.#possible.enforcesPolicy)
   }
 
-  /** Resolves with whether the table is as this agent has left it. Unlike `OwnedTable.verify`, it notices a flush. */
-  async #verify(): Promise<boolean> {
-    this.#verifyAt = performance.now() + verifyMs
-    if (this.#table.applied === undefined) return false
-    const command = ['nft', '--terse', 'list', 'chain', 'inet', this.#names.table, markerChain]
-    if (!(await run(command).catch(() => '')).includes('return')) this.#table.applied = undefined
-    return this.#table.applied !== undefined
-  }
-
-  async #apply(wanted: NftTable): Promise<void> {
-    const { applied } = this.#table
-    const load = (): Promise<void> => setImmediate().then(() => this.#table.apply(wanted))
-    // An update fails if somebody has removed the table since it was checked.
-    if (applied === undefined) await load()
-    else if (applied !== wanted) await load().catch(load)
+  async #apply(setup: Setup): Promise<void> {
+    const began = performance.now()
+    const content = await this.#compile(setup)
+    const now = performance.now()
+    this.#restUntil = now + Math.min(resyncMs, restFactor * (now - began))
+    await setImmediate()
+    await this.#set('rules', { kind: 'nftables', table: this.#names.table, content })
+    this.#isApplied = true
     this.#abilities = this.#possible
     this.#failure = undefined
   }
 
-  /** Removes what ended instances have left. With `isThorough` it also checks iptables and the engine. */
-  async #tidy({ mesh, block }: Setup, isThorough: boolean): Promise<void> {
-    if (!isThorough && this.#tidied === this.#addresses) return
-    this.#tidied = this.#addresses
-    await removeNamespaces(this.#names, this.#addresses)
-    if (!isThorough) return
-    void this.#removeBridges([block, ...[...this.#addresses].map(blockAround)])
-    await setExceptions(this.#names, mesh.cidr)
+  /** Updates all besides the table, and removes what ended instances have left. `isThorough` includes the engine. */
+  async #tidy(setup: Setup, isThorough: boolean): Promise<void> {
+    const { mesh, block } = setup
+    const instances = [...this.#instances.keys()]
+    const processes = [...this.#instances.values()].filter(({ isProcess }) => isProcess)
+    // To read the flows can take long, and the controller retries by itself.
+    this.#setIfChanged('flows', {
+      kind: 'flows',
+      instances,
+      forwards: udpForwardsOf(processes, nodeAddressIn(block)),
+      ranges: { mesh: mesh.cidr, services: this.#init.services.cidr },
+      recheck: this.#workloads.isRestricting ? this.#names.table : undefined,
+    }).catch(() => undefined)
+    await this.#attach(setup)
+    await this.#removeNamespaces()
+    if (isThorough) void this.#removeBridges([block, ...instances.map(blockAround)])
+    await this.#setIfChanged('exceptions', exceptionsFor(this.#names, mesh.cidr))
+  }
+
+  /** Connects the namespaces and bridges that instances use to the machine. */
+  async #attach({ mesh }: Setup): Promise<void> {
+    const names = this.#names
+    const blocks = new Set([...this.#instances.keys()].map(blockAround))
+    const attached = {
+      processes: namespaceAddresses(names).filter((address) => this.#instances.has(address)),
+      bridged: [...blocks].filter(
+        (block) => block !== this.#opening && hasLink(names.bridgeOf(block)),
+      ),
+      filtersBridges: this.#possible.enforcesPolicy,
+    }
+    const others = [names.tunnel, footprintOf(this.#init.services).link]
+    await this.#setIfChanged('links', linksFor(names, mesh, attached))
+    await this.#setIfChanged('sysctls', sysctlsFor(names, attached, others))
+  }
+
+  /** Undefined releases the part. */
+  #set(part: Part, item: Item | undefined): Promise<void> {
+    const name = `${part}-of-${this.#names.tag}`
+    this.#sent.delete(part)
+    return item === undefined ? this.#init.host.release(name) : this.#init.host.set(name, item)
+  }
+
+  async #setIfChanged(part: Part, item: Item): Promise<void> {
+    const text = JSON.stringify(item)
+    if (this.#sent.get(part) === text) return
+    await this.#set(part, item)
+    this.#sent.set(part, text)
+  }
+
+  async #removeNamespaces(): Promise<void> {
+    for (const address of namespaceAddresses(this.#names))
+      if (!this.#instances.has(address)) await removeNamespace(this.#names, address)
   }
 
   /** Resolves with false if that has to be tried again. */
@@ -322,16 +371,28 @@ export class TaskNetworks {
   }
 
   async #removeAll(): Promise<void> {
-    this.#table.applied = undefined
+    this.#isApplied = false
     this.#failure = undefined
-    this.#addresses = new Set()
+    this.#instances = new Map()
     this.#unenforced = []
-    await removeNamespaces(this.#names, this.#addresses)
+    for (const part of ['flows', 'links', 'sysctls'] as const) await this.#set(part, undefined)
+    await this.#removeNamespaces()
     const areBridgesGone = await this.#removeBridges([])
-    await setExceptions(this.#names, undefined)
-    await run(['nft', '-f', '-'], removalOf(this.#names.table)).catch(() => undefined)
+    await this.#set('exceptions', exceptionsFor(this.#names, undefined))
+    const removal = { kind: 'nftables', table: this.#names.table, content: null } as const
+    await this.#set('rules', removal).catch(() => this.#set('rules', undefined))
     this.#isRemoved = areBridgesGone
   }
+}
+
+function hasLink(name: string): boolean {
+  return existsSync(`/proc/sys/net/ipv4/conf/${name}`)
+}
+
+async function canFilterBridges(): Promise<boolean> {
+  const isLoaded = (): boolean => existsSync(`/proc/sys/${bridgeFilter}`)
+  if (!isLoaded()) await run(['modprobe', 'br_netfilter']).catch(() => undefined)
+  return isLoaded()
 }
 
 function localInstancesOf({ workloads }: Folder): Instance[] {

@@ -2,6 +2,7 @@
  * Follows the jobs that the rules of this node depend on. Those are the local ones, or all while the cluster has a
  * restriction. Only jobs that have changed are read again.
  */
+
 import type { JobId } from '../../../protocol/base/id.ts'
 import { isSameContent, type Value } from '../../../protocol/base/value.ts'
 import type { Changes, Follower } from '../../../protocol/contract/changes.ts'
@@ -15,6 +16,7 @@ import { kinds } from '../../../protocol/records/kinds.ts'
 import { topFolder } from '../../../protocol/records/network-policy.ts'
 import { byService, serviceOfKey } from '../../../protocol/views/service.ts'
 import { forEachInSlices } from '../../base/slices.ts'
+import { HeldBlocks } from './held-blocks.ts'
 
 /** Returns the labels of a folder, which come from its Kubernetes namespace. */
 export type FolderLabels = (folder: string) => Labels
@@ -25,6 +27,7 @@ interface HeldFolder {
 }
 
 export class Workloads {
+  readonly blocks = new HeldBlocks()
   readonly #view: ClusterView
   readonly #follower: Follower
   readonly #loadLabels: () => Promise<FolderLabels>
@@ -70,6 +73,7 @@ export class Workloads {
     const changes = wasComplete && wasRestricting === this.#isRestricting ? taken : undefined
     let hasChanged =
       changes === undefined || (this.#isRestricting && [...changes.keys].some(serviceOfKey))
+    if (this.blocks.update(this.#view, changes?.members)) hasChanged = true
     await forEachInSlices(changes ? this.#concernedBy(changes) : this.#everything(), (id) => {
       if (this.#read(id)) hasChanged = true
     })

@@ -291,7 +291,7 @@ skipIf(needsNft, names)('the addresses work when somebody empties the firewall',
 })
 
 names('the addresses come back when the network of the machine has restarted', async () => {
-  const range = '10.96.0.0/12'
+  const range = '10.96.0.10 via'
   assert.match(onHost(1, ['ip', 'route']), range)
   // One program does both, because the route may be back before the next one has started.
   const restart = "printf 'link set starling0 down\\nroute show\\n' | ip -batch -"
@@ -302,10 +302,10 @@ names('the addresses come back when the network of the machine has restarted', a
 })
 
 names('an agent that stops leaves nothing behind', async () => {
-  assert.match(onHost(1, ['ip', 'route']), /10\.96\.0\.0\/12/)
+  assert.match(onHost(1, ['ip', 'route']), '10.96.0.10 via')
   await agent(1).terminate()
   const routes = () => onHost(1, ['ip', 'route'])
-  await until(() => !routes().includes('10.96.0.0/12'), 'the route is gone', boundMs)
+  await until(() => !routes().includes('10.96.0.10 via'), 'the route is gone', boundMs)
   await until(() => !onHost(1, ['ip', 'link']).includes('starling0'), 'the link is gone', boundMs)
   if (hasNft) assert.is(onHost(1, ['nft', 'list', 'tables']), '')
 })

@@ -2,8 +2,8 @@
 import { spawnSync } from 'node:child_process'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { commandsFor, type NftTable } from '../../../node/features/host-state/nft-table.ts'
 import { tableFor } from '../../../node/features/network-policy/rules.ts'
-import { commandsFor, type NftTable } from '../../../node/features/network-policy/table.ts'
 import { Workloads } from '../../../node/features/network-policy/workloads.ts'
 import { usualRange } from '../../../protocol/discovery/address-range.ts'
 import { compileFilter } from '../../../protocol/network-policy/filter.ts'
@@ -37,6 +37,7 @@ function meshed() {
     return tableFor({
       mesh: cluster.view().meshSetting()!,
       block: cluster.view().blockOf('a')!,
+      blocks: workloads.blocks.all(),
       services: usualRange,
       links: 'stvtest',
       probePort: 4602,
@@ -92,7 +93,7 @@ rules('a new caller adds one element, and an unrelated change adds nothing', asy
   assert.not(await workloads.update())
   const constraints = [{ attribute: 'node.name', operator: '=', value: 'b' }]
   cluster.submit(service('shop/cron', { count: 1, services: [], constraints }))
-  const commands = commandsFor('t', before, await table())
+  const commands = commandsFor('inet t', before, await table())
   const { address } = cluster.running('shop/cron')[0]!.body
   assert.match(commands, new RegExp(`^add element inet t g_\\w+ \\{ ${address} \\}\\n$`))
 })
@@ -131,9 +132,9 @@ withNft('each update leaves the same table in the kernel as a new start', async 
     return objects.map((each) => JSON.stringify(each).replace(/"handle":\d+/, '')).sort()
   }
   for (let i = 1; i < tables.length; i++) {
-    const fresh = (at: number) => commandsFor('t', undefined, tables[at]!)
+    const fresh = (at: number) => commandsFor('inet t', undefined, tables[at]!)
     assert.equal(
-      listed(fresh(i - 1), commandsFor('t', tables[i - 1], tables[i]!)),
+      listed(fresh(i - 1), commandsFor('inet t', tables[i - 1], tables[i]!)),
       listed(fresh(i)),
     )
   }

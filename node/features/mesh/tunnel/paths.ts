@@ -6,7 +6,7 @@ import { Peers } from './peers.ts'
 import type { Peer, Reach, Setup } from './plan.ts'
 import { Probes } from './probes.ts'
 import { Relay } from './relay.ts'
-import { type PeerStats, removePeer, type WireGuard } from './wireguard.ts'
+import { isConfigured, type PeerStats, removePeer, type WireGuard } from './wireguard.ts'
 
 /** In a larger cluster only the paths to the node's relays are kept ready. Others cost nothing until they are used. */
 const watchedMax = 16
@@ -20,6 +20,7 @@ export class Paths {
   #reach: Reach = { endpoints: [], offersRelay: false }
   /** Where a node outside of this node's NAT has last seen its WireGuard. */
   #seenAt: string | undefined
+  #didDiffer = false
 
   constructor(setup: Setup, device: WireGuard | undefined) {
     const peers = new Peers(setup.self)
@@ -67,16 +68,18 @@ export class Paths {
     const settings = added.map(([member, peer]) => {
       const path = this.#paths.get(member) ?? new Path(member, peer, this.#parts)
       this.#paths.set(member, path)
-      if (held?.has(peer.key)) staleKeys.delete(peer.key)
-      return device === undefined ? [] : path.begin(held?.get(peer.key))
+      const isKept = isConfigured(peer, held?.get(peer.key))
+      if (isKept) staleKeys.delete(peer.key)
+      return device === undefined ? [] : path.begin(isKept ? held?.get(peer.key) : undefined)
     })
     await device?.change([...[...staleKeys].map(removePeer), ...settings])
   }
 
-  /** Must be called once a second. Resolves with the paths that have changed. Rejects if the interface is gone. */
+  /** Must be called once a second. Resolves with the paths that have changed. Rejects if WireGuard needs a repair. */
   async tick(): Promise<MeshPath[]> {
     this.#parts.relay?.tick()
     const stats = await this.#parts.device?.stats()
+    if (stats !== undefined) this.#compare(stats)
     const now = performance.now()
     const watchesAll = this.#paths.size <= watchedMax
     const changed: MeshPath[] = []
@@ -111,6 +114,15 @@ export class Paths {
     for (const path of this.#paths.values()) path.close()
     this.#parts.probes.close()
     this.#parts.relay?.close()
+  }
+
+  /** A search removes its peer for a moment, so a difference counts when it is seen twice. */
+  #compare(stats: ReadonlyMap<string, PeerStats>): void {
+    const didDiffer = this.#didDiffer
+    this.#didDiffer =
+      stats.size !== this.#paths.size ||
+      [...this.#paths].some(([id, { key }]) => !isConfigured(this.#peers.get(id)!, stats.get(key)))
+    if (didDiffer && this.#didDiffer) throw new Error('the peers of WireGuard were changed')
   }
 
   /** Returns its key. */

@@ -1,11 +1,12 @@
 /** The node's mesh address, and its routes to the blocks of other nodes. */
+
 import { spawnSync } from 'node:child_process'
-import { readFile } from 'node:fs/promises'
 import { isIPv4 } from 'node:net'
 import { nodeAddressIn, overlaps, parseRange } from '../../../../protocol/records/mesh-range.ts'
 import { run } from '../../../base/run.ts'
-import { isAssigned, isOfMesh } from '../../../cluster/machine/interfaces.ts'
+import { isOfMesh } from '../../../cluster/machine/interfaces.ts'
 import { parseHostPort } from '../../../cluster/network/wire/address.ts'
+import type { NetworkItem } from '../../host-state/network.ts'
 import type { Peer, Setup } from './plan.ts'
 
 /** Marks our routes, so that they can be removed after a crash. No routing daemon has registered this number. */
@@ -39,67 +40,40 @@ export function conflictIn(routes: readonly Route[], cidr: string): Route | unde
 }
 
 /**
- * The address is on the loopback interface too, so tasks keep it while the tunnel is rebuilt. Without the unreachable
- * route, packets would then leave by the default route in clear.
+ * The address is on the loopback interface too, so tasks keep it while the tunnel is rebuilt. Each of `blocks` also has
+ * an unreachable route. Without it, packets would then leave by the default route in clear.
  */
-export async function addOwnRoutes({ block, cidr, kind }: Setup, device: string): Promise<void> {
-  const address = nodeAddressIn(block)
-  const lines = [
-    `address replace ${address}/32 dev lo label ${label}`,
-    `route replace unreachable ${cidr} metric 4096 proto ${protocol}`,
-  ]
-  if (kind === 'wireguard')
-    lines.push(
-      `address replace ${address}/32 dev ${device}`,
-      `route replace ${cidr} dev ${device} src ${address} proto ${protocol}`,
-    )
-  await run(['ip', '-batch', '-'], `${lines.join('\n')}\n`)
-}
-
-/** Other programs may remove them, for example when the machine's network restarts. This starts no program. */
-export async function hasOwnRoutes(setup: Setup, device: string, plain: number): Promise<boolean> {
-  if (!isAssigned(nodeAddressIn(setup.block))) return false
-  const range = parseRange(setup.cidr)!
-  const routes = (await readFile('/proc/net/route', 'latin1')).split('\n').flatMap((line) => {
-    const [name = '', destination = ''] = line.split('\t')
-    if (!/^[0-9A-F]{8}$/.test(destination)) return []
-    const first = Buffer.from(destination, 'hex').readUInt32LE()
-    return overlaps(range, { first, size: 1 }) ? [name] : []
-  })
-  if (!routes.includes('*')) return false
-  if (setup.kind === 'wireguard') return routes.includes(device)
-  return routes.filter((name) => name !== '*' && !isOfMesh({ name })).length >= plain
+export function networkFor(
+  { block, cidr, kind, mtu }: Setup,
+  device: string,
+  peers: readonly Peer[],
+  blocks: readonly string[],
+): NetworkItem {
+  const src = nodeAddressIn(block)
+  const address = `${src}/32`
+  const routeTo = (peer: Peer): NetworkItem['routes'] => {
+    if (kind === 'wireguard') return [{ dst: peer.block, dev: device, src }]
+    const gateway = gatewayOf(peer)
+    return gateway === undefined ? [] : [{ dst: peer.block, gateway, src, mtu, isOptional: true }]
+  }
+  return {
+    kind: 'network',
+    range: cidr,
+    protocol,
+    links: [
+      { name: 'lo', address, label },
+      { name: device, address, mtu },
+    ],
+    routes: [
+      ...blocks.map((dst) => ({ dst, type: 'unreachable' as const, metric: 4096 })),
+      ...peers.flatMap(routeTo),
+    ],
+  }
 }
 
 /** Without a tunnel each block is routed through its node. */
-export function gatewayOf({ endpoints }: Peer): string | undefined {
+function gatewayOf({ endpoints }: Peer): string | undefined {
   return endpoints.map((each) => parseHostPort(each)!.host).findLast((host) => isIPv4(host))
-}
-
-/** Routes the blocks through the gateways, and removes those without one. Returns the blocks that have failed. */
-export async function setPlainRoutes(
-  { block, mtu }: Setup,
-  gateways: ReadonlyMap<string, string | undefined>,
-): Promise<Set<string>> {
-  const blocks = [...gateways.keys()]
-  const lines = [...gateways].map(([to, gateway]) =>
-    gateway === undefined
-      ? `route flush ${to} proto ${protocol}\n`
-      : `route replace ${to} via ${gateway} src ${nodeAddressIn(block)} mtu ${mtu} proto ${protocol}\n`,
-  )
-  if (lines.length === 0) return new Set()
-  return await run(['ip', '-force', '-batch', '-'], lines.join('')).then(
-    () => new Set<string>(),
-    ({ message: output }: Error) =>
-      new Set([...output.matchAll(/ -:(\d+)/g)].map(([, line]) => blocks[Number(line) - 1]!)),
-  )
-}
-
-/** Returns the blocks that have a route through another node. */
-export async function plainRoutes(): Promise<string[]> {
-  const shown = await run(['ip', '-4', '-json', 'route', 'show', 'proto', protocol])
-  const routes = JSON.parse(shown) as (Route & { gateway?: string })[]
-  return routes.flatMap(({ dst, gateway }) => (gateway === undefined ? [] : [dst]))
 }
 
 /** Returns the mesh address that an earlier process has left. */

@@ -5,7 +5,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import PQueue from 'p-queue'
 import type { FromTunnel, Plan, ToTunnel } from './plan.ts'
-import { removeTunnel, Tunnel } from './tunnel.ts'
+import { keepRemoved, releaseItems, removeTunnel, Tunnel } from './tunnel.ts'
 
 type Answer = (message: FromTunnel) => void
 
@@ -15,6 +15,7 @@ export class TunnelHost {
   #current: { readonly suffix: string; readonly tunnel: Tunnel; answer: Answer } | undefined
   /** A message waits until the tunnel that an earlier one has ended is gone. */
   readonly #queue = new PQueue({ concurrency: 1 })
+  #removed: string | undefined
   #isClosed = false
 
   take(message: ToTunnel, answer: Answer): void {
@@ -25,11 +26,19 @@ export class TunnelHost {
   close(keeps: boolean): void {
     this.#isClosed = true
     const current = this.#current
+    if (this.#removed !== undefined) void releaseItems(this.#removed)
     if (current === undefined) return
     const closing = current.tunnel.close()
     if (keeps) return
     removeTunnel(current.suffix)
     void closing.then(() => removeTunnel(current.suffix))
+  }
+
+  /** Leaves the tunnel of that node to another process. */
+  release(suffix: string): void {
+    if (this.#current?.suffix !== suffix) return
+    void this.#current.tunnel.close()
+    this.#current = undefined
   }
 
   async #take(message: ToTunnel, answer: Answer): Promise<void> {
@@ -52,6 +61,8 @@ export class TunnelHost {
     await this.#current?.tunnel.close()
     this.#current = undefined
     removeTunnel(suffix)
+    this.#removed = suffix
+    if (!this.#isClosed) await keepRemoved(suffix)
   }
 
   /** The new tunnel takes over the interface where it can, so a new MTU or port ends no connection. */

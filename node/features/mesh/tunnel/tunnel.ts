@@ -1,27 +1,21 @@
-/** Makes this machine a node of the mesh, as the agent's plans say, and repairs what other programs remove. */
+/** Makes this machine a node of the mesh, as the agent's plans say. */
+
 import type { MemberId } from '../../../../protocol/base/id.ts'
 import type { MeshPath } from '../../../../protocol/contract/mesh.ts'
 import { nodeAddressIn } from '../../../../protocol/records/mesh-range.ts'
 import { runController } from '../../../base/controller/run-controller.ts'
-import { type OwnedTable, removeTable } from '../../../base/nftables.ts'
 import { within } from '../../../base/within.ts'
+import { hostState } from '../../host-state/host-state.ts'
+import type { Item } from '../../host-state/item.ts'
+import { removeTable } from '../../host-state/nftables.ts'
 import { firewallFor, tableName } from './firewall.ts'
 import { Paths } from './paths.ts'
 import type { FromTunnel, Peer, Plan, Ports, Setup } from './plan.ts'
-import {
-  addOwnRoutes,
-  gatewayOf,
-  hasOwnRoutes,
-  leftAddress,
-  plainRoutes,
-  refuseConflict,
-  removeRoutes,
-  setPlainRoutes,
-} from './routing.ts'
+import { leftAddress, networkFor, refuseConflict, removeRoutes } from './routing.ts'
 import { WireGuard } from './wireguard.ts'
 
 const tickMs = 1000
-const ticksPerRepair = 3
+const ticksPerRetry = 3
 /** A search for a path that has failed may take longer. That path is then shown as failed. */
 const measureMs = 4500
 
@@ -35,18 +29,32 @@ export function removeTunnel(suffix: string): void {
   removeTable(tableName(suffix))
 }
 
+/** A saved ruleset could bring the table back, and it would close ports that are in use. */
+export async function keepRemoved(suffix: string): Promise<void> {
+  const name = itemName('rules', suffix)
+  await hostState
+    .set(name, { kind: 'nftables', table: tableName(suffix), content: null })
+    .catch(() => hostState.release(name))
+}
+
+export function releaseItems(suffix: string): Promise<void> {
+  return hostState.releaseAll(itemName('', suffix))
+}
+
 export class Tunnel {
   readonly setup: Setup
   readonly #name: string
   readonly #device: WireGuard | undefined
-  readonly #firewall: OwnedTable<Ports>
+  readonly #suffix: string
   readonly #paths: Paths
   readonly #tell: (message: FromTunnel) => void
   readonly #peers = new Map<MemberId, Peer>()
-  /** The peers that have changed since the last plan was applied, as they were then. */
-  readonly #changed = new Map<MemberId, Peer | undefined>()
-  /** The blocks that have a route through their node. */
-  readonly #routed = new Set<string>()
+  /** The peers that have changed since the last plan was applied. */
+  readonly #changed = new Set<MemberId>()
+  /** All blocks that were in use. Connections to a node that is gone must not continue by the default route. */
+  readonly #blocks = new Set<string>()
+  /** The machine already has the mesh address, so a route that overlaps the range is newer, and must not stop it. */
+  #isAdopted = false
   #plan: Plan
   /** Everything has to be set up, because it is new or something is missing. */
   #isStale = true
@@ -77,8 +85,8 @@ export class Tunnel {
     this.setup = setup
     this.#plan = plan
     this.#name = interfaceName(suffix)
-    this.#device = setup.kind === 'wireguard' ? new WireGuard(this.#name) : undefined
-    this.#firewall = firewallFor(suffix, setup)
+    this.#device = setup.kind === 'wireguard' ? new WireGuard(this.#name, setup) : undefined
+    this.#suffix = suffix
     this.#paths = new Paths(setup, this.#device)
     this.#tell = tell
     this.#controller.enqueue('leftovers')
@@ -90,7 +98,7 @@ export class Tunnel {
     this.#plan = plan
     const members = [...Object.keys(plan.peers), ...(plan.isWhole ? this.#peers.keys() : [])]
     for (const member of members) {
-      if (!this.#changed.has(member)) this.#changed.set(member, this.#peers.get(member))
+      this.#changed.add(member)
       const peer = plan.peers[member]
       if (peer) this.#peers.set(member, peer)
       else this.#peers.delete(member)
@@ -104,41 +112,48 @@ export class Tunnel {
   }
 
   /** Closes its sockets, and leaves the interface and the rules. Resolves when no command of it runs. */
-  close(): Promise<void> {
+  async close(): Promise<void> {
     this.#controller.stop()
     this.#paths.close()
-    return this.#controller.idle().then(() => this.#paths.close())
+    await Promise.all([releaseItems(this.#suffix), this.#controller.idle()])
+    this.#paths.close()
   }
 
+  /** WireGuard sends no events, so it is compared when the paths read its counters. */
   async #tick(): Promise<void> {
-    const isRepairDue = ++this.#ticks % ticksPerRepair === 0
-    if (isRepairDue && !(await hasOwnRoutes(this.setup, this.#name, this.#routed.size)))
-      this.#isStale = true
-    const lacksRules = isRepairDue && !(await this.#firewall.verify())
-    // What has failed is tried again less often.
-    const isDue = this.#trouble === undefined ? this.#isStale : isRepairDue
-    if (lacksRules || isDue) await this.#apply()
+    const isRetryDue = ++this.#ticks % ticksPerRetry === 0
+    if (this.#trouble === undefined ? this.#isStale : isRetryDue) await this.#apply()
     if (this.#isStale) return
-    for (const path of await this.#paths.tick()) this.#tell({ type: 'path-changed', path })
+    try {
+      for (const path of await this.#paths.tick()) this.#tell({ type: 'path-changed', path })
+    } catch {
+      if (this.#controller.isStopped) return
+      this.#isStale = true
+      await this.#apply()
+      if (!this.#isStale) hostState.report('wireguard', `WireGuard interface ${this.#name}`)
+    }
   }
 
   /** The node has lost its block while no process looked after the tunnel. */
   async #removeOtherBlock(): Promise<void> {
     const left = await leftAddress()
+    this.#isAdopted = left !== undefined
     if (left !== undefined && left !== nodeAddressIn(this.setup.block)) removeRoutes(this.#name)
   }
 
   async #apply(): Promise<void> {
     const { number, ports, reach } = this.#plan
-    const changed = new Map(this.#changed)
+    const changed = new Map([...this.#changed].map((member) => [member, this.#peers.get(member)]))
     this.#changed.clear()
     const isWhole = this.#isStale
     this.#isStale = true
     try {
-      if (isWhole) await refuseConflict(this.setup.cidr)
-      await this.#firewall.apply(ports)
+      if (!this.#isAdopted) await refuseConflict(this.setup.cidr)
+      this.#isAdopted = true
+      await this.#guard(ports)
       if (isWhole) await this.#build()
-      else await this.#change(changed)
+      else await this.#paths.change(changed)
+      if (isWhole || changed.size > 0) await this.#route()
       this.#isStale = false
       this.#serves = this.setup.block
       await this.#paths.open(reach)
@@ -155,32 +170,32 @@ export class Tunnel {
     })
   }
 
+  async #guard(ports: Ports): Promise<void> {
+    const blocks = [this.setup, ...this.#peers.values()].map(({ block }) => block)
+    for (const block of blocks) this.#blocks.add(block)
+    const content = firewallFor(this.setup, ports, blocks)
+    await this.#set('rules', { kind: 'nftables', table: tableName(this.#suffix), content })
+    const to = nodeAddressIn(this.setup.block)
+    const udp = ports.forwarded.filter(({ protocol }) => protocol === 'udp')
+    const forwards = Object.fromEntries(udp.map(({ port }) => [port, { to }]))
+    this.#set('flows', { kind: 'flows', forwards }).catch(() => undefined)
+  }
+
   async #build(): Promise<void> {
-    await this.#device?.open(this.setup)
+    await this.#device?.open()
     await this.#paths.change(this.#peers, (await this.#device?.stats()) ?? new Map())
-    await addOwnRoutes(this.setup, this.#name)
-    await this.#route(await plainRoutes(), [...this.#peers.values()])
   }
 
-  async #change(changed: ReadonlyMap<MemberId, Peer | undefined>): Promise<void> {
-    const now = new Map([...changed.keys()].map((member) => [member, this.#peers.get(member)]))
-    await this.#paths.change(now)
-    if (this.#device !== undefined) return
-    const before = [...changed.values()].flatMap((peer) => peer?.block ?? [])
-    await this.#route(
-      before,
-      [...now.values()].flatMap((peer) => peer ?? []),
-    )
+  async #route(): Promise<void> {
+    const peers = [...this.#peers.values()]
+    await this.#set('routes', networkFor(this.setup, this.#name, peers, [...this.#blocks]))
   }
 
-  /** Removes the plain routes of the blocks, unless one of the peers needs them. */
-  async #route(blocks: readonly string[], peers: readonly Peer[]): Promise<void> {
-    const gateways = new Map<string, string | undefined>(blocks.map((block) => [block, undefined]))
-    if (this.#device === undefined)
-      for (const peer of peers) gateways.set(peer.block, gatewayOf(peer))
-    const failed = await setPlainRoutes(this.setup, gateways)
-    for (const [block, gateway] of gateways)
-      if (gateway === undefined || failed.has(block)) this.#routed.delete(block)
-      else this.#routed.add(block)
+  async #set(part: string, item: Item): Promise<void> {
+    if (!this.#controller.isStopped) await hostState.set(itemName(part, this.#suffix), item)
   }
+}
+
+function itemName(part: string, suffix: string): string {
+  return `${part}-of-mesh-${suffix}`
 }

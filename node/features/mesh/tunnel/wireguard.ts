@@ -9,6 +9,8 @@ import type { Peer, Setup } from './plan.ts'
 export interface PeerStats {
   /** WireGuard changes it to wherever the last authentic packet came from. */
   readonly endpoint: string | undefined
+  readonly allowedIps: string
+  readonly hasPresharedKey: boolean
   readonly receivedBytes: number
   readonly sentBytes: number
 }
@@ -20,17 +22,19 @@ const peersPerCommand = 200
 
 export class WireGuard {
   readonly name: string
+  readonly #setup: Setup
 
-  constructor(name: string) {
+  constructor(name: string, setup: Setup) {
     this.name = name
+    this.#setup = setup
   }
 
   /** Keeps an interface that exists, with its peers and sessions. */
-  async open({ privateKey, port, mtu }: Setup): Promise<void> {
+  async open(): Promise<void> {
+    const { privateKey, port, mtu } = this.#setup
     if (!(await this.#exists())) await this.#create()
-    const [, ownKey, ownPort] = /^(\S+)\t\S+\t(\d+)/.exec(await this.#dump()) ?? []
     // WireGuard ends all sessions when it gets a key.
-    if (ownKey !== privateKey || Number(ownPort) !== port) {
+    if (!this.#hasIdentity(await this.#dump())) {
       // Node.js gives a child a socket, which cannot be opened as /dev/stdin. Arguments are visible to all users.
       const script = 'cat | wg set "$0" listen-port "$1" private-key /dev/stdin'
       await run(['sh', '-c', script, this.name, String(port)], privateKey)
@@ -38,13 +42,17 @@ export class WireGuard {
     await run(['ip', 'link', 'set', this.name, 'mtu', String(mtu), 'up'])
   }
 
-  /** Returns the peers by key. Rejects if the interface is gone. */
+  /** Returns the peers by key. Rejects if the interface is gone, or has another key or port. */
   async stats(): Promise<Map<string, PeerStats>> {
     const peers = new Map<string, PeerStats>()
-    for (const line of (await this.#dump()).trim().split('\n').slice(1)) {
-      const [key, , endpoint, , , received, sent] = line.split('\t')
+    const dump = await this.#dump()
+    if (!this.#hasIdentity(dump)) throw new Error(`${this.name} has another key or port`)
+    for (const line of dump.trim().split('\n').slice(1)) {
+      const [key, presharedKey, endpoint, allowedIps = '', , received, sent] = line.split('\t')
       peers.set(key!, {
         endpoint: endpoint === '(none)' ? undefined : endpoint,
+        allowedIps,
+        hasPresharedKey: presharedKey !== '(none)',
         receivedBytes: Number(received),
         sentBytes: Number(sent),
       })
@@ -56,6 +64,11 @@ export class WireGuard {
   async change(changes: readonly (readonly string[])[]): Promise<void> {
     for (let at = 0; at < changes.length; at += peersPerCommand)
       await run(['wg', 'set', this.name, ...changes.slice(at, at + peersPerCommand).flat()])
+  }
+
+  #hasIdentity(dump: string): boolean {
+    const [privateKey, , port] = dump.split('\t', 3)
+    return privateKey === this.#setup.privateKey && Number(port) === this.#setup.port
   }
 
   #dump(): Promise<string> {
@@ -96,6 +109,10 @@ export class WireGuard {
       await sleep(pollMs)
     }
   }
+}
+
+export function isConfigured({ block }: Peer, held: PeerStats | undefined): boolean {
+  return held?.allowedIps === block && !held.hasPresharedKey
 }
 
 export function removePeer(key: string): string[] {

@@ -3,12 +3,9 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { footprintOf } from '../../../../node/features/discovery/footprint.ts'
 import { connectionsIn } from '../../../../node/features/discovery/kernel-connections.ts'
-import {
-  commandsFor,
-  type Rules,
-  rulesFor,
-} from '../../../../node/features/discovery/kernel-rules.ts'
+import { type Rules, rulesFor, tableFor } from '../../../../node/features/discovery/kernel-rules.ts'
 import type { Instance, NameTable } from '../../../../node/features/discovery/table.ts'
+import { commandsFor } from '../../../../node/features/host-state/nft-table.ts'
 import { usualRange } from '../../../../protocol/discovery/address-range.ts'
 import { whyNoNamespace } from '../../../../scripts/testbed/shell-scripts.ts'
 import { needsNft } from '../../../e2e/beds/firewall.ts'
@@ -16,6 +13,8 @@ import { skipIf } from '../../../skip.ts'
 
 const kernel = suite('rules of the kernel')
 const footprint = footprintOf(usualRange)
+const changes = (before: Rules | undefined, after: Rules) =>
+  commandsFor('ip starling', before && tableFor(footprint, before), tableFor(footprint, after))
 const nodes: NameTable['nodes'] = {
   here: { name: 'here', host: '10.0.0.1', zone: 'z1' },
   near: { name: 'near', host: '10.0.0.2', zone: 'z1' },
@@ -65,15 +64,15 @@ kernel('a change touches only what is different', () => {
     ['10.96.1.2 . 80', 'a'],
     ['10.96.1.4 . 80', 'c'],
   ])
-  assert.equal(commandsFor(footprint, before, after).trim().split('\n'), [
-    'delete element ip starling services { 10.96.1.3 . 80 }',
-    'flush chain ip starling to-10.96.1.3-80',
-    'delete chain ip starling to-10.96.1.3-80',
+  assert.equal(changes(before, after).trim().split('\n'), [
     'add chain ip starling to-10.96.1.4-80',
     'add rule ip starling to-10.96.1.4-80 meta l4proto tcp c',
+    'delete element ip starling services { 10.96.1.3 . 80 }',
     'add element ip starling services { 10.96.1.4 . 80 : goto to-10.96.1.4-80 }',
+    'flush chain ip starling to-10.96.1.3-80',
+    'delete chain ip starling to-10.96.1.3-80',
   ])
-  assert.is(commandsFor(footprint, after, after), '')
+  assert.is(changes(after, after), '')
 })
 
 /** Connects to a service that it serves itself, gives the rules to the kernel, and sends something. */
@@ -93,7 +92,7 @@ const withRules = skipIf(needsNft || whyNoNamespace(), kernel)
 withRules('what began before there were rules stays where it is', () => {
   const address = '10.96.1.2'
   const elsewhere = new Map([[`${address} . 80`, `dnat to ${address}:81`]])
-  const commands = commandsFor(footprint, undefined, elsewhere)
+  const commands = changes(undefined, elsewhere)
   const script = 'ip link set lo up && ip addr add "$3" dev lo && exec "$0" -e "$1" "$2" "$3"'
   const command = ['--net', 'sh', '-c', script, process.execPath, client, commands, address]
   const { stdout, stderr } = spawnSync('unshare', command, { encoding: 'utf8' })

@@ -5,7 +5,6 @@ import { otherRanges } from '../../../../node/features/discovery/other-ranges.ts
 import {
   conflictingResolver,
   conflictingRoute,
-  ownRoute,
 } from '../../../../node/features/discovery/service-network.ts'
 import { AddressRange, cidrs, usualRange } from '../../../../protocol/discovery/address-range.ts'
 
@@ -47,8 +46,6 @@ network('clusters with different ranges share nothing on a machine', () => {
   const all = cidrs.map((cidr) => footprintOf(new AddressRange(cidr)))
   for (const part of ['link', 'linkAddress', 'farAddress', 'table', 'socket'] as const)
     assert.is(new Set(all.map((each) => each[part])).size, cidrs.length, part)
-  const [first, second] = all.map(ownRoute)
-  assert.equal([first, second], ['starling0\t0000600A\t', 'starling1\t0000000A\t'])
   assert.equal([all[0]!.linkAddress, all[0]!.table], ['169.254.96.1', 'starling'])
 })
 

@@ -14,22 +14,40 @@ export interface NftChain {
 }
 
 export interface NftTable {
+  /** Declarations that never change, such as dynamic sets. Each begins with its kind. */
+  readonly fixed?: readonly string[]
   readonly sets: ReadonlyMap<string, NftSet>
   readonly chains: ReadonlyMap<string, NftChain>
 }
 
 const emptyTable: NftTable = { sets: new Map(), chains: new Map() }
 
+export function setOf(type: string, elements: readonly string[]): NftSet {
+  return { kind: 'set', type, elements: new Map(elements.map((each) => [each, ''])) }
+}
+
+/** A table has these /24 blocks as its set `blocks`. */
+export function blockSet(blocks: readonly string[]): NftSet {
+  return setOf(
+    'ipv4_addr',
+    blocks.map((block) => block.split('/')[0]!),
+  )
+}
+
+export function inBlocks(side: 'saddr' | 'daddr'): string {
+  return `ip ${side} & 255.255.255.0 @blocks`
+}
+
 /** The first line makes this work whether the table exists or not. */
-export function removalOf(name: string): string {
-  return `add table inet ${name}\ndelete table inet ${name}\n`
+export function removalOf(table: string): string {
+  return `add table ${table}\ndelete table ${table}\n`
 }
 
 /** Without `before` the table is replaced. Returns an empty text if nothing has changed. */
-export function commandsFor(name: string, before: NftTable | undefined, after: NftTable): string {
-  const table = `inet ${name}`
+export function commandsFor(table: string, before: NftTable | undefined, after: NftTable): string {
   const { sets, chains } = before ?? emptyTable
-  const lines = before === undefined ? [`${removalOf(name)}add table ${table}`] : []
+  const lines =
+    before === undefined ? [`${removalOf(table)}table ${table} {`, ...(after.fixed ?? []), '}'] : []
   for (const [set, { kind, type }] of after.sets)
     if (!sets.has(set)) lines.push(`add ${kind} ${table} ${set} { type ${type}; }`)
   for (const [chain, { hook }] of after.chains)

@@ -1,0 +1,53 @@
+/** Lets features declare state of the kernel, and reports its repairs. */
+import { type Condition, raise } from '../../../protocol/records/condition.ts'
+import type { Context, Feature } from '../../api/feature.ts'
+import { HostClient } from './client.ts'
+import { conditions } from './conditions.ts'
+
+export interface HostStateFeature extends Feature {
+  readonly host: HostClient
+}
+
+const shownMs = 600_000
+
+export function hostStateFeature({ logger }: Pick<Context, 'logger'>): HostStateFeature {
+  const counts: { [kind: string]: number } = {}
+  /** The last repair of each kind. */
+  const latest = new Map<string, { readonly what: string; readonly at: number }>()
+  let failures: readonly string[] = []
+  const host = new HostClient((report) => {
+    if (report.type === 'failures') failures = report.failures
+    else {
+      const { kind, what } = report
+      counts[kind] = (counts[kind] ?? 0) + 1
+      latest.set(kind, { what, at: performance.now() })
+      logger.warn({ code: conditions.repaired.code, kind }, `host state was repaired: ${what}`)
+    }
+  })
+  return {
+    host,
+    close: () => host.close(),
+    metrics: [
+      {
+        name: 'host_repairs',
+        type: 'counter',
+        help: 'Repairs of kernel state that another program changed',
+        label: 'kind',
+        read: () => counts,
+      },
+    ],
+    conditions() {
+      const recent = [...latest.values()].flatMap(({ what, at }) =>
+        performance.now() - at < shownMs ? what : [],
+      )
+      const found: Condition[] = []
+      if (failures.length > 0)
+        found.push(
+          raise(conditions.failed, `host state cannot be repaired: ${failures.join('; ')}`),
+        )
+      if (recent.length > 0)
+        found.push(raise(conditions.repaired, `host state was repaired: ${recent.join('; ')}`))
+      return found
+    },
+  }
+}
