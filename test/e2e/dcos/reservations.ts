@@ -125,18 +125,24 @@ export function testReservations(door: Test, bedOf: () => Bed): void {
         await bed.must(`DELETE /v1/jobs/${encodeURIComponent(id)}`)
       await bed.until('GET /v1/jobs', ({ items }) => !items.some(isOfRole))
     }
-    const create = async (id: string, ...before: object[]) => {
+    // The operator's changes may rescind an offer while its acceptance is on the way.
+    const create = async (id: string): Promise<Any> => {
       const fresh = await framework.offer((each) => !reservedIn(each, 'cpus'))
-      await framework.accept(fresh, ...before, operation(id, 'CREATE', [volume]))
-      return outcomeOf(framework, id)
+      const reserving = operation(`${id}-disk`, 'RESERVE', [disk])
+      await framework.accept(fresh, reserving, operation(id, 'CREATE', [volume]))
+      const outcome = await outcomeOf(framework, id)
+      const isRescinded = framework.events.some(
+        (it) => it.rescind?.offer_id.value === fresh.id.value,
+      )
+      return isRescinded ? await create(`${id}-again`) : outcome
     }
     await stopAll()
-    const refused = await create('early', operation('disk', 'RESERVE', [disk]))
+    const refused = await create('early')
     assert.match(refused.message, 'has left its data')
     for (const { id } of (await bed.must('GET /v1/volumes')).items.filter(isOfRole))
       await bed.must(`DELETE /v1/volumes/${encodeURIComponent(id)}`)
     await bed.until('GET /v1/volumes', ({ items }) => !items.some(isOfRole))
-    const late = await create('late', operation('more', 'RESERVE', [disk]))
+    const late = await create('late')
     assert.is(late.state, 'OPERATION_FINISHED', late.message)
     await stopAll()
     await framework.call('TEARDOWN')
