@@ -5,7 +5,7 @@ import type { MemberId } from '../../../protocol/base/id.ts'
 import { limits } from '../../../protocol/base/limits.ts'
 import { boolean, type Infer, list, natural, object } from '../../../protocol/base/schema.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
-import { isGoneForGood, isMissing } from '../../../protocol/placement/state/forgotten.ts'
+import { hasLeft, isGoneForGood, isMissing } from '../../../protocol/placement/state/forgotten.ts'
 import { kindOf, kinds } from '../../../protocol/records/kinds.ts'
 import { anyText } from '../../api/shapes.ts'
 import { forEachInSlices } from '../../base/slices.ts'
@@ -43,8 +43,15 @@ export function membersOf(view: ClusterView): MemberId[] {
   const recorded = view
     .keys(kinds.node.prefix)
     .map((key) => kinds.node.idsOf(key)[0])
-    .filter((id) => isMissing(asIfDown, id))
+    .filter((id) => isMissing(asIfDown, id) && !isReclaimed(view, id))
   return [...new Set([...listed, ...recorded])]
+}
+
+/** A spot machine drains itself with a deadline. Such machines go every day, and would block every proof. */
+function isReclaimed(view: ClusterView, member: MemberId): boolean {
+  const { author, body = null } = view.record(kinds.drain.key(member)) ?? {}
+  const hasDeadline = kinds.drain.read(body)?.deadlineMs !== undefined
+  return author === member && hasDeadline && hasLeft(factsOf(view), member)
 }
 
 export function isGone(view: ClusterView, member: MemberId): boolean {

@@ -65,6 +65,16 @@ for (const [members, down, isCurrent] of [
     },
   )
 
+tests('reclaimed spot machines do not count', async () => {
+  const agents = clusterOf('abc')
+  for (const member of 'bc') {
+    write(agents, member, { type: 'drain-node', member, draining: true, deadlineMs: 15_000 })
+    agents.tell(member, { type: 'leave-requested', keepTasks: false })
+    agents.advance(30_000)
+  }
+  assert.is(await catchUpAt(agents, 'a'), undefined)
+})
+
 for (const [how, command] of Object.entries({
   'in use': undefined,
   drained: { type: 'drain-node', draining: true },
