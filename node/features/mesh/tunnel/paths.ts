@@ -78,7 +78,8 @@ export class Paths {
   /** Must be called once a second. Resolves with the paths that have changed. Rejects if WireGuard needs a repair. */
   async tick(): Promise<MeshPath[]> {
     this.#parts.relay?.tick()
-    const stats = await this.#parts.device?.stats()
+    const { device } = this.#parts
+    const stats = await (this.#didDiffer ? device?.stats() : device?.recentStats())
     if (stats !== undefined) this.#compare(stats)
     const now = performance.now()
     const watchesAll = this.#paths.size <= watchedMax

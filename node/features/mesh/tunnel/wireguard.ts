@@ -1,7 +1,7 @@
 /** A WireGuard interface: the kernel's, or else one of `wireguard-go`. Either stays when this process ends. */
 import { once } from 'node:events'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { succeeds } from '../../../base/attempt.ts'
+import { readOrEmpty, succeeds } from '../../../base/attempt.ts'
 import { run } from '../../../base/run.ts'
 import { spawnDetached } from '../../../tasks/runtime/clean-start.ts'
 import type { Peer, Setup } from './plan.ts'
@@ -19,10 +19,12 @@ const startMs = 10_000
 const pollMs = 20
 /** So many peers fit well into one command line. */
 const peersPerCommand = 200
+const reusedMs = 8000
 
 export class WireGuard {
   readonly name: string
   readonly #setup: Setup
+  #last: { counters: string; at: number; stats: Promise<Map<string, PeerStats>> } | undefined
 
   constructor(name: string, setup: Setup) {
     this.name = name
@@ -42,8 +44,18 @@ export class WireGuard {
     await run(['ip', 'link', 'set', this.name, 'mtu', String(mtu), 'up'])
   }
 
+  /** Like `stats`, but it seldom starts a program while no packet passes the interface. */
+  recentStats(): Promise<Map<string, PeerStats>> {
+    const counters = readOrEmpty('/proc/net/dev').split(`${this.name}:`)[1]?.split('\n', 1)[0] ?? ''
+    const at = performance.now()
+    if (this.#last?.counters !== counters || at - this.#last.at > reusedMs)
+      this.#last = { counters, at, stats: this.stats() }
+    return this.#last.stats
+  }
+
   /** Returns the peers by key. Rejects if the interface is gone, or has another key or port. */
   async stats(): Promise<Map<string, PeerStats>> {
+    this.#last = undefined
     const peers = new Map<string, PeerStats>()
     const dump = await this.#dump()
     if (!this.#hasIdentity(dump)) throw new Error(`${this.name} has another key or port`)
@@ -64,6 +76,7 @@ export class WireGuard {
   async change(changes: readonly (readonly string[])[]): Promise<void> {
     for (let at = 0; at < changes.length; at += peersPerCommand)
       await run(['wg', 'set', this.name, ...changes.slice(at, at + peersPerCommand).flat()])
+    this.#last = undefined
   }
 
   #hasIdentity(dump: string): boolean {
