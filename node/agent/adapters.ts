@@ -8,6 +8,7 @@ import type { MemberId } from '../../protocol/base/id.ts'
 import { isPresent } from '../../protocol/base/member-state.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import { TaskAccess, type TaskAccessInit } from '../api/auth/task-access.ts'
+import { TokenGrace } from '../api/auth/token-grace.ts'
 import type { Context } from '../api/feature.ts'
 import { invalidSetting } from '../base/errors.ts'
 import type { Logger } from '../base/logger.ts'
@@ -128,6 +129,11 @@ export function createTaskAccess(
 ): TaskAccess {
   return new TaskAccess({
     seal: identity.seal,
+    grace: new TokenGrace({
+      view,
+      now: () => performance.now(),
+      leaseMs: settings.protocol.leaseMs,
+    }),
     view,
     keys: () => roster.soundKeys(keyring, view().time()),
     isRevoked: (member) => roster.isRevoked(member),

@@ -525,6 +525,7 @@ export class Agent {
       if (notification.type === 'member-changed') {
         const { member, state } = notification.update
         this.#network.noteMember(member, isPresent(state))
+        this.#taskAccess.grace?.noteMember(member, isPresent(state))
       }
       this.#featureSet.onEvent(event)
       if (notification.type === 'job-changed') this.#addressNews.resync(addressNewsMs)

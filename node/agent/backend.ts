@@ -46,6 +46,7 @@ export function createBackend(init: BackendInit): Backend {
     },
     localToken,
     accounts: secrets.accounts,
+    tokenGrace: init.taskAccess.grace,
     jobOfTask: (token) => init.taskAccess.jobOfTask(token),
     directory: settings.data,
     config: settings.protocol,

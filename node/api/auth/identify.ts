@@ -15,6 +15,7 @@ import { RequestProblem } from '../../http/problem.ts'
 import { digestOf, findAccessToken, idIn, isMeantAsAccessToken } from './access-tokens.ts'
 import { type Caller, everything, grantOf } from './caller.ts'
 import { taskNamedBy } from './task-token.ts'
+import type { TokenGrace } from './token-grace.ts'
 
 export interface TokenSources {
   /** The tokens of the cluster's keys. Undefined if programs of this machine need no token. */
@@ -25,6 +26,8 @@ export interface TokenSources {
   readonly accounts?: AccountTokens | undefined
   /** Returns the job of the task that has this token, or undefined if no such task runs. */
   jobOfTask(token: string): JobId | undefined
+  /** Without it, a pod's token fails as soon as its node is down. */
+  readonly tokenGrace?: Pick<TokenGrace, 'covers'> | undefined
   view(): Pick<ClusterView, 'record' | 'time' | 'allocation'>
 }
 
@@ -92,7 +95,7 @@ function accountOf(
   if (claims === undefined) return undefined
   const user = userOfAccount(claims)
   const view = startedView(sources)
-  const pod = podStateOf(claims, view)
+  const pod = podStateOf(claims, view, sources)
   const ending = endingOf(claims, pod, sources)
   if (ending !== undefined) throw unauthorized(`this token of ${user} ${ending}`)
   // The pod may still run, and its node may return. Clients retry after a 503, but many give up after a 401.
@@ -107,8 +110,11 @@ function accountOf(
 function podStateOf(
   { allocation }: AccountClaims,
   view: ReturnType<TokenSources['view']>,
+  { tokenGrace }: TokenSources,
 ): PodState {
-  return allocation === undefined ? 'running' : view.allocation(allocation)?.state
+  if (allocation === undefined) return 'running'
+  const pod = view.allocation(allocation)
+  return pod?.state === 'lost' && tokenGrace?.covers(pod) ? 'running' : pod?.state
 }
 
 function endingOf(claims: AccountClaims, pod: PodState, sources: TokenSources): string | undefined {
@@ -127,7 +133,7 @@ function endingOf(claims: AccountClaims, pod: PodState, sources: TokenSources): 
 export function isStillValid({ id, claims, mark }: Caller, sources: TokenSources): boolean {
   const view = sources.view()
   if (claims !== undefined) {
-    const pod = podStateOf(claims, view)
+    const pod = podStateOf(claims, view, sources)
     return pod !== 'lost' && endingOf(claims, pod, sources) === undefined
   }
   if (mark !== undefined) return isOfSoundToken(mark, sources)

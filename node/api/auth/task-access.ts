@@ -13,9 +13,11 @@ import type { TaskStart } from '../../tasks/runtime/runtime.ts'
 import { tokenVariable } from '../../tasks/runtime/secret-variables.ts'
 import { executorVariables, isExecutor } from './executor-variables.ts'
 import { derivedTaskToken, isSignedTaskToken, taskNamedBy, taskToken } from './task-token.ts'
+import type { TokenGrace } from './token-grace.ts'
 
 export interface TaskAccessInit {
   readonly seal: Seal
+  readonly grace?: TokenGrace
   /** Returns the keys of the cluster whose tokens count. */
   readonly keys: () => readonly Uint8Array[]
   readonly isRevoked: (member: MemberId) => boolean
@@ -31,6 +33,10 @@ export class TaskAccess {
 
   constructor(init: TaskAccessInit) {
     this.#init = init
+  }
+
+  get grace(): TokenGrace | undefined {
+    return this.#init.grace
   }
 
   /** What the task finds in its environment. Nothing if it can reach no API. */
@@ -57,7 +63,8 @@ export class TaskAccess {
   jobOfTask(token: string): JobId | undefined {
     const task = taskNamedBy(token)
     const found = task && this.#init.view().allocation(task.allocation)
-    if (found === undefined || found.state === 'lost' || isEnded(found.state)) return undefined
+    if (found === undefined) return undefined
+    if (found.state === 'lost' ? !this.grace?.covers(found) : isEnded(found.state)) return undefined
     const { seal, keys, isRevoked } = this.#init
     const isRight =
       isSignedTaskToken(seal, token, found.member) ||
