@@ -78,6 +78,11 @@ export class Balancer {
     return this.#targets.get(called)?.instances.some((each) => keyOf(each) === key) ?? false
   }
 
+  /** Without its node's agent, nobody says whether the instance still runs. */
+  isUnreported({ node }: Instance): boolean {
+    return node !== '' && !Object.hasOwn(this.#place.nodes, node)
+  }
+
   /** Returns a function that must be called once, when the connection has ended. */
   count(instance: Instance): () => void {
     const key = keyOf(instance)
@@ -128,7 +133,7 @@ function hasWeights(instances: readonly Pick<Instance, 'weight'>[]): boolean {
 }
 
 /** Nodes without the label `site` are one site. */
-export function isInOwnSite(
+function isInOwnSite(
   { self = '', nodes }: Pick<NameTable, 'self' | 'nodes'>,
   node: string,
 ): boolean {

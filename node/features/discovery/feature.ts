@@ -31,6 +31,7 @@ export function discoveryFeature(
     view: () => localView(view()),
     api: apiUrl,
     ingressPorts,
+    sitePatienceMs: context.backend.config.sitePatienceMs,
     host,
     logger,
     controllers: context.controllers,

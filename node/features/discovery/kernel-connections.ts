@@ -15,8 +15,9 @@ const endedAtOnce = 100
 /** A busy machine needs seconds to start a program. */
 const probeMs = 10_000
 
-interface PassedOn {
+export interface PassedOn {
   readonly host: string
+  readonly port: number
   /** What `ss` calls the connection. */
   readonly name: string
 }
@@ -27,12 +28,18 @@ interface PassedOn {
  */
 export function connectionsIn(remembered: string, range: AddressRange): PassedOn[] {
   return remembered.split('\n').flatMap((line) => {
-    if (!line.includes(' tcp ') || line.includes(' SYN_SENT ')) return []
+    if (!line.includes(' tcp ') || / (SYN_SENT|CLOSE) /.test(line)) return []
     const fields = [...line.matchAll(/\b(src|dst|sport|dport)=(\S+)/g)].map(([, , value]) => value)
-    const [, called, port, calledPort, host] = fields
+    const [, called, port, calledPort, host, , hostPort] = fields
     // People have connections of their own to that host.
     if (host === undefined || !range.includes(called!)) return []
-    return [{ host, name: `( dst ${called}:${calledPort} and sport = :${port} )` }]
+    return [
+      {
+        host,
+        port: Number(hostPort),
+        name: `( dst ${called}:${calledPort} and sport = :${port} )`,
+      },
+    ]
   })
 }
 
@@ -43,17 +50,8 @@ export async function trackedConnections(file: string = memory): Promise<string>
   )
 }
 
-/** Returns the hosts to which the kernel passes connections on. */
-export async function connectedHosts(range: AddressRange): Promise<Set<string>> {
-  return new Set(connectionsIn(await trackedConnections(), range).map(({ host }) => host))
-}
-
-export async function endConnectionsTo(
-  hosts: ReadonlySet<string>,
-  range: AddressRange,
-): Promise<void> {
-  const found = connectionsIn(await trackedConnections(), range)
-  const names = found.flatMap(({ host, name }) => (hosts.has(host) ? [name] : []))
+export async function endConnections(connections: readonly PassedOn[]): Promise<void> {
+  const names = connections.map(({ name }) => name)
   while (names.length > 0) await end(names.splice(0, endedAtOnce).join(' or '))
 }
 

@@ -3,29 +3,32 @@
  * rules are in a table of our own. If somebody removes it, the connections go to the proxy until it is there again.
  */
 
+import { LruMap } from 'toad-cache'
 import { runController } from '../../base/controller/run-controller.ts'
 import { hostState } from '../host-state/host-state.ts'
 import { removeTable } from '../host-state/nftables.ts'
 import type { Footprint } from './footprint.ts'
 import {
   canEndConnections,
-  connectedHosts,
+  connectionsIn,
   endAllConnections,
-  endConnectionsTo,
+  endConnections,
+  type PassedOn,
+  trackedConnections,
 } from './kernel-connections.ts'
 import { type Rules, rulesFor, tableFor } from './kernel-rules.ts'
-import type { NameTable } from './table.ts'
+import type { Instance, NameTable } from './table.ts'
 
 const itemName = 'service-rules'
+const addressesMax = 65_536
 
 export class KernelPath {
   readonly #footprint: Footprint
   /** Resolves with false if this machine lacks what it takes. */
   readonly isWorking: Promise<boolean>
   #wanted: Rules = new Map()
-  #hosts: ReadonlyMap<string, string> = new Map()
-  /** The addresses whose connections are ended after the next change of the rules. */
-  #gone = new Set<string>()
+  /** The node of each address. Connections outlive the entries of the table. */
+  readonly #nodes = new LruMap<string>(addressesMax)
   /** Errors of the rules are reported as host state. */
   readonly #controller = runController(
     { name: 'kernel-path', reconcile: () => this.#reconcile() },
@@ -37,27 +40,26 @@ export class KernelPath {
     this.isWorking = prepare(footprint)
   }
 
-  /** Connections to nodes that are no longer in the table, or have another address, are ended. */
   update(table: Pick<NameTable, 'self' | 'services' | 'nodes'>): void {
-    const before = this.#hosts
-    this.#hosts = new Map(Object.entries(table.nodes).map(([id, { host }]) => [id, host]))
-    for (const [id, host] of before) if (this.#hosts.get(id) !== host) this.#gone.add(host)
+    for (const [id, { host, meshHost = host }] of Object.entries(table.nodes))
+      for (const address of [host, meshHost]) this.#nodes.set(address, id)
+    for (const { ports } of table.services)
+      for (const { host, node } of Object.values(ports).flat())
+        if (node !== '') this.#nodes.set(host, node)
     this.#wanted = rulesFor(table)
     this.#controller.enqueue()
   }
 
-  /** Resolves with the ids of the nodes to which there are connections. */
-  async nodes(): Promise<string[]> {
+  /** Resolves with the instance of each connection. */
+  async instances(): Promise<(Instance & PassedOn)[]> {
     if (this.#controller.isStopped || !(await this.isWorking)) return []
-    const connected = await connectedHosts(this.#footprint.range)
-    return [...this.#hosts].flatMap(([id, host]) => (connected.has(host) ? [id] : []))
+    const connections = connectionsIn(await trackedConnections(), this.#footprint.range)
+    return connections.map((each) => ({ ...each, node: this.#nodes.get(each.host) ?? '' }))
   }
 
   /** Does not wait for changes of the rules, which take a while on a busy machine. */
-  async endTo(node: string): Promise<void> {
-    const host = this.#hosts.get(node)
-    if (host === undefined || this.#controller.isStopped || !(await this.isWorking)) return
-    await endConnectionsTo(new Set([host]), this.#footprint.range)
+  async endTo(isLost: (instance: Instance) => boolean): Promise<void> {
+    await endConnections((await this.instances()).filter(isLost))
   }
 
   /** From now on new connections go to the proxy, which finds out by itself who does not answer. */
@@ -80,15 +82,8 @@ export class KernelPath {
   }
 
   async #reconcile(): Promise<void> {
-    if (!(await this.isWorking)) return this.#gone.clear()
-    if (this.#controller.isStopped) return
-    const gone = this.#gone
-    this.#gone = new Set()
-    try {
+    if ((await this.isWorking) && !this.#controller.isStopped)
       await apply(this.#footprint, this.#wanted)
-    } finally {
-      if (gone.size > 0) await endConnectionsTo(gone, this.#footprint.range)
-    }
   }
 }
 

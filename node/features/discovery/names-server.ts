@@ -25,7 +25,7 @@ import { ServiceRoutes } from './service-routes.ts'
 import { SilenceWatch } from './silence.ts'
 import { socketsIn } from './sockets.ts'
 import { type Predecessor, startSuccessor } from './succession.ts'
-import type { NamedNode, NameTable } from './table.ts'
+import type { Instance, NameTable } from './table.ts'
 
 /** Connections that are open after an upgrade have so much time. Clients of databases keep theirs for good. */
 const successionMs = 3_600_000
@@ -70,14 +70,13 @@ export class NamesServer {
     this.#feeders.tell({ trouble: String(error) }),
   )
   readonly #silence = new SilenceWatch({
-    connected: async () =>
-      new Set([...this.#connections.nodes(), ...((await this.#kernel?.nodes()) ?? [])]),
-    onSilent: (node) => {
-      this.#connections.endTo((each) => each === node)
-      this.#kernel?.endTo(node).catch(() => undefined)
-      this.#serveAgain()
+    connected: () => this.#connected(),
+    onLost: (isLost) => {
+      this.#connections.endTo(isLost)
+      this.#datagrams.endTo(isLost)
+      this.#kernel?.endTo(isLost).catch(() => undefined)
     },
-    onHeard: () => this.#serveAgain(),
+    onChanged: () => this.#serveAgain(),
   })
   readonly #feeders = new Feeders({
     onTable: (table) => this.#follow(table),
@@ -131,15 +130,17 @@ export class NamesServer {
     this.#tunnel.take(message, answer)
   }
 
+  async #connected(): Promise<Instance[]> {
+    const inKernel = (await this.#kernel?.instances()) ?? []
+    return [...this.#datagrams.instances(), ...inKernel, ...this.#connections.instances()]
+  }
+
   #serveAgain(): void {
     if (this.#table !== undefined) this.#follow(this.#table)
   }
 
   #follow(table: NameTable): void {
-    const before = this.#table?.nodes ?? {}
     this.#table = table
-    // A connection to an address that its node has lost would hang.
-    this.#connections.endTo((node) => hasLostAddress(before[node], table.nodes[node]))
     this.#silence.update(table)
     const { services, slots } = table
     const nodes = this.#silence.mark(table.nodes)
@@ -147,7 +148,6 @@ export class NamesServer {
     const outside = nodePortServices(table)
     this.#balancer.update({ ...called, services: [...called.services, ...outside] })
     this.#datagrams.endLost()
-    this.#endLost(Object.keys(table.nodes))
     // A name must not resolve before its address has a route.
     this.#routed = this.#routes.update(table).then(() => this.#dns.update(table))
     this.#kernel ??= new KernelPath(this.#footprint)
@@ -167,12 +167,6 @@ export class NamesServer {
     )
     this.#feeders.tell({ trouble, usesKernel: await this.#kernel!.isWorking })
     if (trouble !== undefined) return { requeueAfterMs: retryMs }
-  }
-
-  #endLost(nodes: readonly string[]): void {
-    const present = new Set(nodes)
-    this.#connections.endTo((node) => !present.has(node))
-    this.#predecessor?.say({ type: 'nodes', nodes })
   }
 
   /** If the successor does not start, this process goes on. */
@@ -195,7 +189,6 @@ export class NamesServer {
         this.#datagrams.close()
         void this.#endWithLastConnection()
       },
-      onNodes: (nodes) => this.#endLost(nodes),
       onEnd: () => {
         if (isReached) process.exit()
         const trouble = 'the new version of the service discovery process does not start'
@@ -210,9 +203,4 @@ export class NamesServer {
     while (this.#connections.open > 0 || this.#predecessor?.isThere)
     process.exit()
   }
-}
-
-function hasLostAddress(before: NamedNode | undefined, now: NamedNode | undefined): boolean {
-  if (before === undefined) return false
-  return before.host !== now?.host || (before.meshHost ?? now.meshHost) !== now.meshHost
 }

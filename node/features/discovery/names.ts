@@ -53,6 +53,7 @@ export interface NamesInit {
   /** The URL at which the agent's API listens. */
   readonly api: () => string
   readonly ingressPorts?: NameTable['ingressPorts']
+  readonly sitePatienceMs: number
   readonly host: Pick<HostClient, 'connect' | 'take'>
   readonly logger: Logger
   readonly controllers: ControllerSet
@@ -249,9 +250,14 @@ export class Names {
   #news(reader: TableReader, changes: TableChanges | undefined): FromAgent | undefined {
     if (this.#hasTable && changes === undefined) return undefined
     if (this.#hasTable && changes && this.#state.takesChanges) return { type: 'changes', changes }
-    const { view, api, range, ingressPorts } = this.#init
+    const { view, api, range, ingressPorts, sitePatienceMs } = this.#init
     const own = readOwnParts(view().self, api(), range)
-    const table = { ...own, ...reader.parts(), ...(ingressPorts && { ingressPorts }) }
+    const table = {
+      ...own,
+      ...reader.parts(),
+      sitePatienceMs,
+      ...(ingressPorts && { ingressPorts }),
+    }
     return { type: 'table', table }
   }
 

@@ -57,14 +57,14 @@ export class ServiceProxy {
     return this.#links.size
   }
 
-  /** The ids of the nodes to which there are connections. */
-  nodes(): Set<string> {
-    return new Set([...this.#links].map(({ instance }) => instance.node))
+  /** The instances to which there are connections. */
+  instances(): Instance[] {
+    return [...this.#links].map(({ instance }) => instance)
   }
 
-  endTo(isLost: (node: string) => boolean): void {
+  endTo(isLost: (instance: Instance) => boolean): void {
     for (const { instance, client, server } of this.#links) {
-      if (!isLost(instance.node)) continue
+      if (!isLost(instance)) continue
       client.resetAndDestroy()
       server.resetAndDestroy()
     }

@@ -1,17 +1,13 @@
 /**
- * Notices within some two seconds that a machine is gone to which there are connections. The agents find that out,
- * too, but they are patient with each other on busy machines, and then need many seconds. Here the kernel of the other
- * machine answers, however busy its programs are: it takes a connection for its agent, or refuses it.
- *
- * Nodes in other sites are left to the agents, because an outage between sites must not end connections. So are nodes
- * behind NAT, whose kernel cannot be asked.
+ * Decides when the connections to a machine have to end. That an agent is gone says nothing about its tasks, so the
+ * kernel of the machine is asked. It accepts a connection or refuses it, however busy its programs are.
  */
 import { connect, isIP, type Socket } from 'node:net'
 import { setImmediate as afterEvents, setTimeout as pause } from 'node:timers/promises'
+import { LruMap } from 'toad-cache'
 import { lacksDescriptors } from '../../base/errors.ts'
 import type { HostPort } from '../../cluster/network/wire/address.ts'
-import { isInOwnSite } from './balancer.ts'
-import type { NameTable } from './table.ts'
+import type { Instance, NamedNode, NameTable } from './table.ts'
 
 const lookMs = 700
 /**
@@ -31,85 +27,166 @@ const patienceMs = 1000
 const againMs = 200
 /** So many other machines are asked whether the fault is in the network of this one. */
 const witnessesMax = 3
+const unlistedMax = 10_000
+/**
+ * Without witnesses a silence may be an outage of the network, so it must last longer. `near` and `far` apply to a node
+ * that the agent has given up. The others get `listed` more than the agent would give them, as it may be down itself.
+ */
+const outageMs = { near: 4000, far: 15_000, listed: 15_000 }
+
+export type IsLost = (instance: Instance) => boolean
 
 export interface SilenceHooks {
-  /** The ids of nodes to which there are connections. */
-  readonly connected: () => Promise<ReadonlySet<string>>
-  readonly onSilent: (node: string) => void
-  /** A node that was silent has answered. */
-  readonly onHeard: (node: string) => void
+  /** The instances to which there are connections. */
+  connected(): Promise<Iterable<Instance>>
+  /** The connections to these instances have to end. */
+  onLost(isLost: IsLost): void
+  /** A node has become silent, or has answered again. */
+  onChanged(): void
 }
 
 export class SilenceWatch {
   readonly #hooks: SilenceHooks
-  /** Where the agents of other nodes listen, by the ids of the nodes. */
-  #agents = new Map<string, HostPort>()
-  /** They serve only as witnesses. */
-  #inOtherSites = new Set<string>()
+  #self = ''
+  #sitePatienceMs = 0
+  #listed: NameTable['nodes'] = {}
+  /** The nodes that have left the table. Their tasks may still run. */
+  readonly #unlisted = new LruMap<NamedNode>(unlistedMax)
   readonly #asked = new Set<string>()
-  /** They are asked until they answer, or have left the cluster. */
-  readonly #silent = new Set<string>()
+  /** When the first of the unanswered questions to a node was sent. */
+  readonly #unanswered = new Map<string, number>()
+  /** They are asked until they answer, or have left the table. */
+  readonly #silent = new Map<string, Instance>()
 
   constructor(hooks: SilenceHooks) {
     this.#hooks = hooks
     void this.#watch()
   }
 
-  update({ self, nodes }: Pick<NameTable, 'self' | 'nodes'>): void {
-    const known = Object.entries(nodes).flatMap(([id, { agent, isRelayed }]) =>
-      id === self || isRelayed || agent === undefined || isIP(agent.host) === 0
-        ? []
-        : [[id, agent] as const],
-    )
-    this.#agents = new Map(known)
-    const ids = [...this.#agents.keys()]
-    this.#inOtherSites = new Set(ids.filter((id) => !isInOwnSite({ self, nodes }, id)))
-    for (const node of this.#silent)
-      if (!this.#agents.has(node) || this.#inOtherSites.has(node)) this.#silent.delete(node)
+  update({
+    self = '',
+    nodes,
+    sitePatienceMs = outageMs.far,
+  }: Pick<NameTable, 'self' | 'nodes' | 'sitePatienceMs'>): void {
+    for (const [id, now] of Object.entries(nodes)) {
+      const before = this.#nodeOf(id) ?? now
+      this.#unlisted.delete(id)
+      // A connection to an address that its node has lost would hang.
+      if (before.host !== now.host)
+        this.#hooks.onLost(({ node, host }) => node === id && host === before.host)
+      if (before.meshHost !== undefined && before.meshHost !== now.meshHost)
+        this.#hooks.onLost((each) => each.node === id && isOnMesh(each, before))
+    }
+    for (const [id, node] of Object.entries(this.#listed))
+      if (!Object.hasOwn(nodes, id)) this.#unlisted.set(id, node)
+    for (const id of this.#silent.keys()) if (!Object.hasOwn(nodes, id)) this.#silent.delete(id)
+    this.#self = self
+    this.#sitePatienceMs = sitePatienceMs
+    this.#listed = nodes
   }
 
   /** Returns the same nodes. Those that are silent may be dead. */
   mark(nodes: NameTable['nodes']): NameTable['nodes'] {
-    const marked = [...this.#silent].flatMap((id) =>
+    const marked = [...this.#silent.keys()].flatMap((id) =>
       nodes[id] === undefined ? [] : [[id, { ...nodes[id], isSuspect: true }] as const],
     )
     return marked.length === 0 ? nodes : { ...nodes, ...Object.fromEntries(marked) }
+  }
+
+  #nodeOf(id: string): NamedNode | undefined {
+    return this.#listed[id] ?? this.#unlisted.get(id)
   }
 
   async #watch(): Promise<never> {
     for (;;) {
       const before = process.cpuUsage()
       const connected = await this.#hooks.connected().catch(() => [])
+      const watched = new Map(this.#silent)
+      for (const instance of connected) watched.set(instance.node, instance)
       const { user, system } = process.cpuUsage(before)
-      for (const node of new Set([...connected, ...this.#silent])) void this.#ask(node)
-      const forOthersMs = lookMsForEach * this.#agents.size
+      for (const id of this.#unanswered.keys()) if (!watched.has(id)) this.#unanswered.delete(id)
+      for (const instance of watched.values()) void this.#check(instance)
+      const forOthersMs = lookMsForEach * (Object.keys(this.#listed).length - 1)
       const restMs = Math.max(lookMs, forOthersMs, (restFactor * (user + system)) / 1000)
       await pause(restMs, undefined, { ref: false })
     }
   }
 
-  async #ask(node: string): Promise<void> {
-    const agent = this.#agents.get(node)
-    if (agent === undefined || this.#asked.has(node) || this.#inOtherSites.has(node)) return
-    this.#asked.add(node)
-    const isHeard = await answers(agent, firstMs)
-    const isSilent = !isHeard && (await this.#isAloneSilent(node, agent))
-    this.#asked.delete(node)
-    if (isHeard && this.#silent.delete(node)) this.#hooks.onHeard(node)
-    if (!isSilent || this.#silent.has(node)) return
-    this.#silent.add(node)
-    this.#hooks.onSilent(node)
+  async #check(instance: Instance): Promise<void> {
+    const id = instance.node
+    const node = this.#nodeOf(id)
+    if (node === undefined || id === this.#self || this.#asked.has(id)) return
+    const since = this.#unanswered.get(id) ?? performance.now()
+    const isFar = node.isRelayed === true || node.site !== this.#nodeOf(this.#self)?.site
+    this.#asked.add(id)
+    const result = await this.#ask(instance, node, isFar)
+    this.#asked.delete(id)
+    if (result === 'heard') {
+      this.#unanswered.delete(id)
+      if (this.#silent.delete(id)) this.#hooks.onChanged()
+      return
+    }
+    this.#unanswered.set(id, since)
+    const isListed = Object.hasOwn(this.#listed, id)
+    const limitMs = isListed
+      ? this.#sitePatienceMs + outageMs.listed
+      : outageMs[isFar ? 'far' : 'near']
+    if (this.#silent.has(id) || (result === 'unsure' && performance.now() - since < limitMs)) return
+    this.#unanswered.delete(id)
+    if (isListed) {
+      this.#silent.set(id, instance)
+      this.#hooks.onChanged()
+    }
+    this.#hooks.onLost((each) => each.node === id)
+  }
+
+  async #ask(
+    instance: Instance,
+    node: NamedNode,
+    isFar: boolean,
+  ): Promise<'heard' | 'gone' | 'unsure'> {
+    const isListed = Object.hasOwn(this.#listed, instance.node)
+    const [first, ...others] = portsOf(instance, node, isListed)
+    if (await answers(first!, isFar ? patienceMs : firstMs)) return 'heard'
+    const mayBeQuick = isListed && !isFar && agentOf(node) !== undefined
+    const [heard, isConnected] = await Promise.all([
+      Promise.all([first!, ...others].map((each) => answers(each, patienceMs))),
+      mayBeQuick && this.#reachesOthers(instance.node),
+    ])
+    if (heard.includes(true)) return 'heard'
+    return isConnected ? 'gone' : 'unsure'
   }
 
   /** If the others do not answer at once, this machine has lost its network, and may have it back in a moment. */
-  async #isAloneSilent(node: string, agent: HostPort): Promise<boolean> {
-    const others = [...this.#agents].filter(([id]) => id !== node).slice(0, witnessesMax)
-    const [isThere, ...heard] = await Promise.all([
-      answers(agent, patienceMs),
-      ...others.map(([, other]) => answers(other, firstMs)),
-    ])
-    return !isThere && (others.length === 0 || heard.includes(true))
+  async #reachesOthers(suspect: string): Promise<boolean> {
+    const witnesses = Object.entries(this.#listed)
+      .flatMap(([id, node]) => (id === suspect || id === this.#self ? [] : (agentOf(node) ?? [])))
+      .slice(0, witnessesMax)
+    const heard = await Promise.all(witnesses.map((each) => answers(each, firstMs)))
+    return witnesses.length === 0 || heard.includes(true)
   }
+}
+
+function agentOf({ agent, isRelayed }: NamedNode): HostPort | undefined {
+  return isRelayed || agent === undefined || isIP(agent.host) === 0 ? undefined : agent
+}
+
+function isOnMesh({ host }: Instance, { meshHost }: NamedNode): boolean {
+  return meshHost !== undefined && host.startsWith(meshHost.replace(/\d+$/, ''))
+}
+
+/**
+ * Returns where to ask. The port of a stopped agent goes silent once its backlog is full, so it is never the only one.
+ * At the mesh address the firewall refuses that port. A task sees each question, so its own port comes last.
+ */
+function portsOf(instance: Instance, node: NamedNode, isListed: boolean): HostPort[] {
+  const own = { host: instance.host, port: instance.port }
+  if (node.agent === undefined) return [own]
+  const agent = agentOf(node)
+  if (!isOnMesh(instance, node)) return [agent ?? { host: own.host, port: node.agent.port }, own]
+  const inTunnel = { host: node.meshHost!, port: node.agent.port }
+  // The machine of a revoked node still answers, but its tunnel does not.
+  return isListed && agent !== undefined ? [agent, inTunnel] : [inTunnel, own]
 }
 
 /** Resolves with whether the machine says anything, be it that nobody listens there. */

@@ -18,15 +18,12 @@ type ToPredecessor =
   | { readonly type: 'reachable' }
   | { readonly type: 'wants'; readonly wanted: readonly WantedSocket[] }
   | { readonly type: 'serves' }
-  /** The ids of the nodes that are there. */
-  | { readonly type: 'nodes'; readonly nodes: readonly string[] }
 
 export interface Estate {
   readonly network: number
   find(wanted: WantedSocket): Server | UdpSocket | undefined
   onReachable(): void
   onServed(): void
-  onNodes(nodes: readonly string[]): void
   /** The successor has ended. */
   onEnd(): void
 }
@@ -40,7 +37,6 @@ export function startSuccessor([program, ...rest]: readonly string[], estate: Es
     if (message.type === 'reachable') estate.onReachable()
     else if (message.type === 'wants') give(child, message.wanted, estate)
     else if (message.type === 'serves') estate.onServed()
-    else if (message.type === 'nodes') estate.onNodes(message.nodes)
   })
 }
 

@@ -85,6 +85,8 @@ export interface NameTable {
   readonly self?: string | undefined
   /** The range of all addresses, such as `10.96.0.0/12`, which is the one if it is left out. */
   readonly cidr?: string | undefined
+  /** The protocol setting of that agent. */
+  readonly sitePatienceMs?: number
   readonly services: readonly NamedService[]
   /**
    * The API of this node's agent. Only the proxy may pass these connections on, since the agent tells by their source

@@ -102,7 +102,7 @@ export class Ingress {
     )
     this.#table = table
     this.#workers.tell({
-      table,
+      table: { ...table, sitePatienceMs: this.#init.backend.config.sitePatienceMs },
       ...this.#certificates.read(table.secureHosts, this.#init.settings.certificate),
     })
     this.#notBefore = performance.now() + restFactor * (cpuMs() - before)

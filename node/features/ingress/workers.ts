@@ -18,7 +18,7 @@ import { defaultPath, requireProgram } from '../../tasks/runtime/command.ts'
 import { kill } from '../../tasks/runtime/process-identity.ts'
 import type { Traffic } from '../autoscale/traffic/meters.ts'
 import type { IngressSettings } from './settings.ts'
-import { isWorker, workersOf } from './worker/find.ts'
+import { isWorker, stopWorkers, workersOf } from './worker/find.ts'
 import {
   beatMs,
   type FromWorker,
@@ -39,6 +39,8 @@ export interface WorkersInit {
 const program = fileURLToPath(new URL('./worker/process.ts', import.meta.url))
 /** Each takes some 70 MiB. */
 const usualCountMax = 8
+/** So many processes of earlier agents may stay for their open connections. */
+const predecessorsMax = 24
 const restartMs = 1000
 const missedBeatsMax = 5
 /** If it has never listened, something has to change on the machine first. */
@@ -77,6 +79,7 @@ export class Workers {
   async open(): Promise<void> {
     const { http, https, proxy } = this.#init.settings
     if (proxy === 'haproxy') await requireHaproxy()
+    stopWorkers(this.#init.data, Math.max(predecessorsMax, this.#count))
     this.#predecessors = workersOf(this.#init.data)
     if (this.hasPredecessors) return
     if (http !== undefined) await requireFree(http, '--ingress')
@@ -106,7 +109,7 @@ export class Workers {
       for (const child of children) leaveAlone(child)
       return await this.#log.flushed()
     }
-    this.#signalPredecessors('SIGTERM')
+    stopWorkers(this.#init.data)
     const ended = Promise.all(children.map((child) => once(child, 'exit')))
     for (const child of children) child.kill()
     await within(ended, stopMs + restartMs, () => children.map((child) => child.kill('SIGKILL')))
@@ -145,7 +148,7 @@ export class Workers {
         return this.#init.onTraffic(`ingress ${index}`, message.traffic)
       hasListened = true
       this.#setTroubles(index, message.troubles)
-      if (this.#troubles.size === this.#count) this.#signalPredecessors(succession)
+      if (this.#troubles.size === this.#count) this.#takeOver()
     })
     child.once('close', (code, signal) => {
       this.#children.delete(child)
@@ -167,8 +170,8 @@ export class Workers {
     this.#troubles.set(index, troubles)
   }
 
-  #signalPredecessors(signal: NodeJS.Signals): void {
-    for (const pid of this.#predecessors) if (isWorker(pid, this.#init.data)) kill(pid, signal)
+  #takeOver(): void {
+    for (const pid of this.#predecessors) if (isWorker(pid, this.#init.data)) kill(pid, succession)
     this.#predecessors = []
   }
 }

@@ -24,13 +24,17 @@ export class HeldConnection {
   async flows(withinMs = 60_000): Promise<number> {
     const since = performance.now() + 500
     const hasEcho = (): boolean => {
-      if (this.#child.exitCode !== null) throw new Error(`the connection ${this.#name} has ended`)
+      if (this.hasEnded) throw new Error(`the connection ${this.#name} has ended`)
       return this.#echoedAt > since
     }
     await until(hasEcho, `the connection ${this.#name} has an echo`, withinMs)
     const gapMs = this.#longestGapMs
     this.#longestGapMs = 0
     return Math.round(gapMs)
+  }
+
+  get hasEnded(): boolean {
+    return this.#child.exitCode !== null
   }
 
   close(): void {

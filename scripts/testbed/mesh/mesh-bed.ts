@@ -55,9 +55,13 @@ export class MeshBed {
   /** `http` goes into its HTTP port, and `service` into its HTTP service. */
   async serve(
     host: NatHost,
-    { id = host, http = {}, service = {}, env = {} }: Served = {},
+    { id = host, http = {}, service = {}, env = {}, services = [] }: Served = {},
   ): Promise<void> {
-    const ports = [{ name: 'http', ...http }, { name: 'echo' }]
+    const ports = [
+      { name: 'http', ...http },
+      { name: 'echo' },
+      { name: 'packets', protocol: 'udp' },
+    ]
     const job = {
       id,
       constraints: [{ attribute: 'node.name', operator: '=', value: host }],
@@ -75,6 +79,7 @@ export class MeshBed {
       services: [
         { name: id, port: 'http', ...service },
         { name: `${id}-echo`, port: 'echo', listen: echoPort },
+        ...services,
       ],
     }
     const answer = await this.net.agents[0]!.request('POST', '/v1/jobs?upsert=true', job)
@@ -116,9 +121,18 @@ export class MeshBed {
 
   /** Opens a connection to the virtual IP of the other host's echo service. */
   async hold(from: NatHost, to: NatHost): Promise<HeldConnection> {
-    const target = [await this.addressOf(`${to}-echo`), String(echoPort)]
-    const command = [...this.net.wrap(from), ...talk, 'hold', ...target]
-    const held = new HeldConnection(`from ${from} to ${to}`, command)
+    return await this.holdAt(from, await this.addressOf(`${to}-echo`), echoPort)
+  }
+
+  async holdAt(
+    from: NatHost,
+    host: string,
+    port: number,
+    protocol: 'tcp' | 'udp' = 'tcp',
+  ): Promise<HeldConnection> {
+    const mode = protocol === 'tcp' ? 'hold' : 'hold-udp'
+    const command = [...this.net.wrap(from), ...talk, mode, host, String(port)]
+    const held = new HeldConnection(`from ${from} to ${protocol}://${host}:${port}`, command)
     this.#held.push(held)
     await held.flows()
     return held
@@ -150,6 +164,8 @@ export interface Served {
   readonly http?: object
   readonly service?: object
   readonly env?: object
+  /** Further services. */
+  readonly services?: readonly object[]
 }
 
 export interface Instance extends AllocationShape {

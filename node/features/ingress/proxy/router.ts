@@ -2,7 +2,8 @@
 import { remembered } from '../../../../protocol/base/remembered.ts'
 import type { Meters } from '../../autoscale/traffic/meters.ts'
 import { keyOf } from '../../discovery/balancer.ts'
-import { SilenceWatch } from '../../discovery/silence.ts'
+import { type IsLost, SilenceWatch } from '../../discovery/silence.ts'
+import type { Instance } from '../../discovery/table.ts'
 import { ingressLimits } from '../table/limits.ts'
 import { dotSegment, findRule, hostIn } from '../table/match.ts'
 import type { RoutingTable, Rule } from '../table/table.ts'
@@ -44,9 +45,9 @@ export class Router implements Surroundings {
   #thumbprint = ''
   #acmeHosts = new Set<string>()
   readonly #silence = new SilenceWatch({
-    connected: async () => this.#silentNodes(),
-    onSilent: (node) => this.#follow((each) => each === node),
-    onHeard: () => this.#follow(() => false),
+    connected: async () => this.#silentInstances(),
+    onLost: (isLost) => this.#endTo(isLost),
+    onChanged: () => this.#follow(),
   })
 
   constructor(init: RouterInit) {
@@ -61,7 +62,7 @@ export class Router implements Surroundings {
     this.#byHost = Map.groupBy(table.rules, ({ host }) => host)
     this.#acmeHosts = new Set(table.secureHosts.flatMap(({ host, isAcme }) => (isAcme ? host : [])))
     this.#silence.update(table)
-    this.#follow((node) => !Object.hasOwn(table.nodes, node))
+    this.#follow()
   }
 
   serve(exchange: Exchange): void {
@@ -157,23 +158,24 @@ export class Router implements Surroundings {
     this.#init.log(`${JSON.stringify(entry)}\n`)
   }
 
-  #follow(isLost: (node: string) => boolean): void {
+  #follow(): void {
     const { rules, nodes } = this.#table!
     this.instances.update({ rules, nodes: this.#silence.mark(nodes) })
+  }
+
+  #endTo(isLost: IsLost): void {
     for (const passage of [...this.#open])
-      if (passage.instance && isLost(passage.instance.node)) passage.loseInstance()
+      if (passage.instance && isLost(passage.instance)) passage.loseInstance()
   }
 
   #checkTimes(now: number): void {
     for (const passage of [...this.#open]) passage.checkTime(now)
   }
 
-  #silentNodes(): Set<string> {
+  #silentInstances(): Instance[] {
     const since = performance.now() - suspiciousMs
-    return new Set(
-      this.#open.flatMap(({ activeAt, instance }) =>
-        instance && activeAt < since ? instance.node : [],
-      ),
+    return this.#open.flatMap(({ activeAt, instance }) =>
+      instance && activeAt < since ? instance : [],
     )
   }
 }

@@ -16,9 +16,12 @@ export class Streams {
   readonly #connections: ServiceProxy
   readonly #datagrams: DatagramProxy
   readonly #silence = new SilenceWatch({
-    connected: async () => this.#connections.nodes(),
-    onSilent: (node) => this.#follow((each) => each === node),
-    onHeard: () => this.#follow(() => false),
+    connected: async () => [...this.#datagrams.instances(), ...this.#connections.instances()],
+    onLost: (isLost) => {
+      this.#connections.endTo(isLost)
+      this.#datagrams.endTo(isLost)
+    },
+    onChanged: () => this.#follow(),
   })
   /** By names such as `tcp 5432`. */
   readonly #sockets = new Map<string, { close(): unknown }>()
@@ -31,14 +34,14 @@ export class Streams {
   }
 
   get open(): number {
-    return this.#connections.open
+    return this.#connections.open + this.#datagrams.instances().length
   }
 
   /** Resolves with what is wrong with the ports that it could not open. The next call tries them again. */
   async update(table: RoutingTable): Promise<string[]> {
     this.#table = table
     this.#silence.update(table)
-    this.#follow((node) => !Object.hasOwn(table.nodes, node))
+    this.#follow()
     const wanted = new Map(
       table.streams.map((stream) => [`${stream.protocol} ${stream.port}`, stream]),
     )
@@ -53,10 +56,21 @@ export class Streams {
     return troubles
   }
 
-  /** Connections that are open go on. */
-  close(): void {
+  /** Must be called before other processes listen on the same ports, which would take the UDP sessions. */
+  pin(): void {
+    if (reusePort) this.#datagrams.pin()
+  }
+
+  /** Stops listening. Open connections and UDP sessions go on. */
+  drain(): void {
+    this.pin()
     for (const name of this.#sockets.keys()) this.#close(name)
+  }
+
+  /** Only open TCP connections go on. */
+  close(): void {
     this.#datagrams.close()
+    this.drain()
   }
 
   #close(name: string): void {
@@ -64,7 +78,7 @@ export class Streams {
     this.#sockets.delete(name)
   }
 
-  #follow(isLost: (node: string) => boolean): void {
+  #follow(): void {
     const { streams, nodes } = this.#table!
     const services = streams.map(({ protocol, port, targets, metered }) => {
       const ports = { [port]: weighted(targets) }
@@ -78,7 +92,6 @@ export class Streams {
     })
     this.#balancer.update({ nodes: this.#silence.mark(nodes), services })
     this.#datagrams.endLost()
-    this.#connections.endTo(isLost)
   }
 
   async #listen({ protocol, port }: Stream): Promise<{ close(): unknown }> {

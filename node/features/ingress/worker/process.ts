@@ -1,6 +1,6 @@
 /**
  * A process of the ingress. It listens once the agent has told it the first table. If the agent crashes or is upgraded,
- * it goes on with the last table until the processes of the next agent listen.
+ * it goes on with the last table until the processes of the next agent listen. It ends with its last connection.
  */
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Result } from '../../../base/controller/controller.ts'
@@ -18,10 +18,8 @@ import {
   type WorkerOptions,
 } from './messages.ts'
 
-/** An agent is back within seconds. Without one the table grows old, and nobody else would end this process. */
+/** An agent is back within seconds. Without one the table grows old, and could lead new clients to another job. */
 const orphanMs = 120_000
-/** After an upgrade, downloads and WebSockets have so much time. */
-const successionMs = 600_000
 /** What has failed is tried again after this time, since a quiet cluster sends no new table. */
 const mendMs = 2000
 const logMs = 200
@@ -68,12 +66,11 @@ async function reconcile(): Promise<Result> {
   if (troubles.length > 0) return { requeueAfterMs: mendMs }
 }
 
-async function end(withinMs: number): Promise<void> {
-  setTimeout(() => process.exit(), withinMs)
+async function drain(): Promise<void> {
   if (controller.isStopped) return
   controller.stop()
   await controller.idle()
-  streams.close()
+  streams.drain()
   await engine.drain()
   while (streams.open > 0) await pause(logMs)
   sendLog(() => process.exit())
@@ -83,11 +80,18 @@ process.on('message', (message: ToWorker) => {
   told = { certificates: told?.certificates ?? {}, ...message }
   controller.enqueue()
 })
-const onOrphaned = () => setTimeout(() => void end(stopMs), told === undefined ? 0 : orphanMs)
+function onOrphaned(): void {
+  streams.pin()
+  setTimeout(() => void drain(), told === undefined ? 0 : orphanMs)
+}
 if (process.connected) process.on('disconnect', onOrphaned)
 else onOrphaned()
-process.on('SIGTERM', () => void end(stopMs))
-process.on(succession, () => void end(successionMs))
+process.on('SIGTERM', () => {
+  setTimeout(() => process.exit(), stopMs)
+  streams.close()
+  void drain()
+})
+process.on(succession, () => void drain())
 process.stderr.on('error', () => undefined)
 setInterval(sendLog, logMs)
 setInterval(() => tell({ type: 'beat' }), beatMs)

@@ -10,12 +10,13 @@ import type { Item } from '../../host-state/item.ts'
 import { removeTable } from '../../host-state/nftables.ts'
 import { firewallFor, tableName } from './firewall.ts'
 import { Paths } from './paths.ts'
-import type { FromTunnel, Peer, Plan, Ports, Setup } from './plan.ts'
+import type { FromTunnel, Peer, Plan, Ports, Reach, Setup } from './plan.ts'
 import { leftAddress, networkFor, refuseConflict, removeRoutes } from './routing.ts'
 import { WireGuard } from './wireguard.ts'
 
 const tickMs = 1000
 const ticksPerRetry = 3
+const relaysKept = 2
 /** A search for a path that has failed may take longer. That path is then shown as failed. */
 const measureMs = 4500
 
@@ -95,12 +96,12 @@ export class Tunnel {
 
   /** The plan must have the same setup. */
   take(plan: Plan): void {
-    this.#plan = plan
+    this.#plan = { ...plan, reach: withFormerRelays(plan.reach, this.#plan.reach) }
     const members = [...Object.keys(plan.peers), ...(plan.isWhole ? this.#peers.keys() : [])]
     for (const member of members) {
       this.#changed.add(member)
       const peer = plan.peers[member]
-      if (peer) this.#peers.set(member, peer)
+      if (peer) this.#peers.set(member, withFormerRelays(peer, this.#peers.get(member)))
       else this.#peers.delete(member)
     }
     this.#controller.enqueue('plan')
@@ -194,6 +195,13 @@ export class Tunnel {
   async #set(part: string, item: Item): Promise<void> {
     if (!this.#controller.isStopped) await hostState.set(itemName(part, this.#suffix), item)
   }
+}
+
+/** Agents give up a relay whose agent is down, but it still passes packets on. So it stays until it is replaced. */
+function withFormerRelays<T extends Reach>(now: T, before: Reach | undefined): T {
+  if (now.relays === undefined || now.relays.length >= relaysKept) return now
+  const relays = [...new Set([...now.relays, ...(before?.relays ?? [])])]
+  return { ...now, relays: relays.slice(0, relaysKept) }
 }
 
 function itemName(part: string, suffix: string): string {

@@ -30,9 +30,13 @@ datagrams('a client keeps its instance until that leaves the service', async () 
   const { port } = door.address()
   const balancer = new Balancer()
   const proxy = new DatagramProxy(balancer)
-  const offer = (nodes: string) => {
+  const offer = (nodes: string, listed = 'ab') => {
+    const present = Object.fromEntries([...listed].map((name) => [name, { name, host }]))
     const udpPorts = { [port]: instances.filter(({ node }) => nodes.includes(node)) }
-    balancer.update({ services: [{ name: 'dns', address: host, ports: {}, udpPorts }], nodes: {} })
+    balancer.update({
+      services: [{ name: 'dns', address: host, ports: {}, udpPorts }],
+      nodes: present,
+    })
     proxy.endLost()
   }
   const ask = async (from: Socket, text: string) => {
@@ -47,6 +51,8 @@ datagrams('a client keeps its instance until that leaves the service', async () 
   assert.is(await ask(client, '2'), `${kept} 2`)
   const free = kept === 'a' ? 'b' : 'a'
   assert.is(await ask(other, '3'), `${free} 3`, 'another client gets the one with fewer sessions')
+  offer(free, free)
+  assert.is(await ask(client, 'x'), `${kept} x`, 'only the agent of its node is gone')
   offer(free)
   assert.is(await ask(client, '4'), `${free} 4`)
   offer('')

@@ -111,8 +111,8 @@ kernel('finds the connections that it passes on in what the kernel remembers', (
     line('10.96.1.2', '10.0.0.3', 9).replace('tcp 6', 'udp 17'),
   ]
   assert.equal(connectionsIn(remembered.join('\n'), usualRange), [
-    { host: '10.0.0.3', name: '( dst 10.96.1.2:80 and sport = :5 )' },
-    { host: '10.0.0.4', name: '( dst 10.96.1.2:80 and sport = :7 )' },
+    { host: '10.0.0.3', port: 2000, name: '( dst 10.96.1.2:80 and sport = :5 )' },
+    { host: '10.0.0.4', port: 2000, name: '( dst 10.96.1.2:80 and sport = :7 )' },
   ])
 })
 

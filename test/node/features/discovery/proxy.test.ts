@@ -36,7 +36,7 @@ async function service(...instances: Instance[]) {
   const services = [{ name: 'web', address: host, ports }]
   const update = (present: NameTable['nodes']) => {
     balancer.update({ services, nodes: present })
-    proxy.endTo((node) => !(node in present))
+    proxy.endTo(({ node }) => !(node in present))
   }
   update(nodes)
   return { door, update, call: () => connect({ port: door.port, host, allowHalfOpen: true }) }

@@ -1,0 +1,98 @@
+/** Open connections while agents are down. p1 calls, and has the ingress and the only relay. In order, on one cluster. */
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { until } from '../../../scripts/cluster/cluster.ts'
+import { nodes } from '../../../scripts/testbed/client/shapes.ts'
+import type { HeldConnection } from '../../../scripts/testbed/mesh/held-connection.ts'
+import { MeshBed, patienceMs, whyNoMeshBed } from '../../../scripts/testbed/mesh/mesh-bed.ts'
+import { skipIf } from '../../skip.ts'
+
+const outages = skipIf(whyNoMeshBed(), suite('e2e/mesh/agent-outages'))
+const ingress = '198.51.100.1'
+let bed: MeshBed
+let tcp: HeldConnection[]
+let others: HeldConnection[]
+
+const allFlow = () => Promise.all([...tcp, ...others].map((each) => each.flows()))
+
+async function seesDown(observer, name): Promise<void> {
+  const isDown = async () =>
+    (await nodes(bed.agent(observer))).some((each) => each.name === name && each.state === 'down')
+  await until(isDown, `${observer} sees ${name} down`, patienceMs, 250)
+}
+
+outages.before(async () => {
+  bed = new MeshBed()
+  const oneSite = ['--labels', 'site=p']
+  await bed.add('p1', ['--mesh', '--ingress', '0.0.0.0:80', '--ingress-ports', '7000-7001'])
+  await bed.add('p2', ['--relay', 'off'])
+  bed.net.udp('ra', 'off')
+  await bed.add('a1', oneSite)
+  await bed.net.whole()
+  const services = [
+    {
+      name: 'sticky',
+      port: 'echo',
+      listen: 7,
+      sessionAffinity: 'client-ip',
+      routes: [{ port: 7000 }],
+    },
+    { name: 'packets', port: 'packets', listen: 7, routes: [{ port: 7001 }] },
+  ]
+  await bed.serve('p2', { services })
+  for (const host of ['p1', 'a1']) await bed.serve(host)
+  for (const host of bed.hosts) await bed.instance(host)
+  await bed.allReach()
+  tcp = [
+    await bed.hold('p1', 'p2'),
+    await bed.holdAt('p1', await bed.addressOf('sticky'), 7),
+    await bed.holdAt('p3', ingress, 7000),
+  ]
+  others = [
+    await bed.holdAt('p1', await bed.addressOf('packets'), 7, 'udp'),
+    await bed.holdAt('p3', ingress, 7001, 'udp'),
+    await bed.hold('p2', 'a1'),
+  ]
+})
+
+outages.after(() => bed?.down())
+
+outages('they survive a frozen agent at the callee', async () => {
+  process.kill(bed.agent('p2').pid, 'SIGSTOP')
+  await seesDown('p1', 'p2')
+  await allFlow()
+  process.kill(bed.agent('p2').pid, 'SIGCONT')
+  await bed.net.whole()
+  await allFlow()
+})
+
+outages('they survive a crash of the agent of the caller, the ingress and the relay', async () => {
+  await bed.agent('p1').kill()
+  await seesDown('p2', 'p1')
+  await allFlow()
+  bed.agent('p1').start()
+  await bed.net.whole()
+  await bed.allReach(['p1', 'p2'])
+  await allFlow()
+})
+
+outages('they survive a crash and the return of the agent of the callee', async () => {
+  await bed.agent('p2').kill()
+  await seesDown('p1', 'p2')
+  await allFlow()
+  bed.agent('p2').start()
+  await bed.net.whole()
+  await bed.allReach(['p1', 'p2'])
+  await allFlow()
+})
+
+outages('they end when the machine dies after its agent', async () => {
+  await bed.agent('p2').kill()
+  await seesDown('p1', 'p2')
+  assert.not(tcp.some(({ hasEnded }) => hasEnded))
+  bed.net.lose('p2', 100)
+  await until(() => tcp.every(({ hasEnded }) => hasEnded), 'the connections end', 20_000)
+  bed.net.lose('p2', 0)
+})
+
+outages.run()
