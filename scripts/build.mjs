@@ -14,6 +14,7 @@ const entries = [
     'node/features/ingress/worker/process',
     'node/features/discovery/process',
     'node/features/discovery/socket-maker',
+    'node/features/doctor/connections/prober',
     'node/tasks/runtime/docker/connector',
     'node/features/upgrade/watchdog',
   ],

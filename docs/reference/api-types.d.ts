@@ -413,6 +413,7 @@ export interface Routes {
   }
   "GET /v1/doctor": { input: object; output: Schemas["DoctorReport"] }
   "GET /v1/doctor/checkup": { input: object; output: Schemas["Checkup"] }
+  "GET /v1/doctor/targets": { input: object; output: Schemas["DoctorTargets"] }
   "GET /v1/conflicts": { input: { query?: { job?: string } }; output: Schemas["Conflicts"] }
   "GET /v1/conflicts/{id}": { input: { params: { id: string } }; output: Schemas["Conflict"] }
   "DELETE /v1/conflicts/{id}": {
@@ -3812,6 +3813,29 @@ export interface Schemas {
       agent: "open" | "refused" | "silent" | "no-route"
       taskPort: number
       task: "open" | "refused" | "silent" | "no-route"
+    }>
+    connections?: ReadonlyArray<{
+      from?: string
+      nodeId: string
+      target: {
+        kind: "host-port" | "instance" | "service" | "dns"
+        host: string
+        port: number
+      }
+      result: "open" | "refused" | "silent" | "no-route"
+    }>
+    firewalls?: ReadonlyArray<{
+      kind: "ufw" | "firewalld" | "nftables" | "iptables"
+      hook: "input" | "forward" | "output"
+      table?: string
+      chain?: string
+    }>
+  }
+  DoctorTargets: {
+    targets: ReadonlyArray<{
+      kind: "host-port" | "instance" | "service" | "dns"
+      host: string
+      port: number
     }>
   }
   Conflicts: {

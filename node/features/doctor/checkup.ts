@@ -1,6 +1,5 @@
 /** An agent examines its own machine, and knocks at other nodes. It measures, and judges nothing. */
 
-import { Resolver } from 'node:dns/promises'
 import { readFile } from 'node:fs/promises'
 import { isIP } from 'node:net'
 import { isPresent } from '../../../protocol/base/member-state.ts'
@@ -14,6 +13,7 @@ import { isLoopback } from '../../http/auth.ts'
 import { usualPorts } from '../../tasks/runtime/ports.ts'
 import { runningTasks } from '../../tasks/usage/own-usage.ts'
 import type { IngressSettings } from '../ingress/settings.ts'
+import { isAnswered, knockMs } from './connections/probe.ts'
 import {
   type Checkup,
   checkupConditionsMax,
@@ -29,20 +29,21 @@ export interface OwnSettings {
   readonly ingress: IngressSettings | undefined
 }
 
-/** The kernel asks again after a second, so one lost packet does not look like a firewall. */
-const knockMs = 2500
-
 export async function checkUp(backend: Backend, settings: OwnSettings): Promise<Checkup> {
   const view = backend.view()
   const taskPorts = settings.ports ?? usualPorts
   const { servicePath = 'host-ports', servicePathReason } = backend.servicePath?.() ?? {}
   const others = toKnockAt(view).filter(({ id }) => id !== view.self)
-  const [knocks, dns, outgoingPorts] = await Promise.all([
+  const { testConnections } = await import('./connections/connections.ts')
+  const { findFirewalls } = await import('./connections/firewalls.ts')
+  const [knocks, dns, outgoingPorts, connections, firewalls] = await Promise.all([
     Promise.all(others.map((node) => knockAt(node, taskPorts[1]))),
     servicePath === 'host-ports'
       ? undefined
       : askDns(new AddressRange(settings.serviceCidr).resolver),
     readOutgoingPorts(taskPorts),
+    testConnections(backend, taskPorts, byUrgency(view)),
+    findFirewalls(),
   ])
   const conditions = backend.conditions('admin').slice(0, checkupConditionsMax)
   const apartMs = view.apartMs()
@@ -60,6 +61,8 @@ export async function checkUp(backend: Backend, settings: OwnSettings): Promise<
     ...(settings.names === 'auto' && servicePathReason && { namesLack: servicePathReason }),
     ...(dns && { dns }),
     knocks,
+    connections,
+    firewalls,
   }
 }
 
@@ -96,19 +99,6 @@ async function askDns(address: string): Promise<NonNullable<Checkup['dns']>> {
     isAnswered('starling.invalid'),
   ])
   return { address, isReached: knocked === 'open', answers, upstream }
-}
-
-/** Any answer counts, also that there is no such name. Without a server, those of the machine are asked. */
-async function isAnswered(name: string, server?: string): Promise<boolean> {
-  const resolver = new Resolver({ timeout: 1000, tries: 2 })
-  if (server !== undefined) resolver.setServers([server])
-  const timer = setTimeout(() => resolver.cancel(), 2 * knockMs)
-  const code = await resolver.resolve4(name).then(
-    () => '',
-    (error: NodeJS.ErrnoException) => error.code ?? '',
-  )
-  clearTimeout(timer)
-  return !['ETIMEOUT', 'ECONNREFUSED', 'ECANCELLED'].includes(code)
 }
 
 function tasksWithConditions(view: ClusterView): NonNullable<Checkup['tasks']> {

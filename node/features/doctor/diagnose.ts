@@ -2,6 +2,7 @@
 
 import { clusterRules } from './rules/cluster.ts'
 import type { Facts, Finding } from './rules/facts.ts'
+import { blockedPaths, withFirewall } from './rules/firewalls.ts'
 import { jobRules } from './rules/jobs.ts'
 import { machineRules } from './rules/machine.ts'
 import { meshRules } from './rules/mesh.ts'
@@ -14,6 +15,7 @@ const rules = [
   ...reachRules,
   ...relayRules,
   ...meshRules,
+  blockedPaths,
   ...machineRules,
   ...clusterRules,
   ...jobRules,
@@ -23,7 +25,7 @@ const rules = [
 export function diagnose(facts: Facts): Finding[] {
   const nodes = facts.nodes.filter(({ state, isRevoked }) => state !== 'left' && !isRevoked)
   const findings = [
-    ...rules.flatMap((rule) => rule({ ...facts, nodes })),
+    ...rules.flatMap((rule) => rule({ ...facts, nodes })).map((each) => withFirewall(each, facts)),
     ...waitRules.flatMap((rule) => rule(facts)),
     ...jobsDown(facts),
   ]

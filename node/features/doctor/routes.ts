@@ -10,6 +10,7 @@ import { allAllocations, allJobs } from '../../api/whole-cluster.ts'
 import { named } from '../../base/named.ts'
 import { type Route, route } from '../../http/route.ts'
 import { signalOf } from '../../http/stream.ts'
+import { usualPorts } from '../../tasks/runtime/ports.ts'
 import type { BackupFeature } from '../backup/feature.ts'
 import type { LoadRouteSource } from '../ingress/table/read.ts'
 import type { PathsFeature } from '../paths/feature.ts'
@@ -21,6 +22,8 @@ import {
   type Patient,
   type Report,
   reportSchema,
+  targetsPath,
+  targetsSchema,
   trustFacts,
 } from './rules/facts.ts'
 
@@ -57,6 +60,18 @@ export function doctorRoutes(sources: Sources): Route[] {
       summary: 'Run diagnostics on this node, and test its connectivity to others',
       answers: { 200: { shape: { name: 'Checkup', schema: checkupSchema } } },
       handle: () => checkUp(backend, settings),
+    }),
+    route({
+      method: 'GET',
+      path: targetsPath,
+      need: { role: 'admin', subject: 'cluster' },
+      summary:
+        'List the ports at which other nodes can test this one. One of them is opened for 10 s',
+      answers: { 200: { shape: { name: 'DoctorTargets', schema: targetsSchema } } },
+      async handle() {
+        const { offerTargets } = await import('./connections/targets.ts')
+        return { targets: await offerTargets(backend.view(), settings.ports ?? usualPorts) }
+      },
     }),
   ]
 }

@@ -65,7 +65,11 @@ test('connections are found on a kernel without /proc/net/nf_conntrack', async (
   try {
     await once(client, 'connect')
     assert.equal(connectionsIn(await trackedConnections('/proc/net/absent'), usualRange), [
-      { host: '127.0.0.7', port: 80, name: `( dst 10.96.1.2:80 and sport = :${client.localPort} )` },
+      {
+        host: '127.0.0.7',
+        port: 80,
+        name: `( dst 10.96.1.2:80 and sport = :${client.localPort} )`,
+      },
     ])
   } finally {
     client.destroy()

@@ -1,4 +1,4 @@
-/** Open connections while agents are down. p1 calls, and has the ingress and the only relay. In order, on one cluster. */
+/** Open connections while agents are down. p1 calls, and has the ingress and the only relay. In order. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { until } from '../../../scripts/cluster/cluster.ts'

@@ -97,6 +97,18 @@ machines('a first agent that lacks something refuses --mesh', async () => {
   assert.match(failure.out + failure.err, '--mesh needs the wg program')
 })
 
+machines('the doctor finds a firewall that passes only replies inside the tunnel', async () => {
+  const blocked = async () =>
+    (await bed.agent('p2').get('/v1/doctor')).findings.filter(
+      ({ cause }) => cause === 'path-blocked',
+    )
+  await bed.on('p1', 'sh', '-c', 'iptables -A INPUT -i starling+ -p tcp --syn -j DROP')
+  const [finding] = await blocked()
+  assert.match(finding.say, /from p2 to a host port of p1.*On p1 .* iptables/)
+  await bed.on('p1', 'sh', '-c', finding.todo.split('`')[1])
+  assert.equal(await blocked(), [])
+})
+
 machines('a path that drops large packets is found', async () => {
   await bed.awaitPath('p2', 'p1', 'direct')
   assert.is((await bed.path('p2', 'p1', '?probe=true'))?.isMtuFaulty, undefined)

@@ -217,6 +217,26 @@ policies(
   },
 )
 
+policies('the doctor names a firewall that blocks, and takes no policy for one', async () => {
+  const blocked = async () => {
+    const { findings } = await bed.agent(1).get('/v1/doctor')
+    return findings.filter(({ cause }) => cause === 'path-blocked')
+  }
+  assert.equal(await blocked(), [])
+  const { connections } = await bed.agent(1).get('/v1/doctor/checkup')
+  const kinds = connections.map(
+    ({ from, target }) => `${from ? 'instance' : 'node'} ${target.kind}`,
+  )
+  assert.is(new Set(kinds).size, 6, kinds.join())
+  const rule = 'type filter hook input priority 0; iifname "stv*" ct state new reject;'
+  await bed.sh(bed.root(2), `nft 'table inet wall { chain entry { ${rule} }; }'`)
+  const [finding] = await blocked()
+  assert.match(finding.say, /instances on n2 to a host port of n2.*the nftables table inet wall/)
+  await bed.sh(bed.root(2), finding.todo.split('`')[1])
+  assert.equal(await blocked(), [])
+  await bed.sh(bed.root(2), 'nft delete table inet wall')
+})
+
 policies('the rules stay while the agent is down, and come back after a flush', async () => {
   const before = await bed.running('shop/db')
   await bed.agent(2).kill()

@@ -53,6 +53,40 @@ const knockSchema = having({
   task: knocked,
 })
 
+/** Something that listens, and that no network policy guards. */
+const targetSchema = having({
+  kind: literal('host-port', 'instance', 'service', 'dns'),
+  host: text({ max: 256 }),
+  port: natural,
+})
+
+export const targetsPath = '/v1/doctor/targets'
+export const targetsSchema = having({ targets: list(targetSchema, 4) })
+
+const connectionSchema = having({
+  /** The allocation in whose network it began. It is left out for the node's own network. */
+  from: optional(words),
+  /** The id of the target's node. */
+  nodeId: words,
+  target: targetSchema,
+  result: knocked,
+})
+
+export const firewallsMax = 16
+
+const firewallSchema = having({
+  kind: literal('ufw', 'firewalld', 'nftables', 'iptables'),
+  /** Where it can drop packets. */
+  hook: literal('input', 'forward', 'output'),
+  /** Only for nftables. The table has its family, as in `inet filter`. */
+  table: optional(words),
+  chain: optional(words),
+})
+
+export type Target = Infer<typeof targetSchema>
+export type Connection = Infer<typeof connectionSchema>
+export type Firewall = Infer<typeof firewallSchema>
+
 /** What one agent finds on its machine, and from there. */
 export const checkupSchema = having({
   /** The messages of the conditions, for released agents. */
@@ -82,6 +116,9 @@ export const checkupSchema = having({
     having({ address: words, isReached: boolean(), answers: boolean(), upstream: boolean() }),
   ),
   knocks: list(knockSchema, examinedMax),
+  /** New connections along the paths that tasks use. */
+  connections: optional(list(connectionSchema, 64)),
+  firewalls: optional(list(firewallSchema, firewallsMax)),
 })
 
 export type Checkup = Infer<typeof checkupSchema>

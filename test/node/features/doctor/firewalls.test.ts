@@ -1,0 +1,44 @@
+/** Which firewalls the doctor finds in a ruleset. */
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { inIptables, inNftables } from '../../../../node/features/doctor/connections/firewalls.ts'
+
+const firewalls = suite('firewalls')
+const brief = (found) => found.map((each) => Object.values(each).join(' '))
+
+firewalls('ufw and iptables count, but neither Docker nor a disabled ufw', () => {
+  const idle = [
+    ':FORWARD DROP [0:0]',
+    ':DOCKER-USER - [0:0]',
+    '-A FORWARD -j DOCKER-USER',
+    '-A FORWARD -j DOCKER',
+    '-A DOCKER ! -i docker0 -j DROP',
+    '-A INPUT -j ufw-before-input',
+  ]
+  const found = (...more: string[]) => brief(inIptables([...idle, ...more].join('\n')))
+  assert.equal(found(), [])
+  assert.equal(found('-A DOCKER-USER -j REJECT --reject-with tcp-reset'), ['iptables forward'])
+  assert.equal(found(':INPUT DROP [0:0]', '-A ufw-before-input -i lo -j ACCEPT'), [
+    'ufw input',
+    'ufw forward',
+  ])
+})
+
+firewalls('a foreign table counts if a base chain leads to a drop', () => {
+  const table = (name: string, chain: string, verdict: string) =>
+    `table ${name} {\n\tchain ${chain} {\n\t\ttype filter hook input priority 0; policy accept;\n` +
+    `\t\tjump more\n\t}\n\tchain more {\n\t\t${verdict}\n\t}\n}\n`
+  const ruleset = [
+    table('inet starling_mesh_abcdef', 'deliver', 'drop'),
+    table('ip filter', 'INPUT', 'drop'),
+    table('inet open', 'input', 'accept'),
+    table('inet firewalld', 'filter_INPUT', 'reject with icmpx admin-prohibited'),
+    table('inet filter', 'entry', 'drop'),
+  ]
+  assert.equal(brief(inNftables(ruleset.join(''))), [
+    'firewalld input',
+    'nftables input inet filter entry',
+  ])
+})
+
+firewalls.run()
