@@ -157,7 +157,7 @@ export class HostState implements Host {
       throw error
     } finally {
       if (repairs.length > 0) {
-        this.report(wanted.kind, named(repairs))
+        this.report(wanted.kind, named([...new Set(repairs)]))
         this.#notify(
           wanted.kind === 'nftables'
             ? `repaired nftables table ${wanted.table}`

@@ -16,7 +16,7 @@ export interface Link {
   readonly address?: string
   readonly label?: string
   readonly mtu?: number | undefined
-  /** Options of a bridge that are switched on. */
+  /** Only a bridge has this: the options that are switched on. */
   readonly bridgeFlags?: readonly string[]
   /** The other end is `eth0` in the network namespace with this file. */
   readonly peer?: NetworkSpec & { readonly file: string }
@@ -38,7 +38,11 @@ export interface Route {
 }
 
 export interface ListedLink {
+  readonly ifindex: number
   readonly ifname: string
+  /** The hardware address. */
+  readonly address?: string
+  readonly master?: string
   readonly flags: readonly string[]
   readonly mtu: number
   readonly link_netnsid?: number

@@ -2,7 +2,9 @@
 
 import { existsSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
+import { succeeds } from '../../base/attempt.ts'
 import { run } from '../../base/run.ts'
+import { BridgePorts } from './bridge-ports.ts'
 import type { Pass, Reconciler, Topic } from './item.ts'
 import {
   changesFor,
@@ -21,6 +23,7 @@ type Step = Omit<Pass<NetworkSpec>, 'topics'>
 export class Network implements Reconciler<NetworkItem> {
   /** By link, the topic of the namespace at its other end. A link is missing here until that end is set up. */
   #peers = new Map<string, Topic>()
+  readonly #ports = new BridgePorts()
 
   follows(topic: Topic, { links, routes }: NetworkItem): boolean {
     if (topic === 'network' || topic === 'all') return links.length + routes.length > 0
@@ -39,7 +42,11 @@ export class Network implements Reconciler<NetworkItem> {
       const words = `ip link add name ${name} type veth peer name eth0 netns`.split(' ')
       await run([...words, peer!.file]).catch(note)
     }
-    if (missing.length > 0) listing = await list(['ip'], wanted)
+    const detached = this.#ports.changesFor(wanted, listing)
+    // A container may end meanwhile.
+    for (const { what, command } of detached)
+      if (await succeeds(run(['ip', ...command.split(' ')]))) repaired(what)
+    if (missing.length + detached.length > 0) listing = await list(['ip'], wanted)
     const peers = new Map<string, Topic>()
     for (const { name, peer } of paired) {
       const topic: Topic = `namespace ${listing.links.get(name)?.link_netnsid ?? -1}`
@@ -89,6 +96,6 @@ async function apply(ip: readonly string[], listing: Listing, step: Step): Promi
   const failed = new Set(lines.map(([, line]) => changes[Number(line) - 1]!))
   const drift = new Set(step.before && changesFor(step.before, listing).map((it) => it.command))
   const repairs = changes.filter((change) => drift.has(change.command) && !failed.has(change))
-  for (const what of new Set(repairs.map(({ what }) => what))) step.repaired(what)
+  for (const { what } of repairs) step.repaired(what)
   if ([...failed].some(({ isOptional }) => !isOptional)) throw error
 }

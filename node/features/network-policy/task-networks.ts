@@ -91,6 +91,8 @@ export class TaskNetworks {
   #isClosed = false
   #isRemoved = false
   #hasEngine = false
+  /** The blocks that have a bridge, or had one until somebody deleted it. */
+  #bridged: readonly string[] = []
   /** The block whose bridge the engine is creating. */
   #opening: string | undefined
   /** Changes of links have their own queue, so that a busy engine does not hold up the rules. */
@@ -331,11 +333,12 @@ export class TaskNetworks {
   async #attach({ mesh }: Setup): Promise<void> {
     const names = this.#names
     const blocks = new Set([...this.#instances.keys()].map(blockAround))
+    const isBridged = (block: string): boolean =>
+      this.#bridged.includes(block) || hasLink(names.bridgeOf(block))
+    this.#bridged = [...blocks].filter((block) => block !== this.#opening && isBridged(block))
     const attached = {
       processes: namespaceAddresses(names).filter((address) => this.#instances.has(address)),
-      bridged: [...blocks].filter(
-        (block) => block !== this.#opening && hasLink(names.bridgeOf(block)),
-      ),
+      bridged: this.#bridged,
       filtersBridges: this.#possible.enforcesPolicy,
     }
     const others = [names.tunnel, footprintOf(this.#init.services).link]

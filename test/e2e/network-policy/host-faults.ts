@@ -49,6 +49,11 @@ export const faults: readonly (readonly [kind: string, ...variants: string[]])[]
     'ip link set $bridge down',
     'ip address flush dev $bridge',
   ],
+  [
+    'network',
+    'ip link delete $bridge',
+    'ip link set $(ip -br link show master $bridge | sed s/@.*//\\;q) nomaster',
+  ],
   ['sysctls', sysctl('ip_forward'), sysctl('conf/$veth/forwarding')],
   ['sysctls', sysctl('conf/$bridge/proxy_arp'), sysctl('neigh/$bridge/proxy_delay', 80)],
   [
