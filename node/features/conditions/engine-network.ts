@@ -19,7 +19,9 @@ export class EngineNetwork {
     this.#hasSeenBridge = true
     if (!hasRules) return []
     const found: Condition[] = []
-    if (await areRulesMissing()) {
+    // In the usual case this is the only program that an idle node starts for the engine.
+    const usesIptables = await jumpsToDocker().catch(() => false)
+    if (!usesIptables && (await areRulesMissing())) {
       const message =
         'the firewall rules of the Docker engine are gone, so containers cannot publish ports'
       found.push(raise(conditions.engineRulesMissing, message))
@@ -28,7 +30,7 @@ export class EngineNetwork {
       const message = 'IP forwarding is off, so other machines do not reach its containers'
       found.push(raise(conditions.forwardingOff, message))
     }
-    if (await isForwardingBlocked(name)) {
+    if (!usesIptables && (await isForwardingBlocked(name))) {
       const message = `the firewall drops packets from ${name}, so containers reach neither DNS nor services`
       found.push(raise(conditions.forwardingBlocked, message))
     }
@@ -68,6 +70,10 @@ async function areInNftables(): Promise<boolean> {
   if (chains.includes('table ip docker-bridges')) return true
   const nat = chains.split(/^table /m).find((table) => table.startsWith('ip nat '))
   if (!nat?.includes('chain PREROUTING ')) return false
+  return await jumpsToDocker()
+}
+
+async function jumpsToDocker(): Promise<boolean> {
   return (await run(['nft', 'list', 'chain', 'ip', 'nat', 'PREROUTING'])).includes('jump DOCKER')
 }
 

@@ -19,7 +19,7 @@ const startMs = 10_000
 const pollMs = 20
 /** So many peers fit well into one command line. */
 const peersPerCommand = 200
-const reusedMs = 8000
+const reusedMs = 10_000
 
 export class WireGuard {
   readonly name: string
