@@ -120,6 +120,7 @@ export class Agent {
   #isTellingOfRecords = false
   #isReady = false
   #isLeaving = false
+  #keepsTasks: boolean
   #closing: Promise<void> | undefined
 
   constructor(
@@ -131,6 +132,7 @@ export class Agent {
     const { settings, logger, machine } = init
     const view = (): ClusterView => this.view()
     this.#init = init
+    this.#keepsTasks = settings.onStop === 'keep'
     this.#directory = directory
     this.self = directory.identity.self
     this.#controllers = new ControllerSet(logger)
@@ -258,24 +260,31 @@ export class Agent {
     if (this.#hasBegun) await this.#featureSet.beforeLeave()
   }
 
-  /**
-   * Ends or keeps the tasks, tells the other members, and then closes. Returns how long the tasks may take to end.
-   */
-  leave(): number {
+  get keepsTasks(): boolean {
+    return this.#keepsTasks
+  }
+
+  /** Ends or keeps the tasks, tells the other members, and then closes. No task is kept at a shutdown of the machine. */
+  leave(isShutdown: boolean): void {
     this.#isLeaving = true
-    const keepTasks = this.#init.settings.onStop === 'keep'
-    if (this.#directory.journal.isUnwritten) {
-      // The core has not begun, so there is nobody to tell.
-      void (keepTasks ? this.close() : this.#giveWay())
-      return keepTasks ? 0 : longestStopMs(this.view())
-    }
-    this.#driver.tell({ type: 'leave-requested', keepTasks })
-    return keepTasks ? 0 : longestStopMs(this.view())
+    if (isShutdown) this.#keepsTasks = false
+    const keepTasks = this.#keepsTasks
+    // If the core has not begun, there is nobody to tell.
+    if (this.#directory.journal.isUnwritten) void (keepTasks ? this.close() : this.#giveWay())
+    else this.#driver.tell({ type: 'leave-requested', keepTasks })
+  }
+
+  /** By when the tasks that are known now should have ended, on the clock of `performance.now()`. */
+  tasksEndBy(leftAt: number): number {
+    if (this.#keepsTasks) return leftAt
+    // The view does not know the times of a job that was removed. A stop that is retried gets no more time.
+    const stopsMs = this.#performer.longestStopMs()
+    return leftAt + Math.max(longestStopMs(this.view()), stopsMs)
   }
 
   /** The core has told everybody that this agent leaves, and its tasks have ended or are kept. */
   async #depart(): Promise<void> {
-    if (this.#init.settings.onStop === 'stop') await this.#runtimes.leave()
+    if (!this.#keepsTasks) await this.#runtimes.leave()
     await this.close()
   }
 
@@ -393,11 +402,14 @@ export class Agent {
 
   #createContext(): Context {
     const { settings, logger, machine } = this.#init
+    const keepsTasks = (): boolean => this.#keepsTasks
     return {
       self: this.self,
       nodeName: settings.name,
       dataDir: settings.data,
-      keepsTasks: settings.onStop === 'keep',
+      get keepsTasks() {
+        return keepsTasks()
+      },
       logger,
       directory: this.#directory,
       machine,
@@ -410,6 +422,7 @@ export class Agent {
       view: () => this.view(),
       isReady: () => this.#isReady,
       tell: (event) => this.#driver.tell(event),
+      stopUnderWay: (ref) => this.#performer.stopUnderWay(ref),
       metrics: () => this.#featureSet.metrics,
       apiUrl: () => this.#apiUrl,
       joinAddress: () => joinedAt(settings, machine.advertised, this.#network.addresses()),

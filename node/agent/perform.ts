@@ -56,7 +56,7 @@ import type { Guards } from '../tasks/runtime/guard/guards.ts'
 import type { CheckMonitor } from '../tasks/runtime/health.ts'
 import { startTask, stopTask } from '../tasks/runtime/hooks.ts'
 import type { PortTable } from '../tasks/runtime/ports.ts'
-import { type Runtime, RuntimeFailure } from '../tasks/runtime/runtime.ts'
+import { type Runtime, RuntimeFailure, type TaskRef, taskKey } from '../tasks/runtime/runtime.ts'
 import type { Runtimes } from '../tasks/runtime/runtimes.ts'
 import type { Secrets } from '../tasks/secrets/secrets.ts'
 import { asksForPeers } from '../tasks/services/peers.ts'
@@ -110,6 +110,7 @@ export interface World {
 export class Performer {
   readonly #world: World
   readonly #afterwards: Afterwards
+  readonly #stops = new Map<StopTask, Promise<Event>>()
 
   constructor(world: World) {
     this.#world = world
@@ -119,6 +120,16 @@ export class Performer {
   /** Must be called before each step, so that notifications are seen with the state that they describe. */
   finishStep(): void {
     this.#afterwards.finish()
+  }
+
+  stopUnderWay(ref: TaskRef): Promise<unknown> | undefined {
+    return [...this.#stops].find(([stop]) => taskKey(stop) === taskKey(ref))?.[1]
+  }
+
+  /** How long the longest of the stops that are under way may take. */
+  longestStopMs(): Millis {
+    const timeOf = ({ delayMs, graceMs, drains }: StopTask) => delayMs + (drains ? 2 : 1) * graceMs
+    return Math.max(0, ...[...this.#stops.keys()].map(timeOf))
   }
 
   performAll(effects: readonly Effect[]): void {
@@ -202,7 +213,7 @@ export class Performer {
       case 'start-task':
         return this.#answer(effect.id, () => this.#startTask(effect))
       case 'stop-task':
-        return this.#answer(effect.id, () => this.#stopTask(effect))
+        return this.#answer(effect.id, () => this.#trackStop(effect))
       case 'extend-lease':
         return this.#try(this.#world.guards.extend(effect.allocation, effect.until))
       case 'watch-checks':
@@ -375,6 +386,12 @@ export class Performer {
     const labels = Object.entries(this.#labelsIn({ ports }))
     const values = Object.fromEntries(labels.map(([name, value]) => [`label.${name}`, value]))
     return fillInPorts(ports, (text) => fillIn(text, values))
+  }
+
+  #trackStop(stop: StopTask): Promise<Event> {
+    const stopping = this.#stopTask(stop).finally(() => this.#stops.delete(stop))
+    this.#stops.set(stop, stopping)
+    return stopping
   }
 
   async #stopTask(stop: StopTask): Promise<Event> {

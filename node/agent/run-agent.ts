@@ -1,13 +1,12 @@
 /** Runs an agent as a process: gets what it needs to start, handles signals and bugs, and sets the exit code. */
 
-import { execFile } from 'node:child_process'
 import { flushCompileCache } from 'node:module'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { suspectsOf } from '../../protocol/replication/set-aside.ts'
 import { AgentError, bugExitCode } from '../base/errors.ts'
 import { onUnreadableFile } from '../base/json/note-file.ts'
 import { createLogger, type Logger } from '../base/logger.ts'
 import { optimizeSooner } from '../base/optimizer.ts'
-import { after } from '../base/timer.ts'
 import { MachineAddresses } from '../cluster/machine/addresses.ts'
 import { type FetchKey, openDataDirectory } from '../data/data-directory.ts'
 import { withInheritedPolicy } from '../data/formats/open-format.ts'
@@ -23,9 +22,13 @@ import { listenFailure } from './listen-failure.ts'
 import { seekerOf } from './node-description.ts'
 import type { SettingWarning } from './setting-warnings.ts'
 import { type Flags, isApiOpen, readSettings, type Settings } from './settings.ts'
+import { isShuttingDown, notifySystemd } from './systemd.ts'
 
 /** Time to tell the other members and to remove what tasks have left, after the tasks have had their grace. */
 const leaveMarginMs = 30_000
+/** While tasks stop, systemd is asked this often for this much more time. So it still kills an agent that hangs. */
+const heartbeatMs = 5000
+const extensionMs = 90_000
 const forcedExitCode = 1
 
 /** Only the calibration of the simulator passes other `runtimes`. */
@@ -64,8 +67,8 @@ export async function runAgent(flags: Flags, runtimes = loadRuntimes): Promise<v
     throw error
   })
   noteEnd(settings.data, undefined)
-  if (signals.isAsked()) signals.leave(agent)
-  tellSystemd(logger)
+  if (signals.isAsked()) void leave(agent, logger)
+  notifySystemd('READY=1', logger)
   // Writes the compile cache now, if there is one. At the end it would be too late for an agent that is killed.
   flushCompileCache()
   optimizeSooner()
@@ -143,33 +146,38 @@ function keyFetcher(
   }
 }
 
-/** Tells systemd that the agent is up, if it waits for that. Node.js has no sockets of the kind that it listens on. */
-function tellSystemd(logger: Logger): void {
-  if (process.env.NOTIFY_SOCKET === undefined) return
-  execFile('systemd-notify', ['--ready'], (error) => {
-    if (error) logger.warn(`systemd could not be notified that the agent is up: ${error.message}`)
-  })
+/** Lets the agent leave, and ends the process if that takes too long. */
+async function leave(agent: Agent, logger: Logger): Promise<void> {
+  const [isShutdown] = await Promise.all([isShuttingDown(), agent.prepareToLeave()])
+  if (isShutdown) logger.info('the machine shuts down, so the tasks are stopped')
+  agent.leave(isShutdown)
+  const began = performance.now()
+  let deadline = began + leaveMarginMs
+  while (performance.now() < deadline) {
+    if (!agent.keepsTasks) notifySystemd(`EXTEND_TIMEOUT_USEC=${extensionMs * 1000}`, logger)
+    // An agent that has just started learns of its tasks only now.
+    deadline = Math.max(deadline, agent.tasksEndBy(began) + leaveMarginMs)
+    await sleep(heartbeatMs)
+  }
+  exitNow(logger, `not done after ${Math.round((deadline - began) / 1000)} s`)
+}
+
+function exitNow(logger: Logger, reason: string): never {
+  logger.warn(`the agent exits immediately: ${reason}`)
+  process.exit(forcedExitCode)
 }
 
 /** After the first signal the agent leaves. A second signal, or too long a wait, ends the process at once. */
 function waitForSignals(logger: Logger, agent: () => Agent | undefined) {
   let isAsked = false
   const asked = Promise.withResolvers<void>()
-  const end = (reason: string) => {
-    logger.warn(`the agent exits immediately: ${reason}`)
-    process.exit(forcedExitCode)
-  }
-  const leave = (started: Agent) => {
-    const leaveMs = started.leave() + leaveMarginMs
-    after(leaveMs, () => end(`not done after ${leaveMs / 1000} s`))
-  }
   const onSignal = (signal: NodeJS.Signals) => {
-    if (isAsked) return end('asked twice')
+    if (isAsked) exitNow(logger, 'asked twice')
     isAsked = true
     asked.resolve()
     logger.info({ signal }, 'the agent is leaving the cluster')
     const started = agent()
-    if (started !== undefined) void started.prepareToLeave().then(() => leave(started))
+    if (started !== undefined) void leave(started, logger)
   }
   process.on('SIGTERM', onSignal)
   process.on('SIGINT', onSignal)
@@ -178,5 +186,5 @@ function waitForSignals(logger: Logger, agent: () => Agent | undefined) {
     process.on('SIGHUP', () =>
       logger.warn('SIGHUP does nothing: restart the agent to reload its settings'),
     )
-  return { isAsked: () => isAsked, asked: asked.promise, leave }
+  return { isAsked: () => isAsked, asked: asked.promise }
 }

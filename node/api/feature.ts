@@ -16,6 +16,7 @@ import type { MachineAddresses } from '../cluster/machine/addresses.ts'
 import type { Network } from '../cluster/network/network.ts'
 import type { DataDirectory } from '../data/data-directory.ts'
 import type { Route } from '../http/route.ts'
+import type { TaskRef } from '../tasks/runtime/runtime.ts'
 import type { Runtimes } from '../tasks/runtime/runtimes.ts'
 import type { Secrets } from '../tasks/secrets/secrets.ts'
 import type { TaskHooks } from '../tasks/task-hooks.ts'
@@ -73,7 +74,7 @@ export interface Context {
   readonly self: MemberId
   readonly nodeName: string
   readonly dataDir: string
-  /** Whether the tasks keep running when the agent stops. */
+  /** Whether the tasks keep running when the agent stops. Read it then, because a shutdown changes it. */
   readonly keepsTasks: boolean
   readonly logger: Logger
   readonly directory: DataDirectory
@@ -91,6 +92,8 @@ export interface Context {
   /** True once the core has stored its epoch, and takes part in the cluster. */
   isReady(): boolean
   tell(event: Event): void
+  /** Settles with the stop that the core has asked for. Undefined if the task is not being stopped. */
+  stopUnderWay(ref: TaskRef): Promise<unknown> | undefined
   /** Returns the metrics of all features. It must not be called before `open`. */
   metrics(): readonly Metric[]
   /** Returns the URL at which the API listens. */

@@ -5,6 +5,8 @@ import { isEnded } from '../../protocol/records/allocation.ts'
 import { durationMs } from '../../protocol/records/job/duration.ts'
 import type { TaskRole } from '../../protocol/records/job/role.ts'
 import { stopDelayMs } from '../../protocol/records/job/task.ts'
+import { specOf } from './instance-spec.ts'
+import { stopTask } from './runtime/hooks.ts'
 import type { Runtime, TaskRef } from './runtime/runtime.ts'
 
 interface OwnTask {
@@ -14,18 +16,23 @@ interface OwnTask {
   /** How long it may go on for open requests. */
   readonly drainMs: Millis
   readonly role: TaskRole | undefined
+  readonly beforeStop: readonly string[] | undefined
+  readonly isContainer: boolean
 }
 
 function ownTasks(view: ClusterView): OwnTask[] {
   const held = view.allocations({ member: view.self }).filter(({ body }) => !isEnded(body.state))
-  return held.flatMap(({ body }) => {
-    const { tasks = [], services = [] } = view.job(body.job)?.spec ?? {}
+  return held.flatMap((allocation) => {
+    const { body } = allocation
+    const { tasks = [], services = [] } = specOf(view, allocation) ?? view.job(body.job)?.spec ?? {}
     return tasks.map((task) => ({
       ref: { allocation: body.id, task: task.name },
       delayMs: stopDelayMs(task, services.length > 0),
       graceMs: durationMs(task.stopGrace),
       drainMs: services.length > 0 && task.role !== 'sidecar' ? durationMs(task.stopGrace) : 0,
       role: task.role,
+      beforeStop: task.beforeStop,
+      isContainer: task.docker !== undefined,
     }))
   })
 }
@@ -49,7 +56,25 @@ function stopMsOf(tasks: readonly OwnTask[]): Millis {
   )
 }
 
-/** Resolves when all have ended, or could not be ended. */
-export async function endTasks(view: ClusterView, runtimes: Pick<Runtime, 'stop'>): Promise<void> {
-  await Promise.allSettled(ownTasks(view).map(({ ref, graceMs }) => runtimes.stop(ref, graceMs)))
+interface EndOptions {
+  readonly onlyContainers?: boolean
+  /** Such a stop is awaited, so that the task gets its hook and its signal only once. */
+  readonly stopUnderWay?: (ref: TaskRef) => Promise<unknown> | undefined
+}
+
+/** Stops the tasks without the core, and sidecars last. Resolves when all have ended, or could not be ended. */
+export async function endTasks(
+  view: ClusterView,
+  runtimes: Pick<Runtime, 'start' | 'exec' | 'stop'>,
+  { onlyContainers = false, stopUnderWay }: EndOptions = {},
+): Promise<void> {
+  const stop = ({ ref, graceMs, beforeStop }: OwnTask) =>
+    stopUnderWay?.(ref) ?? stopTask(runtimes, ref, graceMs, graceMs > 0 ? beforeStop : undefined)
+  const stopInstance = async (tasks: readonly OwnTask[]): Promise<void> => {
+    await Promise.allSettled(tasks.filter(({ role }) => role !== 'sidecar').map(stop))
+    await Promise.allSettled(tasks.filter(({ role }) => role === 'sidecar').map(stop))
+  }
+  const chosen = ownTasks(view).filter(({ isContainer }) => isContainer || !onlyContainers)
+  const instances = Map.groupBy(chosen, ({ ref }) => ref.allocation)
+  await Promise.all([...instances.values()].map(stopInstance))
 }

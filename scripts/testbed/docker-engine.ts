@@ -25,6 +25,8 @@ export interface EngineOptions {
   readonly isEmpty?: boolean
   /** It keeps firewall rules in its namespace, which needs `iptables`. */
   readonly hasFirewall?: boolean
+  /** Its containers end with it, which is Docker's default. */
+  readonly lacksLiveRestore?: boolean
 }
 
 let engines = 0
@@ -35,6 +37,7 @@ export function startEngine(options: EngineOptions = {}): TestEngine {
   const namespace = options.isolated ? `starling-${process.pid}-${engines++}` : options.within
   if (options.within !== undefined) writeFileSync(join(folder, 'netns'), options.within)
   if (options.hasFirewall) writeFileSync(join(folder, 'firewall'), '')
+  if (options.lacksLiveRestore) writeFileSync(join(folder, 'no-live-restore'), '')
   const engine: TestEngine = {
     socketPath: join(folder, 'docker.sock'),
     namespace,

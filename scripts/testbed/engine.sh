@@ -77,9 +77,11 @@ up() {
   is_running "$(pid_of exec/containerd/containerd.pid)" || rm -f "$dir/exec/containerd/containerd.pid"
   local store=(--storage-driver "${STARLING_STORAGE_DRIVER:-overlay2}")
   [ -z "$programs" ] || store=(--feature containerd-snapshotter=true)
+  local restores=true
+  [ ! -e "$dir/no-live-restore" ] || restores=false
   local daemon=(dockerd -H "unix://$socket" --data-root "$dir/data" --exec-root "$dir/exec"
-    --pidfile "$dir/dockerd.pid" --live-restore "${store[@]}"
-    --exec-opt native.cgroupdriver=cgroupfs --shutdown-timeout 1 "${network[@]}")
+    --pidfile "$dir/dockerd.pid" "--live-restore=$restores" "${store[@]}"
+    --exec-opt "native.cgroupdriver=${STARLING_CGROUP_DRIVER:-cgroupfs}" --shutdown-timeout 1 "${network[@]}")
   if is_podman; then
     local settings=$dir/.config/containers
     mkdir -p "$settings"

@@ -23,6 +23,7 @@ const long = [
   'e2e/deployments',
   'e2e/docker',
   'e2e/doctor',
+  'e2e/shutdown',
   'e2e/duplicate-agents',
   'e2e/exec/',
   'e2e/frozen',

@@ -2,9 +2,10 @@
  * What a job reaches besides itself: things with a name, which are in some folder, and its node. Whoever reaches a node
  * can read the cluster's key there, so folders would mean nothing without a limit on both.
  */
+
 import type { Issue } from '../../../protocol/base/schema.ts'
 import { usualNodePorts } from '../../../protocol/commands/node-ports.ts'
-import type { AllocationView, ClusterView } from '../../../protocol/contract/view.ts'
+import type { AllocationView } from '../../../protocol/contract/view.ts'
 import { secretsOf, variablesOf } from '../../../protocol/placement/job/documents.ts'
 import type { Grant } from '../../../protocol/records/access-token.ts'
 import { passwordsOf, sourcesOf } from '../../../protocol/records/job/autoscale.ts'
@@ -15,6 +16,7 @@ import { folderOf } from '../../../protocol/records/job/job-id.ts'
 import { bundlesOf } from '../../../protocol/records/job/mount.ts'
 import { certificatesOf } from '../../../protocol/records/job/service.ts'
 import { RequestProblem } from '../../http/problem.ts'
+import { specOf, type Versions } from '../../tasks/instance-spec.ts'
 import { covers, foldersText, forbidden, isConfined, requireCovered } from './caller.ts'
 
 /** The engine gives all but the last of these to every container. */
@@ -132,17 +134,6 @@ export function requireOwnFolder(spec: JobSpec): void {
   if (foreign === undefined) return
   const detail = `the job may not name ${foreign.what}, which is not in the namespace of the binding`
   throw new RequestProblem('forbidden', detail)
-}
-
-type Versions = Pick<ClusterView, 'job' | 'history'>
-
-/** Returns the version of the job that the instance runs, or undefined if that is no longer kept. */
-export function specOf(view: Versions, { body, isCurrent }: AllocationView): JobSpec | undefined {
-  if (isCurrent) return view.job(body.job)?.activeSpec
-  const written = view
-    .history(body.job)
-    .find(({ field, version, value }) => field === 'spec' && version === body.version && value)
-  return written?.value as JobSpec | undefined
 }
 
 /** A shell in an instance that reaches its node reaches it as well, whoever has submitted the job. */

@@ -1,4 +1,5 @@
 /** Finds what a request is about, and refuses it unless all of that is in the folders of the caller. */
+
 import { check } from '../../../protocol/base/schema.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { submittedJobSchema } from '../../../protocol/placement/job/submission.ts'
@@ -6,13 +7,13 @@ import type { Grant } from '../../../protocol/records/access-token.ts'
 import type { JobSpec } from '../../../protocol/records/job/job.ts'
 import type { Subject } from '../../http/need.ts'
 import { RequestProblem } from '../../http/problem.ts'
+import { specOf } from '../../tasks/instance-spec.ts'
 import { isConfined, requireCovered } from './caller.ts'
 import {
   foreignTo,
   nameOfEngineVolume,
   requireEntryAllowed,
   requireJobAllowed,
-  specOf,
 } from './job-reach.ts'
 
 export interface Asked {

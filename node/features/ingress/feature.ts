@@ -25,7 +25,7 @@ export function ingressFeature(
       await ingress.open()
     },
     start: () => ingress?.start(),
-    stop: () => ingress?.close(),
+    stop: () => ingress?.close(context.keepsTasks),
     conditions: () => ingress?.conditions() ?? [],
   }
 }

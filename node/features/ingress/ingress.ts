@@ -19,8 +19,6 @@ export interface IngressInit
     Pick<Context, 'backend' | 'logger' | 'controllers'> {
   readonly settings: IngressSettings
   readonly routeSource: RouteSource
-  /** Tasks go on when the agent stops, and so does the ingress for a while. */
-  readonly keepsTasks: boolean
 }
 
 /** Changes come in groups. To read the table takes at most a tenth of the time. */
@@ -76,8 +74,8 @@ export class Ingress {
   }
 
   /** Resolves when the processes have ended, unless they are to go on until the next agent comes. */
-  async close(): Promise<void> {
-    await this.#workers.close(this.#init.keepsTasks)
+  async close(keepsTasks: boolean): Promise<void> {
+    await this.#workers.close(keepsTasks)
   }
 
   /** The view must be there. */

@@ -249,6 +249,11 @@ export interface ContainerEngine {
   /** A time that parts the lines of a running task from those of its earlier runs. Undefined if there were none. */
   restartedAt(ref: TaskRef): Promise<number | undefined>
   tidy(policy: TidyPolicy): Promise<void>
+  /**
+   * Calls `stopAll`, unless containers outlive the engine. Those that end meanwhile count as lost, whatever their exit
+   * code, and starts wait until the engine is back.
+   */
+  beforeShutdown(stopAll: () => Promise<void>): Promise<void>
   /** Rejects with the code `image-missing` if the engine neither has the image nor gets it. */
   lookAtImage(name: string, mayPull: boolean): Promise<ImageFacts>
   /** Asks the registry what the tag stands for. Resolves with null for a local image. Rejects with a RuntimeFailure. */

@@ -6,6 +6,7 @@
 import { isIP } from 'node:net'
 import type { ContainerCreateOptions, HostConfig } from 'dockerode'
 import type { DockerSpec } from '../../../../protocol/records/job/docker.ts'
+import { durationMs } from '../../../../protocol/records/job/duration.ts'
 import { isPublished, type PortSpec, type TaskSpec } from '../../../../protocol/records/job/task.ts'
 import { isWildcard } from '../../../cluster/machine/interfaces.ts'
 import { boundsOf, cpuPeriodUs } from '../limits/bounds.ts'
@@ -60,6 +61,7 @@ export function containerOptions(
     readonly image?: string | undefined
     /** Mounts depend on it. */
     readonly engine?: EngineInfo | undefined
+    readonly slice?: string | undefined
   } = {},
 ): ContainerCreateOptions {
   const { resolver, volumes = [], group, lent, engine } = given
@@ -83,6 +85,8 @@ export function containerOptions(
     ...(spec.user !== undefined && { User: spec.user }),
     ...(spec.directory !== undefined && { WorkingDir: spec.directory }),
     ...(task.spec.stopSignal && { StopSignal: task.spec.stopSignal }),
+    // The engine goes by this when it stops the container without the agent.
+    StopTimeout: Math.ceil(durationMs(task.spec.stopGrace) / 1000),
     ...(spec.stdin && { OpenStdin: true, StdinOnce: spec.stdin === 'once' }),
     ...(spec.tty && { Tty: true }),
     Env: Object.entries({
@@ -96,6 +100,7 @@ export function containerOptions(
     ...(!group && hostnameOf(spec)),
     HostConfig: {
       ...own,
+      ...(given.slice && { CgroupParent: given.slice }),
       ...network,
       ...(!group && hostsOf(spec)),
       ...(group && spec.sharesProcesses && { PidMode: group, Init: false }),
@@ -113,6 +118,7 @@ export function holderOptions(
   given: Pick<Attachments, 'bridge'> & {
     readonly image: string
     readonly resolver: string | undefined
+    readonly slice?: string | undefined
   },
 ): ContainerCreateOptions {
   const { image, resolver, bridge } = given
@@ -134,6 +140,7 @@ export function holderOptions(
       ...hostsOf(task.spec.docker!),
       // It is the first process of all tasks then, and has to reap their zombies.
       ...(task.spec.docker!.sharesProcesses && { Init: true }),
+      ...(given.slice && { CgroupParent: given.slice }),
       CapDrop: ['ALL'],
       LogConfig: { Type: 'none', Config: {} },
     },

@@ -20,7 +20,7 @@ import { ask, infoOf, inspect, inspectImage, removeContainer } from './engine/en
 import { statusOf } from './engine/failure.ts'
 import { containerName, previousName, readLabels } from './engine/labels.ts'
 import { fillFromImage } from './engine/volumes.ts'
-import { hasAddresses } from './examine.ts'
+import { hasAddresses, sliceFor } from './examine.ts'
 import type { GroupNetworks } from './group-networks.ts'
 import { healthCommandOf } from './health-command.ts'
 import type { Images } from './images/images.ts'
@@ -137,9 +137,10 @@ export class ContainerCreator {
       if (![...taken, ...written].includes(file.target)) mounts.push(file)
     }
     const pinned = attached.signed ?? (await this.#pinned(task, signal))
-    const engine =
-      mounts.length > 0 || task.spec.docker!.tmpfs ? await infoOf(this.#docker) : undefined
-    const given = { ...attached, engine, resolver, volumes: mounts, image: loaded ?? pinned }
+    const needsInfo = mounts.length > 0 || task.spec.docker!.tmpfs
+    const engine = needsInfo ? await infoOf(this.#docker) : undefined
+    const slice = await sliceFor(this.#docker, engine)
+    const given = { ...attached, engine, slice, resolver, volumes: mounts, image: loaded ?? pinned }
     const options = containerOptions(task, this.#settings, given)
     const { pull, image } = task.spec.docker!
     if (pinned !== attached.signed) options.Labels = { ...options.Labels, [tagLabel]: image }
@@ -299,7 +300,7 @@ export function cancelled(): RuntimeFailure {
 }
 
 /** Waits for a pull until the signal. The pull itself goes on, as another task may wait for the same image. */
-async function unlessCancelled<T>(pulling: Promise<T>, signal: AbortSignal): Promise<T> {
+export async function unlessCancelled<T>(pulling: Promise<T>, signal: AbortSignal): Promise<T> {
   const { promise, reject } = Promise.withResolvers<never>()
   const onAbort = (): void => reject(cancelled())
   signal.addEventListener('abort', onAbort, { once: true })

@@ -15,6 +15,7 @@ import type { AllocationId } from '../../../../protocol/base/id.ts'
 import type { ObservedTask } from '../../../../protocol/contract/event.ts'
 import { wishesOfTask } from '../../../../protocol/placement/fit/policy/wishes.ts'
 import type { FilesReport } from '../../../base/archive/task.ts'
+import { within } from '../../../base/within.ts'
 import { killedCode, wasNotRunning } from '../exit.ts'
 import { archiveOfTexts, type CopyFrom, type CopyTo } from '../files.ts'
 import { NodePolicy } from '../policy/node-policy.ts'
@@ -40,12 +41,14 @@ import { variablesOf } from '../secret-variables.ts'
 import { endedMeanwhile, type Session } from '../session.ts'
 import { bridgesOf } from './bridges.ts'
 import type { ContainerSettings } from './container.ts'
-import { ContainerCreator, cancelled } from './create.ts'
+import { ContainerCreator, cancelled, unlessCancelled } from './create.ts'
 import {
   ask,
   connectDocker,
   type EngineAddress,
+  infoOf,
   inspect,
+  isLocal,
   isRunningState,
   listOurs,
   placeOf,
@@ -93,6 +96,9 @@ interface Starting {
   hasEnded: boolean
 }
 
+/** Starts wait this long for an engine that has announced its stop. Then they are tried, and fail if it is away. */
+const restartMs = 30_000
+
 export function createDockerRuntime(options: DockerRuntimeOptions): Runtime {
   return new DockerRuntime(options)
 }
@@ -116,6 +122,9 @@ class DockerRuntime implements Runtime {
   /** Counts what the engine said, pings apart. */
   #signsOfLife = 0
   #isClosed = false
+  /** Set from when the engine announces its stop until it is back. */
+  #restart: Promise<void> | undefined
+  #onBack: (() => void) | undefined
 
   constructor(options: DockerRuntimeOptions) {
     this.#docker = connectDocker(options)
@@ -146,6 +155,7 @@ class DockerRuntime implements Runtime {
       closeNetwork: (allocation) => this.#networks.close(allocation),
       ...reachInto(this.#docker, (ref) => this.#runningId(ref), this.#policy),
       tidy: (policy) => tidier.tidy(policy),
+      beforeShutdown: (stopAll) => this.#beforeShutdown(stopAll),
       lookAtImage: (name, mayPull) => this.#images.lookAt(name, mayPull),
       digestOf: (task) => this.#images.digestOf(task),
       removeVolume: (name) => removeVolume(this.#docker, options.nodeId, name),
@@ -154,9 +164,30 @@ class DockerRuntime implements Runtime {
       docker: this.#docker,
       node: options.nodeId,
       onEnded: (id, ref) => this.#onEnded(id, ref),
-      onConnected: () =>
-        void Promise.allSettled([this.#known.checkAll(), this.#networks.checkAll()]),
+      onConnected: () => {
+        this.#onBack?.()
+        void Promise.allSettled([this.#known.checkAll(), this.#networks.checkAll()])
+      },
     })
+  }
+
+  async #beforeShutdown(stopAll: () => Promise<void>): Promise<void> {
+    if (!isLocal(this.#docker)) return
+    const { LiveRestoreEnabled, BuildahVersion, SecurityOptions } = await infoOf(this.#docker)
+    // Podman and a rootless engine are not the service that stops.
+    if (LiveRestoreEnabled || BuildahVersion || SecurityOptions?.includes('name=rootless')) return
+    const { promise: restart, resolve } = Promise.withResolvers<void>()
+    this.#restart = restart
+    this.#known.isEngineStopping = true
+    try {
+      await stopAll()
+    } finally {
+      this.#known.isEngineStopping = false
+      this.#onBack = resolve
+      void within(restart, restartMs, resolve).then(() => {
+        if (this.#restart === restart) this.#restart = undefined
+      })
+    }
   }
 
   async available(): Promise<boolean> {
@@ -185,6 +216,7 @@ class DockerRuntime implements Runtime {
   }
 
   async #start(task: TaskStart, signal: AbortSignal): Promise<TaskStarted> {
+    if (this.#restart) await unlessCancelled(this.#restart, signal)
     this.#events.connect()
     const known = this.#known.get(task)
     // A person may have removed the container.
@@ -235,6 +267,7 @@ class DockerRuntime implements Runtime {
     await this.#cancelStart(ref)
     const known = await this.#known.find(ref)
     if (known === undefined || known.exit !== undefined) return known?.exit ?? wasNotRunning
+    known.isStopping = true
     await stopContainer(this.#docker, known.id, graceMs)
     // We have ended it ourselves, so there is no cause to wait for.
     const exit = await this.#known.settle(known, inspect)

@@ -3,9 +3,11 @@
 import { readFile } from 'node:fs/promises'
 import type Docker from 'dockerode'
 import { Cgroup } from '../cgroup.ts'
+import { hasSlice, sliceName } from '../limits/slice.ts'
 import type { EngineBridge, TaskFacts } from '../runtime.ts'
 import { variablesOf } from '../secret-variables.ts'
-import { ask, inspect, isLocal } from './engine/engine.ts'
+import type { EngineInfo } from './engine/answers.ts'
+import { ask, infoOf, inspect, isLocal } from './engine/engine.ts'
 import { ignoreStatus } from './engine/failure.ts'
 import { boundLabel } from './engine/labels.ts'
 import type { KnownContainer } from './known-containers.ts'
@@ -71,6 +73,14 @@ export async function bridgeOf(docker: Docker): Promise<EngineBridge | undefined
   // An engine with `--iptables=false` switches masquerading off.
   const hasRules = options['com.docker.network.bridge.enable_ip_masquerade'] === 'true'
   return name === undefined ? undefined : { name, hasRules }
+}
+
+/** The slice for new containers. Only an engine that asks this machine's systemd for control groups can use it. */
+export async function sliceFor(docker: Docker, known?: EngineInfo): Promise<string | undefined> {
+  if (!hasSlice() || !isLocal(docker)) return undefined
+  const { CgroupDriver, SecurityOptions } = known ?? (await infoOf(docker))
+  const canUse = CgroupDriver === 'systemd' && !SecurityOptions?.includes('name=rootless')
+  return canUse ? sliceName : undefined
 }
 
 /** Whether the container was made with the addresses that its node has now. It keeps those for good. */

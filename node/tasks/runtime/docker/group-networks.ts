@@ -20,7 +20,7 @@ import {
   stopContainer,
 } from './engine/engine.ts'
 import { allocationOf, holderName, isHolder } from './engine/labels.ts'
-import { hasAddresses } from './examine.ts'
+import { hasAddresses, sliceFor } from './examine.ts'
 import type { Images } from './images/images.ts'
 import type { KnownContainers } from './known-containers.ts'
 import { connectLoopback } from './loopback.ts'
@@ -90,6 +90,7 @@ export class GroupNetworks {
       image: await this.#images.idle(),
       resolver: await resolverFor(task, this.#docker),
       bridge: (await task.network)?.bridge,
+      slice: await sliceFor(this.#docker),
     }
     const options = holderOptions(task, this.#settings, given)
     return (await ask('network-failed', this.#docker.createContainer(options))).id

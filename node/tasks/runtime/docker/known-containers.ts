@@ -29,11 +29,20 @@ export interface KnownContainer {
   exit: TaskExit | undefined
   /** Why the agent has killed it, which the engine cannot know. */
   killedFor?: Reason
+  /** The agent has asked the engine to stop it, which may end in a SIGKILL. */
+  isStopping?: boolean
   /** The cores on which it runs, as the engine was told. */
   cores: string | undefined
 }
 
+/** It has no exit code, because a batch that answers its stop signal with 0 has not done its work. */
+const stoppedWithEngine: TaskExit = {
+  exitCode: null,
+  reason: { code: 'container-lost', message: 'was stopped because Docker stopped' },
+}
+
 export class KnownContainers {
+  isEngineStopping = false
   readonly #docker: Docker
   readonly #node: string
   readonly #onExit: ExitListener
@@ -143,8 +152,9 @@ export class KnownContainers {
     if (known.exit !== undefined) return known.exit
     const found = await look(this.#docker, known.id)
     if (found?.State.Running) return undefined
+    if (this.isEngineStopping) return this.#conclude(known, stoppedWithEngine)
     return this.#conclude(known, {
-      ...exitOf(found),
+      ...exitOf(found, known.isStopping),
       ...(known.killedFor && { reason: known.killedFor }),
     })
   }

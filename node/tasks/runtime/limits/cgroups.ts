@@ -8,15 +8,16 @@
  * well. The number of processes is limited against fork bombs.
  *
  * The groups are `<root>/starling-<node>/<allocation>.<task>`, in version 1 once for each controller. Those of spare
- * shells have other names (process/spare-shell.ts). They are at the root so that a service manager that stops the agent
- * does not stop its tasks too.
+ * shells have other names (process/spare-shell.ts). The root is the slice of the tasks (slice.ts), or else that of the
+ * hierarchy. So a service manager that stops the agent does not stop its tasks too.
  */
-import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { mkdir, readdir, rmdir } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import type { Request } from '../../../../protocol/records/job/resources.ts'
 import { Cgroup, readText, removeGroup } from '../cgroup.ts'
 import { type Bounds, boundsOf, cpuPeriodUs } from './bounds.ts'
+import { hasSlice, protectSum, sliceDirectory } from './slice.ts'
 
 /** A machine has 32,768 process ids by default, so eight fork bombs fit. */
 export const processesMax = 4096
@@ -27,6 +28,8 @@ export type Limits = 'cgroup1' | 'cgroup2' | 'none'
 interface Hierarchy {
   readonly controllers: readonly string[]
   readonly root: string
+  /** Where an earlier agent may have made its groups. Their tasks stay there until they end. */
+  readonly formerRoot?: string
 }
 
 export interface Mount {
@@ -35,6 +38,7 @@ export interface Mount {
   readonly controllers: readonly string[]
 }
 
+const neededControllers = ['memory', 'cpu', 'pids']
 const usedControllers = ['memory', 'cpu', 'cpuacct', 'pids', 'cpuset']
 
 /** Finds the hierarchies in /proc/self/mounts. */
@@ -49,8 +53,8 @@ export function parseMounts(mounts: string): Mount[] {
 }
 
 /**
- * The weight in version 2, from 1 to 10,000. Recent container runtimes use a curve instead. Weights count only among
- * sibling groups, and no container is a sibling of a process task, so this stays linear and keeps the ratios.
+ * The weight in version 2, from 1 to 10,000. Recent container runtimes use a curve instead. This stays linear, and
+ * so keeps the ratios between processes.
  */
 export function cpuWeight(shares: number): number {
   return 1 + Math.floor(((shares - 2) * 9999) / 262_142)
@@ -117,14 +121,16 @@ export class Cgroups {
       if (error.code !== 'EEXIST' && error.code !== 'ENOENT') throw error
       group.killAll()
       await removeGroup(directory)
+      // systemd removes the empty groups of a slice that somebody stops.
+      if (error.code === 'ENOENT' && this.limits === 'cgroup2')
+        enableUnified(this.#hierarchies[0]!.root, this.#parent, neededControllers)
       await mkdir(directory, { recursive: true })
     })
   }
 
   /** Removes the groups of unknown tasks. An agent that died while it started a task may have left one. */
   async sweep(isKnown: (name: string) => boolean): Promise<void> {
-    const parents = this.#hierarchies.map(({ root }) => join(root, this.#parent))
-    for (const parent of parents)
+    for (const parent of this.#parents())
       for (const entry of await readdir(parent, { withFileTypes: true }).catch(() => [])) {
         if (!entry.isDirectory() || isKnown(entry.name)) continue
         new Cgroup([join(parent, entry.name)]).killAll()
@@ -134,8 +140,14 @@ export class Cgroups {
 
   /** Does nothing where groups are left. */
   async removeParents(): Promise<void> {
-    for (const { root } of this.#hierarchies)
-      await rmdir(join(root, this.#parent)).catch(() => undefined)
+    for (const parent of this.#parents()) await rmdir(parent).catch(() => undefined)
+  }
+
+  #parents(): string[] {
+    const roots = this.#hierarchies.flatMap(({ root, formerRoot }) =>
+      [root, formerRoot ?? []].flat(),
+    )
+    return roots.map((root) => join(root, this.#parent))
   }
 }
 
@@ -173,13 +185,6 @@ function settingsOf(limits: Limits, bounds: Bounds): { [controller: string]: Set
   }
 }
 
-/** In version 2 the soft limits of groups count only up to that of their parent. */
-function protectSum(parent: string): void {
-  const groups = readdirSync(parent, { withFileTypes: true }).filter((each) => each.isDirectory())
-  const soft = groups.map(({ name }) => Number(readText(join(parent, name), 'memory.low') ?? 0))
-  writeFileSync(join(parent, 'memory.low'), String(soft.reduce((sum, each) => sum + each, 0)))
-}
-
 /**
  * Takes 15 µs, since the file is only in the memory of the kernel. With a thread it would take ten times as long. Not
  * every kernel accounts for swap, has soft limits in version 1, or has idle groups, which came with Linux 5.15.
@@ -193,7 +198,17 @@ function writeSetting(file: string, value: string | number): void {
 export function detectCgroups(parent: string, pins = false): Cgroups {
   const mounts = parseMounts(readText('/proc/self', 'mounts') ?? '')
   const unified = mounts.find((mount) => mount.version === 2)
-  if (unified && enableUnified(unified.path, parent, ['memory', 'cpu', 'pids'])) {
+  if (unified && hasSlice() && enableUnified(sliceDirectory, parent, neededControllers)) {
+    if (pins && enableUnified(unified.path, basename(sliceDirectory), ['cpuset']))
+      enableUnified(sliceDirectory, parent, ['cpuset'])
+    const hierarchy = {
+      controllers: usedControllers,
+      root: sliceDirectory,
+      formerRoot: unified.path,
+    }
+    return new Cgroups('cgroup2', [hierarchy], parent)
+  }
+  if (unified && enableUnified(unified.path, parent, neededControllers)) {
     if (pins) enableUnified(unified.path, parent, ['cpuset'])
     return new Cgroups('cgroup2', [{ controllers: usedControllers, root: unified.path }], parent)
   }

@@ -73,6 +73,8 @@ const infoSchema = having({
   DriverStatus: maybe(many(many(unlimitedText))),
   Containerd: maybe(having({ Address: text })),
   SecurityOptions: texts,
+  CgroupDriver: text,
+  LiveRestoreEnabled: flag,
   /** Only Podman has it. */
   BuildahVersion: text,
   IndexServerAddress: orElse(unlimitedText, ''),

@@ -168,7 +168,10 @@ function isCauseUnknown({ State, HostConfig }: Docker.ContainerInspectInfo): boo
 }
 
 /** How and why a container has ended that does not run any more. Undefined stands for a removed one. */
-export function exitOf(found: Docker.ContainerInspectInfo | undefined): TaskExit {
+export function exitOf(
+  found: Docker.ContainerInspectInfo | undefined,
+  wasStopped = false,
+): TaskExit {
   if (!found)
     return {
       exitCode: null,
@@ -176,7 +179,11 @@ export function exitOf(found: Docker.ContainerInspectInfo | undefined): TaskExit
     }
   const { ExitCode, OOMKilled } = found.State
   const memory = Math.floor((found.HostConfig.Memory ?? 0) / bytesPerMib)
-  return describeExit({ code: ExitCode, outOfMemory: OOMKilled, memory })
+  const exit = describeExit({ code: ExitCode, outOfMemory: OOMKilled, memory })
+  if (wasStopped || !isCauseUnknown(found)) return exit
+  // systemd may remove the control group before the engine has read that the kernel killed the container.
+  const message = `${exit.reason.message}, perhaps out of memory (${memory} MiB)`
+  return { ...exit, reason: { ...exit.reason, message } }
 }
 
 /** The states are those of listed containers. */
