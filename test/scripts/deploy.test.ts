@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { parse } from 'yaml'
 import { withGpus } from '../../node/tasks/runtime/resources/offer.ts'
 import { usualRange } from '../../protocol/discovery/address-range.ts'
 import { skipIf } from '../skip.ts'
@@ -17,6 +18,18 @@ test('droplets are in a VPC outside the addresses of services', () => {
   assert.match(read('main'), /vpc_uuid = .*digitalocean_vpc\.machines/)
   const [, network] = /"ip_range" \{[^}]*default += "([\d.]+)\/20"/.exec(read('variables'))!
   assert.not.ok(usualRange.includes(network!))
+})
+
+test('cloud-init installs what the mesh needs, and Terraform founds a cluster with it', () => {
+  const { packages } = parse(readFileSync('scripts/deploy/cloud-init.yaml', 'utf8'))
+  for (const name of ['iproute2', 'nftables', 'wireguard-tools'])
+    assert.ok(packages.includes(name), name)
+  for (const cloud of readdirSync('scripts/deploy/terraform')) {
+    const read = (name: string) =>
+      readFileSync(`scripts/deploy/terraform/${cloud}/${name}.tf`, 'utf8')
+    assert.match(read('main'), /mesh = var\.mesh \? "--mesh".*join_token == null \? local\.mesh/s)
+    assert.match(read('variables'), /"mesh" \{[^}]*default += true/)
+  }
 })
 
 skipIf(process.platform !== 'linux' && 'the service needs Linux', test)(

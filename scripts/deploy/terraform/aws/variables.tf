@@ -15,6 +15,12 @@ variable "machines" {
   default     = 1
 }
 
+variable "mesh" {
+  description = "Whether a new cluster has the mesh. Without it the ports of tasks are open and unencrypted."
+  type        = bool
+  default     = true
+}
+
 variable "join_token" {
   description = "The token that `starling join-command` prints on a machine of the cluster."
   type        = string

@@ -8,12 +8,14 @@ terraform {
 }
 
 locals {
-  join = var.join_token == null ? "" : "--join ${var.join} --join-token ${var.join_token}"
+  # The first machine decides on the mesh, and the others follow the cluster.
+  mesh = var.mesh ? "--mesh" : ""
+  join = var.join_token == null ? local.mesh : "--join ${var.join} --join-token ${var.join_token}"
   # The first address of a droplet is its public one, so the shell of cloud-init asks for the private one.
   address = "$(curl -fsS http://169.254.169.254/metadata/v1/interfaces/private/0/ipv4/address)"
 }
 
-# The default VPC of some regions is within 10.96.0.0/12, which Starling uses for the addresses of services.
+# The default VPC of some regions is within 10.96.0.0/12 or 10.112.0.0/12, Starling's usual ranges for services and the mesh.
 resource "digitalocean_vpc" "machines" {
   count    = var.vpc_uuid == null ? 1 : 0
   name     = var.name

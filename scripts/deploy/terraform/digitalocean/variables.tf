@@ -15,6 +15,12 @@ variable "machines" {
   default     = 1
 }
 
+variable "mesh" {
+  description = "Whether a new cluster has the mesh. Without it the ports of tasks are open and unencrypted."
+  type        = bool
+  default     = true
+}
+
 variable "join_token" {
   description = "The token that `starling join-command` prints on a machine of the cluster."
   type        = string
@@ -60,7 +66,7 @@ variable "machine_type" {
 }
 
 variable "ip_range" {
-  description = "The addresses of the new VPC. They must overlap neither 10.96.0.0/12 nor another VPC of the account."
+  description = "The addresses of the new VPC. Keep them outside 10.96.0.0/12, 10.112.0.0/12 and every other VPC of the account."
   type        = string
   default     = "10.66.0.0/20"
 }

@@ -7,7 +7,9 @@ terraform {
 }
 
 locals {
-  join = var.join_token == null ? "" : "--join gce:${var.name} --join-token ${var.join_token}"
+  # The first machine decides on the mesh, and the others follow the cluster.
+  mesh = var.mesh ? "--mesh" : ""
+  join = var.join_token == null ? local.mesh : "--join gce:${var.name} --join-token ${var.join_token}"
 }
 
 resource "google_compute_firewall" "machines" {

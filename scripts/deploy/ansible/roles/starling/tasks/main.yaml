@@ -11,13 +11,44 @@
       | map(attribute='inventory_hostname') | list }}
     starling_options: >-
       --from {{ starling_release | quote }}
-      {% for name, value in starling_settings.items() %} --{{ name }} {{ value | string | quote }}{% endfor %}
+      {% if starling_mesh | bool and inventory_hostname == starling_member and not starling_cluster.stat.exists %}
+      --mesh on{% endif %}
+      {% for name, value in starling_settings.items() %}
+      --{{ name }} {{ (value | ternary('on', 'off') if value is boolean else value) | string | quote }}{% endfor %}
 
 - name: Refuse to found a second cluster
   ansible.builtin.assert:
     that: starling_member not in starling_new or starling_new | length == ansible_play_hosts | length
     fail_msg: Other machines are in a cluster, and {{ starling_member }} is not. Set starling_member to one of them.
     quiet: true
+
+- name: Provide what the mesh needs
+  when: starling_mesh | bool
+  block:
+    - name: Look for its programs
+      ansible.builtin.shell: command -v ip && command -v nft && command -v wg
+      register: starling_programs
+      changed_when: false
+      failed_when: false
+      check_mode: false
+
+    - name: Find the package manager
+      ansible.builtin.setup:
+        gather_subset: ["!all", "!min", pkg_mgr]
+      when: starling_programs.rc != 0
+
+    # Debian's wireguard-tools recommends a kernel.
+    - name: Install them with apt
+      ansible.builtin.apt:
+        name: [conntrack, iproute2, nftables, wireguard-tools]
+        install_recommends: false
+        update_cache: true
+      when: starling_programs.rc != 0 and ansible_facts.pkg_mgr == 'apt'
+
+    - name: Install them with another package manager
+      ansible.builtin.package:
+        name: [conntrack-tools, iproute, nftables, wireguard-tools]
+      when: starling_programs.rc != 0 and ansible_facts.pkg_mgr != 'apt'
 
 # An agent may be restarted here, so the machines take turns.
 - name: Install or upgrade Starling on the members
