@@ -2,7 +2,7 @@
 # Installs, upgrades or removes Starling on a machine with systemd. docs/operations/install.md explains it.
 set -eu
 usage='usage: sh install.sh [--from DIR|URL] [--format deb|rpm|run] [--unprivileged] [--no-start] [--downgrade] [--SETTING VALUE]...
-       sh install.sh --uninstall
+       sh install.sh --firewall | --uninstall
 
 --from          where the files of a release are (default: the directory of this script)
 --format        which of them to install (default: deb or rpm where the machine uses them, and otherwise run)
@@ -10,6 +10,7 @@ usage='usage: sh install.sh [--from DIR|URL] [--format deb|rpm|run] [--unprivile
 --no-start      start the agent only at the next boot, as in an image of a machine
 --downgrade     install this release also if the machine has a later one
 --SETTING       any option of "starling agent", such as --join; it is written into /etc/starling/agent.yaml
+--firewall      print the commands that the firewall of this machine needs, and change nothing
 --uninstall     end all tasks of this machine, and delete the program, its settings and ALL ITS DATA, volumes included'
 config=/etc/starling/agent.yaml
 current=/opt/starling/current
@@ -129,18 +130,59 @@ start_agent() {
 $(journalctl --lines 6 --output cat --identifier starling)"
 }
 
+setting() { sed -n "s/^$1: *//p" $config 2>/dev/null | sed 's/ *#.*//' | tr -d "\"'"; }
+
+# Prints FAMILY TABLE CHAIN of the filter chains at this hook, except those of Starling, Docker, firewalld and iptables.
+own_chains() {
+  nft list chains 2>/dev/null | awk -v hook="$1" '$1 == "table" { family = $2; table = $3 } $1 == "chain" { chain = $2 }
+    $2 == "filter" && $4 == hook && family ~ /^(inet|ip)$/ && table !~ /^(starling|docker|firewalld)/ &&
+      (family == "inet" || chain != toupper(hook)) { print family, table, chain }'
+}
+
+# The rules name interfaces, so they hold whichever address ranges the cluster has. docs/operations/firewalls.md has them too.
+print_firewall() {
+  port=$(setting listen | sed -n 's/.*:\([0-9][0-9]*\)$/\1/p') && port=${port:-4601} && relay=$((port + 1))
+  echo "# A firewall must accept $port/tcp, $port/udp and $relay/tcp, and the interfaces starling*, stv* and docker0."
+  if has ufw; then
+    echo "ufw allow $port && ufw allow $relay/tcp"
+    for link in starling+ stv+ docker0; do echo "ufw allow in on $link && ufw route allow in on $link"; done
+  fi
+  if has firewall-cmd; then
+    echo "firewall-cmd --permanent --add-port=$port/tcp --add-port=$port/udp --add-port=$relay/tcp"
+    echo 'firewall-cmd --permanent --zone=trusted --add-interface=starling+ --add-interface=stv+'
+    echo 'firewall-cmd --reload'
+  fi
+  for hook in input forward; do
+    own_chains $hook | while read -r chain; do
+      echo "# Also add these rules to the chain \"$chain\" in your nftables.conf, or the next reload removes them."
+      for link in 'starling*' 'stv*' docker0; do echo "nft 'insert rule $chain iifname \"$link\" accept'"; done
+      case $hook in
+        input) set -- "tcp dport { $port, $relay }" "udp dport $port" ;;
+        forward) set -- 'ct state established,related' 'oifname "stv*" ct status dnat' 'oifname "docker0" ct status dnat' ;;
+      esac
+      for match; do echo "nft 'insert rule $chain $match accept'"; done
+    done
+  done
+  case $(setting mesh),$(setting mesh-tunnel) in
+    *,none) echo '# Without a tunnel, also accept input and forwarding from the range that "starling mesh" shows.' ;;
+    on,* | true,*) ;;
+    *)
+      echo '# In a cluster without the mesh, the other machines must also reach the ports of tasks, and nobody else should:'
+      if has ufw; then echo '#   ufw allow from THEIR_NETWORK'; fi
+      if has firewall-cmd; then echo '#   firewall-cmd --permanent --zone=trusted --add-source=THEIR_NETWORK && firewall-cmd --reload'; fi
+      own_chains input | sed 's/.*/#   nft insert rule & ip saddr THEIR_NETWORK accept/'
+      echo '# Docker then opens the ports of containers to all, past a firewall. docs/operations/firewalls.md has rules against that.'
+      ;;
+  esac
+}
+
 print_hints() {
   echo 'Root can use the command starling as it is. Other users and the console need a token: see "starling token --help".'
   has ip || echo 'Install iproute2 (iproute on Red Hat), or services have no addresses on this machine.'
   has dockerd || echo 'Install Docker if this machine is to run containers.'
-  grep -q '^listen:' $config || { echo 'Other machines cannot reach this one. For a cluster add --listen 0.0.0.0:4601.' && return; }
-  echo 'Let the other machines, and nobody else, reach 4601/tcp and 20000-29999/tcp and udp, unless you set other ports.'
-  echo 'With the mesh they need only 4601/tcp, 4601/udp and 4602/tcp, and this machine needs nftables and wireguard-tools.'
-  if has ufw; then echo '  ufw allow from THEIR_NETWORK && ufw allow in on docker0'; fi
-  if has firewall-cmd; then
-    echo '  firewall-cmd --permanent --zone=trusted --add-source=THEIR_NETWORK && firewall-cmd --reload'
-  fi
-  if has dockerd; then echo 'Docker opens the ports of containers to all, past a firewall. docs/operations/firewalls.md has rules against that.'; fi
+  { has nft && has wg; } || echo 'Install nftables and wireguard-tools if the cluster has the mesh.'
+  grep -q '^listen:' $config || echo 'Other machines cannot reach this one. For a cluster add --listen 0.0.0.0:4601.'
+  print_firewall
 }
 
 install_all() {
@@ -170,16 +212,42 @@ erase() {
   rm -rf --one-file-system "$1" 2>/dev/null || echo "$1 itself is still there, as when a disk is mounted at it." >&2
 }
 
+# Prints the pids of the agent and the tasks that use the data directory. install.sh, starling-service and the deb's
+# postrm have the same text, because each must work without the others.
+data_users() {
+  # shellcheck disable=SC2012 # BusyBox's find cannot match the targets of links.
+  ls -ln /proc/[0-9]*/fd/ 2>/dev/null | awk '/^\/proc/ { split($0, path, "/") }
+    match($NF, "(journal/LOCK|allocations/[^/]*/[^/]*/exit)$") { print path[3], $(NF - 2), substr($NF, RSTART) }' |
+    while read -r pid fd name; do
+      # Another agent of this machine has other files under the same names.
+      own=$(stat -c %d:%i "/var/lib/starling/$name" 2>/dev/null) || continue
+      [ "$own" != "$(stat -L -c %d:%i "/proc/$pid/fd/$fd" 2>/dev/null)" ] || echo "$pid"
+    done
+  cluster=$(cat /var/lib/starling/cluster 2>/dev/null) || return 0
+  grep -ls STARLING_ALLOCATION= /proc/[0-9]*/environ | cut -d/ -f3 | while read -r pid; do
+    id=$(grep -soE '[0-9a-f]{64}' "/proc/$pid/cgroup" | tail -n 1)
+    [ -z "$id" ] || grep -qs "$id" /proc/self/cgroup || echo "$id $pid"
+  done | sort -u -k1,1 | while read -r id pid; do
+    # A container counts unless Docker's files say that it belongs to another cluster.
+    labels=/var/lib/docker/containers/$id/config.v2.json
+    if [ ! -e "$labels" ] || grep -qF "\"starling.cluster\":\"$cluster\"" "$labels"; then echo "$pid"; fi
+  done
+}
+
 uninstall() {
-  if has dpkg && dpkg --status starling >/dev/null 2>&1; then dpkg --purge starling; fi
+  if has dpkg && dpkg --status starling >/dev/null 2>&1; then dpkg --remove starling; fi
   if has rpm && rpm --quiet --query starling; then rpm --erase starling; fi
   # A deb or an rpm has done this by itself.
   [ ! -e $current ] || $current/bin/starling-service retire
+  pids=$(data_users | xargs)
+  [ -z "$pids" ] || fail "no data is deleted, because an agent or its tasks still run (pids $pids). Stop them, and run this again."
+  if has dpkg && dpkg --status starling >/dev/null 2>&1; then dpkg --purge starling; fi
   for link in /usr/local/bin/starling /opt/bin/starling; do
     [ "$(readlink $link)" != $current/bin/starling ] || rm $link
   done
   if [ -e $unit.d/unprivileged.conf ]; then userdel starling; fi
-  rm -rf $unit $unit.d
+  for name in .service .slice -shutdown.service -containers.service; do rm -rf "${unit%.*}$name" "${unit%.*}$name.d"; done
+  rm -f /etc/systemd/system/docker.service.wants/starling-containers.service
   if has_systemd; then systemctl daemon-reload; fi
   for directory in /opt/starling /etc/starling /var/lib/starling; do erase $directory; done
   echo 'Starling is removed.'
@@ -191,6 +259,7 @@ uninstall() {
 [ "$(id -u)" = 0 ] || fail 'run this as root'
 umask 022
 [ "$*" != --uninstall ] || { uninstall; exit; }
+[ "$*" != --firewall ] || { print_firewall; exit; }
 work=$(mktemp -d) follower=''
 trap 'rm -rf "$work"; [ -z "$follower" ] || kill "$follower"' EXIT
 trap 'exit 1' INT TERM
@@ -206,7 +275,7 @@ while [ $# -gt 0 ]; do
     --auth) fail 'the unit sets --auth always; STARLING_AUTH in /etc/starling/agent.env changes that' ;;
     --data) fail 'the data directory is /var/lib/starling; to use another disk, mount it there' ;;
     --config | --on-stop) fail "the unit sets $1: the settings are in $config, and tasks go on when the agent stops" ;;
-    --uninstall) fail '--uninstall takes no other options' ;;
+    --firewall | --uninstall) fail "$1 takes no other options" ;;
     --*=* | [!-]* | -[!-]*) fail "$1 is not expected here; see --help" ;;
   esac
   [ $# -ge 2 ] || fail "$1 needs a value; see --help"

@@ -14,15 +14,15 @@ import { version as ownVersion } from '../node/base/version.ts'
 import { root } from './cluster/checkout.ts'
 import { commandLine, wrongUsage } from './command-line.ts'
 import { writeImage } from './release/image.ts'
-import { writeLinuxPackage, writeSingleFile } from './release/packages.ts'
+import { writeDeb, writeRpm, writeSingleFile } from './release/packages.ts'
 import { architectures, run, type Target } from './release/target.ts'
 import { bundledPackages, writeSbom } from './release/third-parties.ts'
 import { makeTree } from './release/tree.ts'
 
 const writers: { readonly [format: string]: (target: Target) => void } = {
   run: writeSingleFile,
-  deb: (target) => writeLinuxPackage(target, 'deb'),
-  rpm: (target) => writeLinuxPackage(target, 'rpm'),
+  deb: writeDeb,
+  rpm: writeRpm,
   image: writeImage,
 }
 
@@ -34,8 +34,8 @@ Makes the single file, the deb, the rpm and the container image for each archite
 SHA256SUMS. They go into DIR, which is .starling/releases/VERSION if you name none. The checkout has to be at TAG, such
 as v${ownVersion}, and have no changes. --snapshot takes it as it is, and gives it that version.
 
-It needs nfpm (go install github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.48.0), and for the image mmdebstrap. It downloads
-Node.js from npm, and the libraries of the image from Debian.
+The deb needs dpkg-deb, the rpm nfpm (go install github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.48.0), and the image
+mmdebstrap. It downloads Node.js from npm, and the libraries of the image from Debian.
 `
 
 const { values, positionals } = commandLine(usage, {

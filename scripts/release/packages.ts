@@ -1,9 +1,17 @@
 /** Packs the files of a version as the single file, as a deb and as an rpm. */
 import { hash } from 'node:crypto'
-import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import {
+  appendFileSync,
+  cpSync,
+  mkdirSync,
+  readFileSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
+import { dirname, join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { architectures, archive, run, type Target } from './target.ts'
+import { units } from './tree.ts'
 
 /**
  * The single file is a shell script with an archive behind it. A single executable application of Node.js would have to
@@ -38,49 +46,102 @@ const description = `masterless cluster orchestrator
 Every machine runs the same agent. The agents find each other, share the list
 of jobs, and agree on who runs what, as processes or in containers.`
 
-/** The package starts no agent, because one that has no settings yet would found a cluster of its own. */
-export function writeLinuxPackage(target: Target, format: 'deb' | 'rpm'): void {
-  const { version, arch, maintainer, time, tree, stem } = target
-  const home = `/usr/lib/starling/${version}`
-  const units = format === 'deb' ? '/lib/systemd/system' : '/usr/lib/systemd/system'
-  const settings = {
-    ...{ name: 'starling', version, arch: architectures[arch].debian, maintainer, description },
-    ...{ section: 'admin', priority: 'optional', license: 'Apache-2.0', mtime: time },
-    ...relations[format],
-    contents: [
-      { type: 'dir', dst: '/usr/lib/starling' },
-      { type: 'tree', src: tree, dst: home },
-      { type: 'symlink', src: '/opt/starling/current/bin/starling', dst: '/usr/bin/starling' },
-      { src: join(tree, 'systemd/starling.service'), dst: `${units}/starling.service` },
-      ...(format === 'deb' ? debianDocuments(target) : []),
-    ],
-    scripts: packageScripts(target, `${home}/bin/starling-service`),
+const command = '/opt/starling/current/bin/starling'
+const homeOf = (version: string): string => `/usr/lib/starling/${version}`
+
+export function writeDeb(target: Target): void {
+  const { version, arch, maintainer, time, tree, work, stem } = target
+  const root = join(work, 'deb')
+  const put = (path: string, content: string | Buffer, mode = 0o644): void => {
+    mkdirSync(dirname(join(root, path)), { recursive: true })
+    writeFileSync(join(root, path), content, { mode })
   }
-  const config = save(target, 'nfpm.json', JSON.stringify(settings))
-  run('nfpm', [
-    'package',
-    '--config',
-    config,
-    '--packager',
-    format,
-    '--target',
-    `${stem}.${format}`,
-  ])
+  cpSync(tree, join(root, homeOf(version)), { recursive: true })
+  mkdirSync(join(root, 'usr/bin'))
+  symlinkSync(command, join(root, 'usr/bin/starling'))
+  for (const unit of units)
+    put(`lib/systemd/system/${unit}`, readFileSync(join(tree, 'systemd', unit)))
+  for (const [path, content] of Object.entries(debianDocuments(target)))
+    put(`usr/share/${path}`, content)
+  const control = `Package: starling
+Version: ${version.replace('-', '~')}
+Section: admin
+Priority: optional
+Architecture: ${architectures[arch].debian}
+Maintainer: ${maintainer}
+Installed-Size: ${Number.parseInt(run('du', ['-sk', '--apparent-size', root]), 10)}
+Depends: ${relations.deb.depends.join(', ')}
+Recommends: ${relations.deb.recommends.join(', ')}
+Suggests: ${relations.deb.suggests.join(', ')}
+Description: ${description.replaceAll('\n', '\n ')}
+`
+  const files = run('find', [root, '-type', 'f', '-printf', '%P\n']).trim().split('\n').sort()
+  put('DEBIAN/md5sums', run('md5sum', files, { cwd: root }))
+  put('DEBIAN/control', control)
+  for (const [name, text] of Object.entries(packageScripts(version)))
+    put(`DEBIAN/${name}`, text, 0o755)
+  const env = { ...process.env, SOURCE_DATE_EPOCH: String(Math.floor(time.getTime() / 1000)) }
+  run('dpkg-deb', ['--root-owner-group', '-Zgzip', '-z6', '--build', root, `${stem}.deb`], { env })
 }
 
-/** When a package is removed and not upgraded, dpkg gives its scripts the word `remove`, and rpm the number 0. */
-function packageScripts(target: Target, service: string) {
-  const script = (name: string, text: string) => save(target, name, `#!/bin/sh\nset -e\n${text}\n`)
+export function writeRpm(target: Target): void {
+  const { version, arch, maintainer, time, tree, stem } = target
+  const { postinst, prerm, postrm } = packageScripts(version)
+  const settings = {
+    name: 'starling',
+    version,
+    arch: architectures[arch].debian,
+    maintainer,
+    description,
+    license: 'Apache-2.0',
+    mtime: time,
+    ...relations.rpm,
+    contents: [
+      { type: 'dir', dst: '/usr/lib/starling' },
+      { type: 'tree', src: tree, dst: homeOf(version) },
+      { type: 'symlink', src: command, dst: '/usr/bin/starling' },
+      ...units.map((unit) => ({
+        src: join(tree, 'systemd', unit),
+        dst: `/usr/lib/systemd/system/${unit}`,
+      })),
+    ],
+    scripts: {
+      postinstall: save(target, 'postinstall', postinst),
+      preremove: save(target, 'preremove', prerm),
+      postremove: save(target, 'postremove', postrm),
+    },
+  }
+  const config = save(target, 'nfpm.json', JSON.stringify(settings))
+  run('nfpm', ['package', '--config', config, '--packager', 'rpm', '--target', `${stem}.rpm`])
+}
+
+/**
+ * A package starts no agent, because one that has no settings yet would found a cluster of its own. When it is removed
+ * and not upgraded, dpkg gives its scripts the word `remove`, and rpm the number 0.
+ */
+export function packageScripts(version: string): Record<'postinst' | 'prerm' | 'postrm', string> {
+  const service = `${homeOf(version)}/bin/starling-service`
+  const script = (text: string) => `#!/bin/sh\nset -e\n${text}\n`
+  const [dataUsers] = /^data_users\(\) \{$.*?^\}$/ms.exec(
+    readFileSync('scripts/install.sh', 'utf8'),
+  )!
   // A disk that is mounted at the data directory is emptied, and the directory itself cannot be removed then.
   // A directory with a mount in it stays as it is, because `rm` would enter a bind mount from the same disk.
-  const purge = `for directory in /etc/starling /var/lib/starling; do
+  const purge = `[ "$1" = purge ] || exit 0
+${dataUsers}
+pids=$(data_users | xargs)
+if [ -n "$pids" ]; then
+  echo "No data is deleted, because an agent or its tasks still run (pids $pids). Stop them, and try again." >&2
+  exit 1
+fi
+for directory in /etc/starling /var/lib/starling; do
   if grep -qsF " $directory/" /proc/self/mounts; then echo "$directory stays, because something is mounted in it." >&2
   else rm -rf --one-file-system $directory || true; fi
 done`
   return {
-    postinstall: script('postinstall', `${service} use`),
-    preremove: script('preremove', `case $1 in remove | 0) ${service} retire ;; esac`),
-    postremove: script('postremove', `case $1 in purge) ${purge} ;; esac`),
+    postinst: script(`${service} use`),
+    prerm: script(`case $1 in remove | 0) ${service} retire ;; esac`),
+    postrm: script(`[ ! -d /run/systemd/system ] || systemctl daemon-reload || true\n${purge}`),
   }
 }
 
@@ -90,15 +151,11 @@ function debianDocuments(target: Target) {
   const signature = `${maintainer}  ${time.toUTCString().replace('GMT', '+0000')}`
   const heading = `starling (${version.replace('-', '~')}) stable; urgency=medium`
   const changes = `${heading}\n\n  * See the history of the repository.\n\n -- ${signature}\n`
-  const files = {
+  return {
     'doc/starling/changelog.gz': gzipSync(changes, { level: 9 }),
     'doc/starling/copyright': readFileSync('scripts/release/copyright'),
     'lintian/overrides/starling': readFileSync('scripts/release/lintian-overrides'),
   }
-  return Object.entries(files).map(([path, content], i) => ({
-    src: save(target, `document-${i}`, content),
-    dst: `/usr/share/${path}`,
-  }))
 }
 
 function save({ work }: Target, name: string, content: string | Buffer): string {

@@ -8,12 +8,19 @@ import { join } from 'node:path'
 import { architectures, nodeVersion, run, type Target } from './target.ts'
 import { licenceTexts, type NpmPackage, queryPackages } from './third-parties.ts'
 
+export const units = [
+  'starling.service',
+  'starling.slice',
+  'starling-shutdown.service',
+  'starling-containers.service',
+]
+
 const copied = {
   dist: 'dist',
   LICENSE: 'LICENSE',
   'bin/starling': 'scripts/starling',
   'bin/starling-service': 'scripts/release/starling-service',
-  'systemd/starling.service': 'scripts/release/starling.service',
+  ...Object.fromEntries(units.map((unit) => [`systemd/${unit}`, `scripts/release/${unit}`])),
   'systemd/unprivileged.conf': 'scripts/release/unprivileged.conf',
 }
 
