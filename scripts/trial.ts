@@ -33,6 +33,7 @@ import { tryPods } from './trials/pods/trial.ts'
 import { trySimulatedRebalance } from './trials/rebalance/simulated.ts'
 import { tryRebalance } from './trials/rebalance/trial.ts'
 import { tryResources } from './trials/resources/trial.ts'
+import { tryServers } from './trials/servers/trial.ts'
 import { tryServices } from './trials/services/trial.ts'
 import { trySignatures } from './trials/signatures/trial.ts'
 import { tryUpgrade } from './trials/upgrade/trial.ts'
@@ -51,6 +52,7 @@ const trials = {
   keys: tryKeys,
   peers: tryPeers,
   install: tryInstall,
+  servers: tryServers,
   upgrade: tryUpgrade,
   disasters: tryDisasters,
   doctor: tryDoctor,
@@ -109,8 +111,12 @@ install: a release is made and linted. Its files are installed, upgraded and rem
   rpm, dockerd, docker-compose, ansible-playbook, shellcheck, lintian, ansible-lint, terraform, and Ubuntu's keys in
   /usr/share/keyrings/ubuntu-archive-keyring.gpg.
   $ONLY selects parts by a pattern, and with $REUSE set it takes the releases of the last trial.
+servers: the deb is installed with the mesh on two emulated Debian machines, one with ufw and one with firewalld. All
+  kinds of tasks call each other. Then come an upgrade, a restart of Docker, a reboot with PostgreSQL, a purge and the
+  tests of the container runtime. It needs root, mmdebstrap, qemu-system-x86_64, ssh, curl, busybox and 8 GB of memory.
+  $ONLY selects among network, upgrade, docker, reboot, nftables, purge and runtime by a pattern.
 upgrade: four machines under load go from an earlier commit ($BEFORE) to this one and to a made-up next one, and back.
-  It fails if a task is restarted, a request fails or a job is lost. It needs root, systemd-nspawn, mmdebstrap and nfpm.
+  It fails if a task is restarted, a request fails or a job is lost. It needs root, systemd-nspawn, mmdebstrap and dpkg.
 disasters: a node, a rack, the majority and at last all machines are lost, and the commands in docs/operations/
   are run as they stand there. It needs root, systemd-nspawn and mmdebstrap. With $REUSE set it takes its last release.
 doctor: a cluster of three machines is broken and mended in many ways, and starling doctor has to name the cause and

@@ -477,7 +477,7 @@ tidy('each file is used by another', () => {
 tidy('test → scripts, never back', () => {
   // These find test files to run them. The recorder runs those of an earlier release, and writes test fixtures.
   const runners =
-    /^scripts\/(test\.ts|testing\/|record-release\.ts|compatibility\/stored\/record-samples\.ts)/
+    /^scripts\/(test\.ts|testing\/|trials\/servers\/steps|record-release\.ts|compatibility\/stored\/record-samples\.ts)/
   const pathIntoTests = /(?:['"`\s=]|\.\/|\}\/|\$\w+\/)test\/[\w*$]|\broot, 'test'/
   const isComment = /^\s*(\/\*|\*|\/\/|#)/
   const launchers = globSync('scripts/**/*', { withFileTypes: true })

@@ -1,0 +1,58 @@
+# shellcheck shell=bash
+# Starts and reaches the emulated machines. The current directory has image/ and files.disk. The caller is in a sealed
+# network, where it is the machines' gateway and forwards nothing.
+declare -A numbers=([ufw]=1 [firewalld]=2)
+
+make_network() {
+  ip link add lan type bridge
+  ip address add 198.51.100.254/24 dev lan
+  ip link set lan up
+}
+
+boot() {
+  local number=${numbers[$1]}
+  ip tuntap add "$1" mode tap
+  ip link set "$1" master lan up
+  cp --sparse=always image/disk "$1.disk"
+  rm -f "$1-data.disk"
+  mkfs.ext4 -q -L data "$1-data.disk" 8G >/dev/null
+  # Vector instructions, mitigations and a second core cost more to emulate than they gain.
+  local options="root=/dev/vda rw console=ttyS0 quiet mitigations=off audit=0 init_on_alloc=0 norandmaps nowatchdog"
+  options+=" net.ifnames=0 systemd.hostname=$1 ip=198.51.100.$number::198.51.100.254:255.255.255.0::eth0:none"
+  timeout 3h nice -n 5 qemu-system-x86_64 -accel tcg,tb-size=1024 -cpu Nehalem -smp 1 -m 3072 -nodefaults -display none \
+    -serial "file:$1.console" -pidfile "$1.pid" -kernel image/kernel -initrd image/initrd -append "$options" \
+    -drive "file=$1.disk,format=raw,if=virtio,cache=unsafe" -drive "file=$1-data.disk,format=raw,if=virtio,cache=unsafe" \
+    -drive file=files.disk,format=raw,if=virtio,readonly=on -device virtio-rng-pci \
+    -netdev "tap,id=lan,ifname=$1,script=no,downscript=no" \
+    -device "virtio-net-pci,netdev=lan,romfile=,mac=52:54:00:00:00:0$number" &
+  disown
+}
+
+destroy() {
+  [ ! -e "$1.pid" ] || kill "$(cat "$1.pid")"
+  rm -f "$1.pid" "$1.disk" "$1-data.disk"
+}
+
+# `on MACHINE COMMAND...` runs a command or a function of guest.sh there, as root.
+on() {
+  ssh -F none -i image/key -o BatchMode=yes -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=ERROR \
+    -o KexAlgorithms=curve25519-sha256 -o ConnectTimeout=30 -o ServerAliveInterval=20 -n "root@198.51.100.${numbers[$1]}" \
+    "$(cat "${BASH_SOURCE[0]%/*}/guest.sh"); $(printf '%q ' "${@:2}")"
+}
+
+# Waits until the machine has started with another boot id than the given one.
+await_boot() {
+  local id end=$((SECONDS + 900))
+  until id=$(on "$1" cat /proc/sys/kernel/random/boot_id 2>/dev/null) && [ "$id" != "${2:-}" ]; do
+    [ $SECONDS -lt $end ] || return 1
+    sleep 5
+  done
+  on "$1" systemctl --quiet is-system-running --wait || on "$1" systemctl --failed
+}
+
+reboot_machine() {
+  local id
+  id=$(on "$1" cat /proc/sys/kernel/random/boot_id)
+  on "$1" systemctl reboot
+  await_boot "$1" "$id"
+}
