@@ -43,6 +43,7 @@ async function startAgent(
   const agent = await cluster.add([], {
     PATH: `${directory}:${process.env.PATH}`,
     STARLING_PROGRAM: 'starling',
+    STARLING_AUTH: 'auto',
     INVOCATION_ID: 'test',
     NOTIFY_SOCKET: join(directory, 'notify'),
     ...env,
@@ -65,7 +66,7 @@ function taskOf(name: string, runtime: (command: string[]) => object): object {
 }
 
 async function run(agent: LocalAgent, job: object): Promise<void> {
-  const answer = await agent.request('PUT', '/v1/jobs/db', job)
+  const answer = await agent.request('POST', '/v1/jobs', { id: 'db', ...job })
   assert.ok(answer.ok, await answer.text())
 }
 

@@ -17,6 +17,14 @@ api() {
   curl -sSf --max-time 60 -H "Authorization: Bearer $(cat /root/token)" "http://127.0.0.1:4600/v1/$1" "${@:2}"
 }
 
+# In the emulator a reload can take longer than D-Bus waits for an answer.
+firewall-cmd() {
+  local said
+  said=$(command firewall-cmd "$@" 2>&1) && return
+  echo "$said"
+  [[ $1 == --reload && $said == *'Did not receive a reply'* ]] && await command firewall-cmd --state
+}
+
 set_up() {
   if [ "$machine" = ufw ]; then
     rm /usr/bin/firewall-cmd
@@ -35,7 +43,7 @@ set_up() {
 # Nodes in different sites have more time to answer, which they need in the emulator.
 install_starling() {
   sh /trial/1.0.0/install.sh --listen 0.0.0.0:4601 --labels "site=$machine" "$@" >/root/installer.log
-  grep -E '^(ufw|firewall-cmd|nft) ' /root/installer.log | sh -ex
+  eval "$(grep -E '^(ufw|firewall-cmd|nft) ' /root/installer.log)"
 }
 
 has_kernel_tunnel() { ip link show type wireguard | grep starling-; }

@@ -32,7 +32,7 @@ start_machine() {
 install_cluster() {
   local token
   inside ufw 'the deb is installed with --mesh, and the printed firewall commands run' install_starling --mesh &&
-    token=$(on ufw starling join-command --ttl 1h | grep -oP -- '--join-token \K\S+') &&
+    token=$(on ufw starling join-command --ttl 1h 2>>ufw.log | grep -oP -- '--join-token \K\S+') &&
     inside firewalld 'it joins, and the printed firewall commands run' \
       install_starling --join 198.51.100.1:4601 --join-token "$token" &&
     both inside "the tunnel is the kernel's WireGuard" await has_kernel_tunnel &&
