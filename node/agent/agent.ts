@@ -274,12 +274,11 @@ export class Agent {
     else this.#driver.tell({ type: 'leave-requested', keepTasks })
   }
 
-  /** By when the tasks that are known now should have ended, on the clock of `performance.now()`. */
-  tasksEndBy(leftAt: number): number {
-    if (this.#keepsTasks) return leftAt
-    // The view does not know the times of a job that was removed. A stop that is retried gets no more time.
-    const stopsMs = this.#performer.longestStopMs()
-    return leftAt + Math.max(longestStopMs(this.view()), stopsMs)
+  /** How long the tasks that are known now may take to end after `leave`. */
+  longestStopMs(): number {
+    if (this.#keepsTasks) return 0
+    // The view does not know the times of a job that was removed.
+    return Math.max(longestStopMs(this.view()), this.#performer.longestStopMs())
   }
 
   /** The core has told everybody that this agent leaves, and its tasks have ended or are kept. */

@@ -151,15 +151,15 @@ async function leave(agent: Agent, logger: Logger): Promise<void> {
   const [isShutdown] = await Promise.all([isShuttingDown(), agent.prepareToLeave()])
   if (isShutdown) logger.info('the machine shuts down, so the tasks are stopped')
   agent.leave(isShutdown)
-  const began = performance.now()
-  let deadline = began + leaveMarginMs
-  while (performance.now() < deadline) {
+  let limitMs = leaveMarginMs
+  // Time in which the agent is stalled does not count.
+  for (let waitedMs = 0; waitedMs < limitMs; waitedMs += heartbeatMs) {
     if (!agent.keepsTasks) notifySystemd(`EXTEND_TIMEOUT_USEC=${extensionMs * 1000}`, logger)
-    // An agent that has just started learns of its tasks only now.
-    deadline = Math.max(deadline, agent.tasksEndBy(began) + leaveMarginMs)
     await sleep(heartbeatMs)
+    // An agent that has just started learns of its tasks only now.
+    limitMs = Math.max(limitMs, agent.longestStopMs() + leaveMarginMs)
   }
-  exitNow(logger, `not done after ${Math.round((deadline - began) / 1000)} s`)
+  exitNow(logger, `not done after ${limitMs / 1000} s`)
 }
 
 function exitNow(logger: Logger, reason: string): never {

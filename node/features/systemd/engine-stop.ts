@@ -9,26 +9,33 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Context } from '../../api/feature.ts'
 import { Controller } from '../../base/controller/controller.ts'
+import { within } from '../../base/within.ts'
 import { endTasks } from '../../tasks/own-tasks.ts'
 
 /** An agent that was started for this purpose has to find its containers first. */
-const adoptionMs = 15_000
+const adoptionMs = 60_000
 
 export class EngineStop {
-  readonly controller = new Controller({ name: 'engine-stop', reconcile: () => this.#listen() })
+  readonly controller = new Controller({ name: 'engine-stop', reconcile: () => this.listen() })
   readonly #context: Context
   readonly #server = createServer((socket) => this.#accept(socket))
+  readonly #started = Promise.withResolvers<void>()
   #stopping: Promise<void> | undefined
 
   constructor(context: Context) {
     this.#context = context
   }
 
+  /** The view has the stored state. */
+  start(): void {
+    this.#started.resolve()
+  }
+
   close(): void {
     this.#server.close()
   }
 
-  async #listen(): Promise<void> {
+  async listen(): Promise<void> {
     if (this.#server.listening || this.#context.runtimes.engine === undefined) return
     const path = join(this.#context.dataDir, 'engine-stop.sock')
     rmSync(path, { force: true })
@@ -52,12 +59,11 @@ export class EngineStop {
 
   async #stopContainers(): Promise<void> {
     const { runtimes, view, logger, stopUnderWay } = this.#context
-    const deadline = performance.now() + adoptionMs
-    while (runtimes.unanswered().includes('docker') && performance.now() < deadline)
-      await sleep(100)
-    // People restart an engine because it hangs, and that must not wait for it.
-    if (!runtimes.kinds().includes('docker')) return
     await runtimes.engine?.beforeShutdown(async () => {
+      await within(this.#started.promise, adoptionMs, () => undefined)
+      const deadline = performance.now() + adoptionMs
+      while (runtimes.unanswered().includes('docker') && performance.now() < deadline)
+        await sleep(100)
       logger.info('Docker is about to stop, so its containers are stopped first')
       await endTasks(view(), runtimes, { onlyContainers: true, stopUnderWay })
     })

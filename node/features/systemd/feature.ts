@@ -29,6 +29,9 @@ export function systemdFeature(context: Context): Feature {
       },
       poststop: () => slice.resync(gatherMs),
     },
+    // The socket must be open when systemd hears that the agent is up. The controller retries, and reports a failure.
+    open: () => engineStop.listen().catch(() => undefined),
+    start: () => engineStop.start(),
     stop: () => engineStop.close(),
   }
 }

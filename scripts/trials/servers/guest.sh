@@ -1,7 +1,8 @@
 # shellcheck shell=bash
 # What the steps do inside a machine. A function fails with its first command that fails.
 set -eu
-machine=$(hostname)
+export NODE_COMPILE_CACHE=/var/cache/node DEBIAN_FRONTEND=noninteractive
+machine=$HOSTNAME
 kinds=(container process own bridged)
 
 # `await COMMAND...` repeats the command until it succeeds. Each try takes time from the one emulated core.
@@ -76,7 +77,7 @@ await_jobs() {
 
 # Prints the addresses at which the instances of this machine listen.
 endpoints() {
-  starling token >/root/token
+  api cluster >/dev/null 2>&1 || starling token >/root/token
   for kind in "${kinds[@]}"; do
     api "services/$kind-$machine" | grep -oP '"host":"\K[\d.]+","port":\d+' | sed 's/".*:/:/' | grep .
   done
@@ -154,15 +155,15 @@ clean_stop='hook signal network done'
 stopped_cleanly() { is "$(xargs <"$(notes_of "$1")")" "$clean_stop"; }
 
 restart_docker() {
-  local process state
+  local process state later
   process=$(pid_of process) state=$(systemctl is-active starling || true)
   clear_notes
   systemctl restart docker
-  is "$(systemctl is-active starling)" "$state"
+  later=$(systemctl is-active starling || true)
   systemctl start starling
   await_jobs
   stopped_cleanly container
-  is "$(pid_of process)" "$process"
+  is "$(pid_of process) $later" "$process $state"
 }
 
 # The unit's time limit is shorter than the container needs, so the agent has to extend it.
@@ -217,5 +218,5 @@ nothing_is_left() { is "$(leftovers || true)" ''; }
 test_runtime() {
   systemctl stop docker.socket docker containerd
   cd /trial/checkout
-  PATH=/trial:$PATH CI=true STARLING_CGROUP_DRIVER=systemd NODE_COMPILE_CACHE=/tmp/compiled timeout 20m node --no-warnings "$1"
+  PATH=/trial:$PATH CI=true STARLING_CGROUP_DRIVER=systemd timeout 20m node --no-warnings "$1"
 }

@@ -69,14 +69,16 @@ part_network() {
 
 part_upgrade() {
   both inside 'tasks are in their slice, with their limits' check_slice
-  inside ufw 'an upgrade stops nothing' stops_nothing upgrade
+  inside ufw 'an upgrade stops nothing' stops_nothing upgrade &
   inside firewalld 'a restart of all its services stops nothing' stops_nothing systemctl restart 'starling*.service'
+  wait $!
 }
 
 part_docker() {
-  inside ufw 'a restart of Docker stops the container as its job says' restart_docker
+  inside ufw 'a restart of Docker stops the container as its job says' restart_docker &
   on firewalld systemctl stop starling
   inside firewalld 'so it does while the agent is stopped' restart_docker
+  wait $!
 }
 
 check_reboot() {
