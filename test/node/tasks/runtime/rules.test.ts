@@ -170,6 +170,7 @@ test('a task as a container', () => {
     Image: 'nginx:latest',
     Cmd: ['--port', '20002', '$HOME'],
     User: '33',
+    StopTimeout: 10,
     Env: Object.entries(start.env).map(([name, value]) => `${name}=${value}`),
     Labels: {
       'starling.cluster': 'c',

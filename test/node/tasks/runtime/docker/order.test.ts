@@ -152,4 +152,22 @@ test('a command that is killed with its container does not hide the cause of the
   }
 })
 
+test('a SIGKILL without a cause names the memory limit, unless the agent has stopped the container', async () => {
+  const engine = new ScriptedEngine()
+  await engine.up()
+  const docker = connectDocker({ socketPath: engine.socketPath })
+  const known = new KnownContainers(docker, 'n', () => {})
+  const messageOf = async (allocation: string) =>
+    (await known.settle(known.get(main(allocation))!, inspect))?.reason.message
+  try {
+    for (const each of ['a', 'b']) known.addStarted(main(each), {}, (await inspect(docker, id))!)
+    known.get(main('b'))!.isStopping = true
+    engine.ending = { ExitCode: 137, OOMKilled: false }
+    assert.is(await messageOf('a'), 'killed by SIGKILL, perhaps out of memory (16 MiB)')
+    assert.is(await messageOf('b'), 'killed by SIGKILL')
+  } finally {
+    engine.down()
+  }
+})
+
 test.run()
