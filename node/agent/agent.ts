@@ -25,6 +25,7 @@ import { ControllerSet } from '../base/controller/controller-set.ts'
 import type { AgentError } from '../base/errors.ts'
 import { collectWhenCalm } from '../base/garbage.ts'
 import { type Logger, logNotification } from '../base/logger.ts'
+import { within } from '../base/within.ts'
 import { Driver } from '../cluster/driver.ts'
 import { IdentityClaim } from '../cluster/identity/identity-claim.ts'
 import type { MachineAddresses } from '../cluster/machine/addresses.ts'
@@ -32,8 +33,10 @@ import { localView } from '../cluster/machine/local-view.ts'
 import type { Network } from '../cluster/network/network.ts'
 import { Recorder, recordFile } from '../cluster/recorder.ts'
 import { DiskWatch } from '../cluster/storage/disk-watch.ts'
-import type { DataDirectory } from '../data/data-directory.ts'
+import { isUnusedCopy, noteUsed } from '../data/copied-directory.ts'
+import { type DataDirectory, revokedError } from '../data/data-directory.ts'
 import { Format1Tasks } from '../data/formats/format-1-tasks.ts'
+import { endLeftTasks } from '../tasks/left-tasks.ts'
 import { endTasks, longestStopMs } from '../tasks/own-tasks.ts'
 import { engineCare } from '../tasks/runtime/docker/care.ts'
 import { hasHostNetwork } from '../tasks/runtime/environment.ts'
@@ -81,6 +84,9 @@ export interface AgentInit {
   readonly onBug: (error: unknown, record: string) => void
 }
 
+/** An engine that hangs must not keep an agent from exiting. */
+const engineMs = 5000
+
 export class Agent {
   readonly self: MemberId
   readonly #init: AgentInit
@@ -115,6 +121,7 @@ export class Agent {
   #core: Core | undefined
   #api: Api | undefined
   #apiUrl = ''
+  #isStarted = false
   #hasBegun = false
   #revision = 0
   #isTellingOfRecords = false
@@ -197,15 +204,25 @@ export class Agent {
 
   async start(): Promise<void> {
     this.#followNotifications()
+    const { data, onStop } = this.#init.settings
+    // A start that fails must leave running tasks their network and their firewall.
+    this.#keepsTasks = true
     await this.#claim.lock()
+    if (this.#directory.roster.isRevoked(this.self)) await this.#refuseStart(revokedError(data))
     await this.#listen()
     // Nobody else can have an identity that was made just now.
     if (this.#directory.entries.length > 0) await this.#claim.ask(this.#network)
+    if (this.failure !== undefined) await this.#refuseStart(this.failure)
     const [tasks] = await Promise.all([this.#runtimes.open(), this.#featureSet.init()])
     await this.#reporter.readCapacity()
-    if (this.failure !== undefined) throw this.failure
+    if (this.failure === undefined) await noteUsed(data)
+    if (this.failure !== undefined) await this.#refuseStart(this.failure, tasks)
+    this.#keepsTasks = onStop === 'keep' || tasks.some(({ running }) => running)
     this.#core = this.#createCore()
     await this.#serve()
+    if (this.failure !== undefined) await this.#refuseStart(this.failure, tasks)
+    this.#keepsTasks = onStop === 'keep'
+    this.#isStarted = true
     void this.#begun.promise.then(() => this.#featureSet.start(this.#controllers))
     this.#driver.start(this.#core)
     this.#adopt(tasks)
@@ -213,6 +230,26 @@ export class Agent {
     this.#runControllers()
     this.#reporter.update()
     this.#logStart()
+  }
+
+  /** This agent is a duplicate, or its node was revoked. It ends what earlier agents have left running here. */
+  async #refuseStart(failure: AgentError, found?: readonly ObservedTask[]): Promise<never> {
+    this.#keepsTasks = !this.#claim.isAloneHere
+    await Promise.all([this.#stopServing(), this.#network.stop()])
+    if (this.#keepsTasks || isUnusedCopy(this.#init.settings.data)) throw failure
+    const tasks = found ?? (await this.#runtimes.open())
+    this.#keepsTasks = !(await endLeftTasks(tasks, this.#directory.entries, this.#runtimes))
+    await this.#removeBridges()
+    throw failure
+  }
+
+  async #removeBridges(): Promise<void> {
+    if (this.#keepsTasks || !this.#runtimes.kinds().includes('docker')) return
+    await within(
+      this.#runtimes.engine!.removeBridges([]).catch(() => undefined),
+      engineMs,
+      () => undefined,
+    )
   }
 
   /** Creates the core from the journal. The flight recorder gets the same input. */
@@ -289,10 +326,14 @@ export class Agent {
 
   /** Another agent keeps the identity, or this node was revoked. So it writes nothing more, and ends its tasks. */
   async #giveWay(afterMs = 0): Promise<void> {
-    if (this.#core === undefined) return
+    if (!this.#isStarted) return
+    // The tunnel and the proxies go too, unless the other agent may share them.
+    this.#keepsTasks = this.#claim.failure !== undefined && !this.#claim.isAloneHere
     this.#driver.stop()
     await Promise.all([this.#stopServing(), this.#network.stop(), sleep(afterMs)])
-    await endTasks(this.view(), this.#runtimes)
+    // A task that cannot be stopped keeps its firewall.
+    if (!(await endTasks(this.view(), this.#runtimes))) this.#keepsTasks = true
+    await this.#removeBridges()
     await this.close()
   }
 
@@ -322,7 +363,7 @@ export class Agent {
     this.#checks.close()
     await this.#network.stop()
     await this.#runtimes.close()
-    await this.#featureSet.close(this.#context.keepsTasks && !this.#providers.revocation())
+    await this.#featureSet.close(this.#keepsTasks)
     this.#claim.release()
     await this.#directory.journal.close()
     this.#recorder.close()

@@ -11,6 +11,7 @@
  */
 
 import { randomBytes } from 'node:crypto'
+import { existsSync } from 'node:fs'
 import { readlink, rm, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Infer } from '../../protocol/base/schema.ts'
@@ -36,7 +37,10 @@ export async function detectCopy(directory: string, self: string): Promise<strin
   const network = await readlink('/proc/self/ns/net').catch(() => '')
   const note = readNote(file, placeSchema)
   const isCopy = note !== undefined && note.inode !== inode
-  if (isCopy) await forgetTasks(directory)
+  if (isCopy) {
+    await forgetTasks(directory)
+    await writeFile(unusedMark(directory), '').catch(() => undefined)
+  }
   const isOwn = isCopy
     ? note.self === self && note.network === network
     : (note?.self ?? self) === self
@@ -45,6 +49,17 @@ export async function detectCopy(directory: string, self: string): Promise<strin
   // If the disk is full, the next start writes the note.
   if (text !== JSON.stringify(note)) await writeFile(file, text).catch(() => undefined)
   return groups
+}
+
+const unusedMark = (directory: string): string => join(directory, 'unused-copy')
+
+/** No agent has run tasks from such a copy. So containers with the node's label belong to the original. */
+export function isUnusedCopy(directory: string): boolean {
+  return existsSync(unusedMark(directory))
+}
+
+export async function noteUsed(directory: string): Promise<void> {
+  await rm(unusedMark(directory), { force: true }).catch(() => undefined)
 }
 
 /** Keeps the records of earlier boots. Those tasks do not run any more, and how they ended is still of interest. */

@@ -78,7 +78,6 @@ export async function openDataDirectory(
     await requireOwnCluster(settings.data, { cluster: given.cluster, keyFile: file })
     const keyring = await LiveKeyring.open(given, { directory: settings.data, file })
     const identity = await loadIdentity(settings.data)
-    if (roster.isRevoked(identity.self)) throw revokedError(settings.data)
     roster.noteJournaled(journaledCertificates(entries))
     const groups = await detectCopy(settings.data, identity.self)
     const setAside = new SetAside(settings.data)

@@ -62,19 +62,22 @@ interface EndOptions {
   readonly stopUnderWay?: (ref: TaskRef) => Promise<unknown> | undefined
 }
 
-/** Stops the tasks without the core, and sidecars last. Resolves when all have ended, or could not be ended. */
+/** Stops the tasks without the core, and sidecars last. Resolves with whether all have ended. */
 export async function endTasks(
   view: ClusterView,
   runtimes: Pick<Runtime, 'start' | 'exec' | 'stop'>,
   { onlyContainers = false, stopUnderWay }: EndOptions = {},
-): Promise<void> {
+): Promise<boolean> {
   const stop = ({ ref, graceMs, beforeStop }: OwnTask) =>
     stopUnderWay?.(ref) ?? stopTask(runtimes, ref, graceMs, graceMs > 0 ? beforeStop : undefined)
-  const stopInstance = async (tasks: readonly OwnTask[]): Promise<void> => {
-    await Promise.allSettled(tasks.filter(({ role }) => role !== 'sidecar').map(stop))
-    await Promise.allSettled(tasks.filter(({ role }) => role === 'sidecar').map(stop))
+  const stopInstance = async (tasks: readonly OwnTask[]): Promise<boolean> => {
+    const main = await Promise.allSettled(tasks.filter(({ role }) => role !== 'sidecar').map(stop))
+    const sidecars = await Promise.allSettled(
+      tasks.filter(({ role }) => role === 'sidecar').map(stop),
+    )
+    return [...main, ...sidecars].every(({ status }) => status === 'fulfilled')
   }
   const chosen = ownTasks(view).filter(({ isContainer }) => isContainer || !onlyContainers)
   const instances = Map.groupBy(chosen, ({ ref }) => ref.allocation)
-  await Promise.all([...instances.values()].map(stopInstance))
+  return !(await Promise.all([...instances.values()].map(stopInstance))).includes(false)
 }

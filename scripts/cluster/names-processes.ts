@@ -11,19 +11,23 @@ export function markedPath(path: string, data: string): string {
 }
 
 export function namesProcesses(data: string): number[] {
+  return processesOf(data, '/discovery/process.')
+}
+
+function processesOf(data: string, program: string): number[] {
   if (process.platform !== 'linux') return []
   const isOfAgent = (variable: string): boolean =>
     variable.startsWith('PATH=') && variable.endsWith(markedPath('', data))
   return readdirSync('/proc')
     .filter((name) => /^[0-9]+$/.test(name))
-    .filter((pid) => fileOf(pid, 'cmdline').includes('/discovery/process.'))
+    .filter((pid) => fileOf(pid, 'cmdline').includes(program))
     .filter((pid) => fileOf(pid, 'environ').split('\0').some(isOfAgent))
     .map(Number)
 }
 
-/** After SIGTERM they remove their socket and their rules. A test may have frozen them. */
+/** After SIGTERM they remove their socket, but leave the tunnel. A test may have frozen them. */
 export function endNamesProcesses(data: string): void {
-  for (const pid of namesProcesses(data))
+  for (const pid of [...namesProcesses(data), ...processesOf(data, 'wireguard-go')])
     try {
       process.kill(pid, 'SIGTERM')
       process.kill(pid, 'SIGCONT')

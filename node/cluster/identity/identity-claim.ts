@@ -43,6 +43,11 @@ export class IdentityClaim {
     return this.#failure
   }
 
+  /** Whether no other agent in this network namespace can have the identity. */
+  get isAloneHere(): boolean {
+    return this.#lock?.isExclusive === true
+  }
+
   async lock(): Promise<void> {
     const { identity, joinedAt } = this.#init
     const onAsked = () => this.#warn('on this machine')
@@ -61,10 +66,9 @@ export class IdentityClaim {
     )
   }
 
-  /** Waits until every agent that can be reached has had the time to object. Rejects if one did. */
+  /** Waits until every agent that can be reached has had the time to object. If one did, there is a `failure`. */
   async ask(network: Pick<Network, 'joinAttempted'>): Promise<void> {
     await within(network.joinAttempted(), askTimeoutMs, () => undefined)
-    if (this.#failure !== undefined) throw this.#failure
   }
 
   onDuplicate({ address, isSenior }: DuplicateAgent): void {

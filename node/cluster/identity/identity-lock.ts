@@ -22,6 +22,8 @@ const answerTimeoutMs = 1000
 const attempts = 2
 
 export interface IdentityLock {
+  /** False if something else has the name and has not answered. That may be a frozen agent. */
+  readonly isExclusive: boolean
   release(): void
 }
 
@@ -46,16 +48,16 @@ export async function lockIdentity(
 ): Promise<IdentityLock | { readonly holder: Holder }> {
   const { identity } = init
   // Other systems have no abstract sockets. There, only the network notices a second agent.
-  if (process.platform !== 'linux') return { release: () => undefined }
+  if (process.platform !== 'linux') return { isExclusive: true, release: () => undefined }
   const name = `\0starling/${identity.self}`
   for (let attempt = 0; attempt < attempts; attempt++) {
     const server = await listen(name, init)
-    if (server !== undefined) return { release: () => void server.close() }
+    if (server !== undefined) return { isExclusive: true, release: () => void server.close() }
     const holder = await askHolder(name, identity)
     if (holder !== undefined) return { holder }
   }
   // The name is taken by a program that has not got the identity. That must not keep the agent from starting.
-  return { release: () => undefined }
+  return { isExclusive: false, release: () => undefined }
 }
 
 function listen(

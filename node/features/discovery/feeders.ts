@@ -31,7 +31,9 @@ interface Feeder {
 export interface FeederHooks {
   onTable(table: NameTable): void
   onTunnel(message: ToTunnel, answer: (message: FromTunnel) => void): void
-  onTakeover(suffix: string): void
+  onTakeover(suffix: string): Promise<void>
+  /** Whether tasks or other nodes may still depend on this process. */
+  isInUse(): boolean
   /** No agent is there to tell what changes. */
   onSilence(): void
   /** The last agent has said goodbye. */
@@ -44,7 +46,7 @@ export interface FeederHooks {
 const taken = 'on this machine the services of another cluster have these addresses'
 const remedy = 'start all agents of this one with another `--service-cidr`'
 const abandoned = `though its agent is gone. If that does not come back, kill the process ${process.pid}`
-/** After a crash the next agent comes within a minute, if one comes. */
+/** A process that nothing uses waits so long for the next agent. */
 const orphanedMs = 24 * 3_600_000
 
 export class Feeders {
@@ -119,7 +121,8 @@ export class Feeders {
       this.#hooks.onTunnel(message.message, (tunnel) => feeder.socket.write(toLine({ tunnel })))
     else if (message.type === 'host')
       serveHost(message.message, feeder.socket, (host) => feeder.socket.write(toLine({ host })))
-    else if (message.type === 'takeover') this.#hooks.onTakeover(message.suffix)
+    else if (message.type === 'takeover')
+      void this.#hooks.onTakeover(message.suffix).then(() => feeder.socket.end())
     else {
       this.#part(feeder)
       feeder.socket.end()
@@ -144,7 +147,10 @@ export class Feeders {
 
   #awaitOwner(): void {
     clearTimeout(this.#orphaned)
-    this.#orphaned = setTimeout(() => this.#endOwner(), orphanedMs)
+    this.#orphaned = setTimeout(
+      () => (this.#hooks.isInUse() ? this.#awaitOwner() : this.#endOwner()),
+      orphanedMs,
+    )
   }
 
   /** Nothing of the cluster runs here any more, so the addresses are free for another one. */

@@ -81,10 +81,12 @@ export class NamesServer {
   readonly #feeders = new Feeders({
     onTable: (table) => this.#follow(table),
     onTunnel: (message, answer) => void this.#tellTunnel(message, answer),
-    onTakeover: (suffix) => {
-      this.#tunnel?.release(suffix)
-      void hostState.releaseAll(suffix)
+    onTakeover: async (suffix) => {
+      await this.#tunnelCode
+      await this.#tunnel?.release(suffix)
+      await hostState.releaseAll(suffix)
     },
+    isInUse: () => this.#isInUse(),
     onSilence: () => this.#kernel?.pause(),
     onEnd: () => this.end(),
     onUpgrade: (command) => this.#giveWay(command),
@@ -113,10 +115,11 @@ export class NamesServer {
     this.#predecessor?.say({ type: 'reachable' })
   }
 
+  /** The tunnel and its firewall stay, because tasks may still run. Only an agent knows that they have ended. */
   end(): void {
     this.#feeders.close()
     this.#kernel?.close()
-    this.#tunnel?.close(false)
+    this.#tunnel?.close()
     rmSync(this.#footprint.socket, { force: true })
     process.exit()
   }
@@ -128,6 +131,14 @@ export class NamesServer {
     if (this.#hasSuccessor) return
     this.#tunnel ??= new TunnelHost()
     this.#tunnel.take(message, answer)
+  }
+
+  #isInUse(): boolean {
+    const { self, jobs = {} } = this.#table ?? {}
+    const hasTasks = Object.values(jobs).some((slots) =>
+      Object.values(slots).some(({ node }) => node === self),
+    )
+    return hasTasks || this.#connections.open > 0 || this.#tunnel?.isRunning === true
   }
 
   async #connected(): Promise<Instance[]> {
@@ -179,7 +190,7 @@ export class NamesServer {
         isReached = true
         this.#table = undefined
         this.#kernel?.release()
-        this.#tunnel?.close(true)
+        this.#tunnel?.close()
         void hostState.releaseAll()
         this.#hasSuccessor = true
         this.#feeders.close()

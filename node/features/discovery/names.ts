@@ -12,7 +12,7 @@ import { fileURLToPath } from 'node:url'
 import { isDeepStrictEqual } from 'node:util'
 import type { JobId } from '../../../protocol/base/id.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
-import { AddressRange, cidrs } from '../../../protocol/discovery/address-range.ts'
+import type { AddressRange } from '../../../protocol/discovery/address-range.ts'
 import { resolverOf } from '../../../protocol/discovery/service-addresses.ts'
 import { type Condition, raise } from '../../../protocol/records/condition.ts'
 import { folderOf } from '../../../protocol/records/job/job-id.ts'
@@ -27,6 +27,7 @@ import { defaultPath, requireProgram } from '../../tasks/runtime/command.ts'
 import type { ServicePath } from '../../tasks/services/service-path.ts'
 import type { HostClient } from '../host-state/client.ts'
 import type { FromTunnel, ToTunnel } from '../mesh/tunnel/plan.ts'
+import { dismiss, releaseNode } from './dismiss.ts'
 import { footprintOf } from './footprint.ts'
 import {
   type FromAgent,
@@ -173,13 +174,7 @@ export class Names {
 
   /** After a change of the agent's flags, a process that it no longer uses would go on restoring old rules. */
   takeOver(suffix: string): void {
-    if (process.platform !== 'linux') return
-    for (const cidr of cidrs) {
-      if (this.isExpected && cidr === this.#init.range.cidr) continue
-      void reach(footprintOf(new AddressRange(cidr)).socket).then((socket) =>
-        socket?.unref().end(toLine({ type: 'takeover', suffix })),
-      )
-    }
+    void releaseNode(suffix, this.isExpected ? this.#init.range.cidr : undefined)
   }
 
   /** Must be called when something in the cluster has changed. */
@@ -214,11 +209,13 @@ export class Names {
   }
 
   /** With `keepsTasks` they still need the names until the next agent comes. */
-  close(keepsTasks: boolean): void {
+  async close(keepsTasks: boolean): Promise<void> {
     this.#isClosed = true
     this.#reader?.close()
     if (!keepsTasks) this.#socket?.write(toLine({ type: 'goodbye' }))
     this.#socket?.end()
+    if (!keepsTasks && this.#socket === undefined && this.#init.isWanted)
+      await dismiss(this.#init.cluster)
   }
 
   #trouble(): string | undefined {

@@ -5,6 +5,7 @@ import type { Ingress } from './ingress.ts'
 import { ingressRoutes } from './routes.ts'
 import type { IngressSettings } from './settings.ts'
 import type { LoadRouteSource } from './table/read.ts'
+import { stopWorkers } from './worker/find.ts'
 
 export function ingressFeature(
   context: Context,
@@ -14,10 +15,15 @@ export function ingressFeature(
 ): Feature {
   const { backend } = context
   const routes = ingressRoutes(backend, settings, loadRouteSource)
-  if (settings === undefined) return { routes }
+  // An earlier agent may have left processes, which stay for their open connections.
+  const close = (keepsTasks: boolean): void => {
+    if (!keepsTasks) stopWorkers(context.dataDir)
+  }
+  if (settings === undefined) return { routes, close }
   let ingress: Ingress | undefined
   return {
     routes,
+    close,
     async open() {
       const { Ingress } = await import('./ingress.ts')
       const routeSource = await loadRouteSource(backend)

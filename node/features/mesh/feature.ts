@@ -27,6 +27,7 @@ export function meshFeature(
     onChange: () => node.load(),
     conditions: () => node.conditions(),
     stop: () => node.stop(),
+    close: (keepsTasks) => node.close(keepsTasks),
     paths: (measures) => node.paths(measures),
     describe: () => node.describe(),
     taskHooks: { prestart: (start) => ({ network: start.mesh && node.prepare(start) }) },

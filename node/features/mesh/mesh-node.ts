@@ -47,10 +47,23 @@ export class MeshNode {
       .catch((error) => context.onError(error, 'loading the mesh'))
   }
 
-  stop(): void {
-    const { keepsTasks, view, self } = this.#init.context
+  async stop(): Promise<void> {
+    const { keepsTasks, self } = this.#init.context
     this.#isStopped = true
-    this.#planner?.stop(keepsTasks && !view().node(self)?.isRevoked)
+    await this.#planner?.stop()
+    if (!keepsTasks && this.#mayHaveHostState())
+      await (await import('./teardown.ts')).disconnect(self)
+  }
+
+  async close(keepsTasks: boolean): Promise<void> {
+    if (keepsTasks || !this.#mayHaveHostState()) return
+    await (await import('./teardown.ts')).removeHostState(this.#init.context.self)
+  }
+
+  #mayHaveHostState(): boolean {
+    return (
+      process.getuid?.() === 0 && (this.#loading !== undefined || this.#stored?.key !== undefined)
+    )
   }
 
   async paths(measures: boolean): Promise<readonly MeshPath[]> {

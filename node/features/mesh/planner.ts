@@ -108,10 +108,10 @@ export class Planner {
     return await within(promise, answerMs, () => []).finally(() => this.#questions.delete(id))
   }
 
-  stop(keeps: boolean): void {
+  async stop(): Promise<void> {
     this.controller.stop()
     this.#follower.close()
-    this.#channel.close(this.#suffix, keeps)
+    await this.#channel.close(this.#suffix)
   }
 
   async #update(): Promise<void> {

@@ -27,7 +27,7 @@ export class TunnelChannel {
     const isAwaited = this.#names.isExpected && performance.now() - this.#processSeenAt < patienceMs
     if (connection !== undefined) {
       this.#processSeenAt = performance.now()
-      this.#local?.close(true)
+      this.#local?.close()
       this.#local = undefined
     } else if (this.#local === undefined && !isAwaited)
       this.#local = new (await import('./tunnel/tunnel-host.ts')).TunnelHost()
@@ -41,8 +41,9 @@ export class TunnelChannel {
     else if (this.#receiver === this.#names.tunnelConnection) this.#names.tellTunnel(message)
   }
 
-  close(suffix: string, keeps: boolean): void {
-    if (this.#local !== undefined) this.#local.close(keeps)
-    else if (!keeps) this.send({ suffix, type: 'remove' })
+  /** The interface and the rules stay. */
+  async close(suffix: string): Promise<void> {
+    await this.#local?.release(suffix)
+    this.#local?.close()
   }
 }

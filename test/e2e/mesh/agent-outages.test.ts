@@ -1,7 +1,13 @@
 /** Open connections while agents are down. p1 calls, and has the ingress and the only relay. In order. */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { cpSync } from 'node:fs'
+import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { until } from '../../../scripts/cluster/cluster.ts'
+import { namesProcesses } from '../../../scripts/cluster/names-processes.ts'
+import { said } from '../../../scripts/testbed/client/command-line.ts'
 import { nodes } from '../../../scripts/testbed/client/shapes.ts'
 import type { HeldConnection } from '../../../scripts/testbed/mesh/held-connection.ts'
 import { MeshBed, patienceMs, whyNoMeshBed } from '../../../scripts/testbed/mesh/mesh-bed.ts'
@@ -93,6 +99,83 @@ outages('they end when the machine dies after its agent', async () => {
   bed.net.lose('p2', 100)
   await until(() => tcp.every(({ hasEnded }) => hasEnded), 'the connections end', 20_000)
   bed.net.lose('p2', 0)
+})
+
+const hostStateOf = (host) => bed.on(host, 'sh', '-c', 'ip address; ip route; nft list tables')
+
+async function leavesNothing(host): Promise<void> {
+  const agent = bed.agent(host)
+  await until(() => !agent.isRunning, `the agent of ${host} exits`, patienceMs)
+  assert.is(agent.child.exitCode, 2, agent.log().slice(-2000))
+  assert.equal(agent.taskPids(), [])
+  const isClean = async () => !/starling| 10\./.test(await hostStateOf(host))
+  await until(isClean, `${host} has no host state`, patienceMs)
+  const isQuiet = async () => !/:(4602|80|700.) /.test(await bed.on(host, 'ss', '-Htuln'))
+  await until(isQuiet, `nothing listens on ${host}`, patienceMs)
+}
+
+outages('the firewall outlives the service discovery process', async () => {
+  const { data } = bed.agent('p2')
+  process.kill(namesProcesses(data)[0], 'SIGTERM')
+  await until(() => namesProcesses(data).length === 0, 'it ends', patienceMs)
+  assert.match(await hostStateOf('p2'), 'starling_mesh_')
+})
+
+outages(
+  'a revoked node that crashes before its tasks end cleans up at its next start',
+  async () => {
+    const agent = bed.agent('a1')
+    await said(bed.agent('p1'), 'nodes revoke a1 --yes')
+    await until(
+      async () => !(await hostStateOf('a1')).includes('starling-'),
+      'its tunnel is gone',
+      patienceMs,
+    )
+    await agent.kill()
+    assert.is.not(agent.taskPids().length, 0)
+    assert.match(await hostStateOf('a1'), 'starling_mesh_')
+    agent.start()
+    await leavesNothing('a1')
+  },
+)
+
+outages('a duplicate ends what it has left running, and nothing of the original', async () => {
+  const agent = bed.agent('p1')
+  const startCopy = async (host, name) => {
+    const data = join(bed.net.directory, name)
+    cpSync(agent.data, data, { recursive: true, filter: (path) => !path.endsWith('.sock') })
+    const key = join(bed.net.directory, 'p1.key')
+    const words = [
+      'agent',
+      '--data',
+      data,
+      '--key',
+      key,
+      '--runtime',
+      'process',
+      '--listen',
+      '0.0.0.0:4611',
+    ]
+    const [first, ...rest] = [...bed.net.wrap(host), agent.program, ...words]
+    return spawn(first, rest, { stdio: 'ignore' })
+  }
+  assert.equal(await once(await startCopy('p1', 'beside'), 'exit'), [2, null])
+  assert.match(await hostStateOf('p1'), /starling-.*starling_mesh_/s)
+  assert.is.not(agent.taskPids().length, 0)
+
+  await agent.kill()
+  const copy = await startCopy('p3', 'elsewhere')
+  await until(
+    async () => (await hostStateOf('p3')).includes('starling_mesh_'),
+    'the copy is up',
+    patienceMs,
+  )
+  assert.match(await bed.on('p1', 'ss', '-Huln'), ':4601 ')
+  agent.start(['--join', '198.51.100.3:4611'])
+  await leavesNothing('p1')
+  assert.match(await hostStateOf('p3'), 'starling_mesh_')
+  copy.kill()
+  await once(copy, 'exit')
 })
 
 outages.run()

@@ -22,23 +22,24 @@ export class TunnelHost {
     void this.#queue.add(async () => (this.#isClosed ? undefined : this.#take(message, answer)))
   }
 
-  /** With `keeps`, the interface and the rules stay for the next process. This works just before an exit too. */
-  close(keeps: boolean): void {
-    this.#isClosed = true
-    const current = this.#current
-    if (this.#removed !== undefined) void releaseItems(this.#removed)
-    if (current === undefined) return
-    const closing = current.tunnel.close()
-    if (keeps) return
-    removeTunnel(current.suffix)
-    void closing.then(() => removeTunnel(current.suffix))
+  get isRunning(): boolean {
+    return this.#current !== undefined
   }
 
-  /** Leaves the tunnel of that node to another process. */
-  release(suffix: string): void {
-    if (this.#current?.suffix !== suffix) return
-    void this.#current.tunnel.close()
-    this.#current = undefined
+  /** The interface and the rules stay for the next process. */
+  close(): void {
+    this.#isClosed = true
+    if (this.#removed !== undefined) void releaseItems(this.#removed)
+    void this.#current?.tunnel.close()
+  }
+
+  /** Leaves the tunnel of that node to another process. Resolves when none of its commands runs. */
+  release(suffix: string): Promise<void> {
+    return this.#queue.add(async () => {
+      if (this.#current?.suffix !== suffix) return
+      await this.#current.tunnel.close()
+      this.#current = undefined
+    })
   }
 
   async #take(message: ToTunnel, answer: Answer): Promise<void> {

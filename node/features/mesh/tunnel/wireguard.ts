@@ -88,8 +88,11 @@ export class WireGuard {
     return run(['wg', 'show', this.name, 'dump'])
   }
 
-  #exists(): Promise<boolean> {
-    return succeeds(this.#dump())
+  /** `wg` also finds the `wireguard-go` of another network namespace, where the node's original may run. */
+  async #exists(): Promise<boolean> {
+    return (
+      (await succeeds(run(['ip', 'link', 'show', this.name]))) && (await succeeds(this.#dump()))
+    )
   }
 
   async #create(): Promise<void> {

@@ -128,7 +128,7 @@ identities(
 )
 
 identities(
-  'a cluster whose first agent makes the key is locked, and a revoked node does not start',
+  'a cluster whose first agent makes the key is locked, and a revocation is remembered',
   () =>
     inFolder(async (data) => {
       const settings = { data, key: undefined, join: [] }
@@ -138,7 +138,9 @@ identities(
       assert.ok(roster.isLocked)
       roster.learn({ revoked: [{ member: identity.self, name: 'n1' }] })
       await roster.save()
-      assert.is(await codeOf(openDataDirectory(settings)), 'revoked')
+      const reopened = await openDataDirectory(settings)
+      await reopened.journal.close()
+      assert.ok(reopened.roster.isRevoked(identity.self))
       writeFileSync(join(data, 'roster.json'), '{')
       assert.is(await codeOf(openDataDirectory(settings)), 'data-unusable')
     }),
