@@ -16,7 +16,6 @@ import { type Effect, type EffectSink, isUnconditional } from './contract/effect
 import type { Event } from './contract/event.ts'
 import type { Broadcast, Exchange, Message } from './contract/message.ts'
 import type { ClusterView } from './contract/view.ts'
-import { rangeOf } from './discovery/address-range.ts'
 import { membershipMessages } from './membership/message.ts'
 import { MeshKeeper } from './mesh/keeper.ts'
 import { OwnNode } from './own-node.ts'
@@ -87,7 +86,7 @@ export class MemberCore implements Core {
       rejections: this.#rejections.counts,
       now: () => this.#now,
       time: () => this.parts.timekeeper.time.at(this.#now),
-      range: rangeOf(init.node),
+      range: () => this.#node.range,
     })
   }
 

@@ -3,6 +3,7 @@
 import type { Millis, Stamp } from './base/id.ts'
 import { isSameContent, type Value } from './base/value.ts'
 import type { EffectSink } from './contract/effect.ts'
+import { type AddressRange, rangeOf } from './discovery/address-range.ts'
 import type { Placement } from './placement/placement.ts'
 import { kinds } from './records/kinds.ts'
 import { type NodeBody, troublesMax, withLabels } from './records/node.ts'
@@ -47,6 +48,10 @@ export class OwnNode {
     this.#key = kinds.node.key(parts.replica.self)
     this.#labelsKey = kinds.labels.key(parts.replica.self)
     this.#forgottenKey = kinds.forgotten.key(parts.replica.self)
+  }
+
+  get range(): AddressRange {
+    return rangeOf(this.#own)
   }
 
   change(body: NodeBody, now: Millis, out: EffectSink): void {

@@ -3576,7 +3576,7 @@ export interface Schemas {
         weight?: number
         maxPriority?: number
       }
-    } | {
+    } | { kind: "serviceRange"; name: "cluster"; cidr: string } | {
       kind: "mesh"
       name: "cluster"
       cidr: string
@@ -3633,7 +3633,7 @@ export interface Schemas {
       weight?: number
       maxPriority?: number
     }
-  } | {
+  } | { kind: "serviceRange"; name: "cluster"; cidr: string } | {
     kind: "mesh"
     name: "cluster"
     cidr: string

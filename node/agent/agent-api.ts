@@ -40,7 +40,12 @@ export function createAgentApi(
     tls: settings.tls,
     certificate: settings.certificate && new GivenCertificate(settings.certificate, keepOld),
     credentials: () => credentialsOf(backend, keyring, machine),
-    credentialsVersion: () => [...keyring.keys.map(keyName), ...machine.all].join(),
+    credentialsVersion: () =>
+      [
+        ...keyring.keys.map(keyName),
+        ...machine.all,
+        backend.view().nodeBody(context.self)?.serviceCidr,
+      ].join(),
     onListening(url) {
       keyring.follow(() => storeLocalToken(context, url))
       storeLocalToken(context, url)

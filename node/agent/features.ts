@@ -27,6 +27,7 @@ import { metricsFeature } from '../features/metrics/feature.ts'
 import { networkPolicyFeature } from '../features/network-policy/feature.ts'
 import { pathsFeature } from '../features/paths/feature.ts'
 import { poolsFeature } from '../features/pools/feature.ts'
+import { rangesFeature } from '../features/ranges/feature.ts'
 import { trustFeature } from '../features/trust/feature.ts'
 import { upgradeFeature } from '../features/upgrade/feature.ts'
 import { variablesFeature } from '../features/variables/feature.ts'
@@ -46,23 +47,31 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
   const autoscale = autoscaleFeature(context)
   const trust = trustFeature(context, settings.joinToken, deletions)
   const kubernetes = kubernetesFeature(context, deletions.gate)
+  const ranges = rangesFeature(context, settings)
   const hostState = hostStateFeature(context)
   const networkPolicy = networkPolicyFeature(
     context,
-    settings.serviceCidr,
+    () => ranges.services.current,
     kubernetes.loadFolderLabels,
     hostState.host,
   )
   const ingressPorts = settings.ingress && portsOf(settings.ingress)
-  const discovery = discoveryFeature(context, settings, ingressPorts, autoscale, hostState.host)
+  const discovery = discoveryFeature(
+    context,
+    settings,
+    ingressPorts,
+    autoscale,
+    hostState.host,
+    ranges.services,
+  )
   const agent = agentOf(context, artifacts, deletions.gate, kubernetes.admitJob)
   const mesh = meshFeature(context, settings.listen.host, discovery.names, networkPolicy)
-  const backup = backupFeature(context, artifacts, volumes, deletions)
+  const backup = backupFeature(context, artifacts, volumes, deletions, ranges)
   const paths = pathsFeature(context, mesh.paths)
   return {
     metrics: metricsFeature(context),
     access: accessFeature(context, settings.oidc),
-    settings: { routes: [settingsRoute(settings)] },
+    settings: { routes: [settingsRoute(settings, () => ranges.services.current.cidr)] },
     deletions,
     history: historyFeature(context),
     trust,
@@ -72,11 +81,13 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
     volumes,
     autoscale,
     pools: poolsFeature(context, settings.pools, deletions, artifacts),
+    ranges,
     mesh,
     meshFlag: meshFlagFeature(
       context,
       settings.mesh,
       settings.join.some((entry) => entry !== 'lan'),
+      ranges.services,
     ),
     hostState,
     networkPolicy,
@@ -107,7 +118,11 @@ export function providersOf(features: Features): Providers {
     fetchFiles: (effect) => artifacts.artifacts.fetchFor(effect),
     answerNewcomer: join.answer,
     virtualIps: discovery.names,
-    describeNode: () => ({ mesh: mesh.describe(), installation: upgrade.upgrader.installation() }),
+    describeNode: () => ({
+      services: features.ranges.services.describe(),
+      mesh: mesh.describe(),
+      installation: upgrade.upgrader.installation(),
+    }),
     revocation: () => trust.trust.failure,
   }
 }

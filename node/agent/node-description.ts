@@ -1,7 +1,6 @@
 /** Describes this node for its record: its name, where it is reached, and what it offers. */
 
 import { isIPv6 } from 'node:net'
-import { usualRange } from '../../protocol/discovery/address-range.ts'
 import type { Condition } from '../../protocol/records/condition.ts'
 import type { Resources } from '../../protocol/records/job/resources.ts'
 import type { NodeBody } from '../../protocol/records/node.ts'
@@ -76,6 +75,7 @@ export interface Offer {
   readonly runtimes: NodeBody['runtimes']
   readonly policy: NodeBody['policy']
   readonly keys: readonly string[]
+  readonly services?: Pick<NodeBody, 'serviceCidr' | 'serviceCidrSource'>
   readonly mesh?: NodeBody['mesh']
   readonly installation?: NodeBody['installation']
 }
@@ -115,7 +115,8 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
     ...(bind !== host && { bindHost: bind }),
     ...(servesOthers(settings.api, offer.machine) && { apiPort: settings.api.port }),
     platform: `${process.platform}/${process.arch === 'x64' ? 'amd64' : process.arch}`,
-    ...(settings.serviceCidr !== usualRange.cidr && { serviceCidr: settings.serviceCidr }),
+    ...offer.services,
+    ...(settings.mesh && { requiresMesh: true }),
     version,
     ...(commit !== undefined && { commit }),
     ...(offer.installation && { installation: offer.installation }),

@@ -12,6 +12,7 @@ export interface Providers {
   /** Whether this machine serves virtual IPs, and that of the API. */
   readonly virtualIps: { readonly isServing: boolean; readonly apiAddress: string | undefined }
   describeNode(): {
+    readonly services: Pick<NodeBody, 'serviceCidr' | 'serviceCidrSource'>
     readonly mesh: NodeBody['mesh']
     readonly installation: NodeBody['installation']
   }

@@ -23,14 +23,14 @@ const settingsShape = objectShape('Settings', {
 
 export type ShownSetting = ReturnType<typeof showSettings>[number]
 
-export function settingsRoute(settings: Settings): Route {
+export function settingsRoute(settings: Settings, serviceCidr = () => settings.serviceCidr): Route {
   return route({
     method: 'GET',
     path: '/v1/settings',
     need: { role: 'read', subject: 'shared' },
     summary: 'Get the settings of this agent',
     answers: { 200: { shape: settingsShape } },
-    handle: () => ({ items: showSettings(settings) }),
+    handle: () => ({ items: showSettings({ ...settings, serviceCidr: serviceCidr() }) }),
   })
 }
 

@@ -99,7 +99,7 @@ export interface Settings extends ResourceSettings {
   /** Whether services have names and addresses on this machine. It needs root. */
   readonly names: 'auto' | 'off'
   /** Where services have their addresses: one of the ranges of `address-range.ts`. */
-  readonly serviceCidr: string
+  readonly serviceCidr: string | undefined
   /** Undefined without `--mesh`. */
   readonly mesh: MeshWish | undefined
   /** Undefined if the agent takes no requests from outside. */
@@ -231,7 +231,7 @@ export const settingTable = {
   'service-cidr': {
     value: 'RANGE',
     help: "the range of the services' virtual IPs; the same on all nodes",
-    fallback: usualRange.cidr,
+    fallback: `the cluster's; at first ${usualRange.cidr} if that is free`,
   },
   ...meshSettings,
   ...ingressSettings,
@@ -391,7 +391,7 @@ function settle(given: (name: SettingName) => Given | undefined, protocol: unkno
     log: oneOf(given('log'), ['auto', 'pretty', 'json'], 'auto'),
     logLevel: oneOf(given('log-level'), logLevels, 'info'),
     names: oneOf(given('names'), ['auto', 'off'], 'auto'),
-    serviceCidr: oneOf(given('service-cidr'), cidrs, usualRange.cidr),
+    serviceCidr: given('service-cidr') && oneOf(given('service-cidr'), cidrs, usualRange.cidr),
     mesh: readMeshWish(given),
     ingress: readIngress(given, {
       api: [api.port, api.port],

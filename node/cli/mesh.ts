@@ -31,7 +31,10 @@ export function addMesh(program: Command): void {
     .addArgument(
       new Argument('[action]').choices(['status', 'on', 'off', 'paths']).default('status'),
     )
-    .option('--cidr <range>', `the range of addresses (at first: ${meshDefaults.cidr})`)
+    .option(
+      '--cidr <range>',
+      `the range of addresses (at first: ${meshDefaults.cidr} if that is free)`,
+    )
     .option('--mtu <bytes>', `the MTU of the tunnels (at first: ${meshDefaults.mtu})`, readNumber)
     .addOption(
       new Option('--tunnel <kind>', `the tunnel (at first: ${meshDefaults.tunnel})`).choices(

@@ -221,6 +221,15 @@ export function journaledAddresses(
   return { remembered: best(false).slice(0, rememberedMax), former: best(true), relays }
 }
 
+/** Returns what the node's own record said when the last agent ended. */
+export function storedNode({ identity, entries }: DataDirectory): NodeBody | undefined {
+  const key = kinds.node.key(identity.self)
+  const records = journaledRecords(entries.filter((entry) => entry.key.includes(key)))
+  const own = [...records].filter((record) => record.key === key)
+  const [newest] = own.sort((a, b) => b.stamp - a.stamp)
+  return newest && kinds.node.read(newest.body)
+}
+
 function journaledCertificates(entries: readonly StoreWrite[]): MemberId[] {
   const { certificate } = kinds
   const records = journaledRecords(entries.filter(({ key }) => key.includes(certificate.prefix)))

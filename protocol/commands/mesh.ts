@@ -123,7 +123,7 @@ function liveNodes(facts: Facts): NodeBody[] {
 /** Returns why the range does not suit these nodes. */
 function clashOf(cidr: string, nodes: readonly NodeBody[]): string | undefined {
   const range = parseRange(cidr)!
-  const cure = 'choose another range with --cidr'
+  const cure = 'choose another range with --cidr of `starling mesh on`'
   const isInRange = (other: string): boolean => {
     const parsed = parseRange(other)
     return parsed !== undefined && overlaps(range, parsed)

@@ -51,10 +51,13 @@ export class AddressRange {
 }
 
 export const usualRange = new AddressRange(usual)
+const ranges = new Map(cidrs.map((cidr) => [cidr, new AddressRange(cidr)]))
 
 /** Returns where a node has the addresses of services, by its record. */
 export function rangeOf({ serviceCidr }: Pick<NodeBody, 'serviceCidr'>): AddressRange {
-  return serviceCidr === undefined ? usualRange : new AddressRange(serviceCidr)
+  return serviceCidr === undefined
+    ? usualRange
+    : (ranges.get(serviceCidr) ?? new AddressRange(serviceCidr))
 }
 
 export function toText(address: number): string {

@@ -2,7 +2,7 @@
 import { blockCount, contains, parseRange } from '../records/mesh-range.ts'
 
 /** No machine of the internet has an address in one of these. */
-const privateRanges = ['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', '100.64.0.0/10']
+export const privateRanges = ['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', '100.64.0.0/10']
 /** The search for a free block may visit all blocks. */
 const blocksMax = 16_384
 

@@ -85,6 +85,10 @@ export interface NodeBody {
   readonly apiPort?: number | undefined
   /** Where it has the addresses of services. Left out if it is the usual range (discovery/address-range.ts). */
   readonly serviceCidr?: string | undefined
+  /** `flag` if the operator has set that range, and `proposal` while the node may still take that of another one. */
+  readonly serviceCidrSource?: string | undefined
+  /** Its agent has `--mesh`, so it admits nothing outside the mesh, unless a user has switched that off. */
+  readonly requiresMesh?: boolean | undefined
   /** What its agent reports about the mesh, also while that is off. Older agents leave it out. */
   readonly mesh?: NodeMesh | undefined
   /** The block of mesh addresses that it claims. The core writes this. Another claim may win, so read it with `blockOf`. */
@@ -152,6 +156,8 @@ export const nodeSchema: Schema<NodeBody> = object(
     bindHost: optional(text({ max: 256 })),
     apiPort: optional(integer(1, 65_535)),
     serviceCidr: optional(text({ max: 18 })),
+    serviceCidrSource: optional(text({ max: 64 })),
+    requiresMesh: optional(boolean()),
     mesh: optional(nodeMeshSchema),
     block: optional(blockClaimSchema),
     lacksBlock: optional(boolean()),

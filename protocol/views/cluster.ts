@@ -78,7 +78,7 @@ interface Sources {
   /** The cluster's. */
   readonly time: () => Millis
   /** Where this node has the addresses of services. */
-  readonly range: AddressRange
+  readonly range: () => AddressRange
 }
 
 export function createView(sources: Sources): ClusterView {
@@ -178,10 +178,10 @@ function serviceViews(
     slots: (job) => viewSlots(sources, job),
     slotAddress: (job, slot) =>
       inventory.job(job)?.spec.slotAddresses
-        ? inventory.index(addressBook).slotAddress(job, slot, range)
+        ? inventory.index(addressBook).slotAddress(job, slot, range())
         : undefined,
-    address: (name) => inventory.index(addressBook).addressOf(name, range),
-    movedAddresses: () => inventory.index(addressBook).moved(range),
+    address: (name) => inventory.index(addressBook).addressOf(name, range()),
+    movedAddresses: () => inventory.index(addressBook).moved(range()),
   }
 }
 

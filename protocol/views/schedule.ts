@@ -19,7 +19,7 @@ import type { RunRecord } from '../records/runs.ts'
 interface Sources {
   readonly inventory: Inventory
   /** Where this node has the addresses of services. */
-  readonly range: AddressRange
+  readonly range: () => AddressRange
   readonly viewJob: (job: Job) => JobView
   /** What the steward knows of each slot. */
   readonly why: (id: JobId, only?: number) => WhyView | undefined
@@ -91,7 +91,7 @@ export function explain(id: JobId, sources: Sources, only?: number): WhyView | u
   if (found === undefined) return undefined
   const moved = sources.inventory
     .index(addressBook)
-    .moved(sources.range)
+    .moved(sources.range())
     .filter(({ job }) => job === id)
   const notes = [found.note ?? [], moved.map(({ reason }) => reason)].flat()
   const why = { ...found, note: notes.length === 0 ? undefined : notes.join('; ') }

@@ -33,7 +33,7 @@ export interface ServiceSources {
   readonly inventory: Inventory
   readonly context: Pick<PlacementContext, 'versions'>
   readonly isLost: (placed: Placed) => boolean
-  readonly range: AddressRange
+  readonly range: () => AddressRange
 }
 
 /** Finds jobs by the full names of their services. */
@@ -79,7 +79,7 @@ export function viewService(name: string, sources: ServiceSources): ServiceView 
           ...services.flatMap((each) => endpointOf(job, each, placed, inventory) ?? []),
         )
   }
-  const address = inventory.index(addressBook).addressOf(name, range)
+  const address = inventory.index(addressBook).addressOf(name, range())
   if (document === undefined) return serviceView(name, address, offered, endpoints)
   const all = distinct([...endpoints, ...writtenEndpoints(name, sources)])
   const external = externalEndpoints(document, sources)

@@ -35,7 +35,7 @@ export function viewSlots({ inventory, isLost, range }: ServiceSources, only?: J
         endpoints.filter((each) => each.isUdp === type).map((each) => each.listen!)
       return {
         ...{ job: job.id, slot, name: `${job.id}#${slot}` },
-        address: inventory.index(addressBook).slotAddress(job.id, slot, range),
+        address: inventory.index(addressBook).slotAddress(job.id, slot, range()),
         ...{ ports: portsOf(false), udpPorts: portsOf(true), isSticky: false, endpoints },
       }
     })

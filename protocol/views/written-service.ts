@@ -105,7 +105,7 @@ export function externalEndpoints(
   { targets }: ServiceDocument,
   { inventory, range }: ServiceSources,
 ): ExternalEndpoint[] {
-  const ownRanges = [range.cidr, inventory.mesh.setting?.cidr]
+  const ownRanges = [range().cidr, inventory.mesh.setting?.cidr]
   return targets.flatMap(({ host, isReady, ports }) =>
     host === undefined || !isExternal(host, ownRanges)
       ? []
@@ -124,7 +124,7 @@ export function hostsOf(name: string, sources: ServiceSources): { [name: string]
   const { inventory, range } = sources
   const ofInstances = runningIn(name, sources).map(({ placed, name, isHealthy }) => {
     const { job, slot, address } = placed.body
-    const ofSlot = inventory.index(addressBook).slotAddress(job, slot, range)
+    const ofSlot = inventory.index(addressBook).slotAddress(job, slot, range())
     return { name, isHealthy, address: address ?? ofSlot ?? inventory.mesh.hostOf(placed)! }
   })
   const others = inventory.written

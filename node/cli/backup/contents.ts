@@ -8,6 +8,7 @@ export const listName = 'backup.json'
 export const filePrefix = 'files/'
 
 const shownKinds: { readonly [kind: string]: string } = {
+  serviceRange: 'setting',
   mesh: 'setting',
   preemption: 'setting',
   isolation: 'isolated folder',

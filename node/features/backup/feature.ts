@@ -1,8 +1,10 @@
 /** Saves and restores what users have submitted: on request, and on a schedule into a bucket, with the volumes. */
+
 import { raise } from '../../../protocol/records/condition.ts'
 import type { Context, Feature } from '../../api/feature.ts'
 import type { ArtifactsFeature } from '../artifacts/feature.ts'
 import type { DeletionsFeature } from '../deletions/feature.ts'
+import type { RangesFeature } from '../ranges/feature.ts'
 import type { VolumesFeature } from '../volumes/feature.ts'
 import { conditions } from './conditions.ts'
 import { backupMetrics } from './metrics.ts'
@@ -23,6 +25,7 @@ export function backupFeature(
   { artifacts }: ArtifactsFeature,
   { exports }: VolumesFeature,
   { gate }: DeletionsFeature,
+  { services }: RangesFeature,
 ): BackupFeature {
   const { backend, logger, self } = context
   const { timers } = context.controllers
@@ -34,7 +37,7 @@ export function backupFeature(
     context.isReady() && scheduler.documents.schedule.read() ? scheduler.status() : undefined
   return {
     shown: () => show(scheduler, backend.view()),
-    routes: [...backupRoutes(backend), ...scheduleRoutes(backend, scheduler)],
+    routes: [...backupRoutes(backend, services), ...scheduleRoutes(backend, scheduler)],
     metrics: backupMetrics(status, () => backend.view().time()),
     controllers: [scheduler.controller],
     stop: () => scheduler.stop(),

@@ -1,14 +1,14 @@
 /** Serves the DNS names and virtual IPs of services on this node. */
-import { AddressRange } from '../../../protocol/discovery/address-range.ts'
+
 import type { Context, Feature } from '../../api/feature.ts'
 import { localView } from '../../cluster/machine/local-view.ts'
 import { isLoopback } from '../../http/auth.ts'
 import type { AutoscaleFeature } from '../autoscale/feature.ts'
+import type { ServiceRange } from '../ranges/service-range.ts'
 import { Names, type NamesInit } from './names.ts'
 
 export interface DiscoverySettings {
   readonly names: 'auto' | 'off'
-  readonly serviceCidr: string
 }
 
 export interface DiscoveryFeature extends Feature {
@@ -21,13 +21,16 @@ export function discoveryFeature(
   ingressPorts: NamesInit['ingressPorts'],
   autoscale: AutoscaleFeature,
   host: NamesInit['host'],
+  services: ServiceRange,
 ): DiscoveryFeature {
   const { directory, machine, logger, view, apiUrl, onChanged } = context
   const names = new Names({
     isWanted: settings.names === 'auto',
     isLocal: () => isLoopback(machine.advertised),
     cluster: directory.keyring.cluster,
-    range: new AddressRange(settings.serviceCidr),
+    get range() {
+      return services.current
+    },
     view: () => localView(view()),
     api: apiUrl,
     ingressPorts,
@@ -38,10 +41,11 @@ export function discoveryFeature(
     onChanged,
     onTraffic: (traffic) => autoscale.onTraffic('names', traffic),
   })
+  services.onMoved = () => names.move()
   return {
     names,
     taskHooks: { prestart: ({ job }) => ({ resolver: names.resolverFor(job) }) },
-    init: () => names.open(),
+    init: () => services.open().then(() => names.open()),
     close: (keepsTasks) => names.close(keepsTasks),
     start: () => names.start(),
     onChange: () => names.follow(),

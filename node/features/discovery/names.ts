@@ -49,6 +49,7 @@ export interface NamesInit {
   /** The cluster is only on this machine. Then there may be others beside it, and it is no trouble to be the second. */
   readonly isLocal: () => boolean
   readonly cluster: string
+  /** It may change while the node is new. `move` must be called then. */
   readonly range: AddressRange
   readonly view: () => ClusterView
   /** The URL at which the agent's API listens. */
@@ -93,7 +94,6 @@ export class Names {
   readonly #process = new Controller({ name: 'names-process', reconcile: () => this.#connect() })
   readonly #table = new Controller({ name: 'names-table', reconcile: () => this.#tell() })
   readonly #init: NamesInit
-  readonly #command: readonly string[]
   #socket: Socket | undefined
   #state: ToAgent = { isServing: false }
   readonly #answered = Promise.withResolvers<void>()
@@ -115,7 +115,18 @@ export class Names {
 
   constructor(init: NamesInit) {
     this.#init = init
-    this.#command = [process.execPath, '--no-warnings', ...heap, program, init.range.cidr]
+  }
+
+  get #command(): readonly string[] {
+    return [process.execPath, '--no-warnings', ...heap, program, this.#init.range.cidr]
+  }
+
+  /** Each range has its own process. The next one is started when this one has closed the connection. */
+  move(): void {
+    this.#reader?.close()
+    this.#reader = undefined
+    this.#socket?.end(toLine({ type: 'goodbye' }))
+    this.#socket = undefined
   }
 
   /** Resolves once it is known whether this machine serves names. */
@@ -227,8 +238,9 @@ export class Names {
     if (this.#socket === undefined) return
     if (!this.#knowsOthers()) return this.follow()
     this.#reader ??= new TableReader(this.#init.view)
-    const changes = await this.#reader.update()
-    if (this.#isClosed) return
+    const reader = this.#reader
+    const changes = await reader.update()
+    if (this.#isClosed || reader !== this.#reader) return
     if (Object.keys(changes?.nodes ?? {}).length > 0) this.#compareRanges(this.#reader.nodes)
     const message = this.#news(this.#reader, changes)
     if (message === undefined || this.#socket === undefined) return
@@ -270,11 +282,13 @@ export class Names {
   }
 
   async #connect(): Promise<Result> {
-    const found = await reach(footprintOf(this.#init.range).socket)
+    const { range } = this.#init
+    const found = await reach(footprintOf(range).socket)
     this.#isTakenOver ||= found !== undefined && !this.#isStarted
     const socket = found ?? (await this.#startProcess())
     if (socket !== undefined) this.#talk(socket)
     else if (!this.#isForbidden) return { requeueAfterMs: retryMs }
+    if (range !== this.#init.range) this.move()
   }
 
   #talk(socket: Socket): void {
@@ -299,10 +313,12 @@ export class Names {
     )
     this.follow()
     socket.once('close', () => {
+      const hasMoved = this.#socket !== socket
       this.#socket = undefined
       if (keepsHostState && !this.#isClosed) host.connect(undefined)
       if (this.#process.isStopped) return
-      this.#init.logger.warn('the service discovery process has exited, and is being restarted')
+      if (!hasMoved)
+        this.#init.logger.warn('the service discovery process has exited, and is being restarted')
       this.#process.enqueue()
     })
   }
@@ -322,6 +338,7 @@ export class Names {
   /** Resolves with a connection to it, or with undefined if it cannot serve. */
   async #startProcess(): Promise<Socket | undefined> {
     const { PATH = defaultPath, NODE_COMPILE_CACHE, MALLOC_ARENA_MAX } = process.env
+    const path = footprintOf(this.#init.range).socket
     const child = spawnDetached(this.#command, {
       env: {
         PATH,
@@ -345,7 +362,7 @@ export class Names {
     // On a busy machine it may only need more time. If it has nothing to say, another one serves already.
     const mayServe = () => complaint === undefined || (!complaint && performance.now() < until)
     while (!this.#isClosed && mayServe()) {
-      const socket = await reach(footprintOf(this.#init.range).socket)
+      const socket = await reach(path)
       if (socket !== undefined) {
         child.stderr!.destroy()
         return socket

@@ -6,13 +6,9 @@
  */
 import { spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, openSync, readFileSync } from 'node:fs'
-import type { AddressRange } from '../../../protocol/discovery/address-range.ts'
-import { overlaps, parseRange } from '../../../protocol/records/mesh-range.ts'
+import { openSync } from 'node:fs'
 import { spawn } from '../../base/spawn.ts'
 import type { Footprint } from './footprint.ts'
-
-const resolverFile = '/etc/resolv.conf'
 
 /** Another process of this machine serves the addresses already. */
 export class AlreadyServed extends Error {}
@@ -24,7 +20,6 @@ export class NamespaceForbidden extends Error {}
  * lock that keeps a second one from serving.
  */
 export async function openServiceNetwork(footprint: Footprint): Promise<number> {
-  refuseConflict(footprint)
   const holder = spawn('unshare', ['--net', 'sh', '-c', 'echo; exec cat'], {
     stdio: ['pipe', 'pipe', 'ignore'],
   })
@@ -37,23 +32,6 @@ export async function openServiceNetwork(footprint: Footprint): Promise<number> 
   } finally {
     holder.stdin.end()
   }
-}
-
-/** Throws if programs of the machine reach something else in the range. */
-function refuseConflict({ link, range }: Footprint): void {
-  const taken = conflictingRoute(run(['ip', '-4', 'route', 'show']), range.cidr)
-  if (taken?.includes(link)) return
-  const remedy = 'start all agents with another `--service-cidr`'
-  if (taken !== undefined)
-    throw new Error(
-      `this machine already has a route into ${range.cidr}: ${taken.trim()}; ${remedy}`,
-    )
-  const config = existsSync(resolverFile) ? readFileSync(resolverFile, 'utf8') : ''
-  const resolver = conflictingResolver(config, range)
-  if (resolver !== undefined)
-    throw new Error(
-      `this machine uses the DNS server ${resolver}, which is in ${range.cidr}; ${remedy}`,
-    )
 }
 
 function refuse(): never {
@@ -98,26 +76,4 @@ function run(command: readonly string[], given: { network?: number; input?: stri
   })
   if (status === 0) return stdout
   throw new Error(`${command.join(' ')}: ${error?.message ?? stderr.trim()}`)
-}
-
-/**
- * Returns the route of the machine, other than the default one, that has addresses in common with the range. `routes`
- * is what `ip route show` prints.
- */
-export function conflictingRoute(routes: string, range: string): string | undefined {
-  return routes.split('\n').find((route) => {
-    const [first = '', second = ''] = route.trim().split(' ')
-    const destination = /^[a-z]/.test(first) ? second : first
-    const routed = parseRange(destination) ?? parseRange(`${destination}/32`)
-    return routed !== undefined && overlaps(routed, parseRange(range)!)
-  })
-}
-
-/**
- * Returns the DNS server of the machine that the route to the services would cut off. `config` is what is in
- * `resolv.conf`.
- */
-export function conflictingResolver(config: string, range: AddressRange): string | undefined {
-  const servers = [...config.matchAll(/^[ \t]*nameserver\s+(\d+\.\S+)/gm)].map(([, at]) => at!)
-  return servers.find((each) => range.includes(each) && each !== range.resolver)
 }

@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises'
 import { isIP } from 'node:net'
 import { isPresent } from '../../../protocol/base/member-state.ts'
 import type { ClusterView, NodeView } from '../../../protocol/contract/view.ts'
-import { AddressRange } from '../../../protocol/discovery/address-range.ts'
+import { rangeOf } from '../../../protocol/discovery/address-range.ts'
 import { type Condition, conditionOf } from '../../../protocol/records/condition.ts'
 import type { Backend } from '../../api/backend.ts'
 import { conditionsOfNode, messagesOf } from '../../base/conditions.ts'
@@ -25,7 +25,6 @@ import {
 export interface OwnSettings {
   readonly ports: readonly [number, number] | undefined
   readonly names: 'auto' | 'off'
-  readonly serviceCidr: string
   readonly ingress: IngressSettings | undefined
 }
 
@@ -40,7 +39,7 @@ export async function checkUp(backend: Backend, settings: OwnSettings): Promise<
     Promise.all(others.map((node) => knockAt(node, taskPorts[1]))),
     servicePath === 'host-ports'
       ? undefined
-      : askDns(new AddressRange(settings.serviceCidr).resolver),
+      : askDns(rangeOf(view.nodeBody(view.self) ?? {}).resolver),
     readOutgoingPorts(taskPorts),
     testConnections(backend, taskPorts, byUrgency(view)),
     findFirewalls(),

@@ -8,7 +8,11 @@ import { describeLacks, lacksFor } from '../../../protocol/records/mesh.ts'
 import type { Context, Feature } from '../../api/feature.ts'
 import { Controller, type Result } from '../../base/controller/controller.ts'
 import { invalidSetting } from '../../base/errors.ts'
+import { RuntimeFailure } from '../../tasks/runtime/runtime.ts'
 import { findLacks } from '../mesh/lacks.ts'
+import { chooseMeshRange, collisionWith, overlapsAny } from '../ranges/choice.ts'
+import { readMachineUse } from '../ranges/machine-use.ts'
+import type { ServiceRange } from '../ranges/service-range.ts'
 import { conditions } from './conditions.ts'
 import type { MeshWish } from './settings.ts'
 
@@ -19,6 +23,7 @@ export function meshFlagFeature(
   context: Context,
   wish: MeshWish | undefined,
   joins: boolean,
+  services: ServiceRange,
 ): Feature {
   if (wish === undefined) return {}
   const { backend, view, onChanged } = context
@@ -29,7 +34,9 @@ export function meshFlagFeature(
       return onChanged()
     }
     if (!isInformed(context)) return { requeueAfterMs: waitMs }
-    const reply = await backend.request({ type: 'set-mesh', isOn: true, ...wish, copies: 1 })
+    const cidr = wish.cidr ?? (await chooseMeshRange(view()))
+    if (view().meshSetting() !== undefined) return { requeueAfterMs: 0 }
+    const reply = await backend.request({ type: 'set-mesh', isOn: true, ...wish, cidr, copies: 1 })
     if (reply.ok) return { requeueAfterMs: 0 }
     refusals = [raise(conditions.refused, `--mesh: ${reply.problem.detail}`)]
     onChanged()
@@ -37,24 +44,43 @@ export function meshFlagFeature(
   }
   return {
     open: async () => {
-      if (!joins) requireAbility(context, wish)
+      if (!joins && isNewCluster(context)) await requireAbility(wish, services.current.cidr)
+    },
+    taskHooks: {
+      // The core admits nothing outside the mesh, but an allocation may be older than the flag.
+      prestart({ mesh, ports }) {
+        const isExposed = mesh === undefined && Object.keys(ports).length > 0
+        if (!isExposed || view().meshSetting()?.isOn === false) return {}
+        const message = 'the agent has --mesh, and this instance has ports outside the mesh'
+        throw new RuntimeFailure('network-failed', message, true)
+      },
     },
     controllers: [new Controller({ name: 'mesh-flag', reconcile })],
     conditions: () => refusals,
   }
 }
 
-/** A new cluster with a mesh that its only node cannot run would start no job with ports. */
-function requireAbility({ view, self }: Context, { tunnel }: MeshWish): void {
-  const isNew =
-    view().meshSetting() === undefined &&
-    view()
-      .nodeBriefs()
-      .every(({ id }) => id === self)
-  const lacks = isNew ? lacksFor({ lacks: findLacks() }, tunnel) : []
-  if (lacks.length === 0) return
+function isNewCluster({ view, self }: Context): boolean {
+  const nodes = view().nodeBriefs()
+  return view().meshSetting() === undefined && nodes.every(({ id }) => id === self)
+}
+
+/** A new cluster with a mesh that its only node cannot run would start no job. */
+async function requireAbility({ tunnel, cidr }: MeshWish, serviceCidr: string): Promise<void> {
+  const lacks = lacksFor({ lacks: findLacks() }, tunnel)
   const cure = 'provide that, or start the agent without --mesh'
-  throw invalidSetting(`--mesh needs ${describeLacks(lacks)}: ${cure}`)
+  if (lacks.length > 0) throw invalidSetting(`--mesh needs ${describeLacks(lacks)}: ${cure}`)
+  if (cidr === undefined) return
+  const other = overlapsAny(cidr, [serviceCidr])
+    ? `the range of the services, ${serviceCidr}`
+    : collisionWith(
+        cidr,
+        (await readMachineUse()).filter(({ kind }) => kind === 'address'),
+      )?.text
+  if (other === undefined) return
+  throw invalidSetting(
+    `--mesh-cidr: ${cidr} overlaps ${other}: choose another one, or leave it out`,
+  )
 }
 
 /** Whether this node has described its mesh, and would know of a setting. */

@@ -5,7 +5,7 @@ import { type AgentError, invalidSetting } from '../../base/errors.ts'
 import type { Given } from '../../base/given.ts'
 
 export interface MeshWish {
-  readonly cidr: string
+  readonly cidr: string | undefined
   readonly tunnel: TunnelKind
 }
 
@@ -16,7 +16,11 @@ export const meshSettings = {
     help: 'switch the mesh on, unless the cluster has had one before',
     fallback: 'off',
   },
-  'mesh-cidr': { value: 'RANGE', help: 'the range for --mesh', fallback: meshDefaults.cidr },
+  'mesh-cidr': {
+    value: 'RANGE',
+    help: 'the range for --mesh',
+    fallback: `${meshDefaults.cidr} if that is free`,
+  },
   'mesh-tunnel': {
     value: tunnelKinds.join('|'),
     help: 'the tunnel for --mesh',
@@ -38,7 +42,7 @@ export function readMeshWish(
   if (kind === undefined)
     throw invalid(tunnel!, `one of ${tunnelKinds.join(', ')} is expected, not ${tunnel!.text}`)
   const isOn = mesh?.text === 'on' || mesh?.text === 'true'
-  return isOn ? { cidr: cidr?.text ?? meshDefaults.cidr, tunnel: kind } : undefined
+  return isOn ? { cidr: cidr?.text, tunnel: kind } : undefined
 }
 
 function invalid({ from }: Given, why: string): AgentError {

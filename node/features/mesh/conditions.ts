@@ -13,7 +13,6 @@ export const conditions = {
     code: 'mesh-failing',
     severity: 'problem',
     meaning: 'The node cannot set up its tunnel, its routes or its firewall rules.',
-    remedy:
-      'Fix that cause. If the range is in use, switch the mesh off, and then on with another --cidr.',
+    remedy: 'Fix the cause that the message names. The node keeps trying.',
   },
 } as const satisfies { readonly [name: string]: ConditionKind }

@@ -1,10 +1,8 @@
 /** What this node reports about the mesh. The code of the tunnel is loaded only once the mesh has a setting. */
 import type { MeshPath } from '../../../protocol/contract/mesh.ts'
 import { type Condition, raise } from '../../../protocol/records/condition.ts'
-import { kinds } from '../../../protocol/records/kinds.ts'
 import { describeLacks, lacksFor, type NodeMesh } from '../../../protocol/records/mesh.ts'
-import { journaledRecords } from '../../../protocol/replication/journaled-records.ts'
-import type { Context } from '../../api/feature.ts'
+import { storedNode } from '../../data/data-directory.ts'
 import { RuntimeFailure, type TaskNetwork, type TaskStart } from '../../tasks/runtime/runtime.ts'
 import type { NetworkPolicyFeature } from '../network-policy/feature.ts'
 import { conditions } from './conditions.ts'
@@ -30,7 +28,7 @@ export class MeshNode {
 
   constructor(init: MeshNodeInit) {
     this.#init = init
-    this.#stored = storedMesh(init.context)
+    this.#stored = storedNode(init.context.directory)?.mesh
   }
 
   /** Must be called when the cluster may have got its setting. */
@@ -112,13 +110,4 @@ export class MeshNode {
   #failure(): string {
     return `the mesh does not work: ${this.#planner?.trouble ?? 'it is not set up'}`
   }
-}
-
-/** Returns what the node's record said when the last agent ended. */
-function storedMesh({ self, directory }: Context): NodeMesh | undefined {
-  const key = kinds.node.key(self)
-  const entries = directory.entries.filter((entry) => entry.key.includes(key))
-  const own = [...journaledRecords(entries)].filter((record) => record.key === key)
-  const [newest] = own.sort((a, b) => b.stamp - a.stamp)
-  return newest && kinds.node.read(newest.body)?.mesh
 }

@@ -1,4 +1,5 @@
 /** The setting of the mesh and its status. Only an admin of the whole cluster changes the setting. */
+
 import {
   boolean,
   described,
@@ -15,11 +16,12 @@ import { checkBody } from '../../http/body.ts'
 import { copies } from '../../http/parameter.ts'
 import { problemAnswers, RequestProblem } from '../../http/problem.ts'
 import { type Route, route } from '../../http/route.ts'
+import { chooseMeshRange } from '../ranges/choice.ts'
 
 const switchSchema = object({
   on: boolean(),
   cidr: described(
-    `The range of addresses. At first it is ${meshDefaults.cidr}.`,
+    `The range of addresses. At first it is ${meshDefaults.cidr}, or another one if that is in use.`,
     optional(text({ max: 64 })),
   ),
   mtu: described(`At first it is ${meshDefaults.mtu}.`, optional(mtuSchema)),
@@ -56,7 +58,12 @@ export function meshRoutes(backend: Backend): Route[] {
       },
       async handle({ query, body }) {
         const command = { type: 'set-mesh', ...readSwitch(body), copies: query.w ?? null } as const
-        return toWritten(await backend.request(command))
+        const view = backend.view()
+        const needsRange = (): boolean =>
+          command.isOn && command.cidr === undefined && !view.meshSetting()
+        const cidr = needsRange() ? await chooseMeshRange(view) : undefined
+        // The setting may have come meanwhile.
+        return toWritten(await backend.request(needsRange() ? { ...command, cidr } : command))
       },
     }),
   ]

@@ -1,6 +1,6 @@
 /** Gives instances their own addresses, and enforces network policies. It is loaded once the mesh is on. */
 
-import { AddressRange } from '../../../protocol/discovery/address-range.ts'
+import type { AddressRange } from '../../../protocol/discovery/address-range.ts'
 import type { Context, Feature } from '../../api/feature.ts'
 import type { TaskNetwork, TaskStart } from '../../tasks/runtime/runtime.ts'
 import type { Host } from '../host-state/item.ts'
@@ -17,7 +17,7 @@ export interface NetworkPolicyFeature extends Feature {
 
 export function networkPolicyFeature(
   context: Context,
-  serviceCidr: string,
+  services: () => AddressRange,
   loadFolderLabels: () => Promise<FolderLabels>,
   host: Host,
 ): NetworkPolicyFeature {
@@ -26,7 +26,6 @@ export function networkPolicyFeature(
   let isRunning = false
   const load = (): Promise<TaskNetworks> => {
     loading ??= import('./task-networks.ts').then(({ TaskNetworks }) => {
-      const services = new AddressRange(serviceCidr)
       networks = new TaskNetworks({ ...context, services, loadFolderLabels, host })
       context.controllers.run(networks.controller)
       return networks

@@ -41,7 +41,7 @@ const noAbilities: Abilities = { hasAddresses: false, enforcesPolicy: false }
 
 export interface TaskNetworksInit
   extends Pick<Context, 'self' | 'view' | 'runtimes' | 'logger' | 'onChanged'> {
-  readonly services: AddressRange
+  services(): AddressRange
   readonly host: Host
   loadFolderLabels(): Promise<FolderLabels>
 }
@@ -58,6 +58,7 @@ type Part = (typeof parts)[number]
 
 interface Setup {
   readonly mesh: MeshBody
+  readonly services: AddressRange
   readonly block: string
   readonly probePort: number | undefined
 }
@@ -230,13 +231,14 @@ export class TaskNetworks {
     const view = this.#init.view()
     const mesh = view.meshSetting()
     if (mesh === undefined || parseRange(mesh.cidr) === undefined) return undefined
+    const services = this.#init.services()
     const held = view.blockOf(view.self)
     const probePort = view.nodeBody(view.self)?.mesh?.relayPort
-    if (mesh.isOn && held !== undefined) return { mesh, block: held, probePort }
+    if (mesh.isOn && held !== undefined) return { mesh, services, block: held, probePort }
     if (!hasChanged && this.#setup === undefined) return undefined
     // After `mesh off`, this node may still pass connections on to instances that have not moved yet.
     const block = this.#ownBlocks()[0] ?? (view.meshUse().meshed > 0 ? held : undefined)
-    return block === undefined ? undefined : { mesh, block, probePort }
+    return block === undefined ? undefined : { mesh, services, block, probePort }
   }
 
   #ownBlocks(): string[] {
@@ -264,8 +266,8 @@ export class TaskNetworks {
     if (before !== enforcesPolicy) this.#isApplied = false
   }
 
-  async #compile({ mesh, block, probePort }: Setup): Promise<NftTable> {
-    const { services, view } = this.#init
+  async #compile({ mesh, services, block, probePort }: Setup): Promise<NftTable> {
+    const { view } = this.#init
     const folders = this.#workloads.folders()
     const withLocal = folders.filter((folder) => localInstancesOf(folder).length > 0)
     const addressed = withLocal.flatMap(localInstancesOf).filter(({ address }) => address)
@@ -320,7 +322,7 @@ export class TaskNetworks {
       kind: 'flows',
       instances,
       forwards: udpForwardsOf(processes, nodeAddressIn(block)),
-      ranges: { mesh: mesh.cidr, services: this.#init.services.cidr },
+      ranges: { mesh: mesh.cidr, services: setup.services.cidr },
       recheck: this.#workloads.isRestricting ? this.#names.table : undefined,
     }).catch(() => undefined)
     await this.#attach(setup)
@@ -330,7 +332,7 @@ export class TaskNetworks {
   }
 
   /** Connects the namespaces and bridges that instances use to the machine. */
-  async #attach({ mesh }: Setup): Promise<void> {
+  async #attach({ mesh, services }: Setup): Promise<void> {
     const names = this.#names
     const blocks = new Set([...this.#instances.keys()].map(blockAround))
     const isBridged = (block: string): boolean =>
@@ -341,7 +343,7 @@ export class TaskNetworks {
       bridged: this.#bridged,
       filtersBridges: this.#possible.enforcesPolicy,
     }
-    const others = [names.tunnel, footprintOf(this.#init.services).link]
+    const others = [names.tunnel, footprintOf(services).link]
     await this.#setIfChanged('links', linksFor(names, mesh, attached))
     await this.#setIfChanged('sysctls', sysctlsFor(names, attached, others))
   }

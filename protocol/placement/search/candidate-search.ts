@@ -150,7 +150,7 @@ function hasOnlyNeeds({ spec, need, gpuKinds, wishes, network }: SlotRequirement
   const others = constraints.length + spread.length + affinities.length + gpuKinds.length
   return (
     others === 0 &&
-    !(network?.hasPorts || network?.isUnderPolicy) &&
+    !(network?.hasPorts || network?.isUnderPolicy || network?.isRequiredByNodes()) &&
     need.devices === undefined &&
     !hasKeptVolumes(spec) &&
     forbiddenBy({}, wishes) === undefined &&

@@ -343,6 +343,7 @@ export class Inventory {
     else this.#notAggregating.set(member, true)
     if ((held === undefined) !== (body === undefined)) this.#nodeIds = undefined
     touched.members.add(member)
+    this.networking.noteNode(member, body)
     for (const other of this.mesh.noteClaim(member, held?.block, body?.block))
       this.#touchHolder(other, touched)
   }

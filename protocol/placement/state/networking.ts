@@ -20,6 +20,8 @@ import type { Placed } from './placed.ts'
 /** What a job needs of the network of a node. */
 export interface NetworkNeeds extends NetworkWishes {
   readonly hasPorts: boolean
+  /** Some members have `--mesh`, so they may refuse even a job without ports. */
+  isRequiredByNodes(): boolean
   /** Returns why the member cannot provide that now. */
   refusalOf(member: MemberId): Reason | undefined
 }
@@ -41,6 +43,10 @@ const refusals = {
   },
   noBlock: { code: 'mesh-range-full', message: 'mesh: the range has no free block for the node' },
   settingUp: { code: 'mesh-starting', message: 'mesh: the node has not set up its tunnel yet' },
+  required: {
+    code: 'mesh-starting',
+    message: 'mesh: the node has --mesh, and the mesh is not on yet, see `starling doctor`',
+  },
   waiting: {
     code: 'mesh-starting',
     message: 'mesh: other nodes have not set up their tunnels yet, see `starling mesh`',
@@ -53,6 +59,9 @@ export class Networking {
   readonly #context: Pick<PlacementContext, 'read' | 'networkWishesOf'>
   readonly #sources: Sources
   readonly #policyKeys = new SparseSet<string>()
+  /** The members that were started with `--mesh`. */
+  readonly #requiring = new SparseSet<MemberId>()
+  #plainNeeds: NetworkNeeds | undefined
   /** It is emptied when a policy changes. */
   #needs: WeakMap<JobSpec, NetworkNeeds> | undefined
 
@@ -67,6 +76,12 @@ export class Networking {
 
   adopt(other: Networking): void {
     for (const key of other.#policyKeys) this.#policyKeys.add(key)
+    for (const member of other.#requiring) this.#requiring.add(member)
+  }
+
+  noteNode(member: MemberId, node: NodeBody | undefined): void {
+    if (node?.requiresMesh) this.#requiring.add(member)
+    else this.#requiring.delete(member)
   }
 
   /** The record of an isolated folder or of a network policy has changed. */
@@ -79,11 +94,24 @@ export class Networking {
   /** Undefined if the job does not need the mesh now, and nothing restricts it. */
   needsOf(spec: JobSpec): NetworkNeeds | undefined {
     const { isOn } = this.#sources.mesh
-    if (!isOn && this.#policyKeys.size === 0 && spec.network === undefined) return undefined
+    if (!isOn && this.#policyKeys.size === 0 && spec.network === undefined)
+      return this.#needsOfPlain()
     this.#needs ??= new WeakMap()
     const needs = this.#needs.get(spec) ?? this.#findNeeds(spec)
     this.#needs.set(spec, needs)
-    return needs.isUnderPolicy || (isOn && !this.#staysPlain(spec)) ? needs : undefined
+    return needs.isUnderPolicy || (isOn && !this.#staysPlain(spec)) ? needs : this.#needsOfPlain()
+  }
+
+  /** A job that could do without the mesh still cannot run on a member that requires it. */
+  #needsOfPlain(): NetworkNeeds | undefined {
+    if (this.#requiring.size === 0 || this.#sources.mesh.setting?.isOn === false) return undefined
+    this.#plainNeeds ??= {
+      ...noWishes,
+      hasPorts: false,
+      isRequiredByNodes: () => true,
+      refusalOf: (member) => this.#unprotected(member),
+    }
+    return this.#plainNeeds
   }
 
   /**
@@ -99,6 +127,14 @@ export class Networking {
   openBlockOf(member: MemberId): string | undefined {
     const { mesh } = this.#sources
     return mesh.isReady ? mesh.servedBlockOf(member) : undefined
+  }
+
+  /** Returns why a member that was started with `--mesh` admits nothing now. */
+  #unprotected(member: MemberId): Reason | undefined {
+    const { setting } = this.#sources.mesh
+    if (!this.#requiring.has(member) || setting?.isOn === false) return undefined
+    if (setting === undefined) return refusals.required
+    return this.openBlockOf(member) === undefined ? this.#whyClosed(member) : undefined
   }
 
   /** Whether a new allocation of the job on this member gets an address of its own. */
@@ -131,6 +167,7 @@ export class Networking {
     const needs: NetworkNeeds = {
       ...(this.#context.networkWishesOf?.(spec) ?? noWishes),
       hasPorts: spec.tasks.some(({ ports }) => ports.length > 0),
+      isRequiredByNodes: () => this.#requiring.size > 0,
       refusalOf: (member) => this.#refusalOf(needs, member),
     }
     return needs
@@ -138,10 +175,10 @@ export class Networking {
 
   #refusalOf(needs: NetworkNeeds, member: MemberId): Reason | undefined {
     const { hasPorts, isUnderPolicy, unenforceable } = needs
-    if (!this.#sources.mesh.isOn) return isUnderPolicy ? refusals.off : undefined
+    if (!this.#sources.mesh.isOn) return isUnderPolicy ? refusals.off : this.#unprotected(member)
     if (unenforceable !== undefined)
       return { code: 'network-policy-unenforced', message: `network policy: ${unenforceable}` }
-    if (!hasPorts && !isUnderPolicy) return undefined
+    if (!hasPorts && !isUnderPolicy) return this.#unprotected(member)
     if (this.openBlockOf(member) === undefined) return this.#whyClosed(member)
     const { enforcesPolicy, hasAddresses } = this.#sources.node(member)?.mesh ?? {}
     return isUnderPolicy && !(enforcesPolicy && hasAddresses) ? refusals.unenforced : undefined

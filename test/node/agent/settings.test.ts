@@ -71,7 +71,7 @@ settings('with nothing given, the defaults', () => {
     log: 'auto',
     logLevel: 'info',
     names: 'auto',
-    serviceCidr: '10.96.0.0/12',
+    serviceCidr: undefined,
     onStop: 'stop',
     upgrades: 'auto',
     record: undefined,
@@ -266,7 +266,7 @@ settings(
 )
 
 settings('--mesh is a switch, and its values are checked', () => {
-  const wish = { cidr: '10.112.0.0/12', tunnel: 'wireguard' }
+  const wish = { cidr: undefined, tunnel: 'wireguard' }
   assert.equal(readSettings({ mesh: 'true' }, {}).mesh, wish)
   assert.equal(readSettings({ 'mesh-tunnel': 'none' }, { STARLING_MESH: 'on' }).mesh, {
     ...wish,

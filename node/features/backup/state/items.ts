@@ -52,6 +52,12 @@ const itemKinds = {
   }),
   secret: object({ kind: literal('secret'), name: anyText, sealed: sealedSchema }),
   quota: object({ kind: literal('quota'), name: anyText, quota: quotaSchema }),
+  /** Services do not have the default range. */
+  serviceRange: object({
+    kind: literal('serviceRange'),
+    name: literal(wholeCluster),
+    cidr: anyText,
+  }),
   /** The mesh is on. */
   mesh: object({
     kind: literal('mesh'),
@@ -126,7 +132,9 @@ export function itemsOf(view: ClusterView): Item[] {
     .sort((a, b) => b.activeSpec.priority - a.activeSpec.priority)
   const { quotas, isPreempting } = view.quotas()
   const policy = view.rebalancePolicy()
+  const cidr = view.nodeBody(view.self)?.serviceCidr
   return [
+    ...(cidr ? [{ kind: 'serviceRange', name: wholeCluster, cidr } as const] : []),
     ...meshItems(view),
     ...quotas.map(
       ({ folder, used, isBorrowing, ...quota }): Item => ({ kind: 'quota', name: folder, quota }),

@@ -1,4 +1,5 @@
 /** Restores one item of a backup. What the cluster has already stays as it is, so a restore can be repeated. */
+
 import type { Command } from '../../../../protocol/contract/request.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { folderOf } from '../../../../protocol/records/job/job-id.ts'
@@ -8,16 +9,23 @@ import type { Backend } from '../../../api/backend.ts'
 import { toWritten } from '../../../api/shapes.ts'
 import { RequestProblem } from '../../../http/problem.ts'
 import { sealedAs } from '../../../tasks/secrets/sealer.ts'
+import type { ServiceRange } from '../../ranges/service-range.ts'
 import type { Item, Restorable } from './items.ts'
 
 type Target = Pick<Backend, 'view' | 'request' | 'sealer'>
+type Recorded = Exclude<Item, { kind: 'serviceRange' }>
 
 const usual = { ifMatch: null, copies: null }
 const restored = { isRestored: true, copies: null }
 
 /** Resolves with false if there is something of that name already. Rejects with a RequestProblem. */
-export async function restore(given: Restorable, target: Target): Promise<boolean> {
+export async function restore(
+  given: Restorable,
+  target: Target,
+  services?: ServiceRange,
+): Promise<boolean> {
   const item = encrypted(given, target)
+  if (item.kind === 'serviceRange') return services?.restore(item.cidr) ?? false
   if (isThere(item, target.view())) return false
   toWritten(await target.request(commandFor(item, target)))
   if (item.kind === 'job' && item.isPaused)
@@ -33,7 +41,7 @@ function encrypted(item: Restorable, { sealer }: Target): Item {
   return { kind: 'document', name, body: sealer.seal(sealedAs(name), item.value) }
 }
 
-function isThere({ kind, name }: Item, view: ClusterView): boolean {
+function isThere({ kind, name }: Recorded, view: ClusterView): boolean {
   const key =
     kind === 'networkPolicy'
       ? kinds.networkPolicy.key(folderOf(name) || topFolder, lastPartOf(name))
@@ -45,7 +53,7 @@ function lastPartOf(name: string): string {
   return name.slice(name.lastIndexOf('/') + 1)
 }
 
-function commandFor(item: Item, { sealer }: Target): Command {
+function commandFor(item: Recorded, { sealer }: Target): Command {
   const { name } = item
   const together = { type: 'write-together', copies: null } as const
   switch (item.kind) {

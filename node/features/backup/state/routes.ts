@@ -1,4 +1,5 @@
 /** One request reads all items of a backup, and each item is restored by a request of its own. */
+
 import { limits } from '../../../../protocol/base/limits.ts'
 import { boolean, list, literal, object, optional } from '../../../../protocol/base/schema.ts'
 import type { Backend } from '../../../api/backend.ts'
@@ -10,6 +11,7 @@ import { objectShape, type Route, route } from '../../../http/route.ts'
 import { signalOf } from '../../../http/stream.ts'
 import { catchUp, peersOf } from '../../deletions/catch-up.ts'
 import { versionsOf, versionsPath, versionsSchema } from '../../deletions/versions.ts'
+import type { ServiceRange } from '../../ranges/service-range.ts'
 import { type Item, itemSchema, itemsOf, restorableSchema } from './items.ts'
 import { restore } from './restore.ts'
 
@@ -34,7 +36,7 @@ const backupSchema = object({
   warning: optional(anyText),
 })
 
-export function backupRoutes(backend: Backend): Route[] {
+export function backupRoutes(backend: Backend, services: ServiceRange): Route[] {
   return [
     route({
       method: 'GET',
@@ -70,7 +72,7 @@ export function backupRoutes(backend: Backend): Route[] {
         ...problemAnswers(400, 409, 413, 415, 422, 503, 507),
       },
       handle: async ({ body }) => ({
-        restored: await restore(checkBody('item', restorableSchema, body), backend),
+        restored: await restore(checkBody('item', restorableSchema, body), backend, services),
       }),
     }),
   ]

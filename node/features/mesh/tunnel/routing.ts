@@ -2,9 +2,8 @@
 
 import { spawnSync } from 'node:child_process'
 import { isIPv4 } from 'node:net'
-import { nodeAddressIn, overlaps, parseRange } from '../../../../protocol/records/mesh-range.ts'
+import { nodeAddressIn } from '../../../../protocol/records/mesh-range.ts'
 import { run } from '../../../base/run.ts'
-import { isOfMesh } from '../../../cluster/machine/interfaces.ts'
 import { parseHostPort } from '../../../cluster/network/wire/address.ts'
 import type { NetworkItem } from '../../host-state/network.ts'
 import type { Peer, Setup } from './plan.ts'
@@ -13,31 +12,6 @@ import type { Peer, Setup } from './plan.ts'
 const protocol = '215'
 /** Marks our address on the loopback interface in the same way. */
 const label = 'lo:starling'
-
-interface Route {
-  readonly dst: string
-  readonly dev?: string
-  readonly protocol?: string
-}
-
-/** Rejects if the machine reaches something else in the range. */
-export async function refuseConflict(cidr: string): Promise<void> {
-  const routes = JSON.parse(await run(['ip', '-4', '-json', '-N', 'route', 'show'])) as Route[]
-  const taken = conflictIn(routes, cidr)
-  if (taken === undefined) return
-  const by = taken.dev === undefined ? '' : ` on ${taken.dev}`
-  throw new Error(`this machine already has a route to ${taken.dst}${by}, which overlaps ${cidr}`)
-}
-
-/** A route for a wider range, such as that of a VPN, is a default route for our purpose if it is /7 or wider. */
-export function conflictIn(routes: readonly Route[], cidr: string): Route | undefined {
-  const range = parseRange(cidr)!
-  return routes.find(({ dst, dev = '', protocol: by }) => {
-    const other = parseRange(dst.includes('/') ? dst : `${dst}/32`)
-    if (other === undefined || other.size > 2 ** 24) return false
-    return by !== protocol && !isOfMesh({ name: dev }) && overlaps(range, other)
-  })
-}
 
 /**
  * The address is on the loopback interface too, so tasks keep it while the tunnel is rebuilt. Each of `blocks` also has

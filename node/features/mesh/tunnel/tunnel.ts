@@ -11,7 +11,7 @@ import { removeTable } from '../../host-state/nftables.ts'
 import { firewallFor, tableName } from './firewall.ts'
 import { Paths } from './paths.ts'
 import type { FromTunnel, Peer, Plan, Ports, Reach, Setup } from './plan.ts'
-import { leftAddress, networkFor, refuseConflict, removeRoutes } from './routing.ts'
+import { leftAddress, networkFor, removeRoutes } from './routing.ts'
 import { WireGuard } from './wireguard.ts'
 
 const tickMs = 1000
@@ -54,8 +54,6 @@ export class Tunnel {
   readonly #changed = new Set<MemberId>()
   /** All blocks that were in use. Connections to a node that is gone must not continue by the default route. */
   readonly #blocks = new Set<string>()
-  /** The machine already has the mesh address, so a route that overlaps the range is newer, and must not stop it. */
-  #isAdopted = false
   #plan: Plan
   /** Everything has to be set up, because it is new or something is missing. */
   #isStale = true
@@ -138,7 +136,6 @@ export class Tunnel {
   /** The node has lost its block while no process looked after the tunnel. */
   async #removeOtherBlock(): Promise<void> {
     const left = await leftAddress()
-    this.#isAdopted = left !== undefined
     if (left !== undefined && left !== nodeAddressIn(this.setup.block)) removeRoutes(this.#name)
   }
 
@@ -149,8 +146,6 @@ export class Tunnel {
     const isWhole = this.#isStale
     this.#isStale = true
     try {
-      if (!this.#isAdopted) await refuseConflict(this.setup.cidr)
-      this.#isAdopted = true
       await this.#guard(ports)
       if (isWhole) await this.#build()
       else await this.#paths.change(changed)

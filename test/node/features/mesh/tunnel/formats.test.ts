@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert'
 import { isEndpoint } from '../../../../../node/features/mesh/tunnel/endpoint.ts'
 import { decodeProbe } from '../../../../../node/features/mesh/tunnel/probes.ts'
 import { decodePackets, encodeHeader } from '../../../../../node/features/mesh/tunnel/relay-link.ts'
-import { conflictIn } from '../../../../../node/features/mesh/tunnel/routing.ts'
+
 import { Random } from '../../../../../protocol/base/random.ts'
 
 const formats = suite('mesh/formats')
@@ -47,19 +47,6 @@ formats('a probe with a bad endpoint is dropped, and unknown fields are not', ()
   assert.is(read({ id: 1, isAnswer: true, later: 1, sees: '1.2.3.4:5' })?.sees, '1.2.3.4:5')
   assert.is(read({ id: 1, isAnswer: true, isSeenAt: '127.0.0.1:22' }), undefined)
   assert.is(decodeProbe(Buffer.from('{')), undefined)
-})
-
-formats('a route of another program in the range is a conflict', () => {
-  const own = [
-    { dst: 'default', dev: 'eth0' },
-    { dst: '0.0.0.0/1', dev: 'tun0' },
-    { dst: '10.96.0.0/12', dev: 'starling0' },
-    { dst: '10.112.0.0/12', protocol: '215' },
-    { dst: '10.112.3.0/24', dev: 'stv012345' },
-  ]
-  assert.is(conflictIn(own, '10.112.0.0/12'), undefined)
-  for (const dst of ['10.0.0.0/8', '10.113.0.0/16', '10.127.0.9'])
-    assert.is(conflictIn([...own, { dst, dev: 'eth1' }], '10.112.0.0/12')?.dst, dst)
 })
 
 formats.run()

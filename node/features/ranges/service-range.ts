@@ -1,0 +1,104 @@
+/** This node's range of virtual IPs. It is stored in the node's own record. */
+import { isPresent } from '../../../protocol/base/member-state.ts'
+import { AddressRange, cidrs, usualRange } from '../../../protocol/discovery/address-range.ts'
+import type { Context } from '../../api/feature.ts'
+import { Controller } from '../../base/controller/controller.ts'
+import { storedNode } from '../../data/data-directory.ts'
+import { type Choice, choiceOf, describeChoice, leaderOf, type Voice } from './agreement.ts'
+import { chooseRange, overlapsAny } from './choice.ts'
+import { readMachineUse } from './machine-use.ts'
+
+export class ServiceRange {
+  readonly controller = new Controller({
+    name: 'service-range',
+    afterChangeMs: 0,
+    resyncMs: 5000,
+    isNeeded: () => this.#source === 'proposal',
+    reconcile: () => this.#reconcile(),
+  })
+  onMoved: (() => void) | undefined
+  readonly #context: Context
+  readonly #meshCidr: string | undefined
+  readonly #isNew: boolean
+  #range: AddressRange
+  #source: Choice['source']
+  #opening: Promise<void> | undefined
+
+  constructor(context: Context, flag: string | undefined, meshCidr: string | undefined) {
+    const { directory } = context
+    const stored = storedNode(directory)
+    const { cidr, source } = choiceOf(stored ?? { serviceCidrSource: 'proposal' })
+    this.#context = context
+    this.#meshCidr = meshCidr
+    this.#isNew = flag === undefined && directory.entries.length === 0
+    this.#range = new AddressRange(flag ?? cidr)
+    if (flag !== undefined) this.#source = 'flag'
+    else this.#source = source === 'final' ? 'final' : 'proposal'
+  }
+
+  get current(): AddressRange {
+    return this.#range
+  }
+
+  /** Resolves when a new node has made its proposal. */
+  open(): Promise<void> {
+    this.#opening ??= this.#propose()
+    return this.#opening
+  }
+
+  describe(): ReturnType<typeof describeChoice> {
+    return describeChoice({ cidr: this.#range.cidr, source: this.#source })
+  }
+
+  /** Takes the range of a backup, and the other nodes follow. Returns false if the range stays as it is. */
+  restore(cidr: string): boolean {
+    if (this.#source !== 'proposal' || !cidrs.includes(cidr) || !this.#suitsMesh(cidr)) return false
+    this.#take({ cidr, source: 'final' })
+    return true
+  }
+
+  #reconcile(): void {
+    if (this.#source !== 'proposal') return
+    const { self, isReady } = this.#context
+    const view = this.#context.view()
+    const voices = view.nodeBriefs().flatMap(({ id, state, body }): Voice[] => {
+      if (!body || !isPresent(state)) return []
+      const choice = choiceOf(id === self ? this.describe() : body)
+      return [{ ...choice, id, joins: body.joins === true }]
+    })
+    const hasJobs = view.jobIds().length > 0
+    const suitable = voices.filter(({ cidr }) => cidrs.includes(cidr) && this.#suitsMesh(cidr))
+    const leader = leaderOf(suitable, hasJobs)
+    if (leader === undefined) return
+    const isInformed = voices.length > 1 ? view.apartMs() < Infinity : !leader.joins
+    const isFinal = hasJobs && isReady() && isInformed
+    this.#take({ cidr: leader.cidr, source: isFinal ? 'final' : 'proposal' })
+  }
+
+  #suitsMesh(cidr: string): boolean {
+    const mesh = this.#context.view().meshSetting()
+    return !mesh?.isOn || !overlapsAny(cidr, [mesh.cidr])
+  }
+
+  async #propose(): Promise<void> {
+    if (!this.#isNew) return
+    const taken = this.#meshCidr === undefined ? [] : [this.#meshCidr]
+    const cidr = chooseRange(usualRange.cidr, await readMachineUse(), taken)
+    this.#range = new AddressRange(cidr)
+    if (cidr !== usualRange.cidr)
+      this.#context.logger.info(
+        `${usualRange.cidr} is in use here, so this node proposes ${cidr} for services`,
+      )
+  }
+
+  #take({ cidr, source }: Choice): void {
+    const hasMoved = cidr !== this.#range.cidr
+    if (!hasMoved && source === this.#source) return
+    this.#source = source
+    if (hasMoved) this.#range = new AddressRange(cidr)
+    this.#context.onChanged()
+    if (!hasMoved) return
+    this.#context.logger.info(`this node takes the cluster's service range, ${cidr}`)
+    this.onMoved?.()
+  }
+}
