@@ -9,7 +9,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { Job } from '../../node/api/jobs.ts'
 import { LocalCluster } from '../../scripts/cluster/cluster.ts'
-import { said, says, starling } from '../../scripts/testbed/client/command-line.ts'
+import { run, said, says, starling } from '../../scripts/testbed/client/command-line.ts'
 import { needsLinux, skipIf } from '../skip.ts'
 
 const lacksGit = spawnSync('git', ['--version']).status !== 0 && 'git is not installed'
@@ -145,6 +145,18 @@ test('an error of git is shown with its cause, which can be in a later line', as
   await once(closed.close(), 'close')
   const file = jobWith('').replace(/http:[^"]*/, `git://127.0.0.1:${port}/a.git`)
   assert.match((await starling(cluster.agents[0]!, 'run - --yes', file)).err, 'errno=')
+})
+
+test('a repository may use SHA-256, and the filters of this machine do not run', async () => {
+  repository = join(cluster.directory, 'sha256')
+  mkdirSync(repository)
+  git('init', '--object-format=sha256')
+  commit({ hello: '#!/bin/sh\necho unfiltered\n', '.gitattributes': 'hello filter=large\n' })
+  const GIT_CONFIG_PARAMETERS = "'filter.large.smudge=false' 'filter.large.required=true'"
+  const env = { STARLING_API: cluster.agents[0]!.api, GIT_CONFIG_PARAMETERS }
+  const { code, err } = await run('run - --yes', env, jobWith(''))
+  assert.is(code, 0, err)
+  await says(cluster.agents[0]!, 'logs a', /unfiltered/)
 })
 
 test.run()

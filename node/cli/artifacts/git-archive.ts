@@ -1,6 +1,6 @@
 /** Packs a directory of a git repository with the `git` of this machine, and uploads it. */
 import { execFile } from 'node:child_process'
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join, posix } from 'node:path'
 import type { GitSource } from '../../../protocol/input/artifact-forms.ts'
@@ -44,12 +44,8 @@ export async function pushRepository(client: Client, source: GitSource): Promise
 
 async function pack(repository: string, source: GitSource): Promise<string> {
   const git = (...words: string[]): Promise<string> => runGit(repository, words)
-  await git('init', '--quiet', '--bare', '--template=')
-  // A checkout has the files that an export leaves out or changes.
-  await mkdir(join(repository, 'info'), { recursive: true })
-  await writeFile(join(repository, 'info', 'attributes'), '* -export-ignore -export-subst\n')
   const path = posix.join('/', source.directory).replace(/^\/|\/$/g, '')
-  const tree = `${await fetchCommit(repository, source)}:${path}`
+  const tree = `${await clone(repository, source)}:${path}`
   if ((await git('cat-file', '-t', tree).catch(() => '')) !== 'tree')
     throw new Error(`${source.ref} has no directory ${path}`)
   const [, submodule] = /^160000 .*\t(.*)/m.exec(await git('ls-tree', '-r', tree)) ?? []
@@ -65,9 +61,43 @@ async function pack(repository: string, source: GitSource): Promise<string> {
     await git('rev-parse', tree),
   )
   const file = join(repository, 'artifact.tar')
-  const settings = ['-c', 'tar.umask=022', '-c', 'core.autocrlf=false']
+  const settings = [
+    '-c',
+    'tar.umask=022',
+    '-c',
+    'core.autocrlf=false',
+    '-c',
+    'core.eol=lf',
+    '-c',
+    'core.attributesFile=',
+  ]
   await git(...settings, 'archive', '--format=tar', `--output=${file}`, commit)
   return file
+}
+
+/** Resolves with the commit. A repository fetches only from one with the same hash function. */
+async function clone(repository: string, source: GitSource): Promise<string> {
+  await create(repository, 'sha1')
+  try {
+    return await fetchCommit(repository, source)
+  } catch (error) {
+    const refs = await runGit(repository, ['ls-remote', '--', source.url]).catch(() => '')
+    if (!/^[0-9a-f]{64}\t/.test(refs)) throw error
+    await create(repository, 'sha256')
+    return await fetchCommit(repository, source)
+  }
+}
+
+async function create(repository: string, hash: 'sha1' | 'sha256'): Promise<void> {
+  for (const name of await readdir(repository))
+    await rm(join(repository, name), { recursive: true })
+  await runGit(repository, ['init', '--quiet', '--bare', '--template='], { GIT_DEFAULT_HASH: hash })
+  // A checkout has the files that an export leaves out or changes. Filters, such as that of LFS, differ by machine.
+  await mkdir(join(repository, 'info'), { recursive: true })
+  await writeFile(
+    join(repository, 'info', 'attributes'),
+    '* -export-ignore -export-subst -filter\n',
+  )
 }
 
 /** Only a fetch of everything finds an abbreviated commit, and works with a server of plain files. */
@@ -87,11 +117,16 @@ async function fetchCommit(repository: string, { url, ref }: GitSource): Promise
   }
 }
 
-function runGit(repository: string, words: readonly string[]): Promise<string> {
+function runGit(
+  repository: string,
+  words: readonly string[],
+  variables: NodeJS.ProcessEnv = {},
+): Promise<string> {
   const inherited = Object.entries(process.env).filter(([name]) => !ofOtherRepository.test(name))
   const env = {
     ...Object.fromEntries(inherited),
     ...fixedCommit,
+    ...variables,
     GIT_DIR: repository,
     GIT_ALLOW_PROTOCOL: 'http:https:ssh:git',
   }
