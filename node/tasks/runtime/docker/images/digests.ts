@@ -16,7 +16,7 @@ const plainName = /^(?!.*(?:\.\.|\/\/))\w[\w.:/[\]-]*$/
 /** Resolves with null if the engine has an image of this name that no registry has, and the task would take that. */
 export async function resolveDigest(
   docker: Docker,
-  pauses: RegistryPauses,
+  { pulls, lookups }: { readonly pulls: RegistryPauses; readonly lookups: RegistryPauses },
   task: ImageAccess,
 ): Promise<string | null> {
   const { image, pull } = task.spec.docker!
@@ -27,7 +27,8 @@ export async function resolveDigest(
   const origin = held && originOf(held, name)
   if (origin === 'local') return null
   const login = givenLogin(task) ?? (await storedLogin(docker, name, task.logins))
-  pauses.requireOpen(name, login)
+  pulls.requireOpen(name, login)
+  lookups.requireOpen(name, login)
   // Podman, which has no descriptors, cannot ask a registry at all.
   if (
     origin === 'unknown' &&
@@ -39,10 +40,12 @@ export async function resolveDigest(
   const found = await ask('image-missing', asking.then(readDistribution), resolveTimeoutMs).catch(
     (failure: RuntimeFailure) => {
       const said = failure.message.replace(/^\(HTTP code \d+\) [^-]*- /, '').trim()
-      if (troubleIn(said, name) === 'rate-limit') throw pauses.note(name, login, 'rate-limit', said)
+      if (troubleIn(said, name) === 'rate-limit')
+        throw lookups.note(name, login, 'rate-limit', said)
       throw new RuntimeFailure(failure.code, said, true)
     },
   )
+  lookups.clear(name, login)
   const { digest } = found.Descriptor
   if (digestPattern.test(digest)) return digest
   throw new RuntimeFailure('image-missing', 'the registry returned no SHA-256 digest', true)

@@ -45,6 +45,9 @@ export class Images {
   /** One after the other, since two files can have an image of the same name. */
   readonly #loads = new PQueue({ concurrency: 1 })
   readonly #pauses = new RegistryPauses()
+  /** A refused lookup must not hold up the pulls of a failover, which a mirror may serve. */
+  readonly #lookupPauses = new RegistryPauses()
+  readonly #lookups = new Map<string, Promise<string | null>>()
   readonly #pulling = new Map<string, SharedPull>()
 
   constructor(docker: Docker, dataDir: string | undefined) {
@@ -81,8 +84,16 @@ export class Images {
     this.#pauses.clear(name, login)
   }
 
+  /** A registry may count a lookup as a pull, so tasks share one. It is not cached, because a push may follow. */
   digestOf(task: ImageAccess): Promise<string | null> {
-    return resolveDigest(this.#docker, this.#pauses, task)
+    const { image, pull } = task.spec.docker!
+    const key = JSON.stringify([withTag(image), pull, givenLogin(task), task.logins])
+    const pauses = { pulls: this.#pauses, lookups: this.#lookupPauses }
+    const lookup =
+      this.#lookups.get(key) ??
+      resolveDigest(this.#docker, pauses, task).finally(() => this.#lookups.delete(key))
+    this.#lookups.set(key, lookup)
+    return lookup
   }
 
   /** Whether somebody may have built or loaded the image on this node. No registry is asked. */

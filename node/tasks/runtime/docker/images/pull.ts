@@ -9,6 +9,8 @@ import type { Login } from './login.ts'
 
 /** A large image on a slow line takes hours, so only a pull that stands still is given up. */
 const silenceMaxMinutes = 10
+const goneAdvice =
+  'the registry may have deleted this digest after its tag moved: `starling run` with a tag pins the current one'
 
 const [maybeText, maybeNumber] = [maybe(unlimitedText), maybe(anyNumber)]
 const lineSchema = having({
@@ -84,7 +86,9 @@ export class Pull {
     const refusal = this.#refusal
     if (refusal === undefined) return
     const isDenied = /unauthorized|denied|forbidden|auth credentials|authentication/i.test(refusal)
-    const message = `image ${this.#image} could not be pulled: ${refusal}${isDenied ? `; ${advice}` : ''}`
+    const isGone = this.#image.includes('@') && /manifest unknown|not found/i.test(refusal)
+    const hint = isDenied ? advice : isGone && goneAdvice
+    const message = `image ${this.#image} could not be pulled: ${refusal}${hint ? `; ${hint}` : ''}`
     throw new RuntimeFailure('image-missing', message, true)
   }
 

@@ -57,6 +57,14 @@ test('a pull fails by errorDetail alone', () => {
   assert.throws(() => pull.conclude(''), /no space left/)
 })
 
+test('a digest that the registry has deleted gets advice, and a wrong tag does not', () => {
+  for (const name of ['a@sha256:0', 'a:typo']) {
+    const pull = new Pull(name)
+    pull.take('{"errorDetail":{"message":"manifest unknown"}}')
+    assert.throws(() => pull.conclude(''), name.includes('@') ? /starling run/ : /unknown$/)
+  }
+})
+
 test('an empty error field neither fails a pull nor hides its reason', () => {
   const pull = new Pull('a')
   pull.take('{"status":"Downloading","error":""}')

@@ -71,6 +71,21 @@ testDigests(
   }),
 )
 
+testDigests(
+  'tasks share a lookup, and a refused one does not pause pulls',
+  withAgent(async ({ runtime }) => {
+    const start = startOf(await startRegistry(['limited']), 'limited')
+    outage.status = 429
+    const lookups = [start, start].map((each) => failureOf(runtime.engine!.digestOf(each)))
+    const [first, second] = await Promise.all(lookups).finally(() => {
+      outage.status = undefined
+    })
+    assert.is(first!.code, 'registry-unavailable')
+    assert.is(first, second)
+    assert.ok((await runtime.start(start)).containerId)
+  }),
+)
+
 for (const status of [429, 503])
   testDocker(
     `a registry that answers ${status} is left alone for a while, by all tasks`,
