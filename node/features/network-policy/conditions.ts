@@ -9,6 +9,14 @@ export const conditions = {
       'The agent cannot update the nftables rules of its tasks, so it starts no task that has its own address.',
     remedy: 'Read the error in the message. The rules need root, `nft` and a kernel with nftables.',
   },
+  noAddresses: {
+    code: 'mesh-addresses-unavailable',
+    severity: 'warning',
+    meaning:
+      'The container engine cannot give mesh addresses, so the node takes no job under a network policy.',
+    remedy:
+      'Use a local Docker engine with root and its default bridge, or start the agent with --runtime process.',
+  },
   unenforced: {
     code: 'network-policy-unenforced',
     severity: 'problem',

@@ -52,6 +52,9 @@ const tidyMs = 30_000
 /** In a large cluster, the node rests so many times as long as it took to compile its rules. A start does not wait. */
 const restFactor = 10
 const engineMs = 5000
+const noBridge =
+  'its engine has no Docker bridge here, as with Podman or a rootless engine: ' +
+  'instances get no mesh address of their own, and jobs under a network policy are refused'
 
 const parts = ['rules', 'exceptions', 'flows', 'links', 'sysctls'] as const
 type Part = (typeof parts)[number]
@@ -112,7 +115,10 @@ export class TaskNetworks {
 
   conditions(): Condition[] {
     const jobs = this.#unenforced.slice(0, 3).join(', ')
+    const lacksAddresses =
+      this.#setup?.mesh.isOn && this.#hasEngine && this.#abilities && !this.#possible.hasAddresses
     return [
+      ...(lacksAddresses ? [raise(conditions.noAddresses, noBridge)] : []),
       ...(this.#failure === undefined ? [] : [raise(conditions.rulesFailed, this.#failure)]),
       ...(jobs === ''
         ? []
