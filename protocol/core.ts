@@ -236,6 +236,7 @@ export class MemberCore implements Core {
       case 'volumes-sent':
       case 'files-fetched':
       case 'volume-copied':
+      case 'eviction-requested':
       case 'volume-measured':
       case 'volume-restored':
         placement.onEvent(event, now, out)

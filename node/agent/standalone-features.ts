@@ -2,6 +2,7 @@
 export { adviceFeature as advice } from '../features/advice/feature.ts'
 export { conditionsFeature as conditions } from '../features/conditions/feature.ts'
 export { controllersFeature as controllers } from '../features/controllers/feature.ts'
+export { diskPressureFeature as diskPressure } from '../features/disk-pressure/feature.ts'
 export { packagesFeature as packages } from '../features/packages/feature.ts'
 export { quotasFeature as quotas } from '../features/quotas/feature.ts'
 export { rebalanceFeature as rebalance } from '../features/rebalance/feature.ts'

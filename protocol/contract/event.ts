@@ -75,6 +75,12 @@ export type Event =
       readonly outcome: VolumeCopy | { readonly failure: string }
     }
   | VolumeMeasured
+  /** The allocation harms the others on this node. It fails, and its tasks are killed at once. */
+  | {
+      readonly type: 'eviction-requested'
+      readonly allocation: AllocationId
+      readonly reason: Reason
+    }
   /** The contents of a volume of this node were replaced by those of an archive. */
   | {
       readonly type: 'volume-restored'

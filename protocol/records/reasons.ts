@@ -49,6 +49,7 @@ export const failureCodes = {
   'record-lost': code('The node lost its record of the allocation.'),
   'restart-refused': code('The node went down soon after the instance started.'),
   'volume-full': code('The disk is full, and a volume holds more than its size.'),
+  'disk-evicted': code('The instance was using up the space or the inodes of a disk.'),
   cancelled: code('The batch job or run was cancelled.'),
   'deadline-exceeded': code('The batch job took longer than `batch.deadline`.'),
   skipped: code('The jobs in `after` did not end as the job requires.', 'detail'),

@@ -34,6 +34,7 @@ const long = [
   'e2e/jobs/schedules',
   'e2e/jobs/strict-slots',
   'e2e/joins',
+  'e2e/disk-pressure',
   'e2e/mesh/',
   'e2e/kubernetes/collector',
   'e2e/kubernetes/differential/',

@@ -36,7 +36,10 @@ const one = { count: 1 }
 const some = { count: '1..2' }
 
 /** A simulated change of address only restarts tasks on their node. long.ts draws the other three. */
-type DrawnFault = Exclude<FaultName, 'change-address' | 'replace' | 'roll-back-disk' | 'skip-time'>
+type DrawnFault = Exclude<
+  FaultName,
+  'change-address' | 'evict' | 'replace' | 'roll-back-disk' | 'skip-time'
+>
 
 /** `lasts` is the range of times for which a fault holds. */
 const faults: { readonly [fault in DrawnFault]: (lasts: string, random: Random) => object } = {

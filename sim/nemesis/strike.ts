@@ -68,6 +68,8 @@ export function strike(fault: FaultShape, scene: Scene): Undo {
       return each(scene, (machine) => fillDisk(scene, machine))
     case 'jump-clock':
       return each(scene, (machine) => jumpClock(scene, machine, fault.by))
+    case 'evict':
+      return each(scene, (machine) => evict(scene, machine))
     case 'change-address':
       return each(scene, (machine) => changeAddress(scene, machine))
     case 'drain':
@@ -333,6 +335,16 @@ function changeAddress({ tally }: Scene, machine: Machine): Undo {
       tally.effect++
       machine.receive({ type: 'task-examined', allocation: body.id, task, restarts, conditions })
     }
+  }
+  return () => {}
+}
+
+function evict({ tally }: Scene, machine: Machine): Undo {
+  if (!machine.isUp) return () => {}
+  const reason = { code: 'disk-evicted', message: 'evicted for using up the disk' } as const
+  for (const { body } of machine.core.view().allocations({ member: machine.id })) {
+    if (body.state === 'running') tally.effect++
+    machine.receive({ type: 'eviction-requested', allocation: body.id, reason })
   }
   return () => {}
 }

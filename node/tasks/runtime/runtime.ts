@@ -248,6 +248,12 @@ export interface ContainerEngine {
   connect(ref: TaskRef, port: number): Promise<Socket>
   /** A time that parts the lines of a running task from those of its earlier runs. Undefined if there were none. */
   restartedAt(ref: TaskRef): Promise<number | undefined>
+  /** The directories of this machine in which the engine keeps its data. */
+  roots(): Promise<readonly string[]>
+  /** The directories of this machine that a container fills: its writable layer, its log and the engine's volumes. */
+  writablePaths(container: string): Promise<readonly string[]>
+  /** Named volumes stay. */
+  removeContainers(allocation: AllocationId): Promise<void>
   tidy(policy: TidyPolicy): Promise<void>
   /**
    * Calls `stopAll`, unless containers outlive the engine. Those that end meanwhile count as lost, whatever their exit

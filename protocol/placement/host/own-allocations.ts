@@ -241,6 +241,11 @@ export class OwnAllocations {
       }
       case 'task-examined':
         return this.#tell(event.allocation, (runner) => runner.onTaskExamined(event))
+      case 'eviction-requested':
+        return this.#tell(event.allocation, (runner) => {
+          runner.stop({ state: 'failed', reason: event.reason }, now)
+          runner.kill()
+        })
       case 'volume-measured': {
         const reason = this.volumes.noteSize(event)
         const user = this.volumes.userOf(event.volume)

@@ -71,7 +71,7 @@ const amounts = {
     withDefault(mebibytes(0, 16_777_216), 64),
   ),
   disk: described(
-    'Disk space in MiB. It counts for placement, but is not enforced.',
+    'Disk space in MiB. It counts for placement. A task that grows beyond it is evicted from a nearly full disk.',
     withDefault(mebibytes(0, 1_073_741_824), 0),
   ),
   gpu: described(

@@ -28,6 +28,7 @@ const faults: [string, string][] = [
   ['fill-disk', 'target: { share: 50% }, for: 5s'],
   ['jump-clock', 'target: { count: 3 }, by: 17520h'],
   ['jump-clock', 'target: { count: 3 }, by: -17520h'],
+  ['evict', 'target: { share: 100% }'],
   ['change-address', 'target: { share: 100% }'],
   ['drain', 'target: { rack: south/1 }, for: 5s'],
   ['add-members', 'count: 3'],

@@ -72,6 +72,7 @@ import { readTaskLogs } from './logs.ts'
 import { reachInto } from './reach.ts'
 import { converseInside } from './session.ts'
 import { Tidier } from './tidy.ts'
+import { writablePaths } from './writable-paths.ts'
 
 export interface DockerRuntimeOptions extends EngineAddress {
   readonly nodeId: string
@@ -154,6 +155,9 @@ class DockerRuntime implements Runtime {
       healthCommand: async (ref) => healthCommandOf(this.#docker, await this.#runningId(ref)),
       closeNetwork: (allocation) => this.#networks.close(allocation),
       ...reachInto(this.#docker, (ref) => this.#runningId(ref), this.#policy),
+      roots: () => tidier.roots(),
+      writablePaths: (container) => writablePaths(this.#docker, container),
+      removeContainers: remove,
       tidy: (policy) => tidier.tidy(policy),
       beforeShutdown: (stopAll) => this.#beforeShutdown(stopAll),
       lookAtImage: (name, mayPull) => this.#images.lookAt(name, mayPull),

@@ -97,12 +97,16 @@ export class Tidier {
     )
   }
 
+  /** An engine on another machine has none here. */
+  async roots(): Promise<readonly string[]> {
+    const { docker } = this.#init
+    this.#roots ??= isLocal(docker) ? await rootsOf(await infoOf(docker)) : []
+    return this.#roots
+  }
+
   /** An engine does not tell how full its disk is. One that this machine cannot see never counts as short. */
   async #freeBytes(): Promise<number> {
-    const { docker } = this.#init
-    if (!isLocal(docker)) return Infinity
-    this.#roots ??= await rootsOf(await infoOf(docker))
-    const free = this.#roots.map((root) =>
+    const free = (await this.roots()).map((root) =>
       statfs(root).then(
         ({ bavail, bsize }) => bavail * bsize,
         () => Infinity,

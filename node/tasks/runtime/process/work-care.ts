@@ -20,13 +20,16 @@ export function workCare(dataDir: string, view: () => ClusterView): Controller {
     const unwanted = unwantedIn(view())
     // What cannot be removed now goes with the logs.
     for (const body of unwanted)
-      if (!removed.has(body.id)) await remove(dataDir, body).catch(() => undefined)
+      if (!removed.has(body.id)) await removeWork(dataDir, body).catch(() => undefined)
     removed = new Set(unwanted.map(({ id }) => id))
   }
   return new Controller({ name: 'work-directories', startDelayMs: resyncMs, resyncMs, reconcile })
 }
 
-async function remove(dataDir: string, { id: allocation, tasks }: AllocationBody): Promise<void> {
+export async function removeWork(
+  dataDir: string,
+  { id: allocation, tasks }: AllocationBody,
+): Promise<void> {
   for (const { name: task } of tasks) {
     const paths = taskPaths(dataDir, { allocation, task })
     await removeIsolatedWork(paths)

@@ -1,4 +1,5 @@
 /** Docker volumes with a driver or options: what the policy asks for, and what a real engine mounts. */
+import { readdirSync } from 'node:fs'
 import * as assert from 'uvu/assert'
 import { hostFieldsOf } from '../../../../../node/api/auth/job-reach.ts'
 import type { TaskStart } from '../../../../../node/tasks/runtime/runtime.ts'
@@ -111,6 +112,21 @@ testDocker(
     },
     { 'volume-drivers': ['local:tmpfs'] },
   ),
+)
+
+testDocker(
+  'the layer and the volume of a container are found, and the volume outlasts it',
+  withAgent(async ({ runtime }) => {
+    const mounts = [{ source: 'filled', target: '/m' }]
+    const start = containerStart({ allocation: 'w', args: ['sleep', '99'], docker: { mounts } })
+    const { containerId } = await runtime.start(start)
+    await runtime.exec(start, ['touch', '/in-layer', '/m/in-volume'], 10_000)
+    const paths = await runtime.engine!.writablePaths(containerId!)
+    assert.ok(readdirSync(paths[0]!).includes('in-layer'))
+    await runtime.engine!.removeContainers('w')
+    assert.throws(() => readdirSync(paths[0]!))
+    assert.equal(readdirSync(paths.at(-1)!), ['in-volume'])
+  }),
 )
 
 test.run()

@@ -1,0 +1,53 @@
+/** Measures a directory. Unlike `du`, it tells what is new, and has a lower bound at any time. */
+import { lstat, opendir } from 'node:fs/promises'
+import type { Resource } from './gauge.ts'
+
+export interface Tally {
+  used: number
+  /** The part of it in files that were created after `since`. */
+  created: number
+}
+
+interface Walk {
+  readonly device: number
+  readonly resource: Resource
+  /** Unix time in milliseconds. */
+  readonly since: number
+  readonly signal: AbortSignal
+}
+
+/** The journal shares the thread pool. */
+const batchSize = 32
+const linkedMax = 100_000
+/** File names need not be UTF-8. */
+const encoding = 'latin1'
+
+/** Stays on the device, and follows no link. Never rejects: what cannot be read does not count. */
+export async function walk(root: string, options: Walk, tally: Tally): Promise<void> {
+  const { device, resource, since, signal } = options
+  const linked = new Set<number>()
+  const count = async (path: string): Promise<string[]> => {
+    const file = await lstat(Buffer.from(path, encoding)).catch(() => undefined)
+    if (file?.dev !== device || linked.has(file.ino)) return []
+    const isLinked = file.nlink > 1 && !file.isDirectory()
+    if (isLinked && linked.size >= linkedMax) return []
+    if (isLinked) linked.add(file.ino)
+    const amount = resource === 'space' ? file.blocks * 512 : 1
+    tally.used += amount
+    if (file.birthtimeMs >= since) tally.created += amount
+    return file.isDirectory() ? [path] : []
+  }
+  const visit = async (paths: readonly string[]): Promise<void> => {
+    for (const directory of (await Promise.all(paths.map(count))).flat())
+      await list(directory).catch(() => undefined)
+  }
+  const list = async (directory: string): Promise<void> => {
+    const batch: string[] = []
+    for await (const { name } of await opendir(Buffer.from(directory, encoding), { encoding })) {
+      if (signal.aborted) return
+      if (batch.push(`${directory}/${name}`) === batchSize) await visit(batch.splice(0))
+    }
+    await visit(batch)
+  }
+  await visit([Buffer.from(root).toString(encoding)])
+}
