@@ -123,6 +123,7 @@ export class Evictor {
     const amount = resource === 'space' ? `${Math.ceil(used / bytesPerMib)} MiB` : `${used} files`
     const reason = { code: 'disk-evicted', message: `${cause}: it had ${amount}` } as const
     this.#context.tell({ type: 'eviction-requested', allocation, reason })
+    void this.#kill(body)
     const message = `${jobOfRun(body.job)} was ${cause}`
     const others = this.#evictions.filter((each) => !isSameSlot(each.body, body))
     this.#evictions = [{ body, gauge, message, at: performance.now() }, ...others].slice(
@@ -131,6 +132,18 @@ export class Evictor {
     )
     this.#reclaimLater(allocation)
     this.#context.onChanged()
+  }
+
+  /** The core stops the tasks too, but it and the engine first wait for the disk that is being flooded. */
+  async #kill({ id: allocation, tasks }: AllocationBody): Promise<void> {
+    const { runtimes } = this.#context
+    const kills = tasks.map(async ({ name: task, containerId }) => {
+      const pid = (await runtimes.examine({ allocation, task }))?.pid
+      if (!pid) return
+      if (containerId) process.kill(pid, 'SIGKILL')
+      else await runtimes.stop({ allocation, task }, 0)
+    })
+    await Promise.allSettled(kills)
   }
 
   #reclaimLater(allocation: AllocationId): void {
