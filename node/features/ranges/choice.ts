@@ -5,10 +5,10 @@ import { meshDefaults } from '../../../protocol/records/mesh.ts'
 import { overlaps, parseRange } from '../../../protocol/records/mesh-range.ts'
 import { rangeAt, readMachineUse, type Use } from './machine-use.ts'
 
-/** Networks most often have both ends of 10.0.0.0/8, and Docker takes from 172.16.0.0/12, so those come late. */
+/** Networks often have both ends of 10.0.0.0/8, Podman has 10.88.0.0/16 and Docker 172.16.0.0/12. Those come late. */
 const alternatives = [
   ...new Set([
-    ...[80, 64, 48, 176, 192, 208, 224].map((second) => `10.${second}.0.0/12`),
+    ...[48, 176, 192, 208, 64, 224].map((second) => `10.${second}.0.0/12`),
     ...cidrs.filter((cidr) => !cidr.startsWith('172.')),
     ...cidrs,
   ]),

@@ -19,10 +19,10 @@ ranges('the first node avoids a route, and a node behind a VPN takes its range',
     await bed.on('p2', 'ip', 'route', 'add', route, 'dev', 'eth0')
   await bed.add('p1')
   // This range cannot be used, because the services have it.
-  await bed.add('p2', ['--mesh', '--mesh-cidr', '10.80.0.0/16'])
+  await bed.add('p2', ['--mesh', '--mesh-cidr', '10.48.0.0/16'])
   await bed.net.whole()
   const { items } = await bed.agent('p1').get<{ items: object[] }>('/v1/backup')
-  assert.equal(items, [{ kind: 'serviceRange', name: 'cluster', cidr: '10.80.0.0/12' }])
+  assert.equal(items, [{ kind: 'serviceRange', name: 'cluster', cidr: '10.48.0.0/12' }])
 })
 
 ranges('a node with --mesh runs nothing while the mesh is refused', async () => {
@@ -30,20 +30,20 @@ ranges('a node with --mesh runs nothing while the mesh is refused', async () => 
   await bed.serve('p2')
   await says(bed.agent('p1'), 'why p2', /the node has --mesh/)
   await said(bed.agent('p1'), 'mesh on')
-  assert.match((await bed.instance('p2')).host, /^10\.(6[4-9]|7\d)\./)
+  assert.match((await bed.instance('p2')).host, /^10\.(17[6-9]|18\d|19[01])\./)
   await bed.serve('p1')
   await bed.allReach()
 })
 
 ranges('the ranges stay after a restart, and a collision only warns', async () => {
   const address = await bed.addressOf('p2')
-  assert.match(address, /^10\.(8\d|9[0-5])\./)
+  assert.match(address, /^10\.(4[89]|5\d|6[0-3])\./)
   await bed.agent('p1').kill()
-  await bed.on('p1', 'ip', 'route', 'replace', '10.81.0.0/24', 'dev', 'eth0')
+  await bed.on('p1', 'ip', 'route', 'replace', '10.49.0.0/24', 'dev', 'eth0')
   bed.agent('p1').start()
   await bed.net.whole()
   assert.is(await bed.addressOf('p2'), address)
-  await says(bed.agent('p1'), 'nodes', /overlaps the route to 10\.81\.0\.0\/24/)
+  await says(bed.agent('p1'), 'nodes', /overlaps the route to 10\.49\.0\.0\/24/)
   await bed.allReach()
 })
 
@@ -54,11 +54,11 @@ ranges('a restore brings its service range to all nodes of a new cluster', async
   await bed.add('p2')
   await bed.net.whole()
   await said(bed.agent('p1'), 'mesh on --wait')
-  const item = { kind: 'serviceRange', name: 'cluster', cidr: '10.80.0.0/12' }
+  const item = { kind: 'serviceRange', name: 'cluster', cidr: '10.48.0.0/12' }
   assert.ok((await bed.agent('p2').request('POST', '/v1/restore', item)).ok)
   for (const host of bed.hosts) await bed.serve(host)
   await bed.instance('p1')
-  assert.match(await bed.addressOf('p2'), /^10\.(8\d|9[0-5])\./)
+  assert.match(await bed.addressOf('p2'), /^10\.(4[89]|5\d|6[0-3])\./)
   await bed.allReach()
 })
 

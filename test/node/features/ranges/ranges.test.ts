@@ -5,7 +5,7 @@ import { chooseRange, collisionWith } from '../../../../node/features/ranges/cho
 import { type MachineTables, usesIn } from '../../../../node/features/ranges/machine-use.ts'
 
 const ranges = suite('ranges')
-const [usual, next] = ['10.96.0.0/12', '10.80.0.0/12']
+const [usual, next] = ['10.96.0.0/12', '10.48.0.0/12']
 const wide = '10.0.0.0/8 dev tun0\n172.17.0.0/16 dev docker0'
 const socket = (peer: string, state = '01') => `  0: 0100420A:0016 ${peer}:9C40 ${state} 0:0`
 const ours = '10.96.0.10 via 169.254.96.2 dev starling0 proto 216'
