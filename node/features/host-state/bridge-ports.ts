@@ -1,5 +1,5 @@
 /**
- * Docker creates our bridge and attaches containers, but does not notice if that is undone. So the ports are remembered.
+ * Docker creates our bridge and attaches containers, but does not notice if that is undone. So we remember its ports.
  * A bridge comes back only while one of them exists, because Docker may remove an empty one.
  */
 import type { Change, ListedLink, Listing, NetworkSpec } from './network-changes.ts'
