@@ -238,4 +238,16 @@ host('a ruleset that was saved with our tables can be loaded', async () => {
   )
 })
 
+host('a block in which the machine has its own address is not routed', async () => {
+  const [own, neighbour] = [200, 201].map((last) => `$(echo $far | sed s,0/24,${last},)`)
+  const leavesBy = (link: string) => async () =>
+    (await onSecond(`ip route get ${neighbour} || true`)).includes(`dev ${link}`)
+  await onSecond(`ip route flush $far protocol boot; ip address add ${own}/23 dev eth0`)
+  process.kill(keeper, 'SIGKILL')
+  await until(leavesBy('eth0'), 'the neighbour is reached', boundMs)
+  await says(bed.agent(1), 'nodes', /is not routed/)
+  await onSecond(`ip address delete ${own}/23 dev eth0`)
+  await until(leavesBy('starling-'), 'the block is routed again', boundMs)
+})
+
 host.run()

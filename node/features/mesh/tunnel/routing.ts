@@ -2,8 +2,9 @@
 
 import { spawnSync } from 'node:child_process'
 import { isIPv4 } from 'node:net'
-import { nodeAddressIn } from '../../../../protocol/records/mesh-range.ts'
+import { blockAround, nodeAddressIn } from '../../../../protocol/records/mesh-range.ts'
 import { run } from '../../../base/run.ts'
+import { isOfMesh, readInterfaces } from '../../../cluster/machine/interfaces.ts'
 import { parseHostPort } from '../../../cluster/network/wire/address.ts'
 import type { NetworkItem } from '../../host-state/network.ts'
 import type { Peer, Setup } from './plan.ts'
@@ -43,6 +44,12 @@ export function networkFor(
       ...peers.flatMap(routeTo),
     ],
   }
+}
+
+/** Returns the blocks around the machine's own addresses. To route one would cut the machine off its network. */
+export function localBlocks(): Set<string> {
+  const own = readInterfaces().filter((each) => isIPv4(each.address) && !isOfMesh(each))
+  return new Set(own.map(({ address }) => blockAround(address)))
 }
 
 /** Without a tunnel each block is routed through its node. */

@@ -11,7 +11,7 @@ import { removeTable } from '../../host-state/nftables.ts'
 import { firewallFor, tableName } from './firewall.ts'
 import { Paths } from './paths.ts'
 import type { FromTunnel, Peer, Plan, Ports, Reach, Setup } from './plan.ts'
-import { leftAddress, networkFor, removeRoutes } from './routing.ts'
+import { leftAddress, localBlocks, networkFor, removeRoutes } from './routing.ts'
 import { WireGuard } from './wireguard.ts'
 
 const tickMs = 1000
@@ -146,14 +146,22 @@ export class Tunnel {
     const isWhole = this.#isStale
     this.#isStale = true
     try {
-      await this.#guard(ports)
+      const { block } = this.setup
+      const local = localBlocks()
+      if (local.has(block) && this.#serves === undefined) throw collision(block)
+      const all = [...this.#peers.values()]
+      const peers = all.filter((peer) => !local.has(peer.block))
+      for (const each of local) this.#blocks.delete(each)
+      await this.#guard(ports, peers)
       if (isWhole) await this.#build()
       else await this.#paths.change(changed)
-      if (isWhole || changed.size > 0) await this.#route()
+      const skipped = all.find((peer) => local.has(peer.block))
+      if (isWhole || changed.size > 0 || skipped || this.#trouble !== undefined)
+        await this.#set('routes', networkFor(this.setup, this.#name, peers, [...this.#blocks]))
       this.#isStale = false
-      this.#serves = this.setup.block
+      this.#serves = block
       await this.#paths.open(reach)
-      this.#trouble = undefined
+      this.#trouble = skipped && collision(skipped.block).message
     } catch (error) {
       this.#trouble = (error as Error).message
     }
@@ -166,8 +174,8 @@ export class Tunnel {
     })
   }
 
-  async #guard(ports: Ports): Promise<void> {
-    const blocks = [this.setup, ...this.#peers.values()].map(({ block }) => block)
+  async #guard(ports: Ports, peers: readonly Peer[]): Promise<void> {
+    const blocks = [this.setup, ...peers].map(({ block }) => block)
     for (const block of blocks) this.#blocks.add(block)
     const content = firewallFor(this.setup, ports, blocks)
     await this.#set('rules', { kind: 'nftables', table: tableName(this.#suffix), content })
@@ -182,11 +190,6 @@ export class Tunnel {
     await this.#paths.change(this.#peers, (await this.#device?.stats()) ?? new Map())
   }
 
-  async #route(): Promise<void> {
-    const peers = [...this.#peers.values()]
-    await this.#set('routes', networkFor(this.setup, this.#name, peers, [...this.#blocks]))
-  }
-
   async #set(part: string, item: Item): Promise<void> {
     if (!this.#controller.isStopped) await hostState.set(itemName(part, this.#suffix), item)
   }
@@ -197,6 +200,12 @@ function withFormerRelays<T extends Reach>(now: T, before: Reach | undefined): T
   if (now.relays === undefined || now.relays.length >= relaysKept) return now
   const relays = [...new Set([...now.relays, ...(before?.relays ?? [])])]
   return { ...now, relays: relays.slice(0, relaysKept) }
+}
+
+function collision(block: string): Error {
+  return new Error(
+    `the block ${block} is not routed, because this machine has its own address in it`,
+  )
 }
 
 function itemName(part: string, suffix: string): string {
