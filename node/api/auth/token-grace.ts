@@ -7,11 +7,12 @@ import type { MemberId } from '../../../protocol/base/id.ts'
 import { limits } from '../../../protocol/base/limits.ts'
 import type { AllocationView, ClusterView } from '../../../protocol/contract/view.ts'
 import { isStrict } from '../../../protocol/placement/job/strict.ts'
+import { isGoneForGood } from '../../../protocol/placement/state/forgotten.ts'
 
 export const tokenGraceMs = 15 * 60_000
 
 export interface TokenGraceInit {
-  view(): Pick<ClusterView, 'specs' | 'node'>
+  view(): Pick<ClusterView, 'specs' | 'record' | 'memberState'>
   /** A monotonic clock. */
   now(): number
   readonly leaseMs: number
@@ -37,8 +38,10 @@ export class TokenGrace {
   covers({ member, body }: AllocationView): boolean {
     const { view, now, leaseMs } = this.#init
     const spec = view().specs(body.job)?.activeSpec
-    const node = view().node(member)
-    const isForgotten = node?.state === 'down' && !node.isMissing
+    const isForgotten = isGoneForGood(
+      { read: (key) => view().record(key), stateOf: (id) => view().memberState(id) },
+      member,
+    )
     if (spec === undefined || isForgotten) return false
     const since = this.#absentSince.get(member)
     const absentMs = since === null ? 0 : now() - (since ?? this.#startedAt)
