@@ -34,7 +34,7 @@ if (mode === 'serve') {
   const packets = createSocket('udp4', (_, { port, address }) =>
     packets.send(`${port}\n`, port, address),
   )
-  packets.bind(Number(process.env.PORT_PACKETS ?? 0), host)
+  packets.bind(Number(process.env.PORT_PACKETS ?? 0), process.env.HOST)
 } else if (mode === 'hold-udp') {
   let first
   const socket = createSocket('udp4', (seenAt) => {
