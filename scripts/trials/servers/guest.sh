@@ -7,10 +7,10 @@ kinds=(container process own bridged)
 
 # `await COMMAND...` repeats the command until it succeeds. Each try takes time from the one emulated core.
 await() {
-  local end=$((SECONDS + 300))
+  local end=$((SECONDS + 600))
   until "$@" >/dev/null 2>&1; do
     [ $SECONDS -lt $end ] || { "$@"; return; }
-    sleep 5
+    sleep 10
   done
 }
 is() { [ "$1" = "$2" ] || { echo "expected '$2', and got '$1'" && false; }; }
@@ -31,6 +31,8 @@ set_up() {
     rm /usr/bin/firewall-cmd
     ufw allow 22/tcp
     ufw --force enable
+    # Until the upgrade, tasks get the control groups that they had in version 0.2.
+    systemctl mask --runtime starling.slice
   else
     rm /usr/sbin/ufw
     systemctl enable --now firewalld
@@ -105,6 +107,12 @@ fetches() {
   [[ $1 != *:* ]] || port=${1#*:}
   printf 'GET / HTTP/1.0\r\n\r\n' | "${@:2}" timeout 15 busybox nc "${1%:*}" "$port" | grep -q '200 OK'
 }
+# The emulator causes other findings, such as stalls.
+doctor_finds_no_firewall() {
+  starling doctor --json >/root/doctor.json || true
+  cat /root/doctor.json
+  grep -q findings /root/doctor.json && ! grep -q path-blocked /root/doctor.json
+}
 reload_firewall() { if [ "$machine" = ufw ]; then ufw reload; else firewall-cmd --reload; fi; }
 
 use_nftables() {
@@ -130,7 +138,7 @@ check_slice() {
   for kind in container process; do
     is "$(cat "/sys/fs/cgroup$(cut -d: -f3 "/proc/$(pid_of $kind)/cgroup")/memory.max")" $((64 << 20))
   done
-  is "$(cat /sys/fs/cgroup/starling.service/cpu.weight)" 200
+  is "$(cat /sys/fs/cgroup/starling.service/memory.low)" $((256 << 20))
   # The requests of the three processes, and of the container that may exceed its own.
   await protects_requests $(((32 + 32 + 256 + 32) << 20))
 }
@@ -144,6 +152,8 @@ stops_nothing() {
   is "$(pids)" "$before"
 }
 upgrade() {
+  grep '^0::/starling-' "/proc/$(pid_of process)/cgroup"
+  systemctl unmask --runtime starling.slice
   sh /trial/1.0.1/install.sh
   is "$(readlink "/proc/$(systemctl show --value -p MainPID starling)/exe")" /usr/lib/starling/1.0.1/bin/node
 }

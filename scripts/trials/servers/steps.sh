@@ -61,6 +61,7 @@ connections() {
 
 part_network() {
   connections 'after the installation'
+  inside ufw 'the doctor finds no blocked path' doctor_finds_no_firewall
   both inside 'the firewall is reloaded' reload_firewall
   # The agent has this long to put back what a reload removes.
   sleep 15
@@ -68,7 +69,6 @@ part_network() {
 }
 
 part_upgrade() {
-  both inside 'tasks are in their slice, with their limits' check_slice
   inside ufw 'an upgrade stops nothing' stops_nothing upgrade &
   inside firewalld 'a restart of all its services stops nothing' stops_nothing systemctl restart 'starling*.service'
   wait $!
@@ -87,6 +87,7 @@ check_reboot() {
   inside "$1" 'the process had its hook, its signal, its time and the network' stopped_cleanly process
   inside "$1" 'so had the container' stopped_cleanly container
   inside "$1" "PostgreSQL's log shows a clean shutdown" check_database
+  inside "$1" 'tasks are in their slice, with their limits' check_slice
   inside "$1" 'the data disk was unmounted' unmounted_cleanly
 }
 
