@@ -57,7 +57,8 @@ run_jobs() {
   for file in /trial/checkout/scripts/trials/servers/jobs/*.yaml; do
     sed "s/MACHINE/$machine/" "$file" >"/root/jobs/${file##*/}"
   done
-  starling run /root/jobs
+  # A slow agent may not confirm a write in time.
+  await starling run /root/jobs
 }
 
 # The first process of a job's task `main` that has its network.

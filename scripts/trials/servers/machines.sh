@@ -20,7 +20,8 @@ boot() {
   local options="root=/dev/vda rw console=ttyS0 quiet mitigations=off audit=0 init_on_alloc=0 norandmaps nowatchdog"
   options+=" transparent_hugepage=never tsc=reliable systemd.setenv=NODE_COMPILE_CACHE=/var/cache/node"
   options+=" net.ifnames=0 systemd.hostname=$1 ip=198.51.100.$number::198.51.100.254:255.255.255.0::eth0:none"
-  timeout 3h nice -n 5 qemu-system-x86_64 -accel tcg,tb-size=1024 -cpu Nehalem -smp 1 -m 2048 -nodefaults -display none \
+  # In a session of its own it survives Ctrl-C until its journal is saved, and the kernel schedules it separately.
+  setsid timeout 3h qemu-system-x86_64 -accel tcg,tb-size=1024 -cpu Nehalem -smp 1 -m 2048 -nodefaults -display none \
     -serial "file:$1.console" -pidfile "$1.pid" -kernel image/kernel -initrd image/initrd -append "$options" \
     -drive "file=$1.disk,format=raw,if=virtio,cache=unsafe" -drive "file=$1-data.disk,format=raw,if=virtio,cache=unsafe" \
     -drive file=files.disk,format=raw,if=virtio,readonly=on -device virtio-rng-pci \
