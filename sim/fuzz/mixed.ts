@@ -35,7 +35,7 @@ export const usualMembers: MixedLimits = { membersMin: 3, membersMax: 7 }
 const one = { count: 1 }
 const some = { count: '1..2' }
 
-/** A simulated change of address only restarts tasks on their node. long.ts draws the other three. */
+/** A simulated change of address only restarts tasks on their node. The others are drawn separately. */
 type DrawnFault = Exclude<
   FaultName,
   'change-address' | 'evict' | 'replace' | 'roll-back-disk' | 'skip-time'
@@ -111,6 +111,7 @@ export function drawMixedScenario(seed: number, limits = usualMembers): SeededSc
       ...drawFaults(random, isLong),
       ...drawEpisode(random, members, isLong),
       ...parts.flatMap((part) => part.faults ?? []),
+      ...drawEvictions(seed),
     ],
     start: 'warm',
     durations: { safety: isLong ? '260s' : limits.isAboutMesh ? '60s' : '110s', liveness: '400s' },
@@ -144,6 +145,13 @@ export function checkedScenario(seed: number, drawn: object): SeededScenario {
 function drawFullState(seed: number): object[] {
   const random = new Random(~seed)
   return random.chance(1, 8) ? [{ load: 'fill-state', at: `${random.below(50)}s` }] : []
+}
+
+/** One run in eight has evictions, by its own random numbers. */
+function drawEvictions(seed: number): object[] {
+  const random = new Random(seed ^ 0x65766963)
+  const at = `${10 + random.below(40)}s`
+  return random.chance(1, 8) ? [{ fault: 'evict', at, mean: '40s', times: 2, target: one }] : []
 }
 
 /** One run in six also has services with `update.manual` or `update.partition`, by its own random numbers. */

@@ -138,8 +138,9 @@ export const faultSchema = refine(
         }),
       ),
     }),
-    /** Gives the targets a new address. Their tasks with ports were bound to the old one, and are restarted. */
+    /** Evicts the instances of the targets, as disk pressure does. */
     evict: object({ fault: literal('evict'), ...timing, target: targetSchema }),
+    /** Gives the targets a new address. Their tasks with ports were bound to the old one, and are restarted. */
     'change-address': object({ fault: literal('change-address'), ...timing, target: targetSchema }),
     /** Drains the targets, and takes them back into use when the fault ends. */
     drain: object({ fault: literal('drain'), ...striking }),
