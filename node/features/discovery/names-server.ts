@@ -113,6 +113,7 @@ export class NamesServer {
     // The last agent may have said goodbye to the predecessor meanwhile.
     if (this.#predecessor?.isThere === false) return this.end()
     this.#predecessor?.say({ type: 'reachable' })
+    this.#predecessor?.onEnd(() => void this.#routes.removeRangeRoute())
   }
 
   /** The tunnel and its firewall stay, because tasks may still run. Only an agent knows that they have ended. */

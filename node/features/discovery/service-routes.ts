@@ -1,4 +1,5 @@
 /** Routes the service addresses that are in use. The rest of the range may belong to other machines. */
+import { succeeds } from '../../base/attempt.ts'
 import { run } from '../../base/run.ts'
 import { hostState } from '../host-state/host-state.ts'
 import type { NetworkItem } from '../host-state/network.ts'
@@ -15,6 +16,7 @@ export class ServiceRoutes {
   readonly #network: number
   /** The one that was last in use comes last. */
   readonly #addresses = new Set<string>()
+  readonly #routed = Promise.withResolvers<void>()
   #applied: Promise<void> | undefined
 
   constructor(footprint: Footprint, network: number) {
@@ -31,7 +33,7 @@ export class ServiceRoutes {
 
   /** Resolves when the addresses are routed. Never rejects, because the controller retries and reports. */
   update({ services, slots, resolvers, jobs }: NameTable): Promise<void> {
-    const { range, link } = this.#footprint
+    const { range } = this.#footprint
     const holders = [...services, ...slots, ...Object.values(jobs).flatMap(Object.values)]
     const used = [range.api, range.resolver, ...Object.values(resolvers)]
     for (const { address } of holders) if (address && range.includes(address)) used.push(address)
@@ -45,13 +47,16 @@ export class ServiceRoutes {
       if (this.#addresses.size <= used.length + formerMax) break
       this.#addresses.delete(address)
     }
-    const applying = hostState.set('service-routes', this.#item())
-    // Versions up to 0.2.0 route the whole range.
-    const finish = this.#applied
-      ? undefined
-      : async () => void (await run(['ip', 'route', 'flush', range.cidr, 'dev', link]))
-    this.#applied = applying.then(finish).catch(() => undefined)
+    this.#applied = hostState.set('service-routes', this.#item()).catch(() => undefined)
+    this.#routed.resolve(this.#applied)
     return this.#applied
+  }
+
+  /** Versions up to 0.2.0 route the whole range, and restore that route while their process lives. */
+  async removeRangeRoute(): Promise<void> {
+    const { range, link } = this.#footprint
+    await this.#routed.promise
+    await succeeds(run(['ip', 'route', 'flush', range.cidr, 'dev', link]))
   }
 
   #item(): NetworkItem {

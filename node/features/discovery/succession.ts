@@ -62,6 +62,10 @@ export class Predecessor {
     return process.connected
   }
 
+  onEnd(listener: () => void): void {
+    process.once('disconnect', listener)
+  }
+
   say(message: ToPredecessor): void {
     if (this.isThere) process.send!(message)
   }
