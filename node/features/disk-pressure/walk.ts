@@ -1,5 +1,5 @@
 /** Measures a directory. Unlike `du`, it tells what is new, and has a lower bound at any time. */
-import { lstat, opendir } from 'node:fs/promises'
+import { constants, lstat, open, opendir } from 'node:fs/promises'
 import type { Resource } from './gauge.ts'
 
 export interface Tally {
@@ -18,6 +18,9 @@ interface Walk {
 
 /** The journal shares the thread pool. */
 const batchSize = 32
+/** A path may have 4,096 bytes. A deeper directory is reached through its descriptor. */
+const pathMax = 3500
+const descriptorsMax = 4
 const linkedMax = 100_000
 /** File names need not be UTF-8. */
 const encoding = 'latin1'
@@ -42,12 +45,26 @@ export async function walk(root: string, options: Walk, tally: Tally): Promise<v
       await list(directory).catch(() => undefined)
   }
   const list = async (directory: string): Promise<void> => {
+    if (directory.length > pathMax) return await listByDescriptor(directory)
     const batch: string[] = []
     for await (const { name } of await opendir(Buffer.from(directory, encoding), { encoding })) {
       if (signal.aborted) return
       if (batch.push(`${directory}/${name}`) === batchSize) await visit(batch.splice(0))
     }
     await visit(batch)
+  }
+  let descriptors = 0
+  const listByDescriptor = async (directory: string): Promise<void> => {
+    if (descriptors >= descriptorsMax) return
+    const handle = await open(
+      Buffer.from(directory, encoding),
+      constants.O_DIRECTORY | constants.O_NOFOLLOW,
+    )
+    descriptors++
+    await list(`/proc/self/fd/${handle.fd}`).finally(() => {
+      descriptors--
+      return handle.close()
+    })
   }
   await visit([Buffer.from(root).toString(encoding)])
 }

@@ -3,6 +3,7 @@
  * those that are deleted with their allocation. The directory around it is closed to other users of the machine, since
  * a container may write into its volume as any user.
  */
+
 import { randomUUID } from 'node:crypto'
 import {
   chmod,
@@ -20,6 +21,7 @@ import { basename, dirname, join, resolve } from 'node:path'
 import type { TaskVolume } from '../../../protocol/contract/effect.ts'
 import type { DockerSpec } from '../../../protocol/records/job/docker.ts'
 import type { TaskSpec } from '../../../protocol/records/job/task.ts'
+import { removeTree } from '../../base/remove-tree.ts'
 import { requireUser } from '../../tasks/runtime/command.ts'
 import { removeIfIsolated } from '../../tasks/runtime/isolation/own-files.ts'
 import { type NodeFile, RuntimeFailure, type VolumeMount } from '../../tasks/runtime/runtime.ts'
@@ -269,7 +271,7 @@ async function removeAll(directory: string): Promise<void> {
   await requireNoMounts(contentOf(directory))
   await removeIfIsolated(contentOf(directory))
   // A copy that is under way may add a file meanwhile.
-  await rm(directory, { recursive: true, force: true, maxRetries: 3 })
+  await removeTree(directory)
 }
 
 /** A task may have mounted a directory of the machine into its volume. What is in that is not ours to delete. */

@@ -4,7 +4,7 @@
  * disk.
  */
 
-import { readdir, rm } from 'node:fs/promises'
+import { readdir } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import type { AllocationId } from '../../../../protocol/base/id.ts'
 import type { ObservedTask } from '../../../../protocol/contract/event.ts'
@@ -12,6 +12,7 @@ import { wishesOfTask } from '../../../../protocol/placement/fit/policy/wishes.t
 import type { FilesReport } from '../../../base/archive/task.ts'
 import { Controller } from '../../../base/controller/controller.ts'
 import { ControllerSet } from '../../../base/controller/controller-set.ts'
+import { removeTree } from '../../../base/remove-tree.ts'
 import { groupName } from '../cgroup.ts'
 import { defaultPath, requireProgram } from '../command.ts'
 import { tagVariable } from '../exec-tag.ts'
@@ -291,7 +292,7 @@ class LocalProcesses implements ProcessRuntime {
     for (const task of tasks) this.#ended.delete(taskKey({ allocation, task }))
     for (const task of tasks)
       await removeIsolatedWork(taskPaths(this.#dataDir, { allocation, task }))
-    await rm(directory, { recursive: true, force: true, maxRetries: 3 })
+    await removeTree(directory)
   }
 
   /** Processes leave nothing outside of the data directory. */

@@ -3,12 +3,13 @@
  * each, and would stay as long as the logs. What a batch has made stays with its job, and so does what is left of an
  * instance that has failed.
  */
-import { rm } from 'node:fs/promises'
+
 import type { AllocationId } from '../../../../protocol/base/id.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { type AllocationBody, isEnded } from '../../../../protocol/records/allocation.ts'
 import { jobOfRun } from '../../../../protocol/records/job/job-id.ts'
 import { Controller } from '../../../base/controller/controller.ts'
+import { removeTree } from '../../../base/remove-tree.ts'
 import { removeIsolatedWork } from '../isolation/own-files.ts'
 import { taskPaths } from '../task-directory.ts'
 
@@ -33,7 +34,7 @@ export async function removeWork(
   for (const { name: task } of tasks) {
     const paths = taskPaths(dataDir, { allocation, task })
     await removeIsolatedWork(paths)
-    await rm(paths.work, { recursive: true, force: true })
+    await removeTree(paths.work)
   }
 }
 
