@@ -9,18 +9,19 @@ export interface HostStateFeature extends Feature {
 }
 
 const shownMs = 600_000
+const shownMax = 8
 
 export function hostStateFeature({ logger }: Pick<Context, 'logger'>): HostStateFeature {
   const counts: { [kind: string]: number } = {}
-  /** The last repair of each kind. */
-  const latest = new Map<string, { readonly what: string; readonly at: number }>()
+  let latest: readonly { readonly what: string; readonly at: number }[] = []
   let failures: readonly string[] = []
   const host = new HostClient((report) => {
     if (report.type === 'failures') failures = report.failures
     else {
       const { kind, what } = report
       counts[kind] = (counts[kind] ?? 0) + 1
-      latest.set(kind, { what, at: performance.now() })
+      const others = latest.filter((each) => each.what !== what)
+      latest = [{ what, at: performance.now() }, ...others].slice(0, shownMax)
       logger.warn({ code: conditions.repaired.code, kind }, `host state was repaired: ${what}`)
     }
   })
@@ -37,7 +38,7 @@ export function hostStateFeature({ logger }: Pick<Context, 'logger'>): HostState
       },
     ],
     conditions() {
-      const recent = [...latest.values()].flatMap(({ what, at }) =>
+      const recent = latest.flatMap(({ what, at }) =>
         performance.now() - at < shownMs ? what : [],
       )
       const found: Condition[] = []

@@ -3,9 +3,11 @@
  * repairs it, and reports the repair. It runs in the service discovery process, which outlives the agent. An agent
  * without that process runs it itself.
  */
+
 import type { Controller } from '../../base/controller/controller.ts'
 import { runController } from '../../base/controller/run-controller.ts'
 import { named } from '../../base/named.ts'
+import { enginePorts } from './engine-ports.ts'
 import { Flows } from './flows.ts'
 import { iptables } from './iptables.ts'
 import type { Host, Item, Reconciler, Repair, Report, Topic } from './item.ts'
@@ -19,6 +21,7 @@ const reconcilers: { readonly [kind in Item['kind']]: () => Reconciler<Item> } =
   iptables: () => iptables,
   network: () => new Network(),
   sysctls: () => sysctls,
+  'engine-ports': () => enginePorts,
   flows: () => new Flows(),
 }
 

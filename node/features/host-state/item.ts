@@ -1,11 +1,18 @@
 /** An item is one part of the kernel's state as it should be. Items are data, so another process can keep them. */
+import type { EnginePortsItem } from './engine-ports.ts'
 import type { FlowsItem } from './flows.ts'
 import type { IptablesItem } from './iptables.ts'
 import type { NetworkItem } from './network.ts'
 import type { TableItem } from './nftables.ts'
 import type { SysctlsItem } from './sysctls.ts'
 
-export type Item = TableItem | IptablesItem | NetworkItem | SysctlsItem | FlowsItem
+export type Item =
+  | TableItem
+  | IptablesItem
+  | NetworkItem
+  | SysctlsItem
+  | FlowsItem
+  | EnginePortsItem
 
 export interface Host {
   /** Resolves once the kernel has the item. It is kept that way until it is released, even if this rejects. */

@@ -1,7 +1,9 @@
 /** What instances with their own address need in the kernel, besides the nftables table. */
+
 import type { Instance } from '../../../protocol/network-policy/workload.ts'
 import type { MeshBody } from '../../../protocol/records/mesh.ts'
 import { blockAround, nodeAddressIn } from '../../../protocol/records/mesh-range.ts'
+import type { EnginePortsItem } from '../host-state/engine-ports.ts'
 import type { FlowsItem } from '../host-state/flows.ts'
 import type { IptablesItem } from '../host-state/iptables.ts'
 import type { NetworkItem } from '../host-state/network.ts'
@@ -71,13 +73,29 @@ export function sysctlsFor(names: Names, attached: Attached, others: string[]): 
  * gets exceptions, and our tables decide. The last two follow the rules that separate Docker's networks.
  */
 export function exceptionsFor({ links, tag }: Names, cidr: string | undefined): IptablesItem {
-  if (cidr === undefined) return { kind: 'iptables', comment: tag, first: [], last: [] }
+  if (cidr === undefined)
+    return { kind: 'iptables', comment: tag, first: [], last: [], native: { first: [], last: [] } }
   return {
     kind: 'iptables',
     comment: tag,
     first: [`-m conntrack --ctorigdst ${cidr}`],
     last: [`-i ${links}+`, `-o ${links}+ -m conntrack --ctstate RELATED,ESTABLISHED,DNAT`],
+    native: {
+      first: [`ct original ip daddr ${cidr}`],
+      last: [
+        `iifname "${links}*"`,
+        `oifname "${links}*" ct state established,related`,
+        `oifname "${links}*" ct status dnat`,
+      ],
+    },
   }
+}
+
+export function enginePortsOf(instances: Iterable<Instance>, block: string): EnginePortsItem {
+  const forwards = [...instances].flatMap(({ address, ports }) =>
+    ports.map(({ protocol, host }) => `${protocol} ${host} ${address}`),
+  )
+  return { kind: 'engine-ports', block, forwards }
 }
 
 export function udpForwardsOf(processes: readonly Instance[], at: string): FlowsItem['forwards'] {

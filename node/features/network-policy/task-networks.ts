@@ -26,7 +26,14 @@ import { footprintOf } from '../discovery/footprint.ts'
 import type { Host, Item } from '../host-state/item.ts'
 import type { NftTable } from '../host-state/nft-table.ts'
 import { conditions } from './conditions.ts'
-import { bridgeFilter, exceptionsFor, linksFor, sysctlsFor, udpForwardsOf } from './host-items.ts'
+import {
+  bridgeFilter,
+  enginePortsOf,
+  exceptionsFor,
+  linksFor,
+  sysctlsFor,
+  udpForwardsOf,
+} from './host-items.ts'
 import { Names } from './names.ts'
 import { addNamespace, namespaceAddresses, namespaceFile, removeNamespace } from './namespaces.ts'
 import { tableFor } from './rules.ts'
@@ -56,7 +63,7 @@ const noBridge =
   'its engine has no Docker bridge here, as with Podman or a rootless engine: ' +
   'instances get no mesh address of their own, and jobs under a network policy are refused'
 
-const parts = ['rules', 'exceptions', 'flows', 'links', 'sysctls'] as const
+const parts = ['rules', 'exceptions', 'ports', 'flows', 'links', 'sysctls'] as const
 type Part = (typeof parts)[number]
 
 interface Setup {
@@ -331,6 +338,7 @@ export class TaskNetworks {
       ranges: { mesh: mesh.cidr, services: setup.services.cidr },
       recheck: this.#workloads.isRestricting ? this.#names.table : undefined,
     }).catch(() => undefined)
+    if (this.#isEngineHere) this.#setPorts(block).catch(() => undefined)
     await this.#attach(setup)
     await this.#removeNamespaces()
     if (isThorough) void this.#removeBridges([block, ...instances.map(blockAround)])
@@ -354,6 +362,10 @@ export class TaskNetworks {
     await this.#setIfChanged('sysctls', sysctlsFor(names, attached, others))
   }
 
+  #setPorts(block: string): Promise<void> {
+    return this.#setIfChanged('ports', enginePortsOf(this.#instances.values(), block))
+  }
+
   /** Undefined releases the part. */
   #set(part: Part, item: Item | undefined): Promise<void> {
     const name = `${part}-of-${this.#names.tag}`
@@ -364,8 +376,12 @@ export class TaskNetworks {
   async #setIfChanged(part: Part, item: Item): Promise<void> {
     const text = JSON.stringify(item)
     if (this.#sent.get(part) === text) return
-    await this.#set(part, item)
+    const setting = this.#set(part, item)
     this.#sent.set(part, text)
+    await setting.catch((error) => {
+      this.#sent.delete(part)
+      throw error
+    })
   }
 
   async #removeNamespaces(): Promise<void> {
@@ -389,6 +405,8 @@ export class TaskNetworks {
     for (const part of ['flows', 'links', 'sysctls'] as const) await this.#set(part, undefined)
     await this.#removeNamespaces()
     const areBridgesGone = await this.#removeBridges([])
+    const block = this.#init.view().blockOf(this.#init.self)
+    if (this.#isEngineHere && block !== undefined) await this.#setPorts(block)
     await this.#set('exceptions', exceptionsFor(this.#names, undefined))
     const removal = { kind: 'nftables', table: this.#names.table, content: null } as const
     await this.#set('rules', removal).catch(() => this.#set('rules', undefined))

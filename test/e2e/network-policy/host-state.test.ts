@@ -223,6 +223,23 @@ host('each item is repaired, and old and new flows are right again', async () =>
   assert.is(repairsOf('', 1), 0)
 })
 
+host("a ruleset that was saved with Docker's rules blocks no port", async () => {
+  const published = (id: string) =>
+    job(id, 2, container([{ name: 'open', container: 81, host: 8081 }]))
+  await bed.send('POST', '/v1/jobs', published('first'))
+  await bed.running('first')
+  const before = repairsOf('iptables')
+  await inject(
+    '(echo flush ruleset; nft list ruleset) >all; nft -f all',
+    () => repairsOf('iptables') > before,
+  )
+  await bed.send('DELETE', '/v1/jobs/first')
+  await bed.send('POST', '/v1/jobs', published('second'))
+  await bed.running('second')
+  await bed.expect([['the next container', bed.root(3), '10.66.0.2:8081', true]])
+  assert.is(repairsOf('iptables'), before + 1)
+})
+
 host('the rules are repaired while the agent is down, and reported when it is back', async () => {
   const before = repairsOf('nftables')
   rows = rows.filter(({ name }) => name !== 'own folder, service here')
