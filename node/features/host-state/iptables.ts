@@ -39,12 +39,19 @@ async function keepRules(wanted: IptablesItem): Promise<boolean | undefined> {
   const lines = listed.replaceAll('"', '').split('\n')
   const ending = `-m comment --comment ${wanted.comment}`
   const held = lines.filter((line) => line.includes(` ${ending} `)).map((line) => line.slice(3))
-  const chain = lines.includes('-N DOCKER-USER') ? 'DOCKER-USER' : 'FORWARD'
+  // After a reload of firewalld, Docker separates its networks before it jumps to DOCKER-USER.
+  const isolation = lines.indexOf('-A FORWARD -j DOCKER-ISOLATION-STAGE-1')
+  const isLate = (rule: string): boolean =>
+    isolation >= 0 && rule.startsWith('FORWARD ') && lines.indexOf(`-A ${rule}`) > isolation
+  const hasUserChain = lines.includes('-N DOCKER-USER') && !isLate('FORWARD -j DOCKER-USER')
+  const chain = hasUserChain ? 'DOCKER-USER' : 'FORWARD'
   const rules = new Map<string, string>([
     ...wanted.first.map((match) => [`${chain} ${match} ${ending} -j ACCEPT`, '-I'] as const),
     ...wanted.last.map((match) => [`FORWARD ${match} ${ending} -j ACCEPT`, '-A'] as const),
   ])
+  const misplaced = held.filter((rule) => rules.get(rule) === '-I' && isLate(rule))
   const commands = [
+    ...misplaced.flatMap((rule) => [`-D ${rule}`, `-I ${rule}`]),
     ...[...rules].flatMap(([rule, flag]) => (held.includes(rule) ? [] : `${flag} ${rule}`)),
     ...held.flatMap((rule) => (rules.has(rule) ? [] : `-D ${rule}`)),
   ]
