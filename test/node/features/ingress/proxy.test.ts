@@ -99,18 +99,23 @@ proxy('any request waits for an instance that takes a connection', async () => {
 })
 
 proxy(
-  'a request goes on when its instance leaves the table, and moves when its node does',
+  'a request goes on when its instance or node leaves the table, and moves when the address is gone',
   async () => {
     const held: ServerResponse[] = []
     const slow = await serving((_, response) => held.push(response))
-    for (const [node, expected] of [
-      ['here', 'slow'],
-      ['lost', 'good'],
+    const nodesAt = (host: string) => ({ ...table.nodes, other: { name: 'other', host } })
+    for (const [nodes, expected] of [
+      [nodesAt(slow.host), 'slow'],
+      [table.nodes, 'slow'],
+      [nodesAt('127.0.0.9'), 'good'],
     ] as const) {
-      route(rule('*', [{ ...slow, node }]))
+      router.update(
+        { ...table, nodes: nodesAt(slow.host), rules: [rule('*', [{ ...slow, node: 'other' }])] },
+        '',
+      )
       const answer = ask(http, 'a/')
       await until(() => held.length > 0, 'the request has come', patienceMs)
-      route(rule('*', [good]))
+      router.update({ ...table, nodes, rules: [rule('*', [good])] }, '')
       held.pop()!.end('{"name":"slow"}')
       assert.is(seenIn(await answer).name, expected)
     }
