@@ -172,7 +172,7 @@ function agentOf({ agent, isRelayed }: NamedNode): HostPort | undefined {
 }
 
 function isOnMesh({ host }: Instance, { meshHost }: NamedNode): boolean {
-  return meshHost !== undefined && host.startsWith(meshHost.replace(/\d+$/, ''))
+  return meshHost !== undefined && host.startsWith(meshHost.slice(0, meshHost.lastIndexOf('.') + 1))
 }
 
 /**

@@ -13,7 +13,7 @@ export async function rulesIn(chain: string): Promise<ListedRule[] | undefined> 
   const listed = await run(['nft', '--handle', `list chain ${chain}`]).catch(() => undefined)
   if (listed === undefined) return undefined
   return [...listed.matchAll(/^\t\t(.*) # handle (\d+)$/gm)].map(([, text, handle]) => ({
-    text: text!.replace(/ +counter packets \d+ bytes \d+/, ''),
+    text: text!.replace(/ {1,2}counter packets \d+ bytes \d+/, ''),
     removal: `delete rule ${chain} handle ${handle}`,
   }))
 }

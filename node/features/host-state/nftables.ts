@@ -77,7 +77,7 @@ function digestOf(listing: string): string {
       isDynamic ? '' : elements.trim().split(/,\s*/).sort().join()
     // A timeout policy also lists the defaults of its namespace.
     return block
-      .replace(/\s*elements = \{([^}]*)\}/, sorted)
+      .replace(/\n\t\telements = \{([^{}]*)\}/, sorted)
       .replace(/policy = \{[^}]*\}/, '')
       .trim()
   })

@@ -30,7 +30,7 @@ export function inIptables(saved: string): Firewall[] {
   const hasDocker = saved.includes(':DOCKER-USER ')
   for (const line of saved.split('\n')) {
     const [, name, target = ''] =
-      /^:(\S+) (DROP)/.exec(line) ?? /^-A (\S+).* -[jg] (\S+)/.exec(line) ?? []
+      /^:(\S+) (DROP)/.exec(line) ?? /^-A (\S+) (?:.* )?-[jg] (\S+)/.exec(line) ?? []
     if (name === undefined || /^DOCKER(?!-USER)/.test(name)) continue
     const chain = chains.get(name) ?? { drops: false, jumps: [] }
     chains.set(name, chain)
