@@ -32,7 +32,7 @@ export const iptables: Reconciler<IptablesItem> = {
   },
 }
 
-/** Resolves with whether anything was changed, or with undefined if iptables cannot read the table. */
+/** Resolves with whether rules were missing or wrong, or with undefined if iptables cannot read the table. */
 async function keepRules(wanted: IptablesItem): Promise<boolean | undefined> {
   const listed = await call('-S').catch(() => undefined)
   if (listed === undefined) return undefined
@@ -56,7 +56,10 @@ async function keepRules(wanted: IptablesItem): Promise<boolean | undefined> {
     ...held.flatMap((rule) => (rules.has(rule) ? [] : `-D ${rule}`)),
   ]
   for (const command of commands) await call(command)
-  return commands.length > 0
+  // Docker reorders its jumps for a moment whenever it creates a network, so a move is no repair.
+  const matchesOf = (all: Iterable<string>): string =>
+    [...new Set([...all].map((rule) => rule.slice(rule.indexOf(' '))))].sort().join()
+  return matchesOf(held) !== matchesOf(rules.keys())
 }
 
 /**

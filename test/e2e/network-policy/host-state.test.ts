@@ -187,7 +187,11 @@ host('a cluster that nobody disturbs reports no repair', async () => {
   )
   await onSecond('echo 0 >/proc/sys/net/bridge/bridge-nf-call-iptables; iptables -P FORWARD DROP')
   await expectNone('at the start', boundMs / 4, () => wrongRows({}))
-  assert.equal([repairsOf('', 1), repairsOf('', 2)], [0, 0])
+  const lines = [1, 2].flatMap((node) => bed.agent(node).log().split('\n'))
+  assert.equal(
+    lines.filter((line) => line.includes('host-state-repaired')),
+    [],
+  )
 })
 
 host('what others own stays, and so does the unused part of the ranges', async () => {
