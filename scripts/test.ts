@@ -1,6 +1,6 @@
 /**
  * `npm test`: runs the test files but the long ones. With `--long` it runs only those, with `--all` both kinds, and
- * with another argument all whose path contains it. A failed file that testing/retries.ts lists runs once more,
+ * with other arguments all whose path contains one. A failed file that testing/retries.ts lists runs once more,
  * alone. Ends with the line `N passed, N failed`. As root, all runs in a network namespace without a default route.
  */
 
@@ -64,8 +64,10 @@ function isChosen(file: string, filter: string | undefined): boolean {
   return filter === '--all' || file.includes(filter)
 }
 
-const filter = process.argv[2]
-const files = globSync('test/**/*.test.ts').filter((file) => isChosen(file, filter))
+const [filter, ...more] = process.argv.slice(2)
+const files = globSync('test/**/*.test.ts').filter((file) =>
+  [filter, ...more].some((each) => isChosen(file, each)),
+)
 // These programs are large, so only a run that needs them gets them. It must do that before it leaves the network.
 if (!isSealed() && files.some((file) => isLong(file) && file.includes('e2e/kubernetes/')))
   spawnSync('scripts/testbed/install-kubernetes.sh', { stdio: ['ignore', 'ignore', 'inherit'] })
@@ -113,6 +115,10 @@ const [passed, failed, skipped] = [
 if (filter === undefined)
   process.stdout.write('`npm test -- --long` runs the long files, and `--all` both\n')
 process.stdout.write(`${cpuSecondsOfEnded().toFixed(0)} s of CPU\n`)
+for (const { file, output } of results.filter((each) => each.failed > 0)) {
+  const [first = ''] = / FAIL .*\n.*/.exec(output) ?? []
+  process.stdout.write(`failed: ${file}${first.slice(0, 400)}\n`)
+}
 const others = Object.entries({ skipped, flaky })
   .filter(([, count]) => count > 0)
   .map(([name, count]) => `, ${count} ${name}`)
