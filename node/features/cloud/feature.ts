@@ -1,5 +1,8 @@
 /** Drains the node when its cloud announces the end of a spot machine. */
+
+import { raise } from '../../../protocol/records/condition.ts'
 import type { Context, Feature } from '../../api/feature.ts'
+import { conditions } from './conditions.ts'
 import type { SpotWatch, SpotWatchInit } from './spot-watch.ts'
 
 export function cloudFeature(context: Context, spot: SpotWatchInit['spot'] | undefined): Feature {
@@ -12,6 +15,13 @@ export function cloudFeature(context: Context, spot: SpotWatchInit['spot'] | und
       watch = new SpotWatch({ spot, agent, logger, data })
     },
     start: () => watch && context.controllers.run(watch.controller),
-    beforeLeave: async (signal) => await watch?.finishDrain(signal),
+    conditions: () =>
+      watch?.isReclaimed
+        ? [raise(conditions.reclaimed, 'the cloud reclaims this spot machine')]
+        : [],
+    async beforeLeave(signal) {
+      await watch?.finishDrain(signal)
+      context.onChanged()
+    },
   }
 }

@@ -43,6 +43,10 @@ export class SpotWatch {
     this.#note = join(init.data, 'spot-drain')
   }
 
+  get isReclaimed(): boolean {
+    return this.#hasDrained
+  }
+
   async reconcile(): Promise<void> {
     if (await this.#init.spot.isEnding()) await this.#drain()
     else await this.#comeBack()

@@ -1,4 +1,5 @@
 /** Tells another agent which versions this one has of the records that backups and deletions depend on. */
+
 import { hash } from 'node:crypto'
 import { hashText } from '../../../protocol/base/hash.ts'
 import type { MemberId } from '../../../protocol/base/id.ts'
@@ -6,9 +7,11 @@ import { limits } from '../../../protocol/base/limits.ts'
 import { boolean, type Infer, list, natural, object } from '../../../protocol/base/schema.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { hasLeft, isGoneForGood, isMissing } from '../../../protocol/placement/state/forgotten.ts'
+import { conditionOf } from '../../../protocol/records/condition.ts'
 import { kindOf, kinds } from '../../../protocol/records/kinds.ts'
 import { anyText } from '../../api/shapes.ts'
 import { forEachInSlices } from '../../base/slices.ts'
+import { conditions as cloudConditions } from '../cloud/conditions.ts'
 
 export const versionsPath = '/v1/backup/versions'
 
@@ -47,11 +50,10 @@ export function membersOf(view: ClusterView): MemberId[] {
   return [...new Set([...listed, ...recorded])]
 }
 
-/** A spot machine drains itself with a deadline. Such machines go every day, and would block every proof. */
+/** The cloud removes such machines every day, and they would block every proof. */
 function isReclaimed(view: ClusterView, member: MemberId): boolean {
-  const { author, body = null } = view.record(kinds.drain.key(member)) ?? {}
-  const hasDeadline = kinds.drain.read(body)?.deadlineMs !== undefined
-  return author === member && hasDeadline && hasLeft(factsOf(view), member)
+  const notice = conditionOf(view.nodeBody(member) ?? {}, cloudConditions.reclaimed.code)
+  return notice !== undefined && hasLeft(factsOf(view), member)
 }
 
 export function isGone(view: ClusterView, member: MemberId): boolean {

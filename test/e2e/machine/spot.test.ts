@@ -23,6 +23,8 @@ test('an agent that would keep its tasks hands them over first', async () => {
     await spot.terminate()
     assert.equal(spot.taskAllocations(), [])
     await until(() => other.taskAllocations().length === 1, 'it has moved', 60_000)
+    const { conditions } = await other.get(`/v1/nodes/${spot.name}`)
+    assert.ok(conditions.some(({ code }) => code === 'spot-reclaimed'))
   } finally {
     await cluster.stop()
   }

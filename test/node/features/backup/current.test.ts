@@ -15,8 +15,8 @@ import { Agents } from '../../../../scripts/testbed/worlds/agents.ts'
 
 const tests = suite('current backups')
 
-function clusterOf(members: string): Agents {
-  const agents = new Agents()
+function clusterOf(members: string, init = {}): Agents {
+  const agents = new Agents(init)
   for (const member of members) agents.start(member, { disk: 1000 })
   agents.advance(5000)
   return agents
@@ -66,9 +66,9 @@ for (const [members, down, isCurrent] of [
   )
 
 tests('reclaimed spot machines do not count', async () => {
-  const agents = clusterOf('abc')
+  const conditions = [{ code: 'spot-reclaimed', message: '' }]
+  const agents = clusterOf('abc', { nodeOf: (member) => (member === 'a' ? {} : { conditions }) })
   for (const member of 'bc') {
-    write(agents, member, { type: 'drain-node', member, draining: true, deadlineMs: 15_000 })
     agents.tell(member, { type: 'leave-requested', keepTasks: false })
     agents.advance(30_000)
   }
@@ -78,6 +78,7 @@ tests('reclaimed spot machines do not count', async () => {
 for (const [how, command] of Object.entries({
   'in use': undefined,
   drained: { type: 'drain-node', draining: true },
+  'drained with a deadline': { type: 'drain-node', draining: true, deadlineMs: 15_000 },
   cordoned: { type: 'cordon-node', cordoned: true },
 }))
   tests(
@@ -85,7 +86,7 @@ for (const [how, command] of Object.entries({
     async () => {
       const agents = clusterOf('abc')
       for (const member of 'bc') {
-        if (command) write(agents, 'a', { ...command, member })
+        if (command) write(agents, member, { ...command, member })
         agents.tell(member, { type: 'leave-requested', keepTasks: false })
         agents.advance(30_000)
         assert.is(agents.core('a').view().memberState(member), 'left')
