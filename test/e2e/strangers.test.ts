@@ -48,7 +48,9 @@ let clusterKey: Uint8Array
 const others: { stop(): unknown }[] = []
 
 strangers('three agents that run something', async () => {
-  cluster = await LocalCluster.start({ agents: 3, cpu: 2000, memory: 2048 })
+  // Without the flag, the agents record their choice of a range some seconds after the first job.
+  const flags = ['--service-cidr', '10.96.0.0/12']
+  cluster = await LocalCluster.start({ agents: 3, cpu: 2000, memory: 2048, flags })
   clusterKey = (await readKeyring(cluster.keyFile))!.keys[0]
   const update = { minHealthyTime: '0s' }
   await victim().request('POST', '/v1/jobs', sleeper('steady', 3, {}, { update }))
@@ -56,6 +58,8 @@ strangers('three agents that run something', async () => {
   const isDeployed = async () =>
     (await victim().get<Job>('/v1/jobs/steady')).deployment?.state === 'successful'
   await until(isDeployed, 'it has proved itself', 30_000)
+  const allVote = async () => (await nodes(victim())).every(({ votes }) => votes)
+  await until(allVote, 'the voters are elected', 90_000)
   await settles(cluster.agents, { steady: 3 }, 30_000)
 })
 
