@@ -1,9 +1,10 @@
 /** Stops the tasks that an earlier agent has left, for an agent that may not start and so has no view. */
+
 import type { ObservedTask } from '../../protocol/contract/event.ts'
 import { durationMs } from '../../protocol/records/job/duration.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
 import { journaledRecords } from '../../protocol/replication/journaled-records.ts'
-import { stopTask } from './runtime/hooks.ts'
+import { stopSidecarsLast, type TaskToStop } from './own-tasks.ts'
 import type { Runtimes } from './runtime/runtimes.ts'
 
 /** For a task whose job the journal does not have. */
@@ -21,16 +22,15 @@ export async function endLeftTasks(
     ([key, body]) => (kinds.allocation.isKindOf(key) && kinds.allocation.read(body)) || [],
   )
   const jobs = new Map(allocations.map(({ id, job }) => [id, job]))
-  const stop = ({ allocation, task }: ObservedTask): Promise<unknown> => {
+  const describe = ({ allocation, task }: ObservedTask): TaskToStop => {
     const job = kinds.spec.read(bodies.get(kinds.spec.key(jobs.get(allocation) ?? '')) ?? null)
     const spec = job?.spec.tasks.find(({ name }) => name === task)
-    return stopTask(
-      runtimes,
-      { allocation, task },
-      durationMs(spec?.stopGrace ?? fallbackGrace),
-      spec?.beforeStop,
-    )
+    return {
+      ref: { allocation, task },
+      graceMs: durationMs(spec?.stopGrace ?? fallbackGrace),
+      role: spec?.role,
+      beforeStop: spec?.beforeStop,
+    }
   }
-  const stops = await Promise.allSettled(found.filter(({ running }) => running).map(stop))
-  return stops.every(({ status }) => status === 'fulfilled')
+  return await stopSidecarsLast(found.filter(({ running }) => running).map(describe), runtimes)
 }

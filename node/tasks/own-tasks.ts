@@ -62,22 +62,32 @@ interface EndOptions {
   readonly stopUnderWay?: (ref: TaskRef) => Promise<unknown> | undefined
 }
 
-/** Stops the tasks without the core, and sidecars last. Resolves with whether all have ended. */
-export async function endTasks(
+export type TaskToStop = Pick<OwnTask, 'ref' | 'graceMs' | 'role' | 'beforeStop'>
+
+/** Stops the tasks without the core. Resolves with whether all have ended. */
+export function endTasks(
   view: ClusterView,
   runtimes: Pick<Runtime, 'start' | 'exec' | 'stop'>,
   { onlyContainers = false, stopUnderWay }: EndOptions = {},
 ): Promise<boolean> {
-  const stop = ({ ref, graceMs, beforeStop }: OwnTask) =>
+  const chosen = ownTasks(view).filter(({ isContainer }) => isContainer || !onlyContainers)
+  return stopSidecarsLast(chosen, runtimes, stopUnderWay)
+}
+
+export async function stopSidecarsLast(
+  chosen: readonly TaskToStop[],
+  runtimes: Pick<Runtime, 'start' | 'exec' | 'stop'>,
+  stopUnderWay?: EndOptions['stopUnderWay'],
+): Promise<boolean> {
+  const stop = ({ ref, graceMs, beforeStop }: TaskToStop) =>
     stopUnderWay?.(ref) ?? stopTask(runtimes, ref, graceMs, graceMs > 0 ? beforeStop : undefined)
-  const stopInstance = async (tasks: readonly OwnTask[]): Promise<boolean> => {
+  const stopInstance = async (tasks: readonly TaskToStop[]): Promise<boolean> => {
     const main = await Promise.allSettled(tasks.filter(({ role }) => role !== 'sidecar').map(stop))
     const sidecars = await Promise.allSettled(
       tasks.filter(({ role }) => role === 'sidecar').map(stop),
     )
     return [...main, ...sidecars].every(({ status }) => status === 'fulfilled')
   }
-  const chosen = ownTasks(view).filter(({ isContainer }) => isContainer || !onlyContainers)
   const instances = Map.groupBy(chosen, ({ ref }) => ref.allocation)
   return !(await Promise.all([...instances.values()].map(stopInstance))).includes(false)
 }
