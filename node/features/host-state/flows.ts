@@ -2,12 +2,13 @@
  * Keeps connection tracking in line with the rules. The kernel decides about a flow at its first packet. So a flow that
  * began under wrong rules would stay allowed, and a UDP flow would keep its wrong translation as long as it sends.
  */
-import { networkInterfaces } from 'node:os'
+
 import { isDeepStrictEqual } from 'node:util'
 import { contains, parseAddress, parseRange } from '../../../protocol/records/mesh-range.ts'
-import { run } from '../../base/run.ts'
+import { readInterfaces } from '../../cluster/machine/interfaces.ts'
 import { deleteUdpFlows, type Flow, trackedFlows } from './conntrack.ts'
 import type { Pass, Reconciler, Topic } from './item.ts'
+import { changeRules } from './listed-rules.ts'
 
 export interface FlowsItem {
   readonly kind: 'flows'
@@ -40,7 +41,9 @@ export class Flows implements Reconciler<FlowsItem> {
 
   async reconcile({ before, wanted, topics, repaired }: Pass<FlowsItem>): Promise<void> {
     const isRepair = topics.size > 0
-    const isFirstPolicy = wanted.recheck !== undefined && before?.recheck === undefined
+    // A new process cannot tell the age of a flow, so it exempts none.
+    const hadNoPolicy = before !== undefined && before.recheck === undefined
+    const isFirstPolicy = hadNoPolicy && wanted.recheck !== undefined
     const gone = new Set(before?.instances).difference(new Set(wanted.instances))
     const hasNewPorts = !isDeepStrictEqual(before?.forwards ?? {}, wanted.forwards)
     if (!isRepair && !isFirstPolicy && !hasNewPorts && gone.size === 0) return
@@ -76,8 +79,7 @@ export class Flows implements Reconciler<FlowsItem> {
 }
 
 async function fill(set: string, elements: ReadonlySet<string>): Promise<void> {
-  if (elements.size > 0)
-    await run(['nft', '-f', '-'], `add element ${set} { ${[...elements].join()} }\n`)
+  if (elements.size > 0) await changeRules([`add element ${set} { ${[...elements].join()} }`])
 }
 
 function isReversed({ protocol, sourcePort, port }: Flow): boolean {
@@ -93,7 +95,7 @@ function mayNeedNat({ source, destination }: Flow, inMesh: Matcher, inServices: 
 }
 
 function misdirected(before: FlowsItem | undefined, wanted: FlowsItem): (flow: Flow) => boolean {
-  const own = Object.values(networkInterfaces()).flatMap((all = []) => all.map((it) => it.address))
+  const own = readInterfaces().map(({ address }) => address)
   return ({ destination, port, translatedDestination }) => {
     const forward = wanted.forwards[port]
     const earlier = before?.forwards[port]

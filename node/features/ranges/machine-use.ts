@@ -1,10 +1,10 @@
 /** Finds the private IPv4 addresses that this machine visibly uses for something other than Starling. */
 import { readFile } from 'node:fs/promises'
-import { endianness, networkInterfaces } from 'node:os'
+import { endianness } from 'node:os'
 import { privateRanges } from '../../../protocol/mesh/range.ts'
 import { contains, type Ipv4Range, parseRange } from '../../../protocol/records/mesh-range.ts'
 import { run } from '../../base/run.ts'
-import { isOfMesh } from '../../cluster/machine/interfaces.ts'
+import { isOfMesh, readInterfaces } from '../../cluster/machine/interfaces.ts'
 
 export interface Use {
   readonly kind: 'address' | 'route' | 'resolver' | 'connection'
@@ -46,10 +46,7 @@ export async function readMachineUse({ withConnections = true } = {}): Promise<U
     readAll(resolverFiles),
     readAll(withConnections ? socketFiles : []),
   ])
-  const interfaces = Object.entries(networkInterfaces()).flatMap(([name, all = []]) =>
-    all.map(({ address }) => ({ name, address })),
-  )
-  return usesIn({ interfaces, routes, resolvers, sockets })
+  return usesIn({ interfaces: readInterfaces(), routes, resolvers, sockets })
 }
 
 export function usesIn({ interfaces, routes, resolvers, sockets }: MachineTables): Use[] {
