@@ -23,7 +23,7 @@ const ignore = () => undefined
 function serve(port: number) {
   const udp = createSocket('udp4').on('error', ignore)
   udp
-    .bind(port, process.env.HOST)
+    .bind(port, process.env.BIND ?? process.env.HOST)
     .on('message', (data, from) => udp.send(data, from.port, from.address, ignore))
   createServer((socket) => {
     // So the server often is the first to send after a fault.

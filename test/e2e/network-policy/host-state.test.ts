@@ -108,7 +108,14 @@ async function inject(script: string, isReported: () => boolean): Promise<void> 
 }
 
 /** It echoes on one port number, by TCP and UDP. */
-function echo(id: string, node: number, port: number, ownAddress: boolean, isPublic: boolean) {
+function echo(
+  id: string,
+  node: number,
+  port: number,
+  ownAddress: boolean,
+  isPublic: boolean,
+  env = {},
+) {
   const ports = ['tcp', 'udp'].map((protocol) => ({
     name: protocol,
     protocol,
@@ -119,6 +126,7 @@ function echo(id: string, node: number, port: number, ownAddress: boolean, isPub
     ...program({ command: [...flows, 'serve', String(port)], ownAddress }),
     resources: { cpu: 10, memory: 128 },
     checks: [],
+    env,
     ports,
   }
   const services = ports.map(({ name }) => ({ name: id.split('/')[1], port: name, listen: port }))
@@ -155,6 +163,7 @@ host('a cluster that nobody disturbs reports no repair', async () => {
   await start(
     echo('blog/open', 2, 7003, true, true),
     echo('plain/open', 2, 7004, false, true),
+    echo('plain/any', 2, 7008, false, true, { BIND: '0.0.0.0' }),
     echo('plain/private', 2, 7005, false, false),
   )
   keeper = Number(/pid=(\d+)/.exec(await onSecond('ss -xlp | grep starling/names-'))![1])
@@ -171,6 +180,7 @@ host('a cluster that nobody disturbs reports no repair', async () => {
     ['to the outside', fromDb, `${outsider}:7007`, 'translated'],
     ['published, own address', outside, '10.66.0.2:7003', 'translated'],
     ['published, host network', outside, '10.66.0.2:7004', 'translated'],
+    ['published, all addresses', outside, '10.66.0.2:7008', 'translated'],
     ['private port, outsider', outside, '10.66.0.2:7005', 'denied'],
     ['other folder', fromNear, `${db!.ip}:7001`, 'denied'],
     ['other folder, same bridge', fromNear, `${cart!.ip}:7006`, 'denied'],

@@ -17,6 +17,9 @@ export function tableName(suffix: string): string {
  * NAT, which is how published ports stay open. A peer accepts only sources in our block, so `leave` translates others.
  * Agents must not depend on the tunnel, so `deliver` refuses their port at the mesh address.
  *
+ * A UDP socket on 0.0.0.0 replies from the machine's address. That would clash with the translated flow and get another
+ * port, so `answer` leaves it untracked.
+ *
  * `blocks` are those that nodes hold. The rest of the range may belong to other machines.
  */
 export function firewallFor(setup: Setup, ports: Ports, blocks: readonly string[]): NftTable {
@@ -52,6 +55,14 @@ export function firewallFor(setup: Setup, ports: Ports, blocks: readonly string[
     },
     publish: { hook: 'nat hook prerouting priority -90', rules: [publish] },
     publish_locally: { hook: 'nat hook output priority -90', rules: [publish] },
+    answer: {
+      hook: 'filter hook output priority -300',
+      rules: [
+        'meta l4proto != udp return',
+        'oifname "starling*" return',
+        `ip saddr != ${address} meta l4proto . th sport @forwarded notrack`,
+      ],
+    },
     clamp: {
       hook: 'filter hook forward priority -160',
       rules: [`ip daddr ${cidr} tcp flags & (syn | rst) == syn ${clamp}`],
