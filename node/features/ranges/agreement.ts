@@ -25,6 +25,18 @@ export function choiceOf({ serviceCidr, serviceCidrSource: source }: Described):
   return { cidr, source: source === 'proposal' || source === 'flag' ? source : 'final' }
 }
 
+/** Returns what a node starts with. Removing the flag returns it to the default range. */
+export function choiceAtStart(
+  flag: string | undefined,
+  stored: (Described & Pick<NodeBody, 'hasCausalContext'>) | undefined,
+): Choice {
+  if (flag !== undefined) return { cidr: flag, source: 'flag' }
+  if (stored === undefined) return { cidr: usualRange.cidr, source: 'proposal' }
+  // Up to 0.2.0 only the flag could set a range.
+  const wasSetByFlag = stored.serviceCidrSource === 'flag' || !stored.hasCausalContext
+  return wasSetByFlag ? { cidr: usualRange.cidr, source: 'final' } : choiceOf(stored)
+}
+
 export function describeChoice({ cidr, source }: Choice): Described {
   return {
     ...(cidr !== usualRange.cidr && { serviceCidr: cidr }),

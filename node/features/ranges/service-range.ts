@@ -4,7 +4,14 @@ import { AddressRange, cidrs, usualRange } from '../../../protocol/discovery/add
 import type { Context } from '../../api/feature.ts'
 import { Controller } from '../../base/controller/controller.ts'
 import { storedNode } from '../../data/data-directory.ts'
-import { type Choice, choiceOf, describeChoice, leaderOf, type Voice } from './agreement.ts'
+import {
+  type Choice,
+  choiceAtStart,
+  choiceOf,
+  describeChoice,
+  leaderOf,
+  type Voice,
+} from './agreement.ts'
 import { chooseRange, overlapsAny } from './choice.ts'
 import { readMachineUse } from './machine-use.ts'
 
@@ -26,14 +33,12 @@ export class ServiceRange {
 
   constructor(context: Context, flag: string | undefined, meshCidr: string | undefined) {
     const { directory } = context
-    const stored = storedNode(directory)
-    const { cidr, source } = choiceOf(stored ?? { serviceCidrSource: 'proposal' })
+    const { cidr, source } = choiceAtStart(flag, storedNode(directory))
     this.#context = context
     this.#meshCidr = meshCidr
     this.#isNew = flag === undefined && directory.entries.length === 0
-    this.#range = new AddressRange(flag ?? cidr)
-    if (flag !== undefined) this.#source = 'flag'
-    else this.#source = source === 'final' ? 'final' : 'proposal'
+    this.#range = new AddressRange(cidr)
+    this.#source = source
   }
 
   get current(): AddressRange {

@@ -1,6 +1,11 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { choiceOf, leaderOf, type Voice } from '../../../../node/features/ranges/agreement.ts'
+import {
+  choiceAtStart,
+  choiceOf,
+  leaderOf,
+  type Voice,
+} from '../../../../node/features/ranges/agreement.ts'
 import { chooseRange, collisionWith } from '../../../../node/features/ranges/choice.ts'
 import { type MachineTables, usesIn } from '../../../../node/features/ranges/machine-use.ts'
 
@@ -54,6 +59,14 @@ ranges('a node follows the cluster, and no newcomer moves it', () => {
   assert.is(leaderOf([{ ...first, joins: true }, joiner], false), joiner)
   assert.is(leaderOf([{ ...first, cidr: next }, older], false), older)
   assert.is(leaderOf([flagged, older, { ...older, id: 'yy' }], true), older)
+})
+
+ranges('a restart keeps a chosen range, and drops that of a removed flag', () => {
+  const chosen = { serviceCidr: next, hasCausalContext: true }
+  const after = (stored) => choiceAtStart(undefined, stored).cidr
+  assert.is(after(chosen), next)
+  assert.is(after({ ...chosen, serviceCidrSource: 'flag' }), usual)
+  assert.is(after({ serviceCidr: next }), usual)
 })
 
 ranges.run()
