@@ -69,10 +69,14 @@ export async function resolveImages(
   if (held !== undefined && keepsImages(spec, held, scope)) return nothing
   const images: [task: string, digest: string | null][] = []
   const warnings: string[] = []
+  // A registry may count each lookup as a pull.
+  const lookups = new Map<string, Promise<Answer>>()
   const resolving = spec.tasks.map(async ({ name: task, docker }) => {
     const before = held?.spec.tasks.find((each) => each.name === task)?.docker
     if (!hasTag(docker) || (scope === 'known' && !isSameSource(docker, before))) return
-    const { digest, problem } = await askSomeEngine(backend, docker)
+    const lookup = lookups.get(sourceOf(docker)) ?? askSomeEngine(backend, docker)
+    lookups.set(sourceOf(docker), lookup)
+    const { digest, problem } = await lookup
     if (digest !== undefined) return void images.push([task, digest])
     const kept = digestOf(imagesFor(spec, undefined, held), task)
     const result =
