@@ -7,7 +7,7 @@ export const conditions = {
     severity: 'warning',
     scope: 'admin',
     meaning:
-      'The node restored firewall rules, routes, links or sysctls that another program changed.',
+      'The node restored firewall rules, routes, links, sysctls or cgroup limits that another program changed.',
     remedy:
       'If this repeats, find the program that changes them, such as a firewall reload (docs/operations/host-state.md).',
   },

@@ -3,6 +3,8 @@ import { type Condition, raise } from '../../../protocol/records/condition.ts'
 import type { Context, Feature } from '../../api/feature.ts'
 import { HostClient } from './client.ts'
 import { conditions } from './conditions.ts'
+import type { Report } from './item.ts'
+import { taskLimits } from './task-limits.ts'
 
 export interface HostStateFeature extends Feature {
   readonly host: HostClient
@@ -11,11 +13,12 @@ export interface HostStateFeature extends Feature {
 const shownMs = 600_000
 const shownMax = 8
 
-export function hostStateFeature({ logger }: Pick<Context, 'logger'>): HostStateFeature {
+export function hostStateFeature(context: Context): HostStateFeature {
+  const { logger } = context
   const counts: { [kind: string]: number } = {}
   let latest: readonly { readonly what: string; readonly at: number }[] = []
   let failures: readonly string[] = []
-  const host = new HostClient((report) => {
+  const onReport = (report: Report): void => {
     if (report.type === 'failures') failures = report.failures
     else {
       const { kind, what } = report
@@ -24,9 +27,11 @@ export function hostStateFeature({ logger }: Pick<Context, 'logger'>): HostState
       latest = [{ what, at: performance.now() }, ...others].slice(0, shownMax)
       logger.warn({ code: conditions.repaired.code, kind }, `host state was repaired: ${what}`)
     }
-  })
+  }
+  const host = new HostClient(onReport)
   return {
     host,
+    controllers: [taskLimits(context, onReport)],
     close: () => host.close(),
     metrics: [
       {

@@ -47,7 +47,7 @@ export interface Reconciler<T> {
 
 export interface Repair {
   readonly type: 'repair'
-  readonly kind: Item['kind'] | 'wireguard'
+  readonly kind: Item['kind'] | 'wireguard' | 'cgroups'
   /** For a person. */
   readonly what: string
 }

@@ -288,6 +288,10 @@ export class Runtimes {
 
   readonly resize: Runtime['resize'] = async (ref, to) => await this.#runtimeOf(ref).resize(ref, to)
 
+  repairLimits(ref: TaskRef): readonly string[] {
+    return this.#entries.flatMap(({ runtime }) => runtime.repairLimits?.(ref) ?? [])
+  }
+
   async stats(ref: TaskRef): Promise<TaskStats | undefined> {
     return await this.#runtimeOf(ref).stats(ref)
   }

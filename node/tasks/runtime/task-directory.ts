@@ -35,6 +35,7 @@ import {
   unlimitedText,
 } from '../../base/json/shapes.ts'
 import type { User } from './command.ts'
+import type { Bounds } from './limits/bounds.ts'
 import { overwrite } from './overwrite.ts'
 import type { ProcessIdentity } from './process-identity.ts'
 import { RuntimeFailure, type TaskRef } from './runtime.ts'
@@ -70,6 +71,8 @@ export interface TaskRecord extends TaskRef {
   readonly stopSignalTo?: 'main' | 'all'
   /** The limit in MiB, or 0. */
   readonly memory: number
+  /** What its control group was last told. Older agents leave it out. */
+  bounds?: Bounds | undefined
   /** Unix time in milliseconds. */
   readonly startedAt: number
 }
@@ -98,6 +101,14 @@ const recordSchema = having({
   resolverFile: maybe(unlimitedText),
   namespace: maybe(unlimitedText),
   stopSignal: maybe(unlimitedText),
+  bounds: maybe(
+    having({
+      cpuShares: anyNumber,
+      cpuQuotaUs: anyNumber,
+      softMemoryBytes: anyNumber,
+      hardMemoryBytes: anyNumber,
+    }),
+  ),
 })
 
 /** What a task that runs has, in the terms of a policy. */

@@ -67,6 +67,7 @@ export const faults: readonly (readonly [kind: string, ...variants: string[]])[]
     `${peer} allowed-ips 0.0.0.0/0`,
     'wg set $wg peer $(wg genkey | wg pubkey) allowed-ips $far',
   ],
+  ['cgroups', 'echo max >$pids'],
   // The search for a path may restore a peer before the comparison does. The kernel tracks flows again by itself.
   ['none', `${peer} remove`, `${peer} endpoint 10.66.0.3:9`],
   ['none', 'conntrack --flush'],

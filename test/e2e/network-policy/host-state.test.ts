@@ -107,6 +107,12 @@ async function inject(script: string, isReported: () => boolean): Promise<void> 
     process.stdout.write(`${Math.round(performance.now() - startedAt)} ms: ${script}\n`)
 }
 
+function pidsLimitOf(pid: number): string {
+  const groups = readFileSync(`/proc/${pid}/cgroup`, 'utf8')
+  const [, controller, path] = /:(pids):(.*)/.exec(groups) ?? /^0:():(.*)/m.exec(groups)!
+  return join('/sys/fs/cgroup', controller, path, 'pids.max')
+}
+
 /** It echoes on one port number, by TCP and UDP. */
 function echo(
   id: string,
@@ -155,6 +161,7 @@ host('a cluster that nobody disturbs reports no repair', async () => {
     mesh='inet starling_mesh_${suffix}'; tasks='inet starling_tasks_${suffix}'
     db=${db!.ip}; near=${near!.ip}; node=${db!.allocation.host}; far=${web!.ip.replace(/\d+$/, '0/24')}
     veth=${await named(new RegExp(`${db!.ip} dev (\\w+)`))}; bridge=${await named(/(stv\w+-\w+)/)}
+    pids=${pidsLimitOf(db!.allocation.tasks[0].pid)}
     service=${await bed.addressOf('shop/web')}; inside='${db!.from.join(' ')}'`
   await onSecond(
     'for t in "$mesh" "$tasks" "ip starling"; do echo delete table $t; nft list table $t; done >saved',

@@ -11,10 +11,12 @@
  * shells have other names (process/spare-shell.ts). The root is the slice of the tasks (slice.ts), or else that of the
  * hierarchy. So a service manager that stops the agent does not stop its tasks too.
  */
+
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { mkdir, readdir, rmdir } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import type { Request } from '../../../../protocol/records/job/resources.ts'
+import { attempt } from '../../../base/attempt.ts'
 import { Cgroup, readText, removeGroup } from '../cgroup.ts'
 import { type Bounds, boundsOf, cpuPeriodUs } from './bounds.ts'
 import { hasSlice, protectSum, sliceDirectory } from './slice.ts'
@@ -95,25 +97,50 @@ export class Cgroups {
     return group
   }
 
-  limit({ directories }: Cgroup, bounds: Bounds): void {
+  limit(group: Cgroup, bounds: Bounds): void {
+    for (const [file, value] of this.#settings(group, bounds)) writeSetting(file, value)
+    if (this.limits === 'cgroup2') protectSum(dirname(group.directories[0]!))
+  }
+
+  /** Restores the limits that differ, and returns their names. */
+  repair(group: Cgroup, bounds: Bounds): string[] {
+    const differs = ([file, value]: Setting): boolean => {
+      // An idle group has no weight of its own.
+      if (bounds.isIdle && /^cpu\.(weight|shares)$/.test(basename(file))) return false
+      const found = readText(dirname(file), basename(file))?.trim()
+      // Kernels without soft limits accept the value and ignore it.
+      return !basename(file).includes('soft') && found !== undefined && found !== String(value)
+    }
+    const wrong = this.#settings(group, bounds).filter(differs)
+    // The order of the two memory limits of version 1 depends on whether they rise or fall.
+    for (const [file, value] of wrong) attempt(() => writeSetting(file, value))
+    for (const [file, value] of wrong.filter(differs)) writeSetting(file, value)
+    return wrong.map(([file]) => basename(file))
+  }
+
+  /** The files have their whole paths. */
+  #settings({ directories }: Cgroup, bounds: Bounds): Setting[] {
     const settings = settingsOf(this.limits, bounds)
-    for (const [i, { controllers }] of this.#hierarchies.entries())
-      for (const [file, value] of controllers.flatMap((each) => settings[each] ?? []))
-        writeSetting(join(directories[i]!, file), value)
-    if (this.limits === 'cgroup2') protectSum(dirname(directories[0]!))
+    return directories.flatMap((directory, i) =>
+      (this.#hierarchies[i]?.controllers ?? [])
+        .flatMap((each) => settings[each] ?? [])
+        .map(([file, value]): Setting => [join(directory, file), value]),
+    )
   }
 
   /** A lower hard limit could kill the group at once, so that stays. In version 1 the one with swap has to rise first. */
-  resize(group: Cgroup, resources: Request): void {
+  resize(group: Cgroup, resources: Request): Bounds | undefined {
     const bounds = boundsOf({ resources })
     const at = this.#hierarchies.findIndex(({ controllers }) => controllers.includes('memory'))
     const directory = group.directories[at]
-    if (directory === undefined) return
+    if (directory === undefined) return undefined
     const limit = readText(directory, 'memory.max') ?? readText(directory, 'memory.limit_in_bytes')
     const hardMemoryBytes = bounds.hardMemoryBytes > Number(limit) ? bounds.hardMemoryBytes : 0
     if (hardMemoryBytes > 0)
       writeSetting(join(directory, 'memory.memsw.limit_in_bytes'), hardMemoryBytes)
-    this.limit(group, { ...bounds, hardMemoryBytes })
+    const written = { ...bounds, hardMemoryBytes }
+    this.limit(group, written)
+    return written
   }
 
   async #makeDirectory(directory: string, group: Cgroup): Promise<void> {

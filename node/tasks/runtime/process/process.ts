@@ -49,6 +49,7 @@ import {
   takesAnyUser,
   taskPaths,
   wishesIn,
+  writeRecord,
 } from '../task-directory.ts'
 import { copyFrom, copyTo } from './files.ts'
 import { invocationOf } from './invocation.ts'
@@ -246,8 +247,16 @@ class LocalProcesses implements ProcessRuntime {
     for (const { record, cgroup } of this.#tasks.values()) cgroup.pin(coresOf(record))
   }
 
-  readonly resize: Runtime['resize'] = async (ref, resources) =>
-    this.#cgroups.resize((await this.#running(ref)).cgroup, resources)
+  readonly resize: Runtime['resize'] = async (ref, resources) => {
+    const { cgroup, record, paths } = await this.#running(ref)
+    record.bounds = this.#cgroups.resize(cgroup, resources)
+    await writeRecord(paths, record)
+  }
+
+  repairLimits(ref: TaskRef): readonly string[] {
+    const task = this.#tasks.get(taskKey(ref))
+    return task?.record.bounds ? this.#cgroups.repair(task.cgroup, task.record.bounds) : []
+  }
 
   async writeTexts(ref: TaskRef, texts: readonly TextFile[]): Promise<void> {
     const { record, paths, exit } = await this.#running(ref)

@@ -295,6 +295,7 @@ function recordOf(
     stopSignal: task.spec.stopSignal ?? 'SIGTERM',
     stopSignalTo: task.spec.stopSignalTo ?? 'main',
     memory: limitsOf(task.spec).memory,
+    bounds: boundsOf(task.spec),
     startedAt: Date.now(),
   }
 }

@@ -1,3 +1,5 @@
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { skipIf } from '../../../../skip.ts'
@@ -30,6 +32,28 @@ skipIf(limits === 'none' && noLimits, test)(
     await runtime.start(processStart({ allocation: 'a', command: ['false'], task }))
     await until(() => told.length === 2, 'the second exit')
     assert.equal(told[1]?.exit, exitedWith(1))
+  }),
+)
+
+skipIf(limits === 'none' && noLimits, test)(
+  'restores changed limits, and keeps those of a resize',
+  withProcesses(async ({ runtime }) => {
+    for (const latency of [undefined, 'tolerant']) {
+      const ref = main(latency ?? 'plain')
+      const task = { resources: { memory: 16, ...(latency && { latency }) }, limits: { cpu: 333 } }
+      await runtime.start(processStart({ ...ref, command: ['sleep', '600'], task }))
+      assert.equal(runtime.repairLimits(ref), [])
+    }
+    const ref = main('plain')
+    const { directories } = (await runtime.examine(ref)).cgroup
+    await runtime.resize(ref, { cpu: 500, memory: 32, disk: 0, gpu: 0 })
+    assert.equal(runtime.repairLimits(ref), [])
+    const files = ['memory.max', 'memory.limit_in_bytes', 'memory.memsw.limit_in_bytes']
+      .flatMap((name) => directories.map((directory) => join(directory, name)))
+      .filter(existsSync)
+    for (const file of files) writeFileSync(file, '8M')
+    assert.is(runtime.repairLimits(ref).length, files.length)
+    assert.is(Number(readFileSync(files[0], 'utf8')), 32 * 2 ** 20)
   }),
 )
 
