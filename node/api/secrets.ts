@@ -19,7 +19,7 @@ import { flatMapInSlices } from '../base/slices.ts'
 import { checkBody } from '../http/body.ts'
 import { folder } from '../http/folder-parameter.ts'
 import { listOf, page } from '../http/page.ts'
-import { paging } from '../http/parameter.ts'
+import { flag, paging } from '../http/parameter.ts'
 import { ifMatch, ifNoneMatch, putMode } from '../http/preconditions.ts'
 import { problemAnswers, RequestProblem } from '../http/problem.ts'
 import { objectShape, type Route, route, type Shape } from '../http/route.ts'
@@ -132,7 +132,10 @@ export function secretRoutes(backend: Backend): Route[] {
       path: '/v1/secrets/:name',
       need: { role: 'submit', subject: 'name' },
       summary: 'Set a secret. Running tasks keep the value that they started with',
-      query: quorumWrite,
+      query: {
+        ...quorumWrite,
+        ifChanged: flag('Write nothing if the secret already has this value.'),
+      },
       headers: { ...ifMatch, ...ifNoneMatch },
       body: secretValueShape,
       answers: { 200: written, 201: written, ...unwritten, ...problemAnswers(404, 413, 415, 422) },
@@ -152,6 +155,7 @@ export function secretRoutes(backend: Backend): Route[] {
           name,
           sealed: backend.sealer.seal(name, value),
           valueId,
+          ...(query.ifChanged && { ifChanged: true }),
           mode: putMode(headers, 'upsert'),
           ...writeOptions(query, request),
         })

@@ -1,12 +1,14 @@
 /** `deployments`, `promote`, `pause`, `resume`, `restart` and `rollback`: how versions get on, and who decides. */
+
 import type { Command } from 'commander'
 import type { Deployment } from '../api/deployments.ts'
 import type { Job } from '../api/jobs.ts'
 import type { Written } from '../api/shapes.ts'
 import type { Client } from '../client/client.ts'
+import { CommandFailure } from '../client/failure.ts'
 import { type CommonOptions, print, printJson, reading, talking } from './command.ts'
 import { jobPath, readFolder } from './names.ts'
-import { type QuorumOptions, quorumOption, quorumQuery } from './quorum.ts'
+import { type QuorumOptions, quorumOption, quorumQuery, refuseQuorum } from './quorum.ts'
 import { stateCell } from './text/colour.ts'
 import { type Cell, clockTime, table } from './text/table.ts'
 import { addWaiting, type WaitOptions } from './wait.ts'
@@ -66,10 +68,16 @@ function addRollback(program: Command): void {
     talking(
       program,
       'rollback <job> [version]',
-      'Roll back to the last healthy version, or to a given one',
+      'Roll a job or a stack back to an earlier version',
     ).addOption(quorumOption()),
     'wait until the job is stable',
   ).act(async (client, job: string, version: string | undefined, options: DecisionOptions) => {
+    if (job.endsWith('/')) {
+      refuseQuorum(options, 'a stack')
+      if (version !== undefined) throw new CommandFailure('a stack has no version: name a job')
+      const { rollBackFolder } = await import('./compat/roll-back.ts')
+      return await rollBackFolder(client, readFolder(job), options)
+    }
     const path = `${jobPath(job)}/rollback`
     const answer = await client.post<Written>(path, { version }, quorumQuery(options))
     print(`${job} is rolled back: version ${answer.version}\n`)

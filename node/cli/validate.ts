@@ -8,10 +8,18 @@ import type { Value } from '../../protocol/base/value.ts'
 import { submittedJobSchema } from '../../protocol/placement/job/submission.ts'
 import { jobWarnings } from '../api/job-warnings.ts'
 import { CommandFailure, Refusal } from '../client/failure.ts'
+import { allNotes } from '../compat/shared/conversion.ts'
+import { formatOfText } from '../http/job-file/other-formats.ts'
 import { withStandInChecksums } from './auto-checksums.ts'
 import { print, printJson } from './command.ts'
 import { placed } from './job-file.ts'
-import { addValues, jobsOfFiles, readJobFiles, type ValueOptions } from './job-files.ts'
+import {
+  addValues,
+  type JobFile,
+  jobsOfFiles,
+  readJobFiles,
+  type ValueOptions,
+} from './job-files.ts'
 import { checkRelations, resolveSiblings } from './job-relations.ts'
 
 interface ValidateOptions extends ValueOptions {
@@ -20,13 +28,16 @@ interface ValidateOptions extends ValueOptions {
 
 export function addValidate(program: Command): void {
   addValues(program.command('validate <files...>'))
-    .description('Check job files or directories, without an agent')
+    .description('Check job files or Compose files, without an agent')
     .option('--json', 'print the jobs as they would be submitted')
     .action(validate)
 }
 
 async function validate(paths: readonly string[], options: ValidateOptions): Promise<void> {
-  const jobs = await resolveSiblings(await jobsOfFiles(await readJobFiles(paths, options), options))
+  const files = await readJobFiles(paths, options)
+  if (files.every(({ text }) => formatOfText(text) === 'compose'))
+    return await validateStack(files, options)
+  const jobs = await resolveSiblings(await jobsOfFiles(files, options))
   const failures = jobs.flatMap(({ job, source }) => {
     const checked = check(submittedJobSchema, withStandInChecksums(job))
     const issues = checked.ok ? sizeIssues(checked.value) : checked.issues
@@ -47,6 +58,23 @@ async function validate(paths: readonly string[], options: ValidateOptions): Pro
     if (!options.json) print(`${job.id} is valid\n`)
   }
   if (options.json) printJson({ items: jobs.map(({ job }) => job) })
+}
+
+/** Later files override earlier ones. What needs the mesh is valid, because no cluster is asked. */
+async function validateStack(files: readonly JobFile[], options: ValidateOptions): Promise<void> {
+  if (options.var ?? options.varFile)
+    throw new CommandFailure('--var and --var-file are for job files; a Compose file reads .env')
+  const { linesOf, projectOf, tell } = await import('./compat/project.ts')
+  const { translateStack } = await import('../compat/compose/translate.ts')
+  const input = files.find(({ name }) => name === '-')?.text
+  const project = await projectOf({ file: files.map(({ name }) => name), input })
+  const stack = translateStack(project, { hasMesh: true })
+  const notes = allNotes(stack)
+  const refusals = notes.filter(({ isRefusal }) => isRefusal)
+  if (refusals.length > 0) throw new CommandFailure('the stack is not valid', linesOf(refusals))
+  for (const line of linesOf(notes)) tell(`warning: ${line}`)
+  if (options.json) printJson({ items: stack.jobs.map(({ job }) => job) })
+  else for (const { job } of stack.jobs) print(`${job.id} is valid\n`)
 }
 
 function sizeIssues(spec: unknown): Issue[] {

@@ -27,7 +27,7 @@ export const secretRules: Rules<SecretCommand> = {
   'delete-secret': { decide: remove, keysOf },
 }
 
-/** The same value again is a new write, since whoever reads the events should see it. */
+/** By default the same value again is a new write, since whoever reads the events should see it. */
 function set(command: CommandOf<'set-secret'>, facts: Facts): Outcome {
   const { name, sealed, valueId, mode, ifMatch } = command
   const checked = check(secretName, name)
@@ -41,6 +41,11 @@ function set(command: CommandOf<'set-secret'>, facts: Facts): Outcome {
   if (mode === 'replace' && held === undefined) return { problem: noSuchSecret(name) }
   const problem = mismatch(name, ifMatch, held)
   if (problem !== undefined) return { problem }
+  if (command.ifChanged && held !== undefined && valueIdOf(held.body) === valueId)
+    return {
+      accepted: { created: false, id: name, version: held.version },
+      confirm: keysOf(command),
+    }
   const before = held && valueInUse(name, held.body, valueId, facts)
   const body: SecretBody = { sealed, valueId, ...(before && { before }), setBy: facts.self }
   const write = { key: kinds.secret.key(name), body: body as Value }

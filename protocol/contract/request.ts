@@ -193,6 +193,8 @@ export type Step =
       readonly sealed: Sealed
       /** Names the value. It is another name for each other value. */
       readonly valueId: string
+      /** The same value is not written again. */
+      readonly ifChanged?: true
       readonly mode: WriteMode
     })
   /** `ifMatch` is the version that was opened, and `before` the earlier value that it has, if it has one. */

@@ -72,6 +72,8 @@ export interface EndpointView {
   isUdp?: boolean
   /** Services lead to it. */
   healthy: boolean
+  /** It is unhealthy, but gets the connections to the service's address while no instance is healthy. */
+  isLastResort?: boolean
   /** It is as healthy as the others, and services do not lead to it now. */
   isStandby?: boolean
   /** Its share of the connections beside those of the others. */

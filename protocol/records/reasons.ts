@@ -57,6 +57,7 @@ export const failureCodes = {
   'run-missed': code('The scheduled run could not start in time.'),
   'run-refused': code('The run has ended, is late, or has started on another node.'),
   'instance-failed': code('An instance of the new version failed.', 'slot'),
+  'ready-deadline': code('A new instance was not healthy within `update.readyDeadline`.', 'slot'),
   'progress-deadline': code('No instance became stable within `update.progressDeadline`.'),
   unknown: code('An older agent gave a reason that has no code.'),
 }

@@ -23,6 +23,7 @@ import {
   listenPortOf,
   type ServiceSpec,
   serviceIn,
+  stackLabel,
 } from '../records/job/service.ts'
 import { tagsOf } from '../records/job/tags.ts'
 import { kinds } from '../records/kinds.ts'
@@ -160,13 +161,15 @@ function endpointOf(
   const host = inventory.mesh.hostOf({ member, body })
   const port = servedPortOf({ spec, proven }, service, body)
   if (host === undefined || port === undefined || !leadsTo(service, body)) return undefined
+  const healthy = isServing(body) || (service.evenUnhealthy === true && !spec.labels[stackLabel])
   return {
     allocation: body.id,
     job,
     member,
     host,
     port,
-    healthy: service.evenUnhealthy || isServing(body),
+    healthy,
+    ...(service.evenUnhealthy && !healthy && { isLastResort: true }),
     ...(body.healthy && body.isStandby && { isStandby: true }),
     portName: service.port,
     listen: listenPortOf(spec.tasks, service),

@@ -60,4 +60,34 @@ for (const seed of seedsOf(1, 4))
     assert.equal(new Set(agents.running('web')), new Set(['sleep 1000']))
   })
 
+for (const seed of seedsOf(1, 4))
+  releases(`seed ${seed}: a version that is never ready fails at its deadline`, () => {
+    const random = new Random(seed)
+    const agents = new Agents({ seed })
+    for (const member of members) agents.start(member)
+    agents.advance(5 * second)
+    const good = { ...submission(['sleep', '1000'], 1), count: 1 }
+    agents.submit('a', good)
+    agents.advance(60 * second)
+    const steward = agents.core('a').view().why('web')!.steward!
+    const watcher = members.find((each) => each !== steward)!
+    const view = () => agents.core(watcher).view()
+    const checks = [{ type: 'command', command: ['false'], for: 'readiness' }]
+    const tasks = [{ ...good.tasks[0], checks }]
+    agents.submit(watcher, { ...good, tasks, update: { readyDeadline: '20s' } })
+    agents.advance(2 * second)
+    const all = view().allocations({ job: 'web' })
+    const { member, body } = all.find((each) => !each.body.healthy)!
+    const report = { allocation: body.id, task: 'main', check: 0, passing: null, output: 'no' }
+    agents.tell(member, { type: 'check-reported', ...report })
+    const faultMs = second + random.below(5 * second)
+    agents.advance(faultMs)
+    if (all.every((each) => each.member !== steward)) agents.powerOff(steward)
+    agents.advance(17 * second - faultMs)
+    assert.is(view().job('web')!.deployment!.state, 'running')
+    agents.advance(10 * second)
+    const { deployment, healthy } = view().job('web')!
+    assert.equal([deployment.state, deployment.cause.code, healthy], ['reverted', 'ready-deadline', 1])
+  })
+
 releases.run()

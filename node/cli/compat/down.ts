@@ -1,4 +1,5 @@
 /** `down` stops all jobs of a stack, and deletes its data only if it is told to. */
+
 import { type Command, Option } from 'commander'
 import { awaitedBy } from '../../../protocol/records/job/dependencies.ts'
 import { folderOf } from '../../../protocol/records/job/job-id.ts'
@@ -17,6 +18,7 @@ import { addWaiting, type WaitOptions, waitUntilStopped } from '../wait.ts'
 import { type Remembered, recall, remember } from './home.ts'
 import { jobsOfStack } from './prepare.ts'
 import { type ProjectFlags, projectOf, readable, withProjectFlags } from './project.ts'
+import { writeReleases } from './releases.ts'
 
 interface DownOptions extends CommonOptions, WaitOptions, ProjectFlags {
   readonly volumes?: boolean
@@ -64,6 +66,7 @@ async function down(client: Client, stack: Target, options: DownOptions): Promis
   if (jobs.length === 0) print(`the stack ${stack.name} has no jobs\n`)
   await stopInOrder(client, stack, jobs, options)
   await deleteSecrets(client, stack)
+  await writeReleases(client, stack.name, [])
   if (options.volumes) await deleteVolumes(client, await volumesOf(client, stack), shared)
   else if (lines.length > 0) print('its volumes stay; `starling down --volumes` deletes them\n')
   if (options.volumes || shared.volumes.length === 0)

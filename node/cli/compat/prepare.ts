@@ -2,6 +2,7 @@
 import type { Cluster } from '../../api/cluster.ts'
 import type { Job } from '../../api/jobs.ts'
 import type { Node } from '../../api/nodes.ts'
+import type { Secret } from '../../api/secrets.ts'
 import type { Client } from '../../client/client.ts'
 import { CommandFailure, ignoreStatus } from '../../client/failure.ts'
 import type { Project } from '../../compat/compose/project/project.ts'
@@ -32,6 +33,9 @@ export interface StackFlags {
 export interface PreparedStack {
   readonly project: Project
   readonly jobs: readonly (StackJob & WrittenJob)[]
+  /** Its jobs before any change. */
+  readonly present: readonly Job[]
+  readonly hasOlderAgents: boolean
   /** The jobs of services that the file no longer has. */
   readonly orphans: readonly string[]
   /** Its batches that have failed. As in Compose, `up` tries them again. */
@@ -88,6 +92,8 @@ export async function prepareStack(
     engineVolumes: [...remembered.volumes, ...adopted],
     isLoopback: nodes.every(({ address }) => isLoopback(address)),
     hasMesh,
+    hasOlderAgents: nodes.some(({ version }) => /^0\.[0-2]\./.test(version)),
+    secrets: await secretsFor(client, project),
     isUnrestricted: flags.unrestricted,
   }
   // Nobody should wait for a build only to hear that the file is refused.
@@ -119,6 +125,8 @@ export async function prepareStack(
   return {
     project,
     jobs,
+    present,
+    hasOlderAgents: around.hasOlderAgents,
     gifts: planGifts(held, { project, jobs, staying, home: home.node }),
     orphans: present.filter(isOrphan).map(({ id }) => id),
     failed: present.flatMap(({ id, type, state }) =>
@@ -154,6 +162,11 @@ function toSubmit(
   )
   const job = isOff ? { count: 1, ...each.job } : each.job
   return { ...each, job, source: { document: path, placeOf: () => `${file}:${line}` } }
+}
+
+async function secretsFor(client: Client, { document }: Project): Promise<Map<string, string[]>> {
+  const all = document.copy().get('secrets') ? await client.list<Secret>('/v1/secrets') : []
+  return new Map(all.map(({ name, jobs }) => [name, jobs]))
 }
 
 /** Agents of earlier releases do not have this route. */

@@ -1,5 +1,8 @@
 /** `up` runs the services of a Compose file as jobs, and brings a stack that runs in line with its file. */
+
+import { isDeepStrictEqual } from 'node:util'
 import type { Command } from 'commander'
+import { progressDeadlineMs } from '../../../protocol/placement/job/update-policy.ts'
 import { answeredReason } from '../../../protocol/records/cause.ts'
 import { awaitedBy } from '../../../protocol/records/job/dependencies.ts'
 import type { JobSpec } from '../../../protocol/records/job/job.ts'
@@ -9,7 +12,9 @@ import type { Job } from '../../api/jobs.ts'
 import type { Plan } from '../../api/plan.ts'
 import type { SetSecret } from '../../api/secrets.ts'
 import type { Client } from '../../client/client.ts'
+import { isUnavailable } from '../../client/failover.ts'
 import { CommandFailure } from '../../client/failure.ts'
+import { folderOfProject } from '../../compat/compose/stack.ts'
 import type { StackJob } from '../../compat/compose/translate.ts'
 import { print, printJson, reading } from '../command.ts'
 import { canAsk, requireConsent } from '../confirm.ts'
@@ -20,9 +25,12 @@ import { rowsOf } from '../text/table.ts'
 import { addWaiting, defaultTimeoutMs, waitFor } from '../wait.ts'
 import { waitForJob } from '../wait-job.ts'
 import { sendCopies } from './copies.ts'
+import { lastOutputOf, outcomesOf } from './failed-release.ts'
 import { makeHostPaths, remember } from './home.ts'
-import { type PreparedStack, prepareStack, type StackFlags } from './prepare.ts'
+import { jobsOfStack, type PreparedStack, prepareStack, type StackFlags } from './prepare.ts'
 import { type ProjectFlags, projectOf, tell, withProjectFlags } from './project.ts'
+import { type Release, readReleases, releaseOf, writeReleases } from './releases.ts'
+import { rollBackTo } from './roll-back.ts'
 import { giveVolumes } from './volumes.ts'
 
 export type UpOptions = ProjectFlags &
@@ -31,6 +39,7 @@ export type UpOptions = ProjectFlags &
     readonly forceRecreate?: boolean
     readonly removeOrphans?: boolean
     readonly detach?: boolean
+    readonly atomic?: boolean
   }
 
 export function addUp(program: Command): void {
@@ -51,14 +60,17 @@ export function addUp(program: Command): void {
     )
     .option('--force-recreate', 'also restart unchanged services, and run batch jobs again')
     .option('-d, --detach', 'wait only until each service has started')
-    .act((client, services: string[], options: UpOptions) =>
-      up(client, { ...options, wait: options.wait ?? true }, services),
-    )
+    .option('--atomic', 'roll all services back if one of them fails')
+    .act((client, services: string[], options: UpOptions) => {
+      if (options.atomic && (options.detach || options.wait === false))
+        verb.error('error: --atomic has to wait, so it cannot be used with --detach or --no-wait')
+      return up(client, { ...options, wait: options.wait ?? true }, services)
+    })
 }
 
 export async function up(client: Client, options: UpOptions, services: readonly string[] = []) {
-  const stack = await prepareStack(client, await projectOf(options, services), options)
-  const plans = (await askPlans(client, stack.jobs)).map((plan, i) => inStack(plan, stack.jobs[i]!))
+  const prepared = await prepareStack(client, await projectOf(options, services), options)
+  const { stack, plans } = await planStack(client, prepared)
   if (options.dryRun && options.json) {
     for (const line of stack.obstacles) tell(`warning: ${line}`)
     return plans.forEach(printJson)
@@ -70,10 +82,86 @@ export async function up(client: Client, options: UpOptions, services: readonly 
     (changed.length > 0 && canAsk()) || (stack.orphans.length > 0 && !options.removeOrphans)
   const needsConsent = isOpen && !options.yes && !options.replace
   if (needsConsent) await requireConsent(planOf(changed, stack), 'Change the stack?')
-  await apply(client, stack, plans, options)
-  if (!options.wait) return
-  for (const plan of plans) await waitForService(client, plan, stack, options)
+  const { name } = stack.project
+  const earlier = await readReleases(client, name)
+  const before = await releaseOf(client, stack.present)
+  if (beginsRelease(stack, plans, before, earlier))
+    await writeReleases(client, name, [before, ...earlier])
+  try {
+    await apply(client, stack, plans, options)
+    if (!options.wait) return
+    for (const plan of plans) await waitForService(client, plan, stack, options)
+  } catch (error) {
+    if (!(error instanceof CommandFailure) || isUnavailable(error)) throw error
+    const ending = options.atomic
+      ? undo(client, name, before, earlier)
+      : report(client, stack, plans)
+    const lines = await ending.catch((it: Error) => [`the stack's state is unknown: ${it.message}`])
+    throw new CommandFailure(error.message, [...error.details, ...lines], error.exitCode)
+  }
   if (!options.json) print(await showPublished(client, stack))
+}
+
+/** Up to 0.2.0 these had other defaults. A service gets the new ones with its next real change. */
+const laterDefaults = ['order', 'readyDeadline']
+
+async function planStack(
+  client: Client,
+  stack: PreparedStack,
+): Promise<{ stack: PreparedStack; plans: Plan[] }> {
+  const jobs = [...stack.jobs]
+  const plans = await askPlans(client, jobs)
+  for (const [i, given] of jobs.entries()) {
+    const { job: id, changes } = plans[i]!
+    const update = stack.present.find((each) => each.id === id)?.spec.update
+    const implied = laterDefaults.filter((field) => !given.statedUpdate.includes(field))
+    const isSame = changes.every(({ path }) => implied.some((field) => path === `update.${field}`))
+    if (changes.length === 0 || !isSame || update?.readyDeadline !== undefined) continue
+    if (changes.some(({ to }) => to === 'stop-first')) continue
+    jobs[i] = { ...given, job: { ...given.job, update } }
+    plans[i] = (await askPlans(client, [jobs[i]]))[0]!
+  }
+  return { stack: { ...stack, jobs }, plans: plans.map((plan, i) => inStack(plan, jobs[i]!)) }
+}
+
+/** What a failed `up` has left behind is no release to return to. */
+function beginsRelease(
+  { present, orphans }: PreparedStack,
+  plans: readonly Plan[],
+  before: Release,
+  [last]: readonly Release[],
+): boolean {
+  const changes = orphans.length > 0 || plans.some(({ effect }) => effect !== 'none')
+  const hasFailed = present.some(({ deployment }) =>
+    /^(failed|reverted)$/.test(`${deployment?.state}`),
+  )
+  if (!changes || Object.keys(before).length === 0) return false
+  return last === undefined || !(hasFailed || isDeepStrictEqual({ ...last }, before))
+}
+
+async function undo(
+  client: Client,
+  name: string,
+  before: Release,
+  earlier: readonly Release[],
+): Promise<readonly string[]> {
+  tell(`the release has failed, so ${name} is rolled back`)
+  const { lines, isComplete } = await rollBackTo(client, name, before, { wait: true })
+  if (isComplete) await writeReleases(client, name, earlier)
+  return lines
+}
+
+async function report(
+  client: Client,
+  { project, present }: PreparedStack,
+  plans: readonly Plan[],
+): Promise<readonly string[]> {
+  const rollback = `\`starling rollback ${folderOfProject(project.name)}/\` takes all services back`
+  return [
+    ...outcomesOf(plans, present, await jobsOfStack(client, project)),
+    'the rest of the stack keeps running: `starling up` changes it, and `starling down` stops it',
+    ...((await readReleases(client, project.name)).length > 0 ? [rollback] : []),
+  ]
 }
 
 async function apply(
@@ -97,7 +185,7 @@ async function apply(
     // A new job waits by itself. A new version does not, and would run before the migration that it comes after.
     if (plan.effect === 'change' && options.wait)
       for (const id of awaitedBy(given.job as Partial<JobSpec>))
-        await waitForJob(client, id, options)
+        await waitAndExplain(client, id, options)
     // A batch that is changed back would count as done otherwise.
     const isDue =
       plan.effect === 'change' ||
@@ -119,7 +207,7 @@ async function planAnew(client: Client, given: PreparedStack['jobs'][number]): P
 
 function planOf(plans: readonly Plan[], { orphans, gifts, obstacles }: PreparedStack): string {
   const stopped = orphans.map(
-    (id) => `${id} is stopped, since the file no longer has its service\n`,
+    (id) => `${id} would be stopped, because the file no longer has its service\n`,
   )
   const given = gifts.map(
     ({ volume, job }) => `${job} gets the volume ${volume.name} of ${volume.job}\n`,
@@ -156,10 +244,14 @@ async function settleIn(client: Client, { project, jobs, home, remembered }: Pre
 }
 
 /** Resolves with the jobs whose instances have an earlier value of a secret. */
-async function setSecrets(client: Client, { jobs }: PreparedStack): Promise<string[]> {
+async function setSecrets(
+  client: Client,
+  { jobs, hasOlderAgents }: PreparedStack,
+): Promise<string[]> {
+  const query = hasOlderAgents ? {} : { ifChanged: true }
   const outdated: string[] = []
   for (const [name, value] of new Map(jobs.flatMap(({ secrets }) => [...secrets]))) {
-    const answer = await client.put<SetSecret>(secretPath(name), { value })
+    const answer = await client.put<SetSecret>(secretPath(name), { value }, query)
     outdated.push(...answer.outdated)
   }
   return outdated
@@ -174,20 +266,28 @@ async function waitForService(
 ) {
   const { job: id, type } = plan
   const isAwaited = stack.jobs.some(({ job }) => awaitedBy(job as Partial<JobSpec>).includes(id))
+  if (type !== 'batch' && options.detach)
+    return void (await waitUntilBegun(client, id, options.timeout))
+  const isFree = type === 'batch' && !isAwaited
+  if (isFree && (await waitUntilBegun(client, id, options.timeout))) return
+  await waitAndExplain(client, id, options)
+}
+
+/** By default an update is awaited until the cluster has decided about it, so that a rollback is reported. */
+async function waitAndExplain(client: Client, id: string, options: UpOptions): Promise<void> {
+  const { type, spec, version } = await client.get<Job>(jobPath(id))
+  const isUpdate = type === 'service' && !version.startsWith('1-')
+  const decidedMs = Math.max(defaultTimeoutMs, progressDeadlineMs(spec) + 30_000)
+  const timeout = options.timeout ?? (isUpdate ? decidedMs : undefined)
   try {
-    if (type !== 'batch' && options.detach)
-      return void (await waitUntilBegun(client, id, options.timeout))
-    const isFree = type === 'batch' && !isAwaited
-    if (isFree && (await waitUntilBegun(client, id, options.timeout))) return
-    await waitForJob(client, id, options)
+    await waitForJob(client, id, timeout === undefined ? {} : { timeout })
   } catch (error) {
-    if (!(error instanceof CommandFailure)) throw error
-    const advice = `the rest of the stack keeps running: \`starling up\` changes it, and \`starling down\` stops it`
-    throw new CommandFailure(
-      error.message,
-      [...new Set([...error.details, `\`starling logs ${id}\` shows its output`, advice])],
-      error.exitCode,
-    )
+    if (!(error instanceof CommandFailure) || isUnavailable(error)) throw error
+    // The usual advice for a batch names fields of job files.
+    const advice = type === 'batch' ? error.details.slice(0, -1) : error.details
+    const details = new Set([...advice, `\`starling logs ${id}\` shows its output`])
+    const output = await lastOutputOf(client, id, version)
+    throw new CommandFailure(error.message, [...output, ...details], error.exitCode)
   }
 }
 

@@ -1,6 +1,6 @@
-/** How many instances of a service run, with which resources, on which nodes, and how they are replaced. */
+/** How many instances of a service run, with which resources, and on which nodes. */
 import type { Field } from '../shared/field.ts'
-import { durationOf, mibOf } from '../shared/values.ts'
+import { mibOf } from '../shared/values.ts'
 import type { Service } from './stack.ts'
 
 export function replicasOf({ field }: Service): number | undefined {
@@ -113,7 +113,7 @@ export function extensionsOf({ field }: Service) {
   }
 }
 
-function plainOf(field: Field): unknown {
+export function plainOf(field: Field): unknown {
   if (field.isList) return field.items().map(plainOf)
   if (field.isMap)
     return Object.fromEntries([...field.entries()].map(([name, each]) => [name, plainOf(each)]))
@@ -160,22 +160,4 @@ function attributeOf(name: string): string | undefined {
       ? 'node.name'
       : undefined
     : `label.${label}`
-}
-
-/** Compose stops a container before it starts the next one, and lets those that depend on it start at once. */
-export function updateOf({ field }: Service, count: number) {
-  const config = field.get('deploy', 'update_config')
-  const parallel = config?.get('parallelism')?.number()
-  const onFailure = config?.get('failure_action')
-  const action = onFailure?.oneOf('pause', 'rollback', 'continue')
-  if (action === 'continue') onFailure!.warn('A rollout stops when its version has failed.')
-  const [monitor, delay] = [durationOf(config?.get('monitor')), config?.get('delay')]
-  if (monitor !== undefined)
-    delay?.warn('The next instance is replaced when this one has been healthy for `monitor`.')
-  return {
-    parallel: parallel === 0 ? Math.max(count, 1) : parallel,
-    order: config?.get('order')?.oneOf('stop-first', 'start-first') ?? 'stop-first',
-    minHealthyTime: monitor ?? durationOf(delay) ?? '2s',
-    autoRevert: action === undefined || action === 'rollback' ? undefined : false,
-  }
 }

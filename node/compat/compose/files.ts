@@ -8,7 +8,7 @@ import type { Field } from '../shared/field.ts'
 import { toName } from '../shared/values.ts'
 import { fromText } from './environment.ts'
 import { pathIn } from './project/documents.ts'
-import { ownFolder, type Service, type Stack } from './stack.ts'
+import { folderOfProject, jobOfService, ownFolder, type Service, type Stack } from './stack.ts'
 
 export interface GivenFile {
   readonly field: Field
@@ -56,10 +56,12 @@ function fileOf(stack: Stack, kind: 'secrets' | 'configs', field: Field): GivenF
   const given = declared.get('name')?.text() ?? source
   if (declared.get('external')?.flag()) {
     const [form, verb] = kind === 'secrets' ? ['secret', 'secret set'] : ['var', 'vars set']
-    declared.remark(
-      `The service waits until \`starling ${verb} ${toName(given)}\` has given this a value.`,
-    )
-    return { field, target, text: `{starling.${form}.${toName(given)}}` }
+    const name = kind === 'secrets' ? externalSecret(stack, given) : toName(given)
+    if (kind === 'configs' || !stack.secrets?.has(name))
+      declared.remark(
+        `The service waits until \`starling ${verb} ${name}\` has given this a value.`,
+      )
+    return { field, target, text: `{starling.${form}.${name}}` }
   }
   const value = contentOf(stack, declared)
   if (value === undefined) return undefined
@@ -68,6 +70,27 @@ function fileOf(stack: Stack, kind: 'secrets' | 'configs', field: Field): GivenF
   if (stack.isByHand)
     field.remark(`The service waits until \`starling secret set ${name}\` has set this.`)
   return { field, target, text: `{starling.secret.${name}}`, secret: { name, value } }
+}
+
+/** Up to 0.2.0 a slash became a hyphen. A stack keeps the secret that it uses, whichever others come to exist. */
+function externalSecret({ project, secrets }: Stack, given: string): string {
+  const folder = folderOfProject(project.name)
+  const path = given
+    .split('/')
+    .filter(Boolean)
+    .map((part) => toName(part))
+  const candidates =
+    path.length > 1
+      ? [path.join('/'), toName(given)]
+      : [toName(given), `${folder}/${toName(given)}`]
+  const own = [...project.document.get('services')!.entries().keys()].map((name) =>
+    jobOfService(project, name),
+  )
+  return (
+    candidates.find((name) => secrets?.get(name)?.some((job) => own.includes(job))) ??
+    candidates.find((name) => secrets?.has(name)) ??
+    candidates[0]!
+  )
 }
 
 function contentOf({ project }: Stack, declared: Field): string | undefined {

@@ -61,6 +61,7 @@ export function restartPolicyOf({ field: service }: Service): RestartPolicy {
 
 /** A new instance has five minutes unless its job says otherwise, and its image may still have to be pulled. */
 const pullMs = 4 * 60_000
+const readyMinMs = 10_000
 /** People write a huge `retries` for a wait without an end, and a duration has only nine digits. */
 export const deadlineMaxMs = 365 * 24 * 3_600_000
 
@@ -100,12 +101,16 @@ export function healthOf(service: Service) {
     ...(startMs > 0 && { grace: toDuration(startMs) }),
   }
   const deadlineMs = Math.min(startMs + failures * interval! + pullMs, deadlineMaxMs)
-  if (deadlineMs <= 6 * 60_000) return { checks: [check] }
+  // Our checks run at other moments than Docker's, so they get one more interval.
+  const readyMs = Math.min(Math.max(startMs + (failures + 1) * interval!, readyMinMs), deadlineMs)
+  // The image's own check may have settings that the file does not show.
+  const readyDeadline = command && toDuration(readyMs)
+  if (deadlineMs <= 6 * 60_000) return { checks: [check], readyDeadline }
   const deadlines = {
     healthyDeadline: toDuration(deadlineMs),
     progressDeadline: toDuration(2 * deadlineMs),
   }
-  return { checks: [check], deadlines }
+  return { checks: [check], readyDeadline, deadlines }
 }
 
 /** Returns null for `NONE`, and undefined if the command is that of the image. */

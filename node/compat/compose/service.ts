@@ -1,15 +1,17 @@
 /** Makes the job of a service that has been read. */
+
 import { basename } from 'node:path'
 import { withoutPlaceholders } from '../../../protocol/records/job/placeholder.ts'
 import { pruned, toName } from '../shared/values.ts'
 import { containerOf, devicesOf, mapOf, stoppingOf } from './container.ts'
 import { artifactsOf, directoriesOf } from './copy-mounts.ts'
-import { extensionsOf, placementOf, resourcesOf, updateOf } from './deploy.ts'
+import { extensionsOf, placementOf, resourcesOf } from './deploy.ts'
 import { awaitedAs, dependenciesFor, healthOf, type Kinds } from './lifetime.ts'
 import { networkRulesOf } from './networks.ts'
 import { isLoopbackAddress } from './ports.ts'
 import { type ReadService, reachOf } from './read-service.ts'
 import { imageLabel, jobOfService, serviceLabel, stackLabel } from './stack.ts'
+import { canStartFirst, routedSpec, statedUpdate } from './update.ts'
 
 export type ServiceJob = ReturnType<typeof jobOf>
 
@@ -31,7 +33,7 @@ export function jobOf(service: ReadService, others: readonly ReadService[], kind
       : port,
   )
   const open = ports.filter((_, i) => isPublished[i])
-  const { checks, deadlines } = healthOf(service)
+  const { checks, readyDeadline, deadlines } = healthOf(service)
   const isOnlyOne = checks.length > 0 && type !== 'system' && (count ?? 1) === 1
   const { resources, limits: most } = resourcesOf(service)
   const local = localOf(service, bound)
@@ -59,24 +61,41 @@ export function jobOf(service: ReadService, others: readonly ReadService[], kind
     isOneServer && ports.some(({ host, bind }) => (host ?? bind) !== undefined)
       ? stack.home
       : undefined
-  const job = pruned({
+  const draft = pruned({
     id: jobOfService(stack.project, name),
     type,
     count: type === 'system' ? undefined : count,
     labels: { ...labelsOf(service), ...(!stack.isByHand && own) },
     ...{ tasks: [task], volumes: storage.volumes },
-    // Compose leads to a container whatever its check says. Among several, the healthy ones are better.
-    services: services.map((each) => ({ ...each, ...(isOnlyOne && { evenUnhealthy: true }) })),
+    services,
     network: networkRulesOf(service, open),
     constraints: [...constraints, ...home.constraints],
     ...{ spread, ...extensionsOf(service) },
     affinities: preferred && [{ attribute: 'node.name', value: preferred, weight: 100 }],
     restart: restartOf(service, type),
     ...dependenciesFor(service, kinds),
-    update: type === 'batch' ? undefined : { ...updateOf(service, count ?? 1), ...deadlines },
+  })
+  const routed = routedSpec(draft)
+  const isAlone = ![...stack.owners].flat().includes(name)
+  const stated = type === 'batch' ? undefined : statedUpdate(service, count ?? 1)
+  const failsEarly = isAlone && type === undefined && !stack.hasOlderAgents
+  // In Compose a name reaches its container whatever the check says. The ingress can tell that only of a stack's jobs.
+  const evenUnhealthy = (isOnlyOne && !(routed && stack.isByHand)) || undefined
+  const job = pruned({
+    ...draft,
+    services: services.map((each) => ({ ...each, evenUnhealthy })),
+    update: stated && {
+      order: routed && isAlone && canStartFirst(routed) ? 'start-first' : 'stop-first',
+      // Compose lets dependent services start at once.
+      minHealthyTime: '2s',
+      readyDeadline: failsEarly && !stated.healthyDeadline ? readyDeadline : undefined,
+      ...deadlines,
+      ...stated,
+    },
   })
   return {
     job,
+    statedUpdate: Object.keys(stated ?? {}),
     isAtHome: home.isAtHome ?? preferred !== undefined,
     whereabouts: home.whereabouts,
     published: open.map(({ name, bind }) => ({ name, bind })),
@@ -168,9 +187,10 @@ const labelLengthMax = 256
 
 function labelsOf({ field }: ReadService) {
   const given = field.get('labels')
-  given?.remark(
-    'These are labels of the job. Programs that read labels from the Docker engine do not see them.',
-  )
+  if (Object.keys(mapOf(given, (label) => label)).some((name) => !name.startsWith('traefik.')))
+    given!.remark(
+      'These are labels of the job. Programs that read labels from the Docker engine do not see them.',
+    )
   const all = [given, field.get('deploy', 'labels')].flatMap((each) =>
     Object.entries(mapOf(each, (label) => label)),
   )

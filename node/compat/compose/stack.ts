@@ -19,6 +19,10 @@ export interface Surroundings {
   readonly isLoopback?: boolean
   /** The mesh is on, so networks can be enforced and only published ports are open. */
   readonly hasMesh?: boolean
+  /** A node runs 0.2.0 or earlier, and cannot read later fields of jobs. */
+  readonly hasOlderAgents?: boolean
+  /** The secrets that the user can see, with the jobs that name them. */
+  readonly secrets?: ReadonlyMap<string, readonly string[]>
   /** The user has agreed that restrictions do not hold which Starling cannot enforce. */
   readonly isUnrestricted?: boolean | undefined
   /** The jobs are for a file that somebody keeps, so `up` neither prepares them nor knows them later. */
@@ -48,7 +52,7 @@ export interface Service {
 }
 
 /** The labels by which `up` and `down` know the jobs of a stack. */
-export const stackLabel = 'compose.project'
+export { stackLabel } from '../../../protocol/records/job/service.ts'
 export const serviceLabel = 'compose.service'
 /** The id of the image in `docker.archive`. As long as that stays, the image need not be sent again. */
 export const imageLabel = 'compose.image'

@@ -31,6 +31,8 @@ export interface StackJob extends ConvertedJob {
   readonly copies: readonly string[]
   /** The ports that are meant for clients outside of the stack. */
   readonly published: readonly { readonly name: string; readonly bind: string | undefined }[]
+  /** The fields of `update` that the file sets. The others are defaults. */
+  readonly statedUpdate: readonly string[]
   readonly hasInnerPorts: boolean
   /** The volumes that it has in the engine of its node, and that belong to the stack. */
   readonly engineVolumes: readonly string[]

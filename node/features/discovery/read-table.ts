@@ -169,6 +169,11 @@ function instancesAt(
   const found = Object.fromEntries(ports.map((port) => [port, [] as Instance[]]))
   for (const endpoint of endpoints)
     if (isCallable(endpoint)) found[endpoint.listen ?? 0]?.push(toInstance(endpoint))
+  for (const endpoint of endpoints) {
+    const instances = endpoint.isLastResort && found[endpoint.listen ?? 0]
+    if (instances && instances.length === 0 && isCallable({ ...endpoint, healthy: true }))
+      instances.push(toInstance(endpoint))
+  }
   return found
 }
 

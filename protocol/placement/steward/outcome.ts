@@ -4,9 +4,11 @@
  * the fault of a node, so it is not enough, unless the old instance had to stop for it: no healthy one is stopped for a
  * second try (rollout.ts). All is computed from the records, so every steward finds the same.
  */
+
 import { type Millis, millisOf } from '../../base/id.ts'
-import { isLive, isProven } from '../../records/allocation.ts'
+import { isLive, isProven, troubleOf } from '../../records/allocation.ts'
 import type { Outcome } from '../../records/deployment.ts'
+import { durationMs } from '../../records/job/duration.ts'
 import { minHealthyMs } from '../../records/job/update.ts'
 import type { Reason } from '../../records/reasons.ts'
 import { scaledAt } from '../autoscale/finding.ts'
@@ -18,11 +20,23 @@ import type { Placed } from '../state/placed.ts'
 import type { ReconcileInput } from './job-plan.ts'
 import type { SlotView } from './verdict.ts'
 
-/** `isOverdue`: nothing has failed, but the progress deadline is over. */
+/** `isOverdue`: nothing has failed, but a deadline is over. */
 export interface Finding {
   readonly state: Outcome['state']
   readonly reason: Reason | null
   readonly isOverdue?: true
+}
+
+/** The instance whose `update.readyDeadline` ends first. */
+interface Unready {
+  readonly body: Placed['body']
+  readonly failsAt: Millis
+}
+
+interface Progress {
+  readonly isTried: boolean
+  readonly progressBy: Millis | undefined
+  readonly unready: Unready | undefined
 }
 
 const failuresMax = 2
@@ -35,7 +49,7 @@ function isUnderWay(job: Job): boolean {
 export function findOutcome(
   { job, allocations, now }: ReconcileInput,
   slots: readonly SlotView[],
-  { isTried, progressBy }: { isTried: boolean; progressBy: Millis | undefined },
+  { isTried, progressBy, unready }: Progress,
 ): Finding | undefined {
   if (!isUnderWay(job)) return undefined
   const failed = slots.find(
@@ -43,6 +57,8 @@ export function findOutcome(
       failures >= failuresMax || (failures > 0 && hasOneTry(job, slot, allocations)),
   )
   if (failed !== undefined) return { state: 'failed', reason: describeFailure(failed) }
+  if (unready !== undefined && now >= unready.failsAt)
+    return { state: 'failed', reason: describeUnready(job, unready), isOverdue: true }
   if (isTried) return job.spec.update.autoPromote ? { state: 'promoted', reason: null } : undefined
   if (progressBy === undefined || now < progressBy) return undefined
   const within = job.spec.update.progressDeadline ?? progressDeadlineDefault
@@ -61,6 +77,25 @@ function describeFailure({ slot, failures, failure }: SlotView): Reason {
   const times = failures > 1 ? ` ${failures} times` : ''
   const message = `instance ${slot} has failed${times}${failure === undefined ? '' : `: ${failure}`}`
   return { code: 'instance-failed', slot, message }
+}
+
+export function firstUnready(job: Job, present: readonly Placed[]): Unready | undefined {
+  const { readyDeadline } = job.spec.update
+  if (readyDeadline === undefined || !isUnderWay(job)) return undefined
+  let first: Unready | undefined
+  for (const { body } of present) {
+    const { state, healthy, wasHealthy, runningSince, tasks } = body
+    if (state !== 'running' || healthy || wasHealthy || !isCurrent(job, body)) continue
+    if (tasks.every(({ failingCheck }) => failingCheck === undefined)) continue
+    const failsAt = Math.max(runningSince ?? 0, millisOf(job.stamp)) + durationMs(readyDeadline)
+    if (first === undefined || failsAt < first.failsAt) first = { body, failsAt }
+  }
+  return first
+}
+
+function describeUnready({ spec }: Job, { body }: Unready): Reason {
+  const message = `instance ${body.slot} was not healthy within ${spec.update.readyDeadline}: ${troubleOf(body)}`
+  return { code: 'ready-deadline', slot: body.slot, message }
 }
 
 /** Until when one more slot has to get a healthy instance. Undefined while nobody waits for that. */

@@ -19,7 +19,7 @@ import { isNotedAsProven } from '../job/proven-version.ts'
 import type { Placed } from '../state/placed.ts'
 import { awaitMissing } from './awaited.ts'
 import type { AllocationToStop, JobPlan, ReconcileInput } from './job-plan.ts'
-import { findOutcome, progressDeadline } from './outcome.ts'
+import { findOutcome, firstUnready, progressDeadline } from './outcome.ts'
 import { planMoves, planRollout } from './rollout.ts'
 import { takeTurns } from './turns.ts'
 import { failureOf, type SlotView, viewSlot, waiting } from './verdict.ts'
@@ -37,6 +37,7 @@ export function reconcile(input: ReconcileInput): JobPlan {
   const rollout = planRollout(job, slots, { isWaiting: input.isWaiting ?? false, isTried })
   const verdicts = slots.map((each) => each.verdict)
   const progressBy = isTried ? undefined : progressDeadline(job, input.allocations)
+  const unready = firstUnready(job, present)
   const wait = verdicts.flatMap((each) => (each.type === 'wait' ? [each.wait] : []))
   const plan = {
     place: verdicts.filter((each) => each.type === 'place'),
@@ -49,11 +50,12 @@ export function reconcile(input: ReconcileInput): JobPlan {
     failed: verdicts.flatMap((each) => (each.type === 'failed' ? [each.placed] : [])),
     isOver: isOver(slots, input),
     proof: findProof(input, slots),
-    outcome: findOutcome(input, slots, { isTried, progressBy }),
+    outcome: findOutcome(input, slots, { isTried, progressBy, unready }),
     explain: input.end?.reason ?? rolloutWaits(rollout.explain),
     wakeAt: earliest(
       rollout.wakeAt,
       progressBy,
+      unready?.failsAt,
       endOfDoubts(bySlot, input),
       ...wait.map((each) => each.until),
     ),

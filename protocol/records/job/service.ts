@@ -126,6 +126,9 @@ export const routeSchema = refine(routeFields, (route, path, complain) => {
 
 export type RouteSpec = Infer<typeof routeSchema>
 
+/** `starling up` gives this label to the jobs of a Compose stack. */
+export const stackLabel = 'compose.project'
+
 export const tagsMax = 64
 
 export const aliasSchema = text({
@@ -190,7 +193,8 @@ export const serviceSchema = object({
     ['2026-12-18'],
   ),
   evenUnhealthy: described(
-    'Also sends traffic to running instances that are unhealthy.',
+    'Also sends traffic to running instances that are unhealthy. In a Compose stack it does so only while none is ' +
+      'healthy, and never from the ingress.',
     optional(boolean()),
   ),
   slotNames: described(

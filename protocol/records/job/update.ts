@@ -59,6 +59,12 @@ export const updateSchema = object({
     'A new instance fails if it is not stable within this time.',
     withDefault(duration, '5m'),
   ),
+  readyDeadline: described(
+    'The new version fails at once if one of its instances runs this long without ever passing its health checks. ' +
+      'Pulls and downloads do not count. It applies only while there is a healthy version to return to.',
+    optional(duration),
+    '30s',
+  ),
   minHealthy: described(
     'The number or percentage of instances that stay healthy during updates, moves and preemption. Default: all, ' +
       'or `parallel` fewer with `order: stop-first`, a fixed or stable host port, a volume or `singleton`. An ' +
