@@ -6,6 +6,7 @@ import { kubernetesFeature } from '../compat/kubernetes/feature.ts'
 import { mesosFeature } from '../compat/mesos/feature.ts'
 import { agentOf } from '../compat/shared/agent.ts'
 import { accessFeature } from '../features/access/feature.ts'
+import { alertsFeature } from '../features/alerts/feature.ts'
 import { artifactsFeature } from '../features/artifacts/feature.ts'
 import { autoscaleFeature } from '../features/autoscale/feature.ts'
 import { backupFeature } from '../features/backup/feature.ts'
@@ -100,6 +101,7 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
     backup,
     paths,
     doctor: doctorFeature(context, settings, kubernetes.loadRouteSource, paths, backup),
+    alerts: alertsFeature(context, backup, kubernetes.loadRouteSource),
     conflicts: conflictsFeature(context, kubernetes.lostObjects),
     ...Object.fromEntries(
       Object.entries(standalone).map(([name, create]) => [name, create(context)]),

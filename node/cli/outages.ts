@@ -1,12 +1,15 @@
 /** Finds the jobs that lack healthy instances, and the nodes that are down. `status` and `ps` print them first. */
+
 import type { Cluster } from '../api/cluster.ts'
 import type { BriefJob, Why } from '../api/jobs.ts'
 import type { Node } from '../api/nodes.ts'
 import { named } from '../base/named.ts'
+import { lacksInstances } from '../base/outage.ts'
 import { printable } from '../base/printable.ts'
 import type { Client } from '../client/client.ts'
 import { ignoreStatus } from '../client/failure.ts'
 import { counted } from '../client/units.ts'
+import type { Alerts } from '../features/alerts/routes.ts'
 import { jobPath, readFolder } from './names.ts'
 
 const shownMax = 10
@@ -15,9 +18,7 @@ const shownMax = 10
 export async function readOutages(client: Client, scope?: string): Promise<BriefJob[]> {
   const jobs = (await readCandidates(client, scope))
     .filter(({ type }) => type !== 'batch')
-    .filter(({ count, healthy, comingUp, troubled }) => {
-      return healthy + (troubled > 0 ? 0 : comingUp) < count
-    })
+    .filter(lacksInstances)
     .sort((a, b) => Number(a.healthy > 0) - Number(b.healthy > 0))
   return await Promise.all(jobs.map((job, i) => (i < shownMax ? withWaitReason(client, job) : job)))
 }
@@ -47,6 +48,16 @@ export async function readFailedBatches(client: Client): Promise<string> {
   if (ids.length === 0) return ''
   const names = printable(named(ids))
   return `${ids.length === 1 ? `batch job ${names} has` : `batch jobs ${names} have`} failed\n\n`
+}
+
+/** Returns the problems that `status` has no lines of its own for. Older agents and folder tokens get none. */
+export async function readOtherProblems(client: Client): Promise<string> {
+  const alerts = await client.get<Alerts>('/v1/alerts').catch(ignoreStatus(403, 404))
+  const lines = (alerts?.problems ?? [])
+    .filter(({ cause }) => !/^(job-down|down|quorum-.*)$/.test(cause))
+    .slice(0, shownMax)
+    .map(({ say }) => `${printable(say)}\n`)
+  return lines.length === 0 ? '' : `${lines.join('')}\n`
 }
 
 export async function readDownNodes(client: Client, { members }: Cluster): Promise<Node[]> {

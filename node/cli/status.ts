@@ -22,7 +22,13 @@ import { type CommonOptions, print, printJson, reading } from './command.ts'
 import { showDeployments } from './deployments.ts'
 import { Downloads } from './downloads.ts'
 import { jobPath, pathOf } from './names.ts'
-import { readDownNodes, readFailedBatches, readOutages, showOutages } from './outages.ts'
+import {
+  readDownNodes,
+  readFailedBatches,
+  readOtherProblems,
+  readOutages,
+  showOutages,
+} from './outages.ts'
 import { hasEnded, shownState } from './ps.ts'
 import { showAutoscale } from './text/autoscale.ts'
 import { showCluster } from './text/cluster.ts'
@@ -69,6 +75,7 @@ export function addStatus(program: Command): void {
       const outages = showOutages(await readOutages(client), await readDownNodes(client, cluster))
       return print(
         outages +
+          (await readOtherProblems(client)) +
           (await readFailedBatches(client)) +
           showCluster(cluster) +
           summarizeConflicts(conflicts),

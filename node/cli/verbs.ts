@@ -82,6 +82,7 @@ export const verbFiles: readonly VerbFile[] = [
     load: async () => (await import('./secrets.ts')).addSecrets,
   },
   { verbs: ['vars'], load: async () => (await import('./variables.ts')).addVariables },
+  { verbs: ['alerts'], load: async () => (await import('./alerts.ts')).addAlerts },
   { verbs: ['deletions'], load: async () => (await import('./deletions.ts')).addDeletions },
   { verbs: ['conflicts'], load: async () => (await import('./conflicts.ts')).addConflicts },
   { verbs: ['isolate'], load: async () => (await import('./isolate.ts')).addIsolate },

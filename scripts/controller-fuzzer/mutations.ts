@@ -18,6 +18,11 @@ const noProof = [
 
 export const mutations: { readonly [name: string]: Mutation } = {
   'file-proof': { subjects: ['files'], checker: 'S14 files', edits: [noProof] },
+  'alert-records': {
+    subjects: ['alerts'],
+    checker: 'progress',
+    edits: [['alerts/open-alerts.ts', 'await this.#backend.request(command)', '{ ok: false }']],
+  },
   'snapshot-references': {
     subjects: ['snapshots'],
     checker: 'S14 snapshots',

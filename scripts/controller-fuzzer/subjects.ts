@@ -1,4 +1,5 @@
 /** The subjects of the controller fuzzer. */
+import { Alerts } from './subjects/alerts.ts'
 import { Backups } from './subjects/backups.ts'
 import { Certificates } from './subjects/certificates.ts'
 import { Files } from './subjects/files.ts'
@@ -18,4 +19,5 @@ export const subjects: { readonly [name: string]: SubjectClass } = {
   keys: Keys,
   certificates: Certificates,
   upgrades: Upgrades,
+  alerts: Alerts,
 }

@@ -1,13 +1,13 @@
 /** Explains a failed `up`: what the failed task last printed, and what became of each service. */
+
 import type { Allocation } from '../../api/allocations.ts'
 import type { Job } from '../../api/jobs.ts'
 import type { Plan } from '../../api/plan.ts'
 import { within } from '../../base/within.ts'
 import type { Client } from '../../client/client.ts'
-import { LogReader } from '../../client/log-reader.ts'
 import { jobPath, pathOf } from '../names.ts'
+import { lastOutputs, showOutput } from '../text/failures.ts'
 
-const tail = 20
 const readMs = 5000
 
 /** Never rejects, because the node with the log may be the reason for the failure. */
@@ -19,11 +19,12 @@ export function lastOutputOf(client: Client, id: string, version: string): Promi
       .filter(({ tasks }) => tasks.some(({ startedAt }) => startedAt !== undefined))
       .sort((a, b) => b.createdAt - a.createdAt)
     if (last === undefined) return []
-    const path = `${pathOf('allocations', last.id)}/logs`
-    const texts: string[] = []
-    for await (const lines of new LogReader(client, path, { tail, format: 'json' }).lines())
-      texts.push(...lines.map(({ text }) => `  ${text.trimEnd()}`))
-    return texts.length === 0 ? [] : [`last output of ${last.id}:`, ...texts]
+    const outputs = await lastOutputs(
+      (allocation, query) =>
+        client.get(`${pathOf('allocations', allocation)}/logs`, query).then(String),
+      [{ allocation: last, reason: '' }],
+    )
+    return outputs.flatMap((output) => showOutput(output).trimEnd().split('\n'))
   }
   return within(
     read().catch(() => []),

@@ -63,6 +63,7 @@ export const commandGroups: readonly CommandGroup[] = [
     examples: {
       top: 'top shop/',
       events: 'events --job web --follow',
+      alerts: 'alerts',
       failures: 'failures',
       conflicts: 'conflicts',
       deletions: 'deletions',

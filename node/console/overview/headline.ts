@@ -29,7 +29,7 @@ interface Finding {
 }
 
 /** A job that fails concerns its users. A node that is down does not, once its work has moved. */
-export function headline(nodes: readonly Node[], jobs: readonly Job[]): Headline {
+export function headline(nodes: readonly Node[], jobs: readonly Job[], problem?: string): Headline {
   const found: Finding[] = [
     ...jobs.map((job) => ({ kind: 'job' as const, id: job.id, ...conditionOfJob(job) })),
     ...nodes.map((node) => ({ kind: 'node' as const, id: node.name, ...conditionOfNode(node) })),
@@ -38,6 +38,7 @@ export function headline(nodes: readonly Node[], jobs: readonly Job[]): Headline
     .filter(({ state }) => state === 'failing' || state === 'waiting')
     .sort((a, b) => compareStates(a.state, b.state))
   const [worst, ...others] = bad
+  if (worst === undefined && problem) return { state: 'waiting', say: problem, more: [] }
   if (worst === undefined) return { state: 'healthy', say: 'All well.', more: [] }
   const link = linkTo(worst.kind === 'job' ? 'jobs' : 'nodes', worst.id)
   const say = worst.kind === 'job' ? sayJob(worst) : sayNode(worst)
@@ -56,7 +57,7 @@ function sayNode({ id, text, deviation }: Finding): string {
 /** Whether anybody is cut off by a job that is not well. */
 function serving(jobs: readonly Job[], worst: Finding): string[] {
   const job = worst.kind === 'job' ? jobs.find(({ id }) => id === worst.id) : undefined
-  if (job === undefined || job.services.length === 0) return []
+  if (job === undefined || job.type === 'batch' || job.services.length === 0) return []
   if (job.healthy === 0) return ['The service is unavailable: no instance is healthy.']
   return [
     `${counted(job.healthy, 'instance')} ${job.healthy === 1 ? 'is' : 'are'} healthy and serve.`,

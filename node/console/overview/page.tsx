@@ -20,19 +20,20 @@ import { FirstSteps } from './first-steps.tsx'
 import { headline } from './headline.ts'
 import { LastEvents } from './last-events.tsx'
 import './overview.css'
+import { alerts, ProblemList } from './problems.tsx'
 import { WorstJobs } from './worst-jobs.tsx'
 
 export function OverviewPage() {
   const [allNodes, allJobs] = [nodes.value.value, jobs.value.value]
   if (allNodes === undefined || allJobs === undefined)
     return <Opening>Reading the cluster.</Opening>
-  const deletions = instead.value === undefined && caller.value.value?.folders === null && (
-    <DeletionList />
-  )
+  const seesAll = instead.value === undefined && caller.value.value?.folders === null
+  const deletions = seesAll && <DeletionList />
   if (allJobs.length === 0)
     return (
       <>
         <FirstSteps nodes={allNodes} />
+        {seesAll && <ProblemList />}
         <ConflictList />
         {deletions}
       </>
@@ -40,6 +41,7 @@ export function OverviewPage() {
   return (
     <>
       <Headline nodes={allNodes} jobs={allJobs} />
+      {seesAll && <ProblemList />}
       {instead.value === undefined && <ConflictList />}
       <Capacity nodes={allNodes} />
       <div class="cols work">
@@ -57,7 +59,10 @@ export function OverviewPage() {
 }
 
 function Headline({ nodes, jobs }: { nodes: readonly Node[]; jobs: readonly Job[] }) {
-  const { state, say, more, link } = headline(nodes, jobs)
+  // The list of jobs is newer for the other problems.
+  const problems = instead.value === undefined ? alerts.value.value?.problems : undefined
+  const general = problems?.find(({ job, node }) => (job ?? node) === undefined)
+  const { state, say, more, link } = headline(nodes, jobs, general?.say)
   const totals = totalsOf(nodes)
   const full = quantityOf(totals, fullest(totals)).allocated
   const size = `${counted(jobs.length, 'job')} on ${counted(nodes.length, 'node')}, ${full} % full.`

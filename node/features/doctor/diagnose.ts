@@ -1,6 +1,7 @@
 /** Judges the facts of a cluster by all rules. It is pure, so a snapshot is judged like a living cluster. */
 
 import { clusterRules } from './rules/cluster.ts'
+import { expiryRules } from './rules/expiry.ts'
 import type { Facts, Finding } from './rules/facts.ts'
 import { blockedPaths, withFirewall } from './rules/firewalls.ts'
 import { jobRules } from './rules/jobs.ts'
@@ -19,6 +20,7 @@ const rules = [
   ...machineRules,
   ...clusterRules,
   ...jobRules,
+  ...expiryRules,
 ]
 
 /** Nodes that have left on purpose, or were revoked, matter only if a job waits for them. */

@@ -20,6 +20,7 @@ import {
   checkupSchema,
   examinedMax,
   type Patient,
+  patientOf,
   type Report,
   reportSchema,
   targetsPath,
@@ -98,11 +99,7 @@ async function examine(
   const allocations = await allAllocations(view)
   const { diagnose } = await import('./diagnose.ts')
   const findings = diagnose({
-    nodes: nodes.map((node) => ({
-      ...node,
-      ...told.get(node.id),
-      isForgotten: node.state === 'down' && node.body !== undefined && !node.isMissing,
-    })),
+    nodes: nodes.map((node) => ({ ...patientOf(node), ...told.get(node.id) })),
     quorum: view.quorum(),
     ...trustFacts((key) => view.record(key), view.time()),
     isLocked: roster.isLocked,
@@ -114,6 +111,7 @@ async function examine(
     paths: map?.paths ?? [],
     now: view.time(),
     certificates: overview.certificateProblems(),
+    expiring: overview.expiring(),
   })
   const examined = answers.filter(([, { checkup }]) => checkup !== undefined).length
   const living = others.length + 1

@@ -16,6 +16,13 @@ import type { SecureHost } from './table/table.ts'
 
 type Certified = Pick<ShownRoute, 'certifiedUntil' | 'problems'>
 
+export interface Expiry {
+  readonly host: string
+  readonly expiresAt: number
+}
+
+const expiringMs = 14 * 86_400_000
+
 export class Overview {
   readonly #backend: Backend
   readonly #routeSource: RouteSource
@@ -48,6 +55,21 @@ export class Overview {
   certificateProblems(): string[] {
     const hosts = this.#certifiedHosts(this.#read().built)
     return [...hosts].flatMap(([host, { problems }]) => problems.map((each) => `${host}: ${each}`))
+  }
+
+  /** ACME renews a certificate with a third of its life left, so one with a quarter is overdue. */
+  expiring(): Expiry[] {
+    const stored = new StoredCertificates(this.#backend)
+    const now = this.#backend.view().time()
+    return this.#read().built.secureHosts.flatMap((secure) => {
+      const found = stored.of(secure)
+      if (typeof found !== 'object') return []
+      const expiresAt = found.leaf.validToDate.getTime()
+      const lifeMs = expiresAt - found.leaf.validFromDate.getTime()
+      return expiresAt - now < Math.min(expiringMs, lifeMs / 4)
+        ? { host: secure.host, expiresAt }
+        : []
+    })
   }
 
   #read(): { offers: (Offer | Refused)[]; built: Built } {

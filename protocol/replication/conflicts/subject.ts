@@ -8,8 +8,9 @@ import { belongsToJob } from '../../records/document.ts'
 import { kindOf, kinds } from '../../records/kinds.ts'
 import { dotName, type ReplicaRecord } from '../store/record.ts'
 
-/** Agents write these by themselves: the state of Mesos frameworks, Kubernetes intents, and the status of backups. */
-const ofAgents = /^(job\/mesos%2F|document\/(mesos:|mesos%2F|k8s-intents:|backup:status))/
+/** Agents write these by themselves: the state of Mesos frameworks, Kubernetes intents, the status of backups, and open alerts. */
+const ofAgents =
+  /^(job\/mesos%2F|document\/(mesos:|mesos%2F|k8s-intents:|backup:status|alerts:open:))/
 
 /** Returns undefined for a key that is not watched. */
 export function subjectOf(key: string): ConflictSubject | undefined {

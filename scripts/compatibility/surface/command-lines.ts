@@ -67,6 +67,7 @@ const lines: readonly (string | CommandLine)[] = [
   'failures --json',
   'conflicts --json',
   'deletions --json',
+  'alerts --json',
   'backups --json',
   'events --type job-changed --json',
   'events --type allocation-changed --json',

@@ -17,7 +17,7 @@ import {
   savedVolumesMax,
   scheduleSchema,
 } from './documents.ts'
-import { type BackupScheduler, nextAt, noSchedule } from './scheduler.ts'
+import { type BackupScheduler, nextAt, noSchedule, staleAt } from './scheduler.ts'
 import { restorableVolumes } from './status.ts'
 
 const defaults = { cron: '0 3 * * *', timezone: 'UTC', keep: 14, exclude: [] }
@@ -41,6 +41,8 @@ const shownSchema = object({
   last: optional(attemptSchema),
   completeAt: optional(whole),
   nextAt: optional(whole),
+  /** From then on the backups count as stale, unless another one completes. */
+  staleAt: optional(whole),
   /** The newest complete backup, and the IDs of those of its volumes whose nodes are down. */
   restorable: optional(object({ backup: anyText, volumes: list(anyText, savedVolumesMax) })),
 })
@@ -136,6 +138,7 @@ export function show(scheduler: BackupScheduler, view: ClusterView): ShownBackup
     last: status?.last,
     completeAt: status?.completeAt,
     nextAt: status && nextAt(schedule, status, view.time()),
+    staleAt: status && staleAt(schedule, status),
     restorable: status && restorableVolumes(status, view),
   } as ShownBackups
 }

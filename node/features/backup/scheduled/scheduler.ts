@@ -228,6 +228,15 @@ export function nextAt(
   return Math.min(scheduled ?? Infinity, last.endedAt + backoffMs(retry, failures))
 }
 
+const lateMaxMs = 6 * 3_600_000
+
+/** A backup that is due has one more period of the schedule to complete. */
+export function staleAt(schedule: Schedule, { since, completeAt = 0 }: Status): number | undefined {
+  const dueAt = timeAfter(schedule, Math.max(since, completeAt))
+  const nextDueAt = dueAt && timeAfter(schedule, dueAt)
+  return dueAt && Math.min(nextDueAt ?? Infinity, dueAt + lateMaxMs)
+}
+
 /** The retry of a manual backup must not displace a scheduled one either. */
 function retriesManual(schedule: Schedule, { last }: Status, now: number): boolean {
   return last?.isManual === true && now < (timeAfter(schedule, last.startedAt) ?? Infinity)

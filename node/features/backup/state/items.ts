@@ -122,7 +122,9 @@ export type JobItem = Extract<Item, { kind: 'job' }>
 /** Jobs come last, so that what they name is there when they are restored. The most urgent one gets room first. */
 export function itemsOf(view: ClusterView): Item[] {
   // A framework of Mesos launches its tasks by itself, and old news of them would only mislead it.
-  const documents = view.documents().filter(({ name }) => !/^(mesos|backup|deleted):/.test(name))
+  const documents = view
+    .documents()
+    .filter(({ name }) => !/^(mesos|backup|deleted|alerts):/.test(name))
   const bodies = new Map(documents.map(({ name, body }) => [name, body]))
   const jobs = view
     .jobIds()

@@ -30,6 +30,7 @@ import { quorumSchema } from '../../../api/shapes.ts'
 import { having } from '../../../base/json/shapes.ts'
 import { knockResults } from '../../../cluster/network/knock.ts'
 import type { ShownBackups } from '../../backup/scheduled/routes.ts'
+import type { Expiry } from '../../ingress/overview.ts'
 
 /** So many agents are examined, and each knocks at so many nodes: 32 × 32 × 5 = 5,120 short connections at most. */
 export const examinedMax = 32
@@ -144,6 +145,7 @@ export interface Facts {
   readonly isLocked: boolean | undefined
   /** What is wrong with the certificates of routes. A snapshot cannot tell, since its secrets are sealed. */
   readonly certificates?: readonly string[]
+  readonly expiring?: readonly Expiry[]
   /** A snapshot has none, because their state depends on who is alive. */
   readonly jobs?: readonly JobView[]
   readonly volumes?: readonly VolumeView[]
@@ -181,13 +183,16 @@ export function trustFacts(newest: Newest, now: number): Omit<Facts, 'nodes'> {
   }
 }
 
-const findingSchema = object({
+export const findingSchema = object({
   /** A stable word for scripts. docs/operations/troubleshooting.md lists them. */
   cause: words,
   /** A problem means that something does not work. A warning means that it works, and is at risk. */
   severity: literal('problem', 'warning'),
   /** It is left out if the finding is about the whole cluster. */
   node: optional(words),
+  job: optional(words),
+  /** The host of a route. */
+  host: optional(words),
   say: words,
   todo: words,
 })
@@ -203,6 +208,13 @@ export const reportSchema = object({
 
 export type Finding = Infer<typeof findingSchema>
 export type Report = Infer<typeof reportSchema>
+
+export function patientOf(node: NodeView): Patient {
+  return {
+    ...node,
+    isForgotten: node.state === 'down' && node.body !== undefined && !node.isMissing,
+  }
+}
 
 export function nameOf({ id, body }: Patient): string {
   return body?.name ?? id

@@ -9,11 +9,14 @@ function quarantines({ jobs = [] }: Facts): Finding[] {
   const findings = jobs.flatMap(({ id, version, spec, quarantine }) =>
     quarantine === undefined || spec.run !== undefined
       ? []
-      : problem(
-          'quarantined',
-          `Version ${version} of the job ${id} is quarantined: ${quarantine.reason}.`,
-          'Read the logs of those machines. `starling run FILE` releases the quarantine, even without a change.',
-        ),
+      : {
+          job: id,
+          ...problem(
+            'quarantined',
+            `Version ${version} of the job ${id} is quarantined: ${quarantine.reason}.`,
+            'Read the logs of those machines. `starling run FILE` releases the quarantine, even without a change.',
+          ),
+        },
   )
   return findings.slice(0, findingsMax)
 }
@@ -35,12 +38,13 @@ function failedVersions({ jobs = [] }: Facts): Finding[] {
   const findings = jobs.flatMap(({ id, deployment }) => {
     if (deployment?.state !== 'reverted' && deployment?.state !== 'failed') return []
     const { version, state, reason = 'no reason is known' } = deployment
-    const what = state === 'reverted' ? 'was reverted' : 'has failed'
-    return warning(
+    const what = state === 'reverted' ? 'was rolled back' : 'has failed'
+    const finding = warning(
       'version-failed',
       `Version ${version} of the job ${id} ${what}: ${reason.split('\n')[0]}.`,
       `\`starling status ${id}\` says more. Fix the job and submit it again.`,
     )
+    return { ...finding, job: id }
   })
   return findings.slice(0, findingsMax)
 }

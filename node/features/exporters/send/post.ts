@@ -11,6 +11,8 @@ type Headers = { readonly [name: string]: string }
 
 export interface Receiver {
   readonly url: string
+  /** The default is POST. */
+  readonly method?: 'GET' | undefined
   readonly headers?: Headers | undefined
   /** These certificates in PEM are trusted instead of the usual ones. */
   readonly ca?: string | undefined
@@ -81,11 +83,11 @@ export class Poster {
     own: Headers,
     stop: AbortSignal,
   ): Promise<SendFailure | undefined> {
-    const { url, headers: given } = this.#receiver
+    const { url, method = 'POST', headers: given } = this.#receiver
     const headers = { 'user-agent': `starling/${version}`, ...given, ...own }
     try {
       return await withinTime(stop, async (signal) => {
-        const options = { method: 'POST', headers, agent: this.#agent, signal }
+        const options = { method, headers, agent: this.#agent, signal }
         const sent = this.#client.request(url, options).on('error', () => undefined)
         const [answer] = (await once(sent.end(body), 'response')) as [IncomingMessage]
         const said = await beginningOf(answer)

@@ -1,0 +1,104 @@
+/** The problems that cause alerts. They are findings of the doctor's own rules, from the replicated state alone. */
+import type { JobId } from '../../../protocol/base/id.ts'
+import { isPresent } from '../../../protocol/base/member-state.ts'
+import type { ClusterView, JobView } from '../../../protocol/contract/view.ts'
+import { jobAsList } from '../../api/whole-cluster.ts'
+import { flatMapInSlices } from '../../base/slices.ts'
+import { diagnose } from '../doctor/diagnose.ts'
+import { type Facts, type Finding, patientOf } from '../doctor/rules/facts.ts'
+
+export interface ProblemSources {
+  view(): ClusterView
+  /** What the view does not show. */
+  moreFacts(): Promise<Pick<Facts, 'backups' | 'expiring'>>
+}
+
+const diskCauses = ['disk-low', 'disk-full', 'disk-hung']
+const causes: ReadonlySet<string> = new Set([
+  'job-down',
+  'version-failed',
+  'quarantined',
+  'down',
+  'quorum-lost',
+  'quorum-at-risk',
+  'backup-stale',
+  'certificate-expiring',
+  ...diskCauses,
+])
+/** An update that stops its instance first gets this long, before that counts as an outage. */
+const updateMs = 120_000
+
+/** Names a problem for as long as it lasts. */
+export function keyOf({ cause, job, host, node }: Finding): string {
+  return `${cause} ${job ?? host ?? node ?? ''}`
+}
+
+export class Problems {
+  readonly #sources: ProblemSources
+  readonly #follower: ReturnType<ClusterView['follow']>
+  /** Only these and the changed jobs are read. */
+  readonly #unwell = new Set<JobId>()
+
+  constructor(sources: ProblemSources) {
+    this.#sources = sources
+    this.#follower = sources.view().follow()
+  }
+
+  async list(): Promise<Finding[]> {
+    const more = await this.#sources.moreFacts()
+    const jobs = await this.#unwellJobs()
+    const view = this.#sources.view()
+    const findings = diagnose({
+      ...more,
+      jobs,
+      nodes: view.nodes().map(patientOf),
+      quorum: view.quorum(),
+      isLocked: undefined,
+      now: view.time(),
+    })
+    return findings.filter(({ cause }) => causes.has(cause))
+  }
+
+  isPlanned({ cause, job }: Finding): boolean {
+    const view = this.#sources.view()
+    const { deployment, troubled } = (cause === 'job-down' && view.job(job!)) || {}
+    if (deployment?.state !== 'running' || troubled) return false
+    return view.time() < deployment.submittedAt + updateMs
+  }
+
+  /** A problem can leave the list while it lasts: a restart hides it, or its node no longer reports. */
+  isOver({ cause, job, node }: Finding): boolean {
+    const view = this.#sources.view()
+    const found = job === undefined ? undefined : view.job(job)
+    if (cause === 'job-down') return !found?.count || found.healthy > 0
+    if (cause === 'version-failed') return !hasFailedVersion(found)
+    if (cause === 'quorum-at-risk') return view.minority() === undefined
+    if (!diskCauses.includes(cause)) return true
+    const named = view.nodes().filter(({ body }) => body?.name === node)
+    const present = named.find(({ state }) => isPresent(state))
+    if (present === undefined) return !named.some(({ isMissing }) => isMissing)
+    return !present.body!.conditions?.some(({ code }) => diskCauses.includes(code))
+  }
+
+  #unwellJobs(): Promise<JobView[]> {
+    const view = this.#sources.view()
+    const changes = this.#follower.take()
+    for (const id of changes?.jobs ?? view.jobIds()) this.#unwell.add(id)
+    for (const member of changes?.members ?? [])
+      for (const { body } of view.allocations({ member })) this.#unwell.add(body.job)
+    return flatMapInSlices([...this.#unwell].sort(), (id) => {
+      const unwell = jobAsList(view, id).filter(isUnwell)
+      if (unwell.length === 0) this.#unwell.delete(id)
+      return unwell
+    })
+  }
+}
+
+function hasFailedVersion(job: JobView | undefined): boolean {
+  return job?.deployment?.state === 'reverted' || job?.deployment?.state === 'failed'
+}
+
+function isUnwell(job: JobView): boolean {
+  const lacksInstance = job.spec.type !== 'batch' && job.healthy < job.count
+  return lacksInstance || hasFailedVersion(job) || job.quarantine !== undefined
+}

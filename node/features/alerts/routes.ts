@@ -1,0 +1,99 @@
+/** These routes list the current problems, and set the receivers of alerts. */
+import { limits } from '../../../protocol/base/limits.ts'
+import { type Infer, list, object } from '../../../protocol/base/schema.ts'
+import { anyText, toWritten, writtenShape } from '../../api/shapes.ts'
+import { checkBody } from '../../http/body.ts'
+import { allRights } from '../../http/need.ts'
+import { problemAnswers, RequestProblem } from '../../http/problem.ts'
+import { type Route, route } from '../../http/route.ts'
+import { signalOf } from '../../http/stream.ts'
+import { type Finding, findingSchema } from '../doctor/rules/facts.ts'
+import type { Send } from './notifier.ts'
+import {
+  type Receiver,
+  type Receivers,
+  receiverFields,
+  receiverName,
+  receiversMax,
+} from './receivers.ts'
+
+const alertsSchema = object({
+  problems: list(findingSchema, 16 * limits.members),
+  /** The rest of a URL may be a password. */
+  receivers: list(object({ name: anyText, type: anyText, host: anyText }), receiversMax),
+})
+
+export type Alerts = Infer<typeof alertsSchema>
+
+const changeSchema = object(receiverFields)
+const path = '/v1/alerts/receivers/:name'
+const written = { 200: { shape: writtenShape }, ...problemAnswers(409, 503, 507) }
+
+export function alertRoutes(
+  receivers: Receivers,
+  listProblems: () => Promise<Finding[]>,
+  send: Send,
+): Route[] {
+  const readAll = async (): Promise<Receiver[]> => {
+    const all = await receivers.readLatest()
+    if (all !== undefined || !receivers.exists()) return all ?? []
+    throw new RequestProblem(
+      'overloaded',
+      'this node cannot decrypt the receivers: ask another one',
+    )
+  }
+  return [
+    route({
+      method: 'GET',
+      path: '/v1/alerts',
+      need: { role: 'read', subject: 'cluster' },
+      summary: 'List the current problems, and the receivers of alerts',
+      answers: { 200: { shape: { name: 'Alerts', schema: alertsSchema } } },
+      handle: async (): Promise<Alerts> => ({
+        problems: await listProblems(),
+        receivers: (receivers.read() ?? []).map(({ name, type, url }) => {
+          return { name, type, host: new URL(url).host }
+        }),
+      }),
+    }),
+    route({
+      method: 'PUT',
+      path,
+      need: allRights,
+      summary: 'Add or replace a receiver of alerts. It has to accept a test message',
+      body: { name: 'AlertReceiver', schema: changeSchema },
+      answers: { ...written, ...problemAnswers(400, 413, 415, 422) },
+      async handle({ params, body, reply }) {
+        const name = checkBody('name', receiverName, params.name)
+        const receiver = { name, ...checkBody('receiver', changeSchema, body) }
+        const failure = await send(receiver, { firing: [], resolved: [] }, signalOf(reply))
+        if (failure !== undefined)
+          throw new RequestProblem(
+            'invalid',
+            `the test message failed, so nothing was changed: ${failure}`,
+          )
+        const others = (await readAll()).filter((each) => each.name !== name)
+        if (others.length >= receiversMax)
+          throw new RequestProblem(
+            'invalid',
+            `there are ${receiversMax} receivers: remove one first`,
+          )
+        return toWritten(await receivers.write([...others, receiver]))
+      },
+    }),
+    route({
+      method: 'DELETE',
+      path,
+      need: allRights,
+      summary: 'Remove a receiver of alerts',
+      answers: { ...written, ...problemAnswers(404) },
+      async handle({ params }) {
+        const all = await readAll()
+        const others = all.filter(({ name }) => name !== params.name)
+        if (others.length === all.length)
+          throw new RequestProblem('not-found', `no receiver ${params.name}`)
+        return toWritten(await receivers.write(others.length === 0 ? undefined : others))
+      },
+    }),
+  ]
+}

@@ -1,0 +1,62 @@
+/** `starling alerts` with a real agent, and one receiver of each type. */
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import { text } from 'node:stream/consumers'
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { LocalCluster, until } from '../../scripts/cluster/cluster.ts'
+import { said, starling } from '../../scripts/testbed/client/command-line.ts'
+import { sleeper } from '../../scripts/testbed/client/shapes.ts'
+
+const test = suite('e2e/alerts')
+const received = []
+const server = createServer(async (request, response) => {
+  const { url, method, headers } = request
+  received.push({ url, method, headers, body: await text(request) })
+  response.writeHead(url === '/wrong' ? 404 : 200).end()
+})
+let cluster: LocalCluster
+const agent = () => cluster.agents[0]!
+const urlOf = (path: string) => `http://127.0.0.1:${server.address().port}/${path}`
+
+test.before(async () => {
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  cluster = await LocalCluster.start({ agents: 1 })
+})
+
+test.after(async () => {
+  await cluster?.stop()
+  server.close()
+})
+
+test('a receiver has to accept a test message, and its URL is never shown', async () => {
+  assert.match((await starling(agent(), `alerts add slack ${urlOf('wrong')}`)).err, 'status 404')
+  assert.match((await starling(agent(), `alerts add pager ${urlOf('x')}`)).err, 'ntfy')
+  assert.match(await said(agent(), 'alerts'), /no problems.*no receivers/s)
+  for (const type of ['slack', 'ntfy', 'alertmanager', 'heartbeat'])
+    await said(agent(), `alerts add ${type} -`, urlOf(`hidden-${type}`))
+  assert.is(received.at(-1).method, 'GET')
+  assert.not.match(await said(agent(), 'alerts --json'), 'hidden')
+})
+
+test('a rollback reaches each receiver, and status and doctor name it', async () => {
+  const good = sleeper('web', 1, {}, { update: { minHealthyTime: '0s', readyDeadline: '1s' } })
+  await said(agent(), 'run - --wait', JSON.stringify(good))
+  const checks = [{ type: 'command', command: ['sh', '-c', 'echo "<!channel>"; false'] }]
+  const bad = { ...good, tasks: [{ ...good.tasks[0], checks }] }
+  assert.is((await starling(agent(), 'run - --yes --wait', JSON.stringify(bad))).code, 1)
+  const at = (path: string) => received.find((it) => it.url === path && it.body.includes('web'))
+  const paths = ['/hidden-slack', '/hidden-ntfy', '/hidden-alertmanager/api/v2/alerts']
+  await until(() => paths.every(at), 'all have the alert', 60_000)
+  const [slack, ntfy, alertmanager] = paths.map(at)
+  assert.match(JSON.parse(slack.body).text, /FIRING: Version 2.*&lt;!channel&gt;/)
+  assert.is(ntfy.headers.priority, 'high')
+  const [{ labels, annotations }] = JSON.parse(alertmanager.body)
+  assert.equal([labels.alertname, labels.job], ['version-failed', 'web'])
+  for (const verb of ['alerts', 'status', 'doctor --json'])
+    assert.match((await starling(agent(), verb)).out, annotations.summary.slice(0, 40))
+  await said(agent(), 'alerts rm slack')
+  assert.not.match(await said(agent(), 'alerts'), 'slack')
+})
+
+test.run()

@@ -1,0 +1,102 @@
+/** Real cores and notifiers on virtual time. */
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { ownersOf } from '../../../../protocol/base/owner.ts'
+import { Random } from '../../../../protocol/base/random.ts'
+import { Alerts } from '../../../../scripts/controller-fuzzer/subjects/alerts.ts'
+import { World } from '../../../../scripts/controller-fuzzer/world/world.ts'
+
+const test = suite('alerts')
+const [owner, second, third] = ownersOf('alerts', ['n1', 'n2', 'n3'])
+const web = (command: string[], more = {}) => ({
+  id: 'web',
+  tasks: [{ name: 'main', process: { command } }],
+  update: { minHealthyTime: '2s', order: 'stop-first' },
+  ...more,
+})
+
+async function cluster(size = 3) {
+  const world = new World(new Random(1), { probeIntervalMs: 4000 })
+  const alerts = world.use(Alerts)
+  for (let i = 0; i < size; i++) world.addMachine(i === 0 ? undefined : 'n1')
+  await world.advance(10_000)
+  world.spawn(alerts.setUp(world.node('n1')))
+  await world.advance(30_000)
+  /** Waits longer than the last of the senders. */
+  const expect = async (...messages: string[]) => {
+    await world.advance(200_000)
+    assert.equal(alerts.messages.splice(0).sort(), messages.sort())
+  }
+  return { world, alerts, expect }
+}
+
+test('twenty good deployments cause no alert, and a bad one causes one', async () => {
+  const { world, expect } = await cluster()
+  for (let i = 0; i <= 20; i++) {
+    world.agents.submit('n1', web(['sleep', `${i}`]))
+    await world.advance(7000)
+  }
+  await expect()
+  world.agents.submit('n1', web(['crash', '100', '1']))
+  await expect('+version-failed web')
+  world.agents.submit('n1', web(['sleep', '21']))
+  await expect('-version-failed web')
+})
+
+test('the loss of the sender is told once, with its service and the quorum', async () => {
+  const { world, expect } = await cluster()
+  const constraints = [{ attribute: 'node.name', operator: '=', value: owner }]
+  world.agents.submit('n1', web(['sleep', '1'], { constraints }))
+  await expect()
+  world.powerOff(owner)
+  await expect(`+down ${owner}`, '+job-down web', '+quorum-at-risk')
+  world.powerOff(second)
+  await expect(`+down ${second}`, '+quorum-lost')
+  for (const id of [owner, second]) world.start(id)
+  await expect(
+    `-down ${owner}`,
+    `-down ${second}`,
+    '-job-down web',
+    '-quorum-at-risk',
+    '-quorum-lost',
+  )
+})
+
+test('a disk, a backup and a certificate are told once, although all agents restart', async () => {
+  const { world, alerts, expect } = await cluster()
+  const keys = [`disk-low ${third}`, 'backup-stale', 'certificate-expiring shop.test']
+  world.node(third).describe({ conditions: [{ code: 'disk-low', message: 'low' }] })
+  const expiring = [{ host: 'shop.test', expiresAt: world.now }]
+  alerts.facts = { backups: { staleAt: world.now }, expiring }
+  await expect(...keys.map((key) => `+${key}`))
+  for (const id of [owner, second, third]) {
+    world.agents.kill(id)
+    await world.advance(10_000)
+    world.start(id)
+  }
+  await expect()
+  world.node(third).describe({ conditions: [] })
+  alerts.facts = {}
+  await expect(...keys.map((key) => `-${key}`))
+})
+
+test('the alerts of both sides of a network partition end', async () => {
+  const { world, expect } = await cluster()
+  const keys = ['down n1', 'down n2', 'down n3', 'quorum-at-risk', 'quorum-lost']
+  world.network.partition(['n1'], ['n2', 'n3'])
+  await expect(...keys.map((key) => `+${key}`))
+  world.network.healAll()
+  await expect(...keys.map((key) => `-${key}`))
+})
+
+test('a lone node with a full disk sends each message once', async () => {
+  const { world, expect } = await cluster(1)
+  world.agents.fillDisk('n1', true)
+  world.node('n1').describe({ conditions: [{ code: 'disk-full', message: 'full' }] })
+  await expect('+disk-full n1')
+  world.agents.fillDisk('n1', false)
+  world.node('n1').describe({ conditions: [] })
+  await expect('-disk-full n1')
+})
+
+test.run()
