@@ -129,6 +129,9 @@ export function readIngress(
       certificate: given('ingress-certificate')?.text,
       acme: authorityOf(given('ingress-acme')?.text),
       proxy: oneOf(given('ingress-proxy'), ['built-in', 'haproxy'], 'built-in'),
+      trustedProxies: given('ingress-trusted-proxies')
+        ?.text.split(',')
+        .map((range) => range.trim()),
       processes: amount(given('ingress-processes'), 256),
       logs: oneOf(given('ingress-log'), ['on', 'off'], 'on') === 'on',
       texts: Object.fromEntries(names.map((name) => [name, given(name)?.text])),

@@ -11,7 +11,7 @@ import { byTerms } from '../../protocol/placement/state/job-index.ts'
 import { passwordsOf } from '../../protocol/records/job/autoscale.ts'
 import { isWithin } from '../../protocol/records/job/job-id.ts'
 import { bundlesOf } from '../../protocol/records/job/mount.ts'
-import { certificatesOf } from '../../protocol/records/job/service.ts'
+import { secretsOfRoutes } from '../../protocol/records/job/service.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
 import { valueIdOf } from '../../protocol/records/secret.ts'
 import { httpLimits } from '../base/limits.ts'
@@ -84,7 +84,7 @@ function toSecret(
 
 const bySecret = byTerms((job) => {
   const { spec } = newestVersionOf(job)
-  return [...secretsOf(spec), ...certificatesOf(spec), ...passwordsOf(spec.autoscale)]
+  return [...secretsOf(spec), ...secretsOfRoutes(spec), ...passwordsOf(spec.autoscale)]
 })
 
 /** Unlike `bySecret`, it also has those that a task can start without. */

@@ -3,6 +3,7 @@
  * has something that we do not know, none of them gives a route. That may be what keeps strangers from a path which
  * another router would serve.
  */
+import { isSameContent, type Value } from '../base/value.ts'
 import type { JobSpec } from '../records/job/job.ts'
 import { isUdp, type ServiceSpec } from '../records/job/service.ts'
 import { type Match, readRule } from './traefik-rule.ts'
@@ -16,6 +17,8 @@ interface Router {
   readonly labels: Labels
   /** The kinds and settings of its middlewares, such as `stripprefix.prefixes`. */
   readonly middlewares: Labels
+  /** Two of its middlewares restrict access in the same way. */
+  readonly hasRepeats: boolean
   readonly server: Labels
 }
 
@@ -24,6 +27,8 @@ export const publicEntries = ['web', 'websecure', 'web-secure', 'http', 'https']
 const knownOfRouter =
   /^(rule|entrypoints|service|priority|middlewares|tls|tls\.certresolver|tls\.domains.*)$/
 const knownMiddleware = /^(stripprefix\.prefixes$|redirectscheme\.|compress\b)/
+const restricting =
+  /^(ip(allow|white)list\.sourcerange|basicauth\.(users|realm|removeheader)|forwardauth\.(address|authresponseheaders|trustforwardheader))$/
 
 export function traefikRoutes(spec: JobSpec): Asked[] {
   const services = spec.services.filter((each) => !isUdp(spec.tasks, each))
@@ -66,8 +71,51 @@ function routesIn(
       field: `traefik.${protocol}`,
       problem: 'these labels name no port of the ingress: write a route with a port',
     }))
-  const leftOut = asked.filter((each) => !isWish(each))
+  const leftOut = [
+    ...asked.filter((each) => !isWish(each)),
+    ...unclearAccess(asked.filter(isWish), labels),
+  ]
   return [...(leftOut.length > 0 ? leftOut : joined(asked.filter(isWish))), ...streams]
+}
+
+/** Traefik can tell routers apart by their entry points and priorities. The ingress has only the longest path. */
+function unclearAccess(wishes: readonly Wish[], labels: Labels): Asked[] {
+  const guarded = wishes.filter(({ route }) => route.access !== undefined)
+  const priorityOf = ({ field }: Wish): number =>
+    Number(labels.get(`${field.slice('traefik.'.length)}.priority`) ?? 0)
+  const isRival = (one: Wish, other: Wish): boolean => {
+    if (
+      one.route.host !== other.route.host ||
+      isSameContent(one.route.access as Value, (other.route.access ?? null) as Value)
+    )
+      return false
+    if (placeOf(one) === placeOf(other)) return other.route.access !== undefined
+    return priorityOf(one) > priorityOf(other) && pathOf(other.route).startsWith(pathOf(one.route))
+  }
+  const unclear = guarded.find((one) => wishes.some((other) => isRival(one, other)))
+  const problem =
+    'another router has other access rules for the same requests: give both the same middlewares'
+  return unclear ? [{ field: unclear.field, problem }] : []
+}
+
+function placeOf({ route }: Wish): string {
+  return `${route.host} ${pathOf(route)} ${route.exact}`
+}
+
+function accessOf(middlewares: Labels): object | undefined {
+  const [basic, forward] = [below(middlewares, 'basicauth'), below(middlewares, 'forwardauth')]
+  const ranges =
+    middlewares.get('ipallowlist.sourcerange') ?? middlewares.get('ipwhitelist.sourcerange')
+  if (ranges === undefined && basic.size + forward.size === 0) return undefined
+  const keepHeader = basic.get('removeheader') !== 'true'
+  const responseHeaders = itemsOf(forward.get('authresponseheaders'))
+  return {
+    ...(ranges !== undefined && { allow: itemsOf(ranges) }),
+    ...(basic.size > 0 && {
+      basicAuth: { users: itemsOf(basic.get('users')), realm: basic.get('realm'), keepHeader },
+    }),
+    ...(forward.size > 0 && { forwardAuth: { url: forward.get('address'), responseHeaders } }),
+  }
 }
 
 function below(labels: Labels, prefix: string): Labels {
@@ -95,20 +143,27 @@ function readRouter(all: Labels, name: string): Router {
   })
   const service = labels.get('service') ?? namesIn(below(all, 'http.services'))[0] ?? ''
   const server = below(all, `http.services.${local(service)}.loadbalancer.server`)
+  const restrictions = middlewares.flatMap(([it]) =>
+    restricting.test(it) ? it.replace('white', 'allow') : [],
+  )
   return {
     field: `traefik.http.routers.${name}`,
+    hasRepeats: new Set(restrictions).size < restrictions.length,
     labels,
     middlewares: new Map(middlewares),
     server,
   }
 }
 
-function problemOf({ labels, middlewares, server }: Router): string | undefined {
+function problemOf({ labels, middlewares, hasRepeats, server }: Router): string | undefined {
+  if (hasRepeats) return 'the ingress supports one middleware of each kind: merge them'
   const setting = [...labels.keys()].find((name) => !knownOfRouter.test(name))
   if (setting !== undefined) return `the ingress does not support ${setting}: remove it`
-  const middleware = [...middlewares.keys()].find((name) => !knownMiddleware.test(name))
+  const middleware = [...middlewares.keys()].find(
+    (name) => !knownMiddleware.test(name) && !restricting.test(name),
+  )
   if (middleware !== undefined)
-    return `the ingress does not support the middleware ${middleware.split('.')[0]}: remove it, or keep Traefik`
+    return `the ingress does not support the middleware ${middleware}: remove it, or keep Traefik`
   const entries = itemsOf(labels.get('entrypoints'))
   if (entries.length > 0 && !entries.some((name) => publicEntries.includes(name)))
     return `the ingress serves only the entry points ${publicEntries.join(', ')}: name one of them`
@@ -172,13 +227,21 @@ function wishOf(
     itemsOf(labels.get('entrypoints')).some((name) => name === 'web' || name === 'http')
   const tls = hasTls ? { acme, allowHttp: isAlsoPlain || undefined } : undefined
   const protocol = server.get('scheme') === 'h2c' ? 'http2' : undefined
-  return wishFor(field, service, { ...match, stripPath, protocol, tls })
+  return wishFor(field, service, {
+    ...match,
+    stripPath,
+    protocol,
+    tls,
+    access: accessOf(middlewares),
+  })
 }
 
 /** Traefik needs one router for HTTP and another for HTTPS. Here they are one route. */
 function joined(wishes: readonly Wish[]): Wish[] {
-  const groups = Map.groupBy(wishes, ({ route }) => `${route.host} ${pathOf(route)} ${route.exact}`)
-  return [...groups.values()].map((same) => {
+  const groups = Map.groupBy(wishes, placeOf)
+  return [...groups.values()].map((group) => {
+    const access = group.find(({ route }) => route.access)?.route.access
+    const same = access ? group.map((it) => ({ ...it, route: { ...it.route, access } })) : group
     const secure = same.filter(({ route }) => route.tls !== undefined)
     if (secure.length === 0) return same[0]!
     // A router that only redirects says nothing of the certificate or the path.

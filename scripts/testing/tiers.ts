@@ -15,6 +15,7 @@ const long = [
   'e2e/cluster',
   'e2e/consistency',
   'e2e/event-expiry',
+  'e2e/ingress/access',
   'e2e/late-changes',
   'e2e/names/stack-releases',
   'e2e/event-history',

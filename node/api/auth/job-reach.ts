@@ -14,7 +14,7 @@ import type { DockerSpec } from '../../../protocol/records/job/docker.ts'
 import type { JobSpec } from '../../../protocol/records/job/job.ts'
 import { folderOf } from '../../../protocol/records/job/job-id.ts'
 import { bundlesOf } from '../../../protocol/records/job/mount.ts'
-import { certificatesOf } from '../../../protocol/records/job/service.ts'
+import { secretsOfRoutes } from '../../../protocol/records/job/service.ts'
 import { RequestProblem } from '../../http/problem.ts'
 import { specOf, type Versions } from '../../tasks/instance-spec.ts'
 import { covers, foldersText, forbidden, isConfined, requireCovered } from './caller.ts'
@@ -93,7 +93,7 @@ function namedBy(spec: JobSpec): { path: string; what: string; name: string }[] 
     ...all('autoscale', 'service', asked),
     ...all('autoscale', 'secret', passwordsOf(spec.autoscale)),
     ...all('tasks', 'secret', [...secretsOf(spec), ...bundled('secret'), ...logins]),
-    ...all('services', 'secret', certificatesOf(spec)),
+    ...all('services', 'secret', secretsOfRoutes(spec)),
     ...all('tasks', 'variable', [...variablesOf(spec), ...bundled('var')]),
     ...all(spec.needs ? 'needs' : spec.after ? 'after' : 'schedule', 'job', awaitedBy(spec)),
     ...all('reserved', 'job', spec.reserved?.map(({ job }) => job) ?? []),

@@ -10,8 +10,10 @@ import { knowsHosts } from '../discovery/names.ts'
 import { Orders } from './certificates/orders.ts'
 import { StoredCertificates } from './certificates/stored.ts'
 import { type IngressSettings, opensPort } from './settings.ts'
+import { withoutGuardedHosts } from './table/guards.ts'
 import { type RouteSource, readRoutingTable } from './table/read.ts'
 import type { RoutingTable } from './table/table.ts'
+import { usersFor } from './users.ts'
 import { Workers, type WorkersInit } from './workers.ts'
 
 export interface IngressInit
@@ -99,8 +101,10 @@ export class Ingress {
       readRoutingTable(localView(view), this.#init.routeSource(view)),
     )
     this.#table = table
+    const served = this.#init.settings.proxy === 'haproxy' ? withoutGuardedHosts(table) : table
     this.#workers.tell({
-      table: { ...table, sitePatienceMs: this.#init.backend.config.sitePatienceMs },
+      users: usersFor(served.rules, (secret) => this.#certificates.valueOf(secret)),
+      table: { ...served, sitePatienceMs: this.#init.backend.config.sitePatienceMs },
       ...this.#certificates.read(table.secureHosts, this.#init.settings.certificate),
     })
     this.#notBefore = performance.now() + restFactor * (cpuMs() - before)

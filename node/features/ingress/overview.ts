@@ -1,4 +1,5 @@
 /** The routes as people and other proxies get them. It is loaded with the first request. */
+
 import { takenText, wildcardOver } from '../../../protocol/routing/claims.ts'
 import type { Backend } from '../../api/backend.ts'
 import { buildIndexes } from '../../api/whole-cluster.ts'
@@ -10,9 +11,11 @@ import type { Place } from './configs/parts.ts'
 import type { ShownRoute } from './routes.ts'
 import { type IngressSettings, opensPort } from './settings.ts'
 import { type Built, buildTable } from './table/build.ts'
+import { withoutGuardedHosts } from './table/guards.ts'
 import { isOffer, mayWake, type Offer, type Refused } from './table/offer.ts'
 import { type RouteSource, readOffers, readRoutingTable, withRoutes } from './table/read.ts'
 import type { SecureHost } from './table/table.ts'
+import { usersIn } from './users.ts'
 
 type Certified = Pick<ShownRoute, 'certifiedUntil' | 'problems'>
 
@@ -46,7 +49,7 @@ export class Overview {
     return offers
       .map((offer, i) => ({
         key: [offer.name, offer.kind, i],
-        shown: this.#withPort(show(offer, built, secure)),
+        shown: this.#withAccess(this.#withPort(show(offer, built, secure)), built),
       }))
       .sort((a, b) => compareKeys(a.key, b.key))
   }
@@ -75,7 +78,12 @@ export class Overview {
   #read(): { offers: (Offer | Refused)[]; built: Built } {
     const view = this.#backend.view()
     const offers = readOffers(view, this.#routeSource(view))
-    return { offers, built: buildTable(offers.filter(isOffer), view.reservations()) }
+    return {
+      offers,
+      built: buildTable(offers.filter(isOffer), view.reservations(), {
+        get: (name) => view.service(name),
+      }),
+    }
   }
 
   #certifiedHosts({ secureHosts }: Built): Map<string, Certified> {
@@ -86,7 +94,31 @@ export class Overview {
 
   config(proxy: ProxyName, place: Place): string {
     const view = this.#backend.view()
-    return configs[proxy](readRoutingTable(view, this.#routeSource(view)), place)
+    return configs[proxy](
+      withoutGuardedHosts(readRoutingTable(view, this.#routeSource(view))),
+      place,
+    )
+  }
+
+  #withAccess(shown: ShownRoute, { rules }: Built): ShownRoute {
+    if (shown.route?.access === undefined) return shown
+    const { basicAuth: { secret } = {}, forwardAuth: { url } = {} } = shown.route.access
+    const stored = new StoredCertificates(this.#backend)
+    const guard = rules
+      .flatMap(({ host, guards = [] }) => (host === shown.place ? guards : []))
+      .find(({ forwardAuth }) => forwardAuth?.url === url)
+    const problems = [...shown.problems]
+    if (this.#settings?.proxy === 'haproxy')
+      problems.push(
+        'access rules need the built-in proxy, so this agent serves nothing of the host',
+      )
+    if (secret && usersIn(secret, (name) => stored.valueOf(name)).length === 0)
+      problems.push(
+        `the secret ${secret} has no user: set it to the output of \`htpasswd -nB NAME\``,
+      )
+    if (url && !guard?.authenticator?.instances.length)
+      problems.push(`${url} leads to no healthy service of this folder, and to no open route`)
+    return { ...shown, problems }
   }
 
   /** An agent knows only the settings of its own ingress. */

@@ -1,5 +1,7 @@
 /** The settings of an agent's ingress. */
+
 import { idProblem } from '../../../protocol/records/job/job-id.ts'
+import { addressRange } from '../../../protocol/records/job/route-access.ts'
 import { invalidSetting } from '../../base/errors.ts'
 import type { HostPort } from '../../cluster/network/wire/address.ts'
 
@@ -27,6 +29,11 @@ export const ingressSettings = {
   'ingress-acme': {
     value: 'letsencrypt|URL',
     help: 'the ACME CA that issues certificates; you agree to its terms',
+    fallback: 'none',
+  },
+  'ingress-trusted-proxies': {
+    value: 'RANGE,…',
+    help: 'load balancers whose X-Forwarded-For and -Proto count',
     fallback: 'none',
   },
   'ingress-proxy': {
@@ -57,6 +64,7 @@ export interface IngressSettings {
   /** The URL of the authority's directory. */
   readonly acme: string | undefined
   readonly proxy: 'built-in' | 'haproxy'
+  readonly trustedProxies?: readonly string[] | undefined
   readonly processes: number | undefined
   readonly logs: boolean
   /** The settings as they were given. */
@@ -89,7 +97,8 @@ export function checkIngress(
   settings: IngressSettings,
   own: OwnPorts,
 ): IngressSettings | undefined {
-  const { http, https, ports, certificate, acme, processes, texts } = settings
+  const { http, https, ports, certificate, acme, processes, proxy, trustedProxies, texts } =
+    settings
   const [given] = Object.keys(texts).filter((name) => texts[name] !== undefined)
   if (given === undefined) return undefined
   const used: OwnPorts = {
@@ -127,6 +136,11 @@ export function checkIngress(
       rival,
       `--ingress-ports: a route could take a port of --${rival}, so leave out ${[...new Set(range)].join('-')}`,
     ],
+    [
+      trustedProxies?.some((range) => !addressRange.test(range)),
+      '--ingress-trusted-proxies: addresses or ranges such as 192.0.2.0/24 are expected',
+    ],
+    [trustedProxies && proxy === 'haproxy', '--ingress-trusted-proxies needs the built-in proxy'],
     [processes === 0, '--ingress-processes: at least 1 is expected'],
   ]
   const [, problem] = problems.find(([isSo]) => isSo) ?? []

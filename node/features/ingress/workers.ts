@@ -124,9 +124,9 @@ export class Workers {
 
   #start(index: number): void {
     const { settings, data } = this.#init
-    const { http, https, logs, proxy } = settings
+    const { http, https, logs, proxy, trustedProxies } = settings
     const haproxy = proxy === 'haproxy' ? mkdtempSync('/dev/shm/starling-ingress-') : undefined
-    const options: WorkerOptions = { data, http, https, logs, haproxy }
+    const options: WorkerOptions = { data, http, https, logs, haproxy, trustedProxies }
     const command = [process.execPath, '--no-warnings', program, JSON.stringify(options)]
     const child = spawnDetached(command, {
       env: { PATH: searchPath() },

@@ -1,4 +1,5 @@
 /** The names under which others find the ports of a job, and the routes that lead there from outside. */
+
 import type { JobId } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
 import {
@@ -19,6 +20,7 @@ import {
 import { duration, durationMs } from './duration.ts'
 import type { JobSpec } from './job.ts'
 import { folderOf, jobIdSchema, shortName } from './job-id.ts'
+import { accessSchema } from './route-access.ts'
 import type { TaskSpec } from './task.ts'
 
 const tlsSchema = refine(
@@ -102,6 +104,7 @@ const routeFields = object({
     10,
   ),
   tls: described('Serves the host over HTTPS.', optional(tlsSchema), { acme: true }),
+  access: described('Restricts who may use the route.', optional(accessSchema)),
   port: described(
     "Forwards this ingress port as TCP or UDP, following the service's port, instead of routing HTTP. It must be " +
       'in `--ingress-ports`, and belongs to the first folder that claims it.',
@@ -229,9 +232,13 @@ export function leadsTo(
   )
 }
 
-/** Returns the secrets that the routes of the job name. */
-export function certificatesOf({ services }: Pick<JobSpec, 'services'>): string[] {
-  return services.flatMap(({ routes = [] }) => routes.flatMap(({ tls }) => tls?.secret ?? []))
+/** Returns the secrets that the job's routes name. */
+export function secretsOfRoutes({ services }: Pick<JobSpec, 'services'>): string[] {
+  return services.flatMap(({ routes = [] }) =>
+    routes.flatMap(({ tls, access }) =>
+      [tls?.secret ?? [], access?.basicAuth?.secret ?? []].flat(),
+    ),
+  )
 }
 
 /** So many slots of a job can have addresses of their own. */

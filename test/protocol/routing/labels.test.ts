@@ -122,8 +122,42 @@ const guardedAdmin = {
   'routers.b.rule': 'Host(`a.test`) && PathPrefix(`/admin`)',
   'routers.b.middlewares': 'auth',
 }
+const office = { 'middlewares.auth.ipallowlist.sourcerange': '192.0.2.0/24, ::1' }
+
+labelled('a restriction stays when two routers become one route', () => {
+  const secure = { 'routers.b.rule': 'Host(`a.test`)', 'routers.b.tls': 'true' }
+  const routes = routesOf(traefik({ ...office, ...secure, 'routers.a.middlewares': 'auth' }))
+  assert.equal(
+    routes.map(({ access }) => access),
+    [{ allow: ['192.0.2.0/24', '::1'] }],
+  )
+})
+
 const refused: [Labels, RegExp][] = [
-  [traefik({ ...guardedAdmin, 'middlewares.auth.basicauth.users': 'x' }), /middleware basicauth/],
+  [traefik({ ...guardedAdmin, 'middlewares.auth.basicauth.users': 'x' }), /NAME:HASH/],
+  [traefik({ ...guardedAdmin, 'middlewares.auth.basicauth.realm': 'x' }), /users/],
+  [
+    traefik({ ...guardedAdmin, 'middlewares.auth.basicauth.usersfile': 'x' }),
+    /middleware basicauth/,
+  ],
+  [traefik({ ...guardedAdmin, 'middlewares.auth.ipallowlist.sourcerange': '' }), /allow/],
+  [
+    traefik({
+      ...office,
+      'routers.a.middlewares': 'auth,vpn',
+      'middlewares.vpn.ipwhitelist.sourcerange': '::1',
+    }),
+    /one middleware of each kind/,
+  ],
+  [
+    traefik({
+      ...office,
+      'routers.a.middlewares': 'auth',
+      'routers.a.priority': '99',
+      'routers.b.rule': guardedAdmin['routers.b.rule'],
+    }),
+    /other access rules/,
+  ],
   [traefik({ 'routers.a.middlewares': 'auth@file' }), /middleware "auth@file"/],
   [traefik({ 'routers.a.entrypoints': 'internal' }), /entry points/],
   [traefik({ 'routers.a.tls.options': 'mutual' }), /tls.options/],

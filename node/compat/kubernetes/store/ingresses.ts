@@ -4,8 +4,13 @@ import { folderOf } from '../../../../protocol/records/job/job-id.ts'
 import { placeOf, stampIn } from '../../../../protocol/routing/claims.ts'
 import type { Backend } from '../../../api/backend.ts'
 import { allEndpointsOf } from '../../../features/discovery/read-table.ts'
-import { isOffer, type Offer, type Refused } from '../../../features/ingress/table/offer.ts'
-import type { OtherOffers, RouteSource, Services } from '../../../features/ingress/table/read.ts'
+import {
+  isOffer,
+  type Offer,
+  type Refused,
+  type Services,
+} from '../../../features/ingress/table/offer.ts'
+import type { OtherOffers, RouteSource } from '../../../features/ingress/table/read.ts'
 import { type Fields, namedBy } from '../objects/object.ts'
 import { readIngress } from '../translate/ingress.ts'
 import { nativeNameOf } from '../translate/names.ts'

@@ -1,6 +1,8 @@
 /** What the annotations of ingress-nginx, Traefik and cert-manager say about the routes of an Ingress. */
+
 import { publicEntries } from '../../../../protocol/routing/traefik-labels.ts'
 import type { Labels, Remark } from './fields.ts'
+import { readAccess } from './ingress-access.ts'
 
 export interface Manner {
   /** Fields of a route. They are not checked yet. */
@@ -10,7 +12,7 @@ export interface Manner {
   readonly forcesTls: boolean
   readonly isAcme: boolean
   readonly rewriteTarget: string | undefined
-  /** These restrict access, which the ingress cannot do. */
+  /** These restrict access in ways that the ingress cannot enforce. */
   readonly refusals: Remark[]
   /** Without these the routes would lead wrong, so there are none. */
   readonly obstacles: Remark[]
@@ -37,10 +39,13 @@ const askingForAcme = [
   'kubernetes.io/tls-acme',
 ]
 
-export function readAnnotations(annotations: Labels): Manner {
+export function readAnnotations(annotations: Labels, namespace: string): Manner {
+  const { access, used } = readAccess(annotations, namespace)
   const all = Object.entries(annotations).flatMap(([key, value]) => {
     const [, name] = ofProxies.exec(key) ?? []
-    return name === undefined ? [] : [{ name, value, path: `metadata.annotations[${key}]` }]
+    return name === undefined || used.includes(key)
+      ? []
+      : [{ name, value, path: `metadata.annotations[${key}]` }]
   })
   const given = (name: string) => all.find((each) => each.name === name)?.value
   const protocol = given('backend-protocol')?.toUpperCase() ?? 'HTTP'
@@ -65,6 +70,7 @@ export function readAnnotations(annotations: Labels): Manner {
     (100 * Number(given('canary-weight') ?? 0)) / Number(given('canary-weight-total') ?? 100)
   return {
     route: {
+      access,
       protocol: protocol === 'GRPC' ? 'http2' : undefined,
       timeout: seconds && `${Math.min(Number.parseInt(seconds, 10), 86_400)}s`,
       maxBody: mibOf(given('proxy-body-size') ?? '0'),
@@ -78,7 +84,7 @@ export function readAnnotations(annotations: Labels): Manner {
     rewriteTarget: given('rewrite-target'),
     refusals: said(
       refused,
-      "may restrict access, which Starling's ingress cannot do: remove it, and let the program check its clients",
+      "may restrict access in a way that Starling's ingress cannot enforce: remove it, and let the program check its clients",
     ),
     obstacles: said(
       obstacles,

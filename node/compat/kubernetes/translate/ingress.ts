@@ -51,21 +51,29 @@ export const readIngress = remembered((object: KubeObject): ReadIngress => {
   const otherClass = `is ${kind}, so no request is routed: leave it out, or name one of ${servedClasses.join(', ')}`
   if (!servedClasses.includes(kind))
     return { ...nothing, leftOut: [{ path: 'spec.ingressClassName', message: otherClass }] }
-  const manner = readAnnotations(metadata.annotations ?? {})
+  const manner = readAnnotations(metadata.annotations ?? {}, metadata.namespace ?? 'default')
+  // Another Ingress could serve a restricted path that has no route.
+  const isRestricted = manner.route.access !== undefined
   const paths = pathsOf(spec)
   const tooMany = {
     path: 'spec.rules',
     message: `must have at most ${pathsMax} paths: split the Ingress`,
   }
-  const refusals = [...manner.refusals, ...(paths.length > pathsMax ? [tooMany] : [])]
+  const refusals = [
+    ...manner.refusals,
+    ...(isRestricted ? manner.obstacles : []),
+    ...(paths.length > pathsMax ? [tooMany] : []),
+  ]
   if (refusals.length + manner.obstacles.length > 0)
     return { ...nothing, refusals, leftOut: manner.obstacles }
   const read = paths.map((path) => readPath(path, object, manner))
   const routes = read.filter((each) => 'route' in each)
+  const leftOut = read.filter((each) => 'message' in each)
+  if (isRestricted && leftOut.length > 0) return { ...nothing, refusals: leftOut }
   return {
     routes,
     refusals,
-    leftOut: read.filter((each) => 'message' in each),
+    leftOut,
     ignored: manner.ignored,
     allowsHttp: manner.allowHttp,
   }

@@ -14,8 +14,11 @@ export interface Exchange {
   readonly authority: string
   readonly headers: Headers
   readonly body: Readable | undefined
-  readonly client: string
-  readonly isSecure: boolean
+  /** The router replaces these two with what a trusted proxy says. */
+  client: string
+  isSecure: boolean
+  /** Headers that authentication has set or removed for the instance. */
+  replaced?: Headers
   /** The connection of a client that asks for a WebSocket. */
   readonly upgraded: Duplex | undefined
   /** Throws if the headers cannot be sent. With `isEnd` there is no body. */
@@ -38,8 +41,8 @@ export class Http1Exchange implements Exchange {
   readonly authority: string
   readonly headers: Headers
   readonly body: Readable | undefined
-  readonly client: string
-  readonly isSecure: boolean
+  client: string
+  isSecure: boolean
   readonly upgraded: Duplex | undefined
   readonly #response: ServerResponse
   #isBegun = false
@@ -113,8 +116,8 @@ export class Http2Exchange implements Exchange {
   readonly authority: string
   readonly headers: Headers
   readonly body: Readable | undefined
-  readonly client: string
-  readonly isSecure: boolean
+  client: string
+  isSecure: boolean
   readonly upgraded = undefined
   readonly #stream: ServerHttp2Stream
   #trailers: Headers = {}

@@ -25,13 +25,23 @@ function namesIn(list: string): Set<string> {
 }
 
 /** The host is not among them, since each version of HTTP has its own name for that. */
-export function headersForInstance(exchange: Exchange, rule: Rule): Headers {
+export function forwardedHeaders(exchange: Exchange): Headers {
   const headers = passedOn(exchange.headers, believed)
   headers['x-forwarded-for'] = exchange.client
   headers['x-real-ip'] = exchange.client
   headers['x-forwarded-host'] = exchange.authority
   headers['x-forwarded-proto'] = exchange.isSecure ? 'https' : 'http'
+  return headers
+}
+
+export function headersForInstance(exchange: Exchange, rule: Rule): Headers {
+  const headers = forwardedHeaders(exchange)
   if (rule.stripsPath) headers['x-forwarded-prefix'] = rule.path
+  for (const name in exchange.replaced) {
+    for (const own in headers)
+      if (own.replaceAll('_', '-') === name.replaceAll('_', '-')) delete headers[own]
+    if (exchange.replaced[name] !== undefined) headers[name] = exchange.replaced[name]
+  }
   return headers
 }
 

@@ -1,13 +1,16 @@
 /** Decides what happens to each request, and watches those that are under way. */
+
 import { remembered } from '../../../../protocol/base/remembered.ts'
 import type { Meters } from '../../autoscale/traffic/meters.ts'
 import { keyOf } from '../../discovery/balancer.ts'
 import { type IsLost, SilenceWatch } from '../../discovery/silence.ts'
 import type { Instance } from '../../discovery/table.ts'
 import { ingressLimits } from '../table/limits.ts'
-import { dotSegment, findRule, hostIn } from '../table/match.ts'
+import { dotSegment, evadesGuard, findRule, hostIn } from '../table/match.ts'
 import type { RoutingTable, Rule } from '../table/table.ts'
-import type { Exchange } from './exchange.ts'
+import { Access } from './access/access.ts'
+import { seeThroughProxies } from './access/addresses.ts'
+import type { Exchange, Headers } from './exchange.ts'
 import { Instances } from './instances.ts'
 import { Passage, type Surroundings } from './passage.ts'
 import { answer, type Refusal, refuse } from './refusals.ts'
@@ -18,6 +21,7 @@ export interface RouterInit {
   /** Gets a line of JSON for each request that has ended. */
   readonly log?: ((line: string) => void) | undefined
   readonly meters?: Meters
+  readonly trustedProxies?: readonly string[] | undefined
 }
 
 type Outcome = Pick<Passage, 'status'> &
@@ -32,6 +36,7 @@ const placeOfRule = remembered(({ host, path }: Rule) => host + path)
 
 export class Router implements Surroundings {
   readonly instances = new Instances()
+  readonly access = new Access()
   readonly #init: RouterInit
   /**
    * It is no set, because a set replaces its table often, and the old tables keep requests that have ended from being
@@ -42,6 +47,7 @@ export class Router implements Surroundings {
   readonly #loads = new Map<string, number>()
   #table: RoutingTable | undefined
   #byHost = new Map<string, Rule[]>()
+  #guardedHosts = new Set<string>()
   #thumbprint = ''
   #acmeHosts = new Set<string>()
   readonly #silence = new SilenceWatch({
@@ -60,12 +66,14 @@ export class Router implements Surroundings {
     this.#thumbprint = thumbprint
     this.#table = table
     this.#byHost = Map.groupBy(table.rules, ({ host }) => host)
+    this.#guardedHosts = new Set(table.rules.flatMap(({ host, guards }) => (guards ? host : [])))
     this.#acmeHosts = new Set(table.secureHosts.flatMap(({ host, isAcme }) => (isAcme ? host : [])))
     this.#silence.update(table)
     this.#follow()
   }
 
   serve(exchange: Exchange): void {
+    if (this.#init.trustedProxies) seeThroughProxies(exchange, this.#init.trustedProxies)
     const { authority, url, isSecure } = exchange
     const [host, path] = [hostIn(authority), pathIn(url)]
     if (!properAuthority.test(authority) || path[0] !== '/' || dotSegment.test(path))
@@ -76,7 +84,24 @@ export class Router implements Surroundings {
     const rule = findRule(this.#byHost, host, path)
     if (rule === undefined) this.#refuse(exchange, 'no-route')
     else if (rule.needsTls && !isSecure) this.#redirect(exchange, host)
-    else this.#pass(exchange, rule)
+    else if (!this.#guardedHosts.has(rule.host)) this.#pass(exchange, rule)
+    else if (evadesGuard(this.#byHost.get(rule.host)!, rule, path))
+      this.#refuse(exchange, 'ambiguous-path')
+    else this.#admit(exchange, rule).catch(() => exchange.abort())
+  }
+
+  async #admit(exchange: Exchange, rule: Rule): Promise<void> {
+    if (rule.guards === undefined) return this.#pass(exchange, rule)
+    let hasLeft = false
+    exchange.onClose(() => {
+      hasLeft = true
+    })
+    const denial = await this.access.check(exchange, rule.host, rule.guards)
+    if (hasLeft) return
+    if (denial === undefined) return this.#pass(exchange, this.present(rule) ?? rule)
+    if ('refusal' in denial) return this.#refuse(exchange, denial.refusal, denial.headers)
+    exchange.body?.resume()
+    this.#note(exchange, { status: answer(exchange, denial.status, denial.body, denial.headers) })
   }
 
   present({ host, path, isExact }: Rule): Rule | undefined {
@@ -132,9 +157,9 @@ export class Router implements Surroundings {
     this.#note(exchange, { status: answer(exchange, 308, '', { location }) })
   }
 
-  #refuse(exchange: Exchange, problem: Refusal): void {
+  #refuse(exchange: Exchange, problem: Refusal, headers?: Headers): void {
     exchange.body?.resume()
-    this.#note(exchange, { status: refuse(exchange, problem), problem })
+    this.#note(exchange, { status: refuse(exchange, problem, headers), problem })
   }
 
   /** The query is left out, since it often has a secret in it. */

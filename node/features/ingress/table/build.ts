@@ -1,4 +1,5 @@
 /** Makes the routing table of what is offered. The same offers give the same table on every agent, in any order. */
+
 import { compareText } from '../../../../protocol/base/id.ts'
 import { durationMs } from '../../../../protocol/records/job/duration.ts'
 import { folderOf } from '../../../../protocol/records/job/job-id.ts'
@@ -6,8 +7,9 @@ import { type Claim, Owners } from '../../../../protocol/routing/claims.ts'
 import { pathOf } from '../../../../protocol/routing/wish.ts'
 import { meteredOf } from '../../autoscale/traffic/metered.ts'
 import { isCallable, toInstance } from '../../discovery/read-table.ts'
+import { guardsOf } from './guards.ts'
 import { forHost } from './match.ts'
-import { mayWake, type Offer } from './offer.ts'
+import { mayWake, type Offer, type Services } from './offer.ts'
 import type { RoutingTable, Rule, SecureHost, Stream, Target } from './table.ts'
 
 export interface Built extends Pick<RoutingTable, 'rules' | 'streams' | 'secureHosts'> {
@@ -20,7 +22,11 @@ export function ownersOf(offers: readonly Offer[], reservations: readonly Claim[
   return new Owners([...claims, ...reservations])
 }
 
-export function buildTable(offers: readonly Offer[], reservations: readonly Claim[] = []): Built {
+export function buildTable(
+  offers: readonly Offer[],
+  reservations: readonly Claim[] = [],
+  services: Services = new Map(),
+): Built {
   const owners = ownersOf(offers, reservations)
   const allowed = offers
     .filter(({ name, place }) => owners.allows(folderOf(name), place))
@@ -39,11 +45,21 @@ export function buildTable(offers: readonly Offer[], reservations: readonly Clai
     meteredOf(
       sharesIn(group, (offer) => isServed(offer) || mayWake(offer) || !group.some(isServed)),
     )
+  const accessOf = (group: readonly Offer[]): Pick<Rule, 'guards'> => {
+    const guards = guardsOf(group, allowed, services)
+    return guards.length > 0 ? { guards } : {}
+  }
   const isStream = ([first]: readonly Offer[]) => first!.route.port !== undefined
   return {
     rules: groups
       .filter((group) => !isStream(group))
-      .map((group): Rule => ({ ...toRule(group[0]!, targetsOf(group)), ...meterOf(group) }))
+      .map(
+        (group): Rule => ({
+          ...toRule(group[0]!, targetsOf(group)),
+          ...meterOf(group),
+          ...accessOf(group),
+        }),
+      )
       .concat(
         exposed(reservations, allowed, owners).map((place) => toRule({ place, route: {} }, [])),
       )

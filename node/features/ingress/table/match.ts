@@ -19,6 +19,22 @@ export function findRule<R extends Rule>(
   return forHost(byHost, host)?.find((rule) => fits(rule, path))
 }
 
+/** An instance may read `//admin`, `/%61dmin` or `/Admin;x` as `/admin`, which another rule restricts. */
+export function evadesGuard(rules: readonly Rule[], chosen: Rule, path: string): boolean {
+  const guarded = rules.slice(0, rules.indexOf(chosen)).filter(({ guards }) => guards)
+  if (guarded.length === 0) return false
+  const plain = plainPath(path)
+  return guarded.some((rule) => fits({ ...rule, path: plainPath(rule.path) }, plain))
+}
+
+function plainPath(path: string): string {
+  const decoded = path.replace(/%([\da-f]{2})/gi, (_, hex) =>
+    String.fromCharCode(Number.parseInt(hex, 16)),
+  )
+  const segments = decoded.split('#', 1)[0]!.toLowerCase().split(/[/\\]/)
+  return `/${segments.flatMap((segment) => segment.split(';', 1)[0] || []).join('/')}`
+}
+
 function fits({ path: own, isExact }: Rule, path: string): boolean {
   if (isExact || path === own) return path === own
   return own === '/' || (path.startsWith(own) && path[own.length] === '/')

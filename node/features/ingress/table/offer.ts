@@ -3,6 +3,8 @@ import type { Stamp } from '../../../../protocol/base/id.ts'
 import type { EndpointView, ServiceView } from '../../../../protocol/contract/service.ts'
 import type { RouteSpec } from '../../../../protocol/records/job/service.ts'
 
+export type Services = Pick<ReadonlyMap<string, ServiceView>, 'get'>
+
 export interface Origin {
   readonly kind: 'job' | 'ingress'
   /** With its folder, such as `shop/web`. */

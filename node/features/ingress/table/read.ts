@@ -12,14 +12,13 @@ import { askedBy } from '../../../../protocol/routing/wishes.ts'
 import type { Backend } from '../../../api/backend.ts'
 import { readNodes } from '../../discovery/read-table.ts'
 import { buildTable } from './build.ts'
-import { isOffer, type Offer, type Refused } from './offer.ts'
+import { isOffer, type Offer, type Refused, type Services } from './offer.ts'
 import type { RoutingTable } from './table.ts'
 
 type View = Pick<
   ClusterView,
   'self' | 'blockOf' | 'time' | 'nodes' | 'service' | 'index' | 'specs' | 'record' | 'reservations'
 >
-export type Services = Pick<ReadonlyMap<string, ServiceView>, 'get'>
 
 /** Returns the routes that do not come from jobs, such as those of Kubernetes Ingress objects. */
 export type OtherOffers = (services: Services) => (Offer | Refused)[]
@@ -39,7 +38,9 @@ export function readOffers(view: View, otherOffers: OtherOffers): (Offer | Refus
 
 export function readRoutingTable(view: View, otherOffers: OtherOffers): RoutingTable {
   const offers = readOffers(view, otherOffers).filter(isOffer)
-  const { shares: _, ...table } = buildTable(offers, view.reservations())
+  const { shares: _, ...table } = buildTable(offers, view.reservations(), {
+    get: (name) => view.service(name),
+  })
   return { self: view.self, nodes: readNodes(view), ...table }
 }
 

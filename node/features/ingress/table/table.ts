@@ -1,4 +1,5 @@
 /** The routing table: all that a proxy has to know of the cluster. It is plain data, and has no secret in it. */
+import type { RouteAccess } from '../../../../protocol/records/job/route-access.ts'
 import type { Metered } from '../../autoscale/traffic/metered.ts'
 import { keyOf } from '../../discovery/balancer.ts'
 import type { Instance, NameTable } from '../../discovery/table.ts'
@@ -23,10 +24,24 @@ export interface Rule {
   readonly maxBodyBytes?: number | undefined
   /** Requests without TLS are redirected. */
   readonly needsTls: boolean
+  /** A request has to pass all of them. Left out if there are none. */
+  readonly guards?: readonly Guard[]
   /** Only those are here that have healthy instances and a share. */
   readonly targets: readonly Target[]
   /** It is set if the count of a job follows these requests. */
   readonly metered?: Metered
+}
+
+export interface Guard extends RouteAccess {
+  readonly authenticator?: Authenticator
+}
+
+/** Where the URL of `forwardAuth` leads. */
+export interface Authenticator {
+  /** Undefined stands for that of the request. */
+  readonly host: string | undefined
+  readonly path: string
+  readonly instances: readonly Instance[]
 }
 
 /** The healthy instances that one route leads to. */

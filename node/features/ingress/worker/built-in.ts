@@ -12,13 +12,19 @@ export class BuiltIn implements Engine {
   #certificates: Certificates | undefined
 
   constructor(options: WorkerOptions, log: (lines: string) => void, meters: Meters) {
-    const { https, logs } = options
+    const { https, logs, trustedProxies } = options
     this.#options = options
-    this.#router = new Router({ tlsPort: https?.port ?? 443, log: logs ? log : undefined, meters })
+    this.#router = new Router({
+      tlsPort: https?.port ?? 443,
+      log: logs ? log : undefined,
+      meters,
+      trustedProxies,
+    })
   }
 
-  async update({ table, certificates, thumbprint }: Required<ToWorker>): Promise<string[]> {
+  async update({ table, users, certificates, thumbprint }: Required<ToWorker>): Promise<string[]> {
     const isFirst = this.#certificates === undefined
+    this.#router.access.users = users
     this.#router.update(table, thumbprint)
     if (certificates !== this.#certificates) this.#front.setCertificates(certificates)
     this.#certificates = certificates

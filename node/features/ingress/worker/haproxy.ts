@@ -115,7 +115,11 @@ export class Haproxy implements Engine {
   }
 
   /** Rejects with what HAProxy has said, if it does not start. */
-  async #start({ table, certificates, thumbprint }: Required<ToWorker>): Promise<void> {
+  async #start({
+    table,
+    certificates,
+    thumbprint,
+  }: Omit<Required<ToWorker>, 'users'>): Promise<void> {
     const { http, https, logs } = this.#options
     const keys = this.#file('certificates')
     const running: Running = {

@@ -3,6 +3,7 @@
 import { proxyGroup } from '../../../base/proxied.ts'
 import type { HostPort } from '../../../cluster/network/wire/address.ts'
 import type { Traffic } from '../../autoscale/traffic/meters.ts'
+import type { Users } from '../proxy/access/access.ts'
 import type { Certificates } from '../proxy/front.ts'
 import type { RoutingTable } from '../table/table.ts'
 
@@ -13,12 +14,14 @@ export interface WorkerOptions {
   readonly http?: HostPort | undefined
   readonly https?: HostPort | undefined
   readonly logs: boolean
+  readonly trustedProxies?: readonly string[] | undefined
   /** If HAProxy is to serve HTTP, this is a directory in memory for its files. */
   readonly haproxy?: string | undefined
 }
 
 export interface ToWorker {
   readonly table: RoutingTable
+  readonly users: Users
   /** They are left out while they are the same. */
   readonly certificates?: Certificates
   /** It names the cluster's account at an authority of ACME, and is empty if there is none. */

@@ -282,7 +282,8 @@ table('an Ingress gives routes, or says why it does not', () => {
     [['a', { path: '/[0-9]+' }], /its path must be/],
     [['a', {}, { 'rewrite-target': '/other' }], /only strip a path/],
     [['a', {}, {}, { ingressClassName: 'internal' }], /is internal/],
-    [['a', {}, { 'whitelist-source-range': '10.0.0.0/8' }], /restrict access/],
+    [['a', {}, { 'denylist-source-range': '10.0.0.0/8' }], /restrict access/],
+    [['a', {}, { 'auth-type': 'basic', 'auth-secret': 'bank/users' }], /restrict access/],
   ]
   for (const [given, expected] of cases) {
     const { routes, refusals, leftOut } = readIngress(ingress(...given))
