@@ -186,7 +186,7 @@ export function allocationRoutes(backend: Backend): Route[] {
     route({
       method: 'POST',
       path: '/v1/allocations/:id/stop',
-      need: { role: 'submit', subject: 'allocation' },
+      need: { role: 'deploy', subject: 'allocation' },
       summary: 'Stop an allocation. Its instance is rescheduled',
       query: { kill: flag('Kill its tasks immediately, ignoring `stopGrace`.') },
       answers: { 200: { shape: writtenShape }, ...notFound },

@@ -84,7 +84,7 @@ export function batchRoutes(backend: Backend): Route[] {
     route({
       method: 'POST',
       path: '/v1/jobs/:id/dispatch',
-      need: { role: 'submit', subject: 'name' },
+      need: { role: 'deploy', subject: 'name' },
       summary: 'Start a run of a scheduled or parameterized job. The run is a job of its own',
       query: copies,
       body: { name: 'Dispatch', schema: dispatchSchema },
@@ -108,7 +108,7 @@ export function batchRoutes(backend: Backend): Route[] {
     route({
       method: 'POST',
       path: '/v1/jobs/:id/cancel',
-      need: { role: 'submit', subject: 'name' },
+      need: { role: 'deploy', subject: 'name' },
       summary: 'Cancel a batch job, and keep its results and logs',
       query: quorumWrite,
       headers: ifMatch,

@@ -90,7 +90,7 @@ export function deploymentRoutes(backend: Backend): Route[] {
       route({
         method: 'POST',
         path: `/v1/jobs/:id/${verb}`,
-        need: { role: 'submit', subject: 'name' },
+        need: { role: 'deploy', subject: 'name' },
         summary,
         query: quorumWrite,
         headers: ifMatch,
@@ -109,7 +109,7 @@ export function deploymentRoutes(backend: Backend): Route[] {
     route({
       method: 'POST',
       path: '/v1/jobs/:id/rollback',
-      need: { role: 'submit', subject: 'rollback' },
+      need: { role: 'deploy', subject: 'rollback' },
       summary: 'Roll back to an earlier version, and keep the current count',
       query: quorumWrite,
       headers: ifMatch,

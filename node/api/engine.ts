@@ -54,7 +54,7 @@ export function engineRoutes(backend: Backend): Route[] {
     route({
       method: 'POST',
       path: '/v1/nodes/:id/images',
-      need: { role: 'submit', subject: 'shared' },
+      need: { role: 'deploy', subject: 'shared' },
       summary: 'Inspect an image, for example for its exposed ports',
       query: { image: name('Its name.'), pull: flag('Pull it if the node does not have it.') },
       answers: { 200: { shape: imageShape }, ...problems },

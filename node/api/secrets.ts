@@ -130,7 +130,7 @@ export function secretRoutes(backend: Backend): Route[] {
     route({
       method: 'PUT',
       path: '/v1/secrets/:name',
-      need: { role: 'submit', subject: 'name' },
+      need: { role: 'deploy', subject: 'name' },
       summary: 'Set a secret. Running tasks keep the value that they started with',
       query: {
         ...quorumWrite,

@@ -34,7 +34,7 @@ export function submitRoutes(backend: Backend): Route[] {
     route({
       method: 'POST',
       path: '/v1/jobs',
-      need: { role: 'submit', subject: 'spec' },
+      need: { role: 'deploy', subject: 'spec' },
       summary: 'Submit a job. A different job with the same id is a 409, unless ?upsert=true',
       query: {
         ...quorumWrite,
@@ -53,7 +53,7 @@ export function submitRoutes(backend: Backend): Route[] {
     route({
       method: 'PUT',
       path: '/v1/jobs/:id',
-      need: { role: 'submit', subject: 'spec' },
+      need: { role: 'deploy', subject: 'spec' },
       summary: 'Replace a job. With If-Match, only that version is replaced',
       query: { ...quorumWrite, ...optionValues },
       headers: { ...ifMatch, ...ifNoneMatch },
@@ -75,7 +75,7 @@ function changingRoutes(backend: Backend): Route[] {
     route({
       method: 'DELETE',
       path: '/v1/jobs/:id',
-      need: { role: 'submit', subject: 'name' },
+      need: { role: 'deploy', subject: 'name' },
       summary: 'Delete a job and stop its instances',
       query: quorumWrite,
       headers: ifMatch,
@@ -94,7 +94,7 @@ function changingRoutes(backend: Backend): Route[] {
     route({
       method: 'POST',
       path: '/v1/jobs/:id/scale',
-      need: { role: 'submit', subject: 'name' },
+      need: { role: 'deploy', subject: 'name' },
       summary: 'Set the number of instances of a job',
       query: quorumWrite,
       headers: ifMatch,

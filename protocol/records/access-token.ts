@@ -18,7 +18,7 @@ import {
 import { jobIdSchema } from './job/job-id.ts'
 
 /** Each role may do all that the ones before it may. `none` has only what the bindings of Kubernetes give. */
-export const accessRoles = ['none', 'read', 'submit', 'operate', 'admin'] as const
+export const accessRoles = ['none', 'read', 'deploy', 'submit', 'operate', 'admin'] as const
 export type AccessRole = (typeof accessRoles)[number]
 
 /** Names go into the header of a request between agents: 64 groups of 128 characters are half of its 16 KiB. */

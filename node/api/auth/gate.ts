@@ -40,9 +40,10 @@ import {
   type TokenSources,
   unauthorized,
 } from './identify.ts'
+import { requireDeployable } from './job-reach.ts'
 import { OpenRequests } from './open-requests.ts'
 import { Buckets, Guesses } from './rates.ts'
-import { type Asked, attemptedBy, jobOf, namesOf, requireSubject } from './subjects.ts'
+import { type Asked, attemptedBy, jobOf, jobsOf, namesOf, requireSubject } from './subjects.ts'
 
 /** What a route says of who may use it. */
 export interface Access {
@@ -157,6 +158,8 @@ export class Gate {
     if (lacksRole && !(await this.#options.mayReadMetrics?.(caller))) requireRole(caller, need.role)
     try {
       requireSubject(caller, need.subject, asked, view)
+      if (caller.role === 'deploy' && need.role === 'deploy')
+        for (const job of jobsOf(need.subject, asked, view)) requireDeployable(caller, view, job)
     } catch (error) {
       noteSubjects(request, attemptedBy(caller, need.subject, asked, view))
       throw error

@@ -5,14 +5,14 @@
 
 import type { Issue } from '../../../protocol/base/schema.ts'
 import { usualNodePorts } from '../../../protocol/commands/node-ports.ts'
-import type { AllocationView } from '../../../protocol/contract/view.ts'
+import type { AllocationView, ClusterView } from '../../../protocol/contract/view.ts'
 import { secretsOf, variablesOf } from '../../../protocol/placement/job/documents.ts'
 import type { Grant } from '../../../protocol/records/access-token.ts'
 import { passwordsOf, sourcesOf } from '../../../protocol/records/job/autoscale.ts'
 import { awaitedBy } from '../../../protocol/records/job/dependencies.ts'
 import type { DockerSpec } from '../../../protocol/records/job/docker.ts'
 import type { JobSpec } from '../../../protocol/records/job/job.ts'
-import { folderOf } from '../../../protocol/records/job/job-id.ts'
+import { folderOf, jobOfRun } from '../../../protocol/records/job/job-id.ts'
 import { bundlesOf } from '../../../protocol/records/job/mount.ts'
 import { secretsOfRoutes } from '../../../protocol/records/job/service.ts'
 import { RequestProblem } from '../../http/problem.ts'
@@ -108,6 +108,23 @@ export function foreignTo(grant: Grant, spec: JobSpec) {
   return namedBy(spec).filter(({ name }) => !covers(grant, name))
 }
 
+/** The role `deploy` exists only in clusters without older agents, so it may use the images that it has built. */
+function deniedHostFields({ role, hostAccess }: Grant, spec: JobSpec): string[] {
+  if (hostAccess) return []
+  const all = [...hostFieldsOf(spec), ...askedUrls(spec)]
+  return role === 'deploy' ? all.filter((path) => !path.endsWith('.docker.archive')) : all
+}
+
+/** Otherwise it could stop a database of a package, or replace it with a container that has its volume. */
+export function requireDeployable(grant: Grant, view: ClusterView, name: string): void {
+  const id = jobOfRun(name)
+  const spec = view.specs(id)?.spec ?? view.stoppedJob(id)?.spec
+  if (spec === undefined && view.volumes(id).some(({ state }) => state !== 'deleted'))
+    throw forbidden(`an earlier job ${id} has left volumes, so this needs the role submit`)
+  if (spec !== undefined && deniedHostFields(grant, spec).length > 0)
+    throw forbidden(`${id} has access to its host, so the role deploy may not change it`)
+}
+
 /** Throws a problem that names each field which the grant does not allow. */
 export function requireJobAllowed(grant: Grant, spec: JobSpec): void {
   requireCovered(grant, spec.id)
@@ -116,7 +133,7 @@ export function requireJobAllowed(grant: Grant, spec: JobSpec): void {
       path,
       message: `may not name ${what}, because the token is for ${foldersText(grant)}`,
     })),
-    ...(grant.hostAccess ? [] : [...hostFieldsOf(spec), ...askedUrls(spec)]).map((path) => ({
+    ...deniedHostFields(grant, spec).map((path) => ({
       path,
       message: 'gives access to the host, which needs a token created with --host-access',
     })),

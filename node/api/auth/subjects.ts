@@ -48,6 +48,12 @@ export function namesOf(subject: Subject, asked: Asked, view: ClusterView): stri
   return finders[subject](asked, view).filter((name) => typeof name === 'string')
 }
 
+/** Returns only the jobs. In a path, secrets and variables have a `name`, and jobs an `id`. */
+export function jobsOf(subject: Subject, asked: Asked, view: ClusterView): string[] {
+  const isOther = subject === 'changes' || (subject === 'name' && asked.params.id === undefined)
+  return isOther ? [] : namesOf(subject, asked, view)
+}
+
 /** Returns what a refused request is about, and what its job names in the folders of others. */
 export function attemptedBy(
   grant: Grant,

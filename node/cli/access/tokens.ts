@@ -35,7 +35,8 @@ Without --role it prints the cluster's own token, which allows everything and ne
 
   none      may do only what Kubernetes role bindings grant to its --name and --group
   read      sees jobs, instances, logs, events and variables
-  submit    also runs, changes and stops jobs, sets secrets and variables, and deletes volumes
+  deploy    also builds, runs, changes and stops jobs, and sets secrets and variables
+  submit    also deletes volumes and secrets, and writes through the compatibility APIs
   operate   also has exec, cp and the contents of volumes; for the whole cluster also drain and cordon
   admin     also creates and revokes tokens; for the whole cluster it may do everything`
 

@@ -7,7 +7,7 @@ import type { Job } from '../../api/jobs.ts'
 import type { Secret } from '../../api/secrets.ts'
 import type { Volume } from '../../api/volumes.ts'
 import type { Client } from '../../client/client.ts'
-import { CommandFailure } from '../../client/failure.ts'
+import { CommandFailure, ignoreStatus } from '../../client/failure.ts'
 import { projectName } from '../../compat/compose/project/project.ts'
 import { folderOfProject, jobOfService, ownFolder, stackLabel } from '../../compat/compose/stack.ts'
 import { type CommonOptions, print, talking } from '../command.ts'
@@ -136,10 +136,10 @@ async function deleteVolumes(client: Client, own: readonly Volume[], shared: Rem
   }
 }
 
-/** The next `up` sets them again from their files. */
+/** The next `up` sets them again from their files. The role `deploy` has to leave them. */
 async function deleteSecrets(client: Client, stack: Target): Promise<void> {
   for (const { name, jobs } of await client.list<Secret>('/v1/secrets', {
     folder: ownFolder(stack),
   }))
-    if (jobs.length === 0) await client.delete(secretPath(name))
+    if (jobs.length === 0) await client.delete(secretPath(name)).catch(ignoreStatus(403))
 }

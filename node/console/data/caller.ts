@@ -5,7 +5,14 @@ import { ask } from './client.ts'
 import { live } from './live.ts'
 
 /** The list of the protocol would bring its schemas into the page. */
-export const accessRoles: readonly AccessRole[] = ['none', 'read', 'submit', 'operate', 'admin']
+export const accessRoles: readonly AccessRole[] = [
+  'none',
+  'read',
+  'deploy',
+  'submit',
+  'operate',
+  'admin',
+]
 
 export const caller = live(() => ask<ShownCaller>('/v1/whoami'), { everyMs: 60_000 })
 

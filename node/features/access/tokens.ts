@@ -1,6 +1,7 @@
 /** These routes make, list and revoke access tokens. A token itself is told only once, to whoever makes it. */
 
 import { limits } from '../../../protocol/base/limits.ts'
+import { isPresent } from '../../../protocol/base/member-state.ts'
 import {
   boolean,
   type Infer,
@@ -154,6 +155,7 @@ interface Terms {
 }
 
 export async function issueToken(backend: Source, wanted: Grant, terms: Terms): Promise<NewToken> {
+  if (wanted.role === 'deploy') requireNoOlderAgent(backend)
   // An admin of the whole cluster can let machines join, so nothing would keep him from the nodes.
   const hostAccess = wanted.hostAccess || (wanted.role === 'admin' && wanted.folders === null)
   const { id, token, digest } = newAccessToken()
@@ -161,6 +163,20 @@ export async function issueToken(backend: Source, wanted: Grant, terms: Terms): 
   const fields = { id, digest, grant: { ...wanted, hostAccess }, ttlMs: durationMs(ttl), ...rest }
   toWritten(await backend.request({ type: 'create-access-token', ...fields }))
   return { ...toListed(findAccessToken(backend.view(), id)!), token }
+}
+
+function requireNoOlderAgent({ view }: Source): void {
+  const older = view()
+    .nodes()
+    .find(
+      ({ state, isMissing, body }) =>
+        (isPresent(state) || isMissing) && body && !body.hasCausalContext,
+    )
+  if (older !== undefined)
+    throw new RequestProblem(
+      'invalid',
+      `the agent of ${older.body!.name} does not know the role deploy: upgrade it first`,
+    )
 }
 
 /** Nobody gives more than he has. A token makes no admins, so a token has at most one other above it. */

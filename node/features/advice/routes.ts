@@ -99,7 +99,7 @@ function applyRoute(backend: Backend): Route {
   return route({
     method: 'POST',
     path: '/v1/jobs/:id/apply-advice',
-    need: { role: 'submit', subject: 'name' },
+    need: { role: 'deploy', subject: 'name' },
     summary: 'Set the CPU and memory of a job to its observed usage. No limit is lowered',
     answers: {
       200: { shape: appliedShape },

@@ -24,7 +24,7 @@ export function neededFilesRoute(files: Pick<TaskArtifacts, 'fetchAll'>): Route 
   return route({
     method: 'POST',
     path,
-    need: { role: 'submit', subject: 'shared' },
+    need: { role: 'deploy', subject: 'shared' },
     summary: 'Prefetch, verify and unpack the artifacts of a task on this node',
     body: neededShape,
     answers: { 200: { shape: fetchedShape }, ...problemAnswers(422, 502) },

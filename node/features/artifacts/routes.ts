@@ -51,7 +51,7 @@ export function artifactRoutes(artifacts: Artifacts): Route[] {
     route({
       method: 'PUT',
       path: '/v1/artifacts/:sha256',
-      need: { role: 'submit', subject: 'shared' },
+      need: { role: 'deploy', subject: 'shared' },
       summary: 'Upload an artifact. Tasks refer to it by its SHA-256',
       query: copies,
       upload: fileType,

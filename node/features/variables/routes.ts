@@ -107,7 +107,7 @@ function writingRoutes(backend: Backend): Route[] {
     route({
       method: 'POST',
       path: '/v1/variables',
-      need: { role: 'submit', subject: 'changes' },
+      need: { role: 'deploy', subject: 'changes' },
       summary: 'Set variables atomically; null deletes one',
       query: quorumWrite,
       body: changesShape,
@@ -121,7 +121,7 @@ function writingRoutes(backend: Backend): Route[] {
     route({
       method: 'PUT',
       path: '/v1/variables/:name',
-      need: { role: 'submit', subject: 'name' },
+      need: { role: 'deploy', subject: 'name' },
       summary: 'Set one variable. With If-Match, only that version is replaced',
       query: quorumWrite,
       headers: { ...ifMatch, ...ifNoneMatch },
@@ -143,7 +143,7 @@ function writingRoutes(backend: Backend): Route[] {
     route({
       method: 'DELETE',
       path: '/v1/variables/:name',
-      need: { role: 'submit', subject: 'name' },
+      need: { role: 'deploy', subject: 'name' },
       summary: 'Delete one variable',
       query: quorumWrite,
       headers: ifMatch,
