@@ -1,4 +1,5 @@
 /** Services that one failure would hit hard: without checks, with one instance, or with most of them in one place. */
+import { runsAlone } from '../../../protocol/placement/job/strict.ts'
 import type { Allocation } from '../../api/allocations.ts'
 import type { Job } from '../../api/jobs.ts'
 import type { Node } from '../../api/nodes.ts'
@@ -30,8 +31,10 @@ function adviseOnChecks({ id, spec }: Job): Advice[] {
   ]
 }
 
-function adviseOnCount({ id, count, autoscale }: Job, nodes: readonly Node[]): Advice[] {
+function adviseOnCount({ id, count, autoscale, spec }: Job, nodes: readonly Node[]): Advice[] {
   if (count !== 1 || nodes.length < 2 || autoscale !== undefined) return []
+  // A second instance would be refused, or would serve other data.
+  if (spec.fixedCount !== undefined || runsAlone(spec)) return []
   return [
     {
       kind: 'one-instance',

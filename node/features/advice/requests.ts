@@ -1,9 +1,11 @@
 /** Tasks that ask for much more, or for less, than they use. */
+
 import { frameworkLabel } from '../../../protocol/frameworks/launch.ts'
+import { conditionOf } from '../../../protocol/records/condition.ts'
 import { limitsOf, type TaskSpec } from '../../../protocol/records/job/task.ts'
 import type { Job } from '../../api/jobs.ts'
 import type { Use } from '../../api/usage.ts'
-import type { Advice } from './advice.ts'
+import type { Advice, Observed } from './advice.ts'
 
 /** A job that has been watched for less time may just have had nothing to do. */
 const watchedMs = 60 * 60_000
@@ -34,18 +36,48 @@ interface Watched {
 }
 
 export function adviseOnRequests(
-  { jobs, uses }: { readonly jobs: readonly Asking[]; readonly uses: readonly Use[] },
+  {
+    jobs,
+    uses,
+    allocations,
+  }: Pick<Observed, 'uses' | 'allocations'> & { readonly jobs: readonly Asking[] },
   now: number,
 ): Advice[] {
   const byJob = Map.groupBy(uses, ({ job }) => job)
   return jobs.flatMap((job) =>
     job.spec.tasks.flatMap((task) => {
+      if (wasKilled(job, task, allocations)) return afterKill(job, task)
       const watched = watch(job, task, byJob.get(job.id) ?? [], now)
       return watched === undefined
         ? []
         : [...tooMuch(watched), ...tooLittle(watched), ...nearLimit(watched, task)]
     }),
   )
+}
+
+/** Only a kill at the present limit counts. */
+function wasKilled({ id }: Asking, task: TaskSpec, allocations: Observed['allocations']): boolean {
+  const { memory } = limitsOf(task)
+  return allocations.some(({ job, current, tasks = [] }) => {
+    const status = tasks.find(({ name }) => name === task.name)
+    if (job !== id || status === undefined || memory === 0) return false
+    if (status.cause?.code === 'out-of-memory' && status.cause.limit === memory) return true
+    return current && conditionOf(status, 'oom-kill') !== undefined
+  })
+}
+
+function afterKill({ id: job, spec }: Asking, task: TaskSpec): Advice[] {
+  if (spec.labels[frameworkLabel] !== undefined) return []
+  const { memory } = limitsOf(task)
+  const subject = { job, task: spec.tasks.length === 1 ? undefined : task.name }
+  return [
+    {
+      kind: 'asks-too-little',
+      say: `${subjectOf(subject)} was OOM-killed.`,
+      evidence: `It needed more than its limit of ${memory} MiB. How much more is not known.`,
+      ...toChange(subject, ['memory'], () => 2 * memory),
+    },
+  ]
 }
 
 function watch({ id, spec }: Asking, task: TaskSpec, uses: readonly Use[], now: number) {
@@ -138,7 +170,7 @@ function nearLimit(watched: Watched, task: TaskSpec): Advice[] {
 }
 
 function toChange(
-  { job, task }: Watched,
+  { job, task }: Pick<Watched, 'job' | 'task'>,
   which: readonly Resource[],
   amountOf: (resource: Resource) => number,
 ): Pick<Advice, 'job' | 'todo' | 'change'> {
@@ -151,7 +183,7 @@ function toChange(
   }
 }
 
-function subjectOf({ job, task }: Watched): string {
+function subjectOf({ job, task }: Pick<Watched, 'job' | 'task'>): string {
   return task === undefined ? job : `The task ${task} of ${job}`
 }
 

@@ -123,7 +123,8 @@ function applyRoute(backend: Backend): Route {
 /** Rejects if there is none, or if an instance may have used more than is known. */
 async function adviceOnUse(backend: Backend, job: JobView, signal: AbortSignal): Promise<Advice[]> {
   const view = backend.view()
-  const running = view.allocations({ job: job.id }).filter(({ state }) => state === 'running')
+  const all = view.allocations({ job: job.id })
+  const running = all.filter(({ state }) => state === 'running')
   const { items: uses, missing } = await usageOf(backend, running, view.time() - dayMs, signal)
   if (missing.length > 0)
     throw new RequestProblem(
@@ -131,7 +132,9 @@ async function adviceOnUse(backend: Backend, job: JobView, signal: AbortSignal):
       `${missing[0]!.node} does not report what ${job.id} uses there: try again later`,
     )
   const jobs = [{ id: job.id, spec: job.activeSpec }]
-  const advice = adviseOnRequests({ jobs, uses }, view.time())
+  const nameOf = nodeNames(view)
+  const allocations = all.map((each) => shownAllocation(each, view, nameOf))
+  const advice = adviseOnRequests({ jobs, uses, allocations }, view.time())
   if (advice.length > 0) return advice
   const detail = `${job.id} requests about what it uses, or none of its instances has run for an hour`
   throw new RequestProblem('invalid', detail)
@@ -151,14 +154,15 @@ async function observe(
   signal: AbortSignal,
 ): Promise<Observed> {
   const nameOf = nodeNames(view)
-  const running = (await allAllocations(view)).filter(({ state }) => state === 'running')
+  const all = await allAllocations(view)
+  const running = all.filter(({ state }) => state === 'running')
   const { items: uses } = await usageOf(backend, running, view.time() - dayMs, signal)
   return {
     nodes: view.nodes().map(toNode),
     jobs: await flatMapInSlices(view.jobIds(), (id) =>
       jobAsList(view, id).map((job) => toJob(job, nameOf)),
     ),
-    allocations: await flatMapInSlices(running, (each) => [shownAllocation(each, view, nameOf)]),
+    allocations: await flatMapInSlices(all, (each) => [shownAllocation(each, view, nameOf)]),
     uses,
     lapses: new Map(
       [...lapses.count(Date.now())].map(([member, count]) => [nameOf(member), count]),

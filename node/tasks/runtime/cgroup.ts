@@ -21,6 +21,8 @@ export class Cgroup {
   /** The directory of each file that was looked for. To look for a missing one takes as long as to read ten. */
   readonly #places = new Map<string, { readonly in: string } | 'nowhere'>()
   #cores: string | undefined
+  #highWater = 0
+  #peakBytes = 0
 
   constructor(directories: readonly string[]) {
     this.directories = directories
@@ -105,6 +107,20 @@ export class Cgroup {
     return { cpuSeconds, memory: Math.ceil(this.#memoryBytes() / bytesPerMib) }
   }
 
+  /**
+   * The most MiB that it has used, also between two readings. The kernel's high-water mark includes the page cache, so
+   * the cache is subtracted when the mark has risen.
+   */
+  peakMemory(): number {
+    const highWater = Number(
+      this.#find('memory.peak') ?? this.#find('memory.max_usage_in_bytes') ?? 0,
+    )
+    if (highWater > this.#highWater)
+      this.#peakBytes = Math.max(this.#peakBytes, highWater - this.#cacheBytes())
+    this.#highWater = highWater
+    return Math.ceil(this.#peakBytes / bytesPerMib)
+  }
+
   #cpuSeconds(): number | undefined {
     const microseconds = this.#count('cpu.stat', 'usage_usec')
     if (microseconds !== undefined) return microseconds / 1e6
@@ -115,10 +131,15 @@ export class Cgroup {
   /** Does not count the part of the page cache that the kernel would give up at once. */
   #memoryBytes(): number {
     const used = this.#find('memory.current') ?? this.#find('memory.usage_in_bytes') ?? 0
-    const cache =
+    return Math.max(0, Number(used) - this.#cacheBytes())
+  }
+
+  #cacheBytes(): number {
+    return (
       this.#count('memory.stat', 'total_inactive_file') ??
-      this.#count('memory.stat', 'inactive_file')
-    return Math.max(0, Number(used) - (cache ?? 0))
+      this.#count('memory.stat', 'inactive_file') ??
+      0
+    )
   }
 
   async remove(): Promise<void> {

@@ -366,6 +366,8 @@ export interface TaskStats {
   readonly cpu: number
   /** MiB. */
   readonly memory: number
+  /** The most MiB since its start, or 0 where the kernel does not tell. */
+  readonly peakMemory?: number
 }
 
 /** Called once for each task that ends, by itself or by a stop. */

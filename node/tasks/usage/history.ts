@@ -20,7 +20,10 @@ export interface Course {
 }
 
 /** `key` names the task. */
-export type KeyedSample = Omit<Sample, 'at'> & { readonly key: string }
+export type KeyedSample = Omit<Sample, 'at'> & {
+  readonly key: string
+  readonly peakMemory?: number
+}
 
 const { samples: capacity, tasks: tasksMax, intervalMs, steps: stepsMax } = usageLimits
 
@@ -29,6 +32,7 @@ export class UsageHistory {
   readonly #tasks = new Uint32Array(capacity)
   readonly #cpu = new Uint32Array(capacity)
   readonly #memory = new Uint32Array(capacity)
+  readonly #peakMemory = new Uint32Array(capacity)
   /** The number of each task in the ring. Who was sampled last stands last. Numbers are never used again. */
   readonly #numbers = new Map<string, number>()
   #lastNumber = 0
@@ -36,12 +40,13 @@ export class UsageHistory {
 
   add(at: number, samples: readonly KeyedSample[]): void {
     const seconds = Math.floor(at / 1000)
-    for (const { key, cpu, memory } of samples.slice(0, tasksMax)) {
+    for (const { key, cpu, memory, peakMemory = 0 } of samples.slice(0, tasksMax)) {
       const row = this.#written++ % capacity
       this.#seconds[row] = seconds
       this.#tasks[row] = this.#numberOf(key)
       this.#cpu[row] = cpu
       this.#memory[row] = memory
+      this.#peakMemory[row] = Math.max(memory, peakMemory)
     }
     for (const key of this.#numbers.keys()) {
       if (this.#numbers.size <= tasksMax) break
@@ -81,7 +86,7 @@ export class UsageHistory {
       if (key === undefined || at < since) continue
       const known = peaks.get(key) ?? { at, cpu: 0, memory: 0 }
       const cpu = Math.max(known.cpu, this.#cpu[row]!)
-      peaks.set(key, { at: known.at, cpu, memory: Math.max(known.memory, this.#memory[row]!) })
+      peaks.set(key, { at: known.at, cpu, memory: Math.max(known.memory, this.#peakMemory[row]!) })
     }
     return peaks
   }

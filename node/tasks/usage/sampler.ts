@@ -36,7 +36,7 @@ export class UsageSampler {
     const uses = await readUsage(runningTasks(view()).slice(0, usageLimits.tasks), read)
     const samples = uses.flatMap(({ allocation, task, stats }) => {
       const key = taskKey({ allocation: allocation.id, task: task.name })
-      return stats === undefined ? [] : [{ key, cpu: stats.cpu, memory: stats.memory }]
+      return stats === undefined ? [] : [{ ...stats, key }]
     })
     this.#total = sumAmounts(samples)
     this.#history.add(view().time(), samples)

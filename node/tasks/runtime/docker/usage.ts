@@ -35,7 +35,11 @@ export class ContainerUsage {
 
   async measure(docker: Docker): Promise<TaskStats> {
     const usage = this.#cgroup.usage() ?? (await this.#ask(docker))
-    return { ...usage, cpu: this.#meter.read(usage.cpuSeconds) }
+    return {
+      ...usage,
+      cpu: this.#meter.read(usage.cpuSeconds),
+      peakMemory: this.#cgroup.peakMemory(),
+    }
   }
 
   async #ask(docker: Docker): Promise<Usage> {

@@ -27,7 +27,12 @@ export class ProcessUsage {
     const { cpuSeconds, memory } = this.#cgroup.usage() ?? measureTree(this.#pid)
     // The time of a child is missing from the sum if it has ended and its parent has, too.
     this.#cpuSeconds = Math.max(this.#cpuSeconds, cpuSeconds)
-    return { cpuSeconds: this.#cpuSeconds, cpu: this.#meter.read(this.#cpuSeconds), memory }
+    return {
+      cpuSeconds: this.#cpuSeconds,
+      cpu: this.#meter.read(this.#cpuSeconds),
+      memory,
+      peakMemory: this.#cgroup.peakMemory(),
+    }
   }
 }
 

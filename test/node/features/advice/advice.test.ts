@@ -133,4 +133,20 @@ advice('zones count for the spread where all nodes have one', () => {
   assert.match(adviseOnJobs(inOneZone)[0]!.todo, /label\.zone/)
 })
 
+advice('the first OOM kill at the present limit calls for more memory', () => {
+  const after = (limit: number) => {
+    const tasks = [{ name: 'main', cause: { code: 'out-of-memory', limit } }]
+    const allocations = [{ job: 'web', state: 'failed', tasks }]
+    return adviseOnRequests(observed({ allocations, uses: [] }), now).map(({ change }) => change)
+  }
+  assert.equal([after(1024), after(512)], [[{ memory: 2048 }], []])
+})
+
+advice('a job that cannot have a second instance is not told to scale', () => {
+  for (const fields of [{ singleton: true }, { fixedCount: 'it has one master' }]) {
+    const jobs = [jobWith({ count: 1, ...fields })]
+    assert.equal(adviseOnJobs(observed({ jobs, allocations: runningOn('n1') })), [])
+  }
+})
+
 advice.run()

@@ -57,6 +57,17 @@ skipIf(limits === 'none' && noLimits, test)(
   }),
 )
 
+skipIf(limits === 'none' && noLimits, test)(
+  'knows a peak of memory that no reading has seen',
+  withProcesses(async ({ runtime }) => {
+    const command = ['sh', '-c', 'head -c 40M /dev/zero | tail >/dev/null; exec sleep 600']
+    const { pid } = await runtime.start(processStart({ allocation: 'a', command }))
+    await until(() => readFileSync(`/proc/${pid}/comm`, 'utf8') === 'sleep\n', 'the peak is over')
+    const { memory, peakMemory } = await runtime.stats(main('a'))
+    assert.ok(memory < 20 && peakMemory >= 35, `${memory} and ${peakMemory} MiB`)
+  }),
+)
+
 test(
   'measures what a task uses',
   withProcesses(async ({ runtime }) => {
