@@ -1,5 +1,5 @@
 package: postgres
-version: 18.6-9
+version: 18.6-10
 description: PostgreSQL, with replicas that take over if you want them
 licence: PostgreSQL
 options:
@@ -15,13 +15,20 @@ options:
       fixed: "for more replicas, uninstall it and install it with the new number, which keeps its data. For fewer, load its `dump` into a new installation",
     }
   connections:
-    { type: integer, default: 100, min: 1, max: 10000, description: so many clients at a time }
+    { type: integer, default: 100, min: 1, max: 10000, description: the value of max_connections }
+  database:
+    {
+      type: text,
+      default: "",
+      pattern: "|(?!(postgres|patroni|public|none|template[01])$|pg_)[a-z][a-z0-9_]{0,62}",
+      description: "creates this database and its owner of the same name, who is no superuser",
+    }
 values:
   # 1, or 3 that vote.
   instances: { sum: [1, { least: [2, { sum: [replicas, replicas] }] }] }
   replicated: { whether: replicas }
 # The second one is only for the instances among themselves. It stays when the user's password changes.
-secrets: ["{package.name}-password", "{package.name}-replication"]
+secrets: ["{package.name}-password", "{package.name}-replication", "{package.name}-app-password"]
 jobs:
   - id: "{package.name}"
     fixedCount: the option replicas says how many servers it has
@@ -287,6 +294,7 @@ jobs:
           - path: start.sh
             text: |
               set -eu
+              rm -f database-ready
               # The program was built with the path of its time zones, which are here now. This copy of it is the task's own.
               at=$(grep -abo '/home/conda/[^[:cntrl:]]*/share/zoneinfo' bin/postgres | head -n 1)
               if [ "$at" ]; then
@@ -451,13 +459,37 @@ jobs:
               if [ "$STARLING_SLOT" -gt {package.replicas} ]; then echo 'this instance only votes'; exit 1; fi
               rm -rf "$VOLUME_DATA/.starling-backup" && mkdir -m 700 "$VOLUME_DATA/.starling-backup"
               PGTARGETSESSIONATTRS=primary exec bin/pg_basebackup -w -c fast --no-sync -D "$VOLUME_DATA/.starling-backup/data"
+          # After each start, the primary is ready only when it has the application's database and password.
           - path: healthy.sh
             text: |
-              [ "$STARLING_SLOT" -gt {package.replicas} ] || exec bin/pg_isready -h "$HOST" -p "$PORT_POSTGRES"
+              set -e
+              [ "$STARLING_SLOT" -le {package.replicas} ] || exit 0
+              export PGHOST=$HOST PGPORT=$PORT_POSTGRES PGUSER=postgres PGPASSWORD=$PASSWORD
+              bin/pg_isready
+              if [ ! -e database.sql ] || [ -e database-ready ]; then exit 0; fi
+              # A replica does not know a new password until the primary has restarted.
+              [ {package.replicas} = 0 ] || PGHOST=$VOLUME_DATA/socket
+              exec bin/psql -X -q -w -v ON_ERROR_STOP=1 -f database.sql
+          - if: database
+            path: database.sql
+            text: |
+              select not pg_is_in_recovery() as is_primary \gset
+              \if :is_primary
+              set synchronous_commit = local;
+              set log_min_error_statement = panic;
+              set log_statement = none;
+              \set name {package.database}
+              \getenv password APP_PASSWORD
+              select format('create role %I', :'name') where not exists (select from pg_roles where rolname = :'name') \gexec
+              alter role :"name" login password :'password';
+              select format('create database %1$I owner %1$I', :'name') where not exists (select from pg_database where datname = :'name') \gexec
+              \! touch database-ready
+              \endif
         process: { user: unprivileged, command: [sh, start.sh] }
         env:
           PASSWORD: { secret: "{package.name}-password" }
           REPLICATION: { secret: "{package.name}-replication" }
+          APP_PASSWORD: { secret: "{package.name}-app-password" }
         ports:
           - { name: postgres }
           # The voters look for each other where they were, also when all of them have been stopped.
