@@ -213,7 +213,7 @@ export interface Routes {
   "PUT /v1/secrets/{name}": {
     input: {
       params: { name: string }
-      query?: { w?: number; quorum?: boolean }
+      query?: { w?: number; quorum?: boolean; ifChanged?: boolean }
       body: Schemas["SecretValue"]
     }
     output: Schemas["SetSecret"]
@@ -414,6 +414,12 @@ export interface Routes {
   "GET /v1/doctor": { input: object; output: Schemas["DoctorReport"] }
   "GET /v1/doctor/checkup": { input: object; output: Schemas["Checkup"] }
   "GET /v1/doctor/targets": { input: object; output: Schemas["DoctorTargets"] }
+  "GET /v1/alerts": { input: object; output: Schemas["Alerts"] }
+  "PUT /v1/alerts/receivers/{name}": {
+    input: { params: { name: string }; body: Schemas["AlertReceiver"] }
+    output: Schemas["Written"]
+  }
+  "DELETE /v1/alerts/receivers/{name}": { input: { params: { name: string } }; output: Schemas["Written"] }
   "GET /v1/conflicts": { input: { query?: { job?: string } }; output: Schemas["Conflicts"] }
   "GET /v1/conflicts/{id}": { input: { params: { id: string } }; output: Schemas["Conflict"] }
   "DELETE /v1/conflicts/{id}": {
@@ -708,6 +714,16 @@ export interface Schemas {
         timeout?: string
         maxBody?: number
         tls?: { secret?: string; acme?: boolean; allowHttp?: boolean }
+        access?: {
+          allow?: ReadonlyArray<string>
+          basicAuth?: {
+            secret?: string
+            users?: ReadonlyArray<string>
+            realm?: string
+            keepHeader?: boolean
+          }
+          forwardAuth?: { url: string; responseHeaders?: ReadonlyArray<string>; signIn?: string }
+        }
         port?: number
       }>
       slot?: number
@@ -794,6 +810,7 @@ export interface Schemas {
       order?: "start-first" | "stop-first" | "stop-all-first"
       minHealthyTime?: string
       healthyDeadline?: string
+      readyDeadline?: string
       minHealthy?: number | string
       progressDeadline?: string
       canary?: number
@@ -1216,6 +1233,16 @@ export interface Schemas {
             timeout?: string
             maxBody?: number
             tls?: { secret?: string; acme?: boolean; allowHttp?: boolean }
+            access?: {
+              allow?: ReadonlyArray<string>
+              basicAuth?: {
+                secret?: string
+                users?: ReadonlyArray<string>
+                realm?: string
+                keepHeader?: boolean
+              }
+              forwardAuth?: { url: string; responseHeaders?: ReadonlyArray<string>; signIn?: string }
+            }
             port?: number
           }>
           slot?: number
@@ -1302,6 +1329,7 @@ export interface Schemas {
           order?: "start-first" | "stop-first" | "stop-all-first"
           minHealthyTime?: string
           healthyDeadline?: string
+          readyDeadline?: string
           minHealthy?: number | string
           progressDeadline?: string
           canary?: number
@@ -1701,6 +1729,16 @@ export interface Schemas {
           timeout?: string
           maxBody?: number
           tls?: { secret?: string; acme?: boolean; allowHttp?: boolean }
+          access?: {
+            allow?: ReadonlyArray<string>
+            basicAuth?: {
+              secret?: string
+              users?: ReadonlyArray<string>
+              realm?: string
+              keepHeader?: boolean
+            }
+            forwardAuth?: { url: string; responseHeaders?: ReadonlyArray<string>; signIn?: string }
+          }
           port?: number
         }>
         slot?: number
@@ -1787,6 +1825,7 @@ export interface Schemas {
         order?: "start-first" | "stop-first" | "stop-all-first"
         minHealthyTime?: string
         healthyDeadline?: string
+        readyDeadline?: string
         minHealthy?: number | string
         progressDeadline?: string
         canary?: number
@@ -2310,6 +2349,16 @@ export interface Schemas {
           timeout?: string
           maxBody?: number
           tls?: { secret?: string; acme?: boolean; allowHttp?: boolean }
+          access?: {
+            allow?: ReadonlyArray<string>
+            basicAuth?: {
+              secret?: string
+              users?: ReadonlyArray<string>
+              realm?: string
+              keepHeader?: boolean
+            }
+            forwardAuth?: { url: string; responseHeaders?: ReadonlyArray<string>; signIn?: string }
+          }
           port?: number
         }>
         slot?: number
@@ -2396,6 +2445,7 @@ export interface Schemas {
         order?: "start-first" | "stop-first" | "stop-all-first"
         minHealthyTime?: string
         healthyDeadline?: string
+        readyDeadline?: string
         minHealthy?: number | string
         progressDeadline?: string
         canary?: number
@@ -3073,7 +3123,7 @@ export interface Schemas {
     agents: ReadonlyArray<{ node: string; host: string; port: number }>
   }
   TokenWish: {
-    role: "none" | "read" | "submit" | "operate" | "admin"
+    role: "none" | "read" | "deploy" | "submit" | "operate" | "admin"
     folders?: ReadonlyArray<string>
     name?: string
     groups?: ReadonlyArray<string>
@@ -3083,7 +3133,7 @@ export interface Schemas {
   NewToken: {
     id: string
     name: string
-    role: "none" | "read" | "submit" | "operate" | "admin"
+    role: "none" | "read" | "deploy" | "submit" | "operate" | "admin"
     folders: ReadonlyArray<string> | null
     hostAccess: boolean
     user?: string
@@ -3097,7 +3147,7 @@ export interface Schemas {
     items: ReadonlyArray<{
       id: string
       name: string
-      role: "none" | "read" | "submit" | "operate" | "admin"
+      role: "none" | "read" | "deploy" | "submit" | "operate" | "admin"
       folders: ReadonlyArray<string> | null
       hostAccess: boolean
       user?: string
@@ -3110,7 +3160,7 @@ export interface Schemas {
   }
   Caller: {
     name: string
-    role: "none" | "read" | "submit" | "operate" | "admin"
+    role: "none" | "read" | "deploy" | "submit" | "operate" | "admin"
     folders: ReadonlyArray<string> | null
     hostAccess: boolean
     user?: string
@@ -3139,12 +3189,12 @@ export interface Schemas {
     state: string
     nonce: string
     verifier: string
-    role?: "none" | "read" | "submit" | "operate" | "admin"
+    role?: "none" | "read" | "deploy" | "submit" | "operate" | "admin"
   }
   DeviceLogin: { url: string; userCode: string; deviceCode: string; everyMs: number }
   DevicePoll: {
     deviceCode: string
-    role?: "none" | "read" | "submit" | "operate" | "admin"
+    role?: "none" | "read" | "deploy" | "submit" | "operate" | "admin"
     hostAccess?: boolean
   }
   LoginWaiting: { waiting: "authorization_pending" | "slow_down" }
@@ -3496,6 +3546,16 @@ export interface Schemas {
         timeout?: string
         maxBody?: number
         tls?: { secret?: string; acme?: boolean; allowHttp?: boolean }
+        access?: {
+          allow?: ReadonlyArray<string>
+          basicAuth?: {
+            secret?: string
+            users?: ReadonlyArray<string>
+            realm?: string
+            keepHeader?: boolean
+          }
+          forwardAuth?: { url: string; responseHeaders?: ReadonlyArray<string>; signIn?: string }
+        }
         port?: number
       }
       place?: string
@@ -3690,6 +3750,7 @@ export interface Schemas {
     }
     completeAt?: number
     nextAt?: number
+    staleAt?: number
     restorable?: { backup: string; volumes: ReadonlyArray<string> }
   }
   BackupScheduleChange: {
@@ -3765,6 +3826,8 @@ export interface Schemas {
       cause: string
       severity: "problem" | "warning"
       node?: string
+      job?: string
+      host?: string
       say: string
       todo: string
     }>
@@ -3838,6 +3901,19 @@ export interface Schemas {
       port: number
     }>
   }
+  Alerts: {
+    problems: ReadonlyArray<{
+      cause: string
+      severity: "problem" | "warning"
+      node?: string
+      job?: string
+      host?: string
+      say: string
+      todo: string
+    }>
+    receivers: ReadonlyArray<{ name: string; type: string; host: string }>
+  }
+  AlertReceiver: { type: "slack" | "ntfy" | "alertmanager" | "heartbeat"; url: string }
   Conflicts: {
     items: ReadonlyArray<{
       id: string
@@ -4328,6 +4404,16 @@ export interface Schemas {
             timeout?: string
             maxBody?: number
             tls?: { secret?: string; acme?: boolean; allowHttp?: boolean }
+            access?: {
+              allow?: ReadonlyArray<string>
+              basicAuth?: {
+                secret?: string
+                users?: ReadonlyArray<string>
+                realm?: string
+                keepHeader?: boolean
+              }
+              forwardAuth?: { url: string; responseHeaders?: ReadonlyArray<string>; signIn?: string }
+            }
             port?: number
           }>
           slot?: number
@@ -4414,6 +4500,7 @@ export interface Schemas {
           order?: "start-first" | "stop-first" | "stop-all-first"
           minHealthyTime?: string
           healthyDeadline?: string
+          readyDeadline?: string
           minHealthy?: number | string
           progressDeadline?: string
           canary?: number
