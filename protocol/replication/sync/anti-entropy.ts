@@ -157,7 +157,7 @@ export class AntiEntropy {
   onAnswer(from: MemberId, answer: SyncAnswer, now: Millis, out: EffectSink): void {
     const session = this.#sessions.get(from)
     const { joined, handBack } = this.#init.applier.receive(from, answer.records ?? [], now)
-    if (session?.ask?.id !== answer.id) return
+    if (session?.ask?.id !== answer.id) return this.failures.noteLateAnswer()
     session.handOverToo(handBack)
     this.#noteUse(session, joined, now)
     this.#peers.get(from).root = nameOf(answer.root)
@@ -251,7 +251,8 @@ export class AntiEntropy {
 
   #send(to: MemberId, ask: SyncAsk, now: Millis, out: EffectSink): void {
     out.push({ type: 'send', to, message: ask })
-    this.#deadlines.set(`ask/${to}`, now + this.#config.antiEntropyTimeoutMs)
+    const timeoutMs = this.#config.antiEntropyTimeoutMs * this.failures.slowdown
+    this.#deadlines.set(`ask/${to}`, now + timeoutMs)
   }
 
   #askAgain(member: MemberId, now: Millis, out: EffectSink): void {
