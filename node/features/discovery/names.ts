@@ -71,6 +71,8 @@ const heap = ['--max-semi-space-size=2', '--max-old-space-size=256', '--no-paral
 const program = fileURLToPath(new URL('./process.ts', import.meta.url))
 /** The process starts within half a second, but not on a busy machine. */
 const startMs = 5000
+/** A task keeps the resolver and the addresses that it started with, so it waits for a slow boot. */
+const bootMs = 120_000
 const lookMs = 25
 const slowLookMs = 500
 const noAddresses = 'services have no addresses on this machine'
@@ -97,6 +99,8 @@ export class Names {
   #socket: Socket | undefined
   #state: ToAgent = { isServing: false }
   readonly #answered = Promise.withResolvers<void>()
+  /** The process has opened the sockets for its first table, or will not serve. */
+  readonly #settled = Promise.withResolvers<void>()
   #isStarted = false
   #isClosed = false
   #isForbidden = false
@@ -136,6 +140,7 @@ export class Names {
     if (this.#lack !== undefined) return this.#init.logger.info(`${noAddresses}: ${this.#lack}`)
     this.#init.controllers.run(this.#process)
     await within(this.#answered.promise, startMs, () => undefined)
+    if (!this.#isTakenOver) await within(this.#answered.promise, bootMs, () => undefined)
   }
 
   /** The view must be there. */
@@ -198,6 +203,7 @@ export class Names {
    * for the first job of a folder. Undefined if there is none on this machine.
    */
   async resolverFor(job: JobId): Promise<string | undefined> {
+    if (this.isExpected) await within(this.#settled.promise, bootMs, this.#settled.resolve)
     if (!this.#state.isServing) return undefined
     const folder = folderOf(job)
     const address = folder
@@ -205,9 +211,14 @@ export class Names {
       : this.#init.range.resolver
     if (address === undefined || this.#answering.has(address)) return address
     this.follow()
-    if (!(await answers(address))) return undefined
-    this.#answering.add(address)
-    return address
+    if (await answers(address)) this.#answering.add(address)
+    // If another resolver has answered, this one is only late.
+    if (this.#answering.size > 0) return address
+    this.#init.logger.warn(
+      { job, address },
+      "the cluster's DNS resolver does not answer, so the task gets the machine's resolver",
+    )
+    return undefined
   }
 
   conditions(): Condition[] {
@@ -222,6 +233,7 @@ export class Names {
   /** With `keepsTasks` they still need the names until the next agent comes. */
   async close(keepsTasks: boolean): Promise<void> {
     this.#isClosed = true
+    this.#settled.resolve()
     this.#reader?.close()
     if (!keepsTasks) this.#socket?.write(toLine({ type: 'goodbye' }))
     this.#socket?.end()
@@ -329,6 +341,8 @@ export class Names {
     this.#state = state
     this.#hostsTunnel = state.hostsTunnel === true
     this.#answered.resolve()
+    const isOpening = state.isServing && state.usesKernel === undefined && !state.trouble
+    if (!isOpening) this.#settled.resolve()
     if (!isNews) return
     // Otherwise it is a condition, which is logged as such.
     if (state.trouble !== undefined && this.#init.isLocal()) this.#init.logger.warn(this.#trouble())
@@ -397,13 +411,15 @@ function reach(path: string): Promise<Socket | undefined> {
 }
 
 async function answers(address: string): Promise<boolean> {
-  const resolver = new Resolver({ timeout: 250, tries: 1 })
-  resolver.setServers([address])
   const until = performance.now() + answerMs
+  let timeout = 250
   while (performance.now() < until) {
+    const resolver = new Resolver({ timeout, tries: 1 })
+    resolver.setServers([address])
     const code = await resolver.resolve4('starling').catch((error) => error.code)
     // The name is there, and has no address.
     if (code === 'ENODATA') return true
+    if (code === 'ETIMEOUT') timeout += 250
     await pause(lookMs)
   }
   return false
