@@ -48,6 +48,7 @@ export function createRuntimes(
   const { runtime, data: dataDir, offer } = settings
   const policy = createPolicy(settings, logger)
   const onExit: ExitListener = (ref, exit) => {
+    all.noteExit(ref, exit)
     policy.forget(ref)
     hooks.onEnded(ref)
     driver.tell({ type: 'task-exited', ...ref, ...exit })
@@ -82,7 +83,7 @@ export function createRuntimes(
         directory: dataDir,
       }),
     )
-  return new Runtimes({
+  const all = new Runtimes({
     runtimes,
     required: runtime === 'auto' ? [] : [runtime],
     dataDir,
@@ -91,6 +92,7 @@ export function createRuntimes(
     lender: (borrowers) => new Lender(offer, dataDir, borrowers),
     ...hooks,
   })
+  return all
 }
 
 function createPolicy(settings: Settings, logger: Logger): NodePolicy {

@@ -156,7 +156,7 @@ export class Agent {
     this.#ports = new PortTable(settings.ports ? { range: settings.ports } : {})
     this.#runtimes = createRuntimes(adapter, runtimes, {
       onKindsChanged: (kinds) => this.#onKindsChanged(kinds),
-      onFound: (tasks) => this.#adopt(tasks),
+      onFound: () => this.#adopt(),
       onEnded: (ref) => this.#featureSet.runTaskHooks((hooks) => hooks.poststop?.(ref)),
     })
     this.#network = connectAgent(adapter, this.#networkHooks())
@@ -225,7 +225,7 @@ export class Agent {
     this.#isStarted = true
     void this.#begun.promise.then(() => this.#featureSet.start(this.#controllers))
     this.#driver.start(this.#core)
-    this.#adopt(tasks)
+    this.#adopt()
     this.#followMachine()
     this.#runControllers()
     this.#reporter.update()
@@ -609,10 +609,11 @@ export class Agent {
   }
 
   /** Tells the core what already runs. */
-  #adopt(tasks: readonly ObservedTask[]): void {
+  #adopt(): void {
+    if (!this.#isStarted) return
+    const { tasks, unanswered } = this.#runtimes.takeFound()
     for (const { allocation, ports, running } of tasks)
       if (running) this.#ports.adopt(allocation, ports)
-    const unanswered = this.#runtimes.unanswered()
     this.#featureSet.runTaskHooks((hooks) => hooks.adopted?.(tasks, unanswered.length === 0))
     this.#driver.tell({ type: 'tasks-observed', tasks, unanswered })
   }

@@ -52,8 +52,8 @@ export interface RuntimesOptions {
   /** How long `open` waits for the runtimes to say what they already run. @default 5000 */
   readonly openTimeoutMs?: number
   readonly onKindsChanged?: (kinds: Kind[]) => void
-  /** Called with all tasks of a runtime that has answered for the first time after `open`. */
-  readonly onFound?: (tasks: ObservedTask[]) => void
+  /** A runtime has answered for the first time after `open`. `takeFound` has its tasks. */
+  readonly onFound?: () => void
 }
 
 interface Entry {
@@ -85,6 +85,7 @@ export class Runtimes {
   readonly #entries: readonly Entry[]
   /** The runtime of each task, by `taskKey`. */
   readonly #kindOf = new Map<string, Kind>()
+  #found: ObservedTask[] = []
   readonly #disk: DiskUsage
   readonly #lender: Lender | undefined
   /** When the engine last gave no answer to a start, unless one has succeeded since. */
@@ -124,21 +125,36 @@ export class Runtimes {
     await this.policy?.open()
     const checks = this.#entries.map((entry) => this.#check(entry))
     const limitMs = this.#options.openTimeoutMs ?? 5000
-    const found = await Promise.all(checks.map((check) => within(check, limitMs, () => undefined)))
-    const late = checks.filter((_, i) => found[i] === undefined)
+    const isLate = await Promise.all(checks.map((check) => within(check, limitMs, () => true)))
+    const late = checks.filter((_, i) => isLate[i] === true)
     const { controllers = new ControllerSet(console) } = this.#options
     if (this.#lender) controllers.run(this.#lender.controller)
     void this.#awaitLate(late).then(() => controllers.run(this.#controller))
-    return found.flatMap((tasks) => tasks ?? [])
+    return [...this.#found]
+  }
+
+  /**
+   * Returns the tasks that were found since the last call. Both parts are from one moment, because a task counts as
+   * ended if its runtime has answered and it is not listed.
+   */
+  takeFound(): { tasks: ObservedTask[]; unanswered: Kind[] } {
+    return { tasks: this.#found.splice(0), unanswered: this.unanswered() }
+  }
+
+  /** A task may end between its listing and `takeFound`. */
+  noteExit(ref: TaskRef, { exitCode }: TaskExit): void {
+    this.#found = this.#found.map((task) =>
+      taskKey(task) === taskKey(ref) ? { ...task, running: false, pid: null, exitCode } : task,
+    )
   }
 
   /** The runtimes are not polled until all have answered. */
-  async #awaitLate(checks: readonly Promise<ObservedTask[]>[]): Promise<void> {
+  async #awaitLate(checks: readonly Promise<void>[]): Promise<void> {
     if (checks.length === 0) return
-    const found = await Promise.all(checks)
+    await Promise.all(checks)
     if (this.#controller.isStopped) return
     this.#options.onKindsChanged?.(this.kinds())
-    this.#options.onFound?.(found.flat())
+    this.#options.onFound?.()
   }
 
   get policy(): NodePolicy | undefined {
@@ -179,33 +195,32 @@ export class Runtimes {
   async #poll(): Promise<void> {
     const before = this.kinds().join()
     const unanswered = this.unanswered().length
-    const found = await Promise.all(this.#entries.map((entry) => this.#check(entry)))
+    await Promise.all(this.#entries.map((entry) => this.#check(entry)))
     if (this.#controller.isStopped) return
     this.#lender?.review()
     if (before !== this.kinds().join()) this.#options.onKindsChanged?.(this.kinds())
-    if (this.unanswered().length < unanswered) this.#options.onFound?.(found.flat())
+    if (this.unanswered().length < unanswered) this.#options.onFound?.()
   }
 
-  /** Resolves with the runtime's tasks the first time that it answers, and later with none. Never rejects. */
-  async #check(entry: Entry): Promise<ObservedTask[]> {
+  /** Lists the runtime's tasks the first time that it answers. Never rejects. */
+  async #check(entry: Entry): Promise<void> {
     const isThere = await entry.runtime.available()
     entry.misses = isThere ? 0 : entry.misses + 1
     entry.isAvailable = isThere || (entry.isAvailable && entry.misses < missesMax)
-    if (!isThere) return []
+    if (!isThere) return
     for (const allocation of [...entry.unremoved]) await this.#removeFrom(entry, allocation)
-    return entry.isObserved ? [] : await this.#observe(entry)
+    if (!entry.isObserved) await this.#observe(entry)
   }
 
-  async #observe(entry: Entry): Promise<ObservedTask[]> {
+  async #observe(entry: Entry): Promise<void> {
     try {
       const tasks = await entry.runtime.observe()
       entry.isObserved = true
       for (const task of tasks) this.#kindOf.set(taskKey(task), entry.runtime.kind)
-      return tasks
+      this.#found = this.#found.concat(tasks)
     } catch {
       // It went away meanwhile.
       entry.isAvailable = false
-      return []
     }
   }
 

@@ -156,7 +156,7 @@ testDocker('the runtimes of a node as one, with an engine that comes late', asyn
     runtimes: [processes, runtime],
     dataDir,
     pollIntervalMs: 50,
-    onFound: (tasks) => found.push(...tasks),
+    onFound: () => found.push(...runtimes.takeFound().tasks),
     onKindsChanged: (now) => kinds.push(now),
   })
   try {
