@@ -58,7 +58,7 @@ async function failedRelease(words: string, file: string, answer: string) {
 }
 
 test.before(async () => {
-  const flags = ['--ingress', ingress, '--ingress-processes', '1']
+  const flags = ['--ingress', ingress, '--ingress-processes', '1', '--service-discovery', 'auto']
   cluster = await LocalCluster.start({ agents: 1, runtime: 'auto', flags })
 })
 
