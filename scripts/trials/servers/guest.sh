@@ -209,7 +209,8 @@ leftovers() {
   find / /run /dev/shm /tmp /sys/fs/cgroup -xdev -iname '*starling*' -not -path /var/lib/starling -not -name '*var-lib-starling.mount'
   find /var/lib/starling -mindepth 1
   grep -lsz -e '^STARLING_' /proc/[0-9]*/environ
-  pgrep -af 'starling' | grep -v leftovers | cut -c 1-200
+  # An idle kernel worker keeps the name of its last queue.
+  pgrep -af 'starling' | grep -v -e leftovers -e kworker/ | cut -c 1-200
   docker ps --all --quiet
   ip route show table all | grep -E '(^| )10\.'
   ip rule | grep -vE 'from all lookup (local|main|default)$'
