@@ -45,7 +45,7 @@ async function versions() {
 /** Every request during the command must get this answer. */
 async function failedRelease(words: string, file: string, answer: string) {
   const answers = new Set()
-  let ran
+  let ran: Awaited<ReturnType<typeof starling>> | undefined
   const running = starling(agent(), words, file).then((result) => {
     ran = result
   })
