@@ -1,7 +1,7 @@
 /** Reads the users of basic authentication from secrets. */
 import { readBundle } from '../../../protocol/records/bundle.ts'
 import { userLine } from '../../../protocol/records/job/route-access.ts'
-import type { Users } from './proxy/access/access.ts'
+import type { Users } from './proxy/access.ts'
 import type { Rule } from './table/table.ts'
 
 type Open = (secret: string) => string | undefined

@@ -3,7 +3,7 @@
 import { proxyGroup } from '../../../base/proxied.ts'
 import type { HostPort } from '../../../cluster/network/wire/address.ts'
 import type { Traffic } from '../../autoscale/traffic/meters.ts'
-import type { Users } from '../proxy/access/access.ts'
+import type { Users } from '../proxy/access.ts'
 import type { Certificates } from '../proxy/front.ts'
 import type { RoutingTable } from '../table/table.ts'
 

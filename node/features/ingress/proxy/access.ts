@@ -1,10 +1,10 @@
 /** Checks a request against the guards of its rule. What cannot be checked is refused. */
-import type { Guard } from '../../table/table.ts'
-import type { Exchange, Headers } from '../exchange.ts'
-import type { Refusal } from '../refusals.ts'
-import { isAmong } from './addresses.ts'
+import type { Guard } from '../table/table.ts'
+import { isAmong } from './client-addresses.ts'
+import type { Exchange, Headers } from './exchange.ts'
 import { askAuthenticator, signInUrl, type Verdict } from './forward-auth.ts'
 import { Passwords } from './passwords.ts'
+import type { Refusal } from './refusals.ts'
 
 /** The lines of htpasswd files, by the names of their secrets. */
 export type Users = ReadonlyMap<string, readonly string[]>

@@ -1,12 +1,12 @@
 /** Asks another service whether a request may pass. It gets the headers that Traefik and ingress-nginx send. */
 import { once } from 'node:events'
 import type { IncomingMessage } from 'node:http'
-import { http } from '../../../../base/http.ts'
-import { proxySource } from '../../../../base/proxied.ts'
-import type { Instance } from '../../../discovery/table.ts'
-import type { Authenticator } from '../../table/table.ts'
-import type { Exchange, Headers } from '../exchange.ts'
-import { forwardedHeaders, passedOn } from '../headers.ts'
+import { http } from '../../../base/http.ts'
+import { proxySource } from '../../../base/proxied.ts'
+import type { Instance } from '../../discovery/table.ts'
+import type { Authenticator } from '../table/table.ts'
+import type { Exchange, Headers } from './exchange.ts'
+import { forwardedHeaders, passedOn } from './headers.ts'
 
 export interface Verdict {
   readonly status: number

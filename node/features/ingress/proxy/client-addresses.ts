@@ -1,8 +1,8 @@
 /** Allow lists, and the real client behind trusted proxies. */
 import { BlockList, isIP } from 'node:net'
-import { remembered } from '../../../../../protocol/base/remembered.ts'
-import { attempt } from '../../../../base/attempt.ts'
-import type { Exchange } from '../exchange.ts'
+import { remembered } from '../../../../protocol/base/remembered.ts'
+import { attempt } from '../../../base/attempt.ts'
+import type { Exchange } from './exchange.ts'
 
 const familyOf = (address: string): 'ipv4' | 'ipv6' => (address.includes(':') ? 'ipv6' : 'ipv4')
 
