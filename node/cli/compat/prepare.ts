@@ -65,11 +65,15 @@ export async function jobsOfStack(client: Client, project: Named): Promise<Job[]
   return (await jobsInFolder(client, project)).filter((job) => isOfStack(job, project))
 }
 
-export async function prepareStack(
-  client: Client,
-  project: Project,
-  flags: StackFlags,
-): Promise<PreparedStack> {
+interface ClusterFacts {
+  readonly cluster: Cluster
+  readonly nodes: Node[]
+  readonly inFolder: Job[]
+  readonly remembered: PreparedStack['remembered']
+  readonly hasMesh: boolean
+}
+
+async function readCluster(client: Client, project: Project): Promise<ClusterFacts> {
   const [cluster, nodes, inFolder, remembered, hasMesh] = await Promise.all([
     client.get<Cluster>('/v1/cluster'),
     client.list<Node>('/v1/nodes'),
@@ -77,6 +81,15 @@ export async function prepareStack(
     recall(client, project),
     isMeshOn(client),
   ])
+  return { cluster, nodes, inFolder, remembered, hasMesh }
+}
+
+export async function prepareStack(
+  client: Client,
+  project: Project,
+  flags: StackFlags,
+): Promise<PreparedStack> {
+  const { cluster, nodes, inFolder, remembered, hasMesh } = await readCluster(client, project)
   const present = inFolder.filter((job) => isOfStack(job, project))
   const home = findHome(client, cluster, nodes, flags.node ?? remembered.node)
   const isForeign = (id: string) => inFolder.some((job) => job.id === id && !present.includes(job))

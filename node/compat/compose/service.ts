@@ -33,8 +33,7 @@ export function jobOf(service: ReadService, others: readonly ReadService[], kind
       : port,
   )
   const open = ports.filter((_, i) => isPublished[i])
-  const { checks, readyDeadline, deadlines } = healthOf(service)
-  const isOnlyOne = checks.length > 0 && type !== 'system' && (count ?? 1) === 1
+  const health = healthOf(service)
   const { resources, limits: most } = resourcesOf(service)
   const local = localOf(service, bound)
   const { constraints, spread } = placementOf(service)
@@ -46,7 +45,7 @@ export function jobOf(service: ReadService, others: readonly ReadService[], kind
     ),
     // Programs take variables such as HOST for their own settings.
     withoutEnv: ['own', 'services', 'token'],
-    ...{ resources, ports, checks, ...stoppingOf(service) },
+    ...{ resources, ports, checks: health.checks, ...stoppingOf(service) },
     artifacts: storage.copies.flatMap(artifactsOf),
   })
   const own = {
@@ -75,32 +74,42 @@ export function jobOf(service: ReadService, others: readonly ReadService[], kind
     restart: restartOf(service, type),
     ...dependenciesFor(service, kinds),
   })
+  const { update, statedUpdate, evenUnhealthy } = releaseOf(service, draft, health)
+  const reached = services.map((each) => ({ ...each, evenUnhealthy }))
+  return {
+    job: pruned({ ...draft, services: reached, update }),
+    statedUpdate,
+    isAtHome: home.isAtHome ?? preferred !== undefined,
+    whereabouts: home.whereabouts,
+    published: open.map(({ name, bind }) => ({ name, bind })),
+    hasInnerPorts: open.length < ports.length,
+  }
+}
+
+/** How a new version replaces the old one, and whether clients reach an instance that is not healthy yet. */
+function releaseOf(
+  service: ReadService,
+  draft: { readonly type?: 'batch' | 'system' | undefined },
+  { checks, readyDeadline, deadlines }: ReturnType<typeof healthOf>,
+) {
+  const { name, stack, count } = service
+  const { type } = draft
+  const isOnlyOne = checks.length > 0 && type !== 'system' && (count ?? 1) === 1
   const routed = routedSpec(draft)
   const isAlone = ![...stack.owners].flat().includes(name)
   const stated = type === 'batch' ? undefined : statedUpdate(service, count ?? 1)
   const failsEarly = isAlone && type === undefined && !stack.hasOlderAgents
   // In Compose a name reaches its container whatever the check says. The ingress can tell that only of a stack's jobs.
   const evenUnhealthy = (isOnlyOne && !(routed && stack.isByHand)) || undefined
-  const job = pruned({
-    ...draft,
-    services: services.map((each) => ({ ...each, evenUnhealthy })),
-    update: stated && {
-      order: routed && isAlone && canStartFirst(routed) ? 'start-first' : 'stop-first',
-      // Compose lets dependent services start at once.
-      minHealthyTime: '2s',
-      readyDeadline: failsEarly && !stated.healthyDeadline ? readyDeadline : undefined,
-      ...deadlines,
-      ...stated,
-    },
-  })
-  return {
-    job,
-    statedUpdate: Object.keys(stated ?? {}),
-    isAtHome: home.isAtHome ?? preferred !== undefined,
-    whereabouts: home.whereabouts,
-    published: open.map(({ name, bind }) => ({ name, bind })),
-    hasInnerPorts: open.length < ports.length,
+  const update = stated && {
+    order: routed && isAlone && canStartFirst(routed) ? 'start-first' : 'stop-first',
+    // Compose lets dependent services start at once.
+    minHealthyTime: '2s',
+    readyDeadline: failsEarly && !stated.healthyDeadline ? readyDeadline : undefined,
+    ...deadlines,
+    ...stated,
   }
+  return { update, statedUpdate: Object.keys(stated ?? {}), evenUnhealthy }
 }
 
 function dockerOf(service: ReadService) {

@@ -8,7 +8,7 @@ import { belongsToJob } from '../../records/document.ts'
 import { kindOf, kinds } from '../../records/kinds.ts'
 import { dotName, type ReplicaRecord } from '../store/record.ts'
 
-/** Agents write these by themselves: the state of Mesos frameworks, Kubernetes intents, the status of backups, and open alerts. */
+/** Agents write these by themselves: Mesos framework state, Kubernetes intents, backup status, and open alerts. */
 const ofAgents =
   /^(job\/mesos%2F|document\/(mesos:|mesos%2F|k8s-intents:|backup:status|alerts:open:))/
 

@@ -84,7 +84,7 @@ export function readAnnotations(annotations: Labels, namespace: string): Manner 
     rewriteTarget: given('rewrite-target'),
     refusals: said(
       refused,
-      "may restrict access in a way that Starling's ingress cannot enforce: remove it, and let the program check its clients",
+      'may restrict access in a way that the ingress cannot enforce: remove it, and check clients in the program',
     ),
     obstacles: said(
       obstacles,
