@@ -87,7 +87,10 @@ for (const seed of seedsOf(1, 4))
     assert.is(view().job('web')!.deployment!.state, 'running')
     agents.advance(10 * second)
     const { deployment, healthy } = view().job('web')!
-    assert.equal([deployment.state, deployment.cause.code, healthy], ['reverted', 'ready-deadline', 1])
+    assert.equal(
+      [deployment.state, deployment.cause.code, healthy],
+      ['reverted', 'ready-deadline', 1],
+    )
   })
 
 releases.run()

@@ -122,7 +122,7 @@ advice('a job that was watched for some minutes only gets no advice on what it a
 
 advice('what an autoscaler follows is left alone', () => {
   const jobs = [jobWith({ autoscale: { min: 1, max: 9, cpu: 50 } })]
-  const [found] = adviseOnRequests({ jobs, uses: usesOf({ cpu: 100, memory: 200 }) }, now)
+  const [found] = adviseOnRequests(observed({ jobs, uses: usesOf({ cpu: 100, memory: 200 }) }), now)
   assert.equal(found!.change, { memory: 272 })
 })
 

@@ -162,7 +162,10 @@ testDocker(
 testDocker(
   'ends a program that has no handler for SIGTERM',
   withAgent(async ({ runtime }) => {
-    await runtime.start(containerStart({ allocation: 'a', args: ['sleep', '1000'] }))
+    const args = ['sh', '-c', 'echo up; exec sleep 1000']
+    await runtime.start(containerStart({ allocation: 'a', args }))
+    // The kernel drops signals for the container's init until that has set itself up.
+    await until(async () => (await readAll(runtime, main('a'))) === 'up\n', 'the task')
     const exit = killedBy('SIGTERM', 143)
     assert.equal(await runtime.stop(main('a'), 30_000), exit)
   }),

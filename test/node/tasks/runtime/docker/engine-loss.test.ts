@@ -97,10 +97,10 @@ testDocker(
     await until(() => !existsSync(`/proc/${pid}/root/bin`), 'the end of the container')
 
     engine.up()
-    // containerd has died with the engine. Version 2 forgets the exit code then, and the engine reports 255.
+    // containerd has died with the engine. Since 1.7 it forgets the exit code then, and the engine reports 255.
     const { Components } = await docker().version()
     const forgets = Components.some(
-      ({ Name, Version }) => Name === 'containerd' && !/^v?1\./.test(Version),
+      ({ Name, Version }) => Name === 'containerd' && !/^v?1\.[0-6]\./.test(Version),
     )
     assert.equal(await exitOf(told, main('a')), exitedWith(forgets ? 255 : 5))
     assert.is(await runtime.available(), true)
