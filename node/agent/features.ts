@@ -16,6 +16,7 @@ import { conflictsFeature } from '../features/conflicts/feature.ts'
 import { deletionsFeature } from '../features/deletions/feature.ts'
 import { discoveryFeature } from '../features/discovery/feature.ts'
 import { doctorFeature } from '../features/doctor/feature.ts'
+import { endedFeature } from '../features/ended/feature.ts'
 import { exportersFeature } from '../features/exporters/feature.ts'
 import { historyFeature } from '../features/history/feature.ts'
 import { hostStateFeature } from '../features/host-state/feature.ts'
@@ -69,12 +70,14 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
   const mesh = meshFeature(context, settings.listen.host, discovery.names, networkPolicy)
   const backup = backupFeature(context, artifacts, volumes, deletions, ranges)
   const paths = pathsFeature(context, mesh.paths)
+  const joins = settings.join.some((entry) => entry !== 'lan')
   return {
     metrics: metricsFeature(context),
     access: accessFeature(context, settings.oidc),
     settings: { routes: [settingsRoute(settings, () => ranges.services.current.cidr)] },
     deletions,
     history: historyFeature(context),
+    ended: endedFeature(context, settings.keepLogs),
     trust,
     // Their task hooks build on each other in this order.
     variables: variablesFeature(context),
@@ -84,12 +87,7 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
     pools: poolsFeature(context, settings.pools, deletions, artifacts),
     ranges,
     mesh,
-    meshFlag: meshFlagFeature(
-      context,
-      settings.mesh,
-      settings.join.some((entry) => entry !== 'lan'),
-      ranges.services,
-    ),
+    meshFlag: meshFlagFeature(context, settings.mesh, joins, ranges.services),
     hostState,
     networkPolicy,
     discovery,

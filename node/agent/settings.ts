@@ -92,6 +92,8 @@ export interface Settings extends ResourceSettings {
   readonly keepImages: string
   /** MiB. With less room on the engine's disk, unused images and stopped containers go early. */
   readonly engineFree: number
+  /** MiB for the logs of ended instances. */
+  readonly keepLogs: number
   /** The first and the last host port for tasks. If undefined, the default of `PortTable`. */
   readonly ports: readonly [number, number] | undefined
   readonly log: 'auto' | 'pretty' | 'json'
@@ -209,6 +211,11 @@ export const settingTable = {
   },
   ...policySettings,
   'keep-images': { value: 'TIME', help: 'how long unused task images are kept', fallback: '72h' },
+  'keep-logs': {
+    value: 'MIB',
+    help: 'disk space for the logs of ended instances, or 0 to keep none',
+    fallback: '512',
+  },
   'engine-free': {
     value: 'MIB',
     help: "free space to keep on Docker's disk by removing unused images and containers",
@@ -385,6 +392,8 @@ function settle(given: (name: SettingName) => Given | undefined, protocol: unkno
     cloud: oneOf(given('cloud'), cloudChoices, 'none'),
     policy,
     keepImages: time(given('keep-images')) ?? settingTable['keep-images'].fallback,
+    keepLogs:
+      quantity(given('keep-logs'), 'MiB', 1_048_576) ?? Number(settingTable['keep-logs'].fallback),
     engineFree:
       quantity(given('engine-free'), 'MiB', 1_073_741_824) ??
       Number(settingTable['engine-free'].fallback),

@@ -112,6 +112,6 @@ async function show(
 }
 
 /** Waits for a slow reader of the output, so that the agents wait, too. */
-async function printAll(text: string): Promise<void> {
+export async function printAll(text: string): Promise<void> {
   if (!process.stdout.write(text)) await once(process.stdout, 'drain')
 }

@@ -32,6 +32,7 @@ export const verbFiles: readonly VerbFile[] = [
   { verbs: ['ps'], load: async () => (await import('./ps.ts')).addPs },
   { verbs: ['top'], load: async () => (await import('./top/top.ts')).addTop },
   { verbs: ['stop', 'cancel', 'start'], load: async () => (await import('./stop.ts')).addStop },
+  { verbs: ['ended'], load: async () => (await import('./ended.ts')).addEnded },
   { verbs: ['logs'], load: async () => (await import('./logs.ts')).addLogs },
   { verbs: ['exec'], load: async () => (await import('./exec/exec.ts')).addExec },
   { verbs: ['cp'], load: async () => (await import('./exec/cp.ts')).addCopy },

@@ -23,6 +23,7 @@ const long = [
   'e2e/console/backups',
   'e2e/console/conflicts',
   'e2e/console/console',
+  'e2e/console/ended',
   'e2e/current-docker',
   'e2e/deployments',
   'e2e/docker',

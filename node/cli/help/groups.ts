@@ -68,6 +68,7 @@ export const commandGroups: readonly CommandGroup[] = [
       conflicts: 'conflicts',
       deletions: 'deletions',
       advice: 'advice web',
+      ended: 'ended web --search timeout',
       cp: 'cp web:/var/log ./logs',
       forward: 'port-forward web 8000:http',
     },

@@ -12,6 +12,7 @@ import { RoutesSection } from '../routes/table.tsx'
 import { Autoscaling } from './autoscale.tsx'
 import { Decisions } from './decisions.tsx'
 import { Dock } from './dock.tsx'
+import { EndedLink, EndedPage } from './ended.tsx'
 import { type Facts, followFacts, followUse } from './facts.ts'
 import { headline } from './headline.ts'
 import { InstanceDetails } from './instance-details.tsx'
@@ -28,14 +29,21 @@ import { Versions } from './versions.tsx'
 import { WhyThere } from './why-there.tsx'
 
 export function JobsPage({ id }: { id: string }) {
-  return id === '' ? <JobList /> : <JobPage id={id} />
+  if (id === '') return <JobList />
+  return address.value.query.has('ended') ? <EndedPage id={id} /> : <JobPage id={id} />
 }
 
 function JobPage({ id }: { id: string }) {
   const facts = useMemo(() => followFacts(id), [id])
   const known = useLive(facts)
   const error = facts.error.value
-  if (error?.status === 404) return <StoppedJob id={id} onStart={facts.refresh} />
+  if (error?.status === 404)
+    return (
+      <>
+        <StoppedJob id={id} onStart={facts.refresh} />
+        <EndedLink job={id} />
+      </>
+    )
   if (error !== undefined && known === undefined)
     return <Opening more={error.message}>Cannot load {id}.</Opening>
   if (known === undefined) return <Opening>Reading {id}.</Opening>
@@ -82,6 +90,9 @@ function Present({ facts, refresh, explain }: PresentProps) {
           ) : (
             <Runs job={job} />
           )}
+          <p class="ended-link">
+            <EndedLink job={job.id} />
+          </p>
           {job.services.length > 0 && <RoutesSection matches={(route) => leadsTo(route, job)} />}
         </div>
         <div class="side-part">

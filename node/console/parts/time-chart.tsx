@@ -2,6 +2,7 @@
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { clockTime } from '../data/amounts.ts'
 import { colours } from './colours.ts'
+import './time-chart.css'
 
 interface TimeChartProps {
   readonly title: string
@@ -13,11 +14,13 @@ interface TimeChartProps {
   readonly least: number
   /** Writes a value with its unit. */
   readonly write: (value: number) => string
+  /** The last value is not the current one. */
+  readonly isPast?: boolean
 }
 
 const height = 150
 
-export function TimeChart({ title, times, values, least, write }: TimeChartProps) {
+export function TimeChart({ title, times, values, least, write, isPast = false }: TimeChartProps) {
   const place = useRef<HTMLDivElement>(null)
   const [pointed, setPointed] = useState<number>()
   const theme = colours.value
@@ -49,7 +52,7 @@ export function TimeChart({ title, times, values, least, write }: TimeChartProps
       take()
     }
   }, [times, values, least, write, theme])
-  const summary = summaryOf(times, values, write)
+  const summary = summaryOf(times, isPast ? [...values, null] : values, write)
   const value = pointed === undefined ? null : values[pointed]
   return (
     <figure class="chart">

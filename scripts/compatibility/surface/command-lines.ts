@@ -68,6 +68,7 @@ const lines: readonly (string | CommandLine)[] = [
   'conflicts --json',
   'deletions --json',
   'alerts --json',
+  'ended web --json',
   'backups --json',
   'events --type job-changed --json',
   'events --type allocation-changed --json',
