@@ -62,9 +62,8 @@ function routesIn(
         problem: 'these labels are for Traefik 1: write a router, or a route',
       },
     ]
-  const asked = namesIn(below(labels, 'http.routers')).flatMap((name) =>
-    wishesOf(readRouter(labels, name), spec, services),
-  )
+  const routers = namesIn(below(labels, 'http.routers')).map((name) => readRouter(labels, name))
+  const asked = routers.flatMap((router) => wishesOf(router, spec, services))
   const streams = ['tcp', 'udp']
     .filter((protocol) => below(labels, protocol).size > 0)
     .map((protocol) => ({
@@ -75,22 +74,45 @@ function routesIn(
     ...asked.filter((each) => !isWish(each)),
     ...unclearAccess(asked.filter(isWish), labels),
   ]
-  return [...(leftOut.length > 0 ? leftOut : joined(asked.filter(isWish))), ...streams]
+  if (leftOut.length === 0) return [...joined(asked.filter(isWish)), ...streams]
+  return [...leftOut, ...routers.flatMap((router) => closedBy(router, services)), ...streams]
+}
+
+/** A refused router must not leave its restricted paths to the job's native routes. No client has this address. */
+function closedBy(
+  { field, labels, middlewares }: Router,
+  services: readonly ServiceSpec[],
+): Wish[] {
+  if (accessOf(middlewares) === undefined) return []
+  const access = { allow: ['0.0.0.0'] }
+  return (readRule(labels.get('rule') ?? '') ?? []).flatMap((match) =>
+    services.flatMap((service) =>
+      (service.routes ?? [])
+        .filter((route) => route.port === undefined && route.access === undefined)
+        .filter(({ host }) => host === (match.host ?? host))
+        .map(({ host }) => wishFor(field, service, { ...match, host, access }))
+        .filter(isWish),
+    ),
+  )
 }
 
 /** Traefik can tell routers apart by their entry points and priorities. The ingress has only the longest path. */
 function unclearAccess(wishes: readonly Wish[], labels: Labels): Asked[] {
   const guarded = wishes.filter(({ route }) => route.access !== undefined)
-  const priorityOf = ({ field }: Wish): number =>
-    Number(labels.get(`${field.slice('traefik.'.length)}.priority`) ?? 0)
+  const priorityOf = ({ field }: Wish): number => {
+    const router = field.slice('traefik.'.length)
+    return Number(labels.get(`${router}.priority`)) || labels.get(`${router}.rule`)!.length
+  }
   const isRival = (one: Wish, other: Wish): boolean => {
     if (
-      one.route.host !== other.route.host ||
+      (one.route.host ?? other.route.host) !== other.route.host ||
       isSameContent(one.route.access as Value, (other.route.access ?? null) as Value)
     )
       return false
     if (placeOf(one) === placeOf(other)) return other.route.access !== undefined
-    return priorityOf(one) > priorityOf(other) && pathOf(other.route).startsWith(pathOf(one.route))
+    const [own, others] = [pathOf(one.route), pathOf(other.route)]
+    const losesByHost = one.route.host !== other.route.host && own.startsWith(others)
+    return priorityOf(one) >= priorityOf(other) && (losesByHost || others.startsWith(own))
   }
   const unclear = guarded.find((one) => wishes.some((other) => isRival(one, other)))
   const problem =

@@ -10,7 +10,7 @@ import { knowsHosts } from '../discovery/names.ts'
 import { Orders } from './certificates/orders.ts'
 import { StoredCertificates } from './certificates/stored.ts'
 import { type IngressSettings, opensPort } from './settings.ts'
-import { withoutGuardedHosts } from './table/guards.ts'
+import { withoutGuardedRoutes } from './table/guards.ts'
 import { type RouteSource, readRoutingTable } from './table/read.ts'
 import type { RoutingTable } from './table/table.ts'
 import { usersFor } from './users.ts'
@@ -101,7 +101,7 @@ export class Ingress {
       readRoutingTable(localView(view), this.#init.routeSource(view)),
     )
     this.#table = table
-    const served = this.#init.settings.proxy === 'haproxy' ? withoutGuardedHosts(table) : table
+    const served = this.#init.settings.proxy === 'haproxy' ? withoutGuardedRoutes(table) : table
     this.#workers.tell({
       users: usersFor(served.rules, (secret) => this.#certificates.valueOf(secret)),
       table: { ...served, sitePatienceMs: this.#init.backend.config.sitePatienceMs },

@@ -11,7 +11,7 @@ import type { Place } from './configs/parts.ts'
 import type { ShownRoute } from './routes.ts'
 import { type IngressSettings, opensPort } from './settings.ts'
 import { type Built, buildTable } from './table/build.ts'
-import { withoutGuardedHosts } from './table/guards.ts'
+import { withoutGuardedRoutes } from './table/guards.ts'
 import { isOffer, mayWake, type Offer, type Refused } from './table/offer.ts'
 import { type RouteSource, readOffers, readRoutingTable, withRoutes } from './table/read.ts'
 import type { SecureHost } from './table/table.ts'
@@ -95,7 +95,7 @@ export class Overview {
   config(proxy: ProxyName, place: Place): string {
     const view = this.#backend.view()
     return configs[proxy](
-      withoutGuardedHosts(readRoutingTable(view, this.#routeSource(view))),
+      withoutGuardedRoutes(readRoutingTable(view, this.#routeSource(view))),
       place,
     )
   }

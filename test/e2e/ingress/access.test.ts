@@ -103,7 +103,8 @@ test('basic authentication follows its secret', async () => {
 test('no spelling of a restricted path gets past its check', async () => {
   for (const path of ['//admin', '/%61dmin', '/Admin/x', '/admin;x', '/admin%2Fx', '/admin#'])
     assert.is(await statusOf(`shop.test${path}`), 400, path)
-  assert.is(await statusOf('shop.test/administrator'), 200)
+  assert.is(await statusOf('shop.test/admin.php'), 401)
+  assert.is(await statusOf('shop.test/admin.php', as('bcrypt')), 200)
   assert.not.match(await said(agent(), 'routes --config haproxy'), /^ +server /m)
 })
 
@@ -168,6 +169,19 @@ test('so do the annotations of ingress-nginx', async () => {
     (await ask('kube.test/a', as('bcrypt'))).headers.location,
     'https://kube.test/start?rd=%2Fa',
   )
+})
+
+test('a missing authenticator or a refused label does not open a path', async () => {
+  const access = { forwardAuth: { url: 'https://$host/oauth2/auth' } }
+  const routes = [{ host: 'blog.test' }, { host: 'blog.test', path: '/staff', access }]
+  const labels = {
+    'traefik.http.routers.a.rule': 'Host(`blog.test`) && PathPrefix(`/admin`)',
+    'traefik.http.routers.a.middlewares': 'users',
+    'traefik.http.middlewares.users.basicauth.users': 'bob:typo',
+  }
+  await said(agent(), 'run - --wait', jobOf('blog/web', routes, labels))
+  await becomes(200, 'blog.test/')
+  assert.equal([await statusOf('blog.test/staff'), await statusOf('blog.test/admin')], [503, 403])
 })
 
 test.run()

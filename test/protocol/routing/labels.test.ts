@@ -124,6 +124,17 @@ const guardedAdmin = {
 }
 const office = { 'middlewares.auth.ipallowlist.sourcerange': '192.0.2.0/24, ::1' }
 
+labelled('a restricted router that wins only in Traefik gives no open route', () => {
+  for (const [guarded, open] of [
+    ['PathPrefix(`/private`)', 'Host(`a.test`)'],
+    ['Host(`a.test`) || Host(`b.test`) || Host(`c.test`)', 'Host(`a.test`) && PathPrefix(`/api`)'],
+  ]) {
+    const rules = { 'routers.a.rule': guarded, 'routers.b.rule': open }
+    const labels = traefik({ ...office, ...rules, 'routers.a.middlewares': 'auth' })
+    assert.match(JSON.stringify(routesOf(labels)), 'other access rules')
+  }
+})
+
 labelled('a restriction stays when two routers become one route', () => {
   const secure = { 'routers.b.rule': 'Host(`a.test`)', 'routers.b.tls': 'true' }
   const routes = routesOf(traefik({ ...office, ...secure, 'routers.a.middlewares': 'auth' }))

@@ -6,7 +6,7 @@ import { keyOf } from '../../discovery/balancer.ts'
 import { type IsLost, SilenceWatch } from '../../discovery/silence.ts'
 import type { Instance } from '../../discovery/table.ts'
 import { ingressLimits } from '../table/limits.ts'
-import { dotSegment, evadesGuard, findRule, hostIn } from '../table/match.ts'
+import { dotSegment, evadesGuard, findRule, guardsFor, hostIn } from '../table/match.ts'
 import type { RoutingTable, Rule } from '../table/table.ts'
 import { Access } from './access.ts'
 import { seeThroughProxies } from './client-addresses.ts'
@@ -87,16 +87,17 @@ export class Router implements Surroundings {
     else if (!this.#guardedHosts.has(rule.host)) this.#pass(exchange, rule)
     else if (evadesGuard(this.#byHost.get(rule.host)!, rule, path))
       this.#refuse(exchange, 'ambiguous-path')
-    else this.#admit(exchange, rule).catch(() => exchange.abort())
+    else this.#admit(exchange, rule, path).catch(() => exchange.abort())
   }
 
-  async #admit(exchange: Exchange, rule: Rule): Promise<void> {
-    if (rule.guards === undefined) return this.#pass(exchange, rule)
+  async #admit(exchange: Exchange, rule: Rule, path: string): Promise<void> {
+    const guards = guardsFor(this.#byHost.get(rule.host)!, rule, path)
+    if (guards.length === 0) return this.#pass(exchange, rule)
     let hasLeft = false
     exchange.onClose(() => {
       hasLeft = true
     })
-    const denial = await this.access.check(exchange, rule.host, rule.guards)
+    const denial = await this.access.check(exchange, rule.host, guards)
     if (hasLeft) return
     if (denial === undefined) return this.#pass(exchange, this.present(rule) ?? rule)
     if ('refusal' in denial) return this.#refuse(exchange, denial.refusal, denial.headers)

@@ -2,10 +2,11 @@
 import { folderOf } from '../../../../protocol/records/job/job-id.ts'
 import { serviceIn } from '../../../../protocol/records/job/service.ts'
 import { pathOf } from '../../../../protocol/routing/wish.ts'
+import { keyOf } from '../../discovery/balancer.ts'
 import { isCallable, toInstance } from '../../discovery/read-table.ts'
 import { dotSegment } from './match.ts'
 import type { Offer, Services } from './offer.ts'
-import type { Authenticator, Guard, RoutingTable } from './table.ts'
+import type { Authenticator, Guard, RoutingTable, Rule } from './table.ts'
 
 /** Routes with one host and path share their requests, so the rules of each apply to all. */
 export function guardsOf(
@@ -36,13 +37,14 @@ function authenticatorOf(
   const name = serviceAt(host, offer.name)
   const port = Number(url.port || (url.protocol === 'https:' ? 443 : 80))
   const own = folderOf(name) === folderOf(offer.name) ? services.get(name) : undefined
-  const exposes = ({ place, service, route }: Offer): boolean =>
+  const matches = ({ place, service, route }: Offer): boolean =>
     (place === host || service === name) &&
-    (route.port ?? route.access ?? route.stripPath) === undefined &&
+    route.port === undefined &&
     (route.exact
       ? url.pathname === route.path
       : `${url.pathname}/`.startsWith(pathOf(route).replace(/\/?$/, '/')))
-  const [open] = all.filter(exposes).sort((a, b) => pathOf(b.route).length - pathOf(a.route).length)
+  const [best] = all.filter(matches).sort((a, b) => pathOf(b.route).length - pathOf(a.route).length)
+  const open = best && mayAuthenticate(best, offer) ? best : undefined
   const endpoints =
     own?.endpoints.filter((it) => it.listen === port && !it.isUdp) ?? open?.endpoints
   return {
@@ -50,6 +52,12 @@ function authenticatorOf(
     path: url.pathname + url.search,
     instances: (endpoints ?? []).filter(isCallable).map(toInstance),
   }
+}
+
+/** Without its own route, the URL would fall through to the application, whose 200 would admit everybody. */
+function mayAuthenticate({ place, service, route }: Offer, guarded: Offer): boolean {
+  if (route.access !== undefined || route.stripPath || service === guarded.service) return false
+  return place !== guarded.place || pathOf(route) !== '/'
 }
 
 /** Takes `auth`, `auth.shop`, and the full DNS names of Starling and Kubernetes. */
@@ -61,12 +69,15 @@ function serviceAt(host: string, asker: string): string {
   return [...folders.filter((each) => each !== 'default').reverse(), name].join('/')
 }
 
-/** Other proxies check no access. They serve nothing of such a host, since one route may reach the paths of another. */
-export function withoutGuardedHosts(table: RoutingTable): RoutingTable {
-  const guarded = new Set(table.rules.flatMap(({ host, guards }) => (guards ? host : [])))
+/** Other proxies check no access. They also close the host's other routes to the same instances. */
+export function withoutGuardedRoutes(table: RoutingTable): RoutingTable {
+  const backendsOf = ({ host, targets }: Rule): string[] =>
+    targets.flatMap(({ instances }) => instances.map((each) => `${host} ${keyOf(each)}`))
+  const guarded = new Set(table.rules.flatMap((rule) => (rule.guards ? backendsOf(rule) : [])))
   const rules = table.rules.map((rule) => {
     const { metered: _, guards: __, ...closed } = rule
-    return guarded.has(rule.host) ? { ...closed, targets: [] } : rule
+    const isClosed = rule.guards !== undefined || backendsOf(rule).some((it) => guarded.has(it))
+    return isClosed ? { ...closed, targets: [] } : rule
   })
   return { ...table, rules }
 }

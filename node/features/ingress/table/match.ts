@@ -1,6 +1,6 @@
 /** Finds the rule for a request. */
 import { wildcardOver } from '../../../../protocol/routing/claims.ts'
-import type { Rule } from './table.ts'
+import type { Guard, Rule } from './table.ts'
 
 /** Returns what is there for the host itself, else for its wildcard, else for all hosts. */
 export function forHost<T>(byHost: ReadonlyMap<string, T>, host: string): T | undefined {
@@ -25,6 +25,15 @@ export function evadesGuard(rules: readonly Rule[], chosen: Rule, path: string):
   if (guarded.length === 0) return false
   const plain = plainPath(path)
   return guarded.some((rule) => fits({ ...rule, path: plainPath(rule.path) }, plain))
+}
+
+/** Traefik and nginx match a prefix as text, so the checks of `/admin` also apply to `/admin.php`. */
+export function guardsFor(rules: readonly Rule[], chosen: Rule, path: string): readonly Guard[] {
+  const plain = plainPath(path)
+  const prefix = rules
+    .slice(0, rules.indexOf(chosen))
+    .find((rule) => rule.guards && !rule.isExact && plain.startsWith(plainPath(rule.path)))
+  return [...(chosen.guards ?? []), ...(prefix?.guards ?? [])]
 }
 
 function plainPath(path: string): string {
