@@ -48,10 +48,16 @@ export function namesOf(subject: Subject, asked: Asked, view: ClusterView): stri
   return finders[subject](asked, view).filter((name) => typeof name === 'string')
 }
 
-/** Returns only the jobs. In a path, secrets and variables have a `name`, and jobs an `id`. */
+/** Returns the jobs, and those whose volumes or capacity they use. In a path, only jobs have an `id`. */
 export function jobsOf(subject: Subject, asked: Asked, view: ClusterView): string[] {
   const isOther = subject === 'changes' || (subject === 'name' && asked.params.id === undefined)
-  return isOther ? [] : namesOf(subject, asked, view)
+  if (isOther) return []
+  const { volumes = [], reserved = [] } = jobOf(subject, asked, view) ?? {}
+  return [
+    ...namesOf(subject, asked, view),
+    ...volumes.flatMap(({ sharedAs, from }) => sharedAs ?? from ?? []),
+    ...reserved.map(({ job }) => job),
+  ]
 }
 
 /** Returns what a refused request is about, and what its job names in the folders of others. */

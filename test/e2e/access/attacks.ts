@@ -149,7 +149,7 @@ function onOthers({ shop: team, bank }: Teams, { shop, plain, reader }: Tokens):
     ['a token for the whole cluster', shop, ...wish({ role: 'read' }), 403, 'whole cluster'],
     ['an admin that outlives its maker', shop, ...wish({ role: 'admin', folders: ['shop'] }), 403, 'admin tokens'],
     ['a token without being an admin', plain, ...wish({ role: 'read', folders: ['shop'] }), 403, 'role admin'],
-    ['a reader stops a job', reader, 'DELETE /v1/jobs/shop%2Fweb', {}, 403, 'role submit'],
+    ['a reader stops a job', reader, 'DELETE /v1/jobs/shop%2Fweb', {}, 403, 'role deploy'],
     ['a reader forwards a port', reader, portOf(team), { headers: shell }, 403, 'role operate'],
     ['a reader opens a shell', reader, execIn(team), { headers: shell }, 403, 'role operate'],
     ["a task reads another's job", team.taskToken, 'GET /v1/jobs/bank%2Fweb', {}, 403, elsewhere],

@@ -16,6 +16,16 @@ test('it deploys built images, and cannot reach the data of a process', async ()
   const path = `/v1/jobs/${encodeURIComponent(db)}`
   const built = { name: 'main', docker: { image: 'app', archive: 'a'.repeat(64) } }
   const privileged = { ...built, docker: { ...built.docker, privileged: true } }
+  const volumes = [{ name: 'data', size: 1, sharedAs: db }]
+  const user = {
+    name: 'main',
+    process: { command: ['true'] },
+    env: { KEY: { secret: 'shop/key' } },
+  }
+  await teams.ask(teams.owner, 'PUT /v1/secrets/shop%2Fkey', { body: { value: 'x' } })
+  await teams.ask(teams.owner, 'POST /v1/jobs', {
+    body: { id: 'shop/user', count: 0, tasks: [user] },
+  })
   for (const [line, body, status] of [
     ['POST /v1/jobs', { id: 'shop/built', tasks: [built] }, 201],
     ['POST /v1/jobs/shop%2Fbuilt/scale', { count: 2 }, 200],
@@ -24,6 +34,8 @@ test('it deploys built images, and cannot reach the data of a process', async ()
     ['DELETE /v1/secrets/shop%2Fnew', undefined, 403],
     ['POST /v1/jobs', { id: 'shop/root', tasks: [privileged] }, 403],
     ['POST /v1/jobs?upsert=true', { id: db, tasks: [built] }, 403],
+    ['POST /v1/jobs', { id: 'shop/sharing', tasks: [built], volumes }, 403],
+    ['PUT /v1/secrets/shop%2Fkey', { value: 'y' }, 403],
     [`DELETE ${path}`, undefined, 403],
     [`POST ${path}/scale`, { count: 0 }, 403],
     [`POST /v1/allocations/${allocations[0]}/stop`, undefined, 403],
