@@ -36,6 +36,8 @@ export function addAlerts(program: Command): void {
       const isAdd = action === 'add'
       if (words.length !== (isAdd ? 2 : 1))
         throw new CommandFailure(`write \`starling alerts ${isAdd ? 'add TYPE URL' : 'rm NAME'}\``)
+      if (words[0]!.includes('/'))
+        throw new CommandFailure('the type or name comes first, not the URL')
       const name = (isAdd && options.name) || words[0]!
       const path = pathOf('alerts', 'receivers', name)
       const answer = await (isAdd ? add(client, path, words) : client.delete(path))

@@ -13,7 +13,7 @@ const received = []
 const server = createServer(async (request, response) => {
   const { url, method, headers } = request
   received.push({ url, method, headers, body: await text(request) })
-  response.writeHead(url === '/wrong' ? 404 : 200).end()
+  response.writeHead(url === '/wrong' ? 400 : 200).end(url)
 })
 let cluster: LocalCluster
 const agent = () => cluster.agents[0]!
@@ -30,7 +30,10 @@ test.after(async () => {
 })
 
 test('a receiver has to accept a test message, and its URL is never shown', async () => {
-  assert.match((await starling(agent(), `alerts add slack ${urlOf('wrong')}`)).err, 'status 404')
+  assert.match(
+    (await starling(agent(), `alerts add slack ${urlOf('wrong')}`)).err,
+    /status 400(?!.*wrong)/,
+  )
   assert.match((await starling(agent(), `alerts add pager ${urlOf('x')}`)).err, 'ntfy')
   assert.match(await said(agent(), 'alerts'), /no problems.*no receivers/s)
   for (const type of ['slack', 'ntfy', 'alertmanager', 'heartbeat'])

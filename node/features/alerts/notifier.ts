@@ -67,7 +67,10 @@ export class Notifier {
     for (const name of this.failures.keys())
       if (rank >= senders || receivers.every((it) => it.name !== name)) this.failures.delete(name)
     if (rank >= senders) return
-    const current = new Map((await problems.list()).map((each) => [keyOf(each), each]))
+    const listed = await problems.list()
+    const current = new Map(
+      [...problems.justFailed(), ...listed].map((each) => [keyOf(each), each]),
+    )
     const isDue = (change: string, waitMs: number): boolean => {
       this.#dueSince.set(change, before.get(change) ?? now)
       return now >= this.#dueSince.get(change)! + waitMs + rank * takeoverMs

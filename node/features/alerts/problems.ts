@@ -2,10 +2,12 @@
 import type { JobId } from '../../../protocol/base/id.ts'
 import { isPresent } from '../../../protocol/base/member-state.ts'
 import type { ClusterView, JobView } from '../../../protocol/contract/view.ts'
+import { awaitedBy } from '../../../protocol/records/job/dependencies.ts'
 import { jobAsList } from '../../api/whole-cluster.ts'
 import { flatMapInSlices } from '../../base/slices.ts'
 import { diagnose } from '../doctor/diagnose.ts'
 import { type Facts, type Finding, patientOf } from '../doctor/rules/facts.ts'
+import { failedVersions } from '../doctor/rules/jobs.ts'
 
 export interface ProblemSources {
   view(): ClusterView
@@ -27,6 +29,8 @@ const causes: ReadonlySet<string> = new Set([
 ])
 /** An update that stops its instance first gets this long, before that counts as an outage. */
 const updateMs = 120_000
+/** `up --atomic` replaces a failed version at once. The sender still has to see it. */
+const justFailedMs = 20_000
 
 /** Names a problem for as long as it lasts. */
 export function keyOf({ cause, job, host, node }: Finding): string {
@@ -59,10 +63,24 @@ export class Problems {
     return findings.filter(({ cause }) => causes.has(cause))
   }
 
+  /** Failed releases that a newer version has just replaced. It must be called after `list`. */
+  justFailed(): Finding[] {
+    const view = this.#sources.view()
+    const jobs = [...this.#unwell]
+      .flatMap((id) => jobAsList(view, id))
+      .flatMap((job) => {
+        const deployment = replacedFailure(view, job)
+        return deployment === undefined ? [] : { ...job, deployment }
+      })
+    return failedVersions({ jobs })
+  }
+
   isPlanned({ cause, job }: Finding): boolean {
     const view = this.#sources.view()
-    const { deployment, troubled } = (cause === 'job-down' && view.job(job!)) || {}
+    const { deployment, troubled, spec } = (cause === 'job-down' && view.job(job!)) || {}
     if (deployment?.state !== 'running' || troubled) return false
+    const awaited = awaitedBy(spec!).map((id) => view.job(id))
+    if (awaited.some((it) => it?.spec.type === 'batch' && it.live > 0)) return true
     return view.time() < deployment.submittedAt + updateMs
   }
 
@@ -87,14 +105,22 @@ export class Problems {
     for (const member of changes?.members ?? [])
       for (const { body } of view.allocations({ member })) this.#unwell.add(body.job)
     return flatMapInSlices([...this.#unwell].sort(), (id) => {
-      const unwell = jobAsList(view, id).filter(isUnwell)
+      const unwell = jobAsList(view, id).filter(
+        (job) => isUnwell(job) || replacedFailure(view, job),
+      )
       if (unwell.length === 0) this.#unwell.delete(id)
       return unwell
     })
   }
 }
 
-function hasFailedVersion(job: JobView | undefined): boolean {
+function replacedFailure(view: ClusterView, job: JobView): JobView['deployment'] {
+  if (view.time() > (job.deployment?.submittedAt ?? 0) + justFailedMs) return undefined
+  const [, deployment] = view.deployments(job.id)
+  return hasFailedVersion({ deployment }) ? deployment : undefined
+}
+
+function hasFailedVersion(job: Pick<JobView, 'deployment'> | undefined): boolean {
   return job?.deployment?.state === 'reverted' || job?.deployment?.state === 'failed'
 }
 

@@ -55,7 +55,8 @@ export function senderFor(cluster: string): Send {
     const poster = new Poster({ url: request.url ?? receiver.url, method: request.method })
     const failure = await poster.post(request.body, request.headers, signal)
     poster.close()
-    return failure?.message
+    // The body of a refusal may repeat the secret path.
+    return failure?.status ? `it answers with status ${failure.status}` : failure?.message
   }
 }
 

@@ -34,7 +34,7 @@ function mixedImages({ jobs = [] }: Facts): Finding[] {
   return findings.slice(0, findingsMax)
 }
 
-function failedVersions({ jobs = [] }: Facts): Finding[] {
+export function failedVersions({ jobs = [] }: Pick<Facts, 'jobs'>): Finding[] {
   const findings = jobs.flatMap(({ id, deployment }) => {
     if (deployment?.state !== 'reverted' && deployment?.state !== 'failed') return []
     const { version, state, reason = 'no reason is known' } = deployment

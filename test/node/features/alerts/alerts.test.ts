@@ -43,6 +43,24 @@ test('twenty good deployments cause no alert, and a bad one causes one', async (
   await expect('-version-failed web')
 })
 
+test('a failed release is told, although the next one follows at once', async () => {
+  const { world, expect } = await cluster()
+  world.agents.submit('n1', web(['sleep', '1']))
+  await expect()
+  world.agents.submit('n1', web(['crash', '100', '1']))
+  const state = () => world.agents.core('n1').view().job('web').deployment.state
+  for (let i = 0; i < 4000 && state() !== 'reverted'; i++) await world.advance(50)
+  world.agents.submit('n1', web(['sleep', '1']))
+  await expect('+version-failed web', '-version-failed web')
+})
+
+test('a new service that waits for its migration is not down', async () => {
+  const { world, expect } = await cluster()
+  world.agents.submit('n1', { id: 'migrate', type: 'batch', tasks: web(['serve']).tasks })
+  world.agents.submit('n1', web(['sleep', '1'], { after: { jobs: ['migrate'] } }))
+  await expect()
+})
+
 test('the loss of the sender is told once, with its service and the quorum', async () => {
   const { world, expect } = await cluster()
   const constraints = [{ attribute: 'node.name', operator: '=', value: owner }]
