@@ -66,7 +66,8 @@ export async function rollBackTo(
         ? client.post<Written>(`${jobPath(id)}/rollback`, { version })
         : startAgain(client, id))
       const isChanged = written.version !== job?.version
-      outcomes.set(id, isChanged ? `rolled back to version ${version}` : 'unchanged')
+      const outcome = job ? `rolled back to version ${version}` : 'started again as it ran last'
+      outcomes.set(id, isChanged ? outcome : 'unchanged')
       if (isChanged) changed.push(id)
     } catch (error) {
       fail(id, error)

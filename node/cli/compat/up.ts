@@ -13,7 +13,7 @@ import type { Plan } from '../../api/plan.ts'
 import type { SetSecret } from '../../api/secrets.ts'
 import type { Client } from '../../client/client.ts'
 import { isUnavailable } from '../../client/failover.ts'
-import { CommandFailure } from '../../client/failure.ts'
+import { CommandFailure, ignoreStatus } from '../../client/failure.ts'
 import { folderOfProject } from '../../compat/compose/stack.ts'
 import type { StackJob } from '../../compat/compose/translate.ts'
 import { print, printJson, reading } from '../command.ts'
@@ -76,6 +76,7 @@ export async function up(client: Client, options: UpOptions, services: readonly 
     return plans.forEach(printJson)
   }
   if (options.dryRun) return print(planOf(plans, stack))
+  await requireGiftsAllowed(client, stack, options)
   const changed = plans.filter(({ effect }) => effect === 'change')
   // As with Compose, a script that says `up` means the changes, and has to ask for the end of orphans.
   const isOpen =
@@ -85,14 +86,20 @@ export async function up(client: Client, options: UpOptions, services: readonly 
   const { name } = stack.project
   const earlier = await readReleases(client, name)
   const before = await releaseOf(client, stack.present)
-  if (beginsRelease(stack, plans, before, earlier))
+  // In an earlier release, a service would start without the volume that it gives away now.
+  if (stack.gifts.length > 0) await writeReleases(client, name, [])
+  else if (beginsRelease(stack, plans, before, earlier))
     await writeReleases(client, name, [before, ...earlier])
   try {
     await apply(client, stack, plans, options)
     if (!options.wait) return
     for (const plan of plans) await waitForService(client, plan, stack, options)
   } catch (error) {
-    if (!(error instanceof CommandFailure) || isUnavailable(error)) throw error
+    if (!(error instanceof CommandFailure) || isUnavailable(error)) {
+      if (options.atomic)
+        tell(`not rolled back: run \`starling rollback ${folderOfProject(name)}/\``)
+      throw error
+    }
     const ending = options.atomic
       ? undo(client, name, before, earlier)
       : report(client, stack, plans)
@@ -100,6 +107,18 @@ export async function up(client: Client, options: UpOptions, services: readonly 
     throw new CommandFailure(error.message, [...error.details, ...lines], error.exitCode)
   }
   if (!options.json) print(await showPublished(client, stack))
+}
+
+async function requireGiftsAllowed(
+  client: Client,
+  { gifts: [gift] }: PreparedStack,
+  { atomic }: UpOptions,
+): Promise<void> {
+  if (gift === undefined) return
+  const what = `${gift.job} would get the volume ${gift.volume.name} of ${gift.volume.job}`
+  if (atomic) throw new CommandFailure(`${what}, which --atomic cannot undo`)
+  const caller = await client.get<{ role: string }>('/v1/whoami').catch(ignoreStatus(404))
+  if (caller?.role === 'deploy') throw new CommandFailure(`${what}, which needs the role submit`)
 }
 
 /** Up to 0.2.0 these had other defaults. A service gets the new ones with its next real change. */
@@ -132,8 +151,9 @@ function beginsRelease(
   [last]: readonly Release[],
 ): boolean {
   const changes = orphans.length > 0 || plans.some(({ effect }) => effect !== 'none')
-  const hasFailed = present.some(({ deployment }) =>
-    /^(failed|reverted)$/.test(`${deployment?.state}`),
+  const hasFailed = present.some(
+    ({ id, deployment }) =>
+      /^(failed|reverted)$/.test(`${deployment?.state}`) && plans.some(({ job }) => job === id),
   )
   if (!changes || Object.keys(before).length === 0) return false
   return last === undefined || !(hasFailed || isDeepStrictEqual({ ...last }, before))
