@@ -322,6 +322,14 @@ export interface Routes {
     output: Schemas["StoredEvents"]
   }
   "POST /v1/history/stored": { input: { body: Schemas["EventBatch"] }; output: Schemas["EventBatchStored"] }
+  "GET /v1/jobs/{id}/ended": {
+    input: { params: { id: string }; query?: { node?: string; until?: string } }
+    output: Schemas["EndedInstances"]
+  }
+  "GET /v1/jobs/{id}/ended/{allocation}/usage": {
+    input: { params: { id: string; allocation: string }; query?: { node?: string } }
+    output: Schemas["EndedUsage"]
+  }
   "GET /v1/keyring": { input: object; output: Schemas["KeyStatus"] }
   "POST /v1/keyring/rotate": { input: { body?: Schemas["RotationWish"] }; output: Schemas["Rotated"] }
   "PUT /v1/keyring/lock": { input: { body: Schemas["Lock"] }; output: Schemas["Written"] }
@@ -3274,6 +3282,23 @@ export interface Schemas {
     }>
   }
   EventBatchStored: object
+  EndedInstances: {
+    items: ReadonlyArray<{
+      allocation: string
+      job: string
+      slot: number
+      version: string
+      node: string
+      nodeId: string
+      state: string
+      reason: string | null
+      createdAt: number
+      endedAt: number
+      tasks: ReadonlyArray<string>
+    }>
+    missing: ReadonlyArray<{ node: string; reason: string }>
+  }
+  EndedUsage: { samples: ReadonlyArray<{ at: number; cpu: number; memory: number }> }
   KeyStatus: {
     cluster: string
     isLocked: boolean
