@@ -1,4 +1,5 @@
 /** Good and bad releases of a Compose stack behind the ingress. */
+import { writeFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import * as assert from 'uvu/assert'
 import { LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
@@ -58,6 +59,8 @@ async function failedRelease(words: string, file: string, answer: string) {
 }
 
 test.before(async () => {
+  // The engine of the tests does not turn this on.
+  writeFileSync('/proc/sys/net/ipv4/ip_forward', '1')
   const flags = ['--ingress', ingress, '--ingress-processes', '1', '--service-discovery', 'auto']
   cluster = await LocalCluster.start({ agents: 1, runtime: 'auto', flags })
 })
@@ -113,7 +116,10 @@ test('a lone unhealthy instance is reached by its name, and not from the ingress
   await said(agent(), 'exec shop/web -- rm /ready')
   await until(async () => (await page()).startsWith('503'), 'the ingress refuses', 60_000)
   assert.match(await said(agent(), 'services'), '0/1')
-  assert.match(await said(agent(), 'exec shop/worker -- wget -qO- http://web'), 'v1')
+  // The image's wget cannot resolve names.
+  const script = `address=$(nslookup web | awk '/^Address/ { last = $2 } END { print last }')
+printf 'GET / HTTP/1.0\\r\\n\\r\\n' | nc "$address" 80\n`
+  assert.match(await said(agent(), 'exec shop/worker -- sh', script), 'v1')
 })
 
 test.run()
