@@ -9,6 +9,7 @@ import type { Timers } from '../../base/controller/timers.ts'
 import type { Logger } from '../../base/logger.ts'
 import { absence, catchUp, type Peers, patience, type Quorum } from './catch-up.ts'
 import { DeletionLog, type LogSource, type Subject } from './log.ts'
+import { restMs } from '../../base/rest.ts'
 
 export interface Deletion extends Subject {
   /** The default is `all-but-one`. Use `all` if a write at a lone node may need what cannot be restored. */
@@ -96,7 +97,7 @@ export class DeletionGate {
         catchUp({ view: () => backend.view(), versionsAt, pause }, quorum)
       )
     })
-    const freeAt = (): number => timers.now() + Math.max(pauseMinMs, timers.now() - beganAt)
+    const freeAt = (): number => timers.now() + Math.max(pauseMinMs, restMs(timers.now() - beganAt, 1, patienceMs))
     this.#free = proof.then(freeAt, freeAt)
     this.#next.set(quorum, proof)
     return proof

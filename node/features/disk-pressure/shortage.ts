@@ -5,6 +5,7 @@
 import type { AllocationId } from '../../../protocol/base/id.ts'
 import type { Gauge } from './gauge.ts'
 import { type Tally, walk } from './walk.ts'
+import { restMs } from '../../base/rest.ts'
 
 /** Directories of an allocation that share a reservation. */
 export interface Holding {
@@ -129,7 +130,7 @@ export class Shortage {
     meter.used = tally.used
     meter.before = Math.min(meter.before ?? this.#hadAtMost(tally), tally.used)
     meter.freeThen = free
-    meter.restsUntil = beganAt + (performance.now() - beganAt) * restFactor
+    meter.restsUntil = beganAt + restMs(performance.now() - beganAt, restFactor, 600_000)
   }
 
   /** Nobody was measured at the baseline. But it had none of its newer files, and no more than the whole disk had. */

@@ -15,6 +15,7 @@ import type { Runtime } from '../../tasks/runtime/runtime.ts'
 import { run } from './archive.ts'
 import { hasVolumes } from './copies.ts'
 import { contentOf, type VolumeDirectories } from './directories.ts'
+import { restMs } from '../../base/rest.ts'
 
 const resyncMs = 10_000
 /** `du` looks at each file, and needs a second for some 100,000 that the system remembers. */
@@ -70,7 +71,7 @@ export class VolumeSizes {
       if (volume.member === self)
         turns.set(volume.id, await this.#takeTurn(volume, isDiskShort || hasChanged))
     this.#turns = turns
-    this.#restsUntil = beganAt + (this.#init.timers.now() - beganAt) / busyShare
+    this.#restsUntil = beganAt + restMs(this.#init.timers.now() - beganAt, 1 / busyShare, 3_600_000)
   }
 
   /** A volume is measured soon after a start, a stop or a restore, and then less and less often. */

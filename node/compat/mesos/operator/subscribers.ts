@@ -15,6 +15,7 @@ import type { Call } from './call.ts'
 import { changesBetween } from './changes.ts'
 import type { OperatorEvent } from './messages.ts'
 import { type Picture, pictureOf } from './picture.ts'
+import { restMs } from '../../../base/rest.ts'
 
 const events = codecOf<OperatorEvent>('master.Event')
 const heartbeatMs = 15_000
@@ -92,7 +93,7 @@ export class Subscribers {
   async #reconcile(): Promise<Result> {
     const began = performance.now()
     for (const audience of this.#audiences.values()) await this.#tell(audience)
-    const requeueAfterMs = Math.max(lookEveryMs, pauseFactor * (performance.now() - began))
+    const requeueAfterMs = Math.max(lookEveryMs, restMs(performance.now() - began, pauseFactor, 60_000))
     return this.#audiences.size > 0 ? { requeueAfterMs } : undefined
   }
 

@@ -5,6 +5,7 @@ import apacheMd5 from 'apache-md5'
 import { compare } from 'bcryptjs'
 import PQueue from 'p-queue'
 import { LruMap } from 'toad-cache'
+import { restMs } from '../../../base/rest.ts'
 
 const waitingMax = 32
 const rememberedMax = 4096
@@ -35,7 +36,7 @@ export class Passwords {
       resolve(isRight)
       if (isRight) return
       this.#checks.delete(key)
-      await sleep(restFactor * (performance.now() - startedAt))
+      await sleep(restMs(performance.now() - startedAt, restFactor, 5000))
     })
     return await promise
   }
