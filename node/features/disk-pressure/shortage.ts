@@ -3,9 +3,9 @@
  * reserved, has grown, and such growth explains at least half of what the file system has lost.
  */
 import type { AllocationId } from '../../../protocol/base/id.ts'
+import { restMs } from '../../base/rest.ts'
 import type { Gauge } from './gauge.ts'
 import { type Tally, walk } from './walk.ts'
-import { restMs } from '../../base/rest.ts'
 
 /** Directories of an allocation that share a reservation. */
 export interface Holding {

@@ -11,11 +11,11 @@ import { freeBytes } from '../../base/archive/room.ts'
 import { backoffMs } from '../../base/backoff.ts'
 import { Controller } from '../../base/controller/controller.ts'
 import type { Timers } from '../../base/controller/timers.ts'
+import { restMs } from '../../base/rest.ts'
 import type { Runtime } from '../../tasks/runtime/runtime.ts'
 import { run } from './archive.ts'
 import { hasVolumes } from './copies.ts'
 import { contentOf, type VolumeDirectories } from './directories.ts'
-import { restMs } from '../../base/rest.ts'
 
 const resyncMs = 10_000
 /** `du` looks at each file, and needs a second for some 100,000 that the system remembers. */

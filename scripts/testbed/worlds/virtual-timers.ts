@@ -20,6 +20,11 @@ export class VirtualTimers implements Timers {
     return () => this.#pending.delete(timer)
   }
 
+  /** Time passes, and no timer fires. */
+  freeze(ms: number): void {
+    this.#now += ms
+  }
+
   async advance(ms: number): Promise<void> {
     const end = this.#now + ms
     for (;;) {
@@ -27,9 +32,9 @@ export class VirtualTimers implements Timers {
       const [next] = [...this.#pending].sort((a, b) => a.at - b.at)
       if (next === undefined || next.at > end) break
       this.#pending.delete(next)
-      this.#now = next.at
+      this.#now = Math.max(this.#now, next.at)
       next.run()
     }
-    this.#now = end
+    this.#now = Math.max(this.#now, end)
   }
 }

@@ -20,6 +20,7 @@ class Scene {
   readonly timers = new VirtualTimers()
   questions = 0
   deleted = 0
+  onQuestion = () => {}
 
   constructor(...names: string[]) {
     this.cluster = new TestCluster(names)
@@ -29,6 +30,7 @@ class Scene {
       logger: { info() {} },
       versionsAt: (member, hashes) => {
         this.questions++
+        this.onQuestion()
         return versionsOf(this.cluster.view(nameOf(member)), hashes)
       },
     })
@@ -60,6 +62,16 @@ class Scene {
     return this.gate.log.entries().map(({ name }) => name)
   }
 }
+
+test('a freeze during a proof does not delay the next one', async () => {
+  const scene = new Scene('n1', 'n2')
+  scene.onQuestion = () => scene.timers.freeze(600_000)
+  await scene.delete({})
+  scene.onQuestion = () => {}
+  const before = scene.timers.now()
+  assert.is(await scene.delete({}), false)
+  assert.ok(scene.timers.now() - before < 60_000)
+})
 
 test('concurrent deletions share a proof, and each is checked after it', async () => {
   const scene = new Scene('n1', 'n2', 'n3')

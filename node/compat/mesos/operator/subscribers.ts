@@ -5,6 +5,7 @@ import type { Grant } from '../../../../protocol/records/access-token.ts'
 import { callerOf } from '../../../api/auth/caller.ts'
 import { Controller, type Result } from '../../../base/controller/controller.ts'
 import { httpLimits } from '../../../base/limits.ts'
+import { restMs } from '../../../base/rest.ts'
 import { forEachInSlices } from '../../../base/slices.ts'
 import type { Agent } from '../../shared/agent.ts'
 import { CallerView } from '../../shared/caller-view.ts'
@@ -15,7 +16,6 @@ import type { Call } from './call.ts'
 import { changesBetween } from './changes.ts'
 import type { OperatorEvent } from './messages.ts'
 import { type Picture, pictureOf } from './picture.ts'
-import { restMs } from '../../../base/rest.ts'
 
 const events = codecOf<OperatorEvent>('master.Event')
 const heartbeatMs = 15_000
@@ -93,7 +93,10 @@ export class Subscribers {
   async #reconcile(): Promise<Result> {
     const began = performance.now()
     for (const audience of this.#audiences.values()) await this.#tell(audience)
-    const requeueAfterMs = Math.max(lookEveryMs, restMs(performance.now() - began, pauseFactor, 60_000))
+    const requeueAfterMs = Math.max(
+      lookEveryMs,
+      restMs(performance.now() - began, pauseFactor, 60_000),
+    )
     return this.#audiences.size > 0 ? { requeueAfterMs } : undefined
   }
 
