@@ -34,6 +34,7 @@ export const commandGroups: readonly CommandGroup[] = [
     examples: {
       start: 'start web',
       history: 'history web',
+      ended: 'ended web --search timeout',
       export: 'export web',
       graph: 'graph shop/ --mermaid',
       autoscale: 'autoscale web --min 2 --max 10 --cpu 60',
@@ -68,7 +69,6 @@ export const commandGroups: readonly CommandGroup[] = [
       conflicts: 'conflicts',
       deletions: 'deletions',
       advice: 'advice web',
-      ended: 'ended web --search timeout',
       cp: 'cp web:/var/log ./logs',
       forward: 'port-forward web 8000:http',
     },

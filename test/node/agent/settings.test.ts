@@ -67,6 +67,7 @@ settings('with nothing given, the defaults', () => {
     policy: {},
     keepImages: '72h',
     engineFree: 4096,
+    keepLogs: 512,
     ports: undefined,
     log: 'auto',
     logLevel: 'info',
