@@ -130,7 +130,11 @@ export class ArtifactCare {
     ))
       if (this.#downloads.has(file.sha256)) await store.remove(file.sha256)
       else if (now() >= file.usedAt + newKeptMs)
-        deletions.push(this.#deletionOf(file, 'nothing uses it, and the disk is short'))
+        deletions.push({
+          ...this.#deletionOf(file, 'nothing uses it, and the disk is short'),
+          // A job behind a network partition may name it, and nothing could bring it back.
+          quorum: 'all',
+        })
     await gate.delete(deletions)
   }
 
