@@ -7,9 +7,9 @@ import { FifoMap } from 'toad-cache'
 import type { Requeue } from '../../base/controller/controller.ts'
 import type { Timers } from '../../base/controller/timers.ts'
 import type { Logger } from '../../base/logger.ts'
+import { restMs } from '../../base/rest.ts'
 import { absence, catchUp, type Peers, patience, type Quorum } from './catch-up.ts'
 import { DeletionLog, type LogSource, type Subject } from './log.ts'
-import { restMs } from '../../base/rest.ts'
 
 export interface Deletion extends Subject {
   /** The default is `all-but-one`. Use `all` if a write at a lone node may need what cannot be restored. */
@@ -97,7 +97,8 @@ export class DeletionGate {
         catchUp({ view: () => backend.view(), versionsAt, pause }, quorum)
       )
     })
-    const freeAt = (): number => timers.now() + Math.max(pauseMinMs, restMs(timers.now() - beganAt, 1, patienceMs))
+    const freeAt = (): number =>
+      timers.now() + Math.max(pauseMinMs, restMs(timers.now() - beganAt, 1, patienceMs))
     this.#free = proof.then(freeAt, freeAt)
     this.#next.set(quorum, proof)
     return proof
