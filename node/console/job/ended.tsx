@@ -3,7 +3,7 @@ import { useMemo, useState } from 'preact/hooks'
 import type { Line } from '../../api/lines/line.ts'
 import { pathOf } from '../../client/requests.ts'
 import { chunksOf, piecesOf } from '../../client/streams.ts'
-import { bytes, cores, counted } from '../../client/units.ts'
+import { counted } from '../../client/units.ts'
 import type { Ended, EndedList, EndedUsage } from '../../features/ended/shapes.ts'
 import { address, linkTo } from '../data/address.ts'
 import { clockTime } from '../data/amounts.ts'
@@ -15,7 +15,7 @@ import { type KeptLine, KeptLines } from '../log/kept-lines.ts'
 import { LineList } from '../log/line-list.tsx'
 import { Opening, Section } from '../parts/section.tsx'
 import { Heads } from '../parts/table.tsx'
-import { TimeChart } from '../parts/time-chart.tsx'
+import { UsageCharts } from '../parts/usage-charts.tsx'
 
 export function EndedLink({ job }: { job: string }) {
   return <a href={linkTo('jobs', job, { ended: 'last' })}>Ended instances</a>
@@ -89,18 +89,12 @@ function pathTo({ job, ended }: Chosen, part: string, search = ''): string {
 function Usage(chosen: Chosen) {
   const source = useMemo(() => live(() => ask<EndedUsage>(pathTo(chosen, 'usage'))), [])
   const samples = useLive(source)?.samples
-  const series = (of: 'at' | 'cpu' | 'memory') => samples!.map((each) => each[of])
-  const chart = { isPast: true, times: samples ? series('at') : [] }
-  const empty = samples ? 'A graph needs a minute of samples.' : 'Loading.'
   return (
     <Section title="Usage" note={chosen.ended.allocation}>
-      {chart.times.length > 1 ? (
-        <div class="cols charts">
-          <TimeChart {...chart} title="CPU" least={100} values={series('cpu')} write={cores} />
-          <TimeChart {...chart} title="Memory" least={64} values={series('memory')} write={bytes} />
-        </div>
+      {samples ? (
+        <UsageCharts samples={samples} isPast />
       ) : (
-        <p class="quiet">{source.error.value?.message ?? empty}</p>
+        <p class="quiet">{source.error.value?.message}</p>
       )}
     </Section>
   )

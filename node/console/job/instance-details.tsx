@@ -4,7 +4,7 @@ import { useMemo } from 'preact/hooks'
 import type { Allocation } from '../../api/allocations.ts'
 import type { Job } from '../../api/jobs.ts'
 import { pathOf } from '../../client/requests.ts'
-import { bytes, counted, duration } from '../../client/units.ts'
+import { counted, duration } from '../../client/units.ts'
 import { linkTo, setQuery } from '../data/address.ts'
 import { ask } from '../data/client.ts'
 import { second } from '../data/link.ts'
@@ -13,7 +13,7 @@ import { harmless } from '../data/outside-text.ts'
 import { Action } from '../parts/action.tsx'
 import { Button } from '../parts/controls.tsx'
 import { Section } from '../parts/section.tsx'
-import { Sparkline } from '../parts/sparkline.tsx'
+import { UsageCharts } from '../parts/usage-charts.tsx'
 import type { Instance } from './instances.ts'
 
 interface InstanceDetailsProps {
@@ -150,40 +150,12 @@ interface Stats {
 }
 
 /** The last hour. Nothing is drawn before there are two samples, which takes a minute. */
-function History({ allocation: { id, resources } }: { allocation: Allocation }) {
+function History({ allocation: { id } }: { allocation: Allocation }) {
   const stats = useMemo(
     () =>
       live(() => ask<Stats>(`${pathOf('allocations', id, 'stats')}?since=1h`), { everyMs: 30_000 }),
     [id],
   )
   const samples = useLive(stats)?.samples ?? []
-  const times = Map.groupBy(samples, ({ at }) => at)
-  if (times.size < 2) return null
-  const sums = (of: 'cpu' | 'memory') =>
-    [...times.values()].map((each) => each.reduce((sum, sample) => sum + sample[of], 0))
-  const [cpu, memory] = [sums('cpu'), sums('memory')]
-  const topCpu = Math.max(resources.cpu, ...cpu)
-  const topMemory = Math.max(resources.memory, ...memory)
-  return (
-    <dl class="task-facts">
-      <div>
-        <dt>CPU</dt>
-        <dd>
-          <Sparkline values={cpu} max={topCpu} label="CPU in the last hour" />
-          <span class="quiet">
-            at most {Math.round(Math.max(...cpu))} of {resources.cpu} millicores
-          </span>
-        </dd>
-      </div>
-      <div>
-        <dt>Memory</dt>
-        <dd>
-          <Sparkline values={memory} max={topMemory} label="Memory in the last hour" />
-          <span class="quiet">
-            at most {bytes(Math.max(...memory))} of {bytes(resources.memory)}
-          </span>
-        </dd>
-      </div>
-    </dl>
-  )
+  return samples.length > 1 ? <UsageCharts samples={samples} /> : null
 }
