@@ -17,7 +17,7 @@ export type ServiceJob = ReturnType<typeof jobOf>
 
 /** Returns the job, and what `up` has to know of it. */
 export function jobOf(service: ReadService, others: readonly ReadService[], kinds: Kinds) {
-  const { name, stack, count, storage, facts } = service
+  const { name, stack, count, storage } = service
   const kind = kinds.get(name)!
   const type = kind === 'batch' || kind === 'system' ? kind : undefined
   const {
@@ -45,14 +45,12 @@ export function jobOf(service: ReadService, others: readonly ReadService[], kind
     ),
     // Programs take variables such as HOST for their own settings.
     withoutEnv: ['own', 'services', 'token'],
-    ...{ resources, ports, checks: health.checks, ...stoppingOf(service) },
+    resources,
+    ports,
+    checks: health.checks,
+    ...stoppingOf(service),
     artifacts: storage.copies.flatMap(artifactsOf),
   })
-  const own = {
-    [stackLabel]: stack.project.name,
-    [serviceLabel]: name,
-    [imageLabel]: facts?.archive && facts.id,
-  }
   const home = homeOf(service, type, local, constraints)
   // People look for a published port on the machine where they have said `up`.
   const isOneServer = type === undefined && (count ?? 1) === 1 && local.length === 0
@@ -64,7 +62,7 @@ export function jobOf(service: ReadService, others: readonly ReadService[], kind
     id: jobOfService(stack.project, name),
     type,
     count: type === 'system' ? undefined : count,
-    labels: { ...labelsOf(service), ...(!stack.isByHand && own) },
+    labels: { ...labelsOf(service), ...(!stack.isByHand && stackLabelsOf(service)) },
     ...{ tasks: [task], volumes: storage.volumes },
     services,
     network: networkRulesOf(service, open),
@@ -83,6 +81,14 @@ export function jobOf(service: ReadService, others: readonly ReadService[], kind
     whereabouts: home.whereabouts,
     published: open.map(({ name, bind }) => ({ name, bind })),
     hasInnerPorts: open.length < ports.length,
+  }
+}
+
+function stackLabelsOf({ stack, name, facts }: ReadService): Record<string, string | undefined> {
+  return {
+    [stackLabel]: stack.project.name,
+    [serviceLabel]: name,
+    [imageLabel]: facts?.archive && facts.id,
   }
 }
 
