@@ -109,9 +109,7 @@ export class Overview {
       .find(({ forwardAuth }) => forwardAuth?.url === url)
     const problems = [...shown.problems]
     if (this.#settings?.proxy === 'haproxy')
-      problems.push(
-        'access rules need the built-in proxy, so this agent serves nothing of the host',
-      )
+      problems.push('access rules need the built-in proxy, so this agent does not serve the route')
     if (secret && usersIn(secret, (name) => stored.valueOf(name)).length === 0)
       problems.push(
         `the secret ${secret} has no user: set it to the output of \`htpasswd -nB NAME\``,
