@@ -7,6 +7,7 @@
 import type { Controller } from '../../base/controller/controller.ts'
 import { runController } from '../../base/controller/run-controller.ts'
 import { named } from '../../base/named.ts'
+import { restMs } from '../../base/rest.ts'
 import { enginePorts } from './engine-ports.ts'
 import { Flows } from './flows.ts'
 import { iptables } from './iptables.ts'
@@ -169,8 +170,8 @@ export class HostState implements Host {
       }
     }
     const now = performance.now()
-    const restMs = Math.min(rest.maxMs, Math.max(rest.minMs, rest.factor * (now - startedAt)))
-    if (topics.size > 0) entry.restsUntil = now + restMs
+    const pauseMs = Math.max(rest.minMs, restMs(now - startedAt, rest.factor, rest.maxMs))
+    if (topics.size > 0) entry.restsUntil = now + pauseMs
   }
 
   #setFailure(entry: Entry, failure: string | undefined): void {

@@ -18,6 +18,7 @@ import { blockAround, nodeAddressIn, parseRange } from '../../../protocol/record
 import type { Context } from '../../api/feature.ts'
 import { succeeds } from '../../base/attempt.ts'
 import { Controller, type Result } from '../../base/controller/controller.ts'
+import { restMs } from '../../base/rest.ts'
 import { run } from '../../base/run.ts'
 import { forEachInSlices } from '../../base/slices.ts'
 import { within } from '../../base/within.ts'
@@ -134,8 +135,8 @@ export class TaskNetworks {
   }
 
   async #updateIfRested(): Promise<Result> {
-    const restMs = this.#restUntil - performance.now()
-    if (restMs > 0) return { requeueAfterMs: restMs }
+    const remainingMs = this.#restUntil - performance.now()
+    if (remainingMs > 0) return { requeueAfterMs: remainingMs }
     await this.#rules.add(() => this.#update())
   }
 
@@ -317,7 +318,7 @@ export class TaskNetworks {
     const began = performance.now()
     const content = await this.#compile(setup)
     const now = performance.now()
-    this.#restUntil = now + Math.min(resyncMs, restFactor * (now - began))
+    this.#restUntil = now + restMs(now - began, restFactor, resyncMs)
     await setImmediate()
     await this.#set('rules', { kind: 'nftables', table: this.#names.table, content })
     this.#isApplied = true

@@ -7,6 +7,7 @@
 import type { ServerResponse } from 'node:http'
 import type { Stamp } from '../../../../protocol/base/id.ts'
 import { Controller, type Result } from '../../../base/controller/controller.ts'
+import { restMs } from '../../../base/rest.ts'
 import { isEqual } from '../../shared/json.ts'
 import { Unconverted } from '../custom/conversion.ts'
 import type { Held } from '../kinds/resource.ts'
@@ -152,8 +153,8 @@ export class Watches {
       for (const watcher of begun)
         await this.#guarded(watcher, () => this.#update(watcher, look, news))
     }
-    const restMs = Math.min(refreshMs, restPerWork * (performance.now() - at))
-    return { requeueAfterMs: Math.max(lookMs, restMs) }
+    const pauseMs = restMs(performance.now() - at, restPerWork, refreshMs)
+    return { requeueAfterMs: Math.max(lookMs, pauseMs) }
   }
 
   async #update(watcher: Watcher, look: Look, news: News | undefined): Promise<void> {

@@ -6,6 +6,7 @@ import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { Frameworks } from '../../../../protocol/frameworks/frameworks.ts'
 import type { Holder } from '../../../../protocol/frameworks/holder.ts'
 import { Controller } from '../../../base/controller/controller.ts'
+import { restMs } from '../../../base/rest.ts'
 import type { Agent } from '../../shared/agent.ts'
 import { Executors } from '../executor/executors.ts'
 import type { EventStream } from '../wire/event-stream.ts'
@@ -100,7 +101,7 @@ export class Driver {
     if (backend.ready()) this.#step()
     else for (const { stream } of this.#connections.values()) stream.end()
     const now = performance.now()
-    this.#restsUntil = now + Math.min(idleMs, pauseFactor * (now - began))
+    this.#restsUntil = now + restMs(now - began, pauseFactor, idleMs)
     this.wake(this.frameworks.isBusy(backend.view()) ? busyMs : idleMs)
   }
 
