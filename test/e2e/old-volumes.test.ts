@@ -84,7 +84,8 @@ test('old volumes wait until they are recovered or accepted', async () => {
   for (const args of [['volumes'], ['why', 'db'], ['status', 'db'], ['doctor']])
     assert.match(await starling(asked, ...args), /has old data/)
 
-  assert.match(await starling(asked, 'volume', 'recover', first.id), /snapshot is intact/)
+  const recovered = await starling(asked, 'volume', 'recover', first.id)
+  assert.match(recovered, /snapshot is intact/, recovered)
   assert.match(await starling(asked, 'volume', 'accept', second.id, '--yes'), /its old data/)
   await untilAll(
     (each) => each.state === 'in-use' && existsSync(fileOf(each)),

@@ -105,6 +105,15 @@ for (const isAlone of [false, true]) {
     assert.equal([sources, old().state], [[before.archives], 'left-behind'])
   })
 
+  test(`${how}: a rollback keeps a snapshot that the others have only just seen`, () => {
+    const { before, old } = afterRollback(isAlone, (each) => {
+      each.pass(45)
+      const [{ copiedAt }] = each.volumes()
+      while (each.volumes()[0].copiedAt === copiedAt) each.pass(0.01)
+    })
+    assert.equal([old().isRolledBack, old().archives], [true, before.archives])
+  })
+
   test(`${how}: accepted old data is used, also after a reboot`, () => {
     const { cluster, about, old } = afterRollback(isAlone, (each) => each.pass(45))
     assert.ok(cluster.ask({ type: 'accept-volume', ...about }))

@@ -10,7 +10,7 @@ import { limits } from '../../base/limits.ts'
 import { SparseSet } from '../../base/sparse.ts'
 import type { Value } from '../../base/value.ts'
 import { kinds } from '../../records/kinds.ts'
-import { mayHaveData, type VolumeBody } from '../../records/volume.ts'
+import { mayHaveData, type VolumeBody, type VolumeCopy } from '../../records/volume.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Volumes } from '../state/volumes.ts'
 
@@ -66,6 +66,14 @@ export class Checkpoints {
     const dropped = revisions.splice(0, revisions.length - limits.volumeLives)
     for (const each of dropped) this.#context.write(this.#keyOf(id, each.life), null)
     return { ...body, revisions }
+  }
+
+  /** A rollback must not lose a snapshot that others have seen. The revisions stay, so this need not wait for the disk. */
+  noteCopy(id: string, copy: VolumeCopy): void {
+    const key = this.#keyOf(id)
+    const held = kinds.volumeCheckpoint.read(this.#context.read(key)?.body ?? null)
+    if (held !== undefined)
+      this.#context.write(key, { volume: { ...held.volume, copy } } as unknown as Value)
   }
 
   /** The checkpoints with changes that the record lacks, the newest first. */

@@ -386,7 +386,10 @@ export class OwnVolumes {
     const body = this.#volumes.get(id)
     if (body === undefined || body.isRolledBack) return
     const { copyFailure, ...copied } = body
-    if (!('failure' in outcome)) return this.write(id, { ...copied, copy: outcome })
+    if (!('failure' in outcome)) {
+      this.checkpoints.noteCopy(id, outcome)
+      return this.write(id, { ...copied, copy: outcome })
+    }
     const failure = outcome.failure.slice(0, 512)
     if (failure !== copyFailure) this.write(id, { ...copied, copyFailure: failure })
   }
