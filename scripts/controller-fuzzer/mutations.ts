@@ -103,7 +103,11 @@ export const mutations: { readonly [name: string]: Mutation } = {
   'backup-proof': {
     subjects: ['backups'],
     checker: 'S14 backups',
-    edits: [noProof, ['scheduled/upload.ts', 'await this.#confirmState()', '{}']],
+    edits: [
+      noProof,
+      ['scheduled/upload.ts', 'await this.#confirmState()', '{}'],
+      ['scheduled/upload.ts', 'this.#isConfirmedByAll &&', ''],
+    ],
   },
 }
 

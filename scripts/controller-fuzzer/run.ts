@@ -76,8 +76,9 @@ async function setUp(world: World, members: number): Promise<void> {
 
 async function strike(world: World, name: string): Promise<void> {
   const { random } = world
-  // Stopped nodes need time to return and take writes, before a deletion can do harm.
-  const leastMs = name === 'stop-agent' && random.chance(2, 3) ? 150_000 : 1000
+  // Stopped and new nodes need time to start and take writes, before a deletion can do harm.
+  const leastMs =
+    ['stop-agent', 'add-member'].includes(name) && random.chance(2, 3) ? 150_000 : 1000
   const lastsMs = leastMs + random.below(random.pick([15_000, 60_000, 240_000])!)
   if (world.nodes().length === 0) endFaults(world)
   const [first, ...others] = random.shuffle(world.nodes())

@@ -14,6 +14,7 @@ import { Controller } from '../../base/controller/controller.ts'
 import { artifactLimits } from '../../base/limits.ts'
 import { filesNeededBy } from '../../http/job-file/needed-files.ts'
 import type { Deletion, DeletionGate } from '../deletions/gate.ts'
+import { absentMembers } from '../deletions/versions.ts'
 import { type Artifacts, keepersAsked } from './artifacts.ts'
 import { type Cluster, carersOf, isCarer, type Wanted } from './peers.ts'
 import type { ArtifactStore, KeptFile } from './store.ts'
@@ -32,6 +33,13 @@ export interface Cared {
 /** While a new version takes its place, a job also runs the one before. */
 type Naming = Pick<JobView, 'spec' | 'activeSpec'>
 
+interface SnapshotArchive {
+  readonly volume: string
+  readonly namedAt: number
+  /** The absences that began before a snapshot first named it. */
+  readonly unknownTo: readonly string[]
+}
+
 /** A node that restarts is back by then, so nothing is copied because of it. */
 const resyncMs = 60_000
 /** By then all nodes know of the newer snapshot, so no recovery begins with the older one. */
@@ -48,8 +56,10 @@ export class ArtifactCare {
     reconcile: () => this.reconcile(),
   })
   readonly #cared: Cared
-  /** The files here that were part of a snapshot. One that is missed, as in a restart, goes like any unnamed file. */
-  #snapshots = new Map<string, { readonly volume: string; readonly namedAt: number }>()
+  /** The files that are or were part of a snapshot. One that is missed, as in a restart, goes like any unnamed file. */
+  #snapshots = new Map<string, SnapshotArchive>()
+  /** The absences at the last pass. */
+  #absences: readonly string[] = []
   /** The files here that a job has named with a source. They are only a cache. */
   #downloads = new Set<string>()
 
@@ -89,18 +99,29 @@ export class ArtifactCare {
       .volumes()
       .filter(({ archives }) => archives.length > 0)
     for (const { id, archives } of copied)
-      for (const sha256 of archives) this.#snapshots.set(sha256, { volume: id, namedAt: now })
+      for (const sha256 of archives) {
+        const unknownTo = this.#snapshots.get(sha256)?.unknownTo ?? this.#absences
+        this.#snapshots.set(sha256, { volume: id, namedAt: now, unknownTo })
+      }
+    const absences = copied.length > 0 ? absencesIn(view()) : []
+    this.#absences = absences
     const here = new Set(files.map(({ sha256 }) => sha256))
-    this.#snapshots = new Map([...this.#snapshots].filter(([sha256]) => here.has(sha256)))
     const named = this.#named()
+    for (const sha256 of this.#snapshots.keys())
+      if (!here.has(sha256) && !named.has(sha256)) this.#snapshots.delete(sha256)
     const stillCopied = new Set(copied.map(({ id }) => id))
     const replaced = files.filter(({ sha256, usedAt }) => {
       const was = this.#snapshots.get(sha256)
       if (was === undefined || named.has(sha256) || !stillCopied.has(was.volume)) return false
+      // An absent node may have begun a recovery from a snapshot that it knows.
+      if (absences.some((each) => !was.unknownTo.includes(each))) return false
       return now >= Math.max(was.namedAt, usedAt) + replacedKeptMs
     })
     await gate.delete(
-      replaced.map((file) => this.#deletionOf(file, 'a newer snapshot has replaced it')),
+      replaced.map((file) => ({
+        ...this.#deletionOf(file, 'a newer snapshot has replaced it'),
+        quorum: absences.length > 0 ? 'all-but-one' : 'all',
+      })),
     )
   }
 
@@ -130,11 +151,7 @@ export class ArtifactCare {
     ))
       if (this.#downloads.has(file.sha256)) await store.remove(file.sha256)
       else if (now() >= file.usedAt + newKeptMs)
-        deletions.push({
-          ...this.#deletionOf(file, 'nothing uses it, and the disk is short'),
-          // A job behind a network partition may name it, and nothing could bring it back.
-          quorum: 'all',
-        })
+        deletions.push(this.#deletionOf(file, 'nothing uses it, and the disk is short'))
     await gate.delete(deletions)
   }
 
@@ -152,6 +169,11 @@ export class ArtifactCare {
       carryOut: () => store.remove(sha256),
     }
   }
+}
+
+/** Identifies the absence of each absent node. A node that returns gets a new incarnation. */
+function absencesIn(view: ClusterView): string[] {
+  return absentMembers(view).map((id) => `${id} ${view.node(id)?.incarnation}`)
 }
 
 const withFiles = byTerms((job) =>

@@ -1,6 +1,7 @@
 /**
- * Proves that this agent has every write that was acknowledged before. A plain write is on any two nodes, so the agent
- * must have caught up with all nodes but one. They must also be a majority, because a lone node accepts writes too.
+ * Proves that this agent has the writes that were acknowledged before. A plain write is on any two nodes, so
+ * `all-but-one` covers the writes of all known nodes. Only `all` covers every write, because new nodes can join a
+ * single node behind a network partition.
  */
 import { text } from 'node:stream/consumers'
 import type { MemberId } from '../../../protocol/base/id.ts'
@@ -17,6 +18,7 @@ import { having, readJson, unlimitedText } from '../../base/json/shapes.ts'
 import { usageLimits } from '../../base/limits.ts'
 import { named } from '../../base/named.ts'
 import {
+  absentMembers,
   factsOf,
   hashesOf,
   isGone,
@@ -85,9 +87,7 @@ function compareOwn(view: ClusterView, version: Version): number {
 
 /** Tells without a message why no proof can succeed now, if that is so. */
 export function absence(view: ClusterView, quorum: Quorum): string | undefined {
-  const members = membersOf(view)
-  const absent = members.filter((id) => !isPresent(view.memberState(id)))
-  return doubtAbout(view, members, absent, quorum)
+  return doubtAbout(view, membersOf(view), absentMembers(view), quorum)
 }
 
 function doubtAbout(view: ClusterView, members: MemberId[], missing: MemberId[], quorum: Quorum) {

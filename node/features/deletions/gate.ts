@@ -10,10 +10,13 @@ import type { Logger } from '../../base/logger.ts'
 import { restMs } from '../../base/rest.ts'
 import { absence, catchUp, type Peers, patience, type Quorum } from './catch-up.ts'
 import { DeletionLog, type LogSource, type Subject } from './log.ts'
+import { absentMembers } from './versions.ts'
 
 export interface Deletion extends Subject {
-  /** The default is `all-but-one`. Use `all` if a write at a lone node may need what cannot be restored. */
+  /** The default is `all`. Use `all-but-one` only if the deletion is reversible, or no write of a lone node needs it. */
   readonly quorum?: Quorum | 'none'
+  /** The next attempt may be hours away, so it counts as waiting for as long as a node is absent. */
+  readonly isRetriedRarely?: boolean
   /** Only the agent's log records it. This is for frequent deletions of what has been superseded. */
   readonly isRoutine?: boolean
   /** Decides again from the current state. It is called after the proof, and may be called twice. */
@@ -35,6 +38,11 @@ export interface Waiting extends Subject {
   readonly waitsFor: string
 }
 
+interface Postponed extends Waiting {
+  readonly at: number
+  readonly isRetriedRarely: boolean
+}
+
 export const patienceMs = 10_000
 /** A long list of deletions needs a new proof after this time. */
 const proofLastsMs = 5000
@@ -52,7 +60,7 @@ export class DeletionGate {
   readonly #next = new Map<Quorum, Promise<string | undefined>>()
   /** Resolves with the time at which the next proof may begin. */
   #free = Promise.resolve(0)
-  readonly #waiting = new FifoMap<Waiting & { readonly at: number }>(waitingMax)
+  readonly #waiting = new FifoMap<Postponed>(waitingMax)
   /** The ids of the copies whose deletions have failed, by their hashes. The next attempt uses them again. */
   readonly #unsettled = new FifoMap<string>(waitingMax)
 
@@ -67,7 +75,7 @@ export class DeletionGate {
    */
   async delete(deletions: readonly Deletion[]): Promise<Requeue | undefined> {
     const { timers } = this.#init
-    const quorum = deletions.some((each) => each.quorum === 'all') ? 'all' : 'all-but-one'
+    const quorum = deletions.some(({ quorum = 'all' }) => quorum === 'all') ? 'all' : 'all-but-one'
     let provenAt = -Infinity
     for (const [i, deletion] of deletions.entries()) {
       if (deletion.quorum !== 'none' && timers.now() > provenAt + proofLastsMs) {
@@ -107,16 +115,19 @@ export class DeletionGate {
   /** Returns the deletions that wait for a proof at this agent. */
   waiting(): Waiting[] {
     const since = this.#init.timers.now() - waitsMs
+    const isBlocked = this.#waiting.size > 0 && absentMembers(this.#init.backend.view()).length > 0
     return [...this.#waiting.keys()].flatMap((key) => {
-      const { at, ...waiting } = this.#waiting.get(key)!
-      return at > since ? [waiting] : []
+      const { at, isRetriedRarely, ...waiting } = this.#waiting.get(key)!
+      if (at > since || (isRetriedRarely && isBlocked)) return [waiting]
+      this.#waiting.delete(key)
+      return []
     })
   }
 
   #postpone(deletions: readonly Deletion[], waitsFor: string): Requeue {
     const at = this.#init.timers.now()
-    for (const { kind, name, reason } of deletions)
-      this.#waiting.set(`${kind} ${name}`, { kind, name, reason, waitsFor, at })
+    for (const { kind, name, reason, isRetriedRarely = false } of deletions)
+      this.#waiting.set(`${kind} ${name}`, { kind, name, reason, waitsFor, at, isRetriedRarely })
     return { requeueAfterMs: retryMs }
   }
 

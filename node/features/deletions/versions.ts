@@ -4,6 +4,7 @@ import { hash } from 'node:crypto'
 import { hashText } from '../../../protocol/base/hash.ts'
 import type { MemberId } from '../../../protocol/base/id.ts'
 import { limits } from '../../../protocol/base/limits.ts'
+import { isPresent } from '../../../protocol/base/member-state.ts'
 import { boolean, type Infer, list, natural, object } from '../../../protocol/base/schema.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { hasLeft, isGoneForGood, isMissing } from '../../../protocol/placement/state/forgotten.ts'
@@ -48,6 +49,10 @@ export function membersOf(view: ClusterView): MemberId[] {
     .map((key) => kinds.node.idsOf(key)[0])
     .filter((id) => isMissing(asIfDown, id) && !isReclaimed(view, id))
   return [...new Set([...listed, ...recorded])]
+}
+
+export function absentMembers(view: ClusterView): MemberId[] {
+  return membersOf(view).filter((id) => !isPresent(view.memberState(id)))
 }
 
 /** The cloud removes such machines every day, and they would block every proof. */

@@ -73,8 +73,6 @@ export class NodeScaler {
       this.#plan().pools.some(({ empty }) =>
         empty.some((node) => node.id === id && (node.cordoned || node.draining)),
       )
-    // The proof must cover the node itself. So it may spare a node only if another one is absent.
-    const absent = absence(backend.view(), 'all')
     let isRemoved = false
     try {
       await gate.delete([
@@ -82,11 +80,11 @@ export class NodeScaler {
           kind: 'machine',
           name: body!.name,
           reason: `it was empty for ${this.config.removeAfter} in the pool ${step.pool}`,
-          quorum: absent === undefined ? 'all' : 'all-but-one',
+          isRetriedRarely: true,
           isStillDue: async () => {
             await evacuate(id)
             this.#requireAllKeys()
-            return isEmpty() && absence(backend.view(), 'all') === absent
+            return isEmpty() && absence(backend.view(), 'all') === undefined
           },
           carryOut: async () => (isRemoved = await this.#take(step)),
         },

@@ -26,7 +26,6 @@ export function oldKeyDeletions(keyring: LiveKeyring, view: () => ClusterView): 
       name,
       reason: `it is more than ${formerMax} rotations old, and encrypts nothing`,
       // A node that is cut off still encrypts with its old key.
-      quorum: 'all',
       isRoutine: true,
       isStillDue: () => surplus().includes(name) && !isUsed(name),
       carryOut: () =>

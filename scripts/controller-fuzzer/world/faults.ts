@@ -122,7 +122,17 @@ export const faults: { readonly [name: string]: Fault } = {
     world.drained.add(member)
     return member
   },
-  'add-member': (world, [sponsor]) => world.addMachine(sponsor.id),
+  /** In most cases they join a lone node behind a network partition, so the others do not know of them. */
+  'add-member'(world, [{ id }]) {
+    if (world.random.chance(1, 4)) return world.addMachine(id)
+    world.network.partition(
+      [id],
+      [...world.machines.keys()].filter((other) => other !== id),
+    )
+    world.count('joins behind a partition')
+    const added = Array.from({ length: 1 + world.random.below(3) }, () => world.addMachine(id))
+    return `${added.join()}, which join ${id} in a partition`
+  },
   'change-address'(world, [node]) {
     node.describe({ host: `host-${world.nextNumber()}` })
     return node.id

@@ -13,6 +13,7 @@ import { memberNamed, nameOf, TestCluster } from '../api/cluster.ts'
 
 const test = suite('automatic deletions')
 const subject = { kind: 'thing', name: 'größe', reason: 'it is unused' }
+const reversible = { quorum: 'all-but-one' }
 
 class Scene {
   readonly cluster: TestCluster
@@ -84,9 +85,9 @@ test('concurrent deletions share a proof, and each is checked after it', async (
 test('one dead node of three stops only what needs all nodes, and two stop everything', async () => {
   const scene = new Scene('n1', 'n2', 'n3')
   scene.kill('n3')
-  assert.equal([await scene.delete({}), await scene.delete({ quorum: 'all' })], [false, true])
+  assert.equal([await scene.delete(reversible), await scene.delete({})], [false, true])
   scene.kill('n2')
-  assert.ok(await scene.delete({}))
+  assert.ok(await scene.delete(reversible))
   assert.is(scene.deleted, 1)
   assert.match(scene.gate.waiting()[0]!.waitsFor, 'n2, n3')
 })
@@ -97,7 +98,7 @@ test('a node that lacks a write of this one holds back what needs all nodes', as
   cluster.apply({ type: 'set-variables', changes: { a: '1' }, copies: null })
   cluster.agents.network.partition([memberNamed('n3')], ['n1', 'n2'].map(memberNamed))
   cluster.request({ type: 'set-variables', changes: { a: null }, copies: 1 })
-  assert.equal([await scene.delete({ quorum: 'all' }), await scene.delete({})], [true, false])
+  assert.equal([await scene.delete({}), await scene.delete(reversible)], [true, false])
 })
 
 test('a copy is encrypted, and is kept only if its object went', async () => {

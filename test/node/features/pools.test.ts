@@ -10,9 +10,11 @@ const test = suite('retired machines')
 const leave = { type: 'leave-requested', keepTasks: false } as const
 
 test(
-  'a pool forgets the machine that it has removed, also after a restart, and no other',
+  'a pool removes a machine only with all nodes, and forgets only that one, also after a restart',
   withWorld(3, async (world) => {
-    const [stopped, removed] = [1, 2].map(() => world.addMachine('n1', { labels: { pool: 'a' } }))
+    const [stopped, removed] = [{}, { pool: 'a' }].map((labels) =>
+      world.addMachine('n1', { labels }),
+    )
     await world.advance(20_000)
     const { request } = world.node('n1')
     world.spawn(request({ type: 'cordon-node', member: stopped, cordoned: true, copies: null }))
@@ -29,7 +31,12 @@ test(
     }
     runScaler()
     await world.advance(60_000)
+    assert.equal(asked, [])
+    assert.is(world.node('n1').gate.waiting()[0].kind, 'machine')
+    world.start(stopped)
+    await world.advance(90_000)
     assert.equal(asked, [removed])
+    world.agents.tell(stopped, leave)
     world.agents.kill('n1')
     world.agents.tell(removed, leave)
     await world.advance(30_000)

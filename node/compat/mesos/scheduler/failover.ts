@@ -44,6 +44,8 @@ export class FailoverTimeouts {
       kind: 'Mesos framework',
       name: before.id,
       reason: 'its failover timeout has passed',
+      // The framework has asked for this timeout, usually for the loss of its scheduler's node.
+      quorum: 'all-but-one',
       isStillDue: () => stampNow() === ifStamp,
       carryOut: async () =>
         (await backend.request(commandOf([{ documents: [{ name, body, ifStamp }] }]))).ok,

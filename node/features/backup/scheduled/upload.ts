@@ -78,6 +78,8 @@ export class Upload {
   readonly #saved: string[] = []
   readonly #live = new Set<string>()
   #bytes = 0
+  /** Otherwise an older backup may have writes from behind a network partition that this one lacks. */
+  #isConfirmedByAll = false
 
   constructor(
     sources: Sources,
@@ -143,14 +145,15 @@ export class Upload {
    * complete backup that none of them remembers.
    */
   async #confirmState(): Promise<Pick<Index, 'knownUntil'>> {
-    const { backend } = this.#sources
+    const { backend, gate } = this.#sources
     const { at, series } = this.#backup
     this.#progress.begin('the bucket')
     const complete = backupsIn(await this.#storage.bucket.list('')).filter(
       (each) => each.series === series && each.state === 'complete',
     )
     this.#progress.begin('the state of the other nodes')
-    const doubt = await this.#sources.gate.doubt()
+    this.#isConfirmedByAll = (await gate.doubt('all')) === undefined
+    const doubt = this.#isConfirmedByAll ? undefined : await gate.doubt()
     const { status, witness } = documentsOf(backend)
     const { since = 0, completeAt = 0 } = status.read() ?? {}
     const knownUntil = Math.max(since, completeAt, witness.read()?.at ?? 0)
@@ -275,7 +278,8 @@ export class Upload {
         kind: 'backup',
         name: old.id,
         reason: `the backup ${latest.id} is complete, and the schedule keeps ${keep}`,
-        isStillDue: () => (schedule.read()?.keep ?? Infinity) <= keep,
+        isRetriedRarely: true,
+        isStillDue: () => this.#isConfirmedByAll && (schedule.read()?.keep ?? Infinity) <= keep,
         carryOut: () => deleteBackup(bucket, old),
       })),
     )
