@@ -44,9 +44,10 @@ export function adviseOnRequests(
   now: number,
 ): Advice[] {
   const byJob = Map.groupBy(uses, ({ job }) => job)
+  const allocationsByJob = Map.groupBy(allocations, ({ job }) => job)
   return jobs.flatMap((job) =>
     job.spec.tasks.flatMap((task) => {
-      if (wasKilled(job, task, allocations)) return afterKill(job, task)
+      if (wasKilled(task, allocationsByJob.get(job.id) ?? [])) return afterKill(job, task)
       const watched = watch(job, task, byJob.get(job.id) ?? [], now)
       return watched === undefined
         ? []
@@ -56,11 +57,11 @@ export function adviseOnRequests(
 }
 
 /** Only a kill at the present limit counts. */
-function wasKilled({ id }: Asking, task: TaskSpec, allocations: Observed['allocations']): boolean {
+function wasKilled(task: TaskSpec, allocations: Observed['allocations']): boolean {
   const { memory } = limitsOf(task)
-  return allocations.some(({ job, current, tasks = [] }) => {
+  return allocations.some(({ current, tasks = [] }) => {
     const status = tasks.find(({ name }) => name === task.name)
-    if (job !== id || status === undefined || memory === 0) return false
+    if (status === undefined || memory === 0) return false
     if (status.cause?.code === 'out-of-memory' && status.cause.limit === memory) return true
     return current && conditionOf(status, 'oom-kill') !== undefined
   })
