@@ -1,5 +1,6 @@
 /** `routes`: what the ingress passes on, and why it does not. */
 import { type Command, Option } from 'commander'
+import type { RouteAccess } from '../../protocol/records/job/route-access.ts'
 import type { Cluster } from '../api/cluster.ts'
 import { printable } from '../base/printable.ts'
 import type { ShownRoute } from '../features/ingress/routes.ts'
@@ -68,13 +69,19 @@ function showRoutes(routes: readonly ShownRoute[]): string {
           `${Math.round(100 * share)}%`,
           route.tls ? tls : '-',
           `${kind} ${name}`,
+          showAccess(route.access),
         ],
       ]
     },
   )
   return rows.length === 0
     ? 'no routes\n'
-    : table(['HOST', 'PATH', 'SERVICE', 'HEALTHY', 'SHARE', 'TLS', 'FROM'], rows)
+    : table(['HOST', 'PATH', 'SERVICE', 'HEALTHY', 'SHARE', 'TLS', 'FROM', 'ACCESS'], rows)
+}
+
+function showAccess({ allow, basicAuth, forwardAuth }: RouteAccess = {}): string {
+  const rules = [allow && 'allow-list', basicAuth && 'basic-auth', forwardAuth && 'forward-auth']
+  return rules.filter(Boolean).join(',') || 'open'
 }
 
 function showProblems(routes: readonly ShownRoute[]): string {
@@ -85,7 +92,6 @@ function showProblems(routes: readonly ShownRoute[]): string {
 }
 
 function showIngress({ name, ingress }: Cluster): string {
-  if (ingress === undefined)
-    return `\n${name} has no ingress; an agent gets one with --ingress HOST:PORT\n`
-  return `\nthe ingress of ${name} listens at ${ingress.join(' and ')}\n`
+  if (ingress === undefined) return `\n${name} has no ingress; enable it with --ingress HOST:PORT\n`
+  return `\ningress on ${name} is listening on ${ingress.join(' and ')}\n`
 }

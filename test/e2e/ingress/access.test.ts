@@ -86,6 +86,17 @@ test.before(async () => {
 
 test.after(() => cluster?.stop())
 
+test('`routes` shows the access rules in its last column', async () => {
+  const out = await said(agent(), 'routes')
+  for (const row of [
+    /^HOST .* FROM +ACCESS$/m,
+    /^shop\.test +\/ .* open$/m,
+    /^office\.test .* allow-list$/m,
+    /^bank\.test .* basic-auth,forward-auth$/m,
+  ])
+    assert.match(out, row, `${row} is not in:\n${out}`)
+})
+
 test('basic authentication follows its secret', async () => {
   assert.is(await statusOf('shop.test/admin', as('md5')), 401)
   assert.match(await said(agent(), 'routes'), 'has no user')
