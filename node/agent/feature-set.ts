@@ -91,7 +91,7 @@ export class FeatureSet {
       ([name, feature]) => this.#guard(name, () => feature.conditions?.()) ?? [],
     )
     if (this.#failed.size === 0) return all
-    const message = `a feature has hit a bug: ${named([...this.#failed])}`
+    const message = `internal error in a feature: ${named([...this.#failed])}`
     return [...all, raise(nodeConditions.featureFailed, message)]
   }
 

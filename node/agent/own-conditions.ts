@@ -67,6 +67,6 @@ export class OwnConditions {
     for (const { code, message } of now)
       if (!before.some((each) => each.message === message)) logger.warn({ code }, message)
     for (const { code, message } of before)
-      if (!now.some((each) => each.code === code)) logger.info({ code }, `no longer: ${message}`)
+      if (!now.some((each) => each.code === code)) logger.info({ code }, `resolved: ${message}`)
   }
 }

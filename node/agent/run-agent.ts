@@ -48,9 +48,9 @@ export async function runAgent(flags: Flags, runtimes = loadRuntimes): Promise<v
     const keys = suspectsOf(error).map(({ key }) => key)
     logger.fatal(
       { err: error, record, ...(keys.length > 0 && { keys }) },
-      'a bug in Starling: the agent exits',
+      'internal error: the agent is exiting',
     )
-    const message = `it hit a bug in Starling, and its log says where. The flight record is ${record ?? 'missing'}`
+    const message = `internal error, see the log. The flight record is ${record ?? 'missing'}`
     noteEnd(settings.data, { code: 'bug', message })
     process.exit(bugExitCode)
   }
@@ -149,7 +149,7 @@ function keyFetcher(
 /** Lets the agent leave, and ends the process if that takes too long. */
 async function leave(agent: Agent, logger: Logger): Promise<void> {
   const [isShutdown] = await Promise.all([isShuttingDown(), agent.prepareToLeave()])
-  if (isShutdown) logger.info('the machine shuts down, so the tasks are stopped')
+  if (isShutdown) logger.info('the machine is shutting down: stopping tasks')
   agent.leave(isShutdown)
   let limitMs = leaveMarginMs
   // Time in which the agent is stalled does not count.
@@ -159,11 +159,11 @@ async function leave(agent: Agent, logger: Logger): Promise<void> {
     // An agent that has just started learns of its tasks only now.
     limitMs = Math.max(limitMs, agent.longestStopMs() + leaveMarginMs)
   }
-  exitNow(logger, `not done after ${limitMs / 1000} s`)
+  exitNow(logger, `timed out after ${limitMs / 1000} s`)
 }
 
 function exitNow(logger: Logger, reason: string): never {
-  logger.warn(`the agent exits immediately: ${reason}`)
+  logger.warn(`exiting immediately: ${reason}`)
   process.exit(forcedExitCode)
 }
 
@@ -172,7 +172,7 @@ function waitForSignals(logger: Logger, agent: () => Agent | undefined) {
   let isAsked = false
   const asked = Promise.withResolvers<void>()
   const onSignal = (signal: NodeJS.Signals) => {
-    if (isAsked) exitNow(logger, 'asked twice')
+    if (isAsked) exitNow(logger, 'second signal received')
     isAsked = true
     asked.resolve()
     logger.info({ signal }, 'the agent is leaving the cluster')
@@ -184,7 +184,7 @@ function waitForSignals(logger: Logger, agent: () => Agent | undefined) {
   // People send this to have settings read again. systemd would take the end for a clean one, and leave it at that.
   if (process.env.INVOCATION_ID !== undefined && process.ppid === 1)
     process.on('SIGHUP', () =>
-      logger.warn('SIGHUP does nothing: restart the agent to reload its settings'),
+      logger.warn('SIGHUP ignored: restart the agent to reload its settings'),
     )
   return { isAsked: () => isAsked, asked: asked.promise }
 }

@@ -143,7 +143,7 @@ export function readIngress(
 export function protocolConfig(given: unknown): Config {
   if (given === undefined || given === null) return defaultConfig
   for (const [key, value] of Object.entries(given)) {
-    if (!Object.hasOwn(defaultConfig, key)) throw invalid(`protocol: there is no setting ${key}`)
+    if (!Object.hasOwn(defaultConfig, key)) throw invalid(`protocol: unknown setting ${key}`)
     if (!Number.isSafeInteger(value) || value < 0)
       throw invalid(`protocol.${key}: a whole number is expected`)
   }

@@ -299,7 +299,7 @@ export function givenSettings(
 }
 
 function readFile(file: string, warn: Warn): unknown {
-  if (!existsSync(file)) throw invalid(`there is no settings file ${file}`)
+  if (!existsSync(file)) throw invalid(`settings file ${file} not found`)
   const input = readYamlFile(file, (why) => invalid(`${file}: ${why}`))
   warnOfChangedNumbers(input, file, warn)
   return input.value
@@ -310,7 +310,7 @@ function settingsIn(content: unknown, file: string): SettingsFile {
     throw invalid(`${file}: settings are expected, one \`name: value\` a line`)
   const known = ['protocol', ...names.flatMap(spellingsOf)]
   const unknown = Object.keys(content).find((key) => !known.includes(key) && !key.startsWith('x-'))
-  if (unknown !== undefined) throw invalid(`${file}: there is no setting ${unknown}`)
+  if (unknown !== undefined) throw invalid(`${file}: unknown setting ${unknown}`)
   return content as SettingsFile
 }
 

@@ -256,16 +256,17 @@ function notesOnUnchecked({ slots }: PlanView): string[] {
 
 function notesOnVictims({ slots }: PlanView): string[] {
   const { length } = slots.flatMap(({ preempts = [] }) => preempts)
-  const what = length === 1 ? 'instance of another job is' : 'instances of other jobs are'
-  return length === 0 ? [] : [`${length} ${what} stopped to free capacity.`]
+  const what =
+    length === 1 ? 'instance of another job would be' : 'instances of other jobs would be'
+  return length === 0 ? [] : [`${length} ${what} preempted to free capacity.`]
 }
 
 /** Whoever has submitted a version that failed may compare with that one. */
 function notesOnFailed({ from, takenBack }: PlanView, changes: number): string[] {
   if (takenBack === undefined) return []
   const [failed, runs] = [takenBack, from!.version].map((version) => version.split('-')[0])
-  const what = changes === 0 ? 'This is version' : 'It is compared with version'
-  return [`${what} ${runs}, which runs, because version ${failed} has failed.`]
+  const what = changes === 0 ? 'This is version' : 'Compared with version'
+  return [`${what} ${runs}, which is running because version ${failed} failed.`]
 }
 
 function notesOnFiles({ from, to }: PlanView): string[] {
@@ -303,7 +304,7 @@ function zoneOf({ schedule }: JobSpec): { timezone?: string } {
 
 /** The times of the others are in `nextTimes`. */
 function notesOnSchedule({ schedule }: JobSpec): string[] {
-  return schedule?.after ? [`Each of its runs starts after ${followedText(schedule)}.`] : []
+  return schedule?.after ? [`Each run starts after ${followedText(schedule)}.`] : []
 }
 
 /** Others can reach such a service at its instances only, which move. */
@@ -354,10 +355,10 @@ function notesOn(spec: JobSpec, replaced: number): string[] {
   if (replaced === 0) return []
   const { id, type, update } = spec
   const { parallel, order, canary = 0, minHealthyTime = minHealthyDefault } = update
-  if (type === 'batch') return ['Instances that are replaced start their work again.']
-  const pace = replaced > parallel ? `At most ${parallel} change at the same time. ` : ''
+  if (type === 'batch') return ['Replaced instances start from the beginning.']
+  const pace = replaced > parallel ? `Instances are updated ${parallel} at a time. ` : ''
   if (type === 'system')
-    return [`${pace}A node has changed once its instance has been healthy for ${minHealthyTime}.`]
+    return [`${pace}A node is updated once its instance has been healthy for ${minHealthyTime}.`]
   const isAlone = order !== 'start-first' || runsAlone(spec)
   const next = isAlone
     ? 'before the new one starts'

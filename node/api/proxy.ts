@@ -121,7 +121,8 @@ function requireWay(backend: Backend, member: MemberId, request: FastifyRequest)
   }
   const state = view.memberState(member)
   if (!isPresent(state)) {
-    const detail = `node ${name} is ${state ?? 'unknown'}, and only it could answer`
+    const absence = state === 'left' ? 'has left the cluster' : `is ${state ?? 'unknown'}`
+    const detail = `node ${name} ${absence}, so its logs, files and tasks are unavailable`
     throw new RequestProblem('unreachable', detail)
   }
 }
@@ -278,13 +279,13 @@ async function askNode<T>(
 ): Promise<{ answer: T } | { missing: Missing }> {
   const state = backend.view().memberState(member)
   const refuse = (reason: string) => ({ missing: missingOf(backend, member, reason) })
-  if (!isPresent(state)) return refuse(`it is ${state ?? 'unknown'}`)
+  if (!isPresent(state)) return refuse(`the node is ${state ?? 'unknown'}`)
   try {
     const answer = await ask(backend, member, path, signal, answerTimeoutMs, { method })
     const text = await readText(answer)
-    if (answer.statusCode !== 200) return refuse('its agent is older and does not report this')
+    if (answer.statusCode !== 200) return refuse('the agent is too old to report this')
     const read = readJson(text, schema)
-    return read === undefined ? refuse('its answer cannot be read') : { answer: read }
+    return read === undefined ? refuse('invalid response') : { answer: read }
   } catch (error) {
     return refuse((error as Error).message)
   }

@@ -121,7 +121,7 @@ export function usageRoutes(backend: Backend): Route[] {
         const asked = new Set(wanted.map(({ member }) => member))
         const down = downMembers(view, selected)
           .filter((member) => !asked.has(member))
-          .map((member) => ({ node: nodeName(view, member), reason: 'it is down' }))
+          .map((member) => ({ node: nodeName(view, member), reason: 'the node is down' }))
         return { items, missing: [...missing, ...down] }
       },
     }),

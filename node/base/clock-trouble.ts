@@ -14,12 +14,9 @@ export function clockTrouble(aheadMs: Millis): string | undefined {
   if (aheadMs === 0) return undefined
   const direction = aheadMs > 0 ? 'ahead of' : 'behind'
   const difference = `${inWords(Math.abs(aheadMs))} ${direction} the cluster's time`
-  const advice = 'set it, for instance with NTP'
+  const advice = 'synchronise it, for example with NTP'
   // If a whole cluster has started with clocks that were ahead, the first ones that are set right seem to be behind.
-  const unless =
-    aheadMs < 0
-      ? ' (if that has just been done, all is well as soon as most machines have the right time)'
-      : ''
+  const unless = aheadMs < 0 ? ' (if you just did, this clears once most machines are in sync)' : ''
   return `the machine's clock is ${difference}: ${advice}${unless}`
 }
 

@@ -107,7 +107,7 @@ export function logNotification(
     }
     case 'deployment-changed': {
       const { job, version, state, reason } = notification
-      const text = `the rollout is ${state === 'failed' ? 'given up' : state}`
+      const text = `deployment ${state}`
       const isBad = state === 'failed' || state === 'quarantined'
       return logger[isBad ? 'warn' : 'info']({ job, version, reason }, text)
     }
@@ -152,12 +152,12 @@ function logMachineNews(
       const where = member === self ? '' : `node ${nameOf(member)}: `
       const trouble = clockTrouble(aheadMs)
       if (trouble !== undefined) return logger.warn({ aheadMs }, `${where}${trouble}`)
-      return logger.info(`${where}the machine's clock is correct again`)
+      return logger.info(`${where}the clock is in sync again`)
     }
     case 'task-condition': {
       const { member, isActive, reason, type: _, ...fields } = notification
       if (member !== self) return
-      return isActive ? logger.warn(fields, reason) : logger.info(fields, `no longer: ${reason}`)
+      return isActive ? logger.warn(fields, reason) : logger.info(fields, `resolved: ${reason}`)
     }
     case 'mesh-changed':
       return logger.info(`the mesh is ${notification.state}`)

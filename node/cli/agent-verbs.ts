@@ -98,7 +98,7 @@ function addInit(program: Command): void {
     .action(async (file: string | undefined) => {
       const path = resolve(file ?? defaultKeyFile())
       if (existsSync(path))
-        throw new AgentError('key-invalid', `${path} exists already and was not changed`)
+        throw new AgentError('key-invalid', `${path} already exists and was not changed`)
       const keyring = newKeyring()
       await writeKeyring(path, keyring)
       print(`key of cluster ${keyring.cluster} written to ${path}`)

@@ -35,7 +35,7 @@ export function addAlerts(program: Command): void {
       }
       const isAdd = action === 'add'
       if (words.length !== (isAdd ? 2 : 1))
-        throw new CommandFailure(`write \`starling alerts ${isAdd ? 'add TYPE URL' : 'rm NAME'}\``)
+        throw new CommandFailure(`usage: \`starling alerts ${isAdd ? 'add TYPE URL' : 'rm NAME'}\``)
       if (words[0]!.includes('/'))
         throw new CommandFailure('the type or name comes first, not the URL')
       const name = (isAdd && options.name) || words[0]!

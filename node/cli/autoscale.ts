@@ -39,7 +39,7 @@ export function addAutoscale(program: Command): void {
       if (isChange && options.off) throw new InvalidArgumentError('--off takes no other option')
       if (isChange || options.off) await change(client, id, options)
       if (options.off)
-        return options.json ? printJson({}) : print(`${id} keeps its count from now on\n`)
+        return options.json ? printJson({}) : print(`autoscaling disabled for ${id}\n`)
       const autoscale = await client.get<Autoscale>(`${jobPath(id)}/autoscale`)
       if (options.json) printJson(autoscale)
       else print(showAutoscale(autoscale, Date.now()))
@@ -73,7 +73,7 @@ async function change(client: Client, id: string, options: Options): Promise<voi
   for (const field of fields) policy[field] = options[field] ?? policy[field]
   for (const field of targets) policy[field] ||= undefined
   if (!options.off && policy.max === undefined)
-    throw new InvalidArgumentError(`--max is needed, since ${id} has no autoscale yet`)
+    throw new InvalidArgumentError(`--max is required, because ${id} is not autoscaled yet`)
   const body = options.off ? spec : { ...spec, autoscale: policy }
   await client.ask({
     method: 'PUT',

@@ -23,13 +23,13 @@ export function addConflicts(program: Command): void {
     .addHelpText('after', examples)
     .act(async (client, action: string, id: string | undefined, options: CommonOptions) => {
       if (action === 'ls') return list(client, options)
-      if (!id) throw new CommandFailure(`write \`starling conflicts ${action} ID\``)
+      if (!id) throw new CommandFailure(`usage: \`starling conflicts ${action} ID\``)
       if (action === 'show') return show(client, id)
       const isRestore = action === 'restore'
       const path = isRestore ? pathOf('conflicts', id, 'restore') : pathOf('conflicts', id)
       const answer = await client.ask({ method: isRestore ? 'POST' : 'DELETE', path })
       if (options.json) printJson(answer.body)
-      else print(isRestore ? 'the lost change is restored\n' : 'the conflict is dismissed\n')
+      else print(isRestore ? 'lost change restored\n' : 'conflict dismissed\n')
     })
 }
 

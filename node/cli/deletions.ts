@@ -22,7 +22,7 @@ export function addDeletions(program: Command): void {
         const deletions = await client.get<Deletions>('/v1/deletions')
         return options.json ? printJson(deletions) : print(show(deletions))
       }
-      if (!id) throw new CommandFailure(`write \`starling deletions ${action} ID\``)
+      if (!id) throw new CommandFailure(`usage: \`starling deletions ${action} ID\``)
       const isRestore = action === 'restore'
       const path = pathOf('deletions', id)
       const body = await (isRestore ? client.post(`${path}/restore`) : client.delete(path))

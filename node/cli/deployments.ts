@@ -24,8 +24,7 @@ export function addDeployments(program: Command): void {
         ? await client.list<Deployment>(`${jobPath(job)}/deployments`)
         : await client.list<Deployment>('/v1/deployments', { folder: job && readFolder(job) })
       if (options.json) printJson({ items })
-      else
-        print(items.length === 0 ? 'no deployments: there is no service\n' : showDeployments(items))
+      else print(items.length === 0 ? 'no deployments\n' : showDeployments(items))
     },
   )
   addDecision(program, 'promote', 'Promote the canary version to all instances')
@@ -36,10 +35,10 @@ export function addDeployments(program: Command): void {
 }
 
 const done = {
-  promote: 'is promoted',
-  pause: 'is paused',
-  resume: 'is resumed',
-  restart: 'restarts all instances',
+  promote: 'promoted',
+  pause: 'paused',
+  resume: 'resumed',
+  restart: 'is restarting',
 } as const
 
 function addDecision(program: Command, verb: keyof typeof done, description: string): void {
@@ -52,7 +51,7 @@ function addDecision(program: Command, verb: keyof typeof done, description: str
       undefined,
       quorumQuery(options),
     )
-    const note = isEarly ? ', though not all of its canaries are healthy yet' : ''
+    const note = isEarly ? ', although some canaries are not healthy yet' : ''
     print(`${job}: version ${answer.version} ${done[verb]}${note}\n`)
     if (options.wait) await waitForJob(client, job, options)
   })
@@ -92,7 +91,7 @@ export function showDeployments(items: readonly Deployment[]): string {
     stateCell(state),
     clockTime(at),
     node,
-    [reason, runs && `version ${runs} runs again`].filter(Boolean).join('; '),
+    [reason, runs && `rolled back to version ${runs}`].filter(Boolean).join('; '),
   ])
   const heads = ['JOB', 'VERSION', 'STATE', 'SUBMITTED', 'NODE', 'REASON']
   return table(rows.some((row) => row.at(-1) !== '') ? heads : heads.slice(0, -1), rows)

@@ -41,7 +41,7 @@ export function addDispatch(program: Command): void {
       const answer = await client.ask({ method: 'POST', path: `${jobPath(job)}/dispatch`, body })
       const run = answer.body as Written
       if (options.json) printJson(run)
-      else print(`${run.id} ${answer.status === 201 ? 'started' : 'was started before'}\n`)
+      else print(`${run.id} ${answer.status === 201 ? 'started' : 'already started'}\n`)
       if (options.wait) await waitForJob(client, run.id, options)
     })
   reading(program, 'runs <job>', 'List the recent runs of a parameterized or scheduled job').act(
@@ -56,7 +56,7 @@ export function addDispatch(program: Command): void {
 async function whyNoRuns(client: Client, job: string): Promise<string> {
   const { schedule, parameters } = (await client.get<Job>(jobPath(job))).spec
   if (schedule !== undefined || parameters !== undefined) return `${job} has not run yet\n`
-  return `${job} has neither a schedule nor parameters, so it is its only run: see starling status ${job}\n`
+  return `${job} has no runs, because it has no schedule or parameters: see \`starling status ${job}\`\n`
 }
 
 async function readPayload(file: string): Promise<Buffer> {

@@ -32,7 +32,7 @@ export class Downloads {
       })
     this.#askedAt = Date.now()
     // A large archive takes a while to unpack.
-    const rest = hasFiles ? `${first.node} prepares its files` : undefined
+    const rest = hasFiles ? `extracting artifacts on ${first.node}` : undefined
     this.#answer = sentenceOn(items) ?? sentenceOnPulls(pulls) ?? rest
     return this.#answer
   }
@@ -45,7 +45,7 @@ export function sentenceOn(items: readonly Holding[]): string | undefined {
   )
   const [first, ...others] = all.sort((a, b) => missingOf(b) - missingOf(a))
   if (first === undefined) return undefined
-  return `${first.node} gets ${first.name}: ${howFar(first)} from ${sourceOf(first.from)}${andMore(others)}`
+  return `downloading ${first.name} on ${first.node}: ${howFar(first)} from ${sourceOf(first.from)}${andMore(others)}`
 }
 
 export function sentenceOnPulls(pulls: readonly NodePull[]): string | undefined {
@@ -53,7 +53,7 @@ export function sentenceOnPulls(pulls: readonly NodePull[]): string | undefined 
   if (first === undefined) return undefined
   const { node, image, received, isUnpacking } = first
   const amount = isUnpacking || received === 0 ? '' : `: ${howFar(first)}`
-  return `${node} ${isUnpacking ? 'unpacks' : 'pulls'} ${image}${amount}${andMore(others)}`
+  return `${isUnpacking ? 'extracting' : 'pulling'} ${image} on ${node}${amount}${andMore(others)}`
 }
 
 function howFar({ received, size, bytesPerSecond }: Arriving | NodePull): string {

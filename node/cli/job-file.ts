@@ -63,7 +63,7 @@ export function jobsIn(file: string, content: string, given?: GivenValues): Writ
   })
   const ids = jobs.map(({ job }) => job.id)
   const twice = ids.find((id, i) => id !== undefined && ids.indexOf(id) !== i)
-  if (twice !== undefined) throw new CommandFailure(`${file} has the job ${twice} twice`)
+  if (twice !== undefined) throw new CommandFailure(`${file} defines the job ${twice} twice`)
   return jobs
 }
 
@@ -71,7 +71,7 @@ export function jobsIn(file: string, content: string, given?: GivenValues): Writ
 export const jobsMax = 256
 
 function noJob(name: string): CommandFailure {
-  return new CommandFailure(`${name} holds no job: it must be an object with \`id\` and \`tasks\``)
+  return new CommandFailure(`${name} contains no job: expected an object with \`id\` and \`tasks\``)
 }
 
 /** Asks an agent about a job. A refusal then says where in the file each wrong field is. */

@@ -7,7 +7,7 @@ import type { Client } from '../client/client.ts'
 import { CommandFailure } from '../client/failure.ts'
 import { type CommonOptions, print, printJson, reading } from './command.ts'
 import { jobPath, readFolder } from './names.ts'
-import { stateCell } from './text/colour.ts'
+import { stateCell, stateName } from './text/colour.ts'
 import { followed } from './text/runs.ts'
 import { type Cell, clockTime, table, zonedTime } from './text/table.ts'
 
@@ -23,9 +23,7 @@ export function addJobs(program: Command): void {
       const past = items.length - shown.length
       print(showJobs(shown, names.join(', ')))
       if (past > 0)
-        print(
-          `\n${past} past run${past === 1 ? ' is' : 's are'} left out; --json has all of them\n`,
-        )
+        print(`\n${past} past run${past === 1 ? ' is' : 's are'} hidden; use --json to list all\n`)
     },
   )
   reading(program, 'history <job>', 'List the versions of a job').act(
@@ -44,7 +42,7 @@ export function addJobs(program: Command): void {
     const { spec, version, deployment } = await client.get<Job>(jobPath(job))
     const runs = deployment?.runs
     if (runs !== undefined)
-      process.stderr.write(`version ${version} has failed, so this is ${runs}, which runs\n`)
+      process.stderr.write(`version ${version} failed; exporting the running version ${runs}\n`)
     if (options.json) printJson(runs === undefined ? spec : await specOf(client, job, runs))
     else print(String((await client.ask({ path: `${jobPath(job)}/file` })).body))
   })
@@ -62,7 +60,9 @@ async function exportVersion(
   const found = specs.find(({ version }) => version === wanted || version.startsWith(`${wanted}-`))
   if (found === undefined) {
     const kept = specs.map(({ version }) => version).join(', ')
-    throw new CommandFailure(`${job} has no version ${wanted}; there are ${kept || 'none'}`)
+    throw new CommandFailure(
+      `${job} has no version ${wanted}; available versions: ${kept || 'none'}`,
+    )
   }
   if (json) {
     const { spec } = await client.get<Job>(jobPath(job))
@@ -131,7 +131,7 @@ function scheduleCells(job: BriefJob): Cell[] {
 function versionCell({ version, deployment, state }: BriefJob): string {
   const isThrough = deployment === undefined || deployment.state === 'successful'
   if (isThrough || state === 'pending') return version
-  return `${version} (${deployment.state === 'running' ? 'rolling out' : deployment.state})`
+  return `${version} (${deployment.state === 'running' ? 'rolling out' : stateName(deployment.state)})`
 }
 
 function showHistory(changes: readonly Change[]): string {

@@ -62,7 +62,7 @@ async function showFolder(
   const ids = (await client.list<Job>('/v1/jobs', { folder: readFolder(folder) })).map(
     ({ id }) => id,
   )
-  if (ids.length === 0) throw new CommandFailure(`there is no job in ${folder}`)
+  if (ids.length === 0) throw new CommandFailure(`no jobs in ${folder}`)
   if (options.follow && ids.length > followedJobsMax)
     throw new CommandFailure(
       `${folder} has ${ids.length} jobs, and at most ${followedJobsMax} are followed at once`,

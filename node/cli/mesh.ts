@@ -84,7 +84,7 @@ async function waitUntilSettled(client: Client, { timeout }: WaitOptions): Promi
     const hint =
       job === undefined
         ? '`starling mesh` shows the nodes that it waits for'
-        : `\`starling why ${job}\` says what that job waits for`
+        : `run \`starling why ${job}\` for details`
     return new CommandFailure(`the change of the mesh is not complete after ${passed}`, [hint])
   })
 }

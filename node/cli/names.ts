@@ -28,11 +28,7 @@ export function pathOf(
 ): string {
   // URLs leave out `.` and `..`, however they are written.
   const isName = name !== '' && name !== '.' && name !== '..'
-  return checkedPath(
-    resource,
-    name,
-    isName ? undefined : `there is no name ${JSON.stringify(name)}`,
-  )
+  return checkedPath(resource, name, isName ? undefined : `invalid name ${JSON.stringify(name)}`)
 }
 
 /** Checks the name of a folder, with or without the `/` at its end. */

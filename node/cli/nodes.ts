@@ -77,7 +77,7 @@ export function addNodes(program: Command): void {
       const body = { draining, ...(deadline !== undefined && { deadline }), ...moveVolumes }
       for (const node of nodes) {
         await client.post(`${pathOf('nodes', node)}/drain`, body)
-        print(`${node} ${options.off ? 'is schedulable again' : 'drains'}\n`)
+        print(`${node} ${options.off ? 'is schedulable again' : 'is draining'}\n`)
         if (draining) print(await whatStaysOn(client, node, Boolean(moveVolumes)))
       }
       if (!options.wait || options.off) return
@@ -105,7 +105,7 @@ async function act(
   const { lockCluster, revokeNodes, showCertificates } = await import('./access/keyring.ts')
   if (action === 'revoke') return await revokeNodes(client, nodes, options)
   if (nodes.length > 0)
-    throw new InvalidArgumentError(`${action} is about the whole cluster: name no node`)
+    throw new InvalidArgumentError(`${action} applies to the whole cluster, and takes no node`)
   if (action === 'certificates') return await showCertificates(client, options)
   await lockCluster(client, action === 'lock', options)
 }
@@ -120,16 +120,14 @@ async function forget(client: Client, nodes: string[], { yes }: ForgetOptions) {
   if (!yes && !(await isConfirmed(effect, `Forget ${names}?`))) return
   for (const node of nodes) {
     await client.post(`${pathOf('nodes', node)}/forget`)
-    print(`${node} is forgotten\n`)
+    print(`${node} forgotten\n`)
   }
 }
 
 function addCordon(program: Command, verb: 'cordon' | 'uncordon', description: string): void {
   talking(program, `${verb} <nodes...>`, description).act(async (client, nodes: string[]) => {
     const body = { cordoned: verb === 'cordon' }
-    const outcome = body.cordoned
-      ? 'is cordoned; its instances keep running'
-      : 'is schedulable again'
+    const outcome = body.cordoned ? 'cordoned; existing instances keep running' : 'uncordoned'
     for (const node of nodes) {
       await client.post(`${pathOf('nodes', node)}/cordon`, body)
       print(`${node} ${outcome}\n`)
@@ -164,8 +162,8 @@ async function whatStaysOn(client: Client, node: string, moveVolumes: boolean): 
   const shared = held.filter(({ isShared }) => isShared).map(whySharedStays)
   const own = moveVolumes ? [] : held.filter(({ isShared }) => !isShared)
   const slots = [...new Set(own.map(({ job, slot }) => `${job}/${slot}`))]
-  const stays = slots.length === 1 ? 'stays there with its' : 'stay there with their'
-  const advice = `\`starling drain ${node} --move-volumes\` takes them along`
+  const stays = slots.length === 1 ? 'stays on the node with its' : 'stay on the node with their'
+  const advice = `use \`starling drain ${node} --move-volumes\` to move them`
   const lines =
     slots.length === 0 ? shared : [`${named(slots)} ${stays} volumes; ${advice}`, ...shared]
   return lines.map((line) => `${line}\n`).join('')
@@ -183,7 +181,7 @@ function showNodes(nodes: readonly Node[], paths: ReadonlyMap<string, string> | 
   const hasCommits = nodes.some((node) => node.commit !== undefined)
   const program = ['VERSION', ...(hasCommits ? ['COMMIT'] : [])]
   const place = ['ADDRESS', ...(paths ? ['PATH'] : [])]
-  const heads = ['NAME', 'STATE', ...place, ...amounts, 'RUNS', 'LABELS', ...program, 'ID']
+  const heads = ['NAME', 'STATE', ...place, ...amounts, 'RUNTIMES', 'LABELS', ...program, 'ID']
   const rows = nodes.map((node) => [
     node.name,
     showState(node),
@@ -193,7 +191,7 @@ function showNodes(nodes: readonly Node[], paths: ReadonlyMap<string, string> | 
       (node.realCpu ? ` on ${compactCores(node.realCpu)}` : ''),
     `${compactBytes(node.committed.memory)}/${compactBytes(node.capacity.memory)}`,
     ...(hasDevices ? [showDevices(node) || '-'] : []),
-    node.runtimes.join(',') || 'nothing',
+    node.runtimes.join(',') || 'none',
     Object.entries(node.labels)
       .map(([key, value]) => `${key}=${value}`)
       .join(',') || '-',
@@ -229,11 +227,11 @@ function showWatchers(watchers: readonly Watcher[]): string {
     ms === undefined ? '-' : `${(ms / 1000).toFixed(1)}s`
   const rows = watchers.map(({ node, state, silentMs, deadInMs }) => [
     node,
-    state ?? 'does not tell',
+    state ?? 'unknown',
     seconds(silentMs),
     seconds(deadInMs),
   ])
-  return table(['WATCHER', 'FINDS', 'SILENT FOR', 'DOWN IN'], rows)
+  return table(['WATCHER', 'STATE', 'SILENT FOR', 'DOWN IN'], rows)
 }
 
 /** Only of nodes that are alive: what the others said last may no longer be true. */

@@ -47,7 +47,7 @@ export async function readFailedBatches(client: Client): Promise<string> {
   ]
   if (ids.length === 0) return ''
   const names = printable(named(ids))
-  return `${ids.length === 1 ? `batch job ${names} has` : `batch jobs ${names} have`} failed\n\n`
+  return `${ids.length === 1 ? `batch job ${names}` : `batch jobs ${names}`} failed\n\n`
 }
 
 /** Returns the problems that `status` has no lines of its own for. Older agents and folder tokens get none. */
@@ -99,7 +99,7 @@ function showMissing(nodes: readonly Node[]): string {
   const [are, them] = nodes.length === 1 ? ['is', 'it'] : ['are', 'them']
   return (
     `→ ${names} ${are} missing, and the cluster keeps looking for ${them}. ` +
-    'If a machine is gone for good, run `starling nodes forget NODE`'
+    'If a machine is permanently lost, run `starling nodes forget NODE`'
   )
 }
 

@@ -54,14 +54,14 @@ export function shownState({ state, tasks, reason, stage, preemptedFor }: Alloca
   return tasks.some((task) => task.state === 'backing-off') ? 'backing-off' : state
 }
 
-const heads = 'ALLOCATION JOB SLOT NODE STATE HEALTHY PORTS RESTARTS AGE'.split(' ')
+const heads = 'ALLOCATION JOB INSTANCE NODE STATE HEALTHY PORTS RESTARTS AGE'.split(' ')
 
 export function showAllocations(
   allocations: readonly Allocation[],
   failures: ReadonlyMap<Allocation, Failure>,
   now: number,
 ): string {
-  if (allocations.length === 0) return 'nothing runs\n'
+  if (allocations.length === 0) return 'no instances\n'
   // The versions matter where an old one runs beside the current one.
   const hasOld = allocations.some((each) => !each.current && !hasEnded(each))
   const reasonOf = (each: Allocation) => {

@@ -28,8 +28,9 @@ const none = 'none'
 const measures = ['cpu', 'memory', 'disk', 'gpu', 'instances'] as const
 
 const borrowing =
-  'what a folder has beyond its share (0 with only a weight) is stopped for any job that does not borrow, ' +
-  'also for one without a quota; `quotas set default --weight 1` makes all other folders borrow\n'
+  "instances beyond a folder's share (0 with only a weight) can be preempted by any job that does " +
+  'not borrow, including jobs without a quota; `quotas set default --weight 1` makes all other ' +
+  'folders borrow\n'
 
 const examples = `
   starling quotas                                       all of them, with what is used
@@ -55,7 +56,7 @@ export function addQuotas(program: Command): void {
       const folder = name && readFolder(name).replace(/\/$/, '')
       if (action === 'ls') refuseQuorum(options, 'a list')
       if (action === 'ls') return show(client, folder, options)
-      if (!folder) throw new CommandFailure(`write \`starling quotas ${action} FOLDER\``)
+      if (!folder) throw new CommandFailure(`usage: \`starling quotas ${action} FOLDER\``)
       if (action === 'set') return set(client, folder, options)
       await write(client, folder, undefined, {}, options)
     })
@@ -132,7 +133,7 @@ async function write(
     headers,
     query: quorumQuery(options),
   })
-  tell(answer.body as Written, `the quota of ${folder} is ${body ? 'set' : 'deleted'}`, options)
+  tell(answer.body as Written, `quota of ${folder} ${body ? 'set' : 'deleted'}`, options)
   if (body && !options.json) await show(client, folder, options)
 }
 
@@ -163,20 +164,20 @@ async function heldQuota(
 
 function tell(written: Written, what: string, { json }: CommonOptions): void {
   if (json) return printJson(written)
-  print(`${what}, known to ${nodeCount(written.copies)}\n`)
+  print(`${what}, stored on ${nodeCount(written.copies)}\n`)
 }
 
 function preemptionIs(isOn: boolean): string {
   return isOn
-    ? 'preemption is on: a job that finds no capacity stops instances that have a lower priority\n'
-    : 'preemption is off: a priority only decides who is placed first\n'
+    ? 'preemption is on: a job that does not fit preempts instances with a lower priority\n'
+    : 'preemption is off: priority only affects the scheduling order\n'
 }
 
 async function show(client: Client, within: string | undefined, { json }: CommonOptions) {
   const { preemption, items: all } = await client.get<Quotas>('/v1/quotas')
   const items = all.filter(({ folder }) => !within || `${folder}/`.startsWith(`${within}/`))
   if (json) return printJson({ preemption, items })
-  const heads = ['FOLDER', 'OF', 'USED', 'SHARE', 'LIMIT', 'NOTE']
+  const heads = ['FOLDER', 'RESOURCE', 'USED', 'SHARE', 'LIMIT', 'NOTE']
   print(items.length === 0 ? 'no quotas\n' : table(heads, items.flatMap(rowsOf)))
   if (items.some(({ share, weight }) => (share ?? weight) !== undefined)) print(borrowing)
   print(preemptionIs(preemption))

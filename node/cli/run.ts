@@ -163,12 +163,10 @@ function jobOf(words: string[], options: RunOptions, command: Command): WrittenJ
 
 function pathsOf(words: string[], options: RunOptions, command: Command): string[] {
   if (words.length === 0)
-    command.error('error: name files or a directory, - for standard input, or use --id')
+    command.error('error: specify files, a directory, - for standard input, or --id')
   const ignored = quickOptions.find((name) => options[name] !== undefined)
   if (ignored !== undefined)
-    command.error(
-      `error: --${ignored} belongs to a job that is given by --id; write it into the file`,
-    )
+    command.error(`error: --${ignored} requires --id; set it in the job file instead`)
   return words
 }
 
@@ -192,7 +190,8 @@ export async function submitAll(
   const plans = await askPlans(client, jobs, options.checkVersion)
   const changed = plans.filter(({ effect }) => effect === 'change')
   if (changed.length > 0 && !options.yes && !options.replace) {
-    const question = changed.length === 1 ? 'Change it?' : `Change these ${changed.length} jobs?`
+    const question =
+      changed.length === 1 ? 'Update this job?' : `Update these ${changed.length} jobs?`
     await requireConsent(changed.map(showPlan).join('\n'), question)
   }
   await prepare?.()
@@ -219,9 +218,9 @@ export async function submit(
   )
   const written = body as Written
   if (options.json) return printJson(written)
-  const made = { create: 'submitted', change: 'changed', none: 'is in place, nothing changes' }
+  const made = { create: 'submitted', change: 'updated', none: 'unchanged' }
   const where = nodeCount(written.copies)
-  print(`${written.id} ${made[effect]}: version ${written.version}, held by ${where}\n`)
+  print(`${written.id} ${made[effect]}: version ${written.version}, stored on ${where}\n`)
   if (plan.endsPause) print(`${pauseEnds(plan)}\n`)
   // Whoever was asked about a change has seen the notes with the plan.
   const isUnseen = effect === 'create' || (effect === 'change' && (options.yes || options.replace))
@@ -229,7 +228,7 @@ export async function submit(
   for (const warning of written.warnings ?? [])
     if (effect === 'none' || !plan.notes.includes(warning))
       process.stderr.write(`warning: ${warning}\n`)
-  for (const reason of reasonsToWait(plan)) print(`${written.id} waits: ${reason}\n`)
+  for (const reason of reasonsToWait(plan)) print(`${written.id} is pending: ${reason}\n`)
   if (effect !== 'create') await tellIfOver(client, written.id)
 }
 
@@ -238,9 +237,9 @@ async function tellIfOver(client: Client, id: string): Promise<void> {
   const job = await client.get<Job>(jobPath(id))
   if (job.type !== 'batch') return
   if (job.state === 'complete')
-    print(`${id} has run already and is not run again: \`starling stop ${id}\` first\n`)
+    print(`${id} already completed; to run it again, run \`starling stop ${id}\` first\n`)
   if (job.state === 'failed')
-    print(`${id} has failed already and is not run again: ${howToRepeat(job)}\n`)
+    print(`${id} already failed and was not restarted: ${howToRepeat(job)}\n`)
 }
 
 /** All jobs are checked, also together, before anything is known of the first. */

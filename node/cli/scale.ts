@@ -31,8 +31,7 @@ export function addScale(program: Command): void {
 /** Whoever scales a database may expect its data to follow. */
 function aboutVolumes({ id, count: before }: Job, count: number): string {
   if (count === before) return ''
-  const own =
-    'each instance has volumes of its own, and Starling copies no data from one to another\n'
+  const own = 'each instance has its own volumes; data is not copied between instances\n'
   if (count > before) return own
-  return `${own}those of the stopped ones stay, and \`starling scale ${id} ${before}\` uses them again\n`
+  return `${own}volumes of stopped instances are kept; \`starling scale ${id} ${before}\` reuses them\n`
 }

@@ -46,12 +46,12 @@ function addVerb(program: Command, verb: string, what: string): void {
       async (word = 'ls', name: string | undefined, options: SecretOptions, command: Command) => {
         const action = Object.hasOwn(actions, word) ? actions[word]! : undefined
         if (word === 'get')
-          command.error(`error: no value comes back; \`starling secrets\` lists them`)
+          command.error('error: secret values cannot be read; `starling secrets` lists the names')
         const client = clientOf(options, command)
         if (action === undefined && name !== undefined) command.error('error: name one folder')
         if (action === undefined || action === show)
           return await show(client, action ? name : word, options)
-        if (name === undefined) command.error(`error: write \`starling secret ${word} NAME\``)
+        if (name === undefined) command.error(`error: usage: \`starling secret ${word} NAME\``)
         await action(client, name, options)
       },
     )
@@ -74,7 +74,7 @@ async function set(client: Client, name: string, options: SecretOptions): Promis
   const written = await client.put<SetSecret>(path, { value }, query)
   if (options.json) return printJson(written)
   const notes = lineBreakNote(name, value, options) + usersNote(written)
-  print(`${name} set, known to ${nodeCount(written.copies)}\n${notes}`)
+  print(`${name} set, stored on ${nodeCount(written.copies)}\n${notes}`)
 }
 
 /** Says which instances have the old value, and how they get the new one. */
@@ -82,24 +82,24 @@ function usersNote({ rollOuts = [], outdated = [] }: Partial<SetSecret>): string
   const [first] = outdated
   const restart = first && `\`starling restart ${outdated.length === 1 ? first : 'JOB'}\``
   return [
-    rollOuts.length === 0 ? '' : `a rollout brings it to ${named(rollOuts, usersShown)}\n`,
+    rollOuts.length === 0 ? '' : `rolling out the new value to ${named(rollOuts, usersShown)}\n`,
     first === undefined
       ? ''
-      : `${named(outdated, usersShown)}: until ${restart} the old value is in use\n`,
+      : `${named(outdated, usersShown)}: the old value is in use until you run ${restart}\n`,
   ].join('')
 }
 
 /** Editors end a password's file with a line break, and no service takes the password with it. */
 function lineBreakNote(name: string, value: string, { file }: SecretOptions): string {
   if (file === undefined || !/^[^\n]*\n$/.test(value)) return ''
-  return `the value ends with the line break of the file; without it: starling secret set ${name} < ${file}\n`
+  return `the value includes the file's trailing newline; to strip it: starling secret set ${name} < ${file}\n`
 }
 
 async function remove(client: Client, name: string, options: SecretOptions): Promise<void> {
   const query = { w: options.copies, ...quorumQuery(options) }
   const deleted = await client.delete<DeletedSecret>(secretPath(name), query)
   if (options.json) return printJson(deleted)
-  print(`${name} deleted, known to ${nodeCount(deleted.copies)}\n${warning(deleted)}`)
+  print(`${name} deleted, stored on ${nodeCount(deleted.copies)}\n${warning(deleted)}`)
 }
 
 /** People who know other programs may use the words of those. */
@@ -114,7 +114,7 @@ const usersShown = 10
 function warning({ jobs }: DeletedSecret): string {
   if (jobs.length === 0) return ''
   const users = named(jobs, usersShown)
-  return `warning: these jobs name it, and none of their tasks starts until it is set again: ${users}\n`
+  return `warning: these jobs use the secret, and cannot start tasks until it is set again: ${users}\n`
 }
 
 /** A file is taken as it is. From standard input one line break at the end is left out, as `echo` adds it. */
@@ -139,7 +139,7 @@ function textOf(bytes: Uint8Array): string {
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes)
   } catch {
     throw new CommandFailure(
-      'the value is not text in UTF-8: encode it first, for instance with base64',
+      'the value is not valid UTF-8: encode it first, for example with base64',
     )
   }
 }
@@ -159,9 +159,9 @@ async function askFor(name: string): Promise<string> {
 
 const remarks: { readonly [standing in Secret['standing']]: string } = {
   current: '',
-  former: ' (replaced: soon sealed with the key in use)',
-  next: ' (not yet used by the agent that answers: give it the present key file)',
-  unknown: ' (does not open on the node that answers: give it the present key file)',
+  former: ' (old key: re-encryption pending)',
+  next: ' (not yet used by this agent: give it the current key file)',
+  unknown: ' (cannot be decrypted on this node: give it the current key file)',
 }
 
 function showSecrets(secrets: readonly Secret[], folder: string | undefined): string {
@@ -173,5 +173,5 @@ function showSecrets(secrets: readonly Secret[], folder: string | undefined): st
     node,
     key + remarks[standing],
   ])
-  return table(['SECRET', 'SET', 'BY', 'KEY'], rows)
+  return table(['SECRET', 'UPDATED', 'NODE', 'KEY'], rows)
 }

@@ -57,8 +57,7 @@ export async function lackOfAddresses(client: Client): Promise<string> {
   return cluster.servicePath === 'host-ports' ? `\n${showServicePath(cluster)}\n` : ''
 }
 
-const replicaAlone =
-  '\nthe DHT named no provider: this is what the node that was asked knows itself\n'
+const replicaAlone = "\nthe DHT returned no provider: showing this node's local state\n"
 
 /** Where programs on any node of the cluster reach it, while its instances move. */
 function showAddress({ address, dnsName, ports = [], udpPorts = [] }: Service): string {
@@ -68,7 +67,7 @@ function showAddress({ address, dnsName, ports = [], udpPorts = [] }: Service): 
 }
 
 function showEndpoints({ endpoints, source }: Service): string {
-  if (endpoints.length === 0) return 'no instance runs\n'
+  if (endpoints.length === 0) return 'no instances\n'
   const rows = endpoints.map(({ host, port, node, allocation, healthy, standby, tags }) => [
     `${host}:${port}`,
     healthy ? 'yes' : standby ? 'standby' : 'no',

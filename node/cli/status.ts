@@ -201,8 +201,8 @@ function scheduleHead(
     nextAt === undefined ? unknown : `next run at ${zonedTime(nextAt)}`,
     ...active.map(({ state, count }) => `${count} ${state}`),
     lastSuccessAt === undefined
-      ? 'no scheduled run complete yet'
-      : `last complete at ${zonedTime(lastSuccessAt)}`,
+      ? 'no successful scheduled run yet'
+      : `last success at ${zonedTime(lastSuccessAt)}`,
   ]
   return `${id}: ${type}, ${state}, version ${version}\n${parts.join(', ')}\n${noted}`
 }
@@ -240,7 +240,16 @@ function showSlots({ job, allocations, why }: Status, now: number): string {
     ])
   if (rows.length === 0) return ''
   rows.sort((a, b) => Number(a[0]) - Number(b[0]))
-  const heads = ['SLOT', 'VERSION', 'NODE', ...ip('IP'), 'STATE', 'HEALTHY', 'AGE', 'LAST FAILURE']
+  const heads = [
+    'INSTANCE',
+    'VERSION',
+    'NODE',
+    ...ip('IP'),
+    'STATE',
+    'HEALTHY',
+    'AGE',
+    'LAST FAILURE',
+  ]
   return table(rows.some((row) => row.at(-1) !== '') ? heads : heads.slice(0, -1), rows)
 }
 
@@ -281,18 +290,18 @@ function adviceOn({ job, deployments, outputs, why }: Status): string[] {
   const [newest] = deployments
   // A program that never started has written nothing.
   const [written] = outputs
-  const output = written && `\`starling logs ${written.allocation}\` shows all of its output`
+  const output = written && `run \`starling logs ${written.allocation}\` for the full output`
   if (job.quarantine !== undefined) return adviceOnQuarantine(job.quarantine)
   if (newest?.state === 'awaiting-promotion')
     return [
-      `\`starling promote ${id}\` continues the rollout, \`starling rollback ${id}\` reverts it`,
+      `\`starling promote ${id}\` continues the rollout, \`starling rollback ${id}\` rolls it back`,
     ]
   if (newest?.state === 'paused')
     return [newest.reason ?? `\`starling resume ${id}\` resumes the rollout`]
   if (newest?.state === 'reverted' && newest.runs === undefined)
-    return [`\`starling rollback ${id}\` says how the earlier value is set again`]
+    return [`\`starling rollback ${id}\` shows how to restore the previous value`]
   const waits = why.slots.some(({ state }) => state === 'waiting')
-    ? [`\`starling why ${id}\` shows what each node lacks`]
+    ? [`\`starling why ${id}\` shows why instances are waiting`]
     : []
   const fix = [...(output ? [output] : []), 'fix the job and run it again: `starling run FILE`']
   if (newest?.state === 'reverted') return [...waits, ...fix]
@@ -320,6 +329,7 @@ function adviceOnVolumes({ job, volumes = [], backups }: Status): string[] {
 }
 
 function adviceOnQuarantine({ retryAt }: NonNullable<Job['quarantine']>): string[] {
-  const retry = retryAt === undefined ? [] : [`one instance is tried at ${zonedTime(retryAt)}`]
+  const retry =
+    retryAt === undefined ? [] : [`one instance will be retried at ${zonedTime(retryAt)}`]
   return ['`starling run FILE` releases the quarantine, with or without a change', ...retry]
 }

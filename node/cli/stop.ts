@@ -8,6 +8,7 @@ import type { Run } from '../api/batches.ts'
 import type { BriefJob } from '../api/jobs.ts'
 import type { StoppedJob, StoppedJobWithSpec } from '../api/past-jobs.ts'
 import type { Written } from '../api/shapes.ts'
+import type { Volume } from '../api/volumes.ts'
 import { succeeds } from '../base/attempt.ts'
 import { named } from '../base/named.ts'
 import type { Client } from '../client/client.ts'
@@ -73,7 +74,7 @@ function addCancel(program: Command): void {
     'wait until all instances have stopped',
   ).act(async (client, id: string, options: CommonOptions & WaitOptions & QuorumOptions) => {
     await client.post(`${jobPath(id)}/cancel`, undefined, quorumQuery(options))
-    print(`${id} is cancelled\n`)
+    print(`${id} cancelled\n`)
     if (options.wait) await waitUntilStopped(client, id, [id], options.timeout)
   })
 }
@@ -89,7 +90,7 @@ function addStart(program: Command): void {
     const { spec } = await client.get<StoppedJobWithSpec>(pathOf('stopped-jobs', id))
     const answer = await client.post<Written>('/v1/jobs', spec, quorumQuery(options))
     if (options.json) printJson(answer)
-    else print(`${id} is started again: version ${answer.version}\n`)
+    else print(`${id} started: version ${answer.version}\n`)
     if (options.wait) await waitForJob(client, id, options)
   })
 }
@@ -101,7 +102,7 @@ async function listStopped(client: Client, { json }: CommonOptions): Promise<voi
     ...[id, type, String(count), clockTime(stoppedAt), node],
   ])
   const heads = ['JOB', 'TYPE', 'COUNT', 'STOPPED', 'NODE']
-  print(rows.length === 0 ? 'no job was stopped recently\n' : table(heads, rows))
+  print(rows.length === 0 ? 'no recently stopped jobs\n' : table(heads, rows))
 }
 
 /** A job to delete. With a version it is deleted only if nobody has changed it since. */
@@ -114,7 +115,7 @@ async function stopAllocations(
 ): Promise<void> {
   for (const id of ids) {
     await client.post(`${pathOf('allocations', id)}/stop`, undefined, { kill })
-    print(`${id} is ${kill ? 'killed' : 'told to stop'}\n`)
+    print(`${id} ${kill ? 'killed' : 'is stopping'}\n`)
   }
 }
 
@@ -128,14 +129,14 @@ async function chooseFolders(
   for (const folder of folders) {
     const query = { folder: readFolder(folder), brief: true }
     const within = await client.list<BriefJob>('/v1/jobs', query)
-    if (within.length === 0) throw new CommandFailure(`there is no job in ${folder}`)
+    if (within.length === 0) throw new CommandFailure(`no jobs in ${folder}`)
     jobs.push(...within)
   }
   const rows = jobs.map(({ id, type, running }) => [id, type, String(running)])
   const plan = table(['JOB', 'TYPE', 'RUNNING'], rows)
-  const question = 'Delete all that is listed here, and stop what runs of it?'
+  const question = 'Stop and delete these jobs?'
   if (options.yes || (await isConfirmed(plan, question))) return jobs
-  throw new CommandFailure('nothing was deleted')
+  throw new CommandFailure('no jobs were stopped')
 }
 
 /** A job that cannot be deleted does not keep the others. */
@@ -155,19 +156,25 @@ async function deleteJobs(
         headers,
         query: quorumQuery(options),
       })
-      print(`${id} deleted\n`)
-      if (runs.length > 0) print(`${id}: its runs are stopped, too: ${named(runs)}\n`)
+      print(`${id} stopped${(await hasVolumes(client, id)) ? '; volumes kept' : ''}\n`)
+      if (runs.length > 0) print(`${id}: active runs stopped: ${named(runs)}\n`)
     } catch (error) {
       if (!(error instanceof CommandFailure)) throw error
-      if (await isStopping(client, id)) print(`${id} was deleted before, and still stops\n`)
+      if (await isStopping(client, id)) print(`${id} is already stopping\n`)
       else failures.push(error)
     }
   if (jobs.length === 1 && failures.length === 1) throw failures[0]
   if (failures.length > 0)
     throw new CommandFailure(
-      `${failures.length} of ${jobs.length} jobs could not be deleted`,
+      `${failures.length} of ${jobs.length} jobs could not be stopped`,
       failures.map(({ message }) => message),
     )
+}
+
+async function hasVolumes(client: Client, job: string): Promise<boolean> {
+  // The job is already stopped, so an error here must not fail the command.
+  const volumes = await client.list<Volume>('/v1/volumes', { job }).catch(() => [])
+  return volumes.some(({ state }) => state !== 'deleted')
 }
 
 /** Whether the job is gone, but not yet all that ran of it. */

@@ -56,7 +56,7 @@ async function show(client: Client, [folder, ...others]: readonly string[], opti
     clockTime(at),
     node,
   ])
-  print(table(['VARIABLE', 'VALUE', 'SET', 'BY'], rows))
+  print(table(['VARIABLE', 'VALUE', 'UPDATED', 'NODE'], rows))
 }
 
 async function get(client: Client, [name = '', ...others]: readonly string[], options: Options) {
@@ -88,12 +88,12 @@ async function set(client: Client, words: readonly string[], options: Options) {
     if (at > 0) return [folder + word.slice(0, at), word.slice(at + 1)]
     throw new CommandFailure(`${word} has no value: write ${word}=VALUE`)
   })
-  if (changes.length === 0) throw new CommandFailure('write `starling vars set FOLDER NAME=VALUE`')
+  if (changes.length === 0) throw new CommandFailure('usage: `starling vars set FOLDER NAME=VALUE`')
   await change(client, Object.fromEntries(changes), 'set', options)
 }
 
 async function remove(client: Client, words: readonly string[], options: Options) {
-  if (words.length === 0) throw new CommandFailure('write `starling vars rm NAME`')
+  if (words.length === 0) throw new CommandFailure('usage: `starling vars rm NAME`')
   await change(client, Object.fromEntries(words.map((name) => [name, null])), 'deleted', options)
 }
 
@@ -104,7 +104,7 @@ async function change(client: Client, changes: object, what: string, options: Op
   })
   const { id, copies } = body as Written
   if (options.json) return printJson(body)
-  print(`${id} ${what}, known to ${nodeCount(copies)}\n`)
+  print(`${id} ${what}, stored on ${nodeCount(copies)}\n`)
 }
 
 function requestFor(changes: object, { checkVersion }: Options): Ask {

@@ -3,7 +3,7 @@
  * Meanwhile it shows what it waits for.
  */
 import { answeredReason } from '../../protocol/records/cause.ts'
-import { minHealthyDefault, minHealthyMs } from '../../protocol/records/job/update.ts'
+import { minHealthyMs } from '../../protocol/records/job/update.ts'
 import type { Allocation } from '../api/allocations.ts'
 import type { Job, Why } from '../api/jobs.ts'
 import type { Client } from '../client/client.ts'
@@ -46,7 +46,7 @@ async function lookAt({ client, id, version }: Awaited): Promise<Job> {
   const job = await client.get<Job>(jobPath(id))
   if (job.version === version) return job
   throw new CommandFailure(
-    `${id} was changed by somebody else: version ${job.version} has replaced ${version}, for which this waited`,
+    `${id} was updated concurrently: version ${job.version} replaced ${version}`,
   )
 }
 
@@ -85,7 +85,7 @@ async function waitUntilProven(wanted: Awaited, timeoutMs?: number): Promise<voi
   await waitFor(look, timeoutMs ?? defaultTimeoutMs, (passed) => {
     const because = trouble === undefined ? '' : `: ${trouble}`
     return new CommandFailure(
-      `${id} is not up after ${passed}${because}; \`starling why ${id}\` says more`,
+      `${id} is not ready after ${passed}${because}; run \`starling why ${id}\` for details`,
     )
   })
 }
@@ -99,7 +99,7 @@ async function waitUntilEnded(awaited: Awaited, timeoutMs?: number): Promise<voi
     const job = await lookAt(awaited)
     const { count, running, complete, failed, waiting, reason, spec } = job
     const isSkipped = job.state === 'skipped'
-    if (isSkipped) return { text: `${id} is skipped: ${reason}`, isDone: true, isSkipped, ...job }
+    if (isSkipped) return { text: `${id} was skipped: ${reason}`, isDone: true, isSkipped, ...job }
     const counts = `${running} running, ${waiting} waiting${failed > 0 ? `, ${failed} failed` : ''}`
     const isDone = complete + failed >= count
     const mayHang = waiting > 0 || (running > 0 && spec.tasks.length > 1)
@@ -110,7 +110,7 @@ async function waitUntilEnded(awaited: Awaited, timeoutMs?: number): Promise<voi
       troubleOf(current) ??
       (await downloads.look(job, current)) ??
       (mayHang && !isDone ? await hindrance.look() : undefined)
-    const text = `${id}: ${complete} of ${count} complete, ${counts}${why === undefined ? '' : `; ${why}`}`
+    const text = `${id}: ${complete}/${count} complete, ${counts}${why === undefined ? '' : `; ${why}`}`
     return { text, isDone, isSkipped, failed, reason, spec }
   }
   const { isSkipped, failed, reason, spec } = await waitFor(
@@ -118,7 +118,7 @@ async function waitUntilEnded(awaited: Awaited, timeoutMs?: number): Promise<voi
     timeoutMs ?? Infinity,
     (passed) => {
       return new CommandFailure(
-        `${id} has not ended after ${passed}${why === undefined ? '' : `: ${why}`}`,
+        `${id} did not finish after ${passed}${why === undefined ? '' : `: ${why}`}`,
       )
     },
   )
@@ -126,9 +126,9 @@ async function waitUntilEnded(awaited: Awaited, timeoutMs?: number): Promise<voi
   if (isSkipped && spec.after?.when === 'any-failed') return
   if (isSkipped) throw new CommandFailure(`${id} was skipped: ${reason}`)
   if (reason !== undefined)
-    throw new CommandFailure(`${id} has ended early: ${reason}`, [
+    throw new CommandFailure(`${id} ended early: ${reason}`, [
       spec.run === undefined
-        ? 'run it again to continue, as far as its `restart.attempts` allow'
+        ? 'submit the job again to continue, if `restart.attempts` allows it'
         : howToRepeat({ id, spec }),
     ])
   if (failed > 0) throw await batchFailure(client, { id, spec })
@@ -138,8 +138,8 @@ async function waitUntilEnded(awaited: Awaited, timeoutMs?: number): Promise<voi
 export function howToRepeat({ id, spec }: Pick<Job, 'id' | 'spec'>): string {
   if (spec.run !== undefined) return `\`starling dispatch ${spec.run.job}\` starts another run`
   return (
-    'to repeat only what has failed, run it again with more `restart.attempts`; to repeat all of it, ' +
-    `\`starling stop ${id}\` first`
+    'to retry the failed instances, submit the job with more `restart.attempts`; ' +
+    `to rerun all instances, run \`starling stop ${id}\` first`
   )
 }
 
@@ -157,13 +157,13 @@ async function batchFailure(
   const codes = first?.tasks.flatMap(({ role, exitCode }) =>
     role === 'sidecar' || role === 'last' ? [] : exitCode || [],
   )
-  const reason = first?.reason ?? 'no reason is known'
+  const reason = first?.reason ?? 'unknown reason'
   const isLost = answeredReason('stop', first?.reason, first?.cause)?.code === 'node-lost'
   const advice = isLost
-    ? `look at ${first?.node} before you run it again: its work may still be going on there`
-    : `\`starling logs ${id}\` shows its output`
+    ? `check ${first?.node} before you retry: the instance may still be running there`
+    : `run \`starling logs ${id}\` for the output`
   return new CommandFailure(
-    `${id} has failed: instance ${first?.slot}: ${reason}`,
+    `${id} failed: instance ${first?.slot}: ${reason}`,
     [advice, howToRepeat(job)],
     codes?.find((code) => code > 0 && code < 256),
   )
@@ -196,16 +196,17 @@ function isUp(job: Job, all: readonly Allocation[], proven: number, passedMs: nu
 async function requireAllowed(client: Client, id: string): Promise<void> {
   const { note, cause } = await client.get<Why>(`${jobPath(id)}/why`)
   if (answeredReason('placement', note, cause)?.code === 'policy-refused')
-    throw new CommandFailure(`${id} runs on no node: ${note}`)
+    throw new CommandFailure(`${id} cannot run on any node: ${note}`)
 }
 
 function progress(job: Job, proven: number): string {
-  const { id, count, running, waiting, spec, deployment } = job
-  const time = spec.update.minHealthyTime ?? minHealthyDefault
-  const counts = `${proven} of ${count} healthy for ${time}, ${running} running, ${waiting} waiting`
+  const { id, count, healthy, waiting, deployment } = job
+  // `proven` may include instances of older versions.
+  const updated = Math.min(proven, job.proven)
+  const counts = `${updated}/${count} updated, ${healthy} healthy, ${waiting} waiting`
   const isTried = deployment?.state === 'awaiting-promotion'
   if (deployment?.cause?.code === 'rollout-waiting') return `${id}: ${counts}; ${deployment.reason}`
-  return `${id}: ${counts}${isTried ? `; \`starling promote ${id}\` lets the canaries replace the others` : ''}`
+  return `${id}: ${counts}${isTried ? `; \`starling promote ${id}\` continues the rollout` : ''}`
 }
 
 /** A version that was given up does not come back by itself. Waiting longer would only delay the news. */
@@ -215,14 +216,14 @@ function rolloutFailure(job: Job): CommandFailure | undefined {
   if (quarantine !== undefined && job.live === 0)
     return new CommandFailure(
       `version ${job.version} of ${id} is quarantined: ${quarantine.reason}`,
-      [`\`starling status ${id}\` says more`],
+      [`run \`starling status ${id}\` for details`],
     )
   if (deployment?.state !== 'reverted' && deployment?.state !== 'failed') return undefined
-  const { version, reason = 'no reason is known', runs } = deployment
+  const { version, reason = 'unknown reason', runs } = deployment
   const now =
-    runs === undefined ? 'the earlier version keeps running' : `version ${runs} runs again`
-  return new CommandFailure(`version ${version} of ${id} has failed: ${reason}`, [
-    `${now}; \`starling status ${id}\` says more`,
+    runs === undefined ? 'the previous version keeps running' : `rolled back to version ${runs}`
+  return new CommandFailure(`version ${version} of ${id} failed: ${reason}`, [
+    `${now}; run \`starling status ${id}\` for details`,
   ])
 }
 
@@ -243,7 +244,7 @@ export function longerProofOf(
   const found = all.find(({ healthy, proven, failures }) => healthy && !proven && failures > 0)
   if (found === undefined) return undefined
   const seconds = minHealthyMs(spec, found.failures) / 1000
-  return `instance ${found.slot} has failed before, so it has to be healthy for ${seconds}s`
+  return `instance ${found.slot} failed earlier, so it must stay healthy for ${seconds}s`
 }
 
 /** Finds out what a job waits for. That costs the agent a search, so it is asked only every few seconds. */

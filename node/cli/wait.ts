@@ -11,7 +11,7 @@ import { named } from '../base/named.ts'
 import type { Client } from '../client/client.ts'
 import { isUnavailable } from '../client/failover.ts'
 import { CommandFailure } from '../client/failure.ts'
-import { compactDuration } from '../client/units.ts'
+import { compactDuration, counted } from '../client/units.ts'
 import { pathOf } from './names.ts'
 import { hasEnded } from './ps.ts'
 
@@ -58,11 +58,14 @@ export async function waitUntilStopped(
     const left = all.filter((each) => !hasEnded(each))
     // Tasks go on without their agent, which stops them once it is back.
     const lost = new Set(all.flatMap(({ state, node }) => (state === 'lost' ? [node] : [])))
-    const beyond = lost.size === 0 ? '' : `; unknown on ${named([...lost])}, which does not answer`
-    return { text: `${name}: ${left.length} still there${beyond}`, isDone: left.length === 0 }
+    const beyond = lost.size === 0 ? '' : `; state unknown on ${named([...lost])} (unreachable)`
+    return {
+      text: `${name}: ${counted(left.length, 'instance')} remaining${beyond}`,
+      isDone: left.length === 0,
+    }
   }
   await waitFor(look, timeoutMs, (passed) => {
-    return new CommandFailure(`after ${passed} some instances of ${name} have not stopped`)
+    return new CommandFailure(`timed out after ${passed} waiting for ${name} to stop`)
   })
 }
 
@@ -79,25 +82,28 @@ export async function waitUntilDrained(
     const all = await client.list<Allocation>('/v1/allocations', { node })
     const left = all.filter((each) => !hasEnded(each))
     jobs = [...new Set(left.map(({ job }) => job))]
-    const of = jobs.length === 0 ? '' : `, of ${named(jobs)}`
+    const of = jobs.length === 0 ? '' : ` (${named(jobs)})`
     const volumes = await client.list<Volume>('/v1/volumes')
     shared = volumes.filter(
       (each) => each.node === name && each.isShared && each.state === 'in-use',
     )
     const moving = volumes.filter((each) => each.node === name && each.state === 'moving')
     const kept = volumes.filter((each) => each.node === name && each.state === 'free').length
-    const data = kept === 0 ? '' : `, except for ${kept} of \`starling volumes\`, with their data`
-    if (left.length + moving.length === 0) return { text: `${node}: empty${data}`, isDone: true }
-    const copied = moving.length === 0 ? '' : `; volumes that are being copied: ${moving.length}`
-    return { text: `${node}: ${left.length} still there${of}${copied}`, isDone: false }
+    const data = kept === 0 ? '' : `; volumes remaining: ${kept} (see \`starling volumes\`)`
+    if (left.length + moving.length === 0) return { text: `${node}: drained${data}`, isDone: true }
+    const copied = moving.length === 0 ? '' : `; volumes being copied: ${moving.length}`
+    return {
+      text: `${node}: ${counted(left.length, 'instance')} remaining${of}${copied}`,
+      isDone: false,
+    }
   }
   await waitFor(look, timeoutMs, (passed) => {
-    const failure = `${node} is not empty after ${passed}: it still runs ${named(jobs)}`
+    const failure = `${node} is not drained after ${passed}: still running ${named(jobs)}`
     return new CommandFailure(failure, [
       ...shared.map(whySharedStays),
-      `\`starling why ${jobs[0]}\` says what it waits for`,
-      `\`starling drain ${node} --move-volumes\` also moves what has volumes there`,
-      `\`starling drain ${node} --deadline 1m\` stops it after a minute`,
+      `run \`starling why ${jobs[0]}\` for details`,
+      `\`starling drain ${node} --move-volumes\` also moves instances with volumes`,
+      `\`starling drain ${node} --deadline 1m\` stops the remaining instances after a minute`,
     ])
   })
 }
@@ -119,7 +125,7 @@ export async function waitFor<L extends Look>(
   look: () => Promise<L>,
   timeoutMs: number,
   failure: (passed: string) => CommandFailure,
-  afterCtrlC = 'only the waiting has ended; the operation continues',
+  afterCtrlC = 'stopped waiting; the operation continues',
 ): Promise<L> {
   const line = new LiveLine()
   const interrupt = () => {
@@ -149,7 +155,7 @@ async function watch<L extends Look>(
   while (true) {
     const seen = await steady()
     if (seen === undefined) {
-      line.show('the agent does not answer; retrying')
+      line.show('the agent is not responding; retrying')
       await delay(pollIntervalMs)
       continue
     }

@@ -79,7 +79,7 @@ async function ask(client: Client, changes: readonly unknown[]): Promise<Predict
     showProgress('')
   }
   throw new CommandFailure(
-    'the prediction broke off: the agent stopped, or the connection was lost',
+    'the prediction was interrupted: the agent stopped, or the connection was lost',
   )
 }
 

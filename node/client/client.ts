@@ -291,4 +291,4 @@ function traceContext(): { traceparent?: string; tracestate?: string } {
   return isHeader(traceparent) ? { traceparent, ...(isHeader(tracestate) && { tracestate }) } : {}
 }
 
-const brokeOff = 'the connection to the agent broke off before the copy was complete: try again'
+const brokeOff = 'the connection to the agent was lost before the copy was complete: try again'

@@ -41,7 +41,7 @@ export function describeEvent(event: PublicEvent, naming: Naming): EventWords | 
         state: 'working',
         about,
         subject: String(event[about]),
-        text: `was ${change} at ${node}`,
+        text: `was ${change} on ${node}`,
       }
     }
     case 'write-lost':
@@ -86,7 +86,7 @@ function ofJob(event: PublicEvent, naming: Naming): Predicate | undefined {
     case 'job-changed': {
       // `starling stop` and the console's Stop button delete a job.
       const change = event.change === 'deleted' ? 'stopped' : event.change
-      const how = event.reason ? `to ${event.count}${because(event)}` : `at ${node}`
+      const how = event.reason ? `to ${event.count}${because(event)}` : `on ${node}`
       return { state: 'working', text: `was ${change} ${how}` }
     }
     case 'job-conflict':
@@ -96,7 +96,7 @@ function ofJob(event: PublicEvent, naming: Naming): Predicate | undefined {
       }
     case 'deployment-changed': {
       const version = naming === 'exact' ? event.version : String(event.version).split('-')[0]
-      const outcome = state === 'failed' ? 'has failed' : `is ${state}`
+      const outcome = state === 'failed' ? 'failed' : `is ${state}`
       const isBad = state === 'failed' || state === 'quarantined'
       return {
         state: isBad ? 'failing' : 'working',
@@ -104,7 +104,7 @@ function ofJob(event: PublicEvent, naming: Naming): Predicate | undefined {
       }
     }
     case 'slot-waiting':
-      return { state: 'waiting', text: `instance ${event.slot} waits${because(event)}` }
+      return { state: 'waiting', text: `instance ${event.slot} is pending${because(event)}` }
     case 'address-changed':
       return { state: 'waiting', text: `has a new address${because(event)}` }
     case 'task-failed': {
@@ -163,7 +163,7 @@ function ofNode(event: PublicEvent): Predicate | undefined {
       }
     case 'clock-changed': {
       const aheadMs = Number(event.aheadMs)
-      if (aheadMs === 0) return { state: 'healthy', text: 'has the right time again' }
+      if (aheadMs === 0) return { state: 'healthy', text: 'has its clock in sync' }
       const offset = `${duration(Math.abs(aheadMs))} ${aheadMs > 0 ? 'ahead of' : 'behind'}`
       return { state: 'waiting', text: `has a clock that is ${offset} the cluster time` }
     }
@@ -175,14 +175,14 @@ function ofNode(event: PublicEvent): Predicate | undefined {
 function ofMembership({ state, previous }: PublicEvent): Predicate {
   switch (state) {
     case 'alive':
-      if (!previous) return { state: 'healthy', text: 'has joined' }
-      return { state: 'healthy', text: previous === 'suspect' ? 'answers again' : 'is back' }
+      if (!previous) return { state: 'healthy', text: 'joined' }
+      return { state: 'healthy', text: previous === 'suspect' ? 'is reachable' : 'is back' }
     case 'suspect':
       return { state: 'waiting', text: 'is suspect' }
     case 'down':
       return { state: 'failing', text: 'is down' }
     default:
-      return { state: 'gone', text: state === 'left' ? 'has left' : `is ${state}` }
+      return { state: 'gone', text: state === 'left' ? 'left' : `is ${state}` }
   }
 }
 
@@ -219,14 +219,13 @@ function progressOf(event: PublicEvent, isRun: boolean): Predicate {
   if (hasEnded && (cause as Reason | undefined)?.code === 'preempted')
     return { state: 'waiting', text: `was stopped${why}` }
   if (state === 'failed') return { state: 'failing', text: `failed${why}` }
-  if (state === 'complete' && isRun) return { state: 'healthy', text: `is complete${why}` }
-  if (state === 'complete') return { state: 'gone', text: `has ended${why}` }
+  if (state === 'complete' && isRun) return { state: 'healthy', text: `completed${why}` }
+  if (state === 'complete') return { state: 'gone', text: `ended${why}` }
   if (state !== 'running') return { state: 'working', text: `is ${state}${why}`, isMinor: true }
   if (healthy)
     return { state: isRun ? 'working' : 'healthy', text: isRun ? 'is running' : `is healthy${why}` }
   // Either no health check has a result yet, or a task has exited and is restarted.
-  if (why === '')
-    return { state: 'working', text: 'is running, and awaits its health checks', isMinor: isRun }
+  if (why === '') return { state: 'working', text: 'is waiting for health checks', isMinor: isRun }
   return { state: 'waiting', text: `is not healthy${why}`, isMinor: isRun }
 }
 
@@ -234,7 +233,7 @@ function ofMesh({ state, node }: PublicEvent): EventWords {
   const about = { about: 'mesh', subject: 'The mesh' } as const
   return state === 'ready'
     ? { ...about, state: 'healthy', text: 'is ready, so instances get mesh addresses' }
-    : { ...about, state: 'working', text: `was switched ${state} at ${node}` }
+    : { ...about, state: 'working', text: `was switched ${state} on ${node}` }
 }
 
 function ofRebalance({ state, moves, done, isAutomatic }: PublicEvent): EventWords {
@@ -244,7 +243,7 @@ function ofRebalance({ state, moves, done, isAutomatic }: PublicEvent): EventWor
     subject: isAutomatic ? 'The automatic rebalance' : 'The rebalance',
     text:
       state === 'running'
-        ? `has begun, with ${counted(Number(moves), 'move')}`
+        ? `started with ${counted(Number(moves), 'move')}`
         : `is ${state}: ${done} of ${moves} moved`,
   }
 }

@@ -5,8 +5,8 @@ const gaps: { readonly [code: string]: string } = {
   'not-recorded': 'no agent that answered has a record of this time',
   'no-archive':
     'task failures and deployments may be missing, because no node that stored them answered',
-  dropped: 'some events were dropped for lack of room',
-  'routine-dropped': 'routine events were dropped for lack of room',
+  dropped: 'some events were dropped for lack of space',
+  'routine-dropped': 'routine events were dropped for lack of space',
 }
 
 export function describeGap(code: string): string {

@@ -72,7 +72,7 @@ export class LogReader {
     try {
       for await (const lines of linesIn(answer)) yield lines.map(parse)
     } catch (error) {
-      throw new CommandFailure(`the logs broke off: ${(error as Error).message}`)
+      throw new CommandFailure(`log stream interrupted: ${(error as Error).message}`)
     }
   }
 }

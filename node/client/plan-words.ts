@@ -1,29 +1,29 @@
 /** Describes the plan of a job, for `starling plan` and the console. */
 import type { Plan } from '../api/plan.ts'
-import { counted, verb, whole } from './units.ts'
+import { counted, whole } from './units.ts'
 
 export type Preempted = NonNullable<Plan['slots'][number]['preempts']>[number]
 
-/** `2 instances are replaced, 1 starts, 3 stay as they are`. */
+/** `2 instances would be replaced, 1 would start, 3 unchanged`. */
 export function summaryOf({ allocations, slots, nextTimes }: Plan): string {
   const { added, removed, replaced, changed, kept } = allocations
   const ended = slots.filter(({ action }) => action === 'ended').length
   const parts = [
-    [replaced, 'is replaced', 'are replaced'],
-    [added, 'starts', 'start'],
-    [removed, 'stops', 'stop'],
-    [changed, 'takes the change without a restart', 'take the change without a restart'],
-    [kept, 'stays as it is', 'stay as they are'],
-    [ended, 'has ended', 'have ended'],
+    [replaced, 'would be replaced'],
+    [added, 'would start'],
+    [removed, 'would stop'],
+    [changed, 'would be updated in place'],
+    [kept, 'unchanged'],
+    [ended, 'already ended'],
   ] as const
   const clauses = parts
     .filter(([count]) => count > 0)
-    .map(([count, one, several], i) => {
+    .map(([count, outcome], i) => {
       const subject = i === 0 ? counted(count, 'instance') : whole(count)
-      return `${subject} ${verb(count, one, several)}`
+      return `${subject} ${outcome}`
     })
   if (clauses.length > 0) return clauses.join(', ')
-  return nextTimes ? 'No instance starts now' : 'No instance runs, and none starts'
+  return nextTimes ? 'No instance would start now' : 'No instance would start'
 }
 
 /** `starling why` shows the others. */
@@ -52,4 +52,4 @@ export function pauseEnds({ job, version }: Plan): string {
   return `The rollout of version ${version} was paused, but this one is not. \`starling pause ${job}\` pauses it.`
 }
 
-export const retrySentence = 'The job is unchanged. It is tried again, because it has failed.'
+export const retrySentence = 'The job is unchanged. It failed, so it would be retried.'

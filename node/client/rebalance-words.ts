@@ -23,6 +23,6 @@ export function stayingSentence({ instances, jobs, reason }: Plan['staying'][num
 export const partialSentence = 'A limit has ended the plan, so another rebalance may find more.'
 
 export function automaticSentence(policy: RebalancePolicy | null): string {
-  if (policy === null) return 'The cluster does not rebalance by itself.'
-  return `The cluster rebalances by itself: it looks every ${policy.every}, and makes at most ${policy.maxMoves} moves.`
+  if (policy === null) return 'Automatic rebalancing is off.'
+  return `Automatic rebalancing runs every ${policy.every}, with at most ${policy.maxMoves} moves.`
 }

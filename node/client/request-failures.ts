@@ -45,8 +45,8 @@ export function unreachable(
     )
   // Codes that begin with HPE_ are those of the HTTP parser.
   const isOther = error.code?.startsWith('HPE_')
-  const other = 'what listens there does not speak HTTP (is it the port for other agents?)'
-  const refused = error.code === 'ECONNREFUSED' ? 'nothing listens there' : error.message
+  const other = "the server does not speak HTTP (is this the agent's --listen port?)"
+  const refused = error.code === 'ECONNREFUSED' ? 'connection refused' : error.message
   const reason = isOther ? other : refused
   // Where an agent is installed, `starling agent` would found a second cluster beside it.
   const remedy = process.execPath.match(/^\/(opt|usr\/lib)\/starling\//)
@@ -90,19 +90,20 @@ function optionOf(parameter: string): string {
 const optionNames: { readonly [parameter: string]: string } = { w: 'copies' }
 
 const tokenNeeded =
-  'the agent asks for a token: `starling token` prints it on a node; give it with --token or STARLING_TOKEN. ' +
-  'On the node itself, `sudo starling` needs none'
+  'the agent requires a token: `starling token` prints it on a node; ' +
+  'give it with --token or STARLING_TOKEN. On the node itself, `sudo starling` needs none'
 
 const tokenRefused =
-  'the agent does not accept this token: `starling token` prints the present one on a node. ' +
-  "It changes with the cluster's key, and agents with `--cluster-token off` take only those of `starling token --role`"
+  'the agent does not accept this token: `starling token` prints the current one on a node. ' +
+  "It changes with the cluster's key, and agents with `--cluster-token off` take only those of " +
+  '`starling token --role`'
 
 export async function readAll(answer: IncomingMessage): Promise<string> {
   const chunks: Buffer[] = []
   try {
     for await (const chunk of answer) chunks.push(chunk as Buffer)
   } catch (error) {
-    throw new Unreachable(`the agent's answer broke off: ${(error as Error).message}`)
+    throw new Unreachable(`incomplete response: ${(error as Error).message}`)
   }
   return Buffer.concat(chunks).toString()
 }

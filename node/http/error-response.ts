@@ -32,7 +32,7 @@ function toProblem(error: FastifyError | RequestProblem, request: FastifyRequest
     case 'FST_ERR_MAX_PARAM_LENGTH':
       return new RequestProblem('malformed', error.message)
     default:
-      return new RequestProblem('internal', 'the agent failed; its log says why')
+      return new RequestProblem('internal', "internal error; see the agent's log")
   }
 }
 

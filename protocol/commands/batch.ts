@@ -29,10 +29,7 @@ function dispatch(command: CommandOf<'dispatch-job'>, facts: Facts): Outcome {
   if (job === undefined) return { problem: noSuchJob(of) }
   if (!hasOnlyRuns(job.spec))
     return {
-      problem: refusal(
-        'invalid',
-        `${of} has neither parameters nor a schedule, so it runs by itself`,
-      ),
+      problem: refusal('invalid', `${of} cannot be dispatched: it has no parameters or schedule`),
     }
   const given = check(givenSchema, command.given)
   const issues = given.ok ? dispatchIssues(job.spec, given.value) : given.issues
@@ -80,10 +77,15 @@ function cancel({ job: id, ifMatch }: CommandOf<'cancel-job'>, facts: Facts): Ou
   if (job.spec.type !== 'batch')
     return { problem: refusal('invalid', `${id} is a ${job.spec.type} job: delete it to stop it`) }
   if (hasOnlyRuns(job.spec))
-    return { problem: refusal('invalid', `${id} has only runs: name the one to cancel`) }
+    return {
+      problem: refusal(
+        'invalid',
+        `${id} is a scheduled or parameterized job: specify the run to cancel`,
+      ),
+    }
   const key = kinds.cancellation.key(id)
   if (job.isCancelled) return { accepted: unchanged(job), confirm: [key] }
   if (isComplete(job, facts.allocationsOf(id)) || job.scheduled?.end !== undefined)
-    return { problem: refusal('invalid', `${id} has ended: there is nothing left to cancel`) }
+    return { problem: refusal('invalid', `${id} has already ended`) }
   return { writes: [{ key, body: { version: job.version } }], accepted: () => unchanged(job) }
 }

@@ -120,9 +120,9 @@ function wayBackToSettings(
 type Known = Pick<JobVersion, 'version' | 'spec' | 'images'>
 
 function missing(id: string, version: string | null, known: readonly Known[]): string {
-  if (version === null) return `${id} has no other version that was healthy`
+  if (version === null) return `${id} has no previous healthy version`
   const names = [...new Set(known.map((each) => each.version))]
-  return `${id} has no version ${version}; there are ${names.join(', ')}`
+  return `${id} has no version ${version}; available versions: ${names.join(', ')}`
 }
 
 /**

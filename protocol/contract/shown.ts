@@ -16,6 +16,7 @@ import { awaitedBy } from '../records/job/dependencies.ts'
 import { isKind, wholeGpu } from '../records/job/device-amounts.ts'
 import { slotResources } from '../records/job/job.ts'
 import { gpuMilliOf, noResources, type Resources, withDevices } from '../records/job/resources.ts'
+import { shownStopReason } from '../records/shown-reason.ts'
 import { isAboutNode } from './conflict.ts'
 import type { Notification } from './effect.ts'
 import type {
@@ -181,7 +182,7 @@ export function shownAllocation(
   address?: string,
 ) {
   const [trouble, stage] = state === 'lost' ? [] : [troubleOf(body), stageOf(body)]
-  const cause = readReason('stop', body)
+  const cause = shownStopReason(body)
   return {
     id: body.id,
     job: body.job,

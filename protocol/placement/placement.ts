@@ -396,7 +396,9 @@ export class Placement {
     if (isUsed) slotSearch.occupancy.remove(this.#self)
     const refusal = wish && slotSearch.refusalToMove(wish)
     if (refusal)
-      return { refusal: `${inventory.node(wish)?.name ?? wish} cannot take it: ${refusal.message}` }
+      return {
+        refusal: `${inventory.node(wish)?.name ?? wish} cannot run the instance: ${refusal.message}`,
+      }
     return { to: slotSearch.destinationOf(slot, { member: this.#self }, avoids) }
   }
 

@@ -56,12 +56,13 @@ export class Judge {
     }
     if (inventory.isCordoned(old.member)) return { end: 'stays' }
     const { facts, settled } = this.#factsOf(job)
-    const unsettled = whyNotNow(facts) ?? (settled.has(old) ? undefined : 'it is not healthy')
+    const unsettled =
+      whyNotNow(facts) ?? (settled.has(old) ? undefined : 'the instance is not healthy')
     if (unsettled !== undefined) return { waitsFor: unsettled, otherwise: 'unsettled' }
     const refusal = refusalOf(move, old, facts)
     return refusal === undefined
       ? undefined
-      : { waitsFor: `${target} cannot take it: ${refusal}`, otherwise: 'refused' }
+      : { waitsFor: `${target} cannot run the instance: ${refusal}`, otherwise: 'refused' }
   }
 
   moving(move: Move): Finding {
@@ -76,7 +77,7 @@ export class Judge {
     if (old !== undefined && isLive(old.body.state)) return this.#beside(move, job, tried)
     if (old !== undefined) return { waitsFor: 'the old instance is stopping' }
     if (inventory.volumes.areMoving(move.job, move.slot))
-      return { waitsFor: 'its volumes are being copied' }
+      return { waitsFor: 'the volumes are being copied' }
     const at = this.#provenAt(move)
     if (at === move.to) return { end: 'done' }
     if (at !== undefined) return { end: tried || stopsFirst(job) ? 'elsewhere' : 'gone' }
@@ -90,17 +91,22 @@ export class Judge {
   /** The old instance still runs. */
   #beside(move: Move, { spec }: Job, tried: Placed | undefined): Finding {
     if (hasKeptVolumes(spec)) {
-      const waitsFor = 'it keeps running until the new node has its files'
+      const waitsFor = 'waiting for the new node to download the artifacts'
       return { waitsFor, otherwise: 'notBegun', limitMs: startMs(spec) }
     }
     if (tried === undefined)
-      return this.waiting(move) ?? { waitsFor: 'it is about to start', otherwise: 'notBegun' }
+      return (
+        this.waiting(move) ?? {
+          waitsFor: 'the new instance is about to start',
+          otherwise: 'notBegun',
+        }
+      )
     if (!this.#isHere(tried)) return { end: 'targetGone' }
     if (!isLive(tried.body.state))
       return { end: isOpen(tried.member, this.#sources) ? 'failed' : 'targetGone' }
     if (this.#sources.stateOf(tried.member) !== 'alive')
       return {
-        waitsFor: `${nameOf(tried.member, this.#sources)} is not here`,
+        waitsFor: `${nameOf(tried.member, this.#sources)} is unreachable`,
         otherwise: 'targetGone',
       }
     return { waitsFor: toProve(tried), otherwise: 'failed', limitMs: startMs(spec), undo: tried }
@@ -144,7 +150,7 @@ function refusalOf({ to, slot }: Move, old: Placed, { job, slotSearch }: JobFact
 
 function toProve(tried: Placed | undefined): string {
   const trouble = tried && troubleOf(tried.body)
-  return `the new instance has to become stable${trouble === undefined ? '' : ` (${trouble})`}`
+  return `waiting for the new instance to become stable${trouble === undefined ? '' : ` (${trouble})`}`
 }
 
 function startMs(spec: Job['spec']): Millis {

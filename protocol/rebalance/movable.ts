@@ -19,7 +19,7 @@ export function whyItStays(job: Job, { stopFirst, moveVolumes }: Consent): strin
   if (hasVolumesOf('node', spec)) return 'the job has volumes that belong to their nodes'
   if (spec.reservation ?? spec.reserved) return 'a reservation belongs to its node'
   if (!stopsFirst(job)) return undefined
-  if (minHealthyOf(spec, count) >= count) return '`update.minHealthy` lets no instance stop'
+  if (minHealthyOf(spec, count) >= count) return '`update.minHealthy` allows no instance to stop'
   if (hasVolumesOf('slot', spec))
     return moveVolumes ? undefined : 'an instance with a volume moves only with --move-volumes'
   return stopFirst ? undefined : 'an instance that has to stop first moves only with --stop-first'

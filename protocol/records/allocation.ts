@@ -43,6 +43,7 @@ import { meshAddressSchema } from './mesh.ts'
 import { type Moved, movedTime } from './moved-times.ts'
 import type { Reason } from './reasons.ts'
 import { type Succession, successionSchema } from './rebalance.ts'
+import { shownStopReason } from './shown-reason.ts'
 import { volumeIdLength } from './volume.ts'
 import { type LeaseVoters, leaseVotersSchema } from './voters.ts'
 
@@ -171,7 +172,7 @@ export function isSameNews(
 }
 
 /** The reason for an event. A last task that fails changes no state, so nothing else would tell of it. */
-function toldReason({ reason, tasks }: AllocationBody): string | null {
+function toldReason(reason: string | null, { tasks }: AllocationBody): string | null {
   const failed = tasks.filter((task) => task.role === 'last' && task.reason !== null)
   const notes = failed.map((task) => `${task.name}: ${task.reason}`)
   return notes.length === 0 ? reason : [reason ?? [], notes].flat().join('; ')
@@ -182,8 +183,8 @@ export function toldReasonFields(body: AllocationBody): {
   readonly reason: string | null
   readonly cause?: Reason
 } {
-  const cause = readReason('stop', body)
-  return { reason: toldReason(body), ...(cause && { cause }) }
+  const cause = shownStopReason(body)
+  return { reason: toldReason(cause?.message ?? null, body), ...(cause && { cause }) }
 }
 
 export function failingCheckOf({

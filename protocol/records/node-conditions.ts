@@ -40,7 +40,7 @@ export const nodeConditions = {
     severity: 'warning',
     meaning: 'The journal was damaged and has been rebuilt.',
     remedy:
-      'Its log says what was wrong. If it is the only node, compare its jobs and volumes with your backup.',
+      "Check the agent's log. If this is the only node, compare its jobs and volumes with your backup.",
   },
   diskRolledBack: {
     code: 'disk-rolled-back',
@@ -68,7 +68,7 @@ export const nodeConditions = {
     code: 'unreadable-jobs',
     severity: 'problem',
     meaning: 'Some jobs have fields of a later release.',
-    remedy: 'Upgrade it to the version of the other nodes with `starling upgrade`.',
+    remedy: 'Upgrade the node to the version of the other nodes with `starling upgrade`.',
   },
   mixedFormats: {
     code: 'mixed-formats',
@@ -113,7 +113,7 @@ export const nodeConditions = {
     code: 'cannot-join',
     severity: 'problem',
     meaning: 'The agent is alone, and cannot join a given address.',
-    remedy: 'Its log says why, and what to do.',
+    remedy: "Check the agent's log for the cause and the fix.",
   },
   noRelay: {
     code: 'no-relay',
@@ -133,7 +133,8 @@ export const nodeConditions = {
     code: 'no-certificate',
     severity: 'problem',
     meaning: 'A locked cluster refuses the node, because one side lacks a certificate.',
-    remedy: 'Start it with the --join-token that `starling join-command` prints on another node.',
+    remedy:
+      'Start the agent with the --join-token that `starling join-command` prints on another node.',
   },
   stranger: {
     code: 'stranger',
@@ -148,7 +149,7 @@ export const nodeConditions = {
     severity: 'problem',
     meaning: 'The node cannot fetch the rotated cluster key.',
     remedy:
-      'Let it reach an agent that has the key, or start it with a --join-token from `starling join-command`.',
+      'Let the node reach an agent that has the key, or start it with a --join-token from `starling join-command`.',
   },
   keyUnsaved: {
     code: 'key-unsaved',
@@ -263,7 +264,7 @@ export const nodeConditions = {
     code: 'trouble',
     severity: 'warning',
     meaning: 'An agent of an earlier release reports a problem that has no code.',
-    remedy: 'Its log says more. Drain the node if the fix takes long.',
+    remedy: "Check the agent's log. Drain the node if the fix takes long.",
   },
 } as const satisfies { readonly [name: string]: ConditionKind }
 

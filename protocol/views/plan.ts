@@ -95,7 +95,7 @@ function awaiting(slot: PlannedSlot, missing: Reason): PlannedSlot {
 function comeFirst({ spec }: Job): Reason {
   const jobs = awaitedBy(spec)
   const message =
-    jobs.length === 1 ? `job ${jobs[0]} comes first` : `jobs ${jobs.join(', ')} come first`
+    jobs.length === 1 ? `depends on job ${jobs[0]}` : `depends on jobs ${jobs.join(', ')}`
   return { code: 'waiting-for-job', message }
 }
 

@@ -97,7 +97,7 @@ export function explain(id: JobId, sources: Sources, only?: number): WhyView | u
   const why = { ...found, note: notes.length === 0 ? undefined : notes.join('; ') }
   const pending = viewRuns(id, sources).find(({ state }) => state === 'pending')
   if (pending === undefined) return why
-  const reason = hindranceOf(sources.why(pending.id))?.reason ?? 'it starts soon'
+  const reason = hindranceOf(sources.why(pending.id))?.reason ?? 'starting soon'
   return { ...why, note: `${why.note}; ${pending.id} is pending: ${reason}` }
 }
 
@@ -109,7 +109,7 @@ function hindranceOf(why: WhyView | undefined): Pick<RunView, 'reason' | 'cause'
   if (slot.reason !== undefined) return { reason: slot.reason, cause: slot.cause }
   const refusals = slot.candidates.flatMap(({ refusal }) => refusal ?? [])
   if (refusals.length === 0 || refusals.length < slot.candidates.length) return undefined
-  const message = `it fits on no node (${[...new Set(refusals)].slice(0, 3).join('; ')})`
+  const message = `no node fits (${[...new Set(refusals)].slice(0, 3).join('; ')})`
   return { reason: message, cause: { code: 'no-node-fits', message } }
 }
 
@@ -147,7 +147,7 @@ function viewRun(id: JobId, { inventory, viewJob, time, lagMs }: Sources): RunVi
   const hasBegun = job.state !== 'pending' || (open !== undefined && triesOf(open.body) > 0)
   const isAway = open !== undefined && isLive(open.body.state) && job.live === 0
   const cause: Reason | undefined = isAway
-    ? { code: 'node-suspect', message: 'its node does not answer' }
+    ? { code: 'node-suspect', message: 'the node is not responding' }
     : open && readReason('stop', open.body)
   return {
     ...shared,

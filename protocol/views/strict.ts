@@ -59,7 +59,8 @@ export function explainStrict(
   if (here >= needed) return { ...why, note: why.note ?? lostNote(why.job, inventory) ?? rule }
   const names = absent.map((member) => nameOfAbsent(member, inventory)).join(', ')
   const missing =
-    `${rule}, and only ${here} ${here === 1 ? 'is' : 'are'} here (missing: ${names}). Start them again. If they ` +
-    'are permanently lost, `starling nodes forget NODE` removes them from the quorum'
+    `${rule}, and only ${here} ${here === 1 ? 'is' : 'are'} reachable (missing: ` +
+    `${names}). Start them again. If they are permanently lost, \`starling nodes forget NODE\` ` +
+    'removes them from the quorum'
   return { ...why, note: missing }
 }

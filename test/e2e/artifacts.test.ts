@@ -70,8 +70,8 @@ artifacts(
     assert.match(refused.err, /the job greeter needs the file/)
     await said(agent(1), 'stop greeter --wait')
     const removed = await said(agent(1), `artifact delete ${digest}`)
-    assert.match(removed, /is removed from n1, n2, n3$/m)
-    await says(agent(0), 'artifacts', /^no node stores any artifact$/m)
+    assert.match(removed, /removed from n1, n2, n3$/m)
+    await says(agent(0), 'artifacts', /^no artifacts$/m)
   },
 )
 
@@ -133,7 +133,7 @@ artifacts(
     assert.match(err, /, and not b{64}: correct the checksum.*\n *nothing was changed\n$/)
     assert.equal([code, await held()], [1, [404, 404]])
     await said(agent(0), `package lock ${cluster.directory} --update`)
-    assert.not.match(await said(agent(0), `install ${file}`), /waits/)
+    assert.not.match(await said(agent(0), `install ${file}`), /waits|is pending/)
     assert.equal(await held(), [200, 200])
     writeFileSync(file, readFileSync(file, 'utf8').replace('.tar.gz', '-2.tar.gz'))
     const bumped = await starling(agent(0), `install ${file} --upgrade --yes`)

@@ -82,7 +82,10 @@ e2e('a stuck backup names its volume, and any agent can cancel it with its comma
     'it is named',
     boundMs,
   )
-  assert.match(JSON.stringify(await agent().get('/v1/doctor')), 'backup waits for volume db/1:data')
+  assert.match(
+    JSON.stringify(await agent().get('/v1/doctor')),
+    'backup is waiting for volume db/1:data',
+  )
   const command = `/proc/${readFileSync(hold, 'utf8').trim()}`
   assert.ok(existsSync(command))
   rmSync(hold)

@@ -112,8 +112,8 @@ test('the doctor reports the dead agent, and examines the cluster through anothe
   const { code, out } = await cli('doctor')
   assert.is(code, 1)
   assert.match(out, `problem (no-agent): Nothing listens at ${agent(0).api}`)
-  assert.match(out, /has examined \d of \d live nodes/)
-  assert.match((await cli('doctor', { STARLING_DISCOVER: 'off' })).out, 'No agent has answered')
+  assert.match(out, /checked \d of \d live nodes/)
+  assert.match((await cli('doctor', { STARLING_DISCOVER: 'off' })).out, 'No agent responded')
 })
 
 test('another cluster at the stored and the learned addresses gets no request', async () => {

@@ -61,7 +61,7 @@ commands('the doctor examines all agents, and finds that their cluster is unlock
   await allKnow()
   const { out: report } = await starling(agent(2), 'doctor')
   assert.match(report, /^warning \(unlocked\): .*\n +→ Run `starling nodes lock`/m)
-  assert.match(report, /^n2 has examined 3 of 3 live nodes\.$/m)
+  assert.match(report, /^n2 checked 3 of 3 live nodes\.$/m)
 })
 
 commands('a first walk: run, ps, logs, scale, why, history, services, events, stop', async () => {
@@ -69,7 +69,7 @@ commands('a first walk: run, ps, logs, scale, why, history, services, events, st
   const yaml = `${example}update: { minHealthyTime: 1s }\n`
   const run = await starling(agent(1), 'run - --wait --timeout 60s', yaml)
   assert.equal([run.code, run.out.split(':')[0]], [0, 'hello submitted'])
-  assert.match(await said(agent(1), 'run -', yaml), /^hello is in place/)
+  assert.match(await said(agent(1), 'run -', yaml), /^hello unchanged/)
   await allKnow()
   const [table, logs, json, jobs, list] = await Promise.all([
     said(agent(2), 'ps hello'),
@@ -97,10 +97,13 @@ commands('a first walk: run, ps, logs, scale, why, history, services, events, st
   assert.match(why, /^4 +placed +n[123]$/m)
   assert.match(why, /^n[123] +[0-9]+ +fits$/m)
   assert.match(history, /n2 +count 5 +\S+ +current\n.*n1 +spec +\S+ +current/)
-  assert.match(plan, /^hello changes from version .*\n[\s\S]*2 instances stop, 3 stay as they are/)
-  assert.match(events, /hello was submitted at n1\n.*hello was scaled at n2\n$/)
+  assert.match(
+    plan,
+    /^hello would be updated from version .*\n[\s\S]*2 instances would stop, 3 unchanged/,
+  )
+  assert.match(events, /hello was submitted on n1\n.*hello was scaled on n2\n$/)
   const stopped = await starling(agent(3), 'stop hello --wait')
-  assert.equal([stopped.code, stopped.out], [0, 'hello deleted\n'])
+  assert.equal([stopped.code, stopped.out], [0, 'hello stopped\n'])
   await allKnow()
   assert.is((await starling(agent(1), 'stop hello')).code, 1)
 })
@@ -141,7 +144,7 @@ commands(
     const [after] = await runningOf(agent(3), 'shop/cart')
     assert.equal([after!.id, after!.tasks[0]!.pid], [before!.id, before!.tasks[0]!.pid])
     const stopped = await said(agent(1), 'stop shop/ --yes --wait')
-    assert.is(stopped, 'shop/cart deleted\nshop/eu/cart deleted\n')
+    assert.is(stopped, 'shop/cart stopped\nshop/eu/cart stopped\n')
     assert.match(await said(agent(1), 'jobs'), /^JOB .*\nshop .*\n$/)
     await said(agent(1), 'stop shop --wait')
   },
@@ -159,7 +162,7 @@ commands('runs of a job: how to repeat one that has failed, and how they end wit
   const [run] = (await said(agent(1), 'dispatch runs --param seconds=3600')).split(' ')
   assert.match(await said(agent(1), 'jobs runs'), new RegExp(`^JOB .*\\nruns .*\\n(.*\\n)?${run} `))
   const stopped = await said(agent(2), 'stop runs --wait')
-  assert.is(stopped, `runs deleted\nruns: its runs are stopped, too: ${run}\n`)
+  assert.is(stopped, `runs stopped\nruns: active runs stopped: ${run}\n`)
   await says(agent(1), 'ps', /^(?!.*\bruns@)/s)
 })
 
@@ -173,7 +176,7 @@ commands('run --wait ends although a job of the file has nothing to do', async (
   assert.is(flow.code, 0, flow.err)
   assert.match(
     flow.err,
-    /flow\/alarm is skipped: .* only if flow\/work fails, and that has succeeded/,
+    /flow\/alarm was skipped: .* only if flow\/work fails, and that has succeeded/,
   )
   const next = await starling(agent(2), 'run - --wait', job('flow/next', { jobs: ['flow/alarm'] }))
   assert.is(next.code, 1)

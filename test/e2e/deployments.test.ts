@@ -95,8 +95,8 @@ deployments('a version that goes bad half-way is reverted, though its steward di
   await sampling
   assert.ok(fewest >= count - lost, `${fewest} of ${count} were healthy, with ${lost} lost`)
   // If both lost nodes had an unproven instance, their loss can revert the version before its crashes do.
-  await says(watcher!, 'status web', /has failed.*(exited with 3|went down soon after it started)/)
-  await says(watcher!, 'deployments', /^web .*reverted/m)
+  await says(watcher!, 'status web', / failed: .*(exited with 3|went down soon after it started)/)
+  await says(watcher!, 'deployments', /^web .*rolled-back/m)
 })
 
 deployments.run()

@@ -44,8 +44,8 @@ doctor('a singleton and a volume that wait for a down node are named', async () 
   await until(knowsVoter, 'the second node knows the voters', patienceMs)
   await first.killMachine()
   for (const [cause, words] of [
-    ['no-quorum', /singleton job only waits for n1/],
-    ['volume-absent', /job store waits for n1/],
+    ['no-quorum', /singleton job only is waiting for n1/],
+    ['volume-absent', /job store is waiting for n1/],
   ] as const) {
     await until(async () => (await findings(second, cause)).length > 0, cause, patienceMs)
     assert.match((await findings(second, cause))[0]!.say, words)

@@ -106,7 +106,7 @@ history('the history survives the loss of that node and a crash of all others', 
   assert.is(await failures(3), counted)
   const { out, err } = await starling(agent(3), 'events --since 1h30m --node n3')
   assert.is(out.match(/n3 is down/g)?.length, 1)
-  assert.is(out.match(/n3 has joined/g)?.length, 1)
+  assert.is(out.match(/n3 joined/g)?.length, 1)
   assert.match(err, 'no agent that answered has a record of this time')
   assert.match(await said(agent(3), 'events --job shop/report'), '    | no login with [redacted]')
   assert.match(await said(agent(3), 'events --job shop/'), '    | no login with [redacted]')

@@ -134,7 +134,7 @@ joins('a token gets the key, and then addresses that fail are named quietly', as
   await until(() => lines().length > 0, 'it is said', patienceMs)
   // It is said once. On a busy machine that can be before the first link is open.
   const [line] = lines() as [string]
-  assert.is(JSON.parse(line).level, line.includes('This agent is alone') ? 'warn' : 'info')
+  assert.is(JSON.parse(line).level, line.includes('This agent runs alone') ? 'warn' : 'info')
 })
 
 joins('an agent that is told to join itself says so', async () => {

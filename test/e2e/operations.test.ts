@@ -134,7 +134,7 @@ operations('a version that does not become healthy stops at its first slot', asy
     assert.is(await put('rolling', bad), 200)
     version = (await agent(2).get<JobShape>('/v1/jobs/rolling')).version
     // It waits only until the slot is tried again. If that fails, too, the version is given up.
-    await says(agent(3), 'why rolling', /the rollout waits: instance|has failed: instance/)
+    await says(agent(3), 'why rolling', /the rollout is blocked: instance|failed: instance/)
   })
   assert.is(least, 3)
   const seen = await agent(1).get<{ items: AllocationShape[] }>('/v1/jobs/rolling/allocations')
@@ -175,7 +175,7 @@ operations(
     assert.is(least, 3)
     assert.equal(await placesOf('moved'), ['n1', 'n2', 'n3'])
     await says(agent(3), 'rebalance --status', /is complete: 1 of 1 moved/)
-    await says(agent(3), 'events --type rebalance-changed', /has begun.*\n.*is complete/)
+    await says(agent(3), 'events --type rebalance-changed', /started with.*\n.*is complete/)
     assert.match(
       (await starling(agent(1), 'rebalance --cancel')).err,
       'no rebalance is in progress',

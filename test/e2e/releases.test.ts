@@ -50,14 +50,14 @@ releases('a version that crashes after a moment replaces nothing, and --wait say
   const bad = job('shop', 'sleep 1; exit 7', { ...three, restart })
   const { code, err } = await starling(agent(2), 'run - --replace --wait', bad)
   assert.is(code, 1)
-  assert.match(err, /of shop has failed: instance [0-2] has failed 2 times: main: exited with 7/)
+  assert.match(err, /of shop failed: instance [0-2] failed 2 times: main: exited with 7/)
   const now = (await runningOf(agent(1), 'shop')).map(({ id }) => id)
   assert.equal(
     before.filter((id) => now.includes(id)),
     before,
   )
   // Each of the two instances has failed twice.
-  await says(agent(3), 'failures', /shop [4-9]\n\ntasks have failed [4-9] times since /)
+  await says(agent(3), 'failures', /shop [4-9]\n\ntasks failed [4-9] times since /)
 })
 
 releases(
@@ -91,7 +91,7 @@ releases('a batch is repeated as often as it may be; --wait ends with its exit c
     const failing = job(id, script, { type: 'batch', restart })
     const { code, err } = await starling(agent(1), 'run - --wait', failing)
     assert.is(code, 3, err)
-    assert.match(err, new RegExp(`${id} has failed: instance 0: main: exited with 3`))
+    assert.match(err, new RegExp(`${id} failed: instance 0: main: exited with 3`))
     await says(agent(2), 'jobs', new RegExp(`^${id} +batch +failed`, 'm'))
     assert.is(readFileSync(log, 'utf8'), 'charge\n'.repeat(attempts + 1))
   }

@@ -72,7 +72,7 @@ secrets('a job waits for its secret, then has its value on every node', async ()
     await says(
       each,
       'events --type secret-changed',
-      /^\S+ \S+ +secret-changed +shop\/db was set at n3\n$/,
+      /^\S+ \S+ +secret-changed +shop\/db was set on n3\n$/,
     )
   await said(agent(0), 'run - --replace --wait --timeout 60s', job('1'))
   const logs = await said(agent(1), 'logs shop/web')

@@ -107,7 +107,7 @@ services(
     await agent(1).request('POST', '/v1/jobs', { ...job, tasks })
     await says(agent(1), 'services', /^db +10\.[0-9.]+ +80 +1\/1 \+1 standby +127\./m)
     const shown =
-      /^127\.0\.0\.1:[0-9]+ +standby +n1 +db\.1\..+only .+ started with `--service-discovery off`/ms
+      /^127\.0\.0\.1:[0-9]+ +standby +n1 +db\.1\..+host ports only, .+ started with `--service-discovery off`/ms
     await says(agent(1), 'services db', shown)
     await agent(1).request('DELETE', '/v1/jobs/db')
   },
@@ -174,7 +174,7 @@ services(
     await until(runs, 'it runs', patienceMs)
     const { source, endpoints } = await find(agent(3), 'ailing')
     assert.equal([source, endpoints.map(({ healthy }) => healthy)], ['replica', [false]])
-    assert.match(await said(agent(3), 'services ailing'), /the DHT named no provider/)
+    assert.match(await said(agent(3), 'services ailing'), /the DHT returned no provider/)
     await agent(1).request('DELETE', '/v1/jobs/ailing')
   },
 )

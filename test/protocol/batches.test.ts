@@ -93,7 +93,7 @@ batches('one with a task that does not end goes on, and says which task it is', 
   batch.agents.advance(5 * second)
   assert.match(
     why().note!,
-    /all of its tasks have: in instance 0 main has ended, side still runs; .*`role: sidecar`$/,
+    /all tasks to finish: in instance 0 main has ended, side still runs; .*`role: sidecar`$/,
   )
   assert.is(why().slots[0]!.reason, 'main has ended, side still runs')
   assert.is(batch.state, 'running, 0 complete, 0 failed')
@@ -114,7 +114,7 @@ batches('one that is cancelled stops, and can still be seen; submitted again it 
   batch.cancel()
   batch.agents.advance(second)
   const { reply } = batch.agents.replies.at(-1)!
-  assert.match(reply.ok ? '' : reply.problem.detail, /nothing left to cancel/)
+  assert.match(reply.ok ? '' : reply.problem.detail, /has already ended/)
 })
 
 const minute = 60 * second

@@ -132,10 +132,10 @@ chains('a run waits for a new one of each job, and has the time of the last', ()
   agents.submit('a', job('hourly', { every: '10s' }))
   agents.advance(15 * second)
   const note = () => anyView(agents).why('report')!.note
-  assert.is(note(), 'the next run waits for a complete run of daily (which does not exist)')
+  assert.is(note(), 'the next run is waiting for a complete run of daily (which does not exist)')
   agents.submit('b', job('daily', { every: '1m' }, 4 * second))
   agents.advance(2 * second)
-  assert.is(note(), 'the next run waits for a complete run of daily')
+  assert.is(note(), 'the next run is waiting for a complete run of daily')
   agents.advance(180 * second)
   const daily = [...beginsOf(agents, 'daily').keys()]
   assert.is(daily.length, 3)

@@ -23,10 +23,7 @@ deployments('a version that fails is reverted by itself, and says why', () => {
   service.submit(bad)
   service.advance(3 * minute)
   assert.is(service.state, 'reverted')
-  assert.match(
-    service.job.deployment!.reason!,
-    /instance 0 has failed 2 times: main: exited with 7/,
-  )
+  assert.match(service.job.deployment!.reason!, /instance 0 failed 2 times: main: exited with 7/)
   assert.equal(service.running, ['1', '1', '1', '1', '1'])
   assert.is(service.fewest, 5)
   const { version, spec, activeSpec } = service.job
@@ -52,7 +49,7 @@ deployments(
       service.submit({ ...bad, resources }, update, 4)
       service.advance(40 * second)
       assert.is(service.state, 'reverted')
-      assert.is(service.job.deployment!.reason, 'instance 0 has failed: main: exited with 7')
+      assert.is(service.job.deployment!.reason, 'instance 0 failed: main: exited with 7')
       assert.equal(service.running, ['2', '2', '2', '2'])
     }
   },
@@ -225,7 +222,7 @@ deployments('a roll-out without room for one more instance says so while it wait
   service.advance(minute)
   for (const member of ['a', 'b', 'c', 'd']) {
     const note = service.agents.core(member).view().why('web')?.note ?? ''
-    assert.match(note, /^the rollout waits: instance 0 .*cpu: needs 3000, 1000 free/)
+    assert.match(note, /^the rollout is blocked: instance 0 .*cpu: needs 3000, 1000 free/)
   }
 })
 

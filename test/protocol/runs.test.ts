@@ -26,9 +26,9 @@ runs('a pending run says what it waits for, and so does its schedule', () => {
   agents.advance(70 * second)
   const [run] = anyView(agents).runs('tick', true)
   assert.is(run!.state, 'pending')
-  assert.is(run!.reason, 'it fits on no node (cpu: needs 64000, 4000 free)')
+  assert.is(run!.reason, 'no node fits (cpu: needs 64000, 4000 free)')
   const { note } = anyView(agents).why('tick')!
-  assert.is(note, `only its runs have instances; ${run!.id} is pending: ${run!.reason}`)
+  assert.is(note, `only the runs of this job have instances; ${run!.id} is pending: ${run!.reason}`)
 })
 
 runs('a run whose node is lost goes on for the others until it has failed, and says why', () => {
@@ -49,7 +49,7 @@ runs('a run whose node is lost goes on for the others until it has failed, and s
     }
     assert.equal(
       [...said],
-      ['running: undefined', 'running: its node does not answer', 'failed: its node was lost'],
+      ['running: undefined', 'running: the node is not responding', 'failed: its node was lost'],
     )
   }
 })

@@ -19,7 +19,7 @@ export async function connectToTask(backend: Backend, ref: TaskRef, port: number
   const { tasks: all = [], host, address } = view.allocation(ref.allocation)?.body ?? {}
   const running = all.filter(({ state }) => state === 'running')
   const task = running.find(({ name }) => name === ref.task) ?? running[0]
-  if (task === undefined) throw new Error('it is not running')
+  if (task === undefined) throw new Error('the task is not running')
   if (task.containerId !== null)
     return await backend.engine!.connect({ ...ref, task: task.name }, port)
   if (address !== undefined) return await connectTo(address, port)

@@ -79,7 +79,7 @@ async function agentIn(data: string): Promise<Local> {
   await access(join(data, 'identity.key'))
     .then(() => access(data, constants.W_OK))
     .catch(() => {
-      throw new CommandFailure(`${data} is no data directory of an agent that you may write to`, [
+      throw new CommandFailure(`${data} is not a writable data directory of an agent`, [
         "run `starling allow` on the machine of the node, as root or as the agent's user",
       ])
     })
@@ -144,11 +144,14 @@ async function untilApplied(
   const look = async () => {
     const entries = (await policy())['host-paths'] ?? []
     const has = (entry: string): boolean => entries.includes(entry)
-    return { text: 'the agent applies the change', isDone: allowed.every(has) && !gone.some(has) }
+    return {
+      text: 'waiting for the agent to apply the change',
+      isDone: allowed.every(has) && !gone.some(has),
+    }
   }
   const late = (passed: string): CommandFailure =>
     new CommandFailure(`the change is stored, but the agent has not applied it after ${passed}`, [
-      'its log says why, unless it is of an older release, which needs --host-paths',
+      "check the agent's log; an older release needs --host-paths instead",
     ])
   await waitFor(look, appliedWithinMs, late)
 }

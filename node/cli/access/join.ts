@@ -58,19 +58,19 @@ const namesShown = 5
 async function show(client: Client, { json }: CommonOptions): Promise<void> {
   const items = await client.list<ListedJoinToken>(path, {})
   if (json) return printJson({ items })
-  if (items.length === 0) return print('no join tokens; `starling join-command` makes one\n')
+  if (items.length === 0) return print('no join tokens; `starling join-command` creates one\n')
   const rows = items.map(({ id, state, uses, expiresAt, admitted }) => [
     ...[id, state, `${admitted.length}/${uses}`, clockTime(expiresAt)],
     admitted.slice(0, namesShown).join(', ') + (admitted.length > namesShown ? ', …' : ''),
   ])
-  print(table(['TOKEN', 'STATE', 'USED', 'UNTIL', 'ADMITTED'], rows))
+  print(table(['TOKEN', 'STATE', 'USED', 'EXPIRES', 'ADMITTED'], rows))
 }
 
 async function revoke(client: Client, given: string | undefined, { json }: CommonOptions) {
-  if (given === undefined) throw new InvalidArgumentError('write `starling join-tokens revoke ID`')
+  if (given === undefined) throw new InvalidArgumentError('usage: `starling join-tokens revoke ID`')
   // The id is the third part of a whole token.
   const id = given.split('.')[2] ?? given
   const answer = await client.delete<Written>(`${path}/${encodeURIComponent(id)}`)
   if (json) return printJson(answer)
-  print(`join token ${id} revoked, known to ${nodeCount(answer.copies)}\n`)
+  print(`join token ${id} revoked, stored on ${nodeCount(answer.copies)}\n`)
 }

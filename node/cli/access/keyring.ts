@@ -23,7 +23,7 @@ export function addKeyring(program: Command): void {
     .act(async (client, action: string | undefined, options: Options) => {
       if (action !== undefined) return await rotate(client, options)
       if (options.grace !== undefined)
-        throw new InvalidArgumentError('--grace belongs to `starling keyring rotate`')
+        throw new InvalidArgumentError('--grace requires `starling keyring rotate`')
       const status = await client.get<KeyStatus>('/v1/keyring')
       if (options.json) printJson(status)
       else print(showStatus(status))
@@ -64,9 +64,7 @@ async function askToRotate(client: Client, body: object, { json }: Options): Pro
   if (json) printJson(rotated)
   else print(showRevoked(rotated) + showStatus(rotated.status) + afterRotation)
   if (rotated.status.unfinished.length > 0)
-    throw new CommandFailure(
-      'the rotation continues; the logs of those nodes say what they wait for',
-    )
+    throw new CommandFailure('the rotation continues; check the logs of those nodes')
 }
 
 const afterRotation =
@@ -106,7 +104,7 @@ function showStatus(status: KeyStatus): string {
     lockText(isLocked),
     authorityWarning(status),
     graceUntil !== undefined && `The previous key is valid until ${zonedTime(graceUntil)}.`,
-    unfinished.length > 0 && `The rotation has not ended on ${named(unfinished)}.`,
+    unfinished.length > 0 && `The rotation is not complete on ${named(unfinished)}.`,
     unsaved.length > 0 &&
       `These nodes cannot write the key to their disks, and would start with the old one: ${named(unsaved)}`,
     absent.length > 0 &&
@@ -123,7 +121,8 @@ export async function lockCluster(client: Client, isLocked: boolean, { json }: O
 function lockText(isLocked: boolean): string {
   return isLocked
     ? 'The cluster is locked: a machine needs a certificate, which it gets through `starling join-command`.'
-    : 'The cluster is not locked: its key alone admits a machine. `starling nodes lock` ends that.'
+    : 'The cluster is not locked: any machine with the cluster key can join. ' +
+        'Run `starling nodes lock` to require certificates.'
 }
 
 export async function showCertificates(client: Client, { json }: Options): Promise<void> {

@@ -48,7 +48,7 @@ async function lastingToken(client: Client): Promise<string | undefined> {
     .catch((error) => {
       const cure = 'add --token with one of `starling token --role`'
       throw error instanceof Unauthorized
-        ? new CommandFailure(`this agent does not take the cluster's token: ${cure}`)
+        ? new CommandFailure(`this agent does not accept the cluster's token: ${cure}`)
         : error
     })
   return token
@@ -63,13 +63,13 @@ function namespaceOf({ folders }: ShownCaller): string | undefined {
 function tellOfToken({ id, name, role }: ShownCaller, access: ApiAccess): void {
   if (id === undefined)
     return warn(
-      "this has the cluster's token, which allows everything. For somebody else, add --token with one of " +
-        '`starling token --role`',
+      "this kubeconfig has the cluster's token, which allows everything. " +
+        'For somebody else, add --token with one of `starling token --role`',
     )
-  process.stderr.write(`This has the token ${id} of ${name}, with the role ${role}.\n`)
+  process.stderr.write(`This kubeconfig has the token ${id} of ${name}, with the role ${role}.\n`)
   if (isLocal(access))
     warn(
-      'it works only on this machine. For others, give the agents the setting `api: 0.0.0.0:4600`',
+      'this kubeconfig works only on this machine. For others, give the agents the setting `api: 0.0.0.0:4600`',
     )
 }
 

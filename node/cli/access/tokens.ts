@@ -97,7 +97,7 @@ async function clusterToken(options: TokenOptions): Promise<string> {
   const file = findKeyFile(options)
   const found = await readKeyring(file)
   if (found === undefined)
-    throw new AgentError('key-missing', `there is no key file ${file}; name it with --key`)
+    throw new AgentError('key-missing', `key file ${file} not found; specify it with --key`)
   return apiToken(found.keys[0])
 }
 
@@ -147,16 +147,16 @@ function grantText(grant: ShownCaller): string {
 async function show(client: Client, { json }: CommonOptions): Promise<void> {
   const items = await client.list<ListedToken>(path, {})
   if (json) return printJson({ items })
-  if (items.length === 0) return print('no tokens; `starling token --role ROLE` makes one\n')
+  if (items.length === 0) return print('no tokens; `starling token --role ROLE` creates one\n')
   const rows = items.map((each) => [
     ...[each.id, each.name, each.role, foldersText(each), each.hostAccess ? 'yes' : 'no'],
     ...[each.state, zonedTime(each.expiresAt)],
   ])
-  print(table(['TOKEN', 'NAME', 'ROLE', 'FOLDERS', 'HOST', 'STATE', 'UNTIL'], rows))
+  print(table(['TOKEN', 'NAME', 'ROLE', 'FOLDERS', 'HOST', 'STATE', 'EXPIRES'], rows))
 }
 
 async function revoke(client: Client, given: string | undefined, { json }: CommonOptions) {
-  if (given === undefined) throw new InvalidArgumentError('write `starling tokens revoke ID`')
+  if (given === undefined) throw new InvalidArgumentError('usage: `starling tokens revoke ID`')
   // The id is the second part of a whole token.
   const id = given.split('_')[1] ?? given
   const named = (await client.list<ListedToken>(path, {})).filter(
@@ -168,5 +168,5 @@ async function revoke(client: Client, given: string | undefined, { json }: Commo
     )
   const answer = await client.delete<Written>(`${path}/${encodeURIComponent(id)}`)
   if (json) return printJson(answer)
-  print(`token ${id} revoked, known to ${nodeCount(answer.copies)}\n`)
+  print(`token ${id} revoked, stored on ${nodeCount(answer.copies)}\n`)
 }

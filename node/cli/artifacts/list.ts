@@ -14,8 +14,7 @@ export function addArtifacts(program: Command): void {
       if (options.json) return printJson(found)
       print(showHoldings(found.items))
       for (const pull of found.pulls ?? []) print(`${sentenceOnPulls([pull])}\n`)
-      for (const { node, reason } of found.missing)
-        print(`nothing is known of ${node}: ${reason}\n`)
+      for (const { node, reason } of found.missing) print(`no data from ${node}: ${reason}\n`)
     },
   )
   reading(program, 'artifact', 'Delete an unused artifact from all nodes')
@@ -32,7 +31,7 @@ export function addArtifacts(program: Command): void {
       const answer = await client.delete<RemovedArtifact>(path)
       if (options.json) return printJson(answer)
       const { nodes, missing } = answer
-      print(`${nameOf(found)} is removed from ${named(nodes)}\n`)
+      print(`${nameOf(found)} removed from ${named(nodes)}\n`)
       for (const { node, reason } of missing) print(`${node} may still have it: ${reason}\n`)
     })
 }
@@ -42,14 +41,14 @@ function nameOf({ name, sha256 }: Holding): string {
 }
 
 function showHoldings(items: readonly Holding[]): string {
-  if (items.length === 0) return 'no node stores any artifact\n'
+  if (items.length === 0) return 'no artifacts\n'
   const rows = items.map(({ sha256, name = '-', bytes, nodes, arriving, jobs }) => [
     ...[
       sha256.slice(0, 12),
       name,
       `${Math.max(Math.sign(bytes), Math.round(bytes / 2 ** 20))} MiB`,
     ],
-    [...nodes, ...arriving.map(({ node }) => `${node} (on its way)`)].join(', '),
+    [...nodes, ...arriving.map(({ node }) => `${node} (downloading)`)].join(', '),
     jobs.length === 0 ? '-' : named(jobs),
   ])
   return table(['SHA-256', 'NAME', 'SIZE', 'NODES', 'JOBS'], rows)

@@ -68,7 +68,7 @@ async function down(client: Client, stack: Target, options: DownOptions): Promis
   await deleteSecrets(client, stack)
   await writeReleases(client, stack.name, [])
   if (options.volumes) await deleteVolumes(client, await volumesOf(client, stack), shared)
-  else if (lines.length > 0) print('its volumes stay; `starling down --volumes` deletes them\n')
+  else if (lines.length > 0) print('volumes kept; `starling down --volumes` deletes them\n')
   if (options.volumes || shared.volumes.length === 0)
     await remember(client, stack, shared, { node: undefined, volumes: [] })
 }
@@ -76,7 +76,7 @@ async function down(client: Client, stack: Target, options: DownOptions): Promis
 /** A person is always asked. As in Compose, a script that says `--volumes` means it. */
 async function agreeToDelete(lines: readonly string[]): Promise<void> {
   if (lines.length === 0 || !canAsk()) return
-  await requireConsent(`${lines.join('\n')}\n`, 'Delete them with all their data?')
+  await requireConsent(`${lines.join('\n')}\n`, 'Delete these volumes and all their data?')
 }
 
 /** A service may need its database to end well, so that stops after it. */
@@ -93,7 +93,7 @@ async function stopInOrder(
     const ids = (free.length > 0 ? free : left).map(({ id }) => id)
     for (const id of ids) {
       await client.delete(jobPath(id))
-      print(`${id} is stopped\n`)
+      print(`${id} stopped\n`)
     }
     if (options.wait !== false || options.volumes)
       await waitUntilStopped(client, stack.name, ids, options.timeout)
@@ -118,8 +118,8 @@ async function volumesOf(client: Client, { name, described }: Target): Promise<V
 
 function describe(own: readonly Volume[], { node, volumes }: Remembered): string[] {
   return [
-    ...own.map((each) => `the volume ${each.name} of ${each.job} on ${each.node}`),
-    ...volumes.map((name) => `the volume ${name} in the engine of ${node}`),
+    ...own.map((each) => `volume ${each.name} of ${each.job} on ${each.node}`),
+    ...volumes.map((name) => `Docker volume ${name} on ${node}`),
   ]
 }
 
@@ -132,7 +132,7 @@ async function deleteVolumes(client: Client, own: readonly Volume[], shared: Rem
   ]
   for (const [i, line] of describe(own, shared).entries()) {
     await client.delete(paths[i]!)
-    print(`${line} is deleted\n`)
+    print(`${line} deleted\n`)
   }
 }
 

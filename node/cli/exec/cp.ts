@@ -44,9 +44,10 @@ export function addCopy(program: Command): void {
     })
 }
 
-const noTask = 'one of the two has to be in a task, such as web:/data'
+const noTask = 'the source or the destination must be in a task, such as web:/data'
 const twoTasks =
-  'only one of the two can be in a task; between tasks: `starling cp A:PATH - | starling cp - B:PATH`'
+  'the source and the destination cannot both be in a task; ' +
+  'between tasks: `starling cp A:PATH - | starling cp - B:PATH`'
 
 interface Place {
   readonly target: string
@@ -156,7 +157,7 @@ async function whyBroken(client: Client, before: Allocation): Promise<string> {
     if (lives(now) !== lives(before)) return `the task has ended`
     await delay(200)
   }
-  return `the connection to node ${before.node} broke off`
+  return `the connection to node ${before.node} was lost`
 }
 
 /** What could not be copied, while all else was. */

@@ -76,7 +76,7 @@ export class Destination {
         return await this.#openAny(port)
       } catch (error) {
         if (!isPassing(error) || !isWanted() || performance.now() > deadline) throw error
-        if (isFirst) this.#tell(`a connection to port ${port} waits: ${error.message}`)
+        if (isFirst) this.#tell(`a connection to port ${port} is waiting: ${error.message}`)
       }
       await sleep(retryMs)
     }
@@ -88,7 +88,7 @@ export class Destination {
     for (const each of (await this.#candidates()).slice(0, triedAtOnce))
       try {
         const socket = await this.#client.openWebSocket(pathTo(each), query, tunnelProtocol)
-        if (this.#chosen !== each.id) this.#tell(`connections go to ${each.id} on ${each.node}`)
+        if (this.#chosen !== each.id) this.#tell(`forwarding to ${each.id} on ${each.node}`)
         this.#chosen = each.id
         return socket
       } catch (error) {
@@ -135,7 +135,7 @@ export class Destination {
 
   #nothingRuns(): string {
     const what = this.#slot === undefined ? this.name : `instance ${this.#slot} of ${this.name}`
-    return `nothing of ${what} runs now; \`starling status ${this.name}\` says why`
+    return `${what} is not running; see \`starling status ${this.name}\``
   }
 }
 

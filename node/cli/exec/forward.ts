@@ -67,7 +67,9 @@ async function forward(destination: Destination, mappings: readonly Mapping[], h
         pass(connection, destination, remote).catch(failed.reject)
       })
       servers.push(server)
-      print(`${await listen(server, host, local)} leads to port ${remote} of ${destination.name}\n`)
+      print(
+        `${await listen(server, host, local)} forwards to port ${remote} of ${destination.name}\n`,
+      )
     }
     await failed.promise
   } finally {
@@ -79,10 +81,8 @@ async function forward(destination: Destination, mappings: readonly Mapping[], h
 /** Resolves with the address, as HOST:PORT. */
 async function listen(server: Server, host: string, port: number): Promise<string> {
   await once(server.listen(port, host), 'listening').catch(({ code }: NodeJS.ErrnoException) => {
-    const why = code === 'EADDRINUSE' ? 'another program listens there' : code
-    throw new CommandFailure(
-      `${host}:${port} cannot be used: ${why}. Name another before the colon`,
-    )
+    const why = code === 'EADDRINUSE' ? 'address already in use' : code
+    throw new CommandFailure(`cannot listen on ${host}:${port}: ${why}. Choose another local port`)
   })
   const { address, port: chosen } = server.address() as AddressInfo
   return `${address.includes(':') ? `[${address}]` : address}:${chosen}`
@@ -95,6 +95,6 @@ async function pass(connection: Socket, destination: Destination, port: string):
   } catch (error) {
     if (!connection.destroyed) connection.resetAndDestroy()
     if (!isPassing(error)) throw error
-    tell(`a connection to port ${port} was given up: ${error.message}`)
+    tell(`a connection to port ${port} failed: ${error.message}`)
   }
 }

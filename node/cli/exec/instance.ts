@@ -26,5 +26,5 @@ export async function findInstance(
   const found = running.find(({ healthy }) => healthy) ?? running[0]
   if (found !== undefined) return found
   const what = slot === undefined ? target : `instance ${slot} of ${target}`
-  throw new CommandFailure(`nothing of ${what} runs now; \`starling status ${target}\` says why`)
+  throw new CommandFailure(`${what} is not running; see \`starling status ${target}\``)
 }

@@ -61,6 +61,6 @@ async function readOutput(messages: Readable): Promise<Outcome> {
     // It is said below.
   }
   throw new CommandFailure(
-    'the connection to the agent broke off or the token has expired, so the command was ended',
+    'the command was terminated: the connection to the agent was lost, or the token expired',
   )
 }

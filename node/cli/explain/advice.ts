@@ -24,7 +24,7 @@ export function addAdvice(program: Command): void {
       else
         print(
           items.map(show).join('\n') ||
-            'nothing to advise; what an instance uses counts after its first hour\n',
+            'no recommendations; usage is evaluated after an instance has run for an hour\n',
         )
     })
 }
@@ -34,11 +34,13 @@ async function apply(client: Client, job: string | undefined, { json }: AdviceOp
   const answer = await client.post(`${jobPath(job)}/apply-advice`)
   if (json) return printJson(answer)
   const { applied } = answer as { applied: Advice[] }
-  const lines = applied.map(({ say, todo }) => `${say} ${todo.replace(/^Ask/, 'It now asks')}\n`)
-  print(`${lines.join('')}Its instances are replaced; \`starling rollback ${job}\` undoes that.\n`)
+  const lines = applied.map(({ say, todo }) => `${say} ${todo}\n`)
+  print(
+    `${lines.join('')}Applied. The instances are being replaced; run \`starling rollback ${job}\` to undo.\n`,
+  )
 }
 
 function show({ job, kind, say, evidence, todo }: Advice): string {
-  const how = kind.startsWith('asks-') ? ` \`starling advice ${job} --apply\` does that.` : ''
+  const how = kind.startsWith('asks-') ? ` Apply with \`starling advice ${job} --apply\`.` : ''
   return `${say}\n  ${evidence}\n  → ${todo}${how}\n`
 }

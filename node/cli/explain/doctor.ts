@@ -69,7 +69,7 @@ async function ask(client: Client): Promise<Report> {
 }
 
 async function askAnother(client: Client): Promise<Report> {
-  const scope = 'No agent has answered, so the cluster has not been examined.'
+  const scope = 'No agent responded, so the cluster was not checked.'
   if (!client.hasOtherAgents) return { scope, findings: [] }
   try {
     const signal = AbortSignal.timeout(readyMs + reportMs)
@@ -77,14 +77,14 @@ async function askAnother(client: Client): Promise<Report> {
   } catch (error) {
     if (!(error instanceof CommandFailure)) throw error
     if (error instanceof Unreachable) return { scope, findings: [] }
-    return { scope: `Another agent has not examined the cluster: ${error.message}.`, findings: [] }
+    return { scope: `Another agent could not check the cluster: ${error.message}.`, findings: [] }
   }
 }
 
 function conditionsOfReadiness(body: unknown): Condition[] {
   const readiness = (body ?? {}) as ReportedConditions & { status?: string }
   if (readiness.status === 'ok' || readiness.status === 'degraded') return conditionsIn(readiness)
-  throw new CommandFailure('it is a web server, but no agent')
+  throw new CommandFailure('the server is not a Starling agent')
 }
 
 /** An agent shows its own conditions to everybody, also if it is older or the token is not an admin's. */
@@ -93,11 +93,11 @@ async function onlyConditions(conditions: Condition[], refusal?: CommandFailure)
   const unexamined: Finding | undefined = refusal && {
     cause: 'not-examined',
     severity: 'problem',
-    say: `The agent runs, but has not examined its cluster: ${refusal.message}.`,
-    todo: "Run the doctor as root on a node, or with an admin's --token. An agent of an earlier release has none.",
+    say: `The agent is running, but could not check the cluster: ${refusal.message}.`,
+    todo: "Run the doctor as root on a node, or with an admin's --token. Older agents have no doctor.",
   }
   return {
-    scope: 'Only the public conditions of this agent have been examined.',
+    scope: 'Only the public conditions of this agent were checked.',
     findings: conditions.map((each) => judgeCondition('The agent', each)).concat(unexamined ?? []),
   }
 }
@@ -108,6 +108,6 @@ function show({ scope, findings, quorum }: Report): string {
     return `${head} (${printable(cause)}): ${printable(say)}\n  → ${printable(todo)}\n\n`
   })
   if (quorum !== undefined) lines.push(`${sayQuorum(quorum)}.\n`)
-  const verdict = findings.length === 0 ? ' Nothing was found.' : ''
+  const verdict = findings.length === 0 ? ' No problems found.' : ''
   return `${lines.join('')}${printable(scope)}${verdict}\n`
 }

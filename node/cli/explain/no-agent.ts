@@ -79,24 +79,25 @@ export function judgeAbsence({ api, knocked, failure, data, wrongSetting }: Abse
   // If something listens, the note may be that of another agent of this machine.
   if (data?.lastEnd && (knocked === 'refused' || data.lastEnd.code === 'address-in-use')) {
     const { at, code, message } = data.lastEnd
-    const say = `The agent of ${data.path} ended at ${new Date(at).toISOString()}: ${message}.`
+    const say = `The agent of ${data.path} exited at ${new Date(at).toISOString()}: ${message}.`
     return problem(
       code,
       say,
-      `${code === 'bug' ? 'Report that' : 'Do what it says'}, and ${start}.`,
+      `${code === 'bug' ? 'Report this bug' : 'Fix this error'}, and ${start}.`,
     )
   }
   if (isUnanswered(knocked))
     return problem(
       'api-unreachable',
-      `Nothing answers at ${api}, not even with a refusal.`,
+      `The connection to ${api} timed out.`,
       'Check the address, whether that machine is on, and its firewall. Or ask another agent with --api.',
     )
   if (knocked === 'open' && failure === undefined)
     return problem(
       'agent-hangs',
-      `${api} takes connections, but does not answer.`,
-      'See whether its machine is overloaded or a disk hangs. If not, kill the agent and start it; its tasks go on.',
+      `${api} accepts connections, but does not respond.`,
+      'Check whether the machine is overloaded or a disk hangs. ' +
+        'If not, kill and restart the agent; tasks keep running.',
     )
   if (knocked === 'open')
     return problem(
@@ -119,7 +120,7 @@ export function judgeAbsence({ api, knocked, failure, data, wrongSetting }: Abse
     )
   return problem(
     'no-agent',
-    `Nothing listens at ${api}. The agent is stopped or was killed, or its --api is another one.`,
+    `Nothing listens at ${api}. The agent is stopped or was killed, or uses another --api address.`,
     `See \`journalctl -u starling\` on its machine, or run the doctor there as root. Then ${start}.`,
   )
 }

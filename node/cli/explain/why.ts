@@ -44,7 +44,7 @@ export function addWhy(program: Command): void {
       const jobs = await readGraph(client, name)
       if (options.json) return printJson({ edges: edgesOf(jobs) })
       const draw = options.dot ? asDot : options.mermaid ? asMermaid : asTrees
-      print(draw(jobs) || 'no job waits for another; `needs` and `after` in a job say so\n')
+      print(draw(jobs) || 'no job dependencies; define them with `needs` or `after`\n')
     })
 }
 
@@ -77,7 +77,7 @@ function showWhy(
   const shown = only === undefined ? slots : slots.filter(({ slot }) => slot === only)
   if (only !== undefined && shown.length === 0)
     throw new CommandFailure(`${job} has no instance ${only}: its count is ${slots.length}`)
-  const led = steward === null ? 'each node decides for itself' : `scheduler ${steward.node}`
+  const led = steward === null ? 'scheduled by each node' : `scheduled by ${steward.node}`
   const head = `${job}: ${led}\n${note === undefined ? '' : `${note}\n`}`
   const rows = shown.map((each): Cell[] => [
     String(each.slot),
@@ -85,7 +85,7 @@ function showWhy(
     each.node ?? '-',
     showReason(each, now),
   ])
-  const heads = ['SLOT', 'STATE', 'NODE', 'REASON']
+  const heads = ['INSTANCE', 'STATE', 'NODE', 'REASON']
   const places = table(rows.some((row) => row.at(-1) !== '') ? heads : heads.slice(0, -1), rows)
   const explained = only === undefined ? shown.filter(({ node }) => node === undefined) : shown
   return [head, places, ...alike(explained).map(showCandidates)].join('')
@@ -94,7 +94,7 @@ function showWhy(
 function showReason({ reason, until }: Slot, now: number): string {
   const [first = ''] = (reason ?? '').split('\n')
   if (until === undefined || until <= now) return first
-  return `${first}${first === '' ? '' : '; '}again in ${compactDuration(until - now + 999)}`
+  return `${first}${first === '' ? '' : '; '}retrying in ${compactDuration(until - now + 999)}`
 }
 
 /** Groups the slots that wait for the same reasons, so that these are shown once. */
@@ -110,6 +110,6 @@ function showCandidates(slots: readonly Slot[]): string {
     score === undefined ? '-' : String(score),
     refusal ?? (trouble === undefined ? 'fits' : `fits, but ${trouble}`),
   ])
-  const head = `\ninstance${slots.length === 1 ? '' : 's'} ${numbers}, the lowest score first:\n`
-  return head + table(['NODE', 'SCORE', 'MISSING'], rows)
+  const head = `\ncandidate nodes for instance${slots.length === 1 ? '' : 's'} ${numbers}, lowest score first:\n`
+  return head + table(['NODE', 'SCORE', 'RESULT'], rows)
 }

@@ -100,20 +100,22 @@ async function begin(client: Client, wish: object, options: Options): Promise<vo
   if (options.plan || plan.moves.length === 0)
     return options.json ? printJson(plan) : print(planText(plan))
   if (options.yes) process.stderr.write(planText(plan, rowsAsked))
-  else if (!(await isConfirmed(planText(plan, rowsAsked), 'Move them?'))) return
+  else if (!(await isConfirmed(planText(plan, rowsAsked), 'Move these instances?'))) return
   const moves = plan.moves.map(({ allocation, toId: to, aim }) => ({ allocation, to, aim }))
   const begun = await client.post<RebalanceStatus>(path, { ...wish, moves })
   if (!options.detach) return await follow(client, begun.rebalance?.id, options)
   if (options.json) printJson(begun)
-  else print('The rebalance has begun. `starling rebalance --status` shows how far it is.\n')
+  else print('Rebalance started. Run `starling rebalance --status` to see its progress.\n')
 }
 
 async function cancel(client: Client, options: Options): Promise<void> {
   const status = await client.delete<RebalanceStatus>(path)
   if (options.json) return printJson(status)
-  print('No further move begins. Those that are under way are finished.\n')
+  print('Rebalance cancelled. Moves in progress will finish.\n')
   if (status.automatic !== null)
-    print('The next rebalance begins by itself, unless you say `starling rebalance --auto off`.\n')
+    print(
+      'Automatic rebalancing is still enabled. Disable it with `starling rebalance --auto off`.\n',
+    )
 }
 
 /** Fails unless all moves were made that were still needed. */

@@ -32,8 +32,8 @@ export function planText(plan: Plan, rowsMax = Number.POSITIVE_INFINITY): string
     ...(plan.isPartial ? [partialSentence] : []),
   ]
   return (
-    some(['JOB', 'SLOT', 'FROM', 'TO', 'FOR'], moves) +
-    some(['NODE', 'LOAD', 'AFTERWARDS'], nodes) +
+    some(['JOB', 'INSTANCE', 'FROM', 'TO', 'GOAL'], moves) +
+    some(['NODE', 'LOAD', 'AFTER'], nodes) +
     `${lines.map(printable).join('\n')}\n`
   )
 }
@@ -42,7 +42,7 @@ export function statusText({ rebalance, automatic }: RebalanceStatus): string {
   const last = `${automaticSentence(automatic)}\n`
   if (rebalance === null) return `There has been no rebalance.\n${last}`
   const { summary, moves, begunAt, isAutomatic } = rebalance
-  const began = `It began ${isAutomatic ? 'by itself ' : ''}at ${clockTime(begunAt)}.`
+  const began = `Started ${isAutomatic ? 'automatically ' : ''}at ${clockTime(begunAt)}.`
   return `${printable(summary)}\n\n${movesTable(moves)}\n${began} ${last}`
 }
 
@@ -50,5 +50,5 @@ export function movesTable(moves: Rebalance['moves']): string {
   const rows = moves.map(({ job, slot, from, to, state, reason = '' }) => {
     return [job, String(slot), from, to, stateCell(state), reason]
   })
-  return table(['JOB', 'SLOT', 'FROM', 'TO', 'STATE', 'NOTE'], rows)
+  return table(['JOB', 'INSTANCE', 'FROM', 'TO', 'STATE', 'NOTE'], rows)
 }

@@ -3,9 +3,9 @@ import type { Cluster } from '../../api/cluster.ts'
 import { sayQuorum } from '../../client/quorum-words.ts'
 
 const paths = {
-  nftables: 'at their addresses, by rules of the kernel (nftables) and a proxy',
-  proxy: 'at their addresses, by a proxy',
-  'host-ports': 'only at the host ports of their instances',
+  nftables: 'nftables',
+  proxy: 'userspace',
+  'host-ports': 'off, host ports only',
 }
 
 export function showCluster(cluster: Cluster): string {
@@ -24,6 +24,6 @@ export function showCluster(cluster: Cluster): string {
 
 /** How programs on the node that was asked reach services. */
 export function showServicePath({ name, servicePath, servicePathReason }: Cluster): string {
-  const because = servicePathReason ? `, as ${servicePathReason}` : ''
-  return `programs on ${name} reach services ${paths[servicePath ?? 'host-ports']}${because}`
+  const because = servicePathReason ? `, because ${servicePathReason}` : ''
+  return `service proxy on ${name}: ${paths[servicePath ?? 'host-ports']}${because}`
 }

@@ -46,7 +46,12 @@ const colourOf: { readonly [state: string]: Colour } = {
   left: 'grey',
 }
 
+/** The API calls a deployment `reverted` after a rollback. */
+export function stateName(state: string): string {
+  return state === 'reverted' ? 'rolled-back' : state
+}
+
 /** The cell of a state in a table. `text` is what is shown, where that is more than the state. */
-export function stateCell(state: string, text = state) {
+export function stateCell(state: string, text = stateName(state)) {
   return { text, colour: colourOf[state] }
 }

@@ -17,8 +17,8 @@ export function showFailureCounts({ since, periods }: Failures, now: number): st
       String(failures),
       jobs.map((each) => `${each.job} ${each.failures}`).join(', '),
     ])
-  if (rows.length === 0) return `no task has failed ${known}\n`
+  if (rows.length === 0) return `no task failures ${known}\n`
   const total = periods.reduce((sum, { failures }) => sum + failures, 0)
   const times = total === 1 ? 'once' : `${total} times`
-  return `${table(['HALF HOUR FROM', 'FAILURES', 'MOST OF THEM'], rows)}\ntasks have failed ${times} ${known}\n`
+  return `${table(['HALF HOUR FROM', 'FAILURES', 'TOP JOBS'], rows)}\ntasks failed ${times} ${known}\n`
 }

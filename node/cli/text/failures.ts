@@ -125,5 +125,5 @@ function lastLines(text: string): string[] {
 }
 
 export function showOutput({ slot, task, lines }: LastOutput): string {
-  return `the last output of ${task} in instance ${slot}:\n${lines.map((line) => `  ${line}\n`).join('')}`
+  return `last output of ${task} in instance ${slot}:\n${lines.map((line) => `  ${line}\n`).join('')}`
 }

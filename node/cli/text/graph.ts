@@ -46,7 +46,7 @@ export function asTrees(jobs: readonly Drawn[]): string {
     const next = edges.filter(({ from }) => from === id).map(({ to }) => to)
     const isAgain = drawn.has(id) && next.length > 0
     drawn.add(id)
-    const line = `${first}${printable(id)} (${states.get(id) ?? 'not there'})${isAgain ? ' …' : ''}\n`
+    const line = `${first}${printable(id)} (${states.get(id) ?? 'not found'})${isAgain ? ' …' : ''}\n`
     const below = next.map((each, i) =>
       i < next.length - 1
         ? draw(each, `${rest}├─ `, `${rest}│  `)

@@ -16,8 +16,8 @@ export function showKeys(nodes: readonly Node[]): string {
       lacking.map(({ name }) => name).join(', ') || '-',
     ]
   })
-  const heads = ['KEY', 'ACCEPTED', 'IN USE', 'LACKED BY']
+  const heads = ['KEY', 'ACCEPTED', 'IN USE', 'MISSING ON']
   const advice =
-    'The agents have different keys. That ends by itself during a rotation, which `starling keyring` shows:'
+    'The agents have different keys. This is expected during a rotation; see `starling keyring`:'
   return `\n${advice}\n${table(heads, rows)}`
 }

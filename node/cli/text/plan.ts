@@ -18,18 +18,18 @@ export function showPlan(plan: Plan): string {
   const noted = [...(plan.endsPause ? [pauseEnds(plan)] : []), ...notes]
     .map((note) => `${note}\n`)
     .join('')
-  const waits = reasonsToWait(plan).map((reason) => `It waits: ${reason}\n`)
+  const waits = reasonsToWait(plan).map((reason) => `Pending: ${reason}\n`)
   if (effect === 'none')
-    return `${job}: nothing changes, version ${version} is in place\n${indented([...waits, noted].join(''))}`
+    return `${job} unchanged: version ${version}\n${indented([...waits, noted].join(''))}`
   const isNew = effect === 'create'
-  const again = plan.takenBack ? 'Nothing in it changes.\n' : `${retrySentence}\n`
+  const again = plan.takenBack ? 'No fields would change.\n' : `${retrySentence}\n`
   const fields = changes.length === 0 && !isNew ? again : rowsOf(changes.map(rowOfField))
   const instances = `${showSummary(plan)}\n${showSlots(plan)}`
   const sections = plan.nextTimes
-    ? [fields, `Its next runs begin at ${plan.nextTimes.map(zonedTime).join(', ')}.\n`, noted]
+    ? [fields, `The next runs would start at ${plan.nextTimes.map(zonedTime).join(', ')}.\n`, noted]
     : [fields, instances, noted]
   const shown = sections.filter((text) => text !== '').map((text) => `\n${indented(text)}`)
-  return `${job} ${isNew ? 'is a new job' : `changes from version ${version}`}\n${shown.join('')}`
+  return `${job} ${isNew ? 'would be created' : `would be updated from version ${version}`}\n${shown.join('')}`
 }
 
 function indented(text: string): string {
@@ -90,19 +90,19 @@ function rowOfSlot({ type }: Plan, planned: Plan['slots'][number]): Cell[] {
   const { slot, action, node, to, because, waitsFor, preempts = [] } = planned
   const [mark, what] = waitsFor === undefined ? marks[action] : marks.wait
   const where = node === to ? [to] : [node, to]
-  const name = type === 'system' ? '' : `slot ${slot}`
+  const name = type === 'system' ? '' : `instance ${slot}`
   const place = where.filter((each) => each !== undefined).join(' → ')
   const stops =
-    preempts.length === 0 ? undefined : `stops ${named(preempts.map(describePreempted))}`
+    preempts.length === 0 ? undefined : `would preempt ${named(preempts.map(describePreempted))}`
   return [sign(mark), name, what, place, waitsFor ?? [because, stops].filter(Boolean).join('; ')]
 }
 
 const marks = {
-  start: ['+', 'starts'],
-  stop: ['-', 'stops'],
-  replace: ['~', 'is replaced'],
-  wait: ['!', 'waits'],
-  keep: [' ', 'stays'],
-  change: [' ', 'stays'],
+  start: ['+', 'would start'],
+  stop: ['-', 'would stop'],
+  replace: ['~', 'would be replaced'],
+  wait: ['!', 'would wait'],
+  keep: [' ', 'unchanged'],
+  change: [' ', 'unchanged'],
   ended: [' ', 'has ended'],
 } as const

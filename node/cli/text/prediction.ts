@@ -54,7 +54,7 @@ function instances(count: number): string {
 function rowOfMove({ job, slot, from, to, runs: seen, otherwise }: Move, runs: number): Cell[] {
   const others = otherwise.map((other) => `, ${other.to ?? 'nowhere'} in ${other.runs}`).join('')
   const doubt = seen === runs ? '' : `in ${seen} of ${runs} runs${others}`
-  const way = from === to ? `${to}, started again` : `${from ?? 'nowhere'} → ${to ?? 'nowhere'}`
+  const way = from === to ? `${to}, restarted` : `${from ?? 'nowhere'} → ${to ?? 'nowhere'}`
   return [`${job} ${slot}`, way, doubt]
 }
 

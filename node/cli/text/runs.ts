@@ -6,7 +6,7 @@ import { compactDuration } from '../../client/units.ts'
 import { stateCell } from './colour.ts'
 import { type Cell, table, zonedTime } from './table.ts'
 
-const heads = ['RUN', 'BEGUN', 'STATE', 'DURATION', 'NODE']
+const heads = ['RUN', 'STARTED', 'STATE', 'DURATION', 'NODE']
 
 export function showRuns(runs: readonly Run[], now: number): string {
   const rows = runs.map((run): Cell[] => {

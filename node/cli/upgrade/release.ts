@@ -29,7 +29,7 @@ export async function pushRelease(client: Client, files: readonly LocalFile[]): 
   for (const { path, sha256 } of files) {
     if ((await digestOf(path)) !== sha256)
       throw new CommandFailure(`${path} does not have the checksum in ${sumsName}: copy it again`)
-    process.stderr.write(`giving ${path} to the cluster\n`)
+    process.stderr.write(`uploading ${path}\n`)
     await pushFile(client, path, {})
   }
 }

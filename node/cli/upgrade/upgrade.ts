@@ -110,7 +110,7 @@ function planText({ upgrade, nodes }: UpgradeStatus): string {
       ? [`The others (${named(others.map(nameOf))}) follow, ${parallel} at a time.`]
       : []),
     ...[...Map.groupBy(left, ({ reason }) => reason)].map(
-      ([reason, some]) => `Not now: ${named(some.map(nameOf))} (${reason}).`,
+      ([reason, some]) => `Skipped: ${named(some.map(nameOf))} (${reason}).`,
     ),
     ...(left.some(({ step }) => step === 'down') ? [lostSingleton] : []),
     'Tasks keep running. The API of each agent is unavailable for a few seconds.',

@@ -105,11 +105,14 @@ export class MachineAddresses {
   conditions(): Condition[] {
     if (this.#isGone)
       return [
-        raise(nodeConditions.addressGone, `its address ${this.#bind} is no longer on the machine`),
+        raise(
+          nodeConditions.addressGone,
+          `the node's address ${this.#bind} is no longer on the machine`,
+        ),
       ]
     const isStranded = this.#listen === '0.0.0.0' && this.#bind === loopback.address
     if (!isStranded || rankAddresses(this.#all, true).every(isVirtual)) return []
-    const message = 'it listens only on IPv4, and the machine has only IPv6 addresses'
+    const message = 'the agent listens only on IPv4, and the machine has only IPv6 addresses'
     return [raise(nodeConditions.addressFamily, message)]
   }
 

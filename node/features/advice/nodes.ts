@@ -64,7 +64,7 @@ function adviseOnClock({ name, clockAheadMs = 0 }: Node): Advice[] {
     {
       kind: 'clock-off',
       node: name,
-      say: `${name} has a wrong clock.`,
+      say: `The clock of ${name} is out of sync.`,
       evidence: `It is ${seconds} s ${clockAheadMs > 0 ? 'ahead of' : 'behind'} most others.`,
       todo: 'Check that its time service runs, such as chrony or systemd-timesyncd.',
     },

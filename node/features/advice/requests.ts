@@ -75,7 +75,7 @@ function afterKill({ id: job, spec }: Asking, task: TaskSpec): Advice[] {
     {
       kind: 'asks-too-little',
       say: `${subjectOf(subject)} was OOM-killed.`,
-      evidence: `It needed more than its limit of ${memory} MiB. How much more is not known.`,
+      evidence: `The task exceeded its memory limit of ${memory} MiB by an unknown amount.`,
       ...toChange(subject, ['memory'], () => 2 * memory),
     },
   ]

@@ -56,7 +56,7 @@ export function senderFor(cluster: string): Send {
     const failure = await poster.post(request.body, request.headers, signal)
     poster.close()
     // The body of a refusal may repeat the secret path.
-    return failure?.status ? `it answers with status ${failure.status}` : failure?.message
+    return failure?.status ? `HTTP status ${failure.status}` : failure?.message
   }
 }
 

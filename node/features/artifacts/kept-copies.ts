@@ -63,7 +63,7 @@ function keepersOf({ self, members }: Cluster, sha256: string): string[] {
 
 async function hasDigest(content: Readable, sha256: string): Promise<boolean> {
   const hash = createHash('sha256')
-  const timer = setTimeout(() => content.destroy(new Error('nothing comes')), silenceMs)
+  const timer = setTimeout(() => content.destroy(new Error('no data received')), silenceMs)
   try {
     for await (const bytes of content) {
       hash.update(bytes)

@@ -114,7 +114,7 @@ export class TaskArtifacts {
 
   /** What is on its way goes on, as another task may wait for it. */
   cancel(ref: TaskRef): void {
-    const message = 'it was stopped before it had its files'
+    const message = 'the task was stopped before its artifacts were downloaded'
     this.#starting.get(taskKey(ref))?.reject(new RuntimeFailure('start-cancelled', message, true))
   }
 

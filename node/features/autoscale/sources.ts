@@ -35,7 +35,7 @@ export async function readSource(source: Source, around: Surroundings): Promise<
     return numberIn(await get(source.path!, asked), source.field)
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException
-    const why = signal.aborted ? `it has not answered in ${answerMs / 1000} s` : (code ?? message)
+    const why = signal.aborted ? `no response within ${answerMs / 1000} s` : (code ?? message)
     throw new Error(`${source.service ?? base.host}: ${why}`)
   }
 }
@@ -57,8 +57,8 @@ function placeOf({ service, port }: Source, { view }: Surroundings): string {
 function checked(value: unknown): number {
   const number = typeof value === 'string' && value.trim() !== '' ? Number(value) : value
   if (typeof number !== 'number' || !Number.isFinite(number))
-    throw new Error('its answer is not a number')
-  if (number < 0) throw new Error('its answer is below 0')
+    throw new Error('the response is not a number')
+  if (number < 0) throw new Error('the response is below 0')
   return number
 }
 
@@ -73,27 +73,27 @@ export function queryResultIn(text: string): number {
   const answer = parsed(text)
   const result = childAt(answer, 'data.result')
   if (childAt(answer, 'data.resultType') === 'scalar') return checked(childAt(result, '1'))
-  if (!Array.isArray(result)) throw new Error('its answer is not a Prometheus response')
+  if (!Array.isArray(result)) throw new Error('the response is not a Prometheus response')
   if (result.length > 1)
-    throw new Error(`the query gives ${result.length} series: put sum( ) around it`)
+    throw new Error(`the query returns ${result.length} series: put sum( ) around it`)
   // A mistyped name, a dead exporter and a store that is down look like no load at all.
   if (result.length === 0)
-    throw new Error('the query gives no series: add `or vector(0)` if that means no load')
+    throw new Error('the query returns no series: add `or vector(0)` if that means no load')
   if (childAt(answer, 'isPartial') === true || childAt(answer, 'warnings.0') !== undefined)
-    throw new Error('its answer has warnings, and may be incomplete')
+    throw new Error('the response has warnings, and may be incomplete')
   return checked(childAt(result, '0.value.1'))
 }
 
 export function numberIn(text: string, field: string | undefined): number {
   if (field === undefined) return checked(text)
   const found = childAt(parsed(text), field)
-  if (found === undefined) throw new Error(`its answer has no field ${field}`)
+  if (found === undefined) throw new Error(`the response has no field ${field}`)
   return checked(found)
 }
 
 export function listLengthIn(text: string): number {
   const [, refusal] = /^-([A-Z]{1,16})\b/m.exec(text) ?? []
-  if (refusal !== undefined) throw new Error(`it answers with the error ${refusal}`)
+  if (refusal !== undefined) throw new Error(`the server returned the error ${refusal}`)
   return checked(/^:(\d+)\r$/m.exec(text)?.[1])
 }
 
@@ -101,7 +101,7 @@ function parsed(text: string): unknown {
   try {
     return JSON.parse(text)
   } catch {
-    throw new Error('its answer is not JSON')
+    throw new Error('the response is not JSON')
   }
 }
 
@@ -129,8 +129,7 @@ async function get(path: string, { base, user, password, signal }: Asked): Promi
   request.on('error', () => undefined)
   try {
     const [answer] = await once(request, 'response')
-    if (answer.statusCode !== 200)
-      throw new Error(`it answers with the status ${answer.statusCode}`)
+    if (answer.statusCode !== 200) throw new Error(`HTTP status ${answer.statusCode}`)
     return await readUntil(answer, () => false)
   } finally {
     request.destroy()
@@ -159,7 +158,7 @@ async function readUntil(
   let text = ''
   for await (const chunk of stream) {
     text += chunk
-    if (text.length > answerBytesMax) throw new Error('its answer is too long')
+    if (text.length > answerBytesMax) throw new Error('the response is too long')
     if (isWhole(text)) break
   }
   return text

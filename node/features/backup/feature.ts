@@ -47,7 +47,10 @@ export function backupFeature(
       const { member, state, waitsFor } = known.last
       const raised = reporterOf(known, backend.view()) === self ? [failing] : []
       if (member !== self || state !== 'running' || waitsFor === undefined) return raised
-      return [...raised, raise(conditions.stalled, `the running backup waits for ${waitsFor.step}`)]
+      return [
+        ...raised,
+        raise(conditions.stalled, `the running backup is waiting for ${waitsFor.step}`),
+      ]
     },
   }
 }

@@ -17,7 +17,7 @@ export function cloudFeature(context: Context, spot: SpotWatchInit['spot'] | und
     start: () => watch && context.controllers.run(watch.controller),
     conditions: () =>
       watch?.isReclaimed
-        ? [raise(conditions.reclaimed, 'the cloud reclaims this spot machine')]
+        ? [raise(conditions.reclaimed, 'the cloud is reclaiming this spot machine')]
         : [],
     async beforeLeave(signal) {
       await watch?.finishDrain(signal)

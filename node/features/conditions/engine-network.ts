@@ -27,7 +27,7 @@ export class EngineNetwork {
       found.push(raise(conditions.engineRulesMissing, message))
     }
     if ((await readFile('/proc/sys/net/ipv4/ip_forward', 'latin1')).trim() === '0') {
-      const message = 'IP forwarding is off, so other machines do not reach its containers'
+      const message = "IP forwarding is off, so other machines cannot reach this node's containers"
       found.push(raise(conditions.forwardingOff, message))
     }
     if (!usesIptables && (await isForwardingBlocked(name))) {

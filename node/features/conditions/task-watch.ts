@@ -103,24 +103,24 @@ export class TaskWatch {
     if (job?.type === 'batch' && job.services.length === 0) return undefined
     return {
       code: 'address-gone',
-      message: `it uses ${stale}, which is no longer the address of its node`,
+      message: `the task uses ${stale}, which is no longer the node's address`,
     }
   }
 }
 
 async function paused({ isPaused, pid }: TaskFacts): Promise<Condition | undefined> {
-  if (isPaused) return { code: 'paused', message: 'it is paused' }
+  if (isPaused) return { code: 'paused', message: 'the task is paused' }
   const isStopped = (): boolean => pid !== undefined && readProcess(pid)?.state === 'T'
   if (!isStopped()) return undefined
   await new Promise((resolve) => setTimeout(resolve, stoppedMs).unref())
   return isStopped()
-    ? { code: 'paused', message: 'its main process is stopped by a signal' }
+    ? { code: 'paused', message: 'the main process was stopped by a signal' }
     : undefined
 }
 
 const happenings = {
-  'oom-kill': 'the kernel has killed one of its processes for lack of memory',
-  'process-limit': 'the kernel has refused it a new process or thread',
+  'oom-kill': 'a process of the task was OOM-killed',
+  'process-limit': 'the task could not create a process or thread',
 } as const
 
 /** Every member gets a copy of each change of the record, so a count is written again only when it has doubled. */
@@ -143,7 +143,7 @@ async function fileLimit({ cgroup, pid }: TaskFacts): Promise<Condition | undefi
     if (limit !== undefined)
       return {
         code: 'file-limit',
-        message: `one of its processes has reached its limit of ${limit} open files`,
+        message: `a process of the task reached its limit of ${limit} open files`,
       }
   }
   return undefined

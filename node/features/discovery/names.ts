@@ -431,7 +431,6 @@ async function whyNot(): Promise<string | undefined> {
   if (process.getuid?.() !== 0) return 'service discovery needs an agent that runs as root'
   const path = process.env.PATH ?? defaultPath
   for (const name of ['ip', 'nsenter', 'unshare'])
-    if (await requireProgram(name, path, '/').catch(() => true))
-      return `there is no program ${name}`
+    if (await requireProgram(name, path, '/').catch(() => true)) return `${name} is not installed`
   return undefined
 }

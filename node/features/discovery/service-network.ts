@@ -35,7 +35,7 @@ export async function openServiceNetwork(footprint: Footprint): Promise<number> 
 }
 
 function refuse(): never {
-  throw new NamespaceForbidden('this machine lets nobody make a network namespace')
+  throw new NamespaceForbidden('network namespaces are not permitted on this machine')
 }
 
 function addLink({ link: name }: Footprint, pid: number): void {

@@ -27,9 +27,10 @@ const rules = [
 export function diagnose(facts: Facts): Finding[] {
   const nodes = facts.nodes.filter(({ state, isRevoked }) => state !== 'left' && !isRevoked)
   const findings = [
+    // A service that is down comes before all other warnings.
+    ...jobsDown(facts),
     ...rules.flatMap((rule) => rule({ ...facts, nodes })).map((each) => withFirewall(each, facts)),
     ...waitRules.flatMap((rule) => rule(facts)),
-    ...jobsDown(facts),
   ]
   const isWarning = ({ severity }: Finding) => Number(severity === 'warning')
   return findings.sort((a, b) => isWarning(a) - isWarning(b))

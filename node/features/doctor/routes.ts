@@ -115,11 +115,11 @@ async function examine(
   })
   const examined = answers.filter(([, { checkup }]) => checkup !== undefined).length
   const living = others.length + 1
-  const rest = examined < living ? ' For the others it has only their replicated state.' : ''
+  const rest = examined < living ? ' The others were checked only from replicated state.' : ''
   const left = nodes.filter(({ state, isRevoked }) => state === 'left' && !isRevoked)
   const names = left.map(({ id, body }) => body?.name ?? id)
   const gone = left.length > 0 ? ` These were shut down cleanly: ${named(names)}.` : ''
-  const scope = `${nodeName(view, view.self)} has examined ${examined} of ${living} live nodes.${rest}${gone}`
+  const scope = `${nodeName(view, view.self)} checked ${examined} of ${living} live nodes.${rest}${gone}`
   return { scope, findings, quorum: view.quorum() }
 }
 
@@ -133,7 +133,7 @@ async function askAgent(backend: Backend, member: string, signal: AbortSignal): 
     if (checked.ok) return { checkup: checked.value }
     return answer.statusCode! < 500
       ? {}
-      : { silence: `its diagnostics failed (${(said as { detail?: string }).detail})` }
+      : { silence: `diagnostics failed (${(said as { detail?: string }).detail})` }
   } catch (error) {
     return { silence: (error as Error).message }
   }

@@ -115,7 +115,7 @@ export class Overview {
         `the secret ${secret} has no user: set it to the output of \`htpasswd -nB NAME\``,
       )
     if (url && !guard?.authenticator?.instances.length)
-      problems.push(`${url} leads to no healthy service of this folder, and to no open route`)
+      problems.push(`${url} matches no healthy service in this folder and no unrestricted route`)
     return { ...shown, problems }
   }
 
@@ -124,7 +124,7 @@ export class Overview {
     const [settings, port] = [this.#settings, shown.route?.port]
     if (settings === undefined || port === undefined || opensPort(settings, port)) return shown
     const open = settings.ports?.join('-') ?? 'none'
-    const problem = `the ingress of this agent keeps the port closed, as its --ingress-ports are ${open}`
+    const problem = `the port is closed on this agent, because --ingress-ports is ${open}`
     return { ...shown, problems: [problem, ...shown.problems] }
   }
 
@@ -133,7 +133,7 @@ export class Overview {
     if (this.#settings === undefined || wildcards.has(wildcardOver(host))) return undefined
     const { certificate } = this.#settings
     if (certificate !== undefined) return stored.in(certificate)
-    return 'it has no certificate: name a secret or ACME in the route, or give the agents --ingress-certificate'
+    return 'no certificate: set a secret or ACME in the route, or start the agents with --ingress-certificate'
   }
 
   #certified(
@@ -148,11 +148,11 @@ export class Overview {
     const failure = isOrdered ? failureOf(view, host) : undefined
     const failed = failure
       ? [
-          `the last order has failed, and the next is at ${new Date(failure.dueAt).toISOString()}: ${failure.reason}`,
+          `the last certificate order failed; retrying at ${new Date(failure.dueAt).toISOString()}: ${failure.reason}`,
         ]
       : []
     const lack = isOrdered
-      ? 'it has no certificate yet: an agent with --ingress-acme orders one'
+      ? 'no certificate yet: an agent with --ingress-acme will order one'
       : found
     if (typeof found !== 'object')
       return { problems: failure ? failed : typeof lack === 'string' ? [lack] : [] }
@@ -160,10 +160,8 @@ export class Overview {
     const isFor = host === '*' || found.leaf.checkHost(host.replace('*', 'any')) !== undefined
     const problems = [
       ...failed,
-      ...(certifiedUntil < view.time()
-        ? ['its certificate has expired: put a new one into the secret']
-        : []),
-      ...(isFor ? [] : ['its certificate is for other hosts: put another one into the secret']),
+      ...(certifiedUntil < view.time() ? ['the certificate has expired: update the secret'] : []),
+      ...(isFor ? [] : ['the certificate does not match the host: update the secret']),
     ]
     return { certifiedUntil, problems }
   }
@@ -184,7 +182,7 @@ function show(
   const lack =
     healthy === 0 && !mayWake(offer)
       ? [
-          `no healthy instance offers the service ${service} at this port, or one of the two is misspelt`,
+          `service ${service} has no healthy instance on this port; check the service name and the port`,
         ]
       : []
   return { ...shown, ...certified, problems: [...lack, ...problems] }

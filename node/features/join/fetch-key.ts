@@ -76,7 +76,7 @@ async function askAll(
     const at = given.includes(agent.host) ? given : `${given} at ${agent.host}`
     try {
       const handover = await keyFrom(agent, at, newcomer)
-      logger.info(`${at} has given this machine the key of cluster ${handover.keyring.cluster}`)
+      logger.info(`received the key of cluster ${handover.keyring.cluster} from ${at}`)
       return handover
     } catch (error) {
       if (error instanceof AgentError) throw error

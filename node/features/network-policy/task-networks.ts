@@ -61,7 +61,7 @@ const tidyMs = 30_000
 const restFactor = 10
 const engineMs = 5000
 const noBridge =
-  'its engine has no Docker bridge here, as with Podman or a rootless engine: ' +
+  'the container engine has no Docker bridge, as with Podman or a rootless engine: ' +
   'instances get no mesh address of their own, and jobs under a network policy are refused'
 
 const parts = ['rules', 'exceptions', 'ports', 'flows', 'links', 'sysctls'] as const
@@ -130,7 +130,12 @@ export class TaskNetworks {
       ...(this.#failure === undefined ? [] : [raise(conditions.rulesFailed, this.#failure)]),
       ...(jobs === ''
         ? []
-        : [raise(conditions.unenforced, `it cannot fully enforce the network policy of ${jobs}`)]),
+        : [
+            raise(
+              conditions.unenforced,
+              `the node cannot fully enforce the network policy of ${jobs}`,
+            ),
+          ]),
     ]
   }
 
@@ -151,7 +156,7 @@ export class TaskNetworks {
         if (!this.#isApplied || !this.#instances.has(address))
           throw new Error(this.#failure ?? `this node has no rules for ${address}`)
         if (!this.#possible.enforcesPolicy && this.#unenforced.includes(job))
-          throw new Error('this node cannot enforce its network policy')
+          throw new Error("this node cannot enforce the job's network policy")
       })
       const network = await this.#links.add(() => this.#connect(address, spec.docker !== undefined))
       await this.#rules.add(() => {
@@ -163,7 +168,7 @@ export class TaskNetworks {
       return network
     } catch (error) {
       if (error instanceof RuntimeFailure) throw error
-      const message = `its network could not be set up: ${(error as Error).message}`
+      const message = `the task's network could not be set up: ${(error as Error).message}`
       throw new RuntimeFailure('network-failed', message, true, error)
     }
   }
@@ -211,7 +216,7 @@ export class TaskNetworks {
       const isNeeded = this.#abilities.hasAddresses || this.#instances.size > 0
       this.#retryAt = performance.now() + (isNeeded ? resyncMs : tidyMs)
       if (!isNeeded) await this.#set('rules', undefined)
-      const failure = `the rules of its tasks cannot be updated: ${firstLineOf(error)}`
+      const failure = `the firewall rules for tasks cannot be updated: ${firstLineOf(error)}`
       // A node that has never had the rules only reports that it lacks the abilities.
       if (isNeeded) this.#failure = failure
       else this.#init.logger.debug(failure)

@@ -103,7 +103,7 @@ export class ServiceRange {
     if (hasMoved) this.#range = new AddressRange(cidr)
     this.#context.onChanged()
     if (!hasMoved) return
-    this.#context.logger.info(`this node takes the cluster's service range, ${cidr}`)
+    this.#context.logger.info(`using the cluster's service range, ${cidr}`)
     this.onMoved?.()
   }
 }

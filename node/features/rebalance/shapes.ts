@@ -126,6 +126,6 @@ function summaryOf({ state, moves, standstill }: RebalanceView): string {
   const others = ['moving', 'failed', 'skipped'].filter((each) => count(each) > 0)
   const counts = others.map((each) => `, ${count(each)} ${each}`).join('')
   const heldUp = count('moving') > 0 ? undefined : moves.find((move) => move.state === 'waiting')
-  const why = standstill ?? (heldUp?.reason && `${heldUp.job} waits: ${heldUp.reason}`)
+  const why = standstill ?? (heldUp?.reason && `${heldUp.job} is waiting: ${heldUp.reason}`)
   return `the rebalance is ${state}: ${count('done')} of ${moves.length} moved${counts}${why ? `; ${why}` : ''}`
 }

@@ -5,7 +5,10 @@ import { conditions } from './conditions.ts'
 
 const warnFrom = 0.8
 
-const shareFull = raise(conditions.shareFull, 'its share of the replicated state is over 80% full')
+const shareFull = raise(
+  conditions.shareFull,
+  "the node's share of the replicated state is over 80% full",
+)
 const stateFull = raise(conditions.stateFull, 'the replicated state is over 80% full')
 
 export function stateSizeFeature({ view, isReady }: Pick<Context, 'view' | 'isReady'>): Feature {

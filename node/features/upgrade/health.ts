@@ -66,8 +66,7 @@ function endedTasks(before: Sight, now: Sight): string[] {
       lifeOf(task) === lifeOf(is.tasks.find((each) => each.name === task.name))
     const ended = was.tasks.find((task) => task.role === undefined && !isSame(task))
     if (ended !== undefined) {
-      const { reason = 'no reason is known' } =
-        is.tasks.find((each) => each.name === ended.name) ?? {}
+      const { reason = 'unknown reason' } = is.tasks.find((each) => each.name === ended.name) ?? {}
       return [
         `the task ${ended.name} of ${name} did not keep running (${reason}), perhaps for an unrelated reason`,
       ]

@@ -24,7 +24,7 @@ export async function requireProgram(program: string, path: string, directory: s
   const named = program.includes('/') ? program : `${program} in the PATH of the task`
   if (found.includes('file'))
     throw new RuntimeFailure('not-executable', `${named} is not executable`, true)
-  throw new RuntimeFailure('command-missing', `there is no program ${named}`, true)
+  throw new RuntimeFailure('command-missing', `executable not found: ${named}`, true)
 }
 
 async function lookAt(place: string): Promise<'program' | 'file' | 'nothing'> {
@@ -40,7 +40,7 @@ function isExecutable(file: string): Promise<boolean> {
 export async function requireDirectory(directory: string): Promise<void> {
   const kind = await stat(directory).catch(() => undefined)
   if (!kind?.isDirectory())
-    throw new RuntimeFailure('directory-missing', `there is no directory ${directory}`, true)
+    throw new RuntimeFailure('directory-missing', `directory not found: ${directory}`, true)
 }
 
 export interface User {
@@ -60,7 +60,7 @@ export async function requireUser(named: string): Promise<User | undefined> {
     ? { uid: Number.parseInt(user, 10), gid: Number(user.split(':')[1]) }
     : findUser(await readFile('/etc/passwd', 'utf8').catch(() => ''), user)
   if (wanted === undefined)
-    throw new RuntimeFailure('user-missing', `there is no user ${user} on this machine`, true)
+    throw new RuntimeFailure('user-missing', `user ${user} does not exist on this machine`, true)
   const own = process.getuid?.()
   if (wanted.uid === own) return undefined
   if (own !== 0)

@@ -163,7 +163,7 @@ function limited<T extends string | undefined>(fill: (text: string) => T): (text
     if (added <= addedMax) return filled
     throw new RuntimeFailure(
       'text-refused',
-      'its placeholders add more than 1 MiB to its strings',
+      "placeholders add more than 1 MiB to the task's strings",
       true,
     )
   }

@@ -52,7 +52,7 @@ export function execute(execution: Execution): Promise<ExecResult> {
       resolve({ exitCode, output: output.text() + note })
     }
     const timer = setTimeout(() => finish(null, `timed out after ${timeoutMs} ms`), timeoutMs)
-    const endWithTask = () => finish(null, 'its task has ended')
+    const endWithTask = () => finish(null, 'the task has ended')
     const cancel = (): void => finish(null, 'cancelled')
     taskEnd?.addEventListener('abort', endWithTask)
     signal?.addEventListener('abort', cancel)

@@ -55,7 +55,7 @@ function readAnswer(stream: ClientHttp2Stream, done: (output: string) => void): 
   stream.on('data', (bytes: Buffer) => {
     parts.push(bytes)
     length += bytes.length
-    if (length > answerMax) done('the answer is not one of the health service')
+    if (length > answerMax) done('invalid response from the gRPC health service')
   })
   stream.once('end', () => done(describeAnswer(headers, Buffer.concat(parts))))
 }

@@ -27,7 +27,7 @@ export async function startTask(runtimes: Runtimes, task: TaskStart): Promise<Ta
     .catch((error: Error) => ({ exitCode: null, output: error.message }))
   if (exitCode === 0) return started
   await runtimes.stop(task, lastGraceMs)
-  const message = `its afterStart command has failed: ${output.trim().split('\n').at(-1) || exitCode}`
+  const message = `afterStart command failed: ${output.trim().split('\n').at(-1) || exitCode}`
   throw new RuntimeFailure('start-failed', message, true)
 }
 

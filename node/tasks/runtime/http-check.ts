@@ -79,7 +79,7 @@ class Answer {
   failure(): CheckResult | undefined {
     if (!this.#isGood) return this.#result(false)
     if (this.#wanted === undefined || this.#body.includes(this.#wanted)) return undefined
-    return this.#result(false, `the answer lacks ${this.#wanted}: `)
+    return this.#result(false, `the response does not contain ${this.#wanted}: `)
   }
 
   #result(passing: boolean, problem = ''): CheckResult {

@@ -49,7 +49,7 @@ export function needsOf({ policy, count, resources }: Scaled, loads: readonly Jo
             'the tasks request none, so there is no percentage to compute: give them a request',
           )
         : ofInstances(aim, sum(metric), sum('instances'), count)
-    const { value, trouble = 'it has not been read yet' } =
+    const { value, trouble = 'not read yet' } =
       loads.find((load) => load[metric] !== undefined)?.[metric] ?? {}
     return value === undefined ? unknown(trouble) : ofTotal(aim, value, count)
   })
@@ -101,8 +101,8 @@ export function describeReading({ metric, target, value, trouble }: Reading): st
   const said = {
     requests: `${amount} requests per second`,
     concurrency: `${amount} requests or connections are open`,
-    queue: `${amount} wait in the queue`,
-    query: `the query gives ${amount}`,
+    queue: `${amount} queued`,
+    query: `the query returns ${amount}`,
   }
   return `${said[metric]} (${target} for each instance)`
 }

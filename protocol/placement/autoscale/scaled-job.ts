@@ -120,12 +120,12 @@ function reasonFor(
   { min, max, isScheduled }: PresentBounds,
 ): string {
   const whose = isScheduled ? 'a schedule' : 'the job'
-  if (next > Math.max(count, asked)) return `${whose} asks for at least ${min}`
+  if (next > Math.max(count, asked)) return `${whose} requires at least ${min}`
   if (next < Math.min(count, asked)) return `${whose} allows at most ${max}`
-  if (next === 0) return 'it is idle'
+  if (next === 0) return 'the job is idle'
   const known = needs.filter(({ value }) => value !== undefined)
   const [leading] = known.sort((a, b) => b.least - a.least)
   if (count === 0 && !(leading?.least && ['queue', 'query'].includes(leading.metric)))
-    return 'a request woke it'
-  return leading === undefined ? `${whose} asks for ${next}` : describeReading(leading)
+    return 'woken by a request'
+  return leading === undefined ? `${whose} requires ${next}` : describeReading(leading)
 }

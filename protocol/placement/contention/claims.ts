@@ -186,7 +186,12 @@ export class Claims {
     )
     if (found !== undefined || lower.length === 0) return found
     for (const each of lower)
-      this.#drop(each, { code: 'capacity-held', message: `${request.job} comes first` }, now, out)
+      this.#drop(
+        each,
+        { code: 'capacity-held', message: `${request.job} takes precedence` },
+        now,
+        out,
+      )
     return this.#choose(request, spec, asked, now)
   }
 

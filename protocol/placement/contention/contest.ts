@@ -154,7 +154,7 @@ export class Contest {
     const { spec } = this.#init.job
     const counted = this.#sources.rules.priorityOf(spec)
     if (counted === spec.priority) return undefined
-    return `its priority counts as ${counted}, the most that the quota of its folder allows`
+    return `the priority is capped at ${counted} by the folder's quota`
   }
 
   awaited(slot: number): Reason | undefined {

@@ -74,7 +74,7 @@ export class KeptRoom {
     const node = candidate.node?.name ?? member
     const message = first.forRevert
       ? `${first.job.id} keeps its capacity on ${node} until its new version is stable`
-      : `${first.job.id} comes first on ${node}, since it can run only there`
+      : `${first.job.id} takes precedence on ${node}, because it can only run there`
     this.reason ??= { code: 'capacity-held', message }
     return true
   }

@@ -49,7 +49,7 @@ export function dryRun(job: Job, facts: WhyFacts): PlannedSlot[] {
   const stuck = allocations.filter(({ body }) => isLive(body.state) && !slots.has(body.slot))
   const because: Reason = plan.explain ?? {
     code: 'rollout-waiting',
-    message: '`update.minHealthy` lets no more instances stop',
+    message: '`update.minHealthy` allows no more instances to stop',
   }
   return [
     ...known,

@@ -100,7 +100,7 @@ export function refusalNow(own: OwnState): Reason | undefined {
   if (own.isLeaving) return { code: 'node-leaving', message: 'leaving' }
   if (own.isDraining) return { code: 'node-draining', message: 'draining' }
   if (!own.isSettled)
-    return { code: 'node-starting', message: 'still looking for the tasks of an earlier agent' }
+    return { code: 'node-starting', message: 'the agent is still recovering its tasks' }
   if (!own.canPersist) return { code: 'storage-failed', message: 'cannot write to its disk' }
   return undefined
 }

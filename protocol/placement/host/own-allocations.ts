@@ -375,7 +375,7 @@ export class OwnAllocations {
     if (isAlone(context) || (!runner.isReviving && runner.body.volumes === undefined)) return
     runner.holdAtLeast(now + catchUpCheckMs, {
       code: 'waiting-for-nodes',
-      message: 'its node has restarted, and waits for the records of the other nodes',
+      message: 'the node restarted, and is syncing with the cluster',
     })
   }
 
@@ -399,7 +399,7 @@ export class OwnAllocations {
     if (runner.spec?.type === 'batch' || hasNewVolume || isTrial)
       runner.holdAtLeast(now + notDurableRetryMs, {
         code: 'storage-failed',
-        message: 'its node cannot write to its disk',
+        message: 'the node cannot write to its disk',
       })
   }
 

@@ -59,7 +59,7 @@ export function stopReason(body: AllocationBody, facts: SlotFacts): Reason | und
   const { winner, begunElsewhere: begun } = facts
   if (begun !== undefined) return duplicateOf(begun, 'its work was begun', facts)
   if (winner === undefined || !hasLostTo(job, body, winner, facts)) return undefined
-  return endOfMove(body, winner.body) ?? duplicateOf(winner, 'the instance is run', facts)
+  return endOfMove(body, winner.body) ?? duplicateOf(winner, 'replaced', facts)
 }
 
 function duplicateOf({ member, body }: Placed, what: string, facts: SlotFacts): Reason {

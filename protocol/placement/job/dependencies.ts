@@ -56,7 +56,7 @@ function skipped(detail: string): AwaitedJob {
 }
 
 function waitsForJob(job: JobId, how: string): AwaitedJob {
-  return { code: 'waiting-for-job', job, message: `waits for job ${job}${how}` }
+  return { code: 'waiting-for-job', job, message: `waiting for job ${job}${how}` }
 }
 
 function hasBegun(job: Job, allocations: readonly Placed[]): boolean {
@@ -93,7 +93,7 @@ function whyNotAfter(of: Job, { jobs, when }: After, others: OtherJobs): Awaited
   if (job === undefined && of.skipped !== undefined) return skipped(of.skipped)
   if (job === undefined) return waitsForJob(id, ', which does not exist')
   if (hasOnlyRuns(job.spec)) return waitsForJob(id, `, ${neverEnds(id)}`)
-  return waitsForJob(id, ' to end')
+  return waitsForJob(id, ' to finish')
 }
 
 /** A service waits on until somebody has mended what it needs, and a scheduled run until it is too late for it. */

@@ -30,7 +30,7 @@ export function awaitedRun(run: Job, others: OtherJobs): AwaitedJob | undefined 
     earlier && {
       code: 'waiting-for-job',
       job: earlier.id,
-      message: `waits for job ${earlier.id} to end`,
+      message: `waiting for job ${earlier.id} to finish`,
     }
   )
 }

@@ -70,7 +70,7 @@ export function awaitedRuns(
   const isDue = spec.schedule?.when !== undefined && spec.schedule.when !== 'all-succeeded'
   if (schedule?.isPaused || awaited.length === 0 || (isDue && awaited.length < runs.size))
     return undefined
-  return `the next run waits for ${followedText({ ...spec.schedule, after: awaited })}`
+  return `the next run is waiting for ${followedText({ ...spec.schedule, after: awaited })}`
 }
 
 function whyNone(job: Job | undefined): string {

@@ -39,7 +39,7 @@ export function securityViolation(
   const faults = violationsOf(spec, level)
   if (faults.length === 0) return undefined
   const told = faults.slice(0, 4).join(', ').slice(0, 400)
-  const message = `it violates the Pod Security level ${level} of its namespace: ${told}`
+  const message = `the job violates the Pod Security level ${level} of its namespace: ${told}`
   return { code: 'security-level', message }
 }
 

@@ -19,7 +19,7 @@ const reasons = {
   leave: { code: 'node-leaving', message: 'the node is leaving' },
   move: { code: 'volumes-moved', message: 'its volumes go to another node' },
   rebalance: { code: 'rebalanced', message: 'a rebalance moves it to another node' },
-  mesh: { code: 'mesh-changed', message: 'it gets new addresses, because the mesh has changed' },
+  mesh: { code: 'mesh-changed', message: 'replaced to get new addresses after a mesh change' },
   constraints: {
     code: 'constraints-changed',
     message: 'its node no longer meets the constraints of the job',

@@ -78,7 +78,7 @@ export function refusalToRestart(
   if (isWanted && quarantines.of(job.id, now) === undefined) return undefined
   return {
     code: 'restart-refused',
-    message: 'its node went down soon after it started, so it is not started again',
+    message: 'not restarted, because the node went down soon after the instance started',
   }
 }
 

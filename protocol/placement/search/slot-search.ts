@@ -240,10 +240,9 @@ export class SlotSearch {
     if (refusal === volumeIsTooFull || refusal === volumeIsRolledBack)
       return inventory.volumes.obstacleOf(job.spec, slot, holder)
     const { code, message: words } = describeRefusal(refusal, candidate, this.requirements.need)
-    const hasNoCopy =
-      this.#isLost(holder) && leavesVolumes(job.spec) ? ', and there is no snapshot of it' : ''
+    const hasNoCopy = this.#isLost(holder) && leavesVolumes(job.spec) ? ', and has no snapshot' : ''
     const node = candidate.node?.name ?? holder
-    const message = `its volume is on ${node} (${words})${hasNoCopy}`
+    const message = `the volume is on ${node} (${words})${hasNoCopy}`
     return { code: 'waiting-for-volume', node, error: code, message }
   }
 

@@ -100,7 +100,7 @@ export function endOfMove(body: AllocationBody, winner: AllocationBody): Reason 
   if (isSucceededBy(body, winner)) return reasonOf('rebalance')
   const trouble = isSucceededBy(winner, body) ? troubleOf(body) : undefined
   if (trouble === undefined) return undefined
-  return { code: 'rebalance-failed', message: `its move has failed (${trouble.slice(0, 200)})` }
+  return { code: 'rebalance-failed', message: `the move failed (${trouble.slice(0, 200)})` }
 }
 
 function isSucceededBy({ id }: AllocationBody, { succeeds }: AllocationBody): boolean {

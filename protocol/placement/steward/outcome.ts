@@ -75,7 +75,7 @@ function hasOneTry(job: Job, slot: number, allocations: readonly Placed[]): bool
 
 function describeFailure({ slot, failures, failure }: SlotView): Reason {
   const times = failures > 1 ? ` ${failures} times` : ''
-  const message = `instance ${slot} has failed${times}${failure === undefined ? '' : `: ${failure}`}`
+  const message = `instance ${slot} failed${times}${failure === undefined ? '' : `: ${failure}`}`
   return { code: 'instance-failed', slot, message }
 }
 

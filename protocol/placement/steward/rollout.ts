@@ -115,19 +115,19 @@ function whyItStands(job: Job, isTried: boolean): string | undefined {
   // The way back to the last healthy version is no roll-out that anybody could have stopped.
   if (deployment?.reverted !== undefined) return undefined
   if (deployment?.failure !== undefined)
-    return `${nameOfNewest(job)} has failed: ${deployment.failure.message}; submit the job again to retry`
+    return `${nameOfNewest(job)} failed: ${deployment.failure.message}; submit the job again to retry`
   if (deployment?.isPaused) return `the rollout is paused; \`starling resume ${id}\` continues it`
   if (!isTried) return undefined
   const canaries = canariesOf(job.spec, job.count)
   const now = `${canaries} of ${job.count} instances run ${nameOfNewest(job)} as canaries`
-  return `${now}; \`starling promote ${id}\` lets it replace the others`
+  return `${now}; \`starling promote ${id}\` continues the rollout`
 }
 
 function waitingToRetry(job: Job, { slot, failure, isHealthy }: SlotView): string {
   const how = failure === undefined ? '' : `: ${failure}`
   const isGivenUp = stopsFirst(job) && isHealthy && !job.spec.update.keepsTrying
   const next = isGivenUp ? '; submit the job again to retry' : ''
-  return `the rollout waits: instance ${slot} has failed with ${nameOfNewest(job)}${how}${next}`
+  return `the rollout is blocked: instance ${slot} failed with ${nameOfNewest(job)}${how}${next}`
 }
 
 function choose(

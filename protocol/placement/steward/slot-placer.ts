@@ -317,7 +317,8 @@ export class SlotPlacer {
     const rivalry = { standing: contest.standing, member, fits, wantedSlot }
     const first = this.#scarcity.precedence.yieldOf(rivalry, now)
     const unplaced =
-      first && heldBack({ code: 'capacity-held', message: `${first.to} comes first` }, first.until)
+      first &&
+      heldBack({ code: 'capacity-held', message: `${first.to} takes precedence` }, first.until)
     return { seen, unplaced: unplaced && { ...unplaced, isYielding: true } }
   }
 

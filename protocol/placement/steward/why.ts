@@ -118,9 +118,7 @@ export function explainJob(facts: WhyFacts, only?: number): WhyView {
     revertNote(facts.job) ??
     settingsNote(facts.job) ??
     unfinishedNote(facts) ??
-    (facts.job.scaling && facts.job.count === 0
-      ? 'it is scaled to zero until it is needed'
-      : undefined)
+    (facts.job.scaling && facts.job.count === 0 ? 'scaled to zero while idle' : undefined)
   const isolated = facts.isolated && { isolatedUntil: facts.isolated.endsAt }
   return {
     job: facts.job.id,
@@ -135,7 +133,7 @@ export function explainJob(facts: WhyFacts, only?: number): WhyView {
 function runsNote({ job, awaitedRuns }: WhyFacts): Reason | undefined {
   if (awaitedRuns !== undefined) return { code: 'waiting-for-job', message: awaitedRuns }
   if (!hasOnlyRuns(job.spec)) return undefined
-  return { code: 'runs-only', message: 'only its runs have instances' }
+  return { code: 'runs-only', message: 'only the runs of this job have instances' }
 }
 
 /** Tells of the first slot that waits for a quota, or for others to stop. */
@@ -152,7 +150,7 @@ function moveNote({ moves, slotSearch }: WhyFacts): string | undefined {
   const nameOf = (member: MemberId) => slotSearch.candidate(member).node?.name ?? member
   const told = moves.slice(0, 3).map(({ slot, to }) => `instance ${slot} to ${nameOf(to)}`)
   const more = moves.length > told.length ? `, and ${moves.length - told.length} more` : ''
-  return told.length === 0 ? undefined : `a rebalance moves ${told.join(', ')}${more}`
+  return told.length === 0 ? undefined : `a rebalance is moving ${told.join(', ')}${more}`
 }
 
 const lastingRefusals: readonly unknown[] = [
@@ -175,8 +173,10 @@ function revertNote(job: Job): string | undefined {
   const { version, deployment } = job
   if (deployment?.reverted === undefined) return undefined
   const isSameSpec = deployment.reverted.version === version
-  const again = isSameSpec ? 'the earlier values are in use again' : `version ${version} runs again`
-  return `${nameOfNewest(job)} has failed: ${deployment.failure?.message}; ${again}`
+  const again = isSameSpec
+    ? 'rolled back to the previous values'
+    : `rolled back to version ${version}`
+  return `${nameOfNewest(job)} failed: ${deployment.failure?.message}; ${again}`
 }
 
 /** Nobody has submitted the job again, so it would not be clear where the roll-out comes from. */
@@ -186,7 +186,7 @@ function settingsNote(job: Job): string | undefined {
 }
 
 function broughtBySettings(changed: string): string {
-  return `a rollout applies ${changed} to the instances`
+  return `rolling out ${changed}`
 }
 
 /** A task that helps the others often has no end of its own, and then the batch has none either. */
@@ -195,10 +195,7 @@ function unfinishedNote({ job, plan }: WhyFacts): string | undefined {
   for (const { body } of plan.keep) {
     const unfinished = unfinishedTasks(body)
     if (unfinished !== undefined)
-      return (
-        `a batch job ends when all of its tasks have: in instance ${body.slot} ${unfinished}; ` +
-        'a task that only helps the others should have `role: sidecar`'
-      )
+      return `waiting for all tasks to finish: in instance ${body.slot} ${unfinished}; helpers need \`role: sidecar\``
   }
   return undefined
 }
@@ -221,7 +218,7 @@ function stuckBecause({ plan, job }: WhyFacts, slots: readonly WhySlot[]): Reaso
     const missing = [...new Set(candidates.map(({ refusal }) => refusal))].slice(0, 3).join('; ')
     const mayHelp = cause === 'update' && candidates.some(lacksDevices)
     const cure = mayHelp && !stopsFirst(job) ? '; `update.order: stop-first` would help' : ''
-    const message = `the ${what} waits: instance ${slot} would fit on no node (${missing})${cure}`
+    const message = `the ${what} is blocked: instance ${slot} would fit on no node (${missing})${cure}`
     return { code: 'no-node-fits', message }
   }
   return undefined
@@ -270,9 +267,9 @@ function systemNote(facts: WhyFacts): Reason | undefined {
       : { code: 'rollout-waiting', message: broughtBySettings(values) }
   const { member, body } = awaited
   const node = slotSearch.candidate(member).node?.name ?? member
-  const trouble = whyNotHealthy(body)?.message ?? 'it has not been healthy for long enough'
+  const trouble = whyNotHealthy(body)?.message ?? 'not healthy for long enough yet'
   const what = values === undefined ? '' : ` of ${values}`
-  const message = `the rollout${what} waits: ${node} has version ${body.version}: ${trouble}`
+  const message = `the rollout${what} is waiting: ${node} has version ${body.version}: ${trouble}`
   return { code: 'rollout-waiting', message }
 }
 
@@ -334,7 +331,7 @@ function slotStatuses(facts: WhyFacts): SlotStatus[] {
     const host = status.member && (slotSearch.candidate(status.member).node?.name ?? status.member)
     const reason: Reason | undefined =
       wait.reason === 'away' && isStrict(job.spec)
-        ? { code: 'node-away', message: `${host} may still run it` }
+        ? { code: 'node-away', message: `${host} may still be running the instance` }
         : reasonOf(wait, ofSlot, job)
     set(slot, {
       ...status,
@@ -373,14 +370,17 @@ function reasonOf(wait: Wait, ofSlot: readonly Placed[], job: Job): Reason | und
   const described = describeWait(wait)
   switch (reason) {
     case 'queued':
-      return { ...described, message: `${job.spec.batch?.parallelism} run at the same time` }
+      return {
+        ...described,
+        message: `parallelism limit of ${job.spec.batch?.parallelism} reached`,
+      }
     case 'over':
-      return failureOf(ofSlot) ?? { ...described, message: 'it was not started' }
+      return failureOf(ofSlot) ?? { ...described, message: 'not started' }
     case 'backing-off':
       return failureOf(ofSlot)
     case 'draining': {
       const message =
-        'it has to leave its node, but stays until it ends or the deadline of the drain is over'
+        'the instance stays on the draining node until it finishes or the drain deadline passes'
       return job.spec.restart.attempts > 0 ? { ...described, message } : described
     }
     case 'suspect':

@@ -235,14 +235,15 @@ export class Leases {
   #missing(body: AllocationBody, asked: Asked, voters: readonly MemberId[], now: Millis): string {
     const { config, context, inventory, founders, answers, promises } = this.#init
     const rival = promises.rivalOf(body, now)?.member
-    if (rival !== undefined) return `${inventory.node(rival)?.name ?? rival} may still run it`
+    if (rival !== undefined)
+      return `${inventory.node(rival)?.name ?? rival} may still be running the instance`
     if (voters.length === 0 && founders.awaitsCluster)
-      return 'waits until its node has reached another one; if it is to run alone, start its agent without --join'
-    if (voters.length === 0) return `waits for the first election of voters; ${forgetHint}`
+      return 'waiting for the node to reach another node; to run alone, start the agent without --join'
+    if (voters.length === 0) return `waiting for the first election of voters; ${forgetHint}`
     const own = voters.includes(context.self) ? 1 : 0
     const others = answers.count(voters, now - config.leaseMs)
     if (own + others >= majorityOf(voters.length) && asked.promisedAt.size + own < voters.length)
-      return promises.whyNoVote() ?? 'waits for the agreement of the other nodes'
+      return promises.whyNoVote() ?? 'waiting for the other nodes to grant the lease'
     return needsMajority(voters.length, own + others)
   }
 
@@ -270,5 +271,5 @@ export class Leases {
 
 export function needsMajority(voters: number, answering: number): string {
   const verb = answering === 1 ? 'answers' : 'answer'
-  return `waits for a quorum, ${majorityOf(voters)} of ${voters} voters; ${answering} ${verb}`
+  return `waiting for a quorum, ${majorityOf(voters)} of ${voters} voters; ${answering} ${verb}`
 }

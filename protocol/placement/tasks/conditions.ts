@@ -39,7 +39,7 @@ export function hasMoved({ restartCause }: TaskRun): boolean {
 export function restartedForAddress(run: TaskRun, now: Millis): TaskRun {
   const over = settled(run, run.status.exitCode, {
     code: 'address-changed',
-    message: 'restarted, because the address of its node has changed',
+    message: "restarted, because the node's address changed",
   })
   const status = {
     ...over.status,

@@ -85,21 +85,19 @@ export function describeFailing(
   const failing = states.findIndex(
     ({ passing, answer }, i) => passing !== true && answer !== null && !isForService(specs[i]),
   )
-  return failing < 0 ? undefined : describeCheck(specs, failing, 'fails', states[failing]!)
+  return failing < 0 ? undefined : describeCheck(specs, failing, states[failing]!)
 }
 
-/** `its http check for readiness fails: 503 busy`. A number tells checks apart that are otherwise alike. */
+/** `readiness check failed (http): 503 busy`. An index tells checks apart that are otherwise alike. */
 export function describeCheck(
   specs: readonly CheckSpec[],
   index: number,
-  does: 'fails' | 'failed',
   { answer }: CheckState,
 ): Reason {
-  const nameOf = (spec: CheckSpec) => `${spec.type} check${spec.for ? ` for ${spec.for}` : ''}`
-  const names = specs.map(nameOf)
-  const name = names[index] ?? 'check'
-  const isAlone = names.indexOf(name) === names.lastIndexOf(name)
-  const message = `its ${name}${isAlone ? '' : ` (checks[${index}])`} ${does}${answer ? `: ${answer}` : ''}`
-  const check = specs[index]?.type
+  const { type: check, for: purpose } = specs[index] ?? {}
+  const alike = specs.filter((each) => each.type === check && each.for === purpose)
+  const which = alike.length > 1 ? `${check}, checks[${index}]` : check
+  const failure = `${purpose ?? 'health'} check failed${which ? ` (${which})` : ''}`
+  const message = answer ? `${failure}: ${answer}` : failure
   return { code: 'check-failed', ...(check && { check }), message }
 }

@@ -31,7 +31,7 @@ export function standsBy(run: TaskRun): boolean {
 export function failedCheck(run: TaskRun, now: Millis): Reason | null {
   const failing = run.checks.findIndex((_, check) => (checkDueAt(run, check) ?? now + 1) <= now)
   if (failing < 0) return null
-  return describeCheck(run.spec?.checks ?? [], failing, 'failed', run.checks[failing]!)
+  return describeCheck(run.spec?.checks ?? [], failing, run.checks[failing]!)
 }
 
 function checkDueAt(run: TaskRun, check: number): Millis | undefined {

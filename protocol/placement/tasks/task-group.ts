@@ -49,7 +49,7 @@ import { triesBegun, triesOfStart } from './tries.ts'
 
 const unknownVersion: Reason = {
   code: 'version-unknown',
-  message: 'its version of the job is no longer known here',
+  message: 'the job version is no longer known on this node',
 }
 
 /** What the tasks have to know of the allocation that they are part of. */

@@ -238,7 +238,7 @@ export class OwnVolumes {
       const body = this.#volumes.get(id)
       const isGone = body !== undefined && (isHandedOver(body) || body.leftBehindAt !== undefined)
       if (isGone || this.#known.isGivenUp(this.#context.self, id))
-        return { code: 'volume-abandoned', message: `its volume ${id} was replaced or deleted` }
+        return { code: 'volume-abandoned', message: `volume ${id} was replaced or deleted` }
       if (body?.isRolledBack) return rollbackReason(id, body.copy !== undefined)
     }
     return undefined

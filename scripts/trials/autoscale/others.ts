@@ -120,7 +120,7 @@ export function trySources(): Promise<void> {
       run('redis-cli', '-p', `${endpoints[0]!.port}`, '-a', 'sesame', ...line.split(' '))
     await ask('rpush orders a b c d e f g')
     await reaches(agent, 'queue', 4)
-    assert.match(show(await said(agent, 'status queue')), /7 wait in the queue/)
+    assert.match(show(await said(agent, 'status queue')), /7 queued/)
     await ask('del orders')
     await reaches(agent, 'queue', 0)
   })

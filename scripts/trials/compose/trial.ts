@@ -65,7 +65,7 @@ async function plans(bed: StackBed): Promise<void> {
   // Without an engine here, only a node can tell which port the database exposes.
   const planned = await bed.starling('plan compose.yaml', { env: { DOCKER_HOST: 'unix:///none' } })
   assert.match(planned, /web stays on the node n1, which has .*My_Shop\/public/)
-  assert.match(planned, /job my-shop\/my-db comes first/)
+  assert.match(planned, /depends on job my-shop\/my-db/)
   const asked = await bed.cluster.agents[1]!.request('POST', '/v1/nodes/n1/images?image=shop/db:1')
   assert.deepEqual(((await asked.json()) as { ports: string[] }).ports, ['5432/tcp'])
   assert.deepEqual(
@@ -108,7 +108,7 @@ async function changesNothing(bed: StackBed): Promise<void> {
   const versions = async () => (await bed.list<Job>('jobs')).map(({ version }) => version)
   const before = await versions()
   const again = async () => {
-    assert.equal((await bed.starling('up')).match(/nothing changes/g)?.length, 4)
+    assert.equal((await bed.starling('up')).match(/unchanged/g)?.length, 4)
     await bed.starling('up --build')
     await bed.starling('run compose.yaml', { on: 1, env: { DOCKER_HOST: bed.engineOf(0) } })
   }
@@ -144,17 +144,14 @@ async function repeats(bed: StackBed): Promise<void> {
   const awaiting = '{ depends_on: { seed: { condition: service_completed_successfully } } }'
   bed.write({ 'compose.override.yaml': `services: { seed: ${seed}, web: ${awaiting} }\n` })
   const failed = await bed.run([program, 'up', '--yes'])
-  assert.match(failed.err, /my-shop\/seed has failed/)
+  assert.match(failed.err, /my-shop\/seed failed/)
   assert.notEqual(failed.code, 0)
   bed.write({ 'log/seed': '' })
   await bed.starling('up --yes')
 }
 
 async function keepsData(bed: StackBed): Promise<void> {
-  assert.match(
-    await bed.starling('down'),
-    /web is stopped[\s\S]*my-db is stopped[\s\S]*its volumes stay/,
-  )
+  assert.match(await bed.starling('down'), /web stopped[\s\S]*my-db stopped[\s\S]*volumes kept/)
   assert.deepEqual(await running(bed), [])
   await bed.starling('up')
   assert.equal(await bed.inside(db, 'cat /var/db/table'), 'row')

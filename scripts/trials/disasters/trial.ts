@@ -49,7 +49,7 @@ async function begin(site: Site): Promise<void> {
 async function loseNode(site: Site): Promise<void> {
   site.type('starling cordon m2 m3 m4')
   site.destroy(5)
-  await site.expect('db waits for its node', 'starling why db', /its volume is on m5/)
+  await site.expect('db waits for its node', 'starling why db', /the volume is on m5/)
   assert.match(site.follow('disaster-recovery.md', 'Assess the damage'), /m5 \(gone\)/)
   await site.expect('ledger moves by itself', 'starling ps', runsOn('ledger', '1'))
   site.follow('disaster-recovery.md', 'Recover from a lost node')
@@ -82,7 +82,7 @@ async function loseRack(site: Site): Promise<void> {
 
 async function loseMajority(site: Site): Promise<void> {
   site.destroy(4, 6)
-  await site.expect('ledger has stopped', 'starling why ledger', /waits for a quorum/)
+  await site.expect('ledger has stopped', 'starling why ledger', /waiting for a quorum/)
   await site.expect('web is whole on the last node', 'starling ps', runsOn('web', '1', 3))
   site.follow('disaster-recovery.md', 'Recover from loss of quorum')
   await site.expect('ledger runs again', 'starling ps', runsOn('ledger', '1'))

@@ -138,7 +138,12 @@ const ofMachine: readonly Fault[] = [
   },
   ...[
     { what: 'an agent is frozen', cause: 'agent-silent', cure: /restart the agent/ },
-    { what: 'the agent that is asked is frozen', cause: 'agent-hangs', cure: /kill the/, on: 3 },
+    {
+      what: 'the agent that is asked is frozen',
+      cause: 'agent-hangs',
+      cure: /kill and restart the/,
+      on: 3,
+    },
   ].map((fault) => ({
     ...fault,
     begin({ patient }: DoctorBed) {

@@ -146,7 +146,7 @@ async function changes(bed: StackBed): Promise<void> {
       `web serves the ${text}`,
       120_000,
     )
-  assert.equal((await bed.starling('up')).match(/nothing changes/g)?.length, 3)
+  assert.equal((await bed.starling('up')).match(/unchanged/g)?.length, 3)
   bed.write({ 'site/page.txt': 'second page' })
   await bed.starling('up --yes')
   await serves('second page')
@@ -164,7 +164,7 @@ async function revokes(bed: StackBed): Promise<void> {
   assert.deepEqual(await ofDb(), before)
   const asNobody = ['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups']
   const other = await bed.run([...asNobody, program, 'allow', '/srv'], { cwd: '/' })
-  assert.match(other.err, /no data directory of an agent that you may write to/)
+  assert.match(other.err, /not a writable data directory of an agent/)
   const waiting = { image, args: ['true'], mounts: [{ source: bed.directory, target: '/a' }] }
   const job = { id: 'waits', type: 'batch', tasks: [{ name: 'a', docker: waiting }] }
   bed.write({ 'waits.json': JSON.stringify(job) })

@@ -180,7 +180,7 @@ async function orderCertificates(
     for (const port of ports) await serves(port, 'shop.test', 'one', root)
   })
   await step(`${proxy}: an order that fails says why, and is not repeated at once`, async () => {
-    assert.match((await routeOf('lost.test')).problems.join(), /has failed.*port 80 of the host/)
+    assert.match((await routeOf('lost.test')).problems.join(), /order failed.*port 80 of the host/)
     assert.match(
       (await agent.get<{ value: string }>('/v1/variables/acme.lost.test')).value,
       /^1 failed/,

@@ -73,7 +73,7 @@ async function tryFirewalls(first: Machine, second: Machine): Promise<void> {
   second.start(`env ${clock} ${line}`)
   passed('a firewall in front of the cluster', await second.says(/no answer; .*firewall/))
   await first.type(noFirewall)
-  passed('a firewall in front of the new machine', await second.says(/cannot dial it at/))
+  passed('a firewall in front of the new machine', await second.says(/cannot dial this node at/))
   await second.type(noFirewall)
   passed('it joins by lan once they are open', await joins(second))
   passed('it is told of its clock', await second.says(/clock is .* ahead/))

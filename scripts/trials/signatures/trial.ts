@@ -110,7 +110,7 @@ class SignatureTrial {
     const [known, fresh] = [`${bed.host}/shop/bundle:good`, `${bed.host}/shop/fresh:1`]
     bed.sign(bed.push(fresh, 'fresh'), 'ours', 'bundle')
     bed.run(`docker pull ${fresh}`)
-    await this.#expect('without the login', fresh, refusal('does not report its digest'), {
+    await this.#expect('without the login', fresh, refusal("did not return the image's digest"), {
       credentials: undefined,
     })
     const id = await this.#submit(known)
@@ -127,7 +127,7 @@ class SignatureTrial {
       await this.#expect(`registry down: verified before, pull: ${pull}`, known, /genuine/, {
         pull,
       })
-    const isDown = refusal('does not report its digest')
+    const isDown = refusal("did not return the image's digest")
     await this.#expect('registry down: pull: always', known, isDown, { pull: 'always' })
     await this.#expect('registry down: in the engine, and never verified', fresh, isDown)
     await bed.up()

@@ -135,7 +135,7 @@ async function brokenVersions(bed: UpgradeBed): Promise<void> {
 
 async function wrongSetting(bed: UpgradeBed): Promise<void> {
   bed.on(2, 'echo "lables: a=b" >>/etc/starling/agent.yaml')
-  expectFailure(bed, upgrade('1.1.0 --canary m2'), /nothing was changed.*no setting lables/)
+  expectFailure(bed, upgrade('1.1.0 --canary m2'), /nothing was changed.*unknown setting lables/)
   bed.on(2, 'sed -i /lables/d /etc/starling/agent.yaml')
   bed.expectUnnoticed('an agent with a mistake in its settings is not stopped')
 }

@@ -317,7 +317,7 @@ access('whoever can read the data directory needs no token, and sends none elsew
   assert.is((await teams.ask(made.out.trim(), 'GET /v1/whoami')).json?.name, 'carol', made.err)
   assert.match((await run('audit --tail 1', asRoot)).out, /local token .* 201 .*POST \/v1\/tokens/)
   assert.match((await run('kubeconfig', asRoot)).out, teams.owner)
-  assert.match((await run('ps', { ...asRoot, STARLING_API: second!.api })).err, 'asks for a token')
+  assert.match((await run('ps', { ...asRoot, STARLING_API: second!.api })).err, 'requires a token')
 })
 
 access(

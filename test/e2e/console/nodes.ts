@@ -66,7 +66,7 @@ test('a node that was drained gets its instance back by a rebalance', async () =
   await page.getByText(/The rebalance is \w+: \d/).waitFor()
   await press('Let it rebalance by itself')
   await press('Turn that off')
-  await page.getByText('does not rebalance by itself').waitFor()
+  await page.getByText('Automatic rebalancing is off').waitFor()
   await agent.request('DELETE', '/v1/jobs/even')
   assert.equal(complaints, [])
 })

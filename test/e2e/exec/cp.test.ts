@@ -124,11 +124,11 @@ e2e('says what is wrong, and changes nothing', async () => {
     [`web#${far}:${refused}`, '~/x', /permission denied$/m],
     ['~/one', `web#${far}:/etc/one`, /^error: \/etc\/one: permission denied$/m],
     [`web#${far}:.`, '~/one', /one is a file, and a directory cannot replace it/],
-    ['~/one', 'web#9:', /nothing of instance 9 of web runs now/],
+    ['~/one', 'web#9:', /instance 9 of web is not running/],
     ['~/one', 'nobody:', /no job nobody/],
     ['--task other ~/one', 'web:', /--task must be one of main/],
-    ['~/one', '~/two', /one of the two has to be in a task/, 2],
-    ['web:a', 'web:b', /only one of the two can be in a task/, 2],
+    ['~/one', '~/two', /the source or the destination must be in a task/, 2],
+    ['web:a', 'web:b', /the source and the destination cannot both be in a task/, 2],
   ]
   const before = [contentOf(here), contentOf(work[far]!)]
   const answers = await Promise.all(wrong.map(([from, to]) => cp(from, to)))
@@ -287,7 +287,7 @@ e2e('a copy fails with the agent of its task', async () => {
   const { code, err } = await interrupt('from-agent', () => agent(1).kill())
   assert.match(
     err,
-    /^error: (node n2 was lost|the connection to node n2 broke off) before the copy/m,
+    /^error: (node n2 was lost|the connection to node n2 was lost) before the copy/m,
   )
   assert.is(code, 1)
 })

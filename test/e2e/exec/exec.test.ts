@@ -73,10 +73,10 @@ e2e(
 
 e2e('says what is wrong', async () => {
   const wrong: [words: string, code: number, message: RegExp][] = [
-    ['exec web 9', 1, /nothing of instance 9 of web runs now/],
+    ['exec web 9', 1, /instance 9 of web is not running/],
     ['exec nobody', 1, /no job nobody/],
     ['exec web --task other', 1, /--task must be one of main/],
-    ['exec web -- no-such-program', 127, /^error: there is no program no-such-program/],
+    ['exec web -- no-such-program', 127, /^error: executable not found: no-such-program/],
     ['exec web -- /etc/passwd', 126, /^error: \/etc\/passwd is not executable/],
     ['exec web ls -la', 2, /unknown option '-la'\n.* starling exec web -- ls -l/],
   ]
@@ -171,7 +171,7 @@ e2e('who talks with a command is told when its task ends, or its agent', async (
 
   const withAgent = await talk(far)
   agent(1).child!.kill('SIGKILL')
-  assert.match((await withAgent.ended).err, /the connection to the agent broke off/)
+  assert.match((await withAgent.ended).err, /the connection to the agent was lost/)
 })
 
 e2e.run()

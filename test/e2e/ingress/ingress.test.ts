@@ -99,8 +99,8 @@ skipIf(ca === '' && 'there is no openssl', ingress)(
     await says(agent(), 'routes', /must have the key of one of its certificates/)
     await serves(https, 'safe.test', { ca })
     await renew({ 'tls.crt': `${certificate}${other}`, 'tls.key': otherKey })
-    await says(agent(), 'routes', /its certificate is for other hosts/)
-    await says(agent(), 'doctor', /safe.test: its certificate is for other hosts/)
+    await says(agent(), 'routes', /the certificate does not match the host/)
+    await says(agent(), 'doctor', /safe.test: the certificate does not match the host/)
     await renew({})
   },
 )
@@ -145,9 +145,9 @@ ingress('a job that sleeps is woken by a request, which waits for it', async () 
   }
   await until(isRouted, 'it has a route', patienceMs)
   assert.is(status, 200)
-  await says(agent(), 'autoscale sleepy', /is at 0.*it is idle/s)
+  await says(agent(), 'autoscale sleepy', /current count: 0.*the job is idle/s)
   await said(agent(), 'autoscale sleepy --min 1 --max 2 --requests 100')
-  await says(agent(), 'status sleepy', /scales from 1 to 2, and is at 1/)
+  await says(agent(), 'status sleepy', /scales from 1 to 2; current count: 1/)
 })
 
 ingress('a process that hangs is replaced', async () => {

@@ -38,7 +38,7 @@ function job(): string {
 }
 
 schedules('each time runs once while the steward is killed', async () => {
-  assert.match(await said(agent(0), 'plan -', job()), /Its next runs begin at \S+ \S+, /)
+  assert.match(await said(agent(0), 'plan -', job()), /The next runs would start at \S+ \S+, /)
   await said(agent(0), 'run -', job())
   await until(() => begun().length >= 2, 'two runs have begun', boundMs)
   const { steward } = JSON.parse(await said(agent(0), 'why tick --json'))
@@ -82,12 +82,12 @@ schedules('people see when it runs next, pause it, and run it now', async () => 
   await says(
     agent(2),
     'status tick',
-    /^tick: batch, paused, .*\nno further run is scheduled, last complete at/,
+    /^tick: batch, paused, .*\nno further run is scheduled, last success at/,
   )
   const count = begun().length
   await said(agent(2), 'dispatch tick --wait')
   assert.is(begun().length, count + 1)
-  assert.match(await said(agent(2), 'jobs'), /^tick .*\n\n1 past run is left out/m)
+  assert.match(await said(agent(2), 'jobs'), /^tick .*\n\n1 past run is hidden/m)
   assert.match(await said(agent(2), 'jobs tick'), /^tick@[0-9a-f]+ .* complete /m)
   const refused = await starling(agent(2), 'scale tick 2')
   assert.match(refused.err, /only the runs of this job have instances/)
@@ -112,10 +112,10 @@ schedules('stop --wait: until its runs have ended, scheduled or dispatched', asy
   const [run] = (await said(agent(0), 'dispatch slow')).split(' ')
   await says(agent(0), `logs ${run}`, /\bup\n/)
   const stopped = await said(agent(0), 'stop slow')
-  assert.match(stopped, new RegExp(`^slow deleted\nslow: its runs are stopped, too: .*${run}`))
+  assert.match(stopped, new RegExp(`^slow stopped\nslow: active runs stopped: .*${run}`))
   assert.match(stopped, /\bslow@\d{8}T/)
-  assert.match(await said(agent(0), 'stop slow --wait'), 'slow was deleted before, and still stops')
-  assert.is(await said(agent(0), 'ps'), 'nothing runs\n')
+  assert.match(await said(agent(0), 'stop slow --wait'), 'slow is already stopping')
+  assert.is(await said(agent(0), 'ps'), 'no instances\n')
 })
 
 schedules('a schedule follows the runs of another, also those that were dispatched', async () => {
@@ -135,7 +135,7 @@ schedules('a schedule follows the runs of another, also those that were dispatch
     ['import', 'report'].map((id) => said(agent(1), `logs ${id}`)),
   )
   assert.is(reported!.split('| ')[1], imported!.split('| ')[1], 'both have the same time')
-  await says(agent(2), 'status report', /next run after import, last complete .*\n.* of import\n/)
+  await says(agent(2), 'status report', /next run after import, last success .*\n.* of import\n/)
   const once = JSON.stringify({ id: 'once', after: { jobs: ['import'] }, tasks: [echo] })
   const refused = await starling(agent(0), 'run -', once)
   assert.match(refused.err, /after.jobs\[0\].* write schedule: \{ after: \[import\] \}/)

@@ -111,11 +111,8 @@ names(
     await commands.said(agent!, 'up -f -', file)
     // The page is in the volume, which has begun with the files of the image.
     await commands.says(agent!, 'logs stack/client', /hello from a container/)
-    assert.match(await commands.said(agent!, 'plan -', file), /my-web: nothing changes/)
-    assert.match(
-      await commands.said(agent!, 'down -p stack --volumes'),
-      /volume pages .* is deleted/,
-    )
+    assert.match(await commands.said(agent!, 'plan -', file), /my-web unchanged/)
+    assert.match(await commands.said(agent!, 'down -p stack --volumes'), /volume pages .* deleted/)
   },
 )
 
@@ -152,7 +149,7 @@ names(
     )
     // The page is the one that was written into the volume before the service joined.
     assert.match(await said('joined/client', 'bridge', 'gate'), /^nogroup:/)
-    assert.match(await commands.said(agent!, 'plan -', file), /gate: nothing changes/)
+    assert.match(await commands.said(agent!, 'plan -', file), /gate unchanged/)
     await commands.said(agent!, 'down -p joined --volumes')
   },
 )

@@ -57,7 +57,10 @@ test('the name of a service that has joined a network leads to its job', async (
 
 test('a service does not get its own job while it still runs in the job that it leaves', async () => {
   assert.match(await refusalOf('up web --dry-run -f -', fileOf({})), '`starling up web gate`')
-  assert.match(await said(cluster.agents[0]!, 'up --dry-run -f -', fileOf({})), 'shop/web is a new')
+  assert.match(
+    await said(cluster.agents[0]!, 'up --dry-run -f -', fileOf({})),
+    'shop/web would be created',
+  )
 })
 
 test('other options of a volume are refused before its service stops', async () => {

@@ -47,7 +47,7 @@ tour('a new version replaces the old one, and a bad one is reverted', async () =
     JSON.stringify(service('web', 'exit 3')),
   )
   assert.is(bad.code, 1, bad.out)
-  await says(agent(1), 'deployments', /^web .*reverted/m)
+  await says(agent(1), 'deployments', /^web .*rolled-back/m)
   assert.is(await said(agent(1), 'exec web -- cat version'), 'two\n')
 })
 

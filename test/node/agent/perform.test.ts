@@ -247,7 +247,7 @@ performers('the reason why a task cannot be started tells no secret', () =>
     performAll([{ ...start, id: 1, task }])
     await settle()
     const [event] = told
-    assert.is(event?.type === 'effect-failed' && event.detail, 'there is no program /nowhere/***')
+    assert.is(event?.type === 'effect-failed' && event.detail, 'executable not found: /nowhere/***')
   }),
 )
 

@@ -170,7 +170,7 @@ for (const [flags, env, expected] of [
   [{ images: 'a'.repeat(9000) }, {}, 'the lists of the policy may take 8192 bytes'],
   [{ 'service-cidr': '10.0.0.0/8' }, {}, '--service-cidr: one of 10.96.0.0/12, 10.0.0.0/12'],
   [{ 'on-stop': 'maybe' }, {}, '--on-stop: one of stop, keep'],
-  [{ config: '/nowhere.yaml' }, {}, 'there is no settings file /nowhere.yaml'],
+  [{ config: '/nowhere.yaml' }, {}, 'settings file /nowhere.yaml not found'],
 ] as const)
   settings(`refused: ${expected}`, () => {
     assert.match(
@@ -180,11 +180,11 @@ for (const [flags, env, expected] of [
   })
 
 for (const [content, expected] of [
-  ['nmae: x', 'there is no setting nmae'],
+  ['nmae: x', 'unknown setting nmae'],
   ['- a\n- b', 'settings are expected'],
   ['name: [', 'starling.yaml'],
   ['cpu: much', 'cpu in '],
-  ['protocol: { probeInterval: 1 }', 'protocol: there is no setting probeInterval'],
+  ['protocol: { probeInterval: 1 }', 'protocol: unknown setting probeInterval'],
   ['protocol: { probeIntervalMs: soon }', 'protocol.probeIntervalMs: a whole number'],
 ] as const)
   settings(`refused in the file: ${expected}`, () => {

@@ -119,9 +119,9 @@ failures('half hours follow each other, and are forgotten after a day', () => {
 failures('people read when tasks have failed, and since when that is known', () => {
   const counts = new FailureCounts(begin)
   const shown = () => showFailureCounts({ since: begin, periods: counts.periods() }, begin + 1)
-  assert.match(shown(), /^no task has failed since 2023-11-1\d \d\d:\d3:20\n$/)
+  assert.match(shown(), /^no task failures since 2023-11-1\d \d\d:\d3:20\n$/)
   counts.note(failure(), cluster.view())
-  assert.match(shown(), /^HALF HOUR FROM .*\n2023.* 1 +web 1\n\ntasks have failed once since 2023/)
+  assert.match(shown(), /^HALF HOUR FROM .*\n2023.* 1 +web 1\n\ntasks failed once since 2023/)
 })
 
 failures.run()

@@ -104,18 +104,18 @@ plans('it is shown in a form that is understood at once', () => {
     showPlan(
       planOf({ ...other, priority: 60 }, { ...other, count: 4, labels: { team: 'x' } }, slots),
     ),
-    `web changes from version 1-a
+    `web would be updated from version 1-a
 
   ~  count        3 → 4
   ~  priority     60 → 50
   +  labels.team  "x"
 
-  2 instances are replaced, 1 starts, 1 takes the change without a restart. 1 of them would have to wait.
-  !  slot 1  waits        node-b           no node fits (cpu: needs 9, 1 free)
-  ~  slot 0  is replaced  node-a → node-b
-  +  slot 3  starts       node-a
+  2 instances would be replaced, 1 would start, 1 would be updated in place. 1 of them would have to wait.
+  !  instance 1  would wait         node-b           no node fits (cpu: needs 9, 1 free)
+  ~  instance 0  would be replaced  node-a → node-b
+  +  instance 3  would start        node-a
 
-  At most 1 change at the same time. An old instance stops once the new one has been healthy for 10s.
+  Instances are updated 1 at a time. An old instance stops once the new one has been healthy for 10s.
 `,
   )
 })
@@ -145,11 +145,14 @@ plans('after a version that has failed, the plan compares with the one that runs
     const view = { effect: 'change', from, takenBack: '2-b', to: specOf(to) } as const
     return toPlan({ ...view, keepsCount: false, endsPause: false, slots: [] }, (member) => member)
   }
-  assert.match(showPlan(planFor({})), /Nothing in it changes[\s\S]*This is version 1, which runs/)
+  assert.match(
+    showPlan(planFor({})),
+    /No fields would change[\s\S]*This is version 1, which is running/,
+  )
   const { changes, version, revision, notes } = planFor({ priority: 60 })
   assert.equal(changes, [{ path: 'priority', from: 50, to: 60 }])
   assert.equal([version, revision], ['1-a', '2-b+0'])
-  assert.match(notes[0]!, 'compared with version 1, which runs, because version 2 has failed')
+  assert.match(notes[0]!, 'Compared with version 1, which is running because version 2 failed')
 })
 
 plans('without another field than the count, instances stay as they are', () => {

@@ -104,13 +104,13 @@ usage('a node whose agent is away is not asked, and a dead one is missing, too',
   cluster.agents.tell(n3, { type: 'leave-requested', keepTasks: true })
   cluster.until(() => cluster.view().memberState(n3) === 'down', 'n3 is down')
   assert.equal((await near.ask('GET', '/v1/usage')).json.missing, [
-    { node: 'n3', reason: 'it is down' },
+    { node: 'n3', reason: 'the node is down' },
   ])
   cluster.cordon('n1')
   cluster.powerOff('n2')
   assert.equal((await near.ask('GET', '/v1/usage?node=n2')).json, {
     items: [],
-    missing: [{ node: 'n2', reason: 'it is down' }],
+    missing: [{ node: 'n2', reason: 'the node is down' }],
   })
 })
 
@@ -128,7 +128,7 @@ usage('a node whose answer cannot be read is missing, and one that tells more is
   answerWith({ items: [null], missing: [] })
   assert.equal(await ask(), {
     items: [],
-    missing: [{ node: 'n2', reason: 'its answer cannot be read' }],
+    missing: [{ node: 'n2', reason: 'invalid response' }],
   })
 })
 

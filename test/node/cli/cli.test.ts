@@ -54,13 +54,13 @@ cli('run: a file, standard input, again, another content, replaced', async () =>
   const first = await say('run web.yaml')
   assert.equal([first.code, first.err], [0, ''])
   assert.match(first.out, /^web submitted: version 1-[0-9a-f]{8}/)
-  assert.match((await say('run -', webYaml)).out, /^web is in place, nothing .* 1-[0-9a-f]{8}/)
+  assert.match((await say('run -', webYaml)).out, /^web unchanged: version 1-[0-9a-f]{8}/)
   const other = webYaml.replace('count: 3', 'count: 2')
   const refused = await say('run -', other)
   assert.is(refused.code, 1)
   assert.match(refused.err, /add --yes to continue\n.*web changes.*\n\s*~ +count +3 → 2\n/)
   assert.is(api.cluster.view().job('web')!.count, 3)
-  assert.match((await say('run - --yes', other)).out, /changed: version 2-[0-9a-f]{8}/)
+  assert.match((await say('run - --yes', other)).out, /updated: version 2-[0-9a-f]{8}/)
   assert.is(api.cluster.view().job('web')!.count, 2)
   assert.match((await say('run - --replace', webYaml)).out, /version 3-[0-9a-f]{8}/)
   const late = await say('run - --yes --check-version 2', other)
@@ -97,7 +97,7 @@ cli('run: a variable gets the value of a secret', async () => {
     [twice.code, twice.err.split('\n')[0]],
     [2, 'error: PASSWORD is given by --env and by --secret: leave one out'],
   )
-  assert.match((await say('run web.yaml --env A=b')).err, /^error: --env belongs to a job .* --id/)
+  assert.match((await say('run web.yaml --env A=b')).err, /^error: --env requires .* --id/)
 })
 
 /** What is wrong with the words is said before anything is sent, in the words of the API. */
@@ -111,13 +111,16 @@ const wrongWords: [words: string[], complaint: RegExp][] = [
   ],
   [['jobs', '/shop/'], /^error: "\/shop\/" must be a folder, such as shop or shop\/eu$/m],
   [['stop', '/'], /^error: "\/" must be a folder/],
-  [['drain', ''], /^error: there is no name ""$/m],
-  [['services', ''], /^error: there is no name ""$/m],
+  [['drain', ''], /^error: invalid name ""$/m],
+  [['services', ''], /^error: invalid name ""$/m],
   [['secret', 'delete', 'A'], /^error: no secret can be called "A"/],
-  [['secret', 'get', 'db'], /^error: no value comes back; `starling secrets` lists them$/m],
+  [
+    ['secret', 'get', 'db'],
+    /^error: secret values cannot be read; `starling secrets` lists the names$/m,
+  ],
   [['apply', '-f', 'x.yaml'], /^error: there is no `starling apply`; write `starling run FILE`$/m],
   [['get', 'pods'], /^error: there is no `starling get`; write `starling jobs`$/m],
-  [['secret', 'set'], /^error: write `starling secret set NAME`/],
+  [['secret', 'set'], /^error: usage: `starling secret set NAME`/],
 ]
 
 for (const [words, complaint] of wrongWords)
@@ -169,12 +172,12 @@ cli('run --wait: until all is healthy, or the time is over', async () => {
   const done = await say('run web.json --wait --json')
   assert.is(done.code, 0)
   assert.is(JSON.parse(done.out).version, api.cluster.view().job('web')!.version)
-  assert.match(done.err, /web: 3 of 3 healthy for 10s, 3 running, 0 waiting/)
+  assert.match(done.err, /web: 3\/3 updated, 3 healthy, 0 waiting/)
   loseInstance()
   const late = await say('run web.json --wait --timeout 300ms')
   assert.is(late.code, 1)
-  assert.match(late.err, /web: 2 of 3 healthy for 10s, 2 running, 1 waiting/)
-  assert.match(late.err, /error: web is not up after .*starling why web/)
+  assert.match(late.err, /web: 2\/3 updated, 2 healthy, 1 waiting/)
+  assert.match(late.err, /error: web is not ready after .*starling why web/)
 })
 
 cli('run --wait: Ctrl-C ends the waiting, and says what goes on', async () => {
@@ -184,35 +187,35 @@ cli('run --wait: Ctrl-C ends the waiting, and says what goes on', async () => {
   let err = ''
   child.stderr!.on('data', (data) => {
     err += data
-    if (/2 of 3 healthy/.test(String(data))) child.kill('SIGINT')
+    if (/2\/3 updated/.test(String(data))) child.kill('SIGINT')
   })
   const code = await new Promise((resolve) => child.once('close', resolve))
   assert.is(code, 130)
-  assert.match(err, /^only the waiting has ended; the operation continues$/m)
+  assert.match(err, /^stopped waiting; the operation continues$/m)
 })
 
 cli('plan: what would change', async () => {
   assert.match(
     (await say('plan web.yaml')).out,
-    /^web is a new job\n\n {2}3 instances start\.\n.*slot 0 +starts +n1\n/,
+    /^web would be created\n\n {2}3 instances would start\.\n.*instance 0 +would start +n1\n/,
   )
   await say('run web.yaml')
-  assert.match(
-    (await say('plan web.json')).out,
-    /^web: nothing changes, version 1-\w+ is in place\n$/,
-  )
+  assert.match((await say('plan web.json')).out, /^web unchanged: version 1-\w+\n$/)
   const changed = await say('plan -', webYaml.replace('[serve]', '[other]'))
-  assert.match(changed.out, /3 instances are replaced\.\n.*slot 0 +is replaced +n1\n/)
+  assert.match(
+    changed.out,
+    /3 instances would be replaced\.\n.*instance 0 +would be replaced +n1\n/,
+  )
   assert.match(changed.out, /tasks\[0\]\.process\.command\[0\] +"serve" → "other"/)
 })
 
 cli('ps, jobs, nodes: aligned tables', async () => {
-  assert.is((await say('ps')).out, 'nothing runs\n')
+  assert.is((await say('ps')).out, 'no instances\n')
   assert.match((await say('jobs')).out, /^no jobs/)
   await api.ask('POST', '/v1/jobs', webJob())
   const { out } = await say('ps web')
   const lines = out.trimEnd().split('\n')
-  assert.match(lines[0]!, /^ALLOCATION +JOB +SLOT +NODE +STATE +HEALTHY +PORTS +RESTARTS +AGE$/)
+  assert.match(lines[0]!, /^ALLOCATION +JOB +INSTANCE +NODE +STATE +HEALTHY +PORTS +RESTARTS +AGE$/)
   assert.is(lines.length, 4)
   assert.match(
     lines[2]!,
@@ -237,7 +240,7 @@ cli('nodes: says what a node cannot run, and why', async () => {
 cli('ps: ended ones only when asked for', async () => {
   await api.ask('POST', '/v1/jobs', webJob())
   await api.ask('DELETE', '/v1/jobs/web')
-  assert.is((await say('ps')).out, 'nothing runs\n')
+  assert.is((await say('ps')).out, 'no instances\n')
   assert.match((await say('ps --all')).out, /complete/)
   const unknown = await say('ps nope')
   assert.equal([unknown.code, unknown.err], [1, 'error: no job nope\n'])
@@ -271,7 +274,7 @@ cli('scale, stop, drain: and back', async () => {
   const { allocation } = api.cluster.taskOf('web', 0)
   assert.is((await say(`stop ${allocation} --allocation`)).code, 0)
   assert.is(api.cluster.view().allocation(allocation)!.state, 'complete')
-  assert.is((await say('stop web')).out, 'web deleted\n')
+  assert.is((await say('stop web')).out, 'web stopped\n')
   assert.is(api.cluster.view().jobIds().length, 0)
   assert.is((await say('stop web')).code, 1)
 })
@@ -288,9 +291,9 @@ cli('why: what each node was missing', async () => {
   )
   assert.match(out, /^0 +placed +n1$/m)
   assert.match(out, /^2 +waiting +-$/m)
-  assert.match(out, /^instance 2, the lowest score first:$/m)
+  assert.match(out, /^instance 2, lowest score first:$/m)
   assert.match(out, /^n2 +- +draining$/m)
-  assert.match((await say('why web 0')).out, /^instance 0, the lowest score first:$/m)
+  assert.match((await say('why web 0')).out, /^instance 0, lowest score first:$/m)
   const { code, err } = await say('why web 7')
   assert.equal([code, err], [1, 'error: web has no instance 7: its count is 3\n'])
 })
@@ -299,18 +302,18 @@ cli('--wait: until a scale, a stop or a drain has come about, or the time is ove
   await api.ask('POST', '/v1/jobs', webJob())
   const scaled = await say('scale web 4 --wait')
   assert.equal([scaled.code, scaled.out], [0, 'web scaled to 4\n'])
-  assert.match(scaled.err, /web: 4 of 4 healthy for 10s/)
+  assert.match(scaled.err, /web: 4\/4 updated/)
   const { member } = api.cluster.running('web')[0]!
   api.cluster.cordon('n1', 'n2', 'n3')
   const late = await say(`drain ${member} --wait --timeout 300ms`)
   assert.is(late.code, 1)
   assert.match(
     late.err,
-    / \d still there, of web\nerror: \S+ is not empty after \S+: it still runs web\n/,
+    / \d instances? remaining \(web\)\nerror: \S+ is not drained after \S+: still running web\n/,
   )
   const stopped = await say('stop web --wait')
-  assert.equal([stopped.code, stopped.out], [0, 'web deleted\n'])
-  assert.match(stopped.err, /web: 0 still there/)
+  assert.equal([stopped.code, stopped.out], [0, 'web stopped\n'])
+  assert.match(stopped.err, /web: 0 instances remaining/)
   assert.is((await say(`drain ${member} --wait`)).code, 0)
 })
 
@@ -333,12 +336,18 @@ cli('secret and secrets: the value comes from a file or standard input', async (
     const { name, sealed } = api.cluster.view().secret('shop/db')!
     return api.backend.sealer.open(name, sealed)
   }
-  assert.match((await say('secrets set shop/db', 'typed\n')).out, /^shop\/db set, known to 2 nodes/)
+  assert.match(
+    (await say('secrets set shop/db', 'typed\n')).out,
+    /^shop\/db set, stored on 2 nodes/,
+  )
   assert.is(value(), 'typed')
-  assert.match((await say(`secret set shop/db --file ${file}`)).out, /ends with the line break of/)
+  assert.match(
+    (await say(`secret set shop/db --file ${file}`)).out,
+    /includes the file's trailing newline/,
+  )
   assert.is(value(), 'from a file\n')
   await writeFile(file, Buffer.from([0x70, 0xff, 0xfe]))
-  assert.match((await say(`secret set shop/db --file ${file}`)).err, /not text in UTF-8/)
+  assert.match((await say(`secret set shop/db --file ${file}`)).err, /not valid UTF-8/)
   assert.match(
     (await say('secret set shop/db', '\n')).err,
     /^error: the secret is not valid\n {2}value: must not be empty$/m,
@@ -359,7 +368,10 @@ cli('export prints an earlier version with the current count', async () => {
   assert.match((await say('export web 1')).out, 'release: first')
   const { labels, count } = JSON.parse((await say('export web 1 --json')).out)
   assert.equal([labels, count], [{ release: 'first' }, 2])
-  assert.match((await say('export web 0')).err, /has no version 0; there are 2-\w+, 1-\w+$/m)
+  assert.match(
+    (await say('export web 0')).err,
+    /has no version 0; available versions: 2-\w+, 1-\w+$/m,
+  )
 })
 
 cli('history, services, events', async () => {
@@ -377,7 +389,7 @@ cli('history, services, events', async () => {
     (await say('services web')).out,
     new RegExp(`^${first} +yes +n1 +${allocation}`, 'm'),
   )
-  assert.match((await say('events --job web')).out, /job-changed +web was submitted at n1$/m)
+  assert.match((await say('events --job web')).out, /job-changed +web was submitted on n1$/m)
 })
 
 cli('events -f: until it is stopped, also after a restart of the agent', async () => {

@@ -24,7 +24,7 @@ conflicts('status shows a lost scale until it is restored', async () => {
     (await runStarling(words.split(' '), { env: { STARLING_API: api.url } })).out
   assert.match(await say('status web'), id)
   assert.match(await say('status'), 'web lost a change of the count at n2')
-  assert.is(await say(`conflicts restore ${id}`), 'the lost change is restored\n')
+  assert.is(await say(`conflicts restore ${id}`), 'lost change restored\n')
   assert.is(cluster.view().job('web')!.count, 1)
   assert.is(await say('conflicts'), 'no conflicts\n')
   await api.close()

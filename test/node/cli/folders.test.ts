@@ -39,15 +39,15 @@ folders('jobs and ps show those of a folder', async () => {
 
 folders('stop takes several jobs and folders', async () => {
   const { out } = await say('stop shop shop/eu/ --yes')
-  assert.is(out, 'shop deleted\nshop/eu/cart deleted\n')
+  assert.is(out, 'shop stopped\nshop/eu/cart stopped\n')
   assert.match((await say('jobs')).out, /^JOB .*\nshop\/cart .*\n$/)
 })
 
 folders('start brings back what was stopped, and lists it', async () => {
-  assert.is((await say('start')).out, 'no job was stopped recently\n')
+  assert.is((await say('start')).out, 'no recently stopped jobs\n')
   await say('stop shop/cart')
   assert.match((await say('start')).out, /^JOB .*\nshop\/cart +service +1 .*\n$/)
-  assert.match((await say('start shop/cart --wait')).out, /^shop\/cart is started again: version /)
+  assert.match((await say('start shop/cart --wait')).out, /^shop\/cart started: version /)
   assert.match((await say('jobs shop/')).out, /\nshop\/cart /)
   assert.match((await say('start shop/cart')).err, /job shop\/cart was not stopped/)
 })
@@ -91,8 +91,8 @@ folders('stop: a job that has changed since it was shown stays', async () => {
     return request(command)
   }
   const { code, out, err } = await say('stop shop/ --yes')
-  assert.equal([code, out], [1, 'shop/eu/cart deleted\n'])
-  assert.match(err, /1 of 2 jobs could not be deleted\n.*the version .*is 2-/)
+  assert.equal([code, out], [1, 'shop/eu/cart stopped\n'])
+  assert.match(err, /1 of 2 jobs could not be stopped\n.*the version .*is 2-/)
   assert.equal(api.cluster.view().jobIds(), ['shop', 'shop/cart'])
 })
 
@@ -101,11 +101,11 @@ folders('stop: all jobs of a folder, and no other', async () => {
   assert.equal([unasked.code, unasked.out, api.cluster.view().jobIds().length], [1, '', 3])
   assert.match(unasked.err, /add --yes to continue\n.*JOB.*\n.*shop\/cart/)
   const { code, out, err } = await say('stop shop/ --yes --wait')
-  assert.equal([code, out], [0, 'shop/cart deleted\nshop/eu/cart deleted\n'], err)
-  assert.match(err, /shop\/: 0 still there/)
+  assert.equal([code, out], [0, 'shop/cart stopped\nshop/eu/cart stopped\n'], err)
+  assert.match(err, /shop\/: 0 instances remaining/)
   assert.equal(api.cluster.view().jobIds(), ['shop'])
   const again = await say('stop shop/')
-  assert.equal([again.code, again.err], [1, 'error: there is no job in shop/\n'])
+  assert.equal([again.code, again.err], [1, 'error: no jobs in shop/\n'])
 })
 
 folders('a person at a terminal is asked first', async () => {

@@ -27,7 +27,7 @@ graph('on a terminal, what follows a job is drawn once', () => {
       '│     └─ e (pending)',
       '└─ c (running)',
       '   └─ d (pending) …',
-      'db (not there)',
+      'db (not found)',
       '└─ e (pending)',
       '',
     ].join('\n'),

@@ -26,7 +26,7 @@ files('each document of a file is a job', async () => {
   const plan = await say('plan -', file)
   assert.match(
     plan.out,
-    /^one is a new job\n\n *1 instance starts[\s\S]*two is a new job\n\n *2 instances start/,
+    /^one would be created\n\n *1 instance would start[\s\S]*two would be created\n\n *2 instances would start/,
   )
   assert.is(api.cluster.view().jobIds().length, 0)
   const { code, out } = await say('run -', file)
@@ -43,9 +43,9 @@ const refused: [file: string, complaint: RegExp][] = [
     /^error: -, document 2: the job is not valid\n {2}-:6:1 cuont: is not a known field; did you mean count\?$/m,
   ],
   [`${job('one')}---\ntasks: []\n`, /^error: -, document 2: .*\n {2}-:4:1 id: is required$/m],
-  [`${job('one')}---\n${job('one')}`, /^error: - has the job one twice$/m],
-  [`${job('one')}---\n- a list\n`, /^error: -, document 2 holds no job/],
-  ['# nothing\n---\n', /^error: - holds no job/],
+  [`${job('one')}---\n${job('one')}`, /^error: - defines the job one twice$/m],
+  [`${job('one')}---\n- a list\n`, /^error: -, document 2 contains no job/],
+  ['# nothing\n---\n', /^error: - contains no job/],
   [
     [
       job('one'),
@@ -102,7 +102,7 @@ files('export prints a job as a file that changes nothing', async () => {
   await say('run -', job('shop/one', 'count: 2\n'))
   const { out } = await say('export shop/one')
   assert.match(out, /^id: shop\/one\ncount: 2\ntasks:\n/)
-  assert.match((await say('plan -', out)).out, /^shop\/one: nothing changes/)
+  assert.match((await say('plan -', out)).out, /^shop\/one unchanged/)
   assert.is(JSON.parse((await say('export shop/one --json')).out).count, 2)
 })
 

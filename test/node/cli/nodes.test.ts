@@ -21,13 +21,10 @@ function say(words: string): Promise<Ended> {
 }
 
 nodes('cordon, uncordon and label', async () => {
-  assert.is((await say('cordon n2')).out, 'n2 is cordoned; its instances keep running\n')
+  assert.is((await say('cordon n2')).out, 'n2 cordoned; existing instances keep running\n')
   assert.match((await say('nodes')).out, /n2 +alive, cordoned/)
   assert.is((await say('cordon n1 n3')).code, 0)
-  assert.is(
-    (await say('uncordon n2 n1 n3')).out.replace(/n\d/g, ''),
-    ' is schedulable again\n'.repeat(3),
-  )
+  assert.is((await say('uncordon n2 n1 n3')).out.replace(/n\d/g, ''), ' uncordoned\n'.repeat(3))
   assert.not(
     api.cluster
       .view()
@@ -62,15 +59,15 @@ nodes('forget says what it does, and asks', async () => {
   assert.is(asked.code, 1)
   assert.match(asked.err, /n2 will no longer count towards the quorum of singletons/)
   api.cluster.powerOff('n3')
-  assert.is((await say('nodes forget n2 n3 --yes')).out, 'n2 is forgotten\nn3 is forgotten\n')
+  assert.is((await say('nodes forget n2 n3 --yes')).out, 'n2 forgotten\nn3 forgotten\n')
   assert.match((await say('nodes forget')).err, /starling nodes forget NODE/)
 })
 
 nodes('watchers', async () => {
   const { out } = await say('watchers n2')
-  assert.match(out, /^WATCHER +FINDS +SILENT FOR +DOWN IN\n.*\n.*\n$/)
+  assert.match(out, /^WATCHER +STATE +SILENT FOR +DOWN IN\n.*\n.*\n$/)
   assert.match(out, /^n1 +answers +\d\.\ds +-$/m)
-  assert.match(out, /^n3 +does not tell/m)
+  assert.match(out, /^n3 +unknown/m)
   assert.is((await say('watchers n9')).code, 1)
 })
 
@@ -85,7 +82,7 @@ nodes('stop --wait names a node that does not answer, where something may go on'
   api.cluster.powerOff('n3')
   const { code, err } = await say('stop web db --wait')
   assert.is(code, 0)
-  assert.match(err, /: 0 still there; unknown on n3, which does not answer\n$/)
+  assert.match(err, /: 0 instances remaining; state unknown on n3 \(unreachable\)\n$/)
 })
 
 nodes.run()

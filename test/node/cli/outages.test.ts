@@ -25,7 +25,7 @@ outages.after(() => api.close())
 
 outages('status names the job first, and the status of the job has the remedy', async () => {
   assert.equal((await say('status')).out.split('\n').slice(0, 3), [
-    'shop/db is down: 0 of 1 healthy, 1 waiting (its volume is on n3 (down))',
+    'shop/db is down: 0 of 1 healthy, 1 waiting (the volume is on n3 (down))',
     '→ `starling status shop/db` shows why',
     'node n3 is down',
   ])
@@ -55,8 +55,12 @@ outages('events selects the jobs of a folder', async () => {
   assert.is((await say('events --job sho/')).out, '')
 })
 
-outages('the doctor names it', () => {
-  const findings = diagnose({ nodes: [], isLocked: true, jobs: api.cluster.view().jobs() })
+outages('the doctor names it before other warnings', () => {
+  const findings = diagnose({ nodes: [], isLocked: false, jobs: api.cluster.view().jobs() })
+  assert.equal(
+    findings.map(({ cause }) => cause),
+    ['job-down', 'unlocked'],
+  )
   assert.equal(
     findings.filter(({ cause }) => cause === 'job-down').map(({ say }) => say),
     ['The job shop/db is down: 0 of 1 healthy, 1 waiting.'],
@@ -65,7 +69,7 @@ outages('the doctor names it', () => {
 
 outages('usage lists the dead node as missing', async () => {
   const missing = async (query: string) => (await api.ask('GET', `/v1/usage${query}`)).json.missing
-  assert.equal(await missing(''), [{ node: 'n3', reason: 'it is down' }])
+  assert.equal(await missing(''), [{ node: 'n3', reason: 'the node is down' }])
   assert.equal(await missing('?job=web'), [])
 })
 
@@ -73,7 +77,7 @@ outages('status names a failed batch job', async () => {
   const tasks = [{ name: 'main', process: { command: ['crash', '100', '7'] } }]
   api.cluster.submit({ id: 'import', type: 'batch', tasks, restart: { attempts: 0 } })
   api.cluster.until(() => api.cluster.view().job('import')!.state === 'failed', 'it has failed')
-  assert.match((await say('status')).out, 'batch job import has failed\n')
+  assert.match((await say('status')).out, 'batch job import failed\n')
 })
 
 outages(
@@ -99,5 +103,9 @@ outages(
     assert.equal([job().trouble, job().troubled, job().waiting], [undefined, 0, 1])
   },
 )
+
+outages('stop reports the volumes that it keeps', async () => {
+  assert.is((await say('stop shop/db web')).out, 'shop/db stopped; volumes kept\nweb stopped\n')
+})
 
 outages.run()

@@ -93,7 +93,7 @@ packages('its commands are listed, and a wrong one is no riddle', async () => {
     'package run mine stats',
     /no command stats; did you mean status\? There are status/,
   )
-  await refuses('package run mine 7 status', /nothing of instance 7 of mine runs now/)
+  await refuses('package run mine 7 status', /instance 7 of mine is not running/)
   await refuses('package run yours', /yours is not installed/)
 })
 

@@ -26,10 +26,7 @@ program('where the agent is: options before and after the verb, the environment'
   const { code, err } = await say('ps', '', nowhere)
   assert.is(code, 1)
   assert.is(err.trimEnd().split('\n').length, 1)
-  assert.match(
-    err,
-    /no agent at http:\/\/127.0.0.1:1: nothing listens there.*starling agent.*--api/,
-  )
+  assert.match(err, /no agent at http:\/\/127.0.0.1:1: connection refused.*starling agent.*--api/)
   const bare = api.url.replace('http://', '')
   assert.is((await say(`ps --api ${bare}`, '', nowhere)).code, 0)
   assert.is((await say(`--api ${bare} ps`, '', nowhere)).code, 0)
@@ -42,7 +39,7 @@ program('a token, where the agent asks for one', async () => {
   assert.is(refused.code, 1)
   assert.match(refused.err, /starling token/)
   const old = await say('jobs --token old', '', there)
-  assert.match(old.err, /does not accept this token.*`starling token` prints the present one/)
+  assert.match(old.err, /does not accept this token.*`starling token` prints the current one/)
   assert.is((await say('jobs --token secret', '', there)).code, 0)
   assert.is((await say('jobs', '', { ...there, STARLING_TOKEN: 'secret' })).code, 0)
   await closed.close()

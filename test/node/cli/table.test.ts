@@ -63,7 +63,7 @@ tables('nodes: shows who lacks a key that others have', () => {
   assert.is(showKeys(same), '')
   const [, ...rows] = showKeys([...same, node('n4', ['new', 'old'])]).split(/\n(?=KEY)/)
   const expected = [
-    'KEY  ACCEPTED  IN USE  LACKED BY',
+    'KEY  ACCEPTED  IN USE  MISSING ON',
     'old  3/3       2/3     -',
     'new  1/3       1/3     n1, n2',
   ]

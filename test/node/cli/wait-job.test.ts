@@ -32,7 +32,7 @@ test('a healthy instance that takes longer to count says how long', () => {
   const after = (failures: number) =>
     longerProofOf(job, [{ slot: 2, healthy: true, proven: false, failures } as Allocation])
   assert.is(after(0), undefined)
-  assert.is(after(2), 'instance 2 has failed before, so it has to be healthy for 80s')
+  assert.is(after(2), 'instance 2 failed earlier, so it must stay healthy for 80s')
   assert.match(after(9)!, /for 640s$/)
 })
 

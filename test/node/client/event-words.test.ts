@@ -24,15 +24,19 @@ events('each event has a subject, a text and a state', () => {
     cause: { code: 'preempted' },
   }
   const cases: [type: string, fields: object, sentence: string][] = [
-    ['job-changed', { change: 'deleted' }, 'working: shop/web was stopped at n1'],
+    ['job-changed', { change: 'deleted' }, 'working: shop/web was stopped on n1'],
     [
       'job-changed',
       { change: 'scaled', count: 3, reason: 'CPU' },
       'working: shop/web was scaled to 3: CPU',
     ],
-    ['slot-waiting', { slot: 2, reason: 'quota' }, 'waiting: shop/web instance 2 waits: quota'],
+    [
+      'slot-waiting',
+      { slot: 2, reason: 'quota' },
+      'waiting: shop/web instance 2 is pending: quota',
+    ],
     ['allocation-changed', preempted, 'waiting: shop/web instance 2 on n1 was stopped: for db'],
-    ['member-changed', { state: 'alive', previous: null }, 'healthy: n1 has joined'],
+    ['member-changed', { state: 'alive', previous: null }, 'healthy: n1 joined'],
     ['member-changed', { state: 'suspect', previous: 'alive' }, 'waiting: n1 is suspect'],
     [
       'node-condition',
@@ -49,11 +53,11 @@ events('each event has a subject, a text and a state', () => {
       { aheadMs: -120_000 },
       'waiting: n1 has a clock that is 2 min behind the cluster time',
     ],
-    ['secret-changed', { secret: 'db', change: 'set' }, 'working: db was set at n1'],
+    ['secret-changed', { secret: 'db', change: 'set' }, 'working: db was set on n1'],
     [
       'rebalance-changed',
       { state: 'running', moves: 1 },
-      'working: The rebalance has begun, with 1 move',
+      'working: The rebalance started with 1 move',
     ],
     [
       'volume-replaced',
@@ -71,8 +75,8 @@ events('exact naming keeps the ids that commands take', () => {
     `healthy: shop/web instance 2 (${allocation}) on n1 is healthy`,
   )
   const failed = { version: '3-a4a47ecd', state: 'failed' }
-  assert.is(say('deployment-changed', failed), 'failing: shop/web version 3 has failed')
-  assert.match(say('deployment-changed', failed, 'exact'), 'version 3-a4a47ecd has failed')
+  assert.is(say('deployment-changed', failed), 'failing: shop/web version 3 failed')
+  assert.match(say('deployment-changed', failed, 'exact'), 'version 3-a4a47ecd failed')
 })
 
 events('the run of a schedule is named by its time, and its intermediate steps are minor', () => {
@@ -80,7 +84,7 @@ events('the run of a schedule is named by its time, and its intermediate steps a
   const run = { job, allocation: `${job}.0.1a2b3c4d` }
   assert.is(
     say('allocation-changed', { ...run, state: 'complete' }),
-    'healthy: backup run of 03:00:00 UTC on n1 is complete',
+    'healthy: backup run of 03:00:00 UTC on n1 completed',
   )
   assert.ok(wordsOf('allocation-changed', { ...run, state: 'running' })!.isMinor)
 })
@@ -98,10 +102,7 @@ events('an instance whose task has exited is not described as started', () => {
     state: 'running',
     healthy: false,
   }
-  assert.is(
-    describeEvent(event, 'short').text,
-    'instance 0 on n1 is running, and awaits its health checks',
-  )
+  assert.is(describeEvent(event, 'short').text, 'instance 0 on n1 is waiting for health checks')
 })
 
 events.run()

@@ -20,11 +20,11 @@ async function planOf(changes: object): Promise<Plan> {
 }
 
 plans('the summary counts what happens to the instances', async () => {
-  assert.is(summaryOf(await planOf({ count: 4 })), '1 instance starts, 3 stay as they are')
-  assert.is(summaryOf(await planOf({ count: 1 })), '2 instances stop, 1 stays as it is')
+  assert.is(summaryOf(await planOf({ count: 4 })), '1 instance would start, 3 unchanged')
+  assert.is(summaryOf(await planOf({ count: 1 })), '2 instances would stop, 1 unchanged')
   assert.is(
     summaryOf(await planOf({ id: 'idle', count: 0, services: [] })),
-    'No instance runs, and none starts',
+    'No instance would start',
   )
 })
 

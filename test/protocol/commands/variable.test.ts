@@ -241,7 +241,7 @@ variables('a bad value is taken back, and it is said which', () => {
   assert.equal(valuesGiven(agents), Array(5).fill('100 one'))
   const view = agents.core('c').view()
   const note =
-    /^version \S+ with the new value of variable shop\/limit has failed: .* earlier values are in use/
+    /^version \S+ with the new value of variable shop\/limit failed: .*rolled back to the previous values/
   assert.match(view.why('web')!.note ?? '', note)
   assert.match(
     view.job('web')!.deployment?.reason ?? '',

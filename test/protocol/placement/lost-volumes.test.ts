@@ -105,7 +105,7 @@ volumes('a slot whose volume has no copy yet waits for its node', () => {
   agents.advance(3 * leaseMs + 60 * second)
   assert.equal(places(agents), [])
   const [slot] = agents.core(someone(agents)).view().why('db')!.slots
-  assert.is(slot!.reason, `its volume is on ${host} (down), and there is no snapshot of it`)
+  assert.is(slot!.reason, `the volume is on ${host} (down), and has no snapshot`)
   agents.start(host)
   agents.advance(60 * second)
   assert.is(hostOf(agents), host)

@@ -29,12 +29,11 @@ import {
   wasScaledAway,
 } from '../../../protocol/placement/job/stop-reasons.ts'
 import { forReceiver, stopRequestSchema } from '../../../protocol/placement/state/message.ts'
-import { describeCheck, unreported } from '../../../protocol/placement/tasks/health.ts'
 import type { AllocationBody } from '../../../protocol/records/allocation.ts'
 import { type ReasonFields, reasonFields } from '../../../protocol/records/cause.ts'
-import type { CheckSpec } from '../../../protocol/records/job/check.ts'
 import { olderReason, type ReasonKind } from '../../../protocol/records/older-reasons.ts'
 import type { Reason } from '../../../protocol/records/reasons.ts'
+import { shownStopReason } from '../../../protocol/records/shown-reason.ts'
 import { Agents } from '../../../scripts/testbed/worlds/agents.ts'
 
 const test = suite('reasons in a cluster with older agents')
@@ -72,11 +71,6 @@ const pinned: [kind: ReasonKind, reason: Reason, sentence: string][] = [
     'the job took longer than its deadline of 1m',
   ],
   [
-    'task',
-    describeCheck([{ type: 'http' } as CheckSpec], 0, 'fails', unreported),
-    'its http check fails',
-  ],
-  [
     'placement',
     missingDocument(needsSecret, { read: () => undefined })!,
     'secret db is not set: `starling secret set db` sets it',
@@ -110,6 +104,13 @@ for (const [kind, reason, sentence] of pinned)
 function bothForms(reason: Reason): ReasonFields[] {
   return [reasonFields(reason), { reason: reason.message }]
 }
+
+test('a pinned reason is shown in plain words, whichever release stored it', () => {
+  for (const stored of bothForms(reasonOf('update')))
+    assert.equal(shownStopReason(stored), { code: 'updated', message: 'replaced by a new version' })
+  for (const stored of bothForms(scaledReason(2)))
+    assert.equal(shownStopReason(stored), scaledReason(2))
+})
 
 test('placement decides the same with a code and without', () => {
   const rows: [reason: Reason, update: boolean, change: boolean, scaled: boolean][] = [

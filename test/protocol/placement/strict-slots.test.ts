@@ -91,7 +91,7 @@ strictSlots('if its node is lost, others wait until it has surely ended there', 
   agents.advance(3 * leaseMs - second)
   assert.equal(agents.tasks(), [])
   const [slot] = agents.core(asked!).view().why('one')!.slots
-  assert.is(slot!.reason, `${before} may still run it`)
+  assert.is(slot!.reason, `${before} may still be running the instance`)
   agents.advance(8 * second)
   assert.is(agents.tasks().length, 1)
 })
@@ -119,7 +119,7 @@ strictSlots('a minority stops it, the majority starts it, and it stays there aft
   const after = host(agents)
   assert.ok(majority.includes(after), after)
   const [slot] = agents.core(before).view().why('one')!.slots
-  assert.is(slot!.reason, 'waits for a quorum, 3 of 5 voters; 2 answer')
+  assert.is(slot!.reason, 'waiting for a quorum, 3 of 5 voters; 2 answer')
   agents.network.healAll()
   agents.advance(60 * second)
   assert.equal(agents.tasks(), [`one.0@${after}`])

@@ -127,7 +127,7 @@ volumes('a volume stays where it is if the other node cannot take it', () => {
   assert.equal(places(agents), before)
   assert.is(agents.starts.length, 1, 'it was not stopped')
   const volume = () => agents.core(someone(agents)).view().volumes()[0]!
-  assert.match(volume().moveFailure!, /cannot take it: cpu/)
+  assert.match(volume().moveFailure!, /cannot run the instance: cpu/)
   const free = members.find((member) => member !== to && !before[0]!.endsWith(member))!
   wish(agents, free)
   while (volume().movesTo === null) agents.advance(1)

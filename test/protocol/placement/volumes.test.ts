@@ -25,7 +25,7 @@ volumes('a slot waits for the node that has its volume, and goes on with the sam
   agents.advance(120 * second)
   assert.equal(places(agents), before.slice(1))
   const [waiting] = agents.core(someone(agents)).view().why('db')!.slots
-  assert.is(waiting!.reason, `its volume is on ${lost} (down)`)
+  assert.is(waiting!.reason, `the volume is on ${lost} (down)`)
   agents.start(lost)
   agents.advance(60 * second)
   assert.equal(places(agents), before)

@@ -173,7 +173,7 @@ voters('members that join a minority before the first list do not make it a quor
   for (const member of 'ab') agents.submit(member, singleton)
   watch(agents, 6 * leaseMs)
   assert.ok('bc'.includes(hostOf(agents)))
-  assert.match(reasonAt(agents, 'a'), /^waits for the first election of voters/)
+  assert.match(reasonAt(agents, 'a'), /^waiting for the first election of voters/)
 })
 
 voters('members that come back from a shutdown choose no first list of their own', () => {
@@ -320,7 +320,7 @@ voters('a new node that has not reached its cluster chooses no list of its own',
   startApart(agents, ['d'])
   agents.submit('d', singleton)
   watch(agents, 4 * leaseMs)
-  assert.match(reasonAt(agents, 'd'), /^waits until its node has reached .*--join/)
+  assert.match(reasonAt(agents, 'd'), /^waiting for the node to reach .*--join/)
   agents.network.healAll()
   watch(agents, 4 * leaseMs)
   assert.equal(votersAt(agents, 'd'), [...'abcd'])

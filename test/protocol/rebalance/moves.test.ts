@@ -47,7 +47,7 @@ moves('the old instance goes on until the new one has proved itself, whatever on
     const cluster = crowded(2, { onHeal, update: { minHealthyTime: '4s' } })
     const { allocation, slot } = cluster.begin()[0]!
     cluster.until(hasBegun(cluster, 2))
-    assert.is(cluster.view.why('web')!.note, `a rebalance moves instance ${slot} to b`)
+    assert.is(cluster.view.why('web')!.note, `a rebalance is moving instance ${slot} to b`)
     cluster.agents.advance(3500)
     assert.is(cluster.view.allocation(allocation)!.state, 'running')
     assert.is(cluster.finish(), 'complete')
@@ -101,7 +101,7 @@ moves('new instances that crash cost nothing, and their node gets no more after 
   )
   assertWhole(cluster)
   const failed = cluster.view.allocations({ member: 'b' }).map(({ body }) => body)
-  assert.ok(failed.length === 3 && failed.every(({ reason }) => /move has failed.*7/.test(reason!)))
+  assert.ok(failed.length === 3 && failed.every(({ reason }) => /move failed.*7/.test(reason!)))
   const again = cluster.plan().moves.map(({ slot }) => slot)
   assert.not(
     failed.some(({ slot }) => again.includes(slot)),

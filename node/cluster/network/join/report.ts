@@ -101,7 +101,7 @@ export class JoinReport {
       port === undefined
         ? `cannot join ${address}: ${reason}; ${advice}`
         : `cannot join ${address}: it is the HTTP API of an agent; join ${port} instead`
-    if (isAlone) this.#report('warn', `${text}. This agent is alone until then, and keeps trying`)
+    if (isAlone) this.#report('warn', `${text}. This agent runs alone, and keeps trying`)
     else this.#report('info', `${text}. Other addresses were joined`)
   }
 }

@@ -153,7 +153,10 @@ export class Relaying {
 
   conditions(): Condition[] {
     const isCutOff = this.#cutOffMs > timing.noRelayMs
-    const noRelay = raise(nodeConditions.noRelay, 'other nodes cannot dial it, and it has no relay')
+    const noRelay = raise(
+      nodeConditions.noRelay,
+      'other nodes cannot dial this node, and it has no relay',
+    )
     return [...(isCutOff ? [noRelay] : []), ...this.#misconfiguration()]
   }
 
@@ -163,7 +166,7 @@ export class Relaying {
     const { failures } = this.#dialability
     const [place] = listenedOn(handlers.addressesOf(self))
     if (failures.length === 0 || place === undefined) return []
-    const message = `other nodes cannot dial it at ${place.host}, port ${place.port}, so it uses relays`
+    const message = `other nodes cannot dial this node at ${place.host}, port ${place.port}, so it uses relays`
     const better = failures.find(({ forwardedAt }) => forwardedAt !== undefined)?.forwardedAt
     if (better !== undefined) {
       const remedy = `Start its agent with --advertise ${better}.`

@@ -50,8 +50,8 @@ function rotation(facts: Facts): Findings {
   const lacking = behind.filter(({ body }) => !body!.keys?.includes(key))
   const [say, todo] =
     lacking.length > 0
-      ? [`${namesOf(lacking)} cannot get it`, 'Let them reach a node that has it']
-      : [`${namesOf(behind)} still accept an earlier one`, 'Check their logs']
+      ? [`${namesOf(lacking)} cannot fetch the key`, 'Let them reach a node that has it']
+      : [`${namesOf(behind)} still accept an older key`, 'Check their logs']
   return problem(
     'rotation-stuck',
     `The rotation to the key ${key} is not finished: ${say}.`,

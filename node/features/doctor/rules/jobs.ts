@@ -37,12 +37,12 @@ function mixedImages({ jobs = [] }: Facts): Finding[] {
 export function failedVersions({ jobs = [] }: Pick<Facts, 'jobs'>): Finding[] {
   const findings = jobs.flatMap(({ id, deployment }) => {
     if (deployment?.state !== 'reverted' && deployment?.state !== 'failed') return []
-    const { version, state, reason = 'no reason is known' } = deployment
-    const what = state === 'reverted' ? 'was rolled back' : 'has failed'
+    const { version, state, reason = 'unknown reason' } = deployment
+    const what = state === 'reverted' ? 'was rolled back' : 'failed'
     const finding = warning(
       'version-failed',
       `Version ${version} of the job ${id} ${what}: ${reason.split('\n')[0]}.`,
-      `\`starling status ${id}\` says more. Fix the job and submit it again.`,
+      `Run \`starling status ${id}\` for details. Fix the job and submit it again.`,
     )
     return { ...finding, job: id }
   })

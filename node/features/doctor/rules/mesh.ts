@@ -23,7 +23,7 @@ function unableNodes(facts: Facts): Findings {
     return problem(
       'mesh-unavailable',
       `${name} lacks ${describeLacks(lacks)}, so it is not on the mesh and takes no job that has ports.`,
-      'Give it that, or drain it.',
+      'Install what is missing, or drain the node.',
     )
   })(facts)
 }
@@ -34,7 +34,7 @@ function lateStart({ mesh, nodes }: Facts): Findings {
   const names = named(nodes.filter(({ id }) => awaited.has(id)).map(nameOf))
   return problem(
     'mesh-starting',
-    `The mesh waits for the tunnels of ${names}, and new jobs with ports do not start until then.`,
+    `The mesh is waiting for the tunnels of ${names}, and new jobs with ports do not start until then.`,
     mesh.isForced
       ? 'It stops waiting 30 s after --force. Repair those nodes, or they take no job that has ports.'
       : 'Repair or stop those nodes. Or run `starling mesh on --force`, or `starling mesh off`.',

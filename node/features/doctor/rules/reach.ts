@@ -36,7 +36,7 @@ function silence(node: Patient, name: string): Finding | undefined {
   if (node.silence === undefined) return undefined
   return problem(
     'no-answer',
-    `${name} counts as alive, but did not answer the diagnostics request: ${node.silence}.`,
+    `${name} is alive, but did not respond to the diagnostics request: ${node.silence}.`,
     'Check its log, and whether it is overloaded, ' +
       'out of file descriptors or has just died. If not, compare the MTUs of the links.',
   )
@@ -57,7 +57,7 @@ function newIdentity(node: Patient, name: string, namesakes: Patient[]): Finding
     return warning(
       'replaced',
       `The former ${name} at ${placeOf(node)} is down, and another machine has its name.`,
-      `If the old machine is gone for good, run \`starling nodes forget ${node.id}\`.`,
+      `If the old machine is permanently lost, run \`starling nodes forget ${node.id}\`.`,
     )
   return warning(
     'new-identity',
@@ -90,7 +90,7 @@ function whyDown(node: Patient, name: string, knocks: Heard): Finding {
     )
   return problem(
     'machine-silent',
-    `${name} is down, and its machine does not answer at all.`,
+    `${name} is down, and its machine is unreachable.`,
     `Switch it on, or check its network and its firewall. If it is lost, run \`starling nodes forget ${name}\`.`,
   )
 }

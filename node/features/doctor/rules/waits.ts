@@ -36,7 +36,7 @@ function heldInstances({ nodes, pending = [], now = 0 }: Facts): Finding[] {
       const node = names.get(member) ?? member
       const finding = now - millisOf(createdStamp) > leaseWaitMs ? problem : warning
       const say = `Instance ${slot} of the singleton job ${job} has not started on ${node}: ${reason}.`
-      const todo = `Start the nodes that it waits for. \`starling why ${job}\` says more.`
+      const todo = `Start the missing nodes. Run \`starling why ${job}\` for details.`
       return { ...finding('singleton-waits', say, todo), node }
     })
 }
@@ -54,7 +54,7 @@ function lostQuorum(facts: Facts): Finding[] {
     .map(({ id }) =>
       problem(
         'no-quorum',
-        `The singleton job ${id} waits for ${names}: ` +
+        `The singleton job ${id} is waiting for ${names}: ` +
           `it needs ${needed} of ${voters.length} voters, and has ${here}.`,
         `Start ${names} again. If a node is permanently lost, run \`starling nodes forget NODE\`.`,
       ),
@@ -96,7 +96,7 @@ function absentVolumes({ nodes, jobs = [], volumes = [], backups, now = 0 }: Fac
       const otherwise = way
         ? `If it will not come back, ${way}.`
         : 'The volume has no snapshot, so its data is only there.'
-      const say = `Instance ${slot} of the job ${job} waits for ${node}, which has its volume ${id}.`
+      const say = `Instance ${slot} of the job ${job} is waiting for ${node}, which has its volume ${id}.`
       return { ...problem('volume-absent', say, `Start ${node} again. ${otherwise}`), node }
     })
 }

@@ -39,7 +39,7 @@ export class SendFailure extends Error {
   static of(error: unknown): SendFailure {
     const { name, code, message } = error as NodeJS.ErrnoException
     const isLate = name === 'AbortError' || name === 'TimeoutError'
-    return new SendFailure(isLate ? 'it does not answer in time' : (code ?? message))
+    return new SendFailure(isLate ? 'the request timed out' : (code ?? message))
   }
 }
 
@@ -48,7 +48,7 @@ export class PartialFailure extends SendFailure {
   readonly rejected: number
 
   constructor(rejected: number, said: string) {
-    super(forLog(said) || 'it gives no reason', 200)
+    super(forLog(said) || 'unknown error', 200)
     this.rejected = rejected
   }
 }
@@ -147,6 +147,6 @@ function failureIn({ statusCode: status = 0, headers }: IncomingMessage, body: B
   if (status >= 200 && status < 300) return undefined
   // The pages for other statuses often repeat the path.
   const said = status === 400 ? forLog(body.toString()) : ''
-  const message = `it answers with status ${status}${said && `: ${said}`}`
+  const message = `HTTP status ${status}${said && `: ${said}`}`
   return new SendFailure(message, status, retryAfterMsOf(headers['retry-after'], retryAfterMaxMs))
 }

@@ -85,7 +85,7 @@ export async function resolverMount(dataDir: string, resolver: string): Promise<
     if ((await readFile(source, 'utf8').catch(() => '')) !== text)
       await writeFile(source, text, { mode: 0o644 })
   } catch (error) {
-    const message = `its resolv.conf could not be written: ${(error as Error).message}`
+    const message = `resolv.conf could not be written: ${(error as Error).message}`
     throw new RuntimeFailure('network-failed', message, true, error)
   }
   return { source, target: '/etc/resolv.conf', readOnly: true }

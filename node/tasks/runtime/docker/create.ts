@@ -291,12 +291,14 @@ function isUpToDate(
 /** Only the image knows the number of a user that has a name, so that may be 0. */
 function requireNonRoot(user = ''): void {
   if (/^0*[1-9]\d*(:|$)/.test(user)) return
-  const message = `it must not run as root, and its user is ${user || 'root'}: give it the numeric ID of another user`
+  const message =
+    'the container must not run as root, ' +
+    `but its user is ${user || 'root'}: set the numeric ID of another user`
   throw new RuntimeFailure('user-refused', message, true)
 }
 
 export function cancelled(): RuntimeFailure {
-  return new RuntimeFailure('start-cancelled', 'it was stopped before it had started', true)
+  return new RuntimeFailure('start-cancelled', 'the container was stopped before it started', true)
 }
 
 /** Waits for a pull until the signal. The pull itself goes on, as another task may wait for the same image. */

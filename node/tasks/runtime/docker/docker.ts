@@ -244,7 +244,7 @@ class DockerRuntime implements Runtime {
       throw failure.asIndefinite()
     })
     if (refused && !found?.State.Running) throw refused
-    if (!found) throw new RuntimeFailure('start-failed', 'its container was removed', true)
+    if (!found) throw new RuntimeFailure('start-failed', 'the container was removed', true)
     // It may have ended before it was among the known ones, and then its end was ignored.
     const isOver = !found.State.Running || this.#starting.get(taskKey(task))?.hasEnded
     if (isOver) setImmediate(() => this.#onEnded(id))
@@ -276,7 +276,7 @@ class DockerRuntime implements Runtime {
     // We have ended it ourselves, so there is no cause to wait for.
     const exit = await this.#known.settle(known, inspect)
     if (exit === undefined)
-      throw new RuntimeFailure('stop-failed', 'its container would not stop', false)
+      throw new RuntimeFailure('stop-failed', 'the container did not stop', false)
     return exit
   }
 

@@ -143,7 +143,10 @@ export class KnownContainers {
       if (known.exit === undefined && known.process !== undefined && !isRunning(known.process))
         this.#conclude(known, {
           exitCode: null,
-          reason: { code: 'container-lost', message: 'ended while the engine was away' },
+          reason: {
+            code: 'container-lost',
+            message: 'ended while the container engine was unavailable',
+          },
         })
   }
 

@@ -16,7 +16,7 @@ export async function connectLoopback(
   loopback: Loopback,
 ): Promise<void> {
   const pid = holder && processOf(holder)?.pid
-  if (pid === undefined) throw failure('its network is not on this machine')
+  if (pid === undefined) throw failure("the container's network is not on this machine")
   const inside = (...command: string[]): Promise<unknown> =>
     runInNetwork(pid, ...command).catch((error: Error & { stderr?: string }) => {
       throw failure((error.stderr || error.message).split('\n')[0]!)

@@ -167,5 +167,5 @@ async function startGuard(task: GuardedTask, directory: string, name: string): P
   ])
   guard.stdout!.destroy()
   if (!isReady)
-    throw new RuntimeFailure('guard-failed', 'its lease watchdog could not be started', true)
+    throw new RuntimeFailure('guard-failed', 'the lease watchdog could not be started', true)
 }

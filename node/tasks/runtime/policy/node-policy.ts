@@ -106,7 +106,7 @@ export class NodePolicy {
     if (this.#isolation !== undefined)
       this.#policy = { ...this.#policy, ...(await this.#tryIsolation(this.#isolation)) }
     this.#settings = this.#policy
-    this.#log?.('info', `the policy of this node: ${describePolicy(this.#policy)}`)
+    this.#log?.('info', `node policy: ${describePolicy(this.#policy)}`)
     await this.refresh()
   }
 
@@ -126,7 +126,11 @@ export class NodePolicy {
         : { ...this.#settings, 'host-paths': entries, guarded: await guardedPaths(this.#own) }
     if (entries === undefined)
       this.#log?.('warn', 'the paths of `starling allow` do not apply: there are too many')
-    else this.#log?.('info', `the paths of \`starling allow\`: ${allowed.join(', ') || 'none'}`)
+    else
+      this.#log?.(
+        'info',
+        `allowed host paths (\`starling allow\`): ${allowed.join(', ') || 'none'}`,
+      )
     for (const [key, wishes] of this.#withPaths) {
       const refusal = await this.#refusalOf(wishes, [])
       if (refusal === undefined) this.#tolerated.delete(key)
@@ -143,7 +147,7 @@ export class NodePolicy {
       this.#isolation = undefined
       const text = `processes cannot be isolated here, so they can read the cluster's key: ${obstacle}. ${needs}`
       this.#log?.('warn', `${text}; with --processes none this node runs only containers`)
-      return { unisolated: [`this machine cannot do it: ${obstacle}`] }
+      return { unisolated: [`this machine does not support it: ${obstacle}`] }
     }
     this.#trouble =
       `processes cannot be isolated here, so none start: ${obstacle}. ${needs}; ` +

@@ -171,7 +171,7 @@ async function prepareFiles(
     const isFirstStart = made !== undefined && made !== paths.work
     if (!isFirstStart) await forgetLastRun(paths)
   } catch (error) {
-    throw failure('directory-failed', 'its directory could not be created', error)
+    throw failure('directory-failed', 'the task directory could not be created', error)
   }
 }
 
@@ -218,7 +218,7 @@ async function limitedGroup(
 }
 
 function refuseLimits(error: unknown): never {
-  throw failure('limits-failed', 'its limits could not be set', error)
+  throw failure('limits-failed', 'the resource limits could not be set', error)
 }
 
 async function launchTask(
@@ -237,7 +237,8 @@ async function launchTask(
   try {
     const pids = { wrapper: wrapper.pid, command: await launched.commandPid }
     // The shell that tells the pid has the task's variables, so the job could make it name any process.
-    if (readProcess(pids.command)?.session !== wrapper.pid) throw new Error('its shell has exited')
+    if (readProcess(pids.command)?.session !== wrapper.pid)
+      throw new Error("the task's shell exited")
     const cgroup = await making
     const record = { ...recordOf(task, prepared, cgroup, pids), bootId }
     const allJoined = joined.then(() => cgroup.join(pids.command))
@@ -307,7 +308,7 @@ async function launchWithFiles(
   const handles = await Promise.all(
     [paths.stdout, paths.stderr, paths.exit].map((path) => open(path, 'a', 0o600)),
   ).catch((error) => {
-    throw failure('directory-failed', 'its logs could not be opened', error)
+    throw failure('directory-failed', 'the log files could not be opened', error)
   })
   try {
     // A program that writes to /dev/stdout opens the file anew.

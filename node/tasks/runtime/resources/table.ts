@@ -103,7 +103,7 @@ export class LoanTable {
       this.#units.length < count
         ? `the node now offers only ${this.#units.length}`
         : `other tasks of the node have left ${chosen.length}: stop one`
-    const message = `${this.#kind}: it needs ${count}, and ${why}`
+    const message = `${this.#kind}: the task needs ${count}, and ${why}`
     throw new RuntimeFailure('devices-taken', message, true)
   }
 

@@ -66,7 +66,7 @@ const cases: [object, number | RegExp][] = [
   [{ path: '/length', service: undefined, url: `http://127.0.0.1:${http.port}/` }, 7],
   [{ path: '/json', field: 'queues.0.messages' }, 12],
   [{ path: '/json', field: 'length' }, /has no field length$/],
-  [{ path: '/json', field: 'private' }, /^web: its answer is not a number$/],
+  [{ path: '/json', field: 'private' }, /^web: the response is not a number$/],
   [{ path: '/guarded', user: 'me', password }, 1],
   [{ path: '/moved' }, /status 302/],
   [{ path: '/length', service: 'ill' }, /no healthy instance/],

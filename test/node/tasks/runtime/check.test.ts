@@ -40,7 +40,11 @@ const wishes: [wish: object, passing: boolean, output: RegExp][] = [
   [{ status: 503 }, true, /^503 GET - busy$/],
   [{ status: '200-299' }, false, /^503 GET - busy$/],
   [{ status: '500-599', body: 'busy' }, true, /busy$/],
-  [{ status: '500-599', body: 'idle' }, false, /^the answer lacks idle: 503 GET - busy$/],
+  [
+    { status: '500-599', body: 'idle' },
+    false,
+    /^the response does not contain idle: 503 GET - busy$/,
+  ],
   [{ status: 503, method: 'POST', headers: { 'X-Shop': 'a b' } }, true, /^503 POST a b busy$/],
 ]
 for (const [wish, passing, output] of wishes)
@@ -120,7 +124,7 @@ test(
     })
     const missing = (await run('no-such-program'))!
     assert.is(missing.passing, false)
-    assert.match(missing.output, /no program no-such-program/)
+    assert.match(missing.output, /executable not found: no-such-program/)
   }),
 )
 

@@ -53,7 +53,7 @@ test('a command beside a task ends with it', async () => {
   const around = { cgroup: new Cgroup([]), timeoutMs: 60_000, taskEnd: end.signal }
   const running = execute({ ...invocation, ...around })
   end.abort()
-  assert.equal(await running, { exitCode: null, output: 'its task has ended' })
+  assert.equal(await running, { exitCode: null, output: 'the task has ended' })
 })
 
 test.run()

@@ -99,7 +99,7 @@ bound('a higher priority still comes first', () => {
   agents.submit('a', job('equal', 300, { count: 2 }))
   agents.advance(10 * second)
   assert.is(hostsOf(agents, 'equal').length, 1)
-  assert.match(agents.core('a').view().why('equal')!.note!, /^db comes first on/)
+  assert.match(agents.core('a').view().why('equal')!.note!, /^db takes precedence on/)
   agents.submit('a', job('urgent', 300, { priority: 80 }))
   agents.advance(10 * second)
   assert.is(hostsOf(agents, 'urgent').length, 1)

@@ -100,7 +100,7 @@ admission('nothing is taken before it is known what runs', () => {
   const machine = new Machine()
   machine.putJob(spec())
   machine.host.start(machine.now)
-  assert.is(machine.place().reason, 'still looking for the tasks of an earlier agent')
+  assert.is(machine.place().reason, 'the agent is still recovering its tasks')
 })
 
 admission('the answer carries the record and what is left', () => {

@@ -138,7 +138,7 @@ restart('what no record explains is stopped and removed, and nothing is taken be
     'stop-task old.0.12345678 server',
     'remove-allocation x.0.12345678',
   ])
-  assert.is(machine.place().reason, 'still looking for the tasks of an earlier agent')
+  assert.is(machine.place().reason, 'the agent is still recovering its tasks')
   machine.failed('stop-task old.0.12345678 server')
   assert.equal(machine.toDeadline().effects, ['stop-task old.0.12345678 server'])
   assert.equal(machine.stopped('old.0.12345678'), ['remove-allocation old.0.12345678'])

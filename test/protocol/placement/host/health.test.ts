@@ -25,7 +25,7 @@ health('a check may fail during its grace, not after it', () => {
   assert.is(afterMs, 15_000)
   assert.equal(effects, [`unwatch-checks ${id} server`, `stop-task ${id} server`])
   machine.stopped(id)
-  assert.is(machine.body(id).tasks[0]!.reason, 'its command check failed')
+  assert.is(machine.body(id).tasks[0]!.reason, 'health check failed (command)')
   assert.is(machine.body(id).tasks[0]!.state, 'backing-off')
 })
 
@@ -101,7 +101,7 @@ health('a check decides what it is for', () => {
   machine.after(600_000)
   const { healthy, state, tasks } = machine.body(id)
   assert.equal([healthy, state, tasks[0]!.state], [false, 'running', 'running'])
-  assert.is(tasks[0]!.failingCheck, 'its command check for readiness fails: 503 busy')
+  assert.is(tasks[0]!.failingCheck, 'readiness check failed (command): 503 busy')
   machine.checked(id, true, readiness)
   assert.ok(machine.body(id).healthy)
   assert.not('failingCheck' in machine.body(id).tasks[0]!)
@@ -110,7 +110,7 @@ health('a check decides what it is for', () => {
   const [ended] = machine.body(id).tasks
   assert.equal(
     [ended!.state, ended!.reason, ended!.failingCheck],
-    ['backing-off', 'its command check for liveness failed: stuck', undefined],
+    ['backing-off', 'liveness check failed (command): stuck', undefined],
   )
 })
 
@@ -120,10 +120,10 @@ health('what a check answers within its grace is written once, and restarts noth
   machine.writes.length = 0
   for (let i = 0; i < 3; i++) assert.equal(machine.checked(id, null, 0, 'refused'), [])
   assert.is(machine.writes.length, 1)
-  assert.is(machine.body(id).tasks[0]!.failingCheck, 'its command check fails: refused')
+  assert.is(machine.body(id).tasks[0]!.failingCheck, 'health check failed (command): refused')
   assert.is(machine.toDeadline().afterMs, 60_000)
   machine.stopped(id)
-  const reason = 'not healthy in time (server: its command check fails: refused)'
+  const reason = 'not healthy in time (server: health check failed (command): refused)'
   assert.is(machine.body(id).reason, reason)
 })
 
@@ -132,7 +132,10 @@ health('of several checks it is said which one fails', () => {
   const machine = machineWith({ tasks: [task({ checks: [check, { ...check, grace: '1s' }] })] })
   machine.run()
   machine.checked(id, null, 1, 'refused')
-  assert.is(machine.body(id).tasks[0]!.failingCheck, 'its command check (checks[1]) fails: refused')
+  assert.is(
+    machine.body(id).tasks[0]!.failingCheck,
+    'health check failed (command, checks[1]): refused',
+  )
 })
 
 health('the check for the start-up is over when the checks are watched again', () => {

@@ -100,7 +100,7 @@ rule('the loser of a slot waits for the winner to be healthy', () => {
   assert.equal(machine.putAllocation('m2', winner), [])
   assert.equal(machine.putAllocation('m2', { ...winner, state: 'running', healthy: true }), [
     `stop-task ${id} server`,
-    `notify ${id} stopping (the instance is run by web.0.ffffffff on n1)`,
+    `notify ${id} stopping (replaced by web.0.ffffffff on n1)`,
   ])
 })
 

@@ -147,7 +147,7 @@ rules('a roll-out that fails', () => {
     ['waits, and touches nothing else', two, failed, 'wait 0 backing-off 800'],
     ['tries that slot alone', two, later, 'replace 0 on a (update)'],
   ])
-  assert.match(plan(job(two), failed).explain?.message ?? '', /instance 0 has failed/)
+  assert.match(plan(job(two), failed).explain?.message ?? '', /instance 0 failed/)
   assert.is(plan(job(two), failed).wakeAt, now + 800)
   assert.is(plan(job(two), rest).explain, undefined)
 })

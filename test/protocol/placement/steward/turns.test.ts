@@ -22,7 +22,7 @@ first('slot 0 of a new job begins alone, and the others once it has been healthy
   const why = stage.steward.evaluator.why('web', stage.now)!.slots
   assert.equal(
     why.map(({ state, reason }) => `${state}: ${reason}`),
-    ['placed: not healthy', ...Array(2).fill('queued: instance 0 has to be healthy first')],
+    ['placed: not healthy', ...Array(2).fill('queued: waiting for instance 0 to be healthy')],
   )
   stage.place(asked!.to, asked!.request, { state: 'running', wasHealthy: true })
   assert.equal(slots(stage), [1, 2], 'it need not be healthy any more')

@@ -122,7 +122,7 @@ why('a roll-out that does not go on says so', () => {
   stage.accept(stage.takeAsked()[0]!, { state: 'failed', reason: 'main: exited with 3' })
   const { version } = stage.inventory.job('web')!
   const { note } = stage.steward.evaluator.why('web', stage.now)!
-  assert.match(note ?? '', new RegExp(`instance [01] has failed with version ${version}`))
+  assert.match(note ?? '', new RegExp(`instance [01] failed with version ${version}`))
 })
 
 why('only the slot that is asked for has candidates', () => {

@@ -126,7 +126,7 @@ export async function inspect(
 export async function inspectExisting(docker: Docker, id: string) {
   const found = await inspect(docker, id)
   if (found !== undefined) return found
-  throw new RuntimeFailure('not-running', 'its container was removed', true)
+  throw new RuntimeFailure('not-running', 'the container was removed', true)
 }
 
 /** Undefined when there is no such image. */
@@ -175,7 +175,7 @@ export function exitOf(
   if (!found)
     return {
       exitCode: null,
-      reason: { code: 'container-lost', message: 'its container was removed' },
+      reason: { code: 'container-lost', message: 'the container was removed' },
     }
   const { ExitCode, OOMKilled } = found.State
   const memory = Math.floor((found.HostConfig.Memory ?? 0) / bytesPerMib)

@@ -21,8 +21,7 @@ export async function resolveDigest(
 ): Promise<string | null> {
   const { image, pull } = task.spec.docker!
   const name = withTag(image)
-  if (!plainName.test(name))
-    throw new RuntimeFailure('image-missing', 'that is no name of an image', true)
+  if (!plainName.test(name)) throw new RuntimeFailure('image-missing', 'invalid image name', true)
   const held = pull === 'missing' ? await inspectImage(docker, name) : undefined
   const origin = held && originOf(held, name)
   if (origin === 'local') return null

@@ -133,7 +133,11 @@ export class Images {
       const said = await ask('image-missing', loading, loadTimeoutMs)
       const [, loaded] = /Loaded image(?: ID)?: ([^\s"\\]+)/.exec(said) ?? []
       if (loaded === undefined)
-        throw new RuntimeFailure('image-missing', `the file ${sha256} is no image: ${said}`, true)
+        throw new RuntimeFailure(
+          'image-missing',
+          `the file ${sha256} is not an image: ${said}`,
+          true,
+        )
       await ask('image-missing', this.#docker.getImage(loaded).tag(name))
     })
   }

@@ -24,7 +24,7 @@ const listBytesMax = 1024 * 1024
 export async function requireNameless(path: string): Promise<void> {
   await lookForNames(path).catch(({ message }: Error) => {
     const advice = 'create the file with `starling push --image`'
-    throw new RuntimeFailure('image-missing', `its image is refused: ${message}; ${advice}`, true)
+    throw new RuntimeFailure('image-missing', `image rejected: ${message}; ${advice}`, true)
   })
 }
 

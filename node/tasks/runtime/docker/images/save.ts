@@ -22,8 +22,7 @@ export async function saveImage(
   wanted: readonly string[] = [],
 ): Promise<SavedImage> {
   const docker = connectDocker({ host })
-  if (!imageName.test(name))
-    throw new RuntimeFailure('image-missing', 'that is not a valid image name', true)
+  if (!imageName.test(name)) throw new RuntimeFailure('image-missing', 'invalid image name', true)
   const found = readImage(await get(docker, `${name}/json`, { manifests: true }))
   const held = platformsOf(found)
   const fitting = wanted.flatMap((each) => held.filter((platform) => matches(platform, each)))

@@ -94,7 +94,7 @@ export class Signatures {
 
   async #verify(task: TaskStart): Promise<string> {
     const asked = withTag(task.spec.docker!.image)
-    if (!imageName.test(asked)) throw new Error('that is no name of an image')
+    if (!imageName.test(asked)) throw new Error('invalid image name')
     const { auth } = givenLogin(task) ?? (await storedLogin(this.#docker, asked, task.logins))
     const digest = asked.split('@')[1] ?? task.imageDigest ?? (await this.#resolve(asked, auth))
     const pinned = `${repositoryOf(asked)}@${digest}`
@@ -117,7 +117,7 @@ export class Signatures {
     const asking = this.#docker.getImage(asked).distribution({ authconfig } as object)
     const found = await ask('image-missing', asking.then(readDistribution), resolveTimeoutMs).catch(
       (error: Error) => {
-        throw new Unresolved(`its registry does not report its digest: ${error.message}`)
+        throw new Unresolved(`the registry did not return the image's digest: ${error.message}`)
       },
     )
     return found.Descriptor.digest

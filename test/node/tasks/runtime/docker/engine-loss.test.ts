@@ -125,7 +125,10 @@ testDocker(
       await until(async () => !(await runtime.available()) && told.length === 1, 'its end')
       const exit = {
         exitCode: null,
-        reason: { code: 'container-lost', message: 'ended while the engine was away' },
+        reason: {
+          code: 'container-lost',
+          message: 'ended while the container engine was unavailable',
+        },
       }
       assert.equal(told, [{ ref: main('a'), exit }])
     } finally {

@@ -120,7 +120,9 @@ testDocker(
     const shown = () =>
       sentenceOnPulls(runtime.engine!.pulls().map((each) => ({ ...each, node: 'n1' }))) ?? ''
     // Podman does not report the bytes of a layer that has stalled.
-    const progress = isPodman ? /^n1 pulls/ : /^n1 pulls \S+shop:latest: [\d.]+ of 1.9 MiB/
+    const progress = isPodman
+      ? /^pulling \S+ on n1/
+      : /^pulling \S+shop:latest on n1: [\d.]+ of 1.9 MiB/
     await until(() => progress.test(shown()), 'progress')
     const wrong = { ...startOf(host, 'shop'), allocation: 'other', registryPassword: 'wrong' }
     assert.match(

@@ -58,7 +58,10 @@ test(
     const log: string[] = []
     const node = await bed.reopenWith({ ...closed, log: (...line) => log.push(line.join(' ')) })
     assert.is(await (await run(bed, 'a'))('id -un'), 'root')
-    assert.match(describePolicy(node.told), /not isolated, because this machine cannot.*ENOTDIR/)
+    assert.match(
+      describePolicy(node.told),
+      /not isolated, because this machine does not support it.*ENOTDIR/,
+    )
     assert.match(log[0]!, /^warn processes cannot be isolated here.*ENOTDIR/)
   }),
 )

@@ -199,14 +199,14 @@ test(
 const refusals: [code: string, text: RegExp, wishes: object][] = [
   [
     'command-missing',
-    /no program no-such-program in the PATH of the task$/,
+    /executable not found: no-such-program in the PATH of the task$/,
     { command: ['no-such-program'] },
   ],
-  ['command-missing', /no program \.\/nothing$/, { command: ['./nothing'] }],
+  ['command-missing', /executable not found: \.\/nothing$/, { command: ['./nothing'] }],
   ['not-executable', /\/etc\/passwd is not executable/, { command: ['/etc/passwd'] }],
-  ['command-missing', /no program \/etc/, { command: ['/etc'] }],
-  ['directory-missing', /no directory \/no\/such/, { process: { directory: '/no/such' } }],
-  ['user-missing', /no user nobody-at-all/, { process: { user: 'nobody-at-all' } }],
+  ['command-missing', /executable not found: \/etc/, { command: ['/etc'] }],
+  ['directory-missing', /directory not found: \/no\/such/, { process: { directory: '/no/such' } }],
+  ['user-missing', /user nobody-at-all does not exist/, { process: { user: 'nobody-at-all' } }],
 ]
 for (const [code, text, wishes] of refusals)
   test(

@@ -1,0 +1,19 @@
+/** Older agents decide by some stored stop reasons, so those are reworded only where they are shown. */
+import { type ReasonFields, readReason } from './cause.ts'
+import type { Reason, ReasonCode } from './reasons.ts'
+
+const messages = new Map<ReasonCode, string>([
+  ['updated', 'replaced by a new version'],
+  ['system-job-updated', 'replaced by a new version'],
+  ['job-deleted', 'the job was stopped'],
+  ['drained', 'the node is draining'],
+  ['volumes-moved', 'the volumes are moving to another node'],
+  ['rebalanced', 'moved by a rebalance'],
+  ['constraints-changed', "the node no longer meets the job's constraints"],
+])
+
+/** The stop reason for the API, events and logs. Never write it into a replicated record. */
+export function shownStopReason(stored: ReasonFields): Reason | undefined {
+  const reason = readReason('stop', stored)
+  return reason && { ...reason, message: messages.get(reason.code) ?? reason.message }
+}
