@@ -58,7 +58,7 @@ outages('events selects the jobs of a folder', async () => {
 outages('the doctor names it before other warnings', () => {
   const findings = diagnose({ nodes: [], isLocked: false, jobs: api.cluster.view().jobs() })
   assert.equal(
-    findings.map(({ cause }) => cause),
+    findings.filter(({ severity }) => severity === 'warning').map(({ cause }) => cause),
     ['job-down', 'unlocked'],
   )
   assert.equal(

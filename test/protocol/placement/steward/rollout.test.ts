@@ -151,7 +151,7 @@ rollout('a new version that fails twice is given up, and no other slot has tried
     stage.pass(60_000)
   }
   assert.equal([...slots], [0])
-  assert.match(stage.notes.join(), /version 2-\w+ failed/)
+  assert.match(stage.notes.join(), /version 2-\w+ has failed/)
   assert.is(stage.standing(id).length, 3, 'the old ones all serve')
   stage.putJob(spec({ id, count: 3, tasks: [task({ env: { V: 'good' } })] }), 3)
   assert.is(stage.takeAsked().length, 1, 'a better one starts at once')
