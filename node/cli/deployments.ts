@@ -52,7 +52,7 @@ function addDecision(program: Command, verb: keyof typeof done, description: str
       quorumQuery(options),
     )
     const note = isEarly ? ', although some canaries are not healthy yet' : ''
-    print(`${job}: version ${answer.version} ${done[verb]}${note}\n`)
+    print(`${job} ${done[verb]}: version ${answer.version}${note}\n`)
     if (options.wait) await waitForJob(client, job, options)
   })
 }

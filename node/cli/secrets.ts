@@ -74,7 +74,7 @@ async function set(client: Client, name: string, options: SecretOptions): Promis
   const written = await client.put<SetSecret>(path, { value }, query)
   if (options.json) return printJson(written)
   const notes = lineBreakNote(name, value, options) + usersNote(written)
-  print(`${name} set, stored on ${nodeCount(written.copies)}\n${notes}`)
+  print(`secret ${name} set, stored on ${nodeCount(written.copies)}\n${notes}`)
 }
 
 /** Says which instances have the old value, and how they get the new one. */
@@ -99,7 +99,7 @@ async function remove(client: Client, name: string, options: SecretOptions): Pro
   const query = { w: options.copies, ...quorumQuery(options) }
   const deleted = await client.delete<DeletedSecret>(secretPath(name), query)
   if (options.json) return printJson(deleted)
-  print(`${name} deleted, stored on ${nodeCount(deleted.copies)}\n${warning(deleted)}`)
+  print(`secret ${name} deleted, stored on ${nodeCount(deleted.copies)}\n${warning(deleted)}`)
 }
 
 /** People who know other programs may use the words of those. */

@@ -41,7 +41,7 @@ function showServices(services: readonly Service[], folder: string | undefined):
     const all = [...ports, ...udpPorts.map((port) => `${port}/udp`)].join(',') || '-'
     return [name, address ?? '-', all, showHealth(endpoints), found]
   })
-  return table(['SERVICE', 'ADDRESS', 'PORT', 'HEALTHY', 'INSTANCES'], rows)
+  return table(['SERVICE', 'ADDRESS', 'PORT', 'HEALTHY', 'ENDPOINTS'], rows)
 }
 
 /** What stands by is as healthy, and the service is meant to lead to others. */

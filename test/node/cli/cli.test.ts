@@ -338,7 +338,7 @@ cli('secret and secrets: the value comes from a file or standard input', async (
   }
   assert.match(
     (await say('secrets set shop/db', 'typed\n')).out,
-    /^shop\/db set, stored on 2 nodes/,
+    /^secret shop\/db set, stored on 2 nodes/,
   )
   assert.is(value(), 'typed')
   assert.match(
@@ -357,7 +357,10 @@ cli('secret and secrets: the value comes from a file or standard input', async (
   assert.match((await say('secrets shop/')).out, /^shop\/db /m)
   assert.is((await say('secrets other/')).out, 'no secrets in other/\n')
   await say('run --id app --secret PASSWORD=shop/db -- serve')
-  assert.match((await say('secret delete shop/db')).out, /^shop\/db deleted.*\nwarning: .*: app$/m)
+  assert.match(
+    (await say('secret delete shop/db')).out,
+    /^secret shop\/db deleted.*\nwarning: .*: app$/m,
+  )
   assert.is((await say('secrets')).out, 'no secrets\n')
   assert.match((await say('secret set shop/db --file none')).err, /none cannot be read: ENOENT/)
 })
