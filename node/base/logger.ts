@@ -107,13 +107,13 @@ export function logNotification(
     }
     case 'deployment-changed': {
       const { job, version, state, reason } = notification
-      const text = `deployment ${state}`
       const isBad = state === 'failed' || state === 'quarantined'
-      return logger[isBad ? 'warn' : 'info']({ job, version, reason }, text)
+      return logger[isBad ? 'warn' : 'info']({ job, version, reason }, `deployment ${state}`)
     }
     case 'allocation-changed': {
-      const { allocation, member, state, healthy, reason } = notification
+      const { allocation, member, state, healthy, cause } = notification
       if (member !== self) return
+      const reason = cause?.message ?? notification.reason
       const text = healthy ? `allocation is ${state}, healthy` : `allocation is ${state}`
       return logger[state === 'failed' ? 'warn' : 'info']({ allocation, reason }, text)
     }

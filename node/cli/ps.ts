@@ -68,7 +68,7 @@ export function showAllocations(
     const failure = failures.get(each)
     // How the one before has failed does not matter here once this one is healthy.
     const isOver = each.healthy && failure?.allocation !== each
-    return each.reason ?? (isOver ? undefined : failure?.reason)
+    return each.cause?.message ?? each.reason ?? (isOver ? undefined : failure?.reason)
   }
   const hasAddress = allocations.some(({ address }) => address !== undefined)
   const hasIp = allocations.some(({ meshAddress }) => meshAddress !== undefined)

@@ -223,7 +223,7 @@ function showSlots({ job, allocations, why }: Status, now: number): string {
     stateCell(shownState(each)),
     each.healthy ? 'yes' : 'no',
     compactDuration(now - each.createdAt),
-    firstLine(each.reason ?? failures.get(each)?.reason) ?? '',
+    firstLine(each.cause?.message ?? each.reason ?? failures.get(each)?.reason) ?? '',
   ])
   const held = new Set(live.map(({ slot }) => slot))
   const empty = job.type === 'system' ? [] : why.slots.filter(({ slot }) => !held.has(slot))
@@ -240,16 +240,7 @@ function showSlots({ job, allocations, why }: Status, now: number): string {
     ])
   if (rows.length === 0) return ''
   rows.sort((a, b) => Number(a[0]) - Number(b[0]))
-  const heads = [
-    'INSTANCE',
-    'VERSION',
-    'NODE',
-    ...ip('IP'),
-    'STATE',
-    'HEALTHY',
-    'AGE',
-    'LAST FAILURE',
-  ]
+  const heads = ['INSTANCE', 'VERSION', 'NODE', ...ip('IP'), 'STATE', 'HEALTHY', 'AGE', 'REASON']
   return table(rows.some((row) => row.at(-1) !== '') ? heads : heads.slice(0, -1), rows)
 }
 

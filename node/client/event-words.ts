@@ -76,7 +76,7 @@ export function describeEvent(event: PublicEvent, naming: Naming): EventWords | 
   return nodeNews && { about: 'node', subject: String(node), ...nodeNews }
 }
 
-function because({ reason }: PublicEvent): string {
+function because({ reason }: { readonly [field: string]: unknown }): string {
   return reason ? `: ${reason}` : ''
 }
 
@@ -213,10 +213,11 @@ function ofAllocation(event: PublicEvent, naming: Naming): EventWords {
 
 /** For the run of a schedule, only the start and the end matter. */
 function progressOf(event: PublicEvent, isRun: boolean): Predicate {
-  const { state, healthy, cause } = event
-  const why = because(event)
+  const { state, healthy } = event
+  const cause = event.cause as Reason | undefined
+  const why = because({ reason: cause?.message ?? event.reason })
   const hasEnded = state === 'complete' || state === 'failed'
-  if (hasEnded && (cause as Reason | undefined)?.code === 'preempted')
+  if (hasEnded && cause?.code === 'preempted')
     return { state: 'waiting', text: `was stopped${why}` }
   if (state === 'failed') return { state: 'failing', text: `failed${why}` }
   if (state === 'complete' && isRun) return { state: 'healthy', text: `completed${why}` }

@@ -206,7 +206,7 @@ export function shownAllocation(
     ...(body.runningSince !== null && { runningSince: body.runningSince }),
     failures: body.failures,
     ...(body.preemptedFor && { preemptedFor: body.preemptedFor.job }),
-    ...(cause && { reason: cause.message, cause }),
+    ...(cause && { reason: body.reason!, cause }),
     ...(trouble !== undefined && { trouble }),
     ...(stage !== undefined && { stage }),
   }

@@ -183,8 +183,9 @@ export function toldReasonFields(body: AllocationBody): {
   readonly reason: string | null
   readonly cause?: Reason
 } {
-  const cause = shownStopReason(body)
-  return { reason: toldReason(cause?.message ?? null, body), ...(cause && { cause }) }
+  const shown = shownStopReason(body)
+  const cause = shown && { ...shown, message: toldReason(shown.message, body)! }
+  return { reason: toldReason(body.reason, body), ...(cause && { cause }) }
 }
 
 export function failingCheckOf({

@@ -1,4 +1,4 @@
-/** Older agents decide by some stored stop reasons, so those are reworded only where they are shown. */
+/** Older agents and clients decide by the text of some stop reasons, so only `cause.message` rewords those. */
 import { type ReasonFields, readReason } from './cause.ts'
 import type { Reason, ReasonCode } from './reasons.ts'
 
@@ -12,7 +12,7 @@ const messages = new Map<ReasonCode, string>([
   ['constraints-changed', "the node no longer meets the job's constraints"],
 ])
 
-/** The stop reason for the API, events and logs. Never write it into a replicated record. */
+/** The `cause` for the API and events. Never write it into a replicated record. */
 export function shownStopReason(stored: ReasonFields): Reason | undefined {
   const reason = readReason('stop', stored)
   return reason && { ...reason, message: messages.get(reason.code) ?? reason.message }

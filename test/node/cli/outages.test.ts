@@ -108,4 +108,16 @@ outages('stop reports the volumes that it keeps', async () => {
   assert.is((await say('stop shop/db web')).out, 'shop/db stopped; volumes kept\nweb stopped\n')
 })
 
+outages(
+  'the CLI rewords a stop reason, and its JSON keeps the text that older clients read',
+  async () => {
+    for (const command of ['ps --all', 'events --job web']) {
+      const { out } = await say(command)
+      assert.match(out, 'the job was stopped', out)
+      const json = (await say(`${command} --json`)).out
+      assert.match(json, /"reason": ?"its job is gone"/, json)
+    }
+  },
+)
+
 outages.run()

@@ -44,7 +44,7 @@ lifecycle('a service from request to stop', () => {
   assert.equal(machine.host.runningServices(), [])
   assert.equal(machine.stopped(id), [
     `release-ports ${id}`,
-    `notify ${id} complete (the job was stopped)`,
+    `notify ${id} complete (its job is gone)`,
   ])
   assert.is(machine.committedCpu(), 0)
 })
