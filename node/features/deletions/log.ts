@@ -4,7 +4,7 @@
  */
 import { fingerprint } from '../../../protocol/base/hash.ts'
 import { type MemberId, type Millis, millisOf } from '../../../protocol/base/id.ts'
-import { integer, object } from '../../../protocol/base/schema.ts'
+import { integer, object, optional } from '../../../protocol/base/schema.ts'
 import type { DocumentChange } from '../../../protocol/contract/request.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
 import type { Backend } from '../../api/backend.ts'
@@ -18,6 +18,8 @@ export interface Subject {
   /** Such as `backup`, `machine` or `Secret`. */
   readonly kind: string
   readonly name: string
+  /** Tells it from others of the same name. */
+  readonly uid?: string | undefined
   /** For a person, such as `its owner ConfigMap a was deleted`. */
   readonly reason: string
 }
@@ -41,6 +43,7 @@ const entrySchema = object(
   {
     kind: unlimitedText,
     name: unlimitedText,
+    uid: optional(unlimitedText),
     reason: unlimitedText,
     bytes: integer(0, copyBytesMax),
   },
@@ -90,11 +93,11 @@ export class DeletionLog {
   }
 
   /** Resolves with the id. The entry is written first and removed last, so that a crash leaves no stray parts. */
-  async add({ kind, name, reason }: Subject, copy = ''): Promise<string> {
+  async add({ kind, name, uid, reason }: Subject, copy = ''): Promise<string> {
     const view = this.#backend.view()
     const id = fingerprint(`${view.self} ${view.time()} ${this.#added++}`)
     const bytes = copy.length
-    const text = Buffer.from(JSON.stringify({ kind, name, reason, bytes })).toString('base64')
+    const text = Buffer.from(JSON.stringify({ kind, name, uid, reason, bytes })).toString('base64')
     const parts = partsOf({ id, bytes }).map((part, i) => {
       const piece = copy.slice(i * partLength, (i + 1) * partLength)
       return { name: part, body: this.#backend.sealer.seal(sealedAs(part), piece) }

@@ -1,11 +1,10 @@
 /** Asks the operator's hook for machines while slots wait for room, and gives back those that stay empty. */
 import { execFile } from 'node:child_process'
-import { type MemberId, millisOf } from '../../../protocol/base/id.ts'
-import { isPresent } from '../../../protocol/base/member-state.ts'
+import type { MemberId } from '../../../protocol/base/id.ts'
 import { PoolKeeper, type PoolStep } from '../../../protocol/placement/pools/keeper.ts'
 import { type PoolsPlan, planPools } from '../../../protocol/placement/pools/plan.ts'
 import { timeOf } from '../../../protocol/placement/pools/pool.ts'
-import { kinds } from '../../../protocol/records/kinds.ts'
+import { isLive } from '../../../protocol/records/allocation.ts'
 import type { Backend } from '../../api/backend.ts'
 import { Controller } from '../../base/controller/controller.ts'
 import type { Timers } from '../../base/controller/timers.ts'
@@ -13,7 +12,7 @@ import type { Logger } from '../../base/logger.ts'
 import { withoutOurFiles } from '../../tasks/runtime/clean-start.ts'
 import { absence } from '../deletions/catch-up.ts'
 import type { DeletionGate } from '../deletions/gate.ts'
-import { isGone } from '../deletions/versions.ts'
+import { absentMembers } from '../deletions/versions.ts'
 import { keysInUse } from '../trust/old-keys.ts'
 import type { PoolsFile } from './config.ts'
 
@@ -79,6 +78,7 @@ export class NodeScaler {
         {
           kind: 'machine',
           name: body!.name,
+          uid: id,
           reason: `it was empty for ${this.config.removeAfter} in the pool ${step.pool}`,
           isRetriedRarely: true,
           isStillDue: async () => {
@@ -107,12 +107,17 @@ export class NodeScaler {
   async #forgetRemoved(): Promise<void> {
     const { backend, gate } = this.#init
     const view = backend.view()
-    for (const { id: member, state, body } of view.nodeBriefs()) {
-      const cordon = isPresent(state) ? undefined : view.record(kinds.drain.key(member))
-      if (!cordon?.body || isGone(view, member) || view.minority() !== undefined) continue
-      const since = gate.log.entries().filter(({ at }) => at >= millisOf(cordon.stamp))
-      if (since.some(({ kind, name }) => kind === 'machine' && name === body?.name))
-        await backend.request({ type: 'forget-node', member, copies: null })
+    const absent = view.minority() === undefined ? absentMembers(view) : []
+    if (absent.length === 0) return
+    const removed = new Set(gate.log.entries().map(({ kind, uid }) => kind === 'machine' && uid))
+    for (const member of absent.filter((id) => removed.has(id))) {
+      // It may have outlived its removal, and got work again.
+      const isInUse =
+        view.volumes().some((each) => each.member === member) ||
+        view
+          .allocations({ member })
+          .some(({ body }) => isLive(body.state) && view.specs(body.job)?.spec.type !== 'system')
+      if (!isInUse) await backend.request({ type: 'forget-node', member, copies: null })
     }
   }
 

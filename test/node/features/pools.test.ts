@@ -37,6 +37,9 @@ test(
     await world.advance(90_000)
     assert.equal(asked, [removed])
     world.agents.tell(stopped, leave)
+    // The machine takes its time to shut down, and is uncordoned meanwhile.
+    world.spawn(request({ type: 'cordon-node', member: removed, cordoned: false, copies: null }))
+    await world.advance(1000)
     world.agents.kill('n1')
     world.agents.tell(removed, leave)
     await world.advance(30_000)
