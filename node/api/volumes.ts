@@ -16,6 +16,7 @@ import type { Reply } from '../../protocol/contract/request.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import type { VolumeView } from '../../protocol/contract/volume-view.ts'
 import { isWithin } from '../../protocol/records/job/job-id.ts'
+import { having, many } from '../base/json/shapes.ts'
 import { checkBody } from '../http/body.ts'
 import { folder } from '../http/folder-parameter.ts'
 import { listOf, page } from '../http/page.ts'
@@ -26,7 +27,7 @@ import { signalOf } from '../http/stream.ts'
 import { viewFor } from './auth/visible.ts'
 import type { Backend } from './backend.ts'
 import { findNode, nodeNames } from './find.ts'
-import { forward } from './proxy.ts'
+import { askNodes, forward } from './proxy.ts'
 import { anyText, memberId, toWritten, whole, writtenShape } from './shapes.ts'
 
 const volumeShape = objectShape('Volume', {
@@ -104,13 +105,19 @@ const patienceMs = 15_000
  * Resolves when this agent has seen that the volume belongs to the job. If the job began earlier, it would get an empty
  * volume. Rejects with a RequestProblem if the job has such a volume already, or the node does not answer.
  */
-export async function giveVolume(backend: Backend, volume: VolumeView, job: JobId): Promise<Reply> {
+export async function giveVolume(
+  backend: Backend,
+  volume: VolumeView,
+  job: JobId,
+  isPerNode = false,
+): Promise<Reply> {
   const { id, member, slot, name } = volume
   const ofJob = () =>
     backend
       .view()
       .volumes()
       .filter((each) => each.job === job && each.state !== 'deleted')
+      .filter((each) => !isPerNode || each.member === member)
   const rival = ofJob().find((each) => each.id !== id && each.slot === slot && each.name === name)
   if (rival !== undefined)
     throw new RequestProblem(
@@ -134,6 +141,32 @@ export async function giveVolume(backend: Backend, volume: VolumeView, job: JobI
     await sleep(20)
   }
   return reply
+}
+
+const spreadMs = 60_000
+const pollMs = 50
+
+/** A steward that has the job before the volume's record would place the instance elsewhere. */
+export async function awaitSteward(backend: Backend, job: string, id: string): Promise<void> {
+  const signal = AbortSignal.timeout(spreadMs)
+  const question = {
+    path: `/v1/volumes?job=${encodeURIComponent(job)}&limit=1000`,
+    schema: having({ items: many(having({ id: anyText })) }),
+    instead: '',
+  }
+  while (!signal.aborted) {
+    const steward = backend.view().stewardOf(job) ?? backend.self
+    const known =
+      steward === backend.self
+        ? backend.view().volumes(job)
+        : (await askNodes(backend, [steward], question, signal)).answers[0]?.items
+    if (known?.some((each) => each.id === id)) return
+    await sleep(pollMs)
+  }
+  throw new RequestProblem(
+    'timed-out',
+    `volume ${id} is stored, but the other nodes do not know it yet`,
+  )
 }
 
 /** All of a copy is read before the answer comes. */
@@ -193,11 +226,15 @@ export function volumeRoutes(backend: Backend): Route[] {
       need: { role: 'submit', subject: 'gift' },
       summary:
         'Reassign an unused volume to the same instance index of another job, which need not exist yet',
+      query: { perNode: flag('The job has such a volume on each node, as a system job does.') },
       body: { name: 'VolumeGift', schema: giftSchema },
       answers: { 200: { shape: writtenShape }, ...problemAnswers(404, 409, 503, 504) },
-      async handle({ params, body }) {
+      async handle({ params, query, body }) {
         const { job } = checkBody('gift', giftSchema, body)
-        return toWritten(await giveVolume(backend, findVolume(params.id!, backend.view()), job))
+        const volume = findVolume(params.id!, backend.view())
+        const written = toWritten(await giveVolume(backend, volume, job, query.perNode))
+        await awaitSteward(backend, job, volume.id)
+        return written
       },
     }),
     ...lossRoutes(backend),

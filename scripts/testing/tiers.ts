@@ -10,6 +10,7 @@ const long = [
   'e2e/artifacts',
   'e2e/backups',
   'e2e/backups-restorable',
+  'e2e/backups-restore',
   'e2e/client-failover',
   'e2e/clocks',
   'e2e/cluster',

@@ -175,7 +175,7 @@ e2e('a backup whose agent dies fails, and partial ones delete nothing', async ()
   for (const words of ['status notes', 'doctor'])
     assert.match(
       (await cli(words)).out.replace(/\s+/g, ' '),
-      'starling restore s3://acme/prod notes',
+      'starling backups restore notes --force --backup',
     )
   assert.match(await (await agent().request('GET', '/readyz')).text(), 'backup-failing')
 })

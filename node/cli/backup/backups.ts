@@ -11,14 +11,22 @@ import type { ShownBackups } from '../../features/backup/scheduled/routes.ts'
 import { describeBackups } from '../../features/backup/words.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from '../command.ts'
 import { table } from '../text/table.ts'
-import { addWaiting, type WaitOptions, waitFor } from '../wait.ts'
+import { addWaiting, waitFor } from '../wait.ts'
 import { kindOf } from './contents.ts'
 import { recipientOf } from './key-file.ts'
-import { type BucketOptions, fail, listBucket, locationOf, openBackup } from './open-bucket.ts'
+import {
+  type BucketOptions,
+  fail,
+  listBucket,
+  locationOf,
+  type OpenBackup,
+  openBackup,
+} from './open-bucket.ts'
+import { type ReplaceOptions, replaceVolumes } from './replace/replace.ts'
 import { addBucketOptions } from './verbs.ts'
 import { verify } from './verify.ts'
 
-interface Options extends CommonOptions, BucketOptions, WaitOptions {
+interface Options extends CommonOptions, BucketOptions, Omit<ReplaceOptions, 'json'> {
   readonly cron?: string
   readonly timezone?: string
   readonly keep?: number
@@ -38,12 +46,13 @@ const examples = `
   starling backups now --wait                             one more backup
   starling backups cancel                                 end the running backup
   starling backups verify --key backup.key                download and unpack the newest one
+  starling backups restore db --key backup.key            replace the data of the job db
   starling backups ls                                     the backups in the bucket
   starling backups show s3://acme/prod --key backup.key   what the newest one contains
   starling backups extract s3://acme/prod db/0:data db.tar --key backup.key
   starling backups off                                    stop; the bucket stays as it is
 
-A command with an s3:// location reads AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+verify, restore and commands with an s3:// location read AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
 `
 
 const actions: { readonly [name: string]: Action } = {
@@ -55,6 +64,7 @@ const actions: { readonly [name: string]: Action } = {
   show: { usage: 'LOCATION', run: showContents },
   extract: { usage: 'LOCATION VOLUME FILE', run: extract },
   verify: { usage: '[LOCATION]', run: verifyBackup },
+  restore: { usage: 'JOB [LOCATION]', run: restoreJob },
   cancel: { usage: '', run: (_, options, client) => cancel(client(), options) },
 }
 
@@ -70,6 +80,8 @@ export function addBackups(program: Command): void {
       readNumber,
     )
     .option('--exclude <jobs>', 'leave out the volumes of these jobs, such as cache,hdfs/')
+    .option('-y, --yes', 'restore without confirmation')
+    .option('--force', 'with restore: delete the volumes of the job on nodes that are down')
     .addHelpText('after', examples)
   addWaiting(addBucketOptions(verb), 'wait until the backup has ended').action(
     (name: string, words: string[], options: Options, command: Command) => {
@@ -130,12 +142,31 @@ async function verifyBackup(
   options: Options,
   client: () => Client,
 ): Promise<void> {
+  await verify(await openAt(url, options, client), options.json === true)
+}
+
+async function restoreJob(
+  [job, url]: readonly string[],
+  options: Options,
+  client: () => Client,
+): Promise<void> {
+  if (job!.startsWith('s3://'))
+    throw new CommandFailure('name the job first: `starling backups restore JOB [LOCATION]`', [
+      '`starling restore LOCATION` restores a whole cluster',
+    ])
+  await replaceVolumes(client(), job!, await openAt(url, options, client), options)
+}
+
+/** The default location is that of the schedule. */
+async function openAt(
+  url: string | undefined,
+  options: Options,
+  client: () => Client,
+): Promise<OpenBackup> {
   const location = url ? { url } : (await client().get<ShownBackups>(path)).schedule
   if (location === null)
-    throw new CommandFailure(
-      'no backups are scheduled: write `starling backups verify s3://BUCKET/PREFIX`',
-    )
-  await verify(await openBackup(location.url, { ...location, ...options }), options.json === true)
+    throw new CommandFailure('no backups are scheduled: add the location, as s3://BUCKET/PREFIX')
+  return await openBackup(location.url, { ...location, ...options })
 }
 
 async function start(client: Client, options: Options): Promise<void> {

@@ -70,7 +70,7 @@ export async function openBackup(url: string, options: BucketOptions): Promise<O
         `--backup ${found.id} is the newest complete one`,
         `--backup ${partial.id} is newer, and lacks some data`,
         ...problems.map((problem) => `  ${printable(problem)}`),
-        'a restore overwrites nothing, so a second one adds only what the first lacks',
+        '`starling restore` overwrites nothing, so a second one adds only what the first lacks',
       ])
     process.stderr.write(`skipping ${partial.id}, which an outdated node took without a quorum\n`)
   }
@@ -124,14 +124,14 @@ export function fail(error: Error): never {
 }
 
 /** A blob that cannot be read is a refusal, so the rest of the backup is still restored. */
-export async function sendBlob(
+export async function sendBlob<T>(
   backup: OpenBackup,
   blob: Blob,
-  request: (content: Readable) => Promise<unknown>,
-): Promise<void> {
+  request: (content: Readable) => Promise<T>,
+): Promise<T> {
   const content = backup.read(blob)
   try {
-    await request(content)
+    return await request(content)
   } catch (error) {
     const cause = error instanceof Refusal ? null : content.errored
     throw cause === null || cause.name === 'AbortError'

@@ -81,7 +81,7 @@ async function awaitDatabases(client: Client, restored: readonly Restorable[]): 
     }
 }
 
-function findJob(client: Client, id: string): Promise<Job | undefined> {
+export function findJob(client: Client, id: string): Promise<Job | undefined> {
   return client.get<Job>(jobPath(id)).catch(ignoreRefusal)
 }
 

@@ -53,7 +53,10 @@ export class VolumeRestorer {
       const node = nodeFor(volume, { spec, saved, held, nodes, slots })
       return node ? { volume, node } : this.#lacks(volume, `needs a node named ${volume.node}`)
     })
-    for (const { volume, node } of places) await this.#import(volume, node)
+    for (const { volume, node } of places) {
+      await importVolume(this.#client, this.#backup, volume, node)
+      say(`volume ${nameOfVolume(volume)} restored on ${node.name}`)
+    }
     if (spec === undefined && places.length > 0)
       say(`${job} is not submitted: run its job file, and it finds its volumes`)
     this.#unplaced = spec
@@ -110,15 +113,21 @@ export class VolumeRestorer {
   async #volumesOf(job: string): Promise<Volume[]> {
     return (await this.#client.list<Volume>('/v1/volumes', { job })).filter(isCurrent)
   }
+}
 
-  async #import(volume: SavedVolume, node: Node): Promise<void> {
-    const { job, slot, name, size, isOfNode } = volume
-    const query = { node: node.id, job, slot, name, size, ofNode: isOfNode, tag: tagOf(volume) }
-    await sendBlob(this.#backup, volume.blob!, (archive) =>
-      this.#client.ask({ method: 'POST', path: '/v1/volumes', query, archive }),
-    )
-    say(`volume ${nameOfVolume(volume)} is on ${node.name}`)
-  }
+/** Returns the ID of the new volume. */
+export async function importVolume(
+  client: Client,
+  backup: OpenBackup,
+  volume: SavedVolume,
+  node: Node,
+): Promise<string> {
+  const { job, slot, name, size, isOfNode } = volume
+  const query = { node: node.id, job, slot, name, size, ofNode: isOfNode, tag: tagOf(volume) }
+  const { body } = await sendBlob(backup, volume.blob!, (archive) =>
+    client.ask({ method: 'POST', path: '/v1/volumes', query, archive }),
+  )
+  return (body as { id: string }).id
 }
 
 /** The ID of a restored volume begins with it, so a repeated restore recognizes its own volumes. */
@@ -152,7 +161,7 @@ function missingOf(
   const text = `volumes that are not from this backup: ${others.join(', ')}`
   if (missing.length > 0)
     throw new Refusal(`it has ${text}. Delete them, or choose their backup with --backup`, [])
-  say(`warning: ${job} keeps ${text}. To replace them, stop the job, delete them and restore again`)
+  say(`warning: ${job} keeps ${text}. \`starling backups restore ${job}\` replaces them`)
   return []
 }
 

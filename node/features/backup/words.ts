@@ -44,18 +44,9 @@ export function restoreAdvice(
   now: number,
 ): string | undefined {
   if (!backups?.schedule || !backups.restorable?.volumes.includes(id)) return undefined
-  const { url, endpoint, region, addressing } = backups.schedule
-  const options = Object.entries({
-    endpoint,
-    region,
-    addressing,
-    backup: backups.restorable.backup,
-    key: 'FILE',
-  })
-  const flags = options.flatMap(([name, value]) => (value ? `--${name} ${value}` : []))
   const age = compactDuration(Math.max(0, now - (backups.completeAt ?? now)))
   return (
-    `a backup from ${age} ago has the volume ${id}. To go back to it, stop ${job}, delete its volumes ` +
-    `and run \`starling restore ${url} ${job} ${flags.join(' ')}\``
+    `a backup from ${age} ago has the volume ${id}. To restore it, run ` +
+    `\`starling backups restore ${job} --force --backup ${backups.restorable.backup} --key FILE\``
   )
 }

@@ -1,14 +1,13 @@
 /** Creates a volume from an archive before its job exists, so that no instance starts with an empty one. */
 import { randomBytes } from 'node:crypto'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { limits } from '../../../protocol/base/limits.ts'
 import { check, integer, object, text } from '../../../protocol/base/schema.ts'
 import { jobIdSchema, shortName } from '../../../protocol/records/job/job-id.ts'
 import { type ImportedVolume, volumeIdOf } from '../../../protocol/records/volume.ts'
 import type { Backend } from '../../api/backend.ts'
-import { askNodes, forwardArchive } from '../../api/proxy.ts'
+import { forwardArchive } from '../../api/proxy.ts'
 import { anyText } from '../../api/shapes.ts'
-import { having, many } from '../../base/json/shapes.ts'
+import { awaitSteward } from '../../api/volumes.ts'
 import { archiveType, uploadIn } from '../../http/archive.ts'
 import { allRights } from '../../http/need.ts'
 import { flag, name, parameterProblem, wholeNumber } from '../../http/parameter.ts'
@@ -18,8 +17,6 @@ import { explain } from './routes.ts'
 import type { VolumeTransfers } from './transfers.ts'
 
 const sizeMax = 2 ** 30
-const spreadMs = 60_000
-const pollMs = 50
 
 const ownerSchema = object({
   job: jobIdSchema,
@@ -78,27 +75,4 @@ function requireUnused(backend: Backend, { job, slot, name }: ImportedVolume): v
   if (!isThere && view.job(job) === undefined) return
   const what = isThere ? `the volume ${job}/${slot}:${name}` : `the job ${job}`
   throw new RequestProblem('exists', `${what} exists already: use \`starling volume restore\``)
-}
-
-/** A steward that has the job before the volume's record would place the instance elsewhere. */
-async function awaitSteward(backend: Backend, job: string, id: string): Promise<void> {
-  const signal = AbortSignal.timeout(spreadMs)
-  const question = {
-    path: `/v1/volumes?job=${encodeURIComponent(job)}&limit=1000`,
-    schema: having({ items: many(having({ id: anyText })) }),
-    instead: '',
-  }
-  while (!signal.aborted) {
-    await sleep(pollMs)
-    const steward = backend.view().stewardOf(job) ?? backend.self
-    const known =
-      steward === backend.self
-        ? backend.view().volumes()
-        : (await askNodes(backend, [steward], question, signal)).answers[0]?.items
-    if (known?.some((each) => each.id === id)) return
-  }
-  throw new RequestProblem(
-    'timed-out',
-    `volume ${id} is stored, but the other nodes do not know it yet`,
-  )
 }

@@ -3,6 +3,7 @@ import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import type { VolumeView } from '../../../../protocol/contract/volume-view.ts'
 import type { VolumeSpec } from '../../../../protocol/records/job/volume.ts'
 import { nameOfVolume } from '../bucket/index-file.ts'
+import { isSetAside } from '../set-aside.ts'
 import { isNamedBy } from '../state/items.ts'
 
 export interface VolumePlan {
@@ -15,7 +16,9 @@ export interface VolumePlan {
 }
 
 export function planVolumes(view: ClusterView, exclude: readonly string[]): VolumePlan {
-  const all = view.volumes().filter(({ job }) => !exclude.some((given) => isNamedBy(given, job)))
+  const all = view
+    .volumes()
+    .filter(({ job }) => !isSetAside(job) && !exclude.some((given) => isNamedBy(given, job)))
   const current = all.filter(isCurrent)
   const groups = Map.groupBy(current, groupOf)
   const isReplicated = (volume: VolumeView): boolean =>

@@ -1,0 +1,155 @@
+/** Decides which volumes a restore replaces and where the new ones go. It changes nothing. */
+import type { JobSpec } from '../../../../protocol/records/job/job.ts'
+import { idProblem } from '../../../../protocol/records/job/job-id.ts'
+import type { Job } from '../../../api/jobs.ts'
+import type { Node } from '../../../api/nodes.ts'
+import type { Plan } from '../../../api/plan.ts'
+import type { Volume } from '../../../api/volumes.ts'
+import type { Client } from '../../../client/client.ts'
+import { CommandFailure } from '../../../client/failure.ts'
+import {
+  type Index,
+  nameOfVolume,
+  type SavedVolume,
+} from '../../../features/backup/bucket/index-file.ts'
+import { previousOwner, stagingOwner } from '../../../features/backup/set-aside.ts'
+import { findStopped } from '../../packages/installed.ts'
+import { isCurrent } from '../../volume-names.ts'
+
+export interface Replacement {
+  readonly job: string
+  readonly isSystem: boolean
+  /** The current volumes on nodes that are up. */
+  readonly kept: readonly Volume[]
+  /** The current volumes on nodes that are down. */
+  readonly lost: readonly Volume[]
+  readonly targets: readonly Target[]
+}
+
+export interface Target {
+  readonly volume: SavedVolume
+  readonly node: Node
+}
+
+export async function volumesOf(client: Client, job: string): Promise<Volume[]> {
+  const all = await client.list<Volume>('/v1/volumes', { job })
+  return all.filter(({ state }) => state !== 'deleted')
+}
+
+export async function planReplacement(
+  client: Client,
+  job: string,
+  index: Index,
+  isForced: boolean,
+): Promise<Replacement> {
+  const saved = index.volumes.filter((each) => each.job === job)
+  if (saved.length === 0)
+    throw new CommandFailure(`backup ${index.id} has no volume of ${job}`, [
+      `it has volumes of: ${[...new Set(index.volumes.map((each) => each.job))].join(', ') || 'no job'}`,
+    ])
+  const jobs = await client.list<Job>('/v1/jobs')
+  const spec = (jobs.find(({ id }) => id === job) ?? (await findStopped(client, job)))?.spec
+  const held = await volumesOf(client, job)
+  if (spec === undefined && held.length === 0)
+    refuse(job, ['the job does not exist: `starling restore` restores it with its volumes'])
+  const sharers = jobs.filter(
+    (each) => each.id !== job && each.spec.volumes?.some(({ sharedAs }) => sharedAs === job),
+  )
+  refuse(job, [
+    ...(idProblem(previousOwner(job, new Date())) ? [`its name is too long: ${inPlace}`] : []),
+    ...saved.flatMap((each) =>
+      each.blob ? [] : `the backup lacks ${nameOfVolume(each)}: choose another with --backup`,
+    ),
+    ...held.flatMap((each) => obstacleOf(each, isForced) ?? []),
+    ...sharers.map(({ id }) => `${id} shares its volumes: stop that job first`),
+  ])
+  const kept = held.filter(({ isNodeHere }) => isNodeHere)
+  const lost = held.filter(({ isNodeHere }) => !isNodeHere)
+  const stale = await volumesOf(client, stagingOwner(job))
+  const placed = [...kept, ...stale.filter(({ isNodeHere }) => isNodeHere)]
+  const targets = await chooseNodes(client, saved, placed, spec)
+  refuse(job, diskShortages(targets, stale))
+  return { job, isSystem: spec?.type === 'system', kept, lost, targets }
+}
+
+const inPlace = 'use `starling backups extract` and `starling volume restore`'
+
+function refuse(job: string, obstacles: readonly string[]): void {
+  if (obstacles.length > 0)
+    throw new CommandFailure(`cannot restore ${job}; nothing was changed`, obstacles)
+}
+
+function obstacleOf(volume: Volume, isForced: boolean): string | undefined {
+  const { id, node, state, isNodeHere } = volume
+  if (!isCurrent(volume))
+    return `volume ${id} on ${node} is an old copy: run \`starling volume delete ${id}\` first`
+  if (isNodeHere)
+    return state === 'moving' ? `volume ${id} is being moved: wait for that` : undefined
+  if (isForced) return undefined
+  return `volume ${id} is on ${node}, which is down: --force deletes it, and restores onto another node`
+}
+
+/** An instance stays on its node, if it has one. */
+async function chooseNodes(
+  client: Client,
+  saved: readonly SavedVolume[],
+  placed: readonly Volume[],
+  spec: JobSpec | undefined,
+): Promise<Target[]> {
+  const nodes = (await client.list<Node>('/v1/nodes')).filter(
+    ({ state }) => state === 'alive' || state === 'suspect',
+  )
+  const homes = new Map<number, string | undefined>()
+  for (const { slot, nodeId, isOfNode } of placed)
+    if (!isOfNode && !homes.has(slot)) homes.set(slot, nodeId)
+  const targets: Target[] = []
+  let spare: string[] | undefined
+  for (const volume of saved) {
+    const isPerNode = volume.isOfNode || spec?.type === 'system'
+    if (!isPerNode && !homes.has(volume.slot) && spec !== undefined) {
+      const count = new Set([...homes.keys(), ...saved.map(({ slot }) => slot)]).size
+      spare ??= await spareNodes(client, { ...spec, count }, [...homes.values()])
+      homes.set(volume.slot, spare.shift())
+    }
+    const node = nodes.find(({ id, name }) =>
+      isPerNode || !homes.has(volume.slot) ? name === volume.node : id === homes.get(volume.slot),
+    )
+    const wanted = isPerNode ? `a node named ${volume.node}` : 'a node on which its instance fits'
+    if (node === undefined) refuse(volume.job, [`${nameOfVolume(volume)} needs ${wanted}`])
+    else targets.push({ volume, node })
+  }
+  return targets
+}
+
+/** Plans a copy of the job, because the job itself is tied to the nodes of its volumes. */
+async function spareNodes(
+  client: Client,
+  { needs, after, firstStart, autoscale, services, ...spec }: JobSpec,
+  taken: readonly (string | undefined)[],
+): Promise<string[]> {
+  const { slots } = await client.post<Plan>('/v1/plan', {
+    ...spec,
+    id: `${spec.id}.restoring`,
+    volumes: spec.volumes?.map(({ sharedAs, ...volume }) => volume),
+    services: services?.map(({ routes, ...service }, i) => ({
+      ...service,
+      name: `restoring-${i}`,
+    })),
+  })
+  const spare = slots.flatMap(({ toId }) => toId ?? [])
+  for (const id of taken) if (id && spare.includes(id)) spare.splice(spare.indexOf(id), 1)
+  return spare
+}
+
+/** The previous volumes keep their reservations. On an overcommitted node the job would not start again. */
+function diskShortages(targets: readonly Target[], stale: readonly Volume[]): string[] {
+  const sizeOf = (all: readonly { size: number }[]): number =>
+    all.reduce((sum, { size }) => sum + size, 0)
+  return [...Map.groupBy(targets, ({ node }) => node)].flatMap(([node, own]) => {
+    const needed = sizeOf(own.map(({ volume }) => volume))
+    const released = sizeOf(stale.filter(({ nodeId }) => nodeId === node.id))
+    const free = Math.max(0, node.capacity.disk - node.committed.disk + released)
+    if (needed <= free) return []
+    return `${node.name} has ${free} MiB of unreserved disk, and needs ${needed}: delete unused volumes, or ${inPlace}`
+  })
+}

@@ -1,0 +1,15 @@
+/** The owners of volumes that a restore sets aside. No job can be submitted with such an id. */
+
+/** Owns the data of a backup until the job gets it. */
+export function stagingOwner(job: string): string {
+  return `${job}@restoring`
+}
+
+/** Owns the data that the job had before the restore. */
+export function previousOwner(job: string, at: Date): string {
+  return `${job}@before${at.toISOString().replace(/\D/g, '').slice(0, 14)}`
+}
+
+export function isSetAside(owner: string): boolean {
+  return /@(restoring|before\d{14})$/.test(owner)
+}

@@ -1,0 +1,166 @@
+/** `backups restore` replaces the data of a running job, and loses none if it fails or is interrupted. */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { program } from '../../scripts/cluster/checkout.ts'
+import { LocalCluster } from '../../scripts/cluster/cluster.ts'
+import { until, untilAnswer } from '../../scripts/cluster/wait.ts'
+import { run } from '../../scripts/testbed/client/command-line.ts'
+import { agree } from '../../scripts/testbed/client/shapes.ts'
+import { S3Server, whyNoS3Server } from '../../scripts/testbed/s3-server.ts'
+import { skipIf } from '../skip.ts'
+
+const e2e = skipIf(whyNoS3Server(), suite('e2e/backups-restore'))
+const boundMs = 120_000
+const s3 = new S3Server()
+const key = `--key ${join(s3.directory, 'backup.key')}`
+const restore = `backups restore db ${key} --yes`
+/** While this file exists, an instance does not stop. It then writes into the file. */
+const hold = join(s3.directory, 'hold')
+let cluster: LocalCluster
+let backup: string
+
+const agent = () => cluster.running[0]!
+const env = () => ({ STARLING_API: agent().api, TMPDIR: s3.directory, ...s3.env })
+const fileOf = ({ node, id }) => join(cluster.directory, node, 'volumes', id, 'data/rows')
+
+async function cli(words: string, expected = 0, input = ''): Promise<string> {
+  const { code, out, err } = await run(words, env(), input)
+  assert.is(code, expected, out + err)
+  return out + err
+}
+
+async function volumes(owner: string) {
+  const { items } = await agent().get(`/v1/volumes?job=${owner}`)
+  return items.filter(({ state }) => state !== 'deleted')
+}
+
+async function rows(owner: string): Promise<string[]> {
+  return (await volumes(owner)).map((each) => readFileSync(fileOf(each), 'utf8')).sort()
+}
+
+async function write(job: string, value: string): Promise<void> {
+  const all = await untilAnswer(
+    () => volumes(job),
+    (found) => found.length === 2 && found.every((each) => existsSync(fileOf(each))),
+    `${job} has its volumes`,
+    boundMs,
+  )
+  for (const [i, each] of all.entries()) writeFileSync(fileOf(each), `${value} ${i}`)
+}
+
+/** Signals the command while it waits for the instances to stop, and returns what it has printed. */
+async function interrupt(signal: NodeJS.Signals): Promise<string> {
+  writeFileSync(hold, '')
+  const child = spawn(program, restore.split(' '), { env: { PATH: process.env.PATH, ...env() } })
+  const ended = Promise.all([text(child.stderr), once(child, 'close')])
+  await until(
+    () => readFileSync(hold, 'utf8') !== '' || child.exitCode !== null,
+    'db stops',
+    boundMs,
+  )
+  child.kill(signal)
+  const [err] = await ended
+  rmSync(hold)
+  return err
+}
+
+e2e.before(async () => {
+  await s3.start()
+  cluster = await LocalCluster.start({ agents: 2 })
+  const onStop = `[ ! -e ${hold} ] || echo stopping | dd of=${hold} conv=nocreat,notrunc; while [ -e ${hold} ]; do sleep 0.1; done; exit`
+  const script = `trap '${onStop}' TERM; touch $VOLUME_DATA/rows ready; sleep 3600 & wait`
+  const checks = [
+    { type: 'command', command: ['test', '-e', 'ready'], for: 'readiness', interval: '1s' },
+  ]
+  const common = {
+    volumes: [{ name: 'data', size: 1 }],
+    update: { minHealthyTime: '100ms' },
+    tasks: [{ name: 'main', process: { command: ['sh', '-c', script] }, stopGrace: '5m', checks }],
+  }
+  for (const job of [
+    { id: 'db', count: 2 },
+    { id: 'everywhere', type: 'system' },
+  ]) {
+    await cli('run - --wait', 0, JSON.stringify({ ...common, ...job }))
+    await write(job.id, 'saved')
+  }
+  await until(() => agree(cluster.agents), 'both know the volumes', boundMs)
+  await cli(`backups set s3://acme/prod ${key} --cron @yearly --wait`)
+  backup = (await agent().get('/v1/backup-schedule')).last.id
+  for (const job of ['db', 'everywhere']) await write(job, 'later')
+})
+
+e2e.after(async () => {
+  await cluster?.stop()
+  await s3.stop()
+})
+
+e2e('nothing stops without consent, or if the last volume of the backup is corrupt', async () => {
+  const users = async () => (await volumes('db')).map(({ id, allocation }) => [id, allocation])
+  const before = await users()
+  assert.match(await cli(`backups restore db ${key}`, 1), /--yes.*restore +db\/1:data/s)
+  assert.match(await cli(`backups restore web ${key}`, 1), 'has no volume of web')
+  const { contents } = JSON.parse(await cli(`backups show s3://acme/prod ${key} --json`))
+  const last = contents
+    .filter(({ kind }) => kind === 'volume')
+    .findLastIndex(({ name }) => name.startsWith('db/'))
+  const part = join(s3.bucket, 'prod', backup, `volume-${last}.000000`)
+  const bytes = readFileSync(part)
+  writeFileSync(part, bytes.toReversed())
+  assert.match(await cli(restore, 1), /nothing was changed.*corrupt/s)
+  writeFileSync(part, bytes)
+  assert.equal([await users(), await rows('db')], [before, ['later 0', 'later 1']])
+})
+
+e2e('after SIGKILL the same command completes it, and keeps the previous data', async () => {
+  const err = await interrupt('SIGKILL')
+  assert.match(err, 'definition is saved in')
+  const { items } = JSON.parse(readFileSync(/saved in (\S+)/.exec(err)![1], 'utf8'))
+  assert.is(items[0].spec.count, 2)
+  const previous = /db@before\d+/.exec(await cli(restore))![0]
+  assert.equal(await rows('db'), ['saved 0', 'saved 1'])
+  assert.equal(await rows(previous), ['later 0', 'later 1'])
+  assert.equal(await rows('db@restoring'), [])
+})
+
+e2e('after Ctrl-C the job runs with its previous data', async () => {
+  await write('db', 'newest')
+  const before = (await volumes('db')).map(({ allocation }) => allocation)
+  assert.match(await interrupt('SIGINT'), /interrupted.*previous data, and was started again/s)
+  await untilAnswer(
+    () => volumes('db'),
+    (all) => all.some(({ allocation }) => allocation !== null && !before.includes(allocation)),
+    'db runs again',
+    boundMs,
+  )
+  assert.equal(await rows('db'), ['newest 0', 'newest 1'])
+})
+
+e2e('a system job is restored on each node, and backups omit what is set aside', async () => {
+  await cli(`backups restore everywhere ${key} --yes`)
+  assert.equal(await rows('everywhere'), ['saved 0', 'saved 1'])
+  await until(() => agree(cluster.agents), 'both know the volumes', boundMs)
+  await cli('backups now --wait')
+  assert.match(await cli(`backups verify ${key}`), '2 jobs, 4 volumes')
+})
+
+e2e('with --force an instance whose node is down is restored on another node', async () => {
+  const [{ node }] = await volumes('db')
+  await cluster.agents.find(({ name }) => name === node)!.killMachine()
+  await untilAnswer(
+    () => volumes('db'),
+    ([first]) => !first.isNodeHere,
+    'the node is down',
+    boundMs,
+  )
+  assert.match(await cli(restore, 1), `${node}, which is down: --force`)
+  await cli(`${restore} --force --backup ${backup}`)
+  assert.equal(await rows('db'), ['saved 0', 'saved 1'])
+})
+
+e2e.run()
