@@ -10,34 +10,60 @@ import type { Client } from '../../client/client.ts'
 import { ignoreStatus } from '../../client/failure.ts'
 import { ownFolder } from '../../compat/compose/stack.ts'
 import type { Variable } from '../../features/variables/routes.ts'
-import { jobPath } from '../names.ts'
+import { jobPath, pathOf } from '../names.ts'
 
 /** The version of each service. */
 export type Release = { readonly [job: string]: string }
 
+const releaseSchema = mapOf(unlimitedText)
 const releasesMax = 3
 
-function variableOf(stack: string): string {
-  return `${ownFolder({ name: stack })}/releases`
+function variablesOf(stack: string): { releases: string; rollback: string } {
+  const folder = ownFolder({ name: stack })
+  return { releases: `${folder}/releases`, rollback: `${folder}/rollback` }
 }
 
-/** The newest comes first. */
+async function readVariable(client: Client, name: string): Promise<string | null> {
+  const held = await client.get<Variable>(pathOf('variables', name)).catch(ignoreStatus(404))
+  return held?.value ?? null
+}
+
+/** The newest comes first. A release stays among them until a rollback to it has succeeded. */
 export async function readReleases(client: Client, stack: string): Promise<Release[]> {
-  const path = `/v1/variables/${encodeURIComponent(variableOf(stack))}`
-  const held = await client.get<Variable>(path).catch(ignoreStatus(404))
-  return readJson(held?.value ?? '', many(mapOf(unlimitedText))) ?? []
+  const names = variablesOf(stack)
+  const all =
+    readJson((await readVariable(client, names.releases)) ?? '', many(releaseSchema)) ?? []
+  const submitted = readJson((await readVariable(client, names.rollback)) ?? '', releaseSchema)
+  return submitted !== undefined && (await hasSucceeded(client, submitted)) ? all.slice(1) : all
 }
 
+async function hasSucceeded(client: Client, submitted: Release): Promise<boolean> {
+  for (const [id, version] of Object.entries(submitted)) {
+    const all = await client.list<Deployment>(`${jobPath(id)}/deployments`).catch(ignoreStatus(404))
+    // A system job has no deployments.
+    if (all?.length === 0) continue
+    if (all?.find((each) => each.version === version)?.state !== 'successful') return false
+  }
+  return true
+}
+
+/** `submitted` has the new versions of an unfinished rollback to the first release. */
 export async function writeReleases(
   client: Client,
   stack: string,
   releases: readonly Release[],
+  submitted?: Release,
 ): Promise<void> {
   const kept = releases.slice(0, releasesMax)
   while (JSON.stringify(kept).length > limits.variableLength) kept.pop()
-  if (JSON.stringify(kept) === JSON.stringify(await readReleases(client, stack))) return
-  const value = kept.length === 0 ? null : JSON.stringify(kept)
-  await client.post('/v1/variables', { [variableOf(stack)]: value })
+  const names = variablesOf(stack)
+  const changes = {
+    [names.releases]: kept.length === 0 ? null : JSON.stringify(kept),
+    [names.rollback]: submitted === undefined ? null : JSON.stringify(submitted),
+  }
+  for (const [name, value] of Object.entries(changes))
+    if (value === (await readVariable(client, name))) delete changes[name]
+  if (Object.keys(changes).length > 0) await client.post('/v1/variables', changes)
 }
 
 /** Has the last healthy version of each service, or the current one if none was healthy. */

@@ -17,6 +17,8 @@ export interface Rollback {
   /** One for each service. */
   readonly lines: readonly string[]
   readonly isComplete: boolean
+  /** The versions that are being deployed for it. */
+  readonly submitted: Release
 }
 
 export async function rollBackFolder(
@@ -32,9 +34,10 @@ export async function rollBackFolder(
     throw new CommandFailure(`${folder} has no earlier release`, [
       '`starling up` records one when it updates a stack, and `starling rollback JOB` rolls back a single job',
     ])
-  const { lines, isComplete } = await rollBackTo(client, stack, release, options)
+  const { lines, isComplete, submitted } = await rollBackTo(client, stack, release, options)
   if (!isComplete) throw new CommandFailure(`the rollback of ${folder} is incomplete`, lines)
-  await writeReleases(client, stack, older)
+  if (options.wait) await writeReleases(client, stack, older)
+  else await writeReleases(client, stack, [release, ...older], submitted)
   print(`${lines.join('\n')}\n`)
 }
 
@@ -47,7 +50,7 @@ export async function rollBackTo(
 ): Promise<Rollback> {
   const present = (await jobsOfStack(client, { name: stack })).filter((it) => it.type !== 'batch')
   const outcomes = new Map<string, string>()
-  const changed: string[] = []
+  const submitted: { [job: string]: string } = {}
   let isComplete = true
   const fail = (id: string, error: unknown): void => {
     if (!(error instanceof CommandFailure)) throw error
@@ -62,20 +65,34 @@ export async function rollBackTo(
   for (const [id, version] of Object.entries(release)) {
     const job = present.find((each) => each.id === id)
     try {
-      const written = await (job
-        ? client.post<Written>(`${jobPath(id)}/rollback`, { version })
-        : startAgain(client, id))
-      const isChanged = written.version !== job?.version
-      const outcome = job ? `rolled back to version ${version}` : 'started again as it ran last'
+      const written = await (job ? rollBackJob(client, job, version) : startAgain(client, id))
+      const isChanged = written.version !== job?.version || job.deployment?.state === 'running'
+      const verb = options.wait ? 'rolled' : 'rolling'
+      const outcome = job ? `${verb} back to version ${version}` : 'restarted with its last version'
       outcomes.set(id, isChanged ? outcome : 'unchanged')
-      if (isChanged) changed.push(id)
+      if (isChanged) submitted[id] = written.version!
     } catch (error) {
       fail(id, error)
     }
   }
   if (options.wait)
-    for (const id of changed) await waitForJob(client, id, options).catch((it) => fail(id, it))
-  return { lines: [...outcomes].map(([id, outcome]) => `${id}: ${outcome}`).sort(), isComplete }
+    for (const id of Object.keys(submitted))
+      await waitForJob(client, id, options).catch((it) => fail(id, it))
+  return {
+    lines: [...outcomes].map(([id, outcome]) => `${id}: ${outcome}`).sort(),
+    isComplete,
+    submitted,
+  }
+}
+
+async function rollBackJob(client: Client, job: Job, version: string): Promise<Written> {
+  const path = `${jobPath(job.id)}/rollback`
+  const written = await client.post<Written>(path, { version })
+  const runs = job.deployment?.runs
+  if (written.version !== job.version || runs === undefined) return written
+  // An earlier rollback to it failed. The same content is deployed again only after another version.
+  await client.post(path, { version: runs })
+  return await client.post<Written>(path, { version })
 }
 
 async function startAgain(client: Client, id: string): Promise<Written> {

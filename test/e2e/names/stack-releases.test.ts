@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import * as assert from 'uvu/assert'
 import { LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
+import { untilAnswer } from '../../../scripts/cluster/wait.ts'
 import { said, starling } from '../../../scripts/testbed/client/command-line.ts'
 import { suiteInsideEngine } from '../beds/engine.ts'
 
@@ -19,7 +20,9 @@ function fileOf(version: string, more = {}) {
     stop_grace_period: '1s',
     environment: { VERSION: version },
   }
-  const ready = version.startsWith('bad') ? 'echo no database' : 'touch /ready'
+  const ready = version.startsWith('bad')
+    ? 'echo no database'
+    : `! grep 'breaks ${version}' /run/secrets/password || exit 1; touch /ready`
   const web = {
     ...own,
     command: ['sh', '-c', `echo ${version} >/www/index.html; httpd -h /www; ${ready}; sleep 600`],
@@ -106,8 +109,21 @@ test('--atomic also undoes added and removed services', async () => {
   assert.equal(await versions(), ['shop/web v2', 'shop/worker v2'])
 })
 
-test('a further rollback goes one release further back', async () => {
-  await said(agent(), 'rollback shop/ --wait')
+test('a further rollback goes one release further back, and can be retried until it succeeds', async () => {
+  const deployment = async (job: string) => (await agent().get(`/v1/jobs/shop%2F${job}`)).deployment
+  const reaches = (job: string, wanted: string) =>
+    untilAnswer(
+      () => deployment(job),
+      ({ state }) => state === wanted,
+      `${job} is ${wanted}`,
+      120_000,
+    )
+  await said(agent(), 'secret set shop/password', 'breaks v1')
+  await said(agent(), 'rollback shop/')
+  await reaches('web', 'reverted')
+  await said(agent(), 'secret set shop/password', 'from the folder')
+  assert.match(await said(agent(), 'rollback shop/'), 'shop/web: rolling back')
+  for (const job of ['web', 'worker']) await reaches(job, 'successful')
   assert.equal(await versions(), ['shop/web v1', 'shop/worker v1'])
   assert.match((await starling(agent(), 'rollback shop/')).err, 'no earlier release')
 })
@@ -120,6 +136,30 @@ test('a lone unhealthy instance is reached by its name, and not from the ingress
   const script = `address=$(nslookup web | awk '/^Address/ { last = $2 } END { print last }')
 printf 'GET / HTTP/1.0\\r\\n\\r\\n' | nc "$address" 80\n`
   assert.match(await said(agent(), 'exec shop/worker -- sh', script), 'v1')
+})
+
+test('the role deploy cannot rename a service with a volume, and stops nothing', async () => {
+  const db = {
+    image: bed!.image,
+    restart: 'always',
+    command: 'sleep 600',
+    stop_grace_period: '1s',
+    volumes: ['data:/data'],
+  }
+  const file = (name: string) =>
+    JSON.stringify({ name: 'store', services: { [name]: db }, volumes: { data: {} } })
+  const token = (await said(agent(), 'token --role deploy --folder store')).trim()
+  const up = `up --detach --remove-orphans --token ${token} -f -`
+  const owners = async () =>
+    (await agent().get('/v1/volumes')).items.map(({ job, state }) => `${job} ${state}`)
+  await said(agent(), up, file('old'))
+  const { code, err } = await starling(agent(), up, file('new'))
+  assert.match(err, 'store/new would get the volume data of store/old, which needs the role submit')
+  const { items } = await agent().get('/v1/jobs?folder=store')
+  assert.equal(
+    [code, items.map(({ id }) => id), await owners()],
+    [1, ['store/old'], ['store/old in-use']],
+  )
 })
 
 test.run()
