@@ -30,6 +30,7 @@ import { tryOutlets } from './trials/outlets/trial.ts'
 import { tryPackage } from './trials/packages.ts'
 import { tryPeers } from './trials/peers/trial.ts'
 import { tryPods } from './trials/pods/trial.ts'
+import { tryProduction } from './trials/production/trial.ts'
 import { trySimulatedRebalance } from './trials/rebalance/simulated.ts'
 import { tryRebalance } from './trials/rebalance/trial.ts'
 import { tryResources } from './trials/resources/trial.ts'
@@ -44,6 +45,7 @@ const trials = {
   cassandra: () => tryPackage('cassandra'),
   hdfs: () => tryPackage('hdfs'),
   backups: tryBackups,
+  production: tryProduction,
   data: tryData,
   image: tryImage,
   signatures: trySignatures,
@@ -90,6 +92,9 @@ postgres: the same with a primary and its replica. At the end all machines stop,
 cassandra, hdfs: the same with these.
 backups: PostgreSQL, alone and with a replica, is backed up to S3 while it takes writes. Its cluster is destroyed, and a
   new one must have the rows. It needs scripts/testbed/install-rclone.sh.
+production: the commands of docs/guides/production.md run on three machines with the mesh and Docker. A bad release must
+  cost no request. Then all three are destroyed, and new ones must serve the same rows. It needs root, the packages that
+  the page installs, pebble, psql, curl, busybox and scripts/testbed/install-rclone.sh.
 data: HDFS, ZooKeeper, Cassandra, Spark, YARN and Flink run together beside a web service. They work while one machine
   dies and another is replaced, and after an upgrade. It needs root, curl, FUSE and 14 GB of memory.
 image: an image that one machine has built runs on five, none of which reaches a registry.

@@ -1,4 +1,4 @@
-/** A real S3 server on loopback: rclone, which checks signatures and stores each object as a file. */
+/** A real S3 server, by default on loopback: rclone, which checks signatures and stores each object as a file. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
@@ -21,10 +21,12 @@ export class S3Server {
   readonly directory = mkdtempSync(join(tmpdir(), 'starling-s3-'))
   /** The files of `s3://acme`. */
   readonly bucket = join(this.directory, 'buckets/acme')
+  readonly #host: string
   #port: number | undefined
   #child: ChildProcess | undefined
 
-  constructor() {
+  constructor(host = '127.0.0.1') {
+    this.#host = host
     mkdirSync(this.bucket, { recursive: true })
     process.once('exit', () => {
       this.#child?.kill('SIGKILL')
@@ -35,7 +37,7 @@ export class S3Server {
   /** What the AWS CLI would need. */
   get env(): { readonly [name: string]: string } {
     return {
-      AWS_ENDPOINT_URL: `http://127.0.0.1:${this.#port}`,
+      AWS_ENDPOINT_URL: `http://${this.#host}:${this.#port}`,
       AWS_ACCESS_KEY_ID: keyId,
       AWS_SECRET_ACCESS_KEY: secret,
     }
@@ -45,7 +47,7 @@ export class S3Server {
   async start(): Promise<void> {
     this.#port ??= (await freePorts(1))[0]
     const flags = [
-      `--addr=127.0.0.1:${this.#port}`,
+      `--addr=${this.#host}:${this.#port}`,
       `--auth-key=${keyId},${secret}`,
       // With 0, rclone's timer for each directory fires without a pause, and takes a whole core.
       '--dir-cache-time=10ms',
