@@ -231,7 +231,11 @@ export interface Routes {
     output: Schemas["Written"]
   }
   "POST /v1/volumes/{id}/give": {
-    input: { params: { id: string }; body: Schemas["VolumeGift"] }
+    input: {
+      params: { id: string }
+      query?: { perNode?: boolean }
+      body: Schemas["VolumeGift"]
+    }
     output: Schemas["Written"]
   }
   "POST /v1/volumes/{id}/recover": {

@@ -36,7 +36,7 @@ const help = `
   delete ID         deletes it with its data
 
 An id changes when the volume moves. Except for delete, the job can stand in its place: db, db/0 or db/0:data.
-What is in a volume that is in use may change while it is archived. A database has a command of its own for that.`
+An archive of a volume in use may be inconsistent. For a database, use \`starling backups\`.`
 
 export function addVolumes(program: Command): void {
   reading(program, 'volumes [jobs]', 'List persistent volumes').act(
@@ -52,7 +52,7 @@ export function addVolumes(program: Command): void {
     'Move, reassign, archive, restore, recover, accept or delete a volume',
   )
     .addArgument(new Argument('<action>').choices(Object.keys(actions)))
-    .argument('<id>', 'as `starling volumes` shows it, or JOB[/SLOT][:NAME]')
+    .argument('<id>', 'as `starling volumes` shows it, or JOB[/INDEX][:NAME]')
     .argument('[to]', 'the node, the job or the file')
     .option(
       '--force',
@@ -106,13 +106,13 @@ async function move(
   await client.post(`${pathOf('volumes', id)}/move`, { to })
   if (!options.wait)
     return print(
-      `${id} goes to ${to}, and gets another id there; \`starling volumes\` shows when it is there\n`,
+      `moving ${id} to ${to}, where it gets a new id; \`starling volumes\` shows the progress\n`,
     )
   const look = async () => {
     const all = await client.list<Volume>('/v1/volumes', { job })
     const volume = all.find((each) => each.id === id)
     if (volume?.moveFailure)
-      throw new CommandFailure(`${id} stays on ${volume.node}: ${volume.moveFailure}`)
+      throw new CommandFailure(`cannot move ${id} from ${volume.node}: ${volume.moveFailure}`)
     const next = volumesNamed(fullNameOf(moved), all).find((each) => each.nodeId !== moved.nodeId)
     if (volume === undefined && next === undefined)
       throw new CommandFailure(`${id} was deleted meanwhile`)
@@ -123,8 +123,8 @@ async function move(
     const advice = ['`starling volumes` shows where it is']
     return new CommandFailure(`${id} has not moved after ${passed}`, advice)
   })
-  print(`${fullNameOf(moved)} is on ${next!.node} now, as ${next!.id}\n`)
-  print(`an old copy stays on ${moved.node}: \`starling volume delete ${id}\` removes it\n`)
+  print(`${fullNameOf(moved)} moved to ${next!.node} as ${next!.id}\n`)
+  print(`old copy kept on ${moved.node}: \`starling volume delete ${id}\` removes it\n`)
   if (moved.state === 'in-use' && (await client.get<Job>(jobPath(job))).type === 'service')
     await waitForJob(client, job, { ...options, anyVersion: true })
 }
@@ -134,7 +134,7 @@ const movingMs = 24 * 3600_000
 
 async function give(client: Client, { id }: Volume, job: string): Promise<void> {
   await client.post(`${pathOf('volumes', id)}/give`, { job })
-  print(`${id} belongs to ${job} now\n`)
+  print(`${id} reassigned to ${job}\n`)
 }
 
 async function archive(
@@ -153,7 +153,7 @@ async function archive(
       yield* /\.t?gz$/.test(to) ? connect(answer, createGzip(), () => undefined) : answer
     } catch (error) {
       throw new CommandFailure(
-        `the archive of ${id} broke off (${(error as Error).message}): try again`,
+        `the archive of ${id} was interrupted (${(error as Error).message}): try again`,
       )
     }
   }
@@ -178,7 +178,7 @@ async function restore(
   } finally {
     archive.destroy()
   }
-  print(`${id} has what is in ${from}\n`)
+  print(`${fullNameOf(volume)} restored from ${from}\n`)
 }
 
 async function openFile(path: string): Promise<Readable> {
@@ -203,7 +203,7 @@ async function recover(
 ): Promise<void> {
   const { id, job, slot, copiedAt } = lost
   await client.post(`${pathOf('volumes', id)}/recover`)
-  print(`the instance of ${id} continues elsewhere from its newest snapshot\n`)
+  print(`recovering ${fullNameOf(lost)} from its newest snapshot\n`)
   if (copiedAt !== null)
     print(
       `the snapshot is intact and ${compactDuration(Date.now() - copiedAt)} old: later writes are lost\n`,
@@ -235,21 +235,19 @@ async function accept(
   const effect = `${id} will keep its old data, and its next snapshot will replace any newer one.\n`
   if (isRolledBack && !yes) await requireConsent(effect, 'Accept the old data?')
   await client.post(`${pathOf('volumes', id)}/accept`)
-  print(`${id} continues with its old data\n`)
+  print(`${id} accepted with its old data\n`)
 }
 
 async function waitForRecovery(client: Client, lost: Volume, options: WaitOptions): Promise<void> {
   const { id, job, slot } = lost
   const found = await client.get<Job>(jobPath(job)).catch(ignoreStatus(404))
   if (found === undefined || slot >= found.count)
-    return print(
-      `the instance does not run now: it gets the snapshot when ${job} starts it again\n`,
-    )
+    return print(`the instance is not running: the snapshot will be restored when ${job} starts\n`)
   const look = async () => {
     const all = await client.list<Volume>('/v1/volumes', { job })
     const next = volumesNamed(fullNameOf(lost), all).find((each) => each.id !== id)
     const text =
-      next === undefined ? 'its instance waits for a node' : `it is ${next.id} on ${next.node} now`
+      next === undefined ? 'waiting for a node' : `recovered on ${next.node} as ${next.id}`
     return { text: `${id}: ${text}`, isDone: next !== undefined, next }
   }
   const { next } = await waitFor(look, options.timeout ?? defaultTimeoutMs, (passed) => {
@@ -291,7 +289,7 @@ function showVolumes(volumes: readonly Volume[]): string {
     volume.copiedAt === null ? '-' : `${compactDuration(Date.now() - volume.copiedAt)} ago`,
   ])
   const notes = volumes.map((volume) => notesOn(volume, volumes))
-  const heads = ['VOLUME', 'SLOT', 'NAME', 'SIZE', 'NODE', 'STATE', 'COPIED']
+  const heads = ['VOLUME', 'INSTANCE', 'NAME', 'SIZE', 'NODE', 'STATE', 'SNAPSHOT']
   return table(heads, rows) + notes.join('')
 }
 
@@ -316,6 +314,6 @@ function lossText({ id, follows }: Volume, all: readonly Volume[]): string {
   const { volume, node, at, copiedAt } = follows!
   const began =
     copiedAt === null ? 'empty' : `with a snapshot that was ${compactDuration(at - copiedAt)} old`
-  const where = `the rest is in ${volume} on ${node}, until you delete that`
-  return `${id} began ${began}, since ${volume} was lost: ${where}\n`
+  const where = `later writes are in ${volume} on ${node} until you delete it`
+  return `${id} started ${began}, because ${volume} was lost: ${where}\n`
 }

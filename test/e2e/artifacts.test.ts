@@ -152,7 +152,7 @@ artifacts('a package takes no volume along that belongs to one with a longer nam
   await said(agent(0), `install ${file} --as db-prod`)
   await said(agent(0), 'uninstall db-prod --wait')
   assert.is(await said(agent(0), 'uninstall db --volumes --yes'), '')
-  assert.match(await said(agent(0), 'uninstall db-prod --volumes --yes'), /of db-prod.* is deleted/)
+  assert.match(await said(agent(0), 'uninstall db-prod --volumes --yes'), /of db-prod.* deleted/)
 })
 
 artifacts('a copy of a volume is kept, verified, and used although its node returns', async () => {
@@ -199,7 +199,7 @@ artifacts('a copy of a volume is kept, verified, and used although its node retu
   writeFileSync(gate, '')
   assert.ok(await recovered, 'the old instance does not end the wait')
   await says(other, 'events --type volume-left-behind', new RegExp(`left ${id} behind on ${node}`))
-  assert.match(await said(other, 'volumes slow'), `the rest is in ${id} on ${node}`)
+  assert.match(await said(other, 'volumes slow'), `later writes are in ${id} on ${node}`)
   assert.ok(existsSync(join(host.data, 'volumes', id)), 'the old volume is kept')
   await said(other, `volume delete ${id} --yes`)
   await until(async () => (await volumesAt(other)).length === 1, 'the old volume is removed')

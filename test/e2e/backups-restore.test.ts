@@ -72,7 +72,8 @@ async function interrupt(signal: NodeJS.Signals): Promise<string> {
 e2e.before(async () => {
   await s3.start()
   cluster = await LocalCluster.start({ agents: 2 })
-  const onStop = `[ ! -e ${hold} ] || echo stopping | dd of=${hold} conv=nocreat,notrunc; while [ -e ${hold} ]; do sleep 0.1; done; exit`
+  const onStop = `echo stopping | dd of=${hold} conv=nocreat,notrunc
+    while [ -e ${hold} ]; do sleep 0.1; done; exit`
   const script = `trap '${onStop}' TERM; touch $VOLUME_DATA/rows ready; sleep 3600 & wait`
   const checks = [
     { type: 'command', command: ['test', '-e', 'ready'], for: 'readiness', interval: '1s' },

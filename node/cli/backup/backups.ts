@@ -22,7 +22,7 @@ import {
   type OpenBackup,
   openBackup,
 } from './open-bucket.ts'
-import { type ReplaceOptions, replaceVolumes } from './replace/replace.ts'
+import { type ReplaceOptions, replaceVolumes } from './replace.ts'
 import { addBucketOptions } from './verbs.ts'
 import { verify } from './verify.ts'
 
@@ -134,7 +134,7 @@ function warnOfTemporaryCredentials(): void {
 async function cancel(client: Client, { json }: Options): Promise<void> {
   const { id } = await client.post<{ id: string }>('/v1/backups/cancel')
   if (json) printJson({ id })
-  else print(`the backup ${id} is cancelled\n`)
+  else print(`backup ${id} cancelled\n`)
 }
 
 async function verifyBackup(
@@ -175,7 +175,7 @@ async function start(client: Client, options: Options): Promise<void> {
   const { id } = await client.post<{ id: string }>('/v1/backups')
   if (options.wait) await awaitBackup(client, id, options)
   else if (options.json) printJson({ id })
-  else print(`the backup ${id} has started\n`)
+  else print(`backup ${id} started\n`)
 }
 
 /** Waits for that backup or a later one, since IDs begin with their time. */
@@ -253,5 +253,5 @@ async function extract([url, name, file]: readonly string[], options: Options): 
       saved.map(({ full }) => full),
     )
   await writeWholeFile(file === '-' ? '/dev/stdout' : file!, read(found[0]!.blob!)).catch(fail)
-  process.stderr.write(`${found[0]!.full} of ${index.id} is in ${file}\n`)
+  process.stderr.write(`${found[0]!.full} extracted from backup ${index.id} to ${file}\n`)
 }

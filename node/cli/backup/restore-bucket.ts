@@ -48,7 +48,9 @@ export async function restoreFromBucket(
     const spec = item.spec as JobSpec
     if (jobs.has(item.name)) await restorer.restore(item.name, byJob.get(item.name) ?? [], spec)
   })
-  print('the schedule of backups is not restored: `starling backups` shows that of this cluster\n')
+  print(
+    'the backup schedule and alert receivers are not restored: check `starling backups` and `starling alerts`\n',
+  )
 }
 
 function hasVolumes(item: Restorable): boolean {

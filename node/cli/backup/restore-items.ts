@@ -61,11 +61,11 @@ export async function restoreItems(
     )
   }
   print(`restored: ${counted(restored)}\n`)
-  if (kept.length > 0) print(`there already, and left as they are: ${counted(kept)}\n`)
+  if (kept.length > 0) print(`unchanged (already present): ${counted(kept)}\n`)
   const left = chosen.filter((each) => isLeftOut(each, choice)).map(({ name }) => name)
   if (left.length > 0)
-    print(`left out, because they would run again (--batches): ${printable(left.join(', '))}\n`)
-  if (refusals.length > 0) throw new CommandFailure('some of the backup was refused', refusals)
+    print(`skipped batch jobs (--batches runs them again): ${printable(left.join(', '))}\n`)
+  if (refusals.length > 0) throw new CommandFailure('the restore is incomplete', refusals)
 }
 
 /** A batch job, such as a migration, may use a service with volumes without naming it in `needs`. */

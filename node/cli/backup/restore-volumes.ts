@@ -58,7 +58,7 @@ export class VolumeRestorer {
       say(`volume ${nameOfVolume(volume)} restored on ${node.name}`)
     }
     if (spec === undefined && places.length > 0)
-      say(`${job} is not submitted: run its job file, and it finds its volumes`)
+      say(`${job} was not submitted: run its job file to use the restored volumes`)
     this.#unplaced = spec
   }
 
@@ -69,7 +69,7 @@ export class VolumeRestorer {
     if (spec?.type !== 'service') return
     for (const needed of spec.needs ?? [])
       if (!(await this.#client.get(jobPath(needed)).catch(() => undefined)))
-        return say(`warning: ${spec.id} needs ${needed}, which is not there`)
+        return say(`warning: ${spec.id} needs ${needed}, which does not exist`)
     say(`waiting for ${spec.id} to start`)
     const isWaiting = ({ state, slot, isOfNode, name }: Volume): boolean =>
       state === 'free' &&

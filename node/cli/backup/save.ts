@@ -27,15 +27,15 @@ export async function save(client: Client, path: string, { downloads = false }):
     writeWholeFile(path, bytes),
   ]).catch((error) => {
     bytes.destroy()
-    const reason = error.code === 'ENOENT' ? 'its directory is not there' : error.message
-    throw new CommandFailure(`the backup is not written to ${path}: ${reason}`)
+    const reason = error.code === 'ENOENT' ? 'no such directory' : error.message
+    throw new CommandFailure(`cannot write the backup to ${path}: ${reason}`)
   })
   if (backup.warning) process.stderr.write(`warning: ${printable(backup.warning)}\n`)
   if (lacking.length > 0)
     throw new CommandFailure(`the backup in ${path} lacks files that jobs need`, lacking)
   process.stderr.write(
-    `${counted([...backup.items, ...files])} saved in ${path}. It lacks the cluster's key file, which opens ` +
-      'its secrets, and the data in volumes: keep those, too.\n',
+    `${counted([...backup.items, ...files])} saved in ${path}. Back up volumes separately, and also the ` +
+      'cluster key, which decrypts the secrets.\n',
   )
 }
 

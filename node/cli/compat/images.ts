@@ -71,7 +71,7 @@ async function fromThisMachine(
   let facts = await lookAtLocalImage(name, engineHost())
   if (build && (facts === undefined || build.isAlways || work.rebuilds)) {
     if (work.isDryRun)
-      tell(`${name} would be built first, so this plan does not know what is in it`)
+      tell(`${name} would be built first, so this plan omits its ports and volumes`)
     else facts = await buildImage(name, build)
   }
   if (facts === undefined || (!build && (await canBePulled(name, engineHost())))) return facts
@@ -90,12 +90,12 @@ async function buildImage(name: string, build: Build): Promise<ImageFacts> {
   child.stdin.on('error', () => undefined).end(build.input)
   const [code] = await once(child, 'exit').catch(() => {
     throw new CommandFailure(
-      `${name} cannot be built without the program docker: install it, or name an image`,
+      `${name} cannot be built without the Docker CLI: install it, or name an image`,
     )
   })
   const facts = code === 0 ? await lookAtLocalImage(name, DOCKER_HOST) : undefined
   if (facts === undefined)
-    throw new CommandFailure(`the build of ${name} has failed, and nothing was changed`)
+    throw new CommandFailure(`the build of ${name} failed; nothing was changed`)
   return facts
 }
 

@@ -251,11 +251,9 @@ function warningsOfCluster(
   const { servicePath, servicePathReason, name } = cluster
   const lacksNames = jobs.length > 1 && servicePath === 'host-ports'
   return [
-    lacksNames
-      ? `On ${name} the services do not find each other by name: ${servicePathReason}.`
-      : [],
+    lacksNames ? `On ${name} service names do not resolve: ${servicePathReason}.` : [],
     !arePortsPrivate && jobs.some(({ hasInnerPorts }) => hasInnerPorts)
-      ? 'Ports that are not published are open at a free port of their node, for whoever reaches that node.'
+      ? 'Without the mesh, unpublished ports are also open on a dynamic port of their node.'
       : [],
   ].flat()
 }
@@ -271,7 +269,7 @@ function warningsOfHome(
       ? `The host paths are those of ${home.node}, which is not this machine.`
       : [],
     volumes.length > 0 && node !== home.node
-      ? `What is in ${volumes.join(', ')} stays on ${node}, and does not move to ${home.node}.`
+      ? `The data in ${volumes.join(', ')} stays on ${node}, and does not move to ${home.node}.`
       : [],
   ].flat()
 }

@@ -10,7 +10,7 @@ import type { Client } from '../../client/client.ts'
 import { ignoreStatus } from '../../client/failure.ts'
 import { ownFolder } from '../../compat/compose/stack.ts'
 import type { Variable } from '../../features/variables/routes.ts'
-import { jobPath, pathOf } from '../names.ts'
+import { jobPath } from '../names.ts'
 
 /** The version of each service. */
 export type Release = { readonly [job: string]: string }
@@ -24,7 +24,9 @@ function variablesOf(stack: string): { releases: string; rollback: string } {
 }
 
 async function readVariable(client: Client, name: string): Promise<string | null> {
-  const held = await client.get<Variable>(pathOf('variables', name)).catch(ignoreStatus(404))
+  const held = await client
+    .get<Variable>(`/v1/variables/${encodeURIComponent(name)}`)
+    .catch(ignoreStatus(404))
   return held?.value ?? null
 }
 

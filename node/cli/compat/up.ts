@@ -165,7 +165,7 @@ async function undo(
   before: Release,
   earlier: readonly Release[],
 ): Promise<readonly string[]> {
-  tell(`the release has failed, so ${name} is rolled back`)
+  tell(`release failed; rolling back ${name}`)
   const { lines, isComplete } = await rollBackTo(client, name, before, { wait: true })
   if (isComplete) await writeReleases(client, name, earlier)
   return lines
@@ -176,7 +176,7 @@ async function report(
   { project, present }: PreparedStack,
   plans: readonly Plan[],
 ): Promise<readonly string[]> {
-  const rollback = `\`starling rollback ${folderOfProject(project.name)}/\` takes all services back`
+  const rollback = `\`starling rollback ${folderOfProject(project.name)}/\` rolls back all services`
   return [
     ...outcomesOf(plans, present, await jobsOfStack(client, project)),
     'the rest of the stack keeps running: `starling up` changes it, and `starling down` stops it',
@@ -197,7 +197,7 @@ async function apply(
   // An orphan may hold a port that a service with a new name needs.
   for (const id of stack.orphans) {
     await client.delete(jobPath(id))
-    say(`${id} is stopped`)
+    say(`${id} stopped`)
   }
   await giveVolumes(client, stack.gifts, options.timeout)
   for (const [i, plan] of plans.entries()) {
@@ -215,7 +215,7 @@ async function apply(
     const isForced = options.forceRecreate && plan.effect !== 'create' && !isRepeated
     if (!(isForced || outdated.includes(plan.job)) || plan.replaces || isRepeated) continue
     await client.post(`${jobPath(plan.job)}/restart`)
-    say(`${plan.job} is restarted${isForced ? '' : ', since one of its secrets has changed'}`)
+    say(`${plan.job} restarted${isForced ? '' : ': a secret changed'}`)
   }
 }
 
@@ -230,7 +230,7 @@ function planOf(plans: readonly Plan[], { orphans, gifts, obstacles }: PreparedS
     (id) => `${id} would be stopped, because the file no longer has its service\n`,
   )
   const given = gifts.map(
-    ({ volume, job }) => `${job} gets the volume ${volume.name} of ${volume.job}\n`,
+    ({ volume, job }) => `${job} would get the volume ${volume.name} of ${volume.job}\n`,
   )
   const forbidden = obstacles.map((line) => `  ${line}\n`).join('')
   const refusal =
@@ -334,7 +334,9 @@ async function waitUntilBegun(
     }
   }
   const late = (passed: string) =>
-    new CommandFailure(`${id} has not begun after ${passed}`, [`\`starling why ${id}\` says more`])
+    new CommandFailure(`${id} has not started after ${passed}`, [
+      `\`starling why ${id}\` shows the reason`,
+    ])
   return (await waitFor(look, timeoutMs, late)).isRunning
 }
 

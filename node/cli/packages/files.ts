@@ -30,12 +30,12 @@ export async function requireFiles(
   const fetched = fetchAll(client, lists, asking.signal).then(() => true)
   const look = async () => {
     const isDone = await within(fetched, lookEveryMs, () => false)
-    const state = isDone ? 'its files are in the cluster' : await progressOf(client, lists.flat())
+    const state = isDone ? 'downloaded' : await progressOf(client, lists.flat())
     return { text: `${name}: ${state}`, isDone }
   }
   const late = (passed: string) =>
     new CommandFailure(
-      `the files of ${name} are not there after ${passed}, so nothing was changed: give it a longer --timeout`,
+      `the download of ${name} timed out after ${passed}, so nothing was changed: raise --timeout`,
     )
   await waitFor(look, timeoutMs, late, 'nothing was changed').finally(() => asking.abort())
 }
@@ -69,9 +69,9 @@ async function progressOf(client: Client, files: readonly ArtifactSpec[]): Promi
   const names = new Map(files.map(({ sha256, source }) => [sha256, source && fileNameOf(source)]))
   // An agent does not ask all nodes of a large cluster.
   const held = await client.get<Holdings>('/v1/artifacts').catch(ignoreRefusal)
-  if (held === undefined) return 'its files are on their way'
+  if (held === undefined) return 'downloading'
   const own = held.items.filter(({ sha256 }) => names.has(sha256))
   const there = own.filter(({ nodes }) => nodes.length > 0).length
   const coming = sentenceOn(own.map((each) => ({ ...each, name: names.get(each.sha256) })))
-  return `${there} of ${names.size} files are there${coming === undefined ? '' : `; ${coming}`}`
+  return `${there}/${names.size} files downloaded${coming === undefined ? '' : `; ${coming}`}`
 }

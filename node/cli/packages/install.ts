@@ -99,7 +99,7 @@ async function waitForAll(
 ): Promise<void> {
   const sets = Object.entries(replaced).map(([option, value]) => ` --set ${option}=${value}`)
   const state = options.upgrade
-    ? `${name} is upgraded in part: to go back, install what you had with --upgrade${sets.join('')}`
+    ? `${name} is partly upgraded: to roll back, install the previous package with --upgrade${sets.join('')}`
     : `${name} stays installed: --upgrade changes it, and \`starling uninstall ${name}\` removes it`
   for (const { id } of jobs)
     await waitForJob(client, String(id), options).catch((error: unknown) => {
@@ -115,21 +115,18 @@ async function waitForAll(
 function tellKept(name: string, kept: Values): void {
   const options = Object.entries(kept).map(([option, value]) => `${option}=${value}`)
   if (options.length > 0)
-    print(`${name} has the options that it had before: ${options.join(' ')}; --set changes them\n`)
+    print(`${name} keeps its previous options: ${options.join(' ')}; --set changes them\n`)
 }
 
 async function agreeToLose(dropped: readonly string[], { yes }: InstallOptions): Promise<void> {
   if (dropped.length === 0 || yes) return
   const names = dropped.join(', ')
-  await requireConsent(
-    `This version has no ${names} any more.\n`,
-    'Stop the jobs that it no longer has?',
-  )
+  await requireConsent(`This version removes these jobs: ${names}\n`, 'Stop them?')
 }
 
 async function stop(client: Client, job: string): Promise<void> {
   await client.delete(jobPath(job))
-  print(`${job} is stopped\n`)
+  print(`${job} stopped\n`)
 }
 
 function show({ jobs }: Pick<Rendered, 'jobs'>): void {

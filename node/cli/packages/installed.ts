@@ -31,7 +31,9 @@ export async function findStopped(
 }
 
 export function notInstalled(name: string): CommandFailure {
-  return new CommandFailure(`${name} is not installed; \`starling packages\` lists what is`)
+  return new CommandFailure(
+    `${name} is not installed; \`starling packages\` lists the installed packages`,
+  )
 }
 
 /** Says what is wrong with a package as a command says it. */

@@ -29,7 +29,7 @@ export function addPackages(program: Command): void {
       for (const { package: name, version } of new Map(
         others.map((each) => [each.package, each]),
       ).values())
-        rows.push([name, version, namesOf(name).join(', '), 'a package of your own'])
+        rows.push([name, version, namesOf(name).join(', '), 'custom package'])
       print(table(['PACKAGE', 'VERSION', 'INSTALLED AS', 'DESCRIPTION'], rows))
       print(showOptions(installed))
     },

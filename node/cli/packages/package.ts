@@ -115,8 +115,8 @@ async function begin(name: string): Promise<void> {
   const file = `${name}.yaml`
   const text = (await readFile(template, 'utf8')).replace(/\bNAME\b/g, name)
   await writeFile(file, text, { flag: 'wx' }).catch((error: Error & { code?: string }) => {
-    const why = error.code === 'EEXIST' ? 'is there already' : `cannot be written: ${error.message}`
+    const why = error.code === 'EEXIST' ? 'already exists' : `cannot be written: ${error.message}`
     throw new CommandFailure(`${file} ${why}`)
   })
-  print(`${file} is written. It works as it is: \`starling install ./${file}\`\n`)
+  print(`${file} created. Install it with \`starling install ./${file}\`\n`)
 }

@@ -38,7 +38,7 @@ async function uninstall(client: Client, name: string, options: UninstallOptions
   if (options.volumes && !options.yes) await agreeToDelete(await volumesOf(client, ids), earlier)
   for (const id of ids) {
     await client.delete(jobPath(id))
-    print(`${id} is stopped\n`)
+    print(`${id} stopped\n`)
   }
   for (const { id, spec } of all) if (ids.includes(spec.run?.job ?? '')) await deleteRun(client, id)
   if (options.wait || options.volumes) await waitUntilStopped(client, name, ids, options.timeout)
@@ -51,7 +51,7 @@ async function uninstall(client: Client, name: string, options: UninstallOptions
   await deleteAll(client, volumes)
   for (const secret of secrets) {
     await client.delete(secretPath(secret))
-    print(`the secret ${secret} is deleted\n`)
+    print(`secret ${secret} deleted\n`)
   }
 }
 
@@ -86,7 +86,7 @@ async function leftBefore(client: Client, name: string, jobs: readonly Job[]): P
     if (owner === name) own.push(...ofJob)
     else if (stopped === undefined && job.startsWith(`${name}-`))
       print(
-        `the volumes of ${job} stay, as they may not belong to ${name}: \`starling volumes\` lists them\n`,
+        `volumes of ${job} kept, because they may not belong to ${name}: \`starling volumes\` lists them\n`,
       )
   }
   return own
@@ -99,21 +99,19 @@ async function agreeToDelete(own: readonly Volume[], earlier: readonly Volume[])
     const lines = volumes.map(({ id, job, slot, node }) => `${id} of ${job}/${slot} on ${node}\n`)
     return lines.length === 0 ? '' : `${heading}:\n${lines.join('')}`
   }
-  const plan =
-    listed('These volumes are of its jobs', own) +
-    listed('These volumes are of jobs that have stopped before', earlier)
-  await requireConsent(plan, 'Delete them with all their data?')
+  const plan = listed('Volumes of its jobs', own) + listed('Volumes of stopped jobs', earlier)
+  await requireConsent(plan, 'Delete these volumes and all their data?')
 }
 
 function tellOf(name: string, left: readonly Volume[], secrets: readonly string[]): void {
-  const [where, what] = left.length === 1 ? ['a volume', 'it'] : [`${left.length} volumes`, 'them']
-  print(`its data stays, in ${where}; \`starling uninstall ${name} --volumes\` deletes ${what}\n`)
-  for (const secret of secrets) print(`the secret ${secret} stays, because the data may need it\n`)
+  const [where, what] = left.length === 1 ? ['1 volume', 'it'] : [`${left.length} volumes`, 'them']
+  print(`${where} kept; \`starling uninstall ${name} --volumes\` deletes ${what}\n`)
+  for (const secret of secrets) print(`secret ${secret} kept, because the data may need it\n`)
 }
 
 async function deleteAll(client: Client, volumes: readonly Volume[]): Promise<void> {
   for (const { id, job, slot, node } of volumes) {
     await client.delete(pathOf('volumes', id))
-    print(`the volume ${id} of ${job}/${slot} on ${node} is deleted\n`)
+    print(`volume ${id} of ${job}/${slot} on ${node} deleted\n`)
   }
 }

@@ -57,7 +57,8 @@ function fileOf(stack: Stack, kind: 'secrets' | 'configs', field: Field): GivenF
   if (declared.get('external')?.flag()) {
     const [form, verb] = kind === 'secrets' ? ['secret', 'secret set'] : ['var', 'vars set']
     const name = kind === 'secrets' ? externalSecret(stack, given) : toName(given)
-    if (kind === 'configs' || !stack.secrets?.has(name))
+    // `validate` asks no cluster. A secret that is set on its advice would hide the one in the stack's folder.
+    if (kind === 'configs' || stack.isByHand || stack.secrets?.has(name) === false)
       declared.remark(
         `The service waits until \`starling ${verb} ${name}\` has given this a value.`,
       )

@@ -134,7 +134,10 @@ async function prunes(bed: StackBed): Promise<void> {
   await bed.starling('up')
   assert.equal(await hasDebug(), true)
   bed.write({ 'compose.override.yaml': 'services: { debug: !reset null }\n' })
-  assert.match((await bed.run([program, 'up'])).err, /add --yes[\s\S]*my-shop\/debug is stopped/)
+  assert.match(
+    (await bed.run([program, 'up'])).err,
+    /add --yes[\s\S]*my-shop\/debug would be stopped/,
+  )
   await bed.starling('up --remove-orphans')
   assert.equal(await hasDebug(), false)
 }

@@ -12,7 +12,7 @@ import { Company, release, servers } from './company.ts'
 import { boundMs } from './machine.ts'
 import { blocksUnder } from './page.ts'
 
-/** The shop's page has its version, its database user, and each order with the version of the worker that shipped it. */
+/** The page has the version of web, the database user, and each order with the version of its worker. */
 const orders = 'shop: apple/v1 pear/v2 plum/v1'
 
 export async function tryProduction(): Promise<boolean> {

@@ -145,7 +145,7 @@ names(
     const file = fileOf({ gate: { ...gate, expose: [80] }, web })
     assert.match(
       await commands.said(agent!, 'up --timeout 60s --remove-orphans -f -', file),
-      /joined\/web is stopped/,
+      /joined\/web stopped/,
     )
     // The page is the one that was written into the volume before the service joined.
     assert.match(await said('joined/client', 'bridge', 'gate'), /^nogroup:/)

@@ -100,7 +100,7 @@ tour('a package is installed, its volume is copied, and uninstall removes both',
   )
   await said(agent(1), `install ${file}`)
   await says(agent(1), 'artifacts store', /snapshot of volume store\/0:data .* n1\b/)
-  assert.match(await said(agent(1), 'uninstall store --volumes --yes'), /of store.* is deleted/)
+  assert.match(await said(agent(1), 'uninstall store --volumes --yes'), /of store.* deleted/)
   assert.is((await agent(1).request('GET', '/v1/jobs/store')).status, 404)
 })
 

@@ -34,8 +34,8 @@ async function refuses(words: string, message: RegExp): Promise<void> {
 }
 
 packages('a new package is installed as it is, and upgraded', async () => {
-  assert.match((await say('package new mine')).out, /^mine.yaml is written/)
-  await refuses('package new mine', /mine.yaml is there already/)
+  assert.match((await say('package new mine')).out, /^mine.yaml created/)
+  await refuses('package new mine', /mine.yaml already exists/)
   await refuses('install mine', /no package mine comes .* for the one here write \.\/mine\.yaml/)
   const installed = await say('install ./mine.yaml --no-wait --set greeting=hi')
   assert.is(installed.code, 0, installed.err)
@@ -78,7 +78,7 @@ packages('data of jobs that have stopped before is deleted only if somebody agre
   const left = new RegExp(`cannot ask.*--yes to continue\n.*before:\n.*${volume}`)
   await refuses('uninstall db --volumes', left)
   const { code, out } = await say('uninstall db --volumes --yes')
-  assert.equal([code, out], [0, `the volume ${volume} is deleted\n`])
+  assert.equal([code, out], [0, `volume ${volume} deleted\n`])
 })
 
 packages('its options are shown, also to programs', async () => {

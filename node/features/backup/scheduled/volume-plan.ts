@@ -3,8 +3,8 @@ import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import type { VolumeView } from '../../../../protocol/contract/volume-view.ts'
 import type { VolumeSpec } from '../../../../protocol/records/job/volume.ts'
 import { nameOfVolume } from '../bucket/index-file.ts'
-import { isSetAside } from '../set-aside.ts'
 import { isNamedBy } from '../state/items.ts'
+import { isSetAside } from '../state/set-aside.ts'
 
 export interface VolumePlan {
   /** Each of these is saved. */

@@ -9,7 +9,7 @@ options:
       default: 3,
       min: 1,
       max: 9,
-      description: "how many, each on a node of its own",
+      description: "number of brokers, at most one per node. Do not lower it",
     }
   heap: { type: integer, default: 512, min: 512, description: MiB of Java heap for each }
   disk: { type: integer, default: 10240, min: 1024, description: MiB of each volume }
@@ -560,5 +560,5 @@ jobs:
         checks: [{ type: tcp, port: broker, interval: 2s, grace: 5m }]
         stopGrace: 60s
 ready: |
-  Kafka is ready. Clients begin with {package.base}:9092 in tasks, and elsewhere with the instances that
-  `starling services {package.name}` shows.
+  Kafka is ready. The bootstrap server is {package.base}:9092, and `starling services {package.name}` lists the brokers.
+  With the mesh on, only nodes and tasks can reach them.

@@ -1,9 +1,9 @@
 package: postgres
 version: 18.6-10
-description: PostgreSQL, with replicas that take over if you want them
+description: PostgreSQL, with optional replicas and automatic failover
 licence: PostgreSQL
 options:
-  memory: { type: integer, default: 512, min: 128, description: MiB for the server }
+  memory: { type: integer, default: 512, min: 128, description: memory in MiB }
   disk: { type: integer, default: 10240, min: 256, description: MiB of the volume }
   replicas:
     {
@@ -11,7 +11,7 @@ options:
       default: 0,
       min: 0,
       max: 2,
-      description: "copies on other nodes, of which one takes over. With one or two there are three instances, as they vote",
+      description: "standby servers for automatic failover. One or two need three nodes for a quorum",
       fixed: "for more replicas, uninstall it and install it with the new number, which keeps its data. For fewer, load its `dump` into a new installation",
     }
   connections:
@@ -511,5 +511,5 @@ jobs:
         stopSignal: SIGINT
         stopGrace: 60s
 ready: |
-  PostgreSQL is ready. Tasks reach it at {package.base}:5432 as the user postgres, and `starling services` shows where else
-  it is. Its password is the secret {package.name}-password, which `starling exec {package.name} -- printenv PASSWORD` shows.
+  PostgreSQL is ready. Tasks reach it at {package.base}:5432 as the user postgres, and `starling services` lists its
+  addresses. The password is the secret {package.name}-password, which `starling exec {package.name} -- printenv PASSWORD` shows.

@@ -1,6 +1,6 @@
 package: redis
 version: 8.8.0-1
-description: A store of keys and values in memory, which writes all changes to its volume
+description: An in-memory key-value store, with persistence in a volume
 licence: AGPL-3.0, or RSALv2, or SSPLv1
 options:
   memory: { type: integer, default: 256, min: 16, description: MiB for the data }

@@ -1,6 +1,6 @@
 package: cassandra
 version: 5.0.9-3
-description: Apache Cassandra, a database whose nodes are all equal
+description: Apache Cassandra, a distributed wide-column database
 licence: Apache-2.0
 options:
   nodes:
@@ -9,7 +9,7 @@ options:
       default: 3,
       min: 1,
       max: 1000,
-      description: "how many, each on a machine of its own",
+      description: "number of instances, at most one per node",
     }
   heap: { type: integer, default: 1024, min: 512, description: MiB of Java heap for each }
   disk: { type: integer, default: 10240, min: 1024, description: MiB of each volume }
@@ -17,10 +17,10 @@ options:
     {
       type: text,
       default: 0 3 * * 0,
-      description: "when copies are compared, as for cron and in UTC",
+      description: "cron schedule of repairs, in UTC",
     }
   backup:
-    { type: text, default: 0 2 * * *, description: "when a backup is made, as for cron and in UTC" }
+    { type: text, default: 0 2 * * *, description: "cron schedule of backups, in UTC" }
   backupDays:
     {
       type: integer,

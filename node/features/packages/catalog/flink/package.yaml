@@ -1,10 +1,10 @@
 package: flink
 version: 2.3.0-1
-description: Apache Flink for SQL and Java, a job manager with as many task managers as you like
+description: Apache Flink for SQL and Java, with a JobManager and TaskManagers
 licence: Apache-2.0
 options:
-  workers: { type: integer, default: 3, min: 1, max: 1000, description: how many task managers }
-  slots: { type: integer, default: 1, min: 1, max: 256, description: task slots of each }
+  workers: { type: integer, default: 3, min: 1, max: 1000, description: number of TaskManagers }
+  slots: { type: integer, default: 1, min: 1, max: 256, description: task slots per TaskManager }
   memory: { type: integer, default: 1728, min: 1280, description: MiB of each task manager }
   manager: { type: integer, default: 1024, min: 768, description: MiB of the job manager }
   client:
@@ -19,7 +19,7 @@ options:
       type: integer,
       default: 60,
       min: 1,
-      description: seconds between two checkpoints of a job that does not say,
+      description: default checkpoint interval in seconds,
     }
   hdfs:
     {

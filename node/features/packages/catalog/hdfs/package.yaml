@@ -1,11 +1,11 @@
 package: hdfs
 version: 3.5.0-3
-description: Apache HDFS, a file system over the disks of all nodes. Two name nodes stand by for the active one
+description: Apache HDFS, with a DataNode on each node, and one active and two standby NameNodes
 licence: Apache-2.0
 options:
   disk: { type: integer, default: 10240, min: 256, description: MiB for files on each node }
   copies:
-    { type: integer, default: 3, min: 1, max: 16, description: on so many nodes each block is }
+    { type: integer, default: 3, min: 1, max: 16, description: replication factor }
   heap: { type: integer, default: 512, min: 128, description: MiB of Java heap for each name node }
   index:
     {

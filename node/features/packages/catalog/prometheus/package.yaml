@@ -1,17 +1,17 @@
 package: prometheus
 version: 2.34.0-4
-description: Prometheus with the figures of all agents, a page that shows them, and alert rules
+description: Prometheus with the metrics of all agents, a dashboard and alert rules
 licence: Apache-2.0
 options:
-  days: { type: integer, default: 15, min: 1, max: 3650, description: how long figures are kept }
+  days: { type: integer, default: 15, min: 1, max: 3650, description: retention time of metrics }
   disk: { type: integer, default: 2048, min: 256, description: MiB of the volume }
-  memory: { type: integer, default: 512, min: 128, description: MiB for the server }
+  memory: { type: integer, default: 512, min: 128, description: memory in MiB }
   alertmanager:
     {
       type: text,
       default: "",
       pattern: "([A-Za-z0-9.-]+:[0-9]+)?",
-      description: "HOST:PORT of an Alertmanager that sends the alerts on",
+      description: "HOST:PORT of an Alertmanager that receives the alerts",
     }
 values:
   alerts: { file: alerts.yaml }

@@ -1,10 +1,10 @@
 package: spark
 version: 4.3.0-3
-description: Apache Spark, a master with as many workers as you like, and the history of applications
+description: Apache Spark, with a master, workers and a history server
 licence: Apache-2.0
 options:
-  workers: { type: integer, default: 3, min: 1, max: 1000, description: how many }
-  cores: { type: integer, default: 1, min: 1, max: 256, description: of each worker }
+  workers: { type: integer, default: 3, min: 1, max: 1000, description: number of workers }
+  cores: { type: integer, default: 1, min: 1, max: 256, description: cores per worker }
   memory:
     {
       type: integer,
@@ -13,8 +13,8 @@ options:
       description: MiB that each worker gives to applications,
     }
   driver:
-    { type: integer, default: 1024, min: 512, description: MiB for the applications' own programs }
-  disk: { type: integer, default: 2048, min: 256, description: MiB of the volume for their history }
+    { type: integer, default: 1024, min: 512, description: MiB for drivers }
+  disk: { type: integer, default: 2048, min: 256, description: MiB of the history volume }
   hdfs:
     {
       type: text,

@@ -1,11 +1,11 @@
 package: yarn
 version: 3.5.0-1
-description: Apache YARN with MapReduce, a resource manager and as many node managers as you like. It needs the package hdfs
+description: Apache YARN with MapReduce, a ResourceManager and NodeManagers. It needs the package hdfs
 licence: Apache-2.0
 options:
-  nodes: { type: integer, default: 3, min: 1, max: 1000, description: how many node managers }
-  cores: { type: integer, default: 2, min: 1, max: 256, description: that each of them offers }
-  memory: { type: integer, default: 2048, min: 512, description: MiB that each of them offers }
+  nodes: { type: integer, default: 3, min: 1, max: 1000, description: number of NodeManagers }
+  cores: { type: integer, default: 2, min: 1, max: 256, description: cores per NodeManager }
+  memory: { type: integer, default: 2048, min: 512, description: MiB per NodeManager }
   container: { type: integer, default: 1024, min: 512, description: MiB for each task of MapReduce }
   heap: { type: integer, default: 512, min: 128, description: MiB of heap for the resource manager }
   hdfs: { type: text, default: hdfs, description: the name of the hdfs in the same folder }

@@ -1,6 +1,6 @@
 package: zookeeper
 version: 3.9.6-1
-description: Apache ZooKeeper, a small tree of data on which its servers agree, for locks and elections
+description: Apache ZooKeeper, a coordination service for locks and leader election
 licence: Apache-2.0
 options:
   # With more than five, servers that an upgrade adds to three would be a majority without any data.
@@ -9,7 +9,7 @@ options:
     default: 3
     min: 3
     max: 5
-    description: how many; it cannot be changed later
+    description: number of servers; it cannot be changed later
     fixed: install another one with --as NAME, and copy the data there
   heap: { type: integer, default: 512, min: 64, description: MiB of Java heap for each }
   disk: { type: integer, default: 2048, min: 512, description: MiB of each volume }

@@ -2,12 +2,12 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { Client } from '../../../client/client.ts'
-import type { JobItem, Restorable } from '../../../features/backup/state/items.ts'
-import type { Backup } from '../../../features/backup/state/routes.ts'
-import { findStopped } from '../../packages/installed.ts'
-import { findJob } from '../restore-items.ts'
-import { startable } from '../startable.ts'
+import type { Client } from '../../client/client.ts'
+import type { JobItem, Restorable } from '../../features/backup/state/items.ts'
+import type { Backup } from '../../features/backup/state/routes.ts'
+import { findStopped } from '../packages/installed.ts'
+import { findJob } from './restore-items.ts'
+import { startable } from './startable.ts'
 
 export interface Definition {
   readonly item: Restorable

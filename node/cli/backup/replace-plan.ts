@@ -1,20 +1,20 @@
 /** Decides which volumes a restore replaces and where the new ones go. It changes nothing. */
-import type { JobSpec } from '../../../../protocol/records/job/job.ts'
-import { idProblem } from '../../../../protocol/records/job/job-id.ts'
-import type { Job } from '../../../api/jobs.ts'
-import type { Node } from '../../../api/nodes.ts'
-import type { Plan } from '../../../api/plan.ts'
-import type { Volume } from '../../../api/volumes.ts'
-import type { Client } from '../../../client/client.ts'
-import { CommandFailure } from '../../../client/failure.ts'
+import type { JobSpec } from '../../../protocol/records/job/job.ts'
+import { idProblem } from '../../../protocol/records/job/job-id.ts'
+import type { Job } from '../../api/jobs.ts'
+import type { Node } from '../../api/nodes.ts'
+import type { Plan } from '../../api/plan.ts'
+import type { Volume } from '../../api/volumes.ts'
+import type { Client } from '../../client/client.ts'
+import { CommandFailure } from '../../client/failure.ts'
 import {
   type Index,
   nameOfVolume,
   type SavedVolume,
-} from '../../../features/backup/bucket/index-file.ts'
-import { previousOwner, stagingOwner } from '../../../features/backup/set-aside.ts'
-import { findStopped } from '../../packages/installed.ts'
-import { isCurrent } from '../../volume-names.ts'
+} from '../../features/backup/bucket/index-file.ts'
+import { previousOwner, stagingOwner } from '../../features/backup/state/set-aside.ts'
+import { findStopped } from '../packages/installed.ts'
+import { isCurrent } from '../volume-names.ts'
 
 export interface Replacement {
   readonly job: string

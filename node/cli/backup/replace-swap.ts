@@ -1,11 +1,11 @@
 /** Stops a job, gives it the staged volumes, and starts it. This only reassigns volumes, so it can be undone. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Volume } from '../../../api/volumes.ts'
-import type { Client } from '../../../client/client.ts'
-import { CommandFailure, ignoreStatus } from '../../../client/failure.ts'
-import type { Restorable } from '../../../features/backup/state/items.ts'
-import { jobPath, pathOf } from '../../names.ts'
-import { type Replacement, volumesOf } from './plan.ts'
+import type { Volume } from '../../api/volumes.ts'
+import type { Client } from '../../client/client.ts'
+import { CommandFailure, ignoreStatus } from '../../client/failure.ts'
+import type { Restorable } from '../../features/backup/state/items.ts'
+import { jobPath, pathOf } from '../names.ts'
+import { type Replacement, volumesOf } from './replace-plan.ts'
 
 export interface Swap extends Replacement {
   readonly staged: readonly Volume[]
