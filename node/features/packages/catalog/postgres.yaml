@@ -1,5 +1,5 @@
 package: postgres
-version: 18.6-10
+version: 18.6-11
 description: PostgreSQL, with optional replicas and automatic failover
 licence: PostgreSQL
 options:
@@ -339,6 +339,8 @@ jobs:
                 use_pg_rewind: true
                 # Patroni reaches its own server by a socket that only the user of the task can open.
                 use_unix_socket: true
+                # Otherwise a new replica waits for a checkpoint that is spread over minutes.
+                basebackup: { checkpoint: fast }
                 remove_data_directory_on_rewind_failure: true
                 remove_data_directory_on_diverged_timelines: true
                 pg_hba: [local all all trust, host all all all scram-sha-256, host replication all all scram-sha-256]
@@ -513,3 +515,4 @@ jobs:
 ready: |
   PostgreSQL is ready. Tasks reach it at {package.base}:5432 as the user postgres, and `starling services` lists its
   addresses. The password is the secret {package.name}-password, which `starling exec {package.name} -- printenv PASSWORD` shows.
+  With the option database, applications use the user of that name and the secret {package.name}-app-password.
