@@ -49,6 +49,7 @@ export async function planReplacement(
     ])
   const jobs = await client.list<Job>('/v1/jobs')
   const spec = (jobs.find(({ id }) => id === job) ?? (await findStopped(client, job)))?.spec
+  const isSystem = spec?.type === 'system'
   const held = await volumesOf(client, job)
   if (spec === undefined && held.length === 0)
     refuse(job, ['the job does not exist: `starling restore` restores it with its volumes'])
@@ -60,7 +61,7 @@ export async function planReplacement(
     ...saved.flatMap((each) =>
       each.blob ? [] : `the backup lacks ${nameOfVolume(each)}: choose another with --backup`,
     ),
-    ...held.flatMap((each) => obstacleOf(each, isForced) ?? []),
+    ...held.flatMap((each) => obstacleOf(each, isSystem, isForced) ?? []),
     ...sharers.map(({ id }) => `${id} shares its volumes: stop that job first`),
   ])
   const kept = held.filter(({ isNodeHere }) => isNodeHere)
@@ -69,7 +70,7 @@ export async function planReplacement(
   const placed = [...kept, ...stale.filter(({ isNodeHere }) => isNodeHere)]
   const targets = await chooseNodes(client, saved, placed, spec)
   refuse(job, diskShortages(targets, stale))
-  return { job, isSystem: spec?.type === 'system', kept, lost, targets }
+  return { job, isSystem, kept, lost, targets }
 }
 
 const inPlace = 'use `starling backups extract` and `starling volume restore`'
@@ -79,9 +80,10 @@ function refuse(job: string, obstacles: readonly string[]): void {
     throw new CommandFailure(`cannot restore ${job}; nothing was changed`, obstacles)
 }
 
-function obstacleOf(volume: Volume, isForced: boolean): string | undefined {
+function obstacleOf(volume: Volume, isSystem: boolean, isForced: boolean): string | undefined {
   const { id, node, state, isNodeHere } = volume
-  if (!isCurrent(volume))
+  // While a system job is stopped, its volumes look like several copies of instance 0.
+  if (!isCurrent(volume) && !isSystem)
     return `volume ${id} on ${node} is an old copy: run \`starling volume delete ${id}\` first`
   if (isNodeHere)
     return state === 'moving' ? `volume ${id} is being moved: wait for that` : undefined

@@ -60,7 +60,7 @@ async function stop(client: Client, swap: Swap, signal: AbortSignal): Promise<vo
   const endsAt = performance.now() + swap.timeoutMs
   while (true) {
     const held = await requireSameVolumes(client, swap)
-    const busy = held.find(({ state, isNodeHere }) => isNodeHere && state !== 'free')
+    const busy = held.find(({ allocation, isNodeHere }) => isNodeHere && allocation !== null)
     signal.throwIfAborted()
     if (busy === undefined) return
     if (performance.now() > endsAt) throw new CommandFailure(`volume ${busy.id} is still in use`)
