@@ -91,9 +91,10 @@ export async function up(client: Client, options: UpOptions, services: readonly 
   else if (beginsRelease(stack, plans, before, earlier))
     await writeReleases(client, name, [before, ...earlier])
   try {
-    await apply(client, stack, plans, options)
+    const awaited = await apply(client, stack, plans, options)
     if (!options.wait) return
-    for (const plan of plans) await waitForService(client, plan, stack, options)
+    for (const plan of plans)
+      if (!awaited.has(plan.job)) await waitForService(client, plan, stack, options)
   } catch (error) {
     if (!(error instanceof CommandFailure) || isUnavailable(error)) {
       if (options.atomic)
@@ -184,12 +185,14 @@ async function report(
   ]
 }
 
+/** Returns the batch jobs that it has seen complete. */
 async function apply(
   client: Client,
   stack: PreparedStack,
   plans: readonly Plan[],
   options: UpOptions,
-) {
+): Promise<Set<string>> {
+  const awaited = new Set<string>()
   const say = (line: string) => options.json || print(`${line}\n`)
   await sendCopies(client, stack.jobs, stack.copies)
   await settleIn(client, stack)
@@ -204,8 +207,11 @@ async function apply(
     const given = stack.jobs[i]!
     // A new job waits by itself. A new version does not, and would run before the migration that it comes after.
     if (plan.effect === 'change' && options.wait)
-      for (const id of awaitedBy(given.job as Partial<JobSpec>))
-        await waitAndExplain(client, id, options)
+      for (const id of awaitedBy(given.job as Partial<JobSpec>)) {
+        if (!awaited.has(id)) await waitAndExplain(client, id, options)
+        if (plans.slice(0, i).some(({ job, type }) => job === id && type === 'batch'))
+          awaited.add(id)
+      }
     // A batch that is changed back would count as done otherwise.
     const isDue =
       plan.effect === 'change' ||
@@ -217,6 +223,7 @@ async function apply(
     await client.post(`${jobPath(plan.job)}/restart`)
     say(`${plan.job} restarted${isForced ? '' : ': a secret changed'}`)
   }
+  return awaited
 }
 
 /** The same batch is new work only after a stop. */
