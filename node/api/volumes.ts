@@ -147,7 +147,12 @@ const spreadMs = 60_000
 const pollMs = 50
 
 /** A steward that has the job before the volume's record would place the instance elsewhere. */
-export async function awaitSteward(backend: Backend, job: string, id: string): Promise<void> {
+export async function awaitSteward(
+  backend: Backend,
+  job: string,
+  id: string,
+  { onlyIfReachable = false } = {},
+): Promise<void> {
   const signal = AbortSignal.timeout(spreadMs)
   const question = {
     path: `/v1/volumes?job=${encodeURIComponent(job)}&limit=1000`,
@@ -160,7 +165,7 @@ export async function awaitSteward(backend: Backend, job: string, id: string): P
       steward === backend.self
         ? backend.view().volumes(job)
         : (await askNodes(backend, [steward], question, signal)).answers[0]?.items
-    if (known?.some((each) => each.id === id)) return
+    if (known?.some((each) => each.id === id) ?? onlyIfReachable) return
     await sleep(pollMs)
   }
   throw new RequestProblem(
@@ -233,7 +238,7 @@ export function volumeRoutes(backend: Backend): Route[] {
         const { job } = checkBody('gift', giftSchema, body)
         const volume = findVolume(params.id!, backend.view())
         const written = toWritten(await giveVolume(backend, volume, job, query.perNode))
-        await awaitSteward(backend, job, volume.id)
+        await awaitSteward(backend, job, volume.id, { onlyIfReachable: true })
         return written
       },
     }),

@@ -30,7 +30,11 @@ export async function swapVolumes(client: Client, swap: Swap): Promise<void> {
     for (const volume of volumes) {
       interruption.signal.throwIfAborted()
       given.unshift(volume)
-      await give(client, swap, volume, owner)
+      await give(client, swap, volume, owner).catch((error: CommandFailure) => {
+        // A refused request has changed nothing.
+        if (error.status !== undefined && error.status < 500) given.shift()
+        throw error
+      })
     }
   }
   for (const signal of signals) process.once(signal, interrupt)

@@ -75,7 +75,7 @@ packages('data of jobs that have stopped before is deleted only if somebody agre
   api.cluster.apply({ type: 'give-volume', member, volume: id, job: 'db', copies: null })
   const volume = `${id} of db/0 on ${nameOf(member)}`
   assert.is((await say('uninstall d --volumes')).out, '', 'it is of another package')
-  const left = new RegExp(`cannot ask.*--yes to continue\n.*before:\n.*${volume}`)
+  const left = new RegExp(`cannot ask.*--yes to continue\n.*stopped jobs:\n.*${volume}`)
   await refuses('uninstall db --volumes', left)
   const { code, out } = await say('uninstall db --volumes --yes')
   assert.equal([code, out], [0, `volume ${volume} deleted\n`])
