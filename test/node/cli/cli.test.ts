@@ -58,7 +58,7 @@ cli('run: a file, standard input, again, another content, replaced', async () =>
   const other = webYaml.replace('count: 3', 'count: 2')
   const refused = await say('run -', other)
   assert.is(refused.code, 1)
-  assert.match(refused.err, /add --yes to continue\n.*web changes.*\n\s*~ +count +3 → 2\n/)
+  assert.match(refused.err, /add --yes to continue\n.*web would be updated.*\n\s*~ +count +3 → 2\n/)
   assert.is(api.cluster.view().job('web')!.count, 3)
   assert.match((await say('run - --yes', other)).out, /updated: version 2-[0-9a-f]{8}/)
   assert.is(api.cluster.view().job('web')!.count, 2)
@@ -97,7 +97,7 @@ cli('run: a variable gets the value of a secret', async () => {
     [twice.code, twice.err.split('\n')[0]],
     [2, 'error: PASSWORD is given by --env and by --secret: leave one out'],
   )
-  assert.match((await say('run web.yaml --env A=b')).err, /^error: --env requires .* --id/)
+  assert.match((await say('run web.yaml --env A=b')).err, /^error: --env requires --id/)
 })
 
 /** What is wrong with the words is said before anything is sent, in the words of the API. */
@@ -233,7 +233,7 @@ cli('nodes: says what a node cannot run, and why', async () => {
   const troubles = ['the Docker engine does not answer: connect ENOENT']
   api.cluster.changeNode('n1', { runtimes: [], troubles })
   const { out } = await say('nodes')
-  assert.match(out, /^n1 +alive .* nothing +zone=a/m)
+  assert.match(out, /^n1 +alive .* none +zone=a/m)
   assert.match(out, /^n1: the Docker engine does not answer: connect ENOENT \[engine-dead\]$/m)
 })
 
