@@ -60,7 +60,7 @@ export function restorer(store: Store, gate: DeletionGate): Restorer {
     if (collected === undefined) return undefined
     const { document, entry, uid } = collected
     const edited = laterEdit(state, document, uid)
-    const causes = causesOf(state, collected)
+    const causes = [...causesOf(state, collected), ...(namespaceOwnersOf(state, collected) ?? [])]
     waiting.note(id, awaitedBy({ ...collected, causes }))
     if (!isNeeded(state, collected)) return undefined
     const restore = () =>
@@ -137,25 +137,36 @@ function isNeeded(state: State, collected: Collected): boolean {
   const causes = causesOf(state, collected)
   const isDeleted = laterEdit(state, collected.document, collected.uid)?.metadata.deletionTimestamp
   if (isDeleted) return false
-  if (collected.isWithNamespace && isNamespaceRestored(state, collected)) return true
-  return causes.length === 0 || causes.some((cause) => isBack(state, cause, collected))
+  const isKept = (owners: readonly OwnerReference[]): boolean =>
+    owners.length === 0 || owners.some((owner) => isBack(state, owner, collected))
+  const ofNamespace = namespaceOwnersOf(state, collected)
+  return isKept(causes) || (ofNamespace !== undefined && isKept(ofNamespace))
 }
 
-/** A namespace that a person has restored has its former age, and no owners. */
-function isNamespaceRestored(state: State, { namespace: name = '', entry }: Collected): boolean {
+/**
+ * Returns the present owners of the namespace with which the object was collected, if that still or again exists. A
+ * restore or a concurrent edit may have changed them.
+ */
+function namespaceOwnersOf(
+  state: State,
+  { isWithNamespace, namespace: name = '', entry }: Collected,
+): readonly OwnerReference[] | undefined {
+  if (!isWithNamespace) return undefined
   const object = state.documents
     .get(documentOf('namespaces', { namespace: '', name }))
     ?.content().object
-  if (object === undefined || object.metadata.deletionTimestamp) return false
-  return ownersOf(object).length === 0 && Date.parse(object.metadata.creationTimestamp) <= entry.at
+  if (object === undefined || object.metadata.deletionTimestamp) return undefined
+  return Date.parse(object.metadata.creationTimestamp) <= entry.at ? ownersOf(object) : undefined
 }
 
 function isBack(state: State, cause: OwnerReference, collected: Collected): boolean {
   const present = findOwner(state, cause, collected.namespace)?.metadata
   if (present === undefined || present.deletionTimestamp) return false
   // The uid of a folder follows from its name, so a new one has it too.
+  const mayBeNew =
+    cause.kind === 'Namespace' && collected.causes.some(({ uid }) => uid === cause.uid)
   if (present.uid === cause.uid)
-    return cause.kind !== 'Namespace' || Date.parse(present.creationTimestamp) <= collected.entry.at
+    return !mayBeNew || Date.parse(present.creationTimestamp) <= collected.entry.at
   const definedAt =
     cause.name === collected.definition && catalogOf(state).definitions.get(cause.name)?.definedAt
   return typeof definedAt === 'number' && millisOf(definedAt) < millisOf(collected.stamp)

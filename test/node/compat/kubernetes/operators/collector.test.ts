@@ -307,6 +307,32 @@ test(
   }),
 )
 
+for (const path of [crds, '/api/v1/namespaces'])
+  test(
+    `a collected namespace that gets a new owner in ${path} on the other side gets its contents back`,
+    withAgents(3, async ([one, , three], cluster) => {
+      const namespaces = '/api/v1/namespaces'
+      const owner = await one.ok('POST', namespaces, { metadata: { name: 'old' } })
+      await one.ok('POST', namespaces, { metadata: { name: 'shop', ...ownedBy(owner) } })
+      const inShop = secrets.replace('default', 'shop')
+      await one.ok('POST', inShop, { metadata: { name: 'key' } })
+      cluster.settle()
+      cutOff(cluster, 'n3')
+      await one.ok('DELETE', `${namespaces}/old`)
+      await one.collect()
+      assert.equal(await one.names(inShop), [])
+      const next = await three.ok(
+        'POST',
+        path,
+        path === crds ? definition() : { metadata: { name: 'new' } },
+      )
+      await three.patch(`${namespaces}/shop`, { metadata: ownedBy(next) })
+      heal(cluster)
+      await one.collect()
+      assert.equal(await one.names(inShop), ['key'])
+    }),
+  )
+
 test(
   'a foreground deletion completes in a minority, and leaves to the gate what it does not cover',
   withAgents(3, async ([one, , three], cluster) => {
