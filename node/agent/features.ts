@@ -73,7 +73,7 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
   const joins = settings.join.some((entry) => entry !== 'lan')
   return {
     metrics: metricsFeature(context),
-    access: accessFeature(context, settings.oidc),
+    access: accessFeature(context, settings.oidc, settings.tls !== 'optional'),
     settings: { routes: [settingsRoute(settings, () => ranges.services.current.cidr)] },
     deletions,
     history: historyFeature(context),

@@ -25,6 +25,7 @@ import type { Backend } from './backend.ts'
 import { apiIn } from './cluster/answers.ts'
 import type { Failures } from './cluster/failure-counts.ts'
 import { periodsKept, periodsSince, worstJobs } from './cluster/failure-counts.ts'
+import { featuresInUse } from './cluster/in-use.ts'
 import { OtherAgents } from './cluster/other-agents.ts'
 import { nodeName } from './find.ts'
 import { ask } from './proxy.ts'
@@ -62,6 +63,8 @@ const clusterSchema = object({
   servicePathReason: optional(anyText),
   /** Where the ingress of the agent that answers listens, if it has one. */
   ingress: optional(list(anyText, 2)),
+  /** Which of `volumes`, `mesh`, `frameworks` and `custom-resources` the cluster uses. */
+  inUse: optional(list(anyText, 16)),
   /** The messages of the conditions. */
   troubles: list(anyText, troublesMax),
   /** Those of the agent that answers, as in `/readyz`. Left out if there are none. */
@@ -149,6 +152,7 @@ export function clusterRoutes(backend: Backend, { failures, agents }: ClusterSou
           storageFailed,
           ...backend.servicePath?.(),
           ...(backend.ingress && { ingress: backend.ingress }),
+          inUse: featuresInUse(view),
           troubles: messagesOf(conditions),
           ...(conditions.length > 0 && { conditions }),
         }

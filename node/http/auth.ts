@@ -39,6 +39,11 @@ export function isFromThisMachine({ remoteAddress = '', localAddress }: Ends): b
   return isLoopback(remoteAddress.replace(/^::ffff:/, '')) || remoteAddress === localAddress
 }
 
+/** Whether others on the network can read this connection. */
+export function isExposed(socket: Ends): boolean {
+  return !('encrypted' in socket) && !isFromThisMachine(socket)
+}
+
 export function isRead(
   method: string | undefined,
   { upgrade }: IncomingMessage['headers'],

@@ -16,7 +16,7 @@ import { accessLimits } from '../../base/limits.ts'
 import { forwardedHeader, isProxied } from '../../base/proxied.ts'
 import { accountsOf } from '../../cluster/identity/account-bundle.ts'
 import { writeForTask } from '../../http/answer-for-task.ts'
-import { isFromThisMachine, isRead, isSameToken, siteRefusal, tokenIn } from '../../http/auth.ts'
+import { isExposed, isRead, isSameToken, siteRefusal, tokenIn } from '../../http/auth.ts'
 import { allRights, type Need } from '../../http/need.ts'
 import { RequestProblem } from '../../http/problem.ts'
 import { wantsUpgrade } from '../../http/upgrade.ts'
@@ -261,7 +261,7 @@ export class Gate {
     const { tls = 'auto' } = this.#options
     const isAskedFor =
       kind !== 'task' && (tls === 'required' || (tls === 'auto' && kind !== 'owner'))
-    if (!isAskedFor || 'encrypted' in socket || isFromThisMachine(socket)) return
+    if (!isAskedFor || !isExposed(socket)) return
     throw new RequestProblem(
       'forbidden',
       'everybody on the network could read the token: have it revoked, and write https:// in the address. ' +

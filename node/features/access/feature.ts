@@ -12,7 +12,11 @@ export interface AccessFeature extends Feature {
 }
 
 /** Throws an AgentError if the file of `--oidc` is invalid. */
-export function accessFeature(context: Context, oidcFile: string | undefined): AccessFeature {
+export function accessFeature(
+  context: Context,
+  oidcFile: string | undefined,
+  requiresTls: boolean,
+): AccessFeature {
   const { backend, directory, dataDir, logger } = context
   const audit = new AuditLog(dataDir, (err) =>
     logger.warn({ err }, 'the audit log cannot be written, so requests are not recorded'),
@@ -24,7 +28,12 @@ export function accessFeature(context: Context, oidcFile: string | undefined): A
       accessRoute(backend, directory.keyring),
       ...tokenRoutes(backend),
       auditRoute(backend, audit),
-      ...loginRoutes(backend, audit, oidcFile ? readLoginSettings(oidcFile) : undefined),
+      ...loginRoutes(
+        backend,
+        audit,
+        requiresTls,
+        oidcFile ? readLoginSettings(oidcFile) : undefined,
+      ),
     ],
   }
 }

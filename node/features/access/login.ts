@@ -21,6 +21,7 @@ import type { Backend } from '../../api/backend.ts'
 import { anyText, whole } from '../../api/shapes.ts'
 import { accessLimits } from '../../base/limits.ts'
 import { printable } from '../../base/printable.ts'
+import { isExposed } from '../../http/auth.ts'
 import { checkBody } from '../../http/body.ts'
 import { problemAnswers, RequestProblem } from '../../http/problem.ts'
 import { type Route, route } from '../../http/route.ts'
@@ -30,7 +31,11 @@ const given = text({ min: 1, max: 8192 })
 const checks = { state: given, nonce: given, verifier: given }
 const role = optional(literal(...accessRoles))
 
-const offerSchema = object({ issuer: nullable(anyText) })
+const offerSchema = object({
+  issuer: nullable(anyText),
+  /** A token with a role would be refused on this connection, because it lacks TLS. */
+  needsTls: optional(boolean()),
+})
 const pageSchema = object({ page: given })
 const departureSchema = object({ url: anyText, ...checks })
 const returnSchema = object({ url: given, ...checks, role })
@@ -134,18 +139,29 @@ class Logins {
 const problems = problemAnswers(403, 404, 422, 429, 502)
 const common = { method: 'POST', open: true, isLogin: true } as const
 
-export function loginRoutes(backend: Source, audit: AuditLog, settings?: LoginSettings): Route[] {
-  const logins = new Logins(backend, audit, settings)
-  const offer = route({
+function offerRoute(requiresTls: boolean, settings: LoginSettings | undefined): Route {
+  return route({
     method: 'GET',
     path: '/v1/login',
-    summary: 'Get the OpenID Connect provider, or null',
+    summary: 'Get the OpenID Connect provider, or null, and whether a login needs TLS',
     open: true,
     answers: { 200: { shape: { name: 'LoginOffer', schema: offerSchema } } },
-    handle: (): LoginOffer => ({ issuer: settings?.issuer ?? null }),
+    handle: ({ request }): LoginOffer => ({
+      issuer: settings?.issuer ?? null,
+      ...(requiresTls && isExposed(request.raw.socket) && { needsTls: true }),
+    }),
   })
+}
+
+export function loginRoutes(
+  backend: Source,
+  audit: AuditLog,
+  requiresTls: boolean,
+  settings?: LoginSettings,
+): Route[] {
+  const logins = new Logins(backend, audit, settings)
   return [
-    offer,
+    offerRoute(requiresTls, settings),
     route({
       ...common,
       path: '/v1/login/browser',
