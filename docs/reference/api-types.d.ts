@@ -330,6 +330,10 @@ export interface Routes {
     input: { params: { id: string }; query?: { node?: string; until?: string } }
     output: Schemas["EndedInstances"]
   }
+  "GET /v1/jobs/{id}/usage": {
+    input: { params: { id: string }; query?: { node?: string; since?: string } }
+    output: Schemas["JobUsage"]
+  }
   "GET /v1/jobs/{id}/ended/{allocation}/usage": {
     input: { params: { id: string; allocation: string }; query?: { node?: string } }
     output: Schemas["EndedUsage"]
@@ -444,6 +448,10 @@ export interface Routes {
   }
   "GET /v1/advice": { input: object; output: Schemas["Advice"] }
   "POST /v1/jobs/{id}/apply-advice": { input: { params: { id: string } }; output: Schemas["AppliedAdvice"] }
+  "GET /v1/host-usage": {
+    input: { query?: { node?: string; since?: string } }
+    output: Schemas["HostUsage"]
+  }
   "GET /v1/packages": {
     input: { query?: { limit?: number; cursor?: string } }
     output: Schemas["PackageList"]
@@ -2934,6 +2942,7 @@ export interface Schemas {
         most?: { cpu: number; memory: number; since: number }
       }>
       asked: { cpu: number; memory: number }
+      memoryLimit?: number
       most?: { cpu: number; memory: number; since: number }
     }>
     missing: ReadonlyArray<{ node: string; reason: string }>
@@ -3084,6 +3093,7 @@ export interface Schemas {
     servicePath?: "nftables" | "proxy" | "host-ports"
     servicePathReason?: string
     ingress?: ReadonlyArray<string>
+    inUse?: ReadonlyArray<string>
     troubles: ReadonlyArray<string>
     conditions?: ReadonlyArray<{
       code: string
@@ -3193,7 +3203,7 @@ export interface Schemas {
     }>
     missing: ReadonlyArray<{ node: string; reason: string }>
   }
-  LoginOffer: { issuer: string | null }
+  LoginOffer: { issuer: string | null; needsTls?: boolean }
   LoginPage: { page: string }
   LoginDeparture: { url: string; state: string; nonce: string; verifier: string }
   LoginReturn: {
@@ -3300,6 +3310,12 @@ export interface Schemas {
       endedAt: number
       tasks: ReadonlyArray<string>
     }>
+    missing: ReadonlyArray<{ node: string; reason: string }>
+  }
+  JobUsage: {
+    stepMs: number
+    samples: ReadonlyArray<{ at: number; cpu: number; memory: number }>
+    deployments: ReadonlyArray<{ job: string; version: string; at: number }>
     missing: ReadonlyArray<{ node: string; reason: string }>
   }
   EndedUsage: { samples: ReadonlyArray<{ at: number; cpu: number; memory: number }> }
@@ -4014,6 +4030,18 @@ export interface Schemas {
       change?: { count?: number; task?: string; cpu?: number; memory?: number }
       frees?: { cpu: number; memory: number }
     }>
+  }
+  HostUsage: {
+    items: ReadonlyArray<{
+      node: string
+      nodeId: string
+      total: { cores: number; memory: number; disk: number }
+      now: { at: number; load: number; memory: number; disk: number }
+      stepMs: number
+      samples: ReadonlyArray<{ at: number; load: number; memory: number; disk: number }>
+      deployments: ReadonlyArray<{ job: string; version: string; at: number }>
+    }>
+    missing: ReadonlyArray<{ node: string; reason: string }>
   }
   PackageList: {
     items: ReadonlyArray<{

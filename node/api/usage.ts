@@ -7,7 +7,8 @@ import type { MemberId } from '../../protocol/base/id.ts'
 import { type Infer, list, object, optional } from '../../protocol/base/schema.ts'
 import type { AllocationView, ClusterView } from '../../protocol/contract/view.ts'
 import { isWithin } from '../../protocol/records/job/job-id.ts'
-import { type Amounts, sumAmounts } from '../base/amounts.ts'
+import { limitsOf } from '../../protocol/records/job/task.ts'
+import { type Amounts, sumAmounts, sumLimits } from '../base/amounts.ts'
 import { usageLimits } from '../base/limits.ts'
 import { folder } from '../http/folder-parameter.ts'
 import { name } from '../http/parameter.ts'
@@ -58,6 +59,8 @@ const use = object({
   tasks: optional(list(object({ ...taskFields, most: optional(peak) }), 64)),
   /** What the job has asked for. */
   asked: object({ cpu: measured, memory: measured }),
+  /** The sum of the running tasks' limits in MiB, or 0 for none. Left out for an outdated instance. */
+  memoryLimit: optional(whole),
   /** The most that its tasks have used, each at its own time, and since when that is known. */
   most: optional(peak),
 })
@@ -215,9 +218,22 @@ async function readOwn(
       const seen = own && { most: { ...sumAmounts([own]), since: own.at } }
       return stats ? { name, cpu: stats.cpu, memory: stats.memory, ...seen } : []
     })
-    const use = { ...toUse(own.get(id)!, nodeName(view, view.self), now), tasks }
+    const memoryLimit = memoryLimitOf(view, own.get(id)!)
+    const use = {
+      ...toUse(own.get(id)!, nodeName(view, view.self), now),
+      tasks,
+      ...(memoryLimit !== undefined && { memoryLimit }),
+    }
     return highest.length === 0 ? use : { ...use, most }
   })
+}
+
+function memoryLimitOf(view: ClusterView, { isCurrent, body }: AllocationView): number | undefined {
+  const specs = isCurrent ? view.specs(body.job)?.activeSpec.tasks : undefined
+  const running = specs?.filter(({ name }) =>
+    body.tasks.some((task) => task.name === name && task.state === 'running'),
+  )
+  return running && sumLimits(running.map((task) => limitsOf(task).memory))
 }
 
 function toUse({ member, body }: AllocationView, node: string, { cpu, memory }: Amounts) {

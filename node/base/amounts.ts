@@ -11,3 +11,9 @@ export function sumAmounts(all: readonly Amounts[]): Amounts {
   const total = (of: keyof Amounts) => all.reduce((total, each) => total + each[of], 0)
   return { cpu: total('cpu'), memory: total('memory') }
 }
+
+/** Adds up limits, of which 0 is unlimited and undefined is unknown. */
+export function sumLimits(limits: readonly (number | undefined)[]): number | undefined {
+  if (limits.includes(0)) return 0
+  return limits.every((each) => each !== undefined) ? limits.reduce((a, b) => a + b, 0) : undefined
+}

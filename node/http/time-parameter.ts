@@ -34,3 +34,8 @@ export function isoTime(text: string): string | undefined {
   const time = text.replace(compactPattern, '$1-$2-$3T$4:$5:$6').replace(' ', 'T')
   return timePattern.test(time) ? time : undefined
 }
+
+/** Returns the query string that passes a time on to another agent. */
+export function timeQuery(name: string, at: number | undefined): string {
+  return at === undefined ? '' : `?${name}=${new Date(Math.max(0, at)).toISOString()}`
+}

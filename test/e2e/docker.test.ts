@@ -123,6 +123,10 @@ e2e('logs are followed to the end from an agent that runs none of it', async () 
     (await agent(1).get<JobShape>('/v1/jobs/speaker')).state === 'complete'
   await until(isComplete, 'the batch is complete', boundMs)
   await remove('speaker')
+  const copy = `/v1/jobs/speaker/ended/${allocation!.id}/logs?node=${allocation!.node}`
+  await until(async () => (await other.request('GET', copy)).ok, 'the log is copied', boundMs)
+  const kept = await (await other.request('GET', copy)).text()
+  assert.equal(kept.match(/line \d/g), lines, kept)
 })
 
 e2e('scaled up and down', async () => {

@@ -18,6 +18,7 @@ const most = optional(having({ ...amounts, since: number }))
 const use = having({
   ...{ allocation: text, job: text, slot: number, node: text, nodeId: text },
   ...{ ...amounts, most, asked: having(amounts) },
+  memoryLimit: optional(number),
   tasks: optional(many(having({ name: text, ...amounts, most }))),
 })
 

@@ -1,17 +1,19 @@
 /** Keeps the logs and the usage of this node's ended instances for seven days. */
+
 import { join } from 'node:path'
 import { millisOf } from '../../../protocol/base/id.ts'
 import type { AllocationView } from '../../../protocol/contract/view.ts'
 import { isEnded } from '../../../protocol/records/allocation.ts'
+import { shownStopReason } from '../../../protocol/records/shown-reason.ts'
 import type { AgentEvent } from '../../api/backend.ts'
 import type { Context, Feature } from '../../api/feature.ts'
 import { type Lines, readInstance } from '../../api/instance-logs.ts'
-import { sumAmounts } from '../../base/amounts.ts'
 import { Controller } from '../../base/controller/controller.ts'
 import { within } from '../../base/within.ts'
 import type { Route } from '../../http/route.ts'
 import { bytesPerMib } from '../../tasks/runtime/runtime.ts'
 import type { TaskHooks } from '../../tasks/task-hooks.ts'
+import { sumByTime } from '../../tasks/usage/sums.ts'
 import { EndedFiles } from './files.ts'
 import { endedRoutes } from './routes.ts'
 import { type Ended, type EndedUsage, endedLimits } from './shapes.ts'
@@ -109,7 +111,7 @@ class EndedInstances implements Feature {
       node: this.#context.nodeName,
       nodeId: this.#context.self,
       state,
-      reason,
+      reason: shownStopReason(allocation.body)?.message ?? reason,
       createdAt: millisOf(createdStamp),
       endedAt: Math.floor(this.#context.view().time()),
       tasks: tasks.map(({ name }) => name),
@@ -119,8 +121,7 @@ class EndedInstances implements Feature {
 
   #usageOf({ allocation, tasks }: Ended): EndedUsage {
     const all = tasks.flatMap((task) => this.#context.backend.samples({ allocation, task }, 0))
-    const times = [...Map.groupBy(all, ({ at }) => at)].sort(([a], [b]) => a - b)
-    return { samples: times.map(([at, samples]) => ({ at, ...sumAmounts(samples) })) }
+    return { samples: sumByTime(all) }
   }
 
   async *#logOf(view: AllocationView, ended: Ended, signal: AbortSignal): Lines {

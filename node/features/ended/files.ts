@@ -14,15 +14,21 @@ import { piecesOf } from '../../client/streams.ts'
 import { type Ended, type EndedUsage, endedLimits } from './shapes.ts'
 
 interface Entry {
+  readonly key: string
   readonly path: string
   readonly job: string
   readonly endedAt: number
   readonly bytes: number
 }
 
+/** The first two lines of a file. */
+type Head = [Ended, EndedUsage]
+
 const keyOf = (id: string): string => hash('sha256', id).slice(0, 32)
 const namePattern = /^(\d+)-(\w{32})-(\w{32})\.jsonl\.gz$/
 const unfinished = 'unfinished'
+/** With many short jobs, only one save in so many has to rank all jobs. */
+const evictedAhead = 50
 
 /** Calls of `open`, `save` and `prune` must not overlap. */
 export class EndedFiles {
@@ -30,6 +36,7 @@ export class EndedFiles {
   readonly #bytesMax: number
   /** By the key of the allocation, the oldest first. */
   readonly #entries = new Map<string, Entry>()
+  #bytes = 0
 
   constructor(directory: string, bytesMax: number) {
     this.#directory = directory
@@ -65,35 +72,52 @@ export class EndedFiles {
 
   /** Over a limit, the job that takes the most loses its oldest instance. So a noisy job displaces only its own. */
   async prune(now: number): Promise<void> {
-    for (const [key, { endedAt }] of this.#entries)
-      if (endedAt < now - endedLimits.keptMs) await this.#remove(key)
+    for (const { key } of this.#expired(now)) await this.#remove(key)
     if (this.#entries.size === 0) return
-    while (this.#entries.size > endedLimits.instances) await this.#evict(() => 1)
-    const bytes = [...this.#entries.values()].reduce((sum, each) => sum + each.bytes, 0)
-    let excess = Math.max(bytes - this.#bytesMax, -(await this.#spareBytes()))
-    while (excess > 0 && this.#entries.size > 0) excess -= await this.#evict((each) => each.bytes)
+    const surplus = this.#entries.size - endedLimits.instances
+    if (surplus > 0) await this.#evict(surplus + evictedAhead, () => 1)
+    const excess = Math.max(this.#bytes - this.#bytesMax, -(await this.#spareBytes()))
+    if (excess > 0) await this.#evict(excess, (each) => each.bytes)
   }
 
   /** The newest first. A file that a power loss has damaged is left out. */
   async list(job: string, until: number): Promise<Ended[]> {
-    const key = keyOf(jobOfRun(job))
-    const entries = [...this.#entries.values()]
-      .filter((each) => each.job === key && each.endedAt <= until)
-      .sort((a, b) => b.endedAt - a.endedAt)
     const found: Ended[] = []
-    for (const { path } of entries.slice(0, endedLimits.listed)) {
-      const ended = await valueAt<Ended>(path, 0).catch(() => undefined)
+    for (const { path } of this.#newest(job, 0, until)) {
+      const [ended] = await headOf(path, 1).catch(() => [])
       if (ended !== undefined) found.push(ended)
     }
     return found
   }
 
-  usage(allocation: string): Promise<EndedUsage | undefined> {
-    return valueAt(this.#entries.get(keyOf(allocation))!.path, 1)
+  /** Of the newest instances that ended since then. */
+  async usageSince(job: string, since: number): Promise<Head[]> {
+    const found: Head[] = []
+    for (const { path } of this.#newest(job, since, Infinity)) {
+      const [ended, usage] = await headOf(path, 2).catch(() => [])
+      if (ended !== undefined && usage !== undefined) found.push([ended, usage])
+    }
+    return found
+  }
+
+  async usage(allocation: string): Promise<EndedUsage | undefined> {
+    return (await headOf(this.#entries.get(keyOf(allocation))!.path, 2))[1]
   }
 
   log(allocation: string): AsyncIterable<Line[]> {
     return valuesFrom(this.#entries.get(keyOf(allocation))!.path, 2)
+  }
+
+  #expired(now: number): Entry[] {
+    return [...this.#entries.values()].filter(({ endedAt }) => endedAt < now - endedLimits.keptMs)
+  }
+
+  #newest(job: string, since: number, until: number): Entry[] {
+    const key = keyOf(jobOfRun(job))
+    return [...this.#entries.values()]
+      .filter((each) => each.job === key && each.endedAt >= since && each.endedAt <= until)
+      .sort((a, b) => b.endedAt - a.endedAt)
+      .slice(0, endedLimits.listed)
   }
 
   async #index(name: string): Promise<void> {
@@ -101,7 +125,8 @@ export class EndedFiles {
     if (job === undefined || allocation === undefined) return
     const path = join(this.#directory, name)
     const { size: bytes } = await stat(path)
-    this.#entries.set(allocation, { path, job, endedAt: Number(endedAt), bytes })
+    this.#bytes += bytes - (this.#entries.get(allocation)?.bytes ?? 0)
+    this.#entries.set(allocation, { key: allocation, path, job, endedAt: Number(endedAt), bytes })
   }
 
   async #spareBytes(): Promise<number> {
@@ -109,26 +134,33 @@ export class EndedFiles {
     return bavail * bsize - endedLimits.freeBytes
   }
 
-  /** Resolves with the bytes that it has freed. */
-  async #evict(weigh: (entry: Entry) => number): Promise<number> {
-    const weights = new Map<string, number>()
-    for (const entry of this.#entries.values())
-      weights.set(entry.job, (weights.get(entry.job) ?? 0) + weigh(entry))
-    const most = Math.max(...weights.values())
-    const [key, { bytes }] = [...this.#entries].find(([, { job }]) => weights.get(job) === most)!
-    await this.#remove(key)
-    return bytes
+  /** Removes at least this much weight. */
+  async #evict(amount: number, weigh: (entry: Entry) => number): Promise<void> {
+    const jobs = [...Map.groupBy(this.#entries.values(), ({ job }) => job).values()].map(
+      (entries) => ({ entries, weight: entries.reduce((sum, each) => sum + weigh(each), 0) }),
+    )
+    for (let left = amount; left > 0; ) {
+      const heaviest = jobs.reduce((a, b) => (b.weight > a.weight ? b : a))
+      const oldest = heaviest.entries.shift()
+      if (oldest === undefined) return
+      await this.#remove(oldest.key)
+      heaviest.weight -= weigh(oldest)
+      left -= weigh(oldest)
+    }
   }
 
   async #remove(key: string): Promise<void> {
-    await rm(this.#entries.get(key)!.path, { force: true })
+    const { path, bytes } = this.#entries.get(key)!
+    await rm(path, { force: true })
+    this.#bytes -= bytes
     this.#entries.delete(key)
   }
 }
 
-async function valueAt<T>(path: string, index: number): Promise<T | undefined> {
-  for await (const value of valuesFrom<T>(path, index)) return value
-  return undefined
+async function headOf(path: string, count: number): Promise<Partial<Head>> {
+  const values: unknown[] = []
+  for await (const value of valuesFrom(path, 0)) if (values.push(value) === count) break
+  return values as Partial<Head>
 }
 
 async function* valuesFrom<T>(path: string, first: number): AsyncGenerator<T> {

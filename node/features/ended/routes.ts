@@ -1,16 +1,20 @@
 /** The ended instances of a job. The cluster state has forgotten where they ran, so the list asks the nodes. */
+
 import type { Backend } from '../../api/backend.ts'
+import { askEveryNode } from '../../api/every-node.ts'
 import { findNode, nodeName } from '../../api/find.ts'
+import { jsonWriter } from '../../api/lines/json.ts'
 import { type Line, lineShape } from '../../api/lines/line.ts'
 import { admitReader, elsewhere } from '../../api/logs.ts'
-import { askNodes, forward, wasForwarded } from '../../api/proxy.ts'
+import { forward, wasForwarded } from '../../api/proxy.ts'
 import { pathOf } from '../../client/requests.ts'
 import { name } from '../../http/parameter.ts'
 import { RequestProblem } from '../../http/problem.ts'
 import { type Route, route } from '../../http/route.ts'
 import { jsonLinesType, sendChunks, signalOf } from '../../http/stream.ts'
-import { time } from '../../http/time-parameter.ts'
+import { time, timeQuery } from '../../http/time-parameter.ts'
 import type { EndedFiles } from './files.ts'
+import { jobUsageRoute } from './job-usage.ts'
 import { type EndedList, endedLimits, endedListSchema, endedUsageSchema } from './shapes.ts'
 
 const need = { role: 'read', subject: 'name' } as const
@@ -25,6 +29,7 @@ export function endedRoutes(backend: Backend, files: EndedFiles, isOpen: () => b
   }
   return [
     listRoute(backend, files, isOpen),
+    jobUsageRoute(backend, files),
     route({
       method: 'GET',
       path: '/v1/jobs/:id/ended/:allocation/usage',
@@ -77,30 +82,21 @@ function listRoute(backend: Backend, files: EndedFiles, isOpen: () => boolean): 
         missing: isOpen() ? [] : [{ node: nodeName(view, backend.self), reason: 'it is starting' }],
       })
       if (wasForwarded(request)) return await readOwn()
-      const members =
-        query.node === undefined
-          ? view.nodeBriefs().flatMap(({ id, state }) => (state === 'left' ? [] : id))
-          : [findNode(view, query.node).id]
-      const search = until === undefined ? '' : `?until=${new Date(until).toISOString()}`
-      const path = `${pathOf('jobs', params.id!, 'ended')}${search}`
-      const others = members.filter((member) => member !== backend.self)
-      const question = { path, schema: endedListSchema, instead: 'name a node' }
-      const { answers, missing } = await askNodes(backend, others, question, signalOf(reply))
-      const all = members.includes(backend.self) ? [await readOwn(), ...answers] : answers
-      const items = all.flatMap((each) => each.items).sort((a, b) => b.endedAt - a.endedAt)
-      return {
-        items: items.slice(0, endedLimits.listed),
-        missing: [...missing, ...all.flatMap((each) => each.missing)],
-      }
+      const path = `${pathOf('jobs', params.id!, 'ended')}${timeQuery('until', until)}`
+      const question = { path, schema: endedListSchema, node: query.node, readOwn }
+      const { answers, missing } = await askEveryNode(backend, question, signalOf(reply))
+      const items = answers.flatMap((each) => each.items).sort((a, b) => b.endedAt - a.endedAt)
+      return { items: items.slice(0, endedLimits.listed), missing }
     },
   })
 }
 
 async function* matching(log: AsyncIterable<Line[]>, search: string): AsyncGenerator<Uint8Array> {
+  const toJson = jsonWriter()
   for await (const lines of log) {
     const found = lines.filter(
       ({ stream, text }) => stream === 'notice' || text.toLowerCase().includes(search),
     )
-    if (found.length > 0) yield Buffer.from(found.map((it) => `${JSON.stringify(it)}\n`).join(''))
+    if (found.length > 0) yield Buffer.from(found.map(toJson).join(''))
   }
 }

@@ -1,5 +1,7 @@
 /** What a node keeps of an instance that has ended. */
+
 import { type Infer, list, nullable, object } from '../../../protocol/base/schema.ts'
+import { deploymentMarksSchema } from '../../api/deployment-marks.ts'
 import { anyText, measured, memberId, whole } from '../../api/shapes.ts'
 
 export const endedLimits = {
@@ -31,17 +33,22 @@ export const endedSchema = object(
   { keepUnknown: true },
 )
 
-export const endedListSchema = object({
-  items: list(endedSchema, endedLimits.listed),
-  /** Nodes that were not heard from, and why. */
-  missing: list(object({ node: anyText, reason: anyText }), 100_000),
-})
-
+/** Nodes that were not heard from, and why. */
+const missing = list(object({ node: anyText, reason: anyText }), 100_000)
 /** The sum of all tasks, in millicores and MiB. */
-export const endedUsageSchema = object({
-  samples: list(object({ at: whole, cpu: measured, memory: measured }), 10_000),
-})
+const samples = list(object({ at: whole, cpu: measured, memory: measured }), 10_000)
 
+export const endedListSchema = object({ items: list(endedSchema, endedLimits.listed), missing })
+
+export const endedUsageSchema = object({ samples })
+
+/** Each sample is the peak of its step. */
+export const jobUsageSchema = object(
+  { stepMs: whole, samples, deployments: deploymentMarksSchema, missing },
+  { keepUnknown: true },
+)
+
+export type JobUsage = Infer<typeof jobUsageSchema>
 export type Ended = Infer<typeof endedSchema>
 export type EndedList = Infer<typeof endedListSchema>
 export type EndedUsage = Infer<typeof endedUsageSchema>

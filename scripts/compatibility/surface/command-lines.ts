@@ -74,6 +74,7 @@ const lines: readonly (string | CommandLine)[] = [
   'events --type allocation-changed --json',
   'events --type deployment-changed --json',
   'top --json',
+  'top --since 1h --json',
   'nodes --json',
   'watchers n1 --json',
   'services --json',

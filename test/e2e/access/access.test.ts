@@ -168,6 +168,7 @@ access('no list, stream or figure tells a team or its tasks of the other', async
   const kinds = ['pods', 'secrets', 'services', 'endpoints', 'events', 'namespaces', 'configmaps']
   const lists = [
     ...routes.filter((route) => /^GET [^:]*$|^GET \/v1\/nodes\/:id/.test(route)),
+    'GET /v1/host-usage?since=1h',
     ...['GET /v1/nodes/n1/metrics', ...kinds.map((kind) => `GET /api/v1/${kind}`)],
     ...['GET /apis/apps/v1/deployments', 'GET /apis/metrics.k8s.io/v1beta1/pods'],
   ].map((line) =>

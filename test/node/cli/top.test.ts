@@ -15,7 +15,17 @@ const top = suite('top')
 function use(allocation: string, cpu: number, memory: number): Use {
   const job = allocation.split('.')[0]!
   const asked = { cpu: 100, memory: 64 }
-  return { allocation, job, slot: 0, node: 'n1', nodeId: 'x', cpu, memory, asked }
+  return {
+    allocation,
+    job,
+    slot: 0,
+    node: 'n1',
+    nodeId: 'x',
+    cpu,
+    memory,
+    asked,
+    memoryLimit: job === 'db' ? 0 : 256,
+  }
 }
 
 top('the greatest use comes first', () => {
@@ -23,14 +33,14 @@ top('the greatest use comes first', () => {
   const shown = showLoad(loadOf([], { items, missing: [{ node: 'n9', reason: 'it is down' }] }))
   assert.is(
     shown,
-    `JOB  INSTANCES  CPU       MEMORY
-web  2          0.26/0.2  42Mi/128Mi
-db   1          0.1/0.1   2.0Gi/64Mi
+    `JOB  INSTANCES  CPU/RESERVED  MEMORY/RESERVED  MEMORY-LIMIT
+web  2          0.26/0.2      42Mi/128Mi       512Mi
+db   1          0.1/0.1       2.0Gi/64Mi       none
 
-ALLOCATION  NODE  CPU       MEMORY
-web.1.b     n1    0.24/0.1  32Mi/64Mi
-db.0.c      n1    0.1/0.1   2.0Gi/64Mi
-web.0.a     n1    0.02/0.1  10Mi/64Mi
+ALLOCATION  NODE  CPU/RESERVED  MEMORY/RESERVED  MEMORY-LIMIT
+web.1.b     n1    0.24/0.1      32Mi/64Mi        256Mi
+db.0.c      n1    0.1/0.1       2.0Gi/64Mi       none
+web.0.a     n1    0.02/0.1      10Mi/64Mi        256Mi
 
 n9: it is down
 `,
@@ -60,7 +70,10 @@ function say(words: string): Promise<Ended> {
 }
 
 top('prints once into a pipe: everything, a job, or a folder', async () => {
-  assert.match((await say('top')).out, /^NODE +CPU +MEMORY\nn1 .*\n\nnothing runs\n$/)
+  assert.match(
+    (await say('top')).out,
+    /^NODE +CPU\S+ +MEMORY.*\nn1 .* -\n\nno running instances\n$/,
+  )
   await api.ask('POST', '/v1/jobs', webJob({ id: 'shop/web', count: 1 }))
   assert.match((await say('top')).out, /^NODE .*\nn1 .*\n\nJOB .*\nshop\/web +1 +0.01\//)
   for (const words of ['top shop/web --once', 'top shop/'])
@@ -72,11 +85,18 @@ top('prints once into a pipe: everything, a job, or a folder', async () => {
   assert.match(wrong.err, /no job nope/)
 })
 
+top('shows the limit beside the reservation', async () => {
+  const task = { name: 'main', process: { command: ['a'] }, limits: { memory: 256 } }
+  await api.ask('POST', '/v1/jobs', { id: 'web', tasks: [{ ...task, resources: { memory: 64 } }] })
+  const { out } = await say('top web')
+  assert.match(out, /^web .*\/64Mi +256Mi$/m, out)
+})
+
 top('on a terminal it ends with q', async () => {
   const env = { ...process.env, STARLING_API: api.url }
   const child = spawn('script', ['-qefc', `${program} top`, '/dev/null'], { env })
   for await (const bytes of child.stdout)
-    if (`${bytes}`.includes('nothing runs')) child.stdin.write('q')
+    if (`${bytes}`.includes('no running instances')) child.stdin.write('q')
   assert.is(child.exitCode ?? (await once(child, 'exit'))[0], 0)
 })
 

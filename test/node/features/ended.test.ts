@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { mkdtempSync, readdirSync, rmSync, statSync, truncateSync } from 'node:fs'
+import { mkdtempSync, readdirSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { suite } from 'uvu'
@@ -60,6 +60,19 @@ test('copies go after seven days or with a limit of 0, and a damaged one hides n
   assert.equal(await ids(Infinity), ['web.4', 'web.2'])
   await (await opened(0)).prune(start)
   assert.equal(readdirSync(directory), [])
+})
+
+test('of many short jobs the oldest go, within the limit on their number', async () => {
+  for (let i = 0; i < endedLimits.instances; i++) {
+    const key = String(i).padStart(32, '0')
+    writeFileSync(join(directory, `${start + i}-${key}-${key}.jsonl.gz`), '')
+  }
+  const oldestFirst = readdirSync(directory).sort()
+  const files = await opened()
+  await save(files, 'last', 9000)
+  await files.prune(start)
+  assert.ok(files.has('last', 'last.9000'))
+  assert.equal(readdirSync(directory).sort().slice(0, -1), oldestFirst.slice(51))
 })
 
 test.run()
