@@ -17,7 +17,7 @@ const groups = [
   },
   {
     name: 'shared',
-    test: /node\/(client|console\/(data|parts))\/(?!plot\.)[\w-]+\.tsx?$|console\/\w+\/condition\.ts$/,
+    test: /node\/(client|console\/(data|parts))\/[\w-]+\.tsx?$|console\/\w+\/condition\.ts$/,
     minShareCount: 2,
   },
 ]

@@ -64,8 +64,8 @@ async function measure(browser: Browser, url: string): Promise<Measured> {
   const begun = performance.now()
   await page.goto(url)
   await page
-    .locator('h1')
-    .filter({ hasText: /\S/, hasNotText: /^Reading/ })
+    .locator('.summary')
+    .filter({ hasText: /\S/, hasNotText: /^Loading/ })
     .waitFor()
   const firstViewMs = Math.round(performance.now() - begun)
   const loadTaskMs = await longest()

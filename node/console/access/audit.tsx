@@ -1,5 +1,7 @@
 /** The last entries of the audit logs of all nodes, the newest first. */
+
 import type { Audit } from '../../features/access/audit.ts'
+import { dateTime } from '../data/amounts.ts'
 import { ask } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
 import { Section } from '../parts/section.tsx'
@@ -12,21 +14,24 @@ export function AuditLog() {
   const { items = [], missing = [] } = useLive(audit) ?? {}
   const silent = missing.map(({ node }) => node).join(', ')
   return (
-    <Section title="Audit log" note="These are the last 100 entries. starling audit finds others.">
-      {silent !== '' && <p class="failing">The entries of {silent} are missing.</p>}
+    <Section title="Audit log" note="last 100 entries">
+      {silent !== '' && <p class="failing">No data from {silent}.</p>}
       <Rows>
         {items.toReversed().map(({ at, who, node, status, method, path, names }, i) => (
           <tr key={`${at} ${i}`}>
-            <td class="quiet">{new Date(at).toLocaleString()}</td>
-            <td>{who}</td>
+            <td class="wide quiet">{new Date(at).toLocaleString()}</td>
+            <td>
+              {who}
+              <small class="narrow quiet">{dateTime(at)}</small>
+            </td>
             <td class={status >= 400 ? 'failing' : undefined}>{outcomeOf(status)}</td>
-            <td class="wide">
+            <td class="wraps">
               <span class="mono">
                 {method} {path}
               </span>{' '}
               {names.join(', ')}
             </td>
-            <td class="quiet">{node}</td>
+            <td class="wide quiet">{node}</td>
           </tr>
         ))}
       </Rows>
@@ -36,6 +41,6 @@ export function AuditLog() {
 
 /** The status is 0 where the client has left before the answer. */
 function outcomeOf(status: number): string {
-  if (status === 0) return 'left'
-  return status < 400 ? 'done' : `${status < 500 ? 'refused' : 'failed'} (${status})`
+  if (status === 0) return 'disconnected'
+  return status < 400 ? 'succeeded' : `${status < 500 ? 'rejected' : 'failed'} (${status})`
 }

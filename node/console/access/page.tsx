@@ -25,8 +25,8 @@ export function AccessPage() {
 }
 
 function hintFor({ name }: ShownCaller): string {
-  const known = `The audit log calls you “${name}”.`
+  const known = `Identity: ${name}.`
   if (may('admin everywhere')) return known
-  if (may('admin')) return `${known} Only an admin of the whole cluster sees it.`
-  return `${known} Only an admin sees and makes tokens.`
+  if (may('admin')) return `${known} The audit log requires a cluster-wide admin.`
+  return `${known} Managing tokens requires the admin role.`
 }

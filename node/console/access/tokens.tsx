@@ -23,21 +23,21 @@ export function Tokens() {
   const sorted = valid.toSorted((a, b) => a.name.localeCompare(b.name))
   const revoke = (id: string) => tokens.write('DELETE', pathOf('tokens', id))
   return (
-    <Section title="Tokens" note={valid.length === 0 ? 'None is valid.' : undefined}>
+    <Section title="Tokens" note={valid.length === 0 ? 'No active tokens.' : undefined}>
       <Rows>
         {sorted.map((each) => (
           <tr key={each.id}>
             <td>{each.name}</td>
-            <td class="wide">
-              It has the role {each.role} in {foldersText(each)}
-              {each.hostAccess && ', with host access'}, until{' '}
+            <td class="wraps">
+              Role {each.role} in {foldersText(each)}
+              {each.hostAccess && ', with host access'}, expires{' '}
               {new Date(each.expiresAt).toLocaleString()}. <span class="mono quiet">{each.id}</span>
             </td>
             <td class="r">
               <Action
                 look="btn small"
                 label={`Revoke ${each.name}`}
-                warning="Revoke it permanently"
+                warning="Revoke permanently?"
                 run={() => revoke(each.id)}
               >
                 Revoke
@@ -69,7 +69,7 @@ export function NewTokenForm({ own }: { own: ShownCaller }) {
   // A token makes no admins.
   const roles = accessRoles.filter((each) => each !== 'admin' || own.id === undefined)
   return (
-    <Section title="Make a token" note="Host access is given only by starling token --host-access.">
+    <Section title="Create token" note="For host access, use starling token --host-access.">
       <form class="setting-form" onSubmit={(event) => event.preventDefault()}>
         <TextField label="Name" example="alice" value={name} onChange={setName} />
         <label for="token-role">
@@ -84,7 +84,7 @@ export function NewTokenForm({ own }: { own: ShownCaller }) {
         <TextField label="Folders" example="all" value={folders} onChange={setFolders} />
         <TextField label="Valid for" example="720h" value={ttl} onChange={setTtl} />
         <span>
-          <Action run={make}>Make a token</Action>
+          <Action run={make}>Create token</Action>
         </span>
       </form>
       {made && <pre class="cmd join-line">{made.token}</pre>}

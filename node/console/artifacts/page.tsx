@@ -20,23 +20,26 @@ const mib = 1024 * 1024
 
 export function ArtifactsPage() {
   const known = useLive(artifacts)
-  if (known === undefined) return <Reading what="the files" of={artifacts} />
+  if (known === undefined) return <Reading what="the artifacts" of={artifacts} />
   const { items, missing } = known
-  const silent = missing.map(({ node, reason }) => `Nothing is known of ${node}: ${reason}.`)
+  const silent = missing.map(({ node, reason }) => `No data from ${node}: ${reason}.`)
   return (
     <>
       <Opening
-        more={silent[0] ?? 'Tasks share these files. Three nodes keep each one that a job needs.'}
+        more={
+          silent[0] ??
+          'Artifacts are files that tasks download. Those in use are stored on three nodes.'
+        }
       >
         {sentenceOn(items)}
       </Opening>
       {items.length > 0 && (
         <table>
           <Heads>
-            <th>File</th>
+            <th>Name</th>
             <th>Size</th>
             <th class="wide">Nodes</th>
-            <th class="wide">Needed by</th>
+            <th class="wide">Used by</th>
             <td />
           </Heads>
           <RowsInView items={items} row={(each) => <Row key={each.sha256} holding={each} />} />
@@ -48,10 +51,10 @@ export function ArtifactsPage() {
 
 function sentenceOn(items: readonly Holding[]): string {
   const coming = items.filter(({ arriving }) => arriving.length > 0)
-  if (coming.length > 0) return `${counted(coming.length, 'file')} on the way.`
-  if (items.length === 0) return 'No node stores any artifact.'
+  if (coming.length > 0) return `Downloading ${counted(coming.length, 'artifact')}.`
+  if (items.length === 0) return 'No artifacts.'
   const total = items.reduce((sum, each) => sum + each.bytes * each.nodes.length, 0)
-  return `${counted(items.length, 'file')} on the nodes, ${bytes(total / mib)} in all.`
+  return `${counted(items.length, 'artifact')}, ${bytes(total / mib)} in total.`
 }
 
 /** So many nodes and jobs are named. */
@@ -84,7 +87,7 @@ function Row({ holding }: { holding: Holding }) {
             needs="operate everywhere"
             look="btn small"
             label={`Delete ${name}`}
-            warning="Delete it everywhere"
+            warning="Delete from all nodes?"
             run={remove}
           >
             Delete

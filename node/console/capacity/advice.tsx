@@ -16,8 +16,8 @@ export function AdviceList() {
   if (all === undefined) return null
   const shown = isWhole.value ? all : all.slice(0, shownAtOnce)
   return (
-    <Section title="Advice" note="what could be better">
-      {all.length === 0 && <p class="quiet">There is nothing to advise.</p>}
+    <Section title="Advice">
+      {all.length === 0 && <p class="quiet">No advice.</p>}
       <ul class="advice">
         {shown.map((each) => (
           <li key={`${each.kind} ${each.job ?? each.node} ${each.change?.task}`}>
@@ -29,7 +29,7 @@ export function AdviceList() {
               </p>
             </div>
             <a class="btn" href={placeOf(each)}>
-              {each.job === undefined ? 'See the node' : each.change ? 'Change it' : 'Edit the job'}
+              {each.job === undefined ? 'View node' : each.change ? 'Review change' : 'Edit job'}
             </a>
           </li>
         ))}
@@ -45,7 +45,7 @@ export function AdviceList() {
 
 function gainOf({ cpu, memory }: NonNullable<Advice['frees']>): string {
   const parts = [memory > 0 && amount('memory', memory), cpu > 0 && amount('cpu', cpu)]
-  return `That frees ${parts.filter(Boolean).join(' and ')}.`
+  return `Frees ${parts.filter(Boolean).join(' and ')}.`
 }
 
 /** The editor opens with the change made, and shows the plan before anything happens. */

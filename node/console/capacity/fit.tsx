@@ -19,7 +19,7 @@ export function FitForm({ nodes, average }: { nodes: readonly Node[]; average: R
   const ask = { ...average, ...typed.value }
   const { instances, nodes: places } = fitOf(nodes, ask)
   return (
-    <Section title="Does it fit?" note="an average instance, until you change it">
+    <Section title="Fit calculator" note="defaults to the average instance">
       <form class="fields" onSubmit={(event) => event.preventDefault()}>
         {fields.map(({ of, label, step, size }) => (
           <label key={of}>
@@ -47,9 +47,7 @@ export function FitForm({ nodes, average }: { nodes: readonly Node[]; average: R
           </>
         )}
       </p>
-      <p class="quiet small">
-        This ignores constraints, such as those on labels. The plan of a job includes them.
-      </p>
+      <p class="quiet small">Constraints are ignored here. A job's plan includes them.</p>
     </Section>
   )
 }

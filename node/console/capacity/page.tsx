@@ -22,8 +22,7 @@ import { Waiting } from './waiting.tsx'
 
 export function CapacityPage() {
   const [allNodes, allJobs] = [useLive(nodes), useLive(jobs)]
-  if (allNodes === undefined || allJobs === undefined)
-    return <Opening>Reading the cluster.</Opening>
+  if (allNodes === undefined || allJobs === undefined) return <Opening>Loading…</Opening>
   const open = openNodes(allNodes)
   const live = allJobs.reduce((sum, job) => sum + job.live, 0)
   // The nodes tell of all instances, and a token for some folders sees only its own.
@@ -54,8 +53,8 @@ function Answer({ nodes, average }: { nodes: readonly Node[]; average: Ask }) {
   const room = largestRoom(open)
   const more =
     instances === 0
-      ? 'Not even an average instance fits.'
-      : `The largest instance that still fits asks for ${cores(room!.cpu)} and ${bytes(room!.memory)}.`
+      ? 'No node has capacity for an average instance.'
+      : `Largest free capacity on one node: ${cores(room!.cpu)} and ${bytes(room!.memory)}.`
   const name = dimensionNames[most]
   return (
     <Opening
@@ -68,7 +67,7 @@ function Answer({ nodes, average }: { nodes: readonly Node[]; average: Ask }) {
         )
       }
     >
-      {name} is {quantityOf(totals, most).allocated} % allocated, and{' '}
+      {name} is {quantityOf(totals, most).allocated} % reserved, and{' '}
       {counted(instances, 'average instance')} still {instances === 1 ? 'fits' : 'fit'}.
     </Opening>
   )
@@ -78,13 +77,13 @@ function HowFull({ nodes, average }: { nodes: readonly Node[]; average: Ask }) {
   const totals = totalsOf(nodes)
   const stranded = strandedOf(openNodes(nodes), average)
   return (
-    <Section title="How full" note={<Key />}>
+    <Section title="Resources" note={<Key />}>
       <Dimensions totals={totals} />
       {stranded.map(({ dimension, amount: left, nodes: count }) => (
         <p class="note" key={dimension}>
           <b>{amount(dimension, left)}</b> {dimension === 'cpu' ? 'are' : 'of memory are'} stranded:{' '}
           {counted(count, 'node')} {count === 1 ? 'has' : 'have'} too little free{' '}
-          {dimension === 'cpu' ? 'memory' : 'CPU'} beside it.
+          {dimension === 'cpu' ? 'memory' : 'CPU'}.
         </p>
       ))}
     </Section>

@@ -13,17 +13,17 @@ export function Pools() {
   const { pools = [], stuck = [], steps = [], dryRun } = useLive(shownPools) ?? {}
   if (pools.length === 0) return null
   return (
-    <Section title="Pools" note={dryRun ? 'a dry run: nothing is done' : 'node autoscaling'}>
+    <Section title="Node pools" note={dryRun ? 'dry run' : 'node autoscaling'}>
       {pools.map(({ name, nodes, min, max, missing, jobs, empty }) => (
         <p key={name}>
-          <b>{name}</b> has {counted(nodes, 'node')}, of {min} to {max}.{' '}
+          <b>{name}</b> has {counted(nodes, 'node')} (min {min}, max {max}).{' '}
           {missing > 0 && `It needs ${missing} more for ${jobs.join(', ') || 'its minimum'}. `}
-          {empty.length > 0 && `Nothing runs on ${empty.join(', ')}.`}
+          {empty.length > 0 && `Idle: ${empty.join(', ')}.`}
         </p>
       ))}
       {stuck.map(({ job, slots, reason }) => (
         <p key={job} class="waiting">
-          No pool helps {counted(slots, 'instance')} of {job}: {reason}.
+          No pool fits {counted(slots, 'instance')} of {job}: {reason}.
         </p>
       ))}
       {steps.slice(-stepsShown).map(({ at, text, failure }) => (

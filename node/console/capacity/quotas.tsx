@@ -28,19 +28,19 @@ export function QuotaList() {
     <Section title="Quotas and preemption">
       <p>
         {preemption
-          ? 'Preemption is on: a job that finds no capacity stops instances that have a lower priority. '
-          : 'Preemption is off: a priority only decides who is placed first. '}
+          ? 'Preemption is on: pending jobs evict instances of lower priority. '
+          : 'Preemption is off: priority only sets the scheduling order. '}
         <Action
           look="btn small"
           needs={needs}
-          warning={preemption ? undefined : 'Instances may be stopped. Turn it on?'}
+          warning={preemption ? undefined : 'Allow evictions?'}
           run={() => quotas.write('PUT', '/v1/preemption', { on: !preemption })}
         >
-          Turn it {preemption ? 'off' : 'on'}
+          {preemption ? 'Disable' : 'Enable'}
         </Action>
       </p>
       {items.length === 0 ? (
-        <p class="quiet">No folder has a quota.</p>
+        <p class="quiet">No quotas.</p>
       ) : (
         <Rows>
           {items.map((each) => (
@@ -66,16 +66,16 @@ function QuotaRow({ quota, onEdit }: { quota: ShownQuota; onEdit: () => void }) 
   const { folder, used, limit, share, weight, maxPriority, borrowing } = quota
   const named = Object.keys({ cpu: 0, memory: 0, ...limit, ...share }) as (keyof Amounts)[]
   const rules = [
-    limit && `Its limit is ${said(limit)}.`,
-    share && `Its share is ${said(share)}.`,
-    weight !== undefined && `Its weight is ${weight}.`,
-    maxPriority !== undefined && `Priorities count up to ${maxPriority}.`,
+    limit && `Limit: ${said(limit)}.`,
+    share && `Share: ${said(share)}.`,
+    weight !== undefined && `Weight: ${weight}.`,
+    maxPriority !== undefined && `Max priority: ${maxPriority}.`,
   ]
   return (
     <tr>
       <td class="wraps">
-        <b>{folder}/</b> takes {said(Object.fromEntries(named.map((each) => [each, used[each]])))}
-        {borrowing && ', and borrows'}. <span class="quiet">{rules.filter(Boolean).join(' ')}</span>
+        <b>{folder}/</b> uses {said(Object.fromEntries(named.map((each) => [each, used[each]])))}
+        {borrowing && ' (borrowing)'}. <span class="quiet">{rules.filter(Boolean).join(' ')}</span>
       </td>
       <td class="r">
         <Action look="btn small" label={`Edit ${folder}`} needs={needs} run={async () => onEdit()}>
@@ -99,7 +99,7 @@ const fields = [
   ['limit', 'Limit, in millicores and MiB', 'cpu=8000,memory=16384'],
   ['share', 'Share', 'gpu=8'],
   ['weight', 'Weight', '1'],
-  ['maxPriority', 'Highest priority', '100'],
+  ['maxPriority', 'Max priority', '100'],
 ] as const
 
 function written(value: Amounts | number | undefined): string {
@@ -124,7 +124,7 @@ function QuotaForm({ held, all }: { held: ShownQuota | undefined; all: readonly 
   const name = folder.trim().replace(/\/$/, '')
   const isOther = name !== held?.folder && all.some((each) => each.folder === name)
   const set = async () => {
-    if (name === '') throw new Error('Name a folder.')
+    if (name === '') throw new Error('Enter a folder.')
     const body = Object.fromEntries(fields.map(([field], i) => [field, read(texts[i]!)]))
     setWarnings((await quotas.write<Written>('PUT', pathOf('quotas', name), body)).warnings ?? [])
   }
@@ -141,8 +141,12 @@ function QuotaForm({ held, all }: { held: ShownQuota | undefined; all: readonly 
         />
       ))}
       <span>
-        <Action needs={needs} warning={isOther ? 'Replace the one it has?' : undefined} run={set}>
-          Set the quota
+        <Action
+          needs={needs}
+          warning={isOther ? 'Replace the existing quota?' : undefined}
+          run={set}
+        >
+          Set quota
         </Action>
       </span>
       {warnings.map((warning) => (

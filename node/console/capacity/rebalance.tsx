@@ -28,9 +28,9 @@ const needs = 'operate everywhere'
 const rowsMax = 50
 
 const reaches = [
-  ['Only what can move without a pause', {}],
-  ['Also what has to stop first', { stopFirst: true }],
-  ['Also that, and what has volumes', { stopFirst: true, moveVolumes: true }],
+  ['Only moves without downtime', {}],
+  ['Include stop-first jobs', { stopFirst: true }],
+  ['Include stateful jobs', { stopFirst: true, moveVolumes: true }],
 ] as const
 
 export function RebalanceSection() {
@@ -40,7 +40,7 @@ export function RebalanceSection() {
   const automate = () => status.write(automatic ? 'DELETE' : 'PUT', `${path}/automatic`)
   const toggle = (
     <Action needs={needs} run={automate}>
-      {automatic ? 'Turn that off' : 'Let it rebalance by itself'}
+      {automatic ? 'Disable auto-rebalance' : 'Enable auto-rebalance'}
     </Action>
   )
   return (
@@ -86,7 +86,7 @@ function Planner() {
     <>
       <p class="rebalance-choice">
         <Select
-          label="What may move"
+          label="Jobs to move"
           value={String(reach)}
           options={reaches.map(([text], i) => [String(i), text])}
           onChange={(value) => {
@@ -95,11 +95,11 @@ function Planner() {
           }}
         />
         <Action needs="read everywhere" run={look}>
-          Show the plan
+          Show plan
         </Action>
         {plan && plan.moves.length > 0 && (
           <Action needs={needs} look="btn main" run={begin}>
-            Make these moves
+            Apply plan
           </Action>
         )}
       </p>

@@ -21,13 +21,13 @@ export function Waiting({ jobs }: { jobs: readonly BriefJob[] }) {
   const instances = waiting.reduce((sum, job) => sum + job.waiting, 0)
   if (waiting.length === 0)
     return (
-      <Section title="What waits">
-        <p class="quiet">No instance waits for a node.</p>
+      <Section title="Pending instances">
+        <p class="quiet">No pending instances.</p>
       </Section>
     )
   return (
     <Section
-      title="What waits"
+      title="Pending instances"
       note={`${counted(instances, 'instance')} of ${counted(waiting.length, 'job')}`}
       more={waiting.length > shownMax && <a href={linkTo('jobs')}>All jobs</a>}
     >

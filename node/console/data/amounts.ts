@@ -30,13 +30,19 @@ export function percent(part: number, of: number): number {
   return of <= 0 ? 0 : Math.round((100 * part) / of)
 }
 
-const sameDay = new Intl.DateTimeFormat('en-GB', { hour: '2-digit', minute: '2-digit' })
-const otherDay = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short' })
+export const sameDay = new Intl.DateTimeFormat('en-GB', { hour: '2-digit', minute: '2-digit' })
+export const otherDay = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short' })
 
 /** The time of today, or the date of another day, in the reader's time zone. */
 export function clockTime(at: number, now = Date.now()): string {
   const isToday = new Date(at).toDateString() === new Date(now).toDateString()
   return (isToday ? sameDay : otherDay).format(at)
+}
+
+/** `14:05` today, and otherwise `3 Jan, 14:05`. */
+export function dateTime(at: number): string {
+  const [day, time] = [clockTime(at), sameDay.format(at)]
+  return day === time ? time : `${day}, ${time}`
 }
 
 const exact = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' })

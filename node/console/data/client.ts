@@ -79,17 +79,17 @@ export async function send(path: string, { method = 'GET', body, headers, signal
 
 /** Each browser has words of its own for this, such as `Failed to fetch`, and people cannot know what they mean. */
 function tellOfSilence(error: Error): never {
-  throw error instanceof TypeError ? new TypeError('The agent does not answer.') : error
+  throw error instanceof TypeError ? new TypeError('The agent is not responding.') : error
 }
 
 function answerFrom(other: Instead, method: string, path: string): Response {
   const answer = method === 'GET' ? other.answer(path) : undefined
   if (answer !== undefined) return new Response(answer)
-  const detail = method === 'GET' ? untold : 'In a simulated run nothing can be changed.'
+  const detail = method === 'GET' ? untold : 'A simulation is read-only.'
   throw new ApiError(501, { code: 'simulated', detail })
 }
 
-const untold = 'A simulated run contains only nodes, jobs, instances and events.'
+const untold = 'A simulation contains only nodes, jobs, instances and events.'
 
 /** What takes longer is asked for again, over another connection. A slow agent gets twice as long the next time. */
 let answerMaxMs = 10_000

@@ -39,7 +39,7 @@ export function runTimes(
       if (time === yours) return `${time} ${name}`
       const day = time.slice(0, time.lastIndexOf(' ') + 1)
       const differs = yours.startsWith(day) ? yours.slice(day.length) : yours
-      return `${time} ${name} (${differs} ${nameOf(own, at)} for you)`
+      return `${time} ${name} (${differs} ${nameOf(own, at)} local time)`
     })
     .join(', ')
 }

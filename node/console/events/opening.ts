@@ -14,14 +14,13 @@ export interface Summary {
 export function summaryOf(events: readonly Told[], now: number): Summary {
   const oldest = events.at(-1)
   if (oldest === undefined)
-    return { say: 'Nothing has happened since this agent started.', more: '', isBad: false }
+    return { say: 'No events since this agent started.', more: '', isBad: false }
   const reach = Math.min(hourMs, Math.max(1000, now - oldest.at))
   const bad = events.filter(({ at, state }) => state === 'failing' && at >= now - reach)
   const span = reach === hourMs ? 'hour' : duration(reach)
   const [last] = bad
-  const more = `This agent has kept ${counted(events.length, 'event')}, from the last ${duration(now - oldest.at)}.`
-  if (last === undefined)
-    return { say: `Nothing has gone wrong in the last ${span}.`, more, isBad: false }
+  const more = `${counted(events.length, 'event')} in the last ${duration(now - oldest.at)}.`
+  if (last === undefined) return { say: `No failures in the last ${span}.`, more, isBad: false }
   return trouble(bad.length, last, `in the last ${span}`, now)
 }
 
@@ -29,16 +28,14 @@ export function summaryOf(events: readonly Told[], now: number): Summary {
 export function summaryOfRange(events: readonly Told[], when: string, now: number): Summary {
   const bad = events.filter(({ state }) => state === 'failing')
   const [last] = bad
-  if (last === undefined)
-    return { say: `Nothing on record has gone wrong ${when}.`, more: '', isBad: false }
+  if (last === undefined) return { say: `No failures recorded ${when}.`, more: '', isBad: false }
   return trouble(bad.length, last, when, now)
 }
 
 function trouble(count: number, last: Told, when: string, now: number): Summary {
-  const times = count === 1 ? 'One thing has' : `${counted(count, 'thing')} have`
   return {
-    say: `${times} gone wrong ${when}.`,
-    more: `The last: ${last.subject} ${last.text}, ${duration(now - last.at)} ago.`,
+    say: `${counted(count, 'failure')} ${when}.`,
+    more: `Latest: ${last.subject} ${last.text}, ${duration(now - last.at)} ago.`,
     isBad: true,
   }
 }

@@ -1,7 +1,6 @@
 /** The events of the last seven days, as a timeline and a list, with filters that are a part of the address. */
 
 import { useMemo, useState } from 'preact/hooks'
-import { counted } from '../../client/units.ts'
 import { address, setQuery } from '../data/address.ts'
 import { dayOf, exactTime } from '../data/amounts.ts'
 import { recentEvents } from '../data/events.ts'
@@ -50,7 +49,7 @@ export function EventsPage() {
   const range = until === '' && ranges.has(since) ? since : ''
   const cutAt = history?.hasOlder ? history.items[0]?.at : undefined
   const when =
-    range && cutAt === undefined ? `in the last ${ranges.get(range)}` : 'in the time shown'
+    range && cutAt === undefined ? `in the last ${ranges.get(range)}` : 'in this time range'
   const { say, more, isBad } = history ? summaryOfRange(told, when, now) : summaryOf(told, now)
   return (
     <>
@@ -58,7 +57,7 @@ export function EventsPage() {
         <StateShape state={isBad ? 'failing' : 'healthy'} /> {say}
       </Opening>
       <Filters {...wanted} range={range} />
-      {error && <p role="alert">The history cannot be read: {error}</p>}
+      {error && <p role="alert">Cannot load the history: {error}</p>}
       {history && (
         <Timeline
           events={found}
@@ -75,9 +74,7 @@ export function EventsPage() {
           </Section>
         ))}
       </div>
-      {found.length === 0 && told.length > 0 && (
-        <p class="quiet none">None of {counted(told.length, 'event')} matches.</p>
-      )}
+      {found.length === 0 && told.length > 0 && <p class="quiet none">No events match.</p>}
       {found.length > shown && (
         <Button onClick={() => setShown(shown + step)}>
           Show {Math.min(step, found.length - shown)} older
@@ -94,9 +91,9 @@ function timeOf(text: string, now: number): number {
 function Earlier({ until }: { readonly until: number }) {
   return (
     <p class="filters quiet">
-      Only the newest events of this time are shown.
+      Only the newest events of this range are shown.
       <Button onClick={() => setQuery({ until: new Date(until).toISOString() })}>
-        Go further back
+        Show older events
       </Button>
     </p>
   )
@@ -107,16 +104,16 @@ function Filters({ text, topic, onlyTrouble, range }: Wanted & { readonly range:
     <div class="filters">
       <input
         type="search"
-        placeholder="A job, a node, a reason"
-        aria-label="Only events with these words"
+        placeholder="Filter events"
+        aria-label="Filter events"
         value={text}
         onInput={({ currentTarget }) => setQuery({ text: currentTarget.value })}
       />
       <Select
-        label="What the events are about"
+        label="Event type"
         value={topic}
         options={[
-          ['', 'Everything'],
+          ['', 'All types'],
           ...Object.keys(topics).map(
             (each) => [each, each[0]!.toUpperCase() + each.slice(1)] as const,
           ),
@@ -126,7 +123,7 @@ function Filters({ text, topic, onlyTrouble, range }: Wanted & { readonly range:
       <Select
         label="Time range"
         value={range}
-        options={range === '' ? [['', 'Selected time'], ...lastRanges] : lastRanges}
+        options={range === '' ? [['', 'Custom range'], ...lastRanges] : lastRanges}
         onChange={(since) => setQuery({ since, until: '' })}
       />
       <label>

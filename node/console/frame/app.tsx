@@ -12,9 +12,11 @@ import { staleMs } from '../data/link.ts'
 import { useLive } from '../data/live.ts'
 import { linkAt, nextAgent, otherAgents } from '../data/next-agent.ts'
 import { Button } from '../parts/controls.tsx'
+import { PageTitle } from '../parts/section.tsx'
 import { StateShape } from '../parts/state.tsx'
 import { Sidebar, Tabs } from './navigation.tsx'
 import { CurrentPage } from './pages.tsx'
+import { placeOf } from './places.ts'
 import { TokenForm } from './token-form.tsx'
 import { TopBar } from './top-bar.tsx'
 
@@ -27,15 +29,16 @@ export function App() {
   const age = staleMs.value
   const { Notice } = instead.value ?? {}
   const { page, id } = address.value
+  const title = id || (placeOf(page)?.word ?? 'Not found')
   useEffect(caller.refresh, [needsToken.value])
   useEffect(() => {
-    document.title = [id || page, 'Starling'].filter((part) => part !== '').join(' · ')
+    document.title = `${title} · Starling`
     scrollTo(0, 0)
   }, [page, id])
   return (
     <div class={age === undefined ? 'app' : 'app stale'}>
       <Button class="btn skip" onClick={focusContent}>
-        Go to the content
+        Skip to content
       </Button>
       <Sidebar />
       <main id="content" tabIndex={-1}>
@@ -47,7 +50,9 @@ export function App() {
             {Notice && <Notice />}
             {age !== undefined && <Stale ageMs={age} />}
             <div class="page">
-              <CurrentPage />
+              <PageTitle.Provider value={title}>
+                <CurrentPage />
+              </PageTitle.Provider>
             </div>
           </>
         )}
@@ -67,13 +72,13 @@ function Stale({ ageMs }: { ageMs: number }) {
     <div class="old" role="status">
       <StateShape state="waiting" />
       <span>
-        <b>This picture is {duration(ageMs)} old.</b> {cluster.value.value?.name ?? 'The agent'}{' '}
-        does not answer.{next && ` ${next.node} does.`}
-        {next && holdsWork() && ' What you have written stays here, so copy it first.'}
+        <b>Last updated {duration(ageMs)} ago.</b> {cluster.value.value?.name ?? 'The agent'} is not
+        responding.
+        {next && holdsWork() && ' Copy your unsaved changes before you switch.'}
       </span>
       {next && (
         <a class="btn" href={linkAt(next)}>
-          Continue with {next.node}
+          Switch to {next.node}
         </a>
       )}
     </div>

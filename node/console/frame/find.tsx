@@ -10,7 +10,7 @@ const topics: { readonly [page: string]: string } = {
   events: 'timeline history',
   routes: 'ingress certificates',
   secrets: 'variables',
-  volumes: 'backups snapshots',
+  volumes: 'snapshots',
 }
 
 const pages = places.map(({ page, word }) => ({
@@ -43,7 +43,7 @@ export function Find() {
     <>
       <button type="button" class="find" onClick={() => setOpen(true)}>
         <Icon name="find" />
-        <span>Find anything</span>
+        <span>Search</span>
         <kbd>{key} K</kbd>
       </button>
       {isOpen && found && <found.Search pages={pages} onClose={() => setOpen(false)} />}

@@ -1,4 +1,5 @@
 /** The pages, beside the page, or below it on a phone. A count has the shape of the worst state behind it. */
+
 import { duration } from '../../client/units.ts'
 import { address, linkTo } from '../data/address.ts'
 import { cluster, jobs, nodes } from '../data/cluster.ts'
@@ -8,6 +9,7 @@ import { conditionOf as conditionOfJob } from '../jobs/condition.ts'
 import { conditionOf as conditionOfNode } from '../nodes/condition.ts'
 import { Icon, Mark } from '../parts/icon.tsx'
 import { compareStates, type State, StateShape } from '../parts/state.tsx'
+import { isInUse } from './menu.ts'
 import { type Place, places } from './places.ts'
 
 const shown = places.filter(({ isHidden }) => !isHidden)
@@ -24,13 +26,13 @@ export function Sidebar() {
       {main.map((place) => (
         <PlaceLink key={place.page} {...place} />
       ))}
-      {further.length > 0 && (
-        <div class="rank2">
-          {further.map((place) => (
+      <div class="rank2">
+        {further
+          .filter(({ page }) => isCurrent(page) || isInUse(page))
+          .map((place) => (
             <PlaceLink key={place.page} {...place} />
           ))}
-        </div>
-      )}
+      </div>
       <Source />
     </nav>
   )
@@ -93,13 +95,13 @@ function Source() {
           <StateShape state="working" />
           {name}
         </b>
-        in a simulated run
+        simulation
       </div>
     )
   const word =
     age === undefined
-      ? `live, answers in ${Math.round(answerMs.value ?? 0)} ms`
-      : `no answer for ${duration(age)}`
+      ? `connected, ${Math.round(answerMs.value ?? 0)} ms`
+      : `disconnected for ${duration(age)}`
   return (
     <div class="foot">
       <b>

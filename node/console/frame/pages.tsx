@@ -47,14 +47,14 @@ function Guard({ children }: { children: ComponentChildren }) {
 function Unfit() {
   return (
     <Opening
-      more="The agent may have another version since the console was loaded."
+      more="The agent may have been upgraded."
       actions={
         <Button class="btn main" onClick={() => location.reload()}>
-          Load the console again
+          Reload
         </Button>
       }
     >
-      This page cannot be shown.
+      This page failed to load.
     </Opening>
   )
 }
@@ -62,14 +62,17 @@ function Unfit() {
 /** On a phone, the pages that have no tab, and those that only buttons lead to, for which there is no room. */
 function MorePages() {
   return (
-    <ul class="more-pages">
-      {places
-        .filter(({ icon }) => icon === undefined)
-        .map(({ page, word }) => (
-          <li key={page}>
-            <a href={linkTo(page)}>{word}</a>
-          </li>
-        ))}
-    </ul>
+    <>
+      <Opening />
+      <ul class="more-pages">
+        {places
+          .filter(({ icon, page }) => icon === undefined && page !== 'more')
+          .map(({ page, word }) => (
+            <li key={page}>
+              <a href={linkTo(page)}>{word}</a>
+            </li>
+          ))}
+      </ul>
+    </>
   )
 }

@@ -59,12 +59,14 @@ export const places: readonly Place[] = [
   { page: 'frameworks', word: 'Frameworks', load: small('FrameworksPage') },
   { page: 'resources', word: 'Custom resources', load: small('ResourcesPage') },
   { page: 'volumes', word: 'Volumes', load: small('VolumesPage') },
+  { page: 'backups', word: 'Backups', load: small('BackupsPage') },
   { page: 'artifacts', word: 'Artifacts', load: small('ArtifactsPage') },
   { page: 'secrets', word: 'Secrets', load: small('SecretsPage') },
   { page: 'events', word: 'Events', load: small('EventsPage') },
   { page: 'access', word: 'Access', load: small('AccessPage') },
   { page: 'simulations', word: 'Simulations', load: small('SimulationsPage') },
   { page: 'settings', word: 'Settings', load: small('SettingsPage') },
+  { page: 'more', word: 'More' },
 ]
 
 export function placeOf(page: string): Place | undefined {

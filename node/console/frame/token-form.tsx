@@ -1,14 +1,34 @@
 /** Asks for the token, where the API wants one. It is kept for this tab, and never put into the address or a cookie. */
+
 import { useEffect, useState } from 'preact/hooks'
 import type { LoginOffer } from '../../features/access/login.ts'
 import { ask, isTokenExposed, setToken, token } from '../data/client.ts'
 import { cluster, jobs, nodes } from '../data/cluster.ts'
+import { live, useLive } from '../data/live.ts'
 import { beginLogin, loginFailure } from '../data/login.ts'
 import { Alert, Button } from '../parts/controls.tsx'
 import { Opening } from '../parts/section.tsx'
 
+const loginOffer = live(() => ask<LoginOffer>('/v1/login'), { everyMs: 60_000 })
+
+function secureAddress(): string {
+  return `https://${location.hostname}:${location.port || 80}${location.pathname}${location.hash}`
+}
+
+function useLoginOffer(): LoginOffer | undefined {
+  const offer = useLive(loginOffer)
+  useEffect(() => {
+    if (offer?.needsTls && !isSecureContext) location.replace(secureAddress())
+  }, [offer])
+  return offer
+}
+
 export function TokenForm() {
   const [text, setText] = useState('')
+  const offer = useLoginOffer()
+  // Over plain HTTP there is no form until the agent has said that it accepts tokens there.
+  if (!isSecureContext && (offer === undefined || offer.needsTls))
+    return <Opening title="Log in" more={<a href={secureAddress()}>Continue with HTTPS</a>} />
   const submit = (event: Event) => {
     event.preventDefault()
     setToken(text.trim())
@@ -16,13 +36,14 @@ export function TokenForm() {
   }
   return (
     <div class="token">
-      <Opening more="An admin can make one for you, or root on a node. This tab keeps it until you close it.">
-        {token() === undefined
-          ? 'This agent asks for a token.'
-          : 'This agent does not accept that token.'}
+      <Opening
+        title="Log in"
+        more="An admin, or root on a node, can create a token. It is kept until you close this tab."
+      >
+        {token() === undefined ? 'Enter an access token.' : 'The token is invalid or expired.'}
       </Opening>
       <PlainWarning />
-      <Login />
+      {offer?.issuer && <Login issuer={offer.issuer} />}
       <form onSubmit={submit}>
         <input
           type="password"
@@ -47,27 +68,19 @@ function PlainWarning() {
   return (
     <Alert>
       {isTokenExposed.value
-        ? 'That token was refused, because everybody on the network could read it. Have it revoked, and use '
-        : 'Everybody on the network can read a token that you enter here. Use '}
-      <a href={location.href.replace('http:', 'https:')}>this page with TLS</a>.
+        ? 'The token was sent unencrypted and was rejected. Revoke it, and '
+        : 'This connection is not encrypted. To protect your token, '}
+      <a href={secureAddress()}>use HTTPS</a>.
     </Alert>
   )
 }
 
 /** It is shown only if the agent has a provider of OpenID Connect. */
-function Login() {
-  const [issuer, setIssuer] = useState<string | null>(null)
-  useEffect(() => {
-    ask<LoginOffer>('/v1/login').then(
-      (offer) => setIssuer(offer.issuer),
-      () => setIssuer(null),
-    )
-  }, [])
-  if (issuer === null) return null
+function Login({ issuer }: { issuer: string }) {
   return (
     <>
       <Button class="btn main" onClick={beginLogin}>
-        Log in at {new URL(issuer).host}
+        Log in with {new URL(issuer).host}
       </Button>
       <Alert>{loginFailure.value}</Alert>
     </>

@@ -34,7 +34,7 @@ export function FrameworksPage() {
   if (all === undefined) return <Reading what="the frameworks" of={frameworks} />
   const more =
     all[0]?.connected === false
-      ? 'Its tasks keep running until its failover_timeout expires, or until somebody tears it down.'
+      ? 'Its tasks keep running until its failover_timeout expires, or until you tear it down.'
       : `A Mesos framework can use any agent as its master, such as ${location.host}. Its tasks are jobs.`
   return (
     <>
@@ -44,7 +44,7 @@ export function FrameworksPage() {
           <Heads>
             <th>Framework</th>
             <th>Running</th>
-            <th class="wide">Takes</th>
+            <th class="wide">Reserved</th>
             <th class="wide">Jobs</th>
             <td />
           </Heads>
@@ -56,8 +56,8 @@ export function FrameworksPage() {
 }
 
 function sentenceOn(all: readonly Framework[]): string {
-  if (all[0] === undefined) return 'No Mesos framework is subscribed.'
-  if (!all[0].connected) return `The framework ${all[0].name} is not connected.`
+  if (all[0] === undefined) return 'No Mesos frameworks.'
+  if (!all[0].connected) return `The framework ${all[0].name} is disconnected.`
   const tasks = all.reduce((sum, each) => sum + each.TASK_RUNNING, 0)
   return `${counted(all.length, 'framework')} ${verb(all.length, 'runs', 'run')} ${counted(tasks, 'task')}.`
 }
@@ -74,7 +74,7 @@ function Row({ framework }: { framework: Framework }) {
       <td class="cut" title={id}>
         <StateShape state={connected ? 'healthy' : 'waiting'} /> {name}
         <small class="quiet"> {id.slice(0, 8)}</small>
-        {!connected && <small> not connected</small>}
+        {!connected && <small> disconnected</small>}
       </td>
       <td>{counted(framework.TASK_RUNNING, 'task')}</td>
       <td class="wide">
@@ -87,7 +87,7 @@ function Row({ framework }: { framework: Framework }) {
         <Action
           look="btn small"
           label={`Tear down ${name}`}
-          warning="End it and all its tasks"
+          warning="Stop all its tasks?"
           run={tearDown}
         >
           Tear down

@@ -25,7 +25,7 @@ export function Autoscaling({ job, refresh }: { job: Job; refresh: () => void })
   return (
     <Section
       title="Autoscaling"
-      more={mayChange && <a href={linkTo('submit', id)}>Edit the targets</a>}
+      more={mayChange && <a href={linkTo('submit', id)}>Edit targets</a>}
     >
       <ul class="related">
         {readings.map(({ metric, text, value }) => (
@@ -35,18 +35,16 @@ export function Autoscaling({ job, refresh }: { job: Job; refresh: () => void })
         ))}
       </ul>
       {max !== undefined && wanted > max && (
-        <p class="waiting">
-          The load asks for {whole(wanted)} instances, which is more than the maximum.
-        </p>
+        <p class="waiting">Desired: {whole(wanted)} instances, limited by the maximum.</p>
       )}
       {scheduled && (
         <p>
-          A schedule keeps it from {min} to {max} now.
+          Scheduled range: {min} to {max} instances.
         </p>
       )}
       {last && (
         <p class="quiet">
-          It was scaled {fromNow(last.at)}: {last.reason}.
+          Last scaled {fromNow(last.at)}: {last.reason}.
         </p>
       )}
       {owner !== undefined && (
@@ -88,8 +86,8 @@ function Bounds({ job: { id, version, spec }, refresh }: { job: Job; refresh: ()
           Set
         </Action>
       ) : (
-        <Action key="off" run={submit(rest)} warning="Keep the present count?">
-          Turn off
+        <Action key="off" run={submit(rest)} warning="Keep the current count?">
+          Disable
         </Action>
       )}
     </div>

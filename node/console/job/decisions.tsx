@@ -54,7 +54,7 @@ export function Decisions({ facts, state, refresh }: DecisionsProps) {
       ))}
       {mayRepeat(job) && (
         <Action look="btn main" run={repeat}>
-          Run it again
+          Run again
         </Action>
       )}
       {job.state === 'ready' && (
@@ -76,7 +76,7 @@ export function Decisions({ facts, state, refresh }: DecisionsProps) {
 }
 
 function all({ running }: Facts['job']): string {
-  return running === 1 ? 'what runs' : `all ${running} instances`
+  return running === 1 ? '1 instance' : `all ${running} instances`
 }
 
 /** A run of a schedule is not repeated: its schedule begins the next. */

@@ -26,7 +26,7 @@ export function Dock({ job, instances, chosen, failed }: DockProps) {
   const hasTerminal = useRef(false)
   hasTerminal.current = open === 'Terminal' || (open !== undefined && hasTerminal.current)
   return (
-    <section class={open ? 'dock open' : 'dock'} aria-label="Log and terminal">
+    <section class={open ? 'dock open' : 'dock'} aria-label="Logs and terminal">
       <div class="tabs-of-dock">
         {panels.map((word) => (
           <button
@@ -35,7 +35,7 @@ export function Dock({ job, instances, chosen, failed }: DockProps) {
             aria-expanded={word === open}
             onClick={() => setQuery({ panel: word.toLowerCase() })}
           >
-            {word}
+            {word === 'Log' ? 'Logs' : word}
           </button>
         ))}
         {open && (

@@ -1,12 +1,15 @@
 /** The instances of a job that ended in the last seven days, with the usage and the log of one of them. */
-import { useMemo, useState } from 'preact/hooks'
+
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
+import type { Deployment } from '../../api/deployments.ts'
 import type { Line } from '../../api/lines/line.ts'
+import { taskGraphs } from '../../client/graphs.ts'
 import { pathOf } from '../../client/requests.ts'
 import { chunksOf, piecesOf } from '../../client/streams.ts'
 import { counted } from '../../client/units.ts'
 import type { Ended, EndedList, EndedUsage } from '../../features/ended/shapes.ts'
-import { address, linkTo } from '../data/address.ts'
-import { clockTime } from '../data/amounts.ts'
+import { linkTo } from '../data/address.ts'
+import { dateTime } from '../data/amounts.ts'
 import { ask, send } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
 import { harmless } from '../data/outside-text.ts'
@@ -14,60 +17,100 @@ import { versionNumber } from '../jobs/condition.ts'
 import { type KeptLine, KeptLines } from '../log/kept-lines.ts'
 import { LineList } from '../log/line-list.tsx'
 import { Opening, Section } from '../parts/section.tsx'
+import { StateShape } from '../parts/state.tsx'
 import { Heads } from '../parts/table.tsx'
-import { UsageCharts } from '../parts/usage-charts.tsx'
+import { MissingNodes, UsageCharts } from '../parts/usage-charts.tsx'
 
-export function EndedLink({ job }: { job: string }) {
-  return <a href={linkTo('jobs', job, { ended: 'last' })}>Ended instances</a>
+/** The text stands in for an empty list. */
+function useEnded(job: string): [EndedList | undefined, string] {
+  const source = useMemo(
+    () => live(() => ask<EndedList>(pathOf('jobs', job, 'ended')), { everyMs: 30_000 }),
+    [job],
+  )
+  const list = useLive(source)
+  return [
+    list,
+    list ? 'No ended instances.' : source.error.value ? 'The list is unavailable.' : 'Loading…',
+  ]
 }
 
-export function EndedPage({ id }: { id: string }) {
-  const source = useMemo(() => live(() => ask<EndedList>(pathOf('jobs', id, 'ended'))), [id])
-  const list = useLive(source)
-  const wanted = address.value.query.get('ended')
-  const chosen = list?.items.find(({ allocation }) => allocation === wanted) ?? list?.items[0]
-  const empty = source.error.value?.message ?? (list ? 'No instance has ended.' : 'Loading.')
+export function EndedSection({ job }: { job: string }) {
+  const [list, empty] = useEnded(job)
+  return (
+    <Section title="Ended instances" note="last 7 days">
+      {list?.items.length ? (
+        <EndedTable job={job} items={list.items} />
+      ) : (
+        <p class="quiet">{empty}</p>
+      )}
+      <MissingNodes missing={list?.missing} />
+    </Section>
+  )
+}
+
+export function EndedPage({ id, allocation }: { id: string; allocation: string }) {
+  const [list, empty] = useEnded(id)
+  // Newer instances may push it off the list while the page is open.
+  const found = useRef<Ended | undefined>(undefined)
+  found.current ??= list?.items.find((each) => each.allocation === allocation)
+  const ended = found.current
+  useEffect(() => {
+    scrollTo(0, 0)
+  }, [])
+  const back = (
+    <a class="btn" href={linkTo('jobs', id)}>
+      Back to the job
+    </a>
+  )
+  if (ended === undefined)
+    return (
+      <>
+        <Opening title={allocation} actions={back}>
+          {list ? 'Instance not found.' : empty}
+        </Opening>
+        <MissingNodes missing={list?.missing} />
+      </>
+    )
+  const { slot, version, node, state, reason, createdAt, endedAt } = ended
+  const origin = `Instance ${slot} of ${ended.job}, version ${versionNumber(version)}, on ${node}.`
+  const more = `${origin} Created at ${dateTime(createdAt)}.`
   return (
     <>
-      <Opening more={<a href={linkTo('jobs', id)}>Back to the job</a>}>{id}</Opening>
-      <Section title="Ended instances" note="in the last seven days">
-        {list?.missing.slice(0, 10).map(({ node, reason }) => (
-          <p key={node} class="quiet">
-            No data from node {node}: {reason}.
-          </p>
-        ))}
-        {chosen ? (
-          <EndedTable job={id} items={list!.items} chosen={chosen} />
-        ) : (
-          <p class="quiet">{empty}</p>
-        )}
-      </Section>
-      {chosen && <Usage key={`usage ${chosen.allocation}`} job={id} ended={chosen} />}
-      {chosen && <Log key={chosen.allocation} job={id} ended={chosen} />}
+      <Opening title={allocation} more={more} actions={back}>
+        <StateShape state={state === 'failed' ? 'failing' : 'gone'} />{' '}
+        {state === 'failed' ? 'Failed' : 'Ended'} at {dateTime(endedAt)}
+        {reason && ` (${harmless(reason, 300)})`}
+      </Opening>
+      <Usage job={id} ended={ended} />
+      <Log job={id} ended={ended} />
     </>
   )
 }
 
-function EndedTable(props: { job: string; items: readonly Ended[]; chosen: Ended }) {
+function EndedTable({ job, items }: { job: string; items: readonly Ended[] }) {
   return (
     <div class="ended-list">
-      <table>
+      <table class="dense">
         <Heads>
-          {['Allocation', 'Version', 'Node', 'State', 'Ended', 'Reason'].map((head) => (
-            <th key={head}>{head}</th>
-          ))}
+          <th>Instance</th>
+          <th class="wide">Version</th>
+          <th class="wide">Node</th>
+          <th>Ended</th>
+          <th class="wide">Reason</th>
         </Heads>
         <tbody>
-          {props.items.map(({ allocation, version, node, state, endedAt, reason }) => (
-            <tr key={allocation} aria-current={allocation === props.chosen.allocation}>
+          {items.map(({ allocation, version, node, state, endedAt, reason }) => (
+            <tr key={allocation}>
               <td>
-                <a href={linkTo('jobs', props.job, { ended: allocation })}>{allocation}</a>
+                <StateShape state={state === 'failed' ? 'failing' : 'gone'} label={state} />{' '}
+                <a class="link" href={linkTo('jobs', job, { ended: allocation })}>
+                  {allocation}
+                </a>
               </td>
-              <td>{versionNumber(version)}</td>
-              <td>{node}</td>
-              <td>{state}</td>
-              <td>{clockTime(endedAt)}</td>
-              <td>{harmless(reason ?? '')}</td>
+              <td class="wide">{versionNumber(version)}</td>
+              <td class="wide">{node}</td>
+              <td>{dateTime(endedAt)}</td>
+              <td class="wide cut quiet">{harmless(reason ?? state)}</td>
             </tr>
           ))}
         </tbody>
@@ -89,10 +132,18 @@ function pathTo({ job, ended }: Chosen, part: string, search = ''): string {
 function Usage(chosen: Chosen) {
   const source = useMemo(() => live(() => ask<EndedUsage>(pathTo(chosen, 'usage'))), [])
   const samples = useLive(source)?.samples
+  const deployments = useMemo(
+    () => live(() => ask<{ items: Deployment[] }>(pathOf('jobs', chosen.job, 'deployments'))),
+    [],
+  )
+  const from = samples?.[0]?.at ?? 0
+  const marks = (useLive(deployments)?.items ?? []).filter(
+    ({ at }) => at >= from && at <= chosen.ended.endedAt,
+  )
   return (
-    <Section title="Usage" note={chosen.ended.allocation}>
+    <Section title="Usage">
       {samples ? (
-        <UsageCharts samples={samples} isPast />
+        <UsageCharts graphs={taskGraphs(samples)} marks={marks.toReversed()} />
       ) : (
         <p class="quiet">{source.error.value?.message}</p>
       )}
@@ -110,20 +161,23 @@ async function readLines(path: string): Promise<readonly KeptLine[]> {
 function Log(chosen: Chosen) {
   const [search, setSearch] = useState('')
   const [isPaused, pause] = useState(false)
-  const source = useMemo(() => live(() => readLines(pathTo(chosen, 'logs', search))), [search])
+  const source = useMemo(
+    () => live(() => readLines(pathTo(chosen, 'logs', search)), { everyMs: 3_600_000 }),
+    [search],
+  )
   const lines = useLive(source)
   const field = (
     <input
       type="search"
       aria-label="Search the log"
-      placeholder="Search, then Enter"
+      placeholder="Search"
       maxLength={256}
       onChange={({ currentTarget }) => setSearch(currentTarget.value)}
     />
   )
   const note = source.error.value?.message ?? (lines && `last ${counted(lines.length, 'line')}`)
   return (
-    <Section title="Log" note={note} more={field}>
+    <Section title="Logs" note={note} more={field}>
       <div class="ended-log">
         {lines && (
           <LineList

@@ -34,15 +34,15 @@ export function headline(facts: Facts, instances: readonly Instance[]): Headline
 
 function withoutInstance({ job, why }: Facts): Headline {
   if (job.autoscale)
-    return { state: 'gone', say: 'It sleeps.', more: ['It starts when it is needed.'] }
+    return { state: 'gone', say: 'Scaled to zero.', more: ['The job starts on demand.'] }
   const isSystem = job.type === 'system'
-  const say = isSystem ? 'It runs on no node.' : 'It is scaled to zero: nothing runs.'
-  const next = isSystem ? '' : 'Set a number of instances to start it again.'
+  const say = isSystem ? 'No eligible nodes.' : 'Scaled to zero.'
+  const next = isSystem ? '' : 'Scale the job up to start it.'
   return { state: 'gone', say, more: [why.note === undefined ? next : sentence(why.note)] }
 }
 
 function ofQuarantine(job: Job, { reason, retryAt }: NonNullable<Job['quarantine']>): Headline {
-  const retry = retryAt === undefined ? '' : 'One instance is tried again after a delay.'
+  const retry = retryAt === undefined ? '' : 'One instance is retried after a delay.'
   const more = [`${reason}.`, 'Submit the job again to release it.', retry, serving(job)]
   return {
     state: 'failing',
@@ -53,10 +53,10 @@ function ofQuarantine(job: Job, { reason, retryAt }: NonNullable<Job['quarantine
 
 function ofFailedVersion(job: Job): Headline {
   const { version, state, reason, runs } = job.deployment!
-  const again = runs && state === 'reverted' ? `Version ${versionNumber(runs)} runs again.` : ''
+  const again = runs && state === 'reverted' ? `Rolled back to version ${versionNumber(runs)}.` : ''
   return {
     state: 'failing',
-    say: `Version ${versionNumber(version)} has failed.`,
+    say: `Version ${versionNumber(version)} failed.`,
     more: [reason && sentence(reason), again, serving(job)].filter((part) => !!part) as string[],
   }
 }
@@ -66,15 +66,15 @@ function ofRollout({ job, why }: Facts, instances: readonly Instance[]): Headlin
   const number = versionNumber(version)
   const more = [...(reason ? [sentence(reason)] : []), serving(job)]
   if (state === 'paused')
-    return { state: 'waiting', say: `The rollout of version ${number} is paused.`, more }
+    return { state: 'waiting', say: `The deployment of version ${number} is paused.`, more }
   if (state === 'awaiting-promotion')
-    return { state: 'waiting', say: `Version ${number} waits for its promotion.`, more }
+    return { state: 'waiting', say: `Version ${number} is awaiting promotion.`, more }
   const stuck = instances.find((each) => each.state === 'failing' && each.version === version)
   const next = job.spec.update.autoRevert === false ? '' : revertNote(job)
   if (stuck !== undefined)
     return {
       state: 'failing',
-      say: `Version ${number} is stuck: ${nameInText(stuck)} is not healthy.`,
+      say: `Version ${number} is stuck: ${nameInText(stuck)} is unhealthy.`,
       more: [sentence(stuck.text), ...more, next],
     }
   const isStarting = instances.some(
@@ -83,16 +83,16 @@ function ofRollout({ job, why }: Facts, instances: readonly Instance[]): Headlin
   if (why.note !== undefined && !isStarting)
     return {
       state: 'waiting',
-      say: `Version ${number} waits.`,
+      say: `Version ${number} is pending.`,
       more: [sentence(why.note), ...more],
     }
   const done = `${job.proven} of ${counted(job.count, 'instance')}`
-  return { state: 'working', say: `Version ${number} is rolling out: ${done} done.`, more }
+  return { state: 'working', say: `Deploying version ${number}: ${done} updated.`, more }
 }
 
 function revertNote({ spec }: Job): string {
   const { progressDeadline = '10m' } = spec.update
-  return `It is rolled back once an instance has failed twice, or if none gets healthy for ${progressDeadline}.`
+  return `The deployment is rolled back if it fails, or makes no progress for ${progressDeadline}.`
 }
 
 function ofInstances({ job, why }: Facts, instances: readonly Instance[]): Headline {
@@ -104,8 +104,8 @@ function ofInstances({ job, why }: Facts, instances: readonly Instance[]): Headl
   const worst = failing[0] ?? waiting[0]
   if (worst !== undefined) {
     const parts = [
-      failing.length > 0 && `${who(failing)} ${verb(failing.length, 'fails', 'fail')}`,
-      waiting.length > 0 && `${who(waiting)} ${verb(waiting.length, 'waits', 'wait')}`,
+      failing.length > 0 && `${who(failing)} ${verb(failing.length, 'is', 'are')} failing`,
+      waiting.length > 0 && `${who(waiting)} ${verb(waiting.length, 'is', 'are')} pending`,
     ]
     const reasons = [failing[0], waiting[0]].flatMap((each) => each ?? [])
     return {
@@ -115,11 +115,11 @@ function ofInstances({ job, why }: Facts, instances: readonly Instance[]): Headl
     }
   }
   if (healthy < count) {
-    const say = `${counted(count - healthy, 'instance')} ${verb(count - healthy, 'starts', 'start')}.`
+    const say = `${counted(count - healthy, 'instance')} starting.`
     return { state: 'working', say, more: [...note, serving(job)] }
   }
-  const all = count === 1 ? 'Its instance' : `All ${counted(count, 'instance')}`
-  const how = checked ? `${verb(count, 'is', 'are')} healthy` : verb(count, 'runs', 'run')
+  const all = `${count} of ${counted(count, 'instance')}`
+  const how = checked ? 'healthy' : 'running'
   return { state: 'healthy', say: `${all} ${how}.`, more: note }
 }
 
@@ -136,14 +136,14 @@ function reasonOf({ state, text }: Instance, instances: readonly Instance[]): st
 /** Whether anybody is cut off. */
 function serving({ healthy, services, count }: Job): string {
   if (healthy === 0) return services.length > 0 ? 'No instance is available.' : ''
-  const does = services.length > 0 ? verb(healthy, 'serves', 'serve') : verb(healthy, 'runs', 'run')
+  const does = services.length > 0 ? 'available' : 'running'
   return `${healthy} of ${counted(count, 'instance')} ${does}.`
 }
 
 function ofBatch({ job, why }: Facts, instances: readonly Instance[]): Headline {
   const { count, complete, running } = job
   const { state, text } = conditionOf(job)
-  const done = `${complete} of ${counted(count, 'instance')} ${verb(complete, 'is', 'are')} complete`
+  const done = `${complete} of ${counted(count, 'instance')} complete`
   const [failed] = instances.filter((each) => each.state === 'failing')
   const waiting = instances.find((each) => each.state === 'waiting')
   const more = [
@@ -152,36 +152,25 @@ function ofBatch({ job, why }: Facts, instances: readonly Instance[]): Headline 
     why.note && sentence(why.note),
   ].filter((part) => part !== undefined)
   if (state === 'working') {
-    const say = count === 1 ? 'It runs.' : `${done}, ${running} ${verb(running, 'runs', 'run')}.`
+    const say = count === 1 ? 'Running.' : `${done}, ${running} running.`
     return { state, say, more }
   }
-  if (state === 'healthy') return { state, say: 'It is complete.', more }
-  if (count === 1 && state === 'failing') return { state, say: 'It has failed.', more }
+  if (state === 'healthy') return { state, say: 'Complete.', more }
+  if (count === 1 && state === 'failing') return { state, say: 'Failed.', more }
   return { state, say: sentence(text), more: [`${done}.`, ...more] }
 }
-
-const runStates = {
-  pending: 'waits',
-  running: 'is in progress',
-  complete: 'was complete',
-  failed: 'has failed',
-  cancelled: 'was cancelled',
-  skipped: 'was skipped',
-} as const
 
 function ofSchedule({ job }: Facts): Headline {
   const { schedule, state } = job
   const last = schedule?.last
-  const before = last && `Its last run ${runStates[last.state]}.`
+  const before = last && `Last run: ${last.state}.`
   const more = before === undefined ? [] : [before]
-  if (state === 'paused') return { state: 'waiting', say: 'Its schedule is paused.', more }
+  if (state === 'paused') return { state: 'waiting', say: 'Schedule paused.', more }
   const bad = last?.state === 'failed' ? 'failing' : 'healthy'
   if (schedule?.nextAt !== undefined)
-    return { state: bad, say: `It runs next ${runTimes([schedule.nextAt], schedule)}.`, more }
-  if (schedule?.after)
-    return { state: bad, say: `It runs after ${schedule.after.join(', ')}.`, more }
-  const say =
-    schedule === undefined ? 'It runs when somebody dispatches it.' : 'No further run is scheduled.'
+    return { state: bad, say: `Next run ${runTimes([schedule.nextAt], schedule)}.`, more }
+  if (schedule?.after) return { state: bad, say: `Runs after ${schedule.after.join(', ')}.`, more }
+  const say = schedule === undefined ? 'Runs on demand.' : 'No further run is scheduled.'
   return { state: bad, say, more }
 }
 

@@ -1,19 +1,18 @@
 /** One instance: what is wrong with it in the machine's own words, its tasks and checks, and what it has used. */
 
-import { useMemo } from 'preact/hooks'
 import type { Allocation } from '../../api/allocations.ts'
 import type { Job } from '../../api/jobs.ts'
+import { taskGraphs } from '../../client/graphs.ts'
 import { pathOf } from '../../client/requests.ts'
 import { counted, duration } from '../../client/units.ts'
 import { linkTo, setQuery } from '../data/address.ts'
 import { ask } from '../data/client.ts'
 import { second } from '../data/link.ts'
-import { live, useLive } from '../data/live.ts'
 import { harmless } from '../data/outside-text.ts'
 import { Action } from '../parts/action.tsx'
 import { Button } from '../parts/controls.tsx'
 import { Section } from '../parts/section.tsx'
-import { UsageCharts } from '../parts/usage-charts.tsx'
+import { UsageCharts, useUsage } from '../parts/usage-charts.tsx'
 import type { Instance } from './instances.ts'
 
 interface InstanceDetailsProps {
@@ -48,7 +47,7 @@ export function InstanceDetails({ job, instance, refresh }: InstanceDetailsProps
               class="plain link"
               onClick={() => setQuery({ panel: 'log', only: 'one', instance: instance.id })}
             >
-              Log
+              Logs
             </Button>
             {isLive && (
               <Action look="plain link" run={replace}>
@@ -60,13 +59,13 @@ export function InstanceDetails({ job, instance, refresh }: InstanceDetailsProps
       }
     >
       {text !== '' && allocation && <pre class={`own-words ${state}`}>{harmless(text)}</pre>}
-      {allocation && <Tasks allocation={allocation} job={job} />}
+      {allocation && <Tasks allocation={allocation} />}
       {isLive && <History key={allocation.id} allocation={allocation} />}
     </Section>
   )
 }
 
-function Tasks({ allocation, job }: { allocation: Allocation; job: Job }) {
+function Tasks({ allocation }: { allocation: Allocation }) {
   const { tasks, ports, host, address, meshAddress } = allocation
   const reached = Object.entries(ports).map(([name, port]) => `${name} ${host ?? ''}:${port}`)
   return (
@@ -80,25 +79,23 @@ function Tasks({ allocation, job }: { allocation: Allocation; job: Job }) {
       {tasks.map(({ name, conditions = [] }) =>
         conditions.map(({ code, message }) => (
           <div key={`${name} ${code}`}>
-            <dt>Problem of {name}</dt>
+            <dt>Problem ({name})</dt>
             <dd>{harmless(message)}</dd>
           </div>
         )),
       )}
-      {tasks.map((task) =>
-        checksOf(job, task.name).map(({ type, text }) => (
-          <div key={`${task.name} ${text}`}>
-            <dt>Check</dt>
-            <dd>
-              <span class="mono">{text}</span>{' '}
-              {failingCheckType(task) === type ? 'does not pass' : ''}
-            </dd>
-          </div>
-        )),
+      {tasks.map(
+        ({ name, failingCheck }) =>
+          failingCheck && (
+            <div key={name}>
+              <dt>Failed check</dt>
+              <dd>{harmless(failingCheck, 300)}</dd>
+            </div>
+          ),
       )}
       {address !== undefined && (
         <div>
-          <dt>Its own address</dt>
+          <dt>IP address</dt>
           <dd class="mono">{address}</dd>
         </div>
       )}
@@ -120,29 +117,15 @@ function Tasks({ allocation, job }: { allocation: Allocation; job: Job }) {
 
 function describeTask({ role, state, startedAt, restarts, exitCode }: Allocation['tasks'][number]) {
   // Its volume was prepared for an earlier instance.
-  if (role === 'prepare' && state === 'exited' && startedAt === undefined) return 'not needed again'
+  if (role === 'prepare' && state === 'exited' && startedAt === undefined) return 'skipped'
   const isRunning = state === 'running' && startedAt !== undefined
   return [
-    isRunning ? `runs for ${duration(second.value - startedAt)}` : state,
+    isRunning ? `running for ${duration(second.value - startedAt)}` : state,
     exitCode !== undefined && state !== 'running' && `exit code ${exitCode}`,
     restarts > 0 && counted(restarts, 'restart'),
   ]
     .filter((part) => part !== false)
     .join(', ')
-}
-
-/** `http / every 2s` */
-function failingCheckType(task: Allocation['tasks'][number]): string | undefined {
-  const reason = task.failingCheckCause
-  return reason?.code === 'check-failed' ? reason.check : undefined
-}
-
-function checksOf({ spec }: Job, task: string): { type: string; text: string }[] {
-  const checks = spec.tasks.find(({ name }) => name === task)?.checks ?? []
-  return checks.map(({ type, interval, ...rest }) => {
-    const what = 'path' in rest ? ` ${rest.path}` : ''
-    return { type, text: `${type}${what} every ${interval}` }
-  })
 }
 
 interface Stats {
@@ -151,11 +134,6 @@ interface Stats {
 
 /** The last hour. Nothing is drawn before there are two samples, which takes a minute. */
 function History({ allocation: { id } }: { allocation: Allocation }) {
-  const stats = useMemo(
-    () =>
-      live(() => ask<Stats>(`${pathOf('allocations', id, 'stats')}?since=1h`), { everyMs: 30_000 }),
-    [id],
-  )
-  const samples = useLive(stats)?.samples ?? []
-  return samples.length > 1 ? <UsageCharts samples={samples} /> : null
+  const samples = useUsage<Stats>(pathOf('allocations', id, 'stats'))[0]?.samples ?? []
+  return samples.length > 0 ? <UsageCharts graphs={taskGraphs(samples)} /> : null
 }

@@ -2,9 +2,8 @@
 
 import type { Job } from '../../api/jobs.ts'
 import type { Use } from '../../api/usage.ts'
-import { bytes, duration } from '../../client/units.ts'
+import { bytes, cores, duration } from '../../client/units.ts'
 import { linkTo } from '../data/address.ts'
-import { share } from '../data/amounts.ts'
 import { may } from '../data/caller.ts'
 import { second } from '../data/link.ts'
 import { harmless } from '../data/outside-text.ts'
@@ -55,9 +54,9 @@ export function InstanceTable(props: InstanceTableProps) {
       title="Instances"
       note={
         isSystem
-          ? 'one on each node'
+          ? 'one per node'
           : job.autoscale
-            ? 'as many as the load needs'
+            ? 'autoscaled'
             : may('submit') && <Scale job={job} refresh={refresh} />
       }
       more={uses && <Total uses={uses} running={job.running} />}
@@ -65,10 +64,10 @@ export function InstanceTable(props: InstanceTableProps) {
       <table class="instances dense">
         <Heads>
           <td class="shape" />
-          {!isSystem && <th class="slot">No.</th>}
+          {!isSystem && <th class="slot">Instance</th>}
           <th>Node</th>
-          <th class="r wide">Since</th>
-          <th class="r wide">Cores</th>
+          <th class="r wide">Age</th>
+          <th class="r wide">CPU</th>
           <th class="r wide">Memory</th>
           <th class="r">Restarts</th>
         </Heads>
@@ -138,12 +137,11 @@ function Total({ uses, running }: { uses: ReadonlyMap<string, Use>; running: num
   const all = [...uses.values()]
   if (all.length === 0) return null
   const sum = (of: (use: Use) => number) => all.reduce((total, use) => total + of(use), 0)
-  const [cpu, asked] = [sum((use) => use.cpu), sum((use) => use.asked.cpu)]
-  const [memory, wanted] = [sum((use) => use.memory), sum((use) => use.asked.memory)]
+  const [cpu, memory] = [sum((use) => use.cpu), sum((use) => use.memory)]
   return (
     <>
-      {share('cpu', cpu, asked)} and {share('memory', memory, wanted)} in use
-      {all.length < running && ` by ${all.length} instances that were asked`}
+      Used: {cores(cpu)}, {bytes(memory)}
+      {all.length < running && ` (${all.length} of ${running} instances)`}
     </>
   )
 }

@@ -160,13 +160,13 @@ function conditionOf(allocation: Allocation, isBatch: boolean): Condition {
     return { state: 'working', text: `not healthy yet: ${trouble}` }
   switch (state) {
     case 'complete':
-      return isBatch ? { state: 'healthy', text: 'complete' } : { state: 'gone', text: 'has ended' }
+      return isBatch ? { state: 'healthy', text: 'complete' } : { state: 'gone', text: 'stopped' }
     case 'failed':
       return { state: 'failing', text: reason ?? 'failed' }
     case 'lost':
-      return { state: 'failing', text: 'lost with its node' }
+      return { state: 'failing', text: 'lost: node down' }
     case 'stopping':
-      return { state: 'gone', text: stage ?? 'stops' }
+      return { state: 'gone', text: stage ?? 'stopping' }
     case 'running':
       if (trouble !== undefined) return { state: 'failing', text: trouble }
       if (isBatch) return { state: 'working', text: '' }
@@ -175,7 +175,7 @@ function conditionOf(allocation: Allocation, isBatch: boolean): Condition {
         : { state: 'working', text: 'not healthy yet' }
     default:
       return trouble === undefined
-        ? { state: 'working', text: reason ?? stage ?? 'starts' }
+        ? { state: 'working', text: reason ?? stage ?? 'starting' }
         : { state: 'failing', text: trouble }
   }
 }
@@ -183,7 +183,7 @@ function conditionOf(allocation: Allocation, isBatch: boolean): Condition {
 function ofEmptySlot(name: string, slot: Slot, now: number): Instance {
   const { node, state, reason } = slot
   const isFailing = state === 'failed' || state === 'backing-off'
-  const said = state === 'placing' ? 'a node is asked' : (reason ?? 'waits for a node')
+  const said = state === 'placing' ? 'scheduling' : (reason ?? 'waiting for a node')
   return {
     id: name,
     name,
@@ -201,5 +201,5 @@ function ofEmptySlot(name: string, slot: Slot, now: number): Instance {
 }
 
 function againIn({ until }: Slot, now: number): string {
-  return until === undefined || until <= now ? '' : `again in ${duration(until - now + 999)}`
+  return until === undefined || until <= now ? '' : `retrying in ${duration(until - now + 999)}`
 }

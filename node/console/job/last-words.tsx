@@ -17,11 +17,11 @@ export function LastWords({ failed }: { failed: Allocation }) {
   const lines = useLive(reading) ?? []
   if (lines.length === 0) return null
   return (
-    <section class="last-words" aria-label="Its last output">
+    <section class="last-words" aria-label="Last output">
       <p class="quiet small">
-        What instance {slot} wrote last on {node}.{' '}
+        Last output of instance {slot} on {node}.{' '}
         <Button class="plain link" onClick={() => setQuery({ panel: 'log', only: 'failed' })}>
-          See all of it
+          View logs
         </Button>
       </p>
       <pre class="own-words failing">{lines.join('\n')}</pre>

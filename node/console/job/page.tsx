@@ -12,12 +12,14 @@ import { RoutesSection } from '../routes/table.tsx'
 import { Autoscaling } from './autoscale.tsx'
 import { Decisions } from './decisions.tsx'
 import { Dock } from './dock.tsx'
-import { EndedLink, EndedPage } from './ended.tsx'
+import { EndedPage, EndedSection } from './ended.tsx'
 import { type Facts, followFacts, followUse } from './facts.ts'
 import { headline } from './headline.ts'
 import { InstanceDetails } from './instance-details.tsx'
 import { InstanceTable } from './instance-table.tsx'
 import { chooseInstance, type Instance, listInstances, nameInText } from './instances.ts'
+import { TaskSpecs } from './tasks.tsx'
+import { JobUsageSection } from './usage.tsx'
 import './job.css'
 import { failedOf } from './failure.ts'
 import { LastWords } from './last-words.tsx'
@@ -30,7 +32,8 @@ import { WhyThere } from './why-there.tsx'
 
 export function JobsPage({ id }: { id: string }) {
   if (id === '') return <JobList />
-  return address.value.query.has('ended') ? <EndedPage id={id} /> : <JobPage id={id} />
+  const ended = address.value.query.get('ended')
+  return ended ? <EndedPage key={ended} id={id} allocation={ended} /> : <JobPage id={id} />
 }
 
 function JobPage({ id }: { id: string }) {
@@ -41,12 +44,12 @@ function JobPage({ id }: { id: string }) {
     return (
       <>
         <StoppedJob id={id} onStart={facts.refresh} />
-        <EndedLink job={id} />
+        <EndedSection job={id} />
       </>
     )
   if (error !== undefined && known === undefined)
     return <Opening more={error.message}>Cannot load {id}.</Opening>
-  if (known === undefined) return <Opening>Reading {id}.</Opening>
+  if (known === undefined) return <Opening>Loading…</Opening>
   return <Present facts={known} refresh={facts.refresh} explain={facts.explain} />
 }
 
@@ -90,16 +93,18 @@ function Present({ facts, refresh, explain }: PresentProps) {
           ) : (
             <Runs job={job} />
           )}
-          <p class="ended-link">
-            <EndedLink job={job.id} />
-          </p>
+
           {job.services.length > 0 && <RoutesSection matches={(route) => leadsTo(route, job)} />}
+          <JobUsageSection job={job.id} />
+          <EndedSection job={job.id} />
+          <Versions facts={facts} refresh={refresh} />
         </div>
         <div class="side-part">
+          <TaskSpecs job={job} />
           {job.autoscale && <Autoscaling job={job} refresh={refresh} />}
           {chosen?.allocation && <InstanceDetails job={job} instance={chosen} refresh={refresh} />}
           {chosen?.slot && <WhyThere slot={chosen.slot} name={nameInText(chosen)} />}
-          <Versions facts={facts} refresh={refresh} />
+
           <Relations job={job} />
         </div>
       </div>

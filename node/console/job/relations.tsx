@@ -16,9 +16,9 @@ export function Relations({ job }: { job: Job }) {
   const known = new Map(all.map((each) => [each.id, each]))
   return (
     <>
-      <Related title="Begins after" ids={job.awaits ?? []} known={known} />
+      <Related title="Dependencies" ids={job.awaits ?? []} known={known} />
       <Related title="Uses capacity reserved by" ids={keepers} known={known} />
-      <Related title="Others begin after it" ids={later} known={known} />
+      <Related title="Dependents" ids={later} known={known} />
     </>
   )
 }
@@ -49,4 +49,4 @@ function Related({ title, ids, known }: RelatedProps) {
   )
 }
 
-const missing = { state: 'waiting', text: 'is not there' } as const
+const missing = { state: 'waiting', text: 'not found' } as const

@@ -21,7 +21,7 @@ export function Rollout({ facts, state }: { facts: Facts; state: State }) {
   if (!isUnderWay || deployments.length < 2) return null
   const steps = stepsOf(job)
   return (
-    <ol class={`steps ${state}`} aria-label="Rollout">
+    <ol class={`steps ${state}`} aria-label="Deployment">
       {steps.map(({ name, text, done }) => (
         <li key={name} style={{ '--done': String(done) }}>
           <b class={done === 100 ? 'quiet' : ''}>{name}</b>
@@ -35,9 +35,9 @@ export function Rollout({ facts, state }: { facts: Facts; state: State }) {
 function stepsOf({ proven, count, deployment, spec }: Job): Step[] {
   const { canary = 0, autoPromote, parallel, minHealthy } = spec.update
   const canaries = Math.min(canary, count)
-  const least = minHealthy === undefined ? '' : `, never fewer than ${minHealthy}`
+  const least = minHealthy === undefined ? '' : `, at least ${minHealthy} healthy`
   const replacement: Step = {
-    name: 'Replacement',
+    name: 'Rolling update',
     text: `${proven} of ${counted(count, 'instance')}, ${parallel} at a time${least}`,
     done: percent(proven - canaries, count - canaries),
   }
@@ -51,7 +51,7 @@ function stepsOf({ proven, count, deployment, spec }: Job): Step[] {
     },
     {
       name: 'Promotion',
-      text: autoPromote ? 'automatic, once they are healthy' : 'manual, once they are healthy',
+      text: autoPromote ? 'automatic' : 'manual',
       done: isPromoted ? 100 : 0,
     },
     { ...replacement, done: isPromoted ? Math.max(0, replacement.done) : 0 },

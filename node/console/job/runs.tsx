@@ -41,7 +41,7 @@ export function Runs({ job }: { job: Job }) {
   return (
     <Section title="Runs" note={times}>
       {next.length > 0 && <p class="next-times quiet">Next {runTimes(next, timetable)}</p>}
-      {all?.length === 0 && <p class="quiet">It has not run yet.</p>}
+      {all?.length === 0 && <p class="quiet">No runs yet.</p>}
       <Rows class="dense">
         {all?.map((run) => (
           <tr key={run.id}>

@@ -34,14 +34,14 @@ export function Scale({ job, refresh }: { job: Job; refresh: () => void }) {
     setBusy(false)
   }
   const mistake =
-    count === undefined ? `It has to be a whole number from 0 to ${whole(countMax)}.` : refusal
+    count === undefined ? `Enter a whole number from 0 to ${whole(countMax)}.` : refusal
   return (
     <form class="scale" onSubmit={scale}>
       <input
         type="text"
         inputMode="numeric"
         autocomplete="off"
-        aria-label="How many instances"
+        aria-label="Instance count"
         aria-invalid={count === undefined}
         value={wanted}
         onInput={({ currentTarget }) => setWanted(currentTarget.value)}

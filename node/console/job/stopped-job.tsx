@@ -21,11 +21,9 @@ export function StoppedJob({ id, onStart }: { id: string; onStart: () => void })
   )
   const stopped = useLive(reading)
   if (stopped === undefined) {
-    const toList = <a href={linkTo('jobs')}>See all jobs</a>
+    const toList = <a href={linkTo('jobs')}>All jobs</a>
     const isMissing = reading.error.value !== undefined
-    return (
-      <Opening more={toList}>{isMissing ? `There is no job ${id}.` : `Reading ${id}.`}</Opening>
-    )
+    return <Opening more={toList}>{isMissing ? 'Job not found.' : 'Loading…'}</Opening>
   }
   const { version, count, type, stoppedAt, node } = stopped
   const start = async () => {
@@ -35,14 +33,14 @@ export function StoppedJob({ id, onStart }: { id: string; onStart: () => void })
   const size = type === 'system' ? '' : ` with ${counted(count, 'instance')}`
   return (
     <Opening
-      more={`Version ${versionNumber(version)}${size} ran last. It is kept for about an hour.`}
+      more={`Version ${versionNumber(version)}${size} can be started again for about an hour.`}
       actions={
         <Action look="btn main" run={start}>
-          Start it again
+          Start
         </Action>
       }
     >
-      <StateShape state="gone" /> {id} was stopped {whenIs(stoppedAt)} at {node}.
+      <StateShape state="gone" /> Stopped {whenIs(stoppedAt)} via {node}.
     </Opening>
   )
 }

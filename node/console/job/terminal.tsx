@@ -19,7 +19,7 @@ export function TerminalPanel({ instances, chosen }: TerminalPanelProps) {
     if (isWaiting) setOpened(chosen)
   }, [isWaiting, chosen?.id, chosen?.allocation?.state])
   if (allocation?.state !== 'running')
-    return <p class="lines quiet">A terminal needs an instance that runs.</p>
+    return <p class="lines quiet">A terminal needs a running instance.</p>
   const { id, tasks, node } = allocation
   const frame = useRef<HTMLIFrameElement>(null)
   const next = successorOf(opened, instances)
@@ -45,22 +45,24 @@ export function TerminalPanel({ instances, chosen }: TerminalPanelProps) {
         </span>
         {tasks.length > 1 && (
           <Select
-            label="Which task"
+            label="Task"
             value={task}
             options={tasks.map(({ name }, i) => [i === 0 ? '' : name, name])}
             onChange={setTask}
           />
         )}
-        {isOther && <Button onClick={() => setOpened(chosen)}>Go to instance {chosen.name}</Button>}
+        {isOther && (
+          <Button onClick={() => setOpened(chosen)}>Switch to instance {chosen.name}</Button>
+        )}
         <label class="small">
           <input
             type="checkbox"
             checked={isRead}
             onChange={({ currentTarget }) => setRead(currentTarget.checked)}
           />{' '}
-          for a screen reader
+          Screen reader mode
         </label>
-        <span class="quiet small">Press Shift and Escape to leave it.</span>
+        <span class="quiet small">Shift+Esc leaves the terminal.</span>
       </div>
       <iframe ref={frame} key={String(place)} title="Terminal" src={`./terminal.html#${place}`} />
     </>

@@ -7,7 +7,7 @@ import type { Change } from '../../api/past-jobs.ts'
 import { differences } from '../../base/differences.ts'
 import { pathOf } from '../../client/requests.ts'
 import { counted } from '../../client/units.ts'
-import { clockTime } from '../data/amounts.ts'
+import { dateTime } from '../data/amounts.ts'
 import { ask } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
 import { harmless } from '../data/outside-text.ts'
@@ -20,14 +20,14 @@ import type { Facts } from './facts.ts'
 const changesMax = 12
 
 const words: { readonly [state in Deployment['state']]: string } = {
-  running: 'is rolling out',
-  paused: 'is paused',
-  'awaiting-promotion': 'waits for its promotion',
-  successful: 'was stable',
-  failed: 'has failed',
-  reverted: 'was rolled back',
-  replaced: 'was replaced early',
-  lost: 'lost to a concurrent change',
+  running: 'deploying',
+  paused: 'paused',
+  'awaiting-promotion': 'awaiting promotion',
+  successful: 'successful',
+  failed: 'failed',
+  reverted: 'rolled back',
+  replaced: 'superseded',
+  lost: 'overwritten by a concurrent change',
 }
 
 interface VersionsProps {
@@ -53,7 +53,7 @@ export function Versions({ facts, refresh }: VersionsProps) {
     job.deployment?.state ?? '',
   )
   const wordOf = ({ version, at, outcome }: Change): string => {
-    if (version === job.version && job.quarantine !== undefined) return 'is quarantined'
+    if (version === job.version && job.quarantine !== undefined) return 'quarantined'
     if (version === runs && !isUnderWay) return wordOfPresent(job)
     const went = outcomes.get(version)
     if (went) return words[went]
@@ -70,7 +70,7 @@ export function Versions({ facts, refresh }: VersionsProps) {
               <Button class="plain" aria-expanded={isOpen} onClick={() => setOpened(version)}>
                 <b>{versionNumber(version)}</b>
                 <span class="quiet small">
-                  {wordOf(item)}, {clockTime(at)} at {node}
+                  {wordOf(item)}, {dateTime(at)} via {node}
                 </span>
               </Button>
               {isOpen && <Changes from={specs[i + 1]} to={item} />}
@@ -87,7 +87,7 @@ export function Versions({ facts, refresh }: VersionsProps) {
 
 /** A batch that has ended, a schedule that waits and a job that is scaled to zero have a version, too. */
 function wordOfPresent({ running }: Job): string {
-  return running > 0 ? 'runs now' : 'is the current one'
+  return running > 0 ? 'running' : 'current'
 }
 
 interface GoBackProps {
@@ -101,13 +101,13 @@ function GoBack({ job, version, refresh }: GoBackProps) {
     await ask(pathOf('jobs', job.id, 'rollback'), { method: 'POST', body: { version } })
     refresh()
   }
-  return <Action run={goBack}>Run version {versionNumber(version)} again</Action>
+  return <Action run={goBack}>Roll back to version {versionNumber(version)}</Action>
 }
 
 function Changes({ from, to }: { from: Change | undefined; to: Change }) {
-  if (from === undefined) return <p class="quiet small">The oldest version that is kept.</p>
+  if (from === undefined) return <p class="quiet small">Oldest stored version.</p>
   const all = differences(from.value, to.value, '')
-  if (all.length === 0) return <p class="quiet small">No field has changed.</p>
+  if (all.length === 0) return <p class="quiet small">No changes.</p>
   return (
     <dl class="field-changes">
       {all.slice(0, changesMax).map((change) => (
@@ -115,7 +115,7 @@ function Changes({ from, to }: { from: Change | undefined; to: Change }) {
           <dt>{harmless(change.path, 120)}</dt>
           <dd>
             {'from' in change && <del>{inShort(change.from)}</del>}{' '}
-            {'to' in change ? <ins>{inShort(change.to)}</ins> : <span class="quiet">nothing</span>}
+            {'to' in change ? <ins>{inShort(change.to)}</ins> : <span class="quiet">removed</span>}
           </dd>
         </div>
       ))}

@@ -20,11 +20,11 @@ export function WhyThere({ slot, name }: { slot: Slot; name: string }) {
   if (candidates.length === 0 || (node === undefined && hasRoom)) return null
   return (
     <Section
-      title={node === undefined ? `Why ${name} waits` : 'Why this node'}
+      title={`Placement of ${name}`}
       note={counted(candidates.length, 'candidate')}
       more={
         <Button class="plain link" aria-expanded={isWhole} onClick={() => setWhole(!isWhole)}>
-          {isWhole ? 'In short' : 'Each node'}
+          {isWhole ? 'Summary' : 'Details'}
         </Button>
       }
     >
@@ -41,7 +41,8 @@ function Findings({ slot }: { slot: Slot }) {
           <span class="r num">{count}</span>
           <i style={{ '--share': String(percent(count, slot.candidates.length)) }} />
           <span>
-            <b>{harmless(say, 100)}</b> <span class="quiet">{harmless(detail, 100)}</span>
+            <b>{harmless(say, 100)}</b>{' '}
+            <span class="quiet">{detail && `(${harmless(detail, 100)})`}</span>
           </span>
         </li>
       ))}
@@ -57,8 +58,8 @@ function Candidates({ slot: { candidates } }: { slot: Slot }) {
       <table class="dense">
         <Heads>
           <th>Node</th>
-          <th class="r">Score, lowest first</th>
-          <th>Why it does not fit</th>
+          <th class="r">Score (lowest wins)</th>
+          <th>Reason</th>
         </Heads>
         <tbody>
           {candidates.slice(0, listedMax).map(({ node, nodeId, score, refusal }) => (

@@ -1,7 +1,6 @@
 /** The state of a job in the console's terms: the worst of its instances, its deployment and its schedule. */
 
 import type { BriefJob as Job } from '../../api/jobs.ts'
-import { verb } from '../../client/units.ts'
 import { runTime } from '../data/run-times.ts'
 import type { Condition } from '../nodes/condition.ts'
 import type { InstanceCounts } from '../parts/strip.tsx'
@@ -25,11 +24,11 @@ function ofService(job: Job): Condition {
   const { count, healthy, waiting, running, comingUp, proven, deployment } = job
   const version = `version ${versionNumber(deployment?.version ?? job.version)}`
   if (deployment?.state === 'failed' || deployment?.state === 'reverted') {
-    const outcome = deployment.state === 'reverted' ? 'was rolled back' : 'has failed'
+    const outcome = deployment.state === 'reverted' ? 'was rolled back' : 'failed'
     const text = `${version} ${outcome}${deployment.reason === undefined ? '' : `: ${deployment.reason}`}`
     return { state: 'failing', text }
   }
-  if (count === 0) return { state: 'gone', text: job.autoscale ? 'sleeps' : 'has no instance' }
+  if (count === 0) return { state: 'gone', text: 'scaled to zero' }
   const unwell = count - healthy
   if (job.trouble !== undefined) return ofTrouble(job, version, job.trouble)
   if (waiting > 0) return { state: 'waiting', text: waits(waiting, count) }
@@ -37,18 +36,16 @@ function ofService(job: Job): Condition {
   if ((job.state === 'failed' || job.state === 'degraded') && lapsed > 0)
     return {
       state: 'failing',
-      text: `${lapsed} of ${count} ${verb(lapsed, 'is', 'are')} not healthy`,
+      text: `${lapsed} of ${count} unhealthy`,
     }
   if (deployment?.state === 'awaiting-promotion')
-    return { state: 'waiting', text: `the canaries of ${version} wait for promotion` }
+    return { state: 'waiting', text: `${version} is awaiting promotion` }
   if (deployment?.state === 'paused') return { state: 'waiting', text: `${version} is paused` }
   if (deployment?.state === 'running')
-    return { state: 'working', text: `${version} is rolling out: ${proven} of ${count} done` }
+    return { state: 'working', text: `deploying ${version}: ${proven} of ${count} updated` }
   if (healthy < count) {
     const isStarting = running < count
-    const what = isStarting
-      ? verb(unwell, 'starts', 'start')
-      : `${verb(unwell, 'is', 'are')} not healthy yet`
+    const what = isStarting ? 'starting' : 'not healthy yet'
     return { state: 'working', text: `${unwell} of ${count} ${what}` }
   }
   return { state: 'healthy', text: '' }
@@ -60,12 +57,12 @@ function ofTrouble(job: Job, version: string, trouble: string): Condition {
   const { failing = 0, waiting = 0 } = instancesOf(job)
   const who = healthy >= count ? version : `${failing} of ${count}`
   const others = waiting === 0 ? '' : `; ${waits(waiting, count)}`
-  const text = `${who} ${verb(Math.max(1, failing), 'fails', 'fail')}: ${trouble}${others}`
+  const text = `${who} failing: ${trouble}${others}`
   return { state: 'failing', text }
 }
 
 function waits(waiting: number, count: number): string {
-  return `${waiting} of ${count} ${verb(waiting, 'waits', 'wait')} to start`
+  return `${waiting} of ${count} pending`
 }
 
 function ofBatch({ state, count, complete, failed, waiting, reason }: Job): Condition {
@@ -80,8 +77,8 @@ function ofBatch({ state, count, complete, failed, waiting, reason }: Job): Cond
 
 function ofSchedule({ schedule }: Job): Condition {
   const last = schedule?.last
-  if (last?.state === 'failed') return { state: 'failing', text: 'the last run failed' }
-  if (last?.state === 'running') return { state: 'working', text: 'a run is in progress' }
+  if (last?.state === 'failed') return { state: 'failing', text: 'last run failed' }
+  if (last?.state === 'running') return { state: 'working', text: 'running' }
   return { state: 'healthy', text: '' }
 }
 
@@ -110,8 +107,8 @@ export function instancesOf(job: Job): InstanceCounts {
 /** What is said of a job while all is well. Nobody checks a job without checks, so it only runs. */
 export function calmWordOf({ schedule, checked, type }: Job): string {
   if (schedule?.after) return `runs after ${schedule.after.join(', ')}`
-  if (schedule?.nextAt !== undefined) return `runs ${runTime(schedule.nextAt, schedule)}`
-  if (schedule) return 'has no next run'
-  if (type === 'batch') return 'ready to be dispatched'
-  return checked ? 'healthy' : 'runs'
+  if (schedule?.nextAt !== undefined) return `next run ${runTime(schedule.nextAt, schedule)}`
+  if (schedule) return 'no next run'
+  if (type === 'batch') return 'runs on demand'
+  return checked ? 'healthy' : 'running'
 }

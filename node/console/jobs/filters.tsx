@@ -1,10 +1,11 @@
 /** What the list of jobs is narrowed by: a text, a state and a type. */
+
 import { counted, whole } from '../../client/units.ts'
 import { setQuery } from '../data/address.ts'
 import { Button, Select } from '../parts/controls.tsx'
 import { Icon } from '../parts/icon.tsx'
 import { StateShape } from '../parts/state.tsx'
-import { states } from '../parts/states.ts'
+import { stateNames, states } from '../parts/states.ts'
 import type { Filter, Listing } from './folders.ts'
 
 const types = ['service', 'batch', 'system'] as const
@@ -18,14 +19,14 @@ export function Filters({ filter, listing }: { filter: Filter; listing: Listing 
         <Icon name="find" />
         <input
           type="search"
-          aria-label="Only jobs with this text"
-          placeholder="Name, label or what is wrong"
+          aria-label="Filter by name, label or status"
+          placeholder="Filter jobs"
           value={text}
           onInput={({ currentTarget }) => setQuery({ text: currentTarget.value })}
         />
       </label>
       <Select
-        label="Only jobs of this type"
+        label="Job type"
         value={type ?? ''}
         options={[['', 'All types'], ...types.map((each) => [each, each] as const)]}
         onChange={(type) => setQuery({ type })}
@@ -38,7 +39,7 @@ export function Filters({ filter, listing }: { filter: Filter; listing: Listing 
             aria-pressed={each === state}
             onClick={() => setQuery({ state: each === state ? '' : each })}
           >
-            <StateShape state={each} /> {whole(listing.counts[each])} {each}
+            <StateShape state={each} /> {whole(listing.counts[each])} {stateNames[each]}
           </button>
         ))}
       </div>
@@ -47,8 +48,7 @@ export function Filters({ filter, listing }: { filter: Filter; listing: Listing 
           class="plain link quiet"
           onClick={() => setQuery({ ended: withEnded ? '' : 'true' })}
         >
-          {withEnded ? 'Hide' : 'Show'} {counted(listing.ended, 'run')} that{' '}
-          {listing.ended === 1 ? 'has' : 'have'} ended
+          {withEnded ? 'Hide' : 'Show'} {counted(listing.ended, 'finished run')}
         </Button>
       )}
     </search>

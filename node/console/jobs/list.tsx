@@ -25,7 +25,7 @@ export function JobList() {
   const filter = readFilter(query)
   const listing = useMemo(() => listingOf(all ?? [], filter), [all, query])
   const rows = useMemo(() => rowsOf(listing.folders), [listing])
-  if (all === undefined) return <Opening>Reading the jobs.</Opening>
+  if (all === undefined) return <Opening>Loading…</Opening>
   if (all.length === 0)
     return (
       <>
@@ -49,8 +49,8 @@ export function JobList() {
             <th>Job</th>
             <th class="wide">State</th>
             <th class="wide">Instances</th>
-            <th class="r">Healthy or done</th>
-            <th class="r wide">Allocated</th>
+            <th class="r">Ready</th>
+            <th class="r wide">Reserved</th>
           </Heads>
           <RowsInView items={rows} row={drawRow} />
         </table>
@@ -84,7 +84,7 @@ function FolderRow({ name, jobs, instances, asked }: Folder) {
     <tr class="group">
       <td colSpan={2}>
         {name === '' ? (
-          <b>In no folder</b>
+          <b>No folder</b>
         ) : (
           <Button class="plain" onClick={() => setQuery({ text: name })}>
             <b>{name}</b>
@@ -150,7 +150,7 @@ function NothingFits() {
   const clear = () => setQuery({ text: '', state: '', type: '' })
   return (
     <p class="nothing">
-      No job matches.{' '}
+      No jobs match.{' '}
       <Button class="link plain" onClick={clear}>
         Show all
       </Button>
@@ -159,9 +159,5 @@ function NothingFits() {
 }
 
 function NoJobs() {
-  return (
-    <Opening more={<a href={linkTo('')}>The overview shows two commands that make one.</a>}>
-      There is no job yet.
-    </Opening>
-  )
+  return <Opening more={<a href={linkTo('submit')}>Submit a job</a>}>No jobs.</Opening>
 }

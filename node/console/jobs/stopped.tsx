@@ -25,7 +25,7 @@ export function StoppedLately({ text }: { text: string }) {
               <a href={linkTo('jobs', id)}>{id}</a>
             </td>
             <td class="r quiet">
-              stopped {whenIs(stoppedAt)} at {node}
+              stopped {whenIs(stoppedAt)} via {node}
             </td>
           </tr>
         ))}

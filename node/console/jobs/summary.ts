@@ -1,7 +1,7 @@
 /** The sentence that the list of jobs opens with: which of them need somebody, and how many there are. */
 
 import type { BriefJob } from '../../api/jobs.ts'
-import { counted, verb, whole } from '../../client/units.ts'
+import { counted, whole } from '../../client/units.ts'
 import { compareStates, type State } from '../parts/states.ts'
 import { conditionOf } from './condition.ts'
 import { isEndedRun } from './folders.ts'
@@ -22,9 +22,8 @@ export function summary(all: readonly BriefJob[]): Summary {
   const [failing, waiting, working] = [count('failing'), count('waiting'), count('working')]
   const size = `${counted(jobs.length, 'job')} with ${counted(live, 'instance')}.`
   const idle = jobs.filter(({ job, state }) => state === 'gone' && job.count === 0).length
-  const without = idle === 0 ? '' : ` ${whole(idle)} ${verb(idle, 'has', 'have')} no instance.`
-  const atWork =
-    working === 0 ? '' : ` ${whole(working)} ${verb(working, 'is', 'are')} in progress.`
+  const without = idle === 0 ? '' : ` ${whole(idle)} scaled to zero.`
+  const atWork = working === 0 ? '' : ` ${whole(working)} in progress.`
   const [worst] = jobs
   if (worst === undefined || failing + waiting === 0)
     return { state: 'healthy', say: 'All jobs are healthy.', more: size + atWork + without }
@@ -32,8 +31,8 @@ export function summary(all: readonly BriefJob[]): Summary {
   if (failing + waiting === 1)
     return { state, say: `${job.id}: ${text}.`, more: size + atWork + without }
   const parts = [
-    failing > 0 && `${counted(failing, 'job')} ${verb(failing, 'fails', 'fail')}`,
-    waiting > 0 && `${counted(waiting, 'job')} ${verb(waiting, 'waits', 'wait')}`,
+    failing > 0 && `${counted(failing, 'job')} failing`,
+    waiting > 0 && `${counted(waiting, 'job')} pending`,
   ]
   return { state, say: `${parts.filter(Boolean).join(', ')}.`, more: size + atWork + without }
 }

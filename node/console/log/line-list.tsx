@@ -81,7 +81,7 @@ function LogLine({ line, sought, nameOf, at, open }: LogLineProps) {
       {nameOf && <span class="of">{nameOf(line)}</span>}
       <span class="text">
         {splitAt(text, sought).map((part, i) => (i % 2 === 1 ? <mark key={i}>{part}</mark> : part))}
-        {cut > 0 && <span class="quiet"> … and {cut.toLocaleString('en')} letters more</span>}
+        {cut > 0 && <span class="quiet"> … and {cut.toLocaleString('en')} more characters</span>}
       </span>
     </li>
   )

@@ -24,7 +24,7 @@ export function LogTools(props: LogToolsProps) {
   return (
     <div class="log-tools">
       <select
-        aria-label="Which instances"
+        aria-label="Log source"
         value={address.value.query.get('only') ?? 'all'}
         onChange={({ currentTarget: { value } }) =>
           setQuery({ only: value === 'all' ? '' : value })
@@ -32,18 +32,13 @@ export function LogTools(props: LogToolsProps) {
       >
         <option value="all">All instances</option>
         {only && <option value="one">{only}</option>}
-        {hasFailed && <option value="failed">What has failed</option>}
+        {hasFailed && <option value="failed">Failed instance</option>}
       </select>
-      <Select
-        label="Since when"
-        value={since}
-        options={Object.entries(spans)}
-        onChange={setSince}
-      />
+      <Select label="Log range" value={since} options={Object.entries(spans)} onChange={setSince} />
       <input
         type="search"
-        placeholder="Only lines with"
-        aria-label="Only lines with this text"
+        placeholder="Filter"
+        aria-label="Filter lines"
         value={sought}
         onInput={({ currentTarget }) => setSought(currentTarget.value)}
       />

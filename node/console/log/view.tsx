@@ -51,10 +51,10 @@ export function LogView({ job, count, instance, isSystem, failed }: LogViewProps
         hasFailed={failed !== undefined}
         only={instance && (isSystem ? instance.name : `Instance ${instance.name}`)}
         {...{ since, setSince, sought, setSought, isPaused, pause }}
-        say={found + (isPaused ? 'Paused. New lines wait.' : words[reading.progress.value])}
+        say={found + (isPaused ? 'Paused.' : words[reading.progress.value])}
       />
       {all.length === 0 ? (
-        <p class="lines quiet">{reading.refusal.value || 'Nothing has been written yet.'}</p>
+        <p class="lines quiet">{reading.refusal.value || 'No output yet.'}</p>
       ) : (
         <LineList
           key={`${slot} ${allocation} ${since}`}
@@ -68,9 +68,9 @@ export function LogView({ job, count, instance, isSystem, failed }: LogViewProps
 
 const words: { readonly [progress in Progress]: string } = {
   reading: '',
-  ended: 'The log ends here.',
+  ended: 'End of log.',
   refused: '',
-  interrupted: 'The agent does not answer. The log continues when it does.',
+  interrupted: 'Connection lost. Reconnecting…',
 }
 
 function linesWith(lines: readonly KeptLine[], sought: string): readonly KeptLine[] {

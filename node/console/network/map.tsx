@@ -111,7 +111,7 @@ function Dot({ point, at, middle, isTight }: DotProps) {
   const troubles = [
     down > 0 && (nodes.length === 1 ? 'down' : `${down} down`),
     isOnlyRelay && 'only relay',
-    hasFault && 'fault inside',
+    hasFault && 'internal fault',
   ]
   const rows = [
     ['is-name', name.length > 18 ? `${name.slice(0, 17)}…` : name],

@@ -63,13 +63,13 @@ export function NetworkPage() {
   const more = [
     ...(faults > 0 ? [state] : []),
     mesh.state === 'off'
-      ? 'The command starling mesh on switches it on.'
-      : `It has ${describeSetting(mesh)}.`,
+      ? 'Enable it with “starling mesh on”.'
+      : `Settings: ${describeSetting(mesh)}.`,
     ...notesOn(map),
   ]
   const test = (
     <Action needs="read everywhere" run={testPaths}>
-      Test the paths
+      Test paths
     </Action>
   )
   return (
@@ -123,9 +123,9 @@ function Lists({ nodes, paths, mesh, nameOf }: ListsProps) {
           <Heads>
             <th>Node</th>
             <th class="wide">Site</th>
-            <th class="wide">Block</th>
+            <th class="wide">Subnet</th>
             <th>Mesh</th>
-            <th class="wide">Reached</th>
+            <th class="wide">Connection</th>
           </Heads>
           <RowsInView
             items={nodes.toSorted((a, b) => Number(isWell(a)) - Number(isWell(b)))}
@@ -164,7 +164,7 @@ function NodeRow(props: { node: MapNode; part: MeshNode | undefined; nameOf: Nam
       <td class="wide">{site ?? '-'}</td>
       <td class="wide mono">{part?.block ?? '-'}</td>
       <td>{part ? describeMeshNode(part) : '-'}</td>
-      <td class="wide">{relays === undefined ? 'directly' : via}</td>
+      <td class="wide">{relays === undefined ? 'direct' : via}</td>
     </tr>
   )
 }

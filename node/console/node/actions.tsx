@@ -10,11 +10,11 @@ import { Select } from '../parts/controls.tsx'
 
 /** When what is still on the node is stopped. Without a time the node waits for as long as it takes. */
 const deadlines = [
-  ['', 'and wait until all has moved'],
-  ['volumes', 'and take volumes along'],
-  ['10m', 'and stop the rest after 10 min'],
-  ['1h', 'and stop the rest after 1 h'],
-  ['24h', 'and stop the rest after 24 h'],
+  ['', 'No deadline'],
+  ['volumes', 'Move volumes too'],
+  ['10m', 'Deadline: 10 min'],
+  ['1h', 'Deadline: 1 h'],
+  ['24h', 'Deadline: 24 h'],
 ] as const
 
 export function Actions({
@@ -30,10 +30,10 @@ export function Actions({
       {state === 'down' && (votes || missing) && (
         <Action
           needs="admin everywhere"
-          warning="Forget it? If it still runs somewhere, singletons may run twice"
+          warning="Forget? If the node is still running, singletons may run twice"
           run={() => change(id, 'forget', {})}
         >
-          Forget it
+          Forget node
         </Action>
       )}
       {(draining || cordoned) && (
@@ -51,12 +51,7 @@ function Drain({ id }: { id: string }) {
   return (
     <>
       <Action run={() => change(id, 'drain', drainWith(deadline))}>Drain</Action>
-      <Select
-        label="What becomes of work that cannot move"
-        value={deadline}
-        options={deadlines}
-        onChange={setDeadline}
-      />
+      <Select label="Drain options" value={deadline} options={deadlines} onChange={setDeadline} />
     </>
   )
 }

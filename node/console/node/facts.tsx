@@ -6,29 +6,29 @@ import { versionInWords } from '../nodes/version.ts'
 import { Section } from '../parts/section.tsx'
 import { Labels } from './labels.tsx'
 
-const runtimes = { process: 'processes', docker: 'Docker containers' }
+const runtimes = { process: 'process', docker: 'Docker' }
 
 export function Facts({ node }: { node: Node }) {
   const { id, address, version, clockAheadMs, conditions = [] } = node
-  const runs = node.runtimes.map((runtime) => runtimes[runtime]).join(' and ')
+  const runs = node.runtimes.map((runtime) => runtimes[runtime]).join(', ')
   return (
-    <Section title="About it">
+    <Section title="Details">
       <dl class="facts">
         <dt>Labels</dt>
         <dd>
           <Labels node={node} />
         </dd>
         <dt>Address</dt>
-        <dd>{address || 'not known yet'}</dd>
-        <dt>Runs</dt>
-        <dd>{runs || 'nothing: no runtime answers'}</dd>
+        <dd>{address || 'unknown'}</dd>
+        <dt>Runtimes</dt>
+        <dd>{runs || 'none available'}</dd>
         <dt>Policy</dt>
         <dd>{describePolicy(node.policy)}</dd>
         <dt>Clock</dt>
         <dd class={clockAheadMs ? 'waiting' : ''}>{clockInWords(node)}</dd>
         <dt>Agent</dt>
-        <dd>{version === '' ? 'not known yet' : versionInWords(node)}</dd>
-        <dt>Id</dt>
+        <dd>{version === '' ? 'unknown' : versionInWords(node)}</dd>
+        <dt>ID</dt>
         <dd class="mono">{id}</dd>
         {conditions.length > 0 && (
           <>

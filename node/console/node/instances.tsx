@@ -2,8 +2,7 @@
 
 import type { Allocation } from '../../api/allocations.ts'
 import type { Use } from '../../api/usage.ts'
-import { duration } from '../../client/units.ts'
-import { share } from '../data/amounts.ts'
+import { bytes, cores, duration } from '../../client/units.ts'
 import { second } from '../data/link.ts'
 import { harmless } from '../data/outside-text.ts'
 import { stateOfInstance } from '../nodes/marked-job.ts'
@@ -28,15 +27,16 @@ export function InstanceTable({ instances, uses }: InstanceTableProps) {
     .map((instance) => ({ instance, state: stateOfInstance(instance) }))
     .sort((a, b) => compareStates(a.state, b.state))
   return (
-    <Section title="Instances" note="worst first">
+    <Section title="Instances">
       <table class="fixed dense on-node">
         <Heads>
           <td class="shape" />
           <th>Job</th>
-          <th class="r slot">No.</th>
-          <th class="wide">CPU</th>
-          <th class="wide">Memory</th>
-          <th class="r since">Runs for</th>
+          <th class="r slot">Instance</th>
+          <th class="wide">Used</th>
+          <th class="wide">Reserved</th>
+          <th class="wide">Memory limit</th>
+          <th class="r since">Age</th>
         </Heads>
         <RowsInView
           items={rows}
@@ -51,8 +51,11 @@ export function InstanceTable({ instances, uses }: InstanceTableProps) {
                   <span class={state}>{harmless(trouble ?? reason ?? '', textMax)}</span>
                 </td>
                 <td class="r">{slot}</td>
-                <td class="wide">{use && share('cpu', use.cpu, use.asked.cpu)}</td>
-                <td class="wide">{use && share('memory', use.memory, use.asked.memory)}</td>
+                <td class="wide">{use && `${cores(use.cpu)}, ${bytes(use.memory)}`}</td>
+                <td class="wide">{use && `${cores(use.asked.cpu)}, ${bytes(use.asked.memory)}`}</td>
+                <td class="wide">
+                  {use?.memoryLimit === 0 ? 'none' : use?.memoryLimit && bytes(use.memoryLimit)}
+                </td>
                 <td class="r quiet">{runningSince && duration(second.value - runningSince)}</td>
               </tr>
             )

@@ -53,7 +53,7 @@ export function Labels({ node: { id, labels } }: { node: Node }) {
       <Alert>{refusal}</Alert>
       {last && refusal === '' && (
         <small class="quiet" role="status">
-          {last.label} is changed. Instances whose constraints no longer match will move.{' '}
+          {last.label} updated. Instances whose constraints no longer match will move.{' '}
           <Button class="plain link" onClick={() => set(last.label, last.before)}>
             Undo
           </Button>
@@ -74,7 +74,7 @@ function NewLabel({ set, refuse }: NewLabelProps) {
   const submit = async (event: Event) => {
     event.preventDefault()
     const [, label, value] = /^([^=\s]+)\s*=\s*(.*)/.exec(text.trim()) ?? []
-    if (label === undefined) refuse('A label has the form disk=ssd.')
+    if (label === undefined) refuse('Use the format key=value.')
     else if (await set(label, value!)) setText('')
   }
   return (

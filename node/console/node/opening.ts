@@ -1,7 +1,7 @@
 /** The sentence that the page of a node opens with: whether it is well, and what becomes of its work. */
 
 import type { Node } from '../../api/nodes.ts'
-import { counted, verb } from '../../client/units.ts'
+import { counted } from '../../client/units.ts'
 import { clockTime } from '../data/amounts.ts'
 import type { Summary } from '../jobs/summary.ts'
 import { conditionOf } from '../nodes/condition.ts'
@@ -9,46 +9,42 @@ import { sayMove } from '../nodes/watching.ts'
 
 export function openingOf(node: Node): Summary {
   const { state, text } = conditionOf(node)
-  const { name, cordoned, draining, instances } = node
+  const { cordoned, draining, instances } = node
   if (node.state === 'down') return { state, ...sayGone(node) }
   if (node.state === 'suspect') {
-    const more = `It does not answer. Unless it responds, ${sayMove(instances)}.`
-    return { state, say: `${name} may be down.`, more }
+    const more = `Unless the node responds, ${sayMove(instances)}.`
+    return { state, say: 'Not responding.', more }
   }
   if (draining) return { state, ...sayDrain(node) }
-  const runs =
-    instances === 0 ? 'Nothing runs on it.' : `It runs ${counted(instances, 'instance')}.`
-  if (cordoned)
-    return { state, say: `${name} is cordoned.`, more: `${runs} It gets no new instances.` }
+  const runs = `${counted(instances, 'instance')} running.`
+  if (cordoned) return { state, say: 'Cordoned.', more: `${runs} Scheduling is disabled.` }
   return text === ''
-    ? { state, say: `${name} is healthy.`, more: runs }
-    : { state, say: `${name} needs attention.`, more: `${text}. ${runs}` }
+    ? { state, say: 'Healthy.', more: runs }
+    : { state, say: 'Degraded.', more: `${text}. ${runs}` }
 }
 
 type Sentences = Omit<Summary, 'state'>
 
-function sayGone({ name, awayUntil, missing }: Node): Sentences {
-  const sought = missing ? ' It is missing, and the cluster keeps looking for it.' : ''
+function sayGone({ awayUntil, missing }: Node): Sentences {
+  const sought = missing ? ' The cluster keeps trying to reconnect.' : ''
   if (awayUntil === undefined || awayUntil <= Date.now())
     return {
-      say: `${name} is down.`,
-      more: `Its work runs on other nodes, where there is capacity.${sought}`,
+      say: 'Down.',
+      more: `Instances are rescheduled where possible.${sought}`,
     }
   const until = clockTime(awayUntil)
   return {
-    say: `${name} is away.`,
-    more: `Its agent stopped and left its tasks running. They wait for it until ${until}.`,
+    say: 'Agent stopped.',
+    more: `Instances keep running, and are not rescheduled before ${until}.`,
   }
 }
 
-function sayDrain({ name, instances, drainUntil }: Node): Sentences {
-  if (instances === 0)
-    return { say: `${name} is drained.`, more: 'Nothing runs on it, and it gets no new instances.' }
-  const what = verb(instances, 'is left and moves', 'are left and move')
-  const end =
-    drainUntil === undefined ? '' : ` What is still here at ${clockTime(drainUntil)} is stopped.`
+function sayDrain({ instances, drainUntil }: Node): Sentences {
+  if (instances === 0) return { say: 'Drained.', more: 'Scheduling is disabled.' }
+
+  const end = drainUntil === undefined ? '' : ` Deadline: ${clockTime(drainUntil)}.`
   return {
-    say: `${name} is being drained.`,
-    more: `${counted(instances, 'instance')} ${what} to other nodes.${end}`,
+    say: 'Draining.',
+    more: `${counted(instances, 'instance')} remaining.${end}`,
   }
 }

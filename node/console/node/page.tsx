@@ -17,21 +17,21 @@ import { Ring } from '../nodes/ring.tsx'
 import { Opening, Section } from '../parts/section.tsx'
 import { StateShape } from '../parts/state.tsx'
 import { Actions } from './actions.tsx'
-import { Course } from './course.tsx'
 import { Facts } from './facts.tsx'
 import { InstanceTable } from './instances.tsx'
+import { NodeUsage } from './usage.tsx'
 import './node.css'
 import { openingOf } from './opening.ts'
 import { NodeResources } from './resources.tsx'
 
 export function NodesPage({ id }: { id: string }) {
   const all = nodes.value.value
-  if (all === undefined) return <Opening>Reading the nodes.</Opening>
+  if (all === undefined) return <Opening>Loading…</Opening>
   if (id === '') return <AllNodes nodes={all} />
   const node = all.find((each) => each.id === id) ?? all.find(({ name }) => name === id)
   if (node !== undefined) return <NodePage node={node} all={all} />
-  const more = <a href={linkTo('nodes')}>See all nodes</a>
-  return <Opening more={more}>There is no node “{id}”. It may have left.</Opening>
+  const more = <a href={linkTo('nodes')}>All nodes</a>
+  return <Opening more={more}>Node not found. It may have been removed.</Opening>
 }
 
 const changes = { on: ['allocation-changed', 'member-changed'], everyMs: 5000 }
@@ -50,14 +50,15 @@ function NodePage({ node, all }: { node: Node; all: readonly Node[] }) {
   const { state, say, more } = openingOf(node)
   return (
     <>
-      <Opening more={more} actions={<Actions node={node} />}>
+      <Opening title={node.name} more={more} actions={<Actions node={node} />}>
         <StateShape state={state} /> {say}
       </Opening>
+      {node.state !== 'down' && <NodeUsage node={id} />}
       <div class="cols of-node">
         <NodeResources node={node} />
         <Facts node={node} />
       </div>
-      {node.state !== 'down' && <Course node={id} />}
+
       {there && <InstanceTable instances={there} uses={used} />}
       <div class="cols last">
         <Events name={node.name} />
@@ -75,7 +76,7 @@ function Events({ name }: { name: string }) {
   return (
     <Section title="Events" more={<a href={linkTo('events', '', { text: name })}>All</a>}>
       <EventList events={told} time={clockTime} />
-      {told.length === 0 && <p class="quiet">There are no recent events.</p>}
+      {told.length === 0 && <p class="quiet">No recent events.</p>}
     </Section>
   )
 }

@@ -2,14 +2,14 @@
 import type { Node } from '../../api/nodes.ts'
 import { amount, dimensionNames, dimensions, share } from '../data/amounts.ts'
 import { quantityOfNode } from '../nodes/totals.ts'
-import { Bar, Key } from '../parts/quantity.tsx'
+import { Bar, Key, Shares } from '../parts/quantity.tsx'
 import { Section } from '../parts/section.tsx'
 
 export function NodeResources({ node }: { node: Node }) {
   const { capacity, committed, used, realCpu } = node
   const isDown = node.state === 'down'
   return (
-    <Section title="Resources" note={isDown ? 'once it is back' : <Key />}>
+    <Section title="Allocatable" note={isDown ? 'unavailable' : <Key />}>
       <ul class="dims">
         {dimensions
           .filter((each) => capacity[each] > 0)
@@ -21,20 +21,20 @@ export function NodeResources({ node }: { node: Node }) {
                   <b>{dimensionNames[each]}</b>{' '}
                   {!isDown && (
                     <span class="quiet small">
-                      {share(each, committed[each], capacity[each])} allocated,{' '}
-                      {amount(each, used[each])} used
-                      {each === 'cpu' && realCpu && `, over-committed on ${amount(each, realCpu)}`}
+                      {amount(each, used[each])} used,{' '}
+                      {share(each, committed[each], capacity[each])} reserved
+                      {each === 'cpu' && realCpu && `, overcommitted on ${amount(each, realCpu)}`}
                     </span>
                   )}
                 </span>
-                <b>{isDown ? amount(each, capacity[each]) : `${quantity.allocated} %`}</b>
+                {isDown ? <b>{amount(each, capacity[each])}</b> : <Shares {...quantity} />}
                 {!isDown && <Bar {...quantity} />}
               </li>
             )
           })}
         {Object.entries(capacity.devices ?? {}).map(([kind, count]) => (
           <li key={kind}>
-            <b>{kind === 'cores' ? 'Cores for one task alone' : kind}</b>
+            <b>{kind === 'cores' ? 'Dedicated cores' : kind}</b>
             <b>{isDown ? count : `${committed.devices?.[kind] ?? 0} of ${count}`}</b>
           </li>
         ))}

@@ -132,12 +132,11 @@ function HealthKey() {
   return (
     <>
       <span>
-        <i class="is-healthy" />
-        well
+        <i class="is-healthy" /> healthy
       </span>
       <span>
         <i class="is-waiting" />
-        needs attention
+        degraded
       </span>
     </>
   )
@@ -148,10 +147,8 @@ function tell(node: Node, fill: Fill, marked: Marked | undefined): string {
   const { allocated, used } = quantityOfNode(node, fill === 'health' ? 'memory' : fill)
   const what =
     fill === 'cpu' || fill === 'gpu' ? dimensionNames[fill] : fill === 'disk' ? fill : 'memory'
-  const load =
-    node.state === 'down' ? [] : [`${allocated} % of its ${what} allocated`, `${used} % used`]
+  const load = node.state === 'down' ? [] : [`${allocated} % of ${what} reserved`, `${used} % used`]
   const state = marked?.states.get(node.id)
-  const runs =
-    state === undefined ? [] : [state === 'failing' ? 'the job fails here' : 'runs the job']
+  const runs = state === undefined ? [] : [state === 'failing' ? 'job failing' : 'job running']
   return `${node.name}: ${[text, ...load, ...runs].filter(Boolean).join(', ')}`
 }

@@ -4,6 +4,6 @@ import type { Node } from '../../api/nodes.ts'
 import { duration } from '../../client/units.ts'
 
 export function clockInWords({ clockAheadMs = 0 }: Pick<Node, 'clockAheadMs'>): string {
-  if (clockAheadMs === 0) return 'right'
+  if (clockAheadMs === 0) return 'in sync'
   return `${duration(Math.abs(clockAheadMs))} ${clockAheadMs > 0 ? 'ahead' : 'behind'}`
 }

@@ -19,8 +19,13 @@ export function conditionOf(node: Node): NodeCondition {
   const { state, draining, cordoned, troubles } = node
   if (state === 'down') return { state: 'failing', text: 'down', deviation: 'down' }
   if (state === 'suspect') return { state: 'waiting', text: 'suspect', deviation: 'suspect' }
-  if (state === 'left') return { state: 'gone', text: 'has left' }
-  if (draining) return { state: 'gone', text: 'drained', deviation: 'drained' }
+  if (state === 'left') return { state: 'gone', text: 'removed' }
+  if (draining)
+    return {
+      state: 'gone',
+      text: node.instances > 0 ? 'draining' : 'drained',
+      deviation: 'drained',
+    }
   if (cordoned) return { state: 'gone', text: 'cordoned' }
   const [trouble] = troubles
   return trouble === undefined

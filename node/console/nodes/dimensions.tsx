@@ -1,10 +1,10 @@
 /** How full each dimension is, as a list of bars. */
-import { dimensionNames, dimensions, share } from '../data/amounts.ts'
-import { Bar } from '../parts/quantity.tsx'
+import { amount, dimensionNames, dimensions } from '../data/amounts.ts'
+import { Bar, Shares } from '../parts/quantity.tsx'
 import { quantityOf, type Totals } from './totals.ts'
 
 export function Dimensions({ totals }: { totals: Totals }) {
-  const { capacity, allocated } = totals
+  const { capacity } = totals
   return (
     <ul class="dims">
       {dimensions
@@ -13,9 +13,9 @@ export function Dimensions({ totals }: { totals: Totals }) {
           <li key={each}>
             <span>
               <b>{dimensionNames[each]}</b>{' '}
-              <span class="quiet small">{share(each, allocated[each], capacity[each])}</span>
+              <span class="quiet small">{amount(each, capacity[each])}</span>
             </span>
-            <b>{quantityOf(totals, each).allocated} %</b>
+            <Shares {...quantityOf(totals, each)} />
             <Bar {...quantityOf(totals, each)} />
           </li>
         ))}

@@ -54,5 +54,5 @@ function hasWholeRacks(nodes: readonly Node[], block: string): boolean {
 
 /** `zone, rack`. */
 export function nameOfGrouping({ block, row }: Grouping): string {
-  return [block, row].filter((label) => label !== '').join(', ') || 'nothing'
+  return [block, row].filter((label) => label !== '').join(', ') || 'none'
 }

@@ -53,7 +53,7 @@ export function NodeMap({ nodes, grouping, fill, marking, found, onPoint }: MapP
       role="application"
       // biome-ignore lint/a11y/noNoninteractiveTabindex: an application takes keys by definition
       tabIndex={0}
-      aria-label="Map of the nodes: arrow keys go from one to the next, and Enter opens it."
+      aria-label="Node map. Arrow keys select a node, and Enter opens it."
       aria-describedby="node-told"
       onPointerMove={(event) => point(below(event))}
       onClick={(event) => open(below(event))}

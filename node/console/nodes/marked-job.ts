@@ -47,6 +47,6 @@ export function isEnded(state: Allocation['state']): boolean {
 
 /** `14 instances on 12 nodes`. */
 export function markedInWords({ instances, states }: Marked): string {
-  if (instances === 0) return 'runs nowhere'
+  if (instances === 0) return 'no instances'
   return `${counted(instances, 'instance')} on ${counted(states.size, 'node')}`
 }

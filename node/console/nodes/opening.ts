@@ -25,46 +25,28 @@ export function openingOf(nodes: readonly Node[]): Opening {
   // A node that is down is history. What happens to a suspect is decided now.
   const worst = suspects[0] ?? down[0] ?? found[0]
   if (worst === undefined) return sayWell(all, nodes.length, listed)
-  const needLook = some(troubled, 'needs attention', 'need attention')
-  const isOnlyTrouble = troubled === found.length
-  const what = isOnlyTrouble ? needLook : sayDown(suspects.length, down.length)
-  const besides = isOnlyTrouble || troubled === 0 ? '' : ` Besides, ${needLook.toLowerCase()}.`
+  const counts = Object.entries({ down: down.length, suspect: suspects.length, degraded: troubled })
+  const what = counts.flatMap(([word, count]) => (count > 0 ? `${count} ${word}` : []))
   return {
     state: down.length > 0 ? 'failing' : 'waiting',
-    say: `${all}. ${what}.`,
+    say: `${all}, ${what.join(', ')}.`,
     worst: worst.node,
-    more: `${sayNext(worst.node, worst.text)}${besides}`,
+    more: sayNext(worst.node, worst.text),
   }
 }
 
 function sayWell(all: string, count: number, listed: readonly Condition[]): Opening {
   const drained = listed.filter(({ state }) => state === 'gone').length
-  const more = drained === 0 ? '' : `${some(drained, 'gets', 'get')} no new instances.`
+  const more = drained === 0 ? '' : `Scheduling is disabled on ${counted(drained, 'node')}.`
   return {
     state: 'healthy',
-    say: count === 1 ? `${all}. It is healthy.` : `${all}. All answer.`,
+    say: count === 1 ? `${all}, healthy.` : `${all}, all healthy.`,
     more,
   }
 }
 
-function sayDown(suspects: number, down: number): string {
-  if (down === 0) return some(suspects, 'may be down', 'may be down')
-  const areDown = some(down, 'is down', 'are down')
-  return suspects === 0
-    ? areDown
-    : `${areDown}, and ${some(suspects, 'may be', 'may be').toLowerCase()}`
-}
-
 function sayNext({ state, instances }: Node, text: string): string {
-  if (state === 'suspect') return `does not answer. Unless it responds, ${sayMove(instances)}.`
-  if (state === 'down')
-    return 'does not answer. Its work runs on other nodes, where there is capacity.'
+  if (state === 'suspect') return `is not responding. Unless it responds, ${sayMove(instances)}.`
+  if (state === 'down') return 'is down. Instances are rescheduled where possible.'
   return `reports: ${text}`
-}
-
-const numbers = ['No', 'One', 'Two', 'Three', 'Four', 'Five', 'Six', 'Seven', 'Eight', 'Nine']
-
-/** `Two are`. */
-function some(count: number, one: string, several: string): string {
-  return `${numbers[count] ?? count} ${count === 1 ? one : several}`
 }

@@ -20,11 +20,11 @@ export function Ring({ nodes, subject }: RingProps) {
   const watchers = useLive(watchersOf(subject.id, subject.state === 'suspect')) ?? []
   const note = (
     <span class="quiet small">
-      who probes <a href={linkTo('nodes', subject.name)}>{subject.name}</a>
+      of <a href={linkTo('nodes', subject.name)}>{subject.name}</a>
     </span>
   )
   return (
-    <Section title="Ring" note={note}>
+    <Section title="Health probes" note={note}>
       {subject.state !== 'down' && (
         <div class="ring wide">
           <Circle nodes={nodes} subject={subject} watchers={watchers} />
@@ -39,9 +39,7 @@ export function Ring({ nodes, subject }: RingProps) {
           </li>
         ))}
       </ul>
-      {subject.state === 'down' && (
-        <p class="quiet">A node that is down is not probed. It announces its own return.</p>
-      )}
+      {subject.state === 'down' && <p class="quiet">Nodes that are down are not probed.</p>}
     </Section>
   )
 }

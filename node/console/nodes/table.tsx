@@ -28,7 +28,7 @@ export function NodeTable({ nodes }: { nodes: readonly Node[] }) {
   return (
     <Section
       title={text === '' ? 'All nodes' : counted(rows.length, 'node')}
-      note={by === 'worst' ? 'worst first' : undefined}
+      note="used / reserved"
       more={<Find text={text} />}
     >
       <table class="fixed dense nodes" aria-rowcount={rows.length}>
@@ -59,9 +59,7 @@ export function NodeTable({ nodes }: { nodes: readonly Node[] }) {
           row={({ node }) => <Row key={node.id} node={node} hasGpus={hasGpus} />}
         />
       </table>
-      {rows.length === 0 && (
-        <p class="quiet none">No node has “{text}” in its name, its state or its labels.</p>
-      )}
+      {rows.length === 0 && <p class="quiet none">No nodes match “{text}”.</p>}
     </Section>
   )
 }
@@ -72,8 +70,8 @@ function Find({ text }: { text: string }) {
       type="search"
       value={text}
       maxLength={200}
-      placeholder="Name, state or zone=a"
-      aria-label="Show only nodes with this in their name, state or labels"
+      placeholder="Filter nodes"
+      aria-label="Filter by name, state or label"
       onInput={({ currentTarget }) => setQuery({ find: currentTarget.value })}
     />
   )
@@ -133,7 +131,9 @@ function Amount({ node, of, class: look = '' }: { node: Node; of: Dimension; cla
       {isThere && (
         <span class="mini">
           <Bar {...quantity} />
-          <span class="r">{quantity.allocated} %</span>
+          <span>
+            {quantity.used} / {quantity.allocated} %
+          </span>
         </span>
       )}
     </td>

@@ -29,7 +29,7 @@ export function Tools({ nodes, grouping, fill, marked }: ToolsProps) {
       {job === '' ? <JobField /> : <MarkedJob job={job} marked={marked} />}
       {labels.length > 0 && (
         <Pick
-          label="Group"
+          label="Group by"
           value={grouping.block || 'none'}
           onPick={(group) => setQuery({ group })}
         >
@@ -40,7 +40,7 @@ export function Tools({ nodes, grouping, fill, marked }: ToolsProps) {
           ))}
         </Pick>
       )}
-      <Pick label="Fill" value={fill} onPick={(fill) => setQuery({ fill })}>
+      <Pick label="Show" value={fill} onPick={(fill) => setQuery({ fill })}>
         {fills.map((each) => (
           <option key={each} value={each}>
             {each === 'memory' || each === 'disk' ? each : dimensionNames[each]}
@@ -82,7 +82,7 @@ function JobField() {
       <span class="quiet">Job</span>
       <input
         list="jobs-to-mark"
-        placeholder="mark its nodes"
+        placeholder="Highlight"
         onFocus={() => setOpen(true)}
         onInput={({ currentTarget }) => choose(currentTarget.value)}
       />
@@ -101,7 +101,7 @@ function MarkedJob({ job, marked }: { job: string; marked: Marked | undefined })
       <span class="pick on">
         <span class="quiet">Job</span>
         <b>{job}</b>
-        <button type="button" aria-label="Mark no job" onClick={() => setQuery({ job: '' })}>
+        <button type="button" aria-label="Clear job" onClick={() => setQuery({ job: '' })}>
           <Icon name="close" />
         </button>
       </span>
@@ -110,8 +110,7 @@ function MarkedJob({ job, marked }: { job: string; marked: Marked | undefined })
           {markedInWords(marked)}
           {marked.failing > 0 && (
             <>
-              , <StateShape state="failing" /> {marked.failing}{' '}
-              {marked.failing === 1 ? 'fails' : 'fail'}
+              , <StateShape state="failing" /> {marked.failing} failing
             </>
           )}
         </span>

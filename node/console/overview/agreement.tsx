@@ -15,15 +15,15 @@ export function Agreement() {
   return (
     <Section title="Replication">
       <p>
-        {up === 1 && 'This agent is alone. '}
+        {up === 1 && 'Only one node is up. '}
         {up > 1 &&
           (apartMs !== null && apartMs < usualMs
-            ? `All ${counted(up, 'replica')} are in sync. `
+            ? `All ${counted(up, 'node')} are in sync. `
             : `${known.name} has been out of sync with its peers ${sinceWhen(apartMs)}. `)}
         {spread && up > 1 && (
           <>
-            Half of the changes get here within <b>{short(spread.halfMs)}</b>, nearly all within{' '}
-            <b>{short(spread.mostMs)}</b>.
+            Replication lag: <b>{short(spread.halfMs)}</b> (median), <b>{short(spread.mostMs)}</b>{' '}
+            (p95).
           </>
         )}
       </p>
@@ -33,7 +33,7 @@ export function Agreement() {
 }
 
 function sinceWhen(apartMs: number | null): string {
-  return apartMs === null ? 'since it started' : `for ${duration(apartMs)} now`
+  return apartMs === null ? 'since it started' : `for ${duration(apartMs)}`
 }
 
 function short(ms: number): string {

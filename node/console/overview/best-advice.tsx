@@ -15,10 +15,13 @@ export function BestAdvice() {
     >
       {first && (
         <p>
-          {first.say} <a href={linkTo('capacity')}>Look at the evidence</a>
+          {first.say}{' '}
+          <a href={linkTo('capacity')} class="link">
+            Details
+          </a>
         </p>
       )}
-      {all?.length === 0 && <p class="quiet">There is nothing to advise.</p>}
+      {all?.length === 0 && <p class="quiet">No advice.</p>}
     </Section>
   )
 }

@@ -20,11 +20,7 @@ export function Capacity({ nodes }: { nodes: readonly Node[] }) {
   const totals = totalsOf(nodes)
   const most = fullest(totals)
   return (
-    <Section
-      title="Capacity"
-      note={<Key />}
-      more={<a href={linkTo('capacity')}>What still fits</a>}
-    >
+    <Section title="Capacity" note={<Key />} more={<a href={linkTo('capacity')}>Details</a>}>
       <div class="cols capacity">
         <Ring {...quantityOf(totals, most)} of={most === 'cpu' ? 'CPU' : most} />
         <Dimensions totals={totals} />
@@ -56,7 +52,7 @@ function Zone({ group: { name, nodes } }: { group: Group }) {
           {notes.map(({ word, count }) => `, ${count} ${word}`)}
         </span>
         <span>
-          <b>{quantityOf(totals, most).allocated} %</b>
+          <b>{quantityOf(totals, most).allocated} %</b> <small>reserved</small>
         </span>
       </div>
       <div class="flock">

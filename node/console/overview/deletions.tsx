@@ -27,7 +27,7 @@ export function DeletionList() {
       <Rows>
         {items.slice(0, shownMax).map(({ id, kind, name, reason, restorable }) => (
           <tr key={id}>
-            <td class="wide wraps">
+            <td class="wraps">
               {kind} <b>{name}</b> <span class="quiet">{reason}</span>
             </td>
             <td class="r">

@@ -27,7 +27,7 @@ export function Failures() {
   return (
     <Section title="Task failures" more={`${whole(total)} ${known}`}>
       {total === 0 ? (
-        <p class="quiet">No task has failed.</p>
+        <p class="quiet">No task failures.</p>
       ) : (
         <>
           <div class="bars" role="img" aria-label={`${counted(total, 'failure')} ${known}`}>
@@ -41,8 +41,10 @@ export function Failures() {
           </div>
           {worst && (
             <p class="quiet">
-              Most are of <JobName id={worst} />,{' '}
-              <a href={linkTo('events', undefined, { trouble: '1' })}>as the events say</a>.
+              Most failures: <JobName id={worst} />.{' '}
+              <a href={linkTo('events', undefined, { trouble: '1' })} class="link">
+                View events
+              </a>
             </p>
           )}
         </>

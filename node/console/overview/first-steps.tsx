@@ -17,25 +17,25 @@ export function FirstSteps({ nodes }: { nodes: readonly Node[] }) {
     amount(each, capacity[each]),
   )
   const present = nodes.filter(({ state }) => state === 'alive' || state === 'suspect').length
-  const up = present === 1 ? 'is up, and has' : 'are up, and have'
+  const up = present === 1 ? 'is up' : 'are up'
   return (
     <div class="first">
       <Opening more={`${cpu}, ${memory} of memory and ${disk} of disk are free.`}>
-        {counted(present, 'node')} {up} nothing to do.
+        {counted(present, 'node')} {up}. No jobs yet.
       </Opening>
       <ol>
         <li>
-          <b>Run something</b>
+          <b>Run a job</b>
           <span>
             <a class="link" href={linkTo('submit')}>
-              Write a job here
+              Open the editor
             </a>
-            , with completion and a plan, or in a terminal:
+            , or use the CLI:
           </span>
           <pre class="cmd">{runCommand(location)}</pre>
           <span class="quiet">
-            Where the program is not installed, it is <code>scripts/starling</code> in its source.
-            {token() !== undefined && ' It asks for the same token as this page: --token.'}
+            In a source checkout, the CLI is <code>scripts/starling</code>.
+            {token() !== undefined && ' Pass your token with --token.'}
           </span>
         </li>
         <AddMachine nodes={nodes} />
@@ -52,16 +52,16 @@ function AddMachine({ nodes }: { nodes: readonly Node[] }) {
   const address = nodes.find(({ id }) => id === self)?.address ?? ''
   return (
     <li>
-      <b>Add a machine</b>
+      <b>Add a node</b>
       {!hearsOthers(address) && (
         <span>
-          This agent listens to its own machine only. Start it again with{' '}
-          <code>--listen 0.0.0.0:{port}</code> first.
+          This agent listens on loopback only. Restart it with <code>--listen 0.0.0.0:{port}</code>{' '}
+          first.
         </span>
       )}
       <span>This prints the command to run on the other machine:</span>
       <pre class="cmd">starling join-command</pre>
-      <span class="quiet">The machine appears here as soon as it is in.</span>
+      <span class="quiet">The node appears here when it has joined.</span>
     </li>
   )
 }

@@ -13,7 +13,7 @@ export function LastEvents() {
   return (
     <Section title="Events" more={<a href={linkTo('events')}>All</a>}>
       <EventList events={told.slice(0, shownMax)} time={clockTime} />
-      {told.length === 0 && <p class="quiet">Nothing has happened since this agent started.</p>}
+      {told.length === 0 && <p class="quiet">No events since this agent started.</p>}
     </Section>
   )
 }

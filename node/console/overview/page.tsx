@@ -25,8 +25,7 @@ import { WorstJobs } from './worst-jobs.tsx'
 
 export function OverviewPage() {
   const [allNodes, allJobs] = [nodes.value.value, jobs.value.value]
-  if (allNodes === undefined || allJobs === undefined)
-    return <Opening>Reading the cluster.</Opening>
+  if (allNodes === undefined || allJobs === undefined) return <Opening>Loading…</Opening>
   const seesAll = instead.value === undefined && caller.value.value?.folders === null
   const deletions = seesAll && <DeletionList />
   if (allJobs.length === 0)
@@ -65,7 +64,7 @@ function Headline({ nodes, jobs }: { nodes: readonly Node[]; jobs: readonly Job[
   const { state, say, more, link } = headline(nodes, jobs, general?.say)
   const totals = totalsOf(nodes)
   const full = quantityOf(totals, fullest(totals)).allocated
-  const size = `${counted(jobs.length, 'job')} on ${counted(nodes.length, 'node')}, ${full} % full.`
+  const size = `${counted(jobs.length, 'job')} on ${counted(nodes.length, 'node')}, ${full} % reserved.`
   const age = staleMs.value
   const isOld = age !== undefined && state === 'healthy'
   return (
@@ -74,12 +73,12 @@ function Headline({ nodes, jobs }: { nodes: readonly Node[]; jobs: readonly Job[
       actions={
         link && (
           <a class="btn main" href={link}>
-            See why
+            View details
           </a>
         )
       }
     >
-      <StateShape state={state} /> {isOld ? `All was well ${duration(age)} ago.` : say}
+      <StateShape state={state} /> {isOld ? `The cluster was healthy ${duration(age)} ago.` : say}
     </Opening>
   )
 }

@@ -21,7 +21,7 @@ export function ProblemList() {
         {problems.slice(0, shownMax).map(({ say, job, node }) => (
           <tr key={say}>
             <StateCell state="failing" />
-            <td class="wide wraps">
+            <td class="wraps">
               {(job ?? node) ? (
                 <a href={linkTo(job ? 'jobs' : 'nodes', job ?? node!)}>{say}</a>
               ) : (
@@ -36,7 +36,7 @@ export function ProblemList() {
           `Alerts go to ${receivers.map(({ name }) => name).join(', ')}.`
         ) : (
           <>
-            No alerts are sent. Set them up with <code>starling alerts add</code>.
+            Alerts are not configured. Run <code>starling alerts add</code>.
           </>
         )}
       </p>

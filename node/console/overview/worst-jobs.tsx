@@ -6,21 +6,22 @@ import { linkTo } from '../data/address.ts'
 import { calmWordOf, conditionOf, instancesOf } from '../jobs/condition.ts'
 import { JobName } from '../parts/job-name.tsx'
 import { Section } from '../parts/section.tsx'
-import { compareStates, StateCell } from '../parts/state.tsx'
+import { StateCell } from '../parts/state.tsx'
 import { Strip } from '../parts/strip.tsx'
 import { Rows } from '../parts/table.tsx'
+import { rankOfJob } from './urgency.ts'
 
 const shownMax = 8
 
 export function WorstJobs({ jobs }: { jobs: readonly Job[] }) {
   const worst = jobs
-    .map((job) => ({ job, ...conditionOf(job) }))
-    .sort((a, b) => compareStates(a.state, b.state))
+    .map((job) => ({ job, rank: rankOfJob(job), ...conditionOf(job) }))
+    .sort((a, b) => a.rank - b.rank)
     .slice(0, shownMax)
   return (
     <Section
       title="Jobs"
-      note="worst first"
+      note="problems first"
       more={<a href={linkTo('jobs')}>All {whole(jobs.length)}</a>}
     >
       <Rows>

@@ -28,14 +28,11 @@ export function stateOf({ jobs }: Installed): State {
 }
 
 export function sentenceOn(installed: Installed): string {
-  const words = wordsOn(installed)
-  return `${installed.name}${words === up ? '' : ':'} ${words}.`
+  return `${installed.name}: ${wordsOn(installed)}.`
 }
-
-const up = 'is up'
 
 /** What keeps it from being up, or that it is. */
 export function wordsOn({ jobs }: Installed): string {
   const [worst] = jobs.map(conditionOf).sort((a, b) => compareStates(a.state, b.state))
-  return worst!.state === 'healthy' ? up : worst!.text
+  return worst!.state === 'healthy' ? 'running' : worst!.text
 }

@@ -31,9 +31,10 @@ export function InstalledPage({ installed, found }: InstalledPageProps) {
   return (
     <>
       <Opening
-        more={`It is ${of} ${version}.`}
+        title={name}
+        more={`Package ${of} ${version}`}
         actions={
-          <Action run={uninstall} warning={`Stop ${name}; its volumes stay`}>
+          <Action run={uninstall} warning={`Stop ${name}? Volumes are kept`}>
             Uninstall
           </Action>
         }
@@ -78,7 +79,7 @@ function Ready({ installed: { name, package: of } }: { installed: Installed }) {
     )
   }, [name, of])
   return text === '' ? null : (
-    <Section title="How to use it">
+    <Section title="Notes">
       <p class="ready">{text}</p>
     </Section>
   )

@@ -39,13 +39,13 @@ export function InstallPage({ found, taken }: Omit<OnePackageProps, 'installed'>
         more={`${description}. Version ${version}.${terms}`}
         actions={<Submit review={order.review.value} word="Install" run={install} />}
       >
-        Install {of}
+        Install package
       </Opening>
       <div class="workshop">
         <form class="order" onSubmit={(event) => event.preventDefault()}>
           <label>
             <span>
-              Name <small class="quiet">the id of its first job, with folders if you like</small>
+              Name <small class="quiet">the job name, such as shop/db</small>
             </span>
             <input
               autocomplete="off"
@@ -72,7 +72,7 @@ export function UpgradeForm(props: { found: ListedPackage; installed: Installed 
     jobs.refresh()
   }
   const isNewer = installed.version !== found.version
-  const word = isNewer ? `Upgrade to ${found.version}` : 'Change it'
+  const word = isNewer ? `Upgrade to ${found.version}` : 'Apply'
   return (
     <div class="workshop">
       <Section title="Options">
@@ -145,10 +145,10 @@ function Submit({ review: { isCurrent, plans, refusal }, word, run }: SubmitProp
         {word}
       </Action>
     )
-  const reason = refusal !== '' ? 'There is no plan' : isCurrent ? 'Nothing would change' : ''
+  const reason = refusal !== '' ? 'Planning failed' : isCurrent ? 'No changes' : ''
   return (
     <>
-      <small class="quiet">{reason || 'Making a plan'}</small>
+      <small class="quiet">{reason || 'Planning…'}</small>
       <Button class="btn main" disabled>
         {word}
       </Button>
@@ -167,16 +167,14 @@ function Preview({ review: { planned, plans, refusal, isCurrent } }: { review: R
         <PlanView key={plan.job} plan={plan} />
       ))}
       {planned?.secrets.map((name) => (
-        <p key={name}>The secret {name} gets a random value.</p>
+        <p key={name}>The secret {name} will be generated.</p>
       ))}
       {planned?.dropped.map((id) => (
         <p key={id} class="waiting">
-          The package has no {id} any more, so that job stops.
+          {id} is no longer in the package, and will be stopped.
         </p>
       ))}
-      {planned && (
-        <p class="quiet">Its files are downloaded first. Keep this page open until then.</p>
-      )}
+      {planned && <p class="quiet">Keep this page open while the artifacts download.</p>}
       {planned && <Jobs jobs={planned.jobs} />}
     </section>
   )
@@ -185,7 +183,7 @@ function Preview({ review: { planned, plans, refusal, isCurrent } }: { review: R
 function Jobs({ jobs }: { jobs: readonly object[] }) {
   return (
     <details>
-      <summary>The {jobs.length === 1 ? 'job' : `${jobs.length} jobs`} as submitted</summary>
+      <summary>Job definitions</summary>
       <pre class="cmd made">{jobs.map((job) => JSON.stringify(job, null, 2)).join('\n')}</pre>
     </details>
   )

@@ -58,7 +58,7 @@ export class Order {
       if (!signal.aborted) this.review.value = { planned, plans, refusal: '', isCurrent: true }
     } catch (error) {
       if (signal.aborted) return
-      const refusal = error instanceof ApiError ? error.message : 'The agent does not answer.'
+      const refusal = error instanceof ApiError ? error.message : 'The agent is not responding.'
       this.review.value = { plans: [], refusal, isCurrent: true }
     }
   }

@@ -35,9 +35,9 @@ export function PackagesPage({ id }: { id: string }) {
   const as = address.value.query.get('as')
   const installed = all.find(({ name }) => name === as)
   if (installed) return <InstalledPage key={as} {...{ installed, found }} />
-  const toAll = <a href={linkTo('packages')}>See all packages</a>
+  const toAll = <a href={linkTo('packages')}>All packages</a>
   if (as !== null) return <Opening more={toAll}>{as} is not installed.</Opening>
-  if (found === undefined) return <Opening more={toAll}>There is no package {id}.</Opening>
+  if (found === undefined) return <Opening more={toAll}>Package not found.</Opening>
   return <InstallPage key={id} found={found} taken={present.map((job) => job.id)} />
 }
 
@@ -49,7 +49,7 @@ interface AllPackagesProps {
 function AllPackages({ known, installed }: AllPackagesProps) {
   return (
     <>
-      <Opening more="Each is a whole application with its programs, so the nodes need nothing installed.">
+      <Opening more="A package installs an application with all its binaries.">
         {sentenceOnAll(installed)}
       </Opening>
       <div class="stack">
@@ -79,7 +79,7 @@ function AllPackages({ known, installed }: AllPackagesProps) {
             ))}
           </Rows>
         </Section>
-        <Section title="Packages of your own">
+        <Section title="Custom packages">
           <pre class="cmd">{'starling install ./mine.yaml'}</pre>
         </Section>
       </div>
@@ -88,10 +88,9 @@ function AllPackages({ known, installed }: AllPackagesProps) {
 }
 
 function sentenceOnAll(installed: readonly Installed[]): string {
-  if (installed.length === 0) return 'No package is installed.'
+  if (installed.length === 0) return 'No packages installed.'
   const unwell = installed.filter((each) => stateOf(each) !== 'healthy')
-  if (unwell.length === 0)
-    return `${counted(installed.length, 'package')} installed, and all is up.`
+  if (unwell.length === 0) return `${counted(installed.length, 'package')} installed, all running.`
   return sentenceOn(unwell[0]!)
 }
 

@@ -41,15 +41,13 @@ export function ConflictList({ job }: { job?: string }) {
   const items = useLive(conflicts)?.items.filter((each) => (job ?? each.job) === each.job)
   if (!items?.length) return null
   return (
-    <Section title="Lost changes">
+    <Section title="Write conflicts">
       <Rows>
         {items.map((each) => (
           <tr key={each.id}>
-            <td class="wide wraps">
+            <td class="wraps">
               <b>{each.name}</b> {describeLoss(each)}. <LostValue conflict={each} />
-              {each.obstacle && (
-                <div class="quiet">It cannot be restored: {each.obstacle.message}.</div>
-              )}
+              {each.obstacle && <div class="quiet">Cannot restore: {each.obstacle.message}.</div>}
             </td>
             <td class="r">
               {each.restorable && (
@@ -57,7 +55,7 @@ export function ConflictList({ job }: { job?: string }) {
                   look="btn small"
                   needs={rightFor(each)}
                   warning={
-                    each.revival ? `Delete this ${each.kind}?` : 'Overwrite the change that won?'
+                    each.revival ? `Delete this ${each.kind}?` : 'Overwrite the current value?'
                   }
                   run={() => resolve(pathOf('conflicts', each.id, 'restore'), 'POST')}
                 >

@@ -12,15 +12,24 @@ export function fill({ allocated, used }: Quantity): { [property: string]: strin
 }
 
 export function Bar(quantity: Quantity) {
-  const label = `${quantity.allocated} % allocated, ${quantity.used} % used`
+  const label = `${quantity.allocated} % reserved, ${quantity.used} % used`
   return <div class="q" style={fill(quantity)} role="img" aria-label={label} />
+}
+
+/** Both numbers of a bar, since either can be the longer part. */
+export function Shares({ allocated, used }: Quantity) {
+  return (
+    <span class="small">
+      <b>{used} %</b> used, <b>{allocated} %</b> reserved
+    </span>
+  )
 }
 
 export function FillKey() {
   return (['used', 'alloc', 'free'] as const).map((name) => (
     <span key={name}>
       <i class={`fill-${name}`} />
-      {name === 'alloc' ? 'allocated' : name}
+      {name === 'alloc' ? 'reserved' : name}
     </span>
   ))
 }
@@ -62,7 +71,7 @@ export function Ring({ allocated, used, of }: Quantity & { of: string }) {
         <small class="quiet">
           of {of}
           <br />
-          allocated
+          reserved
         </small>
       </div>
     </div>

@@ -4,6 +4,6 @@ import { Opening } from './section.tsx'
 
 export function Reading({ what, of }: { what: string; of: Live<unknown> }) {
   const refusal = of.error.value
-  if (refusal === undefined) return <Opening>Reading {what}.</Opening>
+  if (refusal === undefined) return <Opening>Loading…</Opening>
   return <Opening more={refusal.message}>Cannot load {what}.</Opening>
 }

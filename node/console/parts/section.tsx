@@ -1,5 +1,7 @@
 /** A part of a page: a hairline, a name, a quiet word beside it, and a link to more on the right. */
-import type { ComponentChildren } from 'preact'
+
+import { type ComponentChildren, createContext } from 'preact'
+import { useContext } from 'preact/hooks'
 
 interface SectionProps {
   readonly title: string
@@ -21,19 +23,26 @@ export function Section({ title, note, more, children }: SectionProps) {
   )
 }
 
+/** The name of the object in the address, or else that of the page. */
+export const PageTitle = createContext('')
+
 interface OpeningProps {
-  /** The sentence that answers the question of the page. */
-  readonly children: ComponentChildren
+  /** Replaces the `PageTitle`. */
+  readonly title?: string | undefined
+  /** The status in one line. */
+  readonly children?: ComponentChildren
   readonly more?: ComponentChildren
   /** Buttons: the likely next step is the filled one. */
   readonly actions?: ComponentChildren
 }
 
-export function Opening({ children, more, actions }: OpeningProps) {
+export function Opening({ title, children, more, actions }: OpeningProps) {
+  const usual = useContext(PageTitle)
   return (
     <div class="say">
       <div>
-        <h1>{children}</h1>
+        <h1>{title ?? usual}</h1>
+        {children && <div class="summary">{children}</div>}
         {more && <p>{more}</p>}
       </div>
       {actions && <div class="do">{actions}</div>}

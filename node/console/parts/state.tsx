@@ -1,6 +1,8 @@
 /** How a state looks: each has a shape, a colour and a word, so none of these stands alone. */
+
 import type { JSX } from 'preact'
 import type { State } from './states.ts'
+import { stateNames } from './states.ts'
 
 export { compareStates, type State, states } from './states.ts'
 
@@ -23,7 +25,12 @@ const shapes: { readonly [state in State]: JSX.Element } = {
 export function StateShape({ state, label }: { state: State; label?: string }) {
   const turns = state === 'working' ? ' turn' : ''
   return (
-    <svg viewBox="0 0 12 12" class={`st ${state}${turns}`} role="img" aria-label={label ?? state}>
+    <svg
+      viewBox="0 0 12 12"
+      class={`st ${state}${turns}`}
+      role="img"
+      aria-label={label ?? stateNames[state]}
+    >
       {shapes[state]}
     </svg>
   )

@@ -1,5 +1,7 @@
 /** The instances of a job, one tick each. More than 24 are drawn as shares of the same width. */
+
 import type { State } from './state.tsx'
+import { stateNames } from './states.ts'
 
 const ticksMax = 24
 
@@ -12,7 +14,7 @@ export function Strip({ counts }: { counts: InstanceCounts }) {
   const all = order.flatMap((state) => (counts[state] ? [{ state, count: counts[state] }] : []))
   const total = all.reduce((sum, { count }) => sum + count, 0)
   if (total === 0) return null
-  const label = all.map(({ state, count }) => `${count} ${state}`).join(', ')
+  const label = all.map(({ state, count }) => `${count} ${stateNames[state]}`).join(', ')
   const ticks = total <= ticksMax ? all : all.map((each) => shareOf(each, total))
   return (
     <span class="strip" role="img" aria-label={label}>

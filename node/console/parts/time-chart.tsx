@@ -1,80 +1,84 @@
-/** How an amount went over time: a line, and in words how it is now, what the most was, and what the pointer is on. */
-import { useEffect, useRef, useState } from 'preact/hooks'
-import { clockTime } from '../data/amounts.ts'
-import { colours } from './colours.ts'
+/** A line over time, with axes and marks for deployments. The caption has the peak, or the value under the pointer. */
+import { useMemo, useRef, useState } from 'preact/hooks'
+import type { DeploymentMark } from '../../api/deployment-marks.ts'
+import { type Graph, markText, type Point, peakOf, pointAt, spanOf } from '../../client/graphs.ts'
+import { dateTime } from '../data/amounts.ts'
+import { timeTicks } from './time-ticks.ts'
+import { useWidth } from './use-width.ts'
 import './time-chart.css'
 
 interface TimeChartProps {
-  readonly title: string
-  /** Unix times in milliseconds, the oldest first. */
-  readonly times: readonly number[]
-  /** Null where nothing is known. */
-  readonly values: readonly (number | null)[]
-  /** The top of the scale is at least this. */
-  readonly least: number
-  /** Writes a value with its unit. */
-  readonly write: (value: number) => string
-  /** The last value is not the current one. */
-  readonly isPast?: boolean
+  readonly graph: Graph
+  readonly marks: readonly DeploymentMark[]
 }
 
-const height = 150
+/** The edges of the plot, in pixels. */
+const [left, right, upper, lower] = [68, 20, 18, 128]
 
-export function TimeChart({ title, times, values, least, write, isPast = false }: TimeChartProps) {
-  const place = useRef<HTMLDivElement>(null)
-  const [pointed, setPointed] = useState<number>()
-  const theme = colours.value
-  useEffect(() => {
-    let take = () => {}
-    let isGone = false
-    const draw = async () => {
-      const { plot } = await import('./plot.ts')
-      if (isGone || place.current === null) return
-      take()
-      const width = place.current.clientWidth
-      const init = {
-        times,
-        values,
-        least,
-        write,
-        colours: theme,
-        width,
-        height,
-        onPoint: setPointed,
-      }
-      take = plot(place.current, init)
-    }
-    const observer = new ResizeObserver(() => void draw())
-    observer.observe(place.current!)
-    return () => {
-      isGone = true
-      observer.disconnect()
-      take()
-    }
-  }, [times, values, least, write, theme])
-  const summary = summaryOf(times, isPast ? [...values, null] : values, write)
-  const value = pointed === undefined ? null : values[pointed]
+export function TimeChart({ graph, marks }: TimeChartProps) {
+  const { title, points, gapMs, top, write } = graph
+  const box = useRef<HTMLElement>(null)
+  const width = Math.max(1, useWidth(box) - left - right)
+  const [pointed, setPointed] = useState<Point>()
+  const [from, to] = spanOf(graph, marks)
+  const x = (at: number): number => left + (width * (at - from)) / (to - from)
+  const y = (value: number): number => lower - ((lower - upper) * value) / top
+  // `h0` draws a point that has no neighbour as a dot.
+  const step = ({ at, value }: Point, i: number): string =>
+    `${i > 0 && at - points[i - 1]!.at <= gapMs ? 'L' : 'M'}${x(at).toFixed(1)} ${y(value).toFixed(1)}h0`
+  const line = useMemo(() => points.map(step).join(''), [graph, width, from, to])
+  const describe = ({ at, value }: Point): string => `${write(value)} at ${dateTime(at)}`
+  const peak = `peak ${describe(peakOf(points))}`
+  const point = ({ clientX }: PointerEvent): void => {
+    const share = (clientX - box.current!.getBoundingClientRect().left - left) / width
+    setPointed(pointAt(graph, from + share * (to - from)))
+  }
   return (
-    <figure class="chart">
+    <figure class="chart" ref={box}>
       <figcaption>
-        <b>{title}</b>{' '}
-        <span class="quiet num">
-          {value == null ? summary : `${write(value)} at ${clockTime(times[pointed!]!)}`}
-        </span>
+        <b>{title}</b> <span class="quiet small num">{pointed ? describe(pointed) : peak}</span>
       </figcaption>
-      <div ref={place} role="img" aria-label={`${title}: ${summary}`} />
+      <svg
+        role="img"
+        aria-label={`${title}: ${peak}`}
+        onPointerMove={point}
+        onPointerLeave={() => setPointed(undefined)}
+      >
+        {[0, top / 2, top].map((value) => (
+          <g key={value} class="value-tick">
+            <path d={`M${left} ${y(value)}h${width}`} />
+            <text x={left - 8} y={y(value) + 4}>
+              {value && write(value)}
+            </text>
+          </g>
+        ))}
+        {timeTicks(from, to, width / 56).map(({ at, label }) => (
+          <g key={at}>
+            <path d={`M${x(at)} ${lower}v4`} />
+            <text x={x(at)} y={lower + 18}>
+              {label}
+            </text>
+          </g>
+        ))}
+        <Marks marks={marks} x={x} />
+        <path class="series" d={line} />
+        {pointed && <circle cx={x(pointed.at)} cy={y(pointed.value)} r="3.5" />}
+      </svg>
     </figure>
   )
 }
 
-function summaryOf(
-  times: readonly number[],
-  values: readonly (number | null)[],
-  write: (value: number) => string,
-): string {
-  const last = values.at(-1)
-  const most = values.reduce<number>((a, b) => Math.max(a, b ?? 0), 0)
-  const at = times[values.indexOf(most)]
-  const now = last == null ? '' : `${write(last)} now, `
-  return at === undefined ? 'no data yet' : `${now}at most ${write(most)} at ${clockTime(at)}`
+/** Of marks that are close together, only the last has a label. */
+function Marks({ marks, x }: { marks: readonly DeploymentMark[]; x: (at: number) => number }) {
+  return marks.map((mark, i) => (
+    <g key={`${mark.job} ${mark.version}`} class="deployed">
+      <title>{`Deployed ${markText(mark)} at ${dateTime(mark.at)}`}</title>
+      <path d={`M${x(mark.at)} ${upper - 4}V${lower}`} />
+      {x(marks[i + 1]?.at ?? Infinity) - x(mark.at) > 24 && (
+        <text x={x(mark.at)} y={upper - 8}>
+          v{Number.parseInt(mark.version, 10)}
+        </text>
+      )}
+    </g>
+  ))
 }

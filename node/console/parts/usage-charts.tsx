@@ -1,47 +1,78 @@
-/** CPU and memory over time. */
+/** Usage graphs side by side, and the choice of their time range. */
 import { useMemo } from 'preact/hooks'
-import { bytes, cores } from '../../client/units.ts'
-import type { Course } from '../../tasks/usage/history.ts'
+import type { DeploymentMark } from '../../api/deployment-marks.ts'
+import type { Missing } from '../../api/proxy.ts'
+import { type Graph, markText } from '../../client/graphs.ts'
+import { address, setQuery } from '../data/address.ts'
+import { dateTime } from '../data/amounts.ts'
+import { ask } from '../data/client.ts'
+import { live, useLive } from '../data/live.ts'
+import { Select } from './controls.tsx'
 import { TimeChart } from './time-chart.tsx'
 
 interface UsageChartsProps {
-  /** Samples of the same time are added up. */
-  readonly samples: Course['samples']
-  readonly stepMs?: number
-  readonly isPast?: boolean
+  readonly graphs: readonly Graph[]
+  readonly marks?: readonly DeploymentMark[]
 }
 
-interface Series {
-  readonly times: number[]
-  readonly cpu: (number | null)[]
-  readonly memory: (number | null)[]
-}
-
-export function UsageCharts({ samples, stepMs = 30_000, isPast = false }: UsageChartsProps) {
-  const { times, cpu, memory } = useMemo(() => seriesOf({ samples, stepMs }), [samples, stepMs])
-  if (times.length < 2) return <p class="quiet">A graph needs a minute of samples.</p>
+export function UsageCharts({ graphs, marks = [] }: UsageChartsProps) {
+  if (graphs.every(({ points }) => points.length === 0))
+    return <p class="quiet">No samples. Usage is sampled every 30 seconds.</p>
+  const last = marks.at(-1)
   return (
-    <div class="cols charts">
-      <TimeChart title="CPU" least={100} times={times} values={cpu} write={cores} isPast={isPast} />
-      <TimeChart
-        title="Memory"
-        least={64}
-        times={times}
-        values={memory}
-        write={bytes}
-        isPast={isPast}
-      />
-    </div>
+    <>
+      <div class="charts">
+        {graphs.map((graph) => (
+          <TimeChart key={graph.title} graph={graph} marks={marks} />
+        ))}
+      </div>
+      {last && (
+        <p class="quiet small">
+          Dashed lines are deployments. Latest: {markText(last)} at {dateTime(last.at)}.
+        </p>
+      )}
+    </>
   )
 }
 
-/** Where a time has no figure, the line is interrupted. */
-function seriesOf({ stepMs, samples }: Course): Series {
-  const byTime = Map.groupBy(samples, ({ at }) => at)
-  const times = [...byTime.keys()]
-    .sort((a, b) => a - b)
-    .flatMap((at, i, all) => (at - (all[i - 1] ?? at) > 2.5 * stepMs ? [at - stepMs, at] : at))
-  const sums = (of: 'cpu' | 'memory') =>
-    times.map((at) => byTime.get(at)?.reduce((sum, sample) => sum + sample[of], 0) ?? null)
-  return { times, cpu: sums('cpu'), memory: sums('memory') }
+const ranges = [
+  ['1h', 'Last hour'],
+  ['6h', 'Last 6 hours'],
+  ['1d', 'Last 24 hours'],
+  ['7d', 'Last 7 days'],
+] as const
+
+function chosenRange(): string {
+  return ranges.find(([range]) => range === address.value.query.get('since'))?.[0] ?? '1d'
+}
+
+/** The range applies to all graphs of the page. */
+export function RangeChoice({ hasWeek = false }: { hasWeek?: boolean }) {
+  const options = hasWeek ? ranges : ranges.slice(0, -1)
+  return (
+    <Select
+      label="Time range"
+      value={chosenRange()}
+      options={options}
+      onChange={(since) => setQuery({ since })}
+    />
+  )
+}
+
+/** Reads a route for the chosen range. The text stands in for a missing answer. */
+export function useUsage<T>(path: string, query: { node?: string } = {}): [T | undefined, string] {
+  const url = `${path}?${new URLSearchParams({ ...query, since: chosenRange() })}`
+  const source = useMemo(() => live(() => ask<T>(url), { everyMs: 30_000 }), [url])
+  return [useLive(source), source.error.value ? 'Usage history is unavailable.' : 'Loading…']
+}
+
+export function MissingNodes({ missing = [] }: { missing: readonly Missing[] | undefined }) {
+  const [first] = missing
+  if (first === undefined) return null
+  return (
+    <p class="quiet small">
+      No data from {first.node} ({first.reason})
+      {missing.length > 1 && ` and ${missing.length - 1} more`}.
+    </p>
+  )
 }

@@ -44,9 +44,7 @@ function Kinds() {
   return (
     <>
       <Opening more="Operators define them with CustomResourceDefinitions. Use kubectl to change them.">
-        {names.length === 0
-          ? 'There is no custom resource.'
-          : `The cluster has ${counted(names.length, 'custom kind')}.`}
+        {names.length === 0 ? 'No custom resources.' : `${counted(names.length, 'custom kind')}.`}
       </Opening>
       <Rows>
         {names.map((name) => (
@@ -83,7 +81,7 @@ function Objects({ name }: { name: string }) {
   return (
     <>
       <Opening more={metadata.continue ? 'Use kubectl to list the others.' : apiVersion}>
-        {metadata.continue ? 'These are the first ' : 'You can see '}
+        {metadata.continue && 'First '}
         {counted(rows.length, `${kind} object`)}.
       </Opening>
       {rows.length > 0 && (
@@ -126,7 +124,7 @@ function OneObject({ name, place }: { name: string; place: readonly string[] }) 
   if (yaml === undefined) return <Reading what={place.join('/')} of={source} />
   return (
     <>
-      <Opening more={<a href={linkTo('resources', name)}>All {name}</a>}>{place.join('/')}</Opening>
+      <Opening more={<a href={linkTo('resources', name)}>All {name}</a>} title={place.join('/')} />
       <pre class="cmd wrapped">{yaml}</pre>
     </>
   )

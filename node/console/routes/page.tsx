@@ -23,7 +23,7 @@ export function RoutesPage({ id: host }: { id: string }): JSX.Element {
       <Opening
         more={toAll || 'Add “routes” to a service of a job to publish it through the ingress.'}
       >
-        There is no route{host && ` for ${host}`}.
+        No routes.
       </Opening>
     )
   const certificates = certificatesOf(items, Date.now())
@@ -44,8 +44,8 @@ function sentenceOn(items: readonly ShownRoute[], [worst]: readonly Certificate[
   const all = counted(items.length, 'route')
   const failing = items.filter((each) => stateOf(each) === 'failing').length
   if (failing > 0) return `${failing} of ${all} ${verb(failing, 'has', 'have')} a problem.`
-  if (worst?.state === 'waiting') return `The certificate of ${worst.host} ${worst.text}.`
-  return `${all} ${verb(items.length, 'has', 'have')} no problems.`
+  if (worst?.state === 'waiting') return `Certificate of ${worst.host}: ${worst.text}.`
+  return `${all}, no problems.`
 }
 
 /** An agent knows only the settings of its own ingress. */
@@ -55,7 +55,7 @@ function Ingress(): JSX.Element | null {
   const text =
     here.ingress === undefined
       ? `${here.name} has no ingress. Only agents with --ingress serve routes.`
-      : `The ingress of ${here.name} listens at ${here.ingress.join(' and ')}.`
+      : `The ingress of ${here.name} listens on ${here.ingress.join(' and ')}.`
   return <span>{text}</span>
 }
 

@@ -41,11 +41,10 @@ export function sentenceOn(all: readonly Scheduled[], now: number): string {
   const failed = all.filter(hasFailed)
   const [first, ...others] = failed
   if (first !== undefined) {
-    const more =
-      others.length === 0 ? '' : `, and so did that of ${counted(others.length, 'other')}`
-    return `The last run of ${first.id} failed${more}.`
+    const more = others.length === 0 ? '' : ` and ${counted(others.length, 'other job')}`
+    return `The last run of ${first.id}${more} failed.`
   }
   const next = [...all].sort((a, b) => nextOf(a) - nextOf(b))[0]
-  if (next?.schedule.nextAt === undefined) return 'No run is due.'
-  return `${next.id} runs next, ${fromNow(next.schedule.nextAt, now)}.`
+  if (next?.schedule.nextAt === undefined) return 'No upcoming runs.'
+  return `Next run: ${next.id}, ${fromNow(next.schedule.nextAt, now)}.`
 }

@@ -2,6 +2,7 @@
 
 import type { BriefJob } from '../../api/jobs.ts'
 import { pathOf } from '../../client/requests.ts'
+import { counted } from '../../client/units.ts'
 import { address, linkTo, setQuery } from '../data/address.ts'
 import { fromNow } from '../data/amounts.ts'
 import { may } from '../data/caller.ts'
@@ -40,18 +41,14 @@ function AllSchedules() {
 function Schedules({ all }: { all: readonly Scheduled[] }) {
   return (
     <>
-      <Opening
-        more={
-          all.length === 1 ? 'One job runs by itself.' : `${all.length} jobs run by themselves.`
-        }
-      >
+      <Opening more={`${counted(all.length, 'scheduled job')}.`}>
         {sentenceOn(all, second.value)}
       </Opening>
       <table class="schedules">
         <Heads>
           <td class="shape" />
           <th>Job</th>
-          <th class="wide">When</th>
+          <th class="wide">Schedule</th>
           <th>Next run</th>
           <th>Last run</th>
           <td />
@@ -68,7 +65,7 @@ function Schedules({ all }: { all: readonly Scheduled[] }) {
 function OnDemand({ jobs }: { jobs: readonly BriefJob[] }) {
   return (
     <div class="on-demand">
-      <Section title="On demand" note="they run when somebody asks">
+      <Section title="On demand">
         <Rows>
           {jobs.map(({ id }) => (
             <tr key={id}>
@@ -91,16 +88,16 @@ function OnDemand({ jobs }: { jobs: readonly BriefJob[] }) {
 function NoSchedules() {
   return (
     <Opening
-      more="A batch with a schedule runs at its times, and each time is a run of its own."
+      more="Add a schedule to a batch job to run it periodically."
       actions={
         may('submit') && (
           <a class="btn main" href={linkTo('submit', '', { example: 'schedule' })}>
-            Write one
+            Create scheduled job
           </a>
         )
       }
     >
-      Nothing runs by itself.
+      No scheduled jobs.
     </Opening>
   )
 }
@@ -130,7 +127,7 @@ function Row({ job, isOpen }: { job: Scheduled; isOpen: boolean }) {
             aria-expanded={isOpen}
             onClick={() => setQuery({ runs: isOpen ? '' : id })}
           >
-            {active > 0 ? `${active} in progress` : last === undefined ? 'none yet' : last.state}
+            {active > 0 ? `${active} running` : last === undefined ? 'no runs' : last.state}
           </Button>{' '}
           {active === 0 && last && (
             <span class="quiet">{fromNow(last.endedAt ?? last.begunAt, now)}</span>

@@ -19,7 +19,7 @@ export function RunForm({ id }: { id: string }) {
     ask<Job>(pathOf('jobs', id)).then(setJob, (error: Error) => setRefusal(error.message))
   }, [id])
   if (refusal !== '') return <Opening more={refusal}>{id} cannot be run.</Opening>
-  if (job === undefined) return <Opening>Reading {id}.</Opening>
+  if (job === undefined) return <Opening>Loading…</Opening>
   return <Form job={job} />
 }
 
@@ -29,7 +29,7 @@ function Form({ job: { id, spec } }: { job: Job }) {
   const { required = [], optional = [], payload: rule = 'optional' } = spec.parameters ?? {}
   const missing = [
     ...required.filter((name) => !values[name]),
-    ...(rule === 'required' && payload === '' ? ['a file'] : []),
+    ...(rule === 'required' && payload === '' ? ['a payload'] : []),
   ]
   const run = async () => {
     const parameters = Object.fromEntries(Object.entries(values).filter(([, value]) => value))
@@ -40,14 +40,12 @@ function Form({ job: { id, spec } }: { job: Job }) {
   }
   return (
     <>
-      <Opening more="Each run is a job of its own, with its own state, logs and end.">
-        Run {id}
-      </Opening>
+      <Opening more="Each run is a separate job with its own logs.">New run</Opening>
       <form class="run-form" onSubmit={(event) => event.preventDefault()}>
         {[...required, ...optional].map((name) => (
           <label key={name}>
             <span>
-              {name} {optional.includes(name) && <small class="quiet">if you like</small>}
+              {name} {optional.includes(name) && <small class="quiet">optional</small>}
             </span>
             <input
               autocomplete="off"
@@ -58,11 +56,11 @@ function Form({ job: { id, spec } }: { job: Job }) {
         ))}
         {rule !== 'forbidden' && spec.parameters !== undefined && (
           <label>
-            <span>File {rule === 'optional' && <small class="quiet">if you like</small>}</span>
+            <span>Payload {rule === 'optional' && <small class="quiet">optional</small>}</span>
             <textarea
               rows={6}
               spellcheck={false}
-              placeholder="What the run finds in the file $STARLING_PAYLOAD"
+              placeholder="Contents of the file $STARLING_PAYLOAD"
               value={payload}
               onInput={({ currentTarget }) => setPayload(currentTarget.value)}
             />

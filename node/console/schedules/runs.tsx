@@ -20,7 +20,7 @@ export function Runs({ job }: { job: string }) {
   return (
     <div class="runs">
       {runs.times.length > 0 && <p class="quiet">Next {runTimes(runs.times, runs.timetable)}</p>}
-      {runs.past.length === 0 && <p class="quiet">It has not run yet.</p>}
+      {runs.past.length === 0 && <p class="quiet">No runs yet.</p>}
       <ul>
         {runs.past.map(({ id, state, begunAt, scheduledAt, startedAt, endedAt, node, reason }) => (
           <li key={id}>

@@ -57,7 +57,7 @@ export function Search({ pages, onClose }: SearchProps) {
         aria-expanded="true"
         aria-controls="found"
         aria-activedescendant={found.length > 0 ? `found-${at}` : undefined}
-        placeholder="A job, a node, a page, or “drain n1”"
+        placeholder="Search, or “drain n1”"
         autocomplete="off"
         spellcheck={false}
         value={text}
@@ -70,7 +70,7 @@ export function Search({ pages, onClose }: SearchProps) {
         </p>
       )}
       <Found {...{ found, at, choose, chosen }} />
-      {found.length === 0 && <p class="quiet">Nothing has that name.</p>}
+      {found.length === 0 && <p class="quiet">No results.</p>}
     </dialog>
   )
 }
@@ -84,7 +84,7 @@ interface FoundProps {
 
 function Found({ found, at, choose, chosen }: FoundProps) {
   return (
-    <div id="found" role="listbox" aria-label="Found">
+    <div id="found" role="listbox" aria-label="Results">
       {found.map((thing, i) => {
         const { kind, name, note, state } = thing
         return (
@@ -102,7 +102,7 @@ function Found({ found, at, choose, chosen }: FoundProps) {
             <b>{name}</b>
             {name === chosen ? (
               <span class="failing about" role="alert">
-                Choose it again to do it
+                Select again to confirm
               </span>
             ) : (
               <span class="quiet about">{note}</span>

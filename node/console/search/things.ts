@@ -51,7 +51,7 @@ export async function readMore(): Promise<Thing[]> {
     ...services.map(({ name, endpoints }) => ({
       kind: 'Service',
       name,
-      note: endpoints.length === 1 ? 'one address' : `${endpoints.length} addresses`,
+      note: endpoints.length === 1 ? '1 endpoint' : `${endpoints.length} endpoints`,
       link: linkTo('services', name),
     })),
     ...routesAndCertificates(routes),
@@ -65,7 +65,7 @@ export async function readMore(): Promise<Thing[]> {
       kind: 'Volume',
       name: id,
       words: `${job}/${slot}:${name}`,
-      note: `of ${job}/${slot} on ${node}`,
+      note: `${job}, instance ${slot}, on ${node}`,
       link: linkTo('volumes'),
     })),
     ...stopped.map(({ id, stoppedAt }) => ({
@@ -158,7 +158,7 @@ export function actionsOn({ kind, name, link }: Thing): Thing[] {
   if (kind === 'Node') {
     const isDrained = nodes.value.value?.find((node) => node.name === name)?.draining
     const drain = post(pathOf('nodes', name, 'drain'), { draining: !isDrained })
-    if (isDrained) return [action('End the drain of', drain)]
+    if (isDrained) return [action('Stop draining', drain)]
     return [{ ...action('Drain', drain), isGrave: true }]
   }
   const job = jobs.value.value?.find(({ id }) => id === name)

@@ -26,17 +26,15 @@ const secrets = live(() => list<Secret>('/v1/secrets').then(withoutParts), {
 
 export function SecretsPage() {
   const known = useLive(secrets)
-  if (known === undefined) return <Reading what="the names of secrets" of={secrets} />
+  if (known === undefined) return <Reading what="the secrets" of={secrets} />
   return (
     <>
-      <Opening more="A task gets the value of a secret that its “env” names. Nobody can read it here.">
-        {known.length === 0
-          ? 'There is no secret.'
-          : `Tasks can ask for ${counted(known.length, 'secret')}.`}
+      <Opening more="Tasks reference secrets in “env”. Values are never shown.">
+        {known.length === 0 ? 'No secrets.' : `${counted(known.length, 'secret')}.`}
       </Opening>
       <div class="stack">
         {known.length > 0 && (
-          <Section title="Names">
+          <Section title="Secrets">
             <Rows>
               {known.map((secret) => (
                 <Row key={secret.name} secret={secret} />
@@ -64,17 +62,17 @@ function Row({ secret: { name, at, node, jobs, standing } }: { secret: Secret })
       <td>
         <b>{name}</b>
         <small class="narrow quiet">
-          {jobs.length === 0 ? 'no job uses it' : counted(jobs.length, 'user')}
+          {jobs.length === 0 ? 'unused' : counted(jobs.length, 'job')}
         </small>
         {standing === 'unknown' && (
-          <small class="failing"> does not open on this node: it lacks the present key</small>
+          <small class="failing"> cannot be decrypted: this node lacks the current key</small>
         )}
       </td>
       <td class="wide quiet">
-        set {fromNow(at, second.value)} at {node}
+        updated {fromNow(at, second.value)} via {node}
       </td>
       <td class="wide">
-        <span class="quiet">{jobs.length === 0 ? 'no job uses it' : 'used by '}</span>
+        <span class="quiet">{jobs.length === 0 ? 'unused' : 'used by '}</span>
         <JobLinks jobs={jobs} max={usersMax} />
       </td>
       <td class="r">
@@ -98,12 +96,10 @@ function Delete({ name, users }: { name: string; users: number }) {
   return (
     <span class="buttons">
       <small class="waiting">
-        {users === 0
-          ? 'Its value is lost.'
-          : `${counted(users, 'job')} ${users === 1 ? 'names' : 'name'} it.`}
+        {users === 0 ? 'This cannot be undone.' : `Used by ${counted(users, 'job')}.`}
       </small>
       <Button class="btn small" onClick={() => setAsked(false)}>
-        Keep it
+        Cancel
       </Button>
       <Action look="btn small main" label={`Delete ${name} permanently`} run={remove}>
         Delete permanently

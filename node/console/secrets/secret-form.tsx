@@ -36,12 +36,12 @@ export function SecretForm({ onSet }: { onSet: () => void }) {
         </Action>
         {isIncomplete && <small class="quiet">needs a name and a value</small>}
       </span>
-      {done !== '' && <p role="status">{done} is set. A task gets it with:</p>}
+      {done !== '' && <p role="status">{done} is set. Use it in a task:</p>}
       <pre class="cmd">
         {`env:\n  DB_PASSWORD: { secret: ${done || name.trim() || 'shop/db'} }`}
       </pre>
       <p class="quiet">
-        For a value of several lines: <code>starling secret set NAME --file FILE</code>
+        For a multi-line value: <code>starling secret set NAME --file FILE</code>
       </p>
     </form>
   )

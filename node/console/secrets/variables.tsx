@@ -30,10 +30,10 @@ export function Variables() {
               <td>
                 <b>{name}</b>{' '}
                 <small class="quiet">
-                  {jobs.length === 0 ? 'no job uses it' : counted(jobs.length, 'user')}
+                  {jobs.length === 0 ? 'unused' : counted(jobs.length, 'job')}
                 </small>
               </td>
-              <td class="wide">{shownValue({ name, value })}</td>
+              <td class="wraps">{shownValue({ name, value })}</td>
               <td class="r">
                 <Action
                   look="btn small"
@@ -60,7 +60,7 @@ function VariableForm() {
     <form class="set-secret" onSubmit={(event) => event.preventDefault()}>
       <TextField label="Variable" example="shop/limit" value={name} onChange={setName} />
       <label>
-        Text
+        Value
         <input value={value} onInput={({ currentTarget }) => setValue(currentTarget.value)} />
       </label>
       <span class="buttons">

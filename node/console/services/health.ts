@@ -23,6 +23,5 @@ export function wordOn(service: Service): string {
   const [healthy, standby] = [healthyOf(service).length, standbyOf(service).length]
   const all = service.endpoints.length - standby
   const more = standby > 0 ? `, ${standby} standby` : ''
-  if (healthy === 0) return (all === 0 ? 'none runs' : `none of ${all}`) + more
-  return (healthy === all ? `all ${all}` : `${healthy} of ${all}`) + more
+  return `${healthy} of ${all}${more}`
 }

@@ -25,14 +25,11 @@ export function OneService({ name }: { name: string }) {
   if (known === undefined)
     return (
       <Opening more={refusal && <a href={linkTo('services')}>All services</a>}>
-        {refusal === undefined ? `Looking for ${name}.` : `There is no service ${name}.`}
+        {refusal === undefined ? 'Loading…' : 'Service not found.'}
       </Opening>
     )
   const healthy = healthyOf(known).length
-  const say =
-    healthy === 0
-      ? `${name} has no healthy instance.`
-      : `${name} leads to ${counted(healthy, 'healthy instance')}.`
+  const say = healthy === 0 ? 'No healthy instances.' : `${counted(healthy, 'healthy instance')}.`
   return (
     <>
       <Opening>
@@ -43,9 +40,9 @@ export function OneService({ name }: { name: string }) {
           <Section title="Virtual IP">
             <p>
               <b class="mono">{known.dnsName}</b> is <span class="mono">{known.address}</span>, port{' '}
-              {known.ports?.join(' and ')}, on every node whose agent is root.
+              {known.ports?.join(' and ')}, on every node whose agent runs as root.
               {here?.servicePath === 'host-ports' &&
-                ` Programs on ${here.name} only reach the instances below, as ${here.servicePathReason}.`}
+                ` It is unavailable on ${here.name}: ${here.servicePathReason}.`}
             </p>
           </Section>
         )}
@@ -59,7 +56,7 @@ export function OneService({ name }: { name: string }) {
               ))}
           </Rows>
         </Section>
-        <Section title="How others find it">
+        <Section title="Lookup">
           <pre class="cmd">starling services {name}</pre>
           <pre class="cmd">curl {`${location.origin}${pathOf('services', name)}`}</pre>
         </Section>
@@ -79,11 +76,7 @@ function Row({ endpoint }: { endpoint: Service['endpoints'][number] }) {
         {host}:{port}
       </td>
       <td class={isWell ? 'wide quiet' : 'wide waiting'}>
-        {healthy
-          ? 'healthy'
-          : standby
-            ? 'healthy, and stands by'
-            : 'not healthy: it gets no requests'}
+        {healthy ? 'healthy' : standby ? 'standby' : 'unhealthy'}
       </td>
       <td>
         <JobName id={job} />{' '}

@@ -29,8 +29,8 @@ function AllServices() {
   if (known.length === 0)
     return (
       <>
-        <Opening more="A job gives its ports a name under “services”, and others find the healthy instances by it.">
-          No job offers a service.
+        <Opening more="Add “services” to a job to give its healthy instances a DNS name.">
+          No services.
         </Opening>
         <Policies />
       </>
@@ -45,7 +45,7 @@ function AllServices() {
           <th>Service</th>
           <th>Healthy</th>
           <th class="wide">Address</th>
-          <th class="wide">Instances</th>
+          <th class="wide">Endpoints</th>
         </Heads>
         <RowsInView items={all} row={(service) => <Row key={service.name} service={service} />} />
       </table>
@@ -56,9 +56,9 @@ function AllServices() {
 
 function sentenceOn(all: readonly Service[]): string {
   const [first, ...others] = all.filter((service) => healthyOf(service).length === 0)
-  if (first === undefined) return 'Each service has a healthy instance.'
-  const more = others.length === 0 ? '' : `, and so has ${counted(others.length, 'other')}`
-  return `${first.name} has no healthy instance${more}.`
+  if (first === undefined) return 'All services are available.'
+  const more = others.length === 0 ? '' : ` and ${others.length} more`
+  return `Unavailable: ${first.name}${more}.`
 }
 
 function Row({ service }: { service: Service }) {
@@ -82,7 +82,7 @@ function Row({ service }: { service: Service }) {
           .map(({ host, port }) => `${host}:${port}`)
           .join('  ')}
         {rest > 0 && <span class="quiet"> and {rest} more</span>}
-        {endpoints.length === 0 && <span class="quiet">nothing runs</span>}
+        {endpoints.length === 0 && <span class="quiet">none</span>}
       </td>
     </tr>
   )

@@ -31,7 +31,7 @@ export function Policies() {
     <Section title="Network policy">
       {!enforced && <p>The mesh is off, so the jobs under these policies cannot run.</p>}
       {isolated.length + policies.length === 0 ? (
-        <p class="quiet">No folder is isolated, and there are no network policies.</p>
+        <p class="quiet">No isolated folders or network policies.</p>
       ) : (
         <Rows>
           {isolated.map((each) => (
@@ -90,7 +90,7 @@ function IsolationForm() {
   const [allow, setAllow] = useState('')
   const nameIn = (text: string): string => text.trim().replace(/\/$/, '')
   const run = async () => {
-    if (nameIn(folder) === '') throw new Error('Name a folder.')
+    if (nameIn(folder) === '') throw new Error('Enter a folder.')
     await isolate(nameIn(folder), allow.split(',').map(nameIn).filter(Boolean))
   }
   return (
@@ -98,8 +98,8 @@ function IsolationForm() {
       <TextField label="Folder" example="shop" value={folder} onChange={setFolder} />
       <TextField label="Also allow" example="monitoring, ops" value={allow} onChange={setAllow} />
       <span>
-        <Action needs={needs} warning="Other folders lose access to it. Isolate it?" run={run}>
-          Isolate the folder
+        <Action needs={needs} warning="Block access from other folders?" run={run}>
+          Isolate folder
         </Action>
       </span>
     </form>

@@ -21,10 +21,10 @@ export function AddMachines() {
     setMade(await tokens.write<NewJoinToken>('POST', path, body))
   }
   return (
-    <Section title="Add machines" note="Anyone with the command can join, so keep it secret.">
+    <Section title="Add nodes" note="Anyone with the command can join, so keep it secret.">
       <Tokens />
       <form class="setting-form" onSubmit={(event) => event.preventDefault()}>
-        <TextField label="Machines" example="1" value={uses} onChange={setUses} />
+        <TextField label="Max uses" example="1" value={uses} onChange={setUses} />
         <TextField label="Valid for" example="1h" value={ttl} onChange={setTtl} />
         <span>
           <Action run={make}>Create a join command</Action>
@@ -48,7 +48,7 @@ function Tokens() {
         <tr key={id}>
           <td class="mono">{id}</td>
           <td class="wide">
-            It admits {uses - admitted.length} more until {new Date(expiresAt).toLocaleString()}.
+            Uses left: {uses - admitted.length}, expires {new Date(expiresAt).toLocaleString()}.
           </td>
           <td class="r">
             <Action look="btn small" label={`Revoke ${id}`} run={() => revoke(id)}>

@@ -22,7 +22,7 @@ export function SettingsPage() {
   const name = agent && <a href={linkTo('nodes', agent.name)}>{agent.name}</a>
   return (
     <>
-      <Opening more="Settings are given when an agent starts: as flags, as variables, or in a file.">
+      <Opening more="An agent reads its settings at startup from flags, environment variables or a file.">
         {name ?? 'This agent'} runs {agent ? versionInWords(agent) : 'version …'}.
       </Opening>
       <div class="stack">
@@ -54,8 +54,11 @@ export function SettingsPage() {
           </dl>
         </Section>
         <p class="quiet">
-          Everything that the console does, programs can do, too:{' '}
-          <a href="/openapi.json">the API</a>.
+          The console uses only the public{' '}
+          <a href="/openapi.json" class="link">
+            HTTP API
+          </a>
+          .
         </p>
       </div>
     </>
@@ -83,12 +86,12 @@ function ThemeChoice() {
 }
 
 function TokenState() {
-  if (token() === undefined) return <>This agent asks for none.</>
+  if (token() === undefined) return <>Not required</>
   return (
     <>
-      This tab has one, until you close it.{' '}
+      Stored until you close this tab.{' '}
       <Button class="btn small" onClick={forgetToken}>
-        Forget it
+        Log out
       </Button>
     </>
   )

@@ -47,20 +47,15 @@ function UpgradeForm() {
   const begin = async () => {
     const body = { version: version.trim(), ...(from.trim() !== '' && { from: from.trim() }) }
     const { upgrade } = await ask<UpgradeStatus>(path, { method: 'POST', body })
-    if (upgrade === null) throw new Error(`All nodes that are here have ${body.version}.`)
+    if (upgrade === null) throw new Error(`All reachable nodes already run ${body.version}.`)
     status.refresh()
   }
   return (
     <form class="setting-form" onSubmit={(event) => event.preventDefault()}>
       <TextField label="Version" example="0.3.0" value={version} onChange={setVersion} />
-      <TextField
-        label="Release"
-        example="its URL, unless the nodes have it"
-        value={from}
-        onChange={setFrom}
-      />
+      <TextField label="Release URL" example="optional" value={from} onChange={setFrom} />
       <span>
-        <Action run={begin} warning="Replace the agent on every node">
+        <Action run={begin} warning="Upgrade all nodes?">
           Upgrade
         </Action>
       </span>

@@ -56,4 +56,4 @@ function whyOf({ id, type, count }: Moment['jobs'][number], its: Moment['allocat
   return { job: id, steward: null, slots: [...placed, ...missing] }
 }
 
-const untold = 'waits for a node'
+const untold = 'waiting for a node'

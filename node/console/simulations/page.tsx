@@ -18,10 +18,10 @@ export function SimulationsPage() {
 function NoRun() {
   return (
     <>
-      <Opening more={about}>No simulated run is open.</Opening>
+      <Opening more={about}>No simulation is open.</Opening>
       <div class="stack">
         <FileChoice word="Open a timeline" />
-        <Section title="How to make one">
+        <Section title="Run a simulation">
           <pre class="cmd">starling sim --scenario rack-loss --report out</pre>
           <p class="quiet">It writes out/timeline.jsonl. The file can be opened during the run.</p>
         </Section>
@@ -31,7 +31,7 @@ function NoRun() {
 }
 
 const about =
-  'The simulator runs the same agents on thousands of machines, breaks some, and checks the guarantees. ' +
+  'The simulator runs the same agents on thousands of machines, injects faults, and checks the guarantees. ' +
   'It writes a file that this page opens.'
 
 function ShownRun({ run }: { run: Timeline }) {
@@ -45,7 +45,7 @@ function ShownRun({ run }: { run: Timeline }) {
         more={`${harmless(head.about)} ${size}`}
         actions={
           <a class="btn main" href={linkTo('')}>
-            See the overview
+            Open overview
           </a>
         }
       >
@@ -53,7 +53,7 @@ function ShownRun({ run }: { run: Timeline }) {
       </Opening>
       <div class="stack">
         {end !== undefined && end.findings.length > 0 && (
-          <Section title="What went wrong">
+          <Section title="Violations">
             <ul>
               {end.findings.map((finding) => (
                 <li key={finding}>{harmless(finding)}</li>
@@ -61,12 +61,10 @@ function ShownRun({ run }: { run: Timeline }) {
             </ul>
           </Section>
         )}
-        <Section title="To repeat it">
+        <Section title="Reproduce">
           <pre class="cmd">{harmless(head.command)}</pre>
         </Section>
-        <FileChoice
-          word={end === undefined ? 'Open the file again, to see more' : 'Open another'}
-        />
+        <FileChoice word={end === undefined ? 'Reload the file' : 'Open another'} />
       </div>
     </>
   )
@@ -74,8 +72,8 @@ function ShownRun({ run }: { run: Timeline }) {
 
 function verdictOf({ head, end }: Timeline): { state: State; say: string } {
   const name = harmless(head.name)
-  if (end === undefined) return { state: 'working', say: `${name} still ran when this was read.` }
-  if (end.verdict === 'passed') return { state: 'healthy', say: `${name} kept all guarantees.` }
+  if (end === undefined) return { state: 'working', say: `${name} is incomplete.` }
+  if (end.verdict === 'passed') return { state: 'healthy', say: `${name} passed.` }
   if (end.verdict === 'interrupted') return { state: 'gone', say: `${name} was interrupted.` }
   return { state: 'failing', say: `${name} violated a guarantee.` }
 }

@@ -74,7 +74,7 @@ function Notice() {
       </Button>
       <input
         type="range"
-        aria-label="Time in the simulated run"
+        aria-label="Simulation time"
         aria-valuetext={`${seconds(moment.atMs)}, ${moment.phase}`}
         min={0}
         max={last}
@@ -88,7 +88,7 @@ function Notice() {
         {seconds(moment.atMs)} of {seconds(run.moments[last]!.atMs)}
       </span>
       <Button class="btn small back" onClick={close}>
-        Back to the real cluster
+        Close simulation
       </Button>
     </div>
   )

@@ -43,14 +43,14 @@ export async function readTimeline(file: Blob): Promise<Timeline> {
     else throw new Error('This timeline is damaged.')
   }
   const { moments, events } = reading
-  if (moments.length === 0) throw new Error('This run has only begun. Open the file again soon.')
+  if (moments.length === 0) throw new Error('The timeline is still empty. Try again later.')
   return { head, moments, events, end }
 }
 
 function notOne(format: unknown): string {
   return typeof format === 'string' && format.startsWith('starling-timeline/')
     ? `This is ${format.slice(0, 40)}, and this console reads ${timelineFormat}.`
-    : 'This file is not the timeline of a simulated run.'
+    : 'This file is not a simulation timeline.'
 }
 
 function parse<T extends object>(line: string): T | undefined {

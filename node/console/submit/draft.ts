@@ -80,7 +80,7 @@ export class Draft {
     } catch (error) {
       void this.#check()
       if (!(error instanceof ApiError) || error.code !== 'version-mismatch') throw error
-      throw new Error('Somebody else was faster. This is the new plan.')
+      throw new Error('The job was changed concurrently. Review the new plan.')
     }
   }
 
@@ -129,7 +129,7 @@ export class Draft {
 }
 
 function wordsOn(error: unknown): string {
-  return error instanceof ApiError ? error.message : 'The agent does not answer.'
+  return error instanceof ApiError ? error.message : 'The agent is not responding.'
 }
 
 /** `tasks[0].resources.memory` is named by its last part, since it is shown at its line. */

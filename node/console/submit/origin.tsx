@@ -28,9 +28,7 @@ export function Origin({ id, failed, isKept, startOver }: OriginProps) {
     <>
       {version !== null && <OtherVersion id={id} version={version} failed={failed?.version} />}
       {version === null && failed && <FailedVersion {...{ id, isKept }} {...failed} />}
-      {isAdvised && !isKept && (
-        <p class="begin">This is the job as it was advised. The marked lines differ.</p>
-      )}
+      {isAdvised && !isKept && <p class="begin">The suggested changes are highlighted.</p>}
       {isKept && <Kept startOver={startOver} />}
       {id === '' && !isKept && <Examples />}
     </>
@@ -48,15 +46,15 @@ function FailedVersion({ id, isKept, version, runs }: FailedVersionProps) {
   if (runs === undefined)
     return (
       <p class="begin failing">
-        {isKept ? `Version ${number} has failed.` : `This is version ${number}, which has failed.`}
+        {isKept ? `Version ${number} failed.` : `This is version ${number}, which failed.`}
       </p>
     )
   return (
     <p class="begin">
-      {!isKept && `This is version ${versionNumber(runs)}, which runs. `}
-      Version {number} has failed:{' '}
+      {!isKept && `This is version ${versionNumber(runs)}, which is running. `}
+      Version {number} failed:{' '}
       <a class="link" href={linkTo('submit', id, { version })}>
-        open that one
+        open the failed version
       </a>{' '}
       to fix it.
     </p>
@@ -75,12 +73,12 @@ function OtherVersion({ id, version, failed }: OtherVersionProps) {
       This is version {versionNumber(version)}
       {version === failed && (
         <>
-          , <span class="failing">which has failed</span>
+          , <span class="failing">which failed</span>
         </>
       )}
-      . The marked lines differ from what runs:{' '}
+      . Changes are highlighted. You can also{' '}
       <a class="link" href={linkTo('submit', id)}>
-        open that
+        open the running version
       </a>
       .
     </p>
@@ -90,9 +88,9 @@ function OtherVersion({ id, version, failed }: OtherVersionProps) {
 function Kept({ startOver }: { startOver: () => void }) {
   return (
     <p class="begin">
-      This is what you wrote before.{' '}
+      Unsaved draft restored.{' '}
       <Button class="link plain" onClick={startOver}>
-        Start over
+        Discard draft
       </Button>
     </p>
   )
@@ -101,7 +99,7 @@ function Kept({ startOver }: { startOver: () => void }) {
 function Examples() {
   return (
     <p class="begin">
-      Begin with{' '}
+      Examples:{' '}
       {exampleNames.map((name, i) => (
         <>
           {i > 0 && ' · '}

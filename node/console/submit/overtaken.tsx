@@ -22,20 +22,20 @@ export function Overtaken({ job, theirs, submit, startOver }: OvertakenProps) {
   }, [theirs])
   return (
     <div class="theirs" ref={place}>
-      <p class="waiting">Somebody else has changed {job} since you began.</p>
+      <p class="waiting">{job} was changed while you were editing.</p>
       {theirs && (
         <>
           <p>
-            {fromNow(theirs.at, second.value)}, at {theirs.node}:
+            {fromNow(theirs.at, second.value)}, via {theirs.node}:
           </p>
           {theirs.changes === undefined ? (
-            <p class="quiet">The job as it was when you began is not kept any more.</p>
+            <p class="quiet">The version that you edited is no longer stored.</p>
           ) : (
             <Changes changes={theirs.changes} />
           )}
           <span class="buttons">
-            <Button onClick={startOver}>Start over with their version</Button>
-            <Action run={submit}>Replace their change</Action>
+            <Button onClick={startOver}>Discard draft</Button>
+            <Action run={submit}>Overwrite</Action>
           </span>
         </>
       )}

@@ -54,10 +54,10 @@ export function SubmitPage({ id }: { id: string }) {
           </a>
         }
       >
-        {id === '' ? 'The editor cannot be opened.' : `${id} cannot be changed.`}
+        {id === '' ? 'The editor cannot be opened.' : `${id} cannot be edited.`}
       </Opening>
     )
-  if (begun === undefined) return <Opening>Reading the job.</Opening>
+  if (begun === undefined) return <Opening>Loading…</Opening>
   const name = id === '' ? `?${example}` : asked === '' ? id : `${id}?${asked}`
   const startOver = () => {
     forgetDraft(name)

@@ -10,7 +10,7 @@ import {
   retrySentence,
   summaryOf,
 } from '../../client/plan-words.ts'
-import { counted, verb } from '../../client/units.ts'
+import { counted } from '../../client/units.ts'
 import { runTimes } from '../data/run-times.ts'
 import { StateShape } from '../parts/state.tsx'
 import { Places } from './places.tsx'
@@ -32,19 +32,19 @@ export function PlanView({ plan }: { plan: Plan }) {
           <p key={note}>{note}</p>
         ))}
         {endsPause && <p>{pauseEnds(plan)}</p>}
-        {nextTimes && <p>It runs {runTimes(nextTimes, { timezone })}.</p>}
+        {nextTimes && <p>Runs {runTimes(nextTimes, { timezone })}.</p>}
       </Point>
       {effect !== 'none' && placed.length > 0 && (
-        <Point
-          title={`${counted(placed.length, 'instance')} ${verb(placed.length, 'has', 'have')} a node`}
-          state="healthy"
-        >
+        <Point title={`${counted(placed.length, 'instance')} can be placed`} state="healthy">
           <Places slots={placed} />
         </Point>
       )}
       <Victims plan={plan} />
       {allocations.waiting > 0 && (
-        <Point title={`${counted(allocations.waiting, 'instance')} would wait`} state="waiting">
+        <Point
+          title={`${counted(allocations.waiting, 'instance')} would be pending`}
+          state="waiting"
+        >
           {reasonsToWait(plan).map((reason) => (
             <p key={reason}>{reason}</p>
           ))}
@@ -88,10 +88,10 @@ function Point({ title, state, children }: PointProps) {
 }
 
 function titleOf({ effect, job, changes, takenBack }: Plan): string {
-  if (effect === 'create') return `${job} is new`
-  if (effect === 'none' || (takenBack && changes.length === 0)) return `${job} stays as it is`
-  if (changes.length === 0) return 'No field changes'
-  return changes.length === 1 ? 'One field changes' : `${changes.length} fields change`
+  if (effect === 'create') return `Create ${job}`
+  if (effect === 'none' || (takenBack && changes.length === 0)) return `${job} is unchanged`
+  if (changes.length === 0) return 'No changed fields'
+  return counted(changes.length, 'changed field')
 }
 
 export function Changes({ changes }: { changes: readonly Change[] }) {

@@ -19,7 +19,7 @@ export async function submitAndShow(draft: Draft): Promise<void> {
 /** The word says what is lost, because the plan may not be in view. */
 function wordFor(id: string, plan: Review['plan']): string {
   if (plan?.effect !== 'change') return 'Submit'
-  return plan.job === id ? 'Submit the change' : `Replace the job ${plan.job}`
+  return plan.job === id ? 'Submit changes' : `Replace job ${plan.job}`
 }
 
 export function Submit({ id, draft, review, goToLine }: SubmitProps) {
@@ -27,7 +27,7 @@ export function Submit({ id, draft, review, goToLine }: SubmitProps) {
   const [first] = mistakes
   const word = wordFor(id, plan)
   if (first !== undefined) {
-    const count = mistakes.length === 1 ? 'One mistake' : `${mistakes.length} mistakes, the first`
+    const count = mistakes.length === 1 ? '1 error' : `${mistakes.length} errors, the first`
     return (
       <>
         <Button class="plain link mistakes" onClick={() => goToLine(first.line)}>
@@ -44,11 +44,7 @@ export function Submit({ id, draft, review, goToLine }: SubmitProps) {
     return (
       <>
         <span class="quiet">
-          {refusal !== ''
-            ? 'There is no plan'
-            : isCurrent
-              ? 'Nothing would change'
-              : 'Making a plan'}
+          {refusal !== '' ? 'Planning failed' : isCurrent ? 'No changes' : 'Planning…'}
         </span>
         <Button class="btn main" disabled>
           {word}
@@ -58,9 +54,9 @@ export function Submit({ id, draft, review, goToLine }: SubmitProps) {
   if (isOvertaken)
     return (
       <>
-        <span class="waiting">Somebody else has changed it</span>
+        <span class="waiting">Edit conflict</span>
         <Action key="look" look="btn main" run={() => draft.look()}>
-          See their change
+          Review conflict
         </Action>
       </>
     )

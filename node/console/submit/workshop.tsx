@@ -58,10 +58,10 @@ export function Workshop(props: WorkshopProps) {
   return (
     <>
       <Opening
-        more="Nothing happens until you submit."
+        more="Review the plan, then submit."
         actions={<Submit {...{ id, draft, review, goToLine }} />}
       >
-        {id === '' ? 'Submit a job' : `Change ${id}`}
+        {id === '' ? 'New job' : 'Edit job'}
       </Opening>
       <Origin isKept={text !== (proposed ?? original)} {...{ id, failed, startOver }} />
       <div class="workshop">
@@ -86,17 +86,17 @@ function PlanSection({ id, draft, startOver }: PlanSectionProps) {
     <section aria-label="Plan" class={isCurrent ? '' : 'earlier'}>
       <div class="head">
         <h2>Plan</h2>
-        {plan && first && <span class="more">for the text before line {first.line} broke</span>}
+        {plan && first && <span class="more">outdated: error on line {first.line}</span>}
       </div>
       {refusal !== '' && <Refusal text={refusal} />}
       {isOther && (
-        <p class="waiting">There is a job {plan.job} already. With another id this is a new one.</p>
+        <p class="waiting">{plan.job} already exists. Change the id to create a new job.</p>
       )}
       {isOvertaken && plan && (
         <Overtaken job={plan.job} submit={() => submitAndShow(draft)} {...{ theirs, startOver }} />
       )}
       {plan && <PlanView plan={plan} />}
-      {!plan && first && <p class="quiet">It is shown as soon as the text can be read.</p>}
+      {!plan && first && <p class="quiet">Fix the errors to see the plan.</p>}
     </section>
   )
 }

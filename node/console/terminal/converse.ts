@@ -50,7 +50,7 @@ export function converse(terminal: Terminal, allocation: string, task: string): 
     // What follows an error is a close.
     socket.onclose = () => {
       for (const listener of listeners) listener.dispose()
-      resolve(end ?? 'The connection to the agent has ended.')
+      resolve(end ?? 'Connection closed.')
     }
   })
 }
@@ -69,6 +69,6 @@ function protocols(): string[] {
 
 function inWords(outcome: ReturnType<typeof readOutcome>, hasBegun: boolean): string {
   if ('failure' in outcome)
-    return `${hasBegun ? 'The shell is gone' : 'There is no shell'}: ${outcome.failure}.`
-  return `The shell has ended with exit code ${outcome.exitCode}.`
+    return `${hasBegun ? 'Shell disconnected' : 'Cannot open a shell'}: ${outcome.failure}.`
+  return `Shell exited with code ${outcome.exitCode}.`
 }

@@ -1,10 +1,13 @@
 /** The scheduled backups of the cluster. A token for some folders does not see them. */
+import { fromNow } from '../data/amounts.ts'
+import './volumes.css'
 import type { ShownBackups } from '../../features/backup/scheduled/routes.ts'
 import { describeBackups } from '../../features/backup/words.ts'
 import { ask } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
 import { Action } from '../parts/action.tsx'
-import { Section } from '../parts/section.tsx'
+import { Reading } from '../parts/reading.tsx'
+import { Opening, Section } from '../parts/section.tsx'
 
 const backups = live(() => ask<ShownBackups>('/v1/backup-schedule'), { everyMs: 3000 })
 
@@ -16,24 +19,38 @@ async function cancel(): Promise<void> {
   await backups.write('POST', '/v1/backups/cancel')
 }
 
-export function Backups() {
+export function BackupsPage() {
   const shown = useLive(backups)
-  if (shown === undefined) return null
+  if (shown === undefined) return <Reading what="the backups" of={backups} />
+  if (shown.schedule === null)
+    return (
+      <>
+        <Opening more="A backup copies the cluster state and the volumes to an S3 bucket.">
+          No backups are scheduled.
+        </Opening>
+        <pre class="cmd wrapped">starling backups set s3://BUCKET --key backup.key</pre>
+      </>
+    )
+  const isRunning = shown.last?.state === 'running'
+  const action = (
+    <Action needs="operate everywhere" run={isRunning ? cancel : backUp}>
+      {isRunning ? 'Cancel backup' : 'Back up now'}
+    </Action>
+  )
   return (
-    <Section title="Backups">
-      {describeBackups(shown, Date.now()).map((line) => (
-        <p key={line}>{line}</p>
-      ))}
-      {shown.schedule !== null && shown.last?.state !== 'running' && (
-        <Action look="btn small" needs="operate everywhere" run={backUp}>
-          Back up now
-        </Action>
-      )}
-      {shown.last?.state === 'running' && (
-        <Action look="btn small" needs="operate everywhere" run={cancel}>
-          Cancel backup
-        </Action>
-      )}
-    </Section>
+    <>
+      <Opening actions={action}>
+        {shown.completeAt
+          ? `Last complete backup: ${fromNow(shown.completeAt)}.`
+          : 'No complete backup yet.'}
+      </Opening>
+      <Section title="Details">
+        <div class="backups">
+          {describeBackups(shown, Date.now()).map((line) => (
+            <p key={line}>{line}</p>
+          ))}
+        </div>
+      </Section>
+    </>
   )
 }

@@ -5,7 +5,6 @@ import { pathOf } from '../../client/requests.ts'
 import { bytes, counted } from '../../client/units.ts'
 import { linkTo } from '../data/address.ts'
 import { fromNow } from '../data/amounts.ts'
-import { may } from '../data/caller.ts'
 import { list } from '../data/client.ts'
 import { jobEvents } from '../data/cluster.ts'
 import { live, useLive } from '../data/live.ts'
@@ -16,8 +15,6 @@ import { Opening } from '../parts/section.tsx'
 import { StateCell } from '../parts/state.tsx'
 import { compareStates, type State } from '../parts/states.ts'
 import { Heads } from '../parts/table.tsx'
-import { Backups } from './backups.tsx'
-import './volumes.css'
 
 const volumes = live(() => list<Volume>('/v1/volumes'), { on: jobEvents })
 
@@ -27,28 +24,24 @@ export function VolumesPage() {
   const all = known.toSorted((a, b) => compareStates(conditionOf(a).state, conditionOf(b).state))
   return (
     <>
-      <Opening more="A volume is a directory on one node. It stays when its job ends, until somebody deletes it.">
+      <Opening more="A volume is a directory on one node. It is kept until you delete it.">
         {sentenceOn(all)}
       </Opening>
       {all.length > 0 && (
         <table>
           <Heads>
             <td class="shape" />
-            <th>Of</th>
+            <th>Job</th>
+            <th class="wide">Instance</th>
             <th class="wide">Name</th>
-            <th class="wide">Size</th>
+            <th class="wide">Used</th>
             <th>Node</th>
             <th class="wide">State</th>
-            <th class="wide">Snapshot</th>
+            <th class="wide">Last snapshot</th>
             <td />
           </Heads>
           <RowsInView items={all} row={(volume) => <Row key={volume.id} volume={volume} />} />
         </table>
-      )}
-      {may('read everywhere') && (
-        <div class="backups">
-          <Backups />
-        </div>
       )}
     </>
   )
@@ -67,30 +60,29 @@ function conditionOf({
   text: string
 } {
   if (state === 'deleted') {
-    const when = isNodeHere ? 'once its instance no longer needs it' : 'once its node is back'
-    return { state: 'gone', text: `deleted, ${when}` }
+    const when = isNodeHere ? 'the instance' : 'the node'
+    return { state: 'gone', text: `deleting: waiting for ${when}` }
   }
   if (state === 'left-behind')
-    return { state: 'waiting', text: 'left behind: its instance has another one now' }
-  if (!isNodeHere) return { state: 'failing', text: 'its node is gone' }
+    return { state: 'waiting', text: 'left behind: replaced by a new volume' }
+  if (!isNodeHere) return { state: 'failing', text: 'node down' }
   if (isRolledBack) return { state: 'failing', text: 'rolled back: recover, restore or accept it' }
-  if (state === 'moving') return { state: 'working', text: `on its way to ${movesTo}` }
+  if (state === 'moving') return { state: 'working', text: `moving to ${movesTo}` }
   if (copyFailure !== null) return { state: 'failing', text: `snapshot failed: ${copyFailure}` }
-  if (size > 0 && used > size) return { state: 'failing', text: 'exceeds its size' }
+  if (size > 0 && used > size) return { state: 'failing', text: 'size exceeded' }
   if (state === 'in-use') return { state: 'healthy', text: 'in use' }
   return { state: 'gone', text: 'not in use' }
 }
 
 function sentenceOn(all: readonly Volume[]): string {
-  if (all.length === 0) return 'There is no volume.'
+  if (all.length === 0) return 'No volumes.'
   const old = all.find(({ isRolledBack }) => isRolledBack)
   if (old !== undefined)
     return `The disk of ${old.node} was rolled back, so ${old.job} has old data.`
   const lost = all.filter((each) => conditionOf(each).state === 'failing')
   if (lost[0] !== undefined) {
-    const others =
-      lost.length === 1 ? '' : `, and so is that of ${counted(lost.length - 1, 'other')}`
-    return `The node with the data of ${lost[0].job} is gone${others}.`
+    const others = lost.length === 1 ? '' : ` ${lost.length} volumes have problems.`
+    return `Volume ${lost[0].name} of ${lost[0].job}: ${conditionOf(lost[0]).text}.${others}`
   }
   const used = all.filter(({ state }) => state === 'in-use').length
   return `${counted(all.length, 'volume')}, ${used} in use.`
@@ -106,9 +98,16 @@ function Row({ volume }: { volume: Volume }) {
   return (
     <tr>
       <StateCell state={condition.state} />
-      <td>
-        <a href={linkTo('jobs', job)}>{job}</a> {slot}
+      <td class="wraps">
+        <a href={linkTo('jobs', job)}>{job}</a>
+        <small class="narrow quiet">
+          {name}, instance {slot}, {condition.text}
+        </small>
+        <small class="narrow quiet">
+          {bytes(used)} of {bytes(size)} used
+        </small>
       </td>
+      <td class="wide">{slot}</td>
       <td class="wide">{name}</td>
       <td class="wide">
         {bytes(used)} of {bytes(size)}
@@ -121,7 +120,7 @@ function Row({ volume }: { volume: Volume }) {
           <Action
             look="btn small"
             label={`Delete the volume ${name} of ${job} ${slot}`}
-            warning="All its data is lost"
+            warning="Delete all data?"
             run={remove}
           >
             Delete

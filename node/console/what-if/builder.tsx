@@ -40,7 +40,7 @@ export function Builder() {
         }}
       >
         <Select
-          label="What happens"
+          label="Action"
           value={kind}
           options={Object.entries(kinds)}
           onChange={(value) => {
@@ -51,7 +51,7 @@ export function Builder() {
         {kind === 'add' && <Count value={count} onChange={setCount} />}
         {kind === 'add' && <span>like</span>}
         <Select
-          label="To what"
+          label="Target"
           class="what"
           value={chosen || known[0]?.value}
           options={known.map(({ value, word }) => [value, word])}
@@ -60,7 +60,7 @@ export function Builder() {
         {kind === 'scale' && <span>to</span>}
         {kind === 'scale' && <Count value={count} onChange={setCount} />}
         <button type="submit" class="btn" disabled={change === undefined}>
-          Add this
+          Add change
         </button>
       </form>
       <Chosen />
@@ -72,7 +72,7 @@ function Count({ value, onChange }: { value: number; onChange: (value: number) =
   return (
     <input
       type="number"
-      aria-label="How many"
+      aria-label="Count"
       min="0"
       max="10000"
       value={value}
@@ -90,7 +90,7 @@ function Chosen() {
           {sayChange(change)}
           <button
             type="button"
-            aria-label={`Leave out: ${sayChange(change)}`}
+            aria-label={`Remove: ${sayChange(change)}`}
             onClick={() => setChanges(changes.value.filter((_, other) => other !== i))}
           >
             ×
@@ -107,8 +107,8 @@ interface Choice {
 }
 
 const rebalances: Choice[] = [
-  { value: 'all', word: 'what can move without a pause' },
-  { value: 'stopping', word: 'also what has to stop first' },
+  { value: 'all', word: 'only moves without downtime' },
+  { value: 'stopping', word: 'include stateful jobs' },
 ]
 
 function jobChoices(): Choice[] {

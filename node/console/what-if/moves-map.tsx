@@ -31,7 +31,7 @@ export function MovesMap({ nodes, prediction }: MovesMapProps) {
   }, [nodes, prediction, width])
   const lines = linesOf(prediction)
   return (
-    <Section title="Where it goes" note={<MovesKey />}>
+    <Section title="Placement" note={<MovesKey />}>
       <div ref={box} class="moves-map">
         <svg
           width={plan.width}
@@ -105,7 +105,7 @@ function MovesKey() {
       {(['lost', 'gains'] as const).map((name) => (
         <span key={name}>
           <i class={name} />
-          {name === 'lost' ? 'lost' : 'gets more'}
+          {name === 'lost' ? 'lost' : 'gains instances'}
         </span>
       ))}
     </span>

@@ -29,13 +29,15 @@ export function WhatIfPage() {
         more={
           found
             ? `${sayRest(found)} Nothing has been changed.`
-            : 'The simulator predicts it from a snapshot of the cluster. Nothing is changed.'
+            : 'The simulator uses a copy of the cluster state. Nothing is changed.'
         }
         actions={<Predict />}
       >
-        {found ? sayPrediction(found, waitingNow()) : 'What would happen, if …'}
+        {found
+          ? sayPrediction(found, waitingNow())
+          : 'Predict the effect of a change or a failure.'}
       </Opening>
-      <Section title="Changes" note="in this order, each when the cluster is stable">
+      <Section title="Changes" note="applied in order">
         <Builder />
         {isRunning.value && <Progress />}
         {refusal.value !== '' && (
@@ -77,10 +79,10 @@ function Predict() {
 }
 
 function Progress() {
-  const { done = 0, what = 'The agent takes a snapshot of the cluster.' } = progress.value ?? {}
+  const { done = 0, what = 'Copying the cluster state…' } = progress.value ?? {}
   return (
     <p class="progress" role="status">
-      <progress value={done} aria-label="How much is predicted" /> {what}
+      <progress value={done} aria-label="Progress" /> {what}
     </p>
   )
 }

@@ -43,7 +43,8 @@ export async function predict(): Promise<void> {
     for await (const lines of piecesOf(chunksOf(answer.body!), '\n'))
       for (const line of lines) take(parseAnswer<PredictionLine>(line), running === own)
     if (running === own && prediction.value === undefined)
-      refusal.value = 'The prediction broke off: the agent stopped, or the connection was lost.'
+      refusal.value =
+        'The prediction was interrupted: the agent stopped, or the connection was lost.'
   } catch (error) {
     if (running === own) refusal.value = (error as Error).message
   }

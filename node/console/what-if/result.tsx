@@ -42,9 +42,8 @@ function Trouble({ prediction: { waiting, risks } }: { prediction: Prediction })
           <li key={job}>
             <StateShape state="failing" />
             <span>
-              <JobName id={job} />: {counted(slots.length, 'instance')}{' '}
-              {slots.length === 1 ? 'finds' : 'find'} no node
-              {slots.length <= (waitingNow.get(job) ?? 0) && ', as now'}. {because}
+              <JobName id={job} />: {counted(slots.length, 'instance')} cannot be placed
+              {slots.length <= (waitingNow.get(job) ?? 0) && ' (unchanged)'}. {because}
             </span>
           </li>
         ))}
@@ -68,7 +67,7 @@ function Room({ prediction: { capacity } }: { prediction: Prediction }) {
   const [before, after] = [totals(capacity.before), totals(capacity.after)]
   return (
     <Section
-      title="How full"
+      title="Reserved resources"
       note={`${capacity.before.nodes} → ${counted(capacity.after.nodes, 'node')}`}
     >
       <ul class="before-after">
@@ -79,7 +78,7 @@ function Room({ prediction: { capacity } }: { prediction: Prediction }) {
               <b>{dimensionNames[each]}</b>
               {[before, after].map((room, i) => (
                 <div key={i === 0 ? 'before' : 'after'}>
-                  <span class="quiet small">{i === 0 ? 'now' : 'then'}</span>
+                  <span class="quiet small">{i === 0 ? 'now' : 'after'}</span>
                   <Bar {...quantityOf(room, each)} />
                   <span class="r">{quantityOf(room, each).allocated} %</span>
                   <span class="quiet small">
@@ -106,9 +105,7 @@ function Moves({ prediction: { moves, runs } }: { prediction: Prediction }) {
             <td class="wraps">
               <JobName id={job} /> <span class="quiet">{slot}</span>
             </td>
-            <td>
-              {from === to ? `${to}, started again` : `${from ?? 'nowhere'} → ${to ?? 'nowhere'}`}
-            </td>
+            <td>{from === to ? `${to}, restarted` : `${from ?? 'new'} → ${to ?? 'stopped'}`}</td>
             <td class="quiet small r">{seen < runs && `in ${seen} of ${counted(runs, 'run')}`}</td>
           </tr>
         ))}

@@ -36,8 +36,8 @@ export function sayPrediction({ moves, waiting }: Prediction, waitingNow: number
   const parts = [
     [moves.length - started - ended, 'would move'],
     [started, 'would start'],
-    [ended, 'would end'],
-    [waits - waitingNow, 'would find no node'],
+    [ended, 'would stop'],
+    [waits - waitingNow, 'would be pending'],
   ] as const
   const said = parts
     .filter(([count]) => count > 0)

@@ -21,7 +21,7 @@ skipIf(whyNoS3Server(), test)('a stuck backup is named and cancelled', async () 
     const env = { STARLING_API: cluster.agents[0]!.api, ...s3.env }
     const { code, err } = await run(`backups set s3://acme --key ${join(s3.directory, 'key')}`, env)
     assert.is(code, 0, err)
-    await open('volumes')
+    await open('backups')
     await page.getByText('Waiting for volume db/0:data').waitFor({ timeout: 120_000 })
     await page.getByRole('button', { name: 'Cancel backup' }).click()
     await page.getByText('cancelled while it waited for volume db/0:data').waitFor()

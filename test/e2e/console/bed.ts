@@ -2,7 +2,7 @@
  * One cluster and one page in a browser, for all tests of the console: to start them takes longer than most tests. A
  * suite leaves the nodes as it has found them, and gives its jobs names of its own.
  */
-import type { Browser, Page } from 'playwright-core'
+import type { Browser, Locator, Page } from 'playwright-core'
 import { suite } from 'uvu'
 import { LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
 import { openBrowser, whyNoBrowser } from '../../../scripts/testbed/browser.ts'
@@ -18,20 +18,24 @@ let browser: Browser | undefined
 const missing = whyNoBrowser()
 
 type Suite = ReturnType<typeof suite>
+/** Further variables of the agents. Only the first suite of a file starts them. */
+type EnvOf = (cluster: LocalCluster) => NodeJS.ProcessEnv
 
 /** The `test` of a suite that is skipped where there is no browser. `prepare` submits what it needs. */
-export function consoleSuite(name: string, prepare = async () => {}): Suite {
+export function consoleSuite(name: string, prepare = async () => {}, envOf?: EnvOf): Suite {
   const tests = skipIf(missing, suite(`e2e/console/${name}`))
   tests.before(async () => {
-    await start()
+    await start(envOf)
     await prepare()
   })
   return tests
 }
 
-async function start(): Promise<void> {
+async function start(envOf: EnvOf | undefined): Promise<void> {
   if (browser !== undefined) return
-  cluster = await LocalCluster.start({ agents: 3, cpu: 4000, memory: 4096 })
+  cluster = new LocalCluster({ agents: 3, cpu: 4000, memory: 4096 })
+  const env = envOf?.(cluster)
+  await cluster.fill(() => cluster.add([], env))
   await until(() => agree(cluster.agents), 'each knows what the others have', 30_000)
   browser = await openBrowser()
   page = await browser.newPage({ reducedMotion: 'reduce' })
@@ -52,8 +56,23 @@ export async function open(address: string): Promise<void> {
 }
 
 /** Waits for the sentence that the page opens with. */
-export function says(sentence: RegExp | string): Promise<void> {
-  return page.getByRole('heading', { level: 1, name: sentence }).waitFor({ timeout: 30_000 })
+export async function says(sentence: RegExp | string, timeout = 60_000): Promise<void> {
+  await page
+    .locator('.summary', { hasText: sentence })
+    .waitFor({ timeout })
+    .catch(async (cause) => {
+      throw new Error(`expected ${sentence}, got: ${await page.locator('.say').allInnerTexts()}`, {
+        cause,
+      })
+    })
+}
+
+export function hasTitle(name: string): Promise<void> {
+  return page.getByRole('heading', { level: 1, name, exact: true }).waitFor()
+}
+
+export function menuLink(name: string): Locator {
+  return page.locator('nav.side').getByRole('link', { name })
 }
 
 export function press(name: string): Promise<void> {

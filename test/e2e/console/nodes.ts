@@ -2,7 +2,7 @@
 import * as assert from 'uvu/assert'
 import { until } from '../../../scripts/cluster/cluster.ts'
 import { isRunning, sleeper } from '../../../scripts/testbed/client/shapes.ts'
-import { cluster, complaints, consoleSuite, open, page, press, says } from './bed.ts'
+import { cluster, complaints, consoleSuite, hasTitle, open, page, press, says } from './bed.ts'
 
 const test = consoleSuite('nodes', async () => {
   await cluster.agents[0]!.request('POST', '/v1/jobs', sleeper('web', 3))
@@ -12,12 +12,12 @@ const test = consoleSuite('nodes', async () => {
 test('a node is drained and taken back, and its labels are changed and changed back', async () => {
   const { name } = cluster.agents[1]!
   await open(`nodes/${name}`)
-  await says(`${name} is healthy.`)
-  await page.getByLabel('What becomes of work that cannot move').selectOption('10m')
+  await says('Healthy.')
+  await page.getByLabel('Drain options').selectOption('10m')
   await press('Drain')
-  await page.getByRole('heading', { name: /drained/ }).waitFor()
+  await says(/Drained|Draining/)
   await press('Uncordon')
-  await says(`${name} is healthy.`)
+  await says('Healthy.')
 
   await page.getByLabel('New label').fill('disk=ssd')
   await press('Add')
@@ -31,17 +31,17 @@ test('a quota is set, shows what is used of it, and is deleted', async () => {
   await open('capacity')
   await page.getByLabel('Folder').fill('lab')
   await page.getByLabel('Limit').fill('cpu=2')
-  await press('Set the quota')
+  await press('Set quota')
   await page.getByText('limit.cpu: 2 means 2/1000 of a core.').waitFor()
   await press('Delete the quota of lab')
   await press('Delete this quota?')
-  await page.getByText('No folder has a quota.').waitFor()
+  await page.getByText('No quotas.').waitFor()
   await page.getByLabel('Limit').fill('cpu=2000, instances=3')
-  await press('Set the quota')
-  await page.getByText('Its limit is 2 cores, 3 instances.').waitFor()
+  await press('Set quota')
+  await page.getByText('Limit: 2 cores, 3 instances.').waitFor()
   await press('Delete the quota of lab')
   await press('Delete this quota?')
-  await page.getByText('No folder has a quota.').waitFor()
+  await page.getByText('No quotas.').waitFor()
   assert.equal(complaints, [])
 })
 
@@ -59,13 +59,13 @@ test('a node that was drained gets its instance back by a rebalance', async () =
   await until(() => isRunning(agent, 'even', 3), 'the job runs', 30_000)
   await drain(false)
   await open('capacity')
-  await press('Show the plan')
+  await press('Show plan')
   await page.getByText('for spread').first().waitFor()
-  await press('Make these moves')
+  await press('Apply plan')
   await until(has, 'an instance has moved', 30_000)
   await page.getByText(/The rebalance is \w+: \d/).waitFor()
-  await press('Let it rebalance by itself')
-  await press('Turn that off')
+  await press('Enable auto-rebalance')
+  await press('Disable auto-rebalance')
   await page.getByText('Automatic rebalancing is off').waitFor()
   await agent.request('DELETE', '/v1/jobs/even')
   assert.equal(complaints, [])
@@ -75,7 +75,7 @@ test('the map shows where a job runs, and opens a node by keyboard', async () =>
   await open('nodes?job=web')
   await page.getByText(/^3 instances on \d nodes?$/).waitFor()
   await page.getByRole('application').focus()
-  const told = page.getByRole('status').filter({ hasText: 'of its memory allocated' })
+  const told = page.getByRole('status').filter({ hasText: 'of memory reserved' })
   const first = (await told.textContent())!.split(':')[0]!
   await page.keyboard.press('ArrowRight')
   await until(
@@ -85,17 +85,18 @@ test('the map shows where a job runs, and opens a node by keyboard', async () =>
   )
   const [next] = (await told.textContent())!.split(':')
   await page.keyboard.press('Enter')
-  await says(`${next} is healthy.`)
+  await hasTitle(next!)
+  await says('Healthy.')
   assert.equal(complaints, [])
 })
 
 test('a node that dies is shown as down, without anybody reloading the page', async () => {
   const { name } = cluster.agents[2]!
   await open('nodes')
-  await says('3 nodes. All answer.')
+  await says('3 nodes, all healthy.')
   await page.locator('.watchers li').nth(1).waitFor()
   await cluster.agents[2]!.kill()
-  await says('3 nodes. One is down.')
+  await says('3 nodes, 1 down.')
   await page.locator('tr', { hasText: name }).getByText('down').waitFor()
   assert.equal(complaints, [])
 })

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert'
 import { until } from '../../../scripts/cluster/cluster.ts'
 import { isRunning, runningOf, sleeper } from '../../../scripts/testbed/client/shapes.ts'
 import { Framework } from '../dcos/framework.ts'
-import { cluster, complaints, consoleSuite, page } from './bed.ts'
+import { cluster, complaints, consoleSuite, hasTitle, menuLink, open, page, says } from './bed.ts'
 import { barriersOf } from './page-checks.ts'
 
 /** It would change the page if it were taken for HTML, and turn it round if the direction of text were obeyed. */
@@ -18,42 +18,41 @@ const test = consoleSuite('pages', async () => {
 })
 
 /** The opening sentence of each page while the cluster is as above. */
-const openings: readonly [string, RegExp][] = [
-  ['', /ml\/train|shop/],
-  ['nodes', /3 nodes/],
-  ['nodes/n2', /n2|1 node/],
-  ['jobs', /wait/],
-  ['jobs/shop/cart', /instances/],
-  ['jobs/ml/train', /waits?/],
-  ['capacity', /allocated/],
-  ['what-if', /What would happen/],
-  ['submit', /Submit a job/],
-  ['submit/shop/cart', /Change shop\/cart/],
-  ['packages', /No package is installed/],
-  ['packages/kafka', /Install kafka/],
-  ['services', /service/],
-  ['routes', /There is no route/],
-  ['network', /The mesh is off/],
-  ['schedules', /Nothing runs by itself/],
-  ['frameworks', /No Mesos framework/],
-  ['resources', /There is no custom resource/],
-  ['volumes', /There is no volume/],
-  ['artifacts', /No node stores any artifact/],
-  ['secrets', /There is no secret/],
-  ['events', /gone wrong/],
-  ['access', /You have the role admin/],
-  ['simulations', /No simulated run is open/],
-  ['settings', /runs version/],
-  ['nowhere', /./],
+const openings: readonly [address: string, title: string, summary: RegExp][] = [
+  ['', 'Overview', /ml\/train|shop/],
+  ['nodes', 'Nodes', /3 nodes/],
+  ['nodes/n2', 'n2', /Healthy|Degraded/],
+  ['jobs', 'Jobs', /pending/],
+  ['jobs/shop/cart', 'shop/cart', /instances/],
+  ['jobs/ml/train', 'ml/train', /pending/],
+  ['capacity', 'Capacity', /reserved/],
+  ['what-if', 'What if', /Predict/],
+  ['submit', 'Submit', /New job/],
+  ['submit/shop/cart', 'shop/cart', /Edit job/],
+  ['packages', 'Packages', /No packages/],
+  ['packages/kafka', 'kafka', /Install/],
+  ['services', 'Services', /service/],
+  ['routes', 'Routes', /No routes/],
+  ['network', 'Network', /off/],
+  ['schedules', 'Schedules', /No scheduled jobs/],
+  ['frameworks', 'Frameworks', /No Mesos framework/],
+  ['resources', 'Custom resources', /No custom resources/],
+  ['volumes', 'Volumes', /No volumes/],
+  ['backups', 'Backups', /No backups/],
+  ['artifacts', 'Artifacts', /No artifacts/],
+  ['secrets', 'Secrets', /No secrets/],
+  ['events', 'Events', /failure/],
+  ['access', 'Access', /You have the role admin/],
+  ['simulations', 'Simulations', /No simulation/],
+  ['settings', 'Settings', /runs version/],
+  ['nowhere', 'Not found', /no page/],
 ]
 
-for (const [address, opening] of openings)
-  test(`#/${address} answers its question, and everybody can use it`, async () => {
+for (const [address, title, summary] of openings)
+  test(`#/${address} has its title and status, and everybody can use it`, async () => {
     await page.goto(`${cluster.agents[0]!.api}/#/${address}`)
-    await page.waitForFunction(
-      (pattern) => new RegExp(pattern).test(document.querySelector('h1')?.textContent ?? ''),
-      opening.source,
-    )
+    await hasTitle(title)
+    await says(summary)
     for (const colorScheme of ['light', 'dark'] as const) {
       await page.emulateMedia({ colorScheme })
       assert.equal(await barriersOf(page), [], colorScheme)
@@ -61,12 +60,22 @@ for (const [address, opening] of openings)
     assert.equal(complaints, [])
   })
 
+test('the menu hides unused pages, which stay reachable', async () => {
+  await open('jobs')
+  await says(/pending/)
+  const listed = await page.locator('.rank2 a').allTextContents()
+  assert.equal(listed, ['Packages', 'Backups', 'Secrets', 'Events', 'Access', 'Settings', 'More'])
+  await menuLink('More').click()
+  await page.getByRole('link', { name: 'Frameworks' }).click()
+  await hasTitle('Frameworks')
+})
+
 test('a what-if shows where the work of a lost node would go', async () => {
   const [runs] = await runningOf(cluster.agents[0]!, 'shop/cart')
   await page.goto(`${cluster.agents[0]!.api}/#/what-if?lose=${runs!.node}`)
   await page.getByRole('button', { name: 'Predict' }).click()
   // A prediction has the lowest priority, so it waits for all else on a busy machine.
-  await page.getByRole('heading', { name: /would move/ }).waitFor({ timeout: 130_000 })
+  await says(/would move/, 130_000)
   const moves = await page.getByRole('region', { name: 'Moves' }).textContent()
   assert.match(moves!, new RegExp(`cart ${runs!.slot}${runs!.node} → n`))
   assert.is((await runningOf(cluster.agents[0]!, 'shop/cart')).length, 3, 'nothing has happened')
@@ -82,7 +91,7 @@ test('a line for new machines is made and revoked, and an upgrade says why it ca
   await revoke.waitFor({ state: 'detached' })
   await page.getByLabel('Version').fill('9.0.0')
   await page.getByRole('button', { name: 'Upgrade' }).click()
-  await page.getByRole('button', { name: 'Replace the agent on every node' }).click()
+  await page.getByRole('button', { name: 'Upgrade all nodes?' }).click()
   await page.getByText(/cannot replace itself/).waitFor()
   assert.equal(await barriersOf(page), [])
   // The browser complains of the refusal.
@@ -91,13 +100,14 @@ test('a line for new machines is made and revoked, and an upgrade says why it ca
 
 test('a framework of Mesos is listed, and is torn down', async () => {
   const framework = await new Framework(cluster.agents[1]!.api).subscribe({ name: hostile })
-  await page.goto(`${cluster.agents[0]!.api}/#/frameworks`)
-  await page.getByRole('heading', { name: '1 framework runs 0 tasks.' }).waitFor()
+  await open('')
+  await menuLink('Frameworks').click()
+  await says('1 framework runs 0 tasks.')
   assert.equal(await barriersOf(page), [])
   await page.getByRole('button', { name: /^Tear down/ }).click()
-  await page.getByRole('button', { name: 'End it and all its tasks' }).click()
+  await page.getByRole('button', { name: 'Stop all its tasks?' }).click()
   await framework.gets(({ error }) => error?.message === 'Framework has been removed')
-  await page.getByRole('heading', { name: /No Mesos framework/ }).waitFor()
+  await says(/No Mesos framework/)
   assert.equal(complaints, [])
 })
 

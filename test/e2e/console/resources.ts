@@ -1,7 +1,7 @@
 /** Custom resources: their kinds, their objects, one object, and what a token with folders sees of them. */
 import * as assert from 'uvu/assert'
 import { parse } from 'yaml'
-import { cluster, complaints, consoleSuite, open, page, says } from './bed.ts'
+import { cluster, complaints, consoleSuite, hasTitle, menuLink, open, page, says } from './bed.ts'
 import { barriersOf } from './page-checks.ts'
 
 const definitions = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions'
@@ -56,16 +56,17 @@ async function shownObject() {
 }
 
 test('a kind leads to its objects with their printer columns, and to one as YAML', async () => {
-  await open('resources')
-  await says('The cluster has 2 custom kinds.')
+  await open('')
+  await menuLink('Custom resources').click()
+  await says('2 custom kinds.')
   assert.equal(await barriersOf(page), [])
   await follow('Widget')
-  await says('You can see 2 Widget objects.')
+  await says('2 Widget objects.')
   const cells = await page.locator('th, td').allTextContents()
   assert.equal(cells, ['Name', 'Size', 'tools/first', '3', 'toys/first', '3'])
   assert.equal(await barriersOf(page), [])
   await follow('toys/first')
-  await says('toys/first')
+  await hasTitle('toys/first')
   const { kind, metadata, spec: shown } = await shownObject()
   assert.equal([kind, metadata.managedFields, shown], ['Widget', undefined, spec])
   assert.equal(await barriersOf(page), [])
@@ -83,7 +84,7 @@ test('a token with folders sees only the objects in them', async () => {
   await page.evaluate((text) => sessionStorage.setItem('starling-token', text), token!)
   try {
     await open('resources/widgets.example.com')
-    await says('You can see 1 Widget object.')
+    await says('1 Widget object.')
     await follow('toys/first')
     assert.is((await shownObject()).metadata.namespace, 'toys')
     for (const address of ['widgets.example.com/tools/first', 'gadgets.example.com']) {

@@ -14,15 +14,15 @@ test('an agent that is frozen is said to be silent, and what was typed stays on 
   // It keeps its connections and answers nothing, as after a break of the network.
   process.kill(agent.pid, 'SIGSTOP')
   try {
-    const next = page.getByRole('link', { name: 'Continue with' })
+    const next = page.getByRole('link', { name: 'Switch to' })
     await next.waitFor({ timeout: 60_000 })
-    await page.getByText('What you have written stays here, so copy it first.').waitFor()
+    await page.getByText('Copy your unsaved changes before you switch.').waitFor()
     await page.locator('.cm-line', { hasText: 'an hour of work' }).waitFor()
     assert.ok(page.url().startsWith(agent.api))
   } finally {
     process.kill(agent.pid, 'SIGCONT')
   }
-  await page.getByText('does not answer').waitFor({ state: 'detached', timeout: 60_000 })
+  await page.getByText('Last updated').waitFor({ state: 'detached', timeout: 60_000 })
 })
 
 test('four windows with logs share the few connections of a browser', async () => {
@@ -34,7 +34,7 @@ test('four windows with logs share the few connections of a browser', async () =
   const windows = await Promise.all([1, 2, 3, 4].map(() => browser.newPage()))
   for (const each of windows) await each.goto(`${api}/#/jobs/beat?panel=log`)
   for (const each of windows)
-    await each.getByRole('heading', { name: /All 2 instances/ }).waitFor({ timeout: 60_000 })
+    await each.locator('.summary', { hasText: '2 of 2 instances' }).waitFor({ timeout: 60_000 })
   for (const each of windows) assert.ok(each.url().startsWith(api), 'none has left its agent')
   await browser.close()
 })
@@ -48,7 +48,7 @@ test('a page that cannot show what an agent tells leaves the way to the others o
     await route.fulfill({ response, json: { ...rest, items: strange } })
   })
   await open('jobs')
-  await says('This page cannot be shown.')
+  await says('This page failed to load.')
   await page.getByRole('link', { name: 'Nodes' }).first().click()
   await says(/nodes/)
   await page.unroute(path)

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import * as assert from 'uvu/assert'
 import { simulated } from '../../../scripts/testbed/client/command-line.ts'
-import { cluster, complaints, consoleSuite, page } from './bed.ts'
+import { cluster, complaints, consoleSuite, page, says } from './bed.ts'
 import { barriersOf } from './page-checks.ts'
 
 const reportOf = () => join(cluster.directory, 'report')
@@ -24,35 +24,33 @@ faults: [{ fault: power-off, at: 4s, target: { members: [n3] }, for: 6s }]
 durations: { safety: 14s }
 `
 
-const headline = (pattern: RegExp) =>
-  page.locator('h1').filter({ hasText: pattern }).waitFor({ state: 'visible' })
 const goTo = (hash: string) => page.evaluate((to) => location.assign(to), hash)
 
 test('the pages show a simulated cluster, at any moment, and then the real one again', async () => {
   await page.goto(`${cluster.agents[0]!.api}/#/simulations`)
-  await headline(/No simulated run is open/)
+  await says(/No simulation is open/)
   assert.equal(await barriersOf(page), [])
   await page.setInputFiles('input[type=file]', join(reportOf(), 'timeline.jsonl'))
-  await headline(/one-dies kept all guarantees/)
+  await says(/one-dies passed/)
   assert.equal(await barriersOf(page), [])
 
   await goTo('#/nodes')
-  await headline(/12 nodes/)
-  const time = page.getByRole('slider', { name: /Time in the simulated run/ })
+  await says(/12 nodes/)
+  const time = page.getByRole('slider', { name: /Simulation time/ })
   await time.fill('0')
-  await headline(/All answer/)
+  await says(/all healthy/)
   await time.fill(String(await time.getAttribute('max')))
   await goTo('#/jobs/job-1')
-  await headline(/instances? run/)
+  await says(/instances? run/)
   await page.getByRole('button', { name: 'Restart' }).click()
-  await page.getByText('in a simulated run nothing can be changed').waitFor()
-  await page.getByRole('button', { name: 'Log', exact: true }).last().click()
-  await page.getByText('A simulated run contains only nodes').waitFor()
-  assert.is(await page.getByText('does not answer').count(), 0)
+  await page.getByText('A simulation is read-only').waitFor()
+  await page.getByRole('button', { name: 'Logs', exact: true }).last().click()
+  await page.getByText('A simulation contains only nodes').waitFor()
+  assert.is(await page.getByText(/is not responding|Connection lost/).count(), 0)
   await goTo('#/')
   await page.getByText('12 nodes').first().waitFor()
 
-  await page.getByText('Back to the real cluster').click()
+  await page.getByText('Close simulation').click()
   await page.getByText(/on 3 nodes/).waitFor()
   assert.equal(complaints, [])
 })
@@ -63,15 +61,15 @@ test('a run that goes on is shown as far as it is written', async () => {
   writeFileSync(part, text.slice(0, text.length / 2))
   await goTo('#/simulations')
   await page.setInputFiles('input[type=file]', part)
-  await headline(/one-dies still ran when this was read/)
-  await page.getByText('Back to the real cluster').click()
-  await headline(/No simulated run is open/)
+  await says(/one-dies is incomplete/)
+  await page.getByText('Close simulation').click()
+  await says(/No simulation is open/)
 })
 
 test('a file that is no timeline is refused in a sentence', async () => {
   await goTo('#/simulations')
   await page.setInputFiles('input[type=file]', join(reportOf(), 'report.json'))
-  await page.getByRole('alert').filter({ hasText: 'not the timeline of a simulated run' }).waitFor()
+  await page.getByRole('alert').filter({ hasText: 'not a simulation timeline' }).waitFor()
 })
 
 test.run()

@@ -22,10 +22,11 @@ test('a job is changed in the editor, with its mistakes at their lines and a pla
   await endOfLine('id: shop/basket')
   await page.keyboard.type('\npriorty: 60\ncount: 2')
   await page.getByText('priorty is not a known field; did you mean priority?').waitFor()
+  await page.locator('.wrong-word', { hasText: 'priorty' }).waitFor()
   assert.ok(await page.getByRole('button', { name: 'Submit' }).last().isDisabled())
-  await page.getByRole('button', { name: 'Write priority' }).click()
-  await page.getByText('2 fields change').waitFor()
-  await page.getByRole('button', { name: 'Submit the change' }).click()
+  await page.getByRole('button', { name: 'Change to priority' }).click()
+  await page.getByText('2 changed fields').waitFor()
+  await page.getByRole('button', { name: 'Submit changes' }).click()
   await until(() => isRunning(cluster.agents[0]!, 'shop/basket', 2), 'two instances run', 30_000)
   await page.waitForURL(/#\/jobs\/shop\/basket$/)
   assert.equal(complaints, [])
@@ -35,20 +36,20 @@ test('a change is refused if somebody else was faster, and the plan says what it
   await open('submit/shop/basket')
   await endOfLine('id: shop/basket')
   await page.keyboard.type('\nlabels: { team: shop }')
-  const submit = page.getByRole('button', { name: 'Submit the change' })
+  const submit = page.getByRole('button', { name: 'Submit changes' })
   await submit.and(page.locator(':enabled')).waitFor()
   await cluster.agents[0]!.request('POST', '/v1/jobs/shop%2Fbasket/scale', { count: 1 })
   await submit.click()
-  const warning = page.getByText('Somebody else has changed shop/basket since you began.')
+  const warning = page.getByText('shop/basket was changed while you were editing.')
   await warning.waitFor()
-  await page.getByText('2 fields change').waitFor()
+  await page.getByText('2 changed fields').waitFor()
   // Whoever comes back to the text later did not begin it on the new version, either.
   await open('submit/shop/basket')
   await warning.waitFor()
   assert.is(await submit.count(), 0, 'nothing is replaced that one has not seen')
-  await page.getByRole('button', { name: 'See their change' }).click()
+  await page.getByRole('button', { name: 'Review conflict' }).click()
   assert.match(await page.locator('.theirs .diff').innerText(), /^count\s+2 1$/)
-  await page.getByRole('button', { name: 'Replace their change' }).click()
+  await page.getByRole('button', { name: 'Overwrite' }).click()
   await page.waitForURL(/#\/jobs\/shop\/basket$/)
   const { count, spec } = await cluster.agents[0]!.get<Job>('/v1/jobs/shop%2Fbasket')
   assert.equal([count, spec.labels], [2, { team: 'shop' }])
@@ -58,10 +59,10 @@ test('an example has a name that no job has', async () => {
   await cluster.agents[0]!.request('POST', '/v1/jobs', sleeper('node-report', 1))
   await open('submit?example=system')
   await page.locator('.cm-line', { hasText: 'id: node-report-2' }).waitFor()
-  await page.getByText('node-report-2 is new').waitFor()
+  await page.getByText('Create node-report-2').waitFor()
   await endOfLine('id: node-report-2')
   for (const _ of '-2') await page.keyboard.press('Backspace')
-  await page.getByRole('button', { name: 'Replace the job node-report' }).waitFor()
+  await page.getByRole('button', { name: 'Replace job node-report' }).waitFor()
 })
 
 test('the editor opens what runs, and the version that has failed if one asks for it', async () => {
@@ -80,10 +81,10 @@ test('the editor opens what runs, and the version that has failed if one asks fo
   await agent!.request('POST', '/v1/jobs?upsert=true', failing)
   await until(async () => (await runs())?.state === 'reverted', 'the second has failed', 60_000)
   await open('submit/site')
-  await page.getByText('Nothing would change').waitFor()
+  await page.locator('.say').getByText('No changes').waitFor()
   await page.locator('.cm-line', { hasText: 'sleep' }).waitFor()
-  await page.getByRole('link', { name: 'open that one' }).click()
-  await page.getByText('which has failed').waitFor()
+  await page.getByRole('link', { name: 'open the failed version' }).click()
+  await page.getByText('which failed').waitFor()
   await page.locator('.cm-line', { hasText: 'false' }).waitFor()
 })
 
@@ -100,13 +101,13 @@ test('fields are completed from the schema', async () => {
 test('the search finds a node by its name, and drains it', async () => {
   const [agent] = cluster.agents
   await open('')
-  await page.getByText('Find anything').waitFor()
+  await page.getByRole('button', { name: 'Search' }).waitFor()
   await page.keyboard.press('Control+k')
   const { name } = await agent!.get<{ name: string }>('/v1/cluster')
   await page.getByRole('combobox').fill(`drain ${name}`)
   await page.getByRole('option', { name: `Drain ${name}` }).waitFor()
   await page.keyboard.press('Enter')
-  await page.getByText('Choose it again to do it').waitFor()
+  await page.getByText('Select again to confirm').waitFor()
   await page.keyboard.press('Enter')
   const isDrained = async () =>
     (await agent!.get<{ draining: boolean }>(`/v1/nodes/${name}`)).draining
@@ -129,7 +130,7 @@ test('the search finds variables, volumes, backups, and instances in a folder', 
   for (const [text, name] of [
     ['motd', /Variable$/],
     [id, /Volume$/],
-    ['backup', /^Volumes/],
+    ['backup', /^Backups/],
     [allocation!, /Instance$/],
   ] as const) {
     await page.getByRole('combobox', { name: /^Find/ }).fill(text)
@@ -147,9 +148,9 @@ test('a job with parameters is run with what somebody types', async () => {
   const parameters = { required: ['width'], payload: 'required' }
   await agent!.request('POST', '/v1/jobs', { id: 'resize', type: 'batch', parameters, tasks })
   await open('schedules/resize')
-  await page.getByText('needs width and a file').waitFor()
+  await page.getByText('needs width and a payload').waitFor()
   await page.getByLabel('width').fill('640')
-  await page.getByLabel('File').fill('größe')
+  await page.getByLabel('Payload').fill('größe')
   await page.getByRole('button', { name: 'Run', exact: true }).click()
   await page.waitForURL(/#\/jobs\/resize%40/)
   const run = decodeURIComponent(page.url().split('/').at(-1)!)
@@ -160,8 +161,9 @@ test('a job with parameters is run with what somebody types', async () => {
 test('a secret that is set in the browser reaches the cluster, and no page shows it', async () => {
   await open('secrets')
   await page.getByLabel('Name').fill('shop/db')
-  await page.getByLabel('Value').fill('hunter2')
+
   const form = page.getByRole('region', { name: 'Set a secret' })
+  await form.getByLabel('Value').fill('hunter2')
   await form.getByRole('button', { name: 'Set', exact: true }).click()
   await page.getByText('shop/db is set.').waitFor()
   const isKnown = async () => {

@@ -3,6 +3,7 @@ import * as assert from 'uvu/assert'
 import type { BriefJob } from '../../../node/api/jobs.ts'
 import { listingOf, rowsOf } from '../../../node/console/jobs/folders.ts'
 import { summary } from '../../../node/console/jobs/summary.ts'
+import { rankOfJob } from '../../../node/console/overview/urgency.ts'
 
 const jobList = suite('job list')
 
@@ -40,7 +41,7 @@ jobList('finds jobs by their id, a label and what is wrong', () => {
     )
   assert.equal(found('WEB'), ['web'])
   assert.equal(found('team=sh'), ['web'])
-  assert.equal(found('not healthy'), ['db'])
+  assert.equal(found('unhealthy'), ['db'])
   assert.equal(found('nothing like that'), [])
 })
 
@@ -65,7 +66,7 @@ jobList('says that what is tried again and again fails', () => {
   } as const
   const { state, say } = summary([service('a', crashing)])
   assert.is(state, 'failing')
-  assert.is(say, 'a: 2 of 2 fail: main: exited with 3.')
+  assert.is(say, 'a: 2 of 2 failing: main: exited with 3.')
 })
 
 jobList('does not call a slow start a failure, nor a job without instances healthy', () => {
@@ -73,7 +74,7 @@ jobList('does not call a slow start a failure, nor a job without instances healt
   assert.is(summary([service('a', starting)]).state, 'healthy')
   assert.is(listingOf([service('a', starting)], noFilter).counts.working, 1)
   const idle = service('b', { count: 0, live: 0, running: 0, healthy: 0, proven: 0 })
-  assert.match(summary([idle]).more, /1 has no instance/)
+  assert.match(summary([idle]).more, /1 scaled to zero/)
   assert.is(listingOf([idle], noFilter).counts.healthy, 0)
 })
 
@@ -83,16 +84,28 @@ jobList('counts what waits for room beside what fails', () => {
     ...{ trouble: 'main: exited with 1', troubled: 1 },
   })
   const { say } = summary([job])
-  assert.is(say, 'a: 1 of 500 fails: main: exited with 1; 461 of 500 wait to start.')
+  assert.is(say, 'a: 1 of 500 failing: main: exited with 1; 461 of 500 pending.')
 })
 
 jobList('says which job is not well, and counts them if there are more', () => {
   assert.is(summary([service('a')]).say, 'All jobs are healthy.')
-  assert.is(summary([service('a'), service('b', broken)]).say, 'b: 1 of 2 is not healthy.')
+  assert.is(summary([service('a'), service('b', broken)]).say, 'b: 1 of 2 unhealthy.')
   const waiting = { state: 'pending', waiting: 2, healthy: 0 } as const
   const jobs = [service('a', waiting), service('b', broken), service('c', broken)]
-  assert.is(summary(jobs).say, '2 jobs fail, 1 job waits.')
+  assert.is(summary(jobs).say, '2 jobs failing, 1 job pending.')
   assert.is(summary(jobs).state, 'failing')
+})
+
+jobList('the overview puts a service that is down above a failed batch job', () => {
+  const jobs = [
+    service('healthy'),
+    service('batch', { type: 'batch', state: 'failed', healthy: 0 }),
+    service('unplaced', { state: 'pending', waiting: 2, healthy: 0 }),
+    service('degraded', broken),
+    service('down', { ...broken, healthy: 0 }),
+  ]
+  const ids = jobs.sort((a, b) => rankOfJob(a) - rankOfJob(b)).map(({ id }) => id)
+  assert.equal(ids, ['down', 'degraded', 'unplaced', 'batch', 'healthy'])
 })
 
 jobList.run()

@@ -12,6 +12,7 @@ import {
   readCount,
   successorOf,
 } from '../../../node/console/job/instances.ts'
+import { factsOfTask } from '../../../node/console/job/task-facts.ts'
 import { findingsOf, type Slot } from '../../../node/console/jobs/refusals.ts'
 import { jobSchema } from '../../../protocol/records/job/job.ts'
 
@@ -80,7 +81,7 @@ function service({
 
 jobPage('says that all is well', () => {
   const { facts, instances } = service({})
-  assert.is(headline(facts, instances).say, 'All 2 instances are healthy.')
+  assert.is(headline(facts, instances).say, '2 of 2 instances healthy.')
   assert.equal(
     instances.map(({ name, state }) => [name, state]),
     [
@@ -113,14 +114,14 @@ jobPage('says what a waiting slot lacks', () => {
   const { facts, instances } = service({ job, why, allocations: [allocation(0)] })
   const { state, say, more } = headline(facts, instances)
   assert.is(state, 'waiting')
-  assert.is(say, 'Instance 1 waits.')
+  assert.is(say, 'Instance 1 is pending.')
   assert.equal(more, [
-    'No node fits: 2 without enough memory (2 GiB asked, 500 MiB free at most), 1 drained.',
-    '1 of 2 instances serves.',
+    'No node fits: 2 nodes with insufficient memory (2 GiB needed, at most 500 MiB free), 1 node draining.',
+    '1 of 2 instances available.',
   ])
   assert.equal(findingsOf(waiting)[0], {
-    say: 'without enough memory',
-    detail: '2 GiB asked, 500 MiB free at most',
+    say: 'with insufficient memory',
+    detail: '2 GiB needed, at most 500 MiB free',
     count: 2,
     fits: false,
   })
@@ -134,8 +135,11 @@ jobPage('names all that a job asks too much of', () => {
   ]
   const cause = { code: 'insufficient-resources', shortages, message: refusal } as const
   const [finding] = findingsOf({ candidates: [{ node: 'n1', nodeId: '1', refusal, cause }] })
-  assert.is(finding?.say, 'without enough CPU and memory')
-  assert.is(finding?.detail, '9 cores asked, 4 cores free at most; 9 GiB asked, 4 GiB free at most')
+  assert.is(finding?.say, 'with insufficient CPU and memory')
+  assert.is(
+    finding?.detail,
+    '9 cores needed, at most 4 cores free; 9 GiB needed, at most 4 GiB free',
+  )
 })
 
 jobPage('shows once what a program has written at each of its starts', () => {
@@ -185,8 +189,8 @@ jobPage('says which instance holds up a new version, and what it answers', () =>
   })
   const { state, say, more } = headline(facts, instances)
   assert.is(state, 'failing')
-  assert.is(say, 'Version 2 is stuck: instance 0 is not healthy.')
-  assert.equal(more.slice(0, 2), [`${trouble}.`, '2 of 2 instances serve.'])
+  assert.is(say, 'Version 2 is stuck: instance 0 is unhealthy.')
+  assert.equal(more.slice(0, 2), [`${trouble}.`, '2 of 2 instances available.'])
   assert.equal(
     instances.map(({ version }) => version),
     ['2-b', '1-a', '1-a'],
@@ -202,8 +206,8 @@ jobPage('calls a check that fails at first a start, and no failure', () => {
     const { state, say } = headline(facts, instances)
     return [state, say]
   }
-  assert.equal(say({ comingUp: true }), ['working', '1 instance starts.'])
-  assert.equal(say({ comingUp: false }), ['failing', 'Instance 1 fails.'])
+  assert.equal(say({ comingUp: true }), ['working', '1 instance starting.'])
+  assert.equal(say({ comingUp: false }), ['failing', 'Instance 1 is failing.'])
 })
 
 jobPage('says that some have no room, even if others fail', () => {
@@ -214,7 +218,7 @@ jobPage('says that some have no room, even if others fail', () => {
     why: { job: 'web', steward: null, slots: waiting },
     allocations: [failing],
   })
-  assert.is(headline(facts, instances).say, 'Instance 0 fails, 2 instances wait.')
+  assert.is(headline(facts, instances).say, 'Instance 0 is failing, 2 instances are pending.')
 })
 
 jobPage('says nothing of a roll-out while a job is scaled to zero', () => {
@@ -225,7 +229,7 @@ jobPage('says nothing of a roll-out while a job is scaled to zero', () => {
     deployments: [deployment('2-b', 'running'), deployment('1-a', 'successful')],
   })
   const { state, say } = headline(facts, instances)
-  assert.equal([state, say], ['gone', 'It is scaled to zero: nothing runs.'])
+  assert.equal([state, say], ['gone', 'Scaled to zero.'])
 })
 
 jobPage('shows a slot that is tried again with its last failure', () => {
@@ -237,7 +241,7 @@ jobPage('shows a slot that is tried again with its last failure', () => {
   })
   assert.equal(
     instances.map(({ state, text }) => [state, text]),
-    [['failing', 'main: exited with 3; again in 30 s']],
+    [['failing', 'main: exited with 3; retrying in 30 s']],
   )
 })
 
@@ -258,6 +262,25 @@ jobPage('goes on with the instance that somebody looks at, whatever becomes of t
   const replaced = [allocation(0, { id: 'web.0.new' }), failing]
   const after = service({ allocations: replaced }).instances
   assert.is(chooseInstance(after, first.id, first)?.id, 'web.0.new')
+})
+
+jobPage('names the image, the reservation, the limit and the command of a check', () => {
+  const checks = [
+    { type: 'command', command: ['pg_isready', '-q'], for: 'readiness', interval: '5s' },
+  ]
+  const task = {
+    name: 'main',
+    docker: { image: 'db:1' },
+    resources,
+    limits: { memory: 256 },
+    checks,
+  }
+  assert.equal(factsOfTask(jobSchema.read({ id: 'db', tasks: [task] }, '', []).tasks[0]!), [
+    ['Image', 'db:1'],
+    ['CPU', '0.1 cores reserved, no limit'],
+    ['Memory', '64 MiB reserved, limit 256 MiB'],
+    ['Readiness check', 'pg_isready -q, every 5s'],
+  ])
 })
 
 jobPage.run()

@@ -18,16 +18,13 @@ function event(state: 'failing' | 'healthy', minutesAgo: number) {
 
 sentences('the events say what has gone wrong in the last hour', () => {
   const say = (...events: ReturnType<typeof event>[]) => summaryOf(events, now).say
-  assert.is(say(), 'Nothing has happened since this agent started.')
-  assert.is(say(event('healthy', 90)), 'Nothing has gone wrong in the last hour.')
-  assert.is(
-    say(event('healthy', 1), event('failing', 90)),
-    'Nothing has gone wrong in the last hour.',
-  )
-  assert.is(say(event('failing', 5)), 'One thing has gone wrong in the last 5 min.')
+  assert.is(say(), 'No events since this agent started.')
+  assert.is(say(event('healthy', 90)), 'No failures in the last hour.')
+  assert.is(say(event('healthy', 1), event('failing', 90)), 'No failures in the last hour.')
+  assert.is(say(event('failing', 5)), '1 failure in the last 5 min.')
   const two = summaryOf([event('failing', 2), event('failing', 5), event('healthy', 70)], now)
-  assert.is(two.say, '2 things have gone wrong in the last hour.')
-  assert.is(two.more, 'The last: web has failed, 2 min ago.')
+  assert.is(two.say, '2 failures in the last hour.')
+  assert.is(two.more, 'Latest: web has failed, 2 min ago.')
 })
 
 function scheduled(id: string, minutesAhead: number, last?: 'complete' | 'failed') {
@@ -42,10 +39,10 @@ function scheduled(id: string, minutesAhead: number, last?: 'complete' | 'failed
 sentences('the schedules say what failed, or else what runs next', () => {
   const say = (...jobs: BriefJob[]) => sentenceOn(scheduledAmong(jobs), now)
   const [a, b] = [scheduled('a', 90, 'complete'), scheduled('b', 5)]
-  assert.is(say(a, b), 'b runs next, in 5 min.')
+  assert.is(say(a, b), 'Next run: b, in 5 min.')
   const [c, d] = [scheduled('c', 5, 'failed'), scheduled('d', 5, 'failed')]
   assert.is(say(a, c), 'The last run of c failed.')
-  assert.is(say(d, a, c), 'The last run of c failed, and so did that of 1 other.')
+  assert.is(say(d, a, c), 'The last run of c and 1 other job failed.')
   const order = scheduledAmong([b, d, a, c]).map(({ id }) => id)
   assert.equal(order, ['c', 'd', 'a', 'b'], 'the worst first, then by name')
 })
@@ -67,7 +64,7 @@ sentences(
       runTimes(times, timetable, now, zone)
     assert.is(
       say([three, three + 24 * hour], daily, 'UTC'),
-      'on 23 Dec at 03:00 CET (02:00 UTC for you), on 24 Dec at 03:00',
+      'on 23 Dec at 03:00 CET (02:00 UTC local time), on 24 Dec at 03:00',
     )
     assert.is(say([three], daily, 'Europe/Paris'), 'on 23 Dec at 03:00 CET')
     assert.is(say([three], { cron: '0 2 * * *' }, 'UTC'), 'on 23 Dec at 02:00 UTC')

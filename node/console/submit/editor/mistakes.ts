@@ -1,5 +1,4 @@
 /** Shows each mistake below its line, and underlines what is wrong. */
-import { type Diagnostic, setDiagnostics } from '@codemirror/lint'
 import { type EditorState, StateEffect, StateField, type Text } from '@codemirror/state'
 import { Decoration, type DecorationSet, EditorView, WidgetType } from '@codemirror/view'
 
@@ -28,21 +27,20 @@ export const mistakes = StateField.define<DecorationSet>({
 export function showMistakes(view: EditorView, found: readonly Mistake[]): void {
   const there = found.filter(({ line }) => line <= view.state.doc.lines)
   view.dispatch({ effects: told.of(there) })
-  const marks = there.map((mistake) => underline(view.state, mistake))
-  view.dispatch(setDiagnostics(view.state, marks))
 }
 
 function decorate({ doc }: EditorState, found: readonly Mistake[]): DecorationSet {
   const ranges = found.flatMap((mistake) => {
     const { from, to } = doc.line(mistake.line)
     const below = Decoration.widget({ widget: new Message(mistake), block: true, side: 1 })
-    return [Decoration.line({ class: 'wrong' }).range(from), below.range(to)]
+    const word = rangeOf(doc, mistake)
+    const underline =
+      word.from < word.to
+        ? [Decoration.mark({ class: 'wrong-word' }).range(word.from, word.to)]
+        : []
+    return [Decoration.line({ class: 'wrong' }).range(from), ...underline, below.range(to)]
   })
   return Decoration.set(ranges, true)
-}
-
-function underline({ doc }: EditorState, mistake: Mistake): Diagnostic {
-  return { ...rangeOf(doc, mistake), severity: 'error', message: mistake.message }
 }
 
 /** From the column to the end of the word. */
@@ -76,7 +74,7 @@ class Message extends WidgetType {
     const button = document.createElement('button')
     button.type = 'button'
     button.className = 'btn small'
-    button.textContent = `Write ${better}`
+    button.textContent = `Change to ${better}`
     button.onclick = () => {
       view.dispatch({ changes: { ...rangeOf(view.state.doc, this.#mistake), insert: better } })
       view.focus()

@@ -8,26 +8,22 @@ import { node } from '../nodes/cluster.ts'
 const opening = suite('sentence on a node')
 
 const sentences: [Partial<Node>, number, string][] = [
-  [{}, 0, 'n1 is healthy. Nothing runs on it.'],
-  [{}, 3, 'n1 is healthy. It runs 3 instances.'],
-  [{ cordoned: true }, 1, 'n1 is cordoned. It runs 1 instance. It gets no new instances.'],
-  [{ draining: true }, 1, 'n1 is being drained. 1 instance is left and moves to other nodes.'],
-  [{ draining: true }, 0, 'n1 is drained. Nothing runs on it, and it gets no new instances.'],
+  [{}, 0, 'Healthy. 0 instances running.'],
+  [{}, 3, 'Healthy. 3 instances running.'],
+  [{ cordoned: true }, 1, 'Cordoned. 1 instance running. Scheduling is disabled.'],
+  [{ draining: true }, 1, 'Draining. 1 instance remaining.'],
+  [{ draining: true }, 0, 'Drained. Scheduling is disabled.'],
   [
     { troubles: ['Docker does not answer'] },
     0,
-    'n1 needs attention. Docker does not answer. Nothing runs on it.',
+    'Degraded. Docker does not answer. 0 instances running.',
   ],
   [
     { state: 'suspect' },
     2,
-    'n1 may be down. It does not answer. Unless it responds, its 2 instances move to other nodes.',
+    'Not responding. Unless the node responds, 2 instances will be rescheduled.',
   ],
-  [
-    { state: 'down', draining: true },
-    0,
-    'n1 is down. Its work runs on other nodes, where there is capacity.',
-  ],
+  [{ state: 'down', draining: true }, 0, 'Down. Instances are rescheduled where possible.'],
 ]
 
 for (const [changes, instances, expected] of sentences)
@@ -39,12 +35,12 @@ for (const [changes, instances, expected] of sentences)
 opening('a drain with a deadline says when the rest is stopped', () => {
   const drainUntil = new Date().setHours(14, 5, 0, 0)
   const { more } = openingOf(node('n1', { draining: true, instances: 2, drainUntil }))
-  assert.match(more, /^2 instances are left .* What is still here at 14:05 is stopped\.$/)
+  assert.match(more, /^2 instances remaining\. Deadline: 14:05\.$/)
 })
 
 opening('a node that is away is not down', () => {
   const { say } = openingOf(node('n1', { state: 'down', awayUntil: Date.now() + 60_000 }))
-  assert.is(say, 'n1 is away.')
+  assert.is(say, 'Agent stopped.')
 })
 
 opening.run()

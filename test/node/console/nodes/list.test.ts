@@ -14,18 +14,15 @@ const suspect = { state: 'suspect', instances: 3 } as const
 const trouble = { troubles: ['Docker does not answer'] }
 
 const sentences: [Partial<Node>[], string][] = [
-  [[{}], '1 node. It is healthy.'],
-  [[{}, {}], '2 nodes. All answer.'],
-  [[{}, { draining: true }], '2 nodes. All answer. One gets no new instances.'],
-  [
-    [{}, down],
-    '2 nodes. One is down. n1 does not answer. Its work runs on other nodes, where there is capacity.',
-  ],
-  [[{}, trouble], '2 nodes. One needs attention. n1 reports: Docker does not answer'],
+  [[{}], '1 node, healthy.'],
+  [[{}, {}], '2 nodes, all healthy.'],
+  [[{}, { draining: true }], '2 nodes, all healthy. Scheduling is disabled on 1 node.'],
+  [[{}, down], '2 nodes, 1 down. n1 is down. Instances are rescheduled where possible.'],
+  [[{}, trouble], '2 nodes, 1 degraded. n1 reports: Docker does not answer'],
   [
     [down, down, suspect, trouble],
-    '4 nodes. Two are down, and one may be. n2 does not answer. ' +
-      'Unless it responds, its 3 instances move to other nodes. Besides, one needs attention.',
+    '4 nodes, 2 down, 1 suspect, 1 degraded. n2 is not responding. ' +
+      'Unless it responds, 3 instances will be rescheduled.',
   ],
 ]
 
@@ -71,15 +68,11 @@ const watcher = (state: 'answers' | 'silent' | 'suspect', deadInMs?: number) => 
 list('says who misses a node under suspicion, and how long it has left', () => {
   assert.is(
     sayDoubt([watcher('suspect', 1900), watcher('silent'), watcher('answers')], 2),
-    'does not answer 2 of the 3 nodes that probe it. It has 1.9 s to respond; ' +
-      'then its 2 instances move to other nodes.',
+    'is failing 2 of 3 probes. Unless it responds in 1.9 s, 2 instances will be rescheduled.',
   )
-  assert.is(
-    sayDoubt([watcher('silent')], 0),
-    'does not answer the 1 node that probes it. The others are asked.',
-  )
-  assert.match(sayDoubt([], 1), /^did not answer/)
-  assert.is(sayFinding(watcher('answers')), 'heard it 0.7 s ago')
+  assert.is(sayDoubt([watcher('silent')], 0), 'is failing 1 of 1 probe.')
+  assert.match(sayDoubt([], 1), /^is not responding/)
+  assert.is(sayFinding(watcher('answers')), 'last seen 0.7 s ago')
   assert.is(sayFinding({ node: 'n1', nodeId: 'id-of-n1' }), 'no data')
 })
 
