@@ -154,7 +154,8 @@ interface Condition {
 }
 
 function conditionOf(allocation: Allocation, isBatch: boolean): Condition {
-  const { state, healthy, comingUp, trouble, reason, stage } = allocation
+  const { state, healthy, comingUp, trouble, stage } = allocation
+  const reason = allocation.cause?.message ?? allocation.reason
   // Many programs need a while before they answer their checks.
   if (comingUp && trouble !== undefined)
     return { state: 'working', text: `not healthy yet: ${trouble}` }

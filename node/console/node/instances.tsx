@@ -41,14 +41,16 @@ export function InstanceTable({ instances, uses }: InstanceTableProps) {
         <RowsInView
           items={rows}
           row={({ instance, state }) => {
-            const { id, job, slot, trouble, reason, runningSince } = instance
+            const { id, job, slot, trouble, cause, reason, runningSince } = instance
             const use = useOf.get(id)
             return (
               <tr key={id}>
                 <StateCell state={state} />
                 <td class="name">
                   <JobName id={job} />
-                  <span class={state}>{harmless(trouble ?? reason ?? '', textMax)}</span>
+                  <span class={state}>
+                    {harmless(trouble ?? cause?.message ?? reason ?? '', textMax)}
+                  </span>
                 </td>
                 <td class="r">{slot}</td>
                 <td class="wide">{use && `${cores(use.cpu)}, ${bytes(use.memory)}`}</td>
