@@ -10,18 +10,19 @@ import { peakSteps } from '../../tasks/usage/steps.ts'
 import { intervalMs, readSamples, writeSample } from './ring-file.ts'
 import { hostUsageRoute } from './route.ts'
 
-/** The conditions of the disk report these. */
-const diskErrors = ['ENOSPC', 'EDQUOT', 'EROFS']
+/** Other conditions report a full or read-only disk, and a lack of file descriptors. */
+const expectedErrors = ['ENOSPC', 'EDQUOT', 'EROFS', 'EMFILE', 'ENFILE']
 
 export function hostUsageFeature({ backend, dataDir, nodeName, self, view }: Context): Feature {
   const path = join(dataDir, 'host-usage')
   const controller = new Controller({
     name: 'host-usage',
     resyncMs: intervalMs,
+    backoff: { firstMs: intervalMs, maxMs: intervalMs },
     async reconcile() {
       const { now } = await measure(dataDir, view().time())
       await writeSample(path, now).catch((error) => {
-        if (!diskErrors.includes(error.code)) throw error
+        if (!expectedErrors.includes(error.code)) throw error
       })
     },
   })
