@@ -291,9 +291,12 @@ cli('why: what each node was missing', async () => {
   )
   assert.match(out, /^0 +placed +n1$/m)
   assert.match(out, /^2 +waiting +-$/m)
-  assert.match(out, /^instance 2, lowest score first:$/m)
+  assert.match(out, /^candidate nodes for instance 2, lowest score first:$/m)
   assert.match(out, /^n2 +- +draining$/m)
-  assert.match((await say('why web 0')).out, /^instance 0, lowest score first:$/m)
+  assert.match(
+    (await say('why web 0')).out,
+    /^candidate nodes for instance 0, lowest score first:$/m,
+  )
   const { code, err } = await say('why web 7')
   assert.equal([code, err], [1, 'error: web has no instance 7: its count is 3\n'])
 })

@@ -154,7 +154,7 @@ strictSlots('after a disaster the rest is a majority again once the others are f
   }
   assert.match(
     agents.core(left!).view().why('one')!.note!,
-    /^a singleton .* 3 of 5 .* only 2 are here/,
+    /^a singleton .* 3 of 5 .* only 2 are reachable/,
   )
   assert.is(forget(othersThan(...gone)[1]!).ok, false)
   for (const member of gone) assert.ok(forget(member).ok)
