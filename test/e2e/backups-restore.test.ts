@@ -129,8 +129,25 @@ e2e('after SIGKILL the same command completes it, and keeps the previous data', 
   assert.equal(await rows('db@restoring'), [])
 })
 
-e2e('after Ctrl-C the job runs with its previous data', async () => {
+e2e('a failure in the middle of the swap gives all previous volumes back', async () => {
   await write('db', 'newest')
+  writeFileSync(hold, '')
+  const failing = run(restore, env())
+  await until(() => readFileSync(hold, 'utf8') !== '', 'db stops', boundMs)
+  await cli(`volume delete ${(await volumes('db@restoring'))[1].id} --yes`)
+  rmSync(hold)
+  const { code, err } = await failing
+  assert.ok(code === 1 && err.includes('previous data, and was started again'), err)
+  await untilAnswer(
+    () => agent().get('/v1/jobs/db'),
+    ({ healthy, deployment }) => healthy === 2 && deployment?.state === 'successful',
+    'db runs again',
+    boundMs,
+  )
+  assert.equal(await rows('db'), ['newest 0', 'newest 1'])
+})
+
+e2e('after Ctrl-C the job runs with its previous data', async () => {
   const before = (await volumes('db')).map(({ allocation }) => allocation)
   assert.match(await interrupt('SIGINT'), /interrupted.*previous data, and was started again/s)
   await untilAnswer(
