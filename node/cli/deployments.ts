@@ -79,7 +79,7 @@ function addRollback(program: Command): void {
     }
     const path = `${jobPath(job)}/rollback`
     const answer = await client.post<Written>(path, { version }, quorumQuery(options))
-    print(`${job} is rolled back: version ${answer.version}\n`)
+    print(`${job} rolled back: version ${answer.version}\n`)
     if (options.wait) await waitForJob(client, job, options)
   })
 }
