@@ -285,7 +285,7 @@ e2e(
     await fails(`restore ${from} x/two`, /not from this backup/)
     await remove(await volumes(), 0)
     await Promise.all([label('n1', 'hdd'), label('n2', 'ssd')])
-    assert.match(await succeeds(`restore ${from} x/gone`), 'volume x/gone/0:data is on')
+    assert.match(await succeeds(`restore ${from} x/gone`), 'volume x/gone/0:data restored on')
     assert.not.match(await succeeds(`restore ${from} x/`), 'warning')
     await succeeds('scale x/idle 1')
     await inState('in-use', 5)
