@@ -287,7 +287,7 @@ cli('why: what each node was missing', async () => {
   const { out } = await say('why web')
   assert.match(
     out,
-    new RegExp(`^web: scheduler ${nameOf(api.cluster.view().stewardOf('web')!)}$`, 'm'),
+    new RegExp(`^web: scheduled by ${nameOf(api.cluster.view().stewardOf('web')!)}$`, 'm'),
   )
   assert.match(out, /^0 +placed +n1$/m)
   assert.match(out, /^2 +waiting +-$/m)
