@@ -22,7 +22,7 @@ export function useOf(task: RunningTask, at: Millis): { cpu: number; memory: num
   // The day has its peak at 17 UTC.
   const hour = Math.cos((2 * Math.PI * (at - 17 * 3_600_000)) / dayMs)
   const load = cpuShare * (0.8 + 0.25 * hour) * (0.7 + 0.6 * wander(`${job}/${slot}`, at))
-  const warmth = Math.min(1, 0.6 + (at - startedAt) / 3_600_000)
+  const warmth = Math.min(1, 0.6 + Math.max(0, at - startedAt) / 3_600_000)
   return {
     cpu: Math.round(resources.cpu * Math.min(1.6, load)),
     memory: Math.round(resources.memory * memoryShare * warmth * (0.95 + 0.05 * wander(job, at))),
