@@ -18,7 +18,7 @@ const entries = [
     'node/tasks/runtime/docker/connector',
     'node/features/upgrade/watchdog',
   ],
-  ...['sim/main', 'sim/cli/seed-worker'],
+  ...['sim/main', 'sim/cli/seed-worker', 'sim/cli/size-worker'],
 ]
 const assets = [
   '{node,sim}/**/*.{js,css,yaml}',

@@ -7,6 +7,7 @@ import { type Flags, parseFlags } from './cli/flags.ts'
 import { listCommand, showCommand } from './cli/list.ts'
 import { replayCommand } from './cli/replay.ts'
 import { runCommand } from './cli/run.ts'
+import { sizeCommand } from './cli/size.ts'
 import { fullUsage, shortUsage, UsageError } from './cli/usage.ts'
 import { whatIfCommand } from './cli/what-if.ts'
 import { ScenarioProblem } from './scenario/file.ts'
@@ -21,6 +22,7 @@ const commands: { readonly [word: string]: (flags: Flags) => number | Promise<nu
 async function main(args: readonly string[]): Promise<number> {
   const [program, ...rest] = args
   if (program === 'replay') return replayCommand(rest)
+  if (program === 'size') return sizeCommand(rest)
   if (program !== 'sim') throw new UsageError(`there is no command ${program ?? ''}`.trim())
   const flags = parseFlags(rest)
   if (flags.help) {

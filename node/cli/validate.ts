@@ -12,7 +12,7 @@ import { allNotes } from '../compat/shared/conversion.ts'
 import { formatOfText } from '../http/job-file/other-formats.ts'
 import { withStandInChecksums } from './auto-checksums.ts'
 import { print, printJson } from './command.ts'
-import { placed } from './job-file.ts'
+import { placed, type WrittenJob } from './job-file.ts'
 import {
   addValues,
   type JobFile,
@@ -35,8 +35,23 @@ export function addValidate(program: Command): void {
 
 async function validate(paths: readonly string[], options: ValidateOptions): Promise<void> {
   const files = await readJobFiles(paths, options)
-  if (files.every(({ text }) => formatOfText(text) === 'compose'))
-    return await validateStack(files, options)
+  const isStack = files.every(isCompose)
+  if (isStack && (options.var ?? options.varFile))
+    throw new CommandFailure('--var and --var-file are for job files; a Compose file reads .env')
+  const items = isStack ? await validStack(files) : await validJobs(files, options)
+  if (options.json) printJson({ items })
+  else for (const { id } of items) print(`${id} is valid\n`)
+}
+
+export function isCompose({ text }: JobFile): boolean {
+  return formatOfText(text) === 'compose'
+}
+
+/** Prints the warnings, and throws the errors. */
+export async function validJobs(
+  files: readonly JobFile[],
+  options: ValueOptions,
+): Promise<WrittenJob['job'][]> {
   const jobs = await resolveSiblings(await jobsOfFiles(files, options))
   const failures = jobs.flatMap(({ job, source }) => {
     const checked = check(submittedJobSchema, withStandInChecksums(job))
@@ -52,18 +67,14 @@ async function validate(paths: readonly string[], options: ValidateOptions): Pro
       failures.flatMap(({ details }) => details),
     )
   checkRelations(jobs, [])
-  for (const { job } of jobs) {
+  for (const { job } of jobs)
     for (const warning of jobWarnings(undefined, withStandInChecksums(job)))
       process.stderr.write(`warning: ${job.id}: ${warning}\n`)
-    if (!options.json) print(`${job.id} is valid\n`)
-  }
-  if (options.json) printJson({ items: jobs.map(({ job }) => job) })
+  return jobs.map(({ job }) => job)
 }
 
 /** Later files override earlier ones. What needs the mesh is valid, because no cluster is asked. */
-async function validateStack(files: readonly JobFile[], options: ValidateOptions): Promise<void> {
-  if (options.var ?? options.varFile)
-    throw new CommandFailure('--var and --var-file are for job files; a Compose file reads .env')
+export async function validStack(files: readonly JobFile[]): Promise<WrittenJob['job'][]> {
   const { linesOf, projectOf, tell } = await import('./compat/project.ts')
   const { translateStack } = await import('../compat/compose/translate.ts')
   const input = files.find(({ name }) => name === '-')?.text
@@ -73,8 +84,7 @@ async function validateStack(files: readonly JobFile[], options: ValidateOptions
   const refusals = notes.filter(({ isRefusal }) => isRefusal)
   if (refusals.length > 0) throw new CommandFailure('the stack is not valid', linesOf(refusals))
   for (const line of linesOf(notes)) tell(`warning: ${line}`)
-  if (options.json) printJson({ items: stack.jobs.map(({ job }) => job) })
-  else for (const { job } of stack.jobs) print(`${job.id} is valid\n`)
+  return stack.jobs.map(({ job }) => job)
 }
 
 function sizeIssues(spec: unknown): Issue[] {

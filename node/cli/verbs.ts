@@ -112,6 +112,7 @@ export const verbFiles: readonly VerbFile[] = [
   { verbs: ['doctor'], load: async () => (await import('./explain/doctor.ts')).addDoctor },
   { verbs: ['advice'], load: async () => (await import('./explain/advice.ts')).addAdvice },
   { verbs: ['events', 'failures'], load: async () => (await import('./events.ts')).addEvents },
+  { verbs: ['size'], load: async () => (await import('./size.ts')).addSize },
   { verbs: ['what-if'], load: async () => (await import('./what-if.ts')).addWhatIf },
   {
     verbs: ['backup', 'restore'],

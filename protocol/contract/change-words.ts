@@ -74,7 +74,7 @@ const usual = { disk: 1_000_000, gpu: 0 }
 
 type Machine = Pick<Extract<Change, { type: 'add' }>, 'capacity' | 'labels'>
 
-function parseMachine(fields: string): Machine {
+export function parseMachine(fields: string): Machine {
   const given: { [size: string]: number } = {}
   const labels: { [key: string]: string } = {}
   for (const field of fields.split(',')) {

@@ -41,14 +41,14 @@ const nodes = refine(list(nodeName, limits.members, 1), (names, path, complain) 
 })
 
 /** A machine that is as large as it says, with a disk that is large enough unless it says otherwise. */
-const capacitySchema = object({
+export const capacitySchema = object({
   cpu: described('Millicores.', millicores(1, 1_000_000)),
   memory: described('MiB.', mebibytes(1, 16_777_216)),
   disk: described('MiB.', withDefault(mebibytes(0, 1_073_741_824), 1_000_000)),
   gpu: described('Whole devices.', withDefault(integer(0, 1024), 0)),
 })
 
-const labelsSchema = dictionary(text({ max: 1024 }), 64, /^[A-Za-z0-9][\w./-]{0,62}$/)
+export const labelsSchema = dictionary(text({ max: 1024 }), 64, /^[A-Za-z0-9][\w./-]{0,62}$/)
 
 /** A job as it was submitted. One that is there keeps its count if this has none. */
 export type SubmittedJob = Partial<JobSpec> & Pick<JobSpec, 'id'>

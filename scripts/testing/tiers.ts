@@ -30,6 +30,8 @@ const long = [
   'e2e/docker',
   'e2e/doctor',
   'e2e/shutdown',
+  'e2e/size',
+  'sim/sizing',
   'e2e/duplicate-agents',
   'e2e/exec/',
   'e2e/frozen',

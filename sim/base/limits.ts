@@ -66,6 +66,11 @@ export const whatIfLimits = {
   absorptionLooks: 20_000_000,
 }
 
+export const sizingLimits = {
+  /** The largest cluster that `starling size` answers with. */
+  nodes: 1000,
+}
+
 export const timelineLimits = {
   /** A browser holds the whole file. 1,000 machines with 10 jobs took 0.5 MB, and 200 with 100 jobs 0.8 MB. */
   bytes: 64 * 1024 * 1024,

@@ -8,7 +8,7 @@ import { isUnderPolicy } from '../../protocol/network-policy/restrictions.ts'
 import { isLive } from '../../protocol/records/allocation.ts'
 import { slotResources } from '../../protocol/records/job/job.ts'
 import { isWithin } from '../../protocol/records/job/job-id.ts'
-import { shortage, subtract } from '../../protocol/records/job/resources.ts'
+import { type Resources, shortage, subtract } from '../../protocol/records/job/resources.ts'
 import { sharedVolumes } from '../../protocol/records/job/volume.ts'
 import { mayBorrow } from '../../protocol/records/quota.ts'
 import { harmOf } from '../machine/harm.ts'
@@ -48,6 +48,25 @@ export class Waiting {
     const isFull = !machines.some((machine) => hasRoom(machine, job))
     this.wasFull ||= isFull
     return isFull
+  }
+
+  /** Returns what each instance of a service needs that waits only because no machine has room for it. */
+  shortage(): Map<string, Resources[]> {
+    const up = this.#simulator.up()
+    const tasks = up.flatMap(({ runtime }) => runtime.running())
+    const running = new Set(tasks.map(({ job, slot }) => `${job} ${slot}`))
+    const needs = new Map<string, Resources[]>()
+    for (const job of up[0]?.core.view().jobs() ?? []) {
+      if (job.spec.type !== 'service' || up.some((machine) => hasRoom(machine, job))) continue
+      const slots = Array.from({ length: job.count }, (_, slot) => slot).filter(
+        (slot) => !running.has(`${job.id} ${slot}`) && !this.isRight(job.id, slot),
+      )
+      needs.set(
+        job.id,
+        slots.map(() => slotResources(job.activeSpec)),
+      )
+    }
+    return needs
   }
 
   /**

@@ -43,7 +43,7 @@ export interface Flags {
   /** The number of seeds if the option was given. */
   readonly seedsGiven: number | undefined
   /** How many seeds run at a time, each in its own thread. */
-  readonly workers: number
+  readonly workers: number | undefined
   readonly trace: string | undefined
   readonly speed: number | undefined
   readonly report: string | undefined
@@ -93,7 +93,7 @@ export function parseFlags(args: readonly string[]): Flags {
     seed: whole('seed', values.seed, 0, seedMax) ?? 1,
     seeds: seedsGiven ?? 1,
     seedsGiven,
-    workers: whole('workers', values.workers, 1, 64) ?? 1,
+    workers: whole('workers', values.workers, 1, 64),
     trace,
     speed: factor('speed', speed),
     report: values.report,

@@ -2,6 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { FlightRecorder } from '../machine/flight-recorder.ts'
+import { Topology } from '../network/topology.ts'
 import { pageOf } from '../report/page.ts'
 import type { Report } from '../report/report.ts'
 import { summarise } from '../report/summary.ts'
@@ -16,9 +17,10 @@ import { type BreakContext, brokenRun } from './broken.ts'
 import type { Flags } from './flags.ts'
 import { estimateLine, Progress, type Screen } from './progress.ts'
 import { type Recorded, recordedCluster } from './recorded.ts'
-import { SeedPool } from './seed-pool.ts'
 import { commandOf, runOf, scenarioOf } from './seed-run.ts'
+import type { SeedResult } from './seed-worker.ts'
 import { UsageError } from './usage.ts'
+import { WorkerPool, workersFor } from './worker-pool.ts'
 
 /** A step of the run takes about this long, so that the progress moves and Ctrl-C works. */
 const stepMs = 80
@@ -31,8 +33,8 @@ export async function runCommand(flags: Flags): Promise<number> {
   if (flags.words.length > (flags.trace === undefined ? 0 : 1))
     throw new UsageError(`there is no command ${flags.words.at(-1)}`)
   const interrupt = new Interrupt()
-  if (flags.workers > 1 && flags.seeds > 1)
-    return runInWorkers(flags, interrupt).finally(() => interrupt.end())
+  const workers = flags.seeds === 1 ? 1 : (flags.workers ?? usualWorkers(flags))
+  if (workers > 1) return runInWorkers(flags, workers, interrupt).finally(() => interrupt.end())
   const recorded = recordedCluster(flags)
   let code = 0
   for (let seed = flags.seed; seed < flags.seed + flags.seeds; seed++) {
@@ -42,6 +44,13 @@ export async function runCommand(flags: Flags): Promise<number> {
   }
   interrupt.end()
   return code
+}
+
+/** Workers print no events, and the memory for a recorded trace is unknown. */
+function usualWorkers(flags: Flags): number {
+  if (flags.events || flags.trace !== undefined) return 1
+  const scenario = scenarioOf(flags, flags.seed)
+  return workersFor(estimate(scenario, new Topology(scenario.members)).memoryMiB)
 }
 
 /** Ctrl-C or SIGTERM ends the run after the current step. The second one ends the process at once. */
@@ -141,20 +150,23 @@ function show(report: Report, seed: number, flags: Flags): void {
 }
 
 /** Runs the seeds in several threads, and prints the reports in the order of the seeds. */
-async function runInWorkers(flags: Flags, interrupt: Interrupt): Promise<number> {
+async function runInWorkers(flags: Flags, workers: number, interrupt: Interrupt): Promise<number> {
   let code = 0
   if (flags.scenario !== undefined) warnOf(scenarioOf(flags, flags.seed))
-  const pool = new SeedPool(flags)
-  for await (const { seed, report, found } of pool.reports()) {
-    if (report === undefined) {
-      await pool.end()
-      throw brokenRun(found, contextOf(flags, seed, recordedCluster(flags)))
+  const program = new URL('./seed-worker.ts', import.meta.url)
+  const pool = new WorkerPool<number, SeedResult>(program, flags, workers)
+  const seeds = Array.from({ length: flags.seeds }, (_, i) => flags.seed + i)
+  try {
+    for await (const { seed, report, found } of pool.map(seeds)) {
+      if (report === undefined)
+        throw brokenRun(found, contextOf(flags, seed, recordedCluster(flags)))
+      show(report, seed, flags)
+      if (report.verdict === 'failed') code = 1
+      if (interrupt.isRequested) break
     }
-    show(report, seed, flags)
-    if (report.verdict === 'failed') code = 1
-    if (interrupt.isRequested) break
+  } finally {
+    await pool.end()
   }
-  await pool.end()
   return interrupt.isRequested ? interruptedCode : code
 }
 

@@ -1,10 +1,16 @@
-/** A worker thread: it runs one seed after the other (seed-pool.ts). */
+/** A worker thread: it runs one seed after the other (worker-pool.ts). */
 import { parentPort, workerData } from 'node:worker_threads'
+import type { Report } from '../report/report.ts'
 import { summarise } from '../report/summary.ts'
-import { breakIn } from '../scenario/broken-run.ts'
+import { type Break, breakIn } from '../scenario/broken-run.ts'
 import type { Flags } from './flags.ts'
 import { recordedCluster } from './recorded.ts'
 import { commandOf, runOf } from './seed-run.ts'
+
+/** The result of a seed: its report, or the core that broke. */
+export type SeedResult =
+  | { readonly seed: number; readonly report: Report; readonly found?: undefined }
+  | { readonly seed: number; readonly report?: undefined; readonly found: Break }
 
 const flags = workerData as Flags
 const recorded = recordedCluster(flags)

@@ -33,8 +33,8 @@ what to run
   --members N             use N machines instead of the scenario's number
   --seconds N             simulate N seconds of load and faults instead of the scenario's time
   --seed N                the seed of all random choices: the same seed gives the same run (1)
-  --seeds N               run N seeds, one after the other, and print a line for each (1)
-  --workers N             run N of the seeds at a time, each in its own thread (1)
+  --seeds N               run N seeds, and print a line for each (1)
+  --workers N             run N of the seeds at a time, each in its own thread (one for each core)
   --trace NAME DIR        use the machines and tasks of a recorded cluster; known: alibaba-gpu-2023,
                           alibaba-dlrm-2025, and swf for DIR/log.swf
   --speed X               play the trace X times as fast (1)

@@ -7,6 +7,7 @@ import { witnesses } from '../checker/convergence.ts'
 import type { Machine } from '../machine/machine.ts'
 import type { Simulator } from '../simulator/simulator.ts'
 import type { Ledger } from '../workload/ledger.ts'
+import { Recovery } from './recovery.ts'
 import { type SeriesKind, TimeSeries } from './series.ts'
 
 export const sampleUs = 250_000
@@ -34,6 +35,7 @@ export class Sampler {
   readonly series = new TimeSeries(sampleUs, kinds)
   /** The smallest share of the wanted slots that ran after all had run once, in millionths. */
   runningLeastPpm: number | undefined
+  readonly recovery = new Recovery()
   readonly most = { cpu: 0, memory: 0, gpu: 0 }
   readonly #simulator: Simulator
   readonly #ledger: Ledger
@@ -52,6 +54,8 @@ export class Sampler {
     const asked = witnesses(up, Math.min(64, Math.max(8, Math.floor(lookupsMax / machines.length))))
     const runningPpm = this.runningPpm()
     this.#noteLeast(runningPpm)
+    if (this.#ledger.wanted.size > 0)
+      this.recovery.note(this.#simulator.nowUs, up.length, runningPpm)
     const shares = this.#shares(metrics.running)
     this.series.add([
       up.length,
@@ -96,11 +100,11 @@ export class Sampler {
     if (this.#hasRunAll) this.runningLeastPpm = Math.min(ppm, this.runningLeastPpm ?? 1_000_000)
   }
 
-  /** The shares of the cluster's resources that tasks take. Machines that are down count, destroyed ones do not. */
+  /** The shares of the cluster's resources that tasks take. Machines without power do not count. */
   #shares(running: { readonly cpu: number; readonly memory: number; readonly gpu: number }) {
     const room = { cpu: 0, memory: 0, gpu: 0 }
-    for (const { capacity, isDestroyed } of this.#simulator.machines) {
-      if (isDestroyed) continue
+    for (const { capacity, isDestroyed, isOff } of this.#simulator.machines) {
+      if (isDestroyed || isOff) continue
       room.cpu += capacity.cpu
       room.memory += capacity.memory
       room.gpu += gpuMilliOf(capacity)

@@ -107,6 +107,8 @@ export function measure(run: Run): Measured {
     preemptions: scenario.preemption || scenario.quotas ? metrics.preemptions : undefined,
     running: wantsWork ? runningPpm(run) : undefined,
     'running.least': sampler.runningLeastPpm,
+    'running.beforeRepair': sampler.recovery.beforeRepairPpm,
+    recovery: sampler.recovery.longestUs,
     acknowledged: workload.ledger.acknowledged.length,
     refused: workload.ledger.refused,
     starts: metrics.starts.tasks,

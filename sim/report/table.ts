@@ -77,6 +77,7 @@ function shownValue(name: MeasureName, value: number | null): string {
 
 const promised: { readonly [name: string]: string } = {
   members: 'all nodes see each other',
+  capacity: 'all instances fit on the nodes',
   S1: 'no node ever runs more than its capacity',
   S2: 'an acknowledged write is still there',
   S3: 'all replicas are equal',
@@ -101,7 +102,11 @@ const stateText = { kept: '✓ kept', broken: '✗ BROKEN', open: '· not seen' 
 
 function verdictRows({ promises, faults }: Report): string[][] {
   return [
-    ...promises.map(({ name, state }) => [name, stateText[state], promiseText(name)]),
+    ...promises.map(({ name, state }) => [
+      name,
+      name === 'capacity' ? '✗ SHORTAGE' : stateText[state],
+      promiseText(name),
+    ]),
     ...faults.map(({ fault, strikes, struck, effect }) => [
       fault,
       `${effect > 0 ? '✓' : '✗'} ${grouped(strikes)}×`,

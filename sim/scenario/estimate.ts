@@ -35,7 +35,19 @@ const outages: ReadonlySet<FaultShape['fault']> = new Set([
   'flap',
 ] as const)
 
+/** What a run does, or has done so far. */
+export interface Work {
+  readonly instances: number
+  readonly outages: number
+  /** The share of the run's simulated time. */
+  readonly time: number
+}
+
 export function estimate(scenario: Scenario, topology: Topology): Estimate {
+  return costOf(plannedWork(scenario, topology), scenario)
+}
+
+export function plannedWork(scenario: Scenario, topology: Topology): Work {
   const members = scenario.members.count
   const safetyUs = durationUs(scenario.durations.safety)
   let instances = 0
@@ -44,9 +56,14 @@ export function estimate(scenario: Scenario, topology: Topology): Estimate {
   for (const fault of scenario.faults)
     if (outages.has(fault.fault) && 'target' in fault)
       struck += strikesOf(fault, safetyUs) * sizeOf(fault.target, members, topology)
+  return { instances, outages: struck, time: 1 }
+}
+
+export function costOf({ instances, outages: struck, time }: Work, scenario: Scenario): Estimate {
+  const members = scenario.members.count
   const records = recordsPerInstance * instances + (scenario.start === 'cold' ? members : 0)
   const recordMs = cpuMsOfRecordAtMember[scenario.cpuCost ? 'batched' : 'usual']
-  const atMemberMs = cpuMs.member + records * recordMs + struck * cpuMs.outageAtMember
+  const atMemberMs = time * cpuMs.member + records * recordMs + struck * cpuMs.outageAtMember
   const atMemberMiB = memoryMiB.member + (records * bytesOfRecordAtMember) / 2 ** 20
   return {
     cpuMs: members * atMemberMs + instances * cpuMs.instance,

@@ -2,6 +2,7 @@
  * The measures of a run. Expectations, the table, the JSON report and the comparison of two runs use these names.
  * Durations are in microseconds and shares in parts per million.
  */
+import type { Resources } from '../../protocol/records/job/resources.ts'
 
 export type Unit = 'duration' | 'share' | 'count' | 'rate'
 
@@ -94,6 +95,16 @@ export const measures = {
     unit: 'share',
     better: more,
     about: 'desired instances that ran at the worst moment',
+  },
+  'running.beforeRepair': {
+    unit: 'share',
+    better: more,
+    about: 'desired instances that ran just before lost nodes returned',
+  },
+  recovery: {
+    unit: 'duration',
+    better: less,
+    about: 'from the loss of nodes until all instances ran again, at the worst',
   },
   acknowledged: { unit: 'count', about: 'writes acknowledged' },
   refused: { unit: 'count', better: less, about: 'writes refused' },
@@ -196,6 +207,14 @@ export function grouped(value: number): string {
 /** Writes a count such as `1 slot` or `1,234 slots`. */
 export function counted(count: number, what: string): string {
   return `${grouped(count)} ${what}${count === 1 ? '' : 's'}`
+}
+
+/** Writes such as `2 instances (2,000 millicores, 512 MiB)`. */
+export function writtenShortage(instances: number, { cpu, memory, disk, gpu }: Resources): string {
+  const amounts = [`${grouped(cpu)} millicores`, `${grouped(memory)} MiB`]
+  if (disk > 0) amounts.push(`${grouped(disk)} MiB of disk`)
+  if (gpu > 0) amounts.push(counted(gpu, 'GPU'))
+  return `${counted(instances, 'instance')} (${amounts.join(', ')})`
 }
 
 function trimmed(value: number, digits: number): string {

@@ -6,11 +6,17 @@
  * steps does not change what happens.
  */
 import { Random } from '../../protocol/base/random.ts'
-import type { Resources } from '../../protocol/records/job/resources.ts'
+import { add, type Resources } from '../../protocol/records/job/resources.ts'
 import { durationUs, sharePpm } from '../base/quantity.ts'
 import { BlastRadius } from '../checker/blast-radius.ts'
 import { Calm } from '../checker/calm.ts'
-import { divergences, doMembersAgree, findingsMax, isConverged } from '../checker/convergence.ts'
+import {
+  divergences,
+  doMembersAgree,
+  findingsMax,
+  isConverged,
+  type MayWait,
+} from '../checker/convergence.ts'
 import { ConversionChecker } from '../checker/conversions.ts'
 import { lostWrites } from '../checker/durability.ts'
 import { MeshChecker } from '../checker/mesh.ts'
@@ -34,6 +40,7 @@ import { Workload } from '../workload/workload.ts'
 import type { SeededScenario } from './draw.ts'
 import type { FaultShape } from './fault-shape.ts'
 import { idleKnobs } from './idle.ts'
+import { writtenShortage } from './measure.ts'
 import { clockPlan, networkPlan } from './plan.ts'
 
 export { drawScenario, type SeededScenario } from './draw.ts'
@@ -219,7 +226,15 @@ export class Run {
     const endUs = simulator.nowUs + agreeWithinUs
     while (simulator.nowUs < endUs && !doMembersAgree(simulator, agreePairs))
       yield* this.#advance(sampleUs / 10)
-    this.violations.push(...divergences(simulator, findingsMax, this.waiting.isRight))
+    const shortage = this.waiting.shortage()
+    const mayWait: MayWait = (job, slot) => shortage.has(job) || this.waiting.isRight(job, slot)
+    this.violations.push(...divergences(simulator, findingsMax, mayWait))
+    const needs = [...shortage.values()].flat()
+    if (needs.length > 0)
+      this.violations.push(
+        `capacity: no node has room for ${writtenShortage(needs.length, needs.reduce(add))}. ` +
+          'Add nodes, or accept that with `mayBeFull: true`',
+      )
     this.violations.push(...this.#findingsAtRest().slice(0, findingsMax))
   }
 

@@ -180,7 +180,7 @@ function jobsOf(simulator: Simulator): JobView[] {
   return simulator.up()[0]?.core.view().jobs() ?? []
 }
 
-function waitingOf(simulator: Simulator): WaitingSlots[] {
+export function waitingOf(simulator: Simulator): WaitingSlots[] {
   return jobsOf(simulator).flatMap((job) => {
     const byReason = new Map<string, number[]>()
     for (const { slot, reason, candidates } of waitingSlots(job, simulator)) {

@@ -164,6 +164,7 @@ export const commandGroups: readonly CommandGroup[] = [
     title: 'Simulation',
     hasSimulator: true,
     examples: {
+      size: 'size jobs/ --machine cpu=4cores,memory=8Gi',
       'what-if': 'what-if --kill node1,node2',
       snapshot: 'snapshot now.json',
     },

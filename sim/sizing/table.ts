@@ -1,0 +1,59 @@
+/** Writes the result of a sizing for the terminal, with a plot of the load on the surviving nodes. */
+import type { SizingQuestion } from '../../protocol/contract/sizing.ts'
+import { aligned } from '../report/table.ts'
+import { writtenDuration, writtenShortage } from '../scenario/measure.ts'
+import type { SizeResult, Sizing } from './search.ts'
+
+const fullCells = 20
+const excessCells = 6
+const reasonsMax = 10
+
+export function sizingTable({ survive, seeds }: SizingQuestion, sizing: Sizing): string {
+  const { nodes, sizes } = sizing
+  const recoveryMs = sizes.find((each) => each.nodes === nodes)?.recoveryMs ?? 0
+  const verdict =
+    nodes === null
+      ? `No cluster of up to ${sizes.at(-1)!.nodes} nodes survives the loss of a ${survive}.`
+      : `${nodes} nodes survive the loss of a ${survive}, and recover in ${writtenDuration(recoveryMs * 1000)}.`
+  const rows = sizes.map((size) => [String(size.nodes), barOf(size.load), outcomeOf(size, seeds)])
+  const table = aligned([['NODES', 'RESERVED AFTER THE LOSS', 'RESULT'], ...rows])
+  const parts = [verdict, table, reasonsOf(sizes).join('\n'), notesOf(sizing).join('\n')]
+  return `${parts.filter(Boolean).join('\n\n')}\n`
+}
+
+/** The line marks the capacity. */
+function barOf(load: number): string {
+  const cells = Math.ceil(load * fullCells)
+  const within = '█'.repeat(Math.min(cells, fullCells)).padEnd(fullCells, '·')
+  const excess = '▒'.repeat(Math.min(excessCells, Math.max(0, cells - fullCells)))
+  return `${within}│${excess.padEnd(excessCells)}${`${Math.round(load * 100)} %`.padStart(6)}`
+}
+
+function outcomeOf({ shortage, recoveryMs, failedSeeds }: SizeResult, seeds: number): string {
+  if (shortage === null) return `recovers in ${writtenDuration(recoveryMs! * 1000)}`
+  const runs = failedSeeds < seeds ? ` in ${failedSeeds} of ${seeds} runs` : ''
+  return `shortage${runs}: ${writtenShortage(shortage.instances, shortage.resources)}`
+}
+
+function reasonsOf(sizes: readonly SizeResult[]): string[] {
+  const largest = sizes.findLast(({ shortage }) => shortage !== null)
+  const reasons = largest?.shortage?.reasons.slice(0, reasonsMax) ?? []
+  if (reasons.length === 0) return []
+  return [
+    `Not running on ${largest!.nodes} nodes:`,
+    ...reasons.map(({ job, reason }) => `  ${job}: ${reason}`),
+  ]
+}
+
+function notesOf({ nodes, keepsQuorum, tiedJobs, ignoredJobs }: Sizing): string[] {
+  const notes: string[] = []
+  if (nodes !== null && !keepsQuorum)
+    notes.push('warning: the surviving nodes are no majority, so quorum writes can fail')
+  for (const job of tiedJobs)
+    notes.push(
+      `warning: ${job} does not fail over: its instances wait for the node with their volume`,
+    )
+  if (ignoredJobs.length > 0)
+    notes.push(`note: batch jobs are not counted: ${ignoredJobs.join(', ')}`)
+  return notes
+}
