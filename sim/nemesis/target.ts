@@ -27,11 +27,20 @@ export function machinesOf(
   if (share !== undefined) return some(up(), shareOf(machines.length, share), random)
   if (rack !== undefined) return ofRacks([topology.rackNames.indexOf(rack)])
   if (racks !== undefined) return ofRacks(drawNumbers(topology.rackNames.length, racks, random))
+  if (target.busiestRacks !== undefined)
+    return ofRacks(racksByTasks(machines, topology).slice(0, target.busiestRacks))
   if (regions !== undefined) return ofRegions(drawNumbers(topology.regions.length, regions, random))
   if (region !== undefined)
     return ofRegions([topology.regions.findIndex(({ name }) => name === region)])
   const named = topology.classes.findIndex(({ name }) => name === target.class)
   return machines.filter(({ index }) => topology.classOf(index) === named)
+}
+
+function racksByTasks(machines: readonly Machine[], topology: Topology): number[] {
+  const tasks = topology.rackNames.map(() => 0)
+  for (const { index, runtime } of machines)
+    tasks[topology.rackOf(index)]! += runtime.running().length
+  return [...tasks.keys()].sort((a, b) => tasks[b]! - tasks[a]!)
 }
 
 function isHolder({ id, core }: Machine): boolean {

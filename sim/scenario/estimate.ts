@@ -75,7 +75,10 @@ export function costOf({ instances, outages: struck, time }: Work, scenario: Sce
 function instancesOf(load: WorkloadShape, before: number, scenario: Scenario): number {
   switch (load.load) {
     case 'jobs':
-      return load.jobs === undefined ? filling(load, scenario) : load.jobs * meanOf(load.count)
+      return Math.min(
+        load.fill === undefined ? Infinity : filling(load, scenario),
+        load.jobs === undefined ? Infinity : load.jobs * meanOf(load.count),
+      )
     case 'arrivals': {
       const forUs = durationUs(load.until ?? scenario.durations.safety) - durationUs(load.at)
       return (Math.max(0, forUs) / Math.max(1, durationUs(load.mean))) * meanOf(load.count)
@@ -111,8 +114,9 @@ function strikesOf({ at, every, mean, times, until }: FaultShape, safetyUs: numb
 function sizeOf(target: Target, members: number, topology: Topology): number {
   if (target.count !== undefined) return meanOf(target.count)
   if (target.share !== undefined) return members * shareOf(target.share)
-  if (target.rack !== undefined || target.racks !== undefined)
-    return (members * (target.racks ?? 1)) / topology.rackNames.length
+  const racks = target.racks ?? target.busiestRacks
+  if (target.rack !== undefined || racks !== undefined)
+    return (members * (racks ?? 1)) / topology.rackNames.length
   if (target.region !== undefined || target.regions !== undefined)
     return (members * (target.regions ?? 1)) / topology.regions.length
   if (target.class !== undefined) return members / topology.classes.length

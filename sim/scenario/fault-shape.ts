@@ -42,6 +42,8 @@ const targetSchema = refine(
     rack: optional(rackName),
     /** A number of racks, drawn at random. The same holds for `regions`. */
     racks: optional(integer(1, 1000)),
+    /** A number of racks that run the most tasks. */
+    busiestRacks: optional(integer(1, 1000)),
     region: optional(text({ min: 1, max: 40 })),
     regions: optional(integer(1, 100)),
     class: optional(text({ min: 1, max: 40 })),
@@ -54,7 +56,7 @@ const targetSchema = refine(
     if (Object.keys(target).length !== 1)
       complain(
         path,
-        'must have exactly one of members, count, share, rack, racks, region, regions, class, holders, contested',
+        'must have exactly one of members, count, share, rack, racks, region, regions, class, holders, contested, busiestRacks',
       )
   },
 )

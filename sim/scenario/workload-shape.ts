@@ -100,7 +100,7 @@ const jobsSchema = object({
   at: withDefault(duration, '0s'),
   /** The jobs are submitted evenly over this time. */
   within: withDefault(duration, '1s'),
-  /** The number of jobs, or the share of the cluster's CPU or memory that they fill together. */
+  /** The number of jobs, or the share of the cluster's CPU or memory that they fill. With both, the smaller counts. */
   jobs: optional(integer(1, limits.jobs)),
   fill: optional(share),
   ...sizeFields,
@@ -314,8 +314,8 @@ export const workloadSchema = refine(
     'fill-state': fillStateSchema,
   }),
   (entry, path, complain) => {
-    if (entry.load === 'jobs' && (entry.jobs === undefined) === (entry.fill === undefined))
-      complain(path, 'must have exactly one of jobs and fill')
+    if (entry.load === 'jobs' && entry.jobs === undefined && entry.fill === undefined)
+      complain(path, 'must have jobs or fill')
     if (entry.load === 'scale' && entry.times === undefined)
       complain(`${path}.times`, 'is required')
   },

@@ -5,7 +5,6 @@ import { isMisplaced, requirementsOf } from '../../protocol/placement/fit/feasib
 import { durationMs } from '../../protocol/records/job/duration.ts'
 import type { JobSpec } from '../../protocol/records/job/job.ts'
 import { add, noResources, type Resources } from '../../protocol/records/job/resources.ts'
-import { hasKeptVolumes } from '../../protocol/records/job/volume.ts'
 import type { Machine } from '../machine/machine.ts'
 import type { Simulator } from '../simulator/simulator.ts'
 import { perform } from '../what-if/act.ts'
@@ -111,26 +110,32 @@ function lacksSystemJob(machine: Machine, job: JobSpec): boolean {
   return !isMisplaced(job, machine.id, machine.node) && instancesOn([machine], [job]).size === 0
 }
 
-/** An instance with a volume may be waiting for its lost node instead. */
+/** False if an instance waits for something that time may bring, such as the end of a lease. */
 function fitNowhere(missing: readonly Missing[], simulator: Simulator): boolean {
   const view = simulator.up()[0]!.core.view()
   return [...Map.groupBy(missing, ({ job }) => job)].every(([job, { length }]) => {
     if (job.type === 'system') return true
     const seen = view.job(job.id)
-    if (seen === undefined || seen.waiting < length || hasKeptVolumes(job)) return false
-    return waitingSlots(seen, simulator).every(
+    const refused = (seen ? waitingSlots(seen, simulator) : []).filter(
       ({ state, cause }) => state === 'waiting' && (!cause || cause.code === 'no-node-fits'),
     )
+    return refused.length >= length
   })
 }
 
 function shortageOf(missing: readonly Missing[], simulator: Simulator): Shortage {
-  const keys = new Set(missing.map(({ job, slot }) => `${job.id} ${slot}`))
+  const view = simulator.up()[0]!.core.view()
+  const waiting = waitingOf(simulator)
+  const slots = new Map(missing.map(({ job, slot }) => [job.id, slot]))
   return {
     instances: missing.length,
     resources: missing.reduce((sum, { job }) => add(sum, requirementsOf(job).need), noResources),
-    reasons: waitingOf(simulator)
-      .filter(({ job, slots }) => slots.some((slot) => keys.has(`${job} ${slot}`)))
-      .map(({ job, because }) => ({ job, reason: because })),
+    reasons: [...slots].map(([job, slot]) => ({
+      job,
+      reason:
+        waiting.find((each) => each.job === job && each.slots.includes(slot))?.because ??
+        view.why(job, slot)?.slots[0]?.reason ??
+        'no node has room for it',
+    })),
   }
 }

@@ -209,14 +209,13 @@ export class Workload {
       room.cpu += capacity.cpu
       room.memory += capacity.memory
     }
-    const fillPpm = entry.fill === undefined ? undefined : sharePpm(entry.fill)
+    const fillPpm = entry.fill === undefined ? Infinity : sharePpm(entry.fill)
     const jobs: DrawnJob[] = []
     const asked = { cpu: 0, memory: 0 }
     const isEnough = () =>
-      fillPpm === undefined
-        ? jobs.length >= entry.jobs!
-        : asked.cpu * 1_000_000 >= room.cpu * fillPpm ||
-          asked.memory * 1_000_000 >= room.memory * fillPpm
+      jobs.length >= (entry.jobs ?? Infinity) ||
+      asked.cpu * 1_000_000 >= room.cpu * fillPpm ||
+      asked.memory * 1_000_000 >= room.memory * fillPpm
     while (!isEnough()) {
       const job = drawJob(this.#name(entry), entry, this.#random)
       jobs.push(job)

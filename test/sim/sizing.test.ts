@@ -5,6 +5,7 @@ import { check } from '../../protocol/base/schema.ts'
 import { sizingSchema } from '../../protocol/contract/sizing.ts'
 import { summarise } from '../../sim/report/summary.ts'
 import { reportTable } from '../../sim/report/table.ts'
+import { readScenario } from '../../sim/scenario/library.ts'
 import { Run } from '../../sim/scenario/run.ts'
 import { scenarioSchema } from '../../sim/scenario/shape.ts'
 import { findSize } from '../../sim/sizing/search.ts'
@@ -86,6 +87,10 @@ function afterRackLoss(count, fault) {
     faults: [{ fault, at: '15s', target: { racks: 1 } }],
     durations: { safety: '40s', liveness: '30s' },
   })
+  return reportOf(scenario)
+}
+
+function reportOf(scenario) {
   const run = new Run({ ...scenario, seed: 1 })
   for (const _ of run.steps());
   return summarise(run, { command: '', wallMs: 1, credit: null })
@@ -104,6 +109,18 @@ test('a shortage is no broken guarantee', () => {
   assert.match(text, /SHORTAGE.*4 instances \(4,000 millicores, 400 MiB\)/s, text)
   assert.not.match(text, 'BROKEN')
   assert.equal([report.verdict, report.measured.recovery], ['failed', null])
+})
+
+test('the built-in rack loss moves work on small clusters too', () => {
+  for (const count of [6, 30]) {
+    const scenario = readScenario('rack-loss', (read) => ({
+      ...read,
+      members: { ...read.members, count },
+    }))
+    const report = reportOf(scenario)
+    assert.is(report.verdict, 'passed', reportTable(report))
+    assert.ok(report.measured.moves > 0)
+  }
 })
 
 test.run()

@@ -15,11 +15,13 @@ links:
 start: warm
 clocks: { skew: 20ms, driftPpm: 30 }
 workload:
-  - { load: jobs, within: 5s, jobs: 100, count: 1..6, cpu: 200..1500, memory: 256..4096 }
+  - { load: jobs, within: 5s, jobs: 100, fill: 25%, count: 1..6, cpu: 200..1500, memory: 256..4096 }
 faults:
-  - { fault: power-off, at: 15s, target: { racks: 1 }, for: 25s }
+  - { fault: power-off, at: 15s, target: { busiestRacks: 1 }, for: 25s }
 durations: { safety: 50s }
 expect:
   - detection.p99 <= 10s
   - falseDeaths = 0
+  - moves >= 1
+  - running.beforeRepair >= 100%
   - running >= 100%
