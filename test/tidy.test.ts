@@ -80,7 +80,7 @@ tidy('sim → protocol ← node', () => {
   const allowed: { [top: string]: RegExp } = {
     protocol: /^(protocol\/|cborg$)/,
     node: /^(node\/|protocol\/|[^.])/,
-    sim: /^(sim\/|protocol\/|node:|yaml$)/,
+    sim: /^(sim\/|protocol\/|node:|yaml$|p-queue$)/,
   }
   const forbidden: { [top: string]: RegExp } = { node: /^(sim|test|scripts)\//, sim: /^node\// }
   none(

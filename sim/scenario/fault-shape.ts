@@ -56,7 +56,8 @@ const targetSchema = refine(
     if (Object.keys(target).length !== 1)
       complain(
         path,
-        'must have exactly one of members, count, share, rack, racks, region, regions, class, holders, contested, busiestRacks',
+        'must have exactly one of members, count, share, rack, racks, region, regions, class, holders, ' +
+          'contested, busiestRacks',
       )
   },
 )
