@@ -67,6 +67,8 @@ export const volumeSchema = object(
     slot: integer(0, limits.slotsPerJob - 1),
     /** It belongs to its node, and any slot of the job may use it there. */
     isOfNode: optional(boolean()),
+    /** A system job has used it last, so the same slot has one on each node. Older agents do not write this. */
+    isOfSystemJob: optional(boolean()),
     name: text({ min: 1, max: 63 }),
     /** MiB. */
     size: natural,

@@ -59,7 +59,7 @@ function stateIn(volumes: Volumes, placed: PlacedVolume): VolumeView['state'] {
   if (body.allocation !== null) return 'in-use'
   if (volumes.isOnItsWay(placed)) return 'moving'
   if (body.move !== undefined) return isHandedOver(body) ? 'left-behind' : 'moving'
-  if (body.isOfNode) return 'free'
+  if (body.isOfNode || body.isOfSystemJob) return 'free'
   if (volumes.holderOf(body.job, body.slot) === member) return 'free'
   // The volumes of a slot can be on several nodes, if some versions of its job lack some of them.
   return volumes.lastOf(body.job, body.slot, body.name) === placed ? 'free' : 'left-behind'

@@ -202,4 +202,13 @@ test('writes that a full disk has lost are no rollback, and checkpoints do not p
   assert.is(cluster.other.core.view().keys('volume-checkpoint/').length, 3)
 })
 
+test('the volumes of a stopped system job are no old copies of each other', () => {
+  const cluster = new Cluster({ type: 'system', volumes: [{ name: 'data', size: 100 }] })
+  assert.ok(cluster.ask({ type: 'delete-job', job: 'db' }))
+  assert.equal(
+    cluster.volumes().map(({ state }) => state),
+    ['free', 'free', 'free'],
+  )
+})
+
 test.run()

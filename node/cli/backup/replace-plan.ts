@@ -82,7 +82,7 @@ function refuse(job: string, obstacles: readonly string[]): void {
 
 function obstacleOf(volume: Volume, isSystem: boolean, isForced: boolean): string | undefined {
   const { id, node, state, isNodeHere } = volume
-  // While a system job is stopped, its volumes look like several copies of instance 0.
+  // On older agents, the volumes of a stopped system job look like several copies of instance 0.
   if (!isCurrent(volume) && !isSystem)
     return `volume ${id} on ${node} is an old copy: run \`starling volume delete ${id}\` first`
   if (isNodeHere)

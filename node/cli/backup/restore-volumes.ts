@@ -135,8 +135,17 @@ function tagOf({ blob }: SavedVolume): string | undefined {
   return blob?.sha256.slice(0, 4)
 }
 
-function isPerNode(volume: SavedVolume, spec: JobSpec | undefined): boolean {
-  return volume.isOfNode || spec?.type === 'system'
+/** A backup has no spec of a stopped system job, but it has the same volume from several nodes. */
+function isPerNode(
+  volume: SavedVolume,
+  spec: JobSpec | undefined,
+  saved: readonly SavedVolume[],
+): boolean {
+  if (volume.isOfNode) return true
+  if (spec !== undefined) return spec.type === 'system'
+  return saved.some(
+    ({ slot, name, node }) => slot === volume.slot && name === volume.name && node !== volume.node,
+  )
 }
 
 /** Returns the volumes that the cluster lacks. A job never gets a mix of restored volumes and others. */
@@ -150,7 +159,7 @@ function missingOf(
     held.find(
       ({ name, node, slot }) =>
         name === volume.name &&
-        (isPerNode(volume, spec) ? node === volume.node : slot === volume.slot),
+        (isPerNode(volume, spec, saved) ? node === volume.node : slot === volume.slot),
     )
   const missing = saved.filter((volume) => heldFor(volume) === undefined)
   const others = saved.flatMap((volume) => {
@@ -171,7 +180,7 @@ function nodeFor(
 ): Node | undefined {
   const { slot } = volume
   const namesake = nodes.find(({ name }) => name === volume.node)
-  if (isPerNode(volume, spec)) return namesake
+  if (isPerNode(volume, spec, saved)) return namesake
   if (namesake && saved.some(({ isOfNode, node }) => isOfNode && node === volume.node))
     return namesake
   const planned = slots.find((each) => each.slot === slot)

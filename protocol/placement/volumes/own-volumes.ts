@@ -289,7 +289,13 @@ export class OwnVolumes {
       const isNew = body === undefined && !isOfNode && spec.type !== 'system'
       const before = body ?? (isNew ? this.#beginningOf(volume, { job, slot }, now) : undefined)
       const isUsed = before?.isUsed ?? false
-      const owner = { job, slot, ...(isOfNode && { isOfNode }) }
+      const isOfSystemJob = spec.type === 'system'
+      const owner = {
+        job,
+        slot,
+        ...(isOfNode && { isOfNode }),
+        ...((isOfSystemJob || before?.isOfSystemJob) && { isOfSystemJob }),
+      }
       const reserved = volume.isReserved && { isReserved: true }
       this.write(id, { ...before, ...owner, ...reserved, name, size, allocation, isUsed })
       arePrepared ||= isUsed || before?.isPrepared === true
