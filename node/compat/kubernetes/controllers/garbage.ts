@@ -84,7 +84,8 @@ export function verdictOn(state: State, name: string): Verdict {
   const held = resource?.remove && find(state, { resource, ...namedBy(object) })
   const subject = held && { state, stored, resource: resource!, held }
   const ofDefinition = definition ? verdictByDefinition(state, stored, subject) : undefined
-  if (ofDefinition !== undefined || subject === undefined) return ofDefinition ?? nothing
+  if (ofDefinition !== undefined) return ofDefinition
+  if (subject === undefined) return definition ? verdictWithoutDefinition(state, stored) : nothing
   const [byOwners, byFinalizers] = [verdictByOwners(subject), verdictByFinalizers(subject)]
   const actions = [byOwners.action, byFinalizers.action].filter((each) => each !== undefined)
   const action = actions.find(({ quorum }) => quorum === 'none') ?? actions[0]
@@ -183,7 +184,27 @@ function verdictByDefinition(state: State, stored: Stored, served?: Subject): Ve
   const { apiVersion, kind } = definitions
   const causes = [{ apiVersion, kind, name, uid: isEnding ? present!.object.metadata.uid : uid }]
   if (served) return object.metadata.deletionTimestamp ? undefined : deletion(served, causes)
-  // No API serves it any more, so nobody could remove its finalizers.
+  return unservedDeletion(state, stored, causes)
+}
+
+/** A definition can lose to a concurrent write of its name. Its objects stay, unless their owners are deleted. */
+function verdictWithoutDefinition(state: State, stored: Stored): Verdict {
+  const name = parseDocumentName(stored.name)!.plural
+  if (state.documents.has(documentOf(definitionsPlural, { namespace: '', name }))) return nothing
+  const owners = ownersOf(stored.content().object)
+  const standings = owners.map((owner) => standingOf({ state, stored }, owner))
+  const isOwnerless = standings.every((each) => each === 'deleted' || each === 'waiting')
+  if (owners.length > 0 && isOwnerless) return unservedDeletion(state, stored, owners)
+  return { isWaiting: standings.includes('leaving') }
+}
+
+/** No API serves the object, so nobody could remove its finalizers. */
+function unservedDeletion(
+  state: State,
+  stored: Stored,
+  causes: readonly OwnerReference[],
+): Verdict {
+  const { object } = stored.content()
   const plan = () => ({
     documents: [...state.put(stored.name, null), noteFate(object.metadata.uid, 'deleted')],
   })
@@ -216,8 +237,11 @@ function verdictByOwners(subject: Subject): Verdict {
   return deletion(subject, owners, standings.includes('waiting') && !isInCycle)
 }
 
-function standingOf({ state, stored, held }: Subject, owner: OwnerReference): Standing {
-  const { namespace } = held.object.metadata
+function standingOf(
+  { state, stored }: Pick<Subject, 'state' | 'stored'>,
+  owner: OwnerReference,
+): Standing {
+  const { namespace } = stored.content().object.metadata
   const fate = fateOf(state.view, owner.uid) ?? fateOfJob(state, stored, owner, namespace)
   if (
     fate === undefined &&

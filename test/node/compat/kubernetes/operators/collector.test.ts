@@ -307,6 +307,25 @@ test(
   }),
 )
 
+test(
+  'objects whose definition lost a conflict stay, and do not block the deletion of their owner',
+  withAgents(3, async ([one, , three], cluster) => {
+    const owner = await configMap(one, 'owner')
+    cutOff(cluster, 'n3')
+    await one.ok('POST', crds, definition())
+    await one.ok('POST', widgets, widget('owned', {}, ownedBy(owner)))
+    await one.ok('POST', widgets, widget('free'))
+    await three.ok('POST', crds, definition())
+    await three.ok('DELETE', `${crds}/widgets.example.com`)
+    heal(cluster)
+    await one.ok('DELETE', `${configMaps}/owner`, { propagationPolicy: 'Foreground' })
+    await one.collect()
+    assert.equal([await one.names(crds), await one.names(configMaps)], [[], []])
+    await one.ok('POST', crds, definition())
+    assert.equal(await one.names(widgets), ['free'])
+  }),
+)
+
 for (const path of [crds, '/api/v1/namespaces'])
   test(
     `a collected namespace that gets a new owner in ${path} on the other side gets its contents back`,
