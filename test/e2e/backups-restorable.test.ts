@@ -19,6 +19,8 @@ const place = `s3://acme/prod ${key}`
 const hold = join(s3.directory, 'hold')
 let cluster: LocalCluster
 let good: string
+/** The list after two manual backups with all nodes up. None is deleted while a node is missing. */
+let retained: string
 
 const agent = () => cluster.running[0]!
 const last = async () => (await agent().get('/v1/backup-schedule')).last
@@ -42,6 +44,11 @@ e2e.before(async () => {
   await s3.start()
   cluster = await LocalCluster.start({ agents: 3 })
   await cli(`backups set ${place} --keep 1 --cron @yearly --wait`)
+  for (let i = 0; i < 2; i++) {
+    await until(() => agree(cluster.agents), 'all know the last backup', boundMs)
+    await cli('backups now --wait')
+  }
+  retained = await cli('backups ls')
   await until(() => agree(cluster.agents), 'all have the schedule', boundMs)
   await cluster.agents[2]!.killMachine()
   // Instance 1 is the primary.
@@ -113,9 +120,9 @@ e2e('the snapshot command of a killed agent does not write into the next backup'
 e2e(
   'manual backups do not displace the scheduled one, and verify finds a corrupt volume',
   async () => {
-    for (let i = 0; i < 2; i++) await cli('backups now --wait')
+    await cli('backups now --wait')
     good = (await last()).id
-    assert.equal((await cli('backups ls')).match(/(?<=complete +)\w+/g), ['manual', 'schedule'])
+    assert.equal(retained.match(/(?<=complete +)\w+/g), ['manual', 'schedule'], retained)
     assert.match(await cli(`backups verify ${key}`), `verified ${good}: 3 jobs, 2 volumes`)
     const part = join(s3.bucket, 'prod', good, 'volume-0.000000')
     const bytes = readFileSync(part)
