@@ -1,6 +1,7 @@
 /**
  * Builds an earlier commit from the history of this checkout, so that its agents can run beside those of today. It
- * downloads nothing: the commit is built with the dependencies that are installed here.
+ * downloads nothing: the commit is built with the dependencies that are installed here. So `uplot`, which only
+ * earlier consoles use, is a development dependency.
  */
 import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, symlinkSync } from 'node:fs'

@@ -35,6 +35,7 @@ const notRun = {
   artifact: 'it prints the answer of its route',
   install: 'it prints what `run` prints, and its jobs would download their programs',
   login: 'it needs a provider of OpenID Connect',
+  size: 'it takes seconds, and test/e2e/size.test.ts reads its JSON',
   'what-if': 'it takes seconds, and prints what `sim --from` prints',
 }
 

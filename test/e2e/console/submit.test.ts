@@ -48,7 +48,7 @@ test('a change is refused if somebody else was faster, and the plan says what it
   await warning.waitFor()
   assert.is(await submit.count(), 0, 'nothing is replaced that one has not seen')
   await page.getByRole('button', { name: 'Review conflict' }).click()
-  assert.match(await page.locator('.theirs .diff').innerText(), /^count\s+2 1$/)
+  assert.match(await page.locator('.theirs .diff').textContent(), /^count\s*2 1$/)
   await page.getByRole('button', { name: 'Overwrite' }).click()
   await page.waitForURL(/#\/jobs\/shop\/basket$/)
   const { count, spec } = await cluster.agents[0]!.get<Job>('/v1/jobs/shop%2Fbasket')

@@ -50,7 +50,7 @@ const broken: [string, string, string][] = [
   ['at: 5s', 'at: 40s', 'x.yaml:15: faults[0].at is not before the end of the safety phase, 30s'],
   ['300us', '30us', 'x.yaml:9: links.sameRack.latency goes from 100us..30us'],
   ['0.1%', '0.1', 'x.yaml:10: links.betweenRegions.loss must be a share'],
-  ['fill: 60%', 'fill: 60%, jobs: 4', 'x.yaml:12: workload[0] must have exactly one of'],
+  ['fill: 60%', 'priority: 4', 'x.yaml:12: workload[0] must have jobs or fill'],
   ['<= 3.5s', '<= 5%', 'x.yaml:18: expect[0] detection.p99 is a duration'],
   ['<= 3.5s', '< 0s', 'x.yaml:18: expect[0] no run can meet "detection.p99 < 0s"'],
   ['detection.p99', 'luck', 'x.yaml:18: expect[0] there is no measure luck; known: boot'],
