@@ -19,6 +19,9 @@ import { isCompose, validJobs, validStack } from './validate.ts'
 
 const simulator = fileURLToPath(new URL('../../sim/main.ts', import.meta.url))
 
+/** Services with local data are pinned to one node, as `up` does. */
+const homeNode = 'n1'
+
 interface SizeOptions extends ValueOptions, Pick<SizingQuestion, 'machine' | 'survive' | 'seeds'> {
   readonly zones?: number
   readonly racks?: number
@@ -95,6 +98,11 @@ async function jobsIn(paths: readonly string[], options: ValueOptions): Promise<
   const stacks = Map.groupBy(files.filter(isCompose), ({ name }) => dirname(resolve(name)))
   const rank = ({ name }: JobFile): number => Number(!/(^|\/)(docker-)?compose\.ya?ml$/.test(name))
   for (const stack of stacks.values())
-    jobs.push(...(await validStack(stack.toSorted((a, b) => rank(a) - rank(b)))))
+    jobs.push(
+      ...(await validStack(
+        stack.toSorted((a, b) => rank(a) - rank(b)),
+        homeNode,
+      )),
+    )
   return jobs.map(withStandInChecksums)
 }

@@ -74,12 +74,15 @@ export async function validJobs(
 }
 
 /** Later files override earlier ones. What needs the mesh is valid, because no cluster is asked. */
-export async function validStack(files: readonly JobFile[]): Promise<WrittenJob['job'][]> {
+export async function validStack(
+  files: readonly JobFile[],
+  home?: string,
+): Promise<WrittenJob['job'][]> {
   const { linesOf, projectOf, tell } = await import('./compat/project.ts')
   const { translateStack } = await import('../compat/compose/translate.ts')
   const input = files.find(({ name }) => name === '-')?.text
   const project = await projectOf({ file: files.map(({ name }) => name), input })
-  const stack = translateStack(project, { hasMesh: true })
+  const stack = translateStack(project, { hasMesh: true, home })
   const notes = allNotes(stack)
   const refusals = notes.filter(({ isRefusal }) => isRefusal)
   if (refusals.length > 0) throw new CommandFailure('the stack is not valid', linesOf(refusals))

@@ -22,7 +22,7 @@ export interface Sizing {
   readonly nodes: number | null
   readonly sizes: readonly SizeResult[]
   readonly keepsQuorum: boolean
-  /** Jobs whose instances wait for a lost node, because it has their volume. */
+  /** Jobs whose instances wait for a lost node, because of a volume or a constraint. */
   readonly tiedJobs: readonly string[]
   /** Batch jobs, for which no capacity is planned. */
   readonly ignoredJobs: readonly string[]

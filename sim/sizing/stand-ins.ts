@@ -21,6 +21,10 @@ export function standInsFor(jobs: readonly JobSpec[]): JobSpec[] {
 
 /** Whether its instances wait for a lost node, however many other nodes there are. */
 export function isTiedToNode(job: JobSpec): boolean {
+  if (
+    job.constraints.some(({ attribute, operator }) => attribute === 'node.name' && operator === '=')
+  )
+    return true
   return keptVolumes(job).some(({ keep, onLost = 'wait' }) => keep !== 'node' && onLost === 'wait')
 }
 

@@ -11,13 +11,22 @@ const reasonsMax = 10
 export function sizingTable({ survive, seeds }: SizingQuestion, sizing: Sizing): string {
   const { nodes, sizes } = sizing
   const recoveryMs = sizes.find((each) => each.nodes === nodes)?.recoveryMs ?? 0
+  const exception =
+    sizing.tiedJobs.length > 0
+      ? `\nThis excludes ${sizing.tiedJobs.join(', ')}, which cannot fail over.`
+      : ''
   const verdict =
     nodes === null
       ? `No cluster of up to ${sizes.at(-1)!.nodes} nodes survives the loss of a ${survive}.`
       : `${nodes} nodes survive the loss of a ${survive}, and recover in ${writtenDuration(recoveryMs * 1000)}.`
   const rows = sizes.map((size) => [String(size.nodes), barOf(size.load), outcomeOf(size, seeds)])
   const table = aligned([['NODES', 'RESERVED AFTER THE LOSS', 'RESULT'], ...rows])
-  const parts = [verdict, table, reasonsOf(sizes).join('\n'), notesOf(sizing).join('\n')]
+  const parts = [
+    verdict + exception,
+    table,
+    reasonsOf(sizes).join('\n'),
+    notesOf(sizing).join('\n'),
+  ]
   return `${parts.filter(Boolean).join('\n\n')}\n`
 }
 
@@ -50,9 +59,7 @@ function notesOf({ nodes, keepsQuorum, tiedJobs, ignoredJobs }: Sizing): string[
   if (nodes !== null && !keepsQuorum)
     notes.push('warning: the surviving nodes are no majority, so quorum writes can fail')
   for (const job of tiedJobs)
-    notes.push(
-      `warning: ${job} does not fail over: its instances wait for the node with their volume`,
-    )
+    notes.push(`warning: ${job} does not fail over: a volume or a constraint ties it to its node`)
   if (ignoredJobs.length > 0)
     notes.push(`note: batch jobs are not counted: ${ignoredJobs.join(', ')}`)
   return notes
