@@ -28,7 +28,7 @@ export interface Facts {
   runsUnderWay(job: JobId): readonly Job[]
   isQuarantined(job: JobId): boolean
   allocation(id: AllocationId): Placed | undefined
-  readonly volumes: Pick<Volumes, 'lastOf' | 'recoveredOf' | 'isKept'>
+  readonly volumes: Pick<Volumes, 'ofJob' | 'isDeleted' | 'lastOf' | 'recoveredOf' | 'isKept'>
   isMember(id: MemberId): boolean
   /** The node is absent but still belongs to the cluster, even if the member table has dropped it. */
   isMissing(id: MemberId): boolean

@@ -18,7 +18,7 @@ const e2e = skipIf(whyNoS3Server(), suite('e2e/backups-restore'))
 const boundMs = 120_000
 const s3 = new S3Server()
 const key = `--key ${join(s3.directory, 'backup.key')}`
-const restore = `backups restore db ${key} --yes`
+let restore = `backups restore db ${key} --yes`
 /** While this file exists, an instance does not stop. It then writes into the file. */
 const hold = join(s3.directory, 'hold')
 let cluster: LocalCluster
@@ -123,6 +123,11 @@ e2e('after SIGKILL the same command completes it, and keeps the previous data', 
   assert.match(err, 'definition is saved in')
   const { items } = JSON.parse(readFileSync(/saved in (\S+)/.exec(err)![1], 'utf8'))
   assert.is(items[0].spec.count, 2)
+  await until(() => agree(cluster.agents), 'both know that db is stopped', boundMs)
+  assert.match(await cli('start db', 1), 'restore of db has not finished')
+  assert.match(await cli('backups now --wait', 1), /partial.*restore has not finished/s)
+  assert.match(await cli(restore, 1), 'newest backup is partial')
+  restore += ` --backup ${backup}`
   const previous = /db@before\d+/.exec(await cli(restore))![0]
   assert.equal(await rows('db'), ['saved 0', 'saved 1'])
   assert.equal(await rows(previous), ['later 0', 'later 1'])
@@ -160,10 +165,15 @@ e2e('after Ctrl-C the job runs with its previous data', async () => {
 })
 
 e2e('a system job is restored on each node, and backups omit what is set aside', async () => {
-  await cli(`backups restore everywhere ${key} --yes`)
+  await cli(`backups restore everywhere ${key} --yes --backup ${backup}`)
   assert.equal(await rows('everywhere'), ['saved 0', 'saved 1'])
   await until(() => agree(cluster.agents), 'both know the volumes', boundMs)
-  await cli('backups now --wait')
+  // The partial backup may be repeating just now.
+  await until(
+    async () => (await run('backups now --wait', env())).code === 0,
+    'a backup completes',
+    boundMs,
+  )
   assert.match(await cli(`backups verify ${key}`), '2 jobs, 4 volumes')
 })
 
@@ -177,7 +187,7 @@ e2e('with --force an instance whose node is down is restored on another node', a
     boundMs,
   )
   assert.match(await cli(restore, 1), `${node}, which is down: --force`)
-  await cli(`${restore} --force --backup ${backup}`)
+  await cli(`${restore} --force`)
   assert.equal(await rows('db'), ['saved 0', 'saved 1'])
 })
 

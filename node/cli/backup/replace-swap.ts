@@ -98,5 +98,7 @@ async function undo(client: Client, swap: Swap, given: readonly Volume[]): Promi
   const held = await volumesOf(client, swap.job)
   const gone = swap.lost.find(({ id }) => !held.some((each) => each.id === id))
   if (gone !== undefined) throw new CommandFailure(`--force has deleted volume ${gone.id}`)
+  for (const { id } of swap.staged)
+    await client.delete(pathOf('volumes', id), { force: true }).catch(ignoreStatus(404))
   if (swap.wasRunning) await start(client, swap)
 }

@@ -33,6 +33,7 @@ export async function replaceVolumes(
   const plan = await planReplacement(client, job, backup.index, options.force === true)
   for (const problem of problems) tell(`warning: ${problem}`)
   if (!options.yes) await requireConsent(describe(plan, backup), `Restore ${job}?`)
+  tell(`restoring ${job} from backup ${id}; to repeat this, add --backup ${id}`)
   const staged = await stage(client, plan, backup).catch(async (error: Error) => {
     // The next restore deletes what is left.
     await discardStaged(client, job).catch(() => undefined)

@@ -194,7 +194,11 @@ export class Upload {
     return files
   }
 
-  async #saveVolumes({ single, replicated, unavailable }: VolumePlan): Promise<void> {
+  async #saveVolumes({ single, replicated, unavailable, staged }: VolumePlan): Promise<void> {
+    for (const owner of new Set(staged.map(({ job }) => job)))
+      this.#problems.push(
+        `a restore has not finished: wait for it, repeat it, or delete the volumes of ${owner}`,
+      )
     for (const volume of single) await this.#saveSingle(volume)
     for (const group of replicated) await this.#saveOneOf(group)
     for (const volume of unavailable) {

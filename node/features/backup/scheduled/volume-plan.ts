@@ -4,7 +4,7 @@ import type { VolumeView } from '../../../../protocol/contract/volume-view.ts'
 import type { VolumeSpec } from '../../../../protocol/records/job/volume.ts'
 import { nameOfVolume } from '../bucket/index-file.ts'
 import { isNamedBy } from '../state/items.ts'
-import { isSetAside } from '../state/set-aside.ts'
+import { isSetAside, isStaged } from '../state/set-aside.ts'
 
 export interface VolumePlan {
   /** Each of these is saved. */
@@ -13,6 +13,8 @@ export interface VolumePlan {
   readonly replicated: VolumeView[][]
   /** Their instances are between two volumes, as during a recovery. */
   readonly unavailable: VolumeView[]
+  /** They belong to an unfinished restore, whose job may be stopped and without volumes. */
+  readonly staged: VolumeView[]
 }
 
 export function planVolumes(view: ClusterView, exclude: readonly string[]): VolumePlan {
@@ -31,6 +33,7 @@ export function planVolumes(view: ClusterView, exclude: readonly string[]): Volu
     )
     .filter((each) => isWanted(each, view) && !isReplicated(each))
   return {
+    staged: view.volumes().filter(({ job, state }) => isStaged(job) && state !== 'deleted'),
     single: current.filter((each) => !isReplicated(each)),
     replicated: [...groups.values()].filter(([first]) => isReplicated(first!)),
     unavailable: [...new Map(unavailable.map((each) => [nameOfVolume(each), each])).values()],

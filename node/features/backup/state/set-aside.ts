@@ -1,8 +1,10 @@
 /** The owners of volumes that a restore sets aside. No job can be submitted with such an id. */
+import { stagingOwner } from '../../../../protocol/records/volume.ts'
 
-/** Owns the data of a backup until the job gets it. */
-export function stagingOwner(job: string): string {
-  return `${job}@restoring`
+export { stagingOwner }
+
+export function isStaged(owner: string): boolean {
+  return owner.endsWith(stagingOwner(''))
 }
 
 /** Owns the data that the job had before the restore. */
