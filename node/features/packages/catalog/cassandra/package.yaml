@@ -13,14 +13,8 @@ options:
     }
   heap: { type: integer, default: 1024, min: 512, description: MiB of Java heap for each }
   disk: { type: integer, default: 10240, min: 1024, description: MiB of each volume }
-  repair:
-    {
-      type: text,
-      default: 0 3 * * 0,
-      description: "cron schedule of repairs, in UTC",
-    }
-  backup:
-    { type: text, default: 0 2 * * *, description: "cron schedule of backups, in UTC" }
+  repair: { type: text, default: 0 3 * * 0, description: "cron schedule of repairs, in UTC" }
+  backup: { type: text, default: 0 2 * * *, description: "cron schedule of backups, in UTC" }
   backupDays:
     {
       type: integer,

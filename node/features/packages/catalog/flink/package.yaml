@@ -15,12 +15,7 @@ options:
       description: MiB of heap for the programs that submit jobs,
     }
   checkpoints:
-    {
-      type: integer,
-      default: 60,
-      min: 1,
-      description: default checkpoint interval in seconds,
-    }
+    { type: integer, default: 60, min: 1, description: default checkpoint interval in seconds }
   hdfs:
     {
       type: text,

@@ -4,8 +4,7 @@ description: Apache HDFS, with a DataNode on each node, and one active and two s
 licence: Apache-2.0
 options:
   disk: { type: integer, default: 10240, min: 256, description: MiB for files on each node }
-  copies:
-    { type: integer, default: 3, min: 1, max: 16, description: replication factor }
+  copies: { type: integer, default: 3, min: 1, max: 16, description: replication factor }
   heap: { type: integer, default: 512, min: 128, description: MiB of Java heap for each name node }
   index:
     {

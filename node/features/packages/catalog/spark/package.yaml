@@ -12,8 +12,7 @@ options:
       min: 512,
       description: MiB that each worker gives to applications,
     }
-  driver:
-    { type: integer, default: 1024, min: 512, description: MiB for drivers }
+  driver: { type: integer, default: 1024, min: 512, description: MiB for drivers }
   disk: { type: integer, default: 2048, min: 256, description: MiB of the history volume }
   hdfs:
     {
