@@ -63,7 +63,7 @@ const facts: Facts = {
   allocationsOf: () => [],
   runsUnderWay: () => [],
   allocation: () => undefined,
-  volumes: { lastOf: () => undefined, recoveredOf: () => [] },
+  volumes: { ofJob: () => [], lastOf: () => undefined, recoveredOf: () => [] },
   isMember: () => true,
   isPresent: () => true,
   allowsPlacesOf: () => true,
