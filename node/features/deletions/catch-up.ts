@@ -87,7 +87,8 @@ function compareOwn(view: ClusterView, version: Version): number {
 
 /** Tells without a message why no proof can succeed now, if that is so. */
 export function absence(view: ClusterView, quorum: Quorum): string | undefined {
-  return doubtAbout(view, membersOf(view), absentMembers(view), quorum)
+  const members = membersOf(view)
+  return doubtAbout(view, members, absentMembers(view, members), quorum)
 }
 
 function doubtAbout(view: ClusterView, members: MemberId[], missing: MemberId[], quorum: Quorum) {

@@ -51,8 +51,11 @@ export function membersOf(view: ClusterView): MemberId[] {
   return [...new Set([...listed, ...recorded])]
 }
 
-export function absentMembers(view: ClusterView): MemberId[] {
-  return membersOf(view).filter((id) => !isPresent(view.memberState(id)))
+export function absentMembers(
+  view: ClusterView,
+  members: MemberId[] = membersOf(view),
+): MemberId[] {
+  return members.filter((id) => !isPresent(view.memberState(id)))
 }
 
 /** The cloud removes such machines every day, and they would block every proof. */

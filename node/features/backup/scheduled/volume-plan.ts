@@ -18,9 +18,10 @@ export interface VolumePlan {
 }
 
 export function planVolumes(view: ClusterView, exclude: readonly string[]): VolumePlan {
-  const all = view
-    .volumes()
-    .filter(({ job }) => !isSetAside(job) && !exclude.some((given) => isNamedBy(given, job)))
+  const volumes = view.volumes()
+  const all = volumes.filter(
+    ({ job }) => !isSetAside(job) && !exclude.some((given) => isNamedBy(given, job)),
+  )
   const current = all.filter(isCurrent)
   const groups = Map.groupBy(current, groupOf)
   const isReplicated = (volume: VolumeView): boolean =>
@@ -33,7 +34,7 @@ export function planVolumes(view: ClusterView, exclude: readonly string[]): Volu
     )
     .filter((each) => isWanted(each, view) && !isReplicated(each))
   return {
-    staged: view.volumes().filter(({ job, state }) => isStaged(job) && state !== 'deleted'),
+    staged: volumes.filter(({ job, state }) => isStaged(job) && state !== 'deleted'),
     single: current.filter((each) => !isReplicated(each)),
     replicated: [...groups.values()].filter(([first]) => isReplicated(first!)),
     unavailable: [...new Map(unavailable.map((each) => [nameOfVolume(each), each])).values()],

@@ -13,5 +13,5 @@ export function previousOwner(job: string, at: Date): string {
 }
 
 export function isSetAside(owner: string): boolean {
-  return /@(restoring|before\d{14})$/.test(owner)
+  return isStaged(owner) || /@before\d{14}$/.test(owner)
 }
