@@ -17,3 +17,13 @@ export function sumLimits(limits: readonly (number | undefined)[]): number | und
   if (limits.includes(0)) return 0
   return limits.every((each) => each !== undefined) ? limits.reduce((a, b) => a + b, 0) : undefined
 }
+
+interface TimedAmounts extends Amounts {
+  readonly at: number
+}
+
+/** Adds up the samples that have the same time. The oldest comes first. */
+export function sumByTime(samples: readonly TimedAmounts[]): TimedAmounts[] {
+  const times = [...Map.groupBy(samples, ({ at }) => at)].sort(([a], [b]) => a - b)
+  return times.map(([at, same]) => ({ at, ...sumAmounts(same) }))
+}

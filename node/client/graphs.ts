@@ -1,6 +1,8 @@
 /** What the usage graphs of the CLI and the console have in common: their series, scales and marks. */
+
 import type { DeploymentMark } from '../api/deployment-marks.ts'
 import type { Host } from '../api/host-usage.ts'
+import { sumByTime } from '../base/amounts.ts'
 import type { Sample } from '../tasks/usage/history.ts'
 import { bytes, cores, counted } from './units.ts'
 
@@ -24,9 +26,9 @@ const gapSteps = 2.5
 
 /** Samples of the same time are added up. */
 export function taskGraphs(samples: readonly Sample[], stepMs = 30_000): Graph[] {
-  const times = [...Map.groupBy(samples, ({ at }) => at)].sort(([a], [b]) => a - b)
+  const times = sumByTime(samples)
   const sums = (of: 'cpu' | 'memory'): Point[] =>
-    times.map(([at, same]) => ({ at, value: same.reduce((sum, each) => sum + each[of], 0) }))
+    times.map((each) => ({ at: each.at, value: each[of] }))
   const [cpu, memory, gapMs] = [sums('cpu'), sums('memory'), gapSteps * stepMs]
   return [
     { title: 'CPU', points: cpu, gapMs, top: topOf(cpu, 100), write: cores },

@@ -1,9 +1,11 @@
 /** The usage of a job over time: the sum of its running and its ended instances on all nodes. */
+
 import { jobOfRun } from '../../../protocol/records/job/job-id.ts'
 import type { Backend } from '../../api/backend.ts'
 import { deploymentMarks } from '../../api/deployment-marks.ts'
 import { askEveryNode } from '../../api/every-node.ts'
 import { wasForwarded } from '../../api/proxy.ts'
+import { sumByTime } from '../../base/amounts.ts'
 import { usageLimits } from '../../base/limits.ts'
 import { pathOf } from '../../client/requests.ts'
 import { name } from '../../http/parameter.ts'
@@ -13,7 +15,7 @@ import { signalOf } from '../../http/stream.ts'
 import { time, timeQuery } from '../../http/time-parameter.ts'
 import type { Sample } from '../../tasks/usage/history.ts'
 import { peakSteps } from '../../tasks/usage/steps.ts'
-import { aligned, sumByTime } from '../../tasks/usage/sums.ts'
+import { aligned } from '../../tasks/usage/sums.ts'
 import type { EndedFiles } from './files.ts'
 import { type JobUsage, jobUsageSchema } from './shapes.ts'
 

@@ -1,15 +1,8 @@
-/** Adds up the samples of several tasks or nodes. */
-import { sumAmounts } from '../../base/amounts.ts'
+/** Aligns the samples of several nodes, so that they can be added up. */
 import { usageLimits } from '../../base/limits.ts'
 import type { Sample } from './history.ts'
 
 const { intervalMs } = usageLimits
-
-/** Adds up the samples that have the same time. The oldest comes first. */
-export function sumByTime(samples: readonly Sample[]): Sample[] {
-  const times = [...Map.groupBy(samples, ({ at }) => at)].sort(([a], [b]) => a - b)
-  return times.map(([at, same]) => ({ at, ...sumAmounts(same) }))
-}
 
 /**
  * Moves a node's samples to multiples of the interval, where those of other nodes can be added. A sample holds until

@@ -1,10 +1,12 @@
 /** From samples to a graph in the terminal. */
+
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { sumByTime } from '../../../node/base/amounts.ts'
 import { showGraphs } from '../../../node/cli/text/usage-graph.ts'
 import { taskGraphs } from '../../../node/client/graphs.ts'
 import { peakSteps } from '../../../node/tasks/usage/steps.ts'
-import { aligned, sumByTime } from '../../../node/tasks/usage/sums.ts'
+import { aligned } from '../../../node/tasks/usage/sums.ts'
 
 const test = suite('usage graphs')
 const start = new Date(2026, 0, 1).getTime()
