@@ -29,6 +29,8 @@ export class Sweep {
     reconcile: () => this.#sweep(performance.now()),
   })
   readonly #init: SweepInit
+  /** On the monotonic clock. The timeline of a connection is on the wall clock. */
+  readonly #unprovenSince = new WeakMap<Connection, number>()
   #repairAt = 0
   #sweptAt = 0
 
@@ -38,12 +40,13 @@ export class Sweep {
 
   #sweep(now: number): void {
     const { node, links } = this.#init
-    for (const connection of node.getConnections()) this.#checkProof(connection, now)
     // If this process was blocked, answers of others have arrived meanwhile and were not read yet.
     const wasBlocked = now - this.#sweptAt > 3 * timing.sweepMs
     this.#sweptAt = now
-    if (!wasBlocked)
+    if (!wasBlocked) {
+      for (const connection of node.getConnections()) this.#checkProof(connection, now)
       for (const stream of links.streams()) if (stream.isProven) stream.checkSilence(now)
+    }
     for (const stream of unneeded(this.#onDemand(), now)) void close(stream.connection)
     links.dialler.sweep(now)
     if (!wasBlocked) this.#init.onSwept?.(now)
@@ -54,8 +57,10 @@ export class Sweep {
 
   /** Closes connections that never proved to be a member's, though their other end knows the cluster key. */
   #checkProof(connection: Connection, now: number): void {
-    if (now - connection.timeline.open < timing.proofMs) return
     if (this.#init.links.isProven(connection)) return
+    const since = this.#unprovenSince.get(connection) ?? now
+    this.#unprovenSince.set(connection, since)
+    if (now - since < timing.proofMs) return
     this.#init.counters.drop('handshake-refused')
     connection.abort(new Error('did not authenticate as a node of the cluster'))
   }

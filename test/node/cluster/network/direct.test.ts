@@ -1,5 +1,5 @@
 /** One stream of messages between two nodes, seen from inside: signs of life, and the gossip beside it. */
-import type { Connection, Stream } from '@libp2p/interface'
+import type { Stream } from '@libp2p/interface'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { ControllerSet } from '../../../../node/base/controller/controller-set.ts'
@@ -13,13 +13,7 @@ import { hello, protocolIds } from '../../../../node/cluster/network/wire/cluste
 import { Counters } from '../../../../node/cluster/network/wire/counters.ts'
 import { encodeFrames, FrameDecoder } from '../../../../node/cluster/network/wire/frame.ts'
 import { timing } from '../../../../node/cluster/network/wire/timing.ts'
-import {
-  bytes,
-  clusterKey,
-  keyOf,
-  member,
-  until,
-} from '../../../../scripts/testbed/network-members.ts'
+import { bytes, clusterKey, keyOf, until } from '../../../../scripts/testbed/network-members.ts'
 
 const direct = suite('network/direct')
 const protocols = protocolIds('test', 'main')
@@ -133,53 +127,81 @@ direct('messages sent in one turn leave in one write, and a stop loses them audi
   await stop()
 })
 
-direct('a gossip stream that is lost is opened again', async () => {
+/** A node with links and gossip. Nothing repairs them until `sweep` is called. */
+async function linkedNode(seed: number) {
   const counters = new Counters()
-  const node = await nodeOf(1, counters)
-  const other = await member(2)
+  const node = await nodeOf(seed, counters)
   const handlers = {
     onMessage() {},
     onGossip() {},
     onLinkOpened() {},
     onLinkClosed() {},
     onStream() {},
-    addressesOf: () => other.network.addresses(),
+    addressesOf: () => [],
   }
   const self = node.peerId.toString()
   const links = new Links({ node, self, keys: () => [clusterKey], protocols, counters, handlers })
+  const heard: Uint8Array[] = []
   const gossip = new Gossip({
     node,
     topic: protocols.gossip,
     counters,
     peers: new Peers(),
-    onGossip() {},
+    onGossip: (message) => void heard.push(message),
   })
-  const sweep = new Sweep({ node, links, lasting: [protocols.http], counters })
+  const { controller } = new Sweep({ node, links, lasting: [protocols.http], counters })
   await links.start()
   gossip.start()
-  links.dialler.keep([other.id])
-  const gossipStream = (way: Stream['direction']): Stream | undefined =>
-    node
-      .getConnections()
-      .flatMap((connection: Connection) => connection.streams)
-      .find(({ direction, protocol }) => direction === way && protocol.includes('meshsub'))
-  const stream = () => gossipStream('outbound')
-  // When the other's comes in, gossipsub opens ours if it is not there: both have to be.
-  await until(() => stream() !== undefined && !!gossipStream('inbound'), 'gossip streams')
-  assert.ok(links.isLinked(other.id))
-  new ControllerSet(console).run(sweep.controller)
-  // Word of a late identify opens it too, without the sweep: lost again then.
+  return {
+    node,
+    gossip,
+    heard,
+    dropped: () => counters.snapshot(0).dropped,
+    sweep: () => new ControllerSet(console).run(controller),
+    async stop() {
+      controller.stop()
+      links.stop()
+      gossip.stop()
+      await node.stop()
+    },
+  }
+}
+
+direct('a gossip stream that is lost is opened again', async () => {
+  const [ours, theirs] = [await linkedNode(1), await linkedNode(2)]
+  const connection = await ours.node.dial(theirs.node.getMultiaddrs())
+  const gossipStream = (way: Stream['direction']) =>
+    connection.streams.find(
+      ({ direction, protocol }) => direction === way && protocol.includes('meshsub'),
+    )
+  await until(() => !!gossipStream('outbound') && !!gossipStream('inbound'), 'gossip streams')
+  // A sweep at the other end could repair the stream first.
+  ours.sweep()
+  // A late identify opens the stream too, so it may have to be lost again.
   await until(() => {
-    stream()?.abort(new Error('lost'))
-    return (counters.snapshot(0).dropped['gossip-lost'] ?? 0) > 0
+    if (ours.dropped()['gossip-lost']) return true
+    gossipStream('outbound')?.abort(new Error('lost'))
+    return false
   }, 'found lost')
-  await until(() => stream() !== undefined, 'opened again')
-  gossip.publish(bytes('heard again'))
-  await until(() => other.gossip.length > 0, 'gossip')
-  sweep.controller.stop()
-  links.stop()
-  gossip.stop()
-  await Promise.all([node.stop(), other.network.stop()])
+  let sent = 0
+  await until(() => {
+    ours.gossip.publish(bytes(`message ${sent++}`))
+    return theirs.heard.length > 0
+  }, 'gossip')
+  await Promise.all([ours.stop(), theirs.stop()])
+})
+
+direct('a connection that never authenticates is closed, and that of a member stays', async () => {
+  const [ours, member] = [await linkedNode(1), await linkedNode(2)]
+  const stranger = await nodeOf(3, new Counters())
+  const proven = await member.node.dial(ours.node.getMultiaddrs())
+  const unproven = await stranger.dial(ours.node.getMultiaddrs())
+  ours.sweep()
+  await until(() => unproven.status !== 'open', 'closed', 3 * timing.proofMs)
+  // The DHT dials the stranger again, which is counted too.
+  assert.ok(ours.dropped()['handshake-refused']! >= 1)
+  assert.is(proven.status, 'open')
+  await Promise.all([ours.stop(), member.stop(), stranger.stop()])
 })
 
 direct.run()
