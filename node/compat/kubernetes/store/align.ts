@@ -34,7 +34,10 @@ export function alignmentOf(state: State, id: JobId): Plan | undefined {
   const isSame = !workload.isBehind && printOfValue(partsOf(job)) === printOfValue(partsOf(spec))
   if (isSame && warnings.length === 0) return undefined
   const isYoung = state.stampOf(kinds.spec.key(id)) > stampAt(state.now - youngMs)
-  const isRewording = isYoung || printOfValue(job.tasks) === printOfValue(spec.tasks)
+  const hasSameTasks = printOfValue(job.tasks) === printOfValue(spec.tasks)
+  // Its dependents may be gone already, so a correction must not undo its removal at another agent.
+  const isTerminating = workload.object.metadata.deletionTimestamp !== undefined
+  const isRewording = isYoung || hasSameTasks || isTerminating
   // The count is left out, so that one that somebody sets meanwhile stays.
   const steps = isSame ? [] : stepsTo(job, workload.job).map(withoutCount)
   return { steps, warnings, isRewording }

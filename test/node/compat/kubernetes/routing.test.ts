@@ -8,6 +8,7 @@ import { TableReader } from '../../../../node/features/discovery/table-reader.ts
 import { Workloads } from '../../../../node/features/network-policy/workloads.ts'
 import { usualRange } from '../../../../protocol/discovery/address-range.ts'
 import { compileFilter, destinationOf } from '../../../../protocol/network-policy/filter.ts'
+import { kinds } from '../../../../protocol/records/kinds.ts'
 import { service, World, workload } from './world.ts'
 
 const routing = suite('kubernetes/routing')
@@ -238,6 +239,22 @@ routing('the API and the resolver are Services', () =>
     const zone = new Zone(await table())
     assert.is(zone.find(['kubernetes', 'service'])![0]!.data, usualRange.api)
     assert.is(zone.find(['kube-dns', 'kube-system', 'service'])![0]!.data, usualRange.resolver)
+  }),
+)
+
+routing('a port for a terminating workload loses to a concurrent removal', () =>
+  World.run(async (world) => {
+    const metadata = { name: 'web', finalizers: ['example.com/hold'] }
+    await world.put('shop', { ...workload('Deployment', 'web', { app: 'web' }), metadata })
+    await world.ask('DELETE', '/apis/apps/v1/namespaces/shop/deployments/web')
+    const stamp = () => world.store.state().stampOf(kinds.spec.key('shop/web'))
+    const before = stamp()
+    const oldAt = world.cluster.view().time() + 31_000
+    world.cluster.until(() => world.cluster.view().time() > oldAt, 'the job is old', 1000)
+    const spec = { selector: { app: 'web' }, ports: [{ port: 81 }] }
+    await world.put('shop', { ...service('web', {}), spec })
+    assert.is(world.cluster.view().job('shop/web')!.spec.tasks[0]!.ports.length, 2)
+    assert.is(stamp(), before + 1)
   }),
 )
 
