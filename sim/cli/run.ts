@@ -14,18 +14,15 @@ import type { Run } from '../scenario/run.ts'
 import type { Scenario } from '../scenario/shape.ts'
 import { scenarioWarnings } from '../scenario/warnings.ts'
 import { type BreakContext, brokenRun } from './broken.ts'
+import { drive } from './drive.ts'
 import type { Flags } from './flags.ts'
 import { estimateLine, Progress, type Screen } from './progress.ts'
 import { type Recorded, recordedCluster } from './recorded.ts'
 import { commandOf, runOf, scenarioOf } from './seed-run.ts'
-import type { SeedResult } from './seed-worker.ts'
+import type { SeedResult, SeedWorkerData } from './seed-worker.ts'
 import { UsageError } from './usage.ts'
 import { WorkerPool, workersFor } from './worker-pool.ts'
 
-/** A step of the run takes about this long, so that the progress moves and Ctrl-C works. */
-const stepMs = 80
-const stepUsMin = 1000
-const stepUsMax = 250_000
 const interruptedCode = 130
 const signals = ['SIGINT', 'SIGTERM'] as const
 
@@ -55,14 +52,19 @@ function usualWorkers(flags: Flags): number {
 
 /** Ctrl-C or SIGTERM ends the run after the current step. The second one ends the process at once. */
 class Interrupt {
-  isRequested = false
+  /** Worker threads read it. */
+  readonly flag = new Int32Array(new SharedArrayBuffer(4))
   readonly #heard = () => {
     if (this.isRequested) process.exit(interruptedCode)
-    this.isRequested = true
+    Atomics.store(this.flag, 0, 1)
   }
 
   constructor() {
     for (const signal of signals) process.on(signal, this.#heard)
+  }
+
+  get isRequested(): boolean {
+    return Atomics.load(this.flag, 0) === 1
   }
 
   end(): void {
@@ -98,7 +100,7 @@ async function runSeed(
     timeline?.stepped()
   }
   try {
-    await drive(run, onStep, interrupt)
+    await drive(run, () => interrupt.isRequested, onStep)
   } catch (error) {
     const found = breakOf(run.simulator, error)
     throw found === undefined ? error : brokenRun(found, contextOf(flags, seed, recorded))
@@ -154,7 +156,8 @@ async function runInWorkers(flags: Flags, workers: number, interrupt: Interrupt)
   let code = 0
   if (flags.scenario !== undefined) warnOf(scenarioOf(flags, flags.seed))
   const program = new URL('./seed-worker.ts', import.meta.url)
-  const pool = new WorkerPool<number, SeedResult>(program, flags, workers)
+  const data: SeedWorkerData = { flags, interrupt: interrupt.flag }
+  const pool = new WorkerPool<number, SeedResult>(program, data, workers)
   const seeds = Array.from({ length: flags.seeds }, (_, i) => flags.seed + i)
   try {
     for await (const { seed, report, found } of pool.map(seeds)) {
@@ -162,27 +165,12 @@ async function runInWorkers(flags: Flags, workers: number, interrupt: Interrupt)
         throw brokenRun(found, contextOf(flags, seed, recordedCluster(flags)))
       show(report, seed, flags)
       if (report.verdict === 'failed') code = 1
-      if (interrupt.isRequested) break
+      if (report.verdict === 'interrupted') break
     }
   } finally {
     await pool.end()
   }
   return interrupt.isRequested ? interruptedCode : code
-}
-
-/** Runs to the end, or until the interrupt. */
-async function drive(run: Run, onStep: () => void, interrupt: Interrupt): Promise<void> {
-  const steps = run.steps()
-  for (;;) {
-    const startedAt = performance.now()
-    if (steps.next().done) break
-    const tookMs = Math.max(0.1, performance.now() - startedAt)
-    const factor = Math.min(2, Math.max(0.25, stepMs / tookMs))
-    run.stepUs = Math.min(stepUsMax, Math.max(stepUsMin, run.stepUs * factor))
-    onStep()
-    await new Promise((resolve) => setImmediate(resolve))
-    if (interrupt.isRequested) break
-  }
 }
 
 function writeReport(directory: string, report: Report, isQuiet: boolean): void {

@@ -2,7 +2,8 @@
 import { parentPort, workerData } from 'node:worker_threads'
 import type { Report } from '../report/report.ts'
 import { summarise } from '../report/summary.ts'
-import { type Break, breakIn } from '../scenario/broken-run.ts'
+import { type Break, breakOf } from '../scenario/broken-run.ts'
+import { drive } from './drive.ts'
 import type { Flags } from './flags.ts'
 import { recordedCluster } from './recorded.ts'
 import { commandOf, runOf } from './seed-run.ts'
@@ -12,14 +13,25 @@ export type SeedResult =
   | { readonly seed: number; readonly report: Report; readonly found?: undefined }
   | { readonly seed: number; readonly report?: undefined; readonly found: Break }
 
-const flags = workerData as Flags
+export interface SeedWorkerData {
+  readonly flags: Flags
+  /** Its element becomes 1 at Ctrl-C. */
+  readonly interrupt: Int32Array
+}
+
+const { flags, interrupt } = workerData as SeedWorkerData
 const recorded = recordedCluster(flags)
 
-parentPort!.on('message', (seed: number) => {
+parentPort!.on('message', async (seed: number) => {
   const startedAt = performance.now()
   const run = runOf(flags, seed, { recorded })
-  const found = breakIn(run)
-  if (found !== undefined) return parentPort!.postMessage({ seed, found })
+  try {
+    await drive(run, () => Atomics.load(interrupt, 0) === 1)
+  } catch (error) {
+    const found = breakOf(run.simulator, error)
+    if (found === undefined) throw error
+    return parentPort!.postMessage({ seed, found })
+  }
   const report = summarise(run, {
     command: commandOf(flags, seed),
     wallMs: performance.now() - startedAt,

@@ -134,6 +134,18 @@ sim('Ctrl-C ends it with the report so far', async () => {
   assert.is(report.verdict, 'interrupted')
 })
 
+sim('Ctrl-C ends seeds in worker threads too', async () => {
+  // The warning about the CPU shows that the run has begun.
+  const long = small.replace('safety: 14s', 'safety: 100h').replace('jobs: 3,', 'jobs: 3, cpu: 1,')
+  const seeds = ['--seeds', '4', '--workers', '2', '--json']
+  const { child, ended } = start('--scenario', file('longer.yaml', long), ...seeds)
+  await new Promise((resolve) => child.stderr!.once('data', resolve))
+  child.kill('SIGINT')
+  const { code, out, err } = await ended
+  assert.is(code, 130, err)
+  assert.is(JSON.parse(out).verdict, 'interrupted')
+})
+
 const misused: [string[], RegExp][] = [
   [['--sed', '7'], /^starling sim: Unknown option '--sed'\nusage: /],
   [['fly'], /^starling sim: there is no command fly\nusage: /],
