@@ -11,6 +11,7 @@ import {
   type SizingQuestion,
   sizingSchema,
 } from '../../protocol/contract/sizing.ts'
+import { cpuWarningsAt } from '../../protocol/input/cpu-warnings.ts'
 import { CommandFailure, Ended } from '../client/failure.ts'
 import { withStandInChecksums } from './auto-checksums.ts'
 import { readNumber } from './command.ts'
@@ -60,6 +61,8 @@ function readMachine(text: string): ReturnType<typeof parseMachine> {
 }
 
 async function size(paths: readonly string[], options: SizeOptions): Promise<void> {
+  for (const warning of cpuWarningsAt('--machine cpu', 'total', options.machine.capacity.cpu))
+    process.stderr.write(`warning: ${warning}\n`)
   const question = questionOf(await jobsIn(paths, options), options)
   const words = ['--no-warnings', simulator, 'size', ...(options.json ? ['--json'] : [])]
   const child = spawn(process.execPath, words, { stdio: ['pipe', 'inherit', 'inherit'] })
