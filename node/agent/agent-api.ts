@@ -14,7 +14,7 @@ import type { Settings } from './settings.ts'
 export function createAgentApi(
   context: Context,
   settings: Settings,
-  { access, history, kubernetes }: Features,
+  { access, history, kubernetes, metrics }: Features,
   { routes, plugins }: FeatureSet,
   begun: Promise<void>,
 ): Api {
@@ -34,6 +34,7 @@ export function createAgentApi(
     history,
     clusterName: () => clusterName,
     onError,
+    onAnswered: (request) => metrics.registry.requests.count(request),
     audit: access.audit,
     admitJob: kubernetes.admitJob,
     mayReadMetrics: kubernetes.mayReadMetrics,

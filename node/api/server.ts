@@ -71,7 +71,17 @@ import { submitRoutes } from './submit.ts'
 import { usageRoutes } from './usage.ts'
 import { volumeRoutes } from './volumes.ts'
 
+export interface AnsweredRequest {
+  readonly method: string
+  /** The pattern of the path. It is undefined if no route matched. */
+  readonly route: string | undefined
+  readonly status: number
+  /** It is undefined for routes that can stream without an end. */
+  readonly seconds: number | undefined
+}
+
 export interface ApiOptions extends GateOptions {
+  onAnswered?: (request: AnsweredRequest) => void
   /** Called with errors that are bugs of ours. The client is only told that the agent failed. */
   onError?: (error: unknown, request: string) => void
   /** Called with the URL as soon as the API listens. */
@@ -149,6 +159,7 @@ export function createApi(backend: Backend, options: ApiOptions = {}): Api {
   awaitReadTokens(app, backend)
   warnOfMinority(app, backend)
   if (options.clusterName) nameCluster(app, options.clusterName)
+  if (options.onAnswered) reportAnswers(app, options.onAnswered)
   for (const each of routes) register(app, each)
   for (const plugin of options.plugins ?? []) app.register(plugin)
   serveConsole(app, () => agents.list(Date.now()))
@@ -195,6 +206,14 @@ function nameCluster(app: FastifyInstance, name: () => string): void {
     const { need } = request.routeOptions.config as RouteConfig
     if (need !== undefined && callerOf(request).kind !== 'task')
       reply.raw.setHeader(clusterHeader, name())
+    done()
+  })
+}
+
+function reportAnswers(app: FastifyInstance, report: (request: AnsweredRequest) => void): void {
+  app.addHook('onResponse', ({ method, routeOptions: { url, config } }, reply, done) => {
+    const seconds = (config as RouteConfig).endless ? undefined : reply.elapsedTime / 1000
+    report({ method, route: url, status: reply.statusCode, seconds })
     done()
   })
 }

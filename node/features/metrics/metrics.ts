@@ -20,6 +20,7 @@ import {
 import { writeFamilies } from './families.ts'
 import { writeFamily } from './family.ts'
 import { readJobs } from './job-figures.ts'
+import { RequestMetrics } from './requests.ts'
 import { TaskTotals } from './task-totals.ts'
 
 export interface MetricSources {
@@ -33,6 +34,7 @@ export interface MetricSources {
 type Samples = Metric['read']
 
 export class Metrics {
+  readonly requests = new RequestMetrics()
   readonly #metrics: Metric[] = []
   readonly #notifications: { [type: string]: number } = {}
   readonly #sources: MetricSources
@@ -74,7 +76,11 @@ export class Metrics {
     const jobs = await readJobs(view())
     this.look(uses)
     const totals = this.#totals.tell()
-    const families = [...this.#metrics.flatMap(write), ...writeFamilies(view(), jobs, uses, totals)]
+    const families = [
+      ...this.#metrics.flatMap(write),
+      ...this.requests.families(),
+      ...writeFamilies(view(), jobs, uses, totals),
+    ]
     const { processMetrics } = await import('./process.ts')
     return `${await processMetrics()}\n${families.join('\n\n')}\n`
   }
