@@ -293,6 +293,9 @@ export class MemberCore implements Core {
         replica.secure(message.records as ReplicaRecord[])
         this.#settlement.passOnRecords(now, out)
         return placement.strictSlots.onMessage(from, message, now, out)
+      case 'lock-batch':
+        for (const each of message.messages) this.#onMessage(from, each, now, out)
+        return
       case 'lock-request':
         return this.parts.coordinator.onMessage(from, message, now)
       case 'lock-response':

@@ -122,6 +122,7 @@ export const limits = {
   guardedWrites: 1024,
   /** Claims that one arbiter queues. */
   lockClaims: 8192,
+  lockMessagesPerBatch: 128,
   /** Scopes for which one voter keeps a promise. It keeps each for ten seconds. */
   quorumScopes: 16_384,
   /** Rounds of messages that ask for copies. Writes that come meanwhile gather for the next round. */

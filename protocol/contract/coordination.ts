@@ -9,6 +9,7 @@ import {
   object,
   optional,
   text,
+  union,
 } from '../base/schema.ts'
 import { recordSchema } from '../replication/store/record-schema.ts'
 
@@ -67,6 +68,21 @@ const lockReleaseSchema = object(
   open,
 )
 
+const lockMessages = {
+  'lock-request': lockRequestSchema,
+  'lock-response': lockResponseSchema,
+  'lock-release': lockReleaseSchema,
+}
+
+/** Only nodes whose records have `batchesLocks` get it. */
+const lockBatchSchema = object(
+  {
+    type: literal('lock-batch'),
+    messages: list(union('type', lockMessages), limits.lockMessagesPerBatch),
+  },
+  open,
+)
+
 const quorumRequestSchema = object(
   {
     type: literal('quorum-request'),
@@ -109,9 +125,8 @@ const quorumResponseSchema = object(
 )
 
 export const coordinationMessages = {
-  'lock-request': lockRequestSchema,
-  'lock-response': lockResponseSchema,
-  'lock-release': lockReleaseSchema,
+  ...lockMessages,
+  'lock-batch': lockBatchSchema,
   'quorum-request': quorumRequestSchema,
   'quorum-response': quorumResponseSchema,
 }
@@ -125,12 +140,9 @@ export type LockResponse = Infer<typeof lockResponseSchema>
 export type LockRelease = Infer<typeof lockReleaseSchema>
 export type QuorumRequest = Infer<typeof quorumRequestSchema>
 export type QuorumResponse = Infer<typeof quorumResponseSchema>
-export type CoordinationMessage =
-  | LockRequest
-  | LockResponse
-  | LockRelease
-  | QuorumRequest
-  | QuorumResponse
+export type LockBatch = Infer<typeof lockBatchSchema>
+export type LockMessage = LockRequest | LockResponse | LockRelease
+export type CoordinationMessage = LockMessage | QuorumRequest | QuorumResponse
 
 /** Sends a message. One for this node itself is delivered without the network. */
 export type Post = (to: string, message: CoordinationMessage) => void

@@ -39,6 +39,7 @@ import { Bases, fitInOneMessage, type Scope } from './base.ts'
 import { Electorate, type ElectorateInit } from './electorate.ts'
 import { type Guard, guardOf, lockedKeys } from './guard.ts'
 import { Lock } from './lock.ts'
+import { LockBatches } from './lock-batches.ts'
 import { type Mandate, Proposer, type ProposerContext } from './proposer.ts'
 import { Reconnection } from './reconnection.ts'
 import { type Tenure, Tenures } from './tenure.ts'
@@ -97,6 +98,7 @@ export class Coordinator {
   readonly #context: ProposerContext
   readonly #operations = new SparseMap<number, Operation>()
   readonly #tenures = new Tenures()
+  readonly #lockBatches = new LockBatches()
   #outbox: Effect[] = []
   /** This node's own vote waits for the next step. Otherwise the requests to others would wait for its disk. */
   #ownRequests: CoordinationMessage[] = []
@@ -143,6 +145,7 @@ export class Coordinator {
       earlier(this.#arbiter.deadline, this.acceptor.deadline),
       earlier(this.#tenures.deadline, this.#reconnection?.deadline),
     )
+    at = earlier(at, this.#lockBatches.deadline)
     for (const { lock, proposer, hasBegun, endsAt } of this.#operations.values()) {
       at = earlier(earlier(at, endsAt), lock?.deadline)
       if (hasBegun && this.#electorate.list()) at = earlier(at, proposer?.deadline)
@@ -209,7 +212,8 @@ export class Coordinator {
 
   /** Returns true if records have changed. It must be called again once the other modules have heard of them. */
   settle(now: Millis, out: EffectSink): boolean {
-    if (this.#operations.size === 0 && this.#outbox.length === 0) return false
+    const hasMessages = this.#outbox.length > 0 || this.#lockBatches.deadline !== undefined
+    if (this.#operations.size === 0 && !hasMessages) return false
     const { replica } = this.#init
     const position = replica.position
     do {
@@ -219,11 +223,13 @@ export class Coordinator {
     } while (this.#hasOwnNews && replica.position === position)
     for (const effect of this.#outbox) out.push(effect)
     this.#outbox = []
+    this.#lockBatches.sendDue(now, out)
     return replica.position !== position
   }
 
   #onLockResponse(from: MemberId, response: LockResponse, now: Millis): void {
     const { scope, id, isGranted, isWanted } = response
+    this.#lockBatches.onAnswered(from)
     const kept = this.#tenures.lockOf(scope)
     const lock = kept?.id === id ? kept : this.#operations.get(id)?.lock
     lock?.onResponse(from, response)
@@ -401,16 +407,22 @@ export class Coordinator {
   }
 
   #post(to: MemberId, message: CoordinationMessage): void {
-    const { replica, stateOf, now } = this.#init
-    if (to !== replica.self) {
-      const isPointless = message.type === 'quorum-request' && !isPresent(stateOf(to))
-      if (!isPointless) this.#outbox.push({ type: 'send', to, message })
-    } else if (message.type === 'quorum-request' && message.phase === 'accept')
+    const { replica, now } = this.#init
+    if (to !== replica.self) this.#send(to, message)
+    else if (message.type === 'quorum-request' && message.phase === 'accept')
       this.#ownRequests.push(message)
     else {
       this.#hasOwnNews = true
       this.onMessage(to, message, now())
     }
+  }
+
+  #send(to: MemberId, message: CoordinationMessage): void {
+    const { placement, stateOf } = this.#init
+    if (message.type === 'quorum-request' && !isPresent(stateOf(to))) return
+    const isOfLock = message.type !== 'quorum-request' && message.type !== 'quorum-response'
+    if (isOfLock && placement.inventory.node(to)?.batchesLocks) this.#lockBatches.add(to, message)
+    else this.#outbox.push({ type: 'send', to, message })
   }
 
   #nextBallot(generation: number, above: number): Ballot {

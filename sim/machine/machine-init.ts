@@ -47,6 +47,7 @@ export function simulatedNode({
     trims: true,
     hasCausalContext: true,
     ranksRevivals: true,
+    batchesLocks: true,
   }
   const said = { addresses: [], host: name, version: 'sim', awayUntil: null, ...knows }
   const { devices } = capacity

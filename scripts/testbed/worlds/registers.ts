@@ -53,7 +53,8 @@ export class Registers {
   constructor(init: AgentsInit = {}) {
     this.agents = new Agents({
       ...init,
-      onEffect: (_member, effect) => {
+      onEffect: (member, effect) => {
+        init.onEffect?.(member, effect)
         if (effect.type !== 'reply') return
         const waiting = this.#pending.get(effect.request)
         if (waiting === undefined) this.#early.set(effect.request, effect.reply)
