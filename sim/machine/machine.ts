@@ -15,6 +15,7 @@ import type { Resources } from '../../protocol/records/job/resources.ts'
 import type { NodeBody } from '../../protocol/records/node.ts'
 import { MachineClock } from '../base/clock.ts'
 import type { Condition } from '../base/condition.ts'
+import { countWork } from '../metrics/work.ts'
 import type { InitialState } from '../quiet/initial-state.ts'
 import type { QuietTraffic } from '../quiet/quiet-traffic.ts'
 import type { CoreRecipe, WarmCore } from '../quiet/warm-up.ts'
@@ -376,6 +377,7 @@ export class Machine implements Agent, AgentMachine {
         this.#simulator.harmListener?.onAsked(this, effect)
       else if (effect.type === 'send' && effect.message.type === 'stop-request')
         this.sharedVolumes.watcher?.onStopRequest(this.id, effect.message)
+    countWork(this.#simulator.metrics.work, effects)
     this.#performer.performAll(effects)
     effects.length = 0
     effectLists.push(effects)

@@ -9,6 +9,7 @@ import { type Condition, conditions } from '../base/condition.ts'
 import { metricLimits } from '../base/limits.ts'
 import { Deaths } from './deaths.ts'
 import { Histogram } from './histogram.ts'
+import type { Work } from './work.ts'
 
 /** A change of a machine's condition: [time in µs, machine, index in `conditions`]. */
 export type Mark = readonly [number, number, number]
@@ -27,6 +28,7 @@ const apart = new Set<Condition>(['cut off', 'deaf', 'frozen', 'agent down', 'of
 
 export class Metrics {
   readonly deaths = new Deaths()
+  readonly work: Work = { messages: {}, broadcasts: {}, records: {} }
   /** The time from the publication of a broadcast until each member has read it. */
   readonly delivery = new Histogram()
   /** The time from the acknowledgement of a new job until all its slots run. */

@@ -108,6 +108,23 @@ export function faultsCard({ faults, network }: Report): Markup {
 ${table}<p class="facts">${facts}</p></div>`
 }
 
+export function workCard({ work }: Report): Markup {
+  if (work === undefined) return html``
+  const groups = {
+    'Direct messages': work.messages,
+    Broadcasts: work.broadcasts,
+    'Stored records': work.records,
+  }
+  const rows = Object.entries(groups).map(([label, counts]) => {
+    const facts = Object.entries(counts)
+      .sort(([, a], [, b]) => b - a)
+      .map(([kind, count]) => html`<span><b>${grouped(count)}</b> ${kind}</span>`)
+    return html`<p class="facts"><span>${label}:</span>${facts}</p>`
+  })
+  return html`<div class="card wide"><h2>Work by kind</h2>
+<p class="sub">Totals of all nodes, without probes and their answers</p>${rows}</div>`
+}
+
 export function deathsCard({ deaths }: Report): Markup {
   if (deaths.length === 0) return html``
   const slowest = [...deaths]

@@ -8,7 +8,7 @@ import { grouped, measures, written, writtenDuration } from '../scenario/measure
 import { html, jsonMarkup, Markup } from './markup.ts'
 import { distributionCards, timeCards } from './page-charts.ts'
 import { mapCard, pageData } from './page-map.ts'
-import { deathsCard, faultsCard, figureCards, promisesCard } from './page-tables.ts'
+import { deathsCard, faultsCard, figureCards, promisesCard, workCard } from './page-tables.ts'
 import type { Report } from './report.ts'
 
 export function pageOf(report: Report): string {
@@ -18,7 +18,7 @@ export function pageOf(report: Report): string {
     html`${head(report)}
 <section class="figures">${figureCards(report)}</section>
 <section class="grid">
-${promisesCard(report)}${faultsCard(report)}
+${promisesCard(report)}${faultsCard(report)}${workCard(report)}
 ${timeCards(report)}${distributionCards(report)}
 ${mapCard(report)}${deathsCard(report)}
 </section>

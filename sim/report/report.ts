@@ -1,5 +1,6 @@
 /** The report of a run, as `report.json` holds it. The page, the table and the comparison are made from it alone. */
 import type { Mark } from '../metrics/metrics.ts'
+import type { Work } from '../metrics/work.ts'
 import type { Judged } from '../scenario/expectation.ts'
 import type { MeasureName } from '../scenario/measure.ts'
 import type { SeededScenario } from '../scenario/run.ts'
@@ -29,6 +30,8 @@ export interface Report {
   readonly idle: readonly string[]
   readonly faults: readonly ReportedFault[]
   readonly network: { readonly [count: string]: number }
+  /** Reports of releases up to 0.2.0 lack it. */
+  readonly work?: Work
   readonly series: {
     readonly binUs: number
     readonly values: { readonly [name: string]: readonly number[] }

@@ -54,6 +54,7 @@ export function summarise(run: Run, { command, wallMs, credit }: Circumstances):
     idle: outcome.idle,
     faults: nemesis.tallies.map((tally) => ({ ...tally })),
     network: { ...simulator.network.counts, ...gossipCounts(run) },
+    work: metrics.work,
     series: seriesOf(run),
     histograms: {
       detection: metrics.deaths.detection.filled(),
