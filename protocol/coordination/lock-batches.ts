@@ -1,5 +1,5 @@
 /**
- * Batches the lock messages for each node, like Nagle's algorithm. They wait only while that node owes an answer. So a
+ * Batches the lock messages for each node, like Nagle's algorithm. Requests wait while that node owes an answer. So a
  * single write is not delayed, and the batches grow with the load.
  */
 import { canonicalLength } from '../base/bytes.ts'
@@ -35,8 +35,8 @@ export class LockBatches {
     const queue = this.#queues.get(to) ?? { messages: [], heldUntil: 0 }
     this.#queues.set(to, queue)
     queue.messages.push(message)
-    // Otherwise two nodes that ask each other would both wait.
-    if (message.type === 'lock-response') queue.heldUntil = 0
+    // Others wait for a response. A release must leave before its write is acknowledged, in case this agent freezes.
+    if (message.type !== 'lock-request') queue.heldUntil = 0
   }
 
   onAnswered(by: MemberId): void {

@@ -7,9 +7,9 @@ import { scheduleOfRun } from '../../protocol/placement/job/scheduled-run.ts'
 import { gpuMilliOf, type Resources } from '../../protocol/records/job/resources.ts'
 import { type Condition, conditions } from '../base/condition.ts'
 import { metricLimits } from '../base/limits.ts'
+import type { Work } from '../base/work.ts'
 import { Deaths } from './deaths.ts'
 import { Histogram } from './histogram.ts'
-import type { Work } from './work.ts'
 
 /** A change of a machine's condition: [time in µs, machine, index in `conditions`]. */
 export type Mark = readonly [number, number, number]

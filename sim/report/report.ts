@@ -1,6 +1,7 @@
 /** The report of a run, as `report.json` holds it. The page, the table and the comparison are made from it alone. */
+
+import type { Work } from '../base/work.ts'
 import type { Mark } from '../metrics/metrics.ts'
-import type { Work } from '../metrics/work.ts'
 import type { Judged } from '../scenario/expectation.ts'
 import type { MeasureName } from '../scenario/measure.ts'
 import type { SeededScenario } from '../scenario/run.ts'

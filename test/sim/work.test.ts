@@ -1,7 +1,7 @@
 /** What common operations cost, in exact counts. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import type { Work } from '../../sim/metrics/work.ts'
+import type { Work } from '../../sim/base/work.ts'
 import { Simulator } from '../../sim/simulator/simulator.ts'
 import { startWarm } from '../../sim/simulator/warm-start.ts'
 
@@ -40,9 +40,9 @@ function submit({ members, clients, jobs, count }): Work {
   return simulator.metrics.work
 }
 
-work('the submits of 64 clients share their messages', () => {
+work('with 64 clients a submit costs less than one message', () => {
   const { messages } = submit({ members: 3, clients: 64, jobs: 640, count: 0 })
-  assert.ok(total(messages) <= 0.5 * 640, JSON.stringify(messages))
+  assert.ok(total(messages) < 640, JSON.stringify(messages))
 })
 
 work('an instance costs one request, and each node stores a few records of it', () => {

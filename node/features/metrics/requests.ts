@@ -1,4 +1,4 @@
-/** Counts the answers of the API and their durations. prom-client is loaded only at the first scrape, which is too late. */
+/** Counts the answers of the API and their durations. prom-client cannot, because it loads at the first scrape. */
 import type { AnsweredRequest } from '../../api/server.ts'
 import { writeFamily, writeLabels } from './family.ts'
 
