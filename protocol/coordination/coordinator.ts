@@ -227,16 +227,14 @@ export class Coordinator {
     return replica.position !== position
   }
 
+  /** A claim whose lock has ended is left to expire. A second release could overtake the one that has the records. */
   #onLockResponse(from: MemberId, response: LockResponse, now: Millis): void {
-    const { scope, id, isGranted, isWanted } = response
+    const { scope, id } = response
     this.#lockBatches.onAnswered(from)
     const kept = this.#tenures.lockOf(scope)
     const lock = kept?.id === id ? kept : this.#operations.get(id)?.lock
     lock?.onResponse(from, response)
     if (kept?.isUncontended(now) === false) this.#tenures.end(scope)
-    // With a claim waiting, an empty release could overtake the one that has the records.
-    if (lock === undefined && isGranted && !isWanted)
-      this.#post(from, { type: 'lock-release', scope, id, records: [] })
   }
 
   #start(

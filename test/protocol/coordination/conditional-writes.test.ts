@@ -2,6 +2,7 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { Random } from '../../../protocol/base/random.ts'
+import type { LockRelease } from '../../../protocol/contract/coordination.ts'
 import type { Agents } from '../../../scripts/testbed/worlds/agents.ts'
 import { absent, Registers } from '../../../scripts/testbed/worlds/registers.ts'
 
@@ -58,6 +59,29 @@ for (const quorum of [undefined, 'required'] as const) {
     }
   })
 }
+
+conditional('a repeated grant gets no second release, which could overtake the write', () => {
+  const releases: LockRelease[] = []
+  const registers = new Registers({
+    onEffect(_, { type, message }) {
+      if (type === 'send' && message.type === 'lock-release') releases.push(message)
+    },
+  })
+  registers.quorum = undefined
+  const { agents } = registers
+  for (const member of ['a', 'b']) agents.start(member)
+  agents.advance(10_000)
+  registers.write({ member: 'a', key: 'x' }, '1', absent)
+  agents.advance(100)
+  const { scope, id } = releases[0]!
+  const message = { type: 'lock-response', scope, id, sentAt: 0, isGranted: true, records: [] }
+  agents.tell('a', { type: 'message-received', from: 'b', message })
+  agents.advance(100)
+  assert.equal(
+    releases.map(({ records }) => records.length),
+    [1],
+  )
+})
 
 conditional('no increment is lost while other agents join, die and restart', () => {
   for (let seed = 1; seed <= 5; seed++) {
