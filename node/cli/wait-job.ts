@@ -263,7 +263,8 @@ class Hindrance {
     if (Date.now() - this.#askedAt < askEveryMs) return this.#answer
     const why = await this.#client.get<Why>(`${jobPath(this.#id)}/why`)
     this.#askedAt = Date.now()
-    this.#answer = why.note ?? missing(why)
+    // A note without a cause may only be a remark, such as that of an earlier rollback.
+    this.#answer = (why.cause ? undefined : missing(why)) ?? why.note
     return this.#answer
   }
 }

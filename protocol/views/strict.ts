@@ -1,4 +1,4 @@
-/** Says of a job with strict slots that it has some, and what they need. */
+/** Explains why a singleton waits: it lacks a quorum, or has lost a volume. */
 
 import type { JobId, MemberId } from '../base/id.ts'
 import { limits } from '../base/limits.ts'
@@ -56,11 +56,15 @@ export function explainStrict(
   const absent = voters.filter((member) => !isPresent(stateOf(member)))
   const here = voters.length - absent.length
   const rule = `a singleton never runs twice at once, so it needs a quorum of ${needed} of ${voters.length} nodes`
-  if (here >= needed) return { ...why, note: why.note ?? lostNote(why.job, inventory) ?? rule }
+  if (here >= needed) return { ...why, note: why.note ?? lostNote(why.job, inventory) }
   const names = absent.map((member) => nameOfAbsent(member, inventory)).join(', ')
   const missing =
     `${rule}, and only ${here} ${here === 1 ? 'is' : 'are'} reachable (missing: ` +
     `${names}). Start them again. If they are permanently lost, \`starling nodes forget NODE\` ` +
     'removes them from the quorum'
-  return { ...why, note: missing }
+  return {
+    ...why,
+    note: missing,
+    cause: why.cause ?? { code: 'lease-unavailable', message: missing },
+  }
 }
