@@ -231,11 +231,7 @@ export interface Routes {
     output: Schemas["Written"]
   }
   "POST /v1/volumes/{id}/give": {
-    input: {
-      params: { id: string }
-      query?: { perNode?: boolean }
-      body: Schemas["VolumeGift"]
-    }
+    input: { params: { id: string }; body: Schemas["VolumeGift"] }
     output: Schemas["Written"]
   }
   "POST /v1/volumes/{id}/recover": {
@@ -416,6 +412,18 @@ export interface Routes {
   "GET /v1/backup": { input: object; output: Schemas["Backup"] }
   "GET /v1/backup/versions": { input: { query?: { hashes?: string } }; output: Schemas["RecordVersions"] }
   "POST /v1/restore": { input: { body: Schemas["BackupItem"] }; output: Schemas["Restored"] }
+  "GET /v1/restores": {
+    input: { query?: { limit?: number; cursor?: string } }
+    output: Schemas["RestoreList"]
+  }
+  "POST /v1/restores/{id}": {
+    input: { params: { id: string }; body: Schemas["RestoreRequest"] }
+    output: Schemas["Written"]
+  }
+  "DELETE /v1/restores/{id}": {
+    input: { params: { id: string }; query?: { force?: boolean; stagedOnly?: boolean } }
+    output: Schemas["Written"]
+  }
   "GET /v1/backup-schedule": { input: object; output: Schemas["BackupSchedule"] }
   "PUT /v1/backup-schedule": { input: { body: Schemas["BackupScheduleChange"] }; output: Schemas["Written"] }
   "DELETE /v1/backup-schedule": { input: object; output: Schemas["Written"] }
@@ -3769,6 +3777,22 @@ export interface Schemas {
     document?: { text: string; key?: string }
   } | { kind: "secretValue"; name: string; value: string } | { kind: "documentValue"; name: string; value: string }
   Restored: { restored: boolean }
+  RestoreList: {
+    items: ReadonlyArray<{
+      job: string
+      backup: string | null
+      step: "staging" | "stopping" | "swapping" | "incomplete"
+      nodes: ReadonlyArray<string>
+    }>
+    cursor?: string
+  }
+  RestoreRequest: {
+    backup: string
+    volumes: ReadonlyArray<string>
+    previous: string
+    kept: ReadonlyArray<string>
+    lost: ReadonlyArray<string>
+  }
   BackupSchedule: {
     schedule: {
       url: string

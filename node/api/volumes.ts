@@ -105,19 +105,13 @@ const patienceMs = 15_000
  * Resolves when this agent has seen that the volume belongs to the job. If the job began earlier, it would get an empty
  * volume. Rejects with a RequestProblem if the job has such a volume already, or the node does not answer.
  */
-export async function giveVolume(
-  backend: Backend,
-  volume: VolumeView,
-  job: JobId,
-  isPerNode = false,
-): Promise<Reply> {
+export async function giveVolume(backend: Backend, volume: VolumeView, job: JobId): Promise<Reply> {
   const { id, member, slot, name } = volume
   const ofJob = () =>
     backend
       .view()
       .volumes()
       .filter((each) => each.job === job && each.state !== 'deleted')
-      .filter((each) => !isPerNode || each.member === member)
   const rival = ofJob().find((each) => each.id !== id && each.slot === slot && each.name === name)
   if (rival !== undefined)
     throw new RequestProblem(
@@ -231,13 +225,12 @@ export function volumeRoutes(backend: Backend): Route[] {
       need: { role: 'submit', subject: 'gift' },
       summary:
         'Reassign an unused volume to the same instance index of another job, which need not exist yet',
-      query: { perNode: flag('The job has such a volume on each node, as a system job does.') },
       body: { name: 'VolumeGift', schema: giftSchema },
       answers: { 200: { shape: writtenShape }, ...problemAnswers(404, 409, 503, 504) },
-      async handle({ params, query, body }) {
+      async handle({ params, body }) {
         const { job } = checkBody('gift', giftSchema, body)
         const volume = findVolume(params.id!, backend.view())
-        const written = toWritten(await giveVolume(backend, volume, job, query.perNode))
+        const written = toWritten(await giveVolume(backend, volume, job))
         await awaitSteward(backend, job, volume.id, { onlyIfReachable: true })
         return written
       },

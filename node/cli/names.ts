@@ -23,7 +23,7 @@ export function variablePath(name: string): string {
 
 /** The path of a node, an allocation, a service or a job that was stopped. */
 export function pathOf(
-  resource: 'nodes' | 'allocations' | 'services' | 'stopped-jobs' | 'volumes',
+  resource: 'nodes' | 'allocations' | 'services' | 'restores' | 'stopped-jobs' | 'volumes',
   name: string,
 ): string {
   // URLs leave out `.` and `..`, however they are written.

@@ -112,7 +112,7 @@ export function whySharedStays({ job, name }: Volume): string {
   return `the shared volume ${name} of ${job} moves only while nothing uses it: scale its jobs to 0 until it has moved`
 }
 
-interface Look {
+export interface Look {
   readonly text: string
   readonly isDone: boolean
 }

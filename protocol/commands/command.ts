@@ -12,6 +12,7 @@ import type { Job } from '../placement/job/job.ts'
 import type { Indexes } from '../placement/state/job-index.ts'
 import type { Placed } from '../placement/state/placed.ts'
 import type { Volumes } from '../placement/state/volumes.ts'
+import type { KnownVolumes } from '../placement/volumes/restore.ts'
 import type { JobSpec } from '../records/job/job.ts'
 import type { Dot, ReplicaRecord } from '../replication/store/record.ts'
 import type { Claim } from '../routing/claims.ts'
@@ -28,7 +29,7 @@ export interface Facts {
   runsUnderWay(job: JobId): readonly Job[]
   isQuarantined(job: JobId): boolean
   allocation(id: AllocationId): Placed | undefined
-  readonly volumes: Pick<Volumes, 'ofJob' | 'isDeleted' | 'lastOf' | 'recoveredOf' | 'isKept'>
+  readonly volumes: KnownVolumes & Pick<Volumes, 'lastOf' | 'recoveredOf' | 'isKept'>
   isMember(id: MemberId): boolean
   /** The node is absent but still belongs to the cluster, even if the member table has dropped it. */
   isMissing(id: MemberId): boolean

@@ -34,7 +34,6 @@ import {
 } from '../records/job/job.ts'
 import { slotsWithAddress } from '../records/job/service.ts'
 import { keysOfJob, kinds } from '../records/kinds.ts'
-import { stagingOwner } from '../records/volume.ts'
 import { claimsToKeep, takenRoutes } from '../routing/job-claims.ts'
 import {
   type CommandOf,
@@ -56,17 +55,6 @@ export const jobRules: Rules<JobCommand> = {
   'delete-job': { decide: remove, keysOf: ({ job }) => keysOf(job) },
 }
 
-/** In the middle of a restore the job has no volumes, and would start with empty ones. */
-function restoreProblem(id: string, { volumes }: Facts): Problem | undefined {
-  const owner = stagingOwner(id)
-  if ([...volumes.ofJob(owner)].every((each) => volumes.isDeleted(each.member, each.id)))
-    return undefined
-  return refusal(
-    'exists',
-    `a restore of ${id} has not finished: wait for it, repeat it, or delete the volumes of ${owner}`,
-  )
-}
-
 function submit(command: CommandOf<'submit-job'>, facts: Facts): Outcome {
   const checked = check(submittedJobSchema, command.spec)
   if (!checked.ok)
@@ -78,7 +66,6 @@ function submit(command: CommandOf<'submit-job'>, facts: Facts): Outcome {
     : checked.value
   const problem =
     modeProblem(command.mode, spec, job) ??
-    (job === undefined ? restoreProblem(spec.id, facts) : undefined) ??
     mismatch(spec.id, command.ifMatch, job, facts) ??
     (job !== undefined && isSameJob(job, spec) ? undefined : presentProblem(spec, facts))
   if (problem !== undefined) return { problem }

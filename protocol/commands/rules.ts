@@ -14,6 +14,7 @@ import { nodeRules } from './node.ts'
 import { quotaRules } from './quota.ts'
 import { readRules } from './read.ts'
 import { rebalanceRules } from './rebalance.ts'
+import { restoreRules } from './restore.ts'
 import { secretRules } from './secret.ts'
 import { togetherRules } from './together.ts'
 import { trustRules } from './trust.ts'
@@ -36,6 +37,7 @@ const rules: Rules<CommandType> = {
   ...secretRules,
   ...variableRules,
   ...volumeRules,
+  ...restoreRules,
   ...quotaRules,
   ...networkPolicyRules,
   ...readRules,

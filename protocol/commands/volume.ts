@@ -1,6 +1,7 @@
 /** Commands about a volume. */
 import { idProblem } from '../records/job/job-id.ts'
 import { kinds } from '../records/kinds.ts'
+import { isStaged, jobOfOwner } from '../records/restore.ts'
 import { generationOf, isHandedOver, type VolumeBody } from '../records/volume.ts'
 import {
   type CommandOf,
@@ -43,7 +44,16 @@ function remove(command: CommandOf<'delete-volume'>, facts: Facts): Outcome {
   const deletion = kinds.volumeDeletion.key(member, volume)
   const accepted = { created: false, id: volume, version: null }
   if (held === undefined) return { problem: refusal('not-found', `no volume ${volume}`) }
-  const asked = kinds.volumeDeletion.read(facts.record(deletion)?.body ?? null)
+  const restored = jobOfOwner(held.job)
+  if (!isForced && facts.volumes.restoreOf(restored)?.volumes.includes(volume))
+    return {
+      problem: refusal(
+        'exists',
+        `volume ${volume} is being restored: run \`starling backups cancel ${restored}\` first`,
+      ),
+    }
+  const written = kinds.volumeDeletion.read(facts.record(deletion)?.body ?? null)
+  const asked = written?.ifStaged ? undefined : written
   const wasRecovered = asked?.goesOn === true
   const isAsked = goesOn ? wasRecovered : asked !== undefined && !wasRecovered && !asked.isKept
   if (isAsked) return { accepted, confirm: [deletion] }
@@ -82,7 +92,9 @@ function remove(command: CommandOf<'delete-volume'>, facts: Facts): Outcome {
           `restarts elsewhere, with an empty volume: \`starling volume delete ${volume} --force\``,
       ),
     }
-  const own = { key: deletion, body: isDeferred ? {} : atOnce }
+  // This agent may not know yet that the job has got the volume.
+  const ifStaged = isStaged(job)
+  const own = { key: deletion, body: { ...(!isDeferred && atOnce), ...(ifStaged && { ifStaged }) } }
   return { writes: [own, ...endOfRecoveries(held, facts)], accepted: () => accepted }
 }
 
@@ -179,6 +191,8 @@ function whyNotMoved(
 ): string | undefined {
   if (held.isOfNode || facts.job(held.job)?.spec.type === 'system')
     return 'belongs to its node: instances on other nodes have their own'
+  if (isStaged(held.job) || facts.volumes.restoreOf(held.job))
+    return 'is part of a restore: wait for that'
   if (held.isReserved) return 'belongs to a reservation on its node'
   if (held.isShared && held.allocation !== null) return 'is shared: stop all jobs that use it first'
   if (isHandedOver(held)) return 'is stale: its instance now uses another volume'

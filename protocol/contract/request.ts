@@ -7,6 +7,7 @@ import type { DocumentBody } from '../records/document.ts'
 import type { ResolvedImages } from '../records/job/images.ts'
 import type { TunnelKind } from '../records/mesh.ts'
 import type { Move, RebalanceOptions, RebalancePolicy } from '../records/rebalance.ts'
+import type { RestoreBody } from '../records/restore.ts'
 import type { Sealed } from '../records/secret.ts'
 import type { Rotation } from '../records/trust.ts'
 import type { UpgradeBody } from '../records/upgrade.ts'
@@ -249,6 +250,24 @@ export type Step =
       readonly member: MemberId
       readonly volume: string
       readonly job: JobId
+    })
+  /** Stops the job, replaces its volumes with staged ones, and starts it again. */
+  | (Write & {
+      readonly type: 'restore-volumes'
+      readonly job: JobId
+      readonly restore: RestoreBody
+      /** The volumes of the job on nodes that are up. They are set aside. */
+      readonly kept: readonly string[]
+      /** Those on nodes that are down. They are deleted. */
+      readonly lost: readonly string[]
+    })
+  /** Ends a restore and deletes the staged volumes. It needs force once a node has swapped its volumes. */
+  | (Write & {
+      readonly type: 'cancel-restore'
+      readonly job: JobId
+      readonly isForced: boolean
+      /** Only the staged volumes go, to make room for another restore. */
+      readonly isStagedOnly: boolean
     })
   /** Instances may use the old data of a volume that was rolled back. */
   | (Write & { readonly type: 'accept-volume'; readonly member: MemberId; readonly volume: string })

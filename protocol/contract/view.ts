@@ -30,7 +30,7 @@ import type { QuotaViews } from './quota.ts'
 import type { RebalanceViews } from './rebalance.ts'
 import type { Command, Problem } from './request.ts'
 import type { ServiceView, SlotView, WrittenPort } from './service.ts'
-import type { VolumeView } from './volume-view.ts'
+import type { RestoreView, VolumeView } from './volume-view.ts'
 import type { WatchView } from './watch.ts'
 
 export interface ClusterView
@@ -145,6 +145,7 @@ export interface ClusterView
   certificates(): { member: MemberId; name: string; issuer: MemberId; issuedAt: Millis }[]
   /** By job, slot and name. */
   volumes(job?: JobId): VolumeView[]
+  restores(): RestoreView[]
   /** Sorted. */
   serviceNames(prefix?: string): readonly string[]
   services(prefix?: string): ServiceView[]

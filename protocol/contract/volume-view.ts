@@ -42,3 +42,14 @@ export interface VolumeView {
   /** The allocation that uses it. */
   allocation: AllocationId | null
 }
+
+/** A restore that has not finished. */
+export interface RestoreView {
+  job: JobId
+  /** Unknown while the volumes are being staged. */
+  backup: string | null
+  /** During `staging` the job still runs. `incomplete` means that a staged volume is missing. */
+  step: 'staging' | 'stopping' | 'swapping' | 'incomplete'
+  /** The nodes that the step waits for. */
+  members: MemberId[]
+}

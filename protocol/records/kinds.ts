@@ -52,6 +52,7 @@ import {
   rebalanceProgressSchema,
   rebalanceSchema,
 } from './rebalance.ts'
+import { restoreSchema } from './restore.ts'
 import { moveRunTimes, runsSchema } from './runs.ts'
 import { scaleSchema } from './scale.ts'
 import { secretSchema } from './secret.ts'
@@ -196,6 +197,8 @@ export const kinds = {
         goesOn: optional(boolean()),
         stopsInstance: optional(boolean()),
         isKept: optional(boolean()),
+        /** The deletion is void if a restore has given the volume to its job meanwhile. */
+        ifStaged: optional(boolean()),
         /** The copy that was recovered. A host may have an older record of the volume. Older agents do not write this. */
         copy: optional(volumeCopySchema),
       },
@@ -213,6 +216,8 @@ export const kinds = {
     writer: 'people',
     body: object({ job: text({ min: 1, max: limits.jobIdLength }) }, open),
   }),
+  /** The job does not run while its nodes swap its volumes. They remove this at the end. See placement/volumes/restore.ts. */
+  restore: recordKind('restore/<job>', { writer: 'people', body: restoreSchema }),
   /** The members of which more than half have to agree before a strict slot may run. There is one such list. */
   voters: recordKind('voters/<list>', { writer: 'stewards', body: votersSchema }),
   /** It says that quorum writes are in use, so there have to be voters. There is one such record. */

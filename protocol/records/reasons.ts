@@ -39,6 +39,7 @@ export const stopCodes = {
   duplicate: code('Another allocation runs the same instance.', 'allocation'),
   'reservation-ended': code('The reservation that the instance used has ended.', 'job'),
   'volume-rolled-back': code('A volume has older data than the cluster knows of.'),
+  'volume-restoring': code('The volumes of the job are being restored from a backup.'),
   'volume-abandoned': code('A volume of the instance was discarded.'),
 }
 

@@ -202,8 +202,3 @@ export function generationOf({ follows }: Pick<VolumeBody, 'follows'>): number {
 export function volumeIdOf(allocation: AllocationId, name: string): string {
   return `${allocation.slice(-8)}.${name}`
 }
-
-/** Owns the data of a backup until the job gets it. */
-export function stagingOwner(job: string): string {
-  return `${job}@restoring`
-}

@@ -61,7 +61,7 @@ import { type ServiceSources, serviceNamesOf, viewService } from './service.ts'
 import { viewSlots } from './slot.ts'
 import { stoppedJobIds, viewStoppedJob } from './stopped-jobs.ts'
 import { explainStrict, unknownVoters } from './strict.ts'
-import { viewVolumes } from './volume.ts'
+import { viewRestores, viewVolumes } from './volume.ts'
 import { viewWatch } from './watch.ts'
 import { writtenPortsOf } from './written-service.ts'
 
@@ -140,6 +140,7 @@ export function createView(sources: Sources): ClusterView {
     ...viewAutoscale(placement, () => sources.time() - sources.timekeeper.scheduleLagMs),
     ...sources.rebalancer.views(),
     volumes: (job) => viewVolumes(inventory.volumes, (member) => membership.stateOf(member), job),
+    restores: () => viewRestores(inventory.volumes),
     firmBounds: (job) => firmBoundsOf(job, placement.steward.scarcity),
     quotas: () => viewQuotas(placement.steward.scarcity),
     ...serviceViews({ inventory, context: replica, isLost, range }),

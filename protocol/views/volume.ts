@@ -2,8 +2,10 @@
 
 import { compareText, type JobId, type MemberId } from '../base/id.ts'
 import { isPresent, type MemberState } from '../base/member-state.ts'
-import type { VolumeView } from '../contract/volume-view.ts'
+import type { RestoreView, VolumeView } from '../contract/volume-view.ts'
 import type { PlacedVolume, Volumes } from '../placement/state/volumes.ts'
+import { ownedBy, progressOf } from '../placement/volumes/restore.ts'
+import { stagingOwner } from '../records/restore.ts'
 import { isHandedOver, type VolumeBody } from '../records/volume.ts'
 
 export function viewVolumes(
@@ -49,6 +51,19 @@ export function viewVolumes(
     }
   }
   return [...volumes.all(only)].map(view).sort(compare)
+}
+
+export function viewRestores(volumes: Volumes): RestoreView[] {
+  return volumes.restoredJobs().flatMap((job): RestoreView[] => {
+    const restore = volumes.restoreOf(job)
+    if (restore === undefined) {
+      const isStaging = ownedBy(volumes, stagingOwner(job)).length > 0
+      return isStaging ? [{ job, backup: null, step: 'staging', members: [] }] : []
+    }
+    const { step, awaited } = progressOf(volumes, job, restore)
+    const members = [...new Set(awaited.map(({ member }) => member))].sort(compareText)
+    return [{ job, backup: restore.backup, step: step === 'done' ? 'swapping' : step, members }]
+  })
 }
 
 function stateIn(volumes: Volumes, placed: PlacedVolume): VolumeView['state'] {

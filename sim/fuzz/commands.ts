@@ -3,6 +3,7 @@ import type { CommandType } from '../../protocol/commands/command.ts'
 
 const onlyForAgents =
   'it writes a record that only the agent acts on, and the simulator has no agent around its cores'
+const needsBackup = 'it needs volumes from a backup, so the controller fuzzer gives it'
 
 export const undrawnCommands: { readonly [type in CommandType]?: string } = {
   'create-join-token': onlyForAgents,
@@ -11,5 +12,7 @@ export const undrawnCommands: { readonly [type in CommandType]?: string } = {
   'certify-nodes': onlyForAgents,
   'lock-cluster': onlyForAgents,
   'set-upgrade': onlyForAgents,
+  'restore-volumes': needsBackup,
+  'cancel-restore': needsBackup,
   'reseal-secret': 'it follows a key rotation, and changes no value that a task gets',
 }

@@ -25,7 +25,7 @@ let cluster: LocalCluster
 let backup: string
 
 const agent = () => cluster.running[0]!
-const env = () => ({ STARLING_API: agent().api, TMPDIR: s3.directory, ...s3.env })
+const env = () => ({ STARLING_API: agent().api, ...s3.env })
 const fileOf = ({ node, id }) => join(cluster.directory, node, 'volumes', id, 'data/rows')
 
 async function cli(words: string, expected = 0, input = ''): Promise<string> {
@@ -53,8 +53,8 @@ async function write(job: string, value: string): Promise<void> {
   for (const [i, each] of all.entries()) writeFileSync(fileOf(each), `${value} ${i}`)
 }
 
-/** Signals the command while it waits for the instances to stop, and returns what it has printed. */
-async function interrupt(signal: NodeJS.Signals): Promise<string> {
+/** Signals the command while it waits for the instances to stop. They wait until `hold` is removed. */
+async function interrupt(signal: NodeJS.Signals): Promise<void> {
   writeFileSync(hold, '')
   const child = spawn(program, restore.split(' '), { env: { PATH: process.env.PATH, ...env() } })
   const ended = Promise.all([text(child.stderr), once(child, 'close')])
@@ -65,8 +65,24 @@ async function interrupt(signal: NodeJS.Signals): Promise<string> {
   )
   child.kill(signal)
   const [err] = await ended
-  rmSync(hold)
-  return err
+  assert.not.equal(readFileSync(hold, 'utf8'), '', err)
+}
+
+async function untilRunning(): Promise<void> {
+  await untilAnswer(
+    async () => [
+      await agent().get('/v1/restores'),
+      await agent().get('/v1/jobs/db'),
+      await volumes('db'),
+    ],
+    ([{ items }, { proven }, held]) =>
+      items.length === 0 &&
+      proven === 2 &&
+      held.length === 2 &&
+      held.every(({ allocation }) => allocation),
+    'db runs',
+    boundMs,
+  )
 }
 
 e2e.before(async () => {
@@ -118,50 +134,50 @@ e2e('nothing stops without consent, or if the last volume of the backup is corru
   assert.equal([await users(), await rows('db')], [before, ['later 0', 'later 1']])
 })
 
-e2e('after SIGKILL the same command completes it, and keeps the previous data', async () => {
-  const err = await interrupt('SIGKILL')
-  assert.match(err, 'definition is saved in')
-  const { items } = JSON.parse(readFileSync(/saved in (\S+)/.exec(err)![1], 'utf8'))
-  assert.is(items[0].spec.count, 2)
-  await until(() => agree(cluster.agents), 'both know that db is stopped', boundMs)
-  assert.match(await cli('start db', 1), 'restore of db has not finished')
+e2e('after SIGKILL the cluster finishes it, and the job keeps its versions', async () => {
+  const { spec } = await untilAnswer(
+    () => agent().get('/v1/jobs/db'),
+    ({ deployment }) => deployment?.state === 'successful',
+    'db is stable',
+    boundMs,
+  )
+  const tasks = [{ ...spec.tasks[0], process: { command: ['false'] } }]
+  const broken = { ...spec, tasks, restart: { ...spec.restart, attempts: 0 } }
+  const failure = await cli('run - --wait --yes', 1, JSON.stringify(broken))
+  assert.match(failure, 'rolled back', failure)
+  await untilRunning()
+  const versions = async () =>
+    (await agent().get('/v1/jobs/db/deployments')).items.map(({ version, state }) => [
+      version,
+      state,
+    ])
+  const before = await versions()
+  await interrupt('SIGKILL')
+  await until(() => agree(cluster.agents), 'both know the restore', boundMs)
+  assert.match(await cli('backups'), `Restoring db from backup ${backup}: stopping instances on n`)
+  assert.match(await cli(restore, 1), 'wait for that restore')
   assert.match(await cli('backups now --wait', 1), /partial.*restore has not finished/s)
-  assert.match(await cli(restore, 1), 'newest backup is partial')
   restore += ` --backup ${backup}`
-  const previous = /db@before\d+/.exec(await cli(restore))![0]
+  rmSync(hold)
+  await untilRunning()
+  const { items } = await agent().get('/v1/volumes')
+  const previous = items.find(({ job }) => job.startsWith('db@before')).job
   assert.equal(await rows('db'), ['saved 0', 'saved 1'])
   assert.equal(await rows(previous), ['later 0', 'later 1'])
-  assert.equal(await rows('db@restoring'), [])
+  assert.equal([await rows('db@restoring'), await versions()], [[], before])
 })
 
-e2e('a failure in the middle of the swap gives all previous volumes back', async () => {
+e2e('after Ctrl-C and a cancellation the job runs with its previous data', async () => {
   await write('db', 'newest')
-  writeFileSync(hold, '')
-  const failing = run(restore, env())
-  await until(() => readFileSync(hold, 'utf8') !== '', 'db stops', boundMs)
-  await cli(`volume delete ${(await volumes('db@restoring'))[1].id} --yes`)
+  await interrupt('SIGINT')
+  const [staged] = await volumes('db@restoring')
+  assert.match(await cli(`volume delete ${staged.id} --yes`, 1), 'starling backups cancel db')
+  assert.match(await cli('backups cancel db'), 'restore of db cancelled')
+  await until(() => agree(cluster.agents), 'both know the cancellation', boundMs)
   rmSync(hold)
-  const { code, err } = await failing
-  assert.ok(code === 1 && err.includes('previous data, and was started again'), err)
-  await untilAnswer(
-    () => agent().get('/v1/jobs/db'),
-    ({ healthy, deployment }) => healthy === 2 && deployment?.state === 'successful',
-    'db runs again',
-    boundMs,
-  )
-  assert.equal(await rows('db'), ['newest 0', 'newest 1'])
-})
-
-e2e('after Ctrl-C the job runs with its previous data', async () => {
-  const before = (await volumes('db')).map(({ allocation }) => allocation)
-  assert.match(await interrupt('SIGINT'), /interrupted.*previous data, and was started again/s)
-  await untilAnswer(
-    () => volumes('db'),
-    (all) => all.some(({ allocation }) => allocation !== null && !before.includes(allocation)),
-    'db runs again',
-    boundMs,
-  )
-  assert.equal(await rows('db'), ['newest 0', 'newest 1'])
+  await untilRunning()
+  assert.equal([await rows('db'), await rows('db@restoring')], [['newest 0', 'newest 1'], []])
+  assert.match(await cli('backups cancel db', 1), 'db is not being restored')
 })
 
 e2e('a system job is restored on each node, and backups omit what is set aside', async () => {

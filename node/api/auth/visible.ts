@@ -58,6 +58,7 @@ function within(view: ClusterView, sees: (name: string) => boolean): ClusterView
     revision: view.revision,
     writtenPorts: (job) => (sees(job) ? view.writtenPorts(job) : []),
     volumes: (job) => ofJobs(view.volumes(job)),
+    restores: () => ofJobs(view.restores()),
     slots: (job) => ofJobs(view.slots(job)),
     records: () => [],
     record: (key) => (kinds.node.isKindOf(key) ? view.record(key) : undefined),

@@ -3,13 +3,15 @@ import { Argument, type Command } from 'commander'
 import { printable } from '../../base/printable.ts'
 import { writeWholeFile } from '../../base/whole-file.ts'
 import type { Client } from '../../client/client.ts'
-import { CommandFailure } from '../../client/failure.ts'
+import { CommandFailure, ignoreStatus } from '../../client/failure.ts'
 import { compactDuration } from '../../client/units.ts'
 import type { Listed } from '../../features/backup/bucket/catalog.ts'
 import { nameOfVolume } from '../../features/backup/bucket/index-file.ts'
 import type { ShownBackups } from '../../features/backup/scheduled/routes.ts'
-import { describeBackups } from '../../features/backup/words.ts'
+import type { Restore } from '../../features/backup/state/restore-routes.ts'
+import { describeBackups, describeRestore } from '../../features/backup/words.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from '../command.ts'
+import { pathOf } from '../names.ts'
 import { table } from '../text/table.ts'
 import { addWaiting, waitFor } from '../wait.ts'
 import { kindOf } from './contents.ts'
@@ -47,6 +49,7 @@ const examples = `
   starling backups cancel                                 end the running backup
   starling backups verify --key backup.key                download and unpack the newest one
   starling backups restore db --key backup.key            replace the data of the job db
+  starling backups cancel db                              end the restore of db
   starling backups ls                                     the backups in the bucket
   starling backups show s3://acme/prod --key backup.key   what the newest one contains
   starling backups extract s3://acme/prod db/0:data db.tar --key backup.key
@@ -65,7 +68,11 @@ const actions: { readonly [name: string]: Action } = {
   extract: { usage: 'LOCATION VOLUME FILE', run: extract },
   verify: { usage: '[LOCATION]', run: verifyBackup },
   restore: { usage: 'JOB [LOCATION]', run: restoreJob },
-  cancel: { usage: '', run: (_, options, client) => cancel(client(), options) },
+  cancel: {
+    usage: '[JOB]',
+    run: ([job], options, client) =>
+      job ? cancelRestore(client(), job, options) : cancel(client(), options),
+  },
 }
 
 export function addBackups(program: Command): void {
@@ -81,7 +88,10 @@ export function addBackups(program: Command): void {
     )
     .option('--exclude <jobs>', 'leave out the volumes of these jobs, such as cache,hdfs/')
     .option('-y, --yes', 'restore without confirmation')
-    .option('--force', 'with restore: delete the volumes of the job on nodes that are down')
+    .option(
+      '--force',
+      'restore: delete volumes on nodes that are down, and replace a running restore; cancel: accept mixed data',
+    )
     .addHelpText('after', examples)
   addWaiting(addBucketOptions(verb), 'wait until the backup has ended').action(
     (name: string, words: string[], options: Options, command: Command) => {
@@ -102,8 +112,20 @@ export function addBackups(program: Command): void {
 
 async function showStatus(client: Client, { json }: Options): Promise<void> {
   const shown = await client.get<ShownBackups>(path)
-  if (json) return printJson(shown)
-  for (const line of describeBackups(shown, Date.now())) print(`${printable(line)}\n`)
+  const restores = (await client.list<Restore>('/v1/restores').catch(ignoreStatus(404))) ?? []
+  if (json) return printJson({ ...shown, ...(restores.length > 0 && { restores }) })
+  const lines = [...describeBackups(shown, Date.now()), ...restores.map(describeRestore)]
+  for (const line of lines) print(`${printable(line)}\n`)
+}
+
+async function cancelRestore(
+  client: Client,
+  job: string,
+  { force = false, json }: Options,
+): Promise<void> {
+  const written = await client.delete(pathOf('restores', job), { force })
+  if (json) printJson(written)
+  else print(`restore of ${job} cancelled\n`)
 }
 
 async function set(client: Client, url: string | undefined, options: Options): Promise<void> {

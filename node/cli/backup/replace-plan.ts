@@ -1,6 +1,11 @@
 /** Decides which volumes a restore replaces and where the new ones go. It changes nothing. */
 import type { JobSpec } from '../../../protocol/records/job/job.ts'
 import { idProblem } from '../../../protocol/records/job/job-id.ts'
+import {
+  previousOwner,
+  restoredVolumesMax,
+  stagingOwner,
+} from '../../../protocol/records/restore.ts'
 import type { Job } from '../../api/jobs.ts'
 import type { Node } from '../../api/nodes.ts'
 import type { Plan } from '../../api/plan.ts'
@@ -12,16 +17,18 @@ import {
   nameOfVolume,
   type SavedVolume,
 } from '../../features/backup/bucket/index-file.ts'
-import { previousOwner, stagingOwner } from '../../features/backup/state/set-aside.ts'
+import type { Restore } from '../../features/backup/state/restore-routes.ts'
+import { describeRestore } from '../../features/backup/words.ts'
 import { findStopped } from '../packages/installed.ts'
 import { isCurrent } from '../volume-names.ts'
 
 export interface Replacement {
   readonly job: string
-  readonly isSystem: boolean
-  /** The current volumes on nodes that are up. */
+  readonly backup: string
+  readonly isForced: boolean
+  /** The job's volumes on nodes that are up. */
   readonly kept: readonly Volume[]
-  /** The current volumes on nodes that are down. */
+  /** The job's volumes on nodes that are down. */
   readonly lost: readonly Volume[]
   readonly targets: readonly Target[]
 }
@@ -36,10 +43,14 @@ export async function volumesOf(client: Client, job: string): Promise<Volume[]> 
   return all.filter(({ state }) => state !== 'deleted')
 }
 
+export async function restoreOf(client: Client, job: string): Promise<Restore | undefined> {
+  return (await client.list<Restore>('/v1/restores')).find((each) => each.job === job)
+}
+
 export async function planReplacement(
   client: Client,
   job: string,
-  index: Index,
+  index: Pick<Index, 'id' | 'volumes'>,
   isForced: boolean,
 ): Promise<Replacement> {
   const saved = index.volumes.filter((each) => each.job === job)
@@ -47,9 +58,11 @@ export async function planReplacement(
     throw new CommandFailure(`backup ${index.id} has no volume of ${job}`, [
       `it has volumes of: ${[...new Set(index.volumes.map((each) => each.job))].join(', ') || 'no job'}`,
     ])
+  const running = await restoreOf(client, job)
+  if (running !== undefined && running.step !== 'staging' && !isForced)
+    refuse(job, [describeRestore(running), 'wait for that restore, or replace it with --force'])
   const jobs = await client.list<Job>('/v1/jobs')
   const spec = (jobs.find(({ id }) => id === job) ?? (await findStopped(client, job)))?.spec
-  const isSystem = spec?.type === 'system'
   const held = await volumesOf(client, job)
   if (spec === undefined && held.length === 0)
     refuse(job, ['the job does not exist: `starling restore` restores it with its volumes'])
@@ -57,20 +70,25 @@ export async function planReplacement(
     (each) => each.id !== job && each.spec.volumes?.some(({ sharedAs }) => sharedAs === job),
   )
   refuse(job, [
-    ...(idProblem(previousOwner(job, new Date())) ? [`its name is too long: ${inPlace}`] : []),
+    ...(idProblem(previousOwner(job, new Date().toISOString()))
+      ? [`its name is too long: ${inPlace}`]
+      : []),
+    ...(Math.max(saved.length, held.length) > restoredVolumesMax
+      ? [`it has over ${restoredVolumesMax} volumes: ${inPlace}`]
+      : []),
     ...saved.flatMap((each) =>
       each.blob ? [] : `the backup lacks ${nameOfVolume(each)}: choose another with --backup`,
     ),
-    ...held.flatMap((each) => obstacleOf(each, isSystem, isForced) ?? []),
+    ...held.flatMap((each) => obstacleOf(each, isForced) ?? []),
     ...sharers.map(({ id }) => `${id} shares its volumes: stop that job first`),
   ])
   const kept = held.filter(({ isNodeHere }) => isNodeHere)
   const lost = held.filter(({ isNodeHere }) => !isNodeHere)
   const stale = await volumesOf(client, stagingOwner(job))
-  const placed = [...kept, ...stale.filter(({ isNodeHere }) => isNodeHere)]
+  const placed = [...kept.filter(isCurrent), ...stale.filter(({ isNodeHere }) => isNodeHere)]
   const targets = await chooseNodes(client, saved, placed, spec)
   refuse(job, diskShortages(targets, stale))
-  return { job, isSystem, kept, lost, targets }
+  return { job, backup: index.id, isForced, kept, lost, targets }
 }
 
 const inPlace = 'use `starling backups extract` and `starling volume restore`'
@@ -80,11 +98,8 @@ function refuse(job: string, obstacles: readonly string[]): void {
     throw new CommandFailure(`cannot restore ${job}; nothing was changed`, obstacles)
 }
 
-function obstacleOf(volume: Volume, isSystem: boolean, isForced: boolean): string | undefined {
+function obstacleOf(volume: Volume, isForced: boolean): string | undefined {
   const { id, node, state, isNodeHere } = volume
-  // On older agents, the volumes of a stopped system job look like several copies of instance 0.
-  if (!isCurrent(volume) && !isSystem)
-    return `volume ${id} on ${node} is an old copy: run \`starling volume delete ${id}\` first`
   if (isNodeHere)
     return state === 'moving' ? `volume ${id} is being moved: wait for that` : undefined
   if (isForced) return undefined

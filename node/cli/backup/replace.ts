@@ -1,20 +1,17 @@
 /** `backups restore`: unpacks a backup beside the volumes of a running job, and then swaps them. */
-import type { Volume } from '../../api/volumes.ts'
 import { printable } from '../../base/printable.ts'
 import type { Client } from '../../client/client.ts'
 import { CommandFailure } from '../../client/failure.ts'
 import { compactDuration } from '../../client/units.ts'
 import { nameOfVolume } from '../../features/backup/bucket/index-file.ts'
-import { previousOwner, stagingOwner } from '../../features/backup/state/set-aside.ts'
 import { print, printJson } from '../command.ts'
 import { requireConsent } from '../confirm.ts'
-import { pathOf } from '../names.ts'
 import { defaultTimeoutMs, type WaitOptions, waitFor } from '../wait.ts'
 import { waitForJob } from '../wait-job.ts'
 import type { OpenBackup } from './open-bucket.ts'
-import { saveDefinition } from './replace-definition.ts'
-import { planReplacement, type Replacement, volumesOf } from './replace-plan.ts'
-import { requireSameVolumes, swapVolumes } from './replace-swap.ts'
+import { planReplacement, type Replacement } from './replace-plan.ts'
+import { beginRestore, lookAtRestore, type RestoreIo } from './replace-steps.ts'
+import { findJob } from './restore-items.ts'
 import { importVolume } from './restore-volumes.ts'
 
 export interface ReplaceOptions extends WaitOptions {
@@ -34,28 +31,20 @@ export async function replaceVolumes(
   for (const problem of problems) tell(`warning: ${problem}`)
   if (!options.yes) await requireConsent(describe(plan, backup), `Restore ${job}?`)
   tell(`restoring ${job} from backup ${id}; to repeat this, add --backup ${id}`)
-  const staged = await stage(client, plan, backup).catch(async (error: Error) => {
-    // The next restore deletes what is left.
-    await discardStaged(client, job).catch(() => undefined)
-    throw new CommandFailure(`cannot restore ${job}; nothing was changed`, [error.message])
-  })
-  const definition = await saveDefinition(client, job)
-  const previous = previousOwner(job, new Date())
-  for (const note of definition?.notes ?? []) tell(note)
-  if (definition?.isRunning) tell(`stopping ${job}; its definition is saved in ${definition.file}`)
-  await swapVolumes(client, {
-    ...plan,
-    staged,
-    previous,
-    definition: definition?.item,
-    wasRunning: definition?.isRunning ?? false,
-    timeoutMs: options.timeout ?? defaultTimeoutMs,
-  })
-  await definition?.removeFile()
-  if (plan.kept.length > 0) tell(`previous data kept as ${previous}. To delete it:`)
+  const restore = await beginRestore(ioOf(client, backup), plan)
+  const advice = `\`starling backups\` shows it, and \`starling backups cancel ${job}\` ends it`
+  await waitFor(
+    () => lookAtRestore(client, job, restore),
+    options.timeout ?? defaultTimeoutMs,
+    (passed) => new CommandFailure(`the restore of ${job} continues after ${passed}`, [advice]),
+    `stopped waiting; the restore continues: ${advice}`,
+  )
+  if (plan.kept.length > 0) tell(`previous data kept as ${restore.previous}. To delete it:`)
   for (const volume of plan.kept) tell(`  starling volume delete ${volume.id}`)
-  if (definition === undefined) tell(`${job} was not started: submit it to use the data`)
-  else await waitForJob(client, job, options)
+  const type = (await findJob(client, job))?.type
+  if (type === undefined || type === 'batch')
+    tell(`${job} is not running: start it to use the data`)
+  else await waitForJob(client, job, { ...options, anyVersion: true })
   if (options.json) printJson({ id, job, previous: plan.kept.map((volume) => volume.id) })
   else print(`${job} restored from backup ${id}\n`)
 }
@@ -71,33 +60,15 @@ function describe({ job, kept, lost, targets }: Replacement, { listed }: OpenBac
   return `${lines.map((line) => printable(line)).join('\n')}\n`
 }
 
-/** A volume exists only once its checksum has matched and all of it is on the disk. */
-async function stage(client: Client, plan: Replacement, backup: OpenBackup): Promise<Volume[]> {
-  const owner = stagingOwner(plan.job)
-  await discardStaged(client, plan.job)
-  const ids: string[] = []
-  for (const { volume, node } of plan.targets) {
-    tell(`downloading and verifying ${nameOfVolume(volume)} on ${node.name}`)
-    ids.push(await importVolume(client, backup, { ...volume, job: owner }, node))
+function ioOf(client: Client, backup: OpenBackup): RestoreIo {
+  return {
+    client,
+    importVolume({ volume, node }, owner) {
+      tell(`downloading and verifying ${nameOfVolume(volume)} on ${node.name}`)
+      return importVolume(client, backup, { ...volume, job: owner }, node)
+    },
+    wait: (look) => waitFor(look, spreadMs, late, unchanged),
   }
-  const look = async () => {
-    const staged = (await volumesOf(client, owner)).filter(({ id }) => ids.includes(id))
-    const text = `${staged.length}/${ids.length} volumes verified`
-    return { text, isDone: staged.length === ids.length, staged }
-  }
-  const { staged } = await waitFor(look, spreadMs, late, unchanged)
-  await requireSameVolumes(client, plan)
-  return staged
-}
-
-async function discardStaged(client: Client, job: string): Promise<void> {
-  const stale = await volumesOf(client, stagingOwner(job))
-  for (const { id } of stale) await client.delete(pathOf('volumes', id), { force: true })
-  const look = async () => {
-    const all = await client.list<Volume>('/v1/volumes', { job: stagingOwner(job) })
-    return { text: 'deleting staged volumes', isDone: !all.some((each) => each.isNodeHere) }
-  }
-  if (stale.length > 0) await waitFor(look, spreadMs, late, unchanged)
 }
 
 const spreadMs = 60_000

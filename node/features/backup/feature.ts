@@ -12,6 +12,7 @@ import type { Status } from './scheduled/documents.ts'
 import { type ShownBackups, scheduleRoutes, show } from './scheduled/routes.ts'
 import { BackupScheduler } from './scheduled/scheduler.ts'
 import { reporterOf } from './scheduled/status.ts'
+import { restoreRoutes } from './state/restore-routes.ts'
 import { backupRoutes } from './state/routes.ts'
 
 const failing = raise(conditions.failing, 'the last backup had problems: see `starling backups`')
@@ -37,7 +38,11 @@ export function backupFeature(
     context.isReady() && scheduler.documents.schedule.read() ? scheduler.status() : undefined
   return {
     shown: () => show(scheduler, backend.view()),
-    routes: [...backupRoutes(backend, services), ...scheduleRoutes(backend, scheduler)],
+    routes: [
+      ...backupRoutes(backend, services),
+      ...restoreRoutes(backend),
+      ...scheduleRoutes(backend, scheduler),
+    ],
     metrics: backupMetrics(status, () => backend.view().time()),
     controllers: [scheduler.controller],
     stop: () => scheduler.stop(),

@@ -1,6 +1,9 @@
 /** Describes the scheduled backups, for the CLI and the console. */
+
+import { named } from '../../base/named.ts'
 import { compactBytes, compactDuration } from '../../client/units.ts'
 import type { ShownBackups } from './scheduled/routes.ts'
+import type { Restore } from './state/restore-routes.ts'
 
 export function describeBackups(
   { schedule, last, completeAt, nextAt }: ShownBackups,
@@ -49,4 +52,15 @@ export function restoreAdvice(
     `a backup from ${age} ago has the volume ${id}. To restore it, run ` +
     `\`starling backups restore ${job} --force --backup ${backups.restorable.backup} --key FILE\``
   )
+}
+
+export function describeRestore({ job, backup, step, nodes }: Restore): string {
+  const where = nodes.length > 0 ? ` on ${named(nodes)}` : ''
+  const steps = {
+    staging: `downloading. If the command was interrupted, repeat it, or run \`starling backups cancel ${job}\``,
+    stopping: `stopping instances${where}`,
+    swapping: `swapping volumes${where}`,
+    incomplete: `a volume is missing. Repeat the command with --force, or run \`starling backups cancel ${job}\``,
+  }
+  return `Restoring ${job}${backup ? ` from backup ${backup}` : ''}: ${steps[step]}`
 }

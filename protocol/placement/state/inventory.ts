@@ -22,6 +22,7 @@ import {
 import { firstIdOf, kindOf, kinds } from '../../records/kinds.ts'
 import { topFolder } from '../../records/network-policy.ts'
 import type { DrainBody, NodeBody } from '../../records/node.ts'
+import { jobOfOwner } from '../../records/restore.ts'
 import { subjectOf } from '../../records/service-documents.ts'
 import type { GpuKind } from '../fit/fragmentation.ts'
 import { deployed } from '../job/deployment.ts'
@@ -272,7 +273,7 @@ export class Inventory {
   #refreshVolume(key: string, touched: Touched): void {
     const owner = this.volumes.refresh(key)
     if (owner === undefined) return
-    for (const id of [owner, ...this.index(bySharedOwner).idsWith(owner)])
+    for (const id of [owner, jobOfOwner(owner), ...this.index(bySharedOwner).idsWith(owner)])
       this.#touchJob(id, touched)
   }
 

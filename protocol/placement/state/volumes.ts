@@ -17,6 +17,7 @@ import {
 import type { RecordKind } from '../../records/kind.ts'
 import { kindOf, kinds } from '../../records/kinds.ts'
 import type { Reason } from '../../records/reasons.ts'
+import { isStaged, jobOfOwner, type RestoreBody } from '../../records/restore.ts'
 import {
   generationOf,
   isHandedOver,
@@ -42,6 +43,7 @@ export const givenUpRank = 3
 
 const volumeKinds = [
   kinds.removedVolumes,
+  kinds.restore,
   kinds.volume,
   kinds.volumeAcceptance,
   kinds.volumeCheckpoint,
@@ -64,6 +66,7 @@ export class Volumes {
   readonly #disk = new SparseMap<MemberId, number>()
   /** The keys of this member's checkpoints, by the ids of their volumes. */
   readonly #checkpoints = new SparseMap<string, readonly string[]>()
+  readonly #restores = new SparseMap<JobId, RestoreBody>()
 
   /** Whether records of this kind tell of volumes. */
   static has(kind: RecordKind): boolean {
@@ -83,6 +86,7 @@ export class Volumes {
     for (const [job, keys] of other.#byJob) this.#byJob.set(job, keys)
     for (const key of other.#deleted.keys()) this.#deleted.add(key)
     for (const [key, to] of other.#wishes) this.#wishes.set(key, to)
+    for (const [job, restore] of other.#restores) this.#restores.set(job, restore)
     for (const [member, disk] of other.#disk) this.#disk.set(member, disk)
   }
 
@@ -90,6 +94,7 @@ export class Volumes {
   refresh(key: string): JobId | undefined {
     const kind = kindOf(key)
     if (kind === kinds.volumeDeletion) return this.#refreshDeletion(key)
+    if (kind === kinds.restore) return this.#refreshRestore(key)
     if (kind === kinds.volumeMove) return this.#refreshWish(key)
     if (kind === kinds.removedVolumes) return this.#firstRemovedButHeld()?.body.job
     if (kind === kinds.volumeCheckpoint) return this.#refreshCheckpoint(key)
@@ -110,7 +115,33 @@ export class Volumes {
     const job = (body ?? held?.body)?.job
     if (held !== undefined && held.body.job !== job) this.#index(held.body.job, key, false)
     if (job !== undefined) this.#index(job, key, body !== undefined)
+    if (held?.body.job !== body?.job) this.#refreshDeletion(kinds.volumeDeletion.key(member, id))
     return job
+  }
+
+  restoreOf(job: JobId): RestoreBody | undefined {
+    return this.#restores.get(job)
+  }
+
+  /** The jobs that have a restore or staged volumes. */
+  restoredJobs(): JobId[] {
+    const staged = [...this.#byJob.keys()].filter(isStaged).map(jobOfOwner)
+    return [...new Set([...this.#restores.keys(), ...staged])].sort(compareText)
+  }
+
+  /** Whether a checkpoint proves that the current owner of the volume is on the disk of its node. */
+  isOwnerDurable({ member, id, body }: PlacedVolume): boolean {
+    const life = body.revisions?.at(-1)?.life
+    if (life === undefined) return true
+    const written = this.#context.read(kinds.volumeCheckpoint.key(member, `${id}@${life}`))
+    return kinds.volumeCheckpoint.read(written?.body ?? null)?.volume.job === body.job
+  }
+
+  /** Whether a deletion applies to the volume while it has this owner. */
+  hasDeletion(member: MemberId, id: string, owner: string | undefined): boolean {
+    const body = this.#context.read(kinds.volumeDeletion.key(member, id))?.body ?? null
+    if (body === null) return false
+    return !kinds.volumeDeletion.read(body)?.ifStaged || owner === undefined || isStaged(owner)
   }
 
   /** The keys of the checkpoints of one of this member's volumes. */
@@ -419,11 +450,20 @@ export class Volumes {
   }
 
   #refreshDeletion(key: string): JobId | undefined {
-    const volume = kinds.volume.key(...kinds.volumeDeletion.idsOf(key))
-    const isDeleted = (this.#context.read(key)?.body ?? null) !== null
-    if (isDeleted) this.#deleted.add(volume)
+    const [member, id] = kinds.volumeDeletion.idsOf(key)
+    const volume = kinds.volume.key(member, id)
+    const owner = this.#all.get(volume)?.body.job
+    if (this.hasDeletion(member, id, owner)) this.#deleted.add(volume)
     else this.#deleted.delete(volume)
-    return this.#all.get(volume)?.body.job
+    return owner
+  }
+
+  #refreshRestore(key: string): JobId {
+    const [job] = kinds.restore.idsOf(key)
+    const restore = kinds.restore.read(this.#context.read(key)?.body ?? null)
+    if (restore === undefined) this.#restores.delete(job)
+    else this.#restores.set(job, restore)
+    return job
   }
 
   /** The host takes it off the list, and that change leads to the next one. */
@@ -436,13 +476,16 @@ export class Volumes {
 
   #refreshCheckpoint(key: string): JobId | undefined {
     const [member, name] = kinds.volumeCheckpoint.idsOf(key)
-    if (member !== this.#context.self) return undefined
     const id = name.split('@')[0]!
+    const owner = this.#all.get(kinds.volume.key(member, id))?.body.job
+    // Only a restore waits for the checkpoints of other nodes.
+    if (member !== this.#context.self)
+      return owner !== undefined && this.#restores.has(jobOfOwner(owner)) ? owner : undefined
     const keys = this.checkpointKeys(id).filter((each) => each !== key)
     if (this.#context.read(key)?.body) keys.push(key)
     if (keys.length > 0) this.#checkpoints.set(id, keys)
     else this.#checkpoints.delete(id)
-    return this.#all.get(kinds.volume.key(member, id))?.body.job
+    return owner
   }
 
   #refreshWish(key: string): JobId | undefined {

@@ -31,6 +31,7 @@ import type { IsolationWait } from '../state/isolation.ts'
 import { type Absences, type MemberStatus, statusesFor } from '../state/member-status.ts'
 import { otherJobs } from '../state/other-jobs.ts'
 import type { Placed } from '../state/placed.ts'
+import { restoreHold } from '../volumes/restore.ts'
 import type { BlockedJobs } from './blocked-jobs.ts'
 import type { EndedBatches } from './ended-batches.ts'
 import type { EvaluationQueue } from './evaluation-queue.ts'
@@ -365,7 +366,9 @@ export class Evaluator {
     const missingOf = (version: Job | undefined) =>
       isDryRun || version === undefined
         ? undefined
-        : (securityViolation(version, context) ?? missingDocument(version, context))
+        : (restoreHold(inventory.volumes, job.id) ??
+          securityViolation(version, context) ??
+          missingDocument(version, context))
     const awaited = isDryRun ? undefined : this.awaitedJob(job, now)
     const standing = isDryRun ? clear : quarantines.standingOf(job.id, now)
     const quarantine = blockingOf(standing, now)

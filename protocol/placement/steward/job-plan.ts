@@ -1,6 +1,6 @@
 /** The plan for one job: what its steward wants to start, replace, stop and wait for. `reconcile` makes it. */
 import type { AllocationId, MemberId, Millis } from '../../base/id.ts'
-import type { Reason } from '../../records/reasons.ts'
+import type { Reason, ReasonWith } from '../../records/reasons.ts'
 import type { BatchEnd } from '../job/batch-end.ts'
 import type { AwaitedJob } from '../job/dependencies.ts'
 import type { MissingDocument } from '../job/documents.ts'
@@ -14,7 +14,12 @@ import type { OpenMove } from '../state/rebalance.ts'
 import type { Finding } from './outcome.ts'
 
 /** What a job has to wait for before it can begin anywhere. */
-export type Missing = MissingDocument | SecurityViolation | AwaitedJob | QuarantineReason
+export type Missing =
+  | MissingDocument
+  | SecurityViolation
+  | AwaitedJob
+  | QuarantineReason
+  | ReasonWith<'volume-restoring'>
 
 export interface ReconcileInput {
   readonly job: Job
@@ -31,7 +36,7 @@ export interface ReconcileInput {
   /** Set if the current version cannot begin anywhere, because of a missing secret, another job, or a quarantine. */
   readonly missing?: Missing | undefined
   /** The same of the version that the job falls back to. */
-  readonly fallbackMissing?: MissingDocument | SecurityViolation | undefined
+  readonly fallbackMissing?: Missing | undefined
   /** Set if the job is a batch that goes no further. */
   readonly end?: BatchEnd | undefined
   /** True if an instance of the job was healthy with a volume that is still there. */

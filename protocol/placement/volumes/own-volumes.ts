@@ -29,6 +29,7 @@ import {
 } from '../../records/job/volume.ts'
 import { kinds } from '../../records/kinds.ts'
 import type { Reason } from '../../records/reasons.ts'
+import { type RestoreBody, stagingOwner } from '../../records/restore.ts'
 import {
   excessOf,
   generationOf,
@@ -46,6 +47,7 @@ import type { PlacementContext } from '../state/context.ts'
 import type { Volumes } from '../state/volumes.ts'
 import { Checkpoints, includes, joinRevisions } from './checkpoints.ts'
 import { Removals } from './removals.ts'
+import { isBusy, ownedBy, progressOf, restoreHold, restoringReason } from './restore.ts'
 import { mayCreate } from './shared-volumes.ts'
 
 /** A missing record may also be one whose tombstone has expired. So the wait for it is a small part of that time. */
@@ -105,6 +107,7 @@ export class OwnVolumes {
       if (member === this.#context.self) this.#volumes.set(id, body)
     for (const [id, body] of this.#volumes)
       if (this.checkpoints.isMissing(id, body)) this.write(id, body)
+    for (const job of this.#known.restoredJobs()) this.#advanceRestore(job)
   }
 
   /** Frees the volumes whose records name an allocation that is gone. A lost write can cause that. */
@@ -140,6 +143,7 @@ export class OwnVolumes {
   /** Returns why an allocation of the slot cannot use its volumes here now, or undefined if it can. */
   refusal(spec: JobSpec, slot: Slot, now: Millis): Reason | undefined {
     if (spec.volumes === undefined) return undefined
+    if (this.#awaitsRestore(spec, slot)) return restoringReason
     const [ofShared] = sharedVolumes(spec).flatMap(
       (each) => this.#refusalToShare(each, spec, slot) ?? [],
     )
@@ -176,6 +180,14 @@ export class OwnVolumes {
     return isLost && this.#known.canLeave(spec, slot.slot)
       ? this.#refusalToSplit(spec, slot)
       : volumeIsElsewhere
+  }
+
+  /** The record of a restore may arrive late. So an instance with a staged volume does not begin with an empty one. */
+  #awaitsRestore(spec: JobSpec, { job, slot }: Slot): boolean {
+    const owners = [job, ...sharedVolumes(spec).map(({ sharedAs }) => sharedAs)]
+    if (owners.some((owner) => restoreHold(this.#known, owner))) return true
+    const isStaged = ownedBy(this.#known, stagingOwner(job)).some(({ body }) => body.slot === slot)
+    return isStaged && !ownedBy(this.#known, job).some(({ body }) => body.slot === slot)
   }
 
   #refusalToShare(volume: SharedVolume, spec: JobSpec, { slot }: Slot): Reason | undefined {
@@ -231,7 +243,7 @@ export class OwnVolumes {
     return undefined
   }
 
-  /** Returns why the allocation has to stop, if one of its volumes was given up or rolled back. */
+  /** Returns why the allocation has to stop, if one of its volumes was given up, rolled back or is being restored. */
   stopReason({ volumes }: AllocationBody): Reason | undefined {
     if (volumes === undefined) return undefined
     for (const id of Object.values(volumes)) {
@@ -240,6 +252,7 @@ export class OwnVolumes {
       if (isGone || this.#known.isGivenUp(this.#context.self, id))
         return { code: 'volume-abandoned', message: `volume ${id} was replaced or deleted` }
       if (body?.isRolledBack) return rollbackReason(id, body.copy !== undefined)
+      if (body && restoreHold(this.#known, body.job)) return restoringReason
     }
     return undefined
   }
@@ -460,6 +473,39 @@ export class OwnVolumes {
     for (const [id, body] of this.#volumes) if (body.job === job) this.#leaveBehind(id, body, now)
     for (const [id, body] of this.#volumes) if (body.job === job) this.#removeUnwanted(id, out)
     for (const [id, body] of this.#volumes) if (body.job === job) this.#giveAway(id, body)
+    this.#advanceRestore(job)
+  }
+
+  #advanceRestore(job: JobId): void {
+    const restore = this.#known.restoreOf(job)
+    if (restore === undefined) return
+    const { step, swapped } = progressOf(this.#known, job, restore)
+    if (step === 'swapping') this.#swap(job, restore)
+    if (step !== 'done' || swapped.every(({ member }) => member !== this.#context.self)) return
+    const key = kinds.restore.key(job)
+    const written = this.#context.read(key)
+    if (written?.body) this.#context.expire([key], written.stamp)
+  }
+
+  /** The new volumes are written first, so that no other node sees an instance without any. */
+  #swap(job: JobId, { volumes, previous }: RestoreBody): void {
+    const own = this.all()
+    const old = own.filter(({ id, body }) => body.job === job && !volumes.includes(id))
+    if (old.some(isBusy)) return
+    for (const { id, body } of own) {
+      if (body.job !== stagingOwner(job) || !volumes.includes(id)) continue
+      const { ports, isOfSystemJob } = old.find((each) => each.body.slot === body.slot)?.body ?? {}
+      this.write(id, {
+        ...body,
+        job,
+        ...(ports && { ports }),
+        ...(isOfSystemJob && { isOfSystemJob }),
+      })
+    }
+    for (const { id, body } of old) {
+      const { ports: _, ...rest } = body
+      this.write(id, { ...rest, job: previous })
+    }
   }
 
   /** Others may tell of a record that this member has lost with its last writes. Its revisions are not of this disk. */
@@ -538,8 +584,8 @@ export class OwnVolumes {
   #removeUnwanted(id: string, out: EffectSink, isEmpty = false): void {
     const { self } = this.#context
     const body = this.#volumes.get(id)
-    const asked = this.#context.read(kinds.volumeDeletion.key(self, id))
-    const isDeleted = asked !== undefined && asked.body !== null
+    const isDeleted = this.#known.hasDeletion(self, id, body?.job)
+    if (!isDeleted) this.removals.endDeletion(id)
     if (body === undefined || !this.#canLetGo(id, body) || this.#known.isKept(self, id)) return
     if (!isDeleted && !isEmpty && !this.#isSuperfluous(body)) return
     this.#volumes.delete(id)

@@ -194,10 +194,10 @@ export class Upload {
     return files
   }
 
-  async #saveVolumes({ single, replicated, unavailable, staged }: VolumePlan): Promise<void> {
-    for (const owner of new Set(staged.map(({ job }) => job)))
+  async #saveVolumes({ single, replicated, unavailable, restoring }: VolumePlan): Promise<void> {
+    for (const job of restoring)
       this.#problems.push(
-        `a restore has not finished: wait for it, repeat it, or delete the volumes of ${owner}`,
+        `a restore has not finished: wait for it, or run \`starling backups cancel ${job}\``,
       )
     for (const volume of single) await this.#saveSingle(volume)
     for (const group of replicated) await this.#saveOneOf(group)

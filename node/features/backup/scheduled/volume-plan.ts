@@ -2,9 +2,9 @@
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import type { VolumeView } from '../../../../protocol/contract/volume-view.ts'
 import type { VolumeSpec } from '../../../../protocol/records/job/volume.ts'
+import { jobOfOwner } from '../../../../protocol/records/restore.ts'
 import { nameOfVolume } from '../bucket/index-file.ts'
 import { isNamedBy } from '../state/items.ts'
-import { isSetAside, isStaged } from '../state/set-aside.ts'
 
 export interface VolumePlan {
   /** Each of these is saved. */
@@ -13,15 +13,14 @@ export interface VolumePlan {
   readonly replicated: VolumeView[][]
   /** Their instances are between two volumes, as during a recovery. */
   readonly unavailable: VolumeView[]
-  /** They belong to an unfinished restore, whose job may be stopped and without volumes. */
-  readonly staged: VolumeView[]
+  /** These jobs have an unfinished restore, so their volumes may be a mix. */
+  readonly restoring: string[]
 }
 
 export function planVolumes(view: ClusterView, exclude: readonly string[]): VolumePlan {
-  const volumes = view.volumes()
-  const all = volumes.filter(
-    ({ job }) => !isSetAside(job) && !exclude.some((given) => isNamedBy(given, job)),
-  )
+  const all = view
+    .volumes()
+    .filter(({ job }) => jobOfOwner(job) === job && !exclude.some((given) => isNamedBy(given, job)))
   const current = all.filter(isCurrent)
   const groups = Map.groupBy(current, groupOf)
   const isReplicated = (volume: VolumeView): boolean =>
@@ -34,7 +33,7 @@ export function planVolumes(view: ClusterView, exclude: readonly string[]): Volu
     )
     .filter((each) => isWanted(each, view) && !isReplicated(each))
   return {
-    staged: volumes.filter(({ job, state }) => isStaged(job) && state !== 'deleted'),
+    restoring: view.restores().map(({ job }) => job),
     single: current.filter((each) => !isReplicated(each)),
     replicated: [...groups.values()].filter(([first]) => isReplicated(first!)),
     unavailable: [...new Map(unavailable.map((each) => [nameOfVolume(each), each])).values()],

@@ -1,0 +1,100 @@
+/** Commands that begin and cancel a restore. The nodes do the rest (placement/volumes/restore.ts). */
+import type { Value } from '../base/value.ts'
+import type { PlacedVolume } from '../placement/state/volumes.ts'
+import { ownedBy, progressOf } from '../placement/volumes/restore.ts'
+import { kinds } from '../records/kinds.ts'
+import { isStaged, jobOfOwner, stagingOwner } from '../records/restore.ts'
+import {
+  type CommandOf,
+  type Facts,
+  type Outcome,
+  type Rules,
+  refusal,
+  type Write,
+} from './command.ts'
+
+export const restoreRules: Rules<'restore-volumes' | 'cancel-restore'> = {
+  'restore-volumes': { decide: begin, keysOf: ({ job }) => [kinds.restore.key(job)] },
+  'cancel-restore': { decide: cancel, keysOf: ({ job }) => [kinds.restore.key(job)] },
+}
+
+function begin(command: CommandOf<'restore-volumes'>, facts: Facts): Outcome {
+  const { job, restore, lost } = command
+  const { previous, volumes } = restore
+  if (
+    volumes.length === 0 ||
+    previous === job ||
+    isStaged(previous) ||
+    jobOfOwner(previous) !== job
+  )
+    return {
+      problem: refusal('invalid', `a restore needs volumes, and an owner ${job}@beforeTIME`),
+    }
+  const obstacle = obstacleOf(command, facts)
+  if (obstacle !== undefined) return { problem: refusal('exists', obstacle) }
+  const deletions = [...facts.volumes.ofJob(job)]
+    .filter(({ id }) => lost.includes(id))
+    .map((volume) => deletionOf(volume, { stopsInstance: true }))
+  return {
+    writes: [{ key: kinds.restore.key(job), body: restore }, ...deletions],
+    accepted: () => ({ created: true, id: job, version: null }),
+  }
+}
+
+function obstacleOf(
+  { job, restore, kept, lost }: CommandOf<'restore-volumes'>,
+  facts: Facts,
+): string | undefined {
+  for (const key of facts.keys(kinds.node.prefix)) {
+    const node = kinds.node.read(facts.record(key)!.body)
+    if (node && !node.hasCausalContext && facts.isPresent(kinds.node.idsOf(key)[0]))
+      return `${node.name} runs an older release: upgrade it, or use \`starling backups extract\``
+  }
+  const staged = ownedBy(facts.volumes, stagingOwner(job)).filter(({ member }) =>
+    facts.isPresent(member),
+  )
+  const missing = restore.volumes.find((id) => !staged.some((each) => each.id === id))
+  if (missing !== undefined) return `the staged volume ${missing} or its node is gone: try again`
+  const held = ownedBy(facts.volumes, job)
+  const isAsPlanned = ({ id, member }: PlacedVolume): boolean =>
+    (facts.isPresent(member) ? kept : lost).includes(id)
+  if (!held.every(isAsPlanned))
+    return `the volumes of ${job} or their nodes have changed: try again`
+  // The instance would prefer the snapshot of such a volume to the restored one.
+  const recovered = [...facts.volumes.ofJob(job)]
+    .flatMap(({ body }) => facts.volumes.recoveredOf(job, body.slot, body.name))
+    .find(({ id }) => !lost.includes(id))
+  if (recovered !== undefined)
+    return `volume ${recovered.id} is being recovered from a snapshot: wait for that, or delete it`
+  // A stopped instance of a batch job would count as complete.
+  if (facts.job(job)?.spec.type === 'batch' && held.some(({ body }) => body.allocation !== null))
+    return `the batch job ${job} is running: wait for it, or stop it`
+  return undefined
+}
+
+function cancel(
+  { job, isForced, isStagedOnly }: CommandOf<'cancel-restore'>,
+  facts: Facts,
+): Outcome {
+  const { volumes } = facts
+  const restore = volumes.restoreOf(job)
+  if (restore && !isForced && isStagedOnly)
+    return { problem: refusal('exists', `another restore of ${job} has begun`) }
+  if (restore && !isForced && progressOf(volumes, job, restore).swapped.length > 0) {
+    const detail = `${job} is partly restored: --force starts it with a mix of old and restored volumes`
+    return { problem: refusal('exists', detail) }
+  }
+  // An absent node may have swapped its volumes. They must not compete with those of the next restore.
+  const isLost = ({ member }: PlacedVolume): boolean =>
+    restore !== undefined && isStagedOnly && !facts.isPresent(member)
+  const writes = ownedBy(volumes, stagingOwner(job)).map((volume) =>
+    deletionOf(volume, isLost(volume) ? { stopsInstance: true } : { ifStaged: true }),
+  )
+  if (restore && !isStagedOnly) writes.push({ key: kinds.restore.key(job), body: null })
+  if (writes.length === 0) return { problem: refusal('not-found', `${job} is not being restored`) }
+  return { writes, accepted: () => ({ created: false, id: job, version: null }) }
+}
+
+function deletionOf({ member, id }: PlacedVolume, body: Value): Write {
+  return { key: kinds.volumeDeletion.key(member, id), body }
+}
