@@ -1,5 +1,6 @@
 /** Takes a safeguard out of the code as it is loaded, to show that a checker notices. */
 import { registerHooks } from 'node:module'
+import { Volumes } from '../../protocol/placement/state/volumes.ts'
 
 export interface Mutation {
   readonly subjects: readonly string[]
@@ -7,7 +8,9 @@ export interface Mutation {
   readonly checker: string
   /** The test begins its search here, to save time. */
   readonly seed?: number
-  readonly edits: readonly (readonly [file: string, from: string, to: string])[]
+  readonly edits?: readonly (readonly [file: string, from: string, to: string])[]
+  /** Replaces a method of `protocol/`, whose files are already loaded. */
+  patch?(): void
 }
 
 const noProof = [
@@ -100,6 +103,28 @@ export const mutations: { readonly [name: string]: Mutation } = {
     seed: 21,
     edits: [['controllers/garbage.ts', 'isRestorable(subject) ?', 'true ?']],
   },
+  'staged-deletion': {
+    subjects: ['restores'],
+    checker: 'S14 restores',
+    patch() {
+      const { hasDeletion } = Volumes.prototype
+      Volumes.prototype.hasDeletion = function (member, id) {
+        return hasDeletion.call(this, member, id, undefined)
+      }
+    },
+  },
+  'complete-restore': {
+    subjects: ['restores'],
+    checker: 'restored data',
+    patch() {
+      const { restoreOf } = Volumes.prototype
+      Volumes.prototype.restoreOf = function (job) {
+        const restore = restoreOf.call(this, job)
+        const left = [...this.all()].filter(({ id }) => restore?.volumes.includes(id))
+        return restore && { ...restore, volumes: left.map(({ id }) => id) }
+      }
+    },
+  },
   'backup-proof': {
     subjects: ['backups'],
     checker: 'S14 backups',
@@ -111,8 +136,9 @@ export const mutations: { readonly [name: string]: Mutation } = {
   },
 }
 
-/** Must be called before the files are imported. Those of `protocol/` are by then, so they cannot be edited. */
-export function mutate({ edits }: Mutation): void {
+/** Must be called before the files are imported. */
+export function mutate({ edits = [], patch }: Mutation): void {
+  patch?.()
   registerHooks({
     load(url, context, next) {
       const loaded = next(url, context)

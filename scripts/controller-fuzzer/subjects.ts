@@ -6,6 +6,7 @@ import { Files } from './subjects/files.ts'
 import { Keys } from './subjects/keys.ts'
 import { Kubernetes } from './subjects/kubernetes/kubernetes.ts'
 import { Pools } from './subjects/pools.ts'
+import { Restores } from './subjects/restores.ts'
 import { Snapshots } from './subjects/snapshots.ts'
 import { Upgrades } from './subjects/upgrades.ts'
 import type { SubjectClass } from './world/subject.ts'
@@ -20,4 +21,5 @@ export const subjects: { readonly [name: string]: SubjectClass } = {
   certificates: Certificates,
   upgrades: Upgrades,
   alerts: Alerts,
+  restores: Restores,
 }

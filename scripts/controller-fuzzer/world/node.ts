@@ -84,6 +84,7 @@ export class Node {
       view: this.view,
       request: this.request,
       ready: () => true,
+      conditions: () => [],
       subscribe: (listener) => this.#notifications.subscribe(listener),
     }
     this.backend = backend as Backend
