@@ -18,6 +18,12 @@ export interface Headline {
 
 export function headline(facts: Facts, instances: readonly Instance[]): Headline {
   const { job } = facts
+  if (isRestoring(facts, instances))
+    return {
+      state: 'working',
+      say: 'Restoring from a backup.',
+      more: ['The instances start again when their volumes are replaced.'],
+    }
   if (job.quarantine !== undefined) return ofQuarantine(job, job.quarantine)
   if (job.schedule !== undefined || job.state === 'ready') return ofSchedule(facts)
   if (job.type === 'batch') return ofBatch(facts, instances)
@@ -30,6 +36,13 @@ export function headline(facts: Facts, instances: readonly Instance[]): Headline
   return isUnderWay && facts.deployments.length > 1
     ? ofRollout(facts, instances)
     : ofInstances(facts, instances)
+}
+
+function isRestoring({ why }: Facts, instances: readonly Instance[]): boolean {
+  const stopping = instances.flatMap(({ allocation }) =>
+    allocation?.state === 'stopping' ? allocation : [],
+  )
+  return [why, ...stopping].some(({ cause }) => cause?.code === 'volume-restoring')
 }
 
 function withoutInstance({ job, why }: Facts): Headline {

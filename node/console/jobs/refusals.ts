@@ -66,6 +66,7 @@ function wordsOf(refusal: Reason): string {
       return `excluded by port ${refusal.port}`
     case 'volume-elsewhere':
     case 'volume-in-use':
+    case 'volume-restoring':
     case 'volume-rolled-back':
     case 'volume-full':
       return 'excluded by volume'

@@ -8,6 +8,7 @@ import { live, useLive } from '../data/live.ts'
 import { Action } from '../parts/action.tsx'
 import { Reading } from '../parts/reading.tsx'
 import { Opening, Section } from '../parts/section.tsx'
+import { RestoreCommand, Restores } from './restores.tsx'
 
 const backups = live(() => ask<ShownBackups>('/v1/backup-schedule'), { everyMs: 3000 })
 
@@ -28,6 +29,7 @@ export function BackupsPage() {
         <Opening more="A backup copies the cluster state and the volumes to an S3 bucket.">
           No backups are scheduled.
         </Opening>
+        <Restores />
         <pre class="cmd wrapped">starling backups set s3://BUCKET --key backup.key</pre>
       </>
     )
@@ -44,6 +46,7 @@ export function BackupsPage() {
           ? `Last complete backup: ${fromNow(shown.completeAt)}.`
           : 'No complete backup yet.'}
       </Opening>
+      <Restores />
       <Section title="Details">
         <div class="backups">
           {describeBackups(shown, Date.now()).map((line) => (
@@ -51,6 +54,7 @@ export function BackupsPage() {
           ))}
         </div>
       </Section>
+      {shown.completeAt && <RestoreCommand backup={shown.restorable?.backup} />}
     </>
   )
 }
