@@ -1,4 +1,6 @@
 /** Allow lists and authentication at the ingress of a real agent. */
+
+import { spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { request } from 'node:http'
 import { text } from 'node:stream/consumers'
@@ -7,6 +9,7 @@ import * as assert from 'uvu/assert'
 import { LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
 import { freePorts } from '../../../scripts/cluster/ports.ts'
 import { said } from '../../../scripts/testbed/client/command-line.ts'
+import { skipIf } from '../../skip.ts'
 
 const test = suite('e2e/ingress/access')
 const [port] = await freePorts(1)
@@ -193,6 +196,21 @@ test('a missing authenticator or a refused label does not open a path', async ()
   await said(agent(), 'run - --wait', jobOf('blog/web', routes, labels))
   await becomes(200, 'blog.test/')
   assert.equal([await statusOf('blog.test/staff'), await statusOf('blog.test/admin')], [503, 403])
+})
+
+const whyNoHaproxy = spawnSync('haproxy', ['-v']).status !== 0 && 'haproxy is not installed'
+
+skipIf(whyNoHaproxy, test)('HAProxy closes a route that becomes restricted', async () => {
+  await cluster.stop()
+  const flags = ['--ingress', `127.0.0.1:${port}`, '--ingress-proxy', 'haproxy']
+  cluster = await LocalCluster.start({ agents: 1, flags })
+  const routes = [{ host: 'shop.test' }, { host: 'blog.test' }]
+  await said(agent(), 'run - --wait', jobOf('web', routes))
+  await becomes(200, 'shop.test/admin')
+  const admin = { host: 'shop.test', path: '/admin', access: { basicAuth: { users } } }
+  await said(agent(), 'run - --wait --yes', jobOf('web', [...routes, admin]))
+  for (const path of ['/admin', '/']) await becomes(503, `shop.test${path}`, as('sha'))
+  await becomes(200, 'blog.test/')
 })
 
 test.run()

@@ -5,7 +5,9 @@ import * as assert from 'uvu/assert'
 import { Documents, documentOf } from '../../../../node/compat/kubernetes/store/documents.ts'
 import { ingressesIn } from '../../../../node/compat/kubernetes/store/ingresses.ts'
 import { readIngress } from '../../../../node/compat/kubernetes/translate/ingress.ts'
+import { haproxyConfig } from '../../../../node/features/ingress/configs/haproxy.ts'
 import { buildTable } from '../../../../node/features/ingress/table/build.ts'
+import { withoutGuardedRoutes } from '../../../../node/features/ingress/table/guards.ts'
 import { findRule } from '../../../../node/features/ingress/table/match.ts'
 import type { Offer } from '../../../../node/features/ingress/table/offer.ts'
 import { readRoutingTable } from '../../../../node/features/ingress/table/read.ts'
@@ -53,8 +55,12 @@ class World extends Agents {
   }
 
   rules(at = 'a') {
+    return this.table(at).rules
+  }
+
+  table(at = 'a') {
     const view = this.core(at).view()
-    return readRoutingTable(view, ingressesIn(this.#documents.read(view))).rules
+    return readRoutingTable(view, ingressesIn(this.#documents.read(view)))
   }
 
   /** The jobs that get requests for the URL. */
@@ -325,6 +331,19 @@ table('an Ingress with fields of wrong types costs no other its routes', () => {
     world.rules().map(({ path }) => path),
     ['/sound'],
   )
+})
+
+table('HAProxy gets no servers for a restricted route, or for other paths to its instances', () => {
+  const world = new World()
+  world.run('s/home', [shop, { ...shop, path: '/admin', access: { allow: ['192.0.2.0/24'] } }])
+  world.run('s/api', [{ ...shop, path: '/api' }])
+  const closed = withoutGuardedRoutes(world.table())
+  assert.equal(
+    Object.fromEntries(closed.rules.map(({ path, targets }) => [path, targets.length])),
+    { '/': 0, '/admin': 0, '/api': 1 },
+  )
+  const config = haproxyConfig(closed, { http: { host: '127.0.0.1', port: 80 } })
+  assert.is(config.match(/^ +server /gm)?.length, 1, config)
 })
 
 table.run()
