@@ -145,7 +145,7 @@ releases('an upgrade of agents that run from a checkout is refused, with what to
     assert.is(code, 1)
     assert.match(err, reason)
   }
-  assert.match(await said(agent(1), 'upgrade'), /there has been no upgrade/)
+  assert.match(await said(agent(1), 'upgrade'), /no upgrades/)
 })
 
 releases.run()

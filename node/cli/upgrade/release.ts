@@ -28,7 +28,7 @@ export async function readRelease(from: string, version: string): Promise<LocalF
 export async function pushRelease(client: Client, files: readonly LocalFile[]): Promise<void> {
   for (const { path, sha256 } of files) {
     if ((await digestOf(path)) !== sha256)
-      throw new CommandFailure(`${path} does not have the checksum in ${sumsName}: copy it again`)
+      throw new CommandFailure(`${path} does not match its checksum in ${sumsName}: copy it again`)
     process.stderr.write(`uploading ${path}\n`)
     await pushFile(client, path, {})
   }

@@ -38,20 +38,20 @@ export function addUpgrade(program: Command): void {
       'where the release is; not needed for a version that the nodes have',
     )
     .option('--canary <node>', 'the node to upgrade first (default: one with few tasks)')
-    .option('--canary-only', 'leave the other nodes as they are')
+    .option('--canary-only', 'upgrade only the canary')
     .option('--watch <duration>', 'how long the canary must stay healthy (default: 1m)')
     .option('--parallel <count>', 'nodes at a time after the canary (default: 1)', readNumber)
     .option('--timeout <duration>', 'how long a new agent may take to start (default: 20s)')
     .option('--dry-run', 'only show the plan')
-    .option('--detach', 'do not wait for the end')
+    .option('--detach', 'do not wait for completion')
     .option('-y, --yes', 'begin without confirmation')
-    .option('--wait', 'without a version: wait for the end of the upgrade that is under way')
+    .option('--wait', 'without a version: wait for the running upgrade')
     .option('--cancel', 'upgrade no further nodes')
     .act(async (client, version: string | undefined, options: Options) => {
       if (options.cancel) return show(await client.delete<UpgradeStatus>(path), options)
       if (version !== undefined) return begin(client, readVersion(version), options)
       if (options.from !== undefined)
-        throw new InvalidArgumentError('name the version: starling upgrade VERSION --from …')
+        throw new InvalidArgumentError('a version is required: starling upgrade VERSION --from …')
       return options.wait
         ? follow(client, options)
         : show(await client.get<UpgradeStatus>(path), options)
@@ -91,9 +91,9 @@ async function begin(client: Client, version: string, options: Options): Promise
 
 function nothingToDo(version: string, { nodes }: UpgradeStatus): string {
   const others = nodes.filter((node) => node.version !== version).map(nameOf)
-  if (others.length === 0) return `all nodes have ${version}\n`
+  if (others.length === 0) return `all nodes run ${version}\n`
   return (
-    `all nodes have ${version} but those that are down: ${named(others)}. If an agent does not start, run\n` +
+    `all nodes run ${version}, except those that are down: ${named(others)}. If an agent does not start, run\n` +
     `/opt/starling/${version}/bin/starling-service use on its machine, or the same in /usr/lib/starling\n`
   )
 }
@@ -104,7 +104,7 @@ function planText({ upgrade, nodes }: UpgradeStatus): string {
   const others = nodes.filter(({ step, isCanary }) => step === 'waiting' && !isCanary)
   const left = nodes.filter(({ step }) => step === 'manual' || step === 'down')
   const lines = [
-    `${canary.name} goes from ${canary.version} to ${version} first, ` +
+    `${canary.name} is upgraded from ${canary.version} to ${version} first, ` +
       `and is rolled back unless it stays healthy for ${compactDuration(watchMs)}.`,
     ...(others.length > 0
       ? [`The others (${named(others.map(nameOf))}) follow, ${parallel} at a time.`]
@@ -128,7 +128,7 @@ const nameOf = ({ name }: { readonly name: string }) => name
 async function follow(client: Client, options: Options): Promise<void> {
   const look = async () => {
     const status = await client.get<UpgradeStatus>(path)
-    if (status.upgrade === null) throw new CommandFailure('there is no upgrade')
+    if (status.upgrade === null) throw new CommandFailure('no upgrade found')
     const isBusy = status.nodes.some(({ step }) => step === 'trying')
     const { state, summary: text } = status.upgrade
     return { text, isDone: state !== 'running' && (state === 'failed' || !isBusy), status }
@@ -156,7 +156,7 @@ function nextSteps({ upgrade, nodes }: UpgradeStatus): string[] {
 
 function show(status: UpgradeStatus, { json }: Options): void {
   if (json) return printJson(status)
-  const { summary = 'there has been no upgrade', state = 'complete' } = status.upgrade ?? {}
+  const { summary = 'no upgrades', state = 'complete' } = status.upgrade ?? {}
   print(`${summary}\n\n${nodeTable(status)}`)
   if (state !== 'running' && state !== 'complete') print(`\n${nextSteps(status).join('\n')}\n`)
 }
@@ -164,7 +164,7 @@ function show(status: UpgradeStatus, { json }: Options): void {
 function nodeTable({ nodes }: UpgradeStatus): string {
   const rows = nodes.map(({ name, version, step, reason, arch, isCanary }) => [
     ...[name, version || '-', stateCell(step ?? '-')],
-    reason ?? (arch === undefined ? 'cannot replace its agent' : isCanary ? 'canary' : ''),
+    reason ?? (arch === undefined ? 'manual upgrade required' : isCanary ? 'canary' : ''),
   ])
   return table(['NODE', 'VERSION', 'STEP', 'NOTE'], rows)
 }

@@ -30,7 +30,7 @@ import { pinOf } from './token.ts'
 const bytesMax = 16 * 1024
 
 const otherCluster =
-  'its join token is for another cluster, or for a key that this agent lacks; ' +
+  'the join token is for another cluster, or for a key that this agent lacks; ' +
   '`starling join-command` prints a command for this cluster'
 
 interface Context {

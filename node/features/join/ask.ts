@@ -106,7 +106,7 @@ async function secure(plain: Duplex, servername: string): Promise<TLSSocket> {
   socket.on('error', () => socket.destroy())
   await once(socket, 'secureConnect').catch(() => {
     throw new JoinFailure(
-      'it hung up: its release may know no join tokens, or it may be too busy',
+      'connection closed: the agent is overloaded, or too old for join tokens',
       'check its log',
     )
   })
@@ -134,7 +134,7 @@ async function greet(socket: Duplex): Promise<void> {
     if (stranger !== 'another-version') throw new Refusal(stranger)
     if (greeting.length > nonceBytes) return
   }
-  throw Object.assign(new Error('it hung up'), { code: 'ECONNRESET' })
+  throw Object.assign(new Error('connection closed'), { code: 'ECONNRESET' })
 }
 
 /** TLS has proved that the other side holds the key of its certificate. This checks who has signed that. */
@@ -143,12 +143,12 @@ function verify(socket: TLSSocket, { cluster, pin }: JoinToken): void {
   const authority = shown?.issuerCertificate
   if (!shown?.checkHost(certifiedName(cluster)))
     throw new JoinFailure(
-      `it belongs to another cluster than ${cluster}, for which the join token is`,
+      `the agent belongs to another cluster, and the join token is for ${cluster}`,
       'correct the address, or get a command for that cluster from `starling join-command`',
     )
   if (authority === undefined || pinOf(authority) !== pin || !shown.verify(authority.publicKey))
     throw new JoinFailure(
-      `it cannot prove that it belongs to cluster ${cluster}, so the join token was not shown to it`,
+      `the agent cannot prove that it belongs to cluster ${cluster}, so the join token was not sent`,
       'copy the whole command again, and check in `starling nodes` whether that agent lacks a key',
     )
 }

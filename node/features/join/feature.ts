@@ -49,7 +49,7 @@ async function answerOnLan(context: Context, { listen }: JoinSettings): Promise<
   const lan = await import('./lan.ts')
   const port = listenedOn(network.addresses())[0]?.port ?? listen.port
   const warn = (error: Error) =>
-    void logger.warn(`others cannot find this agent with lan: ${error.message}`)
+    void logger.warn(`LAN discovery of this agent failed: ${error.message}`)
   const answer = () =>
     lan.answerOnLan({ cluster: directory.keyring.cluster, host: machine.bind, port }).catch(warn)
   let socket = await answer()

@@ -87,7 +87,7 @@ export class Judge {
     const { id, secret, member, signature } = request
     const guesses = this.#guessesOf(from)
     if (guesses >= guessesMax)
-      return refused('too many wrong join tokens have come from this address', 'wait a minute')
+      return refused('too many wrong join tokens from this address', 'wait a minute')
     const token = kinds.joinToken.read(view.record(kinds.joinToken.key(id))?.body ?? null)
     if (token === undefined)
       return refused(
@@ -106,7 +106,7 @@ export class Judge {
       return final(`${refusals.revoked.reason} (${revoked.name})`, refusals.revoked.advice)
     if (roster.isLocked && !request.hasRoster)
       return final(
-        'its release knows no certificates, and the cluster is locked',
+        'the cluster is locked, and the release of the new node does not support certificates',
         'install the release of the cluster',
       )
     if (hasMakerEnded(token, view))
@@ -170,7 +170,7 @@ function checkRelays({ host, port, dialsRelays }: JoinRequest, view: ClusterView
   if (!dialsRelays) return refuse('install the release of the cluster')
   if (older.length > 0) return refuse(`upgrade ${named(older)} first`)
   if (bodies.some(({ offersRelay }) => offersRelay)) return undefined
-  return refuse('it needs a node that can be dialled and does not run with --relay off')
+  return refuse('a reachable node without --relay off is required')
 }
 
 function final(reason: string, advice: string): JoinAnswer {

@@ -38,7 +38,7 @@ export async function findOnLan({ cluster, host, port }: Seeker): Promise<HostPo
   if (found.length > 0) return found
   throw new JoinFailure(
     `no other agent of cluster ${cluster} answers on the network of ${host}`,
-    'start one there with --join lan, and let multicast to UDP port 5353 through',
+    'start one there with --join lan, and allow multicast to UDP port 5353',
   )
 }
 
@@ -77,7 +77,7 @@ async function joinGroup(host: string): Promise<Socket> {
   } catch (error) {
     socket.close()
     const reason = `multicast cannot be used on the network of ${host}: ${(error as Error).message}`
-    throw new JoinFailure(reason, 'name the address of an agent instead of lan')
+    throw new JoinFailure(reason, 'use the address of an agent instead of lan')
   }
 }
 

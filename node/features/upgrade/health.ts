@@ -83,7 +83,9 @@ function sickAllocations(before: Sight, now: Sight): string[] {
 function unreadableJobs(before: Sight, now: Sight): string[] {
   const added = now.unreadableJobs.filter((job) => !before.unreadableJobs.includes(job))
   const advice = 'remove the fields that only the later version knows'
-  return added.length === 0 ? [] : [`it could not read the jobs ${added.join(', ')}: ${advice}`]
+  return added.length === 0
+    ? []
+    : [`the agent could not read the jobs ${added.join(', ')}: ${advice}`]
 }
 
 function lostAbilities(before: Sight, now: Sight): string[] {
@@ -95,12 +97,15 @@ function lostAbilities(before: Sight, now: Sight): string[] {
   const missed = now.downWithVersion.filter((name) => !before.downWithVersion.includes(name))
   const [address = ''] = before.node.addresses
   const faults: [boolean, string][] = [
-    [2 * knows < knew, `it reached only ${knows} of the ${knew} other nodes`],
-    [missed.length > 0, `it did not reach ${missed.join(', ')}, which has the same version`],
-    [!now.node.addresses.includes(address), `others could not reach it at ${before.node.address}`],
-    [now.cluster.storageFailed, 'it could not write to its disk'],
-    [hasAddresses(before) && !hasAddresses(now), 'it did not serve the virtual IPs of services'],
-    [lost.length > 0, `it lacked the runtime ${lost.join(' and ')}`],
+    [2 * knows < knew, `the agent reached only ${knows} of the ${knew} other nodes`],
+    [missed.length > 0, `the agent did not reach ${missed.join(', ')}, which has the same version`],
+    [!now.node.addresses.includes(address), `the agent was unreachable at ${before.node.address}`],
+    [now.cluster.storageFailed, 'the agent could not write to its disk'],
+    [
+      hasAddresses(before) && !hasAddresses(now),
+      'the agent did not serve the virtual IPs of services',
+    ],
+    [lost.length > 0, `the agent lacked the runtime ${lost.join(' and ')}`],
   ]
   return faults.flatMap(([isSo, reason]) => (isSo ? [reason] : []))
 }

@@ -47,7 +47,7 @@ async function install(wanted: string, path: string | undefined): Promise<string
   }
   const home = path ? await unpack(path, wanted).catch(explain('was not unpacked')) : homeOf(wanted)
   if (home === undefined)
-    throw new Error(`the node lacks ${wanted} for ${process.arch}; name a release with --from`)
+    throw new Error(`the node lacks ${wanted} for ${process.arch}; specify a release with --from`)
   const command = [join(home, 'bin/starling'), 'version']
   const found = await run(command).catch(explain('does not run on this machine'))
   if (found !== wanted) throw new Error(`the file for ${wanted} has the version ${found}`)

@@ -70,8 +70,8 @@ export function run(command: readonly string[], timeout = runMs, variables = {})
   return new Promise((resolve, reject) => {
     execFile(program, words, { ...options, killSignal: 'SIGKILL' }, (error, printed, complaint) => {
       if (error === null) return resolve(printed.trim())
-      const ended = gistOf(complaint) || `it exited with ${error.signal ?? error.code}`
-      reject(new Error(error.killed ? `it took more than ${timeout / 1000} s` : ended))
+      const ended = gistOf(complaint) || `exited with ${error.signal ?? error.code}`
+      reject(new Error(error.killed ? `timed out after ${timeout / 1000} s` : ended))
     })
   })
 }

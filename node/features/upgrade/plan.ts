@@ -87,9 +87,9 @@ function bestCanary(nodes: readonly Planned[]): Planned {
 
 function unfit(node: Planned, version: string): RequestProblem {
   const isHere = node.state === 'alive' || node.state === 'suspect'
-  const own = node.body?.version === version ? `it already runs ${version}` : manualReason
-  const reason = isHere ? own : `it is ${node.state}`
-  return refusal(`${nameOf(node)} cannot be the canary, since ${reason}: name another node`)
+  const own = node.body?.version === version ? `the node already runs ${version}` : manualReason
+  const reason = isHere ? own : `the node is ${node.state}`
+  return refusal(`${nameOf(node)} cannot be the canary, since ${reason}: choose another node`)
 }
 
 function requireVersion(node: Planned, { version, files }: Pick<Wish, 'version' | 'files'>): void {

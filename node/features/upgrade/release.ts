@@ -29,5 +29,5 @@ export function filesIn(sums: string, version: string): ReleaseFile[] | string {
   const others = [...new Set(all.map((file) => file.version))]
   return others.length > 0
     ? `is the release ${others.join(' and ')}, and not ${version}`
-    : `lists no starling-${version}-linux-ARCH.run, from which also nodes with a deb or an rpm upgrade`
+    : `lists no starling-${version}-linux-ARCH.run, which deb and rpm installations need too`
 }

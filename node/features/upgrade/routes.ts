@@ -52,7 +52,7 @@ export function upgradeRoutes(backend: Source, unreadable: Pick<UnreadableJobs, 
       answers: { 200: status, ...problemAnswers(404, 503) },
       async handle() {
         const upgrade = upgradeIn(backend.view())
-        if (upgrade === undefined) throw new RequestProblem('not-found', 'there is no upgrade')
+        if (upgrade === undefined) throw new RequestProblem('not-found', 'no upgrade found')
         return present(await write(backend, { ...upgrade, isCancelled: true }))
       },
     }),
@@ -90,7 +90,7 @@ async function write(backend: Source, upgrade: UpgradeBody): Promise<UpgradeBody
 async function filesAt(from: string, version: string): Promise<ReleaseFiles> {
   if (!URL.canParse(from)) throw new RequestProblem('invalid', `${from} is not a URL`)
   const base = releaseDirectory(from)
-  const location = { url: `${base}/${sumsName}`, advice: 'name the directory of a release' }
+  const location = { url: `${base}/${sumsName}`, advice: 'specify the directory of a release' }
   const { text } = await getText(location, process.env).catch((error: Error) => {
     throw new RequestProblem('invalid', `the agent cannot read the release: ${error.message}`)
   })

@@ -77,7 +77,7 @@ export function statusOf(
 }
 
 export const manualReason =
-  'its agent cannot replace itself: it is too old, has --upgrades off, or is not run as root by the unit of a release'
+  'the agent cannot replace itself: it is too old, has --upgrades off, or does not run as root under systemd'
 
 function show(node: UpgradeNode, upgrade?: UpgradeBody, progress?: Progress): ShownNode {
   const { id, body } = node
@@ -96,16 +96,14 @@ function reasonFor(
   { state }: Progress,
 ): string | undefined {
   const hasStopped = state !== 'running' && state !== 'complete'
-  if (hasStopped && (step === 'waiting' || step === 'down'))
-    return 'it will no longer start the upgrade'
-  if (isSilent(step, node))
-    return 'it does not answer; if that lasts, see `journalctl -u starling` there'
+  if (hasStopped && (step === 'waiting' || step === 'down')) return 'upgrade not started'
+  if (isSilent(step, node)) return 'not responding; see `journalctl -u starling` on the node'
   if (step === 'manual') return manualReason
   if (step === 'down')
-    return `it is down${node.body?.installation ? ', and catches up if it is back within a day' : ''}`
+    return `node down${node.body?.installation ? '; will be upgraded if it returns within a day' : ''}`
   if (step !== 'skipped') return attemptOf(upgrade, node)?.reason
   const isOther = attemptOf(upgrade, node) || !upgrade.from.includes(node.body?.version ?? '')
-  return isOther ? 'its version was changed in another way' : 'only the canary was requested'
+  return isOther ? 'version changed outside this upgrade' : 'only the canary was requested'
 }
 
 function isSilent(step: Step, { state }: UpgradeNode): boolean {
@@ -116,17 +114,17 @@ function summaryOf(version: string, { state, missed }: Progress, nodes: ShownNod
   const at = (...wanted: Step[]) => nodes.filter(({ step }) => wanted.includes(step!))
   const count = `${version} runs on ${at('done').length} of ${nodes.length} nodes`
   const [failure] = at('failed')
-  if (failure !== undefined) return `${count}; it has failed on ${failure.name}: ${failure.reason}`
+  if (failure !== undefined) return `${count}; failed on ${failure.name}: ${failure.reason}`
   const away = nodes.filter(({ id }) => missed.includes(id))
   const parts: [ShownNode[], string][] = [
-    [at('fetching'), 'is fetched by'],
-    [at('trying'), `is tried on${at('trying')[0]?.isCanary ? ' the canary' : ''}`],
-    [state === 'running' ? away : [], 'waits for the return of'],
-    [state === 'running' ? [] : at('waiting', 'down', 'manual', 'skipped'), 'is not on'],
+    [at('fetching'), 'downloading on'],
+    [at('trying'), `verifying on${at('trying')[0]?.isCanary ? ' the canary' : ''}`],
+    [state === 'running' ? away : [], 'waiting for'],
+    [state === 'running' ? [] : at('waiting', 'down', 'manual', 'skipped'), 'not upgraded:'],
   ]
   const said = parts.flatMap(([some, words]) =>
-    some.length ? `it ${words} ${named(some.map(({ name }) => name))}` : [],
+    some.length ? `${words} ${named(some.map(({ name }) => name))}` : [],
   )
-  const ending = state === 'cancelled' || state === 'expired' ? [`the upgrade is ${state}`] : []
+  const ending = state === 'cancelled' || state === 'expired' ? [`upgrade ${state}`] : []
   return [count, ...ending, ...said].join('; ')
 }

@@ -143,7 +143,7 @@ export class Upgrader {
       watchdog.kill()
       throw error
     }
-    logger.info({ from: host.version, to: wanted }, 'the agent is replaced by another version')
+    logger.info({ from: host.version, to: wanted }, 'upgrading the agent')
     this.#show(note)
     watchdog.begin(brief)
   }
@@ -159,7 +159,7 @@ export class Upgrader {
     if (isNew && host.isCurrent(trial.to)) return this.#conclude({ attempt: { id, state: 'well' } })
     // The old agent will find the same note, and tell of the failure.
     if (isNew && (await host.goBack(trial.from))) return
-    const reason = 'the machine was restarted or the watchdog was killed during the trial'
+    const reason = 'the machine was restarted or the watchdog was killed during verification'
     this.#conclude(failed(id, `${reason}; the node runs ${host.version}`))
   }
 
@@ -178,7 +178,7 @@ export class Upgrader {
   #show(note: Note | undefined): void {
     const reason = note?.attempt.reason
     if (reason !== undefined && this.#note?.attempt.id === note?.attempt.id)
-      this.#init.logger.warn(`the upgrade has failed here: ${reason}`)
+      this.#init.logger.warn(`upgrade failed: ${reason}`)
     this.#note = note
     this.#init.onChanged()
   }
@@ -188,6 +188,6 @@ export class Upgrader {
 function explainFetch(error: Error & { code?: string }): never {
   if (error.code !== 'artifact-changed') throw error
   throw new Error(
-    'the single file does not have the checksum in SHA256SUMS, so copy the release again',
+    'the single file does not match its checksum in SHA256SUMS, so copy the release again',
   )
 }

@@ -61,10 +61,10 @@ async function attempt(): Promise<Note> {
 
 async function start(): Promise<void> {
   const deadline = performance.now() + brief.startMs
-  const late = `its agent did not answer within ${brief.startMs / 1000} s; --timeout gives it longer`
+  const late = `the new agent did not answer within ${brief.startMs / 1000} s; increase --timeout`
   await service(ownHome, ['try', brief.home], brief.startMs).catch((error: Error) => {
     throw new Error(
-      performance.now() < deadline ? `its agent did not start: ${error.message}` : late,
+      performance.now() < deadline ? `the new agent did not start: ${error.message}` : late,
     )
   })
   do {
@@ -91,9 +91,12 @@ async function watch(before: Sight): Promise<void> {
 async function look(): Promise<Sight> {
   const seen = await within(ask(), brief.startMs / 2, () => undefined).catch((error: Error) => {
     const isGone = error instanceof Unreachable
-    throw new Error(isGone ? 'its agent exited' : `its agent refused a request: ${error.message}`)
+    throw new Error(
+      isGone ? 'the new agent exited' : `the new agent refused a request: ${error.message}`,
+    )
   })
-  if (seen === undefined) throw new Error(`its agent did not answer for ${brief.startMs / 2000} s`)
+  if (seen === undefined)
+    throw new Error(`the new agent did not answer for ${brief.startMs / 2000} s`)
   return seen
 }
 

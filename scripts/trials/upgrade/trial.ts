@@ -112,9 +112,9 @@ const later = (code: string) => `setTimeout(() => { ${code} }, 10_000)`
 const faults: readonly (readonly [string, string, RegExp])[] = [
   ['cannot start', 'console.error("no such setting"); process.exit(2)', /start: no such setting/],
   ['hangs at its start', 'for (;;) Atomics.wait(memory, 0, 0)', /did not answer within 20 s/],
-  ['crashes later', later('process.kill(process.pid, "SIGKILL")'), /its agent exited/],
+  ['crashes later', later('process.kill(process.pid, "SIGKILL")'), /new agent exited/],
   ['freezes later', later('Atomics.wait(memory, 0, 0)'), /did not answer for 10 s/],
-  ['cannot be reached', 'process.argv.push("--listen", "0.0.0.0:4777")', /could not reach it/],
+  ['cannot be reached', 'process.argv.push("--listen", "0.0.0.0:4777")', /agent was unreachable/],
 ]
 
 /** The canary has the strict slot, whose guard waits for an agent for the shortest time. */

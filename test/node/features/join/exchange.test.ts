@@ -108,7 +108,7 @@ exchange('a join that cannot work says why, and costs no use', async () => {
   const stranger = { ...token, cluster: '0'.repeat(12), pin: '0'.repeat(32) }
   assert.match(await join(stranger), /belongs to another cluster/)
   assert.match(await join(token, {}, closed), /connection refused/)
-  assert.match(await join(token, {}, await older()), /may know no join tokens/)
+  assert.match(await join(token, {}, await older()), /too old for join tokens/)
   assert.is(await join(token, { identity: await identityOf(4) }), formatKeyring(keyring))
 })
 

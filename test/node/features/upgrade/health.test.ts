@@ -31,14 +31,14 @@ const rules: [Partial<Sight>, string | undefined][] = [
   [instance({ tasks: [{ ...task, pid: 8 }] }), '!the task main of web/0 did not keep running'],
   [instance({ tasks: [{ ...task, restarts: 1 }] }), '!the task main of web/0 did not keep running'],
   [instance({ state: 'failed' }), '!web/0 has failed'],
-  [{ unreadableJobs: ['odd', 'new'] }, '!it could not read the jobs new:'],
+  [{ unreadableJobs: ['odd', 'new'] }, '!the agent could not read the jobs new:'],
   [instance({ healthy: false }), 'web/0 was no longer healthy'],
-  [cluster({ members: { ...members, alive: 2 } }), 'it reached only 1 of the 4 other nodes'],
-  [{ downWithVersion: ['old', 'b'] }, 'it did not reach b,'],
-  [cluster({ storageFailed: true }), 'it could not write to its disk'],
-  [cluster({ servicePath: 'host-ports' }), 'it did not serve the virtual IPs of services'],
-  [node({ runtimes: ['process'] }), 'it lacked the runtime docker'],
-  [node({ addresses: ['/dns/h/tcp/2'] }), 'others could not reach it at h'],
+  [cluster({ members: { ...members, alive: 2 } }), 'the agent reached only 1 of the 4 other nodes'],
+  [{ downWithVersion: ['old', 'b'] }, 'the agent did not reach b,'],
+  [cluster({ storageFailed: true }), 'the agent could not write to its disk'],
+  [cluster({ servicePath: 'host-ports' }), 'the agent did not serve the virtual IPs of services'],
+  [node({ runtimes: ['process'] }), 'the agent lacked the runtime docker'],
+  [node({ addresses: ['/dns/h/tcp/2'] }), 'the agent was unreachable at h'],
 ]
 
 for (const [change, expected] of rules)

@@ -36,21 +36,18 @@ for (const [nodes, special, reason] of [
   ['a manual', {}, /a cannot be upgraded.*install\.sh/],
   ['a', { files: {} }, /a has only 1\.0\.0 on its disk: use --from/],
   ['a', { files: { arm64: { sha256 } } }, /no starling-2\.0\.0-linux-x64\.run, which a needs/],
-  ['a, b down', { canary: nodeOf('b down') }, /b cannot be the canary, since it is down/],
-  ['a, b 2.0.0', { canary: nodeOf('b 2.0.0') }, /it already runs 2\.0\.0/],
+  ['a, b down', { canary: nodeOf('b down') }, /b cannot be the canary, since the node is down/],
+  ['a, b 2.0.0', { canary: nodeOf('b 2.0.0') }, /the node already runs 2\.0\.0/],
 ] as const)
   plan(`it is refused: ${reason.source}`, () => {
     assert.throws(() => planned(nodesOf(nodes), special), reason)
   })
 
 for (const [nodes, summary] of [
-  [
-    'a, b trying 2.0.0 down',
-    '0 of 2 nodes; it is tried on the canary b; it waits for the return of b',
-  ],
-  ['a, b left', '0 of 2 nodes; it waits for the return of b'],
-  ['a, b well down', '1 of 2 nodes; it waits for the return of b'],
-  ['a manual, b well, c down, d left', '1 of 3 nodes; it is not on a, c'],
+  ['a, b trying 2.0.0 down', '0 of 2 nodes; verifying on the canary b; waiting for b'],
+  ['a, b left', '0 of 2 nodes; waiting for b'],
+  ['a, b well down', '1 of 2 nodes; waiting for b'],
+  ['a manual, b well, c down, d left', '1 of 3 nodes; not upgraded: a, c'],
 ] as const)
   plan(`the summary says: ${summary}`, () => {
     assert.match(statusOf(upgrade, nodesOf(nodes), 0).upgrade!.summary, `2.0.0 runs on ${summary}`)
