@@ -1,5 +1,6 @@
 /** Describes the specification of a task. */
 import type { TaskSpec } from '../../../protocol/records/job/task.ts'
+import { limitsOf } from '../../../protocol/records/job/task-limits.ts'
 import { bytes, cores } from '../../client/units.ts'
 
 type Fact = readonly [name: string, text: string]
@@ -11,9 +12,9 @@ const checkNames = {
   service: 'Service',
 }
 
-export function factsOfTask({ docker, process, resources, limits, checks }: TaskSpec): Fact[] {
-  // As in `limitsOf`, whose import would add the job schema to the console.
-  const { cpu = 0, memory = resources.memory } = limits ?? docker?.limits ?? {}
+export function factsOfTask(task: TaskSpec): Fact[] {
+  const { docker, process, resources, checks } = task
+  const { cpu, memory } = limitsOf(task)
   return [
     docker ? ['Image', docker.image] : ['Command', process?.command.join(' ') ?? ''],
     ['CPU', `${cores(resources.cpu)} reserved, ${cpu ? `limit ${cores(cpu)}` : 'no limit'}`],

@@ -2,7 +2,8 @@
 
 import { frameworkLabel } from '../../../protocol/frameworks/launch.ts'
 import { conditionOf } from '../../../protocol/records/condition.ts'
-import { limitsOf, type TaskSpec } from '../../../protocol/records/job/task.ts'
+import type { TaskSpec } from '../../../protocol/records/job/task.ts'
+import { limitsOf } from '../../../protocol/records/job/task-limits.ts'
 import type { Job } from '../../api/jobs.ts'
 import type { Use } from '../../api/usage.ts'
 import type { Advice, Observed } from './advice.ts'

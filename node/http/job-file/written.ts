@@ -3,7 +3,8 @@ import { isDeepStrictEqual } from 'node:util'
 import { Document, isScalar, visit } from 'yaml'
 import { check, type JsonSchema } from '../../../protocol/base/schema.ts'
 import { type JobSpec, jobSchema } from '../../../protocol/records/job/job.ts'
-import { limitsOf, type TaskSpec } from '../../../protocol/records/job/task.ts'
+import type { TaskSpec } from '../../../protocol/records/job/task.ts'
+import { limitsOf } from '../../../protocol/records/job/task-limits.ts'
 
 /** What advice would change. */
 export interface Advised {

@@ -286,16 +286,6 @@ export const taskSchema = refine(
 
 export type TaskSpec = Infer<typeof taskSchema>
 
-/** The most that the task gets, in millicores and MiB. 0 is no limit. */
-export function limitsOf({
-  resources,
-  limits,
-  docker,
-}: Pick<TaskSpec, 'resources' | 'limits' | 'docker'>) {
-  const { cpu = 0, memory = resources.memory } = limits ?? docker?.limits ?? {}
-  return { cpu, memory }
-}
-
 /** The thousandths of a GPU that the tasks of a slot need at once. They all get the same GPU. */
 export function gpuShareOf(tasks: readonly TaskSpec[]): number {
   let [beside, alone] = [0, 0]

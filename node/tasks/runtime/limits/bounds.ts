@@ -1,6 +1,7 @@
 /** What the kernel is told about the CPU and the memory of a task. Processes and containers get the same. */
 import { takenByTask } from '../../../../protocol/records/job/resources.ts'
-import { limitsOf, type TaskSpec } from '../../../../protocol/records/job/task.ts'
+import type { TaskSpec } from '../../../../protocol/records/job/task.ts'
+import { limitsOf } from '../../../../protocol/records/job/task-limits.ts'
 import { bytesPerMib } from '../runtime.ts'
 
 export interface Bounds {
