@@ -1,9 +1,9 @@
 /** Finds TCP ports of this machine that nobody uses. */
 import { createServer } from 'node:net'
 
-/** The kernel gives the ports above these to outgoing connections, so one could be taken before an agent has it. */
+/** Tasks and outgoing connections get higher ports. They could take that of an agent while it is down. */
 const portsFrom = 12_000
-const portsTo = 32_000
+const portsTo = 18_000
 
 let nextPort = portsFrom + ((process.pid * 97) % (portsTo - portsFrom))
 

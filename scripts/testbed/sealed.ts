@@ -10,6 +10,11 @@ export function isSealed(): boolean {
   return sealed !== undefined && sealed === readlinkSync('/proc/self/ns/net')
 }
 
+/** Inside a sealed network, returns a command that runs in a new one. Elsewhere it returns the same command. */
+export function inOwnNetwork(command: readonly string[]): readonly string[] {
+  return isSealed() ? [script, ...command] : command
+}
+
 /**
  * Starts the program again inside the namespace, so call it before anything that must happen only once. It returns
  * there, and also on a machine that cannot make namespaces. Tests that change a network skip on such a machine.

@@ -1,8 +1,12 @@
 /** Which test files run at the same time: while real agents wait, files that only compute use the cores. */
 
+import { readFileSync } from 'node:fs'
+
 /** Files with real agents, engines or networks. What else the machine does can make them fail. */
 const real =
   /^test\/(e2e|compatibility|scripts\/testbed|node\/(agent\/agent\.|api\/(?!auth\/)|cli|cluster\/network|tasks\/runtime|features\/(artifacts\/artifacts|cloud|ingress\/proxy|join)))/
+/** Sockets and polls have time limits, which a file at the lowest priority can miss. */
+const waitsInRealTime = /\.listen\(|await until\w*\(|AbortSignal\.timeout\(|startApi\(/
 /** Files that leave nothing behind in their process that another file could notice. */
 const shared =
   /^test\/(protocol|sim(?!\/cli|\/quiet\/shared-map)|node\/(console|compat|features\/(advice|upgrade)))\//
@@ -30,12 +34,16 @@ const longest = [
 /** They wait most of the time: for a failure to be noticed, or for a container. More would disturb each other. */
 const realAtOnce = 3
 
+const realFiles = new Map<string, boolean>()
+
 export function isReal(file: string): boolean {
-  return real.test(file)
+  if (!realFiles.has(file))
+    realFiles.set(file, real.test(file) || waitsInRealTime.test(readFileSync(file, 'utf8')))
+  return realFiles.get(file)!
 }
 
 export function isShared(file: string): boolean {
-  return shared.test(file)
+  return shared.test(file) && !isReal(file)
 }
 
 export function inOrder(files: readonly string[]): string[] {

@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { constants, setPriority } from 'node:os'
 import { resolve } from 'node:path'
+import { inOwnNetwork } from '../testbed/sealed.ts'
 import { limitTime, timeLimitMs } from './time-limit.ts'
 
 export interface Result {
@@ -29,7 +30,9 @@ let countedCpuSeconds = 0
 export async function runTestFile(file: string, isBackground: boolean): Promise<Result> {
   const startedAt = performance.now()
   const seeded = readFileSync(file, 'utf8').includes('fast-check') ? ['--import', propertySeed] : []
-  const child = spawn(process.execPath, ['--no-warnings', ...seeded, file], {
+  // Files that run at the same time must not take each other's ports.
+  const [program, ...args] = inOwnNetwork([process.execPath, '--no-warnings', ...seeded, file])
+  const child = spawn(program!, args, {
     stdio: ['ignore', 'pipe', 'pipe'],
     env: { NODE_COMPILE_CACHE: compileCache, ...process.env, NO_COLOR: '1', FORCE_COLOR: '0' },
   })

@@ -15,7 +15,9 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { isSealed } from '../../scripts/testbed/sealed.ts'
 import { retried } from '../../scripts/testing/retries.ts'
+import { skipIf } from '../skip.ts'
 
 const runner = suite('npm test')
 const root = fileURLToPath(new URL('../..', import.meta.url))
@@ -81,6 +83,24 @@ runner('a shared process runs the exit handlers of its files', () => {
   const { status } = runAmong(files, ['sh', '-c', '"$@" && test -e cleaned', 'sh', ...command])
   assert.is(status, 0)
 })
+
+skipIf(!isSealed() && 'it needs a network namespace', runner)(
+  'two files can hold the same port',
+  () => {
+    const holds = (own: string, other: string) =>
+      fileOf(`test('listens', async () => {
+      const { until } = await import('${root}scripts/cluster/wait.ts')
+      const server = (await import('node:net')).createServer()
+      server.listen(4600, '127.0.0.1', () => writeFileSync('${own}', '')).unref()
+      await until(() => existsSync('${own}') && existsSync('${other}'), 'both listen', 120_000)
+    })`)
+    const { out, lastLine } = run({
+      'e2e/a.test.ts': holds('a', 'b'),
+      'e2e/b.test.ts': holds('b', 'a'),
+    })
+    assert.is(lastLine, '2 passed, 0 failed', out)
+  },
+)
 
 const listed = [...retried.keys()][0].replace('test/', '')
 

@@ -1,6 +1,6 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { inOrder, nextFile } from '../../../scripts/testing/plan.ts'
+import { inOrder, isReal, isShared, nextFile } from '../../../scripts/testing/plan.ts'
 
 const plan = suite('the plan of a test run')
 const duplicates = 'test/e2e/duplicate-agents.test.ts'
@@ -28,6 +28,12 @@ plan('three files with real agents run at once, and one that computes for each c
   ]
   for (const [running, waiting, next] of table)
     assert.is(nextFile(waiting, running, 2), next, running.join())
+})
+
+plan('a file that waits in real time has the normal priority, wherever it is', () => {
+  const watch = 'test/node/compat/kubernetes/watch.test.ts'
+  assert.equal([isReal(watch), isShared(watch)], [true, false])
+  assert.equal([isReal(other), isShared(other)], [false, true])
 })
 
 plan.run()
