@@ -22,6 +22,18 @@ export interface AgentInit {
 }
 
 const namesFlag = /^--(names|service-discovery)\b/
+const closedCodes = ['ECONNRESET', 'EPIPE', 'UND_ERR_SOCKET']
+const retriesMax = 8
+
+/** An agent sees its peers before it has caught up with them. It holds each request for a few seconds, and refuses it. */
+async function saysStarting(answer: Response): Promise<boolean> {
+  if (answer.status !== 503) return false
+  const problem = await answer
+    .clone()
+    .json()
+    .catch(() => ({}))
+  return (problem as { cause?: { code: string } }).cause?.code === 'starting'
+}
 
 export class LocalAgent {
   readonly name: string
@@ -107,21 +119,23 @@ export class LocalAgent {
     return [...new Set(taskProcesses(this.data).map(({ allocation }) => allocation))]
   }
 
-  /** Asks again where a real client would. */
-  async get<T>(path: string, triesLeft = 8): Promise<T> {
-    // After a long freeze, an agent closes all its idle connections, and several may be in use again by then.
-    const answer = await this.request('GET', path).catch((error) => {
-      if (triesLeft === 0 || !['ECONNRESET', 'EPIPE', 'UND_ERR_SOCKET'].includes(error.cause?.code))
-        throw error
-    })
-    if (!answer) return await this.get(path, triesLeft - 1)
-    const body = (await answer.json()) as T & { cause?: { code: string } }
-    // An agent sees its peers before it has caught up with them. It holds each request for a few seconds.
-    const isStarting = answer.status === 503 && body.cause?.code === 'starting'
-    return isStarting && triesLeft > 0 ? await this.get(path, triesLeft - 1) : body
+  async get<T>(path: string): Promise<T> {
+    return (await (await this.request('GET', path)).json()) as T
   }
 
-  request(method: string, path: string, body?: unknown): Promise<Response> {
+  /** Asks again where a real client would. */
+  async request(method: string, path: string, body?: unknown): Promise<Response> {
+    for (let i = 0; i < retriesMax; i++) {
+      // After a long freeze, an agent closes all its idle connections, and several may be in use again by then.
+      const answer = await this.#send(method, path, body).catch((error) => {
+        if (method !== 'GET' || !closedCodes.includes(error.cause?.code)) throw error
+      })
+      if (answer && !(await saysStarting(answer))) return answer
+    }
+    return await this.#send(method, path, body)
+  }
+
+  #send(method: string, path: string, body: unknown): Promise<Response> {
     return fetch(this.api + path, {
       method,
       signal: AbortSignal.timeout(60_000),

@@ -68,7 +68,7 @@ export class LocalCluster {
     }
   }
 
-  /** Starts the missing agents, and waits until each sees all others. An error has the ends of their logs. */
+  /** Starts the missing agents, and waits until each knows all others. An error has the ends of their logs. */
   async fill(add = (): Promise<LocalAgent> => this.add()): Promise<void> {
     while (this.agents.length < this.#options.agents) {
       await add()
@@ -80,6 +80,16 @@ export class LocalCluster {
         .map((agent) => `${agent.name} ends with: ${agent.log().slice(-500)}`)
       throw new Error([cause.message, ...logs].join('\n'), { cause })
     })
+    // A member is alive before its record arrives. Until then it has no name, and gets no instances.
+    for (const agent of this.running) {
+      const hasRecords = async (): Promise<boolean> => {
+        const { items } = await agent.get<{ items: { capacity?: { cpu: number } }[] }>(
+          '/v1/nodes?limit=1000',
+        )
+        return items.filter(({ capacity }) => capacity?.cpu).length >= this.running.length
+      }
+      await until(hasRecords, `${agent.name} has the records of all nodes`, 180_000)
+    }
   }
 
   /** Starts one more agent, which joins the others. It may not be ready when this returns. */

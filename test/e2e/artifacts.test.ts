@@ -8,6 +8,7 @@ import { stringify } from 'yaml'
 import type { Volume } from '../../node/api/volumes.ts'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
 import { said, says, starling } from '../../scripts/testbed/client/command-line.ts'
+import { untilAgreed } from '../../scripts/testbed/client/shapes.ts'
 import { type Source, startSource } from '../node/features/artifacts/nodes.ts'
 
 const artifacts = suite('e2e/artifacts')
@@ -20,7 +21,7 @@ artifacts.before(async () => {
   const nowhere = { http_proxy: 'http://127.0.0.1:1', no_proxy: '', NO_PROXY: '' }
   for (const env of [nowhere, nowhere, {}]) await cluster.add([], env)
   source = await startSource(archive())
-  await cluster.whole()
+  await cluster.fill()
 })
 
 artifacts.after(async () => {
@@ -69,6 +70,7 @@ artifacts(
     const refused = await starling(agent(1), `artifact delete ${digest}`)
     assert.match(refused.err, /the job greeter needs the file/)
     await said(agent(1), 'stop greeter --wait')
+    await untilAgreed(cluster.agents)
     const removed = await said(agent(1), `artifact delete ${digest}`)
     assert.match(removed, /removed from n1, n2, n3$/m)
     await says(agent(0), 'artifacts', /^no artifacts$/m)
@@ -100,6 +102,7 @@ artifacts('a backup brings a job back together with its pushed file', async () =
   assert.match(err, /lacks files that jobs need\s+job lacking: no node has the file [^\n]*\n$/)
 
   await said(agent(1), 'stop saved lacking --wait')
+  await untilAgreed(cluster.agents)
   await said(agent(1), `artifact delete ${sha256}`)
   writeFileSync(file, readFileSync(backup).subarray(0, 2 ** 19))
   assert.match(
@@ -191,7 +194,11 @@ artifacts('a copy of a volume is kept, verified, and used although its node retu
 
   rmSync(gate)
   const recovered = said(other, 'volume recover slow --wait').then(() => existsSync(gate))
-  await until(async () => (await volumesAt(other)).length === 2, 'the slot has a new volume')
+  await until(
+    async () => (await volumesAt(other)).length === 2,
+    'the slot has a new volume',
+    120_000,
+  )
   host.start()
   const runsOld = () => host.taskAllocations().some((each) => each.startsWith('slow.'))
   await until(() => !runsOld(), 'the old instance stops', 60_000)
@@ -202,7 +209,11 @@ artifacts('a copy of a volume is kept, verified, and used although its node retu
   assert.match(await said(other, 'volumes slow'), `later writes are in ${id} on ${node}`)
   assert.ok(existsSync(join(host.data, 'volumes', id)), 'the old volume is kept')
   await said(other, `volume delete ${id} --yes`)
-  await until(async () => (await volumesAt(other)).length === 1, 'the old volume is removed')
+  await until(
+    async () => (await volumesAt(other)).length === 1,
+    'the old volume is removed',
+    120_000,
+  )
   const { id: next, node: nextNode } = (await volumesAt(other))[0]!
   const { data } = others.find(({ name }) => name === nextNode)!
   assert.is(readFileSync(join(data, 'volumes', next, 'data/s'), 'utf8'), `${node}\n${nextNode}\n`)

@@ -6,8 +6,9 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { readProcess, isRunning as runs } from '../../node/tasks/runtime/process-identity.ts'
 import { LocalCluster, until } from '../../scripts/cluster/cluster.ts'
+import { untilAnswer } from '../../scripts/cluster/wait.ts'
 import { run } from '../../scripts/testbed/client/command-line.ts'
-import { agree, isRunning } from '../../scripts/testbed/client/shapes.ts'
+import { agree, isRunning, untilAgreed } from '../../scripts/testbed/client/shapes.ts'
 import { S3Server, whyNoS3Server } from '../../scripts/testbed/s3-server.ts'
 import { skipIf } from '../skip.ts'
 
@@ -68,6 +69,7 @@ e2e.before(async () => {
     checks: [{ type: 'command', command: ['false'], for: 'readiness' }],
   })
   await until(() => isRunning(agent(), 'db', 2), 'db runs', boundMs)
+  await untilAgreed(cluster.running)
 })
 
 e2e.after(async () => {
@@ -93,12 +95,20 @@ e2e('a stuck backup names its volume, and any agent can cancel it with its comma
     JSON.stringify(await agent().get('/v1/doctor')),
     'backup is waiting for volume db/1:data',
   )
+  await until(() => readFileSync(hold, 'utf8') !== '', 'the command runs', boundMs)
   const command = `/proc/${readFileSync(hold, 'utf8').trim()}`
   assert.ok(existsSync(command))
   rmSync(hold)
   await cli('backups cancel', 0, host)
   await until(() => !existsSync(command), 'the command has ended', boundMs)
-  assert.match((await last()).problems[0], 'cancelled while it waited for volume db/1:data')
+  const { problems } = await untilAnswer(
+    last,
+    (it) => it.problems?.length > 0,
+    'the backup has ended',
+    boundMs,
+  )
+  await untilAgreed(cluster.running)
+  assert.match(problems[0], 'cancelled while it waited for volume db/1:data')
 })
 
 e2e('the snapshot command of a killed agent does not write into the next backup', async () => {

@@ -10,6 +10,7 @@ import { serverCredentials } from '../../node/cluster/identity/authority.ts'
 import { program } from '../../scripts/cluster/checkout.ts'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
 import { type Ended, run } from '../../scripts/testbed/client/command-line.ts'
+import { untilAgreed } from '../../scripts/testbed/client/shapes.ts'
 
 const test = suite('e2e/client-failover')
 let cluster: LocalCluster
@@ -43,6 +44,7 @@ test.after(() => cluster.endAtOnce())
 test('a context is stored privately, and its token goes to no other address', async () => {
   token = JSON.parse(await said(`token --role admin --name ci --json --api ${agent(0).api}`)).token
   await said(`context set prod --api ${agent(0).api} --token ${token}`)
+  await untilAgreed(cluster.agents)
   await said('context use prod')
   assert.is(JSON.parse(await said('whoami --json')).name, 'ci')
   assert.is(
@@ -74,6 +76,7 @@ test('--wait and logs -f continue when their agent is killed, and the next one f
   ).filter(({ key }: { key: string }) => key.includes('CERTIFICATE'))
   const second = cluster.agents.find(({ api }) => api === learned.agents[1])!
   for (const { name } of [agent(0), second]) await said(`cordon ${name}`)
+  await untilAgreed(cluster.agents)
   const waiting = start(`run ${file} --wait`)
   await until(() => waiting.output.includes('1 running'), 'the job runs', 60_000)
   const logs = start('logs count -f')

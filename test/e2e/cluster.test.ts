@@ -14,6 +14,7 @@ import {
   pidsOf,
   runningOf,
   sleeper,
+  untilAgreed,
 } from '../../scripts/testbed/client/shapes.ts'
 
 const e2e = suite('e2e/cluster')
@@ -187,6 +188,7 @@ e2e('a hundred jobs at once on different agents overcommit nobody', async () => 
     return many.length === 100 && running >= 65
   }
   await until(settled, 'as many run as fit', 60_000)
+  await untilAgreed(cluster.agents)
   const deletions = Array.from({ length: 100 }, (_, i) =>
     agent((i + 1) % 5).request('DELETE', `/v1/jobs/many-${i}`),
   )

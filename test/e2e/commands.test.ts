@@ -26,7 +26,7 @@ commands.before(async () => {
   for (const zone of ['a1', 'a2', 'b1']) {
     await cluster.add(['--labels', `zone=${zone.slice(0, 1)},rack=${zone}`])
   }
-  await cluster.whole()
+  await cluster.fill()
 })
 
 commands.after(() => cluster.stop())
@@ -143,6 +143,7 @@ commands(
     await says(agent(3), 'ps shop/', /^shop_cart\..* running .*\nshop_eu_cart\..* running /m)
     const [after] = await runningOf(agent(3), 'shop/cart')
     assert.equal([after!.id, after!.tasks[0]!.pid], [before!.id, before!.tasks[0]!.pid])
+    await allKnow()
     const stopped = await said(agent(1), 'stop shop/ --yes --wait')
     assert.is(stopped, 'shop/cart stopped\nshop/eu/cart stopped\n')
     assert.match(await said(agent(1), 'jobs'), /^JOB .*\nshop .*\n$/)
@@ -161,6 +162,7 @@ commands('runs of a job: how to repeat one that has failed, and how they end wit
   assert.match(large.err, /^error: the payload is too large: it may have 16384 bytes\n/)
   const [run] = (await said(agent(1), 'dispatch runs --param seconds=3600')).split(' ')
   assert.match(await said(agent(1), 'jobs runs'), new RegExp(`^JOB .*\\nruns .*\\n(.*\\n)?${run} `))
+  await allKnow()
   const stopped = await said(agent(2), 'stop runs --wait')
   assert.is(stopped, `runs stopped\nruns: active runs stopped: ${run}\n`)
   await says(agent(1), 'ps', /^(?!.*\bruns@)/s)
@@ -178,9 +180,11 @@ commands('run --wait ends although a job of the file has nothing to do', async (
     flow.err,
     /flow\/alarm was skipped: .* only if flow\/work fails, and that has succeeded/,
   )
+  await allKnow()
   const next = await starling(agent(2), 'run - --wait', job('flow/next', { jobs: ['flow/alarm'] }))
   assert.is(next.code, 1)
   assert.match(next.err, /^error: flow\/next was skipped: .*, and that was skipped$/m)
+  await allKnow()
   await said(agent(1), 'stop flow/ --yes --wait')
 })
 

@@ -9,6 +9,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
 import { says } from '../../scripts/testbed/client/command-line.ts'
+import { untilAgreed } from '../../scripts/testbed/client/shapes.ts'
 
 const deployments = suite('e2e/deployments')
 const count = Number(process.env.STARLING_TEST_INSTANCES ?? 12)
@@ -60,6 +61,7 @@ deployments('a version that goes bad half-way is reverted, though its steward di
   const flag = join(cluster.directory, 'bad')
   const steward = await (async () => {
     await cluster.agents[0]!.request('POST', '/v1/jobs', version(1, `${flag}-never`))
+    await untilAgreed(cluster.agents)
     return stewardOf(cluster.agents[0]!)
   })()
   const [other, watcher] = cluster.agents.filter((agent) => agent !== steward)

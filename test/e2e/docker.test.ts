@@ -17,6 +17,7 @@ import {
   isRunning,
   type JobShape,
   runningOf,
+  untilAgreed,
 } from '../../scripts/testbed/client/shapes.ts'
 import {
   agent,
@@ -133,6 +134,7 @@ e2e('scaled up and down', async () => {
   await submit(agent(0), job('elastic', sleep))
   await until(() => isRunning(agent(1), 'elastic', 1), 'one runs', boundMs)
   for (const count of [4, 1]) {
+    await untilAgreed(cluster.agents)
     await agent(2).request('POST', '/v1/jobs/elastic/scale', { count })
     await until(() => isRunning(agent(0), 'elastic', count), `${count} run`, boundMs)
     await until(
@@ -256,7 +258,14 @@ e2e(
     const ready = await agent(1).get<{ status: string; troubles: string[] }>('/readyz')
     assert.is(ready.status, 'degraded')
     assert.match(ready.troubles.join(), told)
+    for (const { name } of cluster.agents)
+      await until(
+        async () => (await node(agent(0), name)).runtimes.length === 0,
+        `${name} has noticed`,
+        boundMs,
+      )
     await submit(agent(0), job('late', sleep))
+    await untilAgreed(cluster.agents)
     const why = async () => (await agent(1).get<Why>('/v1/jobs/late/why')).slots[0]!
     await until(
       async () =>
@@ -279,6 +288,7 @@ e2e(
     await until(() => isRunning(agent(2), 'steady', 3), 'three run', boundMs)
     const idsOf = (all: readonly AllocationShape[]) =>
       all.map(({ id, tasks }) => `${id} ${tasks[0]!.containerId}`).sort()
+    await until(() => isRunning(agent(0), 'steady', 3), 'three run, says n1', boundMs)
     assert.equal(idsOf(await runningOf(agent(0), 'steady')), idsOf(before))
     assert.is((await engine().runningContainers('steady')).length, 3)
     await remove('steady', 'late')
@@ -292,6 +302,7 @@ e2e('without an engine an agent is a member that says what it lacks', async () =
   await cluster.whole()
   const said = async (of: LocalAgent) => node(agent(0), await selfOf(of))
   await until(async () => (await said(auto)).runtimes.join() === 'process', 'auto runs', boundMs)
+  await untilAgreed(cluster.agents)
   const { runtimes, troubles } = await said(bare)
   assert.equal([runtimes, (await said(auto)).troubles], [[], []])
   assert.match(troubles.join(), /the Docker engine does not answer: .*nowhere/)

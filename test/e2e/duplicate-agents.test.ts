@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
-import { agree, isRunning, nodes, sleeper } from '../../scripts/testbed/client/shapes.ts'
+import { agree, isRunning, nodes, settles, sleeper } from '../../scripts/testbed/client/shapes.ts'
 import { whyNoNetBed } from '../../scripts/testbed/netbed.ts'
 import { TestBed } from '../../scripts/testbed/test-bed.ts'
 import { type Obstacle, skipIf } from '../skip.ts'
@@ -82,7 +82,7 @@ const copyEnds: Test = async (first, second, cluster) => {
   copyForNext(cluster, second)
   second.start()
   await cluster.whole()
-  await runs(first, 'web', 4)
+  await settles(cluster.running, { web: 4 }, patienceMs)
   const tasks = second.taskPids()
   assert.ok(tasks.length > 0)
   const copy = await cluster.add()

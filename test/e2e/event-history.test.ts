@@ -8,6 +8,7 @@ import type { Failures } from '../../node/api/cluster/failure-counts.ts'
 import type { History } from '../../node/features/history/shapes.ts'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
 import { run, said, starling } from '../../scripts/testbed/client/command-line.ts'
+import { untilAgreed } from '../../scripts/testbed/client/shapes.ts'
 
 const history = suite('e2e/event-history')
 const boundMs = 40_000
@@ -47,8 +48,9 @@ async function failureOf(job: string): Promise<History['items'][number]> {
 history.before(async () => {
   cluster = new LocalCluster({ agents: 3 })
   for (let i = 0; i < 3; i++) await cluster.add()
-  await cluster.whole()
+  await cluster.fill()
   await said(agent(0), 'secret set shop/db', password)
+  await untilAgreed(cluster.agents)
 })
 history.after(() => cluster?.stop())
 

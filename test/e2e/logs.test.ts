@@ -6,7 +6,7 @@ import * as assert from 'uvu/assert'
 import { LocalCluster, until } from '../../scripts/cluster/cluster.ts'
 import { submit } from '../../scripts/testbed/client/allocations.ts'
 import { said } from '../../scripts/testbed/client/command-line.ts'
-import { agree } from '../../scripts/testbed/client/shapes.ts'
+import { agree, untilAgreed } from '../../scripts/testbed/client/shapes.ts'
 
 const e2e = suite('e2e/logs')
 let cluster: LocalCluster
@@ -29,6 +29,11 @@ function task(script: string) {
 e2e('-f of a batch ends with the batch, and has all of it in order', async () => {
   const script = 'for i in 1 2 3; do echo out$i; echo err$i >&2; done; sleep 1; echo end'
   await submit(agent(0), { id: 'short', type: 'batch', count: 4, tasks: [task(script)] })
+  await until(
+    async () => (await agent(1).request('GET', '/v1/jobs/short')).ok,
+    'n2 has the job',
+    boundMs,
+  )
   const lines = (await said(agent(1), 'logs short -f')).trimEnd().split('\n')
   for (const slot of [0, 1, 2, 3]) {
     const own = lines.filter((line) => line.startsWith(`${slot} `))
@@ -36,6 +41,7 @@ e2e('-f of a batch ends with the batch, and has all of it in order', async () =>
     assert.is(texts, 'out1 err1 out2 err2 out3 err3 end')
   }
   assert.is(lines.length, 4 * 7)
+  await untilAgreed(cluster.agents)
   assert.is(await said(agent(2), 'logs short 3 --tail 2 --stderr'), 'err2\nerr3\n')
 })
 

@@ -8,7 +8,7 @@ import * as assert from 'uvu/assert'
 import type { Volume } from '../../node/api/volumes.ts'
 import { contentIn } from '../../node/features/volumes/directories.ts'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
-import { agree, isRunning, sleeper } from '../../scripts/testbed/client/shapes.ts'
+import { agree, isRunning, runningOf, sleeper } from '../../scripts/testbed/client/shapes.ts'
 
 const test = suite('e2e/old-volumes')
 const run = promisify(execFile)
@@ -38,7 +38,7 @@ test('an instance that died does not displace its replacement, also if its node 
   await host.killMachine()
   const isReplaced = async () =>
     others.some((agent) => agent.taskAllocations().length > 0) &&
-    (await isRunning(others[0]!, 'web', 1))
+    (await runningOf(others[0]!, 'web')).some(({ node }) => node !== host.name)
   await until(isReplaced, 'web is replaced', patienceMs)
   const replacement = running()
   for (const agent of others) await agent.kill()

@@ -18,6 +18,7 @@ import {
   pidsOf,
   runningOf,
   sleeper,
+  untilAgreed,
 } from '../../scripts/testbed/client/shapes.ts'
 
 const operations = suite('e2e/operations')
@@ -167,6 +168,7 @@ operations('drain moves the work, never below the count, and a system job leaves
 operations(
   'rebalance gives the node that is back what the plan names, never below the count',
   async () => {
+    await untilAgreed(cluster.agents)
     await says(agent(1), 'rebalance moved --plan', /^moved +\d +n[13] +n2 +spread\n\nNODE/m)
     const unasked = await starling(agent(1), 'rebalance moved')
     assert.equal([unasked.code, /add --yes/.test(unasked.err)], [1, true])

@@ -3,6 +3,7 @@ import { existsSync, rmSync } from 'node:fs'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { LocalCluster, until } from '../../scripts/cluster/cluster.ts'
+import { untilAnswer } from '../../scripts/cluster/wait.ts'
 import {
   type Allocation,
   allocationsOf,
@@ -164,6 +165,7 @@ e2e(
     const to = items[0].node === 'n1' ? 'n2' : 'n1'
     await agent(0).request('POST', `/v1/volumes/${items[0].id}/move`, { to })
     await tells('format migrate main clean migrate main clean migrate main')
+    await until(() => isRunning(agent(1), 'staged', 1), 'it runs again', boundMs)
     assert.equal(
       (await runningOf(agent(1), 'staged')).map(({ node }) => node),
       [to],
@@ -194,7 +196,12 @@ e2e(
         'both know the port',
         boundMs,
       )
-      assert.is(await logsOf(agent(1), allocation), `main ${http}\n`)
+      await untilAnswer(
+        () => logsOf(agent(1), allocation),
+        (log) => log === `main ${http}\n`,
+        'the main task has the port',
+        boundMs,
+      )
     }
     await agent(2).request('DELETE', '/v1/jobs/everywhere')
     const isOfIt = (id: string) => id.startsWith('everywhere.')

@@ -1,5 +1,12 @@
 /** Bad releases, batches that may not be repeated and moves of what may not run twice, on three real agents. */
-import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  appendFileSync,
+  existsSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
@@ -7,7 +14,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { LocalCluster, until } from '../../scripts/cluster/cluster.ts'
 import { said, says, starling } from '../../scripts/testbed/client/command-line.ts'
-import { runningOf } from '../../scripts/testbed/client/shapes.ts'
+import { isRunning, runningOf, untilAgreed } from '../../scripts/testbed/client/shapes.ts'
 
 const releases = suite('e2e/releases')
 const patienceMs = 60_000
@@ -64,6 +71,8 @@ releases(
   'what is lost after that comes back as it was, and a rollback is done at once',
   async () => {
     const good = () => runningOf(agent(1), 'shop')
+    await until(() => isRunning(agent(1), 'shop', 3), 'the bad version has ended', patienceMs)
+    await untilAgreed(cluster.agents)
     const before = (await good()).map(({ id }) => id)
     assert.is(before.length, 3)
     for (const id of before) await said(agent(3), `stop --allocation ${id}`)
@@ -125,6 +134,8 @@ releases('a node that is lost ends what may not be begun again', async () => {
   const node = await placeOf('pay')
   const lost = cluster.agents.find(({ name }) => name === node)!
   const witness = cluster.agents.find(({ name }) => name !== node)!
+  await until(() => existsSync(log), 'the task has begun', patienceMs)
+  await untilAgreed(cluster.agents)
   await lost.kill()
   await says(witness, 'ps pay --all', new RegExp(`failed .*lost with ${node}`))
   await pause(2000)

@@ -8,6 +8,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { LocalCluster, until } from '../../scripts/cluster/cluster.ts'
 import type { AllocationShape } from '../../scripts/testbed/client/shapes.ts'
+import { untilAgreed } from '../../scripts/testbed/client/shapes.ts'
 
 const requests = suite('e2e/requests')
 const perSecond = Number(process.env.STARLING_TEST_REQUESTS ?? 100)
@@ -110,6 +111,7 @@ requests.before(async () => {
   cluster = await LocalCluster.start({ agents: 3 })
   await cluster.agents[0]!.request('POST', '/v1/jobs', web('1'))
   await isSettled(3)
+  await untilAgreed(cluster.agents)
   client = new Client(cluster)
   await hasAnswers()
 })
@@ -146,6 +148,7 @@ for (const [what, method, path, body, count] of changes)
   requests(`no request fails: ${what}`, async () => {
     const answer = await cluster.agents[1]!.request(method, `/v1/${path}`, body)
     assert.ok(answer.ok, await answer.text())
+    await untilAgreed(cluster.agents)
     await isSettled(count)
     await hasAnswers()
     assert.equal(client.failures.slice(0, 10), [])

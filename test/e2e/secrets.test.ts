@@ -20,7 +20,7 @@ import * as assert from 'uvu/assert'
 import { LocalCluster, until } from '../../scripts/cluster/cluster.ts'
 import { allocationsOf } from '../../scripts/testbed/client/allocations.ts'
 import { said, says } from '../../scripts/testbed/client/command-line.ts'
-import { runningOf } from '../../scripts/testbed/client/shapes.ts'
+import { runningOf, untilAgreed } from '../../scripts/testbed/client/shapes.ts'
 
 const secrets = suite('e2e/secrets')
 const agentCount = 3
@@ -36,7 +36,7 @@ secrets.before(async () => {
     const record = join(cluster.directory, `n${i + 1}.record`)
     await cluster.add(['--record', record, '--log-level', 'trace'])
   }
-  await cluster.whole()
+  await cluster.fill()
 })
 
 secrets.after(async () => {
@@ -75,6 +75,7 @@ secrets('a job waits for its secret, then has its value on every node', async ()
       /^\S+ \S+ +secret-changed +shop\/db was set on n3\n$/,
     )
   await said(agent(0), 'run - --replace --wait --timeout 60s', job('1'))
+  await untilAgreed(cluster.agents)
   const logs = await said(agent(1), 'logs shop/web')
   assert.is(logs.split(hashOf(value)).length - 1, agentCount, logs)
 })
@@ -196,6 +197,7 @@ secrets('the value is nowhere else', async () => {
   )
   await says(agent(1), 'ps other', /running/)
   await said(agent(1), 'run - --replace --wait --timeout 60s', job('2'))
+  await untilAgreed(cluster.agents)
   await said(agent(0), 'scale shop/web 2 --wait')
   const places = [...files(), ...(await answers())]
   assert.equal(namesOf(places, value), [])

@@ -7,7 +7,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { program } from '../../scripts/cluster/checkout.ts'
 import { LocalCluster, until } from '../../scripts/cluster/cluster.ts'
-import { agree, sleeper } from '../../scripts/testbed/client/shapes.ts'
+import { agree, isRolledOut, sleeper } from '../../scripts/testbed/client/shapes.ts'
 
 const test = suite('e2e/size')
 const patienceMs = 180_000
@@ -40,6 +40,8 @@ test('the planned nodes survive a loss, and one fewer do not', async () => {
     await cluster.running.find(hasWeb).killMachine()
   }
   for (const job of jobs) assert.ok((await cluster.agents[0].request('POST', '/v1/jobs', job)).ok)
+  for (const { id } of jobs)
+    await until(() => isRolledOut(cluster.agents[0], id), `${id} is rolled out`, patienceMs)
   await loseNode()
   await loseNode()
   const { shortage } = sizes.find((each) => each.nodes === nodes - 1)

@@ -24,7 +24,8 @@ export async function run(words: string, given: object, input = ''): Promise<End
   const { PATH, DOCKER_HOST } = process.env
   const env = { PATH, DOCKER_HOST, ...given }
   const child = spawn(program, words.split(' '), { env })
-  child.stdin.end(input)
+  // A command may end without reading its input.
+  child.stdin.on('error', () => {}).end(input)
   const ended = new Promise<number | null>((resolve) => child.once('close', resolve))
   const [out, err] = await Promise.all([text(child.stdout), text(child.stderr)])
   return { code: await ended, out, err }

@@ -89,6 +89,11 @@ export async function agree(agents: readonly LocalAgent[]): Promise<boolean> {
   return new Set(await Promise.all(agents.map(digest))).size === 1
 }
 
+/** Waits until all these agents have what any of them has now. Use it between a write at one and a read at another. */
+export async function untilAgreed(agents: readonly LocalAgent[]): Promise<void> {
+  await until(() => agree(agents), `${agents.map(({ name }) => name)} have the same state`, 120_000)
+}
+
 export function pidsOf(allocations: readonly AllocationShape[]): number[] {
   return allocations.flatMap(({ tasks }) => tasks.map(({ pid }) => pid ?? 0)).sort((a, b) => a - b)
 }

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import * as assert from 'uvu/assert'
 import { until } from '../../../scripts/cluster/cluster.ts'
 import { said, starling } from '../../../scripts/testbed/client/command-line.ts'
-import { runningOf } from '../../../scripts/testbed/client/shapes.ts'
+import { runningOf, untilAgreed } from '../../../scripts/testbed/client/shapes.ts'
 import {
   cluster,
   complaints,
@@ -65,6 +65,7 @@ test('the CLI lists and searches instances that the cluster has forgotten', asyn
 })
 
 test('the CLI draws a job across its deployments, and an ended instance', async () => {
+  await untilAgreed(cluster.agents)
   const job = await said(owner(), 'top shop/web --since 1h')
   assert.match(job, /Memory: peak .*└─*▲.*deployed shop\/web version 8/s, job)
   const { samples: own } = JSON.parse(await said(owner(), `ended shop/web ${first} --graph --json`))

@@ -1,7 +1,12 @@
 /** Nodes in the browser: taking one out of use and back, and seeing one die. */
 import * as assert from 'uvu/assert'
 import { until } from '../../../scripts/cluster/cluster.ts'
-import { isRunning, sleeper } from '../../../scripts/testbed/client/shapes.ts'
+import {
+  isRolledOut,
+  isRunning,
+  sleeper,
+  untilAgreed,
+} from '../../../scripts/testbed/client/shapes.ts'
 import { cluster, complaints, consoleSuite, hasTitle, open, page, press, says } from './bed.ts'
 
 const test = consoleSuite('nodes', async () => {
@@ -51,6 +56,7 @@ test('a node that was drained gets its instance back by a rebalance', async () =
     agent.request('POST', `/v1/nodes/${drained.name}/drain`, { draining })
   const has = () => drained.taskAllocations().some((id) => id.startsWith('even.'))
   await drain(true)
+  await untilAgreed(cluster.agents)
   await agent.request(
     'POST',
     '/v1/jobs',
@@ -58,6 +64,8 @@ test('a node that was drained gets its instance back by a rebalance', async () =
   )
   await until(() => isRunning(agent, 'even', 3), 'the job runs', 30_000)
   await drain(false)
+  await until(() => isRolledOut(agent, 'even'), 'the job is rolled out', 30_000)
+  await untilAgreed(cluster.agents)
   await open('capacity')
   await press('Show plan')
   await page.getByText('for spread').first().waitFor()

@@ -8,6 +8,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import type { Test } from 'uvu'
 import * as assert from 'uvu/assert'
 import { until } from '../../../scripts/cluster/cluster.ts'
+import { untilAgreed } from '../../../scripts/testbed/client/shapes.ts'
 import { type Any, type Bed, patienceMs, sleeping } from './bed.ts'
 
 const idle = (id: string, more: object = {}) => sleeping(id, { instances: 0, ...more })
@@ -204,6 +205,7 @@ export function testVersions(test: Test, bedOf: () => Bed): void {
     const bed = bedOf()
     const [first, second] = [bed.cluster.agents[0]!, await bed.cluster.add()]
     await bed.cluster.whole()
+    await untilAgreed(bed.cluster.agents)
     await bed.must('POST /v2/apps', idle('meet'))
     const fields = { cpus: 2, mem: 3, disk: 4, backoffSeconds: 5, maxLaunchDelaySeconds: 6 }
     const put = async ([name, value]: [string, number], i: number) => {

@@ -16,6 +16,7 @@ import * as assert from 'uvu/assert'
 import { labelsOf } from '../../../node/features/packages/labels.ts'
 import { program } from '../../../scripts/cluster/checkout.ts'
 import { type LocalAgent, LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
+import { untilPrecisely } from '../../../scripts/cluster/wait.ts'
 import { allocationsOf, submit } from '../../../scripts/testbed/client/allocations.ts'
 import { type Ended, starling } from '../../../scripts/testbed/client/command-line.ts'
 import { agree, isRunning, runningOf } from '../../../scripts/testbed/client/shapes.ts'
@@ -244,7 +245,7 @@ e2e('a file that is cut meanwhile does not take the place of an earlier copy', a
     // The rest of the file is sent all the same, as zeros, so that the files after it can follow.
     truncateSync(source, 1e8)
     const { child, ended } = begin(from, to)
-    await until(() => unfinished(dirname(copy)).length > 0, 'it is under way', boundMs)
+    await untilPrecisely(() => unfinished(dirname(copy)).length > 0, 'it is under way', boundMs, 2)
     // Without the client the copy stands still soon.
     child.kill('SIGSTOP')
     truncateSync(source, 0)

@@ -117,7 +117,7 @@ e2e('a shell at a terminal knows its size, and Ctrl-C ends what it runs', async 
   })
   const ended = new Promise((resolve) => child.once('exit', resolve))
   // What is typed is shown as well, so it must differ from what is awaited.
-  child.stdin.write('stty size; echo rea""dy; sleep 1000\n')
+  child.stdin.write(`stty size; sh -c 'echo rea""dy; exec sleep 1000'\n`)
   await until(() => /33 101\s+ready/.test(out), 'the size', boundMs)
   child.stdin.write('\x03')
   child.stdin.write('echo co""de $?; exit 5\n')

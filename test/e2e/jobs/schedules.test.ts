@@ -10,6 +10,7 @@ import * as assert from 'uvu/assert'
 import { program } from '../../../scripts/cluster/checkout.ts'
 import { LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
 import { said, says, starling } from '../../../scripts/testbed/client/command-line.ts'
+import { untilAgreed } from '../../../scripts/testbed/client/shapes.ts'
 
 const schedules = suite('e2e/schedules')
 const boundMs = 60_000
@@ -47,6 +48,7 @@ schedules('each time runs once while the steward is killed', async () => {
   const before = begun().length
   await until(() => begun().length >= before + 3, 'three more have begun', boundMs)
   killed.start()
+  await cluster.whole()
   await until(() => begun().length >= before + 5, 'and two after its return', boundMs)
   const times = begun().map((time) => Date.parse(time))
   assert.equal(
@@ -57,7 +59,10 @@ schedules('each time runs once while the steward is killed', async () => {
 
 schedules('whoever follows its lines sees those of the runs to come', async () => {
   const env = { ...process.env, STARLING_API: agent(1).api }
-  const child = spawn(program, ['logs', 'tick', '-f'], { env })
+  const child = spawn(program, ['logs', 'tick', '-f'], {
+    env,
+    stdio: ['ignore', 'pipe', 'inherit'],
+  })
   let out = ''
   child.stdout.on('data', (bytes) => {
     out += bytes
@@ -71,7 +76,6 @@ schedules('whoever follows its lines sees those of the runs to come', async () =
 })
 
 schedules('people see when it runs next, pause it, and run it now', async () => {
-  await cluster.whole()
   await says(
     agent(1),
     'jobs',
@@ -84,6 +88,9 @@ schedules('people see when it runs next, pause it, and run it now', async () => 
     'status tick',
     /^tick: batch, paused, .*\nno further run is scheduled, last success at/,
   )
+  // A run may have been due just before the pause.
+  await untilAgreed(cluster.agents)
+  await says(agent(2), 'runs tick', /^(?!.* (pending|waiting|starting|running) ).* complete /s)
   const count = begun().length
   await said(agent(2), 'dispatch tick --wait')
   assert.is(begun().length, count + 1)
@@ -129,8 +136,10 @@ schedules('a schedule follows the runs of another, also those that were dispatch
   await says(agent(1), 'why report', /complete run of import \(which does not exist\)\n/)
   await said(agent(1), 'run -', first)
   await says(agent(2), 'jobs report', / after import +-\n/)
+  await untilAgreed(cluster.agents)
   await said(agent(2), 'dispatch import --wait')
   await says(agent(0), 'runs report', /\nreport@\d{8}T\d{6}Z .* complete /)
+  await untilAgreed(cluster.agents)
   const [imported, reported] = await Promise.all(
     ['import', 'report'].map((id) => said(agent(1), `logs ${id}`)),
   )

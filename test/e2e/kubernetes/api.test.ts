@@ -10,6 +10,7 @@ import * as assert from 'uvu/assert'
 import type { Fields } from '../../../node/compat/kubernetes/objects/object.ts'
 import { type LocalAgent, LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
 import { allocationsOf, logsOf, submit } from '../../../scripts/testbed/client/allocations.ts'
+import { untilAgreed } from '../../../scripts/testbed/client/shapes.ts'
 import { service, workload } from '../../../scripts/trials/kubectl/story.ts'
 import { ask, boundMs, done, Informer, soon } from './client.ts'
 import { givesPriority, killsWhatWillNotStop, limitsItsFolder, preempts } from './quotas.ts'
@@ -55,6 +56,7 @@ api('a Deployment is a job, and each side sees what the other does to it', async
   assert.match(items[0].status.conditions[0].message, /docker/)
   await done(a(), 'DELETE', `${deployments}/web`, { dryRun: ['All'] })
   await done(a(), 'GET', `${deployments}/web`)
+  await untilAgreed(cluster.agents)
   await b().request('DELETE', '/v1/jobs/web')
   await submit(b(), (await done(b(), 'GET', '/v1/stopped-jobs/web')).spec)
   assert.is((await done(b(), 'GET', `${deployments}/web`)).metadata.uid, created.metadata.uid)
@@ -237,6 +239,7 @@ api('a watch tells only what is new, and misses no deletion at another agent', a
   await here.follow(a(), maps, () => here.objects.has('new'))
   const told = here.events.map(({ type, object }) => `${type} ${object.metadata.name}`)
   assert.equal(told, ['DELETED deleted', 'DELETED left', 'ADDED new'])
+  await untilAgreed(cluster.agents)
   await there.follow(b(), maps, () => there.objects.has('new'))
   assert.equal([...there.objects.keys()], ['stays', 'new'])
   assert.not(there.events.some(({ object }) => object.metadata.name === 'never'))

@@ -4,6 +4,7 @@ import type { Fields } from '../../../node/compat/kubernetes/objects/object.ts'
 import { type LocalAgent, until } from '../../../scripts/cluster/cluster.ts'
 import { submit } from '../../../scripts/testbed/client/allocations.ts'
 import { said } from '../../../scripts/testbed/client/command-line.ts'
+import { untilAgreed } from '../../../scripts/testbed/client/shapes.ts'
 import { workload } from '../../../scripts/trials/kubectl/story.ts'
 import { ask, boundMs, done, soon } from './client.ts'
 
@@ -25,6 +26,7 @@ export async function limitsItsFolder(a: LocalAgent, b: LocalAgent): Promise<voi
   assert.match((await done(a, 'GET', '/v1/jobs/team%2Fweb/why')).note, /limit of instances 2/)
   const { status } = await done(a, 'GET', `${path}/q`)
   assert.equal(status.used, { pods: '2', 'requests.memory': '128Mi' })
+  await untilAgreed([a, b])
   const metrics = await Promise.all(
     [a, b].map(({ api }) => fetch(`${api}/metrics`).then((it) => it.text())),
   )
@@ -39,6 +41,7 @@ export async function limitsItsFolder(a: LocalAgent, b: LocalAgent): Promise<voi
   assert.equal((await done(a, 'GET', '/v1/quotas')).items[0].limit, { memory: 1024, instances: 2 })
   await done(a, 'DELETE', `${path}/q`, {})
   await soon(b, '/v1/jobs/team%2Fweb', ({ running }) => running === 3)
+  await untilAgreed([a, b])
   const { items } = await done(a, 'GET', '/v1/quotas')
   assert.equal([items[0].limit, items[0].maxPriority], [undefined, 60])
   await done(a, 'POST', path, { metadata: { name: 'q' }, spec: { hard } })
@@ -69,6 +72,7 @@ export async function preempts(a: LocalAgent, b: LocalAgent): Promise<void> {
   await done(a, 'PUT', '/v1/preemption?w=2', { on: true })
   await submit(a, sleeper('low', 2, most, { type: 'batch', priority: 10 }))
   for (const agent of [a, b]) await soon(agent, '/v1/jobs/low', ({ running }) => running === 2)
+  await untilAgreed([a, b])
   const web = sleeper('high', 1, most)
   const [{ preempts }] = (await done(b, 'POST', '/v1/plan', web)).slots
   await submit(b, web)

@@ -18,7 +18,7 @@ test('an agent that would keep its tasks hands them over first', async () => {
     await submit(spot, sleeper('web', 1))
     await until(() => isRunning(spot, 'web', 1), 'it runs', 60_000)
     const other = await cluster.add()
-    await cluster.whole()
+    await cluster.fill()
     fake.isEnding = true
     await spot.terminate()
     assert.equal(spot.taskAllocations(), [])

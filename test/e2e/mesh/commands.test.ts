@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { said, says, starling } from '../../../scripts/testbed/client/command-line.ts'
-import { runningOf } from '../../../scripts/testbed/client/shapes.ts'
+import { runningOf, untilAgreed } from '../../../scripts/testbed/client/shapes.ts'
 import { MeshBed, whyNoMeshBed } from '../../../scripts/testbed/mesh/mesh-bed.ts'
 import { skipIf } from '../../skip.ts'
 
@@ -28,15 +28,15 @@ commands('--mesh switches it on, and the nodes that join get blocks', async () =
   await says(bed.agent('a1'), 'mesh', status)
   await bed.serve('p1')
   assert.match((await bed.instance('p1')).host, /^10\.200\.\d+\.1$/)
+  await untilAgreed(bed.net.agents)
   const refused = await starling(bed.agent('b1'), 'mesh on --cidr 10.201.0.0/20')
   assert.equal([refused.code, /is in use/.test(refused.err)], [1, true])
 })
 
 commands('`mesh paths`, `nodes` and the doctor show the paths', async () => {
   await says(bed.agent('p1'), 'mesh paths', /^a1 +b1 +via p1, [\d.]+ ms +via p1, [\d.]+ ms$/m)
-  const paths = await said(bed.agent('b1'), 'mesh paths')
-  assert.match(paths, /^a1 +p1 +direct, [\d.]+ ms +direct, [\d.]+ ms$/m)
-  assert.match(paths, /p1 is the only relay for a1, b1/)
+  await says(bed.agent('b1'), 'mesh paths', /^a1 +p1 +direct, [\d.]+ ms +direct, [\d.]+ ms$/m)
+  assert.match(await said(bed.agent('b1'), 'mesh paths'), /p1 is the only relay for a1, b1/)
   assert.match(await said(bed.agent('a1'), 'nodes'), /^b1 .* via p1/m)
   const { findings } = JSON.parse((await starling(bed.agent('p1'), 'doctor --json')).out)
   assert.equal(

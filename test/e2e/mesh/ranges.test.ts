@@ -1,8 +1,9 @@
 /** A new cluster on machines that use the default ranges. In order. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { untilAnswer } from '../../../scripts/cluster/wait.ts'
 import { said, says } from '../../../scripts/testbed/client/command-line.ts'
-import { MeshBed, whyNoMeshBed } from '../../../scripts/testbed/mesh/mesh-bed.ts'
+import { MeshBed, patienceMs, whyNoMeshBed } from '../../../scripts/testbed/mesh/mesh-bed.ts'
 import { skipIf } from '../../skip.ts'
 
 const ranges = skipIf(whyNoMeshBed(), suite('e2e/mesh/ranges'))
@@ -21,7 +22,12 @@ ranges('the first node avoids a route, and a node behind a VPN takes its range',
   // This range cannot be used, because the services have it.
   await bed.add('p2', ['--mesh', '--mesh-cidr', '10.48.0.0/16'])
   await bed.net.whole()
-  const { items } = await bed.agent('p1').get<{ items: object[] }>('/v1/backup')
+  const { items } = await untilAnswer(
+    () => bed.agent('p1').get<{ items: object[] }>('/v1/backup'),
+    (backup) => backup.items.length > 0,
+    'the range is recorded',
+    patienceMs,
+  )
   assert.equal(items, [{ kind: 'serviceRange', name: 'cluster', cidr: '10.48.0.0/12' }])
 })
 

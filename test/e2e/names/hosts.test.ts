@@ -9,7 +9,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { type LocalAgent, type LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
-import { isRunning, nodes, runningOf } from '../../../scripts/testbed/client/shapes.ts'
+import { isRunning, nodes, runningOf, untilAgreed } from '../../../scripts/testbed/client/shapes.ts'
 import { whyNoNetBed } from '../../../scripts/testbed/netbed.ts'
 import { TestBed } from '../../../scripts/testbed/test-bed.ts'
 import { pairsOfOneAddress } from '../../protocol/worlds/same-address.ts'
@@ -74,13 +74,14 @@ names('every host reaches the service at the same address', async () => {
   if (hasNft) onHost(1, strictFirewall)
   cluster = bed.cluster
   for (const onStop of ['stop', 'keep', 'stop']) await cluster.add([], { STARLING_ON_STOP: onStop })
-  await cluster.whole()
+  await cluster.fill()
   await submit(web(1, 'n2'))
   await until(
     async () => (await runningOf(agent(3), 'web')).some(({ healthy }) => healthy),
     'web is healthy',
     boundMs,
   )
+  await untilAgreed(cluster.agents)
   const address = await addressOf('web', agent(1))
   for (const i of [1, 2, 3]) {
     assert.is(await addressOf('web', agent(i)), address)

@@ -20,7 +20,7 @@ tour.before(async () => {
   cluster = bed.cluster
   await cluster.add()
   await cluster.add(['--listen', '0.0.0.0:4601'])
-  await cluster.whole()
+  await cluster.fill()
 })
 
 tour.after(async () => {

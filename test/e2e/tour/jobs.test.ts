@@ -5,7 +5,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
 import { said, says, starling } from '../../../scripts/testbed/client/command-line.ts'
-import { agree, runningOf } from '../../../scripts/testbed/client/shapes.ts'
+import { agree, runningOf, untilAgreed } from '../../../scripts/testbed/client/shapes.ts'
 
 const tour = suite('e2e/tour/jobs')
 const boundMs = 60_000
@@ -85,6 +85,7 @@ tour('a job finds a pushed file, and both come back from a backup', async () => 
   await run(service('reader', 'true', { artifacts: [{ sha256, destination: 'data' }] }))
   await said(agent(1), `backup ${inCluster('backup.tar')}`)
   await said(agent(1), 'stop reader --wait')
+  await untilAgreed(cluster.agents)
   await said(agent(1), `artifact delete ${sha256}`)
   assert.is(await said(agent(1), `restore ${inCluster('backup.tar')} reader`), 'restored: 1 job\n')
   await says(agent(1), 'exec reader -- cat data', /^pushed\n$/)

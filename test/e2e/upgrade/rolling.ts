@@ -20,6 +20,7 @@ import { allocationsOf, logsOf, submit } from '../../../scripts/testbed/client/a
 import { said } from '../../../scripts/testbed/client/command-line.ts'
 import {
   agree,
+  type ClusterShape,
   isProcess,
   isRolledOut,
   isRunning,
@@ -59,7 +60,7 @@ upgrade.before(async () => {
   })
   // The agents share a network, so only one of them can serve the addresses of services.
   for (const names of ['off', 'auto', 'off']) await cluster.add(['--names', names])
-  await cluster.whole()
+  await cluster.fill()
   workload = new Workload(cluster.directory, engine().image)
 })
 
@@ -199,10 +200,15 @@ upgrade('the last old agent keeps the records that only new ones write', async (
   const unproven = { count: 2, constraints, update: { minHealthyTime: '5m' } }
   for (const id of ids) await submit(agent(3), shellJob(id, 'exec sleep 3600', unproven))
   for (const id of ids) await soon(() => isRunning(agent(3), id, 2), `${id} runs`)
+  await soon(() => agree(cluster.running), 'the stewards know that')
   await Promise.all([agent(4).killMachine(), agent(5).killMachine()])
   const keys = ids.map((id) => kinds.deaths.key(id))
   const deaths = () => recordsAt(agent(3), keys)
   await later(async () => (await deaths()).length > 0, 'the old agent has a record of the deaths')
+  await soon(
+    async () => (await agent(1).get<ClusterShape>('/v1/cluster')).members.down === 2,
+    'n1 sees both down',
+  )
   for (const name of ['n4', 'n5']) await said(agent(1), `nodes forget ${name} --yes`)
   await later(async () => {
     const voters = await votersAt(agent(3))

@@ -40,7 +40,7 @@ whatIf.before(async () => {
   cluster = new LocalCluster({ agents: 5 })
   for (const [i, zone] of ['a', 'b', 'c', 'a', 'b'].entries())
     await cluster.add(['--labels', `zone=${zone}`, '--record', inCluster(`n${i + 1}.record`)])
-  await cluster.whole()
+  await cluster.fill()
   for (const job of jobs) assert.ok((await agent(1).request('POST', '/v1/jobs', job)).ok)
   await until(() => isPlaced(5), 'all jobs run everywhere', patienceMs)
   for (const id of ['web', 'api', 'small'])

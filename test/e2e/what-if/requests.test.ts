@@ -13,6 +13,7 @@ import {
   nodes,
   runningOf,
   sleeper,
+  untilAgreed,
 } from '../../../scripts/testbed/client/shapes.ts'
 import { Described } from '../../node/api/described.ts'
 
@@ -26,6 +27,7 @@ whatIf.before(async () => {
   const web = sleeper('web', 6, { cpu: 500, memory: 128 })
   assert.ok((await agent(1).request('POST', '/v1/jobs', web)).ok)
   await until(() => isRunning(agent(2), 'web', 6), 'web runs', patienceMs)
+  await untilAgreed(cluster.agents)
 })
 
 whatIf.after(() => cluster.stop())

@@ -274,8 +274,9 @@ driving('other work gets its turn while events come without end', async () => {
       return undefined
     }),
   )
+  await until(() => steps > 0, 'the driver has begun', 5000, 5)
   await new Promise((resolve) => setTimeout(resolve, 30))
-  assert.ok(steps > 0)
+  assert.ok(steps > 1)
   driver.stop()
 })
 

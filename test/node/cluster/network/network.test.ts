@@ -119,14 +119,14 @@ network('five members gossip to all, each message once', async () => {
   for (const each of five) each.network.keepLinks(five.map(({ id }) => id))
   await until(() => five.every((each) => each.network.counters().links === 4), 'mesh')
   // A link may be a little older than its gossip stream; what is published in between is lost.
-  const heard = new Set<TestMember>()
+  let round = 0
+  const hears = (each: TestMember, other: TestMember) =>
+    each === other || each.gossip.some((text) => text.startsWith(`hello ${other.id}`))
   await until(() => {
-    for (const [i, each] of five.entries()) {
-      if (each.gossip.length >= 4) heard.add(each)
-      else for (const other of five) other.network.publish(bytes(`hello ${i} ${Math.random()}`))
-    }
-    return heard.size === 5
-  }, 'gossip streams')
+    round++
+    for (const each of five) each.network.publish(bytes(`hello ${each.id} ${round}`))
+    return five.every((each) => five.every((other) => hears(each, other)))
+  }, 'each hears each other')
   for (const each of five) each.network.publish(bytes(`from ${each.id}`))
   const fromAll = (each: TestMember) => each.gossip.filter((text) => text.startsWith('from '))
   await until(() => five.every((each) => fromAll(each).length >= 4), 'all heard all')

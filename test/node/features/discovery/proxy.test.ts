@@ -148,6 +148,11 @@ proxying('connections are spread, and those to a dead node end', async () => {
   assert.equal(held, { a: 3, b: 3 })
   update({ a: nodes.a })
   await until(() => held.b === 0, 'those to b have ended', boundMs)
+  await until(
+    () => clients.filter(({ destroyed }) => destroyed).length >= 3,
+    'their clients know',
+    boundMs,
+  )
   assert.is(held.a, 3)
   assert.is(clients.filter(({ destroyed }) => !destroyed).length, 3)
   for (const client of clients) client.destroy()
