@@ -1,4 +1,5 @@
 /** This node's range of virtual IPs. It is stored in the node's own record. */
+import { setTimeout as sleep } from 'node:timers/promises'
 import { isPresent } from '../../../protocol/base/member-state.ts'
 import { AddressRange, cidrs, usualRange } from '../../../protocol/discovery/address-range.ts'
 import type { Context } from '../../api/feature.ts'
@@ -14,6 +15,9 @@ import {
 } from './agreement.ts'
 import { chooseRange, overlapsAny } from './choice.ts'
 import { readMachineUse } from './machine-use.ts'
+
+const followMaxMs = 20_000
+const followPollMs = 50
 
 export class ServiceRange {
   readonly controller = new Controller({
@@ -55,11 +59,28 @@ export class ServiceRange {
     return describeChoice({ cidr: this.#range.cidr, source: this.#source })
   }
 
-  /** Takes the range of a backup, and the other nodes follow. Returns false if the range stays as it is. */
-  restore(cidr: string): boolean {
+  /**
+   * Takes the range of a backup. Resolves with false if the range stays as it is. It waits for the other nodes to
+   * follow, because a node that hears of a job first would keep its own range for ever.
+   */
+  async restore(cidr: string): Promise<boolean> {
     if (this.#source !== 'proposal' || !cidrs.includes(cidr) || !this.#suitsMesh(cidr)) return false
     this.#take({ cidr, source: 'final' })
+    const endsAt = performance.now() + followMaxMs
+    while (!this.#isFollowed() && performance.now() < endsAt) await sleep(followPollMs)
     return true
+  }
+
+  #isFollowed(): boolean {
+    return this.#context
+      .view()
+      .nodeBriefs()
+      .every(({ state, body }) => {
+        if (!isPresent(state)) return true
+        if (!body) return false
+        const { cidr, source } = choiceOf(body)
+        return source !== 'proposal' || cidr === this.#range.cidr
+      })
   }
 
   #reconcile(): void {

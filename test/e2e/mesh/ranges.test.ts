@@ -62,9 +62,12 @@ ranges('a restore brings its service range to all nodes of a new cluster', async
   await said(bed.agent('p1'), 'mesh on --wait')
   const item = { kind: 'serviceRange', name: 'cluster', cidr: '10.48.0.0/12' }
   assert.ok((await bed.agent('p2').request('POST', '/v1/restore', item)).ok)
+  const log = bed.agent('p1').log()
+  assert.match(log, `service range, ${item.cidr}`, `p1 has not followed yet:\n${log}`)
   for (const host of bed.hosts) await bed.serve(host)
   await bed.instance('p1')
-  assert.match(await bed.addressOf('p2'), /^10\.(4[89]|5\d|6[0-3])\./)
+  const address = await bed.addressOf('p2')
+  assert.match(address, /^10\.(4[89]|5\d|6[0-3])\./, address)
   await bed.allReach()
 })
 
