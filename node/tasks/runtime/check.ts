@@ -84,7 +84,8 @@ function runTcp({ host, port }: CheckTarget, timeoutMs: number): Promise<CheckRe
     const pass = (): void => finish(true, `connected to port ${port}`)
     const timer = setTimeout(() => finish(false, `no answer within ${timeoutMs} ms`), timeoutMs)
     socket.once('connect', () => {
-      settling = setTimeout(pass, Math.min(settleMs, timeoutMs / 2))
+      // Timers run before sockets are read, so a busy agent may not have seen the close yet.
+      settling = setTimeout(() => setImmediate(pass), Math.min(settleMs, timeoutMs / 2))
     })
     socket.once('data', pass)
     socket.once('end', () => finish(false, `port ${port} closed the connection at once`))

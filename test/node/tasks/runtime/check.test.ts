@@ -139,6 +139,21 @@ test('tcp: a proxy without anybody behind it is nobody', () =>
     },
   ))
 
+test('tcp: a busy agent notices that the proxy has closed meanwhile', () =>
+  withServer(
+    createServer((socket) =>
+      setImmediate(() => {
+        socket.destroy()
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 150)
+      }),
+    ),
+    async (port) => {
+      const target = { ref: main('a'), host: '127.0.0.1', port }
+      const result = (await runCheck(checkSpec({ type: 'tcp' }), target, noExec))!
+      assert.is(result.passing, false, result.output)
+    },
+  ))
+
 test('tcp: who greets and hangs up is there', () =>
   withServer(
     createServer((socket) => socket.end('220 hello')),
