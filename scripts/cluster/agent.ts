@@ -25,7 +25,7 @@ const namesFlag = /^--(names|service-discovery)\b/
 const closedCodes = ['ECONNRESET', 'EPIPE', 'UND_ERR_SOCKET']
 const retriesMax = 8
 
-/** An agent sees its peers before it has caught up with them. It holds each request for a few seconds, and refuses it. */
+/** An agent sees its peers before it has caught up with them. It holds a request for seconds, then refuses it. */
 async function saysStarting(answer: Response): Promise<boolean> {
   if (answer.status !== 503) return false
   const problem = await answer

@@ -19,6 +19,10 @@ export const retried: ReadonlyMap<string, string> = new Map([
   ],
   ['test/e2e/nat.test.ts', 'NAT traversal can fail, and the suspected cause is not confirmed'],
   [
+    'test/e2e/operations.test.ts',
+    'a slot can be empty after SIGTERM, probably when its handover takes over 4 s',
+  ],
+  [
     'test/e2e/upgrade/first-release.test.ts',
     'a task of the released agent can crash before the upgrade',
   ],
