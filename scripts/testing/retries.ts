@@ -26,4 +26,8 @@ export const retried: ReadonlyMap<string, string> = new Map([
     'test/e2e/upgrade/first-release.test.ts',
     'a task of the released agent can crash before the upgrade',
   ],
+  [
+    'test/node/cluster/network/network.test.ts',
+    'the handshakes of twenty members in one process time out when it is starved of CPU',
+  ],
 ])

@@ -1,6 +1,7 @@
 /** What the console says and keeps when its agent falls silent, or tells what the page does not know. */
 import * as assert from 'uvu/assert'
 import { until } from '../../../scripts/cluster/cluster.ts'
+import { untilAnswer } from '../../../scripts/cluster/wait.ts'
 import { isRunning, sleeper } from '../../../scripts/testbed/client/shapes.ts'
 import { cluster, complaints, consoleSuite, open, page, says } from './bed.ts'
 
@@ -8,7 +9,19 @@ const test = consoleSuite('silence')
 
 test('an agent that is frozen is said to be silent, and what was typed stays on the page', async () => {
   const agent = cluster.agents[1]!
-  await page.goto(`${agent.api}/#/submit`)
+  // A page may ask only the agents that its own agent knew when it served the page.
+  const policy = async () =>
+    (await fetch(agent.api, { headers: { accept: 'text/html' } })).headers.get(
+      'content-security-policy',
+    )
+  await untilAnswer(
+    policy,
+    (text) => text!.includes(cluster.agents[0]!.api),
+    'the page may ask n1',
+    130_000,
+  )
+  const hasOthers = page.waitForResponse(`${agent.api}/v1/cluster/agents`, { timeout: 60_000 })
+  await Promise.all([hasOthers, page.goto(`${agent.api}/#/submit`)])
   await page.locator('.cm-line').first().click()
   await page.keyboard.type('# an hour of work\n')
   // It keeps its connections and answers nothing, as after a break of the network.
