@@ -131,13 +131,15 @@ function remedy(
     return `Let all machines of the cluster reach each other's task ports (${manual}).`
   if (firewalls.length === 0)
     return `No firewall was found on ${nameOf(node)}. Check \`nft list ruleset\`, \`ip rule\` and any VPN (${manual}).`
-  const commands = [...new Set(firewalls.flatMap(commandsFor))].join('; ')
+  const commands = [
+    ...new Set(firewalls.flatMap((each) => commandsFor(each, mesh?.isOn === true))),
+  ].join('; ')
   const range =
     mesh?.isOn && mesh.tunnel === 'none' ? ` Without a tunnel, also accept ${mesh.cidr}.` : ''
   return `On ${nameOf(node)}, run \`${commands}\`.${range} The permanent rules are in ${manual}.`
 }
 
-function commandsFor({ kind, hook, table, chain }: Firewall): string[] {
+function commandsFor({ kind, hook, table, chain }: Firewall, hasMesh: boolean): string[] {
   const [way, side] = hook === 'output' ? ['out', 'o'] : ['in', 'i']
   if (kind === 'firewalld')
     return [
@@ -152,7 +154,10 @@ function commandsFor({ kind, hook, table, chain }: Firewall): string[] {
     return interfaces.map((name) => `iptables -I ${hook.toUpperCase()} -${side} ${name} -j ACCEPT`)
   // The names come from another node, and end up in a shell.
   const place = `${table} ${chain}`.replace(/[^\w ./-]/g, '')
-  return interfaces.map(
-    (name) => `nft 'insert rule ${place} ${side}ifname "${name.replace('+', '*')}" accept'`,
-  )
+  const matches = interfaces.map((name) => `${side}ifname "${name.replace('+', '*')}"`)
+  // Replies from outside and published ports need these. Without the mesh, the last two would open private ports.
+  if (hook === 'forward') matches.push('ct state established,related')
+  if (hook === 'forward' && hasMesh)
+    matches.push('oifname "stv*" ct status dnat', 'oifname "docker0" ct status dnat')
+  return matches.map((match) => `nft 'insert rule ${place} ${match} accept'`)
 }

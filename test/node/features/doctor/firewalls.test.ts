@@ -1,7 +1,9 @@
-/** Which firewalls the doctor finds in a ruleset. */
+/** Which firewalls the doctor finds in a ruleset, and what it advises. */
+import { readFileSync } from 'node:fs'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { inIptables, inNftables } from '../../../../node/features/doctor/connections/firewalls.ts'
+import { blockedPaths } from '../../../../node/features/doctor/rules/firewalls.ts'
 
 const firewalls = suite('firewalls')
 const brief = (found) => found.map((each) => Object.values(each).join(' '))
@@ -39,6 +41,22 @@ firewalls('a foreign table counts if a base chain leads to a drop', () => {
     'firewalld input',
     'nftables input inet filter entry',
   ])
+})
+
+firewalls('the advice for a forward chain has all rules of the manual', () => {
+  const target = { kind: 'instance', host: '10.112.0.2', port: 80 }
+  const checkup = {
+    connections: [{ nodeId: 'a', from: 'web', target, result: 'silent' }],
+    firewalls: [{ kind: 'nftables', hook: 'forward', table: 'inet filter', chain: 'forward' }],
+  }
+  const nodes = [{ id: 'a', state: 'alive', body: { name: 'n1' }, checkup }]
+  const advice = (isOn: boolean): string => blockedPaths({ nodes, mesh: { isOn } })[0]!.todo
+  const rule = /nft 'insert rule inet filter forward [^']*'/g
+  assert.equal(
+    advice(true).match(rule),
+    readFileSync('docs/operations/firewalls.md', 'utf8').match(rule),
+  )
+  assert.not.match(advice(false), 'dnat')
 })
 
 firewalls.run()
