@@ -36,6 +36,7 @@ export class Holdings {
   async #of(body: AllocationBody): Promise<Holding[]> {
     const { view, dataDir } = this.#context
     const { id: allocation, job, state, resources } = body
+    const pids = (): Promise<number[]> => this.#pidsOf(body)
     const ids = isEnded(state) ? [] : Object.values(body.volumes ?? {})
     const volumes = (ids.length === 0 ? [] : view().volumes(job))
       .filter(({ id }) => ids.includes(id))
@@ -43,6 +44,7 @@ export class Holdings {
         allocation,
         paths: [contentIn(dataDir, id)],
         reservedBytes: size * bytesPerMib,
+        pids,
       }))
     const containers = isEnded(state)
       ? []
@@ -50,7 +52,17 @@ export class Holdings {
     const inEngine = await Promise.all(containers.map((id) => this.#pathsOf(id)))
     const paths = [allocationDirectory(dataDir, allocation), ...new Set(inEngine.flat())]
     const reservedBytes = isEnded(state) ? 0 : resources.disk * bytesPerMib
-    return [{ allocation, paths, reservedBytes }, ...volumes]
+    return [{ allocation, paths, reservedBytes, pids }, ...volumes]
+  }
+
+  async #pidsOf({ id: allocation, tasks }: AllocationBody): Promise<number[]> {
+    const running = tasks.filter(({ state }) => state === 'running')
+    const pids = running.map(async ({ name: task }) => {
+      const asking = this.#context.runtimes.examine({ allocation, task }).catch(() => undefined)
+      const facts = await within(asking, engineMs, () => undefined)
+      return facts?.cgroup.tracks ? facts.cgroup.pids() : (facts?.pid ?? [])
+    })
+    return (await Promise.all(pids)).flat()
   }
 
   #pathsOf(container: string): Promise<readonly string[]> {

@@ -12,6 +12,8 @@ export interface Holding {
   readonly allocation: AllocationId
   readonly paths: readonly string[]
   readonly reservedBytes: number
+  /** The processes of the allocation. */
+  pids(): Promise<number[]>
 }
 
 export interface Baseline {
@@ -125,7 +127,8 @@ export class Shortage {
     const tally = { used: 0, created: 0 }
     const beganAt = performance.now()
     meter.tally = tally
-    for (const path of meter.holding.paths) await walk(path, options, tally)
+    const pids = await meter.holding.pids()
+    for (const path of meter.holding.paths) await walk(path, { ...options, pids }, tally)
     meter.tally = undefined
     meter.used = tally.used
     meter.before = Math.min(meter.before ?? this.#hadAtMost(tally), tally.used)

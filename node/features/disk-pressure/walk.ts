@@ -1,5 +1,7 @@
 /** Measures a directory. Unlike `du`, it tells what is new, and has a lower bound at any time. */
+import type { Stats } from 'node:fs'
 import { constants, lstat, open, opendir } from 'node:fs/promises'
+import { deletedFiles } from './deleted-files.ts'
 import type { Resource } from './gauge.ts'
 
 export interface Tally {
@@ -14,6 +16,8 @@ interface Walk {
   /** Unix time in milliseconds. */
   readonly since: number
   readonly signal: AbortSignal
+  /** The deleted files that these processes still write count too. */
+  readonly pids?: readonly number[]
 }
 
 /** The journal shares the thread pool. */
@@ -27,17 +31,20 @@ const encoding = 'latin1'
 
 /** Stays on the device, and follows no link. Never rejects: what cannot be read does not count. */
 export async function walk(root: string, options: Walk, tally: Tally): Promise<void> {
-  const { device, resource, since, signal } = options
+  const { device, resource, since, signal, pids = [] } = options
   const linked = new Set<number>()
+  const add = (file: Stats): void => {
+    const amount = resource === 'space' ? file.blocks * 512 : 1
+    tally.used += amount
+    if (file.birthtimeMs >= since) tally.created += amount
+  }
   const count = async (path: string): Promise<string[]> => {
     const file = await lstat(Buffer.from(path, encoding)).catch(() => undefined)
     if (file?.dev !== device || linked.has(file.ino)) return []
     const isLinked = file.nlink > 1 && !file.isDirectory()
     if (isLinked && linked.size >= linkedMax) return []
     if (isLinked) linked.add(file.ino)
-    const amount = resource === 'space' ? file.blocks * 512 : 1
-    tally.used += amount
-    if (file.birthtimeMs >= since) tally.created += amount
+    add(file)
     return file.isDirectory() ? [path] : []
   }
   const visit = async (paths: readonly string[]): Promise<void> => {
@@ -66,5 +73,8 @@ export async function walk(root: string, options: Walk, tally: Tally): Promise<v
       return handle.close()
     })
   }
+  // These come first, so that a file that is deleted meanwhile does not count twice.
+  if ((await lstat(root).catch(() => undefined))?.dev === device)
+    for (const file of await deletedFiles(root, pids)) add(file)
   await visit([Buffer.from(root).toString(encoding)])
 }
