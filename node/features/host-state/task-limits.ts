@@ -1,7 +1,7 @@
-/** Keeps the cgroup limits of process tasks. They send no events. Only the agent knows them, so this runs there. */
+/** Keeps the cgroup limits of tasks. They send no events. Only the agent knows them, so this runs there. */
 import type { Context } from '../../api/feature.ts'
 import { Controller } from '../../base/controller/controller.ts'
-import { forEachInSlices } from '../../base/slices.ts'
+import { Slices } from '../../base/slices.ts'
 import { runningTasks } from '../../tasks/usage/own-usage.ts'
 import type { Repair } from './item.ts'
 
@@ -13,14 +13,17 @@ export function taskLimits(
 ): Controller {
   const reconcile = async (): Promise<void> => {
     let failure: unknown
-    await forEachInSlices(runningTasks(view()), ({ allocation, task }) => {
+    const slices = new Slices()
+    for (const { allocation, task } of runningTasks(view())) {
+      const ref = { allocation: allocation.id, task: task.name }
       try {
-        for (const name of runtimes.repairLimits({ allocation: allocation.id, task: task.name }))
+        for (const name of await runtimes.repairLimits(ref))
           report({ type: 'repair', kind: 'cgroups', what: `${name} of ${allocation.job}` })
       } catch (error) {
         failure = error
       }
-    })
+      await slices.pauseIfDue()
+    }
     if (failure !== undefined) throw failure
   }
   return new Controller({

@@ -172,8 +172,8 @@ export interface Runtime {
   pin(coresOf: (ref: TaskRef) => string): Promise<void>
   /** Gives a running task the weight and the limits of this request. Its hard limit of memory is never lowered. */
   resize(ref: TaskRef, resources: TaskSpec['resources']): Promise<void>
-  /** Restores the limits that another program has changed, and returns their names. An engine keeps its own. */
-  repairLimits?(ref: TaskRef): readonly string[]
+  /** Restores the limits that another program has changed, and returns their names. */
+  repairLimits?(ref: TaskRef): Promise<readonly string[]>
   /** Replaces files of a running task, with the rights of its user. */
   writeTexts(ref: TaskRef, texts: readonly TextFile[]): Promise<void>
   /** Finds all tasks of this node, running or ended, and from then on watches those that run. */

@@ -303,8 +303,9 @@ export class Runtimes {
 
   readonly resize: Runtime['resize'] = async (ref, to) => await this.#runtimeOf(ref).resize(ref, to)
 
-  repairLimits(ref: TaskRef): readonly string[] {
-    return this.#entries.flatMap(({ runtime }) => runtime.repairLimits?.(ref) ?? [])
+  async repairLimits(ref: TaskRef): Promise<readonly string[]> {
+    const repairs = this.#entries.map(({ runtime }) => runtime.repairLimits?.(ref) ?? [])
+    return (await Promise.all(repairs)).flat()
   }
 
   async stats(ref: TaskRef): Promise<TaskStats | undefined> {

@@ -295,6 +295,12 @@ class DockerRuntime implements Runtime {
   readonly pin: Runtime['pin'] = (coresOf) => this.#known.pin(coresOf)
   readonly resize: Runtime['resize'] = (ref, resources) => this.#known.resize(ref, resources)
 
+  async repairLimits(ref: TaskRef): Promise<readonly string[]> {
+    const known = this.#known.get(ref)
+    if (known?.limits === undefined || known.exit !== undefined || known.isStopping) return []
+    return await known.limits.repair(this.#docker)
+  }
+
   async writeTexts(ref: TaskRef, texts: readonly TextFile[]): Promise<void> {
     const container = this.#docker.getContainer(await this.#runningId(ref))
     await ask('copy-failed', container.putArchive(await archiveOfTexts(texts), { path: '/' }))

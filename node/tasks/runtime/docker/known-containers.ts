@@ -16,6 +16,7 @@ import { ask, exitOf, inspect, inspectEnding, isRunningState, listOurs } from '.
 import { ignoreStatus } from './engine/failure.ts'
 import { containerName, readLabels } from './engine/labels.ts'
 import { processOf } from './first-process.ts'
+import { ContainerLimits } from './limits.ts'
 import { ContainerUsage } from './usage.ts'
 
 export interface KnownContainer {
@@ -24,6 +25,8 @@ export interface KnownContainer {
   /** Its first process. Undefined where the engine runs on another machine. */
   readonly process: ProcessIdentity | undefined
   readonly usage: ContainerUsage
+  /** Undefined while they are being changed. */
+  limits: ContainerLimits | undefined
   readonly ports: { readonly [name: string]: number }
   /** Undefined while it runs. */
   exit: TaskExit | undefined
@@ -88,7 +91,16 @@ export class KnownContainers {
     exit: TaskExit | undefined,
   ): KnownContainer {
     const [usage, cores] = [new ContainerUsage(found), found.HostConfig.CpusetCpus]
-    const container = { ref, id: found.Id, process: processOf(found), usage, ports, exit, cores }
+    const container = {
+      ref,
+      id: found.Id,
+      process: processOf(found),
+      usage,
+      limits: new ContainerLimits(found),
+      ports,
+      exit,
+      cores,
+    }
     this.#known.set(taskKey(ref), container)
     return container
   }
@@ -115,11 +127,14 @@ export class KnownContainers {
   async resize(ref: TaskRef, resources: Request): Promise<void> {
     const known = await this.find(ref)
     const found = known && (await inspect(this.#docker, known.id))
-    if (!found?.State.Running) return
+    if (!known || !found?.State.Running) return
     const { cpuShares: CpuShares, hardMemoryBytes: Memory } = boundsOf({ resources })
     const { Memory: limit = 0 } = found.HostConfig
     const more = limit > 0 && Memory > limit && { Memory, MemorySwap: Memory }
+    known.limits = undefined
     await ask('limits-failed', this.#docker.getContainer(found.Id).update({ CpuShares, ...more }))
+    const resized = await inspect(this.#docker, found.Id)
+    known.limits = resized && new ContainerLimits(resized)
   }
 
   /** The engine said that this container has ended. */

@@ -253,7 +253,7 @@ class LocalProcesses implements ProcessRuntime {
     await writeRecord(paths, record)
   }
 
-  repairLimits(ref: TaskRef): readonly string[] {
+  async repairLimits(ref: TaskRef): Promise<readonly string[]> {
     const task = this.#tasks.get(taskKey(ref))
     return task?.record.bounds ? this.#cgroups.repair(task.cgroup, task.record.bounds) : []
   }

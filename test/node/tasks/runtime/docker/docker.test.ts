@@ -1,7 +1,7 @@
 /** The Docker runtime: containers start, end, are stopped and measured, in an engine that is there. */
 
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -341,6 +341,42 @@ testDocker(
     assert.equal(told, [])
     registry.close()
     for (const socket of connections) socket.destroy()
+  }),
+)
+
+testDocker(
+  'restores the limits of a container, also after a resize and an adoption',
+  withAgent(async ({ runtime }, another) => {
+    const task = { resources: { cpu: 100, memory: 32 } }
+    const start = containerStart({ allocation: 'a', args: ['sleep', '999'], task })
+    const { containerId } = await runtime.start(start)
+    const { directories } = (await runtime.examine(main('a')))!.cgroup
+    const fileOf = (...names: string[]): string =>
+      directories.flatMap((each) => names.map((name) => join(each, name))).find(existsSync)!
+    const pids = fileOf('pids.max')
+    const files = [
+      pids,
+      fileOf('memory.max', 'memory.limit_in_bytes'),
+      fileOf('cpu.weight', 'cpu.shares'),
+    ]
+    const limits = (): string[] => files.map((file) => readFileSync(file, 'utf8'))
+    assert.equal(await runtime.repairLimits!(main('a')), [])
+    await runtime.resize(main('a'), { ...start.spec.resources, cpu: 500, memory: 64 })
+    const resized = limits()
+    assert.equal(await runtime.repairLimits!(main('a')), [])
+
+    await docker()
+      .getContainer(containerId!)
+      .update({ Memory: 2 ** 30, MemorySwap: 2 ** 30, CpuShares: 9000 })
+    const repaired = await runtime.repairLimits!(main('a'))
+    assert.match(repaired.toSorted().join(), /^cpu\.\w+,memory\.\w+$/)
+    assert.equal(limits(), resized)
+
+    writeFileSync(pids, 'max')
+    const next = another().runtime
+    await next.observe()
+    assert.equal(await next.repairLimits!(main('a')), ['pids.max'])
+    assert.equal(limits(), resized)
   }),
 )
 
