@@ -4,6 +4,7 @@ import { run } from '../../../base/run.ts'
 import { type Firewall, firewallsMax } from '../rules/facts.ts'
 
 const hooks = ['input', 'forward', 'output'] as const
+const chainPattern = /^\tchain (\S+) \{(.*?)^\t\}/gms
 
 interface Chain {
   drops: boolean
@@ -21,7 +22,8 @@ export async function findFirewalls(): Promise<Firewall[]> {
     print('iptables-save'),
     hasLegacy ? print('iptables-legacy-save') : '',
   ])
-  return [...inIptables(saved.join('\n')), ...inNftables(nft)].slice(0, firewallsMax)
+  const unlisted = /^\*filter$/m.test(saved[0]) ? [] : inFilterTable(nft)
+  return [...inIptables(saved.join('\n')), ...unlisted, ...inNftables(nft)].slice(0, firewallsMax)
 }
 
 /** Reads what `iptables-save` prints. */
@@ -54,7 +56,7 @@ export function inNftables(ruleset: string): Firewall[] {
   const tables = [...ruleset.matchAll(/^table ((?:ip|inet) \S+) \{(.*?)^\}/gms)]
   return tables.flatMap(([, table = '', body = '']) => {
     if (/ (starling|docker-bridges|netavark)/.test(table)) return []
-    const texts = [...body.matchAll(/^\tchain (\S+) \{(.*?)^\t\}/gms)]
+    const texts = [...body.matchAll(chainPattern)]
     const chains = new Map(texts.map(([, name, rules]) => [name!, readChain(rules!)]))
     return texts.flatMap(([, chain = '', rules = '']): Firewall[] => {
       const hook = hooks.find((each) => rules.includes(` hook ${each} `))
@@ -68,6 +70,22 @@ export function inNftables(ruleset: string): Firewall[] {
       ]
     })
   })
+}
+
+/** Reads the table of iptables from a ruleset. iptables may be missing, and cannot list a table that nft has loaded. */
+export function inFilterTable(ruleset: string): Firewall[] {
+  const [, body = ''] = /^table ip filter \{(.*?)^\}/ms.exec(ruleset) ?? []
+  const lines = [...body.matchAll(chainPattern)].flatMap(([, name, rules = '']) => {
+    const { drops, jumps } = readChain(rules.replace('policy drop', ''))
+    const policy = rules.includes('policy drop') ? 'DROP' : '-'
+    const targets = drops ? [...jumps, 'DROP'] : jumps
+    return [`:${name} ${policy}`, ...targets.map((target) => `-A ${name} -j ${target}`)]
+  })
+  return inIptables(lines.join('\n')).map(({ kind, hook }) =>
+    kind === 'iptables'
+      ? { kind: 'nftables', hook, table: 'ip filter', chain: hook.toUpperCase() }
+      : { kind, hook },
+  )
 }
 
 function readChain(rules: string): Chain {

@@ -2,7 +2,11 @@
 import { readFileSync } from 'node:fs'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { inIptables, inNftables } from '../../../../node/features/doctor/connections/firewalls.ts'
+import {
+  inFilterTable,
+  inIptables,
+  inNftables,
+} from '../../../../node/features/doctor/connections/firewalls.ts'
 import { blockedPaths } from '../../../../node/features/doctor/rules/firewalls.ts'
 
 const firewalls = suite('firewalls')
@@ -40,6 +44,22 @@ firewalls('a foreign table counts if a base chain leads to a drop', () => {
   assert.equal(brief(inNftables(ruleset.join(''))), [
     'firewalld input',
     'nftables input inet filter entry',
+  ])
+})
+
+firewalls('the table of iptables counts also where only nft can list it', () => {
+  const found = (chains: object): string[] => {
+    const docker = { FORWARD: 'policy drop; jump DOCKER', DOCKER: 'drop', 'DOCKER-USER': 'return' }
+    const texts = Object.entries({ ...docker, ...chains }).map(
+      ([name, rules]) => `\tchain ${name} {\n\t\t${rules}\n\t}\n`,
+    )
+    return brief(inFilterTable(`table ip filter {\n${texts.join('')}}\n`))
+  }
+  assert.equal(found({}), [])
+  assert.equal(found({ INPUT: 'policy drop;' }), ['nftables input ip filter INPUT'])
+  assert.equal(found({ INPUT: 'policy drop;', 'ufw-before-input': 'jump ufw-user-input' }), [
+    'ufw input',
+    'ufw forward',
   ])
 })
 
