@@ -115,6 +115,7 @@ export function providersOf(features: Features): Providers {
   return {
     sendVolumes: (effect) => volumes.transfers.send(effect),
     removeVolume: (id) => volumes.directories.remove(id),
+    filledByVolumes: () => volumes.sizes.filled(),
     fetchFiles: (effect) => artifacts.artifacts.fetchFor(effect),
     answerNewcomer: join.answer,
     virtualIps: discovery.names,

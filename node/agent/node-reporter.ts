@@ -15,13 +15,15 @@ import type { Providers } from './providers.ts'
 import type { Settings } from './settings.ts'
 
 const resyncMs = 5000
+/** Each change of the offered disk space goes to all nodes, so changes below this share are left out. */
+const diskStep = 0.05
 
 export interface NodeReporterInit {
   readonly context: Context
   readonly settings: Settings
   readonly conditions: OwnConditions
   readonly usage: Pick<UsageSampler, 'total'>
-  readonly providers: Pick<Providers, 'describeNode'>
+  readonly providers: Pick<Providers, 'describeNode' | 'filledByVolumes'>
 }
 
 export class NodeReporter {
@@ -33,6 +35,8 @@ export class NodeReporter {
   })
   readonly #init: NodeReporterInit
   #capacity: Resources = { cpu: 0, memory: 0, disk: 0, gpu: 0 }
+  /** The node never offers less than was free then. */
+  #diskAtStart = 0
   /** What the core knows. Undefined before the core begins. */
   #reported: NodeBody | undefined
 
@@ -47,6 +51,7 @@ export class NodeReporter {
       memory: settings.memory,
       gpu: settings.offer.get('gpu')?.length,
     })
+    this.#diskAtStart = this.#capacity.disk
   }
 
   /** The description with which the core begins. */
@@ -84,7 +89,12 @@ export class NodeReporter {
     const { driver, runtimes } = this.#init.context
     await runtimes.policy?.refresh()
     const { cpu, memory } = this.#init.usage.total()
-    const disk = await runtimes.usedDisk()
+    const free = await runtimes.freeDisk()
+    // The scheduler subtracts the whole size of each volume, so its data must not be missing here too.
+    const usable = Math.max(this.#diskAtStart, free + this.#init.providers.filledByVolumes())
+    if (Math.abs(usable - this.#capacity.disk) > usable * diskStep)
+      this.#capacity = { ...this.#capacity, disk: usable }
+    const disk = Math.max(0, this.#capacity.disk - free)
     const used = { cpu: Math.round(cpu), memory: Math.round(memory), disk, gpu: 0 }
     driver.tell({ type: 'resources-measured', used })
   }

@@ -7,6 +7,8 @@ import type { NetworkHandlers } from '../cluster/network/network.ts'
 export interface Providers {
   sendVolumes(effect: Extract<Effect, { type: 'send-volumes' }>): Promise<void>
   removeVolume(id: string): Promise<void>
+  /** How much of their reserved space the volumes of this node have filled, in MiB. */
+  filledByVolumes(): number
   fetchFiles(effect: Extract<Effect, { type: 'fetch-files' }>): Promise<void>
   readonly answerNewcomer: NonNullable<NetworkHandlers['onNewcomer']>
   /** Whether this machine serves virtual IPs, and that of the API. */

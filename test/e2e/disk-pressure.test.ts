@@ -73,6 +73,21 @@ test('a writer that comes after that is evicted, though its neighbour has more',
   rmSync(join(data, 'ballast'))
 })
 
+test('a restarted agent offers what its volumes hold, and space that is freed later', async () => {
+  const volumes = (size: number): object => ({ volumes: [{ name: 'data', size }] })
+  await run('db', 'head -c 60M /dev/zero >$VOLUME_DATA/rows; echo written; sleep 999', volumes(60))
+  await says(agent, 'logs db', /written/)
+  await agent.kill()
+  writeFileSync(join(data, 'ballast'), Buffer.alloc(40 * mib))
+  agent.start()
+  await cluster.whole()
+  rmSync(join(data, 'ballast'))
+  await run('second', 'sleep 999', volumes(70))
+  await says(agent, 'ps second', /running/)
+  const [{ capacity }] = (await agent.get('/v1/nodes')).items
+  assert.ok(capacity.disk <= 160, `it offers ${capacity.disk} MiB, though the neighbour has 40`)
+})
+
 test('a volume keeps its data, and its instance does not restart to take the rest', async () => {
   const more = { volumes: [{ name: 'data', size: 1 }], restart: { delay: '1s' } }
   await run('keeper', `cd $VOLUME_DATA; touch kept; ${manyFiles}`, more)

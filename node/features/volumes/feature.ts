@@ -16,6 +16,7 @@ import { removeUnclaimed } from './unclaimed.ts'
 export interface VolumesFeature extends Feature {
   readonly directories: VolumeDirectories
   readonly transfers: VolumeTransfers
+  readonly sizes: VolumeSizes
   readonly exports: VolumeExports
 }
 
@@ -40,6 +41,7 @@ export function volumesFeature(
   return {
     directories,
     transfers,
+    sizes,
     exports,
     routes: [
       ...transferRoutes(transfers, backend),

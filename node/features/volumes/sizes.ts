@@ -51,6 +51,8 @@ export class VolumeSizes {
   })
   readonly #init: VolumeSizesInit
   #turns = new Map<string, Turn>()
+  /** Listed again for each pass, and after a size has changed. */
+  #own: readonly VolumeView[] | undefined
   #wasShort = false
   #restsUntil = 0
 
@@ -58,18 +60,31 @@ export class VolumeSizes {
     this.#init = init
   }
 
+  /** How much of their reserved space the volumes of this node have filled, in MiB. */
+  filled(): number {
+    if (!hasVolumes(this.#init.view())) return 0
+    return this.#ownVolumes().reduce((sum, { used, size }) => sum + Math.min(used, size), 0)
+  }
+
+  #ownVolumes(): readonly VolumeView[] {
+    const { view, self } = this.#init
+    this.#own ??= view()
+      .volumes()
+      .filter(({ member }) => member === self)
+    return this.#own
+  }
+
   /** The protocol publishes only what makes a difference. */
   async reconcile(): Promise<void> {
-    const { view, self, dataDir } = this.#init
-    const isDiskShort = await isShort(dataDir)
+    const isDiskShort = await isShort(this.#init.dataDir)
+    this.#own = undefined
     const beganAt = this.#init.timers.now()
     const hasChanged = isDiskShort !== this.#wasShort
     if (beganAt < this.#restsUntil && !hasChanged) return
     this.#wasShort = isDiskShort
     const turns = new Map<string, Turn>()
-    for (const volume of view().volumes())
-      if (volume.member === self)
-        turns.set(volume.id, await this.#takeTurn(volume, isDiskShort || hasChanged))
+    for (const volume of this.#ownVolumes())
+      turns.set(volume.id, await this.#takeTurn(volume, isDiskShort || hasChanged))
     this.#turns = turns
     this.#restsUntil = beganAt + restMs(this.#init.timers.now() - beganAt, 1 / busyShare, 3_600_000)
   }
@@ -83,6 +98,7 @@ export class VolumeSizes {
     const now = this.#init.timers.now()
     if (last?.use === use && now < last.nextAt && !isUrgent) return last
     const used = await this.#measure(volume, content)
+    if (used !== volume.used) this.#own = undefined
     if (used !== undefined)
       this.#init.tell({ type: 'volume-measured', volume: id, used, isDiskShort: this.#wasShort })
     const count = last?.use === use ? last.count + 1 : 1

@@ -1,4 +1,4 @@
-/** The resources of this machine: what it offers to tasks, and what is taken of its disk. */
+/** The resources of this machine: what it offers to tasks, and what is left of its disk. */
 
 import { statfs } from 'node:fs/promises'
 import { availableParallelism, totalmem } from 'node:os'
@@ -44,10 +44,9 @@ export async function machineCapacity(
 /** The start of a task makes some twenty files and directories. */
 const inodesNeeded = 100
 
-/** What has been taken of the disk since the agent began. What was full before is not offered. */
+/** What is left of the data disk. */
 export class DiskUsage {
   readonly #dataDir: string
-  #freeAtFirst: number | undefined
   #isFull = false
   #hasNoInodes = false
 
@@ -55,15 +54,13 @@ export class DiskUsage {
     this.#dataDir = dataDir
   }
 
-  /** In MiB. The first call tells 0. */
+  /** Returns the free space in MiB. */
   async measure(): Promise<number> {
     const disk = await statfs(this.#dataDir)
-    const free = Math.floor((disk.bavail * disk.bsize) / bytesPerMib)
-    this.#freeAtFirst ??= free
     this.#isFull = disk.bavail * disk.bsize < freeBytes
     // A file system that has no fixed number of inodes tells 0 for both.
     this.#hasNoInodes = disk.files > 0 && disk.ffree < inodesNeeded
-    return Math.max(0, this.#freeAtFirst - free)
+    return Math.floor((disk.bavail * disk.bsize) / bytesPerMib)
   }
 
   /** The messages contain no figure that changes, because they are replicated to all nodes. */

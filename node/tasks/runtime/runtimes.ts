@@ -352,8 +352,8 @@ export class Runtimes {
     throw new RuntimeFailure('runtime-missing', `this node is not set up to run ${what}`, true)
   }
 
-  /** What has been taken of the disk since the agent began, in MiB. */
-  usedDisk(): Promise<number> {
+  /** The free space of the data disk, in MiB. */
+  freeDisk(): Promise<number> {
     return this.#disk.measure()
   }
 

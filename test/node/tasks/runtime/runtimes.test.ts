@@ -92,7 +92,8 @@ test('capacity of this machine', async () => {
     assert.ok(capacity.gpu >= 0)
     const wished = await machineCapacity(folder, { cpu: 500, memory: 128 })
     assert.equal([wished.cpu, wished.memory], [500, 128])
-    assert.is(await new DiskUsage(folder).measure(), 0, 'what was full before is not offered')
+    const free = await new DiskUsage(folder).measure()
+    assert.ok(free > 0 && Number.isInteger(free), `${free}`)
   } finally {
     rmSync(folder, { recursive: true })
   }
