@@ -1,4 +1,4 @@
-/** Finds the deleted files that processes still write, such as temporary files and removed logs. No directory lists them. */
+/** Finds the deleted files that processes still write, such as temporary files and removed logs. */
 import type { Stats } from 'node:fs'
 import { constants, lstat, readdir, readFile, readlink, stat } from 'node:fs/promises'
 import { basename, dirname } from 'node:path'
