@@ -26,6 +26,8 @@ export interface Replacement {
   readonly job: string
   readonly backup: string
   readonly isForced: boolean
+  /** It takes the place of a restore that has stopped the job. */
+  readonly replacesRestore: boolean
   /** The job's volumes on nodes that are up. */
   readonly kept: readonly Volume[]
   /** The job's volumes on nodes that are down. */
@@ -59,7 +61,8 @@ export async function planReplacement(
       `it has volumes of: ${[...new Set(index.volumes.map((each) => each.job))].join(', ') || 'no job'}`,
     ])
   const running = await restoreOf(client, job)
-  if (running !== undefined && running.step !== 'staging' && !isForced)
+  const replacesRestore = running !== undefined && running.step !== 'staging'
+  if (replacesRestore && !isForced)
     refuse(job, [describeRestore(running), 'wait for that restore, or replace it with --force'])
   const jobs = await client.list<Job>('/v1/jobs')
   const spec = (jobs.find(({ id }) => id === job) ?? (await findStopped(client, job)))?.spec
@@ -88,7 +91,7 @@ export async function planReplacement(
   const placed = [...kept.filter(isCurrent), ...stale.filter(({ isNodeHere }) => isNodeHere)]
   const targets = await chooseNodes(client, saved, placed, spec)
   refuse(job, diskShortages(targets, stale))
-  return { job, backup: index.id, isForced, kept, lost, targets }
+  return { job, backup: index.id, isForced, replacesRestore, kept, lost, targets }
 }
 
 const inPlace = 'use `starling backups extract` and `starling volume restore`'

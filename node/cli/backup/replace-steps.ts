@@ -22,7 +22,10 @@ export async function beginRestore(io: RestoreIo, plan: Replacement): Promise<Re
   const giveUp = async (error: Error): Promise<never> => {
     // The next restore deletes what is left.
     await discardStaged(io, job, false).catch(() => undefined)
-    throw new CommandFailure(`cannot restore ${job}; nothing was changed`, [error.message])
+    const outcome = plan.replacesRestore
+      ? 'the job may stay stopped: see `starling backups`'
+      : 'nothing was changed'
+    throw new CommandFailure(`cannot restore ${job}; ${outcome}`, [error.message])
   }
   const volumes = await stage(io, plan).catch(giveUp)
   const restore = {

@@ -43,7 +43,7 @@ export function restoreRoutes(backend: Backend): Route[] {
         const nameOf = nodeNames(view)
         const all = view
           .restores()
-          .map(({ members, ...rest }) => ({ ...rest, nodes: members.map(nameOf) }))
+          .map(({ members, ...rest }) => ({ ...rest, nodes: members.map(nameOf).sort() }))
         return page(all, ({ job }) => [job], query)
       },
     }),
