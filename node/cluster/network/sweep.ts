@@ -26,7 +26,7 @@ export class Sweep {
     name: 'links',
     startDelayMs: timing.sweepMs,
     resyncMs: timing.sweepMs,
-    reconcile: () => this.#sweep(performance.now()),
+    reconcile: () => this.sweep(performance.now()),
   })
   readonly #init: SweepInit
   /** On the monotonic clock. The timeline of a connection is on the wall clock. */
@@ -38,7 +38,7 @@ export class Sweep {
     this.#init = init
   }
 
-  #sweep(now: number): void {
+  sweep(now: number): void {
     const { node, links } = this.#init
     // If this process was blocked, answers of others have arrived meanwhile and were not read yet.
     const wasBlocked = now - this.#sweptAt > 3 * timing.sweepMs
@@ -60,7 +60,7 @@ export class Sweep {
     if (this.#init.links.isProven(connection)) return
     const since = this.#unprovenSince.get(connection) ?? now
     this.#unprovenSince.set(connection, since)
-    if (now - since < timing.proofMs) return
+    if (now - since < timing.unprovenMs) return
     this.#init.counters.drop('handshake-refused')
     connection.abort(new Error('did not authenticate as a node of the cluster'))
   }

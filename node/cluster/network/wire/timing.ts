@@ -13,8 +13,10 @@ export const timing = {
    * `networkLimits.pendingHandshakes`.
    */
   handshakeMs: 5000,
-  /** Time from the connection to the proof of membership. It is enough when many agents start on one machine. */
+  /** Time for one step of the proof of membership. It is enough when many agents start on one machine. */
   proofMs: 8000,
+  /** A connection without that proof is closed after this time. A starved member must not have to begin again. */
+  unprovenMs: 20_000,
   /** Time for a ping that tells whether one of two agents with the same identity still runs. */
   echoMs: 1500,
   /** How long a refused connection stays open, so that the other side can read the reason. */

@@ -127,7 +127,7 @@ direct('messages sent in one turn leave in one write, and a stop loses them audi
   await stop()
 })
 
-/** A node with links and gossip. Nothing repairs them until `sweep` is called. */
+/** A node with links and gossip. Nothing repairs them until its sweep runs. */
 async function linkedNode(seed: number) {
   const counters = new Counters()
   const node = await nodeOf(seed, counters)
@@ -149,7 +149,7 @@ async function linkedNode(seed: number) {
     peers: new Peers(),
     onGossip: (message) => void heard.push(message),
   })
-  const { controller } = new Sweep({ node, links, lasting: [protocols.http], counters })
+  const sweep = new Sweep({ node, links, lasting: [protocols.http], counters })
   await links.start()
   gossip.start()
   return {
@@ -157,9 +157,9 @@ async function linkedNode(seed: number) {
     gossip,
     heard,
     dropped: () => counters.snapshot(0).dropped,
-    sweep: () => new ControllerSet(console).run(controller),
+    sweep,
     async stop() {
-      controller.stop()
+      sweep.controller.stop()
       links.stop()
       gossip.stop()
       await node.stop()
@@ -176,7 +176,7 @@ direct('a gossip stream that is lost is opened again', async () => {
     )
   await until(() => !!gossipStream('outbound') && !!gossipStream('inbound'), 'gossip streams')
   // A sweep at the other end could repair the stream first.
-  ours.sweep()
+  new ControllerSet(console).run(ours.sweep.controller)
   // A late identify opens the stream too, so it may have to be lost again.
   await until(() => {
     if (ours.dropped()['gossip-lost']) return true
@@ -191,17 +191,17 @@ direct('a gossip stream that is lost is opened again', async () => {
   await Promise.all([ours.stop(), theirs.stop()])
 })
 
-direct('a connection that never authenticates is closed, and that of a member stays', async () => {
-  const [ours, member] = [await linkedNode(1), await linkedNode(2)]
+direct('a connection that never authenticates is closed', async () => {
+  const ours = await linkedNode(1)
   const stranger = await nodeOf(3, new Counters())
-  const proven = await member.node.dial(ours.node.getMultiaddrs())
   const unproven = await stranger.dial(ours.node.getMultiaddrs())
-  ours.sweep()
-  await until(() => unproven.status !== 'open', 'closed', 3 * timing.proofMs)
-  // The DHT dials the stranger again, which is counted too.
+  await until(() => ours.node.getConnections(stranger.peerId).length > 0, 'connected')
+  const now = performance.now()
+  for (let ms = 0; ms <= timing.unprovenMs + 3 * timing.sweepMs; ms += timing.sweepMs)
+    ours.sweep.sweep(now + ms)
   assert.ok(ours.dropped()['handshake-refused']! >= 1)
-  assert.is(proven.status, 'open')
-  await Promise.all([ours.stop(), member.stop(), stranger.stop()])
+  await until(() => unproven.status !== 'open', 'closed')
+  await Promise.all([ours.stop(), stranger.stop()])
 })
 
 direct.run()
