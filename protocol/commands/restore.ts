@@ -3,7 +3,7 @@ import type { Value } from '../base/value.ts'
 import type { PlacedVolume } from '../placement/state/volumes.ts'
 import { ownedBy, progressOf } from '../placement/volumes/restore.ts'
 import { kinds } from '../records/kinds.ts'
-import { isStaged, jobOfOwner, stagingOwner } from '../records/restore.ts'
+import { isStaged, jobOfOwner, type RestoreBody, stagingOwner } from '../records/restore.ts'
 import {
   type CommandOf,
   type Facts,
@@ -80,10 +80,8 @@ function cancel(
   const restore = volumes.restoreOf(job)
   if (restore && !isForced && isStagedOnly)
     return { problem: refusal('exists', `another restore of ${job} has begun`) }
-  if (restore && !isForced && progressOf(volumes, job, restore).swapped.length > 0) {
-    const detail = `${job} is partly restored: --force starts it with a mix of old and restored volumes`
-    return { problem: refusal('exists', detail) }
-  }
+  const risk = restore && !isForced ? riskOfCancelling(job, restore, facts) : undefined
+  if (risk !== undefined) return { problem: refusal('exists', risk) }
   // An absent node may have swapped its volumes. They must not compete with those of the next restore.
   const isLost = ({ member }: PlacedVolume): boolean =>
     restore !== undefined && isStagedOnly && !facts.isPresent(member)
@@ -93,6 +91,18 @@ function cancel(
   if (restore && !isStagedOnly) writes.push({ key: kinds.restore.key(job), body: null })
   if (writes.length === 0) return { problem: refusal('not-found', `${job} is not being restored`) }
   return { writes, accepted: () => ({ created: false, id: job, version: null }) }
+}
+
+function riskOfCancelling(job: string, restore: RestoreBody, facts: Facts): string | undefined {
+  if (progressOf(facts.volumes, job, restore).swapped.length > 0)
+    return `${job} is partly restored: --force starts it with a mix of old and restored volumes`
+  // A node that restarts can swap before it learns of the cancellation.
+  const absent = [job, stagingOwner(job)]
+    .flatMap((owner) => ownedBy(facts.volumes, owner))
+    .find(({ member }) => !facts.isPresent(member))
+  if (absent === undefined) return undefined
+  const node = kinds.node.read(facts.record(kinds.node.key(absent.member))?.body ?? null)
+  return `${node?.name ?? absent.member} is down, and may return with restored data: --force starts ${job} anyway`
 }
 
 function deletionOf({ member, id }: PlacedVolume, body: Value): Write {

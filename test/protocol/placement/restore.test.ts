@@ -115,6 +115,24 @@ test('a stopped job does not start on a half-finished swap, whose cancellation n
   assert.is(world.inUse().length, 1)
 })
 
+test('a cancellation needs force while a node is down that may still swap', () => {
+  const world = new World()
+  world.powerOff('b')
+  world.restore()
+  assert.match(world.command({ type: 'cancel-restore' }) ?? 'accepted', 'b is down')
+  assert.equal([world.seen().restores().length, world.seen().job('db').healthy], [1, 0])
+  assert.is(world.command({ type: 'cancel-restore', isForced: true }), undefined)
+  assert.equal([world.seen().restores().length, world.seen().job('db').healthy], [0, 1])
+})
+
+test('staged volumes on a node that is down are deleted without force', () => {
+  const world = new World()
+  world.powerOff('b')
+  world.advance(60_000)
+  assert.is(world.command({ type: 'cancel-restore' }), undefined)
+  assert.equal(world.seen().restores(), [])
+})
+
 test('it is refused for unknown volumes, a running batch job and older agents', () => {
   assert.match(new World().restore([]), 'have changed')
   assert.match(new World({ type: 'batch' }).restore(), 'is running')
