@@ -11,17 +11,7 @@
  */
 
 import { lstatSync, mkdirSync, rmdirSync, rmSync, statfsSync } from 'node:fs'
-import {
-  chmod,
-  chown,
-  mkdir,
-  readdir,
-  readFile,
-  rename,
-  rm,
-  stat,
-  writeFile,
-} from 'node:fs/promises'
+import { chmod, chown, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import type { TaskSpec } from '../../../protocol/records/job/task.ts'
 import { attempt } from '../../base/attempt.ts'
@@ -62,7 +52,7 @@ export class SecretFiles {
     this.#makeRoot()
     const own = this.#directoryOf(ref)
     const files = join(own, 'files')
-    await mkdir(files, { recursive: true })
+    mkdirSync(files, { recursive: true })
     await chmod(own, task.docker === undefined ? 0o711 : 0o700)
     await chmod(files, 0o711)
     const links: FileLink[] = []
@@ -99,7 +89,7 @@ export class SecretFiles {
     this.#noted.set(own, digests)
     if (!this.isInMemory()) return
     this.#makeRoot()
-    await mkdir(own, { recursive: true, mode: 0o711 })
+    mkdirSync(own, { recursive: true, mode: 0o711 })
     await writeFile(join(own, 'digests'), JSON.stringify(digests), { mode: 0o600 })
   }
 
@@ -139,6 +129,7 @@ export class SecretFiles {
     return attempt(() => statfsSync(this.#memory).type === tmpfs) ?? false
   }
 
+  /** No `await` may follow before it has an entry, because the end of another task removes an empty root. */
   #makeRoot(): void {
     mkdirSync(this.#root, { recursive: true, mode: 0o711 })
     const { uid } = lstatSync(this.#root)

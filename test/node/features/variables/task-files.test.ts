@@ -51,6 +51,7 @@ async function changesOf(settleMs: number, isOver: (acts: string[]) => boolean):
     await until(() => isOver(acts), 'the files have changed')
   } finally {
     taskFiles.controller.stop()
+    taskFiles.unwatch({ allocation: 'a', task: 'main' })
     taskFiles.forget({ allocation: 'a', task: 'main' })
     rmSync(folder, { recursive: true })
   }
