@@ -33,6 +33,7 @@ import type { Placement } from '../placement/placement.ts'
 import type { Inventory } from '../placement/state/inventory.ts'
 import type { Placed } from '../placement/state/placed.ts'
 import { ofSlot } from '../placement/state/placed-list.ts'
+import { restoreHold } from '../placement/volumes/restore.ts'
 import type { Rebalancer } from '../rebalance/rebalancer.ts'
 import type { AllocationBody } from '../records/allocation.ts'
 import { isBackingOff, isComingUp, isEnded, isLive, isProven } from '../records/allocation.ts'
@@ -227,8 +228,11 @@ function scheduleSources(sources: Sources) {
   return {
     ...{ inventory, range },
     viewJob: (job: Job) => viewJob(job, sources),
-    why: (id: JobId, only?: number) =>
-      explainStrict(steward.evaluator.why(id, sources.now(), only), placement, stateOf),
+    why(id: JobId, only?: number) {
+      const why = explainStrict(steward.evaluator.why(id, sources.now(), only), placement, stateOf)
+      const hold = restoreHold(inventory.volumes, id)
+      return why && hold ? { ...why, note: hold.message, cause: hold } : why
+    },
     time: sources.time,
     lagMs: sources.timekeeper.scheduleLagMs,
   }

@@ -18,7 +18,7 @@ export interface Headline {
 
 export function headline(facts: Facts, instances: readonly Instance[]): Headline {
   const { job } = facts
-  if (isRestoring(facts, instances))
+  if (facts.why.cause?.code === 'volume-restoring')
     return {
       state: 'working',
       say: 'Restoring from a backup.',
@@ -36,13 +36,6 @@ export function headline(facts: Facts, instances: readonly Instance[]): Headline
   return isUnderWay && facts.deployments.length > 1
     ? ofRollout(facts, instances)
     : ofInstances(facts, instances)
-}
-
-function isRestoring({ why }: Facts, instances: readonly Instance[]): boolean {
-  const stopping = instances.flatMap(({ allocation }) =>
-    allocation?.state === 'stopping' ? allocation : [],
-  )
-  return [why, ...stopping].some(({ cause }) => cause?.code === 'volume-restoring')
 }
 
 function withoutInstance({ job, why }: Facts): Headline {

@@ -86,6 +86,21 @@ for (const [name, more] of Object.entries({
     assert.is(world.seen().why('db').note, undefined)
   })
 
+test('why names the restore from its first step', () => {
+  const world = new World()
+  const restore = { backup: 'b1', volumes: staged, previous }
+  world.ask('c', {
+    type: 'restore-volumes',
+    job: 'db',
+    copies: 1,
+    restore,
+    kept: world.old,
+    lost: [],
+  })
+  assert.ok(world.network.until(() => world.seen().restores()[0].step === 'stopping', 1000, 1))
+  assert.is(world.seen().why('db').cause?.code, 'volume-restoring')
+})
+
 test('nothing is swapped while an instance may still run, and the return of its node finishes it', () => {
   const world = new World()
   world.powerOff('b')
