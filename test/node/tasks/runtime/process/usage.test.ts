@@ -42,17 +42,17 @@ skipIf(limits === 'none' && noLimits, test)(
       const ref = main(latency ?? 'plain')
       const task = { resources: { memory: 16, ...(latency && { latency }) }, limits: { cpu: 333 } }
       await runtime.start(processStart({ ...ref, command: ['sleep', '600'], task }))
-      assert.equal(runtime.repairLimits(ref), [])
+      assert.equal(await runtime.repairLimits(ref), [])
     }
     const ref = main('plain')
     const { directories } = (await runtime.examine(ref)).cgroup
     await runtime.resize(ref, { cpu: 500, memory: 32, disk: 0, gpu: 0 })
-    assert.equal(runtime.repairLimits(ref), [])
+    assert.equal(await runtime.repairLimits(ref), [])
     const files = ['memory.max', 'memory.limit_in_bytes', 'memory.memsw.limit_in_bytes']
       .flatMap((name) => directories.map((directory) => join(directory, name)))
       .filter(existsSync)
     for (const file of files) writeFileSync(file, '8M')
-    assert.is(runtime.repairLimits(ref).length, files.length)
+    assert.is((await runtime.repairLimits(ref)).length, files.length)
     assert.is(Number(readFileSync(files[0], 'utf8')), 32 * 2 ** 20)
   }),
 )
