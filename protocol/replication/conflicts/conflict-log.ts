@@ -170,7 +170,7 @@ export class ConflictLog {
   #canConfirm(record: ReplicaRecord | undefined): boolean {
     const body = kinds.conflict.read(record?.body ?? null)
     if (body === undefined || body.isConfirmed || this.#wasConfirmed(body)) return false
-    return this.#init.recent.hasSkipped(body.key, body.loser, record!.author)
+    return this.#init.recent.hasSkipped(body, record!.author)
   }
 
   #canWithdraw(body: ConflictBody | undefined): boolean {

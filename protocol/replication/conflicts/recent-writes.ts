@@ -9,6 +9,7 @@ import { check } from '../../base/schema.ts'
 import { SparseMap } from '../../base/sparse.ts'
 import type { Value } from '../../base/value.ts'
 import type { StoreWrite } from '../../contract/effect.ts'
+import { isByQuorum } from '../../records/by-quorum.ts'
 import type { ConflictBody, ConflictWrite } from '../../records/conflict.ts'
 import type { RecordStorage } from '../record-storage.ts'
 import { isSameDot, type ReplicaRecord } from '../store/record.ts'
@@ -126,11 +127,15 @@ export class RecentWrites {
   /**
    * Whether this member knows that the write of another member has lost. An author reports only its last write, and a
    * member that has replaced that still remembers it and withdraws the report. So a dropped span is enough then.
+   * Among quorum writes it is not: they never skip each other, and an old disk can prevent the withdrawal.
    */
-  hasSkipped(key: string, write: ConflictWrite, reporter: MemberId): boolean {
+  hasSkipped({ key, loser: write, body }: ConflictBody, reporter: MemberId): boolean {
     const state = this.#watched.get(key)?.state
     if (state === undefined || write.author === this.#init.self) return false
-    return hasSkipped(state, write) || (reporter === write.author && mayHaveSkipped(state, write))
+    if (hasSkipped(state, write)) return true
+    const values = [body as Value, ...this.#versions(key).map((each) => each.body)].filter(Boolean)
+    if (values.length > 0 && values.every(isByQuorum)) return false
+    return reporter === write.author && mayHaveSkipped(state, write)
   }
 
   /** Whether a client of this member has seen the write and replaced it. */

@@ -230,7 +230,8 @@ function violationsOf(operations: readonly Operation[]): string[] {
 }
 
 quorum('histories with faults and voter changes have no stale read and no lost update', () => {
-  const histories = [1, 2, 3, 4].map(drawHistory)
+  // In seed 217, the author of a write and the node that replaced it both get old disks.
+  const histories = [1, 2, 3, 4, 217].map(drawHistory)
   // About every third history has no voter change.
   for (let seed = 5; seed < 20 && histories.every(({ generations }) => generations < 2); seed++)
     histories.push(drawHistory(seed))
