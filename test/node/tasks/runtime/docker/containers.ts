@@ -1,9 +1,10 @@
 /** What the tests of the Docker runtime share: an engine for the test file, which goes down with it, and containers. */
 import { mkdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import Docker from 'dockerode'
+import type Docker from 'dockerode'
 import { suite } from 'uvu'
 import { createDockerRuntime } from '../../../../../node/tasks/runtime/docker/docker.ts'
+import { connectDocker } from '../../../../../node/tasks/runtime/docker/engine/engine.ts'
 import { NodePolicy } from '../../../../../node/tasks/runtime/policy/node-policy.ts'
 import {
   type Runtime,
@@ -106,7 +107,7 @@ const reason = whyNoEngine()
 export const test = suite('docker')
 export const testDocker = skipIf(reason, test)
 export const engine: TestEngine = reason === undefined ? startEngine() : (undefined as never)
-export const docker = (): Docker => new Docker({ socketPath: engine.socketPath })
+export const docker = (): Docker => connectDocker({ socketPath: engine.socketPath })
 export const isPodman: boolean = reason === undefined && 'BuildahVersion' in (await docker().info())
 
 testDocker.after(() => engine.down())
