@@ -56,7 +56,10 @@ testDocker(
     const now = () => Math.floor(performance.now())
     const guards = new Guards({ dataDir, now, guardMs: 0 })
     const guard = guards.guardFor(main('a'), now() + 3000)
-    await runtime.start({ ...containerStart({ allocation: 'a', args: ['sleep', '600'] }), guard })
+    // A start can take longer than the lease.
+    const renewal = setInterval(() => guards.extend('a', now() + 3000), 250)
+    const start = containerStart({ allocation: 'a', args: ['sleep', '600'] })
+    await runtime.start({ ...start, guard }).finally(() => clearInterval(renewal))
     assert.is((await exitOf(told, main('a'))).exitCode, 137)
     rmSync(dataDir, { recursive: true, force: true })
   }),
