@@ -129,7 +129,7 @@ export class MemberCore implements Core {
     // A vote waits for this step's write. The next step settles for both, at the latest when that write has ended.
     if (epoch.isDurable && !replica.hasUnapplied) this.#settle(now, out)
     if (this.#hasNews) this.#persist(now, sink)
-    for (const effect of out) sink.push(effect)
+    for (const effect of this.parts.coordinator.batched(out)) sink.push(effect)
     out.length = 0
   }
 
@@ -293,7 +293,7 @@ export class MemberCore implements Core {
         replica.secure(message.records as ReplicaRecord[])
         this.#settlement.passOnRecords(now, out)
         return placement.strictSlots.onMessage(from, message, now, out)
-      case 'lock-batch':
+      case 'write-batch':
         for (const each of message.messages) this.#onMessage(from, each, now, out)
         return
       case 'lock-request':

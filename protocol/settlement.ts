@@ -148,6 +148,7 @@ export class Settlement {
     if (changes.some(isArrival)) placement.availability.noteArrival(now)
     const members = changes.map((change) => change.update.member)
     this.#retirer.onMembersChanged(members)
+    this.#parts.coordinator.onMembersChanged()
     replica.onMembersChanged(members, now, out)
     placement.onMembersChanged(members, now, out)
     return true

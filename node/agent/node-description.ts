@@ -107,7 +107,7 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
     trims: true,
     hasCausalContext: true,
     ranksRevivals: true,
-    batchesLocks: true,
+    batchesWrites: true,
     aggregates: true,
     dialsRelays: true,
     // The first machine of a cluster has `lan` too, so that it answers.

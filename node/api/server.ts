@@ -23,6 +23,7 @@ import { archiveType, fileType } from '../http/archive.ts'
 import { isLoopback } from '../http/auth.ts'
 import { jsonTypes, readBody, yamlTypes } from '../http/body.ts'
 import { clusterHeader } from '../http/cluster-header.ts'
+import { limitConnections } from '../http/connection-limit.ts'
 import { serveConsole } from '../http/console.ts'
 import {
   answerClientError,
@@ -312,7 +313,7 @@ function createServer(routes: readonly Route[], options: ApiOptions): FastifyIns
           reply,
           options.onError,
         )
-  app.server.maxConnections = httpLimits.connections
+  limitConnections(app)
   routeUpgrades(app)
   sliceLongLists(app)
   app.setErrorHandler(fail)

@@ -165,6 +165,8 @@ export const httpLimits = {
   yamlAliases: 100,
   /** Clients' connections: 1,024 × about 40 KiB of buffers and parsers = 40 MiB. */
   connections: 1024,
+  /** So many more are accepted, to be answered with 503 and closed. */
+  refusedConnections: 2048,
   /** Connections of other agents, which ask for logs and statistics: 256 × 64 KiB = 16 MiB. */
   peerStreams: 256,
   /**

@@ -122,11 +122,17 @@ export const limits = {
   guardedWrites: 1024,
   /** Claims that one arbiter queues. */
   lockClaims: 8192,
-  lockMessagesPerBatch: 128,
+  /** One step decides them, in about 20 ms. */
+  writesPerRound: 64,
+  /** Conditional writes whose arbiters have not answered yet. Further ones are queued. */
+  unansweredLocks: 256,
+  messagesPerWriteBatch: 256,
   /** Scopes for which one voter keeps a promise. It keeps each for ten seconds. */
   quorumScopes: 16_384,
   /** Rounds of messages that ask for copies. Writes that come meanwhile gather for the next round. */
   replicateBatches: 2,
+  /** The same while `writesPerRound` writes have gathered. */
+  fullReplicateBatches: 6,
   /** Deletions in one write to the disk, 32 KiB. So many are written even if there is nothing else to write. */
   lazyDeletes: 256,
 

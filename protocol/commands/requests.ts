@@ -90,14 +90,9 @@ export class Requests {
   }
 
   onRequest(request: RequestId, command: Command, now: Millis, out: EffectSink): void {
-    if (!this.#isBehindAnother(command)) return this.#perform(request, command, now, out)
+    if (!this.isUnwritten(command)) return this.#perform(request, command, now, out)
     if (this.#waiting.length < limits.pendingWrites) this.#waiting.push({ request, command })
     else refuse(request, refusals.overloaded, out)
-  }
-
-  /** Whether the command still waits for its decision, or its write for the disk. */
-  isUnwritten(request: RequestId, command: Command): boolean {
-    return this.#isBehindAnother(command) || this.#waiting.some((each) => each.request === request)
   }
 
   /** If the request has written something, that is not acknowledged here after this time. */
@@ -185,10 +180,12 @@ export class Requests {
   }
 
   /**
+   * Whether a write of one of the command's keys is on its way to the disk.
+   *
    * Of two edits of one job at one agent at the same time the second is judged by what the first has made of the job.
    * Otherwise both would create it, or both would replace the version that their clients saw.
    */
-  #isBehindAnother(command: Command): boolean {
+  isUnwritten(command: Command): boolean {
     return keysOf(command).some((key) => this.#replica.isProposed(key))
   }
 

@@ -74,11 +74,17 @@ const lockMessages = {
   'lock-release': lockReleaseSchema,
 }
 
-/** Only nodes whose records have `batchesLocks` get it. */
-const lockBatchSchema = object(
+/** The codec does not check records inside a batch, so this `replicate` has the schema of its records. */
+export const writeMessages = {
+  ...lockMessages,
+  replicate: object({ type: literal('replicate'), id: natural, records }),
+}
+
+/** Only nodes whose records have `batchesWrites` get it. */
+const writeBatchSchema = object(
   {
-    type: literal('lock-batch'),
-    messages: list(union('type', lockMessages), limits.lockMessagesPerBatch),
+    type: literal('write-batch'),
+    messages: list(union('type', writeMessages), limits.messagesPerWriteBatch),
   },
   open,
 )
@@ -126,7 +132,7 @@ const quorumResponseSchema = object(
 
 export const coordinationMessages = {
   ...lockMessages,
-  'lock-batch': lockBatchSchema,
+  'write-batch': writeBatchSchema,
   'quorum-request': quorumRequestSchema,
   'quorum-response': quorumResponseSchema,
 }
@@ -140,8 +146,9 @@ export type LockResponse = Infer<typeof lockResponseSchema>
 export type LockRelease = Infer<typeof lockReleaseSchema>
 export type QuorumRequest = Infer<typeof quorumRequestSchema>
 export type QuorumResponse = Infer<typeof quorumResponseSchema>
-export type LockBatch = Infer<typeof lockBatchSchema>
-export type LockMessage = LockRequest | LockResponse | LockRelease
+export type WriteBatch = Infer<typeof writeBatchSchema>
+export type WriteMessage = WriteBatch['messages'][number]
+type LockMessage = LockRequest | LockResponse | LockRelease
 export type CoordinationMessage = LockMessage | QuorumRequest | QuorumResponse
 
 /** Sends a message. One for this node itself is delivered without the network. */

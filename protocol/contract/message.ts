@@ -13,7 +13,7 @@ import type { ReplicationMessage } from '../replication/message.ts'
 import type { ReplicaRecord } from '../replication/store/record.ts'
 import type { ClockMessage } from '../timekeeping/message.ts'
 import type { AggregationMessage } from './aggregation.ts'
-import type { CoordinationMessage, LockBatch } from './coordination.ts'
+import type { CoordinationMessage, WriteBatch } from './coordination.ts'
 
 export type Message =
   | MembershipMessage
@@ -21,7 +21,7 @@ export type Message =
   | PlacementMessage
   | VoterMessage
   | CoordinationMessage
-  | LockBatch
+  | WriteBatch
   | ClockMessage
   | AggregationMessage
 

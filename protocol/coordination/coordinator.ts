@@ -34,20 +34,24 @@ import { keyOfJob } from '../placement/state/placement-ring.ts'
 import type { VoterList } from '../placement/strict/voters.ts'
 import type { ReplicaRecord } from '../replication/store/record.ts'
 import { Acceptor } from './acceptor.ts'
+import { Agenda } from './agenda.ts'
 import { Arbiter } from './arbiter.ts'
 import { Bases, fitInOneMessage, type Scope } from './base.ts'
 import { Electorate, type ElectorateInit } from './electorate.ts'
 import { type Guard, guardOf, lockedKeys } from './guard.ts'
-import { Lock } from './lock.ts'
-import { LockBatches } from './lock-batches.ts'
+import { idsPerLock, Lock } from './lock.ts'
 import { type Mandate, Proposer, type ProposerContext } from './proposer.ts'
 import { Reconnection } from './reconnection.ts'
+import { Rounds } from './rounds.ts'
 import { type Tenure, Tenures } from './tenure.ts'
+import { withWriteBatches } from './write-batches.ts'
 
 const arbiters = 2
 /** So many nodes of the ring are looked at for them. */
 const candidatesMax = 8
 const lockWaitMs = 10_000
+/** A long queue takes no further write if its first one has waited for this long. */
+const queueWaitMs = 3000
 const quorumWaitMs = 4000
 /** It is longer than the time after which a change of the voters is tried again. */
 const pauseMs = 700
@@ -83,6 +87,12 @@ interface Operation {
   readonly late: LateWrite | undefined
 }
 
+interface QueuedWrite {
+  readonly client: Operation['client']
+  readonly guard: Guard
+  readonly since: Millis
+}
+
 interface LateAnswer {
   readonly client: Operation['client']
   readonly scope: Scope
@@ -98,7 +108,10 @@ export class Coordinator {
   readonly #context: ProposerContext
   readonly #operations = new SparseMap<number, Operation>()
   readonly #tenures = new Tenures()
-  readonly #lockBatches = new LockBatches()
+  /** The quorum operations that have begun. They depend on the voters and on the replica, so each step is news. */
+  readonly #proposers = new SparseMap<number, Proposer>()
+  readonly #agenda = new Agenda()
+  readonly #rounds = new Rounds<QueuedWrite>((id) => this.#agenda.wake(id))
   #outbox: Effect[] = []
   /** This node's own vote waits for the next step. Otherwise the requests to others would wait for its disk. */
   #ownRequests: CoordinationMessage[] = []
@@ -107,8 +120,7 @@ export class Coordinator {
   #lastId: number
   #lastRound = 0
   #reconnection: Reconnection | undefined
-  /** An operation may be able to continue, because this node has answered itself. */
-  #hasOwnNews = false
+  #hasSent = false
 
   constructor(init: CoordinatorInit) {
     const { replica, placement, stateOf, journal } = init
@@ -145,11 +157,10 @@ export class Coordinator {
       earlier(this.#arbiter.deadline, this.acceptor.deadline),
       earlier(this.#tenures.deadline, this.#reconnection?.deadline),
     )
-    at = earlier(at, this.#lockBatches.deadline)
-    for (const { lock, proposer, hasBegun, endsAt } of this.#operations.values()) {
-      at = earlier(earlier(at, endsAt), lock?.deadline)
-      if (hasBegun && this.#electorate.list()) at = earlier(at, proposer?.deadline)
-    }
+    if (this.#operations.size === 0) return at
+    at = earlier(at, earlier(this.#agenda.deadline, this.#rounds.deadline))
+    if (this.#proposers.size > 0 && this.#electorate.list())
+      for (const proposer of this.#proposers.values()) at = earlier(at, proposer.deadline)
     return at
   }
 
@@ -157,8 +168,8 @@ export class Coordinator {
     const { requests } = this.#init
     const guard = guardOf(command, () => keysOf(command))
     if (guard === undefined) return requests.onRequest(request, command, now, out)
-    if (this.#operations.size >= limits.guardedWrites) return requests.refuse(request, busy, out)
-    this.#start({ request, command }, guard, now)
+    if (this.#isOverloaded(now)) return requests.refuse(request, busy, out)
+    this.#rounds.add({ client: { request, command }, guard, since: now })
   }
 
   onMessage(from: MemberId, message: CoordinationMessage, now: Millis): void {
@@ -172,13 +183,22 @@ export class Coordinator {
       case 'quorum-request':
         return this.acceptor.onRequest(from, message, now)
       case 'quorum-response':
-        for (const { proposer } of this.#operations.values()) proposer?.onResponse(from, message)
+        for (const [id, proposer] of this.#proposers) {
+          proposer.onResponse(from, message)
+          this.#agenda.wake(id)
+        }
     }
   }
 
   /** Returns true if somebody has waited for the write. */
   onWritten(id: EffectId, isDurable: boolean): boolean {
+    this.#agenda.onWritten()
     return this.acceptor.onWritten(id, isDurable)
+  }
+
+  /** An arbiter may have to be skipped. */
+  onMembersChanged(): void {
+    for (const id of this.#operations.keys()) this.#agenda.wake(id)
   }
 
   onLoopDelayed(delayMs: Millis, pausedUntil: Millis): void {
@@ -205,35 +225,51 @@ export class Coordinator {
     for (const { client, scope, write } of this.#lateAnswers.splice(0))
       this.#start(client, { scope, quorum: undefined }, now, write)
     if (isDue(this.#arbiter.deadline, now)) this.#arbiter.onDeadline(now)
-    for (const { lock } of this.#operations.values()) lock?.onDeadline(now)
+    this.#agenda.onDeadline(now)
+    this.#rounds.onDeadline(now)
     if (isDue(this.acceptor.deadline, now))
       for (const scope of this.acceptor.onDeadline(now)) this.#recover(scope, now)
   }
 
   /** Returns true if records have changed. It must be called again once the other modules have heard of them. */
   settle(now: Millis, out: EffectSink): boolean {
-    const hasMessages = this.#outbox.length > 0 || this.#lockBatches.deadline !== undefined
-    if (this.#operations.size === 0 && !hasMessages) return false
+    if (this.#operations.size + this.#rounds.queued.length + this.#outbox.length === 0) return false
     const { replica } = this.#init
     const position = replica.position
-    do {
-      this.#hasOwnNews = false
-      for (const operation of [...this.#operations.values()])
-        if (replica.position === position) this.#advance(operation, now, out)
-    } while (this.#hasOwnNews && replica.position === position)
+    for (const id of this.#proposers.keys()) this.#agenda.wake(id)
+    while (replica.position === position) {
+      this.#rounds.startNext(now, ({ client, guard }) => this.#start(client, guard, now))
+      const id = this.#agenda.take()
+      if (id === undefined) break
+      this.#visit(this.#operations.get(id)!, now, out)
+    }
     for (const effect of this.#outbox) out.push(effect)
+    this.#hasSent ||= this.#outbox.length > 0
     this.#outbox = []
-    this.#lockBatches.sendDue(now, out)
     return replica.position !== position
+  }
+
+  /** Is called with all effects at the end of a step. */
+  batched(effects: readonly Effect[]): readonly Effect[] {
+    if (!this.#hasSent) return effects
+    this.#hasSent = false
+    const { inventory } = this.#init.placement
+    return withWriteBatches(effects, (member) => inventory.node(member)?.batchesWrites === true)
+  }
+
+  #isOverloaded(now: Millis): boolean {
+    const { queued } = this.#rounds
+    if (this.#operations.size + queued.length >= limits.guardedWrites) return true
+    return queued.length >= limits.unansweredLocks && now >= queued[0]!.since + queueWaitMs
   }
 
   /** A claim whose lock has ended is left to expire. A second release could overtake the one that has the records. */
   #onLockResponse(from: MemberId, response: LockResponse, now: Millis): void {
     const { scope, id } = response
-    this.#lockBatches.onAnswered(from)
     const kept = this.#tenures.lockOf(scope)
-    const lock = kept?.id === id ? kept : this.#operations.get(id)?.lock
-    lock?.onResponse(from, response)
+    kept?.onResponse(from, response)
+    for (let first = id; first > id - idsPerLock; first--)
+      if (this.#operations.get(first)?.lock?.onResponse(from, response)) this.#agenda.wake(first)
     if (kept?.isUncontended(now) === false) this.#tenures.end(scope)
   }
 
@@ -242,7 +278,7 @@ export class Coordinator {
     { scope, quorum }: Guard,
     now: Millis,
     late?: LateWrite,
-  ): void {
+  ): number {
     const isRead = client === undefined || client.command.type === 'read-latest'
     const isUnsupported = quorum === 'if-supported' && this.#electorate.olderNodes().length > 0
     const hasQuorum = quorum !== undefined && !isUnsupported
@@ -263,6 +299,8 @@ export class Coordinator {
       answerBy: undefined,
       late,
     })
+    this.#agenda.wake(id)
+    return id
   }
 
   /** Takes over the tenure of the scope, or makes a new lock. */
@@ -284,7 +322,8 @@ export class Coordinator {
     if (tenure?.lock.hasArbiters(chosen) && tenure.lock.covers(scope.keys)) return tenure
     tenure?.lock.release()
     const { bases, post } = this.#context
-    const id = ++this.#lastId
+    const id = this.#lastId + 1
+    this.#lastId += idsPerLock
     return { lock: new Lock({ id, scope, arbiters: chosen, bases, post, isAlive, isAwaited }) }
   }
 
@@ -295,14 +334,21 @@ export class Coordinator {
     this.#start(undefined, { scope: { name, keys }, quorum: 'required' }, now)
   }
 
+  #visit(operation: Operation, now: Millis, out: EffectSink): void {
+    const { id, lock } = operation
+    lock?.onDeadline(now)
+    this.#advance(operation, now, out)
+    if (this.#operations.has(id)) this.#agenda.wakeAt(id, earlier(operation.endsAt, lock?.deadline))
+  }
+
   #advance(operation: Operation, now: Millis, out: EffectSink): void {
-    const { lock, proposer, late } = operation
+    const { id, lock, proposer, late } = operation
     if (late !== undefined) return this.#answerLate(operation, late, now, out)
     const problem = proposer && this.#electorate.knownProblem()
     if (problem !== undefined) return this.#fail(operation, problem, out)
     if (!operation.hasBegun) {
       if (isDue(operation.endsAt, now)) return this.#fail(operation, busy, out)
-      if (lock !== undefined && !lock.acquire(now)) return
+      if (!this.#mayBegin(operation, now)) return
       operation.hasBegun = true
       operation.endsAt = proposer && now + quorumWaitMs
       if (proposer === undefined) {
@@ -312,13 +358,30 @@ export class Coordinator {
           onLate: (write) => void this.#lateAnswers.push({ client, scope, write }),
         }
         this.#init.requests.onRequest(client!.request, client!.command, now, out)
-      }
+      } else this.#proposers.set(id, proposer)
     }
     if (proposer !== undefined) return this.#advanceQuorum(operation, proposer, now, out)
     const { request, command } = operation.client!
     this.#init.requests.limitAnswer(request, operation.answerBy!)
     // The lock is held until the write is visible, so that the release can bring it to the arbiters.
-    if (!this.#init.requests.isUnwritten(request, command)) this.#end(operation)
+    if (this.#init.requests.isUnwritten(command)) this.#agenda.wakeAfterWrite(id)
+    else this.#end(operation)
+  }
+
+  #mayBegin({ id, client, lock, proposer }: Operation, now: Millis): boolean {
+    if (lock !== undefined && !lock.acquire(now)) {
+      if (lock.isContended) this.#rounds.remove(id)
+      return false
+    }
+    if (proposer !== undefined) {
+      this.#rounds.remove(id)
+      return true
+    }
+    this.#rounds.onAnswered(id)
+    if (this.#rounds.holds(id)) return false
+    const isBehind = this.#init.requests.isUnwritten(client!.command)
+    if (isBehind) this.#agenda.wakeAfterWrite(id)
+    return !isBehind
   }
 
   #answerLate(operation: Operation, late: LateWrite, now: Millis, out: EffectSink): void {
@@ -344,7 +407,7 @@ export class Coordinator {
       const { id, scope, lock } = operation
       const { mandate } = proposer
       if (mandate === undefined || !lock?.isUncontended(now)) return this.#end(operation)
-      this.#operations.delete(id)
+      this.#remove(id)
       return this.#tenures.keep(scope.name, { lock, mandate }, now)
     }
     if (progress === 'unknown' || isDue(operation.endsAt, now))
@@ -400,8 +463,15 @@ export class Coordinator {
   }
 
   #end({ id, lock }: Operation): void {
-    this.#operations.delete(id)
+    this.#remove(id)
     lock?.release()
+  }
+
+  #remove(id: number): void {
+    this.#operations.delete(id)
+    this.#proposers.delete(id)
+    this.#rounds.remove(id)
+    this.#agenda.remove(id)
   }
 
   #post(to: MemberId, message: CoordinationMessage): void {
@@ -409,18 +479,12 @@ export class Coordinator {
     if (to !== replica.self) this.#send(to, message)
     else if (message.type === 'quorum-request' && message.phase === 'accept')
       this.#ownRequests.push(message)
-    else {
-      this.#hasOwnNews = true
-      this.onMessage(to, message, now())
-    }
+    else this.onMessage(to, message, now())
   }
 
   #send(to: MemberId, message: CoordinationMessage): void {
-    const { placement, stateOf } = this.#init
-    if (message.type === 'quorum-request' && !isPresent(stateOf(to))) return
-    const isOfLock = message.type !== 'quorum-request' && message.type !== 'quorum-response'
-    if (isOfLock && placement.inventory.node(to)?.batchesLocks) this.#lockBatches.add(to, message)
-    else this.#outbox.push({ type: 'send', to, message })
+    if (message.type === 'quorum-request' && !isPresent(this.#init.stateOf(to))) return
+    this.#outbox.push({ type: 'send', to, message })
   }
 
   #nextBallot(generation: number, above: number): Ballot {

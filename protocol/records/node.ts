@@ -68,8 +68,8 @@ export interface NodeBody {
   readonly hasCausalContext?: boolean | undefined
   /** Its agent ranks duplicate instances by their `revivedStamp`. Older agents ignore it. */
   readonly ranksRevivals?: boolean | undefined
-  /** Its agent reads the message `lock-batch`. */
-  readonly batchesLocks?: boolean | undefined
+  /** Its agent reads the message `write-batch`. */
+  readonly batchesWrites?: boolean | undefined
   /** Its agent aggregates the batches of others, and reads such broadcasts. Older agents reject them. */
   readonly aggregates?: boolean | undefined
   /**
@@ -151,7 +151,7 @@ export const nodeSchema: Schema<NodeBody> = object(
     trims: optional(boolean()),
     hasCausalContext: optional(boolean()),
     ranksRevivals: optional(boolean()),
-    batchesLocks: optional(boolean()),
+    batchesWrites: optional(boolean()),
     aggregates: optional(boolean()),
     hasInstanceControls: optional(boolean()),
     joins: optional(boolean()),

@@ -96,7 +96,7 @@ export class ClientWrites {
 
   constructor(init: ClientWritesInit) {
     this.#init = init
-    this.#concern = new WriteConcern(init.config, init.peers, init.isIsolated)
+    this.#concern = new WriteConcern(init.config, init.peers, init.isIsolated, init.gossip)
   }
 
   /** Begins a client's writes to shared keys, all or none. `takeSettled` says what becomes of them. */
@@ -194,12 +194,12 @@ export class ClientWrites {
   }
 
   onReplicated(from: MemberId, id: number, now: Millis, out: EffectSink): void {
-    this.#concern.onReplicated(from, id)
+    this.#concern.onReplicated(from, id, now)
     this.#concern.send(now, out)
   }
 
   onMembersChanged(now: Millis, out: EffectSink): void {
-    this.#concern.onMembersChanged()
+    this.#concern.onMembersChanged(now)
     this.#concern.send(now, out)
   }
 

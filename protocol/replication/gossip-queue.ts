@@ -71,6 +71,20 @@ export class GossipQueue {
     for (const record of records) this.#add(record, now + waitMs)
   }
 
+  /** How many other members a broadcast is for. */
+  get receivers(): number {
+    return this.#members() - 1
+  }
+
+  /** Returns false if the record was not waiting. */
+  remove(record: ReplicaRecord): boolean {
+    const held = this.#waiting.get(record.key) ?? []
+    const others = held.filter((each) => !isSameDot(each, record))
+    this.#set(record.key, others)
+    if (this.#records === 0) this.#dueAt = Number.POSITIVE_INFINITY
+    return others.length < held.length
+  }
+
   #add(record: ReplicaRecord, dueAt: Millis): void {
     const held = this.#waiting.get(record.key) ?? []
     const room = this.#records < limits.gossipQueueRecords ? versionsKept(record.key) : held.length

@@ -6,6 +6,9 @@
  * A message costs the same whatever is in it, so writes go out in rounds. While `replicateBatches` rounds are under
  * way further writes gather, and the next round carries all of them, in one message for each member. A single write
  * goes out at once, and 64 clients share a message. (It is group commit, applied to the network.)
+ *
+ * Where a few messages reach the whole cluster, concurrent writes are copied to all members and are not
+ * broadcast. So each record crosses each link once. If a member does not answer, the records are broadcast after all.
  */
 
 import type { Config } from '../base/config.ts'
@@ -13,8 +16,10 @@ import { Deadlines } from '../base/deadline.ts'
 import type { MemberId, Millis, RequestId } from '../base/id.ts'
 import { invariant } from '../base/invariant.ts'
 import { limits } from '../base/limits.ts'
+import { Patience } from '../base/patience.ts'
 import { SparseMap } from '../base/sparse.ts'
 import type { EffectSink } from '../contract/effect.ts'
+import type { GossipQueue } from './gossip-queue.ts'
 import { firstThatFit, MessageRoom } from './store/message-room.ts'
 import type { ReplicaRecord } from './store/record.ts'
 
@@ -54,12 +59,18 @@ interface Batch {
 interface Round {
   readonly id: number
   readonly writes: readonly Write[]
+  readonly sentAt: Millis
+  /** The records whose broadcast it replaces. */
+  readonly withheld: readonly ReplicaRecord[]
   unanswered: number
   isOver: boolean
 }
 
 /** A write with the default copies waits so many times `writeTimeoutMs` while other members are reachable. */
 const patience = 5
+
+/** Lock messages go to this many members anyway. */
+const directPeersMax = 2
 
 /** The records in one message. Its type and its id take far less than the rest. */
 const partBytes = limits.messageBytes - 1024
@@ -73,6 +84,8 @@ export class WriteConcern {
   readonly #config: Config
   readonly #peers: () => readonly MemberId[]
   readonly #isIsolated: () => boolean
+  readonly #gossip: GossipQueue
+  readonly #answerTime = new Patience()
   /** All writes that are not settled. */
   readonly #writes = new SparseMap<RequestId, Write>()
   /** Those of them that wait for a round. */
@@ -86,7 +99,13 @@ export class WriteConcern {
   #rotation = 0
   #settled: Settled[] = []
 
-  constructor(config: Config, peers: () => readonly MemberId[], isIsolated: () => boolean) {
+  constructor(
+    config: Config,
+    peers: () => readonly MemberId[],
+    isIsolated: () => boolean,
+    gossip: GossipQueue,
+  ) {
+    this.#gossip = gossip
     this.#isIsolated = isIsolated
     this.#config = config
     this.#peers = peers
@@ -138,27 +157,28 @@ export class WriteConcern {
     this.#settled.push({ request: proposal.request, outcome: 'storage-failed', copies: 0 })
   }
 
-  onReplicated(from: MemberId, id: number): void {
+  onReplicated(from: MemberId, id: number, now: Millis): void {
     const batch = this.#batches.get(id)
     if (batch?.peer !== from) return
     this.#batches.delete(id)
     this.#deadlines.clear(`late/${id}`)
     batch.unanswered -= 1
     if (batch.unanswered > 0) return
+    this.#answerTime.observe(Math.floor(now - batch.round.sentAt))
     for (const write of batch.writes) {
       write.holders.add(from)
       if (copiesOf(write) >= write.wanted) this.#settle(write)
     }
     batch.round.unanswered -= 1
-    if (batch.round.unanswered === 0) this.#endRound(batch.round)
+    if (batch.round.unanswered === 0) this.#endRound(batch.round, now)
   }
 
   /** Members that are gone are not waited for. */
-  onMembersChanged(): void {
+  onMembersChanged(now: Millis): void {
     if (this.#batches.size === 0) return
     const peers = new Set(this.#peers())
     for (const batch of this.#batches.values())
-      if (!peers.has(batch.peer)) this.#endRound(batch.round)
+      if (!peers.has(batch.peer)) this.#endRound(batch.round, now)
   }
 
   deadline(): Millis | undefined {
@@ -170,7 +190,7 @@ export class WriteConcern {
       const [kind, number] = key.split('/')
       if (kind === 'write') this.#onTimeout(Number(number), now)
       else if (kind === 'late') this.#batches.delete(Number(number))
-      else this.#endRound(this.#rounds.get(Number(number)))
+      else this.#endRound(this.#rounds.get(Number(number)), now)
     }
   }
 
@@ -178,11 +198,17 @@ export class WriteConcern {
   send(now: Millis, out: EffectSink): void {
     if (this.#queue.length === 0) return
     const peers = this.#peers()
-    while (peers.length > 0 && this.#rounds.size < limits.replicateBatches) {
+    while (peers.length > 0 && this.#rounds.size < this.#roundsMax) {
       const writes = this.#takeForRound(peers.length)
       if (writes.length === 0) return
       this.#sendRound(writes, peers, now, out)
     }
+  }
+
+  /** A full round gains nothing by waiting, and would miss the message with its lock releases. */
+  get #roundsMax(): number {
+    const isFull = this.#queue.length >= limits.writesPerRound
+    return isFull ? limits.fullReplicateBatches : limits.replicateBatches
   }
 
   /**
@@ -200,12 +226,20 @@ export class WriteConcern {
   }
 
   #sendRound(writes: Write[], peers: readonly MemberId[], now: Millis, out: EffectSink): void {
-    const byPeer = assign(writes, peers, this.#rotation)
-    const round = { id: ++this.#lastId, writes, unanswered: byPeer.size, isOver: false }
+    const withheld = this.#takeFromGossip(writes, peers.length)
+    const byPeer = assign(writes, peers, this.#rotation, withheld.length > 0)
+    const round: Round = {
+      id: ++this.#lastId,
+      writes,
+      sentAt: now,
+      withheld,
+      unanswered: byPeer.size,
+      isOver: false,
+    }
     invariant(byPeer.size > 0, 'a round of copies was begun without a member to hold any')
     this.#rounds.set(round.id, round)
     this.#rotation += byPeer.size
-    this.#deadlines.set(`round/${round.id}`, now + this.#config.writeRetryMs)
+    this.#deadlines.set(`round/${round.id}`, now + this.#retryMs)
     for (const peer of peers) {
       const share = byPeer.get(peer)
       if (share === undefined) continue
@@ -220,10 +254,23 @@ export class WriteConcern {
     }
   }
 
+  #takeFromGossip(writes: readonly Write[], peers: number): readonly ReplicaRecord[] {
+    const reachesAll = peers <= directPeersMax && peers === this.#gossip.receivers
+    if (!reachesAll || this.pending === 1) return []
+    return writes.flatMap(({ records }) => records).filter((record) => this.#gossip.remove(record))
+  }
+
+  /** Busy members get more time, because a retry would add to their load. */
+  get #retryMs(): Millis {
+    const { writeRetryMs, writeTimeoutMs } = this.#config
+    return Math.max(writeRetryMs, Math.min(this.#answerTime.atLeast(0), writeTimeoutMs / 2))
+  }
+
   /** All members have answered, or had long enough to do so. Writes that still lack copies go into another round. */
-  #endRound(round: Round | undefined): void {
+  #endRound(round: Round | undefined, now: Millis): void {
     if (round === undefined || round.isOver) return
     round.isOver = true
+    if (round.unanswered > 0) for (const record of round.withheld) this.#gossip.add(record, now)
     this.#rounds.delete(round.id)
     this.#deadlines.clear(`round/${round.id}`)
     this.#queue.push(...round.writes.filter((write) => !write.isSettled))
@@ -277,12 +324,13 @@ function assign(
   writes: readonly Write[],
   peers: readonly MemberId[],
   rotation: number,
+  isForAll: boolean,
 ): Map<MemberId, Write[]> {
   const start = rotation % peers.length
   const order = [...peers.slice(start), ...peers.slice(0, start)]
   const byPeer = new Map<MemberId, Write[]>()
   for (const write of writes)
-    for (const peer of chooseHolders(write, order)) {
+    for (const peer of isForAll ? order : chooseHolders(write, order)) {
       write.asked.add(peer)
       const share = byPeer.get(peer)
       if (share === undefined) byPeer.set(peer, [write])

@@ -1,5 +1,5 @@
 /**
- * Measures how many jobs one agent of three accepts in a second, one after the other and 64 at a time. Each job is on
+ * Measures how many jobs one agent of three accepts in a second, from 1, 64 and 1,000 clients. Each job is on
  * the disks of two nodes before it is acknowledged. For comparison it also measures small writes with an fsync on the
  * same disk.
  *
@@ -21,7 +21,10 @@ export async function benchSubmit(jobs: number): Promise<Figure[]> {
     const url = `${cluster.agents[0]!.api}/v1/jobs`
     await submitAll(url, 'warm', 200, 16)
     const one = await submitAll(url, 'one', jobs, 1)
+    const sentBefore = await messagesSent(cluster)
     const many = await submitAll(url, 'many', jobs, 64)
+    const messages = (await messagesSent(cluster)) - sentBefore
+    const crowd = await submitAll(url, 'crowd', jobs, 1000)
     return [
       { name: 'bare write + fsync, same disk', value: fsync, unit: '/s' },
       {
@@ -36,10 +39,28 @@ export async function benchSubmit(jobs: number): Promise<Figure[]> {
         unit: '/s',
         note: many.note,
       }),
+      { name: 'messages of all agents for each of those jobs', value: messages / jobs, unit: '' },
+      {
+        name: `${jobs} jobs, 1000 at a time`,
+        value: crowd.perSecond,
+        unit: '/s',
+        note: crowd.note,
+      },
     ]
   } finally {
     await cluster.stop()
   }
+}
+
+/** Counts direct messages, and the copies of broadcasts that their authors send. */
+async function messagesSent({ agents }: LocalCluster): Promise<number> {
+  const counters = /^starling_(?:messages_sent|gossip_published_copies)_total (\d+)$/gm
+  let sent = 0
+  for (const agent of agents) {
+    const metrics = await (await agent.request('GET', '/metrics')).text()
+    for (const [, count] of metrics.matchAll(counters)) sent += Number(count)
+  }
+  return sent
 }
 
 function fsyncsPerSecond(): number {

@@ -118,7 +118,7 @@ const long = [
   'protocol/canaries',
   'protocol/chains',
   'protocol/coordination/conditional-writes',
-  'protocol/coordination/lock-batches',
+  'protocol/coordination/write-batches',
   'protocol/coordination/restarts',
   'protocol/crash-moments',
   'protocol/dependencies',

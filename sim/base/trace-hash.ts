@@ -116,7 +116,7 @@ function markOfMessage(message: Message): number {
     case 'quorum-request':
     case 'quorum-response':
       return chain(kind, message.id)
-    case 'lock-batch':
+    case 'write-batch':
       return chain(kind, message.messages.length)
     case 'sync-root':
       return chain(kind, Number(message.isReply))

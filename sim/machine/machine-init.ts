@@ -47,7 +47,7 @@ export function simulatedNode({
     trims: true,
     hasCausalContext: true,
     ranksRevivals: true,
-    batchesLocks: true,
+    batchesWrites: true,
   }
   const said = { addresses: [], host: name, version: 'sim', awayUntil: null, ...knows }
   const { devices } = capacity

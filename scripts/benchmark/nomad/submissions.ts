@@ -1,10 +1,10 @@
 /** Measures how fast a cluster accepts jobs that start no tasks. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { percentile } from '../figure.ts'
+import { median, percentile } from '../figure.ts'
 import type { Cluster } from './cluster.ts'
 import { type Readings, reading, type Sizes } from './reading.ts'
 import { type Job, jobOf } from './system.ts'
-import { poll, stopwatch } from './timing.ts'
+import { poll, stopwatch, timeEach } from './timing.ts'
 
 const concurrency = 64
 const attempts = 20
@@ -14,6 +14,21 @@ export async function* measureSubmissions(cluster: Cluster, { submissions }: Siz
   await submitAll(cluster, jobsOf('warm-up', submissions / 4, { count: 0 }))
   await untilSettled(cluster)
   yield* fill(cluster, `${submissions} submissions`, jobsOf('job', submissions, { count: 0 }))
+  yield* singleRequests(cluster, submissions / 2)
+}
+
+/** Sends each request so many times, one after the other. The first half only warms up. */
+async function* singleRequests(cluster: Cluster, times: number): Readings {
+  const leader = await cluster.leader()
+  const jobs = jobsOf('single', times, { count: 0 })
+  const requests = {
+    'list 20 jobs': () => leader.api.send(cluster.system.paths.firstPage),
+    'one submit': (i: number) => cluster.submit(leader, jobs[i]!),
+  }
+  for (const [name, send] of Object.entries(requests)) {
+    const took = await timeEach(times, send)
+    yield reading(`warmed up: ${name}, median`, median(took.slice(times / 2)), 'ms')
+  }
 }
 
 export function jobsOf(prefix: string, count: number, changes: Partial<Job>): Job[] {

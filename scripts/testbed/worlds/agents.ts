@@ -366,7 +366,7 @@ export class Agents {
       trims: true,
       hasCausalContext: true,
       ranksRevivals: true,
-      batchesLocks: true,
+      batchesWrites: true,
       ...(this.joining.has(member) && { joins: true }),
       ...this.#nodeOf?.(member),
     }

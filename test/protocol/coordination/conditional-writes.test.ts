@@ -63,6 +63,7 @@ for (const quorum of [undefined, 'required'] as const) {
 conditional('a repeated grant gets no second release, which could overtake the write', () => {
   const releases: LockRelease[] = []
   const registers = new Registers({
+    nodeOf: () => ({ batchesWrites: false }),
     onEffect(_, { type, message }) {
       if (type === 'send' && message.type === 'lock-release') releases.push(message)
     },

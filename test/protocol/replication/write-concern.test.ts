@@ -4,6 +4,7 @@ import { defaultConfig } from '../../../protocol/base/config.ts'
 import { limits } from '../../../protocol/base/limits.ts'
 import { encodeMessage } from '../../../protocol/contract/codec.ts'
 import type { Effect } from '../../../protocol/contract/effect.ts'
+import { GossipQueue } from '../../../protocol/replication/gossip-queue.ts'
 import type { Replicate } from '../../../protocol/replication/message.ts'
 import { copiesWanted, WriteConcern } from '../../../protocol/replication/write-concern.ts'
 import { makeRecord } from '../../../scripts/testbed/worlds/replicas.ts'
@@ -17,6 +18,7 @@ function setUp(peers: string[]) {
     defaultConfig,
     () => present,
     () => false,
+    new GossipQueue(100, () => present.length + 1),
   )
   let now = 1000
   const sent = (): string[] => {
@@ -44,7 +46,7 @@ function setUp(peers: string[]) {
     },
     /** The last message to the member is answered. */
     answered(member: string): string[] {
-      writes.onReplicated(member, ids.get(member)!)
+      writes.onReplicated(member, ids.get(member)!, now)
       return sent()
     },
     after(ms: number): string[] {
@@ -54,7 +56,7 @@ function setUp(peers: string[]) {
     },
     gone(member: string): string[] {
       present.splice(present.indexOf(member), 1)
-      writes.onMembersChanged()
+      writes.onMembersChanged(now)
       return sent()
     },
     here(member: string): string[] {
@@ -184,7 +186,7 @@ test('writes that no peer can help do not hold up the others', () => {
 test('an answer from someone else, or to nothing, counts for nothing', () => {
   const member = setUp(['m2', 'm3'])
   member.durable([1])
-  for (let id = 0; id < 10; id++) member.writes.onReplicated('m3', id)
+  for (let id = 0; id < 10; id++) member.writes.onReplicated('m3', id, 1000)
   assert.equal(member.settled(), [])
 })
 
@@ -205,7 +207,7 @@ test('a write that is larger than a message is sent in parts, and counts when al
   for (const message of messages) {
     assert.ok(encodeMessage(message).length <= limits.messageBytes, 'the part fits into a message')
     assert.equal(settled(), [])
-    writes.onReplicated('m2', message.id)
+    writes.onReplicated('m2', message.id, 1000)
   }
   assert.equal(settled(), ['1 written 2'])
 })
