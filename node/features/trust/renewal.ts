@@ -117,7 +117,17 @@ export class Renewal {
       const kind = last.lacksCertificate ? nodeConditions.noCertificate : nodeConditions.cannotJoin
       this.#report(agent, `${last.reason}; ${last.advice}`, kind)
     } else if (newcomer !== undefined) await this.#take(last)
-    else this.#report(agent, unknownAgent, nodeConditions.noCertificate)
+    else if (!this.#canLink(from, last))
+      this.#report(agent, unknownAgent, nodeConditions.noCertificate)
+  }
+
+  /** Whether neither a key nor a certificate is missing, so that the connection has only broken. */
+  #canLink(from: MemberId | undefined, answer: JoinAnswer & { type: 'admitted' }): boolean {
+    const { keyring, roster } = this.#init.directory
+    const theirKey = parseHandover(answer)?.keyring.keys[0]
+    if (from === undefined || theirKey === undefined || this.#lacksKey()) return false
+    const sharesKey = Buffer.compare(theirKey, keyring.keys[0]) === 0
+    return sharesKey && roster.standingOfKeyHolder(from, this.#init.view()) === 'member'
   }
 
   /**

@@ -37,7 +37,7 @@ const made = await createJoinToken(theirs, keyring, { ttl: '1h', uses: 1, copies
 const token = parseJoinToken(made.token)!
 
 /** Resolves with what the victim makes of the answer. */
-async function outcomeWith(known: RosterNews): Promise<string> {
+async function outcomeWith(known: RosterNews, warnings = []): Promise<string> {
   const outcomes: string[] = []
   const roster = new Roster('')
   roster.learn({ isLocked: true, ...known })
@@ -52,7 +52,7 @@ async function outcomeWith(known: RosterNews): Promise<string> {
       takeRejections: () => agent.network.addresses(),
       counters: () => agent.network.counters(),
     },
-    logger: { warn() {} },
+    logger: { warn: (text) => warnings.push(text) },
     timers: systemTimers,
     view: () => ours.view(),
     newcomer: () => ({ token, identity: victim, name: 'victim', address }),
@@ -77,6 +77,14 @@ renewal(
     assert.is(await outcomeWith({ spentToken, introduced, revoked }), 'nothing')
   },
 )
+
+renewal('a connection that only broke is not blamed on a missing certificate', async () => {
+  const warnings = []
+  assert.is(await outcomeWith({ spentToken, isLocked: false }, warnings), 'nothing')
+  assert.equal(warnings, [])
+  await outcomeWith({ spentToken }, warnings)
+  assert.match(warnings[0], 'knows no certificate')
+})
 
 renewal('only a member can tell an agent that it was revoked', async () => {
   theirRoster.learn({ revoked: [{ member: victim.self, name: '' }] })
