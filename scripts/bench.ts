@@ -26,6 +26,7 @@ import { benchIngress } from './benchmark/proxies/ingress.ts'
 import { benchServiceAddresses } from './benchmark/proxies/service-addresses.ts'
 import { benchQueue } from './benchmark/queue.ts'
 import { benchQuorum } from './benchmark/quorum/part.ts'
+import { benchReach } from './benchmark/reach.ts'
 import { benchReplacements } from './benchmark/replacements.ts'
 import { benchHighLoad } from './benchmark/room/high-load.ts'
 import { benchShortJobs } from './benchmark/short-jobs.ts'
@@ -39,6 +40,7 @@ import { commandLine, wrongUsage } from './command-line.ts'
 const usage = `usage: scripts/bench [parts] [--json FILE] [--quick] [--trace DIR] [--nomad PATH] [--etcd PATH]
 parts with real agents: submit growth start short-jobs dependent-jobs logs idle death false-deaths join
 parts in the simulator: placement trace high-load detection dissemination dht anti-entropy replacements
+real libp2p nodes:      reach
 the console:            console
 lookups of services:    dns
 calls of services:      services
@@ -84,6 +86,7 @@ const parts: { [name: string]: () => Promise<Figure[]> | Figure[] } = {
   },
   'false-deaths': () => benchFalseDeaths(quick ? 20 : 50, quick ? 30 : 600, quick ? 30 : 120),
   join: () => benchJoinAtOnce(quick ? 10 : 30),
+  reach: () => benchReach(quick ? 40 : 100),
   console: () => benchConsole(quick ? 1 : 5),
   services: () => benchServiceAddresses(quick ? 3 : 10),
   ingress: () => benchIngress(quick ? 3 : 9),
