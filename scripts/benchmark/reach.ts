@@ -1,6 +1,7 @@
 /**
- * Measures what it costs a steward to get an answer from hosts that are not its neighbours, on real libp2p nodes in this
- * process. Agents dial each host. The alternative, which only this benchmark has, routes signed messages over kept links.
+ * Measures what it costs a steward to get an answer from hosts that are not its neighbours, on real libp2p nodes in
+ * this process. Agents dial each host. The alternative, which only this benchmark has, routes signed messages over
+ * kept links.
  *
  * A thousand nodes do not fit on a small machine. With three rings, a hundred have routes of about the same length.
  */
