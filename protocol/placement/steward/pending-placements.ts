@@ -39,6 +39,7 @@ export interface PendingPlacement {
   readonly slot: number
   readonly member: MemberId
   readonly need: Resources
+  readonly createsVolume?: boolean
   /** Set if the member is asked to make room, with the instances that are to stop. */
   readonly victims?: readonly AllocationId[] | undefined
   /** Set if the keeper of a limit is asked first. The request to the member is held until then. */
@@ -71,6 +72,8 @@ interface JobPlacements {
 const doublingsMax = 5
 /** A member that declines is avoided for this long at first. Others are asked meanwhile. */
 const declinePauseMs = 1000
+/** A second host would create a second volume, which only a user may delete. So a slow host gets this long. */
+const firstVolumeMs = 20_000
 
 export class PendingPlacements {
   readonly #config: Config
@@ -119,7 +122,8 @@ export class PendingPlacements {
     if (placement.victims !== undefined) this.#makingRoom += 1
     this.#reserve(placement.member, add(this.reserved(placement.member), placement.need))
     this.#noteSent(placement.id, now)
-    this.#deadlines.set(placement.id, now + this.#timeoutMs())
+    const timeoutMs = Math.max(this.#timeoutMs(), placement.createsVolume ? firstVolumeMs : 0)
+    this.#deadlines.set(placement.id, now + timeoutMs)
   }
 
   /** The answer may belong to a request that was given up. How long it took counts all the same. */

@@ -101,7 +101,12 @@ export class SlotRequests {
     const request = this.#requestOf(id, wanted, place, placing)
     const permit = this.#permitOf(request, placing)
     const placement = {
-      ...{ id, job: job.id, slot, member, need: slotSearch.requirements.need },
+      id,
+      job: job.id,
+      slot,
+      member,
+      need: slotSearch.requirements.need,
+      createsVolume: this.#lacksVolume(slot, placing),
       ...(request.type === 'preempt-request' && { victims: request.victims }),
       ...(permit && { permit }),
     }
@@ -112,6 +117,14 @@ export class SlotRequests {
     const [to, message] = permit ? [permit.keeper, permit.request] : [member, request]
     if (to === context.self) hooks.askSelf(message)
     else out.push({ type: 'send', to, message })
+  }
+
+  #lacksVolume(slot: number, { job }: Placing): boolean {
+    const { volumes } = this.#init.inventory
+    return (job.spec.volumes ?? []).some(
+      ({ name, keep = 'slot' }) =>
+        keep === 'slot' && volumes.lastOf(job.id, slot, name) === undefined,
+    )
   }
 
   #permitOf(held: PlaceRequest | PreemptRequest, { contest, ring }: Placing) {

@@ -1,6 +1,7 @@
 /** Volumes in whole clusters: a slot runs where its data is, and never twice. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { Agents } from '../../../scripts/testbed/worlds/agents.ts'
 import {
   checkUsers,
   database,
@@ -30,6 +31,20 @@ volumes('a slot waits for the node that has its volume, and goes on with the sam
   agents.advance(60 * second)
   assert.equal(places(agents), before)
   assert.equal(lastVolumes(agents), held)
+})
+
+volumes('a first start on a slow disk creates no second volume elsewhere', () => {
+  const agents = new Agents({ diskMs: 6 * second, isQuiet: true })
+  for (const member of ['a', 'b', 'c']) agents.start(member, { disk: 10_000 })
+  agents.advance(60 * second)
+  for (let i = 0; i < 8; i++) agents.submit('a', { ...database(1, 1), id: `db${i}` })
+  agents.advance(90 * second)
+  const states = agents
+    .core('a')
+    .view()
+    .volumes()
+    .map(({ state }) => state)
+  assert.equal(states, Array(8).fill('in-use'))
 })
 
 volumes('a new version takes over the volume once the old one has ended', () => {
