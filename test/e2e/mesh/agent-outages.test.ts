@@ -1,10 +1,12 @@
 /** Open connections while agents are down. p1 calls, and has the ingress and the only relay. In order. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { cpSync } from 'node:fs'
+import { cpSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { AccountTokens } from '../../../node/cluster/identity/account-token.ts'
+import { loadIdentity } from '../../../node/cluster/identity/identity.ts'
 import { until } from '../../../scripts/cluster/cluster.ts'
 import { namesProcesses } from '../../../scripts/cluster/names-processes.ts'
 import { said } from '../../../scripts/testbed/client/command-line.ts'
@@ -18,6 +20,7 @@ const ingress = '198.51.100.1'
 let bed: MeshBed
 let tcp: HeldConnection[]
 let others: HeldConnection[]
+let tokens: { task: string; pod: string }
 
 const allFlow = () => Promise.all([...tcp, ...others].map((each) => each.flows()))
 
@@ -49,6 +52,7 @@ outages.before(async () => {
   for (const host of ['p1', 'a1']) await bed.serve(host)
   for (const host of bed.hosts) await bed.instance(host)
   await bed.allReach()
+  tokens = await tokensOf('p2')
   tcp = [
     await bed.hold('p1', 'p2'),
     await bed.holdAt('p1', await bed.addressOf('sticky'), 7),
@@ -92,6 +96,26 @@ outages('they survive a crash and the return of the agent of the callee', async 
   await allFlow()
 })
 
+/** Only containers get the token of a service account. So this signs one for the process, as its node would. */
+async function tokensOf(host): Promise<{ task: string; pod: string }> {
+  const agent = bed.agent(host)
+  const { id: allocation } = await bed.instance(host)
+  const variables = agent.taskPids().map((pid) => readFileSync(`/proc/${pid}/environ`, 'utf8'))
+  const accounts = new AccountTokens({ ...(await loadIdentity(agent.data)), isTrusted: () => true })
+  return {
+    task: /STARLING_TOKEN=([^\0]+)/.exec(variables.join(''))![1],
+    pod: accounts.sign({ namespace: 'default', name: 'default', allocation }),
+  }
+}
+
+async function statusesAt(host): Promise<number[]> {
+  const statusOf = async (path, token) => {
+    const headers = { authorization: `Bearer ${token}`, connection: 'close' }
+    return (await fetch(bed.agent(host).api + path, { headers })).status
+  }
+  return [await statusOf('/v1/nodes', tokens.task), await statusOf('/api', tokens.pod)]
+}
+
 outages('they end when the machine dies after its agent', async () => {
   await bed.agent('p2').kill()
   await seesDown('p1', 'p2')
@@ -100,6 +124,18 @@ outages('they end when the machine dies after its agent', async () => {
   await until(() => tcp.every(({ hasEnded }) => hasEnded), 'the connections end', 20_000)
   bed.net.lose('p2', 0)
 })
+
+outages(
+  'tokens work at other agents while their own is down, until their job is deleted',
+  async () => {
+    for (const host of ['p1', 'a1']) {
+      await seesDown(host, 'p2')
+      assert.equal(await statusesAt(host), [200, 200], host)
+    }
+    await bed.agent('p1').request('DELETE', '/v1/jobs/p2')
+    await until(async () => !(await statusesAt('p1')).includes(200), 'both are refused', patienceMs)
+  },
+)
 
 const hostStateOf = (host) => bed.on(host, 'sh', '-c', 'ip address; ip route; nft list tables')
 
