@@ -113,8 +113,8 @@ peers: a member that holds the key attacks an agent in many ways. It fails if th
   task, is declared dead or hears of no new job afterwards. It needs Linux. $ONLY selects attacks by a pattern.
 install: a release is made and linted. Its files are installed, upgraded and removed in machines with Debian and Ubuntu,
   one of them virtual. It needs root, what release.ts needs, systemd-nspawn, qemu-system-x86_64, qemu-aarch64-static,
-  rpm, dockerd, docker-compose, ansible-playbook, shellcheck, lintian, ansible-lint, terraform, and Ubuntu's keys in
-  /usr/share/keyrings/ubuntu-archive-keyring.gpg.
+  rpm, dockerd, docker-compose, ansible-playbook, dpkg-scanpackages, shellcheck, lintian, ansible-lint, terraform, and
+  Ubuntu's keys in /usr/share/keyrings/ubuntu-archive-keyring.gpg.
   $ONLY selects parts by a pattern, and with $REUSE set it takes the releases of the last trial.
 servers: the deb is installed with the mesh on two emulated Debian machines, one with ufw and one with firewalld. All
   kinds of tasks call each other. Then come an upgrade, a restart of Docker, a reboot with PostgreSQL, a purge and the

@@ -38,6 +38,10 @@ const packages = 'systemd-sysv,dbus,udev,kmod,iproute2,nftables,wireguard-tools,
 /** What mmdebstrap needs to know of each system. Debian has no package with the keys of Ubuntu. */
 const systems = {
   debian: `--include=${packages},busybox bookworm draft.tar`,
+  // A container has the kernel of its host, which may lack WireGuard.
+  cloud:
+    '--include=systemd-sysv,dbus,udev,kmod,busybox,cloud-init,wireguard-go ' +
+    `--customize-hook=${import.meta.dirname}/cloud-image.sh bookworm draft.tar`,
   ubuntu:
     `--include=${packages},apt,busybox-static --keyring=/usr/share/keyrings/ubuntu-archive-keyring.gpg ` +
     `noble draft.tar 'deb http://archive.ubuntu.com/ubuntu noble main'`,
@@ -70,28 +74,51 @@ export function freshRoot(directory: string, name: string, system: System = 'deb
   return path
 }
 
-/** Boots the containers `m1`, `m2` and so on in one network, with the addresses 10.66.0.1, 10.66.0.2 and so on. */
-export async function withMachines(
+export interface Network {
+  readonly bed: TestBed
+  readonly directory: string
+  /** Boots a container on the next host, and resolves with its root. `customize` gets that root before. */
+  boot(system?: System, customize?: (root: string) => void): Promise<string>
+}
+
+/** The hosts have the addresses 10.66.0.1, 10.66.0.2 and so on. Their containers are `m1`, `m2` and so on. */
+export async function withNetwork(
+  hosts: number,
+  use: (network: Network) => Promise<void>,
+): Promise<void> {
+  const bed = new TestBed({ agents: 0, machines: hosts })
+  await inDirectory(async (directory) => {
+    const exits = new Map<string, Promise<unknown>>()
+    const boot: Network['boot'] = async (system, customize) => {
+      const host = exits.size
+      const path = freshRoot(directory, `m${host + 1}`, system)
+      customize?.(path)
+      exits.set(path, once(bed.spawnOn(host, [machineScript, 'container', path, files]), 'exit'))
+      const hasBooted = (): boolean => /running|degraded/.test(systemctl(path, 'is-system-running'))
+      await until(hasBooted, `m${host + 1} has booted`, 300_000, 1000)
+      return path
+    }
+    try {
+      await use({ bed, directory, boot })
+    } finally {
+      for (const path of exits.keys()) systemctl(path, 'poweroff')
+      await Promise.all(exits.values())
+    }
+  }).finally(() => bed.stop())
+}
+
+export function withMachines(
   count: number,
   use: (directory: string) => void | Promise<void>,
   system?: System,
 ): Promise<void> {
-  const bed = new TestBed({ agents: 0, machines: count })
-  await inDirectory(async (directory) => {
-    const roots = Array.from({ length: count }, (_, i) => freshRoot(directory, `m${i + 1}`, system))
-    const ends = roots.map((path, i) =>
-      once(bed.spawnOn(i, [machineScript, 'container', path, files]), 'exit'),
-    )
-    const systemctl = (path: string, verb: string) =>
-      spawnSync(machineScript, ['enter', path, 'systemctl', verb], { encoding: 'utf8' }).stdout
-    const hasBooted = (path: string) =>
-      /running|degraded/.test(systemctl(path, 'is-system-running'))
-    try {
-      await until(() => roots.every(hasBooted), 'the machines have booted', 120_000)
-      await use(directory)
-    } finally {
-      for (const path of roots) systemctl(path, 'poweroff')
-      await Promise.all(ends)
-    }
-  }).finally(() => bed.stop())
+  return withNetwork(count, async ({ directory, boot }) => {
+    await Promise.all(Array.from({ length: count }, () => boot(system)))
+    await use(directory)
+  })
+}
+
+function systemctl(machine: string, verb: string): string {
+  return spawnSync(machineScript, ['enter', machine, 'systemctl', verb], { encoding: 'utf8' })
+    .stdout
 }

@@ -22,8 +22,9 @@ container() {
   (
     echo $BASHPID >"$group/cgroup.procs"
     echo $BASHPID >"$root.pid"
-    exec systemd-nspawn --quiet --boot --register=no --keep-unit --console=passive --link-journal=no --resolv-conf=off \
-      --capability=CAP_NET_ADMIN --directory "$root" --machine "$(basename "$root")" >/dev/null
+    # Nobody reads a passive console, and systemd blocks once that is full.
+    exec systemd-nspawn --quiet --boot --register=no --keep-unit --console=read-only --link-journal=no --resolv-conf=off \
+      --capability=CAP_NET_ADMIN --directory "$root" --machine "$(basename "$root")" </dev/null >/dev/null
   ) || true
   find "$group" -depth -type d -delete
 }

@@ -176,6 +176,38 @@ after_reboot() {
 
 has_logged() { prints "$1" journalctl --unit starling --output cat --since "@${2:-0}"; }
 
+# `use_tunnel NODE ADDRESS` runs a service on that node, and calls it from this one.
+use_tunnel() {
+  local address
+  starling run - --wait --timeout 10m <<END
+id: files
+constraints: [{ attribute: node.name, operator: "=", value: $1 }]
+tasks:
+  - name: main
+    process: { command: [busybox, httpd, -f, -p, "{starling.port.http}", -h, /etc] }
+    ports: [{ name: http }]
+services: [{ name: files, port: http }]
+END
+  starling services files | grep -oE '10\.(9[6-9]|10[0-9]|11[01])\.[0-9]+\.[0-9]+' | sed -n 1p >address
+  await 'the service answers through the tunnel' prints root web passwd
+  address=$2:$(starling services files | grep -oP '\.1:\K2\d{4}' | sed -n 1p)
+  check 'its port is closed outside of the tunnel' refuses 'timed out' curl --max-time 5 "http://$address/passwd"
+}
+
+story_cloud_init() {
+  tail -n 20 /var/log/cloud-init-output.log
+  check 'cloud-init has no errors' prints 'status: done' cloud-init status --wait --long
+  check 'the agent runs' systemctl --quiet is-active starling
+}
+
+# This runs on m1, once Ansible or cloud-init has installed m1 and m2.
+story_provisioned() {
+  command -v curl >/dev/null || apt-get -qq install curl >/dev/null
+  await 'both nodes are alive' prints 'alive.*alive' starling nodes
+  use_tunnel m2 10.66.0.2
+  check 'doctor finds no problem' starling doctor
+}
+
 # The installed agent and one in a network namespace use the kernel's WireGuard, directly and through the packet relay.
 story_mesh() {
   # Each look takes time from the agents, which share one emulated core.
@@ -191,25 +223,13 @@ story_mesh() {
   sh 0.0.1/install.sh --format run --listen 0.0.0.0:4601 --labels site=near --mesh
   await 'the interface is one of the kernel' prints 'starling-' ip link show type wireguard
   check 'the unit has loaded br_netfilter' test -d /sys/module/br_netfilter
-  local token other address blocked
+  local token other blocked
   token=$(starling join-command | grep -oP -- '--join-token \K\S+')
   nsenter --net=/run/netns/other starling agent --name other --data /trial/other --labels site=far --runtime process \
     --listen 0.0.0.0:4601 --join 198.51.100.1:4601 --join-token "$token" >other.log 2>&1 &
   other=$!
   await 'the path is direct' has_logged 'the tunnel to other is direct'
-  starling run - --wait --timeout 10m <<'END'
-id: files
-constraints: [{ attribute: node.name, operator: "=", value: other }]
-tasks:
-  - name: main
-    process: { command: [busybox, httpd, -f, -p, "{starling.port.http}", -h, /etc] }
-    ports: [{ name: http }]
-services: [{ name: files, port: http }]
-END
-  starling services files | grep -oE '10\.(9[6-9]|10[0-9]|11[01])\.[0-9]+\.[0-9]+' | sed -n 1p >address
-  await 'the service answers through the tunnel' prints root web passwd
-  address=198.51.100.2:$(starling services files | grep -oP '\.1:\K2\d{4}' | sed -n 1p)
-  check 'its port is closed outside of the tunnel' refuses 'timed out' curl --max-time 5 "http://$address/passwd"
+  use_tunnel other 198.51.100.2
   blocked=$(date +%s)
   nft 'table inet trial { chain input { type filter hook input priority 0; iifname near meta l4proto udp drop; }; }'
   await 'without UDP the path is relayed' has_logged 'the tunnel to other is relayed' "$blocked"

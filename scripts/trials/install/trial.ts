@@ -1,7 +1,6 @@
 /** Makes a release, and installs its files as an operator would. `stories.sh` has what happens in the machines. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { join } from 'node:path'
 import { root } from '../../cluster/checkout.ts'
 import { startEngine } from '../../testbed/docker-engine.ts'
 import {
@@ -14,6 +13,7 @@ import {
   shell,
   withMachines,
 } from './bed.ts'
+import { tryAnsible, tryCloudInit } from './provisioning.ts'
 
 const stem = `${files}/0.0.1/starling-0.0.1-linux`
 
@@ -34,7 +34,8 @@ const parts: { readonly [name: string]: () => void | Promise<void> } = {
   image: () => inDirectory(tryImage),
   arm64: () => inDirectory(tryArm),
   mesh: () => inDirectory((at) => tryVirtual(at, 'mesh')),
-  ansible: () => withMachines(2, tryAnsible),
+  ansible: tryAnsible,
+  'cloud-init': tryCloudInit,
 }
 
 export async function tryInstall(): Promise<boolean> {
@@ -126,24 +127,6 @@ function tryArm(directory: string): void {
       chroot root /qemu /tree/bin/node /tree/dist/node/main.js agent --runtime process --names off --data /data &
       for _ in $(seq 120); do ${root}/scripts/starling nodes 2>/dev/null | grep alive && exit; sleep 1; done
       exit 1'`
-  shell(script, directory)
-}
-
-/** Ansible reaches the containers by a script that takes the place of ssh. */
-function tryAnsible(directory: string): void {
-  const script = `
-    printf '#!/bin/bash\\nexec ${machineScript} enter "${directory}/\${@: -2:1}" sh -c "\${@: -1}"\\n' >ssh
-    chmod +x ssh
-    export ANSIBLE_SSH_EXECUTABLE=$PWD/ssh ANSIBLE_SSH_TRANSFER_METHOD=piped ANSIBLE_SSH_USETTY=false
-    printf '[starling]\\nm1\\nm2\\n' >inventory
-    play() {
-      ansible-playbook -i inventory ${join(root, 'scripts/deploy/ansible/playbook.yaml')} \\
-        -e starling_release=/trial/0.0.1 -e starling_member=m1 -e ansible_become=false | tee log
-    }
-    play
-    play
-    test "$(grep -c changed=0 log)" = 2
-    test "$(${machineScript} enter ${directory}/m2 starling nodes | grep -c alive)" = 2`
   shell(script, directory)
 }
 
