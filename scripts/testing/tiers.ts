@@ -6,6 +6,7 @@
  */
 const long = [
   'e2e/access/',
+  'e2e/advice',
   'e2e/alerts',
   'e2e/artifacts',
   'e2e/backups',

@@ -40,7 +40,8 @@ async function apply(client: Client, job: string | undefined, { json }: AdviceOp
   )
 }
 
-function show({ job, kind, say, evidence, todo }: Advice): string {
-  const how = kind.startsWith('asks-') ? ` Apply with \`starling advice ${job} --apply\`.` : ''
+function show({ job, kind, say, evidence, todo, change }: Advice): string {
+  const how =
+    change && kind.startsWith('asks-') ? ` Apply with \`starling advice ${job} --apply\`.` : ''
   return `${say}\n  ${evidence}\n  → ${todo}${how}\n`
 }

@@ -17,6 +17,7 @@ import { problemShape, RequestProblem } from '../../http/problem.ts'
 import { objectShape, type Route, route } from '../../http/route.ts'
 import { signalOf } from '../../http/stream.ts'
 import type { Advice, Observed } from './advice.ts'
+import { feasibleAdvice } from './feasible.ts'
 import { adviseOnJobs } from './jobs.ts'
 import { Lapses } from './lapses.ts'
 import { adviseOnNodes } from './nodes.ts'
@@ -90,7 +91,10 @@ async function adviseInSlices(observed: Observed, now: number): Promise<Advice[]
   return await flatMapInSlices(observed.jobs, (job) => {
     const own = { uses: uses.get(job.id) ?? [], allocations: allocations.get(job.id) ?? [] }
     const ofJob: Observed = { ...observed, ...own, jobs: [job] }
-    return [...adviseOnRequests(ofJob, now), ...adviseOnJobs(ofJob)]
+    return [
+      ...feasibleAdvice(adviseOnRequests(ofJob, now), job.spec, observed.nodes),
+      ...adviseOnJobs(ofJob),
+    ]
   })
 }
 
@@ -134,8 +138,11 @@ async function adviceOnUse(backend: Backend, job: JobView, signal: AbortSignal):
   const jobs = [{ id: job.id, spec: job.activeSpec }]
   const nameOf = nodeNames(view)
   const allocations = all.map((each) => shownAllocation(each, view, nameOf))
-  const advice = adviseOnRequests({ jobs, uses, allocations }, view.time())
-  if (advice.length > 0) return advice
+  const wanted = adviseOnRequests({ jobs, uses, allocations }, view.time())
+  const advice = feasibleAdvice(wanted, job.activeSpec, view.nodes().map(toNode))
+  const applicable = advice.filter(({ change }) => change !== undefined)
+  if (applicable.length > 0) return applicable
+  if (advice[0]) throw new RequestProblem('invalid', `${advice[0].say} ${advice[0].todo}`)
   const detail = `${job.id} requests about what it uses, or none of its instances has run for an hour`
   throw new RequestProblem('invalid', detail)
 }
