@@ -3781,7 +3781,7 @@ export interface Schemas {
     items: ReadonlyArray<{
       job: string
       backup: string | null
-      step: "staging" | "stopping" | "swapping" | "incomplete"
+      step: "staging" | "stopping" | "swapping" | "incomplete" | "cancelling"
       nodes: ReadonlyArray<string>
     }>
     cursor?: string
@@ -3820,7 +3820,11 @@ export interface Schemas {
     completeAt?: number
     nextAt?: number
     staleAt?: number
-    restorable?: { backup: string; volumes: ReadonlyArray<string> }
+    restorable?: {
+      backup: string
+      volumes: ReadonlyArray<string>
+      obstacles?: ReadonlyArray<{ job: string; message: string }>
+    }
   }
   BackupScheduleChange: {
     url?: string

@@ -16,6 +16,7 @@ import type { Reply } from '../../protocol/contract/request.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import type { VolumeView } from '../../protocol/contract/volume-view.ts'
 import { isWithin } from '../../protocol/records/job/job-id.ts'
+import { kinds } from '../../protocol/records/kinds.ts'
 import { having, many } from '../base/json/shapes.ts'
 import { checkBody } from '../http/body.ts'
 import { folder } from '../http/folder-parameter.ts'
@@ -160,6 +161,11 @@ export async function awaitSteward(
         ? backend.view().volumes(job)
         : (await askNodes(backend, [steward], question, signal)).answers[0]?.items
     if (known?.some((each) => each.id === id) ?? onlyIfReachable) return
+    if (backend.view().record(kinds.volume.key(backend.self, id))?.body === null)
+      throw new RequestProblem(
+        'exists',
+        `volume ${id} was deleted meanwhile, by a user or another restore`,
+      )
     await sleep(pollMs)
   }
   throw new RequestProblem(

@@ -1,7 +1,7 @@
 /** Commands that begin and cancel a restore. The nodes do the rest (placement/volumes/restore.ts). */
 import type { Value } from '../base/value.ts'
 import type { PlacedVolume } from '../placement/state/volumes.ts'
-import { ownedBy, progressOf } from '../placement/volumes/restore.ts'
+import { firstVolumeOf, ownedBy, progressOf } from '../placement/volumes/restore.ts'
 import { kinds } from '../records/kinds.ts'
 import { isStaged, jobOfOwner, type RestoreBody, stagingOwner } from '../records/restore.ts'
 import {
@@ -35,8 +35,9 @@ function begin(command: CommandOf<'restore-volumes'>, facts: Facts): Outcome {
   const deletions = [...facts.volumes.ofJob(job)]
     .filter(({ id }) => lost.includes(id))
     .map((volume) => deletionOf(volume, { stopsInstance: true }))
+  const body = { ...restore, ...(facts.volumes.restoreOf(job) && { isReplacement: true }) }
   return {
-    writes: [{ key: kinds.restore.key(job), body: restore }, ...deletions],
+    writes: [{ key: kinds.restore.key(job), body }, ...deletions],
     accepted: () => ({ created: true, id: job, version: null }),
   }
 }
@@ -54,12 +55,13 @@ function obstacleOf(
     facts.isPresent(member),
   )
   const missing = restore.volumes.find((id) => !staged.some((each) => each.id === id))
-  if (missing !== undefined) return `the staged volume ${missing} or its node is gone: try again`
+  if (missing !== undefined)
+    return `the staged volume ${missing} is gone: its node is down, or this restore was cancelled or replaced`
   const held = ownedBy(facts.volumes, job)
   const isAsPlanned = ({ id, member }: PlacedVolume): boolean =>
     (facts.isPresent(member) ? kept : lost).includes(id)
   if (!held.every(isAsPlanned))
-    return `the volumes of ${job} or their nodes have changed: try again`
+    return `the volumes of ${job} or their nodes have changed, perhaps by another restore: check \`starling volumes\`, and try again`
   // The instance would prefer the snapshot of such a volume to the restored one.
   const recovered = [...facts.volumes.ofJob(job)]
     .flatMap(({ body }) => facts.volumes.recoveredOf(job, body.slot, body.name))
@@ -80,8 +82,7 @@ function cancel(
   const restore = volumes.restoreOf(job)
   if (restore && !isForced && isStagedOnly)
     return { problem: refusal('exists', `another restore of ${job} has begun`) }
-  const risk = restore && !isForced ? riskOfCancelling(job, restore, facts) : undefined
-  if (risk !== undefined) return { problem: refusal('exists', risk) }
+  if (restore && !isForced) return askToCancel(job, restore, facts)
   // An absent node may have swapped its volumes. They must not compete with those of the next restore.
   const isLost = ({ member }: PlacedVolume): boolean =>
     restore !== undefined && isStagedOnly && !facts.isPresent(member)
@@ -93,10 +94,30 @@ function cancel(
   return { writes, accepted: () => ({ created: false, id: job, version: null }) }
 }
 
+/** This agent may not know of a swap yet, so the node of the first volume decides. */
+function askToCancel(job: string, restore: RestoreBody, facts: Facts): Outcome {
+  const first = firstVolumeOf(facts.volumes, job, restore)
+  const risk = riskOfCancelling(job, restore, facts)
+  if (risk !== undefined || first === undefined)
+    return {
+      problem: refusal(
+        'exists',
+        risk ?? `a staged volume is missing: --force starts ${job} with the volumes that it has`,
+      ),
+    }
+  return {
+    writes: [{ key: kinds.restoreCancellation.key(first.member, first.id), body: {} }],
+    accepted: () => ({ created: false, id: job, version: null }),
+  }
+}
+
 function riskOfCancelling(job: string, restore: RestoreBody, facts: Facts): string | undefined {
+  const mix = 'a mix of old and restored volumes'
   if (progressOf(facts.volumes, job, restore).swapped.length > 0)
-    return `${job} is partly restored: --force starts it with a mix of old and restored volumes`
-  // A node that restarts can swap before it learns of the cancellation.
+    return `${job} is partly restored: --force starts it with ${mix}`
+  if (restore.isReplacement)
+    return `an earlier restore may have partly restored ${job}: --force starts it, perhaps with ${mix}`
+  // A cancellation waits for every node.
   const absent = [job, stagingOwner(job)]
     .flatMap((owner) => ownedBy(facts.volumes, owner))
     .find(({ member }) => !facts.isPresent(member))

@@ -157,9 +157,25 @@ function give({ member, volume, job }: CommandOf<'give-volume'>, facts: Facts): 
   const asked = kinds.volumeDeletion.read(deletion?.body ?? null)
   const why = asked === undefined ? whyNotGiven(held, facts.isPresent(member)) : whyGivenUp(asked)
   if (why !== undefined) return { problem: refusal('exists', `volume ${volume} ${why}`) }
+  // Any other job may get old data, because that is how users look at it.
+  const current = jobOfOwner(held.job) === job ? currentInPlaceOf(held, facts) : undefined
+  if (current !== undefined && current !== volume)
+    return {
+      problem: refusal(
+        'exists',
+        `volume ${volume} is left behind, and ${current} has newer data: give that one, or delete it first`,
+      ),
+    }
   const accepted = { created: false, id: volume, version: null }
   const gift = kinds.volumeGift.key(member, volume)
   return { writes: [{ key: gift, body: { job } }], accepted: () => accepted }
+}
+
+function currentInPlaceOf(
+  { job, slot, name, isOfNode, isOfSystemJob }: VolumeBody,
+  { volumes }: Facts,
+): string | undefined {
+  return isOfNode || isOfSystemJob ? undefined : volumes.lastOf(job, slot, name)?.id
 }
 
 function whyNotGiven(held: VolumeBody, isNodeHere: boolean): string | undefined {

@@ -49,7 +49,7 @@ export interface RestoreView {
   /** Unknown while the volumes are being staged. */
   backup: string | null
   /** During `staging` the job still runs. `incomplete` means that a staged volume is missing. */
-  step: 'staging' | 'stopping' | 'swapping' | 'incomplete'
+  step: 'staging' | 'stopping' | 'swapping' | 'incomplete' | 'cancelling'
   /** The nodes that the step waits for. */
   members: MemberId[]
 }

@@ -218,6 +218,11 @@ export const kinds = {
   }),
   /** The job does not run while its nodes swap its volumes. They remove this at the end. See placement/volumes/restore.ts. */
   restore: recordKind('restore/<job>', { writer: 'people', body: restoreSchema }),
+  /** Somebody wants to cancel the restore whose first volume this is. Its member removes this at once. */
+  restoreCancellation: recordKind('restore-cancellation/<member>/<volume>', {
+    writer: 'people',
+    body: object({}, open),
+  }),
   /** The members of which more than half have to agree before a strict slot may run. There is one such list. */
   voters: recordKind('voters/<list>', { writer: 'stewards', body: votersSchema }),
   /** It says that quorum writes are in use, so there have to be voters. There is one such record. */

@@ -1,7 +1,7 @@
 /** The record of a restore, and the owners of the volumes that it sets aside. No job can have such an ID. */
 import type { JobId } from '../base/id.ts'
 import { limits } from '../base/limits.ts'
-import { type Infer, list, object, text } from '../base/schema.ts'
+import { boolean, type Infer, list, object, optional, text } from '../base/schema.ts'
 import { volumeIdLength } from './volume.ts'
 
 export const restoredVolumesMax = 512
@@ -16,7 +16,14 @@ export const restoreFields = {
   previous: text({ min: 1, max: limits.jobIdLength }),
 }
 
-export const restoreSchema = object(restoreFields, { keepUnknown: true })
+export const restoreSchema = object(
+  {
+    ...restoreFields,
+    /** It took the place of an unfinished restore, which may have swapped some volumes. */
+    isReplacement: optional(boolean()),
+  },
+  { keepUnknown: true },
+)
 
 export type RestoreBody = Infer<typeof restoreSchema>
 

@@ -112,6 +112,8 @@ export const volumeSchema = object(
     ),
     /** Its data is older than this record. No instance uses it and no snapshot is taken until a user decides. */
     isRolledBack: optional(boolean()),
+    /** It is the first volume of a restore, and its node has decided never to swap it. */
+    isCancelled: optional(boolean()),
     /** The id that it had before its first move. Older agents do not write this. */
     origin: optional(text({ min: 1, max: volumeIdLength })),
     /** It goes to another node, or has gone there. */

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { restoreAdvice } from '../../node/features/backup/words.ts'
 import { program } from '../../scripts/cluster/checkout.ts'
 import { LocalCluster } from '../../scripts/cluster/cluster.ts'
 import { until, untilAnswer } from '../../scripts/cluster/wait.ts'
@@ -180,6 +181,18 @@ e2e('after Ctrl-C and a cancellation the job runs with its previous data', async
   assert.match(await cli('backups cancel db', 1), 'db is not being restored')
 })
 
+e2e('of two simultaneous restores at least one succeeds', async () => {
+  const both = await Promise.all([run(restore, env()), run(restore, env())])
+  const said = both.map(({ err }) => err).join('\n')
+  assert.ok(
+    both.some(({ code }) => code === 0),
+    said,
+  )
+  assert.not.match(said, 'starling volume restore')
+  await untilRunning()
+  assert.equal(await rows('db'), ['saved 0', 'saved 1'])
+})
+
 e2e('a system job is restored on each node, and backups omit what is set aside', async () => {
   await cli(`backups restore everywhere ${key} --yes --backup ${backup}`)
   assert.equal(await rows('everywhere'), ['saved 0', 'saved 1'])
@@ -203,8 +216,27 @@ e2e('with --force an instance whose node is down is restored on another node', a
     boundMs,
   )
   assert.match(await cli(restore, 1), `${node}, which is down: --force`)
-  await cli(`${restore} --force`)
+  const advice = await untilAnswer(
+    async () =>
+      /`starling (backups restore.*?) --key FILE`/s.exec((await run('status db', env())).out),
+    (found) => found !== null,
+    'status advises a restore',
+    boundMs,
+  )
+  await cli(`${advice![1].replace(/\s+/g, ' ')} ${key} --yes`)
   assert.equal(await rows('db'), ['saved 0', 'saved 1'])
+})
+
+e2e('no restore is advised that would be refused', async () => {
+  const obstacle = `everywhere/0:data needs a node named ${cluster.agents.find((each) => !each.isRunning)!.name}`
+  for (const force of ['', ' --force']) {
+    const refusal = await cli(`backups restore everywhere ${key} --yes${force}`, 1)
+    assert.match(refusal, obstacle)
+    assert.not.match(refusal, '--force')
+  }
+  const lost = (await volumes('everywhere')).find(({ isNodeHere }) => !isNodeHere)
+  const advice = restoreAdvice(await agent().get('/v1/backup-schedule'), lost, Date.now())
+  assert.match(advice, `cannot be restored now, because ${obstacle}`)
 })
 
 e2e.run()

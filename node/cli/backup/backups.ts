@@ -11,7 +11,6 @@ import type { ShownBackups } from '../../features/backup/scheduled/routes.ts'
 import type { Restore } from '../../features/backup/state/restore-routes.ts'
 import { describeBackups, describeRestore } from '../../features/backup/words.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from '../command.ts'
-import { pathOf } from '../names.ts'
 import { table } from '../text/table.ts'
 import { addWaiting, waitFor } from '../wait.ts'
 import { kindOf } from './contents.ts'
@@ -24,7 +23,7 @@ import {
   type OpenBackup,
   openBackup,
 } from './open-bucket.ts'
-import { type ReplaceOptions, replaceVolumes } from './replace.ts'
+import { cancelReplacement, type ReplaceOptions, replaceVolumes } from './replace.ts'
 import { addBucketOptions } from './verbs.ts'
 import { verify } from './verify.ts'
 
@@ -71,7 +70,7 @@ const actions: { readonly [name: string]: Action } = {
   cancel: {
     usage: '[JOB]',
     run: ([job], options, client) =>
-      job ? cancelRestore(client(), job, options) : cancel(client(), options),
+      job ? cancelReplacement(client(), job, options) : cancel(client(), options),
   },
 }
 
@@ -116,16 +115,6 @@ async function showStatus(client: Client, { json }: Options): Promise<void> {
   if (json) return printJson({ ...shown, ...(restores.length > 0 && { restores }) })
   const lines = [...describeBackups(shown, Date.now()), ...restores.map(describeRestore)]
   for (const line of lines) print(`${printable(line)}\n`)
-}
-
-async function cancelRestore(
-  client: Client,
-  job: string,
-  { force = false, json }: Options,
-): Promise<void> {
-  const written = await client.delete(pathOf('restores', job), { force })
-  if (json) printJson(written)
-  else print(`restore of ${job} cancelled\n`)
 }
 
 async function set(client: Client, url: string | undefined, options: Options): Promise<void> {

@@ -1,11 +1,6 @@
 /** Decides which volumes a restore replaces and where the new ones go. It changes nothing. */
 import type { JobSpec } from '../../../protocol/records/job/job.ts'
-import { idProblem } from '../../../protocol/records/job/job-id.ts'
-import {
-  previousOwner,
-  restoredVolumesMax,
-  stagingOwner,
-} from '../../../protocol/records/restore.ts'
+import { stagingOwner } from '../../../protocol/records/restore.ts'
 import type { Job } from '../../api/jobs.ts'
 import type { Node } from '../../api/nodes.ts'
 import type { Plan } from '../../api/plan.ts'
@@ -17,6 +12,11 @@ import {
   nameOfVolume,
   type SavedVolume,
 } from '../../features/backup/bucket/index-file.ts'
+import {
+  isPerNode,
+  restoreInPlace,
+  restoreObstacles,
+} from '../../features/backup/restore-obstacles.ts'
 import type { Restore } from '../../features/backup/state/restore-routes.ts'
 import { describeRestore } from '../../features/backup/words.ts'
 import { findStopped } from '../packages/installed.ts'
@@ -69,73 +69,65 @@ export async function planReplacement(
   const held = await volumesOf(client, job)
   if (spec === undefined && held.length === 0)
     refuse(job, ['the job does not exist: `starling restore` restores it with its volumes'])
-  const sharers = jobs.filter(
-    (each) => each.id !== job && each.spec.volumes?.some(({ sharedAs }) => sharedAs === job),
+  const nodes = (await client.list<Node>('/v1/nodes')).filter(
+    ({ state }) => state === 'alive' || state === 'suspect',
   )
+  const kept = held.filter(({ isNodeHere }) => isNodeHere)
+  const lost = held.filter(({ isNodeHere }) => !isNodeHere)
   refuse(job, [
-    ...(idProblem(previousOwner(job, new Date().toISOString()))
-      ? [`its name is too long: ${inPlace}`]
-      : []),
-    ...(Math.max(saved.length, held.length) > restoredVolumesMax
-      ? [`it has over ${restoredVolumesMax} volumes: ${inPlace}`]
-      : []),
+    ...restoreObstacles({
+      job,
+      spec,
+      saved,
+      held,
+      jobs,
+      nodes: new Set(nodes.map(({ name }) => name)),
+    }),
     ...saved.flatMap((each) =>
       each.blob ? [] : `the backup lacks ${nameOfVolume(each)}: choose another with --backup`,
     ),
-    ...held.flatMap((each) => obstacleOf(each, isForced) ?? []),
-    ...sharers.map(({ id }) => `${id} shares its volumes: stop that job first`),
   ])
-  const kept = held.filter(({ isNodeHere }) => isNodeHere)
-  const lost = held.filter(({ isNodeHere }) => !isNodeHere)
   const stale = await volumesOf(client, stagingOwner(job))
   const placed = [...kept.filter(isCurrent), ...stale.filter(({ isNodeHere }) => isNodeHere)]
-  const targets = await chooseNodes(client, saved, placed, spec)
+  const targets = await chooseNodes(client, { saved, placed, nodes }, spec)
   refuse(job, diskShortages(targets, stale))
+  // This comes last, so that --force is only advised where it is enough.
+  if (!isForced) refuse(job, lost.map(describeLoss))
   return { job, backup: index.id, isForced, replacesRestore, kept, lost, targets }
 }
-
-const inPlace = 'use `starling backups extract` and `starling volume restore`'
 
 function refuse(job: string, obstacles: readonly string[]): void {
   if (obstacles.length > 0)
     throw new CommandFailure(`cannot restore ${job}; nothing was changed`, obstacles)
 }
 
-function obstacleOf(volume: Volume, isForced: boolean): string | undefined {
-  const { id, node, state, isNodeHere } = volume
-  if (isNodeHere)
-    return state === 'moving' ? `volume ${id} is being moved: wait for that` : undefined
-  if (isForced) return undefined
+function describeLoss({ id, node }: Volume): string {
   return `volume ${id} is on ${node}, which is down: --force deletes it, and restores onto another node`
 }
 
 /** An instance stays on its node, if it has one. */
 async function chooseNodes(
   client: Client,
-  saved: readonly SavedVolume[],
-  placed: readonly Volume[],
+  { saved, placed, nodes }: { saved: SavedVolume[]; placed: Volume[]; nodes: Node[] },
   spec: JobSpec | undefined,
 ): Promise<Target[]> {
-  const nodes = (await client.list<Node>('/v1/nodes')).filter(
-    ({ state }) => state === 'alive' || state === 'suspect',
-  )
   const homes = new Map<number, string | undefined>()
   for (const { slot, nodeId, isOfNode } of placed)
     if (!isOfNode && !homes.has(slot)) homes.set(slot, nodeId)
   const targets: Target[] = []
   let spare: string[] | undefined
   for (const volume of saved) {
-    const isPerNode = volume.isOfNode || spec?.type === 'system'
-    if (!isPerNode && !homes.has(volume.slot) && spec !== undefined) {
+    const isTied = isPerNode(volume, spec, saved)
+    if (!isTied && !homes.has(volume.slot) && spec !== undefined) {
       const count = new Set([...homes.keys(), ...saved.map(({ slot }) => slot)]).size
       spare ??= await spareNodes(client, { ...spec, count }, [...homes.values()])
       homes.set(volume.slot, spare.shift())
     }
     const node = nodes.find(({ id, name }) =>
-      isPerNode || !homes.has(volume.slot) ? name === volume.node : id === homes.get(volume.slot),
+      isTied || !homes.has(volume.slot) ? name === volume.node : id === homes.get(volume.slot),
     )
-    const wanted = isPerNode ? `a node named ${volume.node}` : 'a node on which its instance fits'
-    if (node === undefined) refuse(volume.job, [`${nameOfVolume(volume)} needs ${wanted}`])
+    if (node === undefined)
+      refuse(volume.job, [`${nameOfVolume(volume)} needs a node on which its instance fits`])
     else targets.push({ volume, node })
   }
   return targets
@@ -170,6 +162,6 @@ function diskShortages(targets: readonly Target[], stale: readonly Volume[]): st
     const released = sizeOf(stale.filter(({ nodeId }) => nodeId === node.id))
     const free = Math.max(0, node.capacity.disk - node.committed.disk + released)
     if (needed <= free) return []
-    return `${node.name} has ${free} MiB of unreserved disk, and needs ${needed}: delete unused volumes, or ${inPlace}`
+    return `${node.name} has ${free} MiB of unreserved disk, and needs ${needed}: delete unused volumes, or ${restoreInPlace}`
   })
 }

@@ -19,15 +19,16 @@ export interface RestoreIo {
 /** Once this resolves, the cluster finishes the restore by itself. */
 export async function beginRestore(io: RestoreIo, plan: Replacement): Promise<RestoreBody> {
   const { job, backup } = plan
+  const volumes: string[] = []
   const giveUp = async (error: Error): Promise<never> => {
-    // The next restore deletes what is left.
-    await discardStaged(io, job, false).catch(() => undefined)
+    // Other staged volumes may belong to another restore. The next one deletes what is left.
+    for (const id of volumes) await io.client.delete(pathOf('volumes', id)).catch(() => undefined)
     const outcome = plan.replacesRestore
       ? 'the job may stay stopped: see `starling backups`'
       : 'nothing was changed'
     throw new CommandFailure(`cannot restore ${job}; ${outcome}`, [error.message])
   }
-  const volumes = await stage(io, plan).catch(giveUp)
+  await stage(io, plan, volumes).catch(giveUp)
   const restore = {
     backup,
     volumes,
@@ -70,16 +71,61 @@ export async function lookAtRestore(
   }
 }
 
-async function stage(io: RestoreIo, { job, targets, isForced }: Replacement): Promise<string[]> {
-  const owner = stagingOwner(job)
-  await discardStaged(io, job, isForced)
-  const ids: string[] = []
-  for (const target of targets) ids.push(await io.importVolume(target, owner))
-  await io.wait(async () => {
-    const { length } = (await volumesOf(io.client, owner)).filter(({ id }) => ids.includes(id))
-    return { text: `${length}/${ids.length} volumes verified`, isDone: length === ids.length }
+/** Resolves once the restore has ended without a swap. With `force` it ends at once, whatever was swapped. */
+export async function cancelRestore(
+  { client, wait }: Omit<RestoreIo, 'importVolume'>,
+  job: string,
+  force: boolean,
+): Promise<unknown> {
+  const staged = new Set((await volumesOf(client, stagingOwner(job))).map(({ id }) => id))
+  const written = await client.delete(pathOf('restores', job), { force })
+  if (force) return written
+  await wait(async () => {
+    const running = await restoreOf(client, job)
+    if ((await volumesOf(client, job)).some(({ id }) => staged.has(id)))
+      throw new CommandFailure(`too late to cancel: ${job} gets the restored data`, [
+        '`starling backups` shows the progress, and `starling volumes` the previous data',
+      ])
+    return { text: 'cancelling', isDone: running === undefined || running.step === 'staging' }
   })
-  return ids
+  return written
+}
+
+/** Adds each new volume to `ids`. Of two restores, the one that has the first volume goes on. */
+async function stage(
+  io: RestoreIo,
+  { job, targets, isForced }: Replacement,
+  ids: string[],
+): Promise<void> {
+  const owner = stagingOwner(job)
+  const awaitStaged = (
+    own: readonly string[],
+    isDone: (staged: Volume[]) => boolean,
+  ): Promise<unknown> =>
+    io.wait(async () => {
+      const staged = await io.client.list<Volume>('/v1/volumes', { job: owner })
+      if (!own.every((id) => staged.some((each) => each.id === id && each.state !== 'deleted')))
+        throw new CommandFailure('it was cancelled, or another restore has replaced it')
+      const isReady = isDone(staged)
+      return {
+        text: `${isReady ? ids.length : own.length}/${targets.length} volumes verified`,
+        isDone: isReady,
+      }
+    })
+  await discardStaged(io, job, isForced)
+  for (const target of targets) {
+    const earlier = [...ids]
+    const id = await io.importVolume(target, owner).catch(async (error: CommandFailure) => {
+      if (error.status !== 409 || earlier.length === 0) throw error
+      // A replaced restore finishes its upload, and then deletes that volume.
+      await awaitStaged(earlier, (staged) =>
+        staged.every((each) => !each.isNodeHere || earlier.includes(each.id)),
+      )
+      return io.importVolume(target, owner)
+    })
+    ids.push(id)
+    await awaitStaged(earlier, (staged) => staged.some((each) => each.id === id))
+  }
 }
 
 async function discardStaged(
@@ -89,10 +135,11 @@ async function discardStaged(
 ): Promise<void> {
   const list = (): Promise<Volume[]> =>
     client.list<Volume>('/v1/volumes', { job: stagingOwner(job) })
-  if ((await list()).length === 0) return
+  const stale = new Set((await list()).map(({ id }) => id))
+  if (stale.size === 0) return
   await client.delete(pathOf('restores', job), { stagedOnly: true, force }).catch(ignoreStatus(404))
   await wait(async () => ({
     text: 'deleting staged volumes',
-    isDone: !(await list()).some(({ isNodeHere }) => isNodeHere),
+    isDone: !(await list()).some(({ id, isNodeHere }) => isNodeHere && stale.has(id)),
   }))
 }

@@ -10,7 +10,7 @@ import { defaultTimeoutMs, type WaitOptions, waitFor } from '../wait.ts'
 import { waitForJob } from '../wait-job.ts'
 import type { OpenBackup } from './open-bucket.ts'
 import { planReplacement, type Replacement } from './replace-plan.ts'
-import { beginRestore, lookAtRestore, type RestoreIo } from './replace-steps.ts'
+import { beginRestore, cancelRestore, lookAtRestore, type RestoreIo } from './replace-steps.ts'
 import { findJob } from './restore-items.ts'
 import { importVolume } from './restore-volumes.ts'
 
@@ -49,6 +49,21 @@ export async function replaceVolumes(
   else print(`${job} restored from backup ${id}\n`)
 }
 
+export async function cancelReplacement(
+  client: Client,
+  job: string,
+  { force = false, json }: ReplaceOptions,
+): Promise<void> {
+  const advice = '`starling backups` shows what it waits for'
+  const pending = (passed: string): CommandFailure =>
+    new CommandFailure(`the restore of ${job} has not ended after ${passed}`, [advice])
+  const wait: RestoreIo['wait'] = (look) =>
+    waitFor(look, spreadMs, pending, `stopped waiting: ${advice}`)
+  const written = await cancelRestore({ client, wait }, job, force)
+  if (json) printJson(written)
+  else print(`restore of ${job} cancelled\n`)
+}
+
 function describe({ job, kept, lost, targets }: Replacement, { listed }: OpenBackup): string {
   const age = compactDuration(Date.now() - listed.at)
   const lines = [
@@ -75,7 +90,9 @@ const spreadMs = 60_000
 const unchanged = 'interrupted; nothing was changed'
 
 function late(passed: string): CommandFailure {
-  return new CommandFailure(`a node did not report its volumes within ${passed}`)
+  return new CommandFailure(
+    `the staged volumes were not ready within ${passed}: a node is slow, or another restore runs`,
+  )
 }
 
 function tell(line: string): void {

@@ -8,6 +8,7 @@ import { printable } from '../../base/printable.ts'
 import type { Client } from '../../client/client.ts'
 import { Refusal } from '../../client/failure.ts'
 import { nameOfVolume, type SavedVolume } from '../../features/backup/bucket/index-file.ts'
+import { isPerNode } from '../../features/backup/restore-obstacles.ts'
 import { print } from '../command.ts'
 import { jobPath } from '../names.ts'
 import { isCurrent } from '../volume-names.ts'
@@ -133,19 +134,6 @@ export async function importVolume(
 /** The ID of a restored volume begins with it, so a repeated restore recognizes its own volumes. */
 function tagOf({ blob }: SavedVolume): string | undefined {
   return blob?.sha256.slice(0, 4)
-}
-
-/** A backup has no spec of a stopped system job, but it has the same volume from several nodes. */
-function isPerNode(
-  volume: SavedVolume,
-  spec: JobSpec | undefined,
-  saved: readonly SavedVolume[],
-): boolean {
-  if (volume.isOfNode) return true
-  if (spec !== undefined) return spec.type === 'system'
-  return saved.some(
-    ({ slot, name, node }) => slot === volume.slot && name === volume.name && node !== volume.node,
-  )
 }
 
 /** Returns the volumes that the cluster lacks. A job never gets a mix of restored volumes and others. */

@@ -48,8 +48,11 @@ export function restoreAdvice(
 ): string | undefined {
   if (!backups?.schedule || !backups.restorable?.volumes.includes(id)) return undefined
   const age = compactDuration(Math.max(0, now - (backups.completeAt ?? now)))
+  const found = `a backup from ${age} ago has the volume ${id}`
+  const obstacle = backups.restorable.obstacles?.find((each) => each.job === job)
+  if (obstacle) return `${found}, but ${job} cannot be restored now, because ${obstacle.message}`
   return (
-    `a backup from ${age} ago has the volume ${id}. To restore it, run ` +
+    `${found}. To restore it, run ` +
     `\`starling backups restore ${job} --force --backup ${backups.restorable.backup} --key FILE\``
   )
 }
@@ -60,7 +63,8 @@ export function describeRestore({ job, backup, step, nodes }: Restore): string {
     staging: `downloading. If the command was interrupted, repeat it, or run \`starling backups cancel ${job}\``,
     stopping: `stopping instances${where}`,
     swapping: `swapping volumes${where}`,
-    incomplete: `a volume is missing. Repeat the command with --force, or run \`starling backups cancel ${job}\``,
+    incomplete: `a volume is missing. Repeat the command with --force, or run \`starling backups cancel ${job} --force\``,
+    cancelling: `cancelled, deleting staged volumes${where}`,
   }
   return `Restoring ${job}${backup ? ` from backup ${backup}` : ''}: ${steps[step]}`
 }

@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { limits } from '../../../protocol/base/limits.ts'
 import { check, integer, object, text } from '../../../protocol/base/schema.ts'
 import { jobIdSchema, shortName } from '../../../protocol/records/job/job-id.ts'
+import { isStaged, jobOfOwner } from '../../../protocol/records/restore.ts'
 import { type ImportedVolume, volumeIdOf } from '../../../protocol/records/volume.ts'
 import type { Backend } from '../../api/backend.ts'
 import { forwardArchive } from '../../api/proxy.ts'
@@ -73,6 +74,11 @@ function requireUnused(backend: Backend, { job, slot, name }: ImportedVolume): v
     (each) => each.slot === slot && each.name === name && each.state !== 'left-behind',
   )
   if (!isThere && view.job(job) === undefined) return
+  if (isStaged(job))
+    throw new RequestProblem(
+      'exists',
+      `another restore of ${jobOfOwner(job)} is running: \`starling backups\` shows it`,
+    )
   const what = isThere ? `the volume ${job}/${slot}:${name}` : `the job ${job}`
   throw new RequestProblem('exists', `${what} exists already: use \`starling volume restore\``)
 }

@@ -44,6 +44,7 @@ export const givenUpRank = 3
 const volumeKinds = [
   kinds.removedVolumes,
   kinds.restore,
+  kinds.restoreCancellation,
   kinds.volume,
   kinds.volumeAcceptance,
   kinds.volumeCheckpoint,
@@ -51,6 +52,9 @@ const volumeKinds = [
   kinds.volumeGift,
   kinds.volumeMove,
 ]
+
+/** Requests that the member of a volume answers at once. */
+const requestKinds = [kinds.restoreCancellation, kinds.volumeAcceptance, kinds.volumeGift]
 
 export class Volumes {
   readonly #context: Pick<PlacementContext, 'self' | 'read' | 'versions' | 'stateOf'>
@@ -67,6 +71,8 @@ export class Volumes {
   /** The keys of this member's checkpoints, by the ids of their volumes. */
   readonly #checkpoints = new SparseMap<string, readonly string[]>()
   readonly #restores = new SparseMap<JobId, RestoreBody>()
+  /** The jobs that have staged volumes. */
+  readonly #staging = new SparseSet<JobId>()
 
   /** Whether records of this kind tell of volumes. */
   static has(kind: RecordKind): boolean {
@@ -87,6 +93,7 @@ export class Volumes {
     for (const key of other.#deleted.keys()) this.#deleted.add(key)
     for (const [key, to] of other.#wishes) this.#wishes.set(key, to)
     for (const [job, restore] of other.#restores) this.#restores.set(job, restore)
+    for (const job of other.#staging.keys()) this.#staging.add(job)
     for (const [member, disk] of other.#disk) this.#disk.set(member, disk)
   }
 
@@ -98,10 +105,8 @@ export class Volumes {
     if (kind === kinds.volumeMove) return this.#refreshWish(key)
     if (kind === kinds.removedVolumes) return this.#firstRemovedButHeld()?.body.job
     if (kind === kinds.volumeCheckpoint) return this.#refreshCheckpoint(key)
-    if (kind === kinds.volumeAcceptance)
-      return this.#all.get(kinds.volume.key(...kinds.volumeAcceptance.idsOf(key)))?.body.job
-    if (kind === kinds.volumeGift)
-      return this.#all.get(kinds.volume.key(...kinds.volumeGift.idsOf(key)))?.body.job
+    const request = requestKinds.find((each) => each === kind)
+    if (request) return this.#all.get(kinds.volume.key(...request.idsOf(key)))?.body.job
     const [member, id] = kinds.volume.idsOf(key)
     const written = this.#context.read(key)
     const body = kinds.volume.read(written?.body ?? null)
@@ -125,16 +130,16 @@ export class Volumes {
 
   /** The jobs that have a restore or staged volumes. */
   restoredJobs(): JobId[] {
-    const staged = [...this.#byJob.keys()].filter(isStaged).map(jobOfOwner)
-    return [...new Set([...this.#restores.keys(), ...staged])].sort(compareText)
+    return [...new Set([...this.#restores.keys(), ...this.#staging.keys()])].sort(compareText)
   }
 
-  /** Whether a checkpoint proves that the current owner of the volume is on the disk of its node. */
-  isOwnerDurable({ member, id, body }: PlacedVolume): boolean {
+  /** Whether a checkpoint proves that the owner of the volume and its cancellation are on the disk of its node. */
+  isDurable({ member, id, body }: PlacedVolume): boolean {
     const life = body.revisions?.at(-1)?.life
     if (life === undefined) return true
     const written = this.#context.read(kinds.volumeCheckpoint.key(member, `${id}@${life}`))
-    return kinds.volumeCheckpoint.read(written?.body ?? null)?.volume.job === body.job
+    const durable = kinds.volumeCheckpoint.read(written?.body ?? null)?.volume
+    return durable?.job === body.job && durable.isCancelled === body.isCancelled
   }
 
   /** Whether a deletion applies to the volume while it has this owner. */
@@ -513,6 +518,9 @@ export class Volumes {
     else keys.delete(key)
     if (keys.size > 0) this.#byJob.set(job, keys)
     else this.#byJob.delete(job)
+    if (!isStaged(job)) return
+    if (keys.size > 0) this.#staging.add(jobOfOwner(job))
+    else this.#staging.delete(jobOfOwner(job))
   }
 }
 

@@ -29,7 +29,7 @@ import {
 } from '../../records/job/volume.ts'
 import { kinds } from '../../records/kinds.ts'
 import type { Reason } from '../../records/reasons.ts'
-import { type RestoreBody, stagingOwner } from '../../records/restore.ts'
+import { isStaged, jobOfOwner, type RestoreBody, stagingOwner } from '../../records/restore.ts'
 import {
   excessOf,
   generationOf,
@@ -47,7 +47,14 @@ import type { PlacementContext } from '../state/context.ts'
 import type { Volumes } from '../state/volumes.ts'
 import { Checkpoints, includes, joinRevisions } from './checkpoints.ts'
 import { Removals } from './removals.ts'
-import { isBusy, ownedBy, progressOf, restoreHold, restoringReason } from './restore.ts'
+import {
+  firstVolumeOf,
+  isBusy,
+  ownedBy,
+  progressOf,
+  restoreHold,
+  restoringReason,
+} from './restore.ts'
 import { mayCreate } from './shared-volumes.ts'
 
 /** A missing record may also be one whose tombstone has expired. So the wait for it is a small part of that time. */
@@ -473,18 +480,58 @@ export class OwnVolumes {
     for (const [id, body] of this.#volumes) if (body.job === job) this.#leaveBehind(id, body, now)
     for (const [id, body] of this.#volumes) if (body.job === job) this.#removeUnwanted(id, out)
     for (const [id, body] of this.#volumes) if (body.job === job) this.#giveAway(id, body)
-    this.#advanceRestore(job)
+    for (const [id, body] of this.#volumes) if (body.job === job) this.#acceptCancellation(id, body)
+    this.#advanceRestore(jobOfOwner(job))
+    this.#advanceCancellation(jobOfOwner(job), out)
   }
 
   #advanceRestore(job: JobId): void {
     const restore = this.#known.restoreOf(job)
     if (restore === undefined) return
     const { step, swapped } = progressOf(this.#known, job, restore)
-    if (step === 'swapping') this.#swap(job, restore)
-    if (step !== 'done' || swapped.every(({ member }) => member !== this.#context.self)) return
-    const key = kinds.restore.key(job)
-    const written = this.#context.read(key)
-    if (written?.body) this.#context.expire([key], written.stamp)
+    if (step === 'swapping' && this.#maySwap(job, restore)) this.#swap(job, restore)
+    if (step === 'done' && swapped.some(({ member }) => member === this.#context.self))
+      this.#endRestore(job)
+  }
+
+  #maySwap(job: JobId, restore: RestoreBody): boolean {
+    const first = firstVolumeOf(this.#known, job, restore)!
+    if (first.member !== this.#context.self)
+      return first.body.job === job && this.#known.isDurable(first)
+    const own = this.#volumes.get(first.id)
+    return own !== undefined && !own.isCancelled
+  }
+
+  /** After the swap it is too late, and the restore finishes. */
+  #acceptCancellation(id: string, body: VolumeBody): void {
+    const isAsked = this.#takeRequest(kinds.restoreCancellation.key(this.#context.self, id))
+    if (isAsked && isStaged(body.job)) this.write(id, { ...body, isCancelled: true })
+  }
+
+  /** The first volume goes last, because its record has the decision. */
+  #advanceCancellation(job: JobId, out: EffectSink): void {
+    const restore = this.#known.restoreOf(job)
+    if (restore === undefined) return
+    const { step, awaited } = progressOf(this.#known, job, restore)
+    if (step !== 'cancelling') return
+    const first = firstVolumeOf(this.#known, job, restore)!
+    if (!this.#known.isDurable(first)) return
+    const isLast = awaited.every(({ member }) => member === this.#context.self)
+    if (isLast) this.#endRestore(job)
+    for (const { id } of awaited)
+      if (this.#volumes.has(id) && (isLast || id !== first.id)) this.#removeUnwanted(id, out, true)
+  }
+
+  #endRestore(job: JobId): void {
+    this.#takeRequest(kinds.restore.key(job))
+  }
+
+  /** Removes a record that a user has written. Returns whether there was one. */
+  #takeRequest(key: string): boolean {
+    const asked = this.#context.read(key)
+    if (!asked?.body) return false
+    this.#context.expire([key], asked.stamp)
+    return true
   }
 
   /** The new volumes are written first, so that no other node sees an instance without any. */
@@ -511,6 +558,8 @@ export class OwnVolumes {
   /** Others may tell of a record that this member has lost with its last writes. Its revisions are not of this disk. */
   #mergeLostRecord(id: string, told: VolumeBody, now: Millis): void {
     const own = this.#volumes.get(id)
+    // An earlier review in this step may have removed it.
+    if (!own && !this.#context.read(kinds.volume.key(this.#context.self, id))?.body) return
     const { revisions: _, ...body } = told
     if (own === undefined) this.write(id, { ...body, allocation: null })
     else if (!includes(own, told) || (body.allocation !== null && own.allocation === null))
@@ -539,11 +588,8 @@ export class OwnVolumes {
   }
 
   #acceptRollback(id: string, { isRolledBack, ...body }: VolumeBody): void {
-    const key = kinds.volumeAcceptance.key(this.#context.self, id)
-    const asked = this.#context.read(key)
-    if (!asked?.body) return
-    this.#context.expire([key], asked.stamp)
-    if (isRolledBack) this.write(id, body)
+    const isAsked = this.#takeRequest(kinds.volumeAcceptance.key(this.#context.self, id))
+    if (isAsked && isRolledBack) this.write(id, body)
   }
 
   /** Returns true if it may have written records. */
@@ -581,13 +627,13 @@ export class OwnVolumes {
     if (body.allocation === null && body.move === undefined) this.write(id, { ...body, job })
   }
 
-  #removeUnwanted(id: string, out: EffectSink, isEmpty = false): void {
+  #removeUnwanted(id: string, out: EffectSink, isDisposable = false): void {
     const { self } = this.#context
     const body = this.#volumes.get(id)
     const isDeleted = this.#known.hasDeletion(self, id, body?.job)
     if (!isDeleted) this.removals.endDeletion(id)
     if (body === undefined || !this.#canLetGo(id, body) || this.#known.isKept(self, id)) return
-    if (!isDeleted && !isEmpty && !this.#isSuperfluous(body)) return
+    if (!isDeleted && !isDisposable && !this.#isSuperfluous(body)) return
     this.#volumes.delete(id)
     this.checkpoints.noteRemoval(id, body)
     this.removals.remove(id, out)

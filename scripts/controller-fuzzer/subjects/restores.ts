@@ -71,7 +71,7 @@ export class Restores implements Subject {
         .restores()
         .some(
           ({ step, members }) =>
-            ['stopping', 'swapping'].includes(step) &&
+            ['stopping', 'swapping', 'cancelling'].includes(step) &&
             !members.some((id) => this.#world.destroyed.has(id)),
         )
     do await node.sleep(10_000)
@@ -97,7 +97,25 @@ export class Restores implements Subject {
     world.note(text)
     if (this.#emptied.has(effect.slot) && contents.has('nothing')) return
     if (contents.has('nothing') || contents.size > 1) world.fail('restored data', text)
+    const other = this.#inUse().find((id) => !contents.has(this.#contents.get(id)!))
+    // A node that was given up may go on behind a network partition.
+    if (other !== undefined && this.#givenUp.size === 0)
+      world.fail('restored data', `${text}, while ${other} is in use`)
     for (const id of ids) this.#used.add(id)
+  }
+
+  /** The volumes with data that their own nodes have given to an instance. */
+  #inUse(): string[] {
+    return this.#world
+      .nodes()
+      .flatMap((node) =>
+        node
+          .view()
+          .volumes(job)
+          .filter(({ member }) => member === node.id),
+      )
+      .flatMap(({ id, state }) => (state === 'in-use' ? id : []))
+      .filter((id) => this.#used.has(id))
   }
 
   pending(): string | undefined {

@@ -202,6 +202,30 @@ volumes('a recovered volume can be given to another job', () => {
   assert.is(stateOf(agents, old), 'in-use')
 })
 
+volumes('after a restore, a job gets back its last volume and not one that was left behind', () => {
+  const [agents, old] = recoverDuringPartition()
+  heal(agents)
+  const last = inUse(agents)
+  const refusalOf = (command) => {
+    agents.ask('a', { job: job.id, copies: null, ...command })
+    agents.advance(20 * second)
+    return agents.replies.pop()!.reply.problem?.detail
+  }
+  const volume = '00000000.data'
+  const owner = { job: `${job.id}@restoring`, slot: 0, name: 'data', size: 1 }
+  agents.tell(last.member, { type: 'volume-restored', volume, owner })
+  refusalOf({ type: 'delete-job', ifMatch: null })
+  const restore = { backup: 'b1', volumes: [volume], previous: `${job.id}@before20300101000000` }
+  assert.is(
+    refusalOf({ type: 'restore-volumes', restore, kept: [old.id, last.id], lost: [] }),
+    undefined,
+  )
+  refusalOf({ type: 'delete-volume', member: last.member, volume })
+  const give = ({ id, member }) => refusalOf({ type: 'give-volume', volume: id, member })
+  assert.match(give(old) ?? 'accepted', `${last.id} has newer data`)
+  assert.is(give(last), undefined)
+})
+
 volumes('a recovery continues from the copy, and not from a volume that was left behind', () => {
   const [agents, first] = begin({ ...job, volumes: [{ ...data, onLost: 'copy' }] })
   agents.powerOff(first.member)

@@ -140,6 +140,47 @@ test('a cancellation needs force while a node is down that may still swap', () =
   assert.equal([world.seen().restores().length, world.seen().job('db').healthy], [0, 1])
 })
 
+test('a cancellation that races the swap leaves all instances on the same data', () => {
+  const outcomes = new Set<string>()
+  for (const member of ['a', 'b'])
+    for (const delayMs of [0, 5, 10, 15, 20, 30, 50, 100, 200, 400, 2000]) {
+      const world = new World()
+      const restore = { backup: 'b1', volumes: staged, previous }
+      const about = { job: 'db', copies: 1 }
+      world.ask(member, { type: 'restore-volumes', ...about, restore, kept: world.old, lost: [] })
+      world.advance(delayMs)
+      world.ask(member, { type: 'cancel-restore', ...about })
+      world.advance(30_000)
+      outcomes.add(
+        world
+          .inUse()
+          .map((id) => (staged.includes(id) ? 'restored' : 'old'))
+          .join(),
+      )
+      assert.equal(world.seen().restores(), [])
+    }
+  assert.equal([...outcomes], ['old,old', 'restored,restored'])
+})
+
+test('a restore that has replaced another is cancelled only with force', () => {
+  const world = new World()
+  const restore = { backup: 'b1', volumes: staged, previous }
+  const begin = {
+    type: 'restore-volumes',
+    job: 'db',
+    copies: 1,
+    restore,
+    kept: world.old,
+    lost: [],
+  }
+  world.powerOff('b')
+  for (let i = 0; i < 2; i++) {
+    world.ask('c', begin)
+    world.advance(50)
+  }
+  assert.match(world.command({ type: 'cancel-restore' }) ?? 'accepted', 'partly restored')
+})
+
 test('staged volumes on a node that is down are deleted without force', () => {
   const world = new World()
   world.powerOff('b')

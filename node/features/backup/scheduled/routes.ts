@@ -44,7 +44,14 @@ const shownSchema = object({
   /** From then on the backups count as stale, unless another one completes. */
   staleAt: optional(whole),
   /** The newest complete backup, and the IDs of those of its volumes whose nodes are down. */
-  restorable: optional(object({ backup: anyText, volumes: list(anyText, savedVolumesMax) })),
+  restorable: optional(
+    object({
+      backup: anyText,
+      volumes: list(anyText, savedVolumesMax),
+      /** Why a restore of the job of such a volume would be refused. */
+      obstacles: optional(list(object({ job: anyText, message: anyText }), savedVolumesMax)),
+    }),
+  ),
 })
 
 export type ShownBackups = Infer<typeof shownSchema>

@@ -3,7 +3,10 @@ import { hashText } from '../../../../protocol/base/hash.ts'
 import type { MemberId } from '../../../../protocol/base/id.ts'
 import { isPresent } from '../../../../protocol/base/member-state.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
+import type { VolumeView } from '../../../../protocol/contract/volume-view.ts'
+import { nodeNames } from '../../../api/find.ts'
 import { nameOfVolume } from '../bucket/index-file.ts'
+import { restoreObstacles } from '../restore-obstacles.ts'
 import { type Attempt, noteLength, notesMax, type Status, savedVolumesMax } from './documents.ts'
 
 export interface Outcome extends Pick<Attempt, 'state' | 'bytes' | 'problems' | 'live'> {
@@ -43,18 +46,54 @@ export function reporterOf(
   return isPresent(view.memberState(first)) ? first : view.stewardOf('backups')
 }
 
+interface Restorable {
+  readonly backup: string
+  readonly volumes: string[]
+  readonly obstacles: { job: string; message: string }[]
+}
+
 /** The volumes on absent nodes that the newest complete backup has. */
 export function restorableVolumes(
   { complete, completeAt }: Status,
   view: ClusterView,
-): { backup: string; volumes: string[] } | undefined {
+): Restorable | undefined {
   // An earlier release does not update `complete`.
   if (complete === undefined || complete.at !== completeAt) return undefined
   const saved = new Set(complete.volumes)
+  const isSaved = (volume: VolumeView): boolean => saved.has(hashOf(nameOfVolume(volume)))
   const absent = view
     .volumes()
-    .filter((each) => !each.isNodeHere && saved.has(hashOf(nameOfVolume(each))))
-  return { backup: complete.id, volumes: absent.slice(0, savedVolumesMax).map(({ id }) => id) }
+    .filter((each) => !each.isNodeHere && isSaved(each))
+    .slice(0, savedVolumesMax)
+  return {
+    backup: complete.id,
+    volumes: absent.map(({ id }) => id),
+    obstacles: obstaclesOf(
+      absent.filter(({ state }) => state !== 'deleted'),
+      isSaved,
+      view,
+    ),
+  }
+}
+
+/** Agents cannot read the index of a backup, so the current volumes stand for the saved ones. */
+function obstaclesOf(
+  absent: readonly VolumeView[],
+  isSaved: (volume: VolumeView) => boolean,
+  view: ClusterView,
+): Restorable['obstacles'] {
+  if (absent.length === 0) return []
+  const nameOf = nodeNames(view)
+  const nodes = new Set(
+    view.nodes().flatMap(({ id, state }) => (isPresent(state) ? nameOf(id) : [])),
+  )
+  const jobs = view.jobs().filter(({ spec }) => spec.volumes?.some(({ sharedAs }) => sharedAs))
+  return [...new Set(absent.map(({ job }) => job))].flatMap((job) => {
+    const held = view.volumes(job).filter(({ state }) => state !== 'deleted')
+    const saved = held.filter(isSaved).map((each) => ({ ...each, node: nameOf(each.member) }))
+    const [message] = restoreObstacles({ job, spec: view.job(job)?.spec, saved, held, jobs, nodes })
+    return message === undefined ? [] : { job, message }
+  })
 }
 
 export function brief(notes: readonly string[]): string[] {

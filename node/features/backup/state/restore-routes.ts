@@ -16,7 +16,7 @@ import { objectShape, type Route, route } from '../../../http/route.ts'
 const restoreShape = objectShape('Restore', {
   job: anyText,
   backup: nullable(anyText),
-  step: literal('staging', 'stopping', 'swapping', 'incomplete'),
+  step: literal('staging', 'stopping', 'swapping', 'incomplete', 'cancelling'),
   /** The nodes that the step waits for. */
   nodes: list(anyText, limits.records),
 })
@@ -68,7 +68,8 @@ export function restoreRoutes(backend: Backend): Route[] {
       method: 'DELETE',
       path: '/v1/restores/:id',
       need: allRights,
-      summary: 'Cancel the restore of a job, and delete its staged volumes',
+      summary:
+        'Cancel the restore of a job and delete its staged volumes, unless the swap begins first',
       query: {
         force: flag('Also if some of its volumes are already restored.'),
         stagedOnly: flag(
