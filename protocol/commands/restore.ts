@@ -61,7 +61,7 @@ function obstacleOf(
   const isAsPlanned = ({ id, member }: PlacedVolume): boolean =>
     (facts.isPresent(member) ? kept : lost).includes(id)
   if (!held.every(isAsPlanned))
-    return `the volumes of ${job} or their nodes have changed, perhaps by another restore: check \`starling volumes\`, and try again`
+    return `the volumes of ${job} or their nodes have changed, perhaps by another restore: try again`
   // The instance would prefer the snapshot of such a volume to the restored one.
   const recovered = [...facts.volumes.ofJob(job)]
     .flatMap(({ body }) => facts.volumes.recoveredOf(job, body.slot, body.name))

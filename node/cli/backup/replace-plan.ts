@@ -16,7 +16,7 @@ import {
   isPerNode,
   restoreInPlace,
   restoreObstacles,
-} from '../../features/backup/restore-obstacles.ts'
+} from '../../features/backup/bucket/restore-obstacles.ts'
 import type { Restore } from '../../features/backup/state/restore-routes.ts'
 import { describeRestore } from '../../features/backup/words.ts'
 import { findStopped } from '../packages/installed.ts'
@@ -162,6 +162,7 @@ function diskShortages(targets: readonly Target[], stale: readonly Volume[]): st
     const released = sizeOf(stale.filter(({ nodeId }) => nodeId === node.id))
     const free = Math.max(0, node.capacity.disk - node.committed.disk + released)
     if (needed <= free) return []
-    return `${node.name} has ${free} MiB of unreserved disk, and needs ${needed}: delete unused volumes, or ${restoreInPlace}`
+    const shortage = `${node.name} has ${free} MiB of unreserved disk, and needs ${needed}`
+    return `${shortage}: delete unused volumes, or ${restoreInPlace}`
   })
 }

@@ -98,35 +98,38 @@ async function stage(
   ids: string[],
 ): Promise<void> {
   const owner = stagingOwner(job)
-  const awaitStaged = (
-    own: readonly string[],
-    isDone: (staged: Volume[]) => boolean,
-  ): Promise<unknown> =>
-    io.wait(async () => {
-      const staged = await io.client.list<Volume>('/v1/volumes', { job: owner })
-      if (!own.every((id) => staged.some((each) => each.id === id && each.state !== 'deleted')))
-        throw new CommandFailure('it was cancelled, or another restore has replaced it')
-      const isReady = isDone(staged)
-      return {
-        text: `${isReady ? ids.length : own.length}/${targets.length} volumes verified`,
-        isDone: isReady,
-      }
+  const list = (): Promise<Volume[]> => io.client.list<Volume>('/v1/volumes', { job: owner })
+  const requireOwn = (staged: readonly Volume[]): void => {
+    if (!ids.every((id) => staged.some((each) => each.id === id && each.state !== 'deleted')))
+      throw new CommandFailure('it was cancelled, or another restore has replaced it')
+  }
+  // A replaced restore finishes its upload, and then deletes that volume.
+  const lookAtRivals = async (): Promise<Look> => {
+    const staged = await list()
+    requireOwn(staged)
+    const isDone = staged.every(({ id, isNodeHere }) => !isNodeHere || ids.includes(id))
+    return { text: 'waiting for another restore to end', isDone }
+  }
+  const lookAtNewest = async (): Promise<Look> => {
+    const staged = await list()
+    const isDone = staged.some(({ id }) => id === ids.at(-1))
+    if (isDone) requireOwn(staged)
+    return { text: `${ids.length}/${targets.length} volumes verified`, isDone }
+  }
+  const upload = (target: Target, retries: number): Promise<string> =>
+    io.importVolume(target, owner).catch(async (error: CommandFailure) => {
+      if (error.status !== 409 || ids.length === 0 || retries === 0) throw error
+      await io.wait(lookAtRivals)
+      return upload(target, retries - 1)
     })
   await discardStaged(io, job, isForced)
   for (const target of targets) {
-    const earlier = [...ids]
-    const id = await io.importVolume(target, owner).catch(async (error: CommandFailure) => {
-      if (error.status !== 409 || earlier.length === 0) throw error
-      // A replaced restore finishes its upload, and then deletes that volume.
-      await awaitStaged(earlier, (staged) =>
-        staged.every((each) => !each.isNodeHere || earlier.includes(each.id)),
-      )
-      return io.importVolume(target, owner)
-    })
-    ids.push(id)
-    await awaitStaged(earlier, (staged) => staged.some((each) => each.id === id))
+    ids.push(await upload(target, conflictRetries))
+    await io.wait(lookAtNewest)
   }
 }
+
+const conflictRetries = 3
 
 async function discardStaged(
   { client, wait }: RestoreIo,

@@ -63,7 +63,7 @@ export function describeRestore({ job, backup, step, nodes }: Restore): string {
     staging: `downloading. If the command was interrupted, repeat it, or run \`starling backups cancel ${job}\``,
     stopping: `stopping instances${where}`,
     swapping: `swapping volumes${where}`,
-    incomplete: `a volume is missing. Repeat the command with --force, or run \`starling backups cancel ${job} --force\``,
+    incomplete: `a volume is missing. Repeat it with --force, or run \`starling backups cancel ${job} --force\``,
     cancelling: `cancelled, deleting staged volumes${where}`,
   }
   return `Restoring ${job}${backup ? ` from backup ${backup}` : ''}: ${steps[step]}`

@@ -28,7 +28,7 @@ export function tryAnsible(): Promise<void> {
   return withMachines(2, play, 'cloud')
 }
 
-/** The options are those of the Terraform examples, without the ones that need a cloud. A third host serves the release. */
+/** It passes those options of the Terraform examples that need no cloud. A third host serves the release. */
 export function tryCloudInit(): Promise<void> {
   return withNetwork(3, async ({ bed, boot }) => {
     bed.spawnOn(2, ['python3', '-m', 'http.server', '--directory', files, '80'])

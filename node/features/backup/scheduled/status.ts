@@ -6,7 +6,7 @@ import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import type { VolumeView } from '../../../../protocol/contract/volume-view.ts'
 import { nodeNames } from '../../../api/find.ts'
 import { nameOfVolume } from '../bucket/index-file.ts'
-import { restoreObstacles } from '../restore-obstacles.ts'
+import { restoreObstacles } from '../bucket/restore-obstacles.ts'
 import { type Attempt, noteLength, notesMax, type Status, savedVolumesMax } from './documents.ts'
 
 export interface Outcome extends Pick<Attempt, 'state' | 'bytes' | 'problems' | 'live'> {

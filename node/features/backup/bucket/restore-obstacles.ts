@@ -1,9 +1,9 @@
 /** Why `backups restore --force` refuses a job. The command and the advice to run it share these checks. */
-import type { JobSpec } from '../../../protocol/records/job/job.ts'
-import { idProblem } from '../../../protocol/records/job/job-id.ts'
-import { previousOwner, restoredVolumesMax } from '../../../protocol/records/restore.ts'
-import type { Volume } from '../../api/volumes.ts'
-import { nameOfVolume, type SavedVolume } from './bucket/index-file.ts'
+import type { JobSpec } from '../../../../protocol/records/job/job.ts'
+import { idProblem } from '../../../../protocol/records/job/job-id.ts'
+import { previousOwner, restoredVolumesMax } from '../../../../protocol/records/restore.ts'
+import type { Volume } from '../../../api/volumes.ts'
+import { nameOfVolume, type SavedVolume } from './index-file.ts'
 
 type Saved = Pick<SavedVolume, 'job' | 'slot' | 'name' | 'node' | 'isOfNode'>
 
