@@ -34,8 +34,9 @@ import {
 import type { GivenCertificate } from '../http/given-certificate.ts'
 import { holdUntil, refuseWhenClosing } from '../http/hold.ts'
 import { parseYamlOf, withPositions } from '../http/job-file/positions.ts'
-import { jobSchemaRoute } from '../http/job-file/schema.ts'
+import { jobSchemaRoute } from '../http/job-file/schema-route.ts'
 import { parseJsonInput } from '../http/job-file/text.ts'
+import { LateRouters, type Mount, sectionOf } from '../http/late-routers.ts'
 import { sliceLongLists } from '../http/long-lists.ts'
 import { describeApi } from '../http/openapi.ts'
 import { readQuery } from '../http/parameter.ts'
@@ -131,6 +132,8 @@ const headersTimeoutMs = 10_000
 const idleTimeoutMs = 75_000
 /** A write that waits for its copies takes 2 s at most. */
 const closeGraceMs = 2500
+/** These are registered at the start, so that neither the first job nor a probe waits for it. */
+const firstSections = ['/v1/jobs', '/v1/cluster', '/healthz', '/readyz']
 
 export function createApi(backend: Backend, options: ApiOptions = {}): Api {
   const feed = createFeed(backend, options.keepAliveMs ?? keepAliveDefaultMs, options.history?.life)
@@ -145,32 +148,38 @@ export function createApi(backend: Backend, options: ApiOptions = {}): Api {
   const peers = new Set<Duplex>()
   const following = new Set<ServerResponse>()
   const gate = new Gate(backend, options)
-  const beginClosing = refuseWhenClosing(app)
-  app.addHook('onRequest', (request, reply, done) => {
-    if (peers.has(request.raw.socket as Duplex)) gate.admitAgent(request)
-    else gate.admit(request, reply)
-    done()
-  })
-  app.addHook('preHandler', (request) => gate.admitSubject(request))
-  app.addHook('onRequest', (request, reply, done) => {
-    if ((request.routeOptions.config as RouteConfig).endless) remember(reply.raw, following)
-    done()
-  })
-  if (options.begun !== undefined) holdUntil(app, options.begun)
-  awaitReadTokens(app, backend)
-  warnOfMinority(app, backend)
-  if (options.clusterName) nameCluster(app, options.clusterName)
-  if (options.onAnswered) reportAnswers(app, options.onAnswered)
-  for (const each of routes) register(app, each)
-  for (const plugin of options.plugins ?? []) app.register(plugin)
-  serveConsole(app, () => agents.list(Date.now()))
+  let isClosing = false
+  const addHooks = (router: FastifyInstance): FastifyInstance => {
+    refuseWhenClosing(router, () => isClosing)
+    router.addHook('onRequest', (request, reply, done) => {
+      if (peers.has(request.raw.socket as Duplex)) gate.admitAgent(request)
+      else gate.admit(request, reply)
+      done()
+    })
+    router.addHook('preHandler', (request) => gate.admitSubject(request))
+    router.addHook('onRequest', (request, reply, done) => {
+      if ((request.routeOptions.config as RouteConfig).endless) remember(reply.raw, following)
+      done()
+    })
+    if (options.begun !== undefined) holdUntil(router, options.begun)
+    awaitReadTokens(router, backend)
+    warnOfMinority(router, backend)
+    if (options.clusterName) nameCluster(router, options.clusterName)
+    if (options.onAnswered) reportAnswers(router, options.onAnswered, router === app)
+    return router
+  }
+  const mountRest: Mount = (router) => {
+    for (const plugin of options.plugins ?? []) router.register(plugin)
+    serveConsole(router, () => agents.list(Date.now()))
+  }
+  const late = new LateRouters(() => addHooks(createServer(routes, options)))
+  const sections = mountsBySection(routes)
+  late.serveMisses(app, (section) => sections.get(section) ?? mountRest)
+  addHooks(app)
+  for (const section of firstSections) sections.get(section)!(app)
   return {
     async listen(host, port) {
-      if (!isLoopback(host) && backend.tokens === undefined)
-        throw new AgentError(
-          'address-unusable',
-          `the API does not listen on ${host} without a token: anyone could run anything here`,
-        )
+      requireTokenBeyondLoopback(host, backend)
       gate.host = host
       await app.listen({ host, port }).catch((error) => explain(error, host, port))
       const address = addressOf(app.server, host)
@@ -187,7 +196,7 @@ export function createApi(backend: Backend, options: ApiOptions = {}): Api {
       void app.ready().then(() => app.server.emit('connection', stream))
     },
     async close() {
-      beginClosing()
+      isClosing = true
       unsubscribe()
       gate.close()
       feed.close()
@@ -196,9 +205,31 @@ export function createApi(backend: Backend, options: ApiOptions = {}): Api {
       for (const response of following) response.destroy()
       endSilent?.()
       await app.close()
+      // Plugins also close what controllers have loaded without a request.
+      if (options.plugins?.length) await late.get(mountRest)
+      await late.close()
       clearTimeout(force)
     },
   }
+}
+
+function requireTokenBeyondLoopback(host: string, backend: Backend): void {
+  if (!isLoopback(host) && backend.tokens === undefined)
+    throw new AgentError(
+      'address-unusable',
+      `the API does not listen on ${host} without a token: anyone could run anything here`,
+    )
+}
+
+function mountsBySection(routes: readonly Route[]): Map<string, Mount> {
+  const mounts = new Map<string, Mount>()
+  for (const [section, members] of Map.groupBy(routes, ({ path }) => sectionOf(path))) {
+    if (/[:*]/.test(section)) throw new Error(`a route must not begin with a pattern: ${section}`)
+    mounts.set(section, (router) => {
+      for (const each of members) register(router, each)
+    })
+  }
+  return mounts
 }
 
 /** Tasks are left out: they may not list the agents. */
@@ -211,8 +242,13 @@ function nameCluster(app: FastifyInstance, name: () => string): void {
   })
 }
 
-function reportAnswers(app: FastifyInstance, report: (request: AnsweredRequest) => void): void {
+function reportAnswers(
+  app: FastifyInstance,
+  report: (request: AnsweredRequest) => void,
+  passesMissesOn: boolean,
+): void {
   app.addHook('onResponse', ({ method, routeOptions: { url, config } }, reply, done) => {
+    if (passesMissesOn && url === undefined) return done()
     const seconds = (config as RouteConfig).endless ? undefined : reply.elapsedTime / 1000
     report({ method, route: url, status: reply.statusCode, seconds })
     done()
@@ -258,16 +294,19 @@ export function allRoutes(backend: Backend, sources: RouteSources): Route[] {
     ...snapshotRoutes(backend),
     ...sources.further,
   ]
+  let description: object | undefined
   const openapi = route({
     method: 'GET',
     path: '/openapi.json',
     need: { role: 'read', subject: 'shared' },
     summary: 'The OpenAPI document',
     answers: { 200: { mediaType: 'application/json' } },
-    handle: () => description,
+    handle: () => {
+      description ??= describeApi(routes, backend.version)
+      return description
+    },
   })
   routes.push(openapi)
-  const description = describeApi(routes, backend.version)
   return routes
 }
 

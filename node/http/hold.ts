@@ -24,11 +24,9 @@ export function holdUntil(app: FastifyInstance, begun: Promise<void>): void {
   })
 }
 
-/** Returns the function that begins the refusals. */
-export function refuseWhenClosing(app: FastifyInstance): () => void {
-  let isClosing = false
+export function refuseWhenClosing(app: FastifyInstance, isClosing: () => boolean): void {
   app.addHook('onRequest', (_request, reply, done) => {
-    if (!isClosing) return done()
+    if (!isClosing()) return done()
     reply.header('connection', 'close')
     done(
       new RequestProblem('leaving', 'the agent is shutting down; ask another one', {
@@ -36,7 +34,4 @@ export function refuseWhenClosing(app: FastifyInstance): () => void {
       }),
     )
   })
-  return () => {
-    isClosing = true
-  }
 }

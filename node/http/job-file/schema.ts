@@ -6,7 +6,6 @@
 import type { JsonSchema } from '../../../protocol/base/schema.ts'
 import { optionSchema, optionsSchema } from '../../../protocol/input/job-options.ts'
 import { jobSchema } from '../../../protocol/records/job/job.ts'
-import { type Route, route } from '../route.ts'
 import { definitions, withWrittenForms } from './written-forms.ts'
 
 /** The fields of a job file, each in its stored form. */
@@ -31,13 +30,3 @@ export const jobFileSchema: JsonSchema = {
   },
   definitions,
 }
-
-/** It needs no token, since an editor has none, and says nothing about the cluster. */
-export const jobSchemaRoute: Route = route({
-  method: 'GET',
-  path: '/v1/job-schema.json',
-  summary: 'The JSON Schema of a job, for editors',
-  open: true,
-  answers: { 200: { mediaType: 'application/json' } },
-  handle: () => jobFileSchema,
-})

@@ -126,6 +126,28 @@ server('further routes are served and described', async () => {
   await api.close()
 })
 
+server('a late section answers each form of its path, and reports each answer once', async () => {
+  const answered: string[] = []
+  let mounts = 0
+  const api = await startApi(['n1'], {
+    onAnswered: ({ route, status }) => answered.push(`${route} ${status}`),
+    plugins: [async () => void mounts++],
+  })
+  await Promise.all(['/v1/nodes?limit=1', '/v1/n%6Fdes'].map((path) => api.ask('GET', path)))
+  await api.ask('DELETE', '/v1/nodes')
+  assert.is(mounts, 0)
+  for (const path of ['/nothing', '/v1/nothing']) await api.ask('GET', path)
+  await api.close()
+  assert.is(mounts, 1)
+  assert.equal(answered, [
+    '/v1/nodes 200',
+    '/v1/nodes 200',
+    'undefined 405',
+    'undefined 404',
+    'undefined 404',
+  ])
+})
+
 server('closes at once while someone follows logs', async () => {
   const { api, task, path } = await startWithTask()
   const following = askOf(api.url, 'GET', `${path}/logs?follow=true`).catch(() => 'ended')
