@@ -1,18 +1,19 @@
 /**
- * Fills `dist/`: a few JavaScript files instead of 1300. An agent that runs from them needs half the CPU to start, and
- * 20 MiB less. `scripts/starling` uses them while no source is newer. `npm start`, `npm test` and `npm pack` run this.
+ * Fills `dist/` with bundles, and with packs for the agent and its service discovery process. They start faster than the
+ * sources. `scripts/starling` uses them while no source is newer. `npm start`, `npm test` and `npm pack` run this.
  */
 import { cpSync, globSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { isBuiltin } from 'node:module'
 import { dirname, relative } from 'node:path'
 import { build } from 'rolldown'
+import { nodeFlags } from '../node/features/discovery/node-flags.ts'
+import { buildPack } from './building/pack.mjs'
 
 /** The simulator, and the files that a worker and another process run. */
 const entries = [
   ...[
     'node/features/ingress/worker/process',
-    'node/features/discovery/process',
     'node/features/discovery/socket-maker',
     'node/features/doctor/connections/prober',
     'node/tasks/runtime/docker/connector',
@@ -35,6 +36,15 @@ const unused = [
   'light-my-request',
 ]
 
+/** The agent loads these at its start, so that the first task does not wait for its code. */
+const onPathOfFirstTask = [
+  'node/tasks/',
+  'node/http/job-file/text.ts',
+  'node/http/job-file/other-formats.ts',
+  'node/http/json.ts',
+  'protocol/input/',
+]
+
 /** Files that are read beside a source must be found from the chunk that it becomes a part of. */
 const placesOfSources = {
   name: 'places-of-sources',
@@ -45,10 +55,12 @@ const placesOfSources = {
       .replace(/(new URL\('[^']+)\.ts', import/, "$1.js', import")
       .replaceAll('import.meta.url', `__urlOf("${path}")`)
   },
-  renderChunk(code, { fileName }) {
+  renderChunk(code, { fileName }, { format }) {
+    const base =
+      format === 'cjs' ? 'require("node:url").pathToFileURL(__filename)' : 'import.meta.url'
     return code.replace(/__urlOf\("([^"]+)"\)/g, (_, path) => {
       const target = relative(dirname(fileName), path)
-      return `new URL("${target.startsWith('.') ? target : `./${target}`}", import.meta.url).href`
+      return `new URL("${target.startsWith('.') ? target : `./${target}`}", ${base}).href`
     })
   },
 }
@@ -101,14 +113,40 @@ const output = {
 }
 const inputOf = (entry) => [entry, `${entry}.ts`]
 await build({ ...common, input: Object.fromEntries(entries.map(inputOf)), output })
-// What every command needs goes into one file, so that the CLI starts sooner. The entry itself stays apart: it awaits
-// the files of the commands, and those import this one.
-const cli = { name: 'cli', tags: ['$initial'], test: (id) => !id.endsWith('/node/main.ts') }
+// What every command needs goes into one file, so that the CLI starts sooner.
 await build({
   ...common,
-  input: Object.fromEntries([inputOf('node/main')]),
-  output: { ...output, codeSplitting: { groups: [cli] } },
+  external: [...common.external, /\/run-agent\.ts$/],
+  input: Object.fromEntries([inputOf('node/cli/main')]),
+  preserveEntrySignatures: 'allow-extension',
+  output: { ...output, codeSplitting: { groups: [{ name: 'cli', tags: ['$initial'] }] } },
 })
+await build({ ...common, input: Object.fromEntries([inputOf('node/base/pack/pack')]), output })
+await buildPack({
+  entry: 'node/cli/main',
+  name: 'agent',
+  loader: 'node/agent.js',
+  eager: onPathOfFirstTask,
+  // Those of scripts/starling.
+  flags: ['--no-warnings', '--max-semi-space-size=4', '--no-parallel-scavenge'],
+  startsWith: [
+    'node/cli/agent-verbs.ts',
+    'node/agent/run-agent.ts',
+    'node/tasks/runtime/process/process.ts',
+    'node/tasks/runtime/docker/docker.ts',
+  ],
+  options: common,
+  output,
+})
+await buildPack({
+  entry: 'node/features/discovery/process',
+  name: 'discovery',
+  loader: 'node/features/discovery/process.js',
+  flags: nodeFlags,
+  options: common,
+  output,
+})
+cpSync('scripts/building/main.mjs', 'dist/node/main.js')
 // Agents keep a copy of this one, so it shares no file with the others.
 await build({
   ...common,

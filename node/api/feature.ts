@@ -23,7 +23,7 @@ import type { TaskHooks } from '../tasks/task-hooks.ts'
 import type { AgentEvent, Backend } from './backend.ts'
 
 /**
- * Every member is optional. Load code that most agents do not need with `import()`. An error in `open` or `start` ends
+ * Every member is optional. A module loads at its first use, so create objects late. An error in `open` or `start` ends
  * the agent. One in a metric or another hook is logged, and raises the condition `feature-failed`.
  */
 export interface Feature {

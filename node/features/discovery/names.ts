@@ -38,6 +38,7 @@ import {
   type TunnelNews,
   toLine,
 } from './messages.ts'
+import { nodeFlags } from './node-flags.ts'
 import { otherRanges } from './other-ranges.ts'
 import { readOwnParts } from './read-table.ts'
 import type { NameTable } from './table.ts'
@@ -64,9 +65,6 @@ export interface NamesInit {
   /** Called with the requests that the proxy has counted. */
   readonly onTraffic: (traffic: NonNullable<ToAgent['traffic']>) => void
 }
-
-/** The connections that it passes on are outside of the heap. */
-const heap = ['--max-semi-space-size=2', '--max-old-space-size=256', '--no-parallel-scavenge']
 
 const program = fileURLToPath(new URL('./process.ts', import.meta.url))
 /** The process starts within half a second, but not on a busy machine. */
@@ -122,7 +120,7 @@ export class Names {
   }
 
   get #command(): readonly string[] {
-    return [process.execPath, '--no-warnings', ...heap, program, this.#init.range.cidr]
+    return [process.execPath, ...nodeFlags, program, this.#init.range.cidr]
   }
 
   /** Each range has its own process. The next one is started when this one has closed the connection. */

@@ -18,15 +18,18 @@ for (const signal of ['SIGINT', 'SIGHUP'] as const) process.on(signal, () => und
 process.stderr.on('error', () => undefined)
 // A user namespace may lack the group. Network policies on other nodes then deny this proxy.
 attempt(() => process.setgid?.(proxyGroup))
-try {
+
+async function serve(): Promise<void> {
   const predecessor = Predecessor.find()
   const footprint = footprintOf(rangeOf({ serviceCidr: process.argv[2] }))
   const network = predecessor?.network ?? (await openServiceNetwork(footprint))
   const server = new NamesServer(footprint, network, predecessor)
   process.once('SIGTERM', () => server.end())
   await server.open()
-} catch (error) {
+}
+
+serve().catch((error) => {
   if (error instanceof AlreadyServed) process.exit(0)
   process.stderr.write(`${(error as Error).message}\n`)
   process.exit(error instanceof NamespaceForbidden ? forbiddenExitCode : 1)
-}
+})
