@@ -186,15 +186,7 @@ export function createApi(backend: Backend, options: ApiOptions = {}): Api {
       options.onListening?.(address.url)
       return address
     },
-    acceptStream(stream) {
-      stream.on('error', () => stream.destroy())
-      // The other agent ends its side only when it has its answer or has gone.
-      stream.once('end', () => stream.destroy())
-      if (peers.size >= httpLimits.peerStreams) return void stream.destroy()
-      peers.add(stream)
-      stream.once('close', () => peers.delete(stream))
-      void app.ready().then(() => app.server.emit('connection', stream))
-    },
+    acceptStream: (stream) => acceptPeer(app, stream, peers),
     async close() {
       isClosing = true
       unsubscribe()
@@ -211,6 +203,16 @@ export function createApi(backend: Backend, options: ApiOptions = {}): Api {
       clearTimeout(force)
     },
   }
+}
+
+function acceptPeer(app: FastifyInstance, stream: Duplex, peers: Set<Duplex>): void {
+  stream.on('error', () => stream.destroy())
+  // The other agent ends its side only when it has its answer or has gone.
+  stream.once('end', () => stream.destroy())
+  if (peers.size >= httpLimits.peerStreams) return void stream.destroy()
+  peers.add(stream)
+  stream.once('close', () => peers.delete(stream))
+  void app.ready().then(() => app.server.emit('connection', stream))
 }
 
 function requireTokenBeyondLoopback(host: string, backend: Backend): void {
