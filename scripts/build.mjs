@@ -24,8 +24,7 @@ const entries = [
 const assets = [
   '{node,sim}/**/*.{js,css,yaml}',
   'node/features/packages/catalog/*/*.{json,html,sh,py,java}',
-  'node/compat/kubernetes/schema/*.json',
-  'node/compat/mesos/wire/schema.json',
+  'node/compat/kubernetes/schema/descriptions.json',
 ]
 /** Native code stays in its packages. The client of Docker's engine works without its two. */
 const native = [/^classic-level$/, /^cpu-features$/, /\.node$/]

@@ -68,6 +68,9 @@ test('the rest loads after an upgrade has removed the installation', async () =>
   assert.equal(namesIn(loaded(), ofTasks), namesIn(atStart, ofTasks))
   for (const path of ['/openapi.json', '/v1/job-schema.json', '/metrics', '/v2/apps'])
     assert.is((await agent.request('GET', path)).status, 200, path)
+  assert.is((await agent.request('POST', '/api/v1', { type: 'GET_HEALTH' })).status, 200)
+  const map = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'late' } }
+  assert.is((await agent.request('POST', '/api/v1/namespaces/default/configmaps', map)).status, 201)
 })
 
 test.run()

@@ -1,8 +1,9 @@
 /** The built-in types of Kubernetes. `scripts/reference/kubernetes-types.ts` makes their table, `types.json`. */
-import { readFileSync } from 'node:fs'
+
 import type { Json } from '../../shared/json.ts'
 import { badRequest } from './status-error.ts'
 import { anything, declaredField, isMetadata, type Schema } from './structural.ts'
+import stored from './types.json' with { type: 'json' }
 
 export interface KindName {
   readonly apiVersion: string
@@ -68,8 +69,8 @@ interface Table {
 let loaded: Table | undefined
 
 function load(): Table {
-  const { kinds, types } = JSON.parse(readFileSync(new URL('types.json', import.meta.url), 'utf8'))
-  const structs = Object.entries<StoredType>(types).map(
+  const { kinds, types } = stored
+  const structs = Object.entries(types as { [name: string]: StoredType }).map(
     ([name, { atomic = false, fields }]) =>
       [name, { atomic, fields: new Map(Object.entries(fields)) }] as const,
   )

@@ -1,9 +1,9 @@
 /** Reads and writes the messages of Mesos as JSON and as protobuf. Both give the same plain objects. */
-import { readFileSync } from 'node:fs'
 import protobuf, { type Type } from 'protobufjs/light.js'
 import { Refusal } from '../../shared/refusal.ts'
 import { conform, Misfit } from './conform.ts'
 import type { ExecutorCall, ExecutorEvent, SchedulerCall, SchedulerEvent } from './messages.ts'
+import schema from './schema.json' with { type: 'json' }
 
 export const jsonType = 'application/json'
 export const protobufType = 'application/x-protobuf'
@@ -15,9 +15,7 @@ export interface Codec<Message> {
   encode(message: Message, as: MediaType): Buffer
 }
 
-const root = protobuf.Root.fromJSON(
-  JSON.parse(readFileSync(new URL('./schema.json', import.meta.url), 'utf8')),
-).resolveAll()
+const root = protobuf.Root.fromJSON(schema).resolveAll()
 
 /** `name` is that of a message in the package `mesos.v1`, such as `TaskInfo` or `scheduler.Call`. */
 export function codecOf<Message extends object>(name: string): Codec<Message> {
