@@ -102,8 +102,7 @@ async function runSeed(
   try {
     await drive(run, () => interrupt.isRequested, onStep)
   } catch (error) {
-    const found = breakOf(run.simulator, error)
-    throw found === undefined ? error : brokenRun(found, contextOf(flags, seed, recorded))
+    throw brokenRun(breakOf(run.simulator, error), contextOf(flags, seed, recorded))
   } finally {
     progress.end()
     recorder?.close()

@@ -28,9 +28,7 @@ parentPort!.on('message', async (seed: number) => {
   try {
     await drive(run, () => Atomics.load(interrupt, 0) === 1)
   } catch (error) {
-    const found = breakOf(run.simulator, error)
-    if (found === undefined) throw error
-    return parentPort!.postMessage({ seed, found })
+    return parentPort!.postMessage({ seed, found: breakOf(run.simulator, error) })
   }
   const report = summarise(run, {
     command: commandOf(flags, seed),

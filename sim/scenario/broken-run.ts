@@ -16,12 +16,9 @@ export interface Break {
   readonly reason: string
 }
 
-/** Describes the error if a core threw it. */
-export function breakOf(
-  { stepping: machine, nowUs }: Simulator,
-  error: unknown,
-): Break | undefined {
-  if (machine === undefined || !(error instanceof Error)) return undefined
+/** Describes the error if a core threw it, and throws it again otherwise. */
+export function breakOf({ stepping: machine, nowUs }: Simulator, error: unknown): Break {
+  if (machine === undefined || !(error instanceof Error)) throw error
   const reason = error instanceof InvariantError ? error.message : `${error.name}: ${error.message}`
   return {
     machine: machine.index,
@@ -38,9 +35,7 @@ export function breakIn(run: Run): Break | undefined {
     for (const _ of run.steps());
     return undefined
   } catch (error) {
-    const found = breakOf(run.simulator, error)
-    if (found === undefined) throw error
-    return found
+    return breakOf(run.simulator, error)
   }
 }
 

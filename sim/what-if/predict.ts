@@ -95,8 +95,7 @@ export function predict(
   try {
     return predictOn(simulator, snapshot, acts, { seed, restMs, onProgress })
   } catch (error) {
-    const found = breakOf(simulator, error)
-    throw found === undefined ? error : new PredictionBroke(found, seed)
+    throw new PredictionBroke(breakOf(simulator, error), seed)
   }
 }
 
