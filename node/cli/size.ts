@@ -12,6 +12,8 @@ import {
   sizingSchema,
 } from '../../protocol/contract/sizing.ts'
 import { cpuWarningsAt } from '../../protocol/input/cpu-warnings.ts'
+import { requirementsOf } from '../../protocol/placement/fit/feasibility.ts'
+import { dimensions } from '../../protocol/records/job/resources.ts'
 import { CommandFailure, Ended } from '../client/failure.ts'
 import { withStandInChecksums } from './auto-checksums.ts'
 import { readNumber } from './command.ts'
@@ -20,10 +22,8 @@ import { isCompose, validJobs, validStack } from './validate.ts'
 
 const simulator = fileURLToPath(new URL('../../sim/main.ts', import.meta.url))
 
-/** Services with local data are pinned to one node, as `up` does. */
-const homeNode = 'n1'
-
 interface SizeOptions extends ValueOptions, Pick<SizingQuestion, 'machine' | 'survive' | 'seeds'> {
+  readonly node: string
   readonly zones?: number
   readonly racks?: number
   readonly json?: boolean
@@ -47,6 +47,7 @@ export function addSize(program: Command): void {
       'racks in each zone (default: 3 to survive one, or else 1)',
       readNumber,
     )
+    .option('--node <name>', 'the node of Compose services with local data, as for `up`', 'n1')
     .option('--seeds <count>', 'simulations of each size', readNumber, 6)
     .option('--json', 'print the result as JSON')
     .action(size)
@@ -64,6 +65,8 @@ async function size(paths: readonly string[], options: SizeOptions): Promise<voi
   for (const warning of cpuWarningsAt('--machine cpu', 'total', options.machine.capacity.cpu))
     process.stderr.write(`warning: ${warning}\n`)
   const question = questionOf(await jobsIn(paths, options), options)
+  warnOfUnusedLabels(question)
+  refuseOversized(question)
   const words = ['--no-warnings', simulator, 'size', ...(options.json ? ['--json'] : [])]
   const child = spawn(process.execPath, words, { stdio: ['pipe', 'inherit', 'inherit'] })
   process.once('SIGTERM', () => child.kill())
@@ -91,8 +94,32 @@ function questionOf(jobs: readonly unknown[], options: SizeOptions): SizingQuest
   return question
 }
 
+/** A misspelled resource becomes a label. */
+function warnOfUnusedLabels({ jobs, machine }: SizingQuestion): void {
+  const text = JSON.stringify(jobs)
+  for (const key of Object.keys(machine.labels))
+    if (!text.includes(`label.${key}`))
+      process.stderr.write(
+        `warning: --machine ${key} is a label that no job uses. The resources are ${dimensions.join(', ')}.\n`,
+      )
+}
+
+/** No number of nodes helps then. A system job may be meant for other machines. */
+function refuseOversized({ jobs, machine: { capacity } }: SizingQuestion): void {
+  const excesses = jobs
+    .filter(({ type, count, autoscale }) => type === 'service' && (autoscale?.max ?? count) > 0)
+    .flatMap((job) => {
+      const { need } = requirementsOf(job)
+      return dimensions
+        .filter((each) => need[each] > capacity[each])
+        .map((each) => `${job.id} needs ${each}=${need[each]}, and --machine has ${capacity[each]}`)
+    })
+  if (excesses.length > 0)
+    throw new CommandFailure('an instance is larger than the machine', excesses)
+}
+
 /** The Compose files of one directory are one stack. */
-async function jobsIn(paths: readonly string[], options: ValueOptions): Promise<unknown[]> {
+async function jobsIn(paths: readonly string[], options: SizeOptions): Promise<unknown[]> {
   const files = await readJobFiles(paths, options)
   const jobs = await validJobs(
     files.filter((file) => !isCompose(file)),
@@ -104,7 +131,7 @@ async function jobsIn(paths: readonly string[], options: ValueOptions): Promise<
     jobs.push(
       ...(await validStack(
         stack.toSorted((a, b) => rank(a) - rank(b)),
-        homeNode,
+        options.node,
       )),
     )
   return jobs.map(withStandInChecksums)

@@ -7,20 +7,23 @@ import { simulatedNode } from '../machine/machine-init.ts'
 import { Simulator } from '../simulator/simulator.ts'
 import { startWarm } from '../simulator/warm-start.ts'
 import { makeReliable } from '../what-if/restore.ts'
+import { isTiedToNode, pinnedNodes } from './stand-ins.ts'
 
 /** Nodes fill zones and racks in turn. Their ids differ by seed, and so does the placement. */
 export function startCluster(
-  { machine, zones, racks }: SizingQuestion,
+  { jobs, machine, zones, racks }: SizingQuestion,
   nodes: number,
   seed: number,
 ): Simulator {
   const simulator = new Simulator({ seed, members: 0 })
-  for (let i = 0; i < nodes; i++) {
+  const names = new Set(pinnedNodes(jobs))
+  for (let i = 1; names.size < nodes; i++) names.add(`n${i}`)
+  for (const [i, name] of [...names].slice(0, nodes).entries()) {
     const zone = `zone${1 + (i % zones)}`
     const rack = `rack${1 + (i % (zones * racks))}`
     const labels = { zone, rack, ...machine.labels }
     const node: NodeBody = {
-      ...simulatedNode({ name: `n${i + 1}`, capacity: machine.capacity, labels }),
+      ...simulatedNode({ name, capacity: machine.capacity, labels }),
       runtimes: ['process', 'docker'],
     }
     makeReliable(simulator.addMachine({ id: `seed-${seed}-node-${i}`, node, starts: 0 }))
@@ -38,19 +41,15 @@ export function survivorCount(question: SizingQuestion, nodes: number): number {
   return nodes - Math.ceil(nodes / domainCount(question, nodes))
 }
 
-type Weight = (domain: readonly Machine[]) => number
+type Weight = (tasks: readonly Resources[], capacity: Resources) => number
 
 const total =
   (resource: 'cpu' | 'memory'): Weight =>
-  (domain) =>
-    domain.reduce((sum, { runtime }) => sum + runtime.used()[resource], 0)
+  (tasks) =>
+    tasks.reduce((sum, task) => sum + task[resource], 0)
 
-const largestTask: Weight = (domain) =>
-  domain
-    .flatMap(({ runtime, capacity }) =>
-      runtime.running().map(({ resources }) => shareOf(resources, capacity)),
-    )
-    .reduce((most, share) => Math.max(most, share), 0)
+const largestTask: Weight = (tasks, capacity) =>
+  tasks.reduce((most, task) => Math.max(most, shareOf(task, capacity)), 0)
 
 /** The largest share that it takes of any resource. */
 export function shareOf(used: Resources, capacity: Resources): number {
@@ -59,10 +58,16 @@ export function shareOf(used: Resources, capacity: Resources): number {
 
 const weights: readonly Weight[] = [total('cpu'), total('memory'), largestTask]
 
-/** The seeds take turns in what they count as the worst loss. */
+/** The seeds take turns in what they count as the worst loss. Work that waits for its node needs no room elsewhere. */
 export function worstDomain(question: SizingQuestion, { machines, options }: Simulator): Machine[] {
   const count = domainCount(question, machines.length)
   const domains = [...Map.groupBy(machines, ({ index }) => index % count).values()]
-  const weightOf = weights[options.seed % weights.length]!
+  const weight = weights[options.seed % weights.length]!
+  const tied = new Set(question.jobs.filter(isTiedToNode).map(({ id }) => id))
+  const weightOf = (domain: readonly Machine[]): number => {
+    const tasks = domain.flatMap(({ runtime }) => runtime.running())
+    const moving = tasks.flatMap(({ job, resources }) => (tied.has(job) ? [] : resources))
+    return weight(moving, question.machine.capacity)
+  }
   return domains.reduce((worst, each) => (weightOf(each) > weightOf(worst) ? each : worst))
 }

@@ -4,7 +4,7 @@ import { requirementsOf } from '../../protocol/placement/fit/feasibility.ts'
 import { add, noResources, type Resources } from '../../protocol/records/job/resources.ts'
 import { sizingLimits as limits } from '../base/limits.ts'
 import { shareOf, survivorCount } from './cluster.ts'
-import { isTiedToNode, standInsFor } from './stand-ins.ts'
+import { isTiedToNode, pinnedNodes, standInsFor } from './stand-ins.ts'
 import type { Shortage, Trial, TrialResult } from './trial.ts'
 
 /** The worst outcome of the seeds on one size. */
@@ -83,7 +83,7 @@ function firstGuess(question: SizingQuestion): number {
   const { capacity } = question.machine
   // If the system jobs fill each node, the smallest cluster shows that as well as any.
   if (shareOf(system, capacity) >= 1) return 2
-  let nodes = 2
+  let nodes = Math.min(limits.nodes, Math.max(2, pinnedNodes(question.jobs).length))
   while (nodes < limits.nodes && survivorCount(question, nodes) < shareOf(services, capacity))
     nodes++
   return nodes

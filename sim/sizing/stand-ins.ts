@@ -21,11 +21,19 @@ export function standInsFor(jobs: readonly JobSpec[]): JobSpec[] {
 
 /** Whether its instances wait for a lost node, however many other nodes there are. */
 export function isTiedToNode(job: JobSpec): boolean {
-  if (
-    job.constraints.some(({ attribute, operator }) => attribute === 'node.name' && operator === '=')
-  )
-    return true
+  if (pinnedNodeOf(job) !== undefined) return true
   return keptVolumes(job).some(({ keep, onLost = 'wait' }) => keep !== 'node' && onLost === 'wait')
+}
+
+export function pinnedNodeOf({ constraints }: JobSpec): string | undefined {
+  return constraints.find(
+    ({ attribute, operator }) => attribute === 'node.name' && operator === '=',
+  )?.value
+}
+
+/** The names of the nodes to which jobs are pinned. */
+export function pinnedNodes(jobs: readonly JobSpec[]): string[] {
+  return [...new Set(standInsFor(jobs).flatMap((job) => pinnedNodeOf(job) ?? []))]
 }
 
 function standInFor(job: JobSpec): JobSpec {

@@ -11,7 +11,7 @@ import { perform } from '../what-if/act.ts'
 import { waitingOf } from '../what-if/predict.ts'
 import { waitingSlots } from '../what-if/rest.ts'
 import { startCluster, worstDomain } from './cluster.ts'
-import { isTiedToNode, standInsFor } from './stand-ins.ts'
+import { isTiedToNode, pinnedNodeOf, standInsFor } from './stand-ins.ts'
 
 export interface Trial {
   readonly nodes: number
@@ -48,7 +48,12 @@ export function runTrial(question: SizingQuestion, { nodes, seed }: Trial): Tria
   const jobs = standInsFor(question.jobs)
   const simulator = startCluster(question, nodes, seed)
   simulator.run(settleUs)
-  for (const spec of jobs) perform({ type: 'deploy', spec }, simulator)
+  // Other jobs could take the room of those that have no choice of node.
+  const hasChoice = (job: JobSpec): boolean =>
+    job.type !== 'system' && pinnedNodeOf(job) === undefined
+  for (const spec of jobs) if (!hasChoice(spec)) perform({ type: 'deploy', spec }, simulator)
+  simulator.run(settleUs)
+  for (const spec of jobs) if (hasChoice(spec)) perform({ type: 'deploy', spec }, simulator)
   settle(simulator, jobs, new Set(), patienceUs)
   simulator.run(stableUs)
   const lost = worstDomain(question, simulator)

@@ -59,6 +59,10 @@ test('a Compose file counts beside job files, and wrong options are refused', ()
   const { stdout, stderr } = size()
   assert.match(stdout, /^5 nodes survive the loss of a node/, stdout + stderr)
   assert.match(size('--survive', 'zone', '--zones', '1').stderr, 'at least two zones')
+  assert.match(
+    size('--machine', 'cpu=500,memory=4Gi,gpus=1').stderr,
+    /gpus is a label.*web needs cpu=600, and --machine has 500/s,
+  )
   assert.match(size('--seeds', '0').stderr, /^error: seeds /)
 })
 

@@ -67,6 +67,21 @@ test('a volume fails over after lostAfter, or is named as one that does not', as
   assert.equal([moving.tiedJobs, (await size([db('wait')])).tiedJobs], [[], ['db']])
 })
 
+const pinnedTo = (value) => ({ constraints: [{ attribute: 'node.name', operator: '=', value }] })
+
+test('a pinned job gets its node, whatever that is called', async () => {
+  const jobs = [
+    job('web', 2, 2000),
+    job('db', 1, 3000, pinnedTo('db1')),
+    job('queue', 1, 3000, pinnedTo('n1')),
+  ]
+  assert.is((await size(jobs)).nodes, 4)
+})
+
+test('the loss of a busy node whose work stays there is not the worst', async () => {
+  assert.is((await size([job('db', 1, 3500, pinnedTo('n1')), job('web', 1, 1000)])).nodes, 3)
+})
+
 test('the search ends if no size helps', async () => {
   const { nodes, sizes, text } = await size([job('large', 1, 5000)])
   assert.equal([nodes, sizes.at(-1).nodes < 20], [null, true])
