@@ -41,6 +41,15 @@ const onPathOfFirstTask = [
   'node/http/job-file/text.ts',
   'node/http/job-file/other-formats.ts',
   'node/http/json.ts',
+  'node/http/job-file/needed-files.ts',
+  'node/api/job-warnings.ts',
+  'node/api/whole-cluster.ts',
+  'node/api/auth/task-token.ts',
+  'node/api/auth/executor-variables.ts',
+  'node/cluster/identity/account-bundle.ts',
+  'node/features/variables/bundles.ts',
+  'node/features/history/filter.ts',
+  'node/client/event-words.ts',
   'protocol/input/',
 ]
 
