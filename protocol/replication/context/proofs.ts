@@ -2,7 +2,7 @@
 import type { MemberId, Millis, Stamp } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
 import { SparseSet } from '../../base/sparse.ts'
-import { isNodeStatus, kinds } from '../../records/kinds.ts'
+import { isNodeStatus, kinds, ownerOf } from '../../records/kinds.ts'
 import {
   compareRecords,
   type Dot,
@@ -36,10 +36,19 @@ export class Proofs {
   /** The record was dropped for a newer one. The write that it replaced is obsolete too, even if it never came here. */
   noteSuperseded(record: ReplicaRecord): void {
     const { key, replaces, stamp } = record
-    if (isNodeStatus(key)) return
+    if (isNodeStatus(key) || this.#lostToEarlierWrite(record)) return
     const isLinkNew = this.replacesUnknown(record)
     this.#init.context.add(record)
     if (isLinkNew) this.#init.context.add({ ...replaces!, stamp })
+  }
+
+  /**
+   * The owner's clock was ahead, so its earlier write has the greater stamp. That write goes once this replica's time
+   * is right, and the record must then be able to come back.
+   */
+  #lostToEarlierWrite({ key, counter, stamp }: ReplicaRecord): boolean {
+    const winner = ownerOf(key) === undefined ? undefined : this.#versions(key)[0]
+    return winner !== undefined && winner.stamp > stamp && winner.counter < counter
   }
 
   /** The record was dropped because a peer has proof. */
