@@ -21,6 +21,7 @@ import {
   type MembershipInit,
   type MembershipParts,
 } from './parts.ts'
+import { Returns } from './returns.ts'
 import type { Finding } from './suspicions.ts'
 import type { Watch } from './watch.ts'
 
@@ -32,6 +33,7 @@ export class Membership {
   readonly census: Census
   readonly links: LinkSet
   readonly watch: Watch
+  readonly returns: Returns
 
   constructor(init: MembershipInit) {
     this.#hooks = init.hooks
@@ -40,6 +42,7 @@ export class Membership {
     this.census = this.parts.census
     this.links = this.parts.links
     this.watch = this.parts.watch
+    this.returns = new Returns(this.parts)
   }
 
   /** What an earlier life knew. */
@@ -128,6 +131,7 @@ export class Membership {
   applyUpdates(updates: readonly MemberUpdate[], now: Millis, out: EffectSink): void {
     if (this.parts.self.hasLeft) return
     this.#intake.hearAll(updates, now, out)
+    this.returns.onBroadcast(updates)
     this.#settle(now, out)
   }
 
@@ -147,6 +151,7 @@ export class Membership {
       schedule.at,
       unconfirmedDeaths.deadline(),
       tables.deadline(),
+      this.returns.deadline(),
       earlier(deadMembers.deadline(), this.parts.unlisted.deadline),
       watch.deadline(),
     )
@@ -160,6 +165,7 @@ export class Membership {
     this.#readFindings(now, out)
     this.#intake.onDeadlines(now, out)
     tables.onDeadlines(now, out)
+    this.returns.onDeadlines(now)
     deadMembers.onDeadlines(now, out)
     for (const member of deadMembers.takeForgotten(now)) {
       watch.forget(member)
@@ -213,7 +219,7 @@ export class Membership {
     if (incarnation > (held?.incarnation ?? 0)) {
       const update: MemberUpdate = { member: from, incarnation, state: 'alive' }
       this.#intake.learn(update, now, out)
-      if (isDead) this.parts.urgent.add(update)
+      if (isDead) this.returns.add(from, now)
     }
     this.onHeard(from, now, out)
     if (isDead && !this.census.isAlive(from)) this.parts.claims.remind(from, now, out)

@@ -24,6 +24,7 @@ export function quietStateOf(membership: Membership): QuietState | undefined {
   const { self, updates, unconfirmedDeaths, timeout, watch, probes } = membership.parts
   if (self.hasLeft || membership.hasNews || !updates.isEmpty || !unconfirmedDeaths.isEmpty)
     return undefined
+  if (membership.returns.deadline() !== undefined) return undefined
   const { around, census, tables, deadMembers, unlisted } = membership.parts
   if (!timeout.isUsual || !watch.hasNoDoubts || !probes.isOnlyLast(around.neighbours()))
     return undefined

@@ -45,7 +45,7 @@ export class QuietSteps {
     }
   }
 
-  /** Several neighbours announce a member that is back. All but the first of these broadcasts change nothing. */
+  /** The announcement of a return changes nothing if a neighbour or another broadcast has told of it. */
   #isOldNews(broadcast: Broadcast, now: Millis): boolean {
     if (!hasOnlyUpdates(broadcast) || now >= this.#row.deadline || !this.#deaths.isEmpty)
       return false
