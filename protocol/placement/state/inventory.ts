@@ -71,7 +71,8 @@ export class Inventory {
   #byId: BigMap<Placed>
   /** Two members have used the same id, so `#byId` may lack an allocation. */
   #hasSharedIds = false
-  #committed: BigMap<Resources>
+  /** Only of members that have allocations, and only from the first time that somebody asks. */
+  readonly #committed = new SparseMap<MemberId, Resources>()
   readonly #gpuDemand = new GpuDemand()
   readonly #dependents = new Dependents()
 
@@ -92,7 +93,6 @@ export class Inventory {
     this.#byMember = new SortedLists(maps, 'members', compareByJob)
     this.#byJob = new SortedLists(maps, 'jobs', comparePlaced)
     this.#byId = maps.create('allocations')
-    this.#committed = maps.create('members')
   }
 
   /** Begins with what another inventory holds. */
@@ -105,7 +105,7 @@ export class Inventory {
     this.#byJob.adopt(other.#byJob)
     this.#byId = this.#maps.copy(other.#byId)
     this.#hasSharedIds = other.#hasSharedIds
-    this.#committed = this.#maps.copy(other.#committed)
+    this.#committed.clear()
     this.#jobIds = undefined
     this.#placedJobIds = undefined
     this.#jobIndexes.clear()
@@ -238,7 +238,13 @@ export class Inventory {
 
   /** What the member's allocations take that have not ended, as far as their records are known here. */
   committed(member: MemberId): Resources {
-    return this.#committed.get(member) ?? noResources
+    const known = this.#committed.get(member)
+    if (known !== undefined || !this.#byMember.has(member)) return known ?? noResources
+    let sum = noResources
+    for (const placed of this.allocationsOn(member))
+      sum = exchanged(sum, noResources, takenBy(placed))
+    this.#committed.set(member, sum)
+    return sum
   }
 
   #refreshKey(key: string, touched: Touched): void {
@@ -378,11 +384,13 @@ export class Inventory {
     const keepsPlace = held && placed && compareByJob(held, placed) === 0
     if (held !== undefined && !keepsPlace) this.#unlist(held)
     if (placed !== undefined) this.#list(placed)
-    else
+    else if (!this.#byMember.has(member)) {
       invariant(
-        this.#byMember.has(member) || isNothing(this.committed(member)),
+        isNothing(this.committed(member)),
         'a member without allocations has resources in use',
       )
+      this.#committed.delete(member)
+    }
     if (!touched.allocations.has(id)) touched.allocations.set(id, held)
     if (held !== undefined) touched.placedJobs.add(held.body.job)
     if (placed !== undefined) touched.placedJobs.add(placed.body.job)
@@ -405,7 +413,8 @@ export class Inventory {
     const before = takenBy(held)
     const after = takenBy(placed)
     if (before === after) return
-    this.#committed.set(member, exchanged(this.committed(member), before, after))
+    const sum = this.#committed.get(member)
+    if (sum !== undefined) this.#committed.set(member, exchanged(sum, before, after))
     t.recounted.add(member)
     if (hasLess(after, before)) t.freed.add(member)
   }

@@ -10,7 +10,7 @@
  * have to end, so that needs no steward.
  */
 import { earliest } from '../../base/deadline.ts'
-import type { Millis } from '../../base/id.ts'
+import { type Millis, millisOf } from '../../base/id.ts'
 import { isEnded, isLive, isProven } from '../../records/allocation.ts'
 import type { Reason } from '../../records/reasons.ts'
 import { areCanariesHealthy, hasCanaries } from '../job/deployment.ts'
@@ -23,6 +23,9 @@ import { findOutcome, firstUnready, progressDeadline } from './outcome.ts'
 import { planMoves, planRollout } from './rollout.ts'
 import { takeTurns } from './turns.ts'
 import { failureOf, type SlotView, viewSlot, waiting } from './verdict.ts'
+
+/** Instances that started together prove themselves within this time, and their records arrive. */
+const proofSpreadMs = 2000
 
 export function reconcile(input: ReconcileInput): JobPlan {
   const { job } = input
@@ -39,6 +42,8 @@ export function reconcile(input: ReconcileInput): JobPlan {
   const progressBy = isTried ? undefined : progressDeadline(job, input.allocations)
   const unready = firstUnready(job, present)
   const wait = verdicts.flatMap((each) => (each.type === 'wait' ? [each.wait] : []))
+  const proof = findProof(input, slots)
+  const proofAt = proof === 'partial' ? fullProofExpectedBy(slots, input.now) : undefined
   const plan = {
     place: verdicts.filter((each) => each.type === 'place'),
     replace: rollout.replace,
@@ -49,12 +54,13 @@ export function reconcile(input: ReconcileInput): JobPlan {
     complete: verdicts.flatMap((each) => (each.type === 'complete' ? [each.slot] : [])),
     failed: verdicts.flatMap((each) => (each.type === 'failed' ? [each.placed] : [])),
     isOver: isOver(slots, input),
-    proof: findProof(input, slots),
+    proof: proofAt === undefined ? proof : undefined,
     outcome: findOutcome(input, slots, { isTried, progressBy, unready }),
     explain: input.end?.reason ?? rolloutWaits(rollout.explain),
     wakeAt: earliest(
       rollout.wakeAt,
       progressBy,
+      proofAt,
       unready?.failsAt,
       endOfDoubts(bySlot, input),
       ...wait.map((each) => each.until),
@@ -114,8 +120,22 @@ function isOver(
 }
 
 /**
+ * Each proof sends the whole spec to every node. So a partial one waits for a moment if all instances are healthy.
+ * Returns undefined if it must not wait any longer.
+ */
+function fullProofExpectedBy(slots: readonly SlotView[], now: Millis): Millis | undefined {
+  let until: Millis | undefined
+  for (const { verdict } of slots) {
+    if (verdict.type !== 'keep' || !verdict.placed.body.healthy) return undefined
+    const { body, stamp } = verdict.placed
+    if (isProven(body)) until = earliest(until, millisOf(stamp) + proofSpreadMs)
+  }
+  return until !== undefined && now < until ? until : undefined
+}
+
+/**
  * Whether the current version has proved itself, and no record says so yet. Of a job's first version one good instance
- * is noted at once, since there is nothing better to fall back to. A later version has to complete its roll-out,
+ * is enough, since there is nothing better to fall back to. A later version has to complete its roll-out,
  * because it may fail in its second slot. Only a slot that fits nowhere is left out, unless the roll-out has
  * emptied it.
  */

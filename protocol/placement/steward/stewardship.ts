@@ -138,6 +138,11 @@ export class Stewardship {
       for (const [member, count] of points) this.#note(member, count)
       return this.#reclaim(this.#jobs)
     }
+    if ([...points.keys()].every((member) => member !== this.#self && !this.has(member))) {
+      // Newcomers can only take jobs away.
+      for (const [member, count] of points) this.#amend(member, count)
+      return this.#reclaim([...this.#mine].map((job) => ({ job })))
+    }
     const before = [...points.keys()].map((member) => this.#arcsOf(member))
     for (const [member, count] of points) this.#amend(member, count)
     const moved = [...points.keys()].flatMap((member, i) => [
@@ -200,7 +205,7 @@ export class Stewardship {
     else this.#jobs.splice(at, 0, hashed)
   }
 
-  #reclaim(jobs: Iterable<HashedJob>): HandedOver {
+  #reclaim(jobs: Iterable<Pick<HashedJob, 'job'>>): HandedOver {
     const gained: JobId[] = []
     const lost: JobId[] = []
     for (const { job } of jobs) {

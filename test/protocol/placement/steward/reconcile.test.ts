@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { check, job, placed, plan } from './reconcile-table.ts'
+import { check, job, now, placed, plan } from './reconcile-table.ts'
 
 const rules = suite('reconcile')
 
@@ -52,6 +52,16 @@ rules('failures and back-off', () => {
     ['an old version is no reason', {}, ['0@a failed old'], 'place 0'],
     ['the latest counts', {}, ['0@a failed failures=8', '0@b complete id=z'], 'place 0'],
   ])
+})
+
+rules('a partial proof waits for a moment, and only for healthy instances', () => {
+  const planOf = (...written: string[]) => plan(job({ count: 2 }), written)
+  const { proof, wakeAt } = planOf('0@a running+ ended=500', '1@b running+ unproven')
+  assert.equal([proof, wakeAt], [undefined, now + 1500])
+  assert.is(planOf('0@a running+ ended=2000', '1@b running+ unproven').proof, 'partial')
+  assert.is(planOf('0@a running+', '1@b running').proof, 'partial')
+  assert.is(planOf('0@a running+').proof, 'partial')
+  assert.is(planOf('0@a running+', '1@b running+').proof, 'full')
 })
 
 rules('a batch', () => {
