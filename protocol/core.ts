@@ -316,6 +316,10 @@ export class MemberCore implements Core {
         return placement.onMessage(from, message, now, out)
       case 'aggregate':
         return this.#onPart(from, message.part, now, out)
+      case 'aggregate-merge':
+        for (const part of message.parts)
+          if (this.#takeIn(part, now, out)) this.parts.aggregation.merge(part, now, out)
+        return
       case 'clock':
         return timekeeper.onMessage(from, message, now, out)
       default:

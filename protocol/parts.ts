@@ -166,6 +166,7 @@ function createAggregation(
         if (isPresent(membership.stateOf(member))) return true
       return false
     },
+    canMerge: (member) => placement.inventory.node(member)?.mergesAggregates === true,
     ownerOf: (name) => placement.steward.stewardship.stewardOf(name),
   })
 }

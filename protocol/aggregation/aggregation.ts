@@ -3,11 +3,14 @@
  * whatever it carries. So a member sends its signed batch of records to an aggregator, which broadcasts the batches of
  * many members as the parts of one message.
  *
+ * The links of an aggregator are limited, so many writers need several. These pass their parts on to one of them, the
+ * root, which merges them into one broadcast. A part is passed on only once.
+ *
  * Nothing depends on an aggregator. It cannot change a part, and a member that does not hear its batch in time
  * broadcasts it itself. Members need not agree on the aggregators, because each member aggregates what it is sent.
  */
 import { largeClusterMembers } from '../base/config.ts'
-import { earlier, isDue } from '../base/deadline.ts'
+import { earliest, isDue } from '../base/deadline.ts'
 import { hashText } from '../base/hash.ts'
 import type { MemberId, Millis } from '../base/id.ts'
 import { limits } from '../base/limits.ts'
@@ -23,6 +26,8 @@ export interface AggregationInit {
   presentCount(): number
   /** Whether an agent is present that cannot read a broadcast with parts. */
   hasOlderAgent(): boolean
+  /** Whether the member's agent can be a root. */
+  canMerge(member: MemberId): boolean
   /** The member that has this name on the placement ring. */
   ownerOf(name: string): MemberId | undefined
 }
@@ -36,10 +41,12 @@ interface Sent {
 const directPerSecond = 10
 /** A link that was opened for a message stays for this long. */
 const linkMs = 60_000
-/** The interval of a single aggregator. Several take longer ones, so that together they broadcast as often. */
+/** The interval of a single aggregator. It is longer where several share the writers. */
 const intervalMs = 100
 const intervalMaxMs = 500
-/** This covers a dial, the longest interval and the way through gossip. */
+/** An aggregator passes its parts on at this interval. The root's interval is shorter by as much. */
+const passOnMs = 50
+/** This covers the dials, the longest interval and the way through gossip. */
 const echoMs = 1500
 /** After a batch was not heard. An aggregator that has died is off the ring by then. */
 const bypassMs = 5000
@@ -50,6 +57,8 @@ export class Aggregation {
   readonly #perLinkTime = new WindowCount(linkMs)
   /** Only few members ever need one. */
   #aggregator: Aggregator | undefined
+  /** The parts that wait to be passed on to the root. */
+  #forRoot: Aggregator | undefined
   /** The own batches that have not been heard yet, the oldest first. */
   #sent: readonly Sent[] = []
   #bypassUntil: Millis = 0
@@ -72,19 +81,30 @@ export class Aggregation {
   /** Broadcasts a batch of this member, or has it broadcast. */
   publish(part: Broadcast, now: Millis, out: EffectSink): void {
     const to = this.#aggregatorFor(part, now)
-    if (to === this.#init.self) return this.add(part, now, out)
     if (to === undefined) {
       this.noteBatches(1, now)
       out.push({ type: 'publish', broadcast: part })
       return
     }
-    out.push({ type: 'send', to, message: { type: 'aggregate', part } })
     this.#sent = [...this.#sent, { part, dueAt: now + echoMs }]
+    if (to === this.#init.self) this.add(part, now, out)
+    else out.push({ type: 'send', to, message: { type: 'aggregate', part } })
+    this.#setDeadline()
+  }
+
+  /** Takes the batch of a writer. */
+  add(part: Broadcast, now: Millis, out: EffectSink): void {
+    if (!isSmall(part) || this.#rootFor(part, now) === undefined) return this.merge(part, now, out)
+    this.#forRoot ??= new Aggregator()
+    // The root could add nothing to a full broadcast.
+    if (!this.#forRoot.hasRoomFor(part))
+      this.#broadcast(this.#forRoot.take(now + passOnMs), now, out)
+    this.#forRoot.add(part)
     this.#setDeadline()
   }
 
   /** Takes a batch into this member's next broadcast. */
-  add(part: Broadcast, now: Millis, out: EffectSink): void {
+  merge(part: Broadcast, now: Millis, out: EffectSink): void {
     if (part.records.length === 0 || !isSmall(part)) return
     this.#aggregator ??= new Aggregator()
     if (!this.#aggregator.hasRoomFor(part)) this.#flush(this.#aggregator, now, out)
@@ -101,6 +121,8 @@ export class Aggregation {
   /** Broadcasts what is due. */
   settle(now: Millis, out: EffectSink): void {
     if (!isDue(this.#deadline, now)) return
+    const forRoot = this.#forRoot
+    if (forRoot && isDue(forRoot.deadline, now)) this.#passOn(forRoot, now, out)
     const aggregator = this.#aggregator
     if (aggregator && isDue(aggregator.deadline, now)) this.#flush(aggregator, now, out)
     if (isDue(this.#sent[0]?.dueAt, now)) {
@@ -113,7 +135,18 @@ export class Aggregation {
 
   #flush(aggregator: Aggregator, now: Millis, out: EffectSink): void {
     const waitMs = Math.min(intervalMaxMs, intervalMs * this.#aggregatorCount(now))
-    const parts = aggregator.take(now + waitMs)
+    this.#broadcast(aggregator.take(now + Math.max(intervalMs, waitMs - passOnMs)), now, out)
+  }
+
+  #passOn(waiting: Aggregator, now: Millis, out: EffectSink): void {
+    const parts = waiting.take(now + passOnMs)
+    const to = this.#rootFor(parts[0]!, now)
+    if (to === undefined) this.#broadcast(parts, now, out)
+    else out.push({ type: 'send', to, message: { type: 'aggregate-merge', parts } })
+  }
+
+  #broadcast(parts: readonly Broadcast[], now: Millis, out: EffectSink): void {
+    for (const part of parts) if (part.author === this.#init.self) this.onEcho(part)
     this.noteBatches(parts.length, now)
     out.push({ type: 'publish', broadcast: this.#init.broadcaster.aggregateOf(parts) })
   }
@@ -125,7 +158,20 @@ export class Aggregation {
       return
     if (now < this.#bypassUntil || this.#sent.length >= limits.batchesAtAggregators) return
     if (!isSmall(part) || init.hasOlderAgent()) return
-    return init.ownerOf(`aggregator/${(hashText(init.self) >>> 0) % this.#aggregatorCount(now)}`)
+    return init.ownerOf(`aggregator/${this.#numberFor(part, now)}`)
+  }
+
+  /** Undefined if this member is to broadcast the part itself. */
+  #rootFor(part: Broadcast, now: Millis): MemberId | undefined {
+    const init = this.#init
+    const number = this.#numberFor(part, now)
+    const root = init.ownerOf(`aggregator/${number - (number % limits.aggregatorsPerRoot)}`)
+    return root !== undefined && root !== init.self && init.canMerge(root) ? root : undefined
+  }
+
+  /** The number of the aggregator of the part's author. */
+  #numberFor({ author }: Broadcast, now: Millis): number {
+    return (hashText(author) >>> 0) % this.#aggregatorCount(now)
   }
 
   /** Each writer needs a link to its aggregator. The count doubles, so that few writers change theirs. */
@@ -137,6 +183,10 @@ export class Aggregation {
   }
 
   #setDeadline(): void {
-    this.#deadline = earlier(this.#aggregator?.deadline, this.#sent[0]?.dueAt)
+    this.#deadline = earliest(
+      this.#aggregator?.deadline,
+      this.#forRoot?.deadline,
+      this.#sent[0]?.dueAt,
+    )
   }
 }

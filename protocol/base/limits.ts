@@ -113,6 +113,8 @@ export const limits = {
   batchesAtAggregators: 16,
   /** Members that send their batches to one aggregator, on average. Each takes one of its 200 connections. */
   writersPerAggregator: 96,
+  /** A root is also an aggregator: 96 writers, 32 aggregators, 20 neighbours and room for other links, of 200. */
+  aggregatorsPerRoot: 32,
 
   // Writes.
 

@@ -1,4 +1,4 @@
-/** The message by which a member asks an aggregator to broadcast a batch for it. */
+/** The messages that take a batch from its writer to the member that broadcasts it. */
 import { anything, type Infer, literal, object, type Schema } from '../base/schema.ts'
 import type { Broadcast } from './message.ts'
 
@@ -8,6 +8,12 @@ const aggregateSchema = object({
   part: anything() as unknown as Schema<Broadcast>,
 })
 
-export const aggregationMessages = { aggregate: aggregateSchema }
+/** From an aggregator to its root. Only nodes whose records have `mergesAggregates` get it. */
+const mergeSchema = object({
+  type: literal('aggregate-merge'),
+  parts: anything() as unknown as Schema<readonly Broadcast[]>,
+})
 
-export type AggregationMessage = Infer<typeof aggregateSchema>
+export const aggregationMessages = { aggregate: aggregateSchema, 'aggregate-merge': mergeSchema }
+
+export type AggregationMessage = Infer<typeof aggregateSchema> | Infer<typeof mergeSchema>

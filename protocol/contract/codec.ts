@@ -56,10 +56,14 @@ const broadcastFields = {
 
 const partSchema: Schema<Broadcast> = object({ ...broadcastFields, updates: list(updateSchema, 0) })
 
+function recordsIn(parts: readonly Broadcast[]): number {
+  return parts.reduce((sum, part) => sum + part.records.length, 0)
+}
+
 const broadcastSchema: Schema<Broadcast> = refine(
   object({ ...broadcastFields, parts: optional(list(partSchema, limits.recordsPerBroadcast)) }),
   ({ records, parts = [] }, path, complain) => {
-    const count = parts.reduce((sum, part) => sum + part.records.length, records.length)
+    const count = records.length + recordsIn(parts)
     if (count > limits.recordsPerBroadcast) complain(path, 'has too many records')
   },
 )
@@ -78,6 +82,9 @@ export const messageSchemas: { readonly [type: string]: Schema<unknown> } = {
 const carried: { readonly [field: string]: Schema<unknown> } = {
   exchange: exchangeSchema,
   part: partSchema,
+  parts: refine(list(partSchema, limits.recordsPerBroadcast), (parts, path, complain) => {
+    if (recordsIn(parts) > limits.recordsPerBroadcast) complain(path, 'has too many records')
+  }),
   records: list(recordSchema, limits.recordsPerBroadcast),
 }
 

@@ -72,6 +72,8 @@ export interface NodeBody {
   readonly batchesWrites?: boolean | undefined
   /** Its agent aggregates the batches of others, and reads such broadcasts. Older agents reject them. */
   readonly aggregates?: boolean | undefined
+  /** Its agent reads the message `aggregate-merge`. */
+  readonly mergesAggregates?: boolean | undefined
   /**
    * Its agent reads the documents of services, instances and security levels. It also knows `update.manual`,
    * `update.partition`, `docker.sharesProcesses`, `docker.logMounts` and a volume's `sharedAs`. Older agents do not.
@@ -153,6 +155,7 @@ export const nodeSchema: Schema<NodeBody> = object(
     ranksRevivals: optional(boolean()),
     batchesWrites: optional(boolean()),
     aggregates: optional(boolean()),
+    mergesAggregates: optional(boolean()),
     hasInstanceControls: optional(boolean()),
     joins: optional(boolean()),
     host: text({ max: 256 }),

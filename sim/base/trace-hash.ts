@@ -120,6 +120,8 @@ function markOfMessage(message: Message): number {
       return chain(kind, message.messages.length)
     case 'sync-root':
       return chain(kind, Number(message.isReply))
+    case 'aggregate-merge':
+      return chain(kind, message.parts.length)
     case 'aggregate':
       return chain(kind, markOfBroadcast(message.part))
     case 'awaited-news':

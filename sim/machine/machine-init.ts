@@ -43,6 +43,7 @@ export function simulatedNode({
     hasFrameworks: true,
     hasReasonCodes: true,
     aggregates: true,
+    mergesAggregates: true,
     coordinates: true,
     trims: true,
     hasCausalContext: true,
