@@ -123,6 +123,7 @@ export function measure(run: Run): Measured {
     'utilisation.cpu': sampler.most.cpu,
     'utilisation.memory': sampler.most.memory,
     'utilisation.gpu': sampler.most.gpu,
+    ...workload.lookups.measures(),
   }
 }
 

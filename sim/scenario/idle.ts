@@ -42,6 +42,8 @@ function idleClocks({ scenario, simulator }: Run): string[] {
 function idleWorkload({ scenario, workload }: Run): string[] {
   if (scenario.workload.length === 0) return []
   const { acts, ledger } = workload
+  if (workload.lookups.count === 0 && scenario.workload.some(({ load }) => load === 'lookups'))
+    return ['workload lookups: there was no service; give some jobs `services`']
   if (workload.frameworks.schedulers.some(({ launched }) => launched.size > 0)) return []
   if (workload.writer.counts.created + workload.locks.granted > 0) return []
   const asked = acts.submit + acts.scale + acts.edit + acts.delete

@@ -163,6 +163,17 @@ export const measures = {
   'utilisation.cpu': { unit: 'share', about: 'the largest share of the CPU that tasks had' },
   'utilisation.memory': { unit: 'share', about: 'the largest share of the memory that tasks had' },
   'utilisation.gpu': { unit: 'share', about: 'the largest share of the GPUs that tasks had' },
+  lookups: { unit: 'count', about: 'lookups of services' },
+  'lookups.failed': {
+    unit: 'count',
+    better: less,
+    about: 'lookups that led to no running instance',
+  },
+  'lookups.p99': {
+    unit: 'duration',
+    better: less,
+    about: 'until the DHT names a provider, or has none',
+  },
 } as const satisfies { readonly [name: string]: Measure }
 
 export type MeasureName = keyof typeof measures

@@ -59,6 +59,8 @@ const sizeFields = {
   sizes: spreadKind,
   /** The share of jobs that ask for a port. */
   ports: withDefault(share, usualSizes.ports),
+  /** The share of jobs that offer a service with their own name. They all have a port. */
+  services: optional(share),
   constraints: withDefault(
     list(object({ attribute: text({ min: 1, max: 128 }), value: text({ max: 256 }) }), 4),
     [],
@@ -247,7 +249,7 @@ const commandsSchema = object({
 
 /** Checked clients: `writes` of objects (workload/writer.ts), or quorum `locks` (workload/locks.ts). */
 const clientsSchema = object({
-  load: literal('writes', 'locks'),
+  load: literal('writes', 'locks', 'lookups'),
   at: withDefault(duration, '0s'),
   until: optional(duration),
   /** The mean interval between two requests. */
@@ -310,6 +312,7 @@ export const workloadSchema = refine(
     commands: commandsSchema,
     writes: clientsSchema,
     locks: clientsSchema,
+    lookups: clientsSchema,
     mesh: meshSchema,
     'fill-state': fillStateSchema,
   }),

@@ -19,6 +19,7 @@ export type Sizes = Pick<
   | 'devices'
   | 'sizes'
   | 'ports'
+  | 'services'
   | 'constraints'
   | 'runs'
   | 'lifetimes'
@@ -71,7 +72,8 @@ export function drawJob(id: string, sizes: Sizes, random: Random): DrawnJob {
     sizes.runs === undefined
       ? undefined
       : drawn(random, durationRangeUs(sizes.runs), sizes.lifetimes)
-  const hasPort = random.chance(sharePpm(sizes.ports), 1_000_000)
+  const hasService = drawsShare(sizes.services, random)
+  const hasPort = drawsShare(sizes.ports, random) || hasService
   const healthyUs = sizes.healthyAfter && drawn(random, durationRangeUs(sizes.healthyAfter), 'even')
   const isChecked = typeof healthyUs === 'number'
   const task = {
@@ -96,20 +98,23 @@ export function drawJob(id: string, sizes: Sizes, random: Random): DrawnJob {
     type: sizes.type,
     count,
     tasks: [sizes.stopGrace ? slowToStop(task, durationUs(sizes.stopGrace) / 1000) : task],
+    ...(hasService && { services: [{ name: id.split('/').at(-1), port: 'http' }] }),
     ...(constraints.length > 0 && { constraints }),
     ...(sizes.priority !== undefined && { priority: sizes.priority }),
     ...(sizes.minHealthy && { update: { minHealthy: sizes.minHealthy } }),
     ...(sizes.singleton && { singleton: true }),
     ...(sizes.reserves && { reservation: { cpu, memory } }),
     ...(sizes.onLost && { volumes: drawVolumes(sizes, random) }),
-    ...(drawsSharing(sizes, random) && { volumes: [{ name: 'data', size: 100, sharedAs: id }] }),
+    ...(drawsShare(sizes.sharesVolume, random) && {
+      volumes: [{ name: 'data', size: 100, sharedAs: id }],
+    }),
     ...sizes.fields,
   }
   return { spec, count, cpu: count * cpu, memory: count * memory, runsUs }
 }
 
-function drawsSharing({ sharesVolume }: Sizes, random: Random): boolean {
-  return sharesVolume !== undefined && random.chance(sharePpm(sharesVolume), 1_000_000)
+function drawsShare(share: Sizes['ports'] | undefined, random: Random): boolean {
+  return share !== undefined && random.chance(sharePpm(share), 1_000_000)
 }
 
 function drawVolumes({ onLost, volumeNames = [] }: Sizes, random: Random): object[] {

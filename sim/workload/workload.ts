@@ -37,6 +37,7 @@ import { type Act, arrivalTimes, drawAct } from './arrivals.ts'
 import { type DrawnJob, drawJob, type Sizes, usualSizes } from './job.ts'
 import { Ledger } from './ledger.ts'
 import { Locks } from './locks.ts'
+import { Lookups } from './lookups.ts'
 import { Operator } from './operator.ts'
 import { Rebalances } from './rebalances.ts'
 import { fillStepUs, StateFiller } from './state-filler.ts'
@@ -68,6 +69,7 @@ export class Workload {
   readonly volumeOperator: VolumeOperator
   readonly writer: Writer
   readonly locks: Locks
+  readonly lookups: Lookups
   readonly room = new RoomChecker()
   readonly frameworks: PlayedFrameworks
   readonly #simulator: Simulator
@@ -88,6 +90,7 @@ export class Workload {
     )
     this.writer = new Writer(simulator, random)
     this.locks = new Locks(simulator.diskLosses, random)
+    this.lookups = new Lookups(simulator, random)
     this.rebalances = new Rebalances(simulator)
     this.frameworks = new PlayedFrameworks(simulator)
   }
@@ -260,7 +263,7 @@ export class Workload {
   }
 
   #playClients(entry: ClientsShape, endUs: number): void {
-    const client = entry.load === 'writes' ? this.writer : this.locks
+    const client = { writes: this.writer, locks: this.locks, lookups: this.lookups }[entry.load]
     this.#atArrivals(arrivalTimes({ ...entry, low: '100%' }, endUs, this.#random), () => {
       const machine = this.#anyone()
       if (machine !== undefined && !machine.isFrozen) client.step(machine)
