@@ -39,6 +39,8 @@ export const networkLimits = {
    * declined.
    */
   diallingTargets: 256,
+  /** Twenty agents that start on one machine make some 200 handshakes of 20 ms of CPU. More at once would time out. */
+  parallelDials: 6,
   /** More than the 32 a second × 5 s that one address may begin, so that no address can take all the places. */
   pendingHandshakes: 192,
   handshakesPerSecondAndAddress: 32,

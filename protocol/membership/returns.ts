@@ -1,6 +1,6 @@
 /**
  * Decides who announces a member that is back. All its neighbours hear it at about the same time, and one broadcast is
- * enough. Its first observer announces it at once. The others wait for their turn, and stay silent if a broadcast comes.
+ * enough. Its first observer announces it at once. The others wait for their turn, which a broadcast cancels.
  */
 import { Deadlines } from '../base/deadline.ts'
 import type { MemberId, Millis } from '../base/id.ts'

@@ -5,6 +5,7 @@
  */
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
 import { hostPort, member, until } from '../testbed/network-members.ts'
+import { recordDialCpu } from './dial-cpu.ts'
 import { machine, quantiles } from './recording.ts'
 
 const delaysMs = [0, 20, 50] as const
@@ -18,7 +19,8 @@ export async function recordDial() {
   const roundTrips = delaysMs.map((ms, i) =>
     i === 0 ? 0 : 1 + (medians[i]! - medians[0]!) / (2 * ms * 1000),
   )
-  return { machine: on, delaysMs, medians, roundTrips, work: quantiles(took[0]!) }
+  const cpu = await recordDialCpu()
+  return { machine: on, delaysMs, medians, roundTrips, work: quantiles(took[0]!), cpu }
 }
 
 async function dialsThrough(delayMs: number): Promise<number[]> {

@@ -47,6 +47,12 @@ export const networkLimits = {
   /** As in the agent: the time after which an idle link closes, and the number of links that nobody wants to keep. */
   unkeptIdleUs: 60_000_000,
   onDemandLinks: 64,
+  /** As in the agent: with so many connections, or handshakes that others have begun, it accepts no more. */
+  connections: 200,
+  pendingHandshakes: 192,
+  /** As in the agent: dials that run at once, and those that run or wait. */
+  parallelDials: 6,
+  diallingTargets: 256,
   /** Messages that wait for one link. The agent's queue holds as many. */
   heldMessages: 2000,
   /** Bytes that wait at a machine's port: four busy links with the agent's 2 MiB each. */

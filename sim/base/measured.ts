@@ -59,7 +59,7 @@ export const idleShare = 0.68
 /** The work at both ends when a link opens, and the round trips that it takes, including that of TCP. */
 export const dialWork: QuantileTable = {
   points,
-  us: [38874, 38874, 40662, 50619, 61358, 75046, 83134, 84051, 93290, 93290, 93290, 93290],
+  us: [26906, 26906, 28337, 33872, 41390, 53887, 62080, 68030, 111759, 111759, 111759, 111759],
 }
 export const dialRoundTrips = 6
 
@@ -72,6 +72,8 @@ export const cpuCost = {
   broadcastUs: 3099,
   recordUs: 300,
   allocationUs: 197,
+  /** Each end pays this for a connection, from its handshake to its close. It is recorded, too. */
+  connectionUs: 28230,
   messageUs: 200,
   signatureUs: 100,
 } as const

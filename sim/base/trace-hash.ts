@@ -118,12 +118,9 @@ function markOfMessage(message: Message): number {
       return chain(kind, message.id)
     case 'write-batch':
       return chain(kind, message.messages.length)
-    case 'sync-root':
-      return chain(kind, Number(message.isReply))
-    case 'aggregate-merge':
-      return chain(kind, message.parts.length)
     case 'aggregate':
       return chain(kind, markOfBroadcast(message.part))
+    case 'aggregate-merge':
     case 'awaited-news':
     case 'superseded':
     case 'context-ask':
@@ -135,6 +132,7 @@ function markOfMessage(message: Message): number {
       return chain(kind, message.loads.length)
     case 'introduce':
       return chain(kind, Number(message.isNew))
+    case 'sync-root':
     case 'clock':
       return chain(kind, Number(message.isReply))
   }

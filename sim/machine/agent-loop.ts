@@ -3,7 +3,7 @@
  * more than one core falls behind. As in node/cluster/event-queue.ts, the failure detector and the machine's own events
  * come first, and messages are dropped when too many wait.
  *
- * Not modelled: the work of starting tasks and of opening links, garbage collection, and a steward's search for nodes.
+ * Not modelled: the work of starting tasks, garbage collection, and a steward's search for nodes.
  */
 import type { Effect, StoreWrite } from '../../protocol/contract/effect.ts'
 import type { Event } from '../../protocol/contract/event.ts'
@@ -27,12 +27,15 @@ interface Waiting {
   readonly sinceUs: number
 }
 
+/** The agent's part in opening a link. It is called when that is done. */
+type Handshake = () => void
+
 export class AgentLoop {
   readonly #machine: LoopMachine
   readonly #worst: Metrics['agentCpu']
   readonly #step: (event: Event) => void
   readonly #urgent: Waiting[] = []
-  readonly #others: Waiting[] = []
+  readonly #others: (Waiting | Handshake)[] = []
   #busyUntilUs = 0
   #isWaking = false
   /** The CPU time of the steps that began in the current second. */
@@ -50,17 +53,26 @@ export class AgentLoop {
     const { nowUs } = this.#machine
     if (!this.#isWaking && nowUs >= this.#busyUntilUs) return this.#step(event)
     if (event.type === 'tick' && this.#urgent.some((each) => each.event.type === 'tick')) return
-    const lane = isUrgent(event) ? this.#urgent : this.#others
+    const lane: (Waiting | Handshake)[] = isUrgent(event) ? this.#urgent : this.#others
     const mayDrop = event.type === 'broadcast-received' || event.type === 'message-received'
     if (mayDrop && lane.length >= waitingMax) return
     lane.push({ event, sinceUs: nowUs })
     this.#wakeLater()
   }
 
+  /** Charges all that a connection costs this end. */
+  handshake(onDone: Handshake): void {
+    this.#others.push(onDone)
+    this.#wakeLater()
+  }
+
   /** Keeps the loop busy for as long as this step takes a real agent. */
   charge(event: Event, effects: readonly Effect[]): void {
+    this.#use(costUs(event, effects))
+  }
+
+  #use(us: number): void {
     const { nowUs } = this.#machine
-    const us = costUs(event, effects)
     this.#busyUntilUs = nowUs + us
     const second = Math.floor(nowUs / secondUs)
     this.#usedUs = (second === this.#second ? this.#usedUs : 0) + us
@@ -87,6 +99,11 @@ export class AgentLoop {
     while (nowUs >= this.#busyUntilUs) {
       const next = this.#urgent.shift() ?? this.#others.shift()
       if (next === undefined) break
+      if (typeof next === 'function') {
+        this.#use(cpuCost.connectionUs)
+        this.#machine.after(cpuCost.connectionUs, next)
+        continue
+      }
       this.#worst.waitUs = Math.max(this.#worst.waitUs, nowUs - next.sinceUs)
       this.#step(next.event)
     }
@@ -106,6 +123,8 @@ function costUs(event: Event, effects: readonly Effect[]): number {
   let us = event.type === 'message-received' ? cpuCost.messageUs : 0
   if (event.type === 'broadcast-received')
     us += cpuCost.broadcastUs + cpuCost.signatureUs * (event.broadcast.parts?.length ?? 0)
+  if (event.type === 'message-received' && event.message.type === 'aggregate-merge')
+    us += cpuCost.signatureUs * event.message.parts.length
   for (const effect of effects)
     if (effect.type === 'send') us += cpuCost.messageUs
     else if (effect.type === 'publish') us += cpuCost.broadcastUs

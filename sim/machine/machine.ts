@@ -355,6 +355,12 @@ export class Machine implements Agent, AgentMachine {
     else if (this.isUp) this.#loop.offer(event)
   }
 
+  /** Does this end's work for a new connection. If the agent ends first, `onDone` may never be called. */
+  handshake(onDone: () => void): void {
+    if (this.#loop === undefined) onDone()
+    else if (this.isUp) this.#loop.handshake(onDone)
+  }
+
   #step(event: Event): void {
     if (!this.isUp) return
     if (this.#unread !== undefined) {

@@ -228,6 +228,8 @@ export class Dht {
       return { us: dialTimeoutUs, isThere: false }
     const roundTripUs = 2 * network.latencyUs(from.index, to.index)
     if (!to.isUp) return { us: roundTripUs, isThere: false }
+    // Only where agents have a CPU cost is it worth simulating the link itself.
+    if (this.#simulator.options.cpuCost && !links.isOpen(from, to)) links.dialler.dialOnce(from, to)
     const dialUs = links.isOpen(from, to)
       ? 0
       : dialRoundTrips * roundTripUs + dialling.drawUs(random)

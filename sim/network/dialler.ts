@@ -8,7 +8,8 @@
  * refuses at once. One that is off or cut off does not answer: the packet is sent again after 1 s and 3 s, and the
  * attempt fails after 5 s.
  *
- * Not modelled: the work of many handshakes at once on one machine, and the limit on them.
+ * An agent makes only a few attempts at once. The others wait, and fail after 8 s in all. An agent with too
+ * many connections or handshakes refuses new ones. With a CPU cost, the work waits in the event loops of both ends.
  */
 import { mix32 } from '../../protocol/base/hash.ts'
 import { networkLimits as limits } from '../base/limits.ts'
@@ -31,6 +32,12 @@ interface Target {
   readonly waiting: { payload: Payload; bytes: number }[]
 }
 
+interface Attempt {
+  readonly from: Machine
+  readonly to: Machine
+  readonly target: Target
+}
+
 const work = new Delay(dialWork)
 const redialMinUs = 250_000
 const redialMaxUs = 8_000_000
@@ -41,17 +48,23 @@ const stableUs = 5_000_000
 /** When a SYN without an answer is sent again, and when the attempt fails. */
 const synAgainUs = [1_000_000, 3_000_000] as const
 const attemptUs = 5_000_000
+/** The time limit of an attempt together with its wait for others. */
+const queuedAttemptUs = 8_000_000
 
 export class Dialler {
   /**
    * `refused`: attempts at a machine without an agent. `timedOut`: attempts that nobody answered. `unreachable`:
-   * messages that were dropped because there was no link.
+   * messages that were dropped because there was no link. `overLimit`: attempts that the other end had no room for.
    */
-  readonly counts = { attempts: 0, refused: 0, timedOut: 0, unreachable: 0 }
+  readonly counts = { attempts: 0, refused: 0, timedOut: 0, unreachable: 0, overLimit: 0 }
   readonly #simulator: Simulator
   readonly #onOpened: OnOpened
   /** For each machine, whom it dials, by index. */
   readonly #targets: Map<number, Target>[] = []
+  /** For each machine, its attempts, the oldest first. The first `limits.parallelDials` are under way. */
+  readonly #attempts: Attempt[][] = []
+  /** For each machine, the attempts of others whose handshakes it has accepted. */
+  readonly #accepted: Set<Attempt>[] = []
 
   constructor(simulator: Simulator, onOpened: OnOpened) {
     this.#simulator = simulator
@@ -85,17 +98,25 @@ export class Dialler {
     this.#schedule(from, to, 0)
   }
 
-  /** Dials in order to send a message. Returns false if the message is dropped, as the last attempt has just failed. */
+  /** Dials in order to send a message. Returns false if the message is dropped. */
   demand(from: Machine, to: Machine, payload: Payload, bytes: number): boolean {
     if (from === to) return false
-    const target = this.#target(from, to)
-    const mayTry = target.state === 'dialling' || target.notBeforeUs <= this.#simulator.nowUs
-    if (!mayTry || target.waiting.length >= limits.heldMessages) {
+    const { waiting } = this.#target(from, to)
+    if (waiting.length >= limits.heldMessages || !this.dialOnce(from, to)) {
       this.counts.unreachable++
       return false
     }
-    target.waiting.push({ payload, bytes })
-    if (target.state !== 'dialling') this.#attempt(from, to, target)
+    waiting.push({ payload, bytes })
+    return true
+  }
+
+  /** Makes one attempt, unless one is under way. Returns false during the back-off, or if too many wait. */
+  dialOnce(from: Machine, to: Machine): boolean {
+    const target = this.#target(from, to)
+    if (target.state === 'dialling') return true
+    const isFull = (this.#attempts[from.index]?.length ?? 0) >= limits.diallingTargets
+    if (isFull || this.#simulator.nowUs < target.notBeforeUs) return false
+    this.#attempt(from, to, target)
     return true
   }
 
@@ -116,44 +137,78 @@ export class Dialler {
   #attempt(from: Machine, to: Machine, target: Target): void {
     target.state = 'dialling'
     this.counts.attempts++
-    this.#connect(from, to, target, 0)
+    const attempt = { from, to, target }
+    this.#attempts[from.index] ??= []
+    if (this.#attempts[from.index]!.push(attempt) <= limits.parallelDials) this.#connect(attempt, 0)
+    else this.#failAfter(queuedAttemptUs, attempt, 'timedOut')
   }
 
-  #connect(from: Machine, to: Machine, target: Target, tries: number): void {
-    const { network } = this.#simulator
+  #connect(attempt: Attempt, tries: number): void {
+    const { from, to } = attempt
+    const { network, links } = this.#simulator
     const isThere = !to.isOff && network.connects(from.index, to.index)
-    if (!isThere) return this.#connectAgain(from, to, target, tries)
-    if (!to.isUp) {
-      const roundTripUs = 2 * network.latencyUs(from.index, to.index)
-      this.counts.refused++
-      this.#after(roundTripUs, from, to, target, () => this.#onFailure(from, to, target))
-      return
-    }
+    if (!isThere) return this.#connectAgain(attempt, tries)
+    const refuse = (cause: 'refused' | 'overLimit'): void =>
+      this.#failAfter(2 * network.latencyUs(from.index, to.index), attempt, cause)
+    if (!to.isUp) return refuse('refused')
+    this.#accepted[to.index] ??= new Set()
+    const accepted = this.#accepted[to.index]!
+    if (links.countOf(to) >= limits.connections || accepted.size >= limits.pendingHandshakes)
+      return refuse('overLimit')
+    accepted.add(attempt)
+    this.#shakeHands(attempt)
+  }
+
+  #shakeHands(attempt: Attempt): void {
+    const { from, to } = attempt
+    const { network, options } = this.#simulator
     const { life } = to
-    const workUs = work.drawUs(network.randomOf(from.index))
+    const workUs = options.cpuCost ? 0 : work.drawUs(network.randomOf(from.index))
     const openUs = network.openingUs(from.index, to.index, dialRoundTrips) + workUs
     // The kernel accepts the connection for a frozen agent, but the handshake gets no answer.
-    if (openUs > attemptUs || to.isFrozen) {
-      this.counts.timedOut++
-      return this.#after(attemptUs, from, to, target, () => this.#onFailure(from, to, target))
-    }
-    this.#after(openUs, from, to, target, () => {
-      const isSame = to.isUp && to.life === life
-      if (isSame && network.connects(from.index, to.index)) this.#succeed(from, to, target)
-      else this.#onFailure(from, to, target)
-    })
+    if (openUs > attemptUs || to.isFrozen) return this.#failAfter(attemptUs, attempt, 'timedOut')
+    if (options.cpuCost) this.#failAfter(attemptUs, attempt, 'timedOut')
+    const end = (): void =>
+      this.#end(attempt, to.isUp && to.life === life && network.connects(from.index, to.index))
+    this.#during(attempt, openUs, () => from.handshake(() => to.handshake(end)))
   }
 
   /** Sends the next SYN, or ends the attempt after the last one. */
-  #connectAgain(from: Machine, to: Machine, target: Target, tries: number): void {
-    const { network } = this.#simulator
-    if (!to.isOff) network.countBlocked(from.index, to.index)
-    const [sentUs, nextUs] = [synAgainUs[tries - 1] ?? 0, synAgainUs[tries] ?? attemptUs]
-    this.#after(nextUs - sentUs, from, to, target, () => {
-      if (tries < synAgainUs.length) return this.#connect(from, to, target, tries + 1)
-      this.counts.timedOut++
-      this.#onFailure(from, to, target)
+  #connectAgain(attempt: Attempt, tries: number): void {
+    const { from, to } = attempt
+    if (!to.isOff) this.#simulator.network.countBlocked(from.index, to.index)
+    const waitUs = (synAgainUs[tries] ?? attemptUs) - (synAgainUs[tries - 1] ?? 0)
+    if (tries === synAgainUs.length) this.#failAfter(waitUs, attempt, 'timedOut')
+    else this.#during(attempt, waitUs, () => this.#connect(attempt, tries + 1))
+  }
+
+  #failAfter(delayUs: number, attempt: Attempt, cause: 'refused' | 'timedOut' | 'overLimit'): void {
+    this.#during(attempt, delayUs, () => {
+      this.counts[cause]++
+      this.#end(attempt, false)
     })
+  }
+
+  /** Runs this later, unless the attempt has ended by then. */
+  #during(attempt: Attempt, delayUs: number, run: () => void): void {
+    const { from, to, target } = attempt
+    this.#after(delayUs, from, to, target, () => {
+      if (this.#attempts[from.index]!.includes(attempt)) run()
+    })
+  }
+
+  /** Ends the attempt if it has not ended yet, and begins the next one that waits. */
+  #end(attempt: Attempt, isOpen: boolean): void {
+    const { from, to, target } = attempt
+    const attempts = this.#attempts[from.index]!
+    const at = attempts.indexOf(attempt)
+    if (at < 0) return
+    attempts.splice(at, 1)
+    this.#accepted[to.index]?.delete(attempt)
+    const next = attempts[limits.parallelDials - 1]
+    if (at < limits.parallelDials && next !== undefined) this.#connect(next, 0)
+    if (isOpen) this.#succeed(from, to, target)
+    else this.#onFailure(from, to, target)
   }
 
   #succeed(from: Machine, to: Machine, target: Target): void {
@@ -201,6 +256,8 @@ export class Dialler {
   /** Forgets all attempts of the machine, whose agent has ended. */
   clear(machine: Machine): void {
     this.#targets[machine.index]?.clear()
+    for (const attempt of this.#attempts[machine.index]?.splice(0) ?? [])
+      this.#accepted[attempt.to.index]?.delete(attempt)
   }
 
   /** Runs this later, unless the agent has ended or has given the target up by then. */

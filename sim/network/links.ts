@@ -3,18 +3,21 @@
  * The kernel of a killed agent resets its connections at once. A machine without power, or one behind a cut, is silent,
  * and the other ends find out by their time-outs. What happens to messages on an open link is in tcp.ts.
  *
- * Not modelled: two connections between the same two agents, the limit on connections, and what is under way to an
- * agent that restarts at that moment (the new agent gets it).
+ * Not modelled: two connections between the same two agents, the closing of connections beyond the limit, and what is
+ * under way to an agent that restarts at that moment (the new agent gets it).
  */
 
 import { networkLimits as limits } from '../base/limits.ts'
 import type { Machine } from '../machine/machine.ts'
 import type { Simulator } from '../simulator/simulator.ts'
 import { Connection, type Payload } from './connection.ts'
-import { Dialler } from './dialler.ts'
+import { Dialler, dialsFirst } from './dialler.ts'
 import { IdleLinks } from './idle-links.ts'
 import { OpenConnections } from './open-connections.ts'
 import { Tcp } from './tcp.ts'
+
+/** What members tell each other on a new link, to find out whether they know the same. */
+const greetings: ReadonlySet<string> = new Set(['introduce', 'join', 'sync-root'])
 
 export class Links {
   readonly dialler: Dialler
@@ -24,6 +27,9 @@ export class Links {
   readonly #simulator: Simulator
   readonly #connections = new OpenConnections()
   readonly #idle: IdleLinks
+  /** During a warm start, the links that each machine has asked for. */
+  #warm: Map<Machine, readonly Machine[]> | undefined
+  #skipsGreetings = false
 
   constructor(simulator: Simulator) {
     this.#simulator = simulator
@@ -34,6 +40,32 @@ export class Links {
 
   isOpen(a: Machine, b: Machine): boolean {
     return this.#connections.of(a).has(b.index)
+  }
+
+  countOf(machine: Machine): number {
+    return this.#connections.of(machine).size
+  }
+
+  /** The links that are asked for within this time open at its end, without handshakes. */
+  startWarm(withinUs: number): void {
+    const warm = new Map<Machine, readonly Machine[]>()
+    this.#warm = warm
+    this.#simulator.schedule(withinUs, 'link', { destination: 0, source: 0 }, () => {
+      this.#warm = undefined
+      for (const [machine, wanted] of warm)
+        for (const other of wanted)
+          if (dialsFirst(machine.index, other.index)) this.#openWarm(machine, other)
+      for (const [machine, wanted] of warm) if (machine.isUp) this.keep(machine, wanted)
+    })
+  }
+
+  /** All members know the same, so each needs only one greeting to find that out. */
+  #openWarm(from: Machine, to: Machine): void {
+    if (!from.isUp || !to.isUp || this.isOpen(from, to)) return
+    if (!this.#simulator.network.connects(from.index, to.index)) return
+    this.#skipsGreetings = this.countOf(from) > 0 && this.countOf(to) > 0
+    this.#opened(from, to, 0)
+    this.#skipsGreetings = false
   }
 
   /** The indices of the machines that this one is linked to. */
@@ -52,6 +84,7 @@ export class Links {
 
   /** Opens the links that the machine wants to keep from now on. Its others close when they are idle. */
   keep(machine: Machine, wanted: readonly Machine[]): void {
+    if (this.#warm !== undefined) return void this.#warm.set(machine, wanted)
     for (const other of wanted)
       if (other !== machine && !this.isOpen(machine, other)) this.dialler.keep(machine, other)
     for (const connection of this.#connections.of(machine).values())
@@ -60,6 +93,7 @@ export class Links {
 
   /** Sends a message of the machine's core, and opens a link for it if there is none. */
   send(from: Machine, to: Machine, payload: Payload, bytes: number): void {
+    if (this.#skipsGreetings && isGreeting(payload)) return
     const connection = this.#connections.of(from).get(to.index)
     if (connection !== undefined) this.tcp.send(connection, from, payload, bytes)
     else if (!this.dialler.demand(from, to, payload, bytes)) this.tcp.lose(payload)
@@ -202,4 +236,9 @@ export class Links {
   #after(delayUs: number, from: Machine, to: Machine, run: () => void): void {
     this.#simulator.schedule(delayUs, 'link', { destination: to.index, source: from.index }, run)
   }
+}
+
+function isGreeting(payload: Payload): boolean {
+  if (typeof payload === 'number' || payload.type !== 'message-received') return false
+  return greetings.has(payload.message.type)
 }

@@ -7,15 +7,18 @@
  * writes comes on top. The journals lack only the line that counts starts, so each agent has the incarnation that the
  * others know already, and announces nothing.
  *
- * Links are opened and members greet each other as usual, which takes a second or two. One thing differs from a real
- * boot: no member remembers who told it what. So members that come later are not told what was free at the start, only
- * what changes after it.
+ * Links open without handshakes. No member remembers who told it what. So members that come later are not told what was
+ * free at the start, only what changes after it.
  */
 import { type Cell, cellsOf } from '../quiet/cell.ts'
 import type { Simulator } from './simulator.ts'
 
+/** By then each agent has made its first write, and has asked for its links. */
+const startUs = 10_000
+
 /** `cell` splits the machines into groups of so many, in order. A member knows only its own group. */
 export function startWarm(simulator: Simulator, cell = simulator.machines.length): void {
+  simulator.links.startWarm(startUs)
   for (const each of cellsOf(simulator, cell)) startTogether(each)
 }
 

@@ -2,6 +2,7 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { Broadcast } from '../../protocol/contract/message.ts'
+import type { MemberCore } from '../../protocol/core.ts'
 import { doMembersAgree } from '../../sim/checker/convergence.ts'
 import type { Machine } from '../../sim/machine/machine.ts'
 import { Simulator, type SimulatorOptions } from '../../sim/simulator/simulator.ts'
@@ -109,6 +110,39 @@ aggregation('members broadcast for themselves what a frozen aggregator has swall
   assert.is(fewestJobs(others), 2 * jobs)
 })
 
+/** So many members have written that they share two aggregators. Only later broadcasts are listed. */
+function withTwoAggregators(options: Partial<SimulatorOptions>): Cluster & { root: Machine } {
+  const made = cluster({ members: 100, ...options })
+  for (const name of ['first', 'second']) storm(made.simulator, name)
+  const root = made.simulator.byId.get(aggregates(made)[0]!.author)!
+  made.published.length = 0
+  return { ...made, root }
+}
+
+aggregation('the root broadcasts for all aggregators, unless its agent is older', () => {
+  const made = withTwoAggregators({ encode: true })
+  const { simulator, root, published } = made
+  const authors = (): Set<string> => new Set(published.map(({ author }) => author))
+  storm(simulator, 'merged')
+  assert.equal([...authors()], [root.id])
+  const { mergesAggregates: _, ...node } = root.node
+  root.receive({ type: 'node-changed', node })
+  storm(simulator, 'apart')
+  simulator.run(2 * second)
+  assert.is(authors().size, 2)
+  assert.is(fewestJobs(simulator.machines), 4 * jobs)
+})
+
+aggregation('nothing is lost at a frozen root', () => {
+  const { simulator, root } = withTwoAggregators({ fullCoresOnly: true })
+  simulator.run(second / 2)
+  const others = simulator.machines.filter((machine) => machine !== root)
+  root.freeze()
+  storm(simulator, 'frozen', others)
+  simulator.run(2 * second)
+  assert.is(fewestJobs(others), 3 * jobs)
+})
+
 aggregation('an aggregator can neither change a part nor pass on that of another member', () => {
   const { simulator, published } = cluster()
   storm(simulator, 'job')
@@ -129,6 +163,15 @@ aggregation('with a CPU cost, broadcasts that are not aggregated overload the ag
     const { simulator } = cluster({ cpuCost: true, members: 120 })
     const { aggregates: _, ...node } = simulator.machines[0]!.node
     if (!isAggregated) simulator.machines[0]!.receive({ type: 'node-changed', node })
+    // Each writer pays once for the link to its aggregator. This compares what follows.
+    const { stewardship } = (simulator.machines[0]!.core as MemberCore).parts.placement.steward
+    for (const name of ['aggregator/0', 'aggregator/1']) {
+      const to = simulator.byId.get(stewardship.stewardOf(name)!)!
+      for (const from of simulator.machines)
+        if (from !== to && !simulator.links.isOpen(from, to))
+          simulator.links.dialler.dialOnce(from, to)
+    }
+    simulator.run(5 * second)
     storm(simulator, 'first')
     simulator.metrics.agentCpu.waitUs = 0
     for (const machine of simulator.machines) {

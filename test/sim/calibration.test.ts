@@ -7,10 +7,12 @@
 import { readFileSync } from 'node:fs'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { networkLimits as agentLimits } from '../../node/base/limits.ts'
 import { gossipOptions } from '../../node/cluster/network/gossip-options.ts'
 import { timing } from '../../node/cluster/network/wire/timing.ts'
 import { Random } from '../../protocol/base/random.ts'
 import { percentile } from '../../scripts/benchmark/figure.ts'
+import { networkLimits } from '../../sim/base/limits.ts'
 import * as measured from '../../sim/base/measured.ts'
 import { Delay, type QuantileTable } from '../../sim/base/quantile.ts'
 import { agentDht } from '../../sim/network/dht.ts'
@@ -223,10 +225,23 @@ calibration('delays of disks, runtimes and hops are drawn as they were recorded'
   }
 })
 
-calibration('a broadcast and a record cost the CPU time that was recorded', () => {
+calibration('a broadcast, a record and a connection cost the CPU time that was recorded', () => {
   const cpu = recorded<{ [cost: string]: number }>('cpu')
   for (const cost of ['broadcastUs', 'recordUs', 'allocationUs'] as const)
     assert.is(measured.cpuCost[cost], cpu[cost], cost)
+  const dial = recorded<{ cpu: { eachEndUs: number } }>('dial')
+  assert.is(measured.cpuCost.connectionUs, dial.cpu.eachEndUs)
+})
+
+calibration('connections are limited as the agent limits them', () => {
+  for (const name of [
+    'connections',
+    'pendingHandshakes',
+    'parallelDials',
+    'diallingTargets',
+    'onDemandLinks',
+  ])
+    assert.is(networkLimits[name], agentLimits[name], name)
 })
 
 calibration.run()

@@ -1,6 +1,7 @@
 /** What common operations cost, in exact counts. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import type { MemberCore } from '../../protocol/core.ts'
 import type { Work } from '../../sim/base/work.ts'
 import { Simulator } from '../../sim/simulator/simulator.ts'
 import { startWarm } from '../../sim/simulator/warm-start.ts'
@@ -49,9 +50,41 @@ work('an instance costs one request, and each node stores a few records of it', 
   const { messages, records } = submit({ members: 12, clients: 1, jobs: 10, count: 3 })
   assert.ok(messages['place-request']! <= 30, JSON.stringify(messages))
   assert.is(records.spec, 12 * 10)
-  // An instance is starting, running and stable. A job is proven by its first instance, and by all.
+  // An instance is starting, running and stable.
   assert.ok(records.allocation! <= 12 * 30 * 3, JSON.stringify(records))
-  assert.ok(records.proven! <= 12 * 10 * 2, JSON.stringify(records))
+  assert.is(records.proven, 12 * 10)
+})
+
+work('a death takes one broadcast, and so does a return', () => {
+  const simulator = new Simulator({ seed: 1, members: 40 })
+  startWarm(simulator)
+  simulator.run(2 * second)
+  const lost = simulator.machines.slice(1, 4)
+  for (const machine of lost) machine.powerOff()
+  simulator.run(10 * second)
+  for (const machine of lost) {
+    machine.start([simulator.machines[0]!])
+    simulator.run(2 * second)
+  }
+  const { down, alive } = simulator.metrics.work.broadcasts
+  assert.equal({ down, alive }, { down: 3, alive: 3 })
+  for (const { core } of simulator.machines)
+    for (const { id } of lost) assert.is(core.view().memberState(id), 'alive')
+})
+
+work('a return is announced although the first observers are silent', () => {
+  const simulator = new Simulator({ seed: 1, members: 12, fullCoresOnly: true })
+  startWarm(simulator)
+  simulator.run(2 * second)
+  const lost = simulator.machines[0]!
+  const { around } = (lost.core as MemberCore).parts.membership.parts
+  const observers = simulator.machinesOf(around.observers(lost.id))
+  lost.killAgent()
+  simulator.run(5 * second)
+  for (const machine of observers.slice(0, 2)) machine.freeze()
+  lost.start([observers[2]!])
+  simulator.run(1.5 * second)
+  assert.is(simulator.metrics.work.broadcasts.alive, 1)
 })
 
 work.run()

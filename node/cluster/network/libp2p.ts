@@ -98,8 +98,7 @@ const connectionOptions = {
   outboundStreamProtocolNegotiationTimeout: timing.handshakeMs,
   addressDialTimeout: timing.dialAddressMs,
   dialTimeout: timing.dialMs,
-  // Twenty agents that start on one machine make some 200 handshakes of 20 ms of CPU. More at once would time out.
-  maxParallelDials: 6,
+  maxParallelDials: networkLimits.parallelDials,
   maxPeerAddrsToDial: 8,
   connectionCloseTimeout: timing.stopMs,
   // The dialler decides who is dialled again, and not the DHT, which would like to keep its nearest peers.
