@@ -1,4 +1,4 @@
-/** An error about a file that a person gave. It is shown as one line, `FILE:LINE: REASON`, without a stack. */
+/** An error about a file that a person gave. Each mistake is shown as `FILE:LINE: REASON`, without a stack. */
 import type { ProblemAt } from './yaml-file.ts'
 
 export class FileProblem extends Error {

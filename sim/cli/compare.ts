@@ -25,6 +25,9 @@ export function compareCommand({ words, json, report: directory }: Flags): numbe
     const cells = rows.map((row) => [row.measure, row.a, row.b, row.change, marks[row.verdict]])
     for (const difference of differencesOf(a, b)) process.stdout.write(`${difference}\n`)
     process.stdout.write(`\n${aligned([['', first, second, 'change', ''], ...cells])}\n`)
+    process.stdout.write(
+      '\nEach side is one run, so a difference may be chance. Check it with --seeds.\n',
+    )
   }
   if (directory === undefined) return 0
   mkdirSync(directory, { recursive: true })

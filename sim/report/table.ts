@@ -67,7 +67,7 @@ function measureRows({ measured, expectations }: Report): string[][] {
     .map((name) => {
       const expected = expectations.filter(({ measure }) => measure === name)
       const marks = expected.map(({ text, passed }) => `${passed ? '✓' : '✗'} ${text}`)
-      return [name, shownValue(name, measured[name]), marks.join('  ') || measures[name].about]
+      return [name, shownValue(name, measured[name]), [...marks, measures[name].about].join('  ')]
     })
 }
 

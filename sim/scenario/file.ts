@@ -39,11 +39,18 @@ export function parseScenario(
 export function scenarioIn(file: YamlFile, override: Overrides): Scenario {
   const { complaint } = file
   const checked = checkInput(scenarioSchema, inputOf(file))
-  if (!checked.ok) throw complaint(checked.issues[0]!)
+  if (!checked.ok) throw joined(checked.issues.slice(0, shownIssuesMax).map(complaint))
   const scenario = override(checked.value)
   const wrong = inconsistencies(scenario)[0]
   if (wrong !== undefined) throw complaint(wrong)
   return scenario
+}
+
+const shownIssuesMax = 10
+
+/** Returns the first error, with one line for each. */
+function joined(errors: readonly Error[]): Error {
+  return Object.assign(errors[0]!, { message: errors.map(({ message }) => message).join('\n') })
 }
 
 /** Writes the scenario as YAML, without a seed. Reading it again gives the same scenario. */

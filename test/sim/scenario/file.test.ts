@@ -82,12 +82,20 @@ for (const [from, to, complaint] of broken)
       message = (error as Error).message
     }
     assert.ok(message.includes(complaint), message)
-    assert.not.match(message, '\n')
+    for (const line of message.split('\n')) assert.match(line, /^x\.yaml:/)
   })
 
 file('what was read can be written and read again', () => {
   const scenario = parseScenario(sound, 'x.yaml')
   assert.equal(parseScenario(writeScenario(scenario), 'y.yaml'), scenario)
+})
+
+file('several wrong fields are reported together', () => {
+  const text = sound.replace('count: 60', 'count: many').replace('power-off', 'explode')
+  assert.throws(
+    () => parseScenario(text, 'x.yaml'),
+    /^x.yaml:4: members.count .*\nx.yaml:14: faults/,
+  )
 })
 
 file('a file that is not there', () => {
