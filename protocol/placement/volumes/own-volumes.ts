@@ -495,7 +495,8 @@ export class OwnVolumes {
   }
 
   #maySwap(job: JobId, restore: RestoreBody): boolean {
-    const first = firstVolumeOf(this.#known, job, restore)!
+    const first = firstVolumeOf(this.#known, job, restore)
+    if (first === undefined) return false
     if (first.member !== this.#context.self)
       return first.body.job === job && this.#known.isDurable(first)
     const own = this.#volumes.get(first.id)
