@@ -157,7 +157,7 @@ export class Settlement {
   #publish(now: Millis, out: Effect[]): void {
     const { membership, replica, placement, broadcaster, aggregation, leaving } = this.#parts
     const updates = membership.takeUrgent()
-    const records = replica.takeBatch(now)
+    const records = replica.takeBatch(now, leaving.isGone)
     const availability = records.length > 0 ? placement.availability.takeOwn(now) : undefined
     // News of members is urgent, and an agent that leaves cannot wait to hear its batch.
     if (updates.length > 0 || (records.length > 0 && leaving.isLeaving))

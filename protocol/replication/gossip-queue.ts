@@ -96,10 +96,10 @@ export class GossipQueue {
     this.#dueAt = Math.min(this.#dueAt, dueAt)
   }
 
-  /** The batch that is to be sent now; empty while none is due. */
-  take(now: Millis): ReplicaRecord[] {
+  /** The batch that is to be sent now; empty while none is due. An agent that `isEnding` cannot wait for that. */
+  take(now: Millis, isEnding = false): ReplicaRecord[] {
     const deadline = this.deadline()
-    if (deadline === undefined || now < deadline) return []
+    if (deadline === undefined || (now < deadline && !isEnding)) return []
     this.#rate.note(now)
     const waiting = [...this.#waiting.values()].flat()
     const batch = firstThatFit(waiting, limits.broadcastBytes)

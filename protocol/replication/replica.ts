@@ -422,8 +422,8 @@ export class Replica {
   }
 
   /** Our new records that are to be broadcast now. */
-  takeBatch(now: Millis): ReplicaRecord[] {
-    return this.#parts.gossip.take(now)
+  takeBatch(now: Millis, isEnding = false): ReplicaRecord[] {
+    return this.#parts.gossip.take(now, isEnding)
   }
 
   /** The keys that have changed since the last call, sorted. Those that only the journal has told do not count. */

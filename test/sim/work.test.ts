@@ -87,4 +87,20 @@ work('a return is announced although the first observers are silent', () => {
   assert.is(simulator.metrics.work.broadcasts.alive, 1)
 })
 
+work('an agent that restarts in a busy cluster says so before it ends', () => {
+  const simulator = new Simulator({ seed: 1, members: 30 })
+  startWarm(simulator)
+  simulator.run(2 * second)
+  for (const machine of simulator.machines) {
+    machine.receive({ type: 'node-changed', node: { ...machine.node, labels: { busy: 'yes' } } })
+    simulator.run(second / 100)
+  }
+  const stored = (): number => simulator.metrics.work.records.node!
+  simulator.run(second / 10)
+  const before = stored()
+  simulator.machines.at(-1)!.receive({ type: 'leave-requested', keepTasks: true })
+  simulator.run(second / 2)
+  assert.is(stored() - before, 30)
+})
+
 work.run()
