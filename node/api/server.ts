@@ -144,6 +144,7 @@ export function createApi(backend: Backend, options: ApiOptions = {}): Api {
   const agents = otherAgentsOf(backend)
   const routes = allRoutes(backend, { feed, failures, agents, further: options.routes ?? [] })
   const app = createServer(routes, options)
+  limitConnections(app)
   const endSilent = addTls(app.server, options)
   const peers = new Set<Duplex>()
   const following = new Set<ServerResponse>()
@@ -354,7 +355,6 @@ function createServer(routes: readonly Route[], options: ApiOptions): FastifyIns
           reply,
           options.onError,
         )
-  limitConnections(app)
   routeUpgrades(app)
   sliceLongLists(app)
   app.setErrorHandler(fail)
