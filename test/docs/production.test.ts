@@ -1,4 +1,7 @@
 /** The commands and files of the production guide are valid. `node scripts/trial.ts production` runs them. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { parse } from 'yaml'
@@ -34,7 +37,12 @@ guide('the shell and the CLI accept each command, and the agent each setting', a
 })
 
 guide('its files are valid without warnings, and web starts first', async () => {
-  const { code, out, err } = await run('validate - --json', {}, fileNamed('compose.yaml'))
+  // The directory of the file is the build context, from which ports are inferred.
+  const directory = mkdtempSync(join(tmpdir(), 'starling-guide-'))
+  const file = join(directory, 'compose.yaml')
+  writeFileSync(file, fileNamed('compose.yaml'))
+  const { code, out, err } = await run(`validate ${file} --json`)
+  rmSync(directory, { recursive: true })
   assert.equal([code, err], [0, ''])
   const web = JSON.parse(out).items.find(({ id }) => id === 'shop/web')
   assert.equal([web.update.order, web.after.jobs], ['start-first', ['shop/migrate']])
