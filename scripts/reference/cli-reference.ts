@@ -1,8 +1,8 @@
 /** Generates the reference of the command line from the commands themselves. */
 import type { Command, Option } from 'commander'
-import { agentVerbFile } from '../../node/cli/agent-verb-file.ts'
 import { type CommandGroup, commandGroups } from '../../node/cli/help/groups.ts'
 import { entriesOf, exampleOf } from '../../node/cli/help/help.ts'
+import { agentVerbFile } from '../../node/cli/main.ts'
 import { createCli } from '../../node/cli/program.ts'
 import { fullUsage, replayUsage } from '../../sim/cli/usage.ts'
 import { code, fenced, page, table } from './markdown.ts'

@@ -1,6 +1,6 @@
 /** Checks `starling` command lines with the real parser, without running them. */
 
-import { agentVerbFile } from '../../node/cli/agent-verb-file.ts'
+import { agentVerbFile } from '../../node/cli/main.ts'
 import { createCli } from '../../node/cli/program.ts'
 import { fullUsage, replayUsage } from '../../sim/cli/usage.ts'
 
