@@ -67,7 +67,7 @@ function servesOthers(api: Settings['api'], { advertised, bind }: Offer['machine
 }
 
 export interface Offer {
-  readonly machine: Pick<MachineAddresses, 'bind' | 'advertised' | 'meshAddresses'>
+  readonly machine: Pick<MachineAddresses, 'bind' | 'advertised'>
   readonly conditions: readonly Condition[]
   readonly addresses: readonly string[]
   readonly relayState?: RelayState
@@ -87,7 +87,7 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
   const commit = ownCommit()
   return {
     name: settings.name,
-    addresses: outsideMesh(reachable(offer.addresses, host), offer),
+    addresses: reachable(offer.addresses, host),
     ...offer.relayState,
     labels: { ...labelsOf(settings.offer), ...settings.labels },
     capacity: offer.capacity,
@@ -125,10 +125,4 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
     ...(offer.mesh && { mesh: offer.mesh }),
     awayUntil: null,
   }
-}
-
-/** Agents never depend on the tunnel, so that they can repair it. */
-function outsideMesh(addresses: string[], { machine }: Offer): string[] {
-  const onMesh = machine.meshAddresses
-  return addresses.filter((address) => !onMesh.includes(address.split('/')[2] ?? ''))
 }

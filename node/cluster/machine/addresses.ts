@@ -17,7 +17,6 @@ import {
   canonical,
   type InterfaceAddress,
   isAssigned,
-  isOfMesh,
   isVirtual,
   isWildcard,
   rankAddresses,
@@ -85,12 +84,6 @@ export class MachineAddresses {
   /** Every address of the machine. */
   get all(): string[] {
     return this.#all.map(({ address }) => address)
-  }
-
-  /** The addresses that the machine has on the mesh. The tunnel may have come since the last look. */
-  get meshAddresses(): string[] {
-    this.#read()
-    return this.#all.filter(isOfMesh).map(({ address }) => address)
   }
 
   has(address: string): boolean {

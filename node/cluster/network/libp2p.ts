@@ -17,14 +17,18 @@ import { noise } from '@libp2p/noise'
 import { ping } from '@libp2p/ping'
 import { type TCPComponents, tcp } from '@libp2p/tcp'
 import { yamux } from '@libp2p/yamux'
+import type { Multiaddr } from '@multiformats/multiaddr'
 import { createLibp2p } from 'libp2p'
 import type { MemberId } from '../../../protocol/base/id.ts'
+import { attempt } from '../../base/attempt.ts'
 import { networkLimits } from '../../base/limits.ts'
 import { timerMaxMs } from '../../base/timer.ts'
+import { isOfMesh, readInterfaces } from '../machine/interfaces.ts'
 import type { DuplicateAgents } from './duplicate-agents.ts'
 import { gossipOptions } from './gossip-options.ts'
 import { type OnNewcomer, protector } from './protector.ts'
 import { type OnHandshake, watched } from './watched-transport.ts'
+import { hostIn } from './wire/address.ts'
 import { networkKey, type ProtocolIds } from './wire/cluster.ts'
 import type { Counters } from './wire/counters.ts'
 import { debugLog } from './wire/debug-log.ts'
@@ -59,7 +63,7 @@ export async function createNode(init: NodeInit) {
   const node = await createLibp2p({
     start: false,
     privateKey: init.privateKey,
-    addresses: { listen: [init.listen], announce: init.announce },
+    addresses: { listen: [init.listen], announce: init.announce, announceFilter: outsideMesh },
     transports: [
       watched(tcp({ backlog: networkLimits.pendingHandshakes }), init.counters, init.onHandshake),
     ],
@@ -87,6 +91,15 @@ export async function createNode(init: NodeInit) {
     ...debugLog(),
   })
   return node
+}
+
+/**
+ * Agents never depend on the tunnel, so that they can repair it. Others learn our addresses from the node record, from
+ * identify and from the DHT. This filter covers all three.
+ */
+function outsideMesh(addresses: Multiaddr[]): Multiaddr[] {
+  const onMesh = attempt(readInterfaces)?.filter(isOfMesh) ?? []
+  return addresses.filter((each) => !onMesh.some(({ address }) => address === hostIn(each)))
 }
 
 const connectionOptions = {
