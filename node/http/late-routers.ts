@@ -35,8 +35,13 @@ export class LateRouters {
   }
 
   get(mount: Mount): Promise<FastifyInstance> {
-    if (!this.#routers.has(mount)) this.#routers.set(mount, this.#build(mount))
-    return this.#routers.get(mount)!
+    const known = this.#routers.get(mount)
+    if (known !== undefined) return known
+    const router = this.#build(mount)
+    this.#routers.set(mount, router)
+    // The cause may be temporary, such as a lack of file descriptors. The next request tries again.
+    router.catch(() => this.#routers.delete(mount))
+    return router
   }
 
   async close(): Promise<void> {
