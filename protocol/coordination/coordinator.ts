@@ -108,7 +108,7 @@ export class Coordinator {
   readonly #context: ProposerContext
   readonly #operations = new SparseMap<number, Operation>()
   readonly #tenures = new Tenures()
-  /** The quorum operations that have begun. They depend on the voters and on the replica, so each step is news. */
+  /** The quorum operations that have begun. */
   readonly #proposers = new SparseMap<number, Proposer>()
   readonly #agenda = new Agenda()
   readonly #rounds = new Rounds<QueuedWrite>((id) => this.#agenda.wake(id))
@@ -119,6 +119,8 @@ export class Coordinator {
   readonly #lateAnswers: LateAnswer[] = []
   #lastId: number
   #lastRound = 0
+  /** The replica's position and the voters' generation when all proposers were last woken. */
+  #seenByProposers = ''
   #reconnection: Reconnection | undefined
   #hasSent = false
 
@@ -153,15 +155,12 @@ export class Coordinator {
 
   deadline(): Millis | undefined {
     if (this.#ownRequests.length > 0 || this.#lateAnswers.length > 0) return this.#init.now()
-    let at = earlier(
+    const at = earlier(
       earlier(this.#arbiter.deadline, this.acceptor.deadline),
       earlier(this.#tenures.deadline, this.#reconnection?.deadline),
     )
     if (this.#operations.size === 0) return at
-    at = earlier(at, earlier(this.#agenda.deadline, this.#rounds.deadline))
-    if (this.#proposers.size > 0 && this.#electorate.list())
-      for (const proposer of this.#proposers.values()) at = earlier(at, proposer.deadline)
-    return at
+    return earlier(at, earlier(this.#agenda.deadline, this.#rounds.deadline))
   }
 
   onRequest(request: RequestId, command: Command, now: Millis, out: EffectSink): void {
@@ -183,10 +182,8 @@ export class Coordinator {
       case 'quorum-request':
         return this.acceptor.onRequest(from, message, now)
       case 'quorum-response':
-        for (const [id, proposer] of this.#proposers) {
-          proposer.onResponse(from, message)
-          this.#agenda.wake(id)
-        }
+        for (const [id, proposer] of this.#proposers)
+          if (proposer.onResponse(from, message)) this.#agenda.wake(id)
     }
   }
 
@@ -236,7 +233,7 @@ export class Coordinator {
     if (this.#operations.size + this.#rounds.queued.length + this.#outbox.length === 0) return false
     const { replica } = this.#init
     const position = replica.position
-    for (const id of this.#proposers.keys()) this.#agenda.wake(id)
+    this.#wakeProposersOnChange()
     while (replica.position === position) {
       this.#rounds.startNext(now, ({ client, guard }) => this.#start(client, guard, now))
       const id = this.#agenda.take()
@@ -255,6 +252,14 @@ export class Coordinator {
     this.#hasSent = false
     const { inventory } = this.#init.placement
     return withWriteBatches(effects, (member) => inventory.node(member)?.batchesWrites === true)
+  }
+
+  #wakeProposersOnChange(): void {
+    if (this.#proposers.size === 0) return
+    const state = `${this.#init.replica.position} ${this.#electorate.list()?.generation}`
+    if (state === this.#seenByProposers) return
+    this.#seenByProposers = state
+    for (const id of this.#proposers.keys()) this.#agenda.wake(id)
   }
 
   #isOverloaded(now: Millis): boolean {
@@ -338,7 +343,10 @@ export class Coordinator {
     const { id, lock } = operation
     lock?.onDeadline(now)
     this.#advance(operation, now, out)
-    if (this.#operations.has(id)) this.#agenda.wakeAt(id, earlier(operation.endsAt, lock?.deadline))
+    if (!this.#operations.has(id)) return
+    const proposer = this.#proposers.get(id)
+    const retryAt = proposer && this.#electorate.list() ? proposer.deadline : undefined
+    this.#agenda.wakeAt(id, earlier(earlier(operation.endsAt, lock?.deadline), retryAt))
   }
 
   #advance(operation: Operation, now: Millis, out: EffectSink): void {

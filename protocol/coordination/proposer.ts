@@ -115,12 +115,14 @@ export class Proposer {
     return this.#mandate
   }
 
-  onResponse(from: MemberId, response: QuorumResponse): void {
+  /** Returns true if the response belongs to its round. */
+  onResponse(from: MemberId, response: QuorumResponse): boolean {
     const round = this.#round
-    if (round?.request.id !== response.id || !round.list.members.includes(from)) return
+    if (round?.request.id !== response.id || !round.list.members.includes(from)) return false
     round.answers.set(from, response)
     if (response.provisional === 'rolled-back') this.rolledBack = from
     this.#highestRound = Math.max(this.#highestRound, response.round)
+    return true
   }
 
   advance(list: VoterList, now: Millis): Progress {
