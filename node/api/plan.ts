@@ -23,8 +23,7 @@ import { followedText } from '../../protocol/records/job/schedule.ts'
 import { listenPortOf } from '../../protocol/records/job/service.ts'
 import { minHealthyDefault } from '../../protocol/records/job/update.ts'
 import { keptVolumes } from '../../protocol/records/job/volume.ts'
-import { isWish } from '../../protocol/routing/wish.ts'
-import { askedBy } from '../../protocol/routing/wishes.ts'
+import { lostRoutesOf } from '../../protocol/routing/wishes.ts'
 import { differences } from '../base/differences.ts'
 import { staleChecksum } from '../http/job-file/stale-checksum.ts'
 import { ifMatch, ifMatchOf } from '../http/preconditions.ts'
@@ -199,7 +198,7 @@ export function toPlan(
       ...notesOnVolumes(plan, volumes),
       ...notesOnSchedule(to),
       ...notesOnServices(to),
-      ...notesOnLabels(to),
+      ...lostRoutesOf(to),
       ...notesOnFirstStart(to),
       ...notesOnCount(plan),
       ...notesOnConversion(plan),
@@ -313,13 +312,6 @@ function notesOnServices({ services, tasks }: JobSpec): string[] {
   const names = without.map(({ name }) => name).join(', ')
   if (names === '') return []
   return [`No address for ${names}: set \`listen\` in \`services\` to the port that others use.`]
-}
-
-/** An edit of labels can take a site off the ingress. A plan has room for a few notes only. */
-function notesOnLabels(spec: JobSpec): string[] {
-  return askedBy(spec)
-    .flatMap((each) => (isWish(each) ? [] : `${each.field} gives no route: ${each.problem}.`))
-    .slice(0, 4)
 }
 
 /** Without a check, slot 0 counts as healthy as soon as its program runs. */

@@ -19,6 +19,7 @@ interface Router {
   readonly middlewares: Labels
   /** Two of its middlewares restrict access in the same way. */
   readonly hasRepeats: boolean
+  readonly service: string
   readonly server: Labels
 }
 
@@ -41,17 +42,35 @@ export function traefikRoutes(spec: JobSpec): Asked[] {
   return [...routesIn(Object.entries(spec.labels), spec, services), ...ofTags]
 }
 
-function routesIn(
-  pairs: readonly [string, string][],
-  spec: JobSpec,
-  services: readonly ServiceSpec[],
-): Asked[] {
+/** Returns the names of the labels that would give a port to the routers that have none. */
+export function missingPortLabels(given: JobSpec['labels']): string[] {
+  const all = enabledLabels(Object.entries(given))
+  const names = routersIn(all)
+    .filter((router) => !router.server.has('port') && problemOf(router) === undefined)
+    .map(({ service }) => `traefik.http.services.${service}.loadbalancer.server.port`)
+  return [...new Set(names)]
+}
+
+function enabledLabels(pairs: readonly [string, string][]): Labels {
   const labels = below(
     new Map(pairs.map(([name, value]) => [name.toLowerCase(), value])),
     'traefik',
   )
   // Traefik has these words for yes. A job is not published for any other.
-  if (labels.size === 0 || !/^(true|t|1)$/i.test(labels.get('enable')?.trim() ?? 'true')) return []
+  return /^(true|t|1)$/i.test(labels.get('enable')?.trim() ?? 'true') ? labels : new Map()
+}
+
+function routersIn(labels: Labels): Router[] {
+  return namesIn(below(labels, 'http.routers')).map((name) => readRouter(labels, name))
+}
+
+function routesIn(
+  pairs: readonly [string, string][],
+  spec: JobSpec,
+  services: readonly ServiceSpec[],
+): Asked[] {
+  const labels = enabledLabels(pairs)
+  if (labels.size === 0) return []
   if (
     [...labels.keys()].some((name) => /(^|\.)frontend\.rule$/.test(name)) &&
     below(labels, 'http').size === 0
@@ -62,7 +81,7 @@ function routesIn(
         problem: 'these labels are for Traefik 1: write a router, or a route',
       },
     ]
-  const routers = namesIn(below(labels, 'http.routers')).map((name) => readRouter(labels, name))
+  const routers = routersIn(labels)
   const asked = routers.flatMap((router) => wishesOf(router, spec, services))
   const streams = ['tcp', 'udp']
     .filter((protocol) => below(labels, protocol).size > 0)
@@ -163,8 +182,10 @@ function readRouter(all: Labels, name: string): Router {
     const settings = [...below(all, `http.middlewares.${local(each)}`)]
     return settings.length > 0 ? settings : [[`"${each}"`, '']]
   })
-  const service = labels.get('service') ?? namesIn(below(all, 'http.services'))[0] ?? ''
-  const server = below(all, `http.services.${local(service)}.loadbalancer.server`)
+  const service = local(
+    labels.get('service') ?? namesIn(below(all, 'http.services'))[0] ?? 'default',
+  )
+  const server = below(all, `http.services.${service}.loadbalancer.server`)
   const restrictions = middlewares.flatMap(([it]) =>
     restricting.test(it) ? it.replace('white', 'allow') : [],
   )
@@ -173,6 +194,7 @@ function readRouter(all: Labels, name: string): Router {
     hasRepeats: new Set(restrictions).size < restrictions.length,
     labels,
     middlewares: new Map(middlewares),
+    service,
     server,
   }
 }

@@ -246,7 +246,7 @@ function planOf(plans: readonly Plan[], { orphans, gifts, obstacles }: PreparedS
 }
 
 /** Adds what only the stack knows. A plan is made before `up` sets the secrets, so it would name them as missing. */
-function inStack(plan: Plan, { whereabouts, copies, service }: StackJob): Plan {
+function inStack(plan: Plan, { whereabouts, copies, service, notes: warnings }: StackJob): Plan {
   const isOwn = (name: string) => name.includes(`${folderOf(plan.job)}/compose/`)
   const slots = plan.slots.map((slot) => {
     const { waitsFor, cause, ...withoutWait } = slot
@@ -257,7 +257,8 @@ function inStack(plan: Plan, { whereabouts, copies, service }: StackJob): Plan {
   })
   const waiting = slots.filter((slot) => 'waitsFor' in slot).length
   const copied = `${service} gets a copy of ${copies.join(', ')}. Run \`starling up\` again after an edit.`
-  const notes = [whereabouts ?? [], copies.length > 0 ? copied : [], plan.notes].flat()
+  const unsaid = plan.notes.filter((note) => !warnings.some(({ text }) => text === note))
+  const notes = [whereabouts ?? [], copies.length > 0 ? copied : [], unsaid].flat()
   return { ...plan, slots, notes, allocations: { ...plan.allocations, waiting } }
 }
 

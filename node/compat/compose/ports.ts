@@ -113,7 +113,7 @@ function rangeOf(text: string): number[] | undefined {
   return Array.from({ length: last - first + 1 }, (_, i) => first + i)
 }
 
-function isSameInside(a: Port, b: Port): boolean {
+export function isSameInside(a: Port, b: Port): boolean {
   return a.container === b.container && a.protocol === b.protocol
 }
 

@@ -8,8 +8,16 @@ import { filesOf } from './files.ts'
 import { imageOf } from './image.ts'
 import { awaitedAs, restartPolicyOf } from './lifetime.ts'
 import { namesOf, networkModeOf } from './networks.ts'
-import { declaredPorts, distinctPorts, forOtherServices, offered, type Port } from './ports.ts'
+import {
+  declaredPorts,
+  distinctPorts,
+  forOtherServices,
+  isSameInside,
+  offered,
+  type Port,
+} from './ports.ts'
 import { dependenciesOf } from './project/project.ts'
+import { hiddenRoutePort } from './routes.ts'
 import { builtSettings, mountedSettings } from './setting-files.ts'
 import type { Service } from './stack.ts'
 import { calledBy, exposedBy, isNamedIn, listenedOn, type Settings } from './undeclared-ports.ts'
@@ -95,9 +103,13 @@ export function reachOf(service: ReadService, others: readonly ReadService[], is
   )
   const own = declared.map((port) => (isUsed ? forOtherServices(service, port) : port))
   const all = distinctPorts([...own, ...found])
-  const ports = all.slice(0, Math.max(limits.portsPerTask, distinctPorts(declared).length))
+  const exposed = inNetwork.flatMap(({ image, facts }) => exposedBy(image.name, facts))
+  const rankOf = (port: Port): number =>
+    [declared, exposed, all].findIndex((some) => some.some((each) => isSameInside(each, port)))
+  const ports = keepBest(all, Math.max(limits.portsPerTask, distinctPorts(declared).length), rankOf)
   const labels = names.filter((each) => each === name || !each.includes('.'))
   const { services, ...rest } = offered(ports, [...new Set(labels.map(toName))])
+  const ranks = new Map(rest.ports.map((each, i) => [each.name, rankOf(ports[i]!)]))
   const aliases = aliasesOf(service)
   if (services.length > servicesMax || ports.length < all.length)
     field.remark(
@@ -113,10 +125,17 @@ export function reachOf(service: ReadService, others: readonly ReadService[], is
       .remark('Each replica needs a node of its own, since it takes this port there.')
   return {
     ...rest,
-    services: services
-      .slice(0, servicesMax)
-      .map((each, i) => (i === 0 && aliases.length > 0 ? { ...each, aliases } : each)),
+    services: keepBest(services, servicesMax, ({ port }) => ranks.get(port)!).map((each, i) =>
+      i === 0 && aliases.length > 0 ? { ...each, aliases } : each,
+    ),
     bound: ports.flatMap(({ bound }) => bound ?? []),
     isPublished: ports.map((it) => it.isPublished),
+    routePort: hiddenRoutePort(declared, exposed, ports),
   }
+}
+
+/** Keeps the items with the lowest ranks, in their original order. */
+function keepBest<T>(items: readonly T[], max: number, rankOf: (item: T) => number): T[] {
+  const best = new Set(items.toSorted((a, b) => rankOf(a) - rankOf(b)).slice(0, max))
+  return items.filter((item) => best.has(item))
 }

@@ -10,6 +10,7 @@ import { awaitedAs, dependenciesFor, healthOf, type Kinds } from './lifetime.ts'
 import { networkRulesOf } from './networks.ts'
 import { isLoopbackAddress } from './ports.ts'
 import { type ReadService, reachOf } from './read-service.ts'
+import { portLabels } from './routes.ts'
 import { imageLabel, jobOfService, serviceLabel, stackLabel } from './stack.ts'
 import { canStartFirst, routedSpec, statedUpdate } from './update.ts'
 
@@ -25,6 +26,7 @@ export function jobOf(service: ReadService, others: readonly ReadService[], kind
     services,
     isPublished,
     bound,
+    routePort,
   } = reachOf(service, others, kind === 'batch')
   // A port with a fixed number is published anyway.
   const ports = declared.map((port, i) =>
@@ -62,7 +64,10 @@ export function jobOf(service: ReadService, others: readonly ReadService[], kind
     id: jobOfService(stack.project, name),
     type,
     count: type === 'system' ? undefined : count,
-    labels: { ...labelsOf(service), ...(!stack.isByHand && stackLabelsOf(service)) },
+    labels: {
+      ...routedLabelsOf(service, others, routePort),
+      ...(!stack.isByHand && stackLabelsOf(service)),
+    },
     ...{ tasks: [task], volumes: storage.volumes },
     services,
     network: networkRulesOf(service, open),
@@ -199,6 +204,21 @@ function restartOf(service: ReadService, type: string | undefined) {
 /** A job has 64 labels of 256 characters, and three are ours. */
 const labelsMax = 61
 const labelLengthMax = 256
+
+/** The services in its network add their labels to the same job, so their routers need the port too. */
+function routedLabelsOf(
+  service: ReadService,
+  others: readonly ReadService[],
+  port: number | undefined,
+): Record<string, string> {
+  const own = labelsOf(service)
+  if (port === undefined) return own
+  const guests = others.filter(({ name }) => service.stack.owners.get(name) === service.name)
+  const all: Record<string, string> = Object.assign({}, ...guests.map(labelsOf), own)
+  const added = portLabels(all, port)
+  const fits = Object.keys(all).length + guests.length + added.length <= labelsMax
+  return fits ? { ...own, ...Object.fromEntries(added) } : own
+}
 
 function labelsOf({ field }: ReadService) {
   const given = field.get('labels')

@@ -10,6 +10,7 @@ import { networkOwnersOf } from './network-owners.ts'
 import { checkNetworks } from './networks.ts'
 import type { Project } from './project/project.ts'
 import { kindOf, type ReadService, readService } from './read-service.ts'
+import { warnOfLostRoutes } from './routes.ts'
 import { jobOf, type ServiceJob } from './service.ts'
 import { joinedJob } from './shared-network.ts'
 import type { Stack, Surroundings } from './stack.ts'
@@ -77,6 +78,7 @@ function toStackJob(members: readonly ReadService[], made: ServiceJob): StackJob
     refuseMisspelt(each.field)
   }
   if (!notes().some(({ isRefusal }) => isRefusal)) requireValid(made.job, field)
+  warnOfLostRoutes(made.job, field)
   const files = members.flatMap((each) => each.files)
   const storages = members.map((each) => each.storage)
   const copies = storages.flatMap((each) => each.copies)
