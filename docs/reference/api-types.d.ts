@@ -416,6 +416,10 @@ export interface Routes {
     input: { query?: { limit?: number; cursor?: string } }
     output: Schemas["RestoreList"]
   }
+  "POST /v1/restores/{id}/plan": {
+    input: { params: { id: string }; body: Schemas["SavedVolumes"] }
+    output: Schemas["RestorePlan"]
+  }
   "POST /v1/restores/{id}": {
     input: { params: { id: string }; body: Schemas["RestoreRequest"] }
     output: Schemas["Written"]
@@ -424,7 +428,7 @@ export interface Routes {
     input: { params: { id: string }; query?: { force?: boolean; stagedOnly?: boolean } }
     output: Schemas["Written"]
   }
-  "GET /v1/backup-schedule": { input: object; output: Schemas["BackupSchedule"] }
+  "GET /v1/backup-schedule": { input: { query?: { job?: string } }; output: Schemas["BackupSchedule"] }
   "PUT /v1/backup-schedule": { input: { body: Schemas["BackupScheduleChange"] }; output: Schemas["Written"] }
   "DELETE /v1/backup-schedule": { input: object; output: Schemas["Written"] }
   "GET /v1/backups": { input: object; output: Schemas["BackupList"] }
@@ -3786,6 +3790,13 @@ export interface Schemas {
     }>
     cursor?: string
   }
+  SavedVolumes: {
+    volumes: ReadonlyArray<{ slot: number; name: string; size: number; node: string; isOfNode: boolean }>
+  }
+  RestorePlan: {
+    obstacles: ReadonlyArray<string>
+    nodes: ReadonlyArray<{ id: string; name: string }>
+  }
   RestoreRequest: {
     backup: string
     volumes: ReadonlyArray<string>
@@ -3824,6 +3835,7 @@ export interface Schemas {
       backup: string
       volumes: ReadonlyArray<string>
       obstacles?: ReadonlyArray<{ job: string; message: string }>
+      unchecked?: ReadonlyArray<string>
     }
   }
   BackupScheduleChange: {

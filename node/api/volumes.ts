@@ -113,7 +113,12 @@ export async function giveVolume(backend: Backend, volume: VolumeView, job: JobI
       .view()
       .volumes()
       .filter((each) => each.job === job && each.state !== 'deleted')
-  const rival = ofJob().find((each) => each.id !== id && each.slot === slot && each.name === name)
+  const view = backend.view()
+  const spec = view.specs(job)?.activeSpec ?? view.stoppedJob(job)?.spec
+  const isPerNode = volume.isOfNode || spec?.type === 'system'
+  const rival = ofJob()
+    .filter((each) => each.id !== id && each.name === name)
+    .find((each) => (isPerNode ? each.member === member : each.slot === slot))
   if (rival !== undefined)
     throw new RequestProblem(
       'exists',

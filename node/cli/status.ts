@@ -106,7 +106,9 @@ export function addStatus(program: Command): void {
       volumes,
       // A token for some folders may not read the backups.
       backups: volumes?.some(({ isNodeHere }) => !isNodeHere)
-        ? await client.get<ShownBackups>('/v1/backup-schedule').catch(() => undefined)
+        ? await client
+            .get<ShownBackups>('/v1/backup-schedule', { job: job.id })
+            .catch(() => undefined)
         : undefined,
       autoscale,
       conflicts: await readKnownConflicts(client, job.id),

@@ -46,11 +46,6 @@ function obstacleOf(
   { job, restore, kept, lost }: CommandOf<'restore-volumes'>,
   facts: Facts,
 ): string | undefined {
-  for (const key of facts.keys(kinds.node.prefix)) {
-    const node = kinds.node.read(facts.record(key)!.body)
-    if (node && !node.hasCausalContext && facts.isPresent(kinds.node.idsOf(key)[0]))
-      return `${node.name} runs an older release: upgrade it, or use \`starling backups extract\``
-  }
   const staged = ownedBy(facts.volumes, stagingOwner(job)).filter(({ member }) =>
     facts.isPresent(member),
   )
@@ -62,6 +57,20 @@ function obstacleOf(
     (facts.isPresent(member) ? kept : lost).includes(id)
   if (!held.every(isAsPlanned))
     return `the volumes of ${job} or their nodes have changed, perhaps by another restore: try again`
+  return restoreObstacle(job, lost, facts)
+}
+
+/** Returns why the job cannot be restored, whichever volumes are staged. `lost` are those that the user gives up. */
+export function restoreObstacle(
+  job: string,
+  lost: readonly string[],
+  facts: Pick<Facts, 'keys' | 'record' | 'isPresent' | 'volumes' | 'job'>,
+): string | undefined {
+  for (const key of facts.keys(kinds.node.prefix)) {
+    const node = kinds.node.read(facts.record(key)!.body)
+    if (node && !node.hasCausalContext && facts.isPresent(kinds.node.idsOf(key)[0]))
+      return `${node.name} runs an older release: upgrade it, or use \`starling backups extract\``
+  }
   // The instance would prefer the snapshot of such a volume to the restored one.
   const recovered = [...facts.volumes.ofJob(job)]
     .flatMap(({ body }) => facts.volumes.recoveredOf(job, body.slot, body.name))
@@ -69,7 +78,8 @@ function obstacleOf(
   if (recovered !== undefined)
     return `volume ${recovered.id} is being recovered from a snapshot: wait for that, or delete it`
   // A stopped instance of a batch job would count as complete.
-  if (facts.job(job)?.spec.type === 'batch' && held.some(({ body }) => body.allocation !== null))
+  const isInUse = ownedBy(facts.volumes, job).some(({ body }) => body.allocation !== null)
+  if (facts.job(job)?.spec.type === 'batch' && isInUse)
     return `the batch job ${job} is running: wait for it, or stop it`
   return undefined
 }

@@ -146,6 +146,8 @@ export interface ClusterView
   /** By job, slot and name. */
   volumes(job?: JobId): VolumeView[]
   restores(): RestoreView[]
+  /** Why `restore-volumes` would be refused, whichever volumes are staged. */
+  restoreObstacle(job: JobId, lost: readonly string[]): string | undefined
   /** Sorted. */
   serviceNames(prefix?: string): readonly string[]
   services(prefix?: string): ServiceView[]

@@ -7,6 +7,7 @@ import { compareText, type JobId, type MemberId, type Millis, millisOf } from '.
 import { isPresent } from '../base/member-state.ts'
 import type { Outcome } from '../commands/command.ts'
 import type { Requests } from '../commands/requests.ts'
+import { restoreObstacle } from '../commands/restore.ts'
 import type { Problem } from '../contract/request.ts'
 import type {
   AllocationView,
@@ -140,14 +141,32 @@ export function createView(sources: Sources): ClusterView {
     ...viewMesh(sources),
     ...viewAutoscale(placement, () => sources.time() - sources.timekeeper.scheduleLagMs),
     ...sources.rebalancer.views(),
-    volumes: (job) => viewVolumes(inventory.volumes, (member) => membership.stateOf(member), job),
-    restores: () => viewRestores(inventory.volumes),
+    ...volumeViews(sources),
     firmBounds: (job) => firmBoundsOf(job, placement.steward.scarcity),
     quotas: () => viewQuotas(placement.steward.scarcity),
     ...serviceViews({ inventory, context: replica, isLost, range }),
     follow: () => placement.followers.follow(),
     stateUsed: () => replica.used(),
     counts: () => viewCounts(sources),
+  }
+}
+
+function volumeViews({
+  membership,
+  replica,
+  placement: { inventory },
+}: Sources): Pick<ClusterView, 'volumes' | 'restores' | 'restoreObstacle'> {
+  return {
+    volumes: (job) => viewVolumes(inventory.volumes, (member) => membership.stateOf(member), job),
+    restores: () => viewRestores(inventory.volumes),
+    restoreObstacle: (job, lost) =>
+      restoreObstacle(job, lost, {
+        keys: (prefix) => replica.keys(prefix),
+        record: (key) => replica.get(key),
+        isPresent: (member) => isPresent(membership.stateOf(member)),
+        volumes: inventory.volumes,
+        job: (id) => inventory.job(id),
+      }),
   }
 }
 

@@ -206,6 +206,46 @@ e2e('a system job is restored on each node, and backups omit what is set aside',
   assert.match(await cli(`backups verify ${key}`), '2 jobs, 4 volumes')
 })
 
+e2e('a system job returns to its previous data', async () => {
+  await cli('stop everywhere --yes')
+  const restored = await untilAnswer(
+    () => volumes('everywhere'),
+    (all) => all.every(({ allocation }) => allocation === null),
+    'everywhere has stopped',
+    boundMs,
+  )
+  for (const { id } of restored) await cli(`volume delete ${id} --yes`)
+  const { items } = await agent().get('/v1/volumes')
+  for (const { id, job } of items)
+    if (job.startsWith('everywhere@before')) await cli(`volume give ${id} everywhere`)
+  await cli('start everywhere --wait')
+  assert.equal(await rows('everywhere'), ['later 0', 'later 1'])
+})
+
+e2e('with `keep: node` it succeeds only if the job uses the restored volume', async () => {
+  const { tasks, update } = (await agent().get('/v1/jobs/everywhere')).spec
+  const job = { id: 'cache', tasks, update, volumes: [{ name: 'data', size: 1, keep: 'node' }] }
+  await cli('run - --wait', 0, JSON.stringify(job))
+  const [first] = await volumes('cache')
+  writeFileSync(fileOf(first), 'saved')
+  await until(() => agree(cluster.agents), 'both know the volume', boundMs)
+  await cli('backups now --wait')
+  writeFileSync(fileOf(first), 'later')
+  const command = `backups restore cache ${key} --yes`
+  await cli(command)
+  assert.equal(await rows('cache'), ['saved'])
+  writeFileSync(hold, '')
+  const ending = run(command, env())
+  await until(() => readFileSync(hold, 'utf8') !== '', 'cache stops', boundMs)
+  await cli(`cordon ${first.node}`)
+  await until(() => agree(cluster.agents), 'both know the cordon', boundMs)
+  rmSync(hold)
+  const { code, err } = await ending
+  await cli(`uncordon ${first.node}`)
+  assert.is(code, 1, err)
+  assert.match(err, 'cache runs without its restored data')
+})
+
 e2e('with --force an instance whose node is down is restored on another node', async () => {
   const [{ node }] = await volumes('db')
   await cluster.agents.find(({ name }) => name === node)!.killMachine()

@@ -61,7 +61,7 @@ export async function lookAtRestore(
   if (staged + (await countOf(job)) < volumes.length)
     throw new CommandFailure(
       `the restore of ${job} was cancelled, replaced or lost a volume`,
-      running ? [describeRestore(running)] : [],
+      running ? ['`starling backups` shows whether another restore continues'] : [],
     )
   if (running && running.step !== 'staging')
     return { text: describeRestore(running), isDone: false }
@@ -69,6 +69,26 @@ export async function lookAtRestore(
     text: `${volumes.length - staged}/${volumes.length} volumes restored`,
     isDone: staged === 0,
   }
+}
+
+/** With `keep: node`, an instance that cannot return to its node starts elsewhere with an empty volume. */
+export async function requireRestoredData(
+  client: Client,
+  job: string,
+  { volumes }: RestoreBody,
+): Promise<void> {
+  const held = (await volumesOf(client, job)).filter(({ isOfNode }) => isOfNode)
+  const empty = held.filter(({ id, state }) => state === 'in-use' && !volumes.includes(id))
+  const unused = held
+    .filter(({ id, state }) => state === 'free' && volumes.includes(id))
+    .filter(({ name }) => empty.some((each) => each.name === name))
+  if (unused.length === 0) return
+  throw new CommandFailure(`${job} runs without its restored data`, [
+    ...unused.map(
+      ({ id, node }) => `no instance has started on ${node}, which has the volume ${id}`,
+    ),
+    'make sure that the job can run there, and repeat the restore',
+  ])
 }
 
 /** Resolves once the restore has ended without a swap. With `force` it ends at once, whatever was swapped. */

@@ -9,8 +9,14 @@ import { requireConsent } from '../confirm.ts'
 import { defaultTimeoutMs, type WaitOptions, waitFor } from '../wait.ts'
 import { waitForJob } from '../wait-job.ts'
 import type { OpenBackup } from './open-bucket.ts'
-import { planReplacement, type Replacement } from './replace-plan.ts'
-import { beginRestore, cancelRestore, lookAtRestore, type RestoreIo } from './replace-steps.ts'
+import { isReplaced, planReplacement, type Replacement } from './replace-plan.ts'
+import {
+  beginRestore,
+  cancelRestore,
+  lookAtRestore,
+  type RestoreIo,
+  requireRestoredData,
+} from './replace-steps.ts'
 import { findJob } from './restore-items.ts'
 import { importVolume } from './restore-volumes.ts'
 
@@ -29,6 +35,10 @@ export async function replaceVolumes(
   const { id, problems = [] } = backup.index
   const plan = await planReplacement(client, job, backup.index, options.force === true)
   for (const problem of problems) tell(`warning: ${problem}`)
+  for (const volume of plan.lost.filter((each) => !isReplaced(each, plan.targets)))
+    tell(
+      `warning: this deletes ${nameOfVolume(volume)} on ${volume.node}, and the backup does not have it`,
+    )
   if (!options.yes) await requireConsent(describe(plan, backup), `Restore ${job}?`)
   tell(`restoring ${job} from backup ${id}; to repeat this, add --backup ${id}`)
   const restore = await beginRestore(ioOf(client, backup), plan)
@@ -45,6 +55,7 @@ export async function replaceVolumes(
   if (type === undefined || type === 'batch')
     tell(`${job} is not running: start it to use the data`)
   else await waitForJob(client, job, { ...options, anyVersion: true })
+  await requireRestoredData(client, job, restore)
   if (options.json) printJson({ id, job, previous: plan.kept.map((volume) => volume.id) })
   else print(`${job} restored from backup ${id}\n`)
 }

@@ -8,7 +8,7 @@ import { printable } from '../../base/printable.ts'
 import type { Client } from '../../client/client.ts'
 import { Refusal } from '../../client/failure.ts'
 import { nameOfVolume, type SavedVolume } from '../../features/backup/bucket/index-file.ts'
-import { isPerNode } from '../../features/backup/bucket/restore-obstacles.ts'
+import { isPerNode } from '../../features/backup/bucket/per-node.ts'
 import { print } from '../command.ts'
 import { jobPath } from '../names.ts'
 import { isCurrent } from '../volume-names.ts'
@@ -121,7 +121,7 @@ export async function importVolume(
   client: Client,
   backup: OpenBackup,
   volume: SavedVolume,
-  node: Node,
+  node: Pick<Node, 'id'>,
 ): Promise<string> {
   const { job, slot, name, size, isOfNode } = volume
   const query = { node: node.id, job, slot, name, size, ofNode: isOfNode, tag: tagOf(volume) }

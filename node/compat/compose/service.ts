@@ -21,13 +21,8 @@ export function jobOf(service: ReadService, others: readonly ReadService[], kind
   const { name, stack, count, storage } = service
   const kind = kinds.get(name)!
   const type = kind === 'batch' || kind === 'system' ? kind : undefined
-  const {
-    ports: declared,
-    services,
-    isPublished,
-    bound,
-    routePort,
-  } = reachOf(service, others, kind === 'batch')
+  const reach = reachOf(service, others, kind === 'batch')
+  const { ports: declared, services, isPublished, bound, routePort } = reach
   // A port with a fixed number is published anyway.
   const ports = declared.map((port, i) =>
     stack.hasMesh && isPublished[i] && (port.host ?? port.bind) === undefined

@@ -1,7 +1,7 @@
 /** Unfinished restores, and the command that begins one. Only the CLI can, because the cluster lacks the backup key. */
 import { useState } from 'preact/hooks'
 import type { Volume } from '../../api/volumes.ts'
-import type { Restore } from '../../features/backup/state/restore-routes.ts'
+import type { Restore } from '../../features/backup/restore/routes.ts'
 import { describeRestore } from '../../features/backup/words.ts'
 import { list } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'

@@ -8,11 +8,11 @@ import type { RangesFeature } from '../ranges/feature.ts'
 import type { VolumesFeature } from '../volumes/feature.ts'
 import { conditions } from './conditions.ts'
 import { backupMetrics } from './metrics.ts'
+import { restoreRoutes } from './restore/routes.ts'
 import type { Status } from './scheduled/documents.ts'
 import { type ShownBackups, scheduleRoutes, show } from './scheduled/routes.ts'
 import { BackupScheduler } from './scheduled/scheduler.ts'
 import { reporterOf } from './scheduled/status.ts'
-import { restoreRoutes } from './state/restore-routes.ts'
 import { backupRoutes } from './state/routes.ts'
 
 const failing = raise(conditions.failing, 'the last backup had problems: see `starling backups`')

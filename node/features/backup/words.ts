@@ -2,8 +2,8 @@
 
 import { named } from '../../base/named.ts'
 import { compactBytes, compactDuration } from '../../client/units.ts'
+import type { Restore } from './restore/routes.ts'
 import type { ShownBackups } from './scheduled/routes.ts'
-import type { Restore } from './state/restore-routes.ts'
 
 export function describeBackups(
   { schedule, last, completeAt, nextAt }: ShownBackups,
@@ -49,6 +49,8 @@ export function restoreAdvice(
   if (!backups?.schedule || !backups.restorable?.volumes.includes(id)) return undefined
   const age = compactDuration(Math.max(0, now - (backups.completeAt ?? now)))
   const found = `a backup from ${age} ago has the volume ${id}`
+  if (backups.restorable.unchecked?.includes(job))
+    return `${found}. \`starling status ${job}\` shows whether it can be restored`
   const obstacle = backups.restorable.obstacles?.find((each) => each.job === job)
   if (obstacle) return `${found}, but ${job} cannot be restored now, because ${obstacle.message}`
   return (
@@ -63,7 +65,9 @@ export function describeRestore({ job, backup, step, nodes }: Restore): string {
     staging: `downloading. If the command was interrupted, repeat it, or run \`starling backups cancel ${job}\``,
     stopping: `stopping instances${where}`,
     swapping: `swapping volumes${where}`,
-    incomplete: `a volume is missing. Repeat it with --force, or run \`starling backups cancel ${job} --force\``,
+    incomplete:
+      'a volume is missing. Unless another restore is replacing it, repeat it with --force, ' +
+      `or run \`starling backups cancel ${job} --force\``,
     cancelling: `cancelled, deleting staged volumes${where}`,
   }
   return `Restoring ${job}${backup ? ` from backup ${backup}` : ''}: ${steps[step]}`

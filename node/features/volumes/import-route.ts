@@ -18,6 +18,7 @@ import { explain } from './routes.ts'
 import type { VolumeTransfers } from './transfers.ts'
 
 const sizeMax = 2 ** 30
+const attemptsMax = 64
 
 const ownerSchema = object({
   job: jobIdSchema,
@@ -54,7 +55,16 @@ export function importRoute(transfers: VolumeTransfers, backend: Backend): Route
       if (node !== backend.self) return forwardArchive(backend, node, request, reply)
       const { tag, ...given } = checked.value
       const owner: ImportedVolume = { ...given, slot, ...(ofNode && { isOfNode: true }) }
-      const id = volumeIdOf(tag.padEnd(8, randomBytes(4).toString('hex')), owner.name)
+      const id = unusedVolumeId(
+        tag,
+        owner.name,
+        new Set(
+          backend
+            .view()
+            .volumes()
+            .map((each) => each.id),
+        ),
+      )
       const requireNew = (): void => requireUnused(backend, owner)
       requireNew()
       await transfers
@@ -64,6 +74,15 @@ export function importRoute(transfers: VolumeTransfers, backend: Backend): Route
       return { id }
     },
   })
+}
+
+/** All restores of a backup have the same tag, which leaves 16 random bits. A taken ID would overwrite that volume. */
+export function unusedVolumeId(tag: string, name: string, taken: ReadonlySet<string>): string {
+  for (let attempt = 0; attempt < attemptsMax; attempt++) {
+    const id = volumeIdOf(tag.padEnd(8, randomBytes(4).toString('hex')), name)
+    if (!taken.has(id)) return id
+  }
+  throw new RequestProblem('exists', `too many volumes have the tag ${tag}: delete unused ones`)
 }
 
 /** A system job has the same slot on every node, so only this node's volumes count. */

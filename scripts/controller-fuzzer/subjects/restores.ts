@@ -1,8 +1,4 @@
 /** The steps of `backups restore`, whose clients overlap, cancel, lose their connections and are killed. */
-import { jobRoutes } from '../../../node/api/jobs.ts'
-import { nodeRoutes } from '../../../node/api/nodes.ts'
-import { pastJobRoutes } from '../../../node/api/past-jobs.ts'
-import { planRoutes } from '../../../node/api/plan.ts'
 import { volumeRoutes } from '../../../node/api/volumes.ts'
 import { planReplacement, type Target } from '../../../node/cli/backup/replace-plan.ts'
 import {
@@ -12,7 +8,7 @@ import {
 } from '../../../node/cli/backup/replace-steps.ts'
 import { CommandFailure } from '../../../node/client/failure.ts'
 import type { SavedVolume } from '../../../node/features/backup/bucket/index-file.ts'
-import { restoreRoutes } from '../../../node/features/backup/state/restore-routes.ts'
+import { restoreRoutes } from '../../../node/features/backup/restore/routes.ts'
 import type { MemberId } from '../../../protocol/base/id.ts'
 import type { Effect } from '../../../protocol/contract/effect.ts'
 import { clientFor } from '../world/client.ts'
@@ -25,9 +21,11 @@ const job = 'ledger'
 const slots = [0, 1]
 const names = ['data', 'log']
 const saved = slots.flatMap((slot) =>
-  names.map((name) => ({ job, slot, name, size: 1, blob: {} }) as SavedVolume),
+  names.map(
+    (name) => ({ job, slot, name, size: 1, node: '', isOfNode: false, blob: {} }) as SavedVolume,
+  ),
 )
-const routeLists = [jobRoutes, nodeRoutes, pastJobRoutes, planRoutes, restoreRoutes, volumeRoutes]
+const routeLists = [restoreRoutes, volumeRoutes]
 
 export class Restores implements Subject {
   readonly #world: World

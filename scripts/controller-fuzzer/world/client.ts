@@ -17,8 +17,8 @@ export function clientFor(routes: readonly Route[], travel: () => Promise<void>)
     query = {},
     body?: unknown,
   ): Promise<unknown> => {
-    const [, , kind, id] = path.split('/')
-    const pattern = `/v1/${kind}${id ? '/:id' : ''}`
+    const [, , kind, id, ...rest] = path.split('/')
+    const pattern = ['/v1', kind, ...(id ? [':id'] : []), ...rest].join('/')
     const route = routes.find((each) => each.method === method && each.path === pattern)!
     const params = { id: decodeURIComponent(id ?? '') }
     const json: unknown = body && JSON.parse(JSON.stringify(body))

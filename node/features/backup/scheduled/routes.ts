@@ -7,6 +7,7 @@ import type { Backend } from '../../../api/backend.ts'
 import { anyText, toWritten, type Written, whole, writtenShape } from '../../../api/shapes.ts'
 import { checkBody } from '../../../http/body.ts'
 import { allRights } from '../../../http/need.ts'
+import { name } from '../../../http/parameter.ts'
 import { problemAnswers, RequestProblem } from '../../../http/problem.ts'
 import { objectShape, type Route, route } from '../../../http/route.ts'
 import { listedSchema } from '../bucket/catalog.ts'
@@ -50,6 +51,8 @@ const shownSchema = object({
       volumes: list(anyText, savedVolumesMax),
       /** Why a restore of the job of such a volume would be refused. */
       obstacles: optional(list(object({ job: anyText, message: anyText }), savedVolumesMax)),
+      /** The jobs that were not checked for obstacles. The parameter `job` checks one. */
+      unchecked: optional(list(anyText, savedVolumesMax)),
     }),
   ),
 })
@@ -66,8 +69,9 @@ export function scheduleRoutes(backend: Backend, scheduler: BackupScheduler): Ro
       path,
       need: { role: 'read', subject: 'cluster' },
       summary: 'Show the schedule of backups, and the outcome of the last one',
+      query: { job: name('Limits `restorable` to the volumes of this job.') },
       answers: { 200: { shape: { name: 'BackupSchedule', schema: shownSchema } } },
-      handle: () => show(scheduler, backend.view()),
+      handle: ({ query }) => show(scheduler, backend.view(), query.job),
     }),
     route({
       method: 'PUT',
@@ -136,7 +140,7 @@ function bucketRoutes(scheduler: BackupScheduler): Route[] {
   ]
 }
 
-export function show(scheduler: BackupScheduler, view: ClusterView): ShownBackups {
+export function show(scheduler: BackupScheduler, view: ClusterView, job?: string): ShownBackups {
   const [schedule, status] = [scheduler.documents.schedule.read(), scheduler.status()]
   if (schedule === undefined) return { schedule: null }
   const { url, endpoint, region, addressing, cron, timezone, keep, exclude } = schedule
@@ -146,7 +150,7 @@ export function show(scheduler: BackupScheduler, view: ClusterView): ShownBackup
     completeAt: status?.completeAt,
     nextAt: status && nextAt(schedule, status, view.time()),
     staleAt: status && staleAt(schedule, status),
-    restorable: status && restorableVolumes(status, view),
+    restorable: status && restorableVolumes(status, view, job),
   } as ShownBackups
 }
 

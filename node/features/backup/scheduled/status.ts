@@ -6,8 +6,9 @@ import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import type { VolumeView } from '../../../../protocol/contract/volume-view.ts'
 import { nodeNames } from '../../../api/find.ts'
 import { nameOfVolume } from '../bucket/index-file.ts'
-import { restoreObstacles } from '../bucket/restore-obstacles.ts'
+import { planRestore } from '../restore/plan.ts'
 import { type Attempt, noteLength, notesMax, type Status, savedVolumesMax } from './documents.ts'
+import { isCurrent } from './volume-plan.ts'
 
 export interface Outcome extends Pick<Attempt, 'state' | 'bytes' | 'problems' | 'live'> {
   /** The names of the volumes whose data it has. */
@@ -50,50 +51,51 @@ interface Restorable {
   readonly backup: string
   readonly volumes: string[]
   readonly obstacles: { job: string; message: string }[]
+  readonly unchecked: string[]
 }
+
+/** Each job costs a dry run. */
+const checkedJobsMax = 8
 
 /** The volumes on absent nodes that the newest complete backup has. */
 export function restorableVolumes(
   { complete, completeAt }: Status,
   view: ClusterView,
+  only?: string,
 ): Restorable | undefined {
   // An earlier release does not update `complete`.
   if (complete === undefined || complete.at !== completeAt) return undefined
   const saved = new Set(complete.volumes)
   const isSaved = (volume: VolumeView): boolean => saved.has(hashOf(nameOfVolume(volume)))
   const absent = view
-    .volumes()
+    .volumes(only)
     .filter((each) => !each.isNodeHere && isSaved(each))
     .slice(0, savedVolumesMax)
+  const jobs = [...new Set(absent.filter(isCurrent).map(({ job }) => job))]
   return {
     backup: complete.id,
     volumes: absent.map(({ id }) => id),
-    obstacles: obstaclesOf(
-      absent.filter(({ state }) => state !== 'deleted'),
-      isSaved,
-      view,
-    ),
+    obstacles: jobs.slice(0, checkedJobsMax).flatMap((job) => {
+      const message = obstacleOf(job, isSaved, view)
+      return message === undefined ? [] : { job, message }
+    }),
+    unchecked: jobs.slice(checkedJobsMax),
   }
 }
 
 /** Agents cannot read the index of a backup, so the current volumes stand for the saved ones. */
-function obstaclesOf(
-  absent: readonly VolumeView[],
+function obstacleOf(
+  job: string,
   isSaved: (volume: VolumeView) => boolean,
   view: ClusterView,
-): Restorable['obstacles'] {
-  if (absent.length === 0) return []
+): string | undefined {
   const nameOf = nodeNames(view)
-  const nodes = new Set(
-    view.nodes().flatMap(({ id, state }) => (isPresent(state) ? nameOf(id) : [])),
-  )
-  const jobs = view.jobs().filter(({ spec }) => spec.volumes?.some(({ sharedAs }) => sharedAs))
-  return [...new Set(absent.map(({ job }) => job))].flatMap((job) => {
-    const held = view.volumes(job).filter(({ state }) => state !== 'deleted')
-    const saved = held.filter(isSaved).map((each) => ({ ...each, node: nameOf(each.member) }))
-    const [message] = restoreObstacles({ job, spec: view.job(job)?.spec, saved, held, jobs, nodes })
-    return message === undefined ? [] : { job, message }
-  })
+  const all = view.volumes(job).filter(isSaved)
+  // During a recovery, an instance has no current volume.
+  const saved = [...Map.groupBy(all, nameOfVolume).values()]
+    .flatMap((same) => (same.some(isCurrent) ? same.filter(isCurrent) : same.slice(0, 1)))
+    .map((each) => ({ ...each, node: nameOf(each.member) }))
+  return planRestore(view, job, saved).obstacles[0]
 }
 
 export function brief(notes: readonly string[]): string[] {

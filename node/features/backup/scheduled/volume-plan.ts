@@ -58,7 +58,7 @@ export function isInUse({ state }: VolumeView): boolean {
   return state === 'in-use'
 }
 
-function isCurrent({ state }: VolumeView): boolean {
+export function isCurrent({ state }: VolumeView): boolean {
   return state !== 'left-behind' && state !== 'deleted'
 }
 

@@ -1,17 +1,25 @@
-/** Begins, lists and cancels the restores of single jobs. */
+/** Plans, begins, lists and cancels the restores of single jobs. */
 import { limits } from '../../../../protocol/base/limits.ts'
-import { type Infer, list, literal, nullable } from '../../../../protocol/base/schema.ts'
+import {
+  boolean,
+  type Infer,
+  list,
+  literal,
+  nullable,
+  object,
+} from '../../../../protocol/base/schema.ts'
 import { restoreFields, volumeIds } from '../../../../protocol/records/restore.ts'
 import { viewFor } from '../../../api/auth/visible.ts'
 import type { Backend } from '../../../api/backend.ts'
 import { nodeNames } from '../../../api/find.ts'
-import { anyText, toWritten, writtenShape } from '../../../api/shapes.ts'
+import { anyText, memberId, toWritten, whole, writtenShape } from '../../../api/shapes.ts'
 import { checkBody } from '../../../http/body.ts'
 import { allRights } from '../../../http/need.ts'
 import { listOf, page } from '../../../http/page.ts'
 import { flag, paging } from '../../../http/parameter.ts'
 import { problemAnswers } from '../../../http/problem.ts'
 import { objectShape, type Route, route } from '../../../http/route.ts'
+import { planRestore } from './plan.ts'
 
 const restoreShape = objectShape('Restore', {
   job: anyText,
@@ -28,6 +36,33 @@ const requestShape = objectShape('RestoreRequest', {
   kept: volumeIds,
   lost: volumeIds,
 })
+
+const savedShape = objectShape('SavedVolumes', {
+  volumes: list(
+    object({ slot: whole, name: anyText, size: whole, node: anyText, isOfNode: boolean() }),
+    limits.records,
+  ),
+})
+
+const planShape = objectShape('RestorePlan', {
+  obstacles: list(anyText, limits.records),
+  /** The node of each volume. Empty if there is an obstacle. */
+  nodes: list(object({ id: memberId, name: anyText }), limits.records),
+})
+
+function planRoute(backend: Backend): Route {
+  return route({
+    method: 'POST',
+    path: '/v1/restores/:id/plan',
+    need: allRights,
+    summary:
+      'Show which nodes would get the volumes of a backup, or what prevents the restore (dry run)',
+    body: savedShape,
+    answers: { 200: { shape: planShape }, ...problemAnswers(400, 413, 415, 422) },
+    handle: ({ params, body }) =>
+      planRestore(backend.view(), params.id!, checkBody('plan', savedShape.schema, body).volumes),
+  })
+}
 
 export function restoreRoutes(backend: Backend): Route[] {
   return [
@@ -47,6 +82,7 @@ export function restoreRoutes(backend: Backend): Route[] {
         return page(all, ({ job }) => [job], query)
       },
     }),
+    planRoute(backend),
     route({
       method: 'POST',
       path: '/v1/restores/:id',
