@@ -101,14 +101,19 @@ export class SlotSearch {
     return waiting.flatMap((slot) => this.#holderOf(slot) ?? [])
   }
 
-  /** Members for which `skips` returns true are not asked now. */
-  search(slot: number, avoids?: (member: MemberId) => boolean): CandidateSearch {
+  /** Avoided members are not asked now. The slot waits for one that has its data if `isAwaited` says so. */
+  search(
+    slot: number,
+    avoids?: (member: MemberId) => boolean,
+    isAwaited = nobody,
+  ): CandidateSearch {
     const holder = this.#holderOf(slot)
     const homes = holder === undefined ? this.#homesFor(slot) : [holder]
     if (homes.length === 0) return this.#search(slot, avoids)
     const isNoHome = (member: MemberId) => !homes.includes(member) || (avoids?.(member) ?? false)
     const atHome = this.#search(slot, isNoHome)
-    return holder !== undefined || !atHome.isEmpty ? atHome : this.#search(slot, avoids)
+    const staysHome = holder !== undefined || !atHome.isEmpty || homes.some(isAwaited)
+    return staysHome ? atHome : this.#search(slot, avoids)
   }
 
   /** The slot goes to a node that has a volume of the job already, unless it has failed there. */

@@ -275,7 +275,7 @@ export class SlotPlacer {
         : (member: MemberId) => passedOver.has(member) || kept?.has(member) === true
     const { old } = wanted
     if (old) slotSearch.occupancy.remove(old.member)
-    const search = slotSearch.search(wanted.slot, skips)
+    const search = slotSearch.search(wanted.slot, skips, (member) => passedOver.isRestoring(member))
     const unplaced = search.isEmpty
       ? (withoutVolume(slotSearch, wanted.slot) ?? behind(kept) ?? passedOver.outcome(slotSearch))
       : undefined

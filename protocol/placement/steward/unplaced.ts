@@ -44,6 +44,13 @@ export class PassedOver {
     return true
   }
 
+  /** The member has declined only because it has not heard yet that a restore has ended. */
+  isRestoring(member: MemberId): boolean {
+    const { job, slot, now } = this.#slot
+    const avoided = this.#pending.avoided(job, slot, member, now)
+    return avoided?.reason.code === 'volume-restoring' && this.has(member)
+  }
+
   outcome(slotSearch: SlotSearch): Unplaced {
     if (this.#retryAt === undefined) return refused(summaryOf(slotSearch.refusals()))
     const because = declinedFor(this.#reason!)
