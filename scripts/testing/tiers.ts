@@ -19,6 +19,7 @@ const long = [
   'e2e/event-expiry',
   'e2e/ingress/access',
   'e2e/late-changes',
+  'e2e/names/activation',
   'e2e/names/slow-start',
   'e2e/names/stack-releases',
   'e2e/event-history',

@@ -4,21 +4,16 @@
  * tasks still use the addresses, so the last table stays, also if there are agents of another cluster.
  */
 
-import { once } from 'node:events'
-import { chmodSync, mkdirSync, renameSync, rmSync } from 'node:fs'
 import { createServer, type Socket } from 'node:net'
-import { dirname } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { version } from '../../base/version.ts'
 import type { Traffic } from '../autoscale/traffic/meters.ts'
 import { serveHost } from '../host-state/serve.ts'
 import type { FromTunnel, ToTunnel } from '../mesh/tunnel/plan.ts'
-import { removeDeadSockets } from './dead-sockets.ts'
-import { type FromAgent, readMessages, type ToAgent, toLine } from './messages.ts'
+import { listenForAgents } from './control-socket.ts'
+import { abilities, type FromAgent, readMessages, type ToAgent, toLine } from './messages.ts'
 import type { NameTable } from './table.ts'
 import { withChanges } from './table-changes.ts'
-
-const abilities = { takesChanges: true, hostsTunnel: true, keepsHostState: true } as const
 
 type State = Omit<ToAgent, 'isServing' | keyof typeof abilities>
 
@@ -54,7 +49,7 @@ export class Feeders {
   /** The cluster whose services have the addresses. */
   #owner: string | undefined
   readonly #hooks: FeederHooks
-  readonly #server = createServer((socket) => this.#welcome(socket))
+  readonly #server = createServer((socket) => this.welcome(socket))
   #orphaned: NodeJS.Timeout | undefined
   #state: State = {}
 
@@ -62,17 +57,14 @@ export class Feeders {
     this.#hooks = hooks
   }
 
-  /** Only the process that has the link may call this, since it takes the place of a socket that is there. */
   async listen(path: string): Promise<void> {
-    mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
-    chmodSync(dirname(path), 0o700)
-    // The name is taken over in one step from a process that still listens. When that ends, it removes its own name.
-    const own = `${path}.${process.pid}`
-    rmSync(own, { force: true })
-    await once(this.#server.listen(own), 'listening')
-    renameSync(own, path)
+    await listenForAgents(this.#server, path)
     this.#awaitOwner()
-    removeDeadSockets(dirname(path)).catch(() => undefined)
+  }
+
+  /** Listens on an inherited socket. */
+  listenOn(fd: number): void {
+    this.#server.listen({ fd })
   }
 
   close(): void {
@@ -95,10 +87,12 @@ export class Feeders {
       socket.write(toLine({ isServing: true, ...abilities, ...this.#state, traffic }))
   }
 
-  #welcome(socket: Socket): void {
+  /** `earlier` is what the agent has said by another way. */
+  welcome(socket: Socket, earlier: readonly FromAgent[] = []): void {
     const feeder: Feeder = { socket, cluster: '' }
     socket.on('error', () => socket.destroy())
     socket.once('close', () => this.#part(feeder))
+    for (const message of earlier) this.#take(feeder, message)
     readMessages<FromAgent>(socket, (message) => this.#take(feeder, message))
   }
 

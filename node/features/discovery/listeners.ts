@@ -65,6 +65,13 @@ export class Listeners {
     })
   }
 
+  accept(client: Socket): void {
+    const { dns, connections } = this.#servers
+    const isForResolver = client.localPort === dnsPort && dns.isResolver(client.localAddress)
+    if (isForResolver) dns.serveTcp(client.resume())
+    else void connections.accept(client)
+  }
+
   #serveUdp(socket: UdpSocket, { address, port }: WantedSocket): void {
     const { dns, datagrams } = this.#servers
     if (dns.isResolver(address)) dns.serveUdp(socket, address)
@@ -73,7 +80,6 @@ export class Listeners {
 
   /** Node.js listens with a backlog of 511 on a socket that another process has sent, so this listens on it again. */
   #serveTcp(given: Server): Server {
-    const { dns, connections } = this.#servers
     // A client may end its side first, and still wait for the answer.
     const server = createServer({ allowHalfOpen: true, pauseOnConnect: true }).listen(
       given,
@@ -81,11 +87,7 @@ export class Listeners {
     )
     // A process without a free file refuses a connection, and goes on.
     server.on('error', () => undefined)
-    return server.on('connection', (client: Socket) => {
-      const isForResolver = client.localPort === dnsPort && dns.isResolver(client.localAddress)
-      if (isForResolver) dns.serveTcp(client.resume())
-      else void connections.accept(client)
-    })
+    return server.on('connection', (client: Socket) => this.accept(client))
   }
 }
 
@@ -115,7 +117,11 @@ export function nodePortServices({
   })
 }
 
-function wantedFor({ services, resolvers, outside = [] }: Served) {
+export function wantedFor({
+  services,
+  resolvers,
+  outside = [],
+}: Served): Map<string, WantedSocket> {
   const ports = new Set([
     dnsPort,
     ...services.flatMap((each) => Object.keys(each.ports).map(Number)),
@@ -137,6 +143,6 @@ function wantedFor({ services, resolvers, outside = [] }: Served) {
   return new Map(wanted.slice(0, socketsMax).map((each) => [keyOf(each), each]))
 }
 
-function keyOf({ type, address, port }: WantedSocket): string {
+export function keyOf({ type, address, port }: WantedSocket): string {
   return `${type} ${address}:${port}`
 }

@@ -1,5 +1,6 @@
 /** How agents and the names process talk: lines of JSON, on a socket that only root can open. */
 
+import type { RemoteInfo } from 'node:dgram'
 import { createInterface } from 'node:readline'
 import type { Readable } from 'node:stream'
 import type { Traffic } from '../autoscale/traffic/meters.ts'
@@ -8,8 +9,34 @@ import type { FromTunnel, ToTunnel } from '../mesh/tunnel/plan.ts'
 import type { NameTable } from './table.ts'
 import type { TableChanges } from './table-changes.ts'
 
-/** The names process exits with this code if it may not create a network namespace. It is EX_NOPERM. */
-export const forbiddenExitCode = 77
+/** With this argument, the process reads an `Inheritance` from its standard input. */
+export const activationFlag = '--activated'
+/** The descriptor of its connection to the agent that has spawned it. */
+export const agentFile = 3
+
+/**
+ * What an agent gives to the process that it spawns. Numbers are descriptors, and bytes are in base64. The program on
+ * disk may be newer than the agent, so fields may only be added.
+ */
+export interface Inheritance {
+  readonly cluster: string
+  readonly table?: NameTable | undefined
+  readonly control: number
+  readonly listeners: readonly (readonly [key: string, file: number])[]
+  readonly agents: readonly { readonly file: number; readonly sent: string }[]
+  readonly connections: readonly number[]
+  readonly datagrams: readonly Datagram[]
+}
+
+export interface Datagram {
+  /** The listener that has received it. */
+  readonly key: string
+  readonly bytes: string
+  readonly sender: RemoteInfo
+}
+
+/** What a process of this release can do. */
+export const abilities = { takesChanges: true, hostsTunnel: true, keepsHostState: true } as const
 
 export type FromAgent =
   | {

@@ -11,6 +11,7 @@ import { Meters } from '../autoscale/traffic/meters.ts'
 import { hostState } from '../host-state/host-state.ts'
 import type { FromTunnel, ToTunnel } from '../mesh/tunnel/plan.ts'
 import type { TunnelHost } from '../mesh/tunnel/tunnel-host.ts'
+import type { Activation } from './activation.ts'
 import { apiService } from './api-service.ts'
 import { Balancer } from './balancer.ts'
 import { DatagramProxy } from './datagram-proxy.ts'
@@ -46,6 +47,7 @@ export class NamesServer {
   readonly #footprint: Footprint
   readonly #network: number
   readonly #predecessor: Predecessor | undefined
+  readonly #activation: Activation | undefined
   readonly #balancer = new Balancer()
   readonly #meters = new Meters((traffic) => this.#feeders.tellTraffic(traffic))
   readonly #connections = new ServiceProxy(
@@ -92,22 +94,30 @@ export class NamesServer {
     onUpgrade: (command) => this.#giveWay(command),
   })
 
-  constructor(footprint: Footprint, network: number, predecessor: Predecessor | undefined) {
+  constructor(
+    footprint: Footprint,
+    network: number,
+    predecessor?: Predecessor,
+    activation?: Activation,
+  ) {
     this.#footprint = footprint
     this.#dns = new DnsServer(new Forwarder(footprint.range))
     this.#network = network
     this.#routes = new ServiceRoutes(footprint, network)
     this.#predecessor = predecessor
+    this.#activation = activation
     const make = socketsIn(network)
     const servers = {
       connections: this.#connections,
       datagrams: this.#datagrams,
       dns: this.#dns,
     }
-    this.#listeners = new Listeners(predecessor?.before(make) ?? make, servers)
+    const inherited = activation?.before(make, (client) => this.#listeners.accept(client))
+    this.#listeners = new Listeners(inherited ?? predecessor?.before(make) ?? make, servers)
   }
 
   async open(): Promise<void> {
+    if (this.#activation !== undefined) return this.#activation.connectAgents(this.#feeders)
     if (this.#predecessor !== undefined) await this.#routes.adopt()
     await this.#feeders.listen(this.#footprint.socket)
     // The last agent may have said goodbye to the predecessor meanwhile.

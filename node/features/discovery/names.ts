@@ -1,12 +1,10 @@
 /**
  * Serves the names and addresses of the cluster's services on this machine, if the agent may. The work is done by the
- * names process (process.ts). The agent finds it or starts it, and tells it of every change.
+ * names process (process.ts). The agent finds it, or starts it at the first need, and tells it of every change.
  */
 
 import { Resolver } from 'node:dns/promises'
-import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
-import { text } from 'node:stream/consumers'
 import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { isDeepStrictEqual } from 'node:util'
@@ -17,12 +15,12 @@ import { resolverOf } from '../../../protocol/discovery/service-addresses.ts'
 import { type Condition, raise } from '../../../protocol/records/condition.ts'
 import { folderOf } from '../../../protocol/records/job/job-id.ts'
 import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
+import { succeeds } from '../../base/attempt.ts'
 import { Controller, type Result } from '../../base/controller/controller.ts'
 import type { ControllerSet } from '../../base/controller/controller-set.ts'
 import type { Logger } from '../../base/logger.ts'
 import { version } from '../../base/version.ts'
 import { within } from '../../base/within.ts'
-import { spawnDetached } from '../../tasks/runtime/clean-start.ts'
 import { defaultPath, requireProgram } from '../../tasks/runtime/command.ts'
 import type { ServicePath } from '../../tasks/services/service-path.ts'
 import type { HostClient } from '../host-state/client.ts'
@@ -30,8 +28,9 @@ import type { FromTunnel, ToTunnel } from '../mesh/tunnel/plan.ts'
 import { dismiss, releaseNode } from './dismiss.ts'
 import { footprintOf } from './footprint.ts'
 import {
+  abilities,
+  agentFile,
   type FromAgent,
-  forbiddenExitCode,
   type HostNews,
   readMessages,
   type ToAgent,
@@ -41,7 +40,9 @@ import {
 import { nodeFlags } from './node-flags.ts'
 import { otherRanges } from './other-ranges.ts'
 import { readOwnParts } from './read-table.ts'
-import type { NameTable } from './table.ts'
+import { AlreadyServed, lacksPrivileges } from './service-network.ts'
+import { Standby } from './standby.ts'
+import type { NamedSlot, NameTable } from './table.ts'
 import type { TableChanges } from './table-changes.ts'
 import { TableReader } from './table-reader.ts'
 
@@ -73,9 +74,10 @@ const startMs = 5000
 const bootMs = 120_000
 const lookMs = 25
 const slowLookMs = 500
+/** The process repairs routes, so it is started when one is missing. */
+const routeCheckMs = 5000
+const complaintMax = 1000
 const noAddresses = 'services have no addresses on this machine'
-/** How `ip` and the kernel report missing privileges. */
-const forbidden = /not permitted|permission denied/i
 /**
  * Without a resolver of its own, a task is started with that of the machine, and never finds a service by its name. On
  * a busy machine it takes seconds to open the socket of a new folder.
@@ -95,13 +97,15 @@ export class Names {
   readonly #table = new Controller({ name: 'names-table', reconcile: () => this.#tell() })
   readonly #init: NamesInit
   #socket: Socket | undefined
+  /** It is set while the agent holds the sockets, and no process runs. */
+  #standby: Standby | undefined
+  #isNeeded = false
   #state: ToAgent = { isServing: false }
   readonly #answered = Promise.withResolvers<void>()
   /** The process has opened the sockets for its first table, or will not serve. */
   readonly #settled = Promise.withResolvers<void>()
   #isStarted = false
   #isClosed = false
-  #isForbidden = false
   /** Why this machine will have no addresses, whatever the process says. */
   #lack: string | undefined = 'the agent was started with `--service-discovery off`'
   #reader: TableReader | undefined
@@ -129,6 +133,10 @@ export class Names {
     this.#reader = undefined
     this.#socket?.end(toLine({ type: 'goodbye' }))
     this.#socket = undefined
+    if (this.#standby === undefined) return
+    this.#standby.close()
+    this.#standby = undefined
+    this.#process.enqueue()
   }
 
   /** Resolves once it is known whether this machine serves names. */
@@ -146,6 +154,7 @@ export class Names {
     this.#isStarted = true
     if (this.#isTakenOver) this.#knowsOthersBy = performance.now() + acquaintanceMs
     if (this.isExpected) this.#init.controllers.run(this.#table)
+    this.follow()
   }
 
   /** Whether the addresses on this machine are those of the agent's cluster. */
@@ -172,7 +181,7 @@ export class Names {
     return this.#lack ?? trouble
   }
 
-  /** Whether the process runs, or is being started. */
+  /** Whether the process runs, or will be started when it is needed. */
   get isExpected(): boolean {
     return this.#lack === undefined
   }
@@ -193,7 +202,9 @@ export class Names {
 
   /** Must be called when something in the cluster has changed. */
   follow(): void {
-    if (this.#socket !== undefined) this.#table.resync(gatherMs)
+    // The process also runs the tunnel, and keeps the rules of network policies.
+    if (this.#standby && this.#isStarted && this.#init.view().meshSetting()) this.#activate()
+    if (this.#socket ?? this.#standby) this.#table.resync(gatherMs)
   }
 
   /**
@@ -207,6 +218,12 @@ export class Names {
     const address = folder
       ? this.#init.view().address(resolverOf(folder))
       : this.#init.range.resolver
+    this.#isNeeded = true
+    if (this.#standby?.isBinding || this.#standby?.resolvers.has(address ?? '') === false) {
+      this.#table.enqueue()
+      await within(this.#table.idle(), answerMs, () => undefined)
+    }
+    this.#activate()
     if (address === undefined || this.#answering.has(address)) return address
     this.follow()
     if (await answers(address)) this.#answering.add(address)
@@ -233,6 +250,8 @@ export class Names {
     this.#isClosed = true
     this.#settled.resolve()
     this.#reader?.close()
+    this.#standby?.close()
+    this.#standby = undefined
     if (!keepsTasks) this.#socket?.write(toLine({ type: 'goodbye' }))
     this.#socket?.end()
     if (!keepsTasks && this.#socket === undefined && this.#init.isWanted)
@@ -245,17 +264,29 @@ export class Names {
   }
 
   async #tell(): Promise<void> {
-    if (this.#socket === undefined) return
+    if (this.#socket === undefined && this.#standby === undefined) return
     if (!this.#knowsOthers()) return this.follow()
     this.#reader ??= new TableReader(this.#init.view)
     const reader = this.#reader
     const changes = await reader.update()
     if (this.#isClosed || reader !== this.#reader) return
     if (Object.keys(changes?.nodes ?? {}).length > 0) this.#compareRanges(this.#reader.nodes)
+    if (this.#standby !== undefined) return await this.#standBy(this.#standby, reader, changes)
     const message = this.#news(this.#reader, changes)
     if (message === undefined || this.#socket === undefined) return
     this.#socket.write(toLine(message))
     this.#hasTable = true
+  }
+
+  async #standBy(standby: Standby, reader: TableReader, changes?: TableChanges): Promise<void> {
+    if (changes !== undefined && needsProcess(changes, this.#init.view().self))
+      this.#isNeeded = true
+    if (standby.resolvers.size === 0 || Object.keys(changes?.resolvers ?? {}).length > 0) {
+      // After a failure the process tries it again, and reports why it fails.
+      if (await succeeds(standby.bind(this.#tableOf(reader)))) this.#settled.resolve()
+      else this.#isNeeded = true
+    }
+    if (this.#isNeeded) this.#activate()
   }
 
   #compareRanges(nodes: NameTable['nodes']): void {
@@ -269,15 +300,18 @@ export class Names {
   #news(reader: TableReader, changes: TableChanges | undefined): FromAgent | undefined {
     if (this.#hasTable && changes === undefined) return undefined
     if (this.#hasTable && changes && this.#state.takesChanges) return { type: 'changes', changes }
+    return { type: 'table', table: this.#tableOf(reader) }
+  }
+
+  #tableOf(reader: TableReader): NameTable {
     const { view, api, range, ingressPorts, sitePatienceMs } = this.#init
     const own = readOwnParts(view().self, api(), range)
-    const table = {
+    return {
       ...own,
       ...reader.parts(),
       sitePatienceMs,
       ...(ingressPorts && { ingressPorts }),
     }
-    return { type: 'table', table }
   }
 
   /**
@@ -292,24 +326,83 @@ export class Names {
   }
 
   async #connect(): Promise<Result> {
+    if (this.#standby !== undefined) {
+      if (await this.#standby.isRouted()) return { requeueAfterMs: routeCheckMs }
+      return this.#activate()
+    }
+    if (this.#socket !== undefined) return
     const { range } = this.#init
-    const found = await reach(footprintOf(range).socket)
-    this.#isTakenOver ||= found !== undefined && !this.#isStarted
-    const socket = found ?? (await this.#startProcess())
-    if (socket !== undefined) this.#talk(socket)
-    else if (!this.#isForbidden) return { requeueAfterMs: retryMs }
+    const found = await findOrStandBy(range).catch((error: Error) => error)
+    if (found instanceof Error) return this.#fail(found)
+    if (found instanceof Standby) this.#hold(found)
+    else {
+      this.#isTakenOver ||= !this.#isStarted
+      this.#talk(found)
+    }
     if (range !== this.#init.range) this.move()
+    if (this.#standby !== undefined) return { requeueAfterMs: routeCheckMs }
   }
 
-  #talk(socket: Socket): void {
+  #fail(error: Error): Result {
+    // An agent of root in a container may not, and then that is how it is meant to be.
+    const isForbidden = lacksPrivileges(error)
+    if (isForbidden) {
+      this.#lack = error.message
+      this.#init.logger.info(`${noAddresses}: ${error.message}`)
+    }
+    this.#note({ isServing: false, ...(!isForbidden && { trouble: error.message }) })
+    if (!isForbidden) return { requeueAfterMs: retryMs }
+  }
+
+  #hold(standby: Standby): void {
+    if (this.#isClosed) return standby.close()
+    this.#standby = standby
+    standby.onClient = () => this.#activate()
+    this.#note({ isServing: true })
+    if (this.#isNeeded) this.#activate()
+    this.follow()
+  }
+
+  /** Spawns the process, and does not wait for it. While sockets are being bound, that happens right afterwards. */
+  #activate(): void {
+    this.#isNeeded = true
+    const standby = this.#standby
+    if (standby === undefined || standby.isBinding) return
+    this.#standby = undefined
+    const table = standby.resolvers.size > 0 ? this.#tableOf(this.#reader!) : undefined
+    try {
+      const child = standby.activate(this.#command, { cluster: this.#init.cluster, table })
+      let complaint = ''
+      const complain = (words: unknown): void => {
+        complaint = `${complaint}${words}`.slice(0, complaintMax)
+      }
+      child.on('error', complain).unref()
+      const socket = child.stdio[agentFile] as Socket
+      child.stderr!.on('data', complain)
+      socket.once('data', () => child.stderr!.destroy())
+      this.#talk(socket, () => complaint.trim())
+      for (const address of standby.resolvers) this.#answering.add(address)
+    } catch (error) {
+      this.#retryStart((error as Error).message)
+    }
+  }
+
+  #retryStart(trouble: string): void {
+    this.#note({ isServing: false, trouble })
+    this.#process.enqueue('', retryMs)
+  }
+
+  /** A process that this agent has spawned has a `complaint`, which returns its error output. */
+  #talk(socket: Socket, complaint?: () => string): void {
     this.#socket = socket
+    this.#isNeeded = true
     this.#hasTable = false
     this.#hostsTunnel = false
     this.#answering.clear()
     socket.on('error', () => socket.destroy())
     const { host } = this.#init
     let keepsHostState = false
-    readMessages<ToAgent | TunnelNews | HostNews>(socket, (news) => {
+    const take = (news: ToAgent | TunnelNews | HostNews): void => {
       if ('tunnel' in news) return this.onTunnel?.(news.tunnel)
       if ('host' in news) return host.take(news.host)
       if (news.keepsHostState && !keepsHostState) {
@@ -317,16 +410,22 @@ export class Names {
         host.connect((message) => socket.write(toLine({ type: 'host', message })))
       }
       this.#note(news)
-    })
+    }
+    readMessages(socket, take)
     socket.write(
       toLine({ type: 'hello', cluster: this.#init.cluster, version, command: this.#command }),
     )
+    if (complaint !== undefined) take({ isServing: true, ...abilities })
     this.follow()
     socket.once('close', () => {
       const hasMoved = this.#socket !== socket
+      // After a move, the next process may be connected already.
+      if (hasMoved && this.#socket !== undefined) return
       this.#socket = undefined
       if (keepsHostState && !this.#isClosed) host.connect(undefined)
       if (this.#process.isStopped) return
+      if (complaint !== undefined && socket.bytesRead === 0 && !hasMoved)
+        return this.#retryStart(complaint() || 'the service discovery process exited immediately')
       if (!hasMoved)
         this.#init.logger.warn('the service discovery process has exited, and is being restarted')
       this.#process.enqueue()
@@ -346,51 +445,28 @@ export class Names {
     if (state.trouble !== undefined && this.#init.isLocal()) this.#init.logger.warn(this.#trouble())
     this.#init.onChanged()
   }
+}
 
-  /** Resolves with a connection to it, or with undefined if it cannot serve. */
-  async #startProcess(): Promise<Socket | undefined> {
-    const { PATH = defaultPath, NODE_COMPILE_CACHE, MALLOC_ARENA_MAX } = process.env
-    const path = footprintOf(this.#init.range).socket
-    const child = spawnDetached(this.#command, {
-      env: {
-        PATH,
-        ...(NODE_COMPILE_CACHE && { NODE_COMPILE_CACHE }),
-        ...(MALLOC_ARENA_MAX && { MALLOC_ARENA_MAX }),
-      },
-      stdio: ['ignore', 'ignore', 'pipe'],
-    })
-    const ended = Promise.all([text(child.stderr!), once(child, 'exit')])
-    let complaint: string | undefined
-    ended.then(
-      ([said]) => {
-        complaint = said.trim()
-      },
-      (error: Error) => {
-        complaint = error.message
-      },
-    )
-    child.unref()
-    const until = performance.now() + startMs
-    // On a busy machine it may only need more time. If it has nothing to say, another one serves already.
-    const mayServe = () => complaint === undefined || (!complaint && performance.now() < until)
-    while (!this.#isClosed && mayServe()) {
-      const socket = await reach(path)
-      if (socket !== undefined) {
-        child.stderr!.destroy()
-        return socket
-      }
-      await pause(performance.now() < until ? lookMs : slowLookMs, undefined, { ref: false })
+/** Whether something has appeared that must be served while the agent is down: a service, or a task of this node. */
+function needsProcess({ services, slots, jobs }: TableChanges, self: string): boolean {
+  const running = Object.values(jobs).flatMap((job) => Object.values(job ?? {}) as NamedSlot[])
+  return (
+    Object.keys({ ...services, ...slots }).length > 0 || running.some(({ node }) => node === self)
+  )
+}
+
+/** The link may be there without a socket, while another agent starts or the network of a dead process ends. */
+async function findOrStandBy(range: AddressRange): Promise<Socket | Standby> {
+  const footprint = footprintOf(range)
+  const until = performance.now() + answerMs
+  for (let waitMs = lookMs; ; waitMs = Math.min(2 * waitMs, slowLookMs)) {
+    const isLast = performance.now() > until
+    try {
+      return (await reach(footprint.socket)) ?? (await Standby.open(footprint))
+    } catch (error) {
+      if (isLast || !(error instanceof AlreadyServed)) throw error
     }
-    if (this.#isClosed) return undefined
-    const trouble = complaint || 'the service discovery process exited immediately'
-    // An agent of root in a container may not, and then that is how it is meant to be.
-    this.#isForbidden = child.exitCode === forbiddenExitCode || forbidden.test(trouble)
-    if (this.#isForbidden) {
-      this.#lack = complaint
-      this.#init.logger.info(`${noAddresses}: ${trouble}`)
-    }
-    this.#note({ isServing: false, ...(!this.#isForbidden && { trouble }) })
-    return undefined
+    await pause(waitMs)
   }
 }
 

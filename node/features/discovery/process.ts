@@ -7,10 +7,10 @@
 import { rangeOf } from '../../../protocol/discovery/address-range.ts'
 import { attempt } from '../../base/attempt.ts'
 import { proxyGroup } from '../../base/proxied.ts'
+import { Activation } from './activation.ts'
 import { footprintOf } from './footprint.ts'
-import { forbiddenExitCode } from './messages.ts'
 import { NamesServer } from './names-server.ts'
-import { AlreadyServed, NamespaceForbidden, openServiceNetwork } from './service-network.ts'
+import { AlreadyServed, openServiceNetwork } from './service-network.ts'
 import { Predecessor } from './succession.ts'
 
 // A signal for the agent's whole group is not for this process, which outlives the agent.
@@ -21,9 +21,10 @@ attempt(() => process.setgid?.(proxyGroup))
 
 async function serve(): Promise<void> {
   const predecessor = Predecessor.find()
+  const activation = Activation.find()
   const footprint = footprintOf(rangeOf({ serviceCidr: process.argv[2] }))
-  const network = predecessor?.network ?? (await openServiceNetwork(footprint))
-  const server = new NamesServer(footprint, network, predecessor)
+  const network = (predecessor ?? activation)?.network ?? (await openServiceNetwork(footprint))
+  const server = new NamesServer(footprint, network, predecessor, activation)
   process.once('SIGTERM', () => server.end())
   await server.open()
 }
@@ -31,5 +32,5 @@ async function serve(): Promise<void> {
 serve().catch((error) => {
   if (error instanceof AlreadyServed) process.exit(0)
   process.stderr.write(`${(error as Error).message}\n`)
-  process.exit(error instanceof NamespaceForbidden ? forbiddenExitCode : 1)
+  process.exit(1)
 })

@@ -1,13 +1,13 @@
 /** Routes the service addresses that are in use. The rest of the range may belong to other machines. */
+
 import { succeeds } from '../../base/attempt.ts'
 import { run } from '../../base/run.ts'
 import { hostState } from '../host-state/host-state.ts'
 import type { NetworkItem } from '../host-state/network.ts'
 import type { Footprint } from './footprint.ts'
+import { protocol, routesTo } from './service-network.ts'
 import type { NameTable } from './table.ts'
 
-/** Marks our routes. No routing daemon has registered this number. */
-const protocol = '216'
 /** Former addresses stay routed, for open connections and cached names. Their packets must not leave the machine. */
 const formerMax = 1024
 
@@ -60,7 +60,7 @@ export class ServiceRoutes {
   }
 
   #item(): NetworkItem {
-    const { range, link, linkAddress, farAddress } = this.#footprint
+    const { range, linkAddress, farAddress } = this.#footprint
     const peer = {
       file: `/proc/${process.pid}/fd/${this.#network}`,
       range: '0.0.0.0/0',
@@ -70,18 +70,6 @@ export class ServiceRoutes {
         { dst: range.cidr, dev: 'lo', type: 'local' as const },
       ],
     }
-    return {
-      kind: 'network',
-      range: range.cidr,
-      protocol,
-      links: [{ name: link, address: `${linkAddress}/30`, peer }],
-      routes: [...this.#addresses].map((dst) => ({
-        dst,
-        dev: link,
-        gateway: farAddress,
-        src: linkAddress,
-        isOnLink: true,
-      })),
-    }
+    return routesTo(this.#footprint, [...this.#addresses], peer)
   }
 }

@@ -4,6 +4,7 @@ import type { Socket as UdpSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { createServer, type Server } from 'node:net'
 import { fileURLToPath } from 'node:url'
+import { succeeds } from '../../base/attempt.ts'
 import { spawn } from '../../base/spawn.ts'
 import { within } from './service-network.ts'
 import type { MadeSocket, WantedSocket } from './socket-maker.ts'
@@ -49,7 +50,9 @@ function maker(network: number): MakeSockets {
     const command = within([process.execPath, '--no-warnings', program])
     const child = spawn(command[0]!, command.slice(1), {
       stdio: ['ignore', 'ignore', 'inherit', 'ipc', network],
+      env: { PATH: process.env.PATH },
     })
+    const ended = succeeds(once(child, 'exit'))
     const timer = setTimeout(() => child.kill('SIGKILL'), timeoutMs)
     let missing = wanted.length
     try {
@@ -65,8 +68,10 @@ function maker(network: number): MakeSockets {
         child.send(wanted)
       })
     } finally {
-      clearTimeout(timer)
       if (child.connected) child.disconnect()
+      // Until it has ended, it may receive what clients send.
+      await ended
+      clearTimeout(timer)
     }
   }
 }

@@ -15,24 +15,25 @@ import { defaultPath } from './command.ts'
 const bash = '/bin/bash'
 let hasBash: boolean | undefined
 
-/** Files 0 to 4 are the program's own. Bash adds a variable to its environment, SHLVL, which says that it was here. */
-const script = `for starling_file in /proc/self/fd/*; do
+/** Files up to `last` are the program's own. Bash adds the variable SHLVL to its environment. */
+const script = (last: number): string => `for starling_file in /proc/self/fd/*; do
   starling_file=\${starling_file##*/}
-  [ "$starling_file" -le 4 ] || eval "exec $starling_file>&-"
+  [ "$starling_file" -le ${last} ] || eval "exec $starling_file>&-"
 done
 unset starling_file
 exec "$@"`
 
 /** Returns the command that starts this one with nothing but its own files. */
-export function withoutOurFiles(command: readonly string[]): [string, ...string[]] {
+export function withoutOurFiles(command: readonly string[], last = 4): [string, ...string[]] {
   hasBash ??= existsSync(bash)
   if (!hasBash) return command as [string, ...string[]]
   // Without these options bash runs files of the user when it starts.
-  return [bash, '--posix', '--norc', '-c', script, 'starling', ...command]
+  return [bash, '--posix', '--norc', '-c', script(last), 'starling', ...command]
 }
 
 /** Starts a program in its own session, so it outlives the agent. It inherits no directory or variable. */
 export function spawnDetached(command: readonly string[], options: SpawnOptions): ChildProcess {
-  const [program, ...rest] = withoutOurFiles(command)
+  const given = Array.isArray(options.stdio) ? options.stdio.length : 0
+  const [program, ...rest] = withoutOurFiles(command, Math.max(4, given - 1))
   return spawn(program, rest, { cwd: '/', env: { PATH: defaultPath }, detached: true, ...options })
 }

@@ -1,10 +1,12 @@
 /** The names process outlives a killed agent. A local cluster must end it all the same. */
+
 import { readdirSync, readFileSync } from 'node:fs'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
 import { enterSealedNetwork, isSealed } from '../../../scripts/testbed/sealed.ts'
 import { skipIf } from '../../skip.ts'
+import { web } from './web.ts'
 
 enterSealedNetwork()
 const missing = isSealed() ? undefined : 'this machine cannot make network namespaces'
@@ -30,6 +32,7 @@ async function withKilledAgent(cidr: string): Promise<[LocalCluster, number]> {
   const flags = ['--service-discovery', 'auto', '--service-cidr', cidr]
   const cluster = await LocalCluster.start({ agents: 1, flags })
   const agent = cluster.agents[0]!
+  await agent.request('POST', '/v1/jobs', web(0, 'n1'))
   await until(() => namesProcessOf(agent.pid) !== undefined, 'the names process runs', 30_000)
   const pid = namesProcessOf(agent.pid)!
   await agent.kill()
