@@ -7,7 +7,11 @@
  * So the cluster has one window, and each steward has the part of it that it has of the latest placements. A placement
  * takes a place until the host's answer has brought its record, and the places are then freed at a steady rate. If the
  * nodes are too slow for that rate, the answers are late, and that slows placement down further.
+ *
+ * New slots count as placements as soon as their job is known. So a steward with more work begins with a larger part,
+ * and all finish at about the same time.
  */
+import { newsMs } from '../../base/config.ts'
 import type { Millis } from '../../base/id.ts'
 import { mulDiv } from '../../base/integer.ts'
 import { limits } from '../../base/limits.ts'
@@ -20,7 +24,8 @@ const firstPlaces = 8
 
 /**
  * A steward learns of its own placements at once, and of the others' only by gossip, so it overrates its part at first.
- * Its window therefore doubles at most once in this time, plus a millisecond for each recent placement of others.
+ * Its window therefore doubles at most once in this time, plus a millisecond for each recent placement of others. It
+ * waits at most as long as gossip takes.
  */
 const doublingMs = 100
 
@@ -28,9 +33,10 @@ const doublingMs = 100
 const sparePlaces = 32
 
 export class StartWindow {
-  /** The latest placements of this steward, and those of all. */
+  /** The latest placements and new slots of this steward, and those of all. */
   #own = 0
   #all = 0
+  #placedByOthers = 0
   #period = 0
   /** The places that are not free yet, times `periodMs`. */
   #taken = 0
@@ -40,17 +46,30 @@ export class StartWindow {
   #spareUntil: Millis = 0
   #size = 0
   #sizedAt: Millis = 0
+  #hasPlacedSinceSized = false
   #at: Millis = 0
 
   /** An allocation has appeared in the records. `isOwn`: this steward has asked for it. */
   note(isOwn: boolean, now: Millis): void {
     this.#advance(now)
     this.#all += 1
-    if (!isOwn) return
+    if (!isOwn) {
+      this.#placedByOthers += 1
+      return
+    }
     this.#own += 1
+    this.#hasPlacedSinceSized = true
     if (this.#spare > 0) this.#spare -= 1
     else this.#taken += periodMs
     this.#leastFreed = Math.ceil(this.#taken / (2 * periodMs))
+  }
+
+  /** A job has got more slots. They may fit nowhere, so they count as one window at most. */
+  noteSlots(added: number, isOwn: boolean, now: Millis): void {
+    this.#advance(now)
+    const slots = Math.min(added, limits.startWindow)
+    this.#all += slots
+    if (isOwn) this.#own += slots
   }
 
   /** A node with instances of this steward's jobs is gone. */
@@ -74,10 +93,13 @@ export class StartWindow {
     const assumed = Math.min(stewards, Math.floor(whole / firstPlaces))
     const part = Math.max(equal, mulDiv(whole, this.#own + 1, this.#all + assumed))
     const granted = Math.max(this.#size, equal, firstPlaces)
-    if (part <= granted || now - this.#sizedAt >= doublingMs + this.#all - this.#own) {
+    const waitMs = Math.min(newsMs, doublingMs + this.#placedByOthers)
+    const mayGrow = this.#hasPlacedSinceSized && now - this.#sizedAt >= waitMs
+    if (part <= granted || mayGrow) {
       this.#size = Math.min(part, 2 * granted)
       this.#sizedAt = now
-    }
+      this.#hasPlacedSinceSized = false
+    } else this.#size = granted
     return this.#size + this.#spare - Math.floor(this.#taken / periodMs)
   }
 
@@ -91,6 +113,7 @@ export class StartWindow {
     const halvings = Math.min(31, period - this.#period)
     this.#own >>= halvings
     this.#all >>= halvings
+    this.#placedByOthers >>= halvings
     this.#period = period
   }
 }

@@ -138,7 +138,7 @@ export class Steward {
     this.#slotPlacer.note([...change.members, ...change.recounted])
     this.scarcity.note(change)
     this.#onNodesChanged(change.members, now)
-    for (const id of change.jobs) this.#onJobChanged(id, now)
+    for (const id of change.jobs) this.#onJobChanged(id, change.before.jobs.get(id), now)
     for (const id of this.#endedBatches.crowdOut()) this.#enqueue(id)
     for (const id of change.allocations)
       this.#onAllocationChanged(id, change.before.allocations.get(id) === undefined, now)
@@ -254,7 +254,7 @@ export class Steward {
     this.#setMembers(changes)
   }
 
-  #onJobChanged(id: JobId, now: Millis): void {
+  #onJobChanged(id: JobId, before: Job | undefined, now: Millis): void {
     const job = this.#init.inventory.job(id)
     this.#endedBatches.note(id, job)
     if (job === undefined || job.spec.type === 'system' || job.scheduled?.end !== undefined) {
@@ -263,7 +263,10 @@ export class Steward {
       return
     }
     if (!this.stewardship.hasJob(id)) this.#noteNews(id, bornAt(job), now)
-    if (this.stewardship.addJob(id)) this.#queue.add(id)
+    const isMine = this.stewardship.addJob(id)
+    if (isMine) this.#queue.add(id)
+    const added = job.count - (before?.count ?? 0)
+    if (added > 0) this.#startWindow.noteSlots(added, isMine, now)
   }
 
   #onAllocationChanged(id: AllocationId, isNew: boolean, now: Millis): void {

@@ -72,10 +72,10 @@ pacing('late answers slow placement down', () => {
 })
 
 /** This steward knows of no other job, but each of the 100 nodes may have got one. */
-function crowded(): { stage: Stage; id: string } {
+function crowded(count = 200): { stage: Stage; id: string } {
   const stage = Stage.of(100, wide)
   const id = jobOf(stage, 'm1')
-  stage.putJob(spec({ id, count: 200, tasks: small }))
+  stage.putJob(spec({ id, count, tasks: small }))
   return { stage, id }
 }
 
@@ -96,18 +96,29 @@ pacing('a steward that is busy alone soon has room for a large job', () => {
   assert.is(stage.standing(id).length, 200)
 })
 
-pacing('beside other busy stewards it goes on by itself, at its part of the rate', () => {
-  const { stage, id } = crowded()
+function placeForOthers(stage: Stage): void {
   const other = jobOf(stage, 'm2', 'other')
   for (let slot = 0; slot < 5000; slot++) {
     const wanted = { job: other, slot, version: '1', allocation: `${other}.${slot}.0`, failures: 0 }
     stage.place(`m${2 + (slot % 99)}`, wanted, healthy)
   }
+}
+
+pacing('beside other busy stewards it goes on by itself, at its part of the rate', () => {
+  const { stage, id } = crowded()
+  placeForOthers(stage)
   for (const end = stage.now + 500; stage.now < end; stage.pass(10)) stage.acceptAll()
   const atOnce = stage.standing(id).length
   assert.ok(atOnce < 100, `${atOnce} at once`)
   for (const end = stage.now + 20_000; stage.now < end; stage.pass(100)) stage.acceptAll()
   assert.is(stage.standing(id).length, 200)
+})
+
+pacing('a steward with many new slots soon gets more than an equal part', () => {
+  const { stage, id } = crowded(500)
+  placeForOthers(stage)
+  for (const end = stage.now + 6500; stage.now < end; stage.pass(100)) stage.acceptAll()
+  assert.is(stage.standing(id).length, 500)
 })
 
 pacing('the places are free after two periods, however small the window becomes', () => {
