@@ -113,6 +113,7 @@ export function measure(run: Run): Measured {
     acknowledged: workload.ledger.acknowledged.length,
     refused: workload.ledger.refused,
     starts: metrics.starts.tasks,
+    'starts.aborted': machines.reduce((sum, { runtime }) => sum + runtime.counts.unknown, 0),
     moves: metrics.starts.moved,
     ...measureAutoscaling(workload.traffic, workload.providers),
     ...workload.rebalances.measures(),

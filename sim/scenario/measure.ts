@@ -109,6 +109,10 @@ export const measures = {
   acknowledged: { unit: 'count', about: 'writes acknowledged' },
   refused: { unit: 'count', better: less, about: 'writes refused' },
   starts: { unit: 'count', better: less, about: 'tasks started' },
+  'starts.aborted': {
+    unit: 'count',
+    about: 'of those, starts that the simulated runtime then failed at random',
+  },
   moves: {
     unit: 'count',
     better: less,

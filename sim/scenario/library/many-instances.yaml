@@ -17,6 +17,7 @@ durations: { safety: 10s, liveness: 300s }
 expect:
   - refused = 0
   - falseDeaths = 0
+  - moves = 0
   - running >= 100%
   - placement.rate >= 3750
   - agent.wait <= 1s
