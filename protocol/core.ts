@@ -14,6 +14,7 @@ import { hasOnlyUpdates, isRejection } from './broadcaster.ts'
 import { coordinationMessages } from './contract/coordination.ts'
 import { type Effect, type EffectSink, isUnconditional } from './contract/effect.ts'
 import type { Event } from './contract/event.ts'
+import type { Envelope } from './contract/forwarding.ts'
 import type { Broadcast, Exchange, Message } from './contract/message.ts'
 import type { ClusterView } from './contract/view.ts'
 import { membershipMessages } from './membership/message.ts'
@@ -129,7 +130,7 @@ export class MemberCore implements Core {
     // A vote waits for this step's write. The next step settles for both, at the latest when that write has ended.
     if (epoch.isDurable && !replica.hasUnapplied) this.#settle(now, out)
     if (this.#hasNews) this.#persist(now, sink)
-    for (const effect of this.parts.coordinator.batched(out)) sink.push(effect)
+    this.parts.forwarder.emit(this.parts.coordinator.batched(out), now, sink)
     out.length = 0
   }
 
@@ -267,11 +268,25 @@ export class MemberCore implements Core {
   }
 
   #onMessage(from: MemberId, message: Message, now: Millis, out: Effect[]): void {
-    const { membership, replica, placement, timekeeper } = this.parts
+    const { membership, placement } = this.parts
     if (from === this.#self) return
     placement.strictSlots.onHeard(from, now)
     // Membership itself notes the sender of its own messages as heard.
     if (!isMembershipMessage(message)) membership.onHeard(from, now, out)
+    this.#deliver(from, message, now, out)
+  }
+
+  /** A forwarded message may be old, so the failure detector does not count its sender as heard. */
+  #onEnvelope(from: MemberId, envelope: Envelope, now: Millis, out: Effect[]): void {
+    const opened = this.parts.forwarder.receive(from, envelope, out)
+    if (opened === undefined) return
+    this.#hasNews = true
+    if ('reason' in opened) this.#rejections.add(opened, out)
+    else this.#deliver(opened.from, opened.message, now, out)
+  }
+
+  #deliver(from: MemberId, message: Message, now: Millis, out: Effect[]): void {
+    const { membership, replica, placement, timekeeper } = this.parts
     if (isReplicationMessage(message)) return replica.onMessage(from, message, now, out)
     switch (message.type) {
       case 'place-request':
@@ -320,6 +335,8 @@ export class MemberCore implements Core {
         for (const part of message.parts)
           if (this.#takeIn(part, now, out)) this.parts.aggregation.merge(part, now, out)
         return
+      case 'forward':
+        return this.#onEnvelope(from, message, now, out)
       case 'clock':
         return timekeeper.onMessage(from, message, now, out)
       default:
@@ -431,11 +448,12 @@ function promisesNothing(effect: Effect): boolean {
   )
 }
 
-/** Only membership is concerned, unless it finds something new. */
+/** Only membership or forwarding is concerned, unless it finds something new. */
 function isRoutine(event: Event): boolean {
   if (event.type === 'tick') return true
   if (event.type === 'broadcast-received') return hasOnlyUpdates(event.broadcast)
-  return event.type === 'message-received' && isMembershipMessage(event.message)
+  if (event.type !== 'message-received') return false
+  return event.message.type === 'forward' || isMembershipMessage(event.message)
 }
 
 function isMembershipMessage(message: Message): boolean {

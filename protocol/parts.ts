@@ -15,6 +15,7 @@ import { Requests } from './commands/requests.ts'
 import type { StoreWrite } from './contract/effect.ts'
 import { Coordinator } from './coordination/coordinator.ts'
 import { Epoch } from './epoch.ts'
+import { Forwarder } from './forwarding/forwarder.ts'
 import { Leaving } from './leaving.ts'
 import { firstIncarnation, journaledMembers, MemberJournal } from './member-journal.ts'
 import { Membership } from './membership/membership.ts'
@@ -66,6 +67,7 @@ export interface Parts {
   readonly coordinator: Coordinator
   readonly broadcaster: Broadcaster
   readonly aggregation: Aggregation
+  readonly forwarder: Forwarder
   readonly leaving: Leaving
   readonly memberJournal: MemberJournal
 }
@@ -109,6 +111,7 @@ export function createParts(
     keeper: placement.strictSlots.keeper,
     membership,
   })
+  const nodeOf = (member: MemberId): NodeBody | undefined => placement.inventory.node(member)
   return {
     epoch,
     timekeeper,
@@ -120,6 +123,7 @@ export function createParts(
     coordinator: createCoordinator(init, { ...made, membership, replica }, placement, requests),
     broadcaster,
     aggregation: createAggregation(self, { broadcaster, membership, placement }),
+    forwarder: new Forwarder({ self, epoch, seal, membership, nodeOf }),
     leaving,
     memberJournal: new MemberJournal(),
   }

@@ -53,6 +53,7 @@ export class Settlement {
       earlier(placement.deadline(), rebalancer.deadline),
       earlier(timekeeper.deadline(), this.#mesh.deadline),
       earlier(memberJournal.deadline, coordinator.deadline()),
+      this.#parts.forwarder.deadline,
     )
   }
 
@@ -94,7 +95,8 @@ export class Settlement {
   }
 
   #performOthers(now: Millis, out: Effect[]): void {
-    const { timekeeper, replica, placement, rebalancer, coordinator } = this.#parts
+    const { timekeeper, replica, placement, rebalancer, coordinator, forwarder } = this.#parts
+    if (isDue(forwarder.deadline, now)) forwarder.onDeadline(now, out)
     if (isDue(coordinator.deadline(), now)) coordinator.onDeadlines(now)
     if (isDue(timekeeper.deadline(), now)) timekeeper.onDeadlines(now)
     if (isDue(replica.deadline(), now)) replica.onDeadlines(now, out)

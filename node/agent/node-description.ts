@@ -110,6 +110,7 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
     batchesWrites: true,
     aggregates: true,
     mergesAggregates: true,
+    forwards: true,
     dialsRelays: true,
     // The first machine of a cluster has `lan` too, so that it answers.
     ...(settings.join.some((entry) => entry !== 'lan') && { joins: true }),

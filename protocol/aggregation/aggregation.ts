@@ -174,7 +174,7 @@ export class Aggregation {
     return (hashText(author) >>> 0) % this.#aggregatorCount(now)
   }
 
-  /** Each writer needs a link to its aggregator. The count doubles, so that few writers change theirs. */
+  /** Each writer may need a link to its aggregator. The count doubles, so that few writers change theirs. */
   #aggregatorCount(now: Millis): number {
     const writers = Math.min(this.#init.presentCount(), this.#perLinkTime.at(now))
     let count = 1

@@ -238,6 +238,17 @@ export const limits = {
   /** Services that one member provides: as many as it can run tasks with a port. */
   providedNames: 1000,
 
+  // Forwarding.
+
+  /** Links on the route of a forwarded message. With 20 neighbours each, 5 hops reach 20 × 19^4 = 2.6 million members. */
+  forwardHops: 5,
+  /** A forwarded message. A larger one gets a link of its own, so that it does not delay the probes of others. */
+  forwardedBytes: 64 * 1024,
+  /** Forwarded messages that wait for a receipt: usually 1 KiB each, and at most 1,024 × 64 KiB = 64 MiB. */
+  envelopesUnconfirmed: 1024,
+  /** Forwarded messages whose copies the receiver recognizes: 4,096 × 120 B = 480 KiB. */
+  envelopesRemembered: 4096,
+
   // Placement.
 
   /**

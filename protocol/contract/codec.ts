@@ -27,6 +27,7 @@ import { recordSchema } from '../replication/store/record-schema.ts'
 import { timekeepingMessages } from '../timekeeping/message.ts'
 import { aggregationMessages } from './aggregation.ts'
 import { coordinationMessages } from './coordination.ts'
+import { forwardingMessages } from './forwarding.ts'
 import type { Broadcast, Exchange, Message, RejectionReason } from './message.ts'
 
 export type Decoded<T> =
@@ -76,6 +77,7 @@ export const messageSchemas: { readonly [type: string]: Schema<unknown> } = {
   ...coordinationMessages,
   ...timekeepingMessages,
   ...aggregationMessages,
+  ...forwardingMessages,
 }
 
 /** Fields that the modules' own schemas leave unchecked, because the shapes are another module's. */

@@ -14,6 +14,7 @@ import type { ReplicaRecord } from '../replication/store/record.ts'
 import type { ClockMessage } from '../timekeeping/message.ts'
 import type { AggregationMessage } from './aggregation.ts'
 import type { CoordinationMessage, WriteBatch } from './coordination.ts'
+import type { Envelope } from './forwarding.ts'
 
 export type Message =
   | MembershipMessage
@@ -24,6 +25,7 @@ export type Message =
   | WriteBatch
   | ClockMessage
   | AggregationMessage
+  | Envelope
 
 /** What every probe and ack carries besides. So its cost does not grow with the cluster. */
 export interface Exchange {

@@ -74,6 +74,8 @@ export interface NodeBody {
   readonly aggregates?: boolean | undefined
   /** Its agent reads the message `aggregate-merge`. */
   readonly mergesAggregates?: boolean | undefined
+  /** Its agent reads the message `forward`. */
+  readonly forwards?: boolean | undefined
   /**
    * Its agent reads the documents of services, instances and security levels. It also knows `update.manual`,
    * `update.partition`, `docker.sharesProcesses`, `docker.logMounts` and a volume's `sharedAs`. Older agents do not.
@@ -156,6 +158,7 @@ export const nodeSchema: Schema<NodeBody> = object(
     batchesWrites: optional(boolean()),
     aggregates: optional(boolean()),
     mergesAggregates: optional(boolean()),
+    forwards: optional(boolean()),
     hasInstanceControls: optional(boolean()),
     joins: optional(boolean()),
     host: text({ max: 256 }),

@@ -75,5 +75,7 @@ export const cpuCost = {
   /** Each end pays this for a connection, from its handshake to its close. It is recorded, too. */
   connectionUs: 28230,
   messageUs: 200,
+  /** Each end of a hop, with its share of the signatures. `scripts/bench reach` measures 4.6 ms for six hops. */
+  envelopeUs: 383,
   signatureUs: 100,
 } as const

@@ -71,15 +71,14 @@ function markOfMessage(message: Message): number {
   const kind = markOfType(message.type)
   switch (message.type) {
     case 'probe':
-    case 'ack': {
-      const { sequence, incarnation, updates, exchange } = message
-      const told = chain(updates.length, exchange.availability.length)
-      return chain(chain(kind, chain(sequence, incarnation)), chain(hashText(exchange.root), told))
-    }
+    case 'ack':
+      return markOfProbeOrAck(kind, message)
     case 'join':
       return chain(kind, hashText(message.digest))
     case 'member-table':
       return chain(kind, chain(hashText(message.digest), message.updates.length))
+    case 'forward':
+      return chain(kind, message.sequence)
     case 'claim':
       return chain(kind, message.updates.length)
     case 'probe-request':
@@ -136,6 +135,12 @@ function markOfMessage(message: Message): number {
     case 'clock':
       return chain(kind, Number(message.isReply))
   }
+}
+
+function markOfProbeOrAck(kind: number, message: Message & { type: 'probe' | 'ack' }): number {
+  const { sequence, incarnation, updates, exchange } = message
+  const told = chain(updates.length, exchange.availability.length)
+  return chain(chain(kind, chain(sequence, incarnation)), chain(hashText(exchange.root), told))
 }
 
 function markOfBroadcast(broadcast: Broadcast): number {

@@ -1,13 +1,16 @@
 /** Counts the work of all agents by its cause. Unlike CPU times, these counts are exact for a seed. */
 import type { Effect, StoreWrite } from '../../protocol/contract/effect.ts'
-import type { Broadcast } from '../../protocol/contract/message.ts'
+import type { Broadcast, Message } from '../../protocol/contract/message.ts'
 import { kindOf, kinds } from '../../protocol/records/kinds.ts'
 import type { ReplicaRecord } from '../../protocol/replication/store/record.ts'
 
 type Counts = { [kind: string]: number }
 
 export interface Work {
-  /** Direct messages by type. Probes and acks are left out, because quiet members send them without their cores. */
+  /**
+   * Messages by type, and each hop of an envelope as `forward`. Probes and acks are left out, because quiet members
+   * send them without their cores.
+   */
   readonly messages: Counts
   /** By the state of the first member that they announce, or else `records`. */
   readonly broadcasts: Counts
@@ -19,14 +22,13 @@ const kindNames = new Map<unknown, string>(
   Object.entries(kinds).map(([name, kind]) => [kind, name]),
 )
 
-export function countWork(work: Work, effects: readonly Effect[]): void {
-  for (const effect of effects) {
-    if (effect.type === 'publish') count(work.broadcasts, subjectOf(effect.broadcast))
-    if (effect.type === 'persist')
-      for (const write of effect.writes) count(work.records, recordKindOf(write))
-    if (effect.type === 'send' && effect.message.type !== 'probe' && effect.message.type !== 'ack')
-      count(work.messages, effect.message.type)
-  }
+/** `message` is the member's own message in the effect. */
+export function countWork(work: Work, effect: Effect, message: Message | undefined): void {
+  if (effect.type === 'publish') count(work.broadcasts, subjectOf(effect.broadcast))
+  if (effect.type === 'persist')
+    for (const write of effect.writes) count(work.records, recordKindOf(write))
+  if (effect.type === 'send' && effect.message.type === 'forward') count(work.messages, 'forward')
+  if (message?.type !== 'probe' && message?.type !== 'ack') count(work.messages, message?.type)
 }
 
 function subjectOf({ updates }: Broadcast): string {

@@ -113,6 +113,7 @@ export function drawMixedScenario(seed: number, limits = usualMembers): SeededSc
       ...parts.flatMap((part) => part.faults ?? []),
       ...drawEvictions(seed),
     ],
+    ...drawFewLinks(seed, members),
     start: 'warm',
     durations: { safety: isLong ? '260s' : limits.isAboutMesh ? '60s' : '110s', liveness: '400s' },
     idleKnobs: 'tell',
@@ -145,6 +146,12 @@ export function checkedScenario(seed: number, drawn: object): SeededScenario {
 function drawFullState(seed: number): object[] {
   const random = new Random(~seed)
   return random.chance(1, 8) ? [{ load: 'fill-state', at: `${random.below(50)}s` }] : []
+}
+
+/** Without a full mesh, a few members forward requests as a large cluster does. This has its own random numbers. */
+function drawFewLinks(seed: number, members: number): object {
+  const isDrawn = members >= 6 && new Random(seed ^ 0x6c696e6b).chance(1, 2)
+  return isDrawn ? { protocol: { fullMeshMax: 3, ringsMin: 2, ringsMax: 2 } } : {}
 }
 
 /** One run in eight has evictions, by its own random numbers. */

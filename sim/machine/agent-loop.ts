@@ -3,10 +3,11 @@
  * more than one core falls behind. As in node/cluster/event-queue.ts, the failure detector and the machine's own events
  * come first, and messages are dropped when too many wait.
  *
- * Not modelled: the work of starting tasks, garbage collection, and a steward's search for nodes.
+ * Not modelled: the work of starting tasks, garbage collection, and the searches for nodes and routes.
  */
 import type { Effect, StoreWrite } from '../../protocol/contract/effect.ts'
 import type { Event } from '../../protocol/contract/event.ts'
+import type { Message } from '../../protocol/contract/message.ts'
 import { membershipMessages } from '../../protocol/membership/message.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
 import type { ReplicaRecord } from '../../protocol/replication/store/record.ts'
@@ -120,16 +121,20 @@ function isUrgent(event: Event): boolean {
 
 /** A record costs only if it is new, and then it is written to the disk. */
 function costUs(event: Event, effects: readonly Effect[]): number {
-  let us = event.type === 'message-received' ? cpuCost.messageUs : 0
+  let us = event.type === 'message-received' ? messageUs(event.message) : 0
   if (event.type === 'broadcast-received')
     us += cpuCost.broadcastUs + cpuCost.signatureUs * (event.broadcast.parts?.length ?? 0)
   if (event.type === 'message-received' && event.message.type === 'aggregate-merge')
     us += cpuCost.signatureUs * event.message.parts.length
   for (const effect of effects)
-    if (effect.type === 'send') us += cpuCost.messageUs
+    if (effect.type === 'send') us += messageUs(effect.message)
     else if (effect.type === 'publish') us += cpuCost.broadcastUs
     else if (effect.type === 'persist') for (const write of effect.writes) us += writeUs(write)
   return us
+}
+
+function messageUs({ type }: Message): number {
+  return type === 'forward' ? cpuCost.envelopeUs : cpuCost.messageUs
 }
 
 function writeUs({ value }: StoreWrite): number {

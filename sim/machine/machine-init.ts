@@ -44,6 +44,7 @@ export function simulatedNode({
     hasReasonCodes: true,
     aggregates: true,
     mergesAggregates: true,
+    forwards: true,
     coordinates: true,
     trims: true,
     hasCausalContext: true,

@@ -15,6 +15,7 @@ import type { Resources } from '../../protocol/records/job/resources.ts'
 import type { NodeBody } from '../../protocol/records/node.ts'
 import { MachineClock } from '../base/clock.ts'
 import type { Condition } from '../base/condition.ts'
+import { ownMessageOf } from '../base/own-message.ts'
 import { countWork } from '../base/work.ts'
 import type { InitialState } from '../quiet/initial-state.ts'
 import type { QuietTraffic } from '../quiet/quiet-traffic.ts'
@@ -378,12 +379,14 @@ export class Machine implements Agent, AgentMachine {
     this.#simulator.stepping = undefined
     this.#simulator.recordStep(this.index, event)
     this.#loop?.charge(event, effects)
-    for (const effect of effects)
+    for (const effect of effects) {
+      const message = ownMessageOf(effect)
+      countWork(this.#simulator.metrics.work, effect, message)
       if (effect.type === 'start-task' && harmOf(effect.task))
         this.#simulator.harmListener?.onAsked(this, effect)
-      else if (effect.type === 'send' && effect.message.type === 'stop-request')
-        this.sharedVolumes.watcher?.onStopRequest(this.id, effect.message)
-    countWork(this.#simulator.metrics.work, effects)
+      else if (message?.type === 'stop-request')
+        this.sharedVolumes.watcher?.onStopRequest(this.id, message)
+    }
     this.#performer.performAll(effects)
     effects.length = 0
     effectLists.push(effects)

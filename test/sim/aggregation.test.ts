@@ -2,7 +2,6 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { Broadcast } from '../../protocol/contract/message.ts'
-import type { MemberCore } from '../../protocol/core.ts'
 import { doMembersAgree } from '../../sim/checker/convergence.ts'
 import type { Machine } from '../../sim/machine/machine.ts'
 import { Simulator, type SimulatorOptions } from '../../sim/simulator/simulator.ts'
@@ -163,15 +162,6 @@ aggregation('with a CPU cost, broadcasts that are not aggregated overload the ag
     const { simulator } = cluster({ cpuCost: true, members: 120 })
     const { aggregates: _, ...node } = simulator.machines[0]!.node
     if (!isAggregated) simulator.machines[0]!.receive({ type: 'node-changed', node })
-    // Each writer pays once for the link to its aggregator. This compares what follows.
-    const { stewardship } = (simulator.machines[0]!.core as MemberCore).parts.placement.steward
-    for (const name of ['aggregator/0', 'aggregator/1']) {
-      const to = simulator.byId.get(stewardship.stewardOf(name)!)!
-      for (const from of simulator.machines)
-        if (from !== to && !simulator.links.isOpen(from, to))
-          simulator.links.dialler.dialOnce(from, to)
-    }
-    simulator.run(5 * second)
     storm(simulator, 'first')
     simulator.metrics.agentCpu.waitUs = 0
     for (const machine of simulator.machines) {

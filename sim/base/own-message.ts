@@ -1,0 +1,14 @@
+/** Lets counters and checkers see what a member says, also inside an envelope. */
+import { decodeMessage } from '../../protocol/contract/codec.ts'
+import type { Effect } from '../../protocol/contract/effect.ts'
+import type { Message } from '../../protocol/contract/message.ts'
+
+/** Undefined if the effect sends nothing, or only forwards, repeats or confirms an envelope. */
+export function ownMessageOf(effect: Effect): Message | undefined {
+  if (effect.type !== 'send') return undefined
+  const { to, message } = effect
+  if (message.type !== 'forward') return message
+  if (to !== message.route[1] || message.body === undefined) return undefined
+  const decoded = decodeMessage(message.body)
+  return decoded.ok ? decoded.value : undefined
+}
