@@ -10,8 +10,12 @@ import type { Millis } from '../base/id.ts'
 import { limits } from '../base/limits.ts'
 import { SparseSet } from '../base/sparse.ts'
 
-/** A silent arbiter or a slow disk holds up a round for this long at most. */
-const roundMs = 100
+/**
+ * The time limit of a round. It doubles after each round that exceeds it, because busy nodes would otherwise get many
+ * small rounds. It halves after each round that takes less than a quarter of it.
+ */
+const limitMinMs = 100
+const limitMaxMs = 800
 
 export class Rounds<Write> {
   readonly #queue: Write[] = []
@@ -22,7 +26,8 @@ export class Rounds<Write> {
   /** The same for earlier rounds. */
   readonly #overdue = new SparseSet<number>()
   readonly #wake: (id: number) => void
-  #endsAt: Millis = 0
+  #startedAt: Millis | undefined
+  #limitMs: Millis = limitMinMs
 
   /** `wake` is called for each operation that no longer has to wait for its round. */
   constructor(wake: (id: number) => void) {
@@ -34,7 +39,7 @@ export class Rounds<Write> {
   }
 
   get deadline(): Millis | undefined {
-    return this.#current.size > 0 ? this.#endsAt : undefined
+    return this.#current.size > 0 ? this.#startedAt! + this.#limitMs : undefined
   }
 
   add(write: Write): void {
@@ -44,12 +49,14 @@ export class Rounds<Write> {
   /** Does nothing during a round. `start` returns the ID of the write's operation. */
   startNext(now: Millis, start: (write: Write) => number): void {
     if (this.#current.size > 0) return
+    if (this.#startedAt !== undefined && now - this.#startedAt < this.#limitMs / 4)
+      this.#limitMs = Math.max(limitMinMs, this.#limitMs / 2)
     const room = Math.min(limits.writesPerRound, limits.unansweredLocks - this.#overdue.size)
-    this.#endsAt = now + roundMs
     for (const id of this.#queue.splice(0, room).map(start)) {
       this.#current.add(id)
       this.#unanswered.add(id)
     }
+    this.#startedAt = this.#current.size > 0 ? now : undefined
   }
 
   /** Whether the operation has to wait for the answers of others. */
@@ -75,5 +82,6 @@ export class Rounds<Write> {
     for (const id of this.#unanswered) this.#overdue.add(id)
     this.#unanswered.clear()
     this.#current.clear()
+    this.#limitMs = Math.min(limitMaxMs, 2 * this.#limitMs)
   }
 }

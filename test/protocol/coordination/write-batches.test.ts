@@ -106,11 +106,27 @@ batches(
   },
 )
 
+batches('slow answers make rounds larger', () => {
+  const messagesWith = (diskMs) => {
+    const { agents, create, sent } = start(undefined, { diskMs })
+    const writes = []
+    for (let i = 0; i < 300; i++) {
+      writes.push(...create(1))
+      agents.advance(20)
+    }
+    agents.advance(5000)
+    assert.equal(resultsOf(writes), ['ok'])
+    return sent.length
+  }
+  const [slow, slower] = [messagesWith(80), messagesWith(320)]
+  assert.ok(slower < slow && slower < 300 / 2, `${slow} and ${slower} messages`)
+})
+
 batches('silent arbiters get a bounded number of claims', () => {
   const { agents, create, sent } = start()
   agents.network.partition(['a'], ['b', 'c'])
   const writes = create(600)
-  agents.advance(700)
+  agents.advance(1550)
   const scopes = sent.flatMap(({ message }) => partsOf(message)).map(({ scope }) => scope)
   assert.is(new Set(scopes).size, limits.unansweredLocks)
   agents.network.healAll()
