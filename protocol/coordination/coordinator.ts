@@ -159,7 +159,7 @@ export class Coordinator {
       earlier(this.#arbiter.deadline, this.acceptor.deadline),
       earlier(this.#tenures.deadline, this.#reconnection?.deadline),
     )
-    if (this.#operations.size === 0) return at
+    if (this.#operations.size + this.#rounds.queued.length === 0) return at
     return earlier(at, earlier(this.#agenda.deadline, this.#rounds.deadline))
   }
 
