@@ -33,14 +33,14 @@ const lookupsMax = 200_000
 
 export class Sampler {
   readonly series = new TimeSeries(sampleUs, kinds)
-  /** The smallest share of the wanted slots that ran after all had run once, in millionths. */
+  /** The smallest share of the wanted slots that ran, in millionths. A job counts once all of it has run. */
   runningLeastPpm: number | undefined
   readonly recovery = new Recovery()
   readonly most = { cpu: 0, memory: 0, gpu: 0 }
   readonly #simulator: Simulator
   readonly #ledger: Ledger
   readonly #before = { messages: 0, bytes: 0, events: 0 }
-  #hasRunAll = false
+  readonly #placedJobs = new Set<string>()
   #sighted = { state: '', ppm: 0 }
 
   constructor(simulator: Simulator, ledger: Ledger) {
@@ -53,7 +53,7 @@ export class Sampler {
     const up = machines.filter((machine) => machine.isUp)
     const asked = witnesses(up, Math.min(64, Math.max(8, Math.floor(lookupsMax / machines.length))))
     const runningPpm = this.runningPpm()
-    this.#noteLeast(runningPpm)
+    this.#noteLeast()
     if (this.#ledger.wanted.size > 0)
       this.recovery.note(this.#simulator.nowUs, up.length, runningPpm)
     const shares = this.#shares(metrics.running)
@@ -73,11 +73,12 @@ export class Sampler {
   }
 
   /** The share of the acknowledged slots of services that run, in millionths. */
-  runningPpm(): number {
+  runningPpm(jobs: Iterable<string> = this.#ledger.wanted.keys()): number {
     const { runningOfJob } = this.#simulator.metrics
     let wanted = 0
     let running = 0
-    for (const [job, count] of this.#ledger.wanted) {
+    for (const job of jobs) {
+      const count = this.#ledger.wanted.get(job) ?? 0
       wanted += count
       running += Math.min(count, runningOfJob.get(job) ?? 0)
     }
@@ -94,10 +95,15 @@ export class Sampler {
     return ppm
   }
 
-  #noteLeast(ppm: number): void {
-    if (this.#ledger.wanted.size === 0) return
-    if (ppm === 1_000_000) this.#hasRunAll = true
-    if (this.#hasRunAll) this.runningLeastPpm = Math.min(ppm, this.runningLeastPpm ?? 1_000_000)
+  #noteLeast(): void {
+    const { wanted } = this.#ledger
+    const { runningOfJob } = this.#simulator.metrics
+    const placed = this.#placedJobs
+    for (const job of placed) if (!wanted.get(job)) placed.delete(job)
+    for (const [job, count] of wanted)
+      if (count > 0 && (runningOfJob.get(job) ?? 0) >= count) placed.add(job)
+    if (placed.size === 0) return
+    this.runningLeastPpm = Math.min(this.runningPpm(placed), this.runningLeastPpm ?? 1_000_000)
   }
 
   /** The shares of the cluster's resources that tasks take. Machines without power do not count. */

@@ -94,7 +94,7 @@ export const measures = {
   'running.least': {
     unit: 'share',
     better: more,
-    about: 'desired instances that ran at the worst moment',
+    about: 'desired instances of placed jobs that ran at the worst moment',
   },
   'running.beforeRepair': {
     unit: 'share',
