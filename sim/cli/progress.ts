@@ -1,13 +1,12 @@
 /**
  * Shows the progress of a run. A terminal has one line that is written again and again; elsewhere a plain line comes
- * every few seconds. The remaining time follows from the work that is left. Boot and liveness end when the cluster has
- * converged, so their lengths are guesses.
+ * every few seconds.
  */
 
-import { durationUs } from '../base/quantity.ts'
-import { costOf, type Estimate, plannedWork } from '../scenario/estimate.ts'
+import type { Estimate } from '../scenario/estimate.ts'
 import { grouped, writtenDuration } from '../scenario/measure.ts'
 import type { Run } from '../scenario/run.ts'
+import { expectedEndUs, timeLeftMs } from '../scenario/time-left.ts'
 
 export interface Screen {
   readonly isTerminal: boolean
@@ -19,13 +18,8 @@ export interface Screen {
 const terminalEveryMs = 100
 const plainEveryMs = 5000
 const barCells = 24
-const guessedBootUs = 8_000_000
-const guessedRestUs = 10_000_000
 /** The speed is a moving mean over this time, because a boot is much slower than what follows. */
 const meanOverMs = 5000
-
-/** At first the estimate's speed counts, as if it had been measured on this share of the run. */
-const priorShare = 0.2
 
 /** A shorter run is over before anybody could decide against it. */
 const announcedFromMs = 60_000
@@ -88,9 +82,9 @@ export class Progress {
 
   #show(): void {
     const { nowUs } = this.#run.simulator
-    const totalUs = Math.max(nowUs, this.#expectedUs())
+    const totalUs = expectedEndUs(this.#run)
     const share = totalUs === 0 ? 0 : nowUs / totalUs
-    const left = `${roughly(this.#leftMs(share))} left`
+    const left = `${roughly(timeLeftMs(this.#run, this.#lastMs - this.#startedMs))} left`
     const facts = [
       `${writtenDuration(nowUs)} of about ${writtenDuration(totalUs)}`,
       `${(this.#rate / 1000).toPrecision(2)}× real time`,
@@ -104,32 +98,6 @@ export class Progress {
     if (!this.#screen.isTerminal)
       this.#screen.write(`${phase} ${facts.filter(Boolean).join(', ')}\n`)
     else this.#screen.write(`\r${line.slice(0, this.#screen.columns - 1)}\u001b[K`)
-  }
-
-  /** Simulated time is no measure of work, because one busy second can cost more than a quiet minute. */
-  #leftMs(time: number): number {
-    const { scenario, topology, simulator, phase } = this.#run
-    const { starts, deaths } = simulator.metrics
-    const done = { instances: starts.tasks, outages: deaths.all.length + deaths.dropped, time }
-    const planned = phase === 'boot' || phase === 'safety' ? plannedWork(scenario, topology) : done
-    const instances = Math.max(planned.instances, done.instances)
-    const outages = Math.max(planned.outages, done.outages)
-    const allMs = costOf({ instances, outages, time: 1 }, scenario).cpuMs
-    // Half the cost of an outage comes with the return of the node.
-    const down = simulator.machines.filter(({ isUp, isDestroyed }) => !isUp && !isDestroyed).length
-    const paid = { ...done, outages: done.outages - Math.min(down, done.outages) / 2 }
-    const doneMs = phase === 'boot' ? time * allMs : costOf(paid, scenario).cpuMs
-    const priorMs = priorShare * allMs
-    return ((allMs - doneMs) * (this.#lastMs - this.#startedMs + priorMs)) / (doneMs + priorMs)
-  }
-
-  #expectedUs(): number {
-    const { scenario, bootUs, healedUs, phase, simulator } = this.#run
-    if (phase === 'over') return simulator.nowUs
-    const spreadUs = durationUs(scenario.durations.bootSpread)
-    const safetyUs = durationUs(scenario.durations.safety)
-    const bootEndUs = bootUs ?? Math.max(simulator.nowUs, spreadUs + guessedBootUs)
-    return (healedUs ?? bootEndUs + safetyUs) + guessedRestUs
   }
 }
 
