@@ -9,7 +9,6 @@ import type { Millis } from './base/id.ts'
 import { blame, invariant } from './base/invariant.ts'
 import { limits } from './base/limits.ts'
 import type { Effect } from './contract/effect.ts'
-import { ProvidedServices } from './discovery/provided-services.ts'
 import { isArrival } from './membership/census.ts'
 import type { MeshKeeper } from './mesh/keeper.ts'
 import type { OwnTime } from './own-time.ts'
@@ -26,7 +25,6 @@ export class Settlement {
   readonly #rejections: Rejections
   readonly #trimmer: Trimmer
   readonly #retirer: Retirer
-  readonly #provided = new ProvidedServices()
   /** By how much `now` has leapt so far. */
   #leapMs: Millis = 0
 
@@ -67,7 +65,6 @@ export class Settlement {
       invariant(round < limits.settleRounds, 'the modules tell each other news without end')
     this.#parts.rebalancer.settle(now, out)
     if (timekeeper.lookAtSchedules(now)) placement.steward.onScheduleTimeMoved(now)
-    this.#provided.refresh(placement.host.runningServices(), out)
     leaving.settle(out)
     this.#publish(now, out)
     requests.settle(now, out)

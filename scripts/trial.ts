@@ -3,6 +3,7 @@
 import { commandLine, wrongUsage } from './command-line.ts'
 import { tryAutoscale } from './trials/autoscale/trial.ts'
 import { tryBackups } from './trials/backups.ts'
+import { tryCatchingUp } from './trials/catching-up.ts'
 import { tryCharts } from './trials/charts.ts'
 import { tryClients } from './trials/clients/trial.ts'
 import { tryTogether } from './trials/compose/together.ts'
@@ -50,6 +51,7 @@ const trials = {
   image: tryImage,
   signatures: trySignatures,
   join: tryJoin,
+  'catching-up': tryCatchingUp,
   mesh: tryMesh,
   keys: tryKeys,
   peers: tryPeers,
@@ -103,6 +105,8 @@ signatures: a node with --image-keys gets images that cosign has signed in both 
 join: thirty machines, or as many as $MACHINES says, join by a loop over the line of starling join-command. Then
   some try what cannot work, and both sides have to say why. A lost cluster is restored from its backup, and a spot
   machine drains. It needs root, curl and nft.
+catching-up: a node joins 10,000 jobs. It fails unless it reaches services by name before it has all jobs, or if DNS
+  denies one. It needs root and python3.
 mesh: two public nodes and two behind NAT switch the mesh on, and keep connections open through restarts, outages and
   lost relays, also with random ports and without UDP. PostgreSQL and Kafka run across the NATs. Then throughput and
   memory are measured. It needs root, nft, conntrack, WireGuard, tcpdump, nmap, iperf3, and what kafka and postgres

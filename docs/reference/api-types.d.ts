@@ -202,6 +202,10 @@ export interface Routes {
     input: { params: { name: string }; query?: { watch?: boolean } }
     output: Schemas["Service"]
   }
+  "GET /v1/service-changes": {
+    input: { query?: { have?: ReadonlyArray<string> } }
+    output: Schemas["ServiceChanges"]
+  }
   "GET /v1/secrets": {
     input: { query?: { limit?: number; cursor?: string; folder?: string } }
     output: Schemas["SecretList"]
@@ -2986,6 +2990,7 @@ export interface Schemas {
         weight?: number
         tags: ReadonlyArray<string>
       }>
+      completeness?: "complete" | "stale"
     }>
     cursor?: string
   }
@@ -3011,6 +3016,35 @@ export interface Schemas {
       standby?: boolean
       weight?: number
       tags: ReadonlyArray<string>
+    }>
+    completeness?: "complete" | "stale"
+  }
+  ServiceChanges: {
+    items: ReadonlyArray<{
+      name: string
+      tag: string
+      service?: {
+        offset?: number
+        ports: ReadonlyArray<number>
+        udpPorts: ReadonlyArray<number>
+        isSticky: boolean
+        endpoints: ReadonlyArray<{
+          allocation: string
+          job: string
+          member: string
+          host: string
+          port: number
+          portName?: string
+          listen?: number
+          isUdp?: boolean
+          healthy: boolean
+          isLastResort?: boolean
+          isStandby?: boolean
+          weight: number
+          tags: ReadonlyArray<string>
+        }>
+        isRoutable: boolean
+      }
     }>
   }
   SecretList: {

@@ -48,8 +48,9 @@ import { workCare } from '../tasks/runtime/process/work-care.ts'
 import type { Runtimes } from '../tasks/runtime/runtimes.ts'
 import type { Secrets } from '../tasks/secrets/secrets.ts'
 import { addressNews, addressNewsMs } from '../tasks/services/address-news.ts'
-import { findService } from '../tasks/services/find-service.ts'
+import { findService, resolvedView } from '../tasks/services/find-service.ts'
 import { endpointsFor, peersOf } from '../tasks/services/peers.ts'
+import type { Resolver } from '../tasks/services/resolver/resolver.ts'
 import { servicePlaces, servicesNear } from '../tasks/services/service-variables.ts'
 import { awaitClients } from '../tasks/stopping/await-clients.ts'
 import { UsageSampler } from '../tasks/usage/sampler.ts'
@@ -63,6 +64,7 @@ import {
   type NetworkHooks,
 } from './adapters.ts'
 import { createAgentApi } from './agent-api.ts'
+import { createResolver } from './agent-resolver.ts'
 import { createBackend } from './backend.ts'
 import { catchUp } from './catch-up.ts'
 import { FeatureSet } from './feature-set.ts'
@@ -100,6 +102,7 @@ export class Agent {
   readonly #ports: PortTable
   readonly #runtimes: Runtimes
   readonly #network: Network
+  readonly #resolver: Resolver
   readonly #taskAccess: TaskAccess
   readonly #usage: UsageSampler
   readonly #context: Context
@@ -160,6 +163,15 @@ export class Agent {
       onEnded: (ref) => this.#featureSet.runTaskHooks((hooks) => hooks.poststop?.(ref)),
     })
     this.#network = connectAgent(adapter, this.#networkHooks())
+    this.#resolver = createResolver(adapter, {
+      view,
+      hasCompared: () => this.#core!.hasCompared(),
+      // An agent whose disk refuses the epoch meets nobody.
+      isReady: () => this.#isReady || !this.#hasBegun,
+      dht: this.#network,
+      backend: () => this.#context.backend,
+    })
+    this.#resolver.listen(() => this.#featureSet.onChange())
     this.#taskAccess = createTaskAccess(adapter, {
       view,
       api: () => this.#apiUrl,
@@ -223,7 +235,10 @@ export class Agent {
     if (this.failure !== undefined) await this.#refuseStart(this.failure, tasks)
     this.#keepsTasks = onStop === 'keep'
     this.#isStarted = true
-    void this.#begun.promise.then(() => this.#featureSet.start(this.#controllers))
+    void this.#begun.promise.then(() => {
+      this.#resolver.start(this.#controllers)
+      this.#featureSet.start(this.#controllers)
+    })
     this.#driver.start(this.#core)
     this.#adopt()
     this.#followMachine()
@@ -436,6 +451,7 @@ export class Agent {
       this.#isTellingOfRecords = false
       this.#revision = this.view().revision()
       this.#featureSet.onChange()
+      this.#resolver.onRecordsChanged()
       this.#controllers.onRecordsChanged()
     })
   }
@@ -455,6 +471,7 @@ export class Agent {
       machine,
       driver: this.#driver,
       network: this.#network,
+      resolver: this.#resolver,
       runtimes: this.#runtimes,
       secrets: this.#secrets,
       controllers: this.#controllers,
@@ -480,6 +497,7 @@ export class Agent {
       localToken: isApiOpen(settings) ? undefined : randomBytes(24).toString('base64url'),
       driver: this.#driver,
       network: this.#network,
+      resolver: this.#resolver,
       runtimes: this.#runtimes,
       secrets: this.#secrets,
       taskAccess: this.#taskAccess,
@@ -535,7 +553,8 @@ export class Agent {
     const { settings, logger, machine } = this.#init
     const { virtualIps } = this.#providers
     const local = () => localView(this.view())
-    const viewFor = (task: TaskSpec) => (hasHostNetwork(task) ? local() : this.view())
+    const viewFor = (task: TaskSpec, view = this.view()) =>
+      hasHostNetwork(task) ? localView(view) : view
     return new Performer({
       store: this.#directory.journal,
       network: this.#network,
@@ -553,7 +572,11 @@ export class Agent {
       peersOf: (job, task) => peersOf(viewFor(task), job),
       endpointsFor: (job, task) => endpointsFor(viewFor(task), job, task),
       findService: (job, task, name) =>
-        findService(viewFor(task), serviceIn(job, name), virtualIps.isServing),
+        findService(
+          viewFor(task, resolvedView(this.view(), this.#resolver)),
+          serviceIn(job, name),
+          virtualIps.isServing,
+        ),
       labels: () => this.view().nodeBody(this.view().self)?.labels ?? settings.labels,
       secrets: this.#secrets,
       guards: createGuards(settings.data, this.#clock, logger),
@@ -578,6 +601,7 @@ export class Agent {
       if (notification.type === 'member-changed') {
         const { member, state } = notification.update
         this.#network.noteMember(member, isPresent(state))
+        this.#resolver.onMembersChanged()
         this.#taskAccess.grace?.noteMember(member, isPresent(state))
       }
       this.#featureSet.onEvent(event)

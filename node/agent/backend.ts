@@ -1,6 +1,5 @@
 /** Gives the HTTP API access to the agent. */
 
-import type { MemberId } from '../../protocol/base/id.ts'
 import { keysOf } from '../../protocol/commands/rules.ts'
 import type { DockerSpec } from '../../protocol/records/job/docker.ts'
 import type { TaskAccess } from '../api/auth/task-access.ts'
@@ -11,7 +10,6 @@ import { readTokenFor } from '../api/read-token.ts'
 import { ownCommit } from '../base/commit.ts'
 import { version } from '../base/version.ts'
 import { apiToken } from '../cluster/identity/cluster-key.ts'
-import type { Network } from '../cluster/network/network.ts'
 import { addressesOf } from '../features/ingress/settings.ts'
 import { readLogins } from '../features/variables/bundles.ts'
 import { checkRecovery } from '../features/volumes/recovery.ts'
@@ -22,7 +20,10 @@ import type { Notifications } from './notifications.ts'
 import type { Settings } from './settings.ts'
 
 export interface BackendInit
-  extends Pick<Context, 'self' | 'driver' | 'network' | 'runtimes' | 'secrets' | 'view'>,
+  extends Pick<
+      Context,
+      'self' | 'driver' | 'network' | 'resolver' | 'runtimes' | 'secrets' | 'view'
+    >,
     Required<Pick<Backend, 'ready' | 'conditions' | 'api' | 'peerPort'>> {
   readonly settings: Settings
   /** It is undefined if the API asks for no token. */
@@ -75,7 +76,7 @@ export function createBackend(init: BackendInit): Backend {
     peaks: (since) => usage.peaks(since),
     checkRecovery: (volume, signal) => checkRecovery(backend, volume, signal),
     openStream: (member, signal) => network.openStream(member, signal),
-    findProviders: (service, timeoutMs) => collectProviders(network, service, timeoutMs),
+    resolver: init.resolver,
     subscribe: (listener) => init.notifications.subscribe(listener),
     metrics: () => features().metrics.registry.text(),
     ready: init.ready,
@@ -94,20 +95,4 @@ export function createBackend(init: BackendInit): Backend {
 function accessTo(docker: DockerSpec, { secrets, view }: BackendInit): ImageAccess {
   const logins = readLogins(docker, ({ name }) => view().secret(name) && secrets.valueOf(name))
   return { spec: { docker }, ...secrets.loginOf({ docker }), logins }
-}
-
-/** Resolves with the providers that were found until an error or the time limit. Never rejects. */
-async function collectProviders(
-  network: Network,
-  service: string,
-  timeoutMs: number,
-): Promise<MemberId[]> {
-  const found = new Set<MemberId>()
-  try {
-    for await (const member of network.findProviders(service, AbortSignal.timeout(timeoutMs)))
-      found.add(member)
-  } catch {
-    // Providers are hints, so those that were found are enough.
-  }
-  return [...found]
 }

@@ -68,10 +68,7 @@ import type { Providers } from './providers.ts'
 /** Everything that the effects act on. */
 export interface World {
   readonly store: Pick<Store, 'write'>
-  readonly network: Pick<
-    Network,
-    'send' | 'publish' | 'keepLinks' | 'knock' | 'provide' | 'withdraw'
-  >
+  readonly network: Pick<Network, 'send' | 'publish' | 'keepLinks' | 'knock'>
   readonly runtimes: Pick<Runtime, 'start' | 'stop' | 'remove' | 'exec'> &
     Partial<Pick<Runtimes, 'engine'>>
   readonly ports: Pick<PortTable, 'reserve' | 'release'>
@@ -235,10 +232,6 @@ export class Performer {
         })
       case 'remove-volume':
         return this.#try(providers.removeVolume(effect.volume))
-      case 'provide':
-        return network.provide(effect.service)
-      case 'withdraw':
-        return network.withdraw(effect.service)
       case 'reply':
         return this.#world.reply(effect.request, effect.reply)
       case 'notify':

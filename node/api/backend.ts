@@ -11,6 +11,7 @@ import type { Condition } from '../../protocol/records/condition.ts'
 import type { DockerSpec } from '../../protocol/records/job/docker.ts'
 import type { ContainerEngine, Runtime, TaskRef } from '../tasks/runtime/runtime.ts'
 import type { Sealer } from '../tasks/secrets/sealer.ts'
+import type { Resolver } from '../tasks/services/resolver/resolver.ts'
 import type { ServicePath } from '../tasks/services/service-path.ts'
 import type { Course, Peak, Sample } from '../tasks/usage/history.ts'
 import type { TokenSources } from './auth/identify.ts'
@@ -46,8 +47,8 @@ export interface Backend extends TokenSources, OwnTasks {
   checkRecovery?(volume: VolumeView, signal: AbortSignal): Promise<{ readonly isMissing: boolean }>
   /** A connection to another agent's API, for what only that agent can answer. */
   openStream(member: MemberId, signal: AbortSignal): Promise<Duplex>
-  /** The members that provide a service by what the DHT answers within the time. */
-  findProviders(service: string, timeoutMs: number): Promise<MemberId[]>
+  /** Without it, the view counts as complete. */
+  readonly resolver?: Resolver
   /** Tells the listener of every event, until the returned function is called. */
   subscribe(listener: (event: AgentEvent) => void): () => void
   /** All figures in the text format of Prometheus. */

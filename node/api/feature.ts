@@ -3,6 +3,7 @@
  * a `Feature`, and `agent/standalone-features.ts` lists it. One that takes settings or other features as further
  * arguments is listed in `agent/features.ts`.
  */
+
 import type { FastifyInstance } from 'fastify'
 import type { MemberId } from '../../protocol/base/id.ts'
 import type { Event } from '../../protocol/contract/event.ts'
@@ -19,6 +20,7 @@ import type { Route } from '../http/route.ts'
 import type { TaskRef } from '../tasks/runtime/runtime.ts'
 import type { Runtimes } from '../tasks/runtime/runtimes.ts'
 import type { Secrets } from '../tasks/secrets/secrets.ts'
+import type { Resolver } from '../tasks/services/resolver/resolver.ts'
 import type { TaskHooks } from '../tasks/task-hooks.ts'
 import type { AgentEvent, Backend } from './backend.ts'
 
@@ -81,6 +83,7 @@ export interface Context {
   readonly machine: MachineAddresses
   readonly driver: Driver
   readonly network: Network
+  readonly resolver: Resolver
   readonly runtimes: Runtimes
   readonly secrets: Secrets
   /** Runs the controllers of code that is loaded later. */

@@ -1,27 +1,25 @@
 /** Services: where the healthy instances of a name are reached. How they are found is in node/tasks/services/. */
 
-import type { MemberId } from '../../protocol/base/id.ts'
+import { isIPv4 } from 'node:net'
 import { boolean, type Infer, list, literal, object, optional } from '../../protocol/base/schema.ts'
-import type { ServiceView } from '../../protocol/contract/service.ts'
+import type { EndpointView, ServiceView } from '../../protocol/contract/service.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import { tagsMax } from '../../protocol/records/job/service.ts'
 import { byService } from '../../protocol/views/service.ts'
 import { flatMapInSlices } from '../base/slices.ts'
-import { readBytes } from '../http/body.ts'
 import { folder } from '../http/folder-parameter.ts'
 import { type LazyList, lazyPage, listOf } from '../http/page.ts'
 import { flag, paging } from '../http/parameter.ts'
-import { problemAnswers } from '../http/problem.ts'
+import { problemAnswers, RequestProblem } from '../http/problem.ts'
 import { type Route, route, type Shape } from '../http/route.ts'
 import { serviceName } from '../tasks/services/full-names.ts'
-import { type FoundEndpoint, ServiceLookup } from '../tasks/services/lookup.ts'
 import { nearestFirst } from '../tasks/services/nearest.ts'
+import type { Resolution, Resolved } from '../tasks/services/resolver/resolver.ts'
 import { callerOf, requireCovered } from './auth/caller.ts'
 import { viewFor } from './auth/visible.ts'
 import type { Backend } from './backend.ts'
-import { endpointsIn } from './cluster/answers.ts'
 import { nodeNames } from './find.ts'
-import { ask, wasForwarded } from './proxy.ts'
+import { subscriptionRoute } from './service-changes.ts'
 import { meantService, noService } from './services/find-service.ts'
 import { targetGroupsShape, targetsOf } from './services/prometheus.ts'
 import { ServiceWatches } from './services/watches.ts'
@@ -37,7 +35,7 @@ const serviceSchema = object({
   /** The ports at that address for TCP, and those for UDP. */
   ports: optional(list(whole, 64)),
   udpPorts: optional(list(whole, 64)),
-  /** What has said which nodes provide it: the DHT now or some seconds ago, or the replica alone. */
+  /** Who says so: a holder that the DHT has named, the last answer of one, or this node's replica. */
   source: literal('dht', 'cache', 'replica'),
   /** The healthy ones first. Of these the first are on the node that answers, and the next ones in its zone. */
   endpoints: list(
@@ -64,34 +62,39 @@ const serviceSchema = object({
     }),
     100_000,
   ),
+  /** `stale` may lack recent changes. Agents of older releases do not tell it. */
+  completeness: optional(literal('complete', 'stale')),
 })
 
 const serviceShape: Shape = { name: 'Service', schema: serviceSchema }
 
 export type Service = Infer<typeof serviceSchema>
 
-type Presented = Omit<ServiceView, 'isSticky' | 'endpoints'> & {
-  readonly endpoints: readonly FoundEndpoint[]
-}
+type Presented = Omit<ServiceView, 'isSticky'>
+type Origin = Omit<Resolved, 'service'>
+
+/** As long as a request waits for an agent that is starting. */
+const resolveMs = 5000
 
 /** Returns a function that shows services of this view. Each node is looked up once for all of them. */
-function presenter(view: ClusterView): (service: Presented, source: Service['source']) => Service {
+function presenter(view: ClusterView): (service: Presented, origin: Origin) => Service {
   const nameOf = nodeNames(view)
-  const present = ({ member, nodeName = nameOf(member), ...rest }: FoundEndpoint) => {
+  const present = ({ member, ...rest }: EndpointView) => {
     const { allocation, job, host, port, listen, portName, isUdp, isStandby, weight, tags } = rest
-    const place = { allocation, job, node: nodeName, nodeId: member, host, port }
+    const place = { allocation, job, node: nameOf(member), nodeId: member, host, port }
     const names = { ...(listen && { listen }), ...(portName && { portName }) }
     const protocol = isUdp && { protocol: 'udp' as const }
     const health = { healthy: rest.healthy, ...(isStandby && { standby: true }) }
     return { ...place, ...names, ...protocol, ...health, weight, tags: [...tags] }
   }
   const compare = nearestFirst(view)
-  return ({ name, address, ports, udpPorts, endpoints }, source) => ({
+  return ({ name, address, ports, udpPorts, endpoints }, { source, completeness }) => ({
     name,
     ...(address && { address, dnsName: serviceName(name), ports }),
     ...(udpPorts.length > 0 && { udpPorts }),
     source,
     endpoints: endpoints.toSorted(compare).map(present),
+    completeness,
   })
 }
 
@@ -104,8 +107,9 @@ export function serviceRoutes(backend: Backend): Route[] {
       forTasks: true,
       summary: 'List services and their endpoints, from the replicated state',
       query: { ...paging, folder },
-      answers: { 200: { shape: listOf(serviceShape) } },
+      answers: { 200: { shape: listOf(serviceShape) }, ...problemAnswers(503) },
       async handle({ query, request }) {
+        const origin = requireReplica(backend)
         await buildIndexes(backend.view(), byService)
         const present = presenter(backend.view())
         const view = viewFor(backend, request)
@@ -114,7 +118,7 @@ export function serviceRoutes(backend: Backend): Route[] {
           itemsOf: (name) => serviceAsList(view, name),
           keyOf: ({ name }) => [name],
         }
-        return lazyPage(services, query, (each) => present(each, 'replica'))
+        return lazyPage(services, query, (each) => present(each, origin))
       },
     }),
     route({
@@ -123,8 +127,9 @@ export function serviceRoutes(backend: Backend): Route[] {
       need: { role: 'read', subject: 'own' },
       forTasks: true,
       summary: 'List TCP endpoints for Prometheus `http_sd_configs`',
-      answers: { 200: { shape: targetGroupsShape } },
+      answers: { 200: { shape: targetGroupsShape }, ...problemAnswers(503) },
       async handle({ request }) {
+        requireReplica(backend)
         await buildIndexes(backend.view(), byService)
         const view = viewFor(backend, request)
         const nameOf = nodeNames(backend.view())
@@ -134,6 +139,7 @@ export function serviceRoutes(backend: Backend): Route[] {
       },
     }),
     serviceRoute(backend),
+    subscriptionRoute(backend),
   ]
 }
 
@@ -142,20 +148,34 @@ function serviceAsList(view: ClusterView, name: string): ServiceView[] {
   return service === undefined ? [] : [service]
 }
 
-/** A service whose jobs are gone, or have not arrived here yet. */
-const unknown = { address: undefined, ports: [], udpPorts: [] }
+/** A list from a replica that may lack anything would look like deletions. */
+function requireReplica({ resolver }: Backend): Origin {
+  const completeness = resolver?.completeness ?? 'complete'
+  if (completeness === 'unknown') throw notKnownYet('all services')
+  return { source: 'replica', completeness }
+}
+
+function notKnownYet(what: string): RequestProblem {
+  const detail = `this node is catching up and does not know ${what} yet; ask again, or ask another`
+  return new RequestProblem('not-ready', detail)
+}
+
+/** A watched service whose jobs are gone. */
+const gone = { address: undefined, ports: [], udpPorts: [], endpoints: [] }
 
 function serviceRoute(backend: Backend): Route {
-  const lookup = new ServiceLookup({
-    self: backend.self,
-    view: () => backend.view(),
-    findProviders: (service, timeoutMs) => backend.findProviders(service, timeoutMs),
-    askMember: (member, service, timeoutMs) => askMember(backend, member, service, timeoutMs),
-  })
+  const lookUp = (name: string): Resolution =>
+    backend.resolver?.lookUp(name) ?? {
+      ...requireReplica(backend),
+      service: backend.view().service(name),
+    }
   const watches = new ServiceWatches(backend, () => {
     const view = backend.view()
     const present = presenter(view)
-    return (name) => present(view.service(name) ?? { ...unknown, name, endpoints: [] }, 'replica')
+    return (name) => {
+      const found = lookUp(name)
+      return found === 'unknown' ? undefined : present(found.service ?? { ...gone, name }, found)
+    }
   })
   return route({
     method: 'GET',
@@ -163,7 +183,7 @@ function serviceRoute(backend: Backend): Route {
     need: { role: 'read', subject: 'own' },
     forTasks: true,
     summary:
-      'Get the endpoints of a service by name, DNS name or virtual IP. Uses the DHT if it answers in time',
+      'Get the endpoints of a service by name, DNS name or virtual IP. A node that is catching up asks a holder',
     query: {
       watch: flag(
         'Send it as a server-sent event, and again after each change, until the client disconnects.',
@@ -173,33 +193,16 @@ function serviceRoute(backend: Backend): Route {
     endless: true,
     async handle({ params, query, request, reply }) {
       const view = viewFor(backend, request)
-      const name = meantService(view, params.name!)
+      const { resolver } = backend
+      const name = meantService(view, params.name!, resolver?.isPartial)
       requireCovered(callerOf(request), name)
-      // Another agent asks only for what runs here.
-      const found = wasForwarded(request)
-        ? { source: 'replica' as const, endpoints: lookup.own(name) }
-        : await lookup.find(name)
-      if (found === undefined) throw noService(view, name)
+      // Holders are asked only by name.
+      if (isIPv4(name) && resolver?.isPartial) throw notKnownYet(name)
+      const found = (await resolver?.resolve(name, resolveMs, true)) ?? lookUp(name)
+      if (found === 'unknown') throw notKnownYet(name)
+      if (found.service === undefined) throw noService(view, name)
       if (query.watch) return watches.add(name, reply)
-      const known = view.service(name) ?? { ...unknown, name }
-      return presenter(view)({ ...known, endpoints: found.endpoints }, found.source)
+      return presenter(view)(found.service, found)
     },
   })
-}
-
-/** 500 endpoints of 500 bytes. */
-const answerBytesMax = 256 * 1024
-
-/** The endpoints on another node, by the API of its agent. */
-async function askMember(
-  backend: Backend,
-  member: MemberId,
-  name: string,
-  timeoutMs: number,
-): Promise<FoundEndpoint[]> {
-  const signal = AbortSignal.timeout(timeoutMs)
-  const path = `/v1/services/${encodeURIComponent(name)}`
-  const answer = await ask(backend, member, path, signal, timeoutMs)
-  const endpoints = endpointsIn((await readBytes(answer, answerBytesMax)).toString()) ?? []
-  return endpoints.filter((each) => each.member === member)
 }

@@ -1,8 +1,10 @@
 /** `services`: which services there are, and where their instances are reached. */
+
 import type { Command } from 'commander'
 import type { Cluster } from '../api/cluster.ts'
 import type { Service } from '../api/services.ts'
 import type { Client } from '../client/client.ts'
+import { originNote } from '../client/service-origin.ts'
 import { type CommonOptions, print, printJson, reading } from './command.ts'
 import { pathOf, readFolder } from './names.ts'
 import { showServicePath } from './text/cluster.ts'
@@ -23,7 +25,10 @@ export function addServices(program: Command): void {
       const service = await client.get<Service>(pathOf('services', name))
       if (options.json) return printJson(service)
       const lack = service.address === undefined ? '' : await lackOfAddresses(client)
-      return print(showAddress(service) + showEndpoints(service) + lack)
+      const note = originNote(service)
+      return print(
+        showAddress(service) + showEndpoints(service) + (note ? `\n${note}\n` : '') + lack,
+      )
     },
   )
 }
@@ -57,8 +62,6 @@ export async function lackOfAddresses(client: Client): Promise<string> {
   return cluster.servicePath === 'host-ports' ? `\n${showServicePath(cluster)}\n` : ''
 }
 
-const replicaAlone = "\nthe DHT returned no provider: showing this node's local state\n"
-
 /** Where programs on any node of the cluster reach it, while its instances move. */
 function showAddress({ address, dnsName, ports = [], udpPorts = [] }: Service): string {
   if (address === undefined) return ''
@@ -66,7 +69,7 @@ function showAddress({ address, dnsName, ports = [], udpPorts = [] }: Service): 
   return `${dnsName} is ${address}, port ${all.join(' and ')}\n\n`
 }
 
-function showEndpoints({ endpoints, source }: Service): string {
+function showEndpoints({ endpoints }: Service): string {
   if (endpoints.length === 0) return 'no instances\n'
   const rows = endpoints.map(({ host, port, node, allocation, healthy, standby, tags }) => [
     `${host}:${port}`,
@@ -75,6 +78,5 @@ function showEndpoints({ endpoints, source }: Service): string {
     allocation,
     tags.join(',') || '-',
   ])
-  const note = source === 'replica' ? replicaAlone : ''
-  return table(['ADDRESS', 'HEALTHY', 'NODE', 'ALLOCATION', 'TAGS'], rows) + note
+  return table(['ADDRESS', 'HEALTHY', 'NODE', 'ALLOCATION', 'TAGS'], rows)
 }

@@ -230,6 +230,12 @@ export function storedNode({ identity, entries }: DataDirectory): NodeBody | und
   return newest && kinds.node.read(newest.body)
 }
 
+export function knowsOtherNodes({ identity, entries }: DataDirectory): boolean {
+  const { node } = kinds
+  const records = journaledRecords(entries.filter(({ key }) => key.includes(node.prefix)))
+  return [...records].some(({ key }) => node.isKindOf(key) && key !== node.key(identity.self))
+}
+
 function journaledCertificates(entries: readonly StoreWrite[]): MemberId[] {
   const { certificate } = kinds
   const records = journaledRecords(entries.filter(({ key }) => key.includes(certificate.prefix)))

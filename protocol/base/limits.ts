@@ -235,8 +235,6 @@ export const limits = {
   causeLength: 2048,
   /** The items of a fact that is a list. */
   itemsPerReason: 64,
-  /** Services that one member provides: as many as it can run tasks with a port. */
-  providedNames: 1000,
 
   // Forwarding.
 

@@ -54,9 +54,6 @@ export type Effect =
   | { readonly type: 'remove-volume'; readonly volume: string }
   /** Removes what the allocation left behind: containers, directories and logs. To do it twice does no harm. */
   | { readonly type: 'remove-allocation'; readonly allocation: AllocationId }
-  /** Tells the DHT that this node has healthy instances of the service, until `withdraw`. */
-  | { readonly type: 'provide'; readonly service: string }
-  | { readonly type: 'withdraw'; readonly service: string }
   | { readonly type: 'reply'; readonly request: RequestId; readonly reply: Reply }
   /** Something for people to read. To drop it makes no difference to the protocol. */
   | { readonly type: 'notify'; readonly notification: Notification }

@@ -1,7 +1,4 @@
-/**
- * Where each service is, as the local replica knows it. This is the answer when the DHT does not give one in time. It
- * only groups the endpoints that it is given; which allocations have one is decided by the core.
- */
+/** Builds the view of a service from its endpoints. The core decides which allocations have one. */
 import { compareText } from '../base/id.ts'
 import type { EndpointView, ServiceView } from '../contract/service.ts'
 

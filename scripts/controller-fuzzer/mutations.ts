@@ -21,6 +21,16 @@ const noProof = [
 
 export const mutations: { readonly [name: string]: Mutation } = {
   'file-proof': { subjects: ['files'], checker: 'S14 files', edits: [noProof] },
+  'unknown-services': {
+    subjects: ['lookups'],
+    checker: 'lookups',
+    edits: [['resolver/resolver.ts', "isUsable || isDecisive ? stale : 'unknown'", 'stale']],
+  },
+  'holder-announcements': {
+    subjects: ['lookups'],
+    checker: 'progress',
+    edits: [['resolver/holder.ts', 'dht.provide(shard)', '']],
+  },
   'alert-records': {
     subjects: ['alerts'],
     checker: 'progress',

@@ -133,11 +133,6 @@ export class DemoBackend implements Backend {
     return ours
   }
 
-  async findProviders(service: string): Promise<MemberId[]> {
-    const endpoints = this.#cluster.real.core.view().service(service)?.endpoints ?? []
-    return endpoints.map(({ member }) => member)
-  }
-
   subscribe(listener: (event: AgentEvent) => void): () => void {
     return this.#notifications.subscribe(listener)
   }

@@ -43,8 +43,6 @@ export class RealMember implements AgentMachine {
           this.after(0, () => this.receive({ type: 'link-opened', member }))
       },
       knock: (member) => this.after(0, () => this.receive({ type: 'knock-failed', member })),
-      provide: () => {},
-      withdraw: () => {},
     }
   }
 

@@ -1,4 +1,5 @@
 /** Readers of what agents tell each other by their APIs, in documents and by multicast. */
+
 import { encode } from '@dnsquery/dns-packet'
 import { everything } from '../../node/api/auth/caller.ts'
 import { readGrant } from '../../node/api/auth/gate.ts'
@@ -6,7 +7,6 @@ import { visibleMetrics } from '../../node/api/auth/visible.ts'
 import {
   apiIn,
   auditAnswer,
-  endpointsIn,
   findingIn,
   holdingsAnswer,
   removalAnswer,
@@ -20,6 +20,7 @@ import { checkupSchema } from '../../node/features/doctor/rules/facts.ts'
 import { offerShape, settledShape } from '../../node/features/exporters/webhooks/offer.ts'
 import { portsIn } from '../../node/features/join/lan.ts'
 import { RequestProblem } from '../../node/http/problem.ts'
+import { answersSchema } from '../../node/tasks/services/resolver/answer.ts'
 import type { Schema } from '../../protocol/base/schema.ts'
 import { contentOf } from '../../protocol/frameworks/shapes.ts'
 import {
@@ -37,15 +38,6 @@ function ofSchema(
   const read = (text: string) => readJson(text, schema)
   return ofText(name, () => asJson(...samples()), read, { format: json })
 }
-
-const endpoint = {
-  ...{ allocation: 'a', job: 'b', node: 'c', nodeId: 'd', host: 'e', port: 1 },
-  ...{ healthy: true, tags: [] },
-}
-const services = [
-  { endpoints: [{ ...endpoint, listen: 1, portName: 'a' }] },
-  { endpoints: [{ ...endpoint, protocol: 'udp', standby: true, weight: 2 }] },
-]
 
 const mappings = [{ listen: 80, port: 8080, isUdp: true }]
 const routedService = {
@@ -81,7 +73,7 @@ export const memberTargets: readonly Target[] = [
   ofSchema('agent-checkup', checkupSchema),
   ofSchema('agent-offer', offerShape.schema),
   ofSchema('agent-settled', settledShape.schema),
-  ofAnswer('agent-service', services, endpointsIn),
+  ofSchema('agent-service', answersSchema),
   ofAnswer(
     'agent-watchers',
     [{ items: [{ state: 'suspect', silentMs: 1, deadInMs: 2 }] }],

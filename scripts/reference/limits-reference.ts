@@ -41,7 +41,6 @@ const sections: { readonly [title: string]: { readonly [what: string]: string } 
     'Files of a task': count(limits.filesPerTask),
     'Artifacts of a task': count(limits.artifactsPerTask),
     'Size of an artifact': bytes(artifactLimits.fileBytes),
-    'Services on one node': count(limits.providedNames),
     'Concurrent runs of a schedule': count(limits.activeRuns),
     'Grace period of a preempted instance': time(limits.victimGraceMs),
   },

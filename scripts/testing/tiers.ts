@@ -20,6 +20,7 @@ const long = [
   'e2e/ingress/access',
   'e2e/late-changes',
   'e2e/names/activation',
+  'e2e/names/joining',
   'e2e/names/slow-start',
   'e2e/names/stack-releases',
   'e2e/event-history',

@@ -1,4 +1,4 @@
-/** What an agent does on the network: its links, its messages, and the services that it tells the DHT of. */
+/** What an agent does on the network: its links and its messages. */
 import type { MemberId } from '../../protocol/base/id.ts'
 import type { Broadcast, Message } from '../../protocol/contract/message.ts'
 import type { GossipMesh } from '../../protocol/membership/gossip-mesh.ts'
@@ -69,14 +69,6 @@ export class MachineNetwork implements AgentNetwork {
   publish(broadcast: Broadcast): void {
     this.#simulator.traffic.countBroadcast(this.#machine.index)
     this.#simulator.gossip.publish(this.#machine, broadcast)
-  }
-
-  provide(service: string): void {
-    this.#simulator.dht.provide(this.#machine, service)
-  }
-
-  withdraw(service: string): void {
-    this.#simulator.dht.withdraw(this.#machine, service)
   }
 }
 

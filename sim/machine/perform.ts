@@ -39,8 +39,6 @@ export interface AgentNetwork {
   keepLinks(members: readonly MemberId[], mesh: GossipMesh): void
   /** Asks whether the member's machine still takes connections for its agent. */
   knock(member: MemberId): void
-  provide(service: string): void
-  withdraw(service: string): void
 }
 
 /** The time that it takes to reserve ports, and to copy the volumes of a slot: 1 GB at 100 MB/s. */
@@ -122,10 +120,6 @@ export class Performer {
         const answer = { type: 'files-fetched', id: effect.id } as const
         return machine.after(fetchFilesUs, () => machine.tell(life, answer))
       }
-      case 'provide':
-        return network.provide(effect.service)
-      case 'withdraw':
-        return network.withdraw(effect.service)
       case 'reply':
         return machine.reply(effect.request, effect.reply)
       case 'notify':

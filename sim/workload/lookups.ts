@@ -1,18 +1,24 @@
 /**
- * Clients that look up services. Each takes an endpoint from its node's replica, as DNS and virtual IPs do, and also
- * asks the DHT, as the API does.
+ * Clients that look up services. Each takes an endpoint from its node's replica, as a holder does. It also times
+ * the search for a holder in the DHT, which a node makes until it has caught up.
  */
+
 import type { Random } from '../../protocol/base/random.ts'
+import { allNodes, announcersOf } from '../../protocol/discovery/holders.ts'
 import type { Machine } from '../machine/machine.ts'
 import { Histogram } from '../metrics/histogram.ts'
 import type { Measured } from '../scenario/measure.ts'
 import type { Simulator } from '../simulator/simulator.ts'
+
+/** An agent announces this often while members keep changing. */
+const announceUs = 3_000_000
 
 export class Lookups {
   readonly #simulator: Simulator
   readonly #random: Random
   readonly #dhtUs = new Histogram()
   #failed = 0
+  #announcedAtUs = -Infinity
 
   constructor(simulator: Simulator, random: Random) {
     this.#simulator = simulator
@@ -32,8 +38,20 @@ export class Lookups {
     const endpoint = this.#random.pick(view.service(name)?.endpoints ?? [])
     const tasks = (endpoint && byId.get(endpoint.member)?.runtime.running()) ?? []
     if (!tasks.some(({ allocation }) => allocation === endpoint?.allocation)) this.#failed++
-    const { providers, walk } = dht.find(machine, name)
+    this.#announce()
+    const { providers, walk } = dht.find(machine, allNodes.shardOf(name))
     this.#dhtUs.add(providers[0]?.atUs ?? walk.endUs)
+  }
+
+  /** Holders announce themselves only in runs with lookups, because nothing else reads the DHT. */
+  #announce(): void {
+    const { machines, byId, dht, nowUs } = this.#simulator
+    if (nowUs < this.#announcedAtUs + announceUs) return
+    this.#announcedAtUs = nowUs
+    const present = machines.flatMap(({ id, isUp }) => (isUp ? id : []))
+    for (const shard of allNodes.shards)
+      for (const member of announcersOf(allNodes, shard, present))
+        dht.provide(byId.get(member)!, shard)
   }
 
   measures(): Pick<Measured, 'lookups' | 'lookups.failed' | 'lookups.p99'> {

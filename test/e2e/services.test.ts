@@ -1,9 +1,8 @@
-/** Services through the DHT, asked of agents that run none of their instances. */
+/** Services, asked of agents that run none of their instances. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { networkLimits } from '../../node/base/limits.ts'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
-import { said, says } from '../../scripts/testbed/client/command-line.ts'
+import { says } from '../../scripts/testbed/client/command-line.ts'
 import { type AllocationShape, runningOf } from '../../scripts/testbed/client/shapes.ts'
 
 const services = suite('e2e/services')
@@ -17,9 +16,6 @@ services.before(async () => {
 })
 
 services.after(() => cluster?.stop())
-
-/** Four times the walks that an agent makes at once; the rest of them go without. */
-const manyNames = 4 * networkLimits.dhtQueries
 
 interface ServiceShape {
   readonly source: string
@@ -57,7 +53,7 @@ function web(id: string, nodes: string, count = 1, path = '/') {
 /** A service that the agent has not heard of yet has no endpoints. */
 async function find(asked: LocalAgent, name: string): Promise<ServiceShape> {
   const answer = await asked.request('GET', `/v1/services/${name}`)
-  if (answer.status === 404) return { source: 'none', endpoints: [] }
+  if ([404, 503].includes(answer.status)) return { source: 'none', endpoints: [] }
   return (await answer.json()) as ServiceShape
 }
 
@@ -77,14 +73,14 @@ function names(asked: LocalAgent, service: string, nodes: string, withinMs: numb
   )
 }
 
-services('an agent without an instance finds it by the DHT, and it answers there', async () => {
+services('an agent without an instance finds it, and it answers there', async () => {
   await agent(1).request('POST', '/v1/jobs', web('one', 'n1'))
   await names(agent(1), 'one', 'n1', patienceMs)
   for (const asked of [agent(2), agent(3)]) {
     await names(asked, 'one', 'n1', patienceMs)
     await until(
-      async () => (await find(asked, 'one')).source === 'dht',
-      `${asked.name} has it of the DHT`,
+      async () => (await find(asked, 'one')).source === 'replica',
+      `${asked.name} has caught up`,
       patienceMs,
     )
     const [endpoint] = (await find(asked, 'one')).endpoints
@@ -112,28 +108,6 @@ services(
     await agent(1).request('DELETE', '/v1/jobs/db')
   },
 )
-
-services('a name that the DHT does not answer for is answered by the replica', async () => {
-  const labels = Array.from({ length: manyNames }, (_, i) => `label-${i}`)
-  const job = { ...web('broad', 'n1'), services: labels.map((name) => ({ name, port: 'http' })) }
-  await agent(1).request('POST', '/v1/jobs', job)
-  const known = async () => {
-    const path = '/v1/services?limit=1000'
-    const { items } = await agent(2).get<{ items: (ServiceShape & { name: string })[] }>(path)
-    const there = items.filter((each) => nodesOf(each) === 'n1').map(({ name }) => name)
-    return labels.every((label) => there.includes(label))
-  }
-  await until(known, 'the replica has all', patienceMs)
-  const sources = new Set<string>()
-  const hasBoth = async () => {
-    const found = await Promise.all(labels.map((label) => find(agent(2), label)))
-    assert.equal(found.map(nodesOf), Array(manyNames).fill('n1'))
-    for (const { source } of found) sources.add(source)
-    return sources.size === 2
-  }
-  await until(hasBoth, 'one of the DHT, and one that it had no room for', patienceMs)
-  await agent(1).request('DELETE', '/v1/jobs/broad')
-})
 
 services('Prometheus gets the figures of all agents through any one of them', async () => {
   type Group = { targets: string[]; labels: { instance: string; __metrics_path__: string } }
@@ -166,18 +140,14 @@ services('what is stopped is not named any more', async () => {
   )
 })
 
-services(
-  'an instance that is not healthy has no provider: the replica says what it knows',
-  async () => {
-    await agent(1).request('POST', '/v1/jobs', web('ailing', 'n1', 1, '/not-there'))
-    const runs = async () => (await runningOf(agent(3), 'ailing')).length === 1
-    await until(runs, 'it runs', patienceMs)
-    const { source, endpoints } = await find(agent(3), 'ailing')
-    assert.equal([source, endpoints.map(({ healthy }) => healthy)], ['replica', [false]])
-    assert.match(await said(agent(3), 'services ailing'), /the DHT returned no provider/)
-    await agent(1).request('DELETE', '/v1/jobs/ailing')
-  },
-)
+services('an instance that is not healthy is listed as such', async () => {
+  await agent(1).request('POST', '/v1/jobs', web('ailing', 'n1', 1, '/not-there'))
+  const runs = async () => (await runningOf(agent(3), 'ailing')).length === 1
+  await until(runs, 'it runs', patienceMs)
+  const { source, endpoints } = await find(agent(3), 'ailing')
+  assert.equal([source, endpoints.map(({ healthy }) => healthy)], ['replica', [false]])
+  await agent(1).request('DELETE', '/v1/jobs/ailing')
+})
 
 services('a dead node’s instances are not named, and those that take over are', async () => {
   await agent(1).request('POST', '/v1/jobs', web('moving', 'n*', 3))

@@ -2,10 +2,9 @@
  * What this agent reads of the answers of other agents' APIs. The schemas of the routes cannot serve for that, because
  * they refuse the fields that a later release adds.
  */
-import { boolean, type Infer, literal, optional } from '../../../protocol/base/schema.ts'
+import { boolean, literal, optional } from '../../../protocol/base/schema.ts'
 import type { WatchFinding } from '../../../protocol/contract/watch.ts'
 import { anyNumber, having, many, readJson, unlimitedText } from '../../base/json/shapes.ts'
-import type { FoundEndpoint } from '../../tasks/services/lookup.ts'
 import { auditFields } from '../auth/audit-log.ts'
 
 const [text, number, texts] = [unlimitedText, anyNumber, many(unlimitedText)]
@@ -39,25 +38,6 @@ const pull = having({ ...progress, image: text, jobs: texts, isUnpacking: boolea
 export const holdingsAnswer = having({ items: many(holding), pulls: optional(many(pull)), missing })
 
 export const removalAnswer = having({ nodes: texts, missing })
-
-const endpoint = having({
-  ...{ allocation: text, job: text, node: text, nodeId: text, host: text, port: number },
-  ...{ listen: optional(number), portName: optional(text), protocol: optional(text), tags: texts },
-  ...{ healthy: boolean(), standby: optional(boolean()), weight: optional(number) },
-})
-const serviceAnswer = having({ endpoints: many(endpoint) })
-
-export function endpointsIn(json: string): FoundEndpoint[] | undefined {
-  return readJson(json, serviceAnswer)?.endpoints.map(toEndpoint)
-}
-
-function toEndpoint(told: Infer<typeof endpoint>): FoundEndpoint {
-  const { node, nodeId, protocol, weight = 1, standby = false, ...rest } = told
-  return {
-    ...{ ...rest, weight, isUdp: protocol === 'udp', isStandby: standby },
-    ...{ member: nodeId, nodeName: node },
-  }
-}
 
 const state = literal('answers', 'silent', 'suspect')
 const watchersAnswer = having({

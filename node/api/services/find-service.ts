@@ -5,18 +5,19 @@ import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { isWithin } from '../../../protocol/records/job/job-id.ts'
 import { serviceIn } from '../../../protocol/records/job/service.ts'
 import { RequestProblem } from '../../http/problem.ts'
-import { labelsOf } from '../../tasks/services/full-names.ts'
+import { labelsOf, serviceOfLabels } from '../../tasks/services/full-names.ts'
 
 const namedMax = 5
 const endings = /(\.service(\.starling)?|\.svc(\.cluster\.local)?)\.?$/
 
 /**
  * Returns the name of the service: `shop/db` for `shop/db`, `db.shop`, `db.shop.service.starling`, the address of the
- * service, and URLs with any of these. What fits nothing stays as it is, since the DHT may know more than this node.
+ * service, and URLs with any of these. What fits nothing stays as it is, unless the view `isPartial`.
  */
 export function meantService(
   view: Pick<ClusterView, 'serviceNames' | 'address'>,
   text: string,
+  isPartial = false,
 ): string {
   const names = view.serviceNames()
   const has = (name: string): boolean => names[lowerBound(names, (each) => each < name)] === name
@@ -24,11 +25,12 @@ export function meantService(
   const [, host = text] = /^(?:\w+:\/\/)?([^/:]+)(?::\d+)?\/?$/.exec(text.toLowerCase()) ?? []
   const labels = host.replace(endings, '').replace(/\.default$/, '')
   if (isIPv4(host)) return names.find((name) => view.address(name) === host) ?? text
-  // The first label is the end of the name, unless that had to be changed for DNS.
-  const [last = '', folder] = labels.split('.')
-  const usual = folder === undefined ? last : `${folder.replaceAll('--', '/')}/${last}`
+  const usual = serviceOfLabels(labels)
   if (has(usual) && labelsOf(usual) === labels) return usual
-  return names.find((name) => labelsOf(name) === labels) ?? text
+  return (
+    names.find((name) => labelsOf(name) === labels) ??
+    (isPartial && labelsOf(usual) === labels ? usual : text)
+  )
 }
 
 /** Says what there is instead. */

@@ -19,12 +19,15 @@ interface Watch {
 const gatherMs = 100
 
 export class ServiceWatches {
-  readonly #backend: Pick<Backend, 'subscribe'>
-  readonly #read: () => (name: string) => object
+  readonly #backend: Pick<Backend, 'subscribe' | 'resolver'>
+  readonly #read: () => (name: string) => object | undefined
   readonly #watches = new EventClients<Watch>({ start: () => this.#follow() })
 
-  /** `read` returns a function that shows services as they are now. */
-  constructor(backend: Pick<Backend, 'subscribe'>, read: () => (name: string) => object) {
+  /** `read` returns a function that shows services as they are now, or returns undefined for an unknown one. */
+  constructor(
+    backend: Pick<Backend, 'subscribe' | 'resolver'>,
+    read: () => (name: string) => object | undefined,
+  ) {
     this.#backend = backend
     this.#read = read
   }
@@ -46,11 +49,12 @@ export class ServiceWatches {
       timer = undefined
       this.#tell(this.#watches.all)
     }
-    const unsubscribe = this.#backend.subscribe(() => {
+    const lookSoon = (): void => {
       timer ??= setTimeout(look, gatherMs)
-    })
+    }
+    const ends = [this.#backend.subscribe(lookSoon), this.#backend.resolver?.listen(lookSoon)]
     return () => {
-      unsubscribe()
+      for (const end of ends) end?.()
       clearTimeout(timer)
     }
   }
@@ -60,7 +64,7 @@ export class ServiceWatches {
     for (const watch of watches) {
       const { name, response, sent } = watch
       const text = JSON.stringify(show(name))
-      if (text === sent) continue
+      if (text === undefined || text === sent) continue
       watch.sent = text
       push(response, `event: service\ndata: ${text}\n\n`)
     }

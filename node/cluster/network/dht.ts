@@ -1,13 +1,11 @@
 /**
- * Announces services in the Kademlia DHT, and finds out who provides them. The answers are hints: a record stays
- * for minutes after its provider has gone. Nothing depends on the DHT: each query has a time limit, few run at the
- * same time, and what could not be announced is left to the next renewal.
+ * Announces shards of services in the Kademlia DHT, and finds their holders. The answers are hints: a record stays for
+ * minutes after its provider has gone. Each query has a time limit, and few run at the same time.
  */
 import { createHash } from 'node:crypto'
 import { CID } from 'multiformats/cid'
 import { create as createDigest } from 'multiformats/hashes/digest'
 import type { MemberId } from '../../../protocol/base/id.ts'
-import { limits } from '../../../protocol/base/limits.ts'
 import { Controller } from '../../base/controller/controller.ts'
 import { networkLimits } from '../../base/limits.ts'
 import type { Node } from './libp2p.ts'
@@ -33,7 +31,7 @@ export class ServiceIndex {
   })
   readonly #node: Node
   readonly #counters: Counters
-  /** All services that this node provides, and how many members have stored that. */
+  /** All shards that this node provides, and how many members have stored that. */
   readonly #copies = new Map<string, number>()
   #queries = 0
 
@@ -43,8 +41,6 @@ export class ServiceIndex {
   }
 
   provide(name: string): void {
-    if (this.#copies.has(name)) return
-    if (this.#copies.size >= limits.providedNames) return this.#counters.drop('dht-busy')
     this.#copies.set(name, 0)
     this.controller.enqueue(name)
   }
@@ -75,7 +71,7 @@ export class ServiceIndex {
     }
   }
 
-  /** Announces services again that too few members could store, because this node was alone. */
+  /** Announces shards again that too few members could store, because this node was alone. */
   onLinkOpened(): void {
     this.controller.resync(timing.dhtRepeatMs)
   }

@@ -108,7 +108,7 @@ export interface Network {
   knock(member: MemberId): Promise<boolean>
   /** Closes new inbound connections for so long, so that knocks get no answer. Links stay. 0 ends it. */
   refuseConnections(forMs: number): void
-  /** Announces this node in the DHT as a provider of the service, until `withdraw`. */
+  /** Announces this node in the DHT as a holder of the shard, until `withdraw`. Each call announces it again. */
   provide(name: string): void
   withdraw(name: string): void
   /** Providers by the DHT, which may be out of date. Ends when the signal aborts or the DHT has no more. */

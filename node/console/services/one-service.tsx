@@ -2,6 +2,7 @@
 
 import { useMemo } from 'preact/hooks'
 import { pathOf } from '../../client/requests.ts'
+import { originNote } from '../../client/service-origin.ts'
 import { counted } from '../../client/units.ts'
 import { linkTo } from '../data/address.ts'
 import { ask } from '../data/client.ts'
@@ -25,7 +26,11 @@ export function OneService({ name }: { name: string }) {
   if (known === undefined)
     return (
       <Opening more={refusal && <a href={linkTo('services')}>All services</a>}>
-        {refusal === undefined ? 'Loading…' : 'Service not found.'}
+        {refusal === undefined
+          ? 'Loading…'
+          : service.error.value?.status === 404
+            ? 'Service not found.'
+            : refusal}
       </Opening>
     )
   const healthy = healthyOf(known).length
@@ -33,7 +38,7 @@ export function OneService({ name }: { name: string }) {
   return (
     <>
       <Opening>
-        <StateShape state={stateOf(known)} /> {say}
+        <StateShape state={stateOf(known)} /> {say} {originNote(known)}
       </Opening>
       <div class="stack">
         {known.address && (

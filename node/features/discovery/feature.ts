@@ -1,7 +1,6 @@
 /** Serves the DNS names and virtual IPs of services on this node. */
 
 import type { Context, Feature } from '../../api/feature.ts'
-import { localView } from '../../cluster/machine/local-view.ts'
 import { isLoopback } from '../../http/auth.ts'
 import type { AutoscaleFeature } from '../autoscale/feature.ts'
 import type { ServiceRange } from '../ranges/service-range.ts'
@@ -31,7 +30,8 @@ export function discoveryFeature(
     get range() {
       return services.current
     },
-    view: () => localView(view()),
+    view,
+    resolver: context.resolver,
     api: apiUrl,
     ingressPorts,
     sitePatienceMs: context.backend.config.sitePatienceMs,

@@ -26,6 +26,7 @@ interface Feeder {
 export interface FeederHooks {
   onTable(table: NameTable): void
   onTunnel(message: ToTunnel, answer: (message: FromTunnel) => void): void
+  onResolved(service: string): void
   onTakeover(suffix: string): Promise<void>
   /** Whether tasks or other nodes may still depend on this process. */
   isInUse(): boolean
@@ -87,6 +88,14 @@ export class Feeders {
       socket.write(toLine({ isServing: true, ...abilities, ...this.#state, traffic }))
   }
 
+  /** Returns false if no agent can be asked. */
+  lookUp(service: string): boolean {
+    const { socket, table } = this.#first() ?? {}
+    if (!table?.isPartial || socket?.writableNeedDrain !== false) return false
+    socket.write(toLine({ lookUp: service }))
+    return true
+  }
+
   /** `earlier` is what the agent has said by another way. */
   welcome(socket: Socket, earlier: readonly FromAgent[] = []): void {
     const feeder: Feeder = { socket, cluster: '' }
@@ -111,6 +120,7 @@ export class Feeders {
     } else if (message.type === 'table') this.#note(feeder, message.table)
     else if (message.type === 'changes')
       this.#note(feeder, withChanges(feeder.table!, message.changes))
+    else if (message.type === 'resolved') this.#hooks.onResolved(message.service)
     else if (message.type === 'tunnel')
       this.#hooks.onTunnel(message.message, (tunnel) => feeder.socket.write(toLine({ tunnel })))
     else if (message.type === 'host')

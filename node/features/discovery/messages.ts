@@ -49,6 +49,8 @@ export type FromAgent =
   | { readonly type: 'table'; readonly table: NameTable }
   /** What is different from the table that it has told. */
   | { readonly type: 'changes'; readonly changes: TableChanges }
+  /** Answers a `Lookup`, after the changes that it has caused. */
+  | { readonly type: 'resolved'; readonly service: string }
   /** It may be sent only to a process that `hostsTunnel`. */
   | { readonly type: 'tunnel'; readonly message: ToTunnel }
   /** It may be sent only to a process that `keepsHostState`. */
@@ -84,7 +86,12 @@ export interface HostNews {
   readonly host: FromHost
 }
 
-export function toLine(message: FromAgent | ToAgent | TunnelNews | HostNews): string {
+/** Only an agent whose table `isPartial` gets these. */
+export interface Lookup {
+  readonly lookUp: string
+}
+
+export function toLine(message: FromAgent | ToAgent | TunnelNews | HostNews | Lookup): string {
   return `${JSON.stringify(message)}\n`
 }
 

@@ -12,6 +12,7 @@ import { hostState } from '../host-state/host-state.ts'
 import type { FromTunnel, ToTunnel } from '../mesh/tunnel/plan.ts'
 import type { TunnelHost } from '../mesh/tunnel/tunnel-host.ts'
 import type { Activation } from './activation.ts'
+import { AgentLookups } from './agent-lookups.ts'
 import { apiService } from './api-service.ts'
 import { Balancer } from './balancer.ts'
 import { DatagramProxy } from './datagram-proxy.ts'
@@ -80,9 +81,16 @@ export class NamesServer {
     },
     onChanged: () => this.#serveAgain(),
   })
+  readonly #lookups: AgentLookups = new AgentLookups((service) => this.#feeders.lookUp(service))
+  /** The agent has resolved these. Their queries wait until the ports are open. */
+  readonly #resolved: string[] = []
   readonly #feeders = new Feeders({
     onTable: (table) => this.#follow(table),
     onTunnel: (message, answer) => void this.#tellTunnel(message, answer),
+    onResolved: (service) => {
+      this.#resolved.push(service)
+      this.#sockets.enqueue()
+    },
     onTakeover: async (suffix) => {
       await this.#tunnelCode
       await this.#tunnel?.release(suffix)
@@ -101,7 +109,9 @@ export class NamesServer {
     activation?: Activation,
   ) {
     this.#footprint = footprint
-    this.#dns = new DnsServer(new Forwarder(footprint.range))
+    this.#dns = new DnsServer(new Forwarder(footprint.range), (service) =>
+      this.#lookups.ask(service),
+    )
     this.#network = network
     this.#routes = new ServiceRoutes(footprint, network)
     this.#predecessor = predecessor
@@ -181,12 +191,14 @@ export class NamesServer {
   /** A quiet cluster sends no new table, so what has failed is tried again without one. */
   async #listen(): Promise<Result> {
     const served = this.#served
+    const resolved = this.#resolved.splice(0)
     await this.#routed
     if (served === undefined || this.#hasSuccessor) return
     const trouble = await this.#listeners.update(served).then(
       () => undefined,
       (error: Error) => error.message,
     )
+    for (const service of resolved) this.#lookups.onAnswered(service)
     this.#feeders.tell({ trouble, usesKernel: await this.#kernel!.isWorking })
     if (trouble !== undefined) return { requeueAfterMs: retryMs }
   }

@@ -21,7 +21,9 @@ import type { ControllerSet } from '../../base/controller/controller-set.ts'
 import type { Logger } from '../../base/logger.ts'
 import { version } from '../../base/version.ts'
 import { within } from '../../base/within.ts'
+import { localView } from '../../cluster/machine/local-view.ts'
 import { defaultPath, requireProgram } from '../../tasks/runtime/command.ts'
+import type { Resolver as ServiceResolver } from '../../tasks/services/resolver/resolver.ts'
 import type { ServicePath } from '../../tasks/services/service-path.ts'
 import type { HostClient } from '../host-state/client.ts'
 import type { FromTunnel, ToTunnel } from '../mesh/tunnel/plan.ts'
@@ -32,6 +34,7 @@ import {
   agentFile,
   type FromAgent,
   type HostNews,
+  type Lookup,
   readMessages,
   type ToAgent,
   type TunnelNews,
@@ -54,6 +57,7 @@ export interface NamesInit {
   /** It may change while the node is new. `move` must be called then. */
   readonly range: AddressRange
   readonly view: () => ClusterView
+  readonly resolver: ServiceResolver
   /** The URL at which the agent's API listens. */
   readonly api: () => string
   readonly ingressPorts?: NameTable['ingressPorts']
@@ -76,6 +80,8 @@ const lookMs = 25
 const slowLookMs = 500
 /** The process repairs routes, so it is started when one is missing. */
 const routeCheckMs = 5000
+/** A DNS query waits for this lookup. */
+const resolveMs = 2000
 const complaintMax = 1000
 const noAddresses = 'services have no addresses on this machine'
 /**
@@ -114,6 +120,10 @@ export class Names {
   #knowsOthersBy = 0
   /** The process at the other end of the socket has had the whole table. */
   #hasTable = false
+  /** As of the last reading of the table. */
+  #isPartial = true
+  /** The process hears after the next reading that these are resolved. */
+  readonly #resolved = new Set<string>()
   #hostsTunnel = false
   #otherRanges: readonly string[] = []
   /** The resolvers that have answered. */
@@ -266,16 +276,29 @@ export class Names {
   async #tell(): Promise<void> {
     if (this.#socket === undefined && this.#standby === undefined) return
     if (!this.#knowsOthers()) return this.follow()
-    this.#reader ??= new TableReader(this.#init.view)
+    const { resolver } = this.#init
+    const [isPartial, resolved] = [resolver.isPartial, [...this.#resolved]]
+    this.#reader ??= new TableReader(() => localView(resolver.routed()))
     const reader = this.#reader
-    const changes = await reader.update()
+    const changes = await reader.update(resolver.subscribed())
     if (this.#isClosed || reader !== this.#reader) return
+    if (isPartial !== this.#isPartial) this.#hasTable = false
+    this.#isPartial = isPartial
     if (Object.keys(changes?.nodes ?? {}).length > 0) this.#compareRanges(this.#reader.nodes)
     if (this.#standby !== undefined) return await this.#standBy(this.#standby, reader, changes)
     const message = this.#news(this.#reader, changes)
-    if (message === undefined || this.#socket === undefined) return
-    this.#socket.write(toLine(message))
+    if (this.#socket === undefined) return
+    if (message !== undefined) this.#socket.write(toLine(message))
     this.#hasTable = true
+    for (const service of resolved)
+      if (this.#resolved.delete(service)) this.#socket.write(toLine({ type: 'resolved', service }))
+  }
+
+  async #lookUp(service: string, asker: Socket): Promise<void> {
+    await this.#init.resolver.resolve(service, resolveMs)
+    if (asker !== this.#socket) return
+    this.#resolved.add(service)
+    this.#table.enqueue()
   }
 
   async #standBy(standby: Standby, reader: TableReader, changes?: TableChanges): Promise<void> {
@@ -310,6 +333,7 @@ export class Names {
       ...own,
       ...reader.parts(),
       sitePatienceMs,
+      ...(this.#isPartial && { isPartial: true }),
       ...(ingressPorts && { ingressPorts }),
     }
   }
@@ -399,10 +423,12 @@ export class Names {
     this.#hasTable = false
     this.#hostsTunnel = false
     this.#answering.clear()
+    this.#resolved.clear()
     socket.on('error', () => socket.destroy())
     const { host } = this.#init
     let keepsHostState = false
-    const take = (news: ToAgent | TunnelNews | HostNews): void => {
+    const take = (news: ToAgent | TunnelNews | HostNews | Lookup): void => {
+      if ('lookUp' in news) return void this.#lookUp(news.lookUp, socket)
       if ('tunnel' in news) return this.onTunnel?.(news.tunnel)
       if ('host' in news) return host.take(news.host)
       if (news.keepsHostState && !keepsHostState) {

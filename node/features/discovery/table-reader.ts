@@ -62,6 +62,7 @@ export class TableReader {
   readonly #away = new Set<MemberId>()
   /** The address of these jobs depends on other jobs. */
   #moved: readonly JobId[] = []
+  #subscribed: readonly string[] = []
 
   constructor(view: () => ClusterView) {
     this.#view = view
@@ -89,8 +90,11 @@ export class TableReader {
     }
   }
 
-  /** Resolves with the entries that have changed, if there are any. Two updates must not overlap. */
-  async update(): Promise<TableChanges | undefined> {
+  /**
+   * Resolves with the entries that have changed, if there are any. Two updates must not overlap. `subscribed` are the
+   * services that change without a record.
+   */
+  async update(subscribed: readonly string[] = []): Promise<TableChanges | undefined> {
     const view = this.#view()
     const changes = this.#follower.take() ?? this.#everything(view)
     const jobs = new Set([...changes.jobs, ...this.#moved])
@@ -100,6 +104,8 @@ export class TableReader {
       for (const job of this.#readNode(view, member)) jobs.add(job)
     })
     const services = new Set([...changes.keys].flatMap((key) => serviceOfKey(key) ?? []))
+    for (const name of [...this.#subscribed, ...subscribed]) services.add(name)
+    this.#subscribed = subscribed
     // Whether an address is external depends on the mesh, and on the ports of this node's tasks.
     if (changes.jobs.size + changes.members.size > 0)
       for (const name of view.writtenServices()) services.add(name)

@@ -87,6 +87,8 @@ export interface NameTable {
   readonly cidr?: string | undefined
   /** The protocol setting of that agent. */
   readonly sitePatienceMs?: number
+  /** The agent has not caught up, so what is missing here may exist. */
+  readonly isPartial?: boolean
   readonly services: readonly NamedService[]
   /**
    * The API of this node's agent. Only the proxy may pass these connections on, since the agent tells by their source

@@ -18,7 +18,7 @@ import { Workers, type WorkersInit } from './workers.ts'
 
 export interface IngressInit
   extends Pick<WorkersInit, 'onTraffic'>,
-    Pick<Context, 'backend' | 'logger' | 'controllers'> {
+    Pick<Context, 'backend' | 'logger' | 'controllers' | 'resolver'> {
   readonly settings: IngressSettings
   readonly routeSource: RouteSource
 }
@@ -85,6 +85,7 @@ export class Ingress {
     const { backend, controllers } = this.#init
     if (this.#workers.hasPredecessors) this.#knowsOthersBy = performance.now() + acquaintanceMs
     backend.subscribe(() => this.#controller.resync(gatherMs))
+    this.#init.resolver.listen(() => this.#controller.resync(gatherMs))
     controllers.run(this.#controller, this.#workers.controller)
     if (this.#orders) controllers.run(this.#orders.controller)
   }
@@ -96,15 +97,20 @@ export class Ingress {
     // An agent that has just started takes the others for gone. Until it has met them, the earlier processes serve.
     if (performance.now() < this.#knowsOthersBy && !knowsHosts(view))
       return { requeueAfterMs: gatherMs }
+    const { resolver } = this.#init
     const before = cpuMs()
     const table = this.#withOpenPorts(
-      readRoutingTable(localView(view), this.#init.routeSource(view)),
+      readRoutingTable(localView(resolver.routed(true)), this.#init.routeSource(view)),
     )
     this.#table = table
     const served = this.#init.settings.proxy === 'haproxy' ? withoutGuardedRoutes(table) : table
     this.#workers.tell({
       users: usersFor(served.rules, (secret) => this.#certificates.valueOf(secret)),
-      table: { ...served, sitePatienceMs: this.#init.backend.config.sitePatienceMs },
+      table: {
+        ...served,
+        sitePatienceMs: this.#init.backend.config.sitePatienceMs,
+        ...(resolver.isPartial && { isPartial: true }),
+      },
       ...this.#certificates.read(table.secureHosts, this.#init.settings.certificate),
     })
     this.#notBefore = performance.now() + restFactor * (cpuMs() - before)

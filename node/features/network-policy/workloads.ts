@@ -8,7 +8,7 @@ import { isSameContent, type Value } from '../../../protocol/base/value.ts'
 import type { Changes, Follower } from '../../../protocol/contract/changes.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import type { Labels } from '../../../protocol/network-policy/labels.ts'
-import { ownRulesTerm, withOwnRules } from '../../../protocol/network-policy/own-rules.ts'
+import { hasRestrictions } from '../../../protocol/network-policy/own-rules.ts'
 import { openEndedPorts, readWorkload } from '../../../protocol/network-policy/read-workload.ts'
 import type { Folder, Workload } from '../../../protocol/network-policy/workload.ts'
 import { folderOf } from '../../../protocol/records/job/job-id.ts'
@@ -157,12 +157,4 @@ export class Workloads {
 
 function isDocument(key: string): boolean {
   return kinds.document.isKindOf(key)
-}
-
-function hasRestrictions(view: ClusterView): boolean {
-  return (
-    view.keys(kinds.isolation.prefix).length > 0 ||
-    view.keys(kinds.networkPolicy.prefix).length > 0 ||
-    view.index(withOwnRules).countWith(ownRulesTerm) > 0
-  )
 }

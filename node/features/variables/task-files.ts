@@ -214,6 +214,8 @@ export class TaskFiles {
       const { code, message } = error as RuntimeFailure
       // What was deleted stays in the file until it is set again.
       if (code === 'secret-missing' || code === 'bundle-refused') return
+      // The resolver's answer comes as a change.
+      if (code === 'service-unknown') return
       // It is about to start again, with the files as they are then.
       if (code === 'not-running' || !this.#watched.has(key)) return
       this.#init.warn(`files of ${key} are not up to date: ${message}`)

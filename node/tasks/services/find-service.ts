@@ -1,6 +1,9 @@
 /** Reads from the view of the cluster what a template learns about a service. */
+import type { ServiceView } from '../../../protocol/contract/service.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
+import { RuntimeFailure } from '../runtime/runtime.ts'
 import type { FoundService } from '../templates/functions.ts'
+import type { Resolver } from './resolver/resolver.ts'
 import { servicePlaces } from './service-variables.ts'
 
 /** `name` has the folder in it. `hasAddresses` says whether this machine serves virtual IPs. */
@@ -22,4 +25,18 @@ export function findService(
     return { id: allocation, node: view.nodeBody(member)?.name ?? member, host, port, tags }
   })
   return { instances, place: Object.values(servicePlaces([service], hasAddresses))[0] }
+}
+
+/** In this view, reading an unknown service throws. So a template never takes it for one without instances. */
+export function resolvedView(view: ClusterView, resolver: Resolver): ClusterView {
+  const service = (name: string): ServiceView | undefined => {
+    const found = resolver.lookUp(name)
+    if (found !== 'unknown') return found.service
+    throw new RuntimeFailure(
+      'service-unknown',
+      `the node is still looking up the service ${name}`,
+      true,
+    )
+  }
+  return { ...view, service }
 }

@@ -30,6 +30,12 @@ export function labelsOf(id: string): string {
   return folder === '' ? last : `${last}.${folder}`
 }
 
+/** The inverse of `labelsOf`, unless the name had to be changed for DNS. */
+export function serviceOfLabels(labels: string): string {
+  const [last = '', folder] = labels.split('.')
+  return folder === undefined ? last : `${folder.replaceAll('--', '/')}/${last}`
+}
+
 export function folderLabel(folder: string): string {
   return toLabel(folder.replaceAll('/', '--'))
 }

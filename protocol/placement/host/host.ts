@@ -47,7 +47,6 @@ type Phase = 'new' | 'observing' | 'working' | 'kept'
 
 /** While the disk refuses writes, it is asked again after this time. */
 const storageRetryMs = 1000
-const noServices: readonly string[] = []
 
 export class Host {
   readonly #config: Config
@@ -236,12 +235,6 @@ export class Host {
     this.allocations.onDeadlines(now)
     this.#orphans.onDeadlines(this.#step(now, out))
     this.#settle(now, out)
-  }
-
-  /** The names of services with a healthy instance here, sorted. */
-  runningServices(): readonly string[] {
-    const isUnknown = this.#phase === 'new' || this.#phase === 'observing'
-    return isUnknown ? noServices : this.allocations.services()
   }
 
   #isForOrphans(event: Event, now: Millis, out: EffectSink): boolean {

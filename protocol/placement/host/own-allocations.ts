@@ -46,7 +46,6 @@ import { byAllocation, nothingFound } from './found-tasks.ts'
 import { renewLease, reviewLease } from './leased-tasks.ts'
 import { OwnAddresses } from './mesh-addresses.ts'
 import { OwnRecords } from './own-records.ts'
-import { servicesOf } from './own-services.ts'
 import { PinnedSpecs } from './pinned-specs.ts'
 import { needsConfirming, revivalStamp } from './rivals.ts'
 import { Roster } from './roster.ts'
@@ -85,7 +84,6 @@ export class OwnAllocations {
   readonly #touched = new SparseSet<AllocationId>()
   /** By allocation: when it is processed again. */
   readonly #deadlines = new Deadlines()
-  #services: readonly string[] | undefined
   #isObserved = false
   #catchUpUntil: Millis = 0
 
@@ -189,7 +187,6 @@ export class OwnAllocations {
 
   touchJob(job: JobId): void {
     if (!this.roster.hasJob(job)) return
-    this.#services = undefined
     for (const runner of this.roster.ofJob(job)) this.touch(runner.body.id)
   }
 
@@ -282,12 +279,6 @@ export class OwnAllocations {
 
   onDeadlines(now: Millis): void {
     for (const id of this.#deadlines.due(now)) this.touch(id)
-  }
-
-  /** The names of services with a healthy instance here, sorted. It stays the same array until they change. */
-  services(): readonly string[] {
-    this.#services ??= servicesOf(this.roster.runners(), this.#init.inventory)
-    return this.#services
   }
 
   #answer(id: EffectId, tell: (runner: AllocationRunner) => void): boolean {
@@ -445,7 +436,6 @@ export class OwnAllocations {
 
   /** Another allocation of the slot on this node may give way now. */
   #onHealthChanged({ body: { id, job, slot } }: AllocationRunner): void {
-    this.#services = undefined
     for (const other of this.roster.ofSlot(job, slot))
       if (other.body.id !== id) this.touch(other.body.id)
   }

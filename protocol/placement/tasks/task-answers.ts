@@ -38,7 +38,7 @@ export function wasNeverTried({ code }: Pick<EffectFailed, 'code'>): boolean {
 
 /** Another node would not fare better. A secret that is not set is waited for before the start is asked for. */
 function isPutOff(code: string): boolean {
-  return code === 'not-durable' || code === 'secret-missing' || code === registryUnavailable
+  return ['not-durable', 'secret-missing', 'service-unknown', registryUnavailable].includes(code)
 }
 
 export interface EndFacts extends EndRule {

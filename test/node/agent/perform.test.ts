@@ -105,8 +105,6 @@ async function create(taskHooks: TaskHooks = {}): Promise<Subject> {
         acts.push(`knock ${member}`)
         return true
       },
-      provide: (name) => acts.push(`provide ${name}`),
-      withdraw: (name) => acts.push(`withdraw ${name}`),
     },
     runtimes: {
       exec: async () => ({ exitCode: 0, output: '' }),
@@ -288,15 +286,13 @@ performers(
     }),
 )
 
-performers('what is published, provided and kept reaches the network in order', () =>
+performers('effects are performed in order', () =>
   withSubject(async ({ performAll, acts }) => {
     performAll([
       { type: 'keep-links', members: ['a'], mesh: sparseMesh },
-      { type: 'provide', service: 'web' },
-      { type: 'withdraw', service: 'web' },
       { type: 'stop-agent', afterMs: 0 },
     ])
-    assert.equal(acts, ['keep-links', 'provide web', 'withdraw web', 'stop-agent'])
+    assert.equal(acts, ['keep-links', 'stop-agent'])
   }),
 )
 

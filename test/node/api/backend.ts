@@ -128,10 +128,6 @@ export class TestBackend implements Backend {
     return dial()
   }
 
-  async findProviders(service: string): Promise<MemberId[]> {
-    return this.#cluster.providers.get(service) ?? []
-  }
-
   async metrics(): Promise<string> {
     return `# TYPE starling_jobs gauge\nstarling_jobs ${this.view().counts().jobs}\n`
   }

@@ -31,8 +31,6 @@ export function nameOf(member: MemberId): string {
 export class TestCluster {
   readonly agents: Agents
   readonly output = new TaskOutput(() => this.agents.now)
-  /** What the DHT answers for each service. */
-  readonly providers = new Map<string, MemberId[]>()
   /** Opens a stream to a member's API. */
   readonly dialers = new Map<MemberId, () => Promise<Duplex>>()
   readonly #first: string

@@ -338,6 +338,7 @@ routes('GET /v1/services and one', async () => {
   const { items } = (await call('GET', '/v1/services')).json
   assert.is(items[0].name, 'web')
   assert.is((await call('GET', '/v1/services/http_sd')).json.length, 3)
+  assert.equal((await call('GET', '/v1/service-changes')).json, { items: [] })
   const { source, endpoints } = (await call('GET', '/v1/services/web')).json
   assert.equal([source, endpoints[0].host], ['replica', '127.0.0.1'])
 })

@@ -3,50 +3,10 @@ import * as assert from 'uvu/assert'
 import { meantService, noService } from '../../../node/api/services/find-service.ts'
 import type { ServiceView } from '../../../protocol/contract/service.ts'
 import type { JobView } from '../../../protocol/contract/view.ts'
-import { memberNamed, TestCluster } from './cluster.ts'
+import { TestCluster } from './cluster.ts'
 import { serve, webJob } from './fixture.ts'
 
 const services = suite('services')
-
-services('providers that the replica does not know are asked', async () => {
-  const cluster = new TestCluster(['n1', 'n2', 'n3', 'n4'])
-  const near = await serve(cluster, 'n1')
-  const far = await serve(cluster, 'n2')
-  cluster.powerOff('n4')
-  cluster.cordon('n1')
-  cluster.settle()
-  // The instances start before n1 hears of the job, and before it misses the other nodes.
-  cluster.agents.network.partition([memberNamed('n1')], ['n2', 'n3'].map(memberNamed))
-  cluster.agents.submit(memberNamed('n2'), { ...webJob({ count: 2 }) })
-  cluster.until(() => cluster.view('n2').service('web')?.endpoints.length === 2, 'both run')
-  assert.is(cluster.view('n1').service('web'), undefined)
-  cluster.providers.set('web', ['n2', 'n3', 'n4', 'n9'].map(memberNamed))
-  const { status, json } = await near.ask('GET', '/v1/services/web')
-  assert.equal([status, json.source], [200, 'dht'])
-  assert.equal(
-    json.endpoints.map((each: { node: string }) => each.node),
-    ['n2'],
-  )
-  await Promise.all([near.close(), far.close()])
-  assert.equal([...near.failures, ...far.failures], [])
-})
-
-services('the replica answers when the DHT does not', async () => {
-  const cluster = new TestCluster(['n1'])
-  const api = await serve(cluster, 'n1')
-  await api.ask('POST', '/v1/jobs', webJob({ count: 1 }))
-  let lookups = 0
-  api.backend.findProviders = () => {
-    lookups++
-    return Promise.reject(new Error('no peers'))
-  }
-  for (let i = 0; i < 3; i++) {
-    const { json } = await api.ask('GET', '/v1/services/web')
-    assert.equal([json.source, json.endpoints.length], ['replica', 1])
-  }
-  assert.is(lookups, 1)
-  await api.close()
-})
 
 services('the answer says where it came from, and the nearest instances come first', async () => {
   const cluster = new TestCluster(['n1', 'n2', 'n3'])
@@ -54,12 +14,12 @@ services('the answer says where it came from, and the nearest instances come fir
   for (const [name, zone] of Object.entries(zones)) cluster.changeNode(name, { labels: { zone } })
   const api = await serve(cluster, 'n3')
   await api.ask('POST', '/v1/jobs', webJob({ count: 3 }))
-  cluster.providers.set('web', ['n1', 'n2', 'n3'].map(memberNamed))
-  for (const source of ['dht', 'cache']) {
-    const { json } = await api.ask('GET', '/v1/services/web')
-    const nodes = json.endpoints.map((each: { node: string }) => each.node)
-    assert.equal([json.source, ...nodes], [source, 'n3', 'n1', 'n2'])
-  }
+  const { json } = await api.ask('GET', '/v1/services/web')
+  const nodes = json.endpoints.map((each: { node: string }) => each.node)
+  assert.equal(
+    [json.source, json.completeness, ...nodes],
+    ['replica', 'complete', 'n3', 'n1', 'n2'],
+  )
   await api.close()
 })
 

@@ -1,47 +1,6 @@
-import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import type { Effect } from '../../../protocol/contract/effect.ts'
-import { ProvidedServices } from '../../../protocol/discovery/provided-services.ts'
 import { serviceView } from '../../../protocol/discovery/service-index.ts'
-
-const telling = suite('provided services')
-
-function told(of: ProvidedServices, services: readonly string[]): string[] {
-  const out: Effect[] = []
-  of.refresh(services, out)
-  return out.map((effect) => `${effect.type} ${'service' in effect ? effect.service : ''}`)
-}
-
-telling('only what changed is told', () => {
-  const own = new ProvidedServices()
-  assert.equal(told(own, []), [])
-  assert.equal(told(own, ['api', 'web']), ['provide api', 'provide web'])
-  assert.equal(told(own, ['api', 'web']), [])
-  assert.equal(told(own, ['db', 'web']), ['provide db', 'withdraw api'])
-  assert.equal(told(own, []), ['withdraw db', 'withdraw web'])
-})
-
-telling('what was provided and not withdrawn is what runs', () => {
-  const names = fc.uniqueArray(fc.constantFrom(...'abcdefgh')).map((each) => each.sort())
-  fc.assert(
-    fc.property(fc.array(names), (steps) => {
-      const own = new ProvidedServices()
-      const provided = new Set<string>()
-      for (const services of steps) {
-        for (const line of told(own, services)) {
-          const [act, name] = line.split(' ') as [string, string]
-          assert.is(provided.has(name), act === 'withdraw')
-          if (act === 'provide') provided.add(name)
-          else provided.delete(name)
-        }
-        assert.equal([...provided].sort(), services)
-      }
-    }),
-  )
-})
-
-telling.run()
 
 const index = suite('service index')
 

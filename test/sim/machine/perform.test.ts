@@ -1,6 +1,8 @@
 /** The simulated machine owes the core what the agent's own performer owes it. */
+
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { sparseMesh } from '../../../protocol/membership/gossip-mesh.ts'
 import { type PerformerUnderTest, performerContract } from '../../contract.ts'
 import { TestMachine } from './test-machine.ts'
 
@@ -31,7 +33,7 @@ performers('what waits for the disk of an agent that has ended is never done', (
     const writes = [{ key: 'a', value: 1 }]
     machine.performer.performAll([
       { type: 'persist', id: 1, writes },
-      { type: 'provide', service: 'web' },
+      { type: 'keep-links', members: ['a'], mesh: sparseMesh },
     ])
     machine[end]()
     machine.run()

@@ -89,12 +89,6 @@ export class TestMachine implements AgentMachine {
   knock(member: MemberId): void {
     this.acts.push(`knock ${member}`)
   }
-  provide(service: string): void {
-    this.acts.push(`provide ${service}`)
-  }
-  withdraw(service: string): void {
-    this.acts.push(`withdraw ${service}`)
-  }
   reply(request: RequestId): void {
     this.acts.push(`reply ${request}`)
   }

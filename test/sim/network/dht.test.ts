@@ -19,8 +19,8 @@ function booted(members: number): Simulator {
 dht('a service is found by everyone, from all who provide it', () => {
   const simulator = booted(12)
   const [first, second_] = simulator.machines
-  first!.network.provide('web')
-  second_!.network.provide('web')
+  simulator.dht.provide(first!, 'web')
+  simulator.dht.provide(second_!, 'web')
   simulator.run(second)
   for (const machine of simulator.machines) {
     const { providers, stale } = simulator.dht.find(machine, 'web')
@@ -33,7 +33,7 @@ dht('a service is found by everyone, from all who provide it', () => {
 dht('a provider that is gone is found for as long as its record lives, and no longer', () => {
   const simulator = booted(12)
   const [first, other] = simulator.machines
-  first!.network.provide('web')
+  simulator.dht.provide(first!, 'web')
   // Renewed in time, again and again.
   simulator.run(700 * second)
   assert.is(simulator.dht.find(other!, 'web').providers.length, 1)
@@ -50,9 +50,9 @@ dht('a provider that is gone is found for as long as its record lives, and no lo
 dht('withdrawn, it is still a hint at the others, and none at the provider itself', () => {
   const simulator = booted(12)
   const [first, other] = simulator.machines
-  first!.network.provide('web')
+  simulator.dht.provide(first!, 'web')
   simulator.run(second)
-  first!.network.withdraw('web')
+  simulator.dht.withdraw(first!, 'web')
   assert.is(simulator.dht.find(other!, 'web').stale, 1)
   simulator.run(320 * second)
   assert.equal(simulator.dht.find(other!, 'web').providers, [])
@@ -61,7 +61,7 @@ dht('withdrawn, it is still a hint at the others, and none at the provider itsel
 dht('members without power cost a walk a time-out each, and it still finds', () => {
   const simulator = booted(12)
   const [first, other] = simulator.machines
-  first!.network.provide('web')
+  simulator.dht.provide(first!, 'web')
   simulator.run(second)
   for (const machine of simulator.machines.slice(6)) machine.powerOff()
   const { providers, walk: walked } = simulator.dht.find(other!, 'web')

@@ -76,7 +76,7 @@ export const timing = {
   gossipHeartbeatMs: 3000,
   /**
    * DHT records expire after 300 s and are renewed after 150 s. That is 24 times an hour, with 16 requests each, for
-   * each service of a node.
+   * each shard that a node announces.
    */
   dhtValidityMs: 300_000,
   dhtRenewMs: 150_000,

@@ -28,10 +28,19 @@ const any = 255
 /** 16,384 × 1 KiB. All are forgotten then. */
 const keptMax = 16_384
 /** Applications that ran on DC/OS ask for names in this domain. There may be such a cluster as well. */
-const mesosDomain = 'mesos'
-const virtualDomain = 'marathon.l4lb.thisdcos.directory'
+export const mesosDomain = 'mesos'
+export const virtualDomain = 'marathon.l4lb.thisdcos.directory'
 /** Whoever makes a job in a folder of this name must not stand in for `github.com`. */
-const publicDomains: readonly string[] = ['com', 'edu', 'gov', 'int', 'io', 'mil', 'net', 'org']
+export const publicDomains: readonly string[] = [
+  'com',
+  'edu',
+  'gov',
+  'int',
+  'io',
+  'mil',
+  'net',
+  'org',
+]
 
 export class Answers {
   readonly #table: ZoneTable
@@ -104,7 +113,7 @@ export class Answers {
 
 const kubernetesSuffix = /\.svc(\.cluster\.local)?$/
 
-function withoutKubernetes(labels: readonly string[]): string[] {
+export function withoutKubernetes(labels: readonly string[]): string[] {
   return labels.join('.').replace(kubernetesSuffix, '').split('.')
 }
 

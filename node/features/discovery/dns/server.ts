@@ -1,10 +1,12 @@
 /** Answers DNS queries by UDP and TCP, each as the resolver of the folder that was asked. */
+
 import type { Socket as UdpSocket } from 'node:dgram'
 import type { Socket } from 'node:net'
 import type { NameTable } from '../table.ts'
 import type { Forwarder } from './forwarder.ts'
 import { readFrames, toFrame } from './frames.ts'
-import { isShort, rcodes } from './query.ts'
+import { servedIn, servicesMeant, withoutDenial } from './partial-zone.ts'
+import { isShort, rcodes, readQuery } from './query.ts'
 import { type Asked, writeReply } from './reply.ts'
 import { Responder } from './responder.ts'
 import { askFor, searchFor } from './search-list.ts'
@@ -13,6 +15,11 @@ const tcpClientsMax = 1000
 const tcpIdleMs = 10_000
 /** Replies that a client has not read yet. A query of 30 bytes can have a reply of 64 KiB. */
 const tcpUnreadMax = 256 * 1024
+/** Queries that wait for the agent. Further ones are answered from the table. */
+const waitingMax = 1000
+
+/** Resolves when the table has what can be learned about the service. Never rejects. */
+type LookUp = (service: string) => Promise<void>
 
 export class DnsServer {
   readonly #forwarder: Forwarder
@@ -20,13 +27,18 @@ export class DnsServer {
   /** By address. */
   #folders = new Map<string, string>()
   #tcpClients = 0
+  readonly #lookUp: LookUp | undefined
+  #partial: { readonly table: NameTable; served?: ReadonlySet<string> } | undefined
+  #waiting = 0
 
-  constructor(forwarder: Forwarder) {
+  constructor(forwarder: Forwarder, lookUp?: LookUp) {
+    this.#lookUp = lookUp
     this.#forwarder = forwarder
   }
 
   update(table: NameTable): void {
     this.#responder = new Responder(table)
+    this.#partial = table.isPartial ? { table } : undefined
     this.#folders = new Map(Object.entries(table.resolvers).map(([folder, at]) => [at, folder]))
   }
 
@@ -36,12 +48,17 @@ export class DnsServer {
 
   serveUdp(socket: UdpSocket, address: string): void {
     socket.on('error', () => undefined)
+    let isOpen = true
+    socket.once('close', () => {
+      isOpen = false
+    })
     socket.on('message', (query, client) => {
       // Nobody can be answered at port 0, which only a forged packet has.
       if (client.port === 0) return
       this.#answer(query, address, true, (reply) => {
-        // The folder may have gone meanwhile, and its socket with it.
-        if (reply && this.isResolver(address)) socket.send(reply, client.port, client.address)
+        // The socket may have closed meanwhile, with its folder or for a successor.
+        if (reply && isOpen && this.isResolver(address))
+          socket.send(reply, client.port, client.address)
       })
     })
   }
@@ -64,6 +81,28 @@ export class DnsServer {
 
   /** Calls `send` with the reply, or with undefined for what gets none. */
   #answer(bytes: Buffer, address: string, isUdp: boolean, send: (reply?: Buffer) => void): void {
+    const partial = this.#partial
+    const query = partial && readQuery(bytes)
+    if (partial === undefined || typeof query !== 'object')
+      return this.#respond(bytes, address, isUdp, send)
+    const [service] = servicesMeant(query, this.#folders.get(address) ?? '')
+    const respond = (): void =>
+      this.#respond(bytes, address, isUdp, (reply) =>
+        send(reply && withoutDenial(reply, { bytes, query, isUdp }, service !== undefined)),
+      )
+    if (service === undefined || !this.#lookUp || this.#waiting >= waitingMax) return respond()
+    partial.served ??= servedIn(partial.table)
+    // A known service is answered at once. Its lookup only keeps the endpoints current.
+    const isServed = partial.served.has(service)
+    if (isServed) respond()
+    this.#waiting++
+    void this.#lookUp(service).then(() => {
+      this.#waiting--
+      if (!isServed) respond()
+    })
+  }
+
+  #respond(bytes: Buffer, address: string, isUdp: boolean, send: (reply?: Buffer) => void): void {
     const answer = this.#responder.answer(bytes, this.#folders.get(address) ?? '', isUdp)
     if (answer === undefined || Buffer.isBuffer(answer)) return send(answer)
     const asked = { bytes, query: answer, isUdp }

@@ -12,6 +12,7 @@ const refusals = {
   unreachable: [502, 'No instance of the service accepts connections.'],
   'no-instance': [503, 'The service has no healthy instance.'],
   'no-authenticator': [503, 'The authentication service is unavailable.'],
+  'catching-up': [503, 'The routes are still loading. Try again later.'],
   busy: [503, 'Too many requests are in progress. Try again later.'],
   timeout: [504, 'The service has not answered in time.'],
 } as const

@@ -4,7 +4,8 @@ import type { Metered } from '../../autoscale/traffic/metered.ts'
 import { keyOf } from '../../discovery/balancer.ts'
 import type { Instance, NameTable } from '../../discovery/table.ts'
 
-export interface RoutingTable extends Pick<NameTable, 'self' | 'nodes' | 'sitePatienceMs'> {
+export interface RoutingTable
+  extends Pick<NameTable, 'self' | 'nodes' | 'sitePatienceMs' | 'isPartial'> {
   /** They are sorted by host. The rules of a host are in the order in which they are tried. */
   readonly rules: readonly Rule[]
   readonly streams: readonly Stream[]

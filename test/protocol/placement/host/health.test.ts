@@ -1,5 +1,6 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { isServing } from '../../../../protocol/records/allocation.ts'
 import { Machine, spec, task } from '../../worlds/machine.ts'
 
 const id = 'web.0.00000000'
@@ -161,7 +162,7 @@ health('a check for a service only says whether others are led here', () => {
   })
   const state = () => {
     const { healthy, isStandby } = machine.body(id)
-    return [healthy, isStandby, machine.host.runningServices().length]
+    return [healthy, isStandby, Number(isServing(machine.body(id)))]
   }
   machine.step((out) => machine.host.onPlaceRequest(machine.request(), machine.now, out))
   machine.reserved(`reserve-ports ${id} http=?`, { http: 20_001 })

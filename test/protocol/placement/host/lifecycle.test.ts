@@ -1,5 +1,6 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { isServing } from '../../../../protocol/records/allocation.ts'
 import { Machine, spec, task } from '../../worlds/machine.ts'
 
 const lifecycle = suite('the life of an allocation')
@@ -28,9 +29,9 @@ lifecycle('a service from request to stop', () => {
     `notify ${id} starting`,
   ])
   assert.equal(machine.started(id), [`watch-checks ${id} server`, `notify ${id} running`])
-  assert.equal(machine.host.runningServices(), [])
+  assert.not(isServing(machine.body(id)))
   assert.equal(machine.checked(id, true), [`notify ${id} running healthy`])
-  assert.equal(machine.host.runningServices(), ['site'])
+  assert.ok(isServing(machine.body(id)))
   const { ports, tasks, runningSince } = machine.body(id)
   assert.equal(ports, { http: 20_001 })
   assert.is(tasks[0]!.pid, 100)
@@ -41,7 +42,7 @@ lifecycle('a service from request to stop', () => {
     ['unwatch-checks', 'stop-task', 'notify'],
   )
   assert.is(machine.body(id).state, 'stopping')
-  assert.equal(machine.host.runningServices(), [])
+  assert.not(isServing(machine.body(id)))
   assert.equal(machine.stopped(id), [
     `release-ports ${id}`,
     `notify ${id} complete (its job is gone)`,

@@ -1,0 +1,20 @@
+/** Tells a person where the endpoints of a service come from. */
+
+const notes = {
+  dht: 'This node is catching up. The answer is from a holder that it found in the DHT.',
+  cache: 'This node reaches no holder. It shows their last answer, which may be stale.',
+  replica: 'This node has not synced with another one, so the answer may be stale.',
+}
+
+/** Undefined in the usual case, and for agents of older releases. */
+export function originNote({
+  source,
+  completeness,
+}: {
+  readonly source: keyof typeof notes
+  readonly completeness?: string | undefined
+}): string | undefined {
+  const isUsual =
+    completeness === undefined || (completeness === 'complete' && source === 'replica')
+  return isUsual ? undefined : notes[source]
+}

@@ -1,0 +1,34 @@
+/** Asks the agent to resolve services, while its table is partial. The answer arrives as a change of the table. */
+import { within } from '../../base/within.ts'
+
+/** The usual client asks again after 5 s. */
+const answerMs = 4000
+const openMax = 256
+
+export class AgentLookups {
+  readonly #send: (service: string) => boolean
+  readonly #open = new Map<string, { readonly answered: Promise<void>; resolve(): void }>()
+  /** No query waits for an agent that hangs. */
+  #isSilent = false
+
+  /** `send` returns false if there is no agent. */
+  constructor(send: (service: string) => boolean) {
+    this.#send = send
+  }
+
+  async ask(service: string): Promise<void> {
+    if (!this.#open.has(service) && this.#open.size < openMax && this.#send(service)) {
+      const { promise, resolve } = Promise.withResolvers<void>()
+      const answered = within(promise, answerMs, () => {
+        this.#isSilent = true
+      }).finally(() => this.#open.delete(service))
+      this.#open.set(service, { answered, resolve })
+    }
+    if (!this.#isSilent) await this.#open.get(service)?.answered
+  }
+
+  onAnswered(service: string): void {
+    this.#isSilent = false
+    this.#open.get(service)?.resolve()
+  }
+}

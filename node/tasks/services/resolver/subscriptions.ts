@@ -1,0 +1,217 @@
+/**
+ * A subscriber's side of service discovery. It finds a holder of each shard in the DHT, and keeps one request open
+ * there for all of its services. The last answers are stored.
+ */
+
+import type { MemberId } from '../../../../protocol/base/id.ts'
+import { isPresent } from '../../../../protocol/base/member-state.ts'
+import type { ClusterView } from '../../../../protocol/contract/view.ts'
+import type { Holders } from '../../../../protocol/discovery/holders.ts'
+import { succeeds } from '../../../base/attempt.ts'
+import { Controller, type Result } from '../../../base/controller/controller.ts'
+import type { Timers } from '../../../base/controller/timers.ts'
+import { readJson } from '../../../base/json/shapes.ts'
+import type { Network } from '../../../cluster/network/network.ts'
+import { type Answer, answersSchema, type Tags } from './answer.ts'
+import { pollMs } from './holder.ts'
+
+export interface SubscriptionsInit {
+  view(): ClusterView
+  readonly holders: Holders
+  readonly timers: Timers
+  readonly dht: Pick<Network, 'findProviders'>
+  /** Calls `Holder.answer` on the member. Resolves with undefined after a refusal, an error or an abort. */
+  ask(member: MemberId, tags: Tags, signal: AbortSignal): Promise<Answer[] | undefined>
+  /** Saving undefined removes the text. */
+  readonly store: { load(): string | undefined; save(text: string | undefined): Promise<void> }
+  onChanged(): void
+}
+
+interface Subscription {
+  answer?: Answer
+  /** Whether a holder has confirmed the answer in the last request. Undefined until a request has ended. */
+  isConfirmed?: boolean
+  heardAt: number
+}
+
+/** All names go into one URL. This is room for about 300 of them. */
+const bytesMax = 12_000
+const nameLengthMax = 256
+/** An answer that no holder has confirmed for so long is dropped. Its addresses may have been reused. */
+const keptMs = 3_600_000
+const confirmedMs = 2 * pollMs
+const retryMs = 250
+const retryMaxMs = 10_000
+/** After a stale answer, the search for a better holder goes on. */
+const staleRestMs = 2000
+const restMs = 20
+const saveMs = 500
+const saveRetryMs = 30_000
+
+export class Subscriptions {
+  readonly #polls = new Controller({
+    name: 'service-subscriptions',
+    concurrency: 16,
+    keys: () => this.names().map((name) => this.#init.holders.shardOf(name)),
+    reconcile: (shard, signal) => this.#poll(shard, signal),
+  })
+  readonly #saves = new Controller({
+    name: 'service-answers',
+    keys: () => [],
+    reconcile: () => this.#save(),
+  })
+  readonly controllers: readonly Controller[] = [this.#polls, this.#saves]
+  readonly #init: SubscriptionsInit
+  /** The one that was wanted last comes last. */
+  readonly #all = new Map<string, Subscription>()
+  /** By shard: who has answered last, and the request that only waits for changes. */
+  readonly #holder = new Map<string, MemberId>()
+  readonly #waiting = new Map<string, AbortController>()
+  #bytes = 0
+
+  constructor(init: SubscriptionsInit) {
+    this.#init = init
+  }
+
+  /** A damaged file counts as empty. */
+  load(): void {
+    const text = this.#init.store.load()
+    if (text === undefined) return
+    for (const answer of readJson(text, answersSchema)?.items ?? []) {
+      this.add(answer.name)
+      const subscription = this.#all.get(answer.name)
+      if (subscription !== undefined) subscription.answer = answer
+    }
+  }
+
+  names(): string[] {
+    return [...this.#all.keys()]
+  }
+
+  /** Whether the first request for the service is still under way. */
+  isPending(name: string): boolean {
+    return this.#all.has(name) && this.#all.get(name)!.isConfirmed === undefined
+  }
+
+  get(name: string): (Answer & { readonly isLive: boolean }) | undefined {
+    const { answer, isConfirmed = false, heardAt = 0 } = this.#all.get(name) ?? {}
+    const ageMs = this.#init.timers.now() - heardAt
+    if (answer === undefined || ageMs > keptMs) return undefined
+    return { ...answer, isLive: isConfirmed && ageMs <= confirmedMs }
+  }
+
+  /** If there is no room, the subscription that was not wanted for the longest time ends. */
+  add(name: string): void {
+    if (name.length > nameLengthMax) return
+    const known = this.#all.get(name)
+    this.#all.delete(name)
+    this.#all.set(name, known ?? { heardAt: this.#init.timers.now() })
+    if (known !== undefined) return
+    this.#bytes += bytesOf(name)
+    while (this.#bytes > bytesMax) this.remove(this.#all.keys().next().value!)
+    const shard = this.#init.holders.shardOf(name)
+    this.#waiting.get(shard)?.abort()
+    this.#polls.enqueue(shard)
+  }
+
+  /** For a reader of many services, which would otherwise push out all others. */
+  addIfRoom(name: string): void {
+    if (this.#bytes < bytesMax / 2) this.add(name)
+  }
+
+  remove(name: string): void {
+    if (this.#all.get(name)?.answer?.service) this.#saves.enqueue('', saveMs)
+    if (this.#all.delete(name)) this.#bytes -= bytesOf(name)
+  }
+
+  async #poll(shard: string, signal: AbortSignal): Promise<Result> {
+    const asked = new Map(
+      [...this.#all].filter(([name]) => this.#init.holders.shardOf(name) === shard),
+    )
+    if (asked.size === 0) return
+    const holder = this.#holder.get(shard)
+    const interrupt = new AbortController()
+    const tags = tagsOf(asked)
+    if ([...asked.values()].every(({ isConfirmed }) => isConfirmed))
+      this.#waiting.set(shard, interrupt)
+    let answers =
+      holder === undefined
+        ? undefined
+        : await this.#init.ask(holder, tags, AbortSignal.any([signal, interrupt.signal]))
+    this.#waiting.delete(shard)
+    if (interrupt.signal.aborted) return
+    answers ??= await this.#askAnother(shard, [...asked.keys()], signal)
+    if (signal.aborted) return
+    this.#note(asked, answers)
+    if (answers?.some(isStale)) {
+      this.#holder.delete(shard)
+      return { requeueAfterMs: staleRestMs }
+    }
+    if (answers !== undefined) return { requeueAfterMs: restMs }
+    const silentMs =
+      this.#init.timers.now() - Math.max(...[...asked.values()].map(({ heardAt }) => heardAt))
+    return { requeueAfterMs: Math.min(retryMs + silentMs / 10, retryMaxMs) }
+  }
+
+  /** Records in the DHT outlive their providers, so each one is only a candidate. */
+  async #askAnother(
+    shard: string,
+    names: readonly string[],
+    signal: AbortSignal,
+  ): Promise<Answer[] | undefined> {
+    const { view, dht, ask } = this.#init
+    const failed = this.#holder.get(shard)
+    this.#holder.delete(shard)
+    let stale: Answer[] | undefined
+    for await (const member of dht.findProviders(shard, signal)) {
+      const state = view().memberState(member)
+      const isGone = state !== undefined && !isPresent(state)
+      if (member === view().self || member === failed || isGone) continue
+      const answers = await ask(member, new Map(names.map((name) => [name, ''])), signal)
+      if (answers?.some(isStale)) stale = answers
+      if (answers === undefined || answers === stale) continue
+      this.#holder.set(shard, member)
+      return answers
+    }
+    return stale
+  }
+
+  #note(asked: ReadonlyMap<string, Subscription>, answers: readonly Answer[] | undefined): void {
+    const [isConfirmed, now] = [answers !== undefined, this.#init.timers.now()]
+    const news = new Map(answers?.map((answer) => [answer.name, answer]))
+    let hasChanged = news.size > 0
+    for (const [name, subscription] of asked) {
+      const isExpired = !isConfirmed && now - subscription.heardAt > keptMs
+      hasChanged ||= subscription.isConfirmed !== isConfirmed || isExpired
+      subscription.isConfirmed = isConfirmed
+      if (isConfirmed) subscription.heardAt = now
+      if (news.has(name)) subscription.answer = news.get(name)!
+      if (isExpired) this.remove(name)
+    }
+    if (news.size > 0) this.#saves.enqueue('', saveMs)
+    if (hasChanged) this.#init.onChanged()
+  }
+
+  /** A failing disk has its own condition. */
+  async #save(): Promise<Result> {
+    const items = [...this.#all.values()].flatMap(({ answer }) => (answer?.service ? [answer] : []))
+    const text = items.length > 0 ? JSON.stringify({ items }) : undefined
+    if (!(await succeeds(this.#init.store.save(text)))) return { requeueAfterMs: saveRetryMs }
+  }
+}
+
+function isStale(answer: Answer): boolean {
+  return answer.isStale === true
+}
+
+/** A service without a confirmed answer has no tag, so the holder answers at once. */
+function tagsOf(subscriptions: ReadonlyMap<string, Subscription>): Tags {
+  const tagOf = ({ isConfirmed, answer }: Subscription): string =>
+    isConfirmed && answer ? answer.tag : ''
+  return new Map([...subscriptions].map(([name, each]) => [name, tagOf(each)]))
+}
+
+/** The name, its tag and the name of the parameter. */
+function bytesOf(name: string): number {
+  return new URLSearchParams({ name }).toString().length + 24
+}
