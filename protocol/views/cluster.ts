@@ -52,7 +52,7 @@ import { viewAdmissions, viewStanding } from './admission.ts'
 import { viewAutoscale } from './autoscale.ts'
 import { viewConflicts } from './conflict.ts'
 import { viewCounts } from './counts.ts'
-import { troubleWith, viewDeployments } from './deployment.ts'
+import { troubleWith, viewDeployments, viewLatestDeployment } from './deployment.ts'
 import { viewDocuments } from './document.ts'
 import { viewHistory } from './history.ts'
 import { viewMesh } from './mesh.ts'
@@ -415,7 +415,7 @@ function viewJob(job: Job, sources: Sources): JobView {
     activeSpec: job.spec,
     images,
     mixedImages: describeMixedImages(job, present, (id) => inventory.node(id)?.name ?? id),
-    deployment: viewDeployments(job, sources.replica, present)[0],
+    deployment: viewLatestDeployment(job, sources.replica, present),
     schedule: viewSchedule(job, scheduleSources(sources)),
     quarantine: viewQuarantine(job, sources),
     ...counted,

@@ -1,6 +1,7 @@
 /** What a member can tell of the deployments of a service: the newest one, and the last ones before it. */
 
 import { type MemberId, type Millis, millisOf, type Stamp } from '../base/id.ts'
+import { remembered } from '../base/remembered.ts'
 import type { DeploymentView } from '../contract/view.ts'
 import { areCanariesHealthy, newestVersionOf, outcomesOf } from '../placement/job/deployment.ts'
 import { holdOf, isHeld } from '../placement/job/held-instances.ts'
@@ -14,6 +15,7 @@ import { durationMs } from '../records/job/duration.ts'
 import { kinds } from '../records/kinds.ts'
 import type { Reason } from '../records/reasons.ts'
 import type { Replica } from '../replication/replica.ts'
+import type { ReplicaRecord } from '../replication/store/record.ts'
 import { lostVersions } from './history.ts'
 
 /** The newest first. Empty for a job that is no service. `present`: its allocations without those that are lost. */
@@ -24,9 +26,6 @@ export function viewDeployments(
 ): DeploymentView[] {
   if (job.spec.type !== 'service') return []
   const [newest, submissions] = [newestVersionOf(job), submissionsOf(job, replica)]
-  // Only earlier versions need the records below.
-  if (submissions.length === 1 && submissions[0]!.version === newest.version)
-    return [{ ...aboutOf(job, submissions[0]!), ...stateOfNewest(job, present) }]
   const provenRecords = replica.versions(kinds.proven.key(job.id))
   const proven = new Set(provenRecords.map(({ body }) => kinds.proven.read(body)?.version))
   const records = {
@@ -49,6 +48,20 @@ export function viewDeployments(
     if (isLost) return { ...about, state: 'lost' }
     return { ...about, state: proven.has(version) ? 'successful' : 'replaced' }
   })
+}
+
+/** The first of `viewDeployments`. Lists of jobs need it for each job, so it avoids reading the history. */
+export function viewLatestDeployment(
+  job: Job,
+  replica: Replica,
+  present: readonly Placed[],
+): DeploymentView | undefined {
+  if (job.spec.type !== 'service') return undefined
+  const record = replica.get(kinds.spec.key(job.id))
+  const submission = record && submissionOf(record)
+  if (submission?.version !== newestVersionOf(job).version)
+    return viewDeployments(job, replica, present)[0]
+  return Object.assign(aboutOf(job, submission), stateOfNewest(job, present))
 }
 
 function aboutOf({ id }: Job, { version, author, at }: Submission) {
@@ -144,15 +157,17 @@ function submissionsOf(job: Job, replica: Replica): Submission[] {
   const versions = replica.versions(kinds.spec.key(job.id))
   const lost = lostVersions(versions)
   for (const record of versions) {
-    const { body, author, counter, stamp } = record
-    const spec = kinds.spec.read(body)
-    if (spec === undefined) break
-    found.push({
-      version: jobVersion(spec.generation, author, counter),
-      author,
-      at: millisOf(stamp),
-      isLost: lost.has(record),
-    })
+    const submission = submissionOf(record)
+    if (submission === undefined) break
+    found.push({ ...submission, isLost: lost.has(record) })
   }
   return found
 }
+
+const submissionOf = remembered((record: ReplicaRecord): Submission | undefined => {
+  const { body, author, counter, stamp } = record
+  const spec = kinds.spec.read(body)
+  if (spec === undefined) return undefined
+  const version = jobVersion(spec.generation, author, counter)
+  return { version, author, at: millisOf(stamp), isLost: false }
+})
