@@ -1,5 +1,6 @@
 /** Writes the result of a sizing for the terminal, with a plot of the load on the surviving nodes. */
 import type { SizingQuestion } from '../../protocol/contract/sizing.ts'
+import { sizingLimits } from '../base/limits.ts'
 import { aligned } from '../report/table.ts'
 import { writtenDuration, writtenShortage } from '../scenario/measure.ts'
 import type { SizeResult, Sizing } from './search.ts'
@@ -8,13 +9,9 @@ const fullCells = 20
 const excessCells = 6
 const reasonsMax = 10
 
-export function sizingTable({ survive, seeds }: SizingQuestion, sizing: Sizing): string {
+export function sizingTable({ survive, seeds, jobs }: SizingQuestion, sizing: Sizing): string {
   const { nodes, sizes } = sizing
   const recoveryMs = sizes.find((each) => each.nodes === nodes)?.recoveryMs ?? 0
-  const exception =
-    sizing.tiedJobs.length > 0
-      ? `\nThis excludes ${sizing.tiedJobs.join(', ')}, which cannot fail over.`
-      : ''
   const verdict =
     nodes === null
       ? `No cluster of up to ${sizes.at(-1)!.nodes} nodes survives the loss of a ${survive}.`
@@ -22,12 +19,34 @@ export function sizingTable({ survive, seeds }: SizingQuestion, sizing: Sizing):
   const rows = sizes.map((size) => [String(size.nodes), barOf(size.load), outcomeOf(size, seeds)])
   const table = aligned([['NODES', 'RESERVED AFTER THE LOSS', 'RESULT'], ...rows])
   const parts = [
-    verdict + exception,
+    withTiedJobs(verdict, sizing, jobs),
     table,
     reasonsOf(sizes).join('\n'),
-    notesOf(sizing).join('\n'),
+    [...obstaclesOf(sizing, jobs), ...notesOf(sizing)].join('\n'),
   ]
   return `${parts.filter(Boolean).join('\n\n')}\n`
+}
+
+function withTiedJobs(verdict: string, sizing: Sizing, jobs: SizingQuestion['jobs']): string {
+  const names = sizing.tiedJobs.join(', ')
+  if (sizing.nodes !== null && !hasFailover(sizing, jobs))
+    return `${sizing.nodes} nodes have room for ${names}, but no job can fail over.`
+  return names === '' ? verdict : `${verdict}\nThis excludes ${names}, which cannot fail over.`
+}
+
+function hasFailover({ tiedJobs, ignoredJobs }: Sizing, jobs: SizingQuestion['jobs']): boolean {
+  return tiedJobs.length === 0 || tiedJobs.length + ignoredJobs.length < jobs.length
+}
+
+/** Explains a search that has ended because further nodes ran no further instances. */
+function obstaclesOf({ nodes, sizes }: Sizing, jobs: SizingQuestion['jobs']): string[] {
+  if (nodes !== null || sizes.at(-1)!.nodes >= sizingLimits.nodes) return []
+  const system = jobs.filter(({ type }) => type === 'system').map(({ id }) => id)
+  const notes = [
+    'note: more nodes do not help: compare the constraints and requests with the machine',
+  ]
+  if (system.length > 0) notes.push(`note: system jobs use part of each node: ${system.join(', ')}`)
+  return notes
 }
 
 /** The line marks the capacity. */

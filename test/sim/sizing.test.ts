@@ -64,7 +64,16 @@ test('a volume fails over after lostAfter, or is named as one that does not', as
     job('db', 1, 100, { lostAfter: '1m', volumes: [{ name: 'data', size: 1, onLost }] })
   const moving = await size([db('copy')])
   assert.ok(moving.at(moving.nodes).recoveryMs > 60_000, moving.text)
-  assert.equal([moving.tiedJobs, (await size([db('wait')])).tiedJobs], [[], ['db']])
+  const waiting = await size([db('wait')])
+  assert.equal([moving.tiedJobs, waiting.tiedJobs], [[], ['db']])
+  assert.match(waiting.text, /^2 nodes have room for db, but no job can fail over/)
+})
+
+test('it names the system job beside which an instance never fits', async () => {
+  const jobs = [job('web', 1, 2000), job('logs', 1, 3000, { type: 'system' })]
+  const { nodes, text } = await size(jobs, { seeds: 1 })
+  assert.is(nodes, null)
+  assert.match(text, /more nodes do not help.*\n.*each node: logs/)
 })
 
 const pinnedTo = (value) => ({ constraints: [{ attribute: 'node.name', operator: '=', value }] })
