@@ -58,6 +58,19 @@ for (const members of [['a'], ['a', 'b'], ['a', 'b', 'c']])
     assert.equal(batchReceivers(), members.length > 1 ? members : [])
   })
 
+batches('concurrent quorum writes succeed whenever one voter falls silent', () => {
+  for (const afterMs of [0, 3, 10, 30]) {
+    const { registers, agents, create } = start(undefined, { random: new Random(afterMs) })
+    registers.quorum = 'required'
+    const writes = create(20)
+    agents.advance(afterMs)
+    agents.network.partition(['a', 'b'], ['c'])
+    writes.push(...create(20))
+    agents.advance(10_000)
+    assert.equal(resultsOf(writes), ['ok'], `after ${afterMs} ms`)
+  }
+})
+
 batches('a single write takes one round trip for both locks, and one for its copy', () => {
   const { agents, create } = start()
   for (let i = 0; i < 10; i++) {
