@@ -26,7 +26,7 @@ export const commandGroups: readonly CommandGroup[] = [
       why: 'why web',
       nodes: 'nodes',
       doctor: 'doctor',
-      agent: 'agent --listen 0.0.0.0:4601 --key cluster.key --join 10.0.0.1:4601',
+      agent: 'agent --listen 0.0.0.0:4601 --join 10.0.0.1:4601 --join-token TOKEN',
     },
   },
   {
