@@ -417,6 +417,7 @@ export class Agent {
       isClosing: () => this.#closing !== undefined,
       joins: this.#init.settings.join.some((entry) => entry !== 'lan'),
     })
+    await this.#featureSet.ready()
     this.#isReady = true
     this.#caughtUp.resolve()
   }

@@ -59,6 +59,10 @@ export class FeatureSet {
     }
   }
 
+  async ready(): Promise<void> {
+    await Promise.all(this.#all.map(([, feature]) => feature.ready?.()))
+  }
+
   /** Never rejects. */
   async beforeLeave(): Promise<void> {
     const signal = AbortSignal.timeout(beforeLeaveMs)

@@ -41,6 +41,8 @@ export interface Feature {
   open?(): Promise<void>
   /** Is called in the order of the list, once the view has the stored state. */
   start?(): void
+  /** The agent reports readiness after this has resolved. It must have a time limit, and must not reject. */
+  ready?(): Promise<void>
   /** Is called when a started agent is asked to stop. It keeps working until this resolves or the signal aborts. */
   beforeLeave?(signal: AbortSignal): Promise<void>
   /**

@@ -48,6 +48,7 @@ export function discoveryFeature(
     init: () => services.open().then(() => names.open()),
     close: (keepsTasks) => names.close(keepsTasks),
     start: () => names.start(),
+    ready: () => names.routed(),
     onChange: () => names.follow(),
     conditions: () => names.conditions(),
   }

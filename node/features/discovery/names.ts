@@ -76,6 +76,7 @@ const program = fileURLToPath(new URL('./process.ts', import.meta.url))
 const startMs = 5000
 /** A task keeps the resolver and the addresses that it started with, so it waits for a slow boot. */
 const bootMs = 120_000
+const routedMs = 15_000
 const lookMs = 25
 const slowLookMs = 500
 /** The process repairs routes, so it is started when one is missing. */
@@ -165,6 +166,11 @@ export class Names {
     if (this.#isTakenOver) this.#knowsOthersBy = performance.now() + acquaintanceMs
     if (this.isExpected) this.#init.controllers.run(this.#table)
     this.follow()
+  }
+
+  /** Resolves when the resolver of a new network has its socket and its route. */
+  async routed(): Promise<void> {
+    if (this.#standby !== undefined) await within(this.#settled.promise, routedMs, () => undefined)
   }
 
   /** Whether the addresses on this machine are those of the agent's cluster. */

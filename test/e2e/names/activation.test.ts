@@ -37,7 +37,8 @@ async function startIdle(): Promise<void> {
   await until(() => !isRouted(), 'the last network has ended', boundMs)
   cluster = await LocalCluster.start({ agents: 1, flags: ['--service-discovery', 'auto'] })
   agent = cluster.agents[0]!
-  await until(isRouted, 'the resolver has a route', boundMs)
+  await until(async () => (await agent.request('GET', '/readyz')).ok, 'it is ready', boundMs)
+  assert.ok(isRouted(), 'a ready agent has routed its resolver')
   assert.equal(namesProcesses(agent.data), [])
 }
 
