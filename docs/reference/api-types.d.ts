@@ -3045,6 +3045,7 @@ export interface Schemas {
         }>
         isRoutable: boolean
       }
+      isStale?: boolean
     }>
   }
   SecretList: {
