@@ -302,6 +302,7 @@ function createPlacement(
     wasDropped: (key) => replica.wasDropped(key),
     isDurable: (key) => replica.isDurable(key),
     canPersist: () => !replica.storageFailed,
+    isShareFull: () => replica.isShareFull,
   }
   const recordOf = (key: string) => replica.get(key)
   const linked = () => membership.links.list()

@@ -175,6 +175,11 @@ export class Replica {
     return this.#parts.map.size()
   }
 
+  /** Whether this member's share has no room even for its clients' deletions. */
+  get isShareFull(): boolean {
+    return this.#parts.map.room.refusalOf(this.self, 'deletion') === 'share-full'
+  }
+
   /** How full the replica is, and this member's share of it. */
   used(): Used {
     return this.#parts.map.room.usedBy(this.self)

@@ -79,6 +79,8 @@ export interface PlacementContext {
   isDurable?(key: string): boolean
   /** False while the disk refuses writes. Nothing new is admitted then. */
   canPersist(): boolean
+  /** Whether this member's records take so much of its share that the others will soon refuse further ones. */
+  isShareFull?(): boolean
 }
 
 /** True while no other member is known to be here. */
