@@ -172,10 +172,11 @@ e2e('a backup whose agent dies fails, and partial ones delete nothing', async ()
     .map(({ state }) => state)
     .filter((state) => state !== 'unfinished')
   assert.equal(states, ['partial', 'partial', 'partial', 'complete', 'complete', 'complete'])
+  // The two instances need different nodes, and only one is left.
   for (const words of ['status notes', 'doctor'])
     assert.match(
       (await cli(words)).out.replace(/\s+/g, ' '),
-      'starling backups restore notes --force --backup',
+      /a backup from .* but notes cannot be restored now, because .* needs a node on which/,
     )
   assert.match(await (await agent().request('GET', '/readyz')).text(), 'backup-failing')
 })
