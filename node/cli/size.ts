@@ -11,7 +11,7 @@ import {
   type SizingQuestion,
   sizingSchema,
 } from '../../protocol/contract/sizing.ts'
-import { cpuWarningsAt } from '../../protocol/input/cpu-warnings.ts'
+import { machineWarnings } from '../../protocol/input/machine-warnings.ts'
 import { requirementsOf } from '../../protocol/placement/fit/feasibility.ts'
 import { dimensions } from '../../protocol/records/job/resources.ts'
 import { CommandFailure, Ended } from '../client/failure.ts'
@@ -62,7 +62,7 @@ function readMachine(text: string): ReturnType<typeof parseMachine> {
 }
 
 async function size(paths: readonly string[], options: SizeOptions): Promise<void> {
-  for (const warning of cpuWarningsAt('--machine cpu', 'total', options.machine.capacity.cpu))
+  for (const warning of machineWarnings('--machine ', options.machine.capacity))
     process.stderr.write(`warning: ${warning}\n`)
   const question = questionOf(await jobsIn(paths, options), options)
   warnOfUnusedLabels(question)

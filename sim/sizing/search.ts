@@ -4,7 +4,8 @@ import { requirementsOf } from '../../protocol/placement/fit/feasibility.ts'
 import { add, noResources, type Resources } from '../../protocol/records/job/resources.ts'
 import { sizingLimits as limits } from '../base/limits.ts'
 import { shareOf, survivorCount } from './cluster.ts'
-import { isTiedToNode, pinnedNodes, standInsFor } from './stand-ins.ts'
+import { minNodesFor } from './lower-bound.ts'
+import { isTiedToNode, standInsFor } from './stand-ins.ts'
 import type { Shortage, Trial, TrialResult } from './trial.ts'
 
 /** The worst outcome of the seeds on one size. */
@@ -26,6 +27,8 @@ export interface Sizing {
   readonly tiedJobs: readonly string[]
   /** Batch jobs, for which no capacity is planned. */
   readonly ignoredJobs: readonly string[]
+  /** No smaller cluster has room. If this is beyond the limit, no size is simulated. */
+  readonly minNodes: number
 }
 
 export type RunTrials = (trials: readonly Trial[]) => Promise<readonly TrialResult[]>
@@ -40,7 +43,8 @@ export async function findSize(question: SizingQuestion, runTrials: RunTrials): 
     }
     return sizes.get(nodes)!.shortage?.instances ?? 0
   }
-  const nodes = await search(question, missingOn)
+  const minNodes = minNodesFor(question)
+  const nodes = minNodes > limits.nodes ? null : await search(question, minNodes, missingOn)
   const { jobs } = question
   return {
     nodes,
@@ -48,15 +52,17 @@ export async function findSize(question: SizingQuestion, runTrials: RunTrials): 
     keepsQuorum: nodes !== null && 2 * survivorCount(question, nodes) > nodes,
     tiedJobs: jobs.filter((job) => job.type === 'service' && isTiedToNode(job)).map(({ id }) => id),
     ignoredJobs: jobs.filter(({ type }) => type === 'batch').map(({ id }) => id),
+    minNodes,
   }
 }
 
 /** Grows the cluster in doubling steps, and then bisects. It gives up when twice the nodes run no more instances. */
 async function search(
   question: SizingQuestion,
+  minNodes: number,
   missingOn: (nodes: number) => Promise<number>,
 ): Promise<number | null> {
-  let high = firstGuess(question)
+  let high = minNodes
   let low = high - 1
   let best = high
   for (let step = 1; (await missingOn(high)) > 0; step *= 2) {
@@ -75,18 +81,6 @@ async function search(
   for (; high <= limits.nodes; high++)
     if ((await missingOn(high)) + (await missingOn(high + 1)) === 0) return high
   return null
-}
-
-/** The size that would do with perfect packing. */
-function firstGuess(question: SizingQuestion): number {
-  const { services, system } = demandOf(question)
-  const { capacity } = question.machine
-  // If the system jobs fill each node, the smallest cluster shows that as well as any.
-  if (shareOf(system, capacity) >= 1) return 2
-  let nodes = Math.min(limits.nodes, Math.max(2, pinnedNodes(question.jobs).length))
-  while (nodes < limits.nodes && survivorCount(question, nodes) < shareOf(services, capacity))
-    nodes++
-  return nodes
 }
 
 /** What all services reserve, and what the system jobs reserve on each node. */

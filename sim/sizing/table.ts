@@ -2,7 +2,7 @@
 import type { SizingQuestion } from '../../protocol/contract/sizing.ts'
 import { sizingLimits } from '../base/limits.ts'
 import { aligned } from '../report/table.ts'
-import { writtenDuration, writtenShortage } from '../scenario/measure.ts'
+import { grouped, writtenDuration, writtenShortage } from '../scenario/measure.ts'
 import type { SizeResult, Sizing } from './search.ts'
 
 const fullCells = 20
@@ -10,7 +10,12 @@ const excessCells = 6
 const reasonsMax = 10
 
 export function sizingTable({ survive, seeds, jobs }: SizingQuestion, sizing: Sizing): string {
-  const { nodes, sizes } = sizing
+  const { nodes, sizes, minNodes } = sizing
+  if (sizes.length === 0)
+    return (
+      `The jobs need at least ${grouped(minNodes)} nodes to survive the loss of a ${survive}, and the limit is ` +
+      `${grouped(sizingLimits.nodes)}.\nChoose a larger --machine, or size fewer instances.\n`
+    )
   const recoveryMs = sizes.find((each) => each.nodes === nodes)?.recoveryMs ?? 0
   const verdict =
     nodes === null

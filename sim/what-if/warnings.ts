@@ -1,6 +1,7 @@
 /** Warns of values in valid what-ifs that were probably meant differently. */
-import { cpuWarningsAt } from '../../protocol/input/cpu-warnings.ts'
+
 import { cpuWarnings } from '../../protocol/input/job.ts'
+import { machineWarnings } from '../../protocol/input/machine-warnings.ts'
 import { type Act, describeAct } from './act.ts'
 
 export function actWarnings(acts: readonly Act[]): string[] {
@@ -8,6 +9,6 @@ export function actWarnings(acts: readonly Act[]): string[] {
 }
 
 function warningsOf(act: Act): string[] {
-  if (act.type === 'add') return cpuWarningsAt('cpu', 'total', act.capacity?.cpu)
+  if (act.type === 'add') return machineWarnings('', act.capacity)
   return act.type === 'deploy' ? cpuWarnings(act.spec) : []
 }

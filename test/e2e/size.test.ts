@@ -63,6 +63,7 @@ test('a Compose file counts beside job files, and wrong options are refused', ()
     size('--machine', 'cpu=500,memory=4Gi,gpus=1').stderr,
     /gpus is a label.*web needs cpu=600, and --machine has 500/s,
   )
+  assert.match(size('--machine', 'cpu=500,memory=8').stderr, /^warning: .*8 MiB.*write 8Gi/)
   assert.match(size('--seeds', '0').stderr, /^error: seeds /)
 })
 

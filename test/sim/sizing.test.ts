@@ -26,9 +26,13 @@ function valid(schema, value) {
   return checked.value
 }
 
-async function size(jobs, fields = {}) {
+function questionOf(jobs, fields = {}) {
   const usual = { jobs, machine, survive: 'node', zones: 1, racks: 1, seeds: 2 }
-  const question = valid(sizingSchema, { ...usual, ...fields })
+  return valid(sizingSchema, { ...usual, ...fields })
+}
+
+async function size(jobs, fields = {}) {
+  const question = questionOf(jobs, fields)
   const sizing = await findSize(question, async (all) =>
     all.map((each) => runTrial(question, each)),
   )
@@ -95,6 +99,23 @@ test('the search ends if no size helps', async () => {
   const { nodes, sizes, text } = await size([job('large', 1, 5000)])
   assert.equal([nodes, sizes.at(-1).nodes < 20], [null, true])
   assert.match(text, /large: cpu: needs 5000/, text)
+})
+
+test('a stack beyond the limit is refused without a simulation', async () => {
+  const constraints = [{ attribute: 'node.name', operator: 'unique' }]
+  const cases: [jobs: object[], minNodes: string, fields?: object][] = [
+    [[job('a', 900, 4000), job('b', 800, 1000)], '1,101'],
+    [[job('a', 600, 2100), job('b', 600, 2200)], '1,201'],
+    [[job('a', 1000, 2000), job('logs', 1, 100, { type: 'system' })], '1,001'],
+    [[job('a', 1000, 100, { constraints })], '1,001'],
+    [[job('a', 701, 4000)], '1,052', { survive: 'zone', zones: 3 }],
+  ]
+  for (const [jobs, minNodes, fields] of cases) {
+    const question = questionOf(jobs, fields)
+    const sizing = await findSize(question, () => Promise.reject(new Error('it simulates')))
+    assert.is(sizing.nodes, null)
+    assert.match(sizingTable(question, sizing), `at least ${minNodes} nodes`)
+  }
 })
 
 function afterRackLoss(count, fault) {

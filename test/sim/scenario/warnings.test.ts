@@ -22,7 +22,7 @@ warnings('nodes, quotas, jobs and pools are named by their paths', () => {
 workload:
   - { load: jobs, jobs: 1, cpu: 1..2 }
   - { load: jobs, jobs: 1, cpu: 5..500 }
-  - { load: machines, pools: [{ name: spare, cpu: 8, memory: 1Gi, max: 1 }] }
+  - { load: machines, pools: [{ name: spare, cpu: 8, memory: 16, max: 1 }] }
 `
   assert.equal(
     scenarioWarnings(parseScenario(small + rest, 'small')).map((each) => each.split(':')[0]),
@@ -31,6 +31,7 @@ workload:
       'quotas.shop.limit.cpu',
       'workload[0].cpu',
       'workload[2].pools[0].cpu',
+      'workload[2].pools[0].memory',
     ],
   )
 })
