@@ -1,6 +1,8 @@
-/** Predicts from a scenario how many tasks start and end, and how many nodes fail. */
+/** Predicts from a scenario when tasks start and end, and when nodes fail and return. */
+import { clamp } from '../../protocol/base/integer.ts'
+import { minHealthyDefault } from '../../protocol/records/job/update.ts'
 import { naturalLog } from '../base/distribution.ts'
-import { countRange, durationUs, sharePpm } from '../base/quantity.ts'
+import { countRange, durationRangeUs, durationUs, sharePpm } from '../base/quantity.ts'
 import type { Topology } from '../network/topology.ts'
 import type { FaultShape, Target } from './fault-shape.ts'
 import type { Scenario } from './shape.ts'
@@ -11,9 +13,27 @@ interface Tasks {
   ends: number
 }
 
-export interface PlannedWork extends Tasks {
-  outages: number
+export interface PlannedWork {
+  starts: number
+  /** The records of allocations that each member applies. */
+  records: number
+  /** The deaths and returns that each member learns of. */
+  changes: number
+  /** Requests that arrive one by one. Their records share no broadcast. */
+  arrivals: number
 }
+
+/** Times count from the start of the safety phase. */
+interface Span {
+  readonly fromUs: number
+  readonly toUs: number
+}
+
+/** Work that becomes due evenly over a time. */
+export type Burst = Span & Partial<PlannedWork>
+
+/** From the start of an instance until it is stable. */
+const stableUs = durationUs(minHealthyDefault)
 
 /** Faults that the other members see as a death and a return. */
 const outages: ReadonlySet<FaultShape['fault']> = new Set([
@@ -39,44 +59,91 @@ const displacing: ReadonlySet<FaultShape['fault']> = new Set([
   'drain',
 ] as const)
 
-/** The work that begins from this time of the safety phase on. */
-export function plannedWork(scenario: Scenario, topology: Topology, fromUs = 0): PlannedWork {
-  const members = scenario.members.count
-  const safetyUs = durationUs(scenario.durations.safety)
-  const work = { starts: 0, ends: 0, outages: 0 }
+export function plannedBursts(scenario: Scenario, topology: Topology): Burst[] {
+  const bursts: Burst[] = []
   let running = 0
   for (const load of scenario.workload) {
     const { starts, ends } = tasksOf(load, running, scenario)
-    const share = shareFrom(fromUs, load, safetyUs)
+    const span = spanOf(load, scenario)
     running = Math.max(0, running + starts - ends)
-    work.starts += share * starts
-    work.ends += share * ends
+    bursts.push(...starting(span, starts), ending(later(span, starts > 0 ? stableUs : 0), ends))
+    if (load.load === 'arrivals') bursts.push({ ...span, arrivals: arrivalsOf(load, scenario) })
   }
-  for (const fault of scenario.faults) {
-    if (!('target' in fault)) continue
-    const strikes = shareFrom(fromUs, fault, safetyUs) * strikesOf(fault, safetyUs)
-    const size = Math.min(members, sizeOf(fault.target, members, topology))
-    if (outages.has(fault.fault)) work.outages += strikes * size
-    if (!displacing.has(fault.fault)) continue
-    const moved = (strikes * running * size) / members
-    work.starts += moved
-    work.ends += moved
+  return bursts.concat(scenario.faults.flatMap((it) => burstsOf(it, running, scenario, topology)))
+}
+
+/** The work that is due before this time. */
+export function workUntil(bursts: readonly Burst[], untilUs: number): PlannedWork {
+  const work = { starts: 0, records: 0, changes: 0, arrivals: 0 }
+  for (const burst of bursts) {
+    const lengthUs = Math.max(1, burst.toUs - burst.fromUs)
+    const share = clamp((untilUs - burst.fromUs) / lengthUs, 0, 1)
+    for (const kind of Object.keys(work) as (keyof PlannedWork)[])
+      work[kind] += share * (burst[kind] ?? 0)
   }
   return work
+}
+
+/** An allocation is broadcast when it runs, when it is stable, when it has ended, and often while it stops. */
+export function recordsOf(starts: number, ends: number): number {
+  return 2 * starts + 1.5 * ends
+}
+
+function starting(span: Span, starts: number): Burst[] {
+  return [
+    { ...span, starts, records: starts },
+    { ...later(span, stableUs), records: starts },
+  ]
+}
+
+function ending(span: Span, ends: number): Burst {
+  return { ...span, records: recordsOf(0, ends) }
+}
+
+function burstsOf(
+  fault: FaultShape,
+  running: number,
+  scenario: Scenario,
+  topology: Topology,
+): Burst[] {
+  if (!('target' in fault)) return []
+  const members = scenario.members.count
+  const safetyUs = durationUs(scenario.durations.safety)
+  const size = Math.min(members, sizeOf(fault.target, members, topology))
+  // Each side of a partition takes the other for dead.
+  const lost = fault.fault === 'cut' ? 2 * Math.min(size, members - size) : size
+  const struck = strikesOf(fault, safetyUs) * lost
+  const span = spanOf(fault, scenario)
+  const { min, max } = durationRangeUs(('for' in fault && fault.for) || scenario.durations.safety)
+  const repair = {
+    fromUs: Math.min(safetyUs, span.fromUs + min),
+    toUs: Math.min(safetyUs, span.toUs + max),
+  }
+  const changes = outages.has(fault.fault) ? struck : 0
+  // Members that fail together do not notice each other's death.
+  const witnesses = 'within' in fault && fault.within ? 1 : 1 - size / members
+  const moved = displacing.has(fault.fault) ? (running * struck) / members : 0
+  return [
+    { ...span, changes: changes * witnesses },
+    ...starting(span, moved),
+    { ...repair, changes },
+    ending(fault.fault === 'drain' ? later(span, stableUs) : repair, moved),
+  ]
 }
 
 type Timing = {
   readonly [field in 'at' | 'until' | 'within' | 'every' | 'mean']?: string | undefined
 }
 
-/** The share of a load or fault that comes from this time on. */
-function shareFrom(fromUs: number, timing: Timing, safetyUs: number): number {
-  const { at = '0s', until, within = '0s', every, mean } = timing
-  const beginUs = durationUs(at)
-  if (fromUs <= beginUs) return 1
-  const untilUs = until === undefined ? safetyUs : durationUs(until)
-  const endUs = (every ?? mean) === undefined ? beginUs + durationUs(within) : untilUs
-  return fromUs >= endUs ? 0 : (endUs - fromUs) / (endUs - beginUs)
+function spanOf(timing: Timing, { durations }: Scenario): Span {
+  const { at = '0s', until = durations.safety, within = '0s', every, mean } = timing
+  const fromUs = durationUs(at)
+  const isRepeated = (every ?? mean) !== undefined
+  return { fromUs, toUs: isRepeated ? durationUs(until) : fromUs + durationUs(within) }
+}
+
+function later({ fromUs, toUs }: Span, byUs: number): Span {
+  return { fromUs: fromUs + byUs, toUs: toUs + byUs }
 }
 
 /** `running` instances are there from earlier loads. */
@@ -106,10 +173,14 @@ function tasksOf(load: WorkloadShape, running: number, scenario: Scenario): Task
   }
 }
 
-function arriving(load: ArrivalsShape, { durations }: Scenario): Tasks {
+function arrivalsOf(load: ArrivalsShape, { durations }: Scenario): number {
   const forUs = Math.max(0, durationUs(load.until ?? durations.safety) - durationUs(load.at))
   const ofPeak = load.period === undefined ? 1 : (1 + shareOf(load.low)) / 2
-  const arrivals = (ofPeak * forUs) / Math.max(1, durationUs(load.mean))
+  return (ofPeak * forUs) / Math.max(1, durationUs(load.mean))
+}
+
+function arriving(load: ArrivalsShape, scenario: Scenario): Tasks {
+  const arrivals = arrivalsOf(load, scenario)
   const { submit, scale, edit, delete: deletes } = load.acts
   const weights = Math.max(1, submit + scale + edit + deletes)
   const perWeight = (arrivals * meanOf(load.count, load.sizes)) / weights

@@ -2,21 +2,32 @@
  * Estimates the rest of a run from its work. Simulated time is no measure, because one busy second can cost more than a
  * quiet minute. What is done is counted. What is left is still planned, or follows from what has begun.
  */
+import { clamp } from '../../protocol/base/integer.ts'
 import { durationUs } from '../base/quantity.ts'
-import { cpuMsOf, recordsOf, type Work } from './estimate.ts'
-import { plannedWork } from './planned-work.ts'
+import { cpuMsOf, type Work } from './estimate.ts'
+import {
+  type Burst,
+  type PlannedWork,
+  plannedBursts,
+  recordsOf,
+  workUntil,
+} from './planned-work.ts'
 import type { Run } from './run.ts'
 
 /** Boot and liveness end when the cluster has converged, so their lengths are guesses. */
 const guessedBootUs = 8_000_000
 const guessedRestUs = 10_000_000
+/** Work is done between these times after it is due. */
+const lagUs = { min: 2_000_000, max: 12_000_000 }
+/** Members with a CPU cost start about 1,500 instances a second, however many they are. */
+const startUs = 670
 /** At first the estimate's speed counts, as if it had been measured on this share of the run. */
 const priorShare = 0.1
 
 export function timeLeftMs(run: Run, elapsedMs: number): number {
-  const done = workDone(run)
+  const { done, left } = splitWork(run)
   const doneMs = cpuMsOf(done, run.scenario)
-  const leftMs = cpuMsOf(workLeft(run, done), run.scenario)
+  const leftMs = cpuMsOf(left, run.scenario)
   const priorMs = priorShare * (doneMs + leftMs)
   return (leftMs * (elapsedMs + priorMs)) / (doneMs + priorMs)
 }
@@ -25,8 +36,19 @@ export function timeLeftMs(run: Run, elapsedMs: number): number {
 export function expectedEndUs(run: Run): number {
   const { scenario, healedUs, phase, simulator } = run
   if (phase === 'over') return simulator.nowUs
-  const repairUs = healedUs ?? bootEndUs(run) + durationUs(scenario.durations.safety)
-  return Math.max(simulator.nowUs, repairUs + guessedRestUs)
+  const bootUs = bootEndUs(run)
+  const repairUs = healedUs ?? bootUs + durationUs(scenario.durations.safety)
+  const bursts = plannedBursts(scenario, run.topology)
+  const lastUs = Math.max(0, ...bursts.map((it) => (it.starts || it.changes ? it.toUs : 0)))
+  const busyUs = Math.min(repairUs, bootUs + lastUs) + backlogUs(run, bursts)
+  // A cluster that is at rest before the repair needs no liveness phase.
+  if (phase !== 'liveness' && busyUs + lagUs.min < repairUs) return repairUs
+  return Math.max(simulator.nowUs, Math.max(repairUs, busyUs) + guessedRestUs)
+}
+
+function backlogUs({ scenario }: Run, bursts: readonly Burst[]): number {
+  if (!scenario.cpuCost) return 0
+  return Math.max(0, ...bursts.map((it) => (it.starts ?? 0) * startUs - (it.toUs - it.fromUs)))
 }
 
 function bootEndUs({ scenario, bootUs, simulator }: Run): number {
@@ -35,46 +57,53 @@ function bootEndUs({ scenario, bootUs, simulator }: Run): number {
   return bootUs ?? Math.max(simulator.nowUs, guessedUs)
 }
 
-function workDone(run: Run): Work {
-  const { metrics, machines, nowUs } = run.simulator
+function splitWork(run: Run): { done: Work; left: Work } {
+  const { nowUs } = run.simulator
+  const [bootUs, endUs] = [bootEndUs(run), expectedEndUs(run)]
+  const bursts = plannedBursts(run.scenario, run.topology)
+  const late = bursts.map((it) => ({
+    ...it,
+    fromUs: it.fromUs + lagUs.min,
+    toUs: it.toUs + lagUs.max,
+  }))
+  const total = workUntil(bursts, endUs - bootUs)
+  const due = workUntil(bursts, nowUs - bootUs)
+  const overdue = workUntil(late, nowUs - bootUs - backlogUs(run, bursts))
+  const done = { ...due, ...countedWork(run) }
+  // The count shows how far a burst has come. The plan bounds it, so that an error does not carry over to later bursts.
+  const leftOf = (kind: keyof PlannedWork): number =>
+    total[kind] - clamp(done[kind], overdue[kind], due[kind])
+  const missing = missingInstances(run)
+  const afterEnd = workUntil(bursts, Infinity).records - total.records
+  const caused = recordsOf(done.starts + missing, run.simulator.metrics.starts.ended) - afterEnd
+  const left = {
+    boot: 1 - done.boot,
+    starts: Math.max(leftOf('starts'), missing),
+    records: Math.max(leftOf('records'), caused - done.records),
+    changes: leftOf('changes'),
+    arrivals: leftOf('arrivals'),
+    seconds: (endUs - nowUs) / 1_000_000,
+  }
+  return { done, left }
+}
+
+function countedWork({ scenario, simulator, phase }: Run): Omit<Work, 'arrivals'> {
+  const { metrics, machines, memberChanges, nowUs } = simulator
+  const changes = memberChanges / machines.length
+  const joins = scenario.start === 'cold' ? scenario.members.count : 0
   return {
-    boot: nowUs < bootEndUs(run) ? nowUs / bootEndUs(run) : 1,
+    boot: phase === 'boot' && changes < joins ? changes / joins : 1,
     starts: metrics.starts.tasks,
     records: (metrics.work.records.allocation ?? 0) / machines.length,
-    outages: Math.max(0, struck(run) - returnsLeft(run)),
+    changes: Math.max(0, changes - joins),
     seconds: nowUs / 1_000_000,
   }
 }
 
-function workLeft(run: Run, done: Work): Work {
-  const { scenario, topology, simulator, workload } = run
-  const { metrics, nowUs } = simulator
-  const planned = plannedWork(scenario, topology, nowUs - bootEndUs(run))
-  let { starts, ends } = planned
-  for (const [job, wanted] of workload.ledger.wanted) {
-    const running = metrics.runningOfJob.get(job) ?? 0
-    if (running < wanted) starts += wanted - running
-    else if (wanted > 0) ends += running - wanted
-  }
-  const unapplied = Math.max(0, recordsOf(done.starts, metrics.starts.ended) - done.records)
-  return {
-    boot: 1 - done.boot,
-    starts,
-    records: unapplied + recordsOf(starts, ends),
-    outages: planned.outages + returnsLeft(run),
-    seconds: (expectedEndUs(run) - nowUs) / 1_000_000,
-  }
-}
-
-/** The outages that have begun. */
-function struck(run: Run): number {
-  const { scenario, topology, simulator } = run
-  const later = plannedWork(scenario, topology, simulator.nowUs - bootEndUs(run))
-  return plannedWork(scenario, topology).outages - later.outages
-}
-
-/** Half the cost of an outage comes with the return of the node. */
-function returnsLeft({ simulator, phase }: Run): number {
-  if (phase === 'boot') return 0
-  return simulator.machines.filter(({ isUp, isDestroyed }) => !isUp && !isDestroyed).length / 2
+/** This also covers what no plan has, such as the jobs of a trace. */
+function missingInstances({ simulator, workload }: Run): number {
+  let missing = 0
+  for (const [job, wanted] of workload.ledger.wanted)
+    missing += Math.max(0, wanted - (simulator.metrics.runningOfJob.get(job) ?? 0))
+  return missing
 }

@@ -34,4 +34,25 @@ timeLeft('it is about right on a machine whose time goes into starts and records
   }
 })
 
+const cases = {
+  'a partition that heals': `start: warm
+workload: [{ load: jobs, jobs: 20, count: 3, cpu: 50, memory: 64 }]
+faults: [{ fault: cut, at: 12s, target: { share: 50% }, for: 25s }]
+durations: { safety: 45s }`,
+  'a cold boot': 'durations: { bootSpread: 2s, safety: 5s }',
+}
+
+for (const [name, fields] of Object.entries(cases))
+  timeLeft(`it is steady during ${name}`, () => {
+    const text = `name: steady\nabout: A case.\nmembers: { count: 12 }\n${fields}`
+    const run = new Run({ ...parseScenario(text, 'steady.yaml'), seed: 1 })
+    const { work, starts } = run.simulator.metrics
+    const elapsedMs = (): number =>
+      (work.records.allocation ?? 0) / 8 + 3 * starts.tasks + 1.5 * run.simulator.memberChanges
+    const totalsMs = Array.from(run.steps(), () => elapsedMs() + timeLeftMs(run, elapsedMs()))
+    const shares = totalsMs.slice(4).map((ms) => ms / elapsedMs())
+    const [min, max] = [Math.min(...shares), Math.max(...shares)]
+    assert.ok(min > 0.7 && max < 1.4, `it expects ${min} to ${max} of the whole`)
+  })
+
 timeLeft.run()
