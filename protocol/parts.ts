@@ -302,7 +302,7 @@ function createPlacement(
     wasDropped: (key) => replica.wasDropped(key),
     isDurable: (key) => replica.isDurable(key),
     canPersist: () => !replica.storageFailed,
-    isShareFull: () => replica.isShareFull,
+    lacksRoomFor: (kind, weight) => replica.lacksRoomFor(kind, weight),
   }
   const recordOf = (key: string) => replica.get(key)
   const linked = () => membership.links.list()

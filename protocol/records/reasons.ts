@@ -137,6 +137,7 @@ export const refusalCodes = {
   'node-cordoned': code('The node is cordoned.'),
   'node-starting': code('The agent is still looking for the tasks of its predecessor.'),
   'storage-failed': code('The node cannot write to its disk.'),
+  'no-state-room': code("The replicated state, or the node's share of it, is full."),
   'request-outdated': code('The node and the scheduler disagree about the job for a moment.'),
   'preemption-refused': code('A job that would be preempted needs all of its instances.'),
   'preemption-withdrawn': code('The preemption is not needed, because another node has capacity.'),

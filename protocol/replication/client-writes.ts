@@ -11,6 +11,7 @@ import { SparseMap } from '../base/sparse.ts'
 import type { Value } from '../base/value.ts'
 import type { EffectSink } from '../contract/effect.ts'
 import { kindOf, kinds, ownerOf } from '../records/kinds.ts'
+import type { WriteClass } from '../records/write-class.ts'
 import type { RecentWrites } from './conflicts/recent-writes.ts'
 import type { GossipQueue } from './gossip-queue.ts'
 import type { RecordApplier } from './record-applier.ts'
@@ -18,7 +19,7 @@ import type { RecordStorage } from './record-storage.ts'
 import type { RecordWriter } from './record-writer.ts'
 import { type Dot, dotOf, type ReplicaRecord } from './store/record.ts'
 import type { RecordMap } from './store/record-map.ts'
-import type { Full, WriteClass } from './store/room.ts'
+import { type Full, weightOfWrites } from './store/room.ts'
 import type { Tombstones } from './tombstones.ts'
 import { type Proposal, type Settled, WriteConcern } from './write-concern.ts'
 
@@ -92,6 +93,8 @@ export class ClientWrites {
   readonly #concern: WriteConcern
   /** Proposals on their way to the disk, and the newest record that any of them has for each key. */
   #proposals = 0
+  /** The weight of the records that are on their way to the disk. */
+  #proposedWeight = 0
   readonly #proposed = new SparseMap<string, ReplicaRecord>()
 
   constructor(init: ClientWritesInit) {
@@ -111,6 +114,7 @@ export class ClientWrites {
     const { records } = drafted
     for (const record of records) if (!rewordings.has(record)) this.#init.recent.onProposed(record)
     this.#proposals += 1
+    this.#proposedWeight += weightOfWrites(records)
     for (const record of records) this.#proposed.set(record.key, record)
     this.#init.storage.putProposal({ request, records, copies })
     return { versions: records.map(dotOf) }
@@ -118,10 +122,10 @@ export class ClientWrites {
 
   /** Makes the records of a client's writes. They are not stored, and exist for nobody yet. */
   draft(writes: readonly ProposedWrite[], now: Millis): Drafted {
-    const { self, map, writer, storage } = this.#init
+    const { map, writer, storage } = this.#init
     if (storage.hasFailed) return { refused: 'storage-failed' }
     if (this.#isBusy) return { refused: 'overloaded' }
-    const full = map.room.refusalOf(self, classOf(writes, map))
+    const full = this.refusalOf(classOf(writes, map), weightOfWrites(writes))
     if (full !== undefined) return { refused: full }
     const records = writes.map(({ key, body, isRewording }) => {
       const isPeoples = kindOf(key)?.writer === 'people' || body === null
@@ -137,6 +141,12 @@ export class ClientWrites {
       return record
     })
     return { records }
+  }
+
+  /** See `Room.refusalOf`. This also counts the writes that are on their way to the disk. */
+  refusalOf(kind: WriteClass, weight = 0): Full | undefined {
+    const { self, map } = this.#init
+    return map.room.refusalOf(self, kind, this.#proposedWeight + weight)
   }
 
   /** Whether a write of the key is on its way to the disk, so that nobody knows yet what the key will be. */
@@ -220,6 +230,7 @@ export class ClientWrites {
   #end({ request, records }: Proposal): void {
     invariant(this.#proposals > 0, `the disk answered request ${request}, which wrote nothing`)
     this.#proposals -= 1
+    this.#proposedWeight -= weightOfWrites(records)
     for (const record of records)
       if (this.#proposed.get(record.key) === record) this.#proposed.delete(record.key)
   }

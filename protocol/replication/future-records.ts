@@ -23,6 +23,7 @@ import {
   type ReplicaRecord,
 } from './store/record.ts'
 import type { RecordMap } from './store/record-map.ts'
+import { weightOfWrites } from './store/room.ts'
 import type { Tombstones } from './tombstones.ts'
 
 export interface FutureRecordsInit {
@@ -35,6 +36,7 @@ export interface FutureRecordsInit {
   readonly tombstones: Tombstones
   readonly applier: RecordApplier
   readonly recent: RecentWrites
+  readonly isPresent: (member: MemberId) => boolean
 }
 
 export class FutureRecords {
@@ -53,10 +55,11 @@ export class FutureRecords {
 
   /**
    * Drops all records from the future, writes again those that this member may write, and returns the new ones. The
-   * owners of the others write theirs again themselves.
+   * owners of the others write theirs again themselves. If not all fit into this member's share, the same goes for
+   * all authors that are present.
    */
   rewrite(now: Millis): ReplicaRecord[] {
-    const { self, map, writer, applier, time } = this.#init
+    const { self, map, writer, applier, time, isPresent } = this.#init
     const latest = this.#latestPossible(now)
     const dropped = applier.dropWhere(({ stamp }) => stamp > latest, now)
     this.#init.recent.forgetWhere(({ stamp }) => stamp > latest)
@@ -65,9 +68,11 @@ export class FutureRecords {
     writer.returnTo(last)
     this.#rewrittenAt = stampAt(time.at(now))
     const newDots = new Map<string, Dot>()
-    return [...dropped]
+    const writable = dropped.filter(({ key }) => (ownerOf(key) ?? self) === self)
+    const allFit = map.room.refusalOf(self, 'value', weightOfWrites(writable)) === undefined
+    return writable
+      .filter(({ author }) => allFit || author === self || !isPresent(author))
       .sort(compareRecords)
-      .filter(({ key }) => (ownerOf(key) ?? self) === self)
       .flatMap((record) => this.#rewriteOne(record, newDots, now))
   }
 

@@ -385,7 +385,7 @@ export class RecordApplier {
   ): boolean {
     const { seal, config, map, time } = this.#init
     const { maxClockDriftMs } = config
-    const receiver = { seal, now: time.at(now), maxClockDriftMs, room: map.room, voucher }
+    const receiver = { seal, now: time.at(now), maxClockDriftMs, room: map, voucher }
     const reason = rejectionOf(record, receiver)
     if (reason === undefined) return true
     this.#rejections.push({ from, reason, detail: `${record.key} ${dotName(record)}` })

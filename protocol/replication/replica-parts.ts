@@ -115,7 +115,7 @@ export function createReplicaParts(init: ReplicaInit): ReplicaParts {
       witness.onApplying(record, now)
     },
   })
-  const futureRecords = new FutureRecords({ ...common, maxClockDriftMs, applier })
+  const futureRecords = new FutureRecords({ ...common, maxClockDriftMs, applier, isPresent })
   const antiEntropy = new AntiEntropy({
     ...common,
     random,

@@ -13,6 +13,7 @@ import type { Value } from '../base/value.ts'
 import type { EffectSink, Persist } from '../contract/effect.ts'
 import type { Rejection } from '../contract/message.ts'
 import { kindOf, kinds, ownerOf } from '../records/kinds.ts'
+import type { WriteClass } from '../records/write-class.ts'
 import type { Drafted, Proposed, ProposedWrite } from './client-writes.ts'
 import type { ConflictLog } from './conflicts/conflict-log.ts'
 import type { StatusPart } from './context/causal-context.ts'
@@ -175,9 +176,9 @@ export class Replica {
     return this.#parts.map.size()
   }
 
-  /** Whether this member's share has no room even for its clients' deletions. */
-  get isShareFull(): boolean {
-    return this.#parts.map.room.refusalOf(this.self, 'deletion') === 'share-full'
+  /** Whether such a write has to wait. Ask before each `writeOwn` or `expire` whose keys have no fixed number. */
+  lacksRoomFor(kind: WriteClass, weight = 0): boolean {
+    return this.#parts.clientWrites.refusalOf(kind, weight) !== undefined
   }
 
   /** How full the replica is, and this member's share of it. */

@@ -8,6 +8,14 @@ import type { Machine } from '../machine/machine.ts'
 /** See workload/state-filler.ts. */
 export type RoomStage = 'rewrite' | 'fill' | 'reserve'
 
+/** So many instances take 29% of the small share. With their jobs, the newest versions alone may then fill it. */
+const manyInstances = 64
+
+function isCrowded({ id, core }: Machine): boolean {
+  const all = core.view().allocations()
+  return all.filter(({ member }) => member === id).length >= manyInstances
+}
+
 export class RoomChecker {
   /** How many commands of each stage were accepted. */
   readonly accepted = { rewrite: 0, fill: 0, reserve: 0 }
@@ -20,7 +28,8 @@ export class RoomChecker {
     if (reply.ok || reply.problem.code !== 'storage-failed' || machine.disk.counts.failed > 0)
       return
     const refused = `room: ${machine.name} refused ${type} at ${machine.nowUs} µs`
-    if (stage === 'rewrite') this.violations.push(`${refused}, and had old versions to drop`)
+    if (stage === 'rewrite' && !isCrowded(machine))
+      this.violations.push(`${refused}, and had old versions to drop`)
     if (stage === 'reserve') this.violations.push(`${refused}, and has a reserve for it`)
     return 'full'
   }

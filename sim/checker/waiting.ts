@@ -43,7 +43,9 @@ export class Waiting {
     if (holders.some(({ isDestroyed }) => isDestroyed)) return true
     if (isSplit(job, slot, witness) || isRolledBack(job, slot, witness)) return true
     const all = holders.length > 0 ? holders : this.#simulator.up()
-    const machines = all.filter((machine) => !this.#lacksMesh(machine, job))
+    const machines = all.filter(
+      (machine) => !this.#lacksMesh(machine, job) && !hasFullShare(machine),
+    )
     if (!this.#mayBeFull) return machines.length === 0
     const isFull = !machines.some((machine) => hasRoom(machine, job))
     this.wasFull ||= isFull
@@ -150,6 +152,11 @@ function keptPlaces({ core }: Machine, except: string): Taken[] {
     const last = new Map(view.allocations({ job: id }).map(({ body }) => [body.slot, body]))
     return [...last.values()].filter(({ slot }) => slot < count)
   })
+}
+
+/** Such a node has also used the part of its share that is kept for new instances. */
+function hasFullShare(machine: Machine): boolean {
+  return machine.isUp && machine.core.view().stateUsed().share > 1.05
 }
 
 function hasRoom({ capacity, runtime }: Machine, { activeSpec }: JobView): boolean {

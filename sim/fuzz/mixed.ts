@@ -104,7 +104,11 @@ export function drawMixedScenario(seed: number, limits = usualMembers): SeededSc
       { load: 'commands', at: '10s', mean: '12s', acts },
       ...(limits.isAboutMesh
         ? []
-        : [...drawFullState(seed), ...drawHolds(seed, members), ...drawSharing(seed, members)]),
+        : [
+            ...drawFullState(seed, members),
+            ...drawHolds(seed, members),
+            ...drawSharing(seed, members),
+          ]),
       ...drawRouting(seed),
     ],
     faults: [
@@ -143,9 +147,15 @@ export function checkedScenario(seed: number, drawn: object): SeededScenario {
 }
 
 /** It has its own random numbers, because it goes with any faults and features. */
-function drawFullState(seed: number): object[] {
+function drawFullState(seed: number, members: number): object[] {
   const random = new Random(~seed)
-  return random.chance(1, 8) ? [{ load: 'fill-state', at: `${random.below(50)}s` }] : []
+  if (!random.chance(1, 8)) return []
+  const at = random.below(50)
+  const fill = { load: 'fill-state', at: `${at}s` }
+  if (members > 4 || random.chance(1, 2)) return [fill]
+  // The share is full by then, and has no room for the records of so many instances and proven versions.
+  const tiny = { jobs: 40 * members, count: 2, cpu: 1, memory: 4, group: 'tiny' }
+  return [fill, { load: 'jobs', at: `${at + 30}s`, ...tiny }]
 }
 
 /** Without a full mesh, a few members forward requests as a large cluster does. This has its own random numbers. */

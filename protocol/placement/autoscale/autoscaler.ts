@@ -20,7 +20,7 @@ import { firstHop } from './relay.ts'
 import { ScaledJob, type Verdict } from './scaled-job.ts'
 
 export class Autoscaler {
-  readonly #init: Pick<StewardInit, 'context' | 'inventory'>
+  readonly #init: Pick<StewardInit, 'config' | 'context' | 'inventory'>
   readonly #stewardship: Pick<Stewardship, 'stewardOf'>
   readonly #jobs = new SparseMap<JobId, ScaledJob>()
   /** Most members are the steward of no such job, and a simulator has members by the ten thousand. */
@@ -135,6 +135,8 @@ export class Autoscaler {
     const { count, reason, nextAt } = this.#jobs.get(id)!.look(scaled, now, time)
     if (nextAt !== undefined) this.#looks!.set(id, nextAt)
     if (count === job.count) return
+    if (context.lacksRoomFor?.('finding'))
+      return this.#looks!.setEarliest(id, now + this.#init.config.waitingRetryMs)
     context.write(kinds.scale.key(id), findingBody(job, count, reason, context))
     const change = { job: id, member: context.self, change: 'scaled', count, reason } as const
     out.push({ type: 'notify', notification: { type: 'job-changed', ...change } })

@@ -16,6 +16,7 @@ import { add, noResources, type Resources, shortage } from '../../records/job/re
 import type { NodeBody } from '../../records/node.ts'
 import type { Reason } from '../../records/reasons.ts'
 import type { Succession } from '../../records/rebalance.ts'
+import type { WriteClass } from '../../records/write-class.ts'
 import { withChosenGpu } from '../fit/devices.ts'
 import {
   describeRefusal,
@@ -47,6 +48,7 @@ export interface OwnState {
   /** True once it is known which tasks run here, and all that nobody wants have ended. */
   readonly isSettled: boolean
   readonly canPersist: boolean
+  lacksRoomFor(kind: WriteClass): boolean
   /** The capacity of the node without what its allocations take that have not ended. */
   readonly free: Resources
   /** The host ports of those allocations. */
@@ -141,8 +143,24 @@ export function refusalToBegin(
     own.reservations.refusal(spec) ??
     refusalOfSpec(spec, withVolumes, now) ??
     own.addresses.refusal(spec) ??
-    refusalOfPorts(Object.values(stable), ports)
+    refusalOfPorts(Object.values(stable), ports) ??
+    refusalOfState(slot.slot, instances, own)
   )
+}
+
+/** Other nodes must have room for the records of the instance. */
+function refusalOfState(
+  slot: number,
+  instances: readonly Placed[],
+  own: OwnState,
+): Reason | undefined {
+  if (!own.lacksRoomFor('instance')) return undefined
+  const wasHere = instances.some(({ member, body }) => member === own.member && body.slot === slot)
+  if (wasHere && !own.lacksRoomFor('replacement')) return undefined
+  return {
+    code: 'no-state-room',
+    message: 'no room in the replicated state: delete jobs or variables',
+  }
 }
 
 /** The ports that are taken here, and those that other agents of this machine have given to instances of the job. */

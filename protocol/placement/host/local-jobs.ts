@@ -63,13 +63,6 @@ export class LocalJobs {
   restoreEnded(body: AllocationBody, endedAt: Millis): void {
     this.ended.add(body, endedAt)
     this.#touched.add(body.job)
-    this.#freeShare()
-  }
-
-  /** History gives way to the records of running tasks. Allocations that still decide something stay. */
-  #freeShare(): void {
-    if (!this.#init.context.isShareFull?.()) return
-    for (const job of this.ended.crowdOut(0)) this.#touched.add(job)
   }
 
   onEnded(body: AllocationBody, now: Millis): void {
@@ -78,7 +71,6 @@ export class LocalJobs {
     const share = Math.ceil(limits.endedShown / this.#init.context.presentCount())
     for (const job of this.ended.crowdOut(Math.min(share, limits.endedShownPerMember)))
       this.#touched.add(job)
-    this.#freeShare()
     // The node has more room now. System jobs that wait for it are served first.
     for (const id of this.#systemJobs.ids())
       if (!this.#init.allocations.roster.hasJob(id)) this.#touched.add(id)

@@ -2,9 +2,11 @@
  * The records of this member's allocations. Each change that matters to others is one write. It is one notification,
  * too, where the state or the health has changed.
  */
+import { canonicalLength } from '../../base/bytes.ts'
 import type { AllocationId, Millis } from '../../base/id.ts'
 import { invariant } from '../../base/invariant.ts'
 import { limits } from '../../base/limits.ts'
+import { weightOf } from '../../base/memory.ts'
 import { SparseMap, SparseSet } from '../../base/sparse.ts'
 import type { Value } from '../../base/value.ts'
 import type { EffectSink } from '../../contract/effect.ts'
@@ -17,6 +19,7 @@ import {
 } from '../../records/allocation.ts'
 import { keptBody } from '../../records/kept.ts'
 import { kinds } from '../../records/kinds.ts'
+import { withShortMessages } from '../../records/reserved-weight.ts'
 import type { PlacementContext } from '../state/context.ts'
 
 /**
@@ -64,8 +67,19 @@ export class OwnRecords {
   /** Tells the others that the record is still true. */
   writeAgain(body: AllocationBody): void {
     this.#old.delete(body.id)
-    const key = kinds.allocation.key(this.#context.self, body.id)
-    this.#context.write(key, body as unknown as Value)
+    this.#put(body, false)
+  }
+
+  #put(body: AllocationBody, isOnTheWay: boolean): void {
+    const context = this.#context
+    // The messages of one task always fit into a record.
+    const isTooLarge =
+      body.tasks.length > 1 && canonicalLength(body as unknown as Value) > limits.recordBodyBytes
+    const told =
+      isTooLarge || context.lacksRoomFor?.('finding', weightOf(body))
+        ? withShortMessages(body)
+        : body
+    context.write(kinds.allocation.key(context.self, body.id), told as unknown as Value, isOnTheWay)
   }
 
   has(id: AllocationId): boolean {
@@ -95,9 +109,8 @@ export class OwnRecords {
     this.#written.set(body.id, body)
     this.#old.delete(body.id)
     this.#forgotten.delete(body.id)
-    const key = kinds.allocation.key(this.#context.self, body.id)
     const isAwaited = hasService && body.state === 'stopping'
-    this.#context.write(key, body as unknown as Value, statesOnTheWay.has(body.state) && !isAwaited)
+    this.#put(body, statesOnTheWay.has(body.state) && !isAwaited)
     if (previous !== undefined && isSameNews(previous, body)) return
     const { id: allocation, job, state, healthy } = body
     const told = toldReasonFields(body)

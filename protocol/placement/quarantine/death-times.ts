@@ -30,6 +30,7 @@ export class DeathTimes {
 
   /** Adds the deaths of these members that this one has seen to the record. Only the job's steward may do that. */
   record(job: JobId, members: readonly MemberId[]): void {
+    if (this.#context.lacksRoomFor?.('finding')) return
     const recorded = this.#recorded(job)
     const added = members.flatMap((member) => this.#unrecorded(member, recorded))
     const deaths = [...recorded, ...added].sort((a, b) => a.at - b.at).slice(-deathsMax)

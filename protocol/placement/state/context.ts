@@ -9,6 +9,7 @@ import type { Value } from '../../base/value.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import type { PresenceChange } from '../../membership/member.ts'
 import type { JobSpec } from '../../records/job/job.ts'
+import type { WriteClass } from '../../records/write-class.ts'
 
 /** A record: the newest version of its key, or a tombstone where `body` is null. */
 export interface Written {
@@ -79,8 +80,8 @@ export interface PlacementContext {
   isDurable?(key: string): boolean
   /** False while the disk refuses writes. Nothing new is admitted then. */
   canPersist(): boolean
-  /** Whether this member's records take so much of its share that the others will soon refuse further ones. */
-  isShareFull?(): boolean
+  /** Whether such a write has to wait, because the replicated state is full. See `Replica.lacksRoomFor`. */
+  lacksRoomFor?(kind: WriteClass, weight?: number): boolean
 }
 
 /** True while no other member is known to be here. */

@@ -13,6 +13,7 @@ import type { EffectSink } from '../../contract/effect.ts'
 import type { WhyView } from '../../contract/view.ts'
 import { reasonFields } from '../../records/cause.ts'
 import { keysOfJob, kinds } from '../../records/kinds.ts'
+import type { WriteClass } from '../../records/write-class.ts'
 import { Autoscaler } from '../autoscale/autoscaler.ts'
 import { triesOf } from '../job/batch.ts'
 import { endIsNotedAt, endOfBatch, keptUntil } from '../job/batch-end.ts'
@@ -117,7 +118,7 @@ export class Evaluator {
     const wantedSlot = (other: Job) => this.#wantedSlot(other, now)
     const evaluation = { job, statusOf, wantedSlot, budget, now, out }
     const wanted = this.#withoutHaste(this.#reconcile(job, statusOf, now), now)
-    const plan = this.#move(wanted, evaluation)
+    const plan = this.#move(this.#withinRoom(wanted, now), evaluation)
     if (job.count >= slotsPerMs) this.#pacedUntil.set(id, now + Math.floor(job.count / slotsPerMs))
     for (const stop of plan.stop) this.stops.send(stop, now, out)
     if (plan.proof !== undefined) this.#noteProof(job, plan.proof, out)
@@ -147,6 +148,19 @@ export class Evaluator {
     return { ...plan, outcome: undefined, wakeAt: wait.reviewAt }
   }
 
+  /** Returns when to try again, if the replicated state has no room for such a write. */
+  #postponedTo(kind: WriteClass, now: Millis): Millis | undefined {
+    const { context, config } = this.#init.steward
+    return context.lacksRoomFor?.(kind) ? now + config.waitingRetryMs : undefined
+  }
+
+  /** Leaves out the findings for which there is no room. A later evaluation finds them again. */
+  #withinRoom(plan: JobPlan, now: Millis): JobPlan {
+    const retryAt = (plan.proof ?? plan.outcome) && this.#postponedTo('finding', now)
+    if (retryAt === undefined) return plan
+    return { ...plan, proof: undefined, outcome: undefined, wakeAt: earliest(plan.wakeAt, retryAt) }
+  }
+
   #reviewSchedule(job: Job, now: Millis): number {
     const planOf = (run: Job) => this.#reconcile(run, this.statuses(run, now), now)
     const dispatched = isExclusive(job)
@@ -154,7 +168,9 @@ export class Evaluator {
       : []
     const followed = followedBy(job, this.#otherJobs(now), this.#init.steward.inventory)
     const isHeld = this.#init.steward.quarantines.blocking(job.id, now) !== undefined
-    const wakeAt = this.#schedules.review(job, { planOf, dispatched, followed, isHeld }, now)
+    const wakeAt =
+      this.#postponedTo('finding', now) ??
+      this.#schedules.review(job, { planOf, dispatched, followed, isHeld }, now)
     this.#wakeAt(job.id, earliest(wakeAt, isHeld ? now + reviewMs : undefined))
     return 0
   }
@@ -204,6 +220,8 @@ export class Evaluator {
       const noteAt = context.toNow(endIsNotedAt(job, last))
       // The jobs after it wait for the news that it is skipped.
       if (skipped === undefined && now < noteAt) return noteAt
+      const retryAt = this.#postponedTo('finding', now)
+      if (retryAt !== undefined) return retryAt
       context.write(kinds.end.key(id), {
         ...{ version, count },
         ...(skipped !== undefined && { skipped }),
@@ -215,8 +233,9 @@ export class Evaluator {
     const isKept = !context.hasSurelyPassed(until, keptTo - millisOf(endedAt))
     if (isKept && !this.#init.endedBatches.isCrowdedOut(id))
       return now < until ? until : now + askTimeAgainMs
-    context.expire(keysOfJob(id), endedAt)
-    return undefined
+    const retryAt = this.#postponedTo('deletion', now)
+    if (retryAt === undefined) context.expire(keysOfJob(id), endedAt)
+    return retryAt
   }
 
   /** Begins the moves of a rebalance. Returns what is left of the plan. */

@@ -72,8 +72,9 @@ export class Checkpoints {
   noteCopy(id: string, copy: VolumeCopy): void {
     const key = this.#keyOf(id)
     const held = kinds.volumeCheckpoint.read(this.#context.read(key)?.body ?? null)
-    if (held !== undefined)
-      this.#context.write(key, { volume: { ...held.volume, copy } } as unknown as Value)
+    if (held === undefined) return
+    if (this.#context.lacksRoomFor?.('finding')) this.#due.add(id)
+    else this.#context.write(key, { volume: { ...held.volume, copy } } as unknown as Value)
   }
 
   /** The checkpoints with changes that the record lacks, the newest first. */
@@ -121,6 +122,7 @@ export class Checkpoints {
     if (now < this.#dueAt) return false
     const context = this.#context
     for (const id of [...this.#due.keys()]) {
+      if (context.lacksRoomFor?.('finding')) break
       if (context.isDurable?.(kinds.volume.key(context.self, id)) === false) continue
       this.#due.delete(id)
       const volume = volumeOf(id)

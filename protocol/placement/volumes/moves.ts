@@ -131,6 +131,8 @@ export class VolumeMoves {
   /** Another node has copied the volumes to this one, and will not use them again. */
   onHandover(from: MemberId, { volumes }: VolumeHandover, out: EffectSink): void {
     const { context, known, own } = this.#init
+    // The sender keeps the volumes, and repeats the handover until it has a receipt.
+    if (context.lacksRoomFor?.('replacement')) return
     for (const { id, body } of volumes) {
       const isDeleted = known.wasRemoved(context.self, id)
       const held = own.all().find((each) => each.id === id)

@@ -17,6 +17,7 @@ import type { Value } from '../../base/value.ts'
 import type { WriteLost } from '../../contract/conflict.ts'
 import type { ConflictBody } from '../../records/conflict.ts'
 import { kinds } from '../../records/kinds.ts'
+import type { WriteClass } from '../../records/write-class.ts'
 import { compareRecords, type ReplicaRecord } from '../store/record.ts'
 import type { RecordMap } from '../store/record-map.ts'
 import { judgeAfterMs, type RecentWrites } from './recent-writes.ts'
@@ -39,6 +40,7 @@ export interface ConflictLogInit {
 export interface ConflictWriter {
   writeOwn(key: string, body: Value, now: Millis): void
   expire(keys: readonly string[], endedAt: Stamp, now: Millis): void
+  lacksRoomFor(kind: WriteClass): boolean
 }
 
 export interface HeldConflict {
@@ -133,8 +135,9 @@ export class ConflictLog {
   }
 
   onDeadlines(now: Millis, writer: ConflictWriter): void {
-    const { self, recent, witness, time } = this.#init
+    const { self, config, recent, witness, time } = this.#init
     for (const found of witness.takeConflicts(now)) recent.report(found)
+    if (writer.lacksRoomFor('control')) recent.pauseUntil(now + config.waitingRetryMs)
     for (const found of recent.takeConflicts(now)) {
       // Others may confirm the author's record, although they could not confirm that of a witness.
       const isOwn = found.loser.author === self

@@ -154,6 +154,10 @@ export class RecentWrites {
     return next === undefined ? undefined : Math.max(next, this.#pausedUntil)
   }
 
+  pauseUntil(until: Millis): void {
+    this.#pausedUntil = until
+  }
+
   /** Returns the conflicts to write now. After a full round the others wait, so that all members see each one. */
   takeConflicts(now: Millis): ConflictBody[] {
     if (now < this.#pausedUntil) return []

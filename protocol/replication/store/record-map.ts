@@ -139,6 +139,14 @@ export class RecordMap {
     return isExpired(record, expiredUpTo) && compareRecords(record, last) < 0
   }
 
+  /** Whether there is room for a record that is not covered. */
+  admits(record: ReplicaRecord): boolean {
+    if (this.room.admits(record)) return true
+    const versions = this.#entries.get(record.key)?.versions ?? nothing
+    if (versions.length < versionsKept(record.key)) return false
+    return this.room.admits(record, removeLeast(insertedByAge(record, versions)))
+  }
+
   /** Takes in a record that is not covered. */
   join(record: ReplicaRecord, expiredUpTo: Stamp): Joined {
     const entry = this.#entries.get(record.key)

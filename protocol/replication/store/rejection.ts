@@ -9,14 +9,14 @@ import type { RejectionReason } from '../../contract/message.ts'
 import { ownerOf } from '../../records/kinds.ts'
 import { isTooFarAhead } from './hybrid-clock.ts'
 import type { ReplicaRecord } from './record.ts'
-import type { Room } from './room.ts'
+import type { RecordMap } from './record-map.ts'
 import { isSignedByAuthor } from './signature.ts'
 
 export interface Receiver {
   readonly seal: Seal
   readonly now: Millis
   readonly maxClockDriftMs: Millis
-  readonly room: Pick<Room, 'admits'>
+  readonly room: Pick<RecordMap, 'admits'>
   /**
    * The member that sent the record, if it has proved who it is. The signatures of its own records need not be checked
    * again.

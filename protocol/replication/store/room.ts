@@ -3,6 +3,8 @@
  *
  * Each author has a share of it (shares.ts), which is enough to submit 10,000 jobs to one node. Records
  * that this version cannot read have much less room: only a later version writes them, and only until all are upgraded.
+ *
+ * Replicas stay different while one refuses a record. So an author stops adding records before its peers refuse them.
  */
 import type { MemberId } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
@@ -11,15 +13,30 @@ import { factOfRecord } from '../../base/sharing.ts'
 import { SparseMap } from '../../base/sparse.ts'
 import type { Value } from '../../base/value.ts'
 import { kindOf, kinds } from '../../records/kinds.ts'
+import { reservedWeight } from '../../records/reserved-weight.ts'
+import type { WriteClass } from '../../records/write-class.ts'
 import type { ReplicaRecord } from './record.ts'
-import { Shares, shareFullAt } from './shares.ts'
+import { indexWeight, Shares } from './shares.ts'
 
 export type RoomLimits = {
   readonly [name in 'records' | 'replicaWeight' | 'shareWeight' | 'unreadableWeight']: number
 }
 
-/** A `control` is a small write by which people steer the cluster, such as a drain. */
-export type WriteClass = 'value' | 'control' | 'deletion'
+/**
+ * At these parts of its share, and of the whole replica, a member stops each class of writes. The rest of the share is
+ * for the keys that exist once per member or cluster. The rest of the replica is also for concurrent writes.
+ */
+const writtenUpTo = {
+  value: { share: 0.875, all: 1 },
+  instance: { share: 0.92, all: 1.03 },
+  finding: { share: 0.95, all: 1.05 },
+  replacement: { share: 0.96, all: 1.06 },
+  control: { share: 0.97, all: 1.07 },
+  deletion: { share: 0.98, all: 1.15 },
+} as const
+
+/** At these parts of the whole replica, or at a whole share, a member refuses records that add to it. */
+const takenUpTo = { value: 1.1, deletion: 1.2 } as const
 
 /** At 1, a member refuses values from its clients. */
 export interface Used {
@@ -31,17 +48,23 @@ export interface Used {
 
 export type Full = 'replica-full' | 'share-full'
 
-/** How full a replica may be. Members can go on when clients cannot, and records can be deleted even then. */
-const fullAt = {
-  value: { written: 1, taken: 1.1 },
-  control: { written: 1.05, taken: 1.1 },
-  deletion: { written: 1.15, taken: 1.2 },
-} as const
+/** A record without its key and body: two dots, a stamp and a signature. */
+const envelopeWeight = 700
+
+/** Estimates how much of a share the writes will take. */
+export function weightOfWrites(writes: readonly Pick<ReplicaRecord, 'key' | 'body'>[]): number {
+  let weight = 0
+  for (const { key, body } of writes)
+    weight += indexWeight + envelopeWeight + key.length + weightOf(body)
+  return weight
+}
 
 const measure = factOfRecord((record: ReplicaRecord) => {
   const kind = kindOf(record.key)
   const isReadable = kind !== undefined && (record.body === null || !!kind.read(record.body))
-  return { weight: weightOf(record as unknown as Value), isReadable }
+  const weight = weightOf(record as unknown as Value)
+  const inShare = Math.max(weight, reservedWeight(record.key, record.body))
+  return { weight, inShare, isReadable }
 })
 
 export class Room {
@@ -55,7 +78,7 @@ export class Room {
     this.#shares = new Shares({
       size: max.shareWeight,
       held,
-      weightOf: (record) => measure(record).weight,
+      weightOf: (record) => measure(record).inShare,
     })
     this.#max = max
   }
@@ -70,10 +93,10 @@ export class Room {
 
   /** Notes that the record has come, or with -1 that it has gone. */
   note(record: ReplicaRecord, sign: 1 | -1): void {
-    const { weight, isReadable } = measure(record)
+    const { weight, inShare, isReadable } = measure(record)
     this.#all.records += sign
     this.#all.weight += sign * weight
-    this.#shares.note(record.author, weight, sign)
+    this.#shares.note(record.author, inShare, sign)
     if (isReadable) return
     this.#unreadable += sign * weight
     const own = (this.#unreadableBy.get(record.author) ?? 0) + sign * weight
@@ -85,25 +108,40 @@ export class Room {
     return this.#unreadable > 0
   }
 
-  admits(record: ReplicaRecord): boolean {
+  /** `displaced` is the version that the record would push out. A limit refuses only what grows beyond it. */
+  admits(record: ReplicaRecord, displaced?: ReplicaRecord): boolean {
     // These free room, and each member has one of each.
     if (isOwnTrim(record) || isOwnKeptList(record)) return true
-    const full = this.#fullFor('taken', record.author, record.body === null ? 'deletion' : 'value')
-    return full === undefined && this.#admitsUnreadable(record)
+    return (
+      this.#fitsReplica(record, displaced) &&
+      this.#fitsShare(record, displaced) &&
+      this.#admitsUnreadable(record)
+    )
   }
 
-  /** Says why a member may not write this for a client. It has to stop before the others refuse its records. */
-  refusalOf(self: MemberId, kind: WriteClass): Full | undefined {
-    return this.#fullFor('written', self, kind)
+  /** Says why a member may not make such a write. `weight` is that of its records which are not held yet. */
+  refusalOf(self: MemberId, kind: WriteClass, weight = 0): Full | undefined {
+    const { share, all } = writtenUpTo[kind]
+    if (this.#usedPart() >= all) return 'replica-full'
+    const used = this.#shares.of(self) + weight / this.#max.shareWeight
+    return used >= share ? 'share-full' : undefined
   }
 
   usedBy(author: MemberId): Used {
-    return { share: this.#shares.of(author) / shareFullAt.value.written, all: this.#usedPart() }
+    return { share: this.#shares.of(author) / writtenUpTo.value.share, all: this.#usedPart() }
   }
 
-  #fullFor(use: 'written' | 'taken', author: MemberId, kind: WriteClass): Full | undefined {
-    if (this.#usedPart() >= fullAt[kind][use]) return 'replica-full'
-    return this.#shares.of(author) >= shareFullAt[kind][use] ? 'share-full' : undefined
+  #fitsReplica(record: ReplicaRecord, displaced: ReplicaRecord | undefined): boolean {
+    const upTo = takenUpTo[record.body === null ? 'deletion' : 'value']
+    if (displaced === undefined) return this.#usedPart() < upTo
+    if (this.#all.weight / this.#max.replicaWeight < upTo) return true
+    return measure(record).weight <= measure(displaced).weight
+  }
+
+  #fitsShare(record: ReplicaRecord, displaced: ReplicaRecord | undefined): boolean {
+    if (this.#shares.of(record.author) < 1) return true
+    if (displaced?.author !== record.author) return false
+    return measure(record).inShare <= measure(displaced).inShare
   }
 
   #admitsUnreadable(record: ReplicaRecord): boolean {

@@ -11,22 +11,13 @@ import type { MemberId } from '../../base/id.ts'
 import { areRecordsShared } from '../../base/sharing.ts'
 import type { ReplicaRecord } from './record.ts'
 
-/**
- * At these parts of its share a member stops writing for its clients, and the others refuse its records. It can still
- * drain, scale and delete when it cannot write. The last gap has room for the records of its tasks.
- */
-export const shareFullAt = {
-  value: { written: 0.875, taken: 1 },
-  control: { written: 0.92, taken: 1 },
-  deletion: { written: 0.94, taken: 1 },
-} as const
 /** From this part of a share on, the count of an author is exact. Nothing is decided by less. */
 const exactFrom = 0.65
 /**
  * The indexes of the replica and of the journal were measured at 770 to 880 bytes for each record. The rest is for
  * garbage: a collection takes longer with more records, and a flood goes on meanwhile.
  */
-const indexWeight = 1200
+export const indexWeight = 1200
 /** An author is large from this part of a share on. The fullest replica has room for fewer than 300 of them. */
 const largeFrom = 0.05
 

@@ -72,6 +72,8 @@ export interface AgentsInit {
   isLost?: (from: MemberId, to: MemberId) => boolean
   /** Messages and broadcasts are not logged, which saves time. */
   isQuiet?: boolean
+  /** The size of each member's share of the replicated state. */
+  shareWeight?: number
 }
 
 export class Agents {
@@ -104,6 +106,7 @@ export class Agents {
   readonly #onStep: AgentsInit['onStep']
   readonly #isLost: AgentsInit['isLost']
   readonly #isQuiet: AgentsInit['isQuiet']
+  readonly #shareWeight: AgentsInit['shareWeight']
 
   constructor(init: AgentsInit = {}) {
     const { seed = 1, config = {}, startMs, diskMs = 2, isOneMachine = false } = init
@@ -115,6 +118,7 @@ export class Agents {
     this.#onStep = init.onStep
     this.#isLost = init.isLost
     this.#isQuiet = init.isQuiet
+    this.#shareWeight = init.shareWeight
     this.#runtimes = init.runtimes ?? ['process']
     this.#seed = seed * 1000
     this.config = { ...defaultConfig, ...config }
@@ -342,6 +346,7 @@ export class Agents {
       self: member,
       seed: ++this.#seed,
       seal: toySeal(member),
+      shareWeight: this.#shareWeight,
       ...(this.#news && { news: this.#news }),
       journal: [...disk].map(([key, value]) => ({ key, value })),
       node: this.#describe(member, capacity),

@@ -54,6 +54,7 @@ export interface LoneInit {
   epoch?: number
   seal?: Seal
   seed?: number
+  shareWeight?: number
   journal?: Iterable<StoreWrite>
   peers?: () => readonly MemberId[]
   present?: () => readonly MemberId[]
@@ -76,6 +77,7 @@ export function makeReplica(init: LoneInit = {}): Replica {
       isPresent: (member) => present().includes(member),
     },
     journal: init.journal ?? [],
+    shareWeight: init.shareWeight,
   })
 }
 

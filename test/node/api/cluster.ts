@@ -11,7 +11,7 @@ import type { Command, Reply } from '../../../protocol/contract/request.ts'
 import type { AllocationView, ClusterView } from '../../../protocol/contract/view.ts'
 import { isProven } from '../../../protocol/records/allocation.ts'
 import type { NodeBody } from '../../../protocol/records/node.ts'
-import { Agents } from '../../../scripts/testbed/worlds/agents.ts'
+import { Agents, type AgentsInit } from '../../../scripts/testbed/worlds/agents.ts'
 import { TaskOutput } from './task-output.ts'
 
 /** 2023-11-14T22:13:20Z. */
@@ -39,9 +39,10 @@ export class TestCluster {
   readonly #replies = new Map<number, Reply>()
 
   /** Starts the nodes, and waits until they have formed a cluster. */
-  constructor(names: readonly string[]) {
+  constructor(names: readonly string[], init: Pick<AgentsInit, 'config' | 'shareWeight'> = {}) {
     this.#first = names[0]!
     this.agents = new Agents({
+      ...init,
       startMs,
       news: 'all',
       nodeOf: (member) => this.#nodes.get(member)!,

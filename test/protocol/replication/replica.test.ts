@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { stampAt } from '../../../protocol/base/id.ts'
 import type { Value } from '../../../protocol/base/value.ts'
 import type { Effect } from '../../../protocol/contract/effect.ts'
 import type { Replica } from '../../../protocol/replication/replica.ts'
@@ -327,6 +328,31 @@ test('the same inputs give the same effects, byte for byte', () => {
     return [cluster.bytes, cluster.counts, cluster.replica('m2').root()]
   }
   assert.equal(run(), run())
+})
+
+const largeWrite = (name: string) => ({
+  key: `variable/${name}`,
+  body: { value: 'x'.repeat(10_000), setBy: 'm1' },
+})
+
+test('writes that wait for the disk count against the share', () => {
+  const [replica, peer] = ['m1', 'm2'].map((self) => makeReplica({ self, shareWeight: 100_000 }))
+  for (let i = 0; i < 20; i++) replica.propose(i, [largeWrite(`v${i}`)], 1, now)
+  persistAll(replica)
+  peer.joinRecords('m1', [...replica.records()], now)
+  assert.is(peer.root(), replica.root())
+  assert.is(peer.size().records, 7)
+})
+
+test('future records that exceed the share are left to their authors, if those are present', () => {
+  const replica = makeReplica({ shareWeight: 30_000, peers: () => ['m2', 'm3', 'm4'] })
+  const later = now + 86_400_000
+  for (const author of ['m2', 'm3', 'm4', 'absent']) {
+    const record = makeRecord({ ...largeWrite(author), author, counter: 1, stamp: stampAt(later) })
+    replica.joinRecords(author, [record], later)
+  }
+  replica.rewriteFutureRecords(now)
+  assert.equal(replica.keys('variable/'), ['variable/absent'])
 })
 
 test.run()

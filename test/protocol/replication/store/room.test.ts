@@ -69,6 +69,38 @@ rooms('the list of what a member keeps is taken beyond its share, because it fre
   assert.not.ok(room.admits(record('a', 'kept/b', keptBody([]))))
 })
 
+rooms(
+  'a full replica takes a replacement, and its members have stopped adding records before',
+  () => {
+    const { room, held, fill } = smallRoom(1e6)
+    const classes = ['value', 'instance', 'finding', 'replacement', 'control'] as const
+    for (const kind of classes) {
+      assert.is(room.refusalOf('a', kind), undefined, kind)
+      while (room.refusalOf('a', kind) === undefined)
+        room.note(held[held.push(variable('b')) - 1]!, 1)
+    }
+    assert.ok(fill(() => variable('b')) > 0)
+    assert.ok(room.admits(variable('a', 'longer'), held[0]))
+  },
+)
+
+rooms('a replica that is full by weight takes only a replacement that is no larger', () => {
+  const { room, held, fill } = smallRoom(1e7)
+  assert.ok(fill(() => variable('a', 'x'.repeat(15_000))) < 100)
+  assert.ok(room.admits(variable('b', 'x'.repeat(14_000)), held[0]))
+  assert.not(room.admits(variable('b', 'x'.repeat(16_000)), held[0]))
+})
+
+rooms('a full share takes only a replacement of its own record that is no larger', () => {
+  const map = new RecordMap(undefined, 0, 48_000)
+  map.join(record('a', 'secret/own', 'text'), nothingExpired)
+  map.join(record('b', 'secret/other', 'text'), nothingExpired)
+  while (map.admits(variable('a'))) map.join(variable('a'), nothingExpired)
+  assert.ok(map.admits(record('a', 'secret/own', 'same')))
+  assert.not(map.admits(record('a', 'secret/own', 'longer')))
+  assert.not(map.admits(record('a', 'secret/other', 'same')))
+})
+
 rooms('a member refuses its clients before others refuse it, and can still delete', () => {
   const { room, held, fill } = smallRoom()
   while (room.refusalOf('a', 'value') === undefined)
