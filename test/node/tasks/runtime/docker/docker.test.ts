@@ -211,8 +211,13 @@ testDocker(
     const both = ['sh', '-c', 'echo in; echo er >&2; exit 3']
     const { exitCode, output } = await runtime.exec(main('a'), both, 10_000)
     assert.equal([exitCode, ...output.trim().split('\n').sort()], [3, 'er', 'in'])
-    const late = await runtime.exec(main('a'), ['sh', '-c', 'echo x; sleep 1000'], 3000)
-    assert.equal(late, { exitCode: null, output: 'x\ntimed out after 3000 ms' })
+    // A slow engine may need longer than the timeout to start the command.
+    for (let ms = 1500; ; ms *= 2) {
+      const late = await runtime.exec(main('a'), ['sh', '-c', 'echo x; sleep 1000'], ms)
+      if (!late.output.startsWith('x') && ms < 20_000) continue
+      assert.equal(late, { exitCode: null, output: `x\ntimed out after ${ms} ms` })
+      break
+    }
     assert.ok((await runtime.stats(main('a')))!.cpu > 50)
     assert.is(await runtime.stats(main('b')), undefined)
     assert.is((await failureOf(runtime.exec(main('b'), ['true'], 100))).code, 'not-running')
