@@ -163,7 +163,8 @@ upgrade() {
 notes_of() { find /var/lib/starling/volumes -name "$1.notes"; }
 clear_notes() { for kind in container process postgres; do : >"$(notes_of $kind)"; done; }
 clean_stop='hook signal network done'
-stopped_cleanly() { is "$(xargs <"$(notes_of "$1")")" "$clean_stop"; }
+# Only the first stop counts. If the engine takes over a minute for the next start, the agent stops that container too.
+stopped_cleanly() { is "$(sed '/^start$/,$d' "$(notes_of "$1")" | xargs)" "$clean_stop"; }
 
 restart_docker() {
   local process state later

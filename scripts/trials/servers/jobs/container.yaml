@@ -12,6 +12,7 @@ tasks:
         - -c
         - |
           exec >>$NOTES
+          echo start
           trap 'echo signal; sleep 30; nc -w 10 198.51.100.254 80 -e true && echo network; echo done; exit' USR1
           httpd -p 80 -h /www; httpd -p 81 -h /www
           sleep 99999 & wait

@@ -10,6 +10,7 @@ tasks:
         - -c
         - |
           exec >>$NOTES
+          echo start
           trap 'echo signal; sleep 15; busybox nc -w 10 198.51.100.254 80 -e true && echo network; echo done; exit' INT
           echo process >index.html; busybox httpd -p $PORT_HTTP
           sleep 99999 & wait
