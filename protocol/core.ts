@@ -167,12 +167,12 @@ export class MemberCore implements Core {
     const held = epoch.hold(event, () => this.#nextEffectId(), now, out)
     if (!epoch.isDurable && epoch.hasFailed && !this.#isInformed) {
       // The view shows what the journal has meanwhile. Nothing of it may be said to others yet.
-      placement.onRecordsChanged(this.#journaledKeys(), now, [])
+      this.#settlement.onRecordsChanged(this.#journaledKeys(), now, [])
       this.#isInformed = true
     }
     if (!epoch.isDurable) return
     this.#time.begin(now)
-    if (!this.#isInformed) placement.onRecordsChanged(this.#journaledKeys(), now, out)
+    if (!this.#isInformed) this.#settlement.onRecordsChanged(this.#journaledKeys(), now, out)
     placement.start(now)
     this.#node.settle(now, out)
     this.#node.write(now)
@@ -215,10 +215,7 @@ export class MemberCore implements Core {
       case 'knock-failed':
         return membership.watch.onKnockFailed(event.member)
       case 'loop-delayed':
-        placement.steward.postponeAsks(event.delayMs)
-        // The event may have the time from before the delay.
-        coordinator.onLoopDelayed(event.delayMs, Math.max(now, this.#previousNow + event.delayMs))
-        return membership.watch.onLoopDelayed(event.delayMs, now)
+        return this.#onLoopDelayed(event.delayMs, now)
       case 'persisted':
         this.#hasNews = replica.onPersisted(event.id, now, out)
         if (coordinator.onWritten(event.id, true)) this.#hasNews = true
@@ -250,6 +247,8 @@ export class MemberCore implements Core {
         return placement.host.setUsed(event.used)
       case 'load-measured':
         return placement.steward.evaluator.autoscaler.onMeasured(event.loads, now, out)
+      case 'jobs-wanted':
+        return this.parts.shards.want(event.jobs, now)
       case 'request-received':
         return this.#onRequest(event, now, out)
       case 'leave-requested':
@@ -257,6 +256,14 @@ export class MemberCore implements Core {
       default:
         unreachable(event)
     }
+  }
+
+  #onLoopDelayed(delayMs: Millis, now: Millis): void {
+    const { placement, coordinator, membership } = this.parts
+    placement.steward.postponeAsks(delayMs)
+    // The event may have the time from before the delay.
+    coordinator.onLoopDelayed(delayMs, Math.max(now, this.#previousNow + delayMs))
+    membership.watch.onLoopDelayed(delayMs, now)
   }
 
   #onLinkOpened(member: MemberId, now: Millis, out: Effect[]): void {
@@ -335,6 +342,14 @@ export class MemberCore implements Core {
         for (const part of message.parts)
           if (this.#takeIn(part, now, out)) this.parts.aggregation.merge(part, now, out)
         return
+      case 'shard-sync': {
+        const { exchange } = this.parts.shards.use()
+        exchange.receive(from, message, now)
+        this.#settlement.passOnRecords(now, out)
+        return exchange.onMessage(from, message, now, out)
+      }
+      case 'shard-ack':
+        return this.parts.shards.exchange?.onMessage(from, message, now, out)
       case 'forward':
         return this.#onEnvelope(from, message, now, out)
       case 'clock':
@@ -346,9 +361,9 @@ export class MemberCore implements Core {
 
   #onBroadcast(broadcast: Broadcast, now: Millis, out: Effect[]): void {
     const { aggregation, replica } = this.parts
-    const { author, records, parts } = broadcast
+    const { author, parts } = broadcast
     if (author === this.#self || !this.#takeIn(broadcast, now, out)) return
-    if (records.length === 0 && parts === undefined) return
+    if (hasOnlyUpdates(broadcast)) return
     replica.noteBroadcast(now, parts?.length)
     aggregation.noteBatches(parts?.length ?? 1, now)
     for (const part of parts ?? [])

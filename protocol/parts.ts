@@ -6,7 +6,7 @@
 import { Aggregation } from './aggregation/aggregation.ts'
 import type { BigMaps } from './base/big-map.ts'
 import type { Config } from './base/config.ts'
-import type { EffectId, MemberId, Millis } from './base/id.ts'
+import { type EffectId, type MemberId, type Millis, numbersPerEpoch } from './base/id.ts'
 import { isPresent } from './base/member-state.ts'
 import { Random } from './base/random.ts'
 import type { Seal } from './base/seal.ts'
@@ -29,6 +29,7 @@ import { Rebalancer } from './rebalance/rebalancer.ts'
 import type { NodeBody } from './records/node.ts'
 import { siteOf } from './records/node.ts'
 import { Replica } from './replication/replica.ts'
+import { Shards } from './shards/shards.ts'
 import { Timekeeper } from './timekeeping/timekeeper.ts'
 
 export interface CoreInit {
@@ -68,6 +69,7 @@ export interface Parts {
   readonly broadcaster: Broadcaster
   readonly aggregation: Aggregation
   readonly forwarder: Forwarder
+  readonly shards: Shards
   readonly leaving: Leaving
   readonly memberJournal: MemberJournal
 }
@@ -90,7 +92,8 @@ export function createParts(
   const recorded: RecordedMembers = recordedMembers(() => ({ membership, replica, placement }))
   const membership = createMembership(init, { ...made, rings, onAck, recorded })
   const replica = createReplica(init, { ...made, membership })
-  const placement: Placement = createPlacement(init, { ...made, membership, replica })
+  const placement: Placement = createPlacement(init, { ...made, membership, replica }, () => shards)
+  const shards: Shards = createShards(init, { epoch, membership, replica, placement })
   placement.strictSlots.restore(journal, epoch.value === 1)
   placement.host.allocations.pinned.restore(journal)
   const requests = new Requests({
@@ -124,6 +127,7 @@ export function createParts(
     broadcaster,
     aggregation: createAggregation(self, { broadcaster, membership, placement }),
     forwarder: new Forwarder({ self, epoch, seal, membership, nodeOf }),
+    shards,
     leaving,
     memberJournal: new MemberJournal(),
   }
@@ -172,6 +176,20 @@ function createAggregation(
     },
     canMerge: (member) => placement.inventory.node(member)?.mergesAggregates === true,
     ownerOf: (name) => placement.steward.stewardship.stewardOf(name),
+  })
+}
+
+function createShards(
+  { config }: CoreInit,
+  parts: Pick<Parts, 'epoch' | 'membership' | 'replica' | 'placement'>,
+): Shards {
+  const { epoch, membership, replica, placement } = parts
+  return new Shards({
+    config,
+    replica,
+    placement,
+    firstId: epoch.value * numbersPerEpoch + epoch.salt,
+    isPresent: (member) => isPresent(membership.stateOf(member)),
   })
 }
 
@@ -275,6 +293,7 @@ function createReplica(
 function createPlacement(
   { config, self, node, news }: CoreInit,
   { random, hooks, timekeeper, maps, membership, replica }: Omit<Made, 'epoch' | 'journal'>,
+  shards: () => Shards,
 ): Placement {
   const context: PlacementContext = {
     self,
@@ -287,7 +306,9 @@ function createPlacement(
     probe: (member, out) => membership.watch.askOnce(member, hooks.now(), out),
     read: (key) => replica.get(key),
     versions: (key) => replica.versions(key),
-    write: (key, body, isOnTheWay) => replica.writeOwn(key, body, hooks.now(), isOnTheWay),
+    write: (key, body, isOnTheWay) =>
+      replica.writeOwn(key, body, hooks.now(), isOnTheWay, shards().shardOf(key, body)),
+    shards,
     expire: (keys, endedAt) => replica.expire(keys, endedAt, hooks.now()),
     nextEffectId: () => hooks.nextEffectId(),
     stamp: (now) => replica.stamp(now),

@@ -56,14 +56,19 @@ export class Retirer {
     )
     for (const { member } of this.#gone(removable).slice(0, limits.retiredPerSweep))
       this.#retire(member, now)
-    const { replica, placement } = this.#parts
+    const { replica } = this.#parts
     const hosts = removable.filter(
       ({ member, absentMs }) =>
-        absentMs >= this.#config.memberRetentionMs &&
-        placement.inventory.allocationsOn(member).length > 0,
+        absentMs >= this.#config.memberRetentionMs && this.#hasAllocations(member),
     )
     for (const { member } of hosts.slice(0, limits.retiredPerSweep))
       replica.retire(member, 'allocations', now)
+  }
+
+  #hasAllocations(member: MemberId): boolean {
+    const { replica, placement } = this.#parts
+    const list = kinds.kept.read(replica.value(kinds.kept.key(member)) ?? null)
+    return placement.inventory.allocationsOn(member).length > 0 || list?.sharded !== undefined
   }
 
   /** Returns all that the voters' record names, if this node may remove records now. */

@@ -51,7 +51,7 @@ export class Settlement {
       earlier(placement.deadline(), rebalancer.deadline),
       earlier(timekeeper.deadline(), this.#mesh.deadline),
       earlier(memberJournal.deadline, coordinator.deadline()),
-      this.#parts.forwarder.deadline,
+      earlier(this.#parts.forwarder.deadline, this.#parts.shards.deadline()),
     )
   }
 
@@ -67,6 +67,7 @@ export class Settlement {
     if (timekeeper.lookAtSchedules(now)) placement.steward.onScheduleTimeMoved(now)
     leaving.settle(out)
     this.#publish(now, out)
+    this.#parts.shards.exchange?.flush(now, out)
     requests.settle(now, out)
     for (const notification of replica.conflicts.takeEvents())
       out.push({ type: 'notify', notification })
@@ -109,6 +110,7 @@ export class Settlement {
     const records = this.passOnRecords(now, out)
     const asked = this.#parts.placement.settle(now, out)
     if (members || records || asked || this.#mesh.settle(now)) return true
+    if (this.#parts.shards.settle(now)) return true
     // It decides commands, so it comes when the other modules know everything.
     return this.#parts.coordinator.settle(now, out)
   }
@@ -118,7 +120,7 @@ export class Settlement {
     const keys = this.#parts.replica.takeChanges()
     if (keys.length === 0) return false
     try {
-      this.#parts.placement.onRecordsChanged(keys, now, out)
+      this.onRecordsChanged(keys, now, out)
     } catch (error) {
       throw blame(error, keys)
     }
@@ -126,6 +128,11 @@ export class Settlement {
     for (const key of keys)
       if (kinds.node.isKindOf(key)) unlisted.onRecordChanged(kinds.node.idsOf(key)[0], now)
     return true
+  }
+
+  onRecordsChanged(keys: readonly string[], now: Millis, out: Effect[]): void {
+    const { placement, shards } = this.#parts
+    shards.onRecordsChanged(keys, placement.onRecordsChanged(keys, now, out), now)
   }
 
   #passOnMembers(now: Millis, out: Effect[]): boolean {
@@ -150,6 +157,7 @@ export class Settlement {
     this.#parts.coordinator.onMembersChanged()
     replica.onMembersChanged(members, now, out)
     placement.onMembersChanged(members, now, out)
+    this.#parts.shards.exchange?.onMembersChanged(members, now)
     return true
   }
 
@@ -157,11 +165,12 @@ export class Settlement {
     const { membership, replica, placement, broadcaster, aggregation, leaving } = this.#parts
     const updates = membership.takeUrgent()
     const records = replica.takeBatch(now, leaving.isGone)
-    const availability = records.length > 0 ? placement.availability.takeOwn(now) : undefined
+    const isReporting = this.#parts.shards.takeCapacityReport(now) || records.length > 0
+    const availability = isReporting ? placement.availability.takeOwn(now) : undefined
     // News of members is urgent, and an agent that leaves cannot wait to hear its batch.
     if (updates.length > 0 || (records.length > 0 && leaving.isLeaving))
       broadcaster.publish(updates, records, availability, out)
-    else if (records.length > 0)
+    else if (records.length > 0 || availability !== undefined)
       aggregation.publish(broadcaster.signed([], records, availability), now, out)
     aggregation.settle(now, out)
   }

@@ -10,6 +10,7 @@ import { join, resolve } from 'node:path'
 import { fuzzLimits as limits } from '../sim/base/limits.ts'
 import { type Finding, type Verdict, verdictOf } from '../sim/fuzz/finding.ts'
 import { drawAnyScenario, drawLongScenario } from '../sim/fuzz/long.ts'
+import { withShards } from '../sim/fuzz/shards.ts'
 import { shrink } from '../sim/fuzz/shrink.ts'
 import { writeScenario } from '../sim/scenario/file.ts'
 import { drawScenario, type SeededScenario } from '../sim/scenario/run.ts'
@@ -17,7 +18,7 @@ import { commandLine, wholeNumber, wrongUsage } from './command-line.ts'
 import { type ControllerPlan, fuzzControllers } from './controller-fuzzer/main.ts'
 
 const usage = `usage: scripts/fuzz [--seconds N] [--seeds N] [--seed FIRST] [--members A..B] [--out DIR]
-                    [--plain | --mesh | --long] [--nat] [--all]
+                    [--plain | --mesh | --long] [--nat] [--shards] [--all]
                     [--controllers [--subjects A,B] [--without NAME]]
   --seconds N      begin no new seed after N seconds (60, unless --seeds is given)
   --seeds N        run N seeds
@@ -27,6 +28,7 @@ const usage = `usage: scripts/fuzz [--seconds N] [--seeds N] [--seed FIRST] [--m
   --mesh           give each scenario the mesh and make it short, and count the claims of blocks that collide
   --long           draw only faults that outlast the retention times, replaced machines and old disks
   --nat            put some members behind NAT in each mixed scenario that has at least four
+  --shards         give each scenario shards with two holders, instead of one in four
   --controllers    run the agent's controllers on real cores, with models of bucket, disk, CA and cloud
   --subjects A,B   run these controllers in every seed, instead of a random subset
   --without NAME   take this safeguard out of the controllers, and stop when its checker fails
@@ -44,6 +46,7 @@ interface Plan extends ControllerPlan {
   readonly isLong: boolean
   readonly isAboutMesh: boolean
   readonly hasNat: boolean
+  readonly hasShards: boolean
 }
 
 function planOf(): Plan {
@@ -57,6 +60,7 @@ function planOf(): Plan {
       mesh: flag,
       long: flag,
       nat: flag,
+      shards: flag,
       all: flag,
       controllers: flag,
       subjects: option,
@@ -67,6 +71,8 @@ function planOf(): Plan {
     wrongUsage(usage, '--long cannot be combined with --plain, --mesh or --nat')
   if (values.controllers && (values.long || values.plain || values.mesh || values.nat))
     wrongUsage(usage, '--controllers cannot be combined with --long, --plain, --mesh or --nat')
+  if (values.controllers && values.shards)
+    wrongUsage(usage, '--controllers cannot be combined with --shards')
   if (!values.controllers && (values.subjects ?? values.without) !== undefined)
     wrongUsage(usage, '--subjects and --without need --controllers')
   const usual = values.controllers ? '3..5' : values.plain ? '5..30' : '3..7'
@@ -85,6 +91,7 @@ function planOf(): Plan {
     isLong: values.long,
     isAboutMesh: values.mesh,
     hasNat: values.nat,
+    hasShards: values.shards,
     goesOn: values.all,
     hasControllers: values.controllers,
     subjects: values.subjects?.split(','),
@@ -102,7 +109,8 @@ function fuzz(plan: Plan): number {
   const collided = { seeds: 0, lost: 0, lostInUse: 0 }
   let code = 0
   for (let i = 0; i < plan.seeds && performance.now() < plan.endMs; i++) {
-    const scenario = { ...draw(plan.first + i, plan), mayBeFull: true }
+    const drawn = { ...draw(plan.first + i, plan), mayBeFull: true }
+    const scenario = plan.hasShards && !drawn.shardHolders ? withShards(drawn) : drawn
     const { finding, claims: { lost, lostInUse } = { lost: 0, lostInUse: 0 } } = tryOne(scenario)
     collided.seeds += Number(lost > 0)
     collided.lost += lost

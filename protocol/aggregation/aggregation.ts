@@ -105,7 +105,8 @@ export class Aggregation {
 
   /** Takes a batch into this member's next broadcast. */
   merge(part: Broadcast, now: Millis, out: EffectSink): void {
-    if (part.records.length === 0 || !isSmall(part)) return
+    const isEmpty = part.records.length === 0 && part.availability === undefined
+    if (isEmpty || !isSmall(part)) return
     this.#aggregator ??= new Aggregator()
     if (!this.#aggregator.hasRoomFor(part)) this.#flush(this.#aggregator, now, out)
     this.#aggregator.add(part)

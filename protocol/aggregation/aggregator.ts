@@ -31,6 +31,7 @@ export class Aggregator {
   }
 
   hasRoomFor(part: Broadcast): boolean {
+    if (this.#parts.length >= limits.recordsPerBroadcast) return false
     const records = this.#records + part.records.length
     return records <= limits.recordsPerBroadcast && this.#bytes + bytesOf(part) <= bytesMax
   }

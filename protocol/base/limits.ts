@@ -78,6 +78,22 @@ export const limits = {
   versionsPerKey: 8,
   /** Keys on a member's list of what it keeps: 8,192 × 5 B = 40 KiB. A member that runs more forgets nothing. */
   keptKeys: 8192,
+  /** A member with more allocations writes the further ones as global records: 1,024 × 19 B = 19 KiB of its list. */
+  shardedKeys: 1024,
+  /** Lists that all members together write for their sharded records. Each member applies all of them. */
+  listsPerSecond: 25,
+  /** Of all members together. A report costs each of them 3.1 ms as a broadcast, and 0.1 ms as a part of one. */
+  capacityReportsPerSecond: { direct: 50, aggregated: 250 },
+  /** Unanswered placements of a steward with shards. More would queue until forwarded requests time out and dial. */
+  shardedPlacements: 8,
+  shardHolders: 9,
+  /** Holders in different failure domains are sought among so many members of the ring. */
+  holderCandidates: 32,
+  /** A batch of sharded records. It fits into a forwarded message. */
+  shardBatchBytes: 32 * kib,
+  jobsPerShardMessage: 64,
+  /** Batches of one member that wait for an acknowledgement. This also paces the records of a mass stop. */
+  shardBatchesInFlight: 16,
   /** Tombstones that are looked at in one step. The next step follows at once. */
   tombstonesPerStep: 256,
   /** Beyond so many tombstones, expired ones go even if the causal context has a gap: 16,384 × 1.7 KiB = 27 MiB. */

@@ -14,6 +14,7 @@ import {
   rebalanceSchema,
   theRebalance,
 } from '../records/rebalance.ts'
+import { shardsKey } from '../shards/shards.ts'
 import { type CommandOf, type Facts, type Outcome, type Rules, refusal } from './command.ts'
 
 const planKey = kinds.rebalance.key(theRebalance)
@@ -33,6 +34,10 @@ function begin({ moves, options }: CommandOf<'begin-rebalance'>, facts: Facts): 
     const advice = '`starling rebalance --status` shows it, and --cancel cancels it'
     return { problem: refusal('exists', `a rebalance is in progress: ${advice}`) }
   }
+  if (kinds.shards.read(facts.record(shardsKey)?.body ?? null)?.holders)
+    return {
+      problem: refusal('invalid', 'a rebalance plan needs all allocations: turn shards off'),
+    }
   const nodes = presentNodes(facts)
   const tooOld = whyTooOld([...nodes.keys()], (member) => nodes.get(member))
   if (tooOld !== undefined) return { problem: refusal('exists', tooOld) }

@@ -16,6 +16,7 @@ import { readRules } from './read.ts'
 import { rebalanceRules } from './rebalance.ts'
 import { restoreRules } from './restore.ts'
 import { secretRules } from './secret.ts'
+import { shardRules } from './shards.ts'
 import { togetherRules } from './together.ts'
 import { trustRules } from './trust.ts'
 import { upgradeRules } from './upgrade.ts'
@@ -39,6 +40,7 @@ const rules: Rules<CommandType> = {
   ...volumeRules,
   ...restoreRules,
   ...quotaRules,
+  ...shardRules,
   ...networkPolicyRules,
   ...readRules,
   ...conflictRules,

@@ -24,6 +24,7 @@ import { availabilitySchema, placementMessages } from '../placement/state/messag
 import { voterMessages } from '../placement/strict/message.ts'
 import { replicationMessages } from '../replication/message.ts'
 import { recordSchema } from '../replication/store/record-schema.ts'
+import { shardMessages } from '../shards/message.ts'
 import { timekeepingMessages } from '../timekeeping/message.ts'
 import { aggregationMessages } from './aggregation.ts'
 import { coordinationMessages } from './coordination.ts'
@@ -78,6 +79,7 @@ export const messageSchemas: { readonly [type: string]: Schema<unknown> } = {
   ...timekeepingMessages,
   ...aggregationMessages,
   ...forwardingMessages,
+  ...shardMessages,
 }
 
 /** Fields that the modules' own schemas leave unchecked, because the shapes are another module's. */

@@ -1,6 +1,6 @@
 /** What the world tells the core, as plain data. The names are in the past tense. */
 
-import type { AllocationId, EffectId, MemberId, Millis, RequestId } from '../base/id.ts'
+import type { AllocationId, EffectId, JobId, MemberId, Millis, RequestId } from '../base/id.ts'
 import type { JobLoad } from '../placement/state/message.ts'
 import type { Condition } from '../records/condition.ts'
 import type { Resources } from '../records/job/resources.ts'
@@ -119,6 +119,8 @@ export type Event =
   | { readonly type: 'resources-measured'; readonly used: Resources }
   /** Each load takes the place of the last one of its job. */
   | { readonly type: 'load-measured'; readonly loads: readonly JobLoad[] }
+  /** A reader needs all allocations of these jobs for the next five minutes. */
+  | { readonly type: 'jobs-wanted'; readonly jobs: readonly JobId[] }
   | { readonly type: 'request-received'; readonly request: RequestId; readonly command: Command }
   /**
    * The agent is to end. It stops its tasks, or with `keepTasks` leaves them running for the next agent, and tells

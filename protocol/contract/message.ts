@@ -11,6 +11,7 @@ import type { PlacementMessage } from '../placement/state/message.ts'
 import type { VoterMessage } from '../placement/strict/message.ts'
 import type { ReplicationMessage } from '../replication/message.ts'
 import type { ReplicaRecord } from '../replication/store/record.ts'
+import type { ShardMessage } from '../shards/message.ts'
 import type { ClockMessage } from '../timekeeping/message.ts'
 import type { AggregationMessage } from './aggregation.ts'
 import type { CoordinationMessage, WriteBatch } from './coordination.ts'
@@ -25,6 +26,7 @@ export type Message =
   | WriteBatch
   | ClockMessage
   | AggregationMessage
+  | ShardMessage
   | Envelope
 
 /** What every probe and ack carries besides. So its cost does not grow with the cluster. */

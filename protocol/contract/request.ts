@@ -229,6 +229,8 @@ export type Step =
       readonly id: string
     })
   | (Write & { readonly type: 'set-preemption'; readonly isOn: boolean })
+  /** null means all nodes. */
+  | (Write & { readonly type: 'set-shard-holders'; readonly holders: number | null })
   /** `changes` is what the client sent: values by name, and null for what is deleted. The core checks it. */
   | (Write & Condition & Deletion & { readonly type: 'set-variables'; readonly changes: unknown })
   /** With `isForced` also one that may be in use on a node that is gone. */

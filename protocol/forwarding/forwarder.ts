@@ -41,10 +41,12 @@ const requests: ReadonlySet<Message['type']> = new Set([
   'stop-request',
   'permit-request',
   'aggregate',
+  'shard-sync',
 ] as const)
 const answers: ReadonlySet<Message['type']> = new Set([
   'place-response',
   'permit-response',
+  'shard-ack',
 ] as const)
 
 /** A dead member on the route delays a request by this time. */

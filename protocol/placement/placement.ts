@@ -248,7 +248,7 @@ export class Placement {
     }
   }
 
-  onRecordsChanged(keys: readonly string[], now: Millis, out: EffectSink): void {
+  onRecordsChanged(keys: readonly string[], now: Millis, out: EffectSink): InventoryChange {
     const change = this.inventory.refresh(keys)
     this.followers.onRecordsChanged(keys, change)
     this.quarantines.onInventoryChanged(change, now)
@@ -257,12 +257,13 @@ export class Placement {
     this.#contention.onRecordsChanged(keys, now)
     this.#moves.touch()
     this.#tellNews(keys, change, out)
-    if (isEmpty(change)) return
+    if (isEmpty(change)) return change
     this.#noteStrangers(change)
     this.#tellWaiting(change, out)
     this.host.onInventoryChanged(change, now, out)
     this.steward.onInventoryChanged(change, now)
     this.#tellQuarantines(now, out)
+    return change
   }
 
   onMembersChanged(members: readonly MemberId[], now: Millis, out: EffectSink): void {

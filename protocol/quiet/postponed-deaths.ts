@@ -78,7 +78,9 @@ export class PostponedDeaths {
   }
 
   #findLinked(): readonly MemberId[] | 'busy' {
-    const { membership, placement } = this.#parts
+    const { membership, placement, shards } = this.#parts
+    // Members with the same root have different sharded records.
+    if (shards.exchange?.isEmpty === false) return 'busy'
     const { links, around } = membership.parts
     // Any death may make this member the steward of a rebalance.
     const isIdle = placement.steward.isIdle && !placement.inventory.rebalance.isActive

@@ -5,33 +5,79 @@
  *
  * The list has the hashes of the keys. If two keys have the same hash, a record that should go stays until the other
  * one goes, too. That costs one record and does no harm.
+ *
+ * Sharded records are listed apart, with their stamps. So a holder can tell what it lacks, and the global version of a
+ * record ends when the record moves into a shard.
  */
 import { hashText } from '../base/hash.ts'
+import type { Stamp } from '../base/id.ts'
 import { limits } from '../base/limits.ts'
 import { lowerBound } from '../base/list.ts'
-import { integer, list, object } from '../base/schema.ts'
+import { integer, list, natural, object, optional } from '../base/schema.ts'
+
+/** Three columns, sorted by shard. */
+type ShardedKeys = { readonly [column in 'shards' | 'keys' | 'stamps']: readonly number[] }
 
 export interface KeptBody {
   /** The hashes of the keys, sorted and without repetitions. */
   readonly keys: readonly number[]
+  readonly sharded?: ShardedKeys | undefined
 }
+
+export interface ShardedEntry {
+  /** The hash of the key. */
+  readonly key: number
+  readonly stamp: Stamp
+}
+
+type RecordOf = (key: string) => { stamp: Stamp; shard?: number | undefined } | undefined
+
+const hashes = list(integer(0, 0xffffffff), limits.keptKeys)
+const open = { keepUnknown: true }
 
 export const keptSchema = object(
-  { keys: list(integer(0, 0xffffffff), limits.keptKeys) },
-  { keepUnknown: true },
+  {
+    keys: hashes,
+    sharded: optional(
+      object({ shards: hashes, keys: hashes, stamps: list(natural, limits.keptKeys) }, open),
+    ),
+  },
+  open,
 )
 
-export function keptBody(keys: Iterable<string>): KeptBody {
-  const hashes = new Set<number>()
-  for (const key of keys) hashes.add(hashOf(key))
-  return { keys: [...hashes].sort((a, b) => a - b) }
+export function keptBody(keys: Iterable<string>, recordOf?: RecordOf): KeptBody {
+  const global = new Set<number>()
+  const entries: (ShardedEntry & { readonly shard: number })[] = []
+  for (const key of keys) {
+    const record = recordOf?.(key)
+    if (record?.shard === undefined) global.add(hashOfKey(key))
+    else entries.push({ shard: record.shard, key: hashOfKey(key), stamp: record.stamp })
+  }
+  entries.sort((a, b) => a.shard - b.shard || a.key - b.key)
+  const sharded = {
+    shards: entries.map(({ shard }) => shard),
+    keys: entries.map(({ key }) => key),
+    stamps: entries.map(({ stamp }) => stamp),
+  }
+  return { keys: [...global].sort((a, b) => a - b), ...(entries.length > 0 && { sharded }) }
 }
 
-export function isKept({ keys }: KeptBody, key: string): boolean {
-  const hash = hashOf(key)
-  return keys[lowerBound(keys, (each) => each < hash)] === hash
+/** A sharded record that has become global stays until its global version arrives. */
+export function isKept(body: KeptBody, key: string, shard?: number): boolean {
+  const hash = hashOfKey(key)
+  if (body.keys[lowerBound(body.keys, (each) => each < hash)] === hash) return true
+  return shard !== undefined && entriesOf(body, shard).some((entry) => entry.key === hash)
 }
 
-function hashOf(key: string): number {
+export function entriesOf({ sharded }: KeptBody, shard: number): ShardedEntry[] {
+  if (sharded === undefined) return []
+  const { shards, keys, stamps } = sharded
+  const entries: ShardedEntry[] = []
+  for (let i = lowerBound(shards, (each) => each < shard); shards[i] === shard; i++)
+    entries.push({ key: keys[i] ?? 0, stamp: stamps[i] ?? 0 })
+  return entries
+}
+
+export function hashOfKey(key: string): number {
   return hashText(key) >>> 0
 }

@@ -14,7 +14,9 @@ import { limits } from '../base/limits.ts'
 import {
   boolean,
   dictionary,
+  integer,
   natural,
+  nullable,
   object,
   optional,
   type Schema,
@@ -257,6 +259,11 @@ export const kinds = {
   }),
   /** It says whether jobs stop others that have a lower priority. There is one such record. */
   preemption: recordKind('preemption/<cluster>', { writer: 'people', body: preemptionSchema }),
+  /** How many nodes hold the allocations of a job; null means all. There is one such record. */
+  shards: recordKind('shards/<cluster>', {
+    writer: 'people',
+    body: object({ holders: nullable(integer(2, limits.shardHolders)) }, open),
+  }),
   /** It says whether the mesh is on, and how. There is one such record, as of the next kind. */
   mesh: recordKind('mesh/<cluster>/setting', { writer: 'people', body: meshSchema }),
   /** All nodes that run tasks have set up their tunnels, so instances may get mesh addresses. */

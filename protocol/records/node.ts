@@ -76,6 +76,8 @@ export interface NodeBody {
   readonly mergesAggregates?: boolean | undefined
   /** Its agent reads the message `forward`. */
   readonly forwards?: boolean | undefined
+  /** It works without the allocations of all jobs. Only simulated nodes do. */
+  readonly holdsShards?: boolean | undefined
   /**
    * Its agent reads the documents of services, instances and security levels. It also knows `update.manual`,
    * `update.partition`, `docker.sharesProcesses`, `docker.logMounts` and a volume's `sharedAs`. Older agents do not.
@@ -159,6 +161,7 @@ export const nodeSchema: Schema<NodeBody> = object(
     aggregates: optional(boolean()),
     mergesAggregates: optional(boolean()),
     forwards: optional(boolean()),
+    holdsShards: optional(boolean()),
     hasInstanceControls: optional(boolean()),
     joins: optional(boolean()),
     host: text({ max: 256 }),

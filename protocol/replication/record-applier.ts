@@ -111,7 +111,7 @@ export class RecordApplier {
     // Expired versions are not replicated, so a new node learns of them only from the context.
     for (let i = entry.unexpired; i < entry.versions.length; i++)
       this.#init.proofs.noteSuperseded(entry.versions[i]!)
-    log.add(record.key)
+    if (record.shard === undefined) log.add(record.key)
     this.#changed.add(record.key)
   }
 
@@ -311,6 +311,13 @@ export class RecordApplier {
     const dropped = map.removeWhere(isDropped, tombstones.expiredUpTo(now))
     for (const record of dropped) this.#onRemoved(record, now)
     return dropped
+  }
+
+  /** Drops the copy of a sharded record. It can come back. */
+  evict(key: string, now: Millis): void {
+    const isSharded = ({ shard }: ReplicaRecord): boolean => shard !== undefined
+    for (const record of this.#init.map.removeFrom(key, isSharded, nothingExpired))
+      this.#onRemoved(record, now)
   }
 
   #onRemoved(record: ReplicaRecord, now: Millis): void {

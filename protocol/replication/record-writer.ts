@@ -65,7 +65,7 @@ export class RecordWriter {
 
   writeAt(
     stamp: Stamp,
-    { key, body, replaces }: Pick<ReplicaRecord, 'key' | 'body' | 'replaces'>,
+    { key, body, replaces, shard }: Pick<ReplicaRecord, 'key' | 'body' | 'replaces' | 'shard'>,
   ): ReplicaRecord {
     const sequence = isNodeStatus(key) ? this.#status : this.#mainSequence(stamp)
     const counter = sequence.last + 1
@@ -81,6 +81,7 @@ export class RecordWriter {
       stamp,
       replaces,
       body,
+      ...(shard !== undefined && { shard }),
     }
     return signRecord(inReadForm(fields), this.#seal)
   }

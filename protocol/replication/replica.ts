@@ -200,20 +200,22 @@ export class Replica {
    * Writes a key that this member owns, or one of a steward's findings; a body of null deletes it. If more of the
    * same is about to come (`isOnTheWay`), the others may hear of it a little later.
    */
-  writeOwn(key: string, body: Value, now: Millis, isOnTheWay = false): void {
+  writeOwn(key: string, body: Value, now: Millis, isOnTheWay = false, shard?: number): void {
     const { futureRecords, writer, applier, storage, gossip } = this.#parts
     const owner = ownerOf(key)
     invariant((owner ?? this.self) === this.self, `a member wrote ${key}, which another owns`)
     invariant(kindOf(key)?.writer !== 'people', `a steward wrote ${key}, which only people write`)
     const replaced = owner === undefined ? this.get(key) : undefined
     const told = futureRecords.withRightTimes(key, body, now)
-    const record = writer.write(key, told, replaced ? dotOf(replaced) : null, now)
+    const replaces = replaced ? dotOf(replaced) : null
+    const record = writer.writeAt(writer.stamp(now), { key, body: told, replaces, shard })
     applier.apply(record, now)
     const newest = this.get(key)
     const hasWon = newest !== undefined && isSameDot(newest, record)
     invariant(hasWon, `a member wrote ${key}, and lost against a record that it held`)
     storage.put(record)
-    gossip.add(record, now, isOnTheWay ? this.#init.config.gossipGatherMs : 0)
+    if (shard === undefined)
+      gossip.add(record, now, isOnTheWay ? this.#init.config.gossipGatherMs : 0)
   }
 
   /**
@@ -387,14 +389,19 @@ export class Replica {
     this.#parts.gossip.noteBroadcast(now, parts)
   }
 
-  /** Takes in records of a broadcast, or of another message. `voucher`: see `Receiver` in store/rejection.ts. */
+  /** Takes in records of a message, and returns the new ones. `voucher`: see `Receiver` in store/rejection.ts. */
   joinRecords(
     from: MemberId,
     records: readonly ReplicaRecord[],
     now: Millis,
     voucher: MemberId | null = null,
-  ): void {
-    this.#parts.applier.receive(from, records, now, voucher)
+  ): readonly ReplicaRecord[] {
+    return this.#parts.applier.receive(from, records, now, voucher).joined
+  }
+
+  /** See `RecordApplier.evict`. */
+  evict(key: string, now: Millis): void {
+    this.#parts.applier.evict(key, now)
   }
 
   /** What this step tells others leaves once these records are on the disk here. */

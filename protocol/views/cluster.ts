@@ -46,6 +46,7 @@ import type { Reason } from '../records/reasons.ts'
 import type { Replica } from '../replication/replica.ts'
 import { dotName } from '../replication/store/record.ts'
 import { reservationsIn } from '../routing/job-claims.ts'
+import type { Shards } from '../shards/shards.ts'
 import type { Timekeeper } from '../timekeeping/timekeeper.ts'
 import { unreadableJobIds } from '../upgrade/unreadable-jobs.ts'
 import { viewAdmissions, viewStanding } from './admission.ts'
@@ -72,6 +73,7 @@ interface Sources {
   readonly membership: Membership
   readonly replica: Replica
   readonly placement: Placement
+  readonly shards: Shards
   readonly requests: Requests
   readonly rebalancer: Rebalancer
   readonly rejections: ReadonlyMap<string, number>
@@ -119,6 +121,8 @@ export function createView(sources: Sources): ClusterView {
     newestDot: (key) => replica.versions(key).map(dotName)[0],
     stoppedJob: (id) => viewStoppedJob(id, replica),
     stewardOf: (id) => placement.steward.stewardship.stewardOf(id),
+    holdersOf: (id) => (sources.shards.isInUse ? sources.shards.holdersOf(id) : undefined),
+    knowledgeOf: (id) => sources.shards.knowledgeOf(id, sources.now()),
     deployments: (id) => {
       const job = inventory.job(id)
       const present = inventory.allocationsOf(id).filter((placed) => !isLost(placed))

@@ -15,6 +15,7 @@ import { wakeTimeoutMs } from '../../protocol/records/job/autoscale.ts'
 import { exponential } from '../base/distribution.ts'
 import { durationUs } from '../base/quantity.ts'
 import type { Machine } from '../machine/machine.ts'
+import { follow } from '../machine/readers.ts'
 import type { TrafficShape } from '../scenario/workload-shape.ts'
 import type { Simulator } from '../simulator/simulator.ts'
 import { Following } from './following.ts'
@@ -103,6 +104,7 @@ export class Traffic {
   #pass(ingress: Ingress, ingresses: number): number {
     const { nowUs, byId } = this.#simulator
     const { job, serves, autoscale } = this.#shape
+    follow(ingress.machine, [job])
     const known =
       ingress.machine.core
         .view()

@@ -69,6 +69,7 @@ export function markOfJoin(from: number, digest: number): number {
 
 function markOfMessage(message: Message): number {
   const kind = markOfType(message.type)
+  if ('id' in message) return chain(kind, message.id)
   switch (message.type) {
     case 'probe':
     case 'ack':
@@ -105,16 +106,6 @@ function markOfMessage(message: Message): number {
       return chain(kind, chain(message.generation, message.round))
     case 'place-response':
       return chain(kind, hashText(message.requested))
-    case 'replicate':
-    case 'replicated':
-    case 'sync-ask':
-    case 'sync-answer':
-    case 'lock-request':
-    case 'lock-response':
-    case 'lock-release':
-    case 'quorum-request':
-    case 'quorum-response':
-      return chain(kind, message.id)
     case 'write-batch':
       return chain(kind, message.messages.length)
     case 'aggregate':

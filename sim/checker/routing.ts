@@ -15,6 +15,7 @@ import {
   subjectOf,
 } from '../../protocol/records/service-documents.ts'
 import type { Machine } from '../machine/machine.ts'
+import { follow } from '../machine/readers.ts'
 import type { Tunnels } from '../machine/tunnels.ts'
 import type { Simulator } from '../simulator/simulator.ts'
 
@@ -39,6 +40,9 @@ export class RoutingChecker {
     const up = this.#simulator.up()
     const first = up[0]?.core.view()
     if (first === undefined) return []
+    const behind = up.filter((machine) => !follow(machine, first.jobIds()))
+    if (behind.length > 0)
+      return behind.map(({ name }) => `routing: ${name} has an incomplete view`)
     this.counts = { joined: 0, listed: 0, left: 0, foreign: 0 }
     const documents = new Map(first.documents().map(({ name, body }) => [name, body.text]))
     const read = <T>(name: string): T | undefined =>

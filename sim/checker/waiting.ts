@@ -13,6 +13,7 @@ import { sharedVolumes } from '../../protocol/records/job/volume.ts'
 import { mayBorrow } from '../../protocol/records/quota.ts'
 import { harmOf } from '../machine/harm.ts'
 import type { Machine } from '../machine/machine.ts'
+import { holderOf } from '../machine/readers.ts'
 import type { Tunnels } from '../machine/tunnels.ts'
 import type { Simulator } from '../simulator/simulator.ts'
 import { measures, type Taken, useOfFolder, useOfSlot } from './quotas.ts'
@@ -36,8 +37,9 @@ export class Waiting {
   }
 
   readonly isRight = (id: string, slot: number): boolean => {
-    const witness = this.#simulator.up()[0]!
-    const job = witness.core.view().job(id)!
+    const witness = holderOf(this.#simulator, this.#simulator.up()[0]!, id)
+    const job = witness.core.view().job(id)
+    if (job === undefined) return false
     if (this.#isQuarantined(job, witness) || this.#isAtQuota(job, witness)) return true
     const holders = this.#holdersOf(job, slot, witness)
     if (holders.some(({ isDestroyed }) => isDestroyed)) return true

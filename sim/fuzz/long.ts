@@ -9,6 +9,7 @@ import type { SeededScenario } from '../scenario/draw.ts'
 import { promises } from '../scenario/shape.ts'
 import { type Dice, type FeatureName, features, machineCpu, type Part } from './features.ts'
 import { checkedScenario, drawMixedScenario, type MixedLimits, usualMembers } from './mixed.ts'
+import { hasShards, withShards } from './shards.ts'
 
 /** Times are seconds of the safety phase. */
 interface Absence {
@@ -28,7 +29,8 @@ const absences = ['cut', 'cut', 'cut', 'power-off', 'power-off', 'stop-agent', '
 /** What the fuzzer runs by default: one seed in three has long faults. */
 export function drawAnyScenario(seed: number, limits = usualMembers): SeededScenario {
   const isLong = new Random(seed ^ 0x6d6f6e74).chance(1, 3) && !limits.isAboutMesh && !limits.hasNat
-  return (isLong ? drawLongScenario : drawMixedScenario)(seed, limits)
+  const scenario = (isLong ? drawLongScenario : drawMixedScenario)(seed, limits)
+  return hasShards(seed) && !limits.isAboutMesh ? withShards(scenario) : scenario
 }
 
 export function drawLongScenario(seed: number, limits: MixedLimits = usualMembers): SeededScenario {

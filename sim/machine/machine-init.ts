@@ -45,6 +45,7 @@ export function simulatedNode({
     aggregates: true,
     mergesAggregates: true,
     forwards: true,
+    holdsShards: true,
     coordinates: true,
     trims: true,
     hasCausalContext: true,

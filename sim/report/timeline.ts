@@ -2,6 +2,7 @@
  * Writes the timeline of a run into a file, for the console: what one agent sees at moments that are evenly spread. Of
  * nodes, jobs and allocations each moment has only what has changed, so the file stays small.
  */
+
 import { closeSync, openSync, writeSync } from 'node:fs'
 import type { Notification } from '../../protocol/contract/effect.ts'
 import { shownAllocation, shownEvent, shownJob, shownNode } from '../../protocol/contract/shown.ts'
@@ -16,6 +17,7 @@ import type { ClusterView } from '../../protocol/contract/view.ts'
 import { timelineLimits as limits } from '../base/limits.ts'
 import { durationUs } from '../base/quantity.ts'
 import type { Machine } from '../machine/machine.ts'
+import { wholeCluster } from '../machine/readers.ts'
 import type { Run } from '../scenario/run.ts'
 import type { Report } from './report.ts'
 
@@ -80,11 +82,12 @@ export class Timeline {
     const view = this.#witness.core.view()
     const names = namesOf(view)
     const nameOf = (member: string) => names.get(member) ?? member
-    const nodes = this.#nodes.since(view.nodes().map(shownNode))
-    const allJobs = view.jobs()
+    const whole = wholeCluster(simulator, this.#witness)
+    const nodes = this.#nodes.since(whole.nodes.map(shownNode))
+    const allJobs = whole.jobs
     const jobs = this.#jobs.since(allJobs.map((job) => shownJob(job, nameOf)))
     const allocations = this.#allocations.since(
-      view.allocations().map((each) => shownAllocation(each, view, nameOf)),
+      whole.allocations.map((each) => shownAllocation(each, view, nameOf)),
     )
     const moment: TimelineMoment = {
       atMs: Math.round(simulator.nowUs / 1000),

@@ -24,6 +24,7 @@ import { MinHealthyChecker } from '../checker/min-healthy.ts'
 import { QuotaChecker } from '../checker/quotas.ts'
 import { ReturnChecker } from '../checker/returns.ts'
 import { RoutingChecker } from '../checker/routing.ts'
+import { shardFindings } from '../checker/shards.ts'
 import { watchStarts } from '../checker/starts.ts'
 import { doAllAgree } from '../checker/volume-facts.ts'
 import { VolumeChecker } from '../checker/volumes.ts'
@@ -245,7 +246,8 @@ export class Run {
   }
 
   #findingsAtRest(): string[] {
-    return [this.mesh, this.routing].flatMap((checker) => checker?.findings() ?? [])
+    const findings = [this.mesh, this.routing].flatMap((checker) => checker?.findings() ?? [])
+    return [...shardFindings(this.simulator), ...findings]
   }
 
   /** Lets simulated time pass in steps, and takes the samples that are due. */

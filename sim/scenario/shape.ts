@@ -7,6 +7,7 @@
  */
 
 import { defaultConfig } from '../../protocol/base/config.ts'
+import { limits as protocolLimits } from '../../protocol/base/limits.ts'
 import { mebibytes, millicores } from '../../protocol/base/quantity.ts'
 import {
   boolean,
@@ -183,6 +184,8 @@ export const scenarioSchema = object({
   protocol: optional(protocolSchema),
   /** As after `starling preemption on`. */
   preemption: optional(boolean()),
+  /** So many nodes hold the allocations of a service. Left out, all do, as in a cluster of real agents. */
+  shardHolders: optional(integer(2, protocolLimits.shardHolders)),
   /** By folder, as `PUT /v1/quotas/FOLDER` takes them. */
   quotas: optional(dictionary(submittedQuotaSchema, 64)),
   workload: withDefault(list(workloadSchema, limits.workloads), []),

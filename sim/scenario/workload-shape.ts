@@ -235,6 +235,7 @@ const operatorActs = literal(
   'write-service',
   'relabel',
   'resolve-rollback',
+  'shards',
 )
 
 /** An operator gives commands about the jobs and nodes that there are, at random moments (workload/operator.ts). */

@@ -117,12 +117,18 @@ export class Workload {
     }
   }
 
-  /** An admin says who gets the room when it is scarce. */
-  setRules({ preemption, quotas = {} }: Pick<Scenario, 'preemption' | 'quotas'>): void {
+  /** An admin says who gets the room when it is scarce, and how many nodes hold allocations. */
+  setRules({
+    preemption,
+    quotas = {},
+    shardHolders,
+  }: Pick<Scenario, 'preemption' | 'quotas' | 'shardHolders'>): void {
     const commands = Object.entries(quotas).map(
       ([folder, quota]): Command => ({ type: 'set-quota', folder, quota, copies: null }),
     )
     if (preemption) commands.push({ type: 'set-preemption', isOn: true, copies: null })
+    if (shardHolders)
+      commands.push({ type: 'set-shard-holders', holders: shardHolders, copies: null })
     for (const command of commands)
       this.#anyone()?.request(command, ({ ok }) => {
         if (!ok) this.ledger.refused++

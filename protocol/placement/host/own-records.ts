@@ -149,6 +149,7 @@ export class OwnRecords {
     this.#listAt = Number.POSITIVE_INFINITY
     const { self } = this.#context
     const keys = [...this.#written.keys()].map((id) => kinds.allocation.key(self, id))
-    this.#context.write(kinds.kept.key(self), keptBody(keys) as unknown as Value, true)
+    const body = keptBody(keys, (key) => this.#context.read(key))
+    this.#context.write(kinds.kept.key(self), body as unknown as Value, true)
   }
 }

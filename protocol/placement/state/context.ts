@@ -3,13 +3,14 @@
  * write records. It is an interface, so that placement does not import the other modules.
  */
 
-import type { EffectId, MemberId, Millis, Stamp } from '../../base/id.ts'
+import type { EffectId, JobId, MemberId, Millis, Stamp } from '../../base/id.ts'
 import type { MemberState } from '../../base/member-state.ts'
 import type { Value } from '../../base/value.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import type { PresenceChange } from '../../membership/member.ts'
 import type { JobSpec } from '../../records/job/job.ts'
 import type { WriteClass } from '../../records/write-class.ts'
+import type { Job } from '../job/job.ts'
 
 /** A record: the newest version of its key, or a tombstone where `body` is null. */
 export interface Written {
@@ -19,6 +20,21 @@ export interface Written {
   /** The version that its author replaced; null where there was none. */
   readonly replaces?: { readonly author: MemberId; readonly counter: number } | null
   readonly body: Value
+  readonly shard?: number | undefined
+}
+
+/** See protocol/shards/. */
+export interface ShardFacts {
+  /** Whether any record may be sharded. */
+  readonly isInUse: boolean
+  /** Whether new records may be. */
+  readonly isOn: boolean
+  /** Whether the job's new allocations are. */
+  isSharded(job: Job): boolean
+  /** The hosts that have listed records of the job which this node lacks. */
+  missingHosts(job: JobId): readonly MemberId[]
+  /** Fetches such records from now on, while this node is the job's steward. */
+  collect(job: JobId, now: Millis): void
 }
 
 export interface NetworkWishes {
@@ -43,6 +59,8 @@ export interface PlacementContext {
   known(): Iterable<MemberId>
   /** What the replica knows about the age of its disk. Left out, the disk is current. */
   disk?(): { readonly disk: 'unconfirmed' | 'behind' | 'current'; readonly wasRolledBack: boolean }
+  /** Left out, this node has all records. */
+  shards?(): ShardFacts
   /** Asks the member whether it is there. */
   probe(member: MemberId, out: EffectSink): void
   read(key: string): Written | undefined

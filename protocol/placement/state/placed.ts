@@ -12,6 +12,8 @@ export interface Placed {
   /** The stamp of the allocation's record. */
   readonly stamp: Stamp
   readonly body: AllocationBody
+  /** Only the holders of its job are sure to have the record. */
+  readonly isSharded?: boolean
 }
 
 /** Records never change, so each is read once. In a simulator, members share what was read. */
@@ -22,9 +24,18 @@ export function readPlaced(key: string, written: Written): Placed | undefined {
   const [member, id] = kinds.allocation.idsOf(key)
   const body = kinds.allocation.read(written.body)
   if (body === undefined || body.id !== id) return undefined
-  const placed = { member: internedIfShared(member), stamp: written.stamp, body }
+  const placed = {
+    member: internedIfShared(member),
+    stamp: written.stamp,
+    body,
+    ...(written.shard !== undefined && { isSharded: true }),
+  }
   readOf.set(written, placed)
   return placed
+}
+
+export function keyOfPlaced({ member, body }: Placed): string {
+  return kinds.allocation.key(member, body.id)
 }
 
 /** An allocation that is gone or has ended takes nothing. */

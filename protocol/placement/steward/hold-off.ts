@@ -37,7 +37,11 @@ export class HoldOff {
 
   /** Something about the job has arrived. `writtenAt` is when that was written. */
   note(job: JobId, writtenAt: Millis, now: Millis): void {
-    if (writtenAt >= now - newsMs) return
+    if (writtenAt < now - newsMs) this.hold(job, now)
+  }
+
+  /** More about the job may be on its way. */
+  hold(job: JobId, now: Millis): void {
     this.#prune(now)
     this.#until.set(job, now + this.#config.placementSettleMs)
   }

@@ -21,6 +21,7 @@ import { isPresent } from '../../base/member-state.ts'
 import { SparseSet } from '../../base/sparse.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import type { PastUpdate } from '../../membership/member.ts'
+import { isLive } from '../../records/allocation.ts'
 import { readReason } from '../../records/cause.ts'
 import { jobOfRun } from '../../records/job/job-id.ts'
 import type { Reason } from '../../records/reasons.ts'
@@ -49,6 +50,8 @@ const noReason: Reason = { code: 'unknown', message: 'no reason given' }
 
 /** A steward whose start window is full looks again after this time. */
 const pacedRetryMs = 100
+/** A steward that lacks records of a job looks again after this time, or when one arrives. */
+const incompleteRetryMs = 1000
 
 export class Steward {
   readonly #init: StewardInit
@@ -187,7 +190,16 @@ export class Steward {
   }
 
   #heldUntil(job: Job, now: Millis): Millis | undefined {
+    if (this.#lacksRecords(job, now)) return now + incompleteRetryMs
     return this.#holdOff.until(job, now) ?? this.#init.isolation.ofJob(job, now)?.reviewAt
+  }
+
+  /** A missing record is no missing instance, unless its host is lost. */
+  #lacksRecords(job: Job, now: Millis): boolean {
+    const hosts = this.#init.context.shards?.().missingHosts(job.id) ?? []
+    if (hosts.length === 0) return false
+    const statusOf = this.evaluator.statuses(job, now)
+    return hosts.some((host) => statusOf(host).type !== 'lost')
   }
 
   onScheduleTimeMoved(now: Millis): void {
@@ -207,7 +219,7 @@ export class Steward {
   onDeadlines(now: Millis, out: EffectSink): void {
     this.#followMembers(now)
     for (const key of this.#deadlines.due(now)) this.#onDue(key)
-    this.#setMembers(this.#ringWeights.takeSilent(now))
+    this.#setMembers(this.#ringWeights.takeSilent(now), now)
     for (const job of this.evaluator.onDeadlines(now, out)) this.#enqueue(job)
     const overdue = (): PendingPlacement | undefined => this.pending.takeDue(now)
     for (let placement = overdue(); placement !== undefined; placement = overdue()) {
@@ -232,13 +244,23 @@ export class Steward {
       changes.set(member, undefined)
       this.#absences.note(member, this.#init.context.stateOf(member), now)
     }
-    this.#setMembers(changes)
+    this.#setMembers(changes, now)
   }
 
-  #setMembers(changes: ReadonlyMap<MemberId, RingWeight>): void {
+  #setMembers(changes: ReadonlyMap<MemberId, RingWeight>, now: Millis): void {
     const { gained, lost } = this.stewardship.setMembers(changes)
     for (const job of gained) this.#queue.add(job)
     for (const job of lost) this.#forget(job)
+    if (this.#init.context.shards?.().isInUse) for (const job of gained) this.#awaitShard(job, now)
+  }
+
+  /** Hosts list their latest records late, but send them to a new steward at once. A holder has them already. */
+  #awaitShard(id: JobId, now: Millis): void {
+    const { inventory } = this.#init
+    const job = inventory.job(id)
+    const live = inventory.allocationsOf(id).filter(({ body }) => isLive(body.state))
+    const slots = new Set(live.map(({ body }) => body.slot))
+    if (job?.spec.type === 'service' && slots.size < job.count) this.#holdOff.hold(id, now)
   }
 
   #onNodesChanged(members: readonly MemberId[], now: Millis): void {
@@ -251,7 +273,7 @@ export class Steward {
       this.#enqueueJobsOn(member)
       this.#freed.add(member)
     }
-    this.#setMembers(changes)
+    this.#setMembers(changes, now)
   }
 
   #onJobChanged(id: JobId, before: Job | undefined, now: Millis): void {
@@ -266,7 +288,8 @@ export class Steward {
     const isMine = this.stewardship.addJob(id)
     if (isMine) this.#queue.add(id)
     const added = job.count - (before?.count ?? 0)
-    if (added > 0) this.#startWindow.noteSlots(added, isMine, now)
+    if (added > 0 && !this.#init.context.shards?.().isSharded(job))
+      this.#startWindow.noteSlots(added, isMine, now)
   }
 
   #onAllocationChanged(id: AllocationId, isNew: boolean, now: Millis): void {
@@ -275,7 +298,7 @@ export class Steward {
     this.evaluator.stops.onChanged(placed.body)
     const placement = this.pending.get(id)
     if (placement !== undefined) this.pending.close(placement)
-    if (isNew) this.#startWindow.note(placement !== undefined, now)
+    if (isNew && !placed.isSharded) this.#startWindow.note(placement !== undefined, now)
     this.#noteNews(placed.body.job, millisOf(placed.stamp), now)
   }
 
@@ -335,7 +358,9 @@ export class Steward {
   #sizeWindow(now: Millis): void {
     // Any node may be a busy steward, because jobs that were just submitted are not known here yet.
     const stewards = Math.max(1, this.#init.inventory.nodeCount)
-    this.pending.unrecordedMax = this.#startWindow.placesAt(stewards, now)
+    const places = this.#startWindow.placesAt(stewards, now)
+    const hasShards = this.#init.context.shards?.().isOn
+    this.pending.unrecordedMax = hasShards ? Math.min(places, limits.shardedPlacements) : places
   }
 
   #work(now: Millis, out: EffectSink): void {
@@ -369,6 +394,7 @@ export class Steward {
   #evaluate(id: JobId, budget: number, now: Millis, out: EffectSink): number {
     const job = this.#init.inventory.job(id)
     if (job === undefined || !this.stewardship.isMine(id)) return 0
+    this.#init.context.shards?.().collect(id, now)
     const notBefore = this.#heldUntil(job, now) ?? this.evaluator.pacedUntil(id) ?? now
     if (now >= notBefore) return this.evaluator.evaluate(job, budget, now, out)
     this.#deadlines.set(`job ${id}`, notBefore)

@@ -32,6 +32,8 @@ interface HandedOver {
 const amendedMax = 16
 
 export class Stewardship {
+  /** Grows whenever the ring may have changed, except by `removeUnrelated`. */
+  version = 0
   readonly #self: MemberId
   #ring = new AmendedRing(PlacementRing.empty)
   readonly #maps: BigMaps
@@ -113,6 +115,7 @@ export class Stewardship {
   setMembers(changes: ReadonlyMap<MemberId, RingWeight>): HandedOver {
     const points = new Map<MemberId, number>()
     if (changes.size === 0) return { gained: [], lost: [] }
+    this.version += 1
     const hadStewards = this.#points.size > 0
     this.#ringWithWorkers = undefined
     for (const [member, weight] of changes) {

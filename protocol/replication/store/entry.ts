@@ -40,6 +40,12 @@ export function hasValue(entry: Entry): boolean {
   return !(entry instanceof DeletedEntry) && entry.versions[0]!.body !== null
 }
 
+/** Whether all replicas have to agree on the entry. */
+export function isInTree(entry: Entry): boolean {
+  if (entry.unexpired === 0) return false
+  return entry instanceof DeletedEntry || entry.versions[0]!.shard === undefined
+}
+
 /** The entry's hash as text. */
 export function entryHash({ high, low }: Entry): string {
   return hashName(high, low)

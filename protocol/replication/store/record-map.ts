@@ -18,7 +18,7 @@ import { limits } from '../../base/limits.ts'
 import { inserted } from '../../base/list.ts'
 import { isKept } from '../../records/kept.ts'
 import { kindOf, kinds, versionsKept } from '../../records/kinds.ts'
-import { type Entry, hasValue, isExpired, makeEntry, unexpiredVersions } from './entry.ts'
+import { type Entry, hasValue, isExpired, isInTree, makeEntry, unexpiredVersions } from './entry.ts'
 import { KeyIndex } from './key-index.ts'
 import { isListed, ListedKeys } from './listed-keys.ts'
 import { MerkleTree } from './merkle-tree.ts'
@@ -128,6 +128,7 @@ export class RecordMap {
     const versions = this.#entries.get(record.key)?.versions
     if (versions === undefined) return isExpired(record, expiredUpTo) || this.#isUnlisted(record)
     const last = versions[versions.length - 1]!
+    if (last.shard !== record.shard && this.#isUnlisted(record)) return true
     if (versions.length >= versionsKept(record.key) && isPushedOut(record, versions)) return true
     const isOld =
       versions.length >= untrimmed && compareRecords(record, versions[untrimmed - 1]!) < 0
@@ -274,7 +275,7 @@ export class RecordMap {
     this.#records -= entry.versions.length - kept.length
     for (const held of entry.versions) if (!kept.includes(held)) this.room.note(held, -1)
     if (kept.length > 0) return this.#replace(entry, this.#entryOf(kept, expiredUpTo))
-    if (entry.unexpired > 0) this.#tree.remove(entry)
+    if (isInTree(entry)) this.#tree.remove(entry)
     if (!hasValue(entry)) this.#tombstones -= 1
     this.#entries.delete(entry.key)
     this.#index.touch(entry.key)
@@ -287,13 +288,13 @@ export class RecordMap {
     this.#index.touch(entry.key)
     this.#listed.add(entry.key)
     this.#records += 1
-    if (entry.unexpired > 0) this.#tree.add(entry)
+    if (isInTree(entry)) this.#tree.add(entry)
     if (!hasValue(entry)) this.#tombstones += 1
   }
 
   #replace(old: Entry, entry: Entry): void {
-    if (old.unexpired > 0) this.#tree.remove(old)
-    if (entry.unexpired > 0) this.#tree.add(entry)
+    if (isInTree(old)) this.#tree.remove(old)
+    if (isInTree(entry)) this.#tree.add(entry)
     this.#entries.set(entry.key, entry)
     if (hasValue(old) === hasValue(entry)) return
     this.#tombstones += hasValue(entry) ? -1 : 1
@@ -362,5 +363,5 @@ function isJoined(key: string): boolean {
 /** Whether the list is newer than the record and does not name its key. */
 function isOffList(record: ReplicaRecord, list: ReplicaRecord): boolean {
   const body = record.stamp < list.stamp ? kinds.kept.read(list.body) : undefined
-  return body !== undefined && !isKept(body, record.key)
+  return body !== undefined && !isKept(body, record.key, record.shard)
 }

@@ -9,11 +9,13 @@ import {
   natural,
   nullable,
   object,
+  optional,
   refine,
   type Schema,
   text,
 } from '../../base/schema.ts'
 import type { Value } from '../../base/value.ts'
+import { isListed } from './listed-keys.ts'
 import type { ReplicaRecord } from './record.ts'
 import { recordSize, withPackedSignature } from './signature.ts'
 
@@ -32,11 +34,14 @@ const recordAsSent: Schema<ReplicaRecord> = refine(
       stamp: natural,
       replaces: nullable(object({ author: memberId, counter: natural })),
       body: anything() as Schema<Value>,
+      shard: optional(natural),
       signature: bytes(64),
     },
     { keepUnknown: true },
   ),
   (record, path, complain) => {
+    if (record.shard !== undefined && (record.body === null || !isListed(record.key)))
+      complain(path, 'must not have a shard')
     const size = recordSize(record)
     // Otherwise a member that passes on several such records would send a message that cannot be decoded.
     if (objectsIn(record.body) * limits.bytesPerObject > size)

@@ -34,6 +34,8 @@ export interface ReplicaRecord extends Dot {
   readonly replaces: Dot | null
   /** null for a tombstone, which says that the key was deleted. */
   readonly body: Value
+  /** The hash of its job, if the record is sharded (protocol/shards/). Then it is not gossiped or compared. */
+  readonly shard?: number | undefined
   /** Made by the author, over the canonical bytes of all other fields. */
   readonly signature: Uint8Array
 }

@@ -8,6 +8,7 @@ import { features } from '../../../sim/fuzz/features.ts'
 import { judge } from '../../../sim/fuzz/finding.ts'
 import { drawLongScenario } from '../../../sim/fuzz/long.ts'
 import { drawMixedScenario } from '../../../sim/fuzz/mixed.ts'
+import { withShards } from '../../../sim/fuzz/shards.ts'
 import { parseScenario, writeScenario } from '../../../sim/scenario/file.ts'
 import { Run } from '../../../sim/scenario/run.ts'
 import { seedsOf } from '../../protocol/worlds/seeds.ts'
@@ -24,6 +25,7 @@ const regressions = readFileSync(new URL('regressions.jsonl', import.meta.url), 
   .map(({ seed, ...stored }) => ({ ...parseScenario(JSON.stringify(stored), stored.name), seed }))
 const drawn = seedsOf(1, 40).map((seed) => drawMixedScenario(seed))
 const long = seedsOf(1, 40).map((seed) => drawLongScenario(seed))
+const sharded = [...drawn.slice(0, 8), ...long.slice(0, 4)].map(withShards)
 const accepted = new Set()
 const checked = { S9: 0, quotas: 0, reserve: 0, routing: 0, rollbacks: 0, locks: 0, deletions: 0 }
 
@@ -33,7 +35,7 @@ function frozen(value) {
   return Object.freeze(value)
 }
 
-for (const scenario of [...drawn, ...long, ...regressions])
+for (const scenario of [...drawn, ...long, ...sharded, ...regressions])
   mixed(`seed ${scenario.seed}: ${scenario.about}`, () => {
     const run = new Run(frozen(scenario))
     assert.is(judge(run).finding?.text, undefined)

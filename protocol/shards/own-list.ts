@@ -1,0 +1,127 @@
+/**
+ * The host's side of shards. It writes each of its allocations as a sharded or a global record, moves them when that
+ * changes, and keeps its list (records/kept.ts) equal to them.
+ */
+import { earlier } from '../base/deadline.ts'
+import { hashText } from '../base/hash.ts'
+import type { Millis } from '../base/id.ts'
+import { limits } from '../base/limits.ts'
+import { isSameContent, type Value } from '../base/value.ts'
+import type { Placement } from '../placement/placement.ts'
+import { keyOfJob } from '../placement/state/placement-ring.ts'
+import type { AllocationBody } from '../records/allocation.ts'
+import { keptBody } from '../records/kept.ts'
+import { kinds } from '../records/kinds.ts'
+import type { Replica } from '../replication/replica.ts'
+import type { ReplicaRecord } from '../replication/store/record.ts'
+
+const intervalMinMs = 2000
+const moveIntervalMs = 1000
+
+export interface OwnListInit {
+  readonly replica: Replica
+  readonly placement: Placement
+  /** `wasSharded` decides where the job is gone. */
+  isSharded(body: AllocationBody, wasSharded: boolean): boolean
+}
+
+export class OwnList {
+  readonly #init: OwnListInit
+  #listAt: Millis | undefined
+  #widenAt: Millis | undefined
+  #widenedAt: Millis = Number.NEGATIVE_INFINITY
+  /** Holders may have records that this node's disk has lost. Any new list ends them. */
+  #mustWrite: boolean
+
+  constructor(init: OwnListInit) {
+    this.#init = init
+    this.#mustWrite = init.replica.lastLifeEndedAt !== undefined
+  }
+
+  /** Undefined for a global record. That stays global until the next list, which removes it from the other nodes. */
+  shardOf(key: string, body: AllocationBody): number | undefined {
+    const held = this.#init.replica.get(key)
+    if (held !== undefined && held.shard === undefined) return undefined
+    return this.#init.isSharded(body, held !== undefined) ? keyOfJob(body.job) : undefined
+  }
+
+  /** All nodes apply each list, so a node of a larger cluster writes fewer. */
+  onChanged(now: Millis): void {
+    if (this.#listAt !== undefined) return
+    const { replica, placement } = this.#init
+    const pacedMs = Math.floor((1000 * placement.inventory.nodeCount) / limits.listsPerSecond)
+    const intervalMs = Math.max(intervalMinMs, pacedMs)
+    this.#listAt = now + Math.floor(intervalMs / 2) + (hashText(replica.self) % intervalMs)
+  }
+
+  onPolicyChanged(now: Millis): void {
+    this.#widenAt ??= Math.max(now, this.#widenedAt + moveIntervalMs)
+    this.onChanged(now)
+  }
+
+  deadline(): Millis | undefined {
+    return earlier(this.#listAt, this.#widenAt)
+  }
+
+  /** Returns true if it may have written records. */
+  settle(now: Millis): boolean {
+    if (now < (this.deadline() ?? Number.POSITIVE_INFINITY)) return false
+    if (this.#widenAt !== undefined && now >= this.#widenAt) this.#widen(now)
+    else this.#writeList(now)
+    return true
+  }
+
+  /** Makes records global, at the pace of global placements. */
+  #widen(now: Millis): void {
+    const { replica, placement } = this.#init
+    const moved = this.#records().filter((each) => isSharded(each) && !this.#belongsInShard(each))
+    const most = Math.ceil(limits.startWindow / (2 * Math.max(1, placement.inventory.nodeCount)))
+    const batch = this.#isInformed() ? moved.slice(0, most) : []
+    for (const { key, body } of batch) replica.writeOwn(key, body, now)
+    if (batch.length > 0) this.#widenedAt = now
+    this.#widenAt = batch.length < moved.length ? now + moveIntervalMs : undefined
+  }
+
+  #writeList(now: Millis): void {
+    const { replica } = this.#init
+    this.#listAt = undefined
+    if (!this.#isInformed()) return this.onChanged(now)
+    for (const record of this.#records())
+      if (!isSharded(record) && this.#belongsInShard(record))
+        replica.writeOwn(record.key, record.body, now, true, keyOfJob(bodyOf(record).job))
+    const keys = this.#records().map(({ key }) => key)
+    if (keys.length > limits.keptKeys) return
+    const body = keptBody(keys, (key) => replica.get(key))
+    const key = kinds.kept.key(replica.self)
+    const listed = kinds.kept.read(replica.value(key) ?? null)?.sharded
+    if (!this.#mustWrite && isSameContent(listed ?? null, body.sharded ?? null)) return
+    this.#mustWrite = false
+    replica.writeOwn(key, body as unknown as Value, now, true)
+  }
+
+  /** A new stamp confirms a record, and a list ends all others. So both need a current disk and observed tasks. */
+  #isInformed(): boolean {
+    const { replica, placement } = this.#init
+    const isCurrent = replica.disk === 'current' || replica.lastLifeEndedAt === undefined
+    return isCurrent && !replica.storageFailed && placement.host.ownState().isSettled
+  }
+
+  #belongsInShard(record: ReplicaRecord): boolean {
+    return this.#init.isSharded(bodyOf(record), isSharded(record))
+  }
+
+  #records(): ReplicaRecord[] {
+    const { replica, placement } = this.#init
+    return placement.inventory
+      .allocationsOn(replica.self)
+      .flatMap(({ member, body }) => replica.get(kinds.allocation.key(member, body.id)) ?? [])
+  }
+}
+
+function isSharded({ shard }: ReplicaRecord): boolean {
+  return shard !== undefined
+}
+
+function bodyOf({ body }: ReplicaRecord): AllocationBody {
+  return body as unknown as AllocationBody
+}

@@ -1,0 +1,223 @@
+/**
+ * Keeps the allocations of a job on a few holders instead of all nodes. See docs/internals/scaling.md. Its parts are
+ * made when the first record about shards arrives, so a cluster that never had them pays nothing.
+ */
+import type { Config } from '../base/config.ts'
+import { earliest } from '../base/deadline.ts'
+import type { JobId, MemberId, Millis } from '../base/id.ts'
+import { limits } from '../base/limits.ts'
+import type { Value } from '../base/value.ts'
+import type { Knowledge } from '../contract/view.ts'
+import type { Job } from '../placement/job/job.ts'
+import type { Placement } from '../placement/placement.ts'
+import type { ShardFacts } from '../placement/state/context.ts'
+import type { InventoryChange } from '../placement/state/inventory-change.ts'
+import type { PlacementRing } from '../placement/state/placement-ring.ts'
+import type { AllocationBody } from '../records/allocation.ts'
+import { awaitedBy } from '../records/job/dependencies.ts'
+import { firstIdOf, kinds } from '../records/kinds.ts'
+import { siteOf } from '../records/node.ts'
+import { wholeCluster } from '../records/trust.ts'
+import type { Replica } from '../replication/replica.ts'
+import { CapacityReports } from './capacity-reports.ts'
+import { ShardExchange } from './exchange.ts'
+import { chooseHolders } from './holders.ts'
+import { OwnList } from './own-list.ts'
+import { canShardAllocation, canShardJob, readsAllAllocations } from './policy.ts'
+
+export const shardsKey = kinds.shards.key(wholeCluster)
+
+/** After the switch back, the records of absent hosts stay sharded until those return. */
+const holdersWithoutSetting = 3
+
+export interface ShardsInit {
+  readonly config: Config
+  readonly replica: Replica
+  readonly placement: Placement
+  readonly firstId: number
+  isPresent(member: MemberId): boolean
+}
+
+interface ShardParts {
+  readonly exchange: ShardExchange
+  readonly own: OwnList
+  readonly reports: CapacityReports
+}
+
+export class Shards implements ShardFacts {
+  readonly #init: ShardsInit
+  #parts: ShardParts | undefined
+  /** The setting. Undefined means all nodes. */
+  #holders: number | undefined
+  #wasOn = false
+  /** The version of the ring for which the holders were chosen. Undefined if they may have changed otherwise. */
+  #ringVersion: number | undefined
+  #sites: { readonly ring: PlacementRing; readonly count: number } | undefined
+
+  constructor(init: ShardsInit) {
+    this.#init = init
+  }
+
+  /** Undefined while this node knows of no shards. */
+  get exchange(): ShardExchange | undefined {
+    return this.#parts?.exchange
+  }
+
+  get isInUse(): boolean {
+    return this.#parts !== undefined
+  }
+
+  use(): ShardParts {
+    this.#parts ??= {
+      exchange: new ShardExchange({ ...this.#init, holdersOf: (job) => this.holdersOf(job) }),
+      own: new OwnList({ ...this.#init, isSharded: (body, was) => this.#isInShard(body, was) }),
+      reports: new CapacityReports(),
+    }
+    return this.#parts
+  }
+
+  isSharded(job: Job): boolean {
+    return this.isOn && canShardJob(job, this.#init.placement, this.#init.config)
+  }
+
+  missingHosts(job: JobId): readonly MemberId[] {
+    return this.exchange?.missingHosts(job) ?? []
+  }
+
+  collect(job: JobId, now: Millis): void {
+    this.exchange?.collect(job, now)
+  }
+
+  want(jobs: readonly JobId[], now: Millis): void {
+    for (const job of jobs)
+      if (this.#init.placement.inventory.job(job)) this.exchange?.want(job, now)
+  }
+
+  knowledgeOf(id: JobId, now: Millis): Knowledge {
+    const job = this.#init.placement.inventory.job(id)
+    return (
+      this.exchange?.knowledgeOf(id, job !== undefined && this.isSharded(job), now) ?? 'complete'
+    )
+  }
+
+  /** The nodes that keep the job's sharded records. The steward comes first. */
+  holdersOf(job: JobId): readonly MemberId[] {
+    const { inventory, steward } = this.#init.placement
+    const { ring } = steward.stewardship
+    if (this.#sites?.ring !== ring) {
+      const sites = new Set(ring.members.map((member) => siteOf(inventory.node(member))))
+      this.#sites = { ring, count: sites.size }
+    }
+    return chooseHolders(job, steward.stewardship.stewardOf(job) ?? this.#init.replica.self, {
+      ring,
+      count: this.#holders ?? holdersWithoutSetting,
+      sites: this.#sites.count,
+      nodeOf: (member) => inventory.node(member),
+    })
+  }
+
+  /** The `shard` of a record that this node is about to write. */
+  shardOf(key: string, body: Value): number | undefined {
+    if (this.#parts === undefined || !kinds.allocation.isKindOf(key)) return undefined
+    return this.#parts.own.shardOf(key, body as unknown as AllocationBody)
+  }
+
+  onRecordsChanged(keys: readonly string[], change: InventoryChange, now: Millis): void {
+    const { replica, placement } = this.#init
+    for (const key of keys) {
+      if (key === shardsKey) this.#onSetting(now)
+      else if (kinds.kept.isKindOf(key)) this.#onList(key, now)
+      else if (this.#wasOn && kinds.quota.isKindOf(key)) this.use().own.onPolicyChanged(now)
+    }
+    for (const id of change.allocations) {
+      const after = placement.inventory.allocation(id)
+      const parts = after?.isSharded ? this.use() : this.#parts
+      const before = parts && change.before.allocations.get(id)
+      if (parts === undefined || (after ?? before) === undefined) continue
+      parts.exchange.onAllocationChanged(before, after, now)
+      if ((after ?? before)!.member === replica.self) parts.own.onChanged(now)
+    }
+    if (this.#parts === undefined) return
+    if (change.members.length > 0) this.#ringVersion = undefined
+    if (this.#wasOn !== this.isOn || this.#concernsOwnJob(change))
+      this.#parts.own.onPolicyChanged(now)
+    this.#wasOn = this.isOn
+    if (this.#wasOn && change.recounted.includes(replica.self)) this.#onOwnLoadChanged(now)
+  }
+
+  /** Returns true if this node has to broadcast its free capacity now. */
+  takeCapacityReport(now: Millis): boolean {
+    return this.#parts?.reports.take(this.#init.placement.inventory.nodeCount, now) ?? false
+  }
+
+  deadline(): Millis | undefined {
+    if (this.#parts === undefined) return undefined
+    const { exchange, own, reports } = this.#parts
+    return earliest(exchange.deadline(), own.deadline(), reports.deadline)
+  }
+
+  /** Returns true if it may have changed records. */
+  settle(now: Millis): boolean {
+    if (this.#parts === undefined) return false
+    const { exchange, own } = this.#parts
+    const { version } = this.#init.placement.steward.stewardship
+    if (version !== this.#ringVersion) {
+      this.#ringVersion = version
+      this.#sites = undefined
+      exchange.onHoldersChanged(now)
+    }
+    return own.settle(now) || exchange.review(now)
+  }
+
+  get isOn(): boolean {
+    const { replica, placement } = this.#init
+    if (this.#holders === undefined || readsAllAllocations(placement)) return false
+    return placement.inventory.node(replica.self)?.holdsShards === true
+  }
+
+  #isInShard(body: AllocationBody, wasSharded: boolean): boolean {
+    const { replica, placement } = this.#init
+    if (!this.isOn || !canShardAllocation(body)) return false
+    const isListFull = placement.inventory.allocationsOn(replica.self).length >= limits.shardedKeys
+    if (isListFull && !wasSharded) return false
+    const job = placement.inventory.job(body.job)
+    return job === undefined ? wasSharded : this.isSharded(job)
+  }
+
+  #onOwnLoadChanged(now: Millis): void {
+    const { self } = this.#init.replica
+    const { inventory, host } = this.#init.placement
+    const { capacity } = inventory.node(self)!
+    this.use().reports.onChanged(
+      inventory.committed(self),
+      capacity,
+      host.allocations.roster.size,
+      now,
+    )
+  }
+
+  #onSetting(now: Millis): void {
+    const setting = kinds.shards.read(this.#init.replica.value(shardsKey) ?? null)
+    this.#holders = setting?.holders ?? undefined
+    this.#ringVersion = undefined
+    this.use().own.onPolicyChanged(now)
+  }
+
+  #onList(key: string, now: Millis): void {
+    const { replica } = this.#init
+    const hasShards = kinds.kept.read(replica.value(key) ?? null)?.sharded !== undefined
+    const parts = hasShards ? this.use() : this.#parts
+    if (firstIdOf(key) === replica.self) parts?.own.onChanged(now)
+    else parts?.exchange.onListChanged(firstIdOf(key), now)
+  }
+
+  /** Whether a job on this node has changed, or one that waits for it. */
+  #concernsOwnJob({ jobs, before }: InventoryChange): boolean {
+    const { inventory, host } = this.#init.placement
+    return jobs.some((id) => {
+      const specs = [before.jobs.get(id), inventory.job(id)].flatMap((job) => job?.spec ?? [])
+      if (specs[0] === specs[1]) return false
+      return [id, ...specs.flatMap(awaitedBy)].some((job) => host.allocations.roster.hasJob(job))
+    })
+  }
+}

@@ -1,0 +1,30 @@
+/** Adds shards with two holders to a drawn scenario. This has its own random numbers. */
+import { Random } from '../../protocol/base/random.ts'
+import type { SeededScenario } from '../scenario/draw.ts'
+import { checkedScenario } from './mixed.ts'
+
+export function hasShards(seed: number): boolean {
+  return new Random(seed ^ 0x73686473).chance(1, 4)
+}
+
+/** Many features have no sharded jobs, so services are added. Half of the runs switch back and forth. */
+export function withShards({ seed, ...scenario }: SeededScenario): SeededScenario {
+  const random = new Random(seed ^ 0x686c6472)
+  const jobs = { group: 'sharded', count: '1..4', cpu: '20..80', services: '100%' }
+  const acts = { submit: 1, scale: 2, edit: 3, delete: 1 }
+  const switches = {
+    load: 'commands',
+    at: '5s',
+    mean: random.pick(['6s', '30s']),
+    acts: ['shards'],
+  }
+  const workload = [
+    ...scenario.workload,
+    { load: 'jobs', at: '1s', jobs: 2, ...jobs },
+    { load: 'arrivals', at: '5s', mean: '20s', acts, ...jobs },
+    { load: 'lookups', at: '5s', mean: '30s' },
+    ...(random.chance(1, 2) ? [switches] : []),
+  ]
+  const about = `${scenario.about}, shards`
+  return checkedScenario(seed, { ...scenario, about, shardHolders: 2, workload, idleKnobs: 'tell' })
+}

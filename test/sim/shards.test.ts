@@ -1,0 +1,226 @@
+/** With shards, a few nodes hold the allocations of a job, and its hosts remain the source of truth. */
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { divergences } from '../../sim/checker/convergence.ts'
+import { shardFindings } from '../../sim/checker/shards.ts'
+import { follow } from '../../sim/machine/readers.ts'
+import { Barrier } from '../../sim/network/network.ts'
+import { Simulator } from '../../sim/simulator/simulator.ts'
+import { startWarm } from '../../sim/simulator/warm-start.ts'
+import { sameAsFullCores } from './quiet/full-cores.ts'
+
+const shards = suite('sim/shards')
+const second = 1_000_000
+const tasks = [{ name: 'main', process: { command: ['x'] }, resources: { cpu: 50, memory: 64 } }]
+
+class Cluster extends Simulator {
+  isLost = (_from, _to, _message) => false
+
+  constructor({ holders = 2, ...options } = {}) {
+    super({ seed: 1, members: 10, encode: true, ...options })
+    for (const { id, network, runtime } of this.machines) {
+      runtime.failedPpm = 0
+      const send = network.send.bind(network)
+      network.send = (to, message) => this.isLost(id, to, message) || send(to, message)
+    }
+    startWarm(this)
+    this.run(2 * second)
+    if (holders !== null) assert.ok(this.setHolders(holders).ok)
+  }
+
+  ask(command) {
+    const replies = []
+    this.up()[0].request({ copies: null, ...command }, (reply) => replies.push(reply))
+    this.run(second)
+    return replies[0]
+  }
+
+  setHolders(holders) {
+    return this.ask({ type: 'set-shard-holders', holders })
+  }
+
+  submit(fields = {}, seconds = 20) {
+    const spec = { id: 'web', count: 6, tasks, ...fields }
+    const reply = this.ask({ type: 'submit-job', spec, mode: 'upsert', ifMatch: null })
+    assert.ok(reply.ok, JSON.stringify(reply))
+    this.run(seconds * second)
+  }
+
+  holders(job = 'web') {
+    return this.machinesOf(this.up()[0].core.view().holdersOf(job))
+  }
+
+  /** The nodes that have allocations of other nodes. */
+  informed() {
+    const isInformed = (machine) =>
+      allocationsAt(machine).some(({ member }) => member !== machine.id)
+    return this.up().filter(isInformed)
+  }
+
+  assertAtRest() {
+    assert.equal([...divergences(this), ...shardFindings(this)], [])
+  }
+}
+
+function allocationsAt({ core }) {
+  return core.view().allocations({ job: 'web' })
+}
+
+function idsOf(machines) {
+  return machines.map(({ id }) => id).sort()
+}
+
+function tasksOn(machines) {
+  return machines.flatMap(({ runtime }) => runtime.running()).length
+}
+
+for (const members of [10, 60])
+  shards(`among ${members} nodes, only the host and three holders store an allocation`, () => {
+    const cluster = new Cluster({ members, holders: 3 })
+    cluster.submit({ count: 20 })
+    cluster.assertAtRest()
+    assert.equal(idsOf(cluster.informed()), idsOf(cluster.holders()))
+    const { allocation } = cluster.metrics.work.records
+    assert.ok(allocation <= 12 * 20, `${allocation} records`)
+  })
+
+shards('holders are in different racks, and in each site', () => {
+  const labels = (index) => ({ site: index === 7 ? 'edge' : 'main', rack: `r${index % 2}` })
+  const cluster = new Cluster({ holders: 3, labels })
+  for (let i = 0; i < 20; i++) {
+    const places = cluster.holders(`job-${i}`).map(({ labels }) => `${labels.site} ${labels.rack}`)
+    assert.equal(places.sort(), ['edge r1', 'main r0', 'main r1'])
+  }
+})
+
+for (const seconds of [0, 20])
+  shards(
+    `a job that loses all holders ${seconds} s after its start is rebuilt from its hosts`,
+    () => {
+      const cluster = new Cluster()
+      cluster.submit({ count: 10 }, seconds)
+      const holders = cluster.holders()
+      const lost = tasksOn(holders)
+      for (const machine of holders) machine.powerOff()
+      cluster.run(30 * second)
+      cluster.assertAtRest()
+      assert.is(cluster.metrics.starts.tasks, 10 + lost)
+    },
+  )
+
+shards('a steward that cannot get the records starts nothing twice, and says so', () => {
+  const cluster = new Cluster()
+  cluster.submit()
+  const holders = cluster.holders()
+  const lost = tasksOn(holders)
+  cluster.isLost = (_from, _to, { type }) => type === 'shard-sync'
+  for (const machine of holders) machine.powerOff()
+  cluster.run(30 * second)
+  assert.is(cluster.metrics.starts.tasks, 6)
+  assert.is.not(cluster.holders()[0].core.view().knowledgeOf('web'), 'complete')
+  assert.match(shardFindings(cluster)[0], /^S3/)
+  cluster.isLost = () => false
+  cluster.run(30 * second)
+  cluster.assertAtRest()
+  assert.is(cluster.metrics.starts.tasks, 6 + lost)
+})
+
+shards('records reach the steward through a holder if the direct link loses them', () => {
+  const cluster = new Cluster()
+  const [steward, holder] = cluster.holders()
+  cluster.isLost = (from, to, { type }) =>
+    type === 'shard-sync' && to === steward.id && from !== holder.id
+  cluster.submit({}, 30)
+  cluster.assertAtRest()
+})
+
+shards('duplicates stop after a network partition', () => {
+  const cluster = new Cluster()
+  cluster.submit({ count: 10 })
+  const [few, many] = [new Set([0, 1, 2]), new Set([3, 4, 5, 6, 7, 8, 9])]
+  const barriers = [new Barrier(few, many), new Barrier(many, few)]
+  for (const barrier of barriers) cluster.network.raise(barrier)
+  cluster.run(40 * second)
+  assert.is(tasksOn(cluster.machines), 20)
+  for (const barrier of barriers) cluster.network.lower(barrier)
+  const areUnited = () =>
+    cluster.machines.every(({ core }) => core.view().counts().members.alive === 10)
+  assert.ok(cluster.runUntil(areUnited, 30 * second))
+  cluster.run(3 * second)
+  assert.is(tasksOn(cluster.machines), 10)
+})
+
+shards('the switch in both directions moves the records and restarts nothing', () => {
+  const cluster = new Cluster({ holders: null })
+  cluster.submit()
+  for (const holders of [2, null, 3, 2]) {
+    assert.ok(cluster.setHolders(holders).ok)
+    cluster.run(20 * second)
+    cluster.assertAtRest()
+    assert.is(cluster.informed().length, holders ?? 10)
+  }
+  assert.is(cluster.metrics.starts.tasks, 6)
+})
+
+const readers = {
+  'a job that needs it': (cluster) => cluster.submit({ id: 'client', needs: ['web'] }),
+  preemption: (cluster) => cluster.ask({ type: 'set-preemption', isOn: true }),
+  'a lease': (cluster) => cluster.submit({ singleton: true }, 90),
+}
+for (const [name, addReader] of Object.entries(readers))
+  shards(`${name} brings the allocations of a job back to all nodes`, () => {
+    const cluster = new Cluster()
+    cluster.submit()
+    addReader(cluster)
+    cluster.run(5 * second)
+    cluster.assertAtRest()
+    assert.is(cluster.informed().length, 10)
+  })
+
+shards(
+  'a subscriber follows a job through the loss of its holders, until it loses interest',
+  () => {
+    const cluster = new Cluster()
+    cluster.submit({ count: 2 })
+    const reader = cluster.machines.findLast((machine) => allocationsAt(machine).length === 0)
+    const knowledge = () => reader.core.view().knowledgeOf('web')
+    const running = () => allocationsAt(reader).filter(({ state }) => state === 'running').length
+    assert.is(knowledge(), 'unknown')
+    follow(reader, ['web'])
+    cluster.run(second / 2)
+    assert.equal([knowledge(), running()], ['complete', 2])
+    for (const machine of cluster.holders()) machine.powerOff()
+    assert.ok(cluster.runUntil(() => knowledge() === 'stale', 10 * second, second / 100))
+    cluster.run(20 * second)
+    cluster.submit({ count: 3 }, 0)
+    assert.equal([knowledge(), running()], ['complete', 3])
+    cluster.run(420 * second)
+    assert.is.not(knowledge(), 'complete')
+    assert.equal(idsOf(cluster.informed()), idsOf(cluster.holders()))
+  },
+)
+
+shards('the setting is refused with one holder, and with an agent that lacks shards', () => {
+  const cluster = new Cluster({ holders: null })
+  assert.is(cluster.setHolders(1).problem.code, 'invalid')
+  const older = cluster.machines[5]
+  const { holdsShards: _, ...node } = older.node
+  older.receive({ type: 'node-changed', node })
+  cluster.run(second)
+  older.powerOff()
+  cluster.run(10 * second)
+  assert.match(cluster.setHolders(3).problem.detail, older.name)
+})
+
+shards('quiet members do the same as full cores', () => {
+  sameAsFullCores((fullCoresOnly) => {
+    const cluster = new Cluster({ members: 60, encode: false, fullCoresOnly })
+    cluster.submit()
+    for (const machine of cluster.holders()) machine.powerOff()
+    cluster.run(30 * second)
+    cluster.assertAtRest()
+    return { hash: cluster.traceHash(), events: cluster.events }
+  })
+})
+
+shards.run()
