@@ -37,7 +37,7 @@ export function estimate(scenario: Scenario, topology: Topology): Estimate {
   const work = workUntil(plannedBursts(scenario, topology), Infinity)
   const { starts, records } = work
   const seconds = durationUs(scenario.durations.safety) / 1_000_000
-  const held = records + (scenario.start === 'cold' ? members : 0)
+  const held = records * holderShare(scenario) + (scenario.start === 'cold' ? members : 0)
   const atMemberMiB = memoryMiB.member + (held * bytesOfRecordAtMember) / 2 ** 20
   return {
     cpuMs: cpuMsOf({ ...work, boot: 1, seconds }, scenario),
@@ -45,12 +45,17 @@ export function estimate(scenario: Scenario, topology: Topology): Estimate {
   }
 }
 
+/** The share of the members that apply the record of an allocation. */
+export function holderShare({ shardHolders, members }: Scenario): number {
+  return shardHolders === undefined ? 1 : Math.min(1, (shardHolders + 1) / members.count)
+}
+
 export function cpuMsOf(work: Work, scenario: Scenario): number {
   const members = scenario.members.count
   const joins = scenario.start === 'cold' ? members : 0
   const atMemberMs =
     work.boot * (cpuMs.bootAtMember + joins * cpuMs.joinAtMember) +
-    work.records * cpuMsOfRecordAtMember[scenario.cpuCost ? 'batched' : 'usual'] +
+    work.records * holderShare(scenario) * cpuMsOfRecordAtMember[scenario.cpuCost ? 'batched' : 'usual'] +
     work.changes * cpuMs.changeAtMember +
     work.arrivals * cpuMs.arrivalAtMember +
     work.seconds * cpuMs.secondAtMember

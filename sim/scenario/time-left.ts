@@ -4,7 +4,7 @@
  */
 import { clamp } from '../../protocol/base/integer.ts'
 import { durationUs } from '../base/quantity.ts'
-import { cpuMsOf, type Work } from './estimate.ts'
+import { cpuMsOf, holderShare, type Work } from './estimate.ts'
 import {
   type Burst,
   type PlannedWork,
@@ -94,7 +94,7 @@ function countedWork({ scenario, simulator, phase }: Run): Omit<Work, 'arrivals'
   return {
     boot: phase === 'boot' && changes < joins ? changes / joins : 1,
     starts: metrics.starts.tasks,
-    records: (metrics.work.records.allocation ?? 0) / machines.length,
+    records: (metrics.work.records.allocation ?? 0) / (machines.length * holderShare(scenario)),
     changes: Math.max(0, changes - joins),
     seconds: nowUs / 1_000_000,
   }
