@@ -55,7 +55,9 @@ export function cpuMsOf(work: Work, scenario: Scenario): number {
   const joins = scenario.start === 'cold' ? members : 0
   const atMemberMs =
     work.boot * (cpuMs.bootAtMember + joins * cpuMs.joinAtMember) +
-    work.records * holderShare(scenario) * cpuMsOfRecordAtMember[scenario.cpuCost ? 'batched' : 'usual'] +
+    work.records *
+      holderShare(scenario) *
+      cpuMsOfRecordAtMember[scenario.cpuCost ? 'batched' : 'usual'] +
     work.changes * cpuMs.changeAtMember +
     work.arrivals * cpuMs.arrivalAtMember +
     work.seconds * cpuMs.secondAtMember
