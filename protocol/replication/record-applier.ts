@@ -35,7 +35,7 @@ import {
   type ReplicaRecord,
 } from './store/record.ts'
 import { type Joined, nothingExpired, type RecordMap } from './store/record-map.ts'
-import { rejectionOf } from './store/rejection.ts'
+import { type Receiver, rejectionOf } from './store/rejection.ts'
 import type { DeltaLog } from './sync/delta-log.ts'
 import type { Tombstones } from './tombstones.ts'
 import { TravelTimes } from './travel-times.ts'
@@ -72,6 +72,9 @@ export interface Received {
   /** Every record is held now, or a newer one of its key is. */
   readonly isComplete: boolean
 }
+
+const enoughRoom: Receiver['room'] = { admits: () => true }
+const noRoom: Receiver['room'] = { admits: () => false }
 
 export class RecordApplier {
   readonly travelTimes = new TravelTimes()
@@ -135,19 +138,32 @@ export class RecordApplier {
     }
   }
 
-  /** Takes in what is new of the records that another member sent. `voucher`: see `Receiver` in store/rejection.ts. */
+  /**
+   * Takes in what is new of the records that another member sent. `voucher`: see `Receiver` in store/rejection.ts.
+   * The caller will drop the `obsolete` writes of each key whose records are taken.
+   */
   receive(
     from: MemberId,
     records: readonly ReplicaRecord[],
     now: Millis,
     voucher: MemberId | null = null,
+    obsolete: Superseded['writes'] = [],
   ): Received {
     const { self, map, storage, tombstones, proofs, notices, disk } = this.#init
     const expiredUpTo = tombstones.expiredUpTo(now)
     const joined: ReplicaRecord[] = []
     const handBack: ReplicaRecord[] = []
     const refused: ReplicaRecord[] = []
+    const beyondShare: ReplicaRecord[] = []
     let isComplete = true
+    const take = (record: ReplicaRecord): void => {
+      if (this.#overruleOwn(record, now)) return
+      this.apply(record, now)
+      storage.put(record)
+      this.travelTimes.note(millisOf(record.stamp), this.#init.time.at(now))
+      joined.push(record)
+      handBack.push(...this.#earlierLifeOf(record, expiredUpTo))
+    }
     for (const sent of records) {
       if (sent.author === self && disk.isEvidence(sent) && this.#isBelieved(from, sent, null, now))
         disk.onRolledBack(now)
@@ -163,14 +179,18 @@ export class RecordApplier {
         continue
       }
       const record = inReadForm(sent)
-      const isTaken = this.#isBelieved(from, record, voucher, now)
-      isComplete &&= isTaken
-      if (!isTaken || this.#overruleOwn(record, now)) continue
-      this.apply(record, now)
-      storage.put(record)
-      this.travelTimes.note(millisOf(record.stamp), this.#init.time.at(now))
-      joined.push(record)
-      handBack.push(...this.#earlierLifeOf(record, expiredUpTo))
+      if (!map.admits(record)) beyondShare.push(record)
+      else if (this.#isBelieved(from, record, voucher, now, enoughRoom)) take(record)
+      else isComplete = false
+    }
+    // A share may be full of versions that are obsolete elsewhere. Only several new ones together may displace them.
+    for (const [key, versions] of Map.groupBy(beyondShare, (record) => record.key)) {
+      const dropped = obsolete.filter((write) => write.key === key)
+      const distinct = [...new Map(versions.map((each) => [dotName(each), each])).values()]
+      const room = map.admitsTogether(distinct, expiredUpTo, dropped) ? enoughRoom : noRoom
+      const believed = distinct.filter((each) => this.#isBelieved(from, each, voucher, now, room))
+      if (believed.length < distinct.length) isComplete = false
+      else for (const record of believed) if (!map.covers(record, expiredUpTo)) take(record)
     }
     this.#checkHistory(from, joined, refused, now)
     return { joined, handBack, isComplete: isComplete && refused.length === 0 }
@@ -199,7 +219,7 @@ export class RecordApplier {
   onSuperseded(from: MemberId, { writes, records = [] }: Superseded, now: Millis): void {
     const { map, tombstones, proofs, recent, witness, storage } = this.#init
     const expiredUpTo = tombstones.expiredUpTo(now)
-    this.receive(from, records, now)
+    this.receive(from, records, now, null, writes)
     const rejected = records.filter(
       (record) => !map.covers(record, expiredUpTo) && !proofs.hasSeen(record.key, record),
     )
@@ -389,10 +409,11 @@ export class RecordApplier {
     record: ReplicaRecord,
     voucher: MemberId | null,
     now: Millis,
+    room: Receiver['room'] = this.#init.map,
   ): boolean {
-    const { seal, config, map, time } = this.#init
+    const { seal, config, time } = this.#init
     const { maxClockDriftMs } = config
-    const receiver = { seal, now: time.at(now), maxClockDriftMs, room: map, voucher }
+    const receiver = { seal, now: time.at(now), maxClockDriftMs, room, voucher }
     const reason = rejectionOf(record, receiver)
     if (reason === undefined) return true
     this.#rejections.push({ from, reason, detail: `${record.key} ${dotName(record)}` })

@@ -23,6 +23,7 @@ import { RecordStorage } from './record-storage.ts'
 import { RecordWriter } from './record-writer.ts'
 import { settingAside } from './set-aside.ts'
 import { RecordMap } from './store/record-map.ts'
+import { roomLimitsOf } from './store/room.ts'
 import { AntiEntropy } from './sync/anti-entropy.ts'
 import { DeltaLog } from './sync/delta-log.ts'
 import { Tombstones } from './tombstones.ts'
@@ -51,6 +52,7 @@ export interface ReplicaInit {
   readonly random: Random
   readonly maps?: BigMaps | undefined
   readonly shareWeight?: number | undefined
+  readonly recordsMax?: number | undefined
   readonly hooks: ReplicaHooks
   /** The cluster's time. By default it is the same as `now`. */
   readonly time?: ClusterTime
@@ -82,7 +84,7 @@ export function createReplicaParts(init: ReplicaInit): ReplicaParts {
   const { config, self, random, epoch, salt = 0, seal, hooks, time = new ClusterTime() } = init
   const { tombstoneTtlMs, maxClockDriftMs } = config
   const deletedTtlMs = Math.min(config.endedRetentionMs, tombstoneTtlMs)
-  const map = new RecordMap(init.maps, stampAt(tombstoneTtlMs - deletedTtlMs), init.shareWeight)
+  const map = new RecordMap(init.maps, stampAt(tombstoneTtlMs - deletedTtlMs), roomLimitsOf(init))
   const writer = new RecordWriter({ self, epoch, salt, seal, time })
   const log = new DeltaLog()
   const context = new CausalContext(init.journal)

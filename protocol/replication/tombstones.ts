@@ -99,13 +99,12 @@ export class Tombstones {
   /** When the first of the entry's tombstones has something to be done for it; undefined if it has none. */
   #nextLookAt(entry: Entry, now: Millis): Millis | undefined {
     const { ttlMs, deletedTtlMs } = this.#init
-    let next: Millis | undefined
-    for (const [i, record] of entry.versions.slice(0, entry.unexpired + 1).entries()) {
+    // Versions that had expired when their tombstone arrived still take room in their authors' shares.
+    const hasExpired = entry.unexpired < entry.versions.length
+    let next = hasExpired ? now + Math.ceil(ttlMs / holdsPerLife) : undefined
+    for (const [i, record] of entry.versions.slice(0, entry.unexpired).entries()) {
       if (record.body !== null) continue
-      const at =
-        i === entry.unexpired
-          ? now + Math.ceil(ttlMs / holdsPerLife)
-          : this.#after(record, i + 1 < entry.unexpired ? deletedTtlMs : ttlMs)
+      const at = this.#after(record, i + 1 < entry.unexpired ? deletedTtlMs : ttlMs)
       if (next === undefined || at < next) next = at
     }
     return next

@@ -14,7 +14,6 @@
 
 import { type BigMap, type BigMaps, plainMaps } from '../../base/big-map.ts'
 import { compareText, type MemberId, type Stamp } from '../../base/id.ts'
-import { limits } from '../../base/limits.ts'
 import { inserted } from '../../base/list.ts'
 import { isKept } from '../../records/kept.ts'
 import { kindOf, kinds, versionsKept } from '../../records/kinds.ts'
@@ -22,8 +21,8 @@ import { type Entry, hasValue, isExpired, isInTree, makeEntry, unexpiredVersions
 import { KeyIndex } from './key-index.ts'
 import { isListed, ListedKeys } from './listed-keys.ts'
 import { MerkleTree } from './merkle-tree.ts'
-import { compareRecords, isSameDot, type ReplicaRecord } from './record.ts'
-import { Room } from './room.ts'
+import { compareRecords, type Dot, isSameDot, type ReplicaRecord } from './record.ts'
+import { Room, type RoomLimits } from './room.ts'
 
 export interface Joined {
   /** Versions of the same key that newer ones have pushed out. */
@@ -54,8 +53,7 @@ export class RecordMap {
   /** By how much sooner than a tombstone expires what it deleted. */
   readonly #deletedExpireSooner: Stamp
 
-  constructor(maps: BigMaps = plainMaps, deletedExpireSooner: Stamp = 0, shareWeight?: number) {
-    const max = shareWeight === undefined ? limits : { ...limits, shareWeight }
+  constructor(maps: BigMaps = plainMaps, deletedExpireSooner: Stamp = 0, max?: RoomLimits) {
     this.room = new Room(() => this.#held(), max)
     this.#maps = maps
     this.#deletedExpireSooner = deletedExpireSooner
@@ -142,10 +140,30 @@ export class RecordMap {
 
   /** Whether there is room for a record that is not covered. */
   admits(record: ReplicaRecord): boolean {
-    if (this.room.admits(record)) return true
-    const versions = this.#entries.get(record.key)?.versions ?? nothing
-    if (versions.length < versionsKept(record.key)) return false
-    return this.room.admits(record, removeLeast(insertedByAge(record, versions)))
+    return this.room.admits(record) || this.admitsTogether([record], nothingExpired)
+  }
+
+  /**
+   * Whether versions of one key, which are not covered, free as much room as they take. The caller will drop the
+   * `obsolete` writes.
+   */
+  admitsTogether(
+    records: readonly ReplicaRecord[],
+    expiredUpTo: Stamp,
+    obsolete: readonly Dot[] = nothing,
+  ): boolean {
+    const entry = this.#entries.get(records[0]!.key)
+    if (entry === undefined) return false
+    const held = unexpiredVersions(entry)
+    const kept = held
+      .filter((each) => each.body === null || !obsolete.some((dot) => isSameDot(dot, each)))
+      .concat(records)
+      .sort((a, b) => compareRecords(b, a))
+      .filter((each, i) => i < untrimmed || !this.#isTrimmed(each))
+    while (kept.length > versionsKept(entry.key)) removeLeast(kept)
+    kept.length = this.#countUnexpired(kept, expiredUpTo)
+    const displaced = held.filter((each) => !kept.includes(each))
+    return this.room.admitsInPlaceOf(records, displaced)
   }
 
   /** Takes in a record that is not covered. */

@@ -4,7 +4,8 @@
  * Each author has a share of it (shares.ts), which is enough to submit 10,000 jobs to one node. Records
  * that this version cannot read have much less room: only a later version writes them, and only until all are upgraded.
  *
- * Replicas stay different while one refuses a record. So an author stops adding records before its peers refuse them.
+ * Replicas stay different while one refuses a record. So peers enforce only the share, which an author can keep by
+ * itself. The limit of the whole replica only stops new writes, because nobody sees all sides of a network partition.
  */
 import type { MemberId } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
@@ -22,9 +23,19 @@ export type RoomLimits = {
   readonly [name in 'records' | 'replicaWeight' | 'shareWeight' | 'unreadableWeight']: number
 }
 
+/** Tests and simulations lower some limits, so that they are soon reached. */
+export function roomLimitsOf(lowered: {
+  readonly shareWeight?: number | undefined
+  readonly recordsMax?: number | undefined
+}): RoomLimits {
+  const { replicaWeight, unreadableWeight } = limits
+  const { shareWeight = limits.shareWeight, recordsMax = limits.records } = lowered
+  return { records: recordsMax, replicaWeight, shareWeight, unreadableWeight }
+}
+
 /**
  * At these parts of its share, and of the whole replica, a member stops each class of writes. The rest of the share is
- * for the keys that exist once per member or cluster. The rest of the replica is also for concurrent writes.
+ * for the keys that exist once per member or cluster. Deletions must go on in a replica of any size, or it stays full.
  */
 const writtenUpTo = {
   value: { share: 0.875, all: 1 },
@@ -32,11 +43,8 @@ const writtenUpTo = {
   finding: { share: 0.95, all: 1.05 },
   replacement: { share: 0.96, all: 1.06 },
   control: { share: 0.97, all: 1.07 },
-  deletion: { share: 0.98, all: 1.15 },
+  deletion: { share: 0.98, all: Number.POSITIVE_INFINITY },
 } as const
-
-/** At these parts of the whole replica, or at a whole share, a member refuses records that add to it. */
-const takenUpTo = { value: 1.1, deletion: 1.2 } as const
 
 /** At 1, a member refuses values from its clients. */
 export interface Used {
@@ -66,6 +74,10 @@ const measure = factOfRecord((record: ReplicaRecord) => {
   const inShare = Math.max(weight, reservedWeight(record.key, record.body))
   return { weight, inShare, isReadable }
 })
+
+function weightInShares(records: readonly ReplicaRecord[]): number {
+  return records.reduce((sum, record) => sum + indexWeight + measure(record).inShare, 0)
+}
 
 export class Room {
   readonly #shares: Shares
@@ -108,15 +120,19 @@ export class Room {
     return this.#unreadable > 0
   }
 
-  /** `displaced` is the version that the record would push out. A limit refuses only what grows beyond it. */
-  admits(record: ReplicaRecord, displaced?: ReplicaRecord): boolean {
+  admits(record: ReplicaRecord): boolean {
     // These free room, and each member has one of each.
     if (isOwnTrim(record) || isOwnKeptList(record)) return true
-    return (
-      this.#fitsReplica(record, displaced) &&
-      this.#fitsShare(record, displaced) &&
-      this.#admitsUnreadable(record)
-    )
+    return this.#shares.of(record.author) < 1 && this.#admitsUnreadable(record)
+  }
+
+  /**
+   * Whether the records take no more room than those that they displace. Shares do not matter then: two authors may
+   * each have replaced the records that fill the other's share here.
+   */
+  admitsInPlaceOf(records: readonly ReplicaRecord[], displaced: readonly ReplicaRecord[]): boolean {
+    if (weightInShares(records) > weightInShares(displaced)) return false
+    return records.every((record) => this.#admitsUnreadable(record))
   }
 
   /** Says why a member may not make such a write. `weight` is that of its records which are not held yet. */
@@ -129,19 +145,6 @@ export class Room {
 
   usedBy(author: MemberId): Used {
     return { share: this.#shares.of(author) / writtenUpTo.value.share, all: this.#usedPart() }
-  }
-
-  #fitsReplica(record: ReplicaRecord, displaced: ReplicaRecord | undefined): boolean {
-    const upTo = takenUpTo[record.body === null ? 'deletion' : 'value']
-    if (displaced === undefined) return this.#usedPart() < upTo
-    if (this.#all.weight / this.#max.replicaWeight < upTo) return true
-    return measure(record).weight <= measure(displaced).weight
-  }
-
-  #fitsShare(record: ReplicaRecord, displaced: ReplicaRecord | undefined): boolean {
-    if (this.#shares.of(record.author) < 1) return true
-    if (displaced?.author !== record.author) return false
-    return measure(record).inShare <= measure(displaced).inShare
   }
 
   #admitsUnreadable(record: ReplicaRecord): boolean {

@@ -54,7 +54,8 @@ export interface LoneInit {
   epoch?: number
   seal?: Seal
   seed?: number
-  shareWeight?: number
+  shareWeight?: number | undefined
+  recordsMax?: number | undefined
   journal?: Iterable<StoreWrite>
   peers?: () => readonly MemberId[]
   present?: () => readonly MemberId[]
@@ -78,6 +79,7 @@ export function makeReplica(init: LoneInit = {}): Replica {
     },
     journal: init.journal ?? [],
     shareWeight: init.shareWeight,
+    recordsMax: init.recordsMax,
   })
 }
 
@@ -88,7 +90,7 @@ interface Host {
   diskFails: boolean
 }
 
-export interface ReplicasInit {
+export interface ReplicasInit extends Pick<LoneInit, 'shareWeight' | 'recordsMax'> {
   members: readonly MemberId[]
   seed?: number
   config?: Partial<Config>
@@ -156,6 +158,8 @@ export class Replicas {
       peers: () =>
         present().filter((each) => each !== member && this.network.connects(member, each)),
       present,
+      shareWeight: this.#init.shareWeight,
+      recordsMax: this.#init.recordsMax,
     })
     this.hosts.set(member, { replica, disk, diskFails: false })
     this.network.start(member)

@@ -10,7 +10,7 @@ import { keptBody } from '../../../../protocol/records/kept.ts'
 import type { ReplicaRecord } from '../../../../protocol/replication/store/record.ts'
 import { nothingExpired, RecordMap } from '../../../../protocol/replication/store/record-map.ts'
 import { recordSchema } from '../../../../protocol/replication/store/record-schema.ts'
-import { Room } from '../../../../protocol/replication/store/room.ts'
+import { Room, roomLimitsOf } from '../../../../protocol/replication/store/room.ts'
 
 const rooms = suite('protocol/replication/store/room')
 let counter = 0
@@ -53,11 +53,10 @@ function smallRoom(shareWeight = 48_000) {
   return { room, held, fill, seen }
 }
 
-rooms('each author may have its share, and all together a tenth more than all', () => {
+rooms('each author may have its share, however full the replica is', () => {
   const { room, held, fill } = smallRoom()
   const taken = ['a', 'b', 'c', 'd', 'e'].map((author) => fill(() => variable(author)))
-  for (const count of taken.slice(0, 2)) assert.ok(count >= 28 && count <= 30, `${taken}`)
-  assert.equal([held.length, taken[4]], [110, 0])
+  for (const count of taken) assert.ok(count >= 28 && count <= 30, `${taken}`)
   for (const gone of held.splice(0, 20)) room.note(gone, -1)
   assert.ok(fill(() => variable('a')) >= 18)
 })
@@ -69,36 +68,31 @@ rooms('the list of what a member keeps is taken beyond its share, because it fre
   assert.not.ok(room.admits(record('a', 'kept/b', keptBody([]))))
 })
 
-rooms(
-  'a full replica takes a replacement, and its members have stopped adding records before',
-  () => {
-    const { room, held, fill } = smallRoom(1e6)
-    const classes = ['value', 'instance', 'finding', 'replacement', 'control'] as const
-    for (const kind of classes) {
-      assert.is(room.refusalOf('a', kind), undefined, kind)
-      while (room.refusalOf('a', kind) === undefined)
-        room.note(held[held.push(variable('b')) - 1]!, 1)
-    }
-    assert.ok(fill(() => variable('b')) > 0)
-    assert.ok(room.admits(variable('a', 'longer'), held[0]))
-  },
-)
-
-rooms('a replica that is full by weight takes only a replacement that is no larger', () => {
-  const { room, held, fill } = smallRoom(1e7)
-  assert.ok(fill(() => variable('a', 'x'.repeat(15_000))) < 100)
-  assert.ok(room.admits(variable('b', 'x'.repeat(14_000)), held[0]))
-  assert.not(room.admits(variable('b', 'x'.repeat(16_000)), held[0]))
+rooms('while a replica fills, its members stop one class of writes after the other', () => {
+  const { room, held } = smallRoom(1e6)
+  for (const kind of ['value', 'instance', 'finding', 'replacement', 'control'] as const) {
+    assert.is(room.refusalOf('a', kind), undefined, kind)
+    while (room.refusalOf('a', kind) === undefined)
+      room.note(held[held.push(variable('b')) - 1]!, 1)
+  }
+  assert.is(held.length, 107)
 })
 
-rooms('a full share takes only a replacement of its own record that is no larger', () => {
-  const map = new RecordMap(undefined, 0, 48_000)
+rooms('a few large records fill a replica by their weight', () => {
+  const { room, fill } = smallRoom(1.2e6)
+  assert.ok(fill(() => variable('a', 'x'.repeat(15_000))) < 100)
+  assert.is(room.refusalOf('b', 'value'), 'replica-full')
+})
+
+rooms('a full share takes only a replacement that is no larger', () => {
+  const map = new RecordMap(undefined, 0, roomLimitsOf({ shareWeight: 48_000 }))
   map.join(record('a', 'secret/own', 'text'), nothingExpired)
   map.join(record('b', 'secret/other', 'text'), nothingExpired)
   while (map.admits(variable('a'))) map.join(variable('a'), nothingExpired)
   assert.ok(map.admits(record('a', 'secret/own', 'same')))
   assert.not(map.admits(record('a', 'secret/own', 'longer')))
-  assert.not(map.admits(record('a', 'secret/other', 'same')))
+  assert.ok(map.admits(record('a', 'secret/other', 'same')))
+  assert.not(map.admits(record('a', 'secret/other', 'longer')))
 })
 
 rooms('a member refuses its clients before others refuse it, and can still delete', () => {
