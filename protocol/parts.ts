@@ -93,7 +93,7 @@ export function createParts(
   const membership = createMembership(init, { ...made, rings, onAck, recorded })
   const replica = createReplica(init, { ...made, membership })
   const placement: Placement = createPlacement(init, { ...made, membership, replica }, () => shards)
-  const shards: Shards = createShards(init, { epoch, membership, replica, placement })
+  const shards: Shards = createShards(init, { ...made, membership, replica, placement })
   placement.strictSlots.restore(journal, epoch.value === 1)
   placement.host.allocations.pinned.restore(journal)
   const requests = new Requests({
@@ -181,15 +181,17 @@ function createAggregation(
 
 function createShards(
   { config }: CoreInit,
-  parts: Pick<Parts, 'epoch' | 'membership' | 'replica' | 'placement'>,
+  parts: Pick<Parts, 'epoch' | 'timekeeper' | 'membership' | 'replica' | 'placement'> &
+    Pick<Made, 'hooks'>,
 ): Shards {
-  const { epoch, membership, replica, placement } = parts
+  const { epoch, hooks, timekeeper, membership, replica, placement } = parts
   return new Shards({
     config,
     replica,
     placement,
     firstId: epoch.value * numbersPerEpoch + epoch.salt,
     isPresent: (member) => isPresent(membership.stateOf(member)),
+    time: () => timekeeper.time.at(hooks.now()),
   })
 }
 

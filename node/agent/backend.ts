@@ -10,6 +10,7 @@ import { readTokenFor } from '../api/read-token.ts'
 import { ownCommit } from '../base/commit.ts'
 import { version } from '../base/version.ts'
 import { apiToken } from '../cluster/identity/cluster-key.ts'
+import { Interests } from '../cluster/interests.ts'
 import { addressesOf } from '../features/ingress/settings.ts'
 import { readLogins } from '../features/variables/bundles.ts'
 import { checkRecovery } from '../features/volumes/recovery.ts'
@@ -53,6 +54,7 @@ export function createBackend(init: BackendInit): Backend {
     config: settings.protocol,
     sealer: secrets.sealer,
     view: init.view,
+    interests: new Interests({ view: init.view, tell: (event) => driver.tell(event) }),
     async request(command, headers = {}) {
       const reply = await features().exporters.trace(
         command,

@@ -111,6 +111,7 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
     aggregates: true,
     mergesAggregates: true,
     forwards: true,
+    holdsShards: true,
     dialsRelays: true,
     // The first machine of a cluster has `lan` too, so that it answers.
     ...(settings.join.some((entry) => entry !== 'lan') && { joins: true }),

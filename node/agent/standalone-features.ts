@@ -7,6 +7,7 @@ export { hostUsageFeature as hostUsage } from '../features/host-usage/feature.ts
 export { packagesFeature as packages } from '../features/packages/feature.ts'
 export { quotasFeature as quotas } from '../features/quotas/feature.ts'
 export { rebalanceFeature as rebalance } from '../features/rebalance/feature.ts'
+export { shardsFeature as shards } from '../features/shards/feature.ts'
 export { stateSizeFeature as stateSize } from '../features/state-size/feature.ts'
 export { systemdFeature as systemd } from '../features/systemd/feature.ts'
 export { whatIfFeature as whatIf } from '../features/what-if/feature.ts'

@@ -9,6 +9,7 @@ import type { ClusterView } from '../../protocol/contract/view.ts'
 import type { VolumeView } from '../../protocol/contract/volume-view.ts'
 import type { Condition } from '../../protocol/records/condition.ts'
 import type { DockerSpec } from '../../protocol/records/job/docker.ts'
+import type { Interests } from '../cluster/interests.ts'
 import type { ContainerEngine, Runtime, TaskRef } from '../tasks/runtime/runtime.ts'
 import type { Sealer } from '../tasks/secrets/sealer.ts'
 import type { Resolver } from '../tasks/services/resolver/resolver.ts'
@@ -29,6 +30,8 @@ export interface Backend extends TokenSources, OwnTasks {
   /** Seals the values of secrets. Only the documents of doors are opened again for clients. */
   readonly sealer: Pick<Sealer, 'key' | 'seal' | 'open' | 'macOf' | 'nameOf' | 'standingOf'>
   view(): ClusterView
+  /** A reader of other nodes' allocations declares them here first. */
+  readonly interests: Interests
   /** `headers` are those of the client's request, which may say that it is part of a trace. */
   request(command: Command, headers?: TraceHeaders): Promise<Reply>
   /** Undefined if this node is not set up to run containers. */

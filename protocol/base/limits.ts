@@ -91,6 +91,8 @@ export const limits = {
   holderCandidates: 32,
   /** A batch of sharded records. It fits into a forwarded message. */
   shardBatchBytes: 32 * kib,
+  /** A steward of so many shards takes no subscription to another job. */
+  trackedShards: 100_000,
   jobsPerShardMessage: 64,
   /** Batches of one member that wait for an acknowledgement. This also paces the records of a mass stop. */
   shardBatchesInFlight: 16,

@@ -14,7 +14,7 @@ import {
   rebalanceSchema,
   theRebalance,
 } from '../records/rebalance.ts'
-import { shardsKey } from '../shards/shards.ts'
+import { holdersIn, shardsKey } from '../shards/setting.ts'
 import { type CommandOf, type Facts, type Outcome, type Rules, refusal } from './command.ts'
 
 const planKey = kinds.rebalance.key(theRebalance)
@@ -34,7 +34,7 @@ function begin({ moves, options }: CommandOf<'begin-rebalance'>, facts: Facts): 
     const advice = '`starling rebalance --status` shows it, and --cancel cancels it'
     return { problem: refusal('exists', `a rebalance is in progress: ${advice}`) }
   }
-  if (kinds.shards.read(facts.record(shardsKey)?.body ?? null)?.holders)
+  if (holdersIn(facts.record(shardsKey)) !== undefined)
     return {
       problem: refusal('invalid', 'a rebalance plan needs all allocations: turn shards off'),
     }

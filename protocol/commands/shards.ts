@@ -1,7 +1,7 @@
 /** Sets how many nodes hold the allocations of a job. */
 import { check } from '../base/schema.ts'
 import { kinds } from '../records/kinds.ts'
-import { shardsKey } from '../shards/shards.ts'
+import { shardsKey } from '../shards/setting.ts'
 import { type CommandOf, type Facts, type Outcome, type Rules, refusal } from './command.ts'
 
 export const shardRules: Rules<'set-shard-holders'> = {

@@ -30,6 +30,7 @@ import type { QuotaViews } from './quota.ts'
 import type { RebalanceViews } from './rebalance.ts'
 import type { Command, Problem } from './request.ts'
 import type { ServiceView, SlotView, WrittenPort } from './service.ts'
+import type { ShardViews } from './shards.ts'
 import type { RestoreView, VolumeView } from './volume-view.ts'
 import type { WatchView } from './watch.ts'
 
@@ -38,7 +39,8 @@ export interface ClusterView
     ConflictViews,
     MeshViews,
     QuotaViews,
-    RebalanceViews {
+    RebalanceViews,
+    ShardViews {
   readonly self: MemberId
   /** The cluster's time. It is the machine's time while the machine's clock is right. */
   time(): Millis
@@ -88,10 +90,6 @@ export interface ClusterView
   placedJobIds(prefix?: string): readonly JobId[]
   /** The members that have allocations, in no order. */
   hostIds(): MemberId[]
-  /** The nodes that have all allocations of the job, its steward first. Undefined if every node has them. */
-  holdersOf(job: JobId): readonly MemberId[] | undefined
-  /** Whether shards keep allocations of the job from this view. The event `jobs-wanted` makes it complete. */
-  knowledgeOf(job: JobId): Knowledge
   /** An index has all jobs, also those that the caller of a request may not see. */
   readonly index: Indexes
   /** Builds an index in small steps, so that its first use need not visit all jobs. It has none if the index is there. */
@@ -451,6 +449,3 @@ export interface QuorumView {
   /** How many more voters can fail at the same time without the loss of the quorum. */
   readonly failureTolerance: number
 }
-
-/** `stale`: the node has some records, but may miss changes. `unknown` never means that there are none. */
-export type Knowledge = 'complete' | 'stale' | 'unknown'

@@ -7,16 +7,24 @@
  * one goes, too. That costs one record and does no harm.
  *
  * Sharded records are listed apart, with their stamps. So a holder can tell what it lacks, and the global version of a
- * record ends when the record moves into a shard.
+ * record ends when the record moves into a shard. Their slots, flags and total resources let every node count them.
  */
 import { hashText } from '../base/hash.ts'
 import type { Stamp } from '../base/id.ts'
 import { limits } from '../base/limits.ts'
 import { lowerBound } from '../base/list.ts'
 import { integer, list, natural, object, optional } from '../base/schema.ts'
+import { type AllocationBody, isEnded } from './allocation.ts'
+import { flagsOf } from './instance-flags.ts'
+import { add, noResources, type Resources, takenSchema } from './job/resources.ts'
 
-/** Three columns, sorted by shard. */
-type ShardedKeys = { readonly [column in 'shards' | 'keys' | 'stamps']: readonly number[] }
+type Column = 'shards' | 'keys' | 'stamps' | 'slots' | 'flags'
+
+/** The columns are sorted by shard. */
+interface ShardedKeys extends Readonly<Record<Column, readonly number[]>> {
+  /** What the allocations take that have not ended. */
+  readonly taken: Resources
+}
 
 export interface KeptBody {
   /** The hashes of the keys, sorted and without repetitions. */
@@ -28,18 +36,34 @@ export interface ShardedEntry {
   /** The hash of the key. */
   readonly key: number
   readonly stamp: Stamp
+  readonly slot: number
+  /** See instance-flags.ts. */
+  readonly flags: number
 }
 
-type RecordOf = (key: string) => { stamp: Stamp; shard?: number | undefined } | undefined
+type RecordOf = (
+  key: string,
+) => { stamp: Stamp; body: unknown; shard?: number | undefined } | undefined
 
 const hashes = list(integer(0, 0xffffffff), limits.keptKeys)
+const numbers = list(natural, limits.keptKeys)
 const open = { keepUnknown: true }
 
 export const keptSchema = object(
   {
     keys: hashes,
     sharded: optional(
-      object({ shards: hashes, keys: hashes, stamps: list(natural, limits.keptKeys) }, open),
+      object(
+        {
+          shards: hashes,
+          keys: hashes,
+          stamps: numbers,
+          slots: numbers,
+          flags: numbers,
+          taken: takenSchema,
+        },
+        open,
+      ),
     ),
   },
   open,
@@ -48,16 +72,25 @@ export const keptSchema = object(
 export function keptBody(keys: Iterable<string>, recordOf?: RecordOf): KeptBody {
   const global = new Set<number>()
   const entries: (ShardedEntry & { readonly shard: number })[] = []
+  let taken = noResources
   for (const key of keys) {
     const record = recordOf?.(key)
     if (record?.shard === undefined) global.add(hashOfKey(key))
-    else entries.push({ shard: record.shard, key: hashOfKey(key), stamp: record.stamp })
+    else {
+      const { shard, stamp } = record
+      const body = record.body as AllocationBody
+      entries.push({ shard, key: hashOfKey(key), stamp, slot: body.slot, flags: flagsOf(body) })
+      if (!isEnded(body.state)) taken = add(taken, body.resources)
+    }
   }
   entries.sort((a, b) => a.shard - b.shard || a.key - b.key)
   const sharded = {
     shards: entries.map(({ shard }) => shard),
     keys: entries.map(({ key }) => key),
     stamps: entries.map(({ stamp }) => stamp),
+    slots: entries.map(({ slot }) => slot),
+    flags: entries.map(({ flags }) => flags),
+    taken,
   }
   return { keys: [...global].sort((a, b) => a - b), ...(entries.length > 0 && { sharded }) }
 }
@@ -71,10 +104,15 @@ export function isKept(body: KeptBody, key: string, shard?: number): boolean {
 
 export function entriesOf({ sharded }: KeptBody, shard: number): ShardedEntry[] {
   if (sharded === undefined) return []
-  const { shards, keys, stamps } = sharded
+  const { shards, keys, stamps, slots, flags } = sharded
   const entries: ShardedEntry[] = []
   for (let i = lowerBound(shards, (each) => each < shard); shards[i] === shard; i++)
-    entries.push({ key: keys[i] ?? 0, stamp: stamps[i] ?? 0 })
+    entries.push({
+      key: keys[i] ?? 0,
+      stamp: stamps[i] ?? 0,
+      slot: slots[i] ?? 0,
+      flags: flags[i] ?? 0,
+    })
   return entries
 }
 

@@ -7,9 +7,10 @@ import type { Config } from '../base/config.ts'
 import { Deadlines, earlier } from '../base/deadline.ts'
 import { hashText } from '../base/hash.ts'
 import type { JobId, MemberId, Millis } from '../base/id.ts'
+import { limits } from '../base/limits.ts'
 import { SparseMap } from '../base/sparse.ts'
 import type { EffectSink } from '../contract/effect.ts'
-import type { Knowledge } from '../contract/view.ts'
+import type { Knowledge } from '../contract/shards.ts'
 import type { Placement } from '../placement/placement.ts'
 import { keyOfPlaced, type Placed, readPlaced } from '../placement/state/placed.ts'
 import { ofSlot } from '../placement/state/placed-list.ts'
@@ -17,6 +18,7 @@ import { isEnded } from '../records/allocation.ts'
 import type { Replica } from '../replication/replica.ts'
 import { compareRecords, type ReplicaRecord } from '../replication/store/record.ts'
 import { Completeness } from './completeness.ts'
+import type { Lists } from './lists.ts'
 import type { ShardCheck, ShardMessage, ShardSync } from './message.ts'
 import { Outbox } from './outbox.ts'
 import { Subscriptions } from './subscriptions.ts'
@@ -35,6 +37,9 @@ export interface ExchangeInit {
   readonly placement: Placement
   readonly firstId: number
   isPresent(member: MemberId): boolean
+  readonly lists: Lists
+  isLost(host: MemberId): boolean
+  onKnowledgeChanged(job: JobId): void
   holdersOf(job: JobId): readonly MemberId[]
 }
 
@@ -61,7 +66,7 @@ export class ShardExchange {
     const { replica, placement, firstId } = init
     this.#init = init
     this.#self = replica.self
-    this.#completeness = new Completeness(replica, placement.inventory)
+    this.#completeness = new Completeness(replica.self, init.lists, placement.inventory)
     this.#outbox = new Outbox({
       firstId,
       recordOf: (key) => replica.get(key),
@@ -94,18 +99,24 @@ export class ShardExchange {
     this.#reviews.setEarliest(job, now)
   }
 
-  /** `isSharded`: the job's new allocations are. */
-  knowledgeOf(job: JobId, isSharded: boolean, now: Millis): Knowledge {
-    const hasRecords = this.#recordsOf(job).length > 0
-    const isFollowed = this.#isInformedSteward(job, now) || this.#subscriptions.isConfirmed(job)
-    const getsChanges = isFollowed || !(isSharded || hasRecords)
-    if (getsChanges && !this.#completeness.missingHosts(job).some(this.#init.isPresent))
-      return 'complete'
-    return hasRecords ? 'stale' : 'unknown'
+  /** For a job that has a shard. */
+  knowledgeOf(job: JobId, now: Millis): Knowledge {
+    if (this.#isInformedSteward(job, now)) return 'complete'
+    if (!this.#subscriptions.wasConfirmed(job)) return 'unknown'
+    const behind = this.#awaitedHosts(job)
+    if (behind.length === 0 && this.#subscriptions.isConfirmed(job)) return 'complete'
+    return behind.some((host) => this.#completeness.lacksAny(job, host)) ? 'unknown' : 'stale'
+  }
+
+  #awaitedHosts(job: JobId): MemberId[] {
+    return this.missingHosts(job).filter((host) => !this.#init.isLost(host))
   }
 
   onListChanged(host: MemberId, now: Millis): void {
-    for (const job of this.#completeness.onListChanged(host)) this.#reviewSoon(job, now)
+    for (const job of this.#completeness.onListChanged(host)) {
+      this.#reviewSoon(job, now)
+      this.#init.onKnowledgeChanged(job)
+    }
   }
 
   onAllocationChanged(before: Placed | undefined, after: Placed | undefined, now: Millis): void {
@@ -173,7 +184,8 @@ export class ShardExchange {
   }
 
   #onSubscribed(from: MemberId, { job, checksum }: ShardCheck, now: Millis): void {
-    if (!this.#init.placement.steward.stewardship.isMine(job)) return
+    const hasRoom = this.#jobs.has(job) || this.#jobs.size < limits.trackedShards
+    if (this.#stewardOf(job) !== this.#self || !hasRoom) return
     this.#track(job, now).receivers.add(from)
     this.#subscriptions.addSubscriber(job, from, now)
     if (checksum !== this.#checksumOf(job)) this.#sendAll(from, job, now)
@@ -181,7 +193,7 @@ export class ShardExchange {
   }
 
   #setConfirmed(job: JobId, isConfirmed: boolean, now: Millis): void {
-    this.#subscriptions.setConfirmed(job, isConfirmed)
+    if (this.#subscriptions.setConfirmed(job, isConfirmed)) this.#init.onKnowledgeChanged(job)
     if (!isConfirmed && this.#subscriptions.isWanted(job)) this.#reviewSoon(job, now)
   }
 
@@ -193,8 +205,10 @@ export class ShardExchange {
 
   #isInformedSteward(id: JobId, now: Millis): boolean {
     const { inventory, steward } = this.#init.placement
+    if (this.#stewardOf(id) !== this.#self) return false
     const job = inventory.job(id)
-    return job !== undefined && steward.decides(job, now)
+    if (job !== undefined && steward.isCatchingUp(job, now)) return false
+    return this.#awaitedHosts(id).length === 0
   }
 
   /** Joins the records of a message. The inventory has to read them before `onMessage`. */
@@ -244,12 +258,16 @@ export class ShardExchange {
   #review(job: JobId, tracked: Tracked, now: Millis): void {
     const { stewardship } = this.#init.placement.steward
     const records = this.#recordsOf(job)
+    const isWanted = this.#subscriptions.isWanted(job)
     const renewAt = this.#subscriptions.renew(job, now, () => {
       if (tracked.steward !== this.#self) this.#outbox.add(tracked.steward, 'subscribed', job, now)
+      else this.#setConfirmed(job, this.#isInformedSteward(job, now), now)
     })
+    if (isWanted && renewAt === undefined) this.#init.onKnowledgeChanged(job)
+    const hasSubscribers = this.#subscriptions.subscribersOf(job, now).length > 0
+    if (hasSubscribers) this.#reviews.setEarliest(job, now + checkIntervalMs)
     if (renewAt !== undefined) this.#reviews.setEarliest(job, renewAt)
-    else if (records.length === 0 && !stewardship.isMine(job)) {
-      this.#subscriptions.forget(job)
+    else if (records.length === 0 && !stewardship.isMine(job) && !hasSubscribers) {
       this.#jobs.delete(job)
       this.#completeness.forget(job)
       return

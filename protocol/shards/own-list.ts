@@ -2,15 +2,16 @@
  * The host's side of shards. It writes each of its allocations as a sharded or a global record, moves them when that
  * changes, and keeps its list (records/kept.ts) equal to them.
  */
-import { earlier } from '../base/deadline.ts'
+import { earlier, isDue } from '../base/deadline.ts'
 import { hashText } from '../base/hash.ts'
 import type { Millis } from '../base/id.ts'
 import { limits } from '../base/limits.ts'
 import { isSameContent, type Value } from '../base/value.ts'
 import type { Placement } from '../placement/placement.ts'
+import { keyOfPlaced } from '../placement/state/placed.ts'
 import { keyOfJob } from '../placement/state/placement-ring.ts'
 import type { AllocationBody } from '../records/allocation.ts'
-import { keptBody } from '../records/kept.ts'
+import { type KeptBody, keptBody } from '../records/kept.ts'
 import { kinds } from '../records/kinds.ts'
 import type { Replica } from '../replication/replica.ts'
 import type { ReplicaRecord } from '../replication/store/record.ts'
@@ -65,8 +66,8 @@ export class OwnList {
 
   /** Returns true if it may have written records. */
   settle(now: Millis): boolean {
-    if (now < (this.deadline() ?? Number.POSITIVE_INFINITY)) return false
-    if (this.#widenAt !== undefined && now >= this.#widenAt) this.#widen(now)
+    if (!isDue(this.deadline(), now)) return false
+    if (isDue(this.#widenAt, now)) this.#widen(now)
     else this.#writeList(now)
     return true
   }
@@ -86,15 +87,20 @@ export class OwnList {
     const { replica } = this.#init
     this.#listAt = undefined
     if (!this.#isInformed()) return this.onChanged(now)
-    for (const record of this.#records())
-      if (!isSharded(record) && this.#belongsInShard(record))
-        replica.writeOwn(record.key, record.body, now, true, keyOfJob(bodyOf(record).job))
+    const moved = this.#records().filter((each) => !isSharded(each) && this.#belongsInShard(each))
+    for (const record of moved)
+      replica.writeOwn(record.key, record.body, now, true, keyOfJob(bodyOf(record).job))
+    if (moved.length > 0) {
+      // The list ends the global versions, so holders and subscribers get the new ones first.
+      this.#listAt = now + moveIntervalMs
+      return
+    }
     const keys = this.#records().map(({ key }) => key)
     if (keys.length > limits.keptKeys) return
     const body = keptBody(keys, (key) => replica.get(key))
     const key = kinds.kept.key(replica.self)
-    const listed = kinds.kept.read(replica.value(key) ?? null)?.sharded
-    if (!this.#mustWrite && isSameContent(listed ?? null, body.sharded ?? null)) return
+    const listed = kinds.kept.read(replica.value(key) ?? null)
+    if (!this.#mustWrite && isSameContent(versionsIn(listed), versionsIn(body))) return
     this.#mustWrite = false
     replica.writeOwn(key, body as unknown as Value, now, true)
   }
@@ -114,8 +120,12 @@ export class OwnList {
     const { replica, placement } = this.#init
     return placement.inventory
       .allocationsOn(replica.self)
-      .flatMap(({ member, body }) => replica.get(kinds.allocation.key(member, body.id)) ?? [])
+      .flatMap((placed) => replica.get(keyOfPlaced(placed)) ?? [])
   }
+}
+
+function versionsIn(list: KeptBody | undefined): Value {
+  return list?.sharded === undefined ? null : [list.sharded.keys, list.sharded.stamps]
 }
 
 function isSharded({ shard }: ReplicaRecord): boolean {

@@ -6,8 +6,9 @@ import type { Config } from '../base/config.ts'
 import { earliest } from '../base/deadline.ts'
 import type { JobId, MemberId, Millis } from '../base/id.ts'
 import { limits } from '../base/limits.ts'
+import { SparseSet } from '../base/sparse.ts'
 import type { Value } from '../base/value.ts'
-import type { Knowledge } from '../contract/view.ts'
+import type { Knowledge, ShardsView } from '../contract/shards.ts'
 import type { Job } from '../placement/job/job.ts'
 import type { Placement } from '../placement/placement.ts'
 import type { ShardFacts } from '../placement/state/context.ts'
@@ -17,15 +18,14 @@ import type { AllocationBody } from '../records/allocation.ts'
 import { awaitedBy } from '../records/job/dependencies.ts'
 import { firstIdOf, kinds } from '../records/kinds.ts'
 import { siteOf } from '../records/node.ts'
-import { wholeCluster } from '../records/trust.ts'
 import type { Replica } from '../replication/replica.ts'
 import { CapacityReports } from './capacity-reports.ts'
 import { ShardExchange } from './exchange.ts'
 import { chooseHolders } from './holders.ts'
+import { Lists } from './lists.ts'
 import { OwnList } from './own-list.ts'
 import { canShardAllocation, canShardJob, readsAllAllocations } from './policy.ts'
-
-export const shardsKey = kinds.shards.key(wholeCluster)
+import { holdersIn, shardsKey } from './setting.ts'
 
 /** After the switch back, the records of absent hosts stay sharded until those return. */
 const holdersWithoutSetting = 3
@@ -36,16 +36,23 @@ export interface ShardsInit {
   readonly placement: Placement
   readonly firstId: number
   isPresent(member: MemberId): boolean
+  /** The cluster's time. */
+  time(): Millis
 }
 
 interface ShardParts {
+  readonly lists: Lists
   readonly exchange: ShardExchange
   readonly own: OwnList
   readonly reports: CapacityReports
 }
 
 export class Shards implements ShardFacts {
+  /** Counts the changes of the view that the replica's log does not have. */
+  revision = 0
   readonly #init: ShardsInit
+  /** The nodes whose agents do not support shards. */
+  readonly #older = new SparseSet<MemberId>()
   #parts: ShardParts | undefined
   /** The setting. Undefined means all nodes. */
   #holders: number | undefined
@@ -68,8 +75,17 @@ export class Shards implements ShardFacts {
   }
 
   use(): ShardParts {
-    this.#parts ??= {
-      exchange: new ShardExchange({ ...this.#init, holdersOf: (job) => this.holdersOf(job) }),
+    if (this.#parts !== undefined) return this.#parts
+    const lists = new Lists(this.#init.replica)
+    this.#parts = {
+      lists,
+      exchange: new ShardExchange({
+        ...this.#init,
+        lists,
+        holdersOf: (job) => this.holdersOf(job),
+        isLost: (host) => this.isLost(host),
+        onKnowledgeChanged: (job) => this.#tellReaders([job]),
+      }),
       own: new OwnList({ ...this.#init, isSharded: (body, was) => this.#isInShard(body, was) }),
       reports: new CapacityReports(),
     }
@@ -89,15 +105,25 @@ export class Shards implements ShardFacts {
   }
 
   want(jobs: readonly JobId[], now: Millis): void {
-    for (const job of jobs)
-      if (this.#init.placement.inventory.job(job)) this.exchange?.want(job, now)
+    for (const job of jobs) this.exchange?.want(job, now)
   }
 
-  knowledgeOf(id: JobId, now: Millis): Knowledge {
+  /** Whether the job has or gets allocations that only some nodes hold. Those of lost hosts do not count. */
+  hasShard(id: JobId): boolean {
+    if (this.#parts === undefined) return false
     const job = this.#init.placement.inventory.job(id)
-    return (
-      this.exchange?.knowledgeOf(id, job !== undefined && this.isSharded(job), now) ?? 'complete'
-    )
+    if (job !== undefined && this.isSharded(job)) return true
+    return this.#parts.lists.hostsOf(id).some((host) => !this.isLost(host))
+  }
+
+  knowledgeOf(job: JobId, now: Millis): Knowledge {
+    return this.hasShard(job) ? this.exchange!.knowledgeOf(job, now) : 'complete'
+  }
+
+  /** A host whose agent restarts still runs its tasks. */
+  isLost(host: MemberId): boolean {
+    const { isPresent, placement, time } = this.#init
+    return !isPresent(host) && (placement.inventory.node(host)?.awayUntil ?? 0) <= time()
   }
 
   /** The nodes that keep the job's sharded records. The steward comes first. */
@@ -129,6 +155,7 @@ export class Shards implements ShardFacts {
       else if (kinds.kept.isKindOf(key)) this.#onList(key, now)
       else if (this.#wasOn && kinds.quota.isKindOf(key)) this.use().own.onPolicyChanged(now)
     }
+    for (const member of change.members) this.#onNodeChanged(member)
     for (const id of change.allocations) {
       const after = placement.inventory.allocation(id)
       const parts = after?.isSharded ? this.use() : this.#parts
@@ -138,6 +165,8 @@ export class Shards implements ShardFacts {
       if ((after ?? before)!.member === replica.self) parts.own.onChanged(now)
     }
     if (this.#parts === undefined) return
+    this.revision++
+    if (this.#wasOn !== this.isOn) this.#tellReaders(placement.inventory.jobIds())
     if (change.members.length > 0) this.#ringVersion = undefined
     if (this.#wasOn !== this.isOn || this.#concernsOwnJob(change))
       this.#parts.own.onPolicyChanged(now)
@@ -169,10 +198,26 @@ export class Shards implements ShardFacts {
     return own.settle(now) || exchange.review(now)
   }
 
+  get status(): ShardsView {
+    const holders = this.#holders ?? null
+    if (holders === null || this.isOn) return { holders, suspendedBy: null }
+    return { holders, suspendedBy: this.#older.size > 0 ? 'older-agent' : 'cluster-feature' }
+  }
+
   get isOn(): boolean {
-    const { replica, placement } = this.#init
-    if (this.#holders === undefined || readsAllAllocations(placement)) return false
-    return placement.inventory.node(replica.self)?.holdsShards === true
+    if (this.#holders === undefined || this.#older.size > 0) return false
+    return !readsAllAllocations(this.#init.placement)
+  }
+
+  #onNodeChanged(member: MemberId): void {
+    const node = this.#init.placement.inventory.node(member)
+    if (node === undefined || node.holdsShards) this.#older.delete(member)
+    else this.#older.add(member)
+  }
+
+  #tellReaders(jobs: readonly JobId[]): void {
+    this.revision++
+    this.#init.placement.followers.onJobsChanged(jobs)
   }
 
   #isInShard(body: AllocationBody, wasSharded: boolean): boolean {
@@ -187,7 +232,8 @@ export class Shards implements ShardFacts {
   #onOwnLoadChanged(now: Millis): void {
     const { self } = this.#init.replica
     const { inventory, host } = this.#init.placement
-    const { capacity } = inventory.node(self)!
+    const capacity = inventory.node(self)?.capacity
+    if (capacity === undefined) return
     this.use().reports.onChanged(
       inventory.committed(self),
       capacity,
@@ -197,16 +243,17 @@ export class Shards implements ShardFacts {
   }
 
   #onSetting(now: Millis): void {
-    const setting = kinds.shards.read(this.#init.replica.value(shardsKey) ?? null)
-    this.#holders = setting?.holders ?? undefined
+    this.#holders = holdersIn(this.#init.replica.get(shardsKey))
     this.#ringVersion = undefined
     this.use().own.onPolicyChanged(now)
   }
 
   #onList(key: string, now: Millis): void {
-    const { replica } = this.#init
+    const { replica, placement } = this.#init
     const hasShards = kinds.kept.read(replica.value(key) ?? null)?.sharded !== undefined
     const parts = hasShards ? this.use() : this.#parts
+    for (const shard of parts?.lists.onChanged(firstIdOf(key)) ?? [])
+      this.#tellReaders(placement.steward.stewardship.jobsAt(shard))
     if (firstIdOf(key) === replica.self) parts?.own.onChanged(now)
     else parts?.exchange.onListChanged(firstIdOf(key), now)
   }

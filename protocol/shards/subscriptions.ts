@@ -12,6 +12,7 @@ interface Wanted {
   askedAt: Millis
   /** The current steward had all records, and the same as this node. */
   isConfirmed: boolean
+  wasConfirmed: boolean
 }
 
 export class Subscriptions {
@@ -19,7 +20,11 @@ export class Subscriptions {
   readonly #subscribers = new SparseMap<JobId, Map<MemberId, Millis>>()
 
   want(job: JobId, now: Millis): void {
-    const known = this.#wanted.get(job) ?? { askedAt: Number.NEGATIVE_INFINITY, isConfirmed: false }
+    const known = this.#wanted.get(job) ?? {
+      askedAt: Number.NEGATIVE_INFINITY,
+      isConfirmed: false,
+      wasConfirmed: false,
+    }
     this.#wanted.set(job, { ...known, until: now + wantedMs })
   }
 
@@ -31,9 +36,17 @@ export class Subscriptions {
     return this.#wanted.get(job)?.isConfirmed ?? false
   }
 
-  setConfirmed(job: JobId, isConfirmed: boolean): void {
+  wasConfirmed(job: JobId): boolean {
+    return this.#wanted.get(job)?.wasConfirmed ?? false
+  }
+
+  /** Returns true if that is a change. */
+  setConfirmed(job: JobId, isConfirmed: boolean): boolean {
     const wanted = this.#wanted.get(job)
-    if (wanted !== undefined) wanted.isConfirmed = isConfirmed
+    if (wanted === undefined || wanted.isConfirmed === isConfirmed) return false
+    wanted.isConfirmed = isConfirmed
+    wanted.wasConfirmed = true
+    return true
   }
 
   /** Calls `subscribe` if that is due. Returns when it is due next, or undefined if the job is not wanted. */
@@ -51,10 +64,6 @@ export class Subscriptions {
   addSubscriber(job: JobId, member: MemberId, now: Millis): void {
     const subscribers = this.#subscribers.get(job) ?? new Map<MemberId, Millis>()
     this.#subscribers.set(job, subscribers.set(member, now + subscribedMs))
-  }
-
-  forget(job: JobId): void {
-    this.#subscribers.delete(job)
   }
 
   subscribersOf(job: JobId, now: Millis): MemberId[] {

@@ -36,7 +36,6 @@ import type { Placed } from '../placement/state/placed.ts'
 import { ofSlot } from '../placement/state/placed-list.ts'
 import { restoreHold } from '../placement/volumes/restore.ts'
 import type { Rebalancer } from '../rebalance/rebalancer.ts'
-import type { AllocationBody } from '../records/allocation.ts'
 import { isBackingOff, isComingUp, isEnded, isLive, isProven } from '../records/allocation.ts'
 import { withReason } from '../records/cause.ts'
 import { durationMs } from '../records/job/duration.ts'
@@ -61,6 +60,7 @@ import { viewPlan, viewRollback } from './plan.ts'
 import { viewMinority, viewQuorum } from './quorum.ts'
 import { explain, runIdsOf, viewRuns, viewSchedule } from './schedule.ts'
 import { type ServiceSources, serviceNamesOf, viewService } from './service.ts'
+import { digestOf, type JobSummary, summaryOf, viewShards } from './shards.ts'
 import { viewSlots } from './slot.ts'
 import { stoppedJobIds, viewStoppedJob } from './stopped-jobs.ts'
 import { explainStrict, unknownVoters } from './strict.ts'
@@ -96,7 +96,7 @@ export function createView(sources: Sources): ClusterView {
     time: () => sources.time(),
     isTimeKnown: () => sources.timekeeper.isKnown,
     digest: () => replica.root(),
-    revision: () => replica.position,
+    revision: () => replica.position + sources.shards.revision,
     apartMs: () => replica.antiEntropy.apartMs(sources.now()),
     travelTimes: () => replica.travelTimes(),
     records: () => replica.records(),
@@ -121,8 +121,7 @@ export function createView(sources: Sources): ClusterView {
     newestDot: (key) => replica.versions(key).map(dotName)[0],
     stoppedJob: (id) => viewStoppedJob(id, replica),
     stewardOf: (id) => placement.steward.stewardship.stewardOf(id),
-    holdersOf: (id) => (sources.shards.isInUse ? sources.shards.holdersOf(id) : undefined),
-    knowledgeOf: (id) => sources.shards.knowledgeOf(id, sources.now()),
+    ...viewShards(sources),
     deployments: (id) => {
       const job = inventory.job(id)
       const present = inventory.allocationsOf(id).filter((placed) => !isLost(placed))
@@ -265,7 +264,8 @@ function viewNode(member: MemberId, sources: Sources): NodeView {
   const { membership, placement, timekeeper } = sources
   const { inventory } = placement
   const isLost = lossOf(sources)
-  const allocated = inventory.committed(member)
+  const digest = digestOf(member, sources)
+  const allocated = digest?.committed ?? inventory.committed(member)
   return {
     id: member,
     ...viewStanding(member, membership.stateOf(member) ?? 'down', sources.replica),
@@ -273,9 +273,11 @@ function viewNode(member: MemberId, sources: Sources): NodeView {
     incarnation: membership.incarnationOf(member) ?? 0,
     cordoned: inventory.isCordoned(member),
     ...drainOf(member, sources),
-    instances: inventory
-      .allocationsOn(member)
-      .filter((placed) => isLive(placed.body.state) && !isLost(placed)).length,
+    instances:
+      digest?.instances ??
+      inventory
+        .allocationsOn(member)
+        .filter((placed) => isLive(placed.body.state) && !isLost(placed)).length,
     body: inventory.node(member),
     clockAheadMs: timekeeper.aheadOfMost(inventory.node(member)?.clockAheadMs ?? 0),
     committed: { ...allocated, disk: allocated.disk + inventory.volumes.diskOn(member) },
@@ -340,11 +342,8 @@ function countFailed(job: Job, sources: Sources): number {
 }
 
 /** One whose agent went and left its tasks running is not lost before the agent should be back. */
-function lossOf({ membership, placement, time }: Sources): IsLost {
-  return ({ member, body }) => {
-    if (isEnded(body.state) || isPresent(membership.stateOf(member))) return false
-    return (placement.inventory.node(member)?.awayUntil ?? 0) <= time()
-  }
+function lossOf({ shards }: Sources): IsLost {
+  return ({ member, body }) => !isEnded(body.state) && shards.isLost(member)
 }
 
 function selectAllocations(
@@ -369,44 +368,57 @@ function viewSpecs(job: Job | undefined): JobSpecs | undefined {
   return { id, spec, activeSpec: job.spec, count, isPaused: schedule?.isPaused ?? false }
 }
 
+/** A system job has the same slot on each of its nodes. */
+function countSlots(
+  job: Job,
+  placed: readonly Placed[],
+  keep: (placed: Placed) => boolean,
+): number {
+  const isSystem = job.spec.type === 'system'
+  return new Set(placed.filter(keep).map(({ member, body }) => (isSystem ? member : body.slot)))
+    .size
+}
+
+function countAllocations(job: Job, present: readonly Placed[], sources: Sources): JobSummary {
+  const { inventory } = sources.placement
+  const now = sources.time()
+  const deadlineMs = durationMs(job.spec.update.healthyDeadline)
+  const slots = (keep: (placed: Placed) => boolean): number => countSlots(job, present, keep)
+  return {
+    live: slots(({ body }) => isLive(body.state)),
+    begun: slots(({ body }) => body.state === 'running'),
+    running: slots(({ body }) => body.state === 'running' && !isBackingOff(body)),
+    healthy: slots(({ body }) => body.state === 'running' && body.healthy),
+    comingUp: slots(({ body }) => isComingUp(body, deadlineMs, now)),
+    proven: slots(
+      ({ body, member }) =>
+        isProven(body) &&
+        isCurrent(job, body) &&
+        !isMisplaced(job.spec, member, inventory.node(member)),
+    ),
+    ...(job.spec.type === 'batch'
+      ? { troubled: 0 }
+      : troubleWith(job, present, inventory.allocationsOf(job.id), now)),
+  }
+}
+
 function viewJob(job: Job, sources: Sources): JobView {
   const isSystem = job.spec.type === 'system'
   const isLost = lossOf(sources)
-  const present = sources.placement.inventory
-    .allocationsOf(job.id)
-    .filter((placed) => !isLost(placed))
-  // A system job has the same slot on each of its nodes.
-  const slots = (keep: (body: AllocationBody, member: MemberId) => boolean) =>
-    new Set(
-      present
-        .filter(({ member, body }) => keep(body, member))
-        .map(({ member, body }) => (isSystem ? member : body.slot)),
-    ).size
-  const live = slots((body) => isLive(body.state))
-  const begun = slots((body) => body.state === 'running')
-  const running = slots((body) => body.state === 'running' && !isBackingOff(body))
-  const healthy = slots((body) => body.state === 'running' && body.healthy)
-  const now = sources.time()
-  const deadlineMs = durationMs(job.spec.update.healthyDeadline)
-  const comingUp = slots((body) => isComingUp(body, deadlineMs, now))
   const { inventory } = sources.placement
-  const proven = slots(
-    (body, member) =>
-      isProven(body) &&
-      isCurrent(job, body) &&
-      !isMisplaced(job.spec, member, inventory.node(member)),
-  )
-  const placed = sources.placement.inventory.allocationsOf(job.id)
+  const placed = inventory.allocationsOf(job.id)
+  const present = placed.filter((each) => !isLost(each))
+  const { begun, ...summary } = summaryOf(job, sources) ?? countAllocations(job, present, sources)
+  const { live, healthy } = summary
   const complete = countComplete(job, placed)
   const count = isSystem ? Math.max(live, nodesOf(job, sources)) : job.count
   const end = endOfBatch(job, (time) => sources.time() >= time)
   const failed =
     end === undefined
       ? countFailed(job, sources)
-      : Math.max(0, count - complete - slots(({ state }) => !isEnded(state)))
+      : Math.max(0, count - complete - countSlots(job, present, ({ body }) => !isEnded(body.state)))
   const isSkipped = end === undefined && job.skipped !== undefined
   const waiting = isSkipped ? 0 : Math.max(0, count - live - complete - failed)
-  const counted = { live, running, healthy, comingUp, proven, complete, failed, waiting }
   const { version, spec, images } = newestVersionOf(job)
   const cause = complete >= count ? undefined : (end?.reason ?? skippedReason(job))
   return {
@@ -422,11 +434,13 @@ function viewJob(job: Job, sources: Sources): JobView {
     deployment: viewLatestDeployment(job, sources.replica, present),
     schedule: viewSchedule(job, scheduleSources(sources)),
     quarantine: viewQuarantine(job, sources),
-    ...counted,
-    state: jobState(job, count, { ...counted, begun }, end),
+    ...summary,
+    complete,
+    failed,
+    waiting,
+    state: jobState(job, count, { healthy, complete, failed, begun }, end),
     reason: cause?.message,
     cause,
-    ...(job.spec.type === 'batch' ? { troubled: 0 } : troubleWith(job, present, placed, now)),
   }
 }
 

@@ -14,6 +14,7 @@ import type { AgentEvent, Backend } from '../../node/api/backend.ts'
 import type { Api } from '../../node/api/server.ts'
 import { version } from '../../node/base/version.ts'
 import { newKeyring } from '../../node/cluster/identity/keyring.ts'
+import { Interests } from '../../node/cluster/interests.ts'
 import {
   type LogLine,
   type LogOptions,
@@ -43,6 +44,10 @@ export class DemoBackend implements Backend {
   /** Answers the requests that are passed on from one node to another. */
   server: Api | undefined
   url = ''
+  readonly interests = new Interests({
+    view: () => this.view(),
+    tell: (event) => this.#cluster.real.receive(event),
+  })
   readonly #cluster: HollowCluster
   readonly #speaksFor = new AsyncLocalStorage<MemberId>()
   readonly #notifications: Notifications

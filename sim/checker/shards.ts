@@ -5,7 +5,7 @@
 import type { JobId, MemberId } from '../../protocol/base/id.ts'
 import type { AllocationView, ClusterView } from '../../protocol/contract/view.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
-import { shardsKey } from '../../protocol/shards/shards.ts'
+import { shardsKey } from '../../protocol/shards/setting.ts'
 import type { Simulator } from '../simulator/simulator.ts'
 import { witnesses } from './convergence.ts'
 

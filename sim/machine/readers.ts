@@ -1,7 +1,7 @@
 /** How clients and reports read allocations that only some nodes hold. */
 import type { JobId } from '../../protocol/base/id.ts'
 import type { AllocationView, JobView, NodeView } from '../../protocol/contract/view.ts'
-import { shardsKey } from '../../protocol/shards/shards.ts'
+import { shardsKey } from '../../protocol/shards/setting.ts'
 import type { Simulator } from '../simulator/simulator.ts'
 import type { Machine } from './machine.ts'
 

@@ -47,7 +47,7 @@ class Cluster extends Simulator {
   }
 
   holders(job = 'web') {
-    return this.machinesOf(this.up()[0].core.view().holdersOf(job))
+    return this.machinesOf(this.up()[0].core.parts.shards.holdersOf(job))
   }
 
   /** The nodes that have allocations of other nodes. */

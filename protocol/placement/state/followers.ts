@@ -45,6 +45,10 @@ export class Followers {
     this.#add('members', change.members)
   }
 
+  onJobsChanged(jobs: readonly JobId[]): void {
+    this.#add('jobs', jobs)
+  }
+
   onMembersChanged(members: readonly MemberId[]): void {
     if (this.#inboxes.size > 0) this.#add('members', members)
   }

@@ -189,6 +189,11 @@ export class Steward {
     return this.stewardship.isMine(job.id) && this.#heldUntil(job, now) === undefined
   }
 
+  /** Whether more records of the job may be on their way. */
+  isCatchingUp(job: Job, now: Millis): boolean {
+    return this.#holdOff.until(job, now) !== undefined
+  }
+
   #heldUntil(job: Job, now: Millis): Millis | undefined {
     if (this.#lacksRecords(job, now)) return now + incompleteRetryMs
     return this.#holdOff.until(job, now) ?? this.#init.isolation.ofJob(job, now)?.reviewAt

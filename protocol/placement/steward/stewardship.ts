@@ -93,6 +93,11 @@ export class Stewardship {
     return undefined
   }
 
+  /** The jobs with this hash. Nearly always there is at most one. */
+  jobsAt(key: number): JobId[] {
+    return jobsBetween(this.#jobs, key - 1, key).map(({ job }) => job)
+  }
+
   hasJob(job: JobId): boolean {
     return this.#jobs[positionOf(this.#jobs, { key: keyOfJob(job), job })]?.job === job
   }

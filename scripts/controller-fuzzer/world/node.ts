@@ -7,6 +7,7 @@ import type { Timers } from '../../../node/base/controller/timers.ts'
 import type { Logger } from '../../../node/base/logger.ts'
 import type { Keyring } from '../../../node/cluster/identity/keyring.ts'
 import { LiveKeyring } from '../../../node/cluster/identity/live-keyring.ts'
+import { Interests } from '../../../node/cluster/interests.ts'
 import { DeletionGate } from '../../../node/features/deletions/gate.ts'
 import { versionsOf } from '../../../node/features/deletions/versions.ts'
 import { Sealer } from '../../../node/tasks/secrets/sealer.ts'
@@ -82,6 +83,11 @@ export class Node {
       config: world.agents.config,
       sealer: new Sealer(this.keyring),
       view: this.view,
+      interests: new Interests({
+        view: this.view,
+        timers: this.timers,
+        tell: (event) => void this.timers.after(0, () => world.agents.tell(this.id, event)),
+      }),
       request: this.request,
       ready: () => true,
       conditions: () => [],

@@ -6,6 +6,7 @@ import type { AgentEvent, Backend } from '../../../node/api/backend.ts'
 import { type Api, type ApiOptions, createApi } from '../../../node/api/server.ts'
 import type { FilesReport } from '../../../node/base/archive/task.ts'
 import { type Keyring, newKeyring } from '../../../node/cluster/identity/keyring.ts'
+import { Interests } from '../../../node/cluster/interests.ts'
 import { Cgroup } from '../../../node/tasks/runtime/cgroup.ts'
 import type { CopyFrom, CopyTo } from '../../../node/tasks/runtime/files.ts'
 import { copyFrom, copyTo } from '../../../node/tasks/runtime/process/files.ts'
@@ -55,6 +56,21 @@ export class TestBackend implements Backend {
   tokens: readonly string[] | undefined
   /** The only token of a task. */
   readonly taskToken = `task:web.0.00000000:a:${'t'.repeat(32)}`
+  /** A request that waits for a shard advances the cluster's time. */
+  readonly interests = new Interests({
+    view: () => this.view(),
+    tell: (event) => this.#cluster.agents.tell(this.self, event),
+    timers: {
+      now: () => this.#cluster.agents.now,
+      after: (delayMs, run) => {
+        const pending = setImmediate(() => {
+          this.#cluster.agents.network.until(() => false, delayMs, delayMs)
+          run()
+        })
+        return () => clearImmediate(pending)
+      },
+    },
+  })
   isReady = true
   url = 'http://127.0.0.1:4600'
   currentConditions: readonly Condition[] = []

@@ -185,6 +185,7 @@ function nodeNamed(name: string): NodeBody {
     hasReasonCodes: true,
     coordinates: true,
     trims: true,
+    holdsShards: true,
     hasCausalContext: true,
   }
 }
